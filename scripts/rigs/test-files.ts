@@ -16,12 +16,12 @@ const SLOW_STARTERS = /^examples\/starters\/(crates|land|quest|racers|strike)\//
  * starts clusters of processes. A second such file would fill the machine, and shards would lose their leases.
  */
 const WAITING =
-  `bad-rooms doctor drain draining-match etcd lobby login-recipes one-address outdated-rooms outlive own-server page-files
-  postgres postgres-store printed-saves prometheus proxies ranked-cluster transports undo upgrade spectated-drain
-  without-files`.split(/\s+/)
+  `bad-rooms databases dev-crash dev-edits doctor drain draining-match env-and-files etcd lobby login-recipes
+  one-address outdated-rooms outlive own-server page-files postgres postgres-store printed-saves prometheus proxies
+  ranked-cluster shard-folders spectated-drain stops transports undo upgrade without-files`.split(/\s+/)
 /** Long tests that mostly compute, install or build. They run beside those in virtual time. */
 const COMPUTING =
-  /\/((git-url|installers-.*|missing-rapier|node-versions|readme|runtimes|simulate|windows)\.sockets|(new-game-(party|quest)|same-bits-.d|ways-to-build)\.browser)\./
+  /\/((built-starter|git-url|installers-.*|missing-rapier|node-versions|readme|runtimes|simulate|windows)\.sockets|(new-game-(party|quest)|same-bits-.d|ways-to-build)\.browser)\./
 
 export interface TestFile {
   readonly path: string

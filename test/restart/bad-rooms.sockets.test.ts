@@ -8,8 +8,8 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { WebSocket } from 'ws'
-import { chosenRows } from '../../scripts/rigs/rounds.ts'
-import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
+import { FOR_LIGHT_LOAD } from '../../scripts/rigs/source-flags.ts'
 import { parseServerFile } from '../../server/src/journal/crash-count-file.ts'
 
 const soon = (read) => expect.poll(read, { timeout: 30_000, interval: 20 })
@@ -19,7 +19,7 @@ const AS_FIRST = ['--pid', '--fork', '--kill-child']
 const hasNamespaces = spawnSync('unshare', [...AS_FIRST, 'true']).status === 0
 
 function run(file, args, [program, ...flags] = [process.execPath]) {
-  const child = spawn(program, [...flags, ...SOURCE_FLAGS, fileURLToPath(file), ...args])
+  const child = spawn(program, [...flags, ...FOR_LIGHT_LOAD, fileURLToPath(file), ...args])
   const ended = once(child, 'close').then(([code, signal]) => signal ?? code)
   onTestFinished(async () => void (child.kill('SIGKILL') && (await ended)))
   let text = ''
@@ -36,21 +36,18 @@ function machine() {
   }
 }
 
-const CRASHES = [
-  ['exits', 1],
-  ['rejects', 2],
-  ['throws later', 2],
-]
+async function expectEndsAlone(fault, crashes) {
+  const { start } = machine()
+  for (let crash = 0; crash < crashes; crash++) expect(await start('onTick', fault).ended).toBe(1)
+  const { text } = start()
+  await soon(text).toContain('1 of 2 matches')
+  expect(text()).toContain('match-not-resumed bad')
+}
 
-it.each(chosenRows(CRASHES, ([fault]) => fault !== 'throws later'))(
-  'a room whose tick %s ends alone after crash %i',
-  async (fault, crashes) => {
-    const { start } = machine()
-    for (let crash = 0; crash < crashes; crash++) expect(await start('onTick', fault).ended).toBe(1)
-    const { text } = start()
-    await soon(text).toContain('1 of 2 matches')
-    expect(text()).toContain('match-not-resumed bad')
-  },
+it('a room whose tick exits ends alone after crash 1', () => expectEndsAlone('exits', 1))
+
+it.each(['rejects', 'throws later'])('a room whose tick %s ends alone after crash 2', { meta: rotating(2) }, (fault) =>
+  expectEndsAlone(fault, 2),
 )
 
 it('an error outside the rooms is blamed on none', async () => {

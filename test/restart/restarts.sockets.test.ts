@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { defineCharacter, defineGame, int, press, request } from 'tickmesh'
 import { join, lobby, spectate } from 'tickmesh/client'
 import { serve } from 'tickmesh/server'
-import { expect, it, onTestFinished } from 'vitest'
+import { afterAll, expect, it, onTestFinished } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { freePort } from '../../scripts/rigs/free-ports.ts'
 import { startPostgres } from '../stores/postgres-process.ts'
@@ -57,12 +57,17 @@ async function machine(common = {}) {
   }
 }
 
+let postgres
+let databases = 0
+afterAll(() => postgres?.end())
+
+/** Returns the URL of a new database. The tests share one PostgreSQL, which the first of them starts. */
 async function postgresUrl() {
-  const postgres = await startPostgres([])
-  onTestFinished(() => postgres.end())
-  await postgres.sql(`CREATE USER game PASSWORD 'secret'`)
-  await postgres.sql('CREATE DATABASE game OWNER game')
-  return `postgres://game:secret@127.0.0.1:${postgres.port}/game`
+  postgres ??= await startPostgres([])
+  const name = `game_${++databases}`
+  await postgres.sql(`CREATE USER ${name} PASSWORD 'secret'`)
+  await postgres.sql(`CREATE DATABASE ${name} OWNER ${name}`)
+  return `postgres://${name}:secret@127.0.0.1:${postgres.port}/${name}`
 }
 
 async function play(where, options = {}, version = game) {

@@ -6,7 +6,7 @@ import { afterAll, assert, beforeAll, describe, expect, it, onTestFinished } fro
 import { findServer } from '../../scripts/install/servers.mjs'
 import { type PostgresProcess, startPostgres } from '../stores/postgres-process.ts'
 import { CHESTS, GUESTS, village, villageRules } from './games/village.ts'
-import { readStored, releasesSince, restoreDump, temporaryFolder } from './stored-files.ts'
+import { readStored, releasesSince, restoreDump, rotatingReleasesSince, temporaryFolder } from './stored-files.ts'
 
 async function expectVillage(database: string): Promise<void> {
   const server = await serve(village, villageRules, {
@@ -42,9 +42,10 @@ function sqliteFile(release: string, name: string): string {
   return file
 }
 
-it.each(releasesSince('0.3.0'))('a SQLite file of %s has its characters, world, leaderboard and ban', (release) =>
-  expectVillage(sqliteFile(release, 'village.db.gz')),
-)
+for (const { release, options } of rotatingReleasesSince('0.3.0'))
+  it(`a SQLite file of ${release} has its characters, world, leaderboard and ban`, options, () =>
+    expectVillage(sqliteFile(release, 'village.db.gz')),
+  )
 
 it.each(releasesSince('0.4.0'))('a world gets back what %s has set aside', (release) =>
   expectVillage(sqliteFile(release, 'village-set-aside.db.gz')),
@@ -57,7 +58,8 @@ describe.skipIf(findServer('postgres') === undefined)('PostgreSQL', () => {
   })
   afterAll(() => postgres?.end())
 
-  it.each(releasesSince('0.3.0'))('of %s has its characters, world, leaderboard and ban', async (release) =>
-    expectVillage(await restoreDump(postgres, readStored(release, 'village.sql.gz'))),
-  )
+  for (const { release, options } of rotatingReleasesSince('0.3.0'))
+    it(`of ${release} has its characters, world, leaderboard and ban`, options, async () =>
+      expectVillage(await restoreDump(postgres, readStored(release, 'village.sql.gz'))),
+    )
 })

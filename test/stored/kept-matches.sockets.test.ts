@@ -7,7 +7,7 @@ import { findServer } from '../../scripts/install/servers.mjs'
 import { type PostgresProcess, startPostgres } from '../stores/postgres-process.ts'
 import { mineOf } from './games/mine.ts'
 import { asGuest, SET_UPS, startMine } from './mine-server.ts'
-import { releasesSince, restoreDump, restoreTab, unpackStored } from './stored-files.ts'
+import { restoreDump, restoreTab, rotatingReleasesSince, unpackStored } from './stored-files.ts'
 
 const PATIENCE = { timeout: 30_000 }
 
@@ -46,11 +46,13 @@ beforeAll(async () => {
 })
 afterAll(() => postgres?.end())
 
-describe.each(releasesSince('0.5.0'))('matches that %s has kept resume whole, with the same effect ids', (release) => {
-  it.for(SET_UPS)('$name, on $database', async ({ name, database, flags }, { skip }) => {
-    const folder = unpackStored(release, `kept-${name}`)
-    const url = database === 'PostgreSQL' && (await restoreDump(postgres ?? skip(), readFileSync(`${folder}/dump.sql`)))
-    // A handover leaves ended matches to the old server.
-    await expectResumed(release, folder, url ? [...flags, `--database=${url}`] : flags, name !== 'handover')
+for (const { release, options } of rotatingReleasesSince('0.5.0', SET_UPS.length))
+  describe(`matches that ${release} has kept resume whole, with the same effect ids`, () => {
+    it.for(SET_UPS)('$name, on $database', options, async ({ name, database, flags }, { skip }) => {
+      const folder = unpackStored(release, `kept-${name}`)
+      const url =
+        database === 'PostgreSQL' && (await restoreDump(postgres ?? skip(), readFileSync(`${folder}/dump.sql`)))
+      // A handover leaves ended matches to the old server.
+      await expectResumed(release, folder, url ? [...flags, `--database=${url}`] : flags, name !== 'handover')
+    })
   })
-})

@@ -6,14 +6,13 @@ import { expect, it, onTestFinished } from 'vitest'
 import { tankRules, tanks } from './games/tanks.ts'
 import { contentsOf } from './room-contents.ts'
 import { startPair } from './shard-pair.ts'
-import { readStored, releasesSince, restoreTab, unpackStored } from './stored-files.ts'
+import { readStored, releasesSince, restoreTab, rotatingReleasesSince, unpackStored } from './stored-files.ts'
 
 const PATIENCE = { timeout: 60_000 }
 const readJson = (path: string) => JSON.parse(readFileSync(path, 'utf8'))
 
-it.each(releasesSince('0.1.0'))(
-  "a shard resumes a restart file of %s, and a tab's session gets its seat",
-  async (release) => {
+for (const { release, options } of rotatingReleasesSince('0.1.0'))
+  it(`a shard resumes a restart file of ${release}, and a tab's session gets its seat`, options, async () => {
     const { duel } = JSON.parse(readStored(release, 'tanks.json').toString())
     const folder = unpackStored(release, 'tanks-shard')
     const folders = { dataDir: `${folder}/data`, standby: { holders: 0, journalDir: `${folder}/journals` } } as const
@@ -37,8 +36,7 @@ it.each(releasesSince('0.1.0'))(
     onTestFinished(() => room.leave())
     expect([room.seat, room.players.get(1)?.attributes]).toEqual([1, duel.players[0].attributes])
     await expect.poll(() => room.attributes.rounds, PATIENCE).toBeGreaterThan(duel.attributes.rounds)
-  },
-)
+  })
 
 it.each(releasesSince('0.2.0'))(
   "two shards continue from the data folders and the tie-breaker's record of %s",

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import { openStore } from '../../server/src/database/open-store.ts'
 import type { StoreRpcClient } from '../../server/src/database/store-rpc-client.ts'
 import { checkPlace } from '../../server/src/doctor/database.ts'
@@ -57,7 +58,8 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
   })
 
   it('many races split no save, and each server keeps to four connections', async () => {
-    for (let round = 100; round < 400; round += 3) await Promise.all([0, 1, 2].map((at) => race(anyStore, round + at)))
+    for (let round = 100; round < rounds(190, 400); round += 3)
+      await Promise.all([0, 1, 2].map((at) => race(anyStore, round + at)))
     expect((await postgres.sql(`SELECT 1 FROM pg_stat_activity WHERE usename = 'game'`)).length).toBeLessThanOrEqual(12)
   })
 

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline'
 import { promisify } from 'node:util'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
 import { rounds } from '../../scripts/rigs/rounds.ts'
-import { FOR_SERVERS } from '../../scripts/rigs/source-flags.ts'
+import { FOR_LIGHT_LOAD } from '../../scripts/rigs/source-flags.ts'
 import { operatorRequests } from '../../server/src/database/admin-requests.ts'
 import { dialStore, openStore } from '../../server/src/database/open-store.ts'
 import { jsonChannel, ownFile } from '../../server/src/database/sqlite-lock-socket.ts'
@@ -71,7 +71,7 @@ it('an operator deletes the account of a player who is in a room', LONG, async (
 
 it('a restart keeps characters, and commands work with and without a running server', LONG, async () => {
   const [file, copy] = [newFile(), newFile()]
-  const program = [...FOR_SERVERS, join(import.meta.dirname, '../../tickmesh/src/cli/main.ts')]
+  const program = [...FOR_LIGHT_LOAD, join(import.meta.dirname, '../../tickmesh/src/cli/main.ts')]
   const tickmesh = async (...args: string[]) =>
     (await promisify(execFile)(process.execPath, [...program, ...args])).stdout
   const first = await savingServer(file)
@@ -116,7 +116,7 @@ it('a shard without a supervisor asks for PostgreSQL', async () => {
 it('a kill during saves loses none that was confirmed, and splits none', LONG, async () => {
   const file = newFile()
   for (let round = 0; round < rounds(2, 20); round++) {
-    const args = [...FOR_SERVERS, join(import.meta.dirname, 'trading-process.ts'), file]
+    const args = [...FOR_LIGHT_LOAD, join(import.meta.dirname, 'trading-process.ts'), file]
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
     onTestFinished(() => void child.kill('SIGKILL'))
     let confirmed = 0

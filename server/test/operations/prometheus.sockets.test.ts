@@ -18,7 +18,8 @@ function complaint(args: readonly string[], input = ''): string {
   const { status, stdout, stderr } = spawnSync(promtool ?? '', args, {
     input,
     encoding: 'utf8',
-    env: serverEnvironment(),
+    // With Go's usual settings, promtool spends much of its time on collecting garbage.
+    env: { ...serverEnvironment(), GOGC: '400', GOMAXPROCS: '1' },
   })
   return status === 0 ? stderr : `exit ${status}\n${stdout}${stderr}`
 }

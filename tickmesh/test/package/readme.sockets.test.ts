@@ -9,7 +9,7 @@ import { afterEach, expect, it } from 'vitest'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { ownCheckout } from '../../../scripts/rigs/own-checkout.ts'
 import { readmeCommands, withArguments } from '../../../scripts/rigs/readme-commands.ts'
-import { chosenRows } from '../../../scripts/rigs/rounds.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { run, Servers } from './commands.ts'
 
 const clone = ownCheckout()
@@ -39,8 +39,9 @@ const CHECKS: Readonly<Record<string, (command: string) => Promise<void>>> = {
 
 afterEach(() => servers.stop())
 
-/** The site takes minutes to build. */
-const COMMANDS = chosenRows(readmeCommands().inClone, (command) => command !== 'npm run docs')
+/** The site takes minutes to build, and CI itself runs the other two in a clone. */
+const LEFT_OUT = rounds(0, 1) > 0 ? [] : ['npm run docs', 'npm test', 'npm run prove']
+const COMMANDS = readmeCommands().inClone.filter((command) => !LEFT_OUT.includes(command))
 
 it.for(COMMANDS)('%s works in a clone', { timeout: 600_000 }, async (command) => {
   await (CHECKS[command]?.(command) ?? run(clone, withArguments(command)))
