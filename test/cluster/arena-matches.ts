@@ -2,6 +2,8 @@
 import { expect } from 'vitest'
 import { ArenaShards } from '../../bench/src/shards/arena-shards.ts'
 import type { Account, MatchPlayers } from '../../bench/src/shards/match-players.ts'
+import type { Shard } from '../../bench/src/shards/shard.ts'
+import type { ShardOptions } from '../../bench/src/shards/shard-messages.ts'
 import { shareUntilFailure } from '../../scripts/rigs/shared-set-up.ts'
 
 export const MATCHES = ['den', 'pit']
@@ -31,4 +33,20 @@ export async function expectInputsAccountedFor(): Promise<Account> {
   expect(account).toMatchObject({ inputsUnexplained: 0, inputsTwice: 0, unseated: 0 })
   expect(account.presses).toBeGreaterThan(BOTS)
   return account
+}
+
+/** Checks that all bots still play without a lost connection, and that their inputs are accounted for. */
+export async function expectUndisturbed(): Promise<void> {
+  await expectInputsAccountedFor()
+  const bots = await players.tallies()
+  expect(bots.map(({ open, losses, why }) => ({ open, losses, why }))).toEqual(
+    bots.map(() => ({ open: true, losses: [], why: '' })),
+  )
+}
+
+export async function restart(shard: Shard, options: ShardOptions = {}): Promise<void> {
+  expect(await shard.drain()).toEqual({ code: 0, signal: null })
+  await shards.settled(MATCHES)
+  await shards.add(shard.name, options)
+  await shards.settled(MATCHES)
 }

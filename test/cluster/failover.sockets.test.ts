@@ -1,9 +1,19 @@
 // @module-tag long
-/** Kills and freezes real shards while SDK bots play arena matches on them. */
+/** Drains, kills and freezes real shards while SDK bots play arena matches on them. */
 import { expect, it } from 'vitest'
 import { type Fault, loseShard } from '../../bench/src/failover/kill-shard.ts'
 import type { Shard } from '../../bench/src/shards/shard.ts'
-import { BOTS, expectInputsAccountedFor, MATCHES, players, SLOW, shards, shareMatches } from './arena-matches.ts'
+import {
+  BOTS,
+  expectInputsAccountedFor,
+  expectUndisturbed,
+  MATCHES,
+  players,
+  restart,
+  SLOW,
+  shards,
+  shareMatches,
+} from './arena-matches.ts'
 
 shareMatches()
 
@@ -32,6 +42,27 @@ async function expectAllThere(): Promise<void> {
   expect(created.sort()).toEqual(MATCHES)
   expect(shards.events.filter(({ event }) => /replay-|not-deterministic/.test(event))).toEqual([])
 }
+
+// This test comes first, because it allows no lost connection since the matches began.
+it(
+  'a match moves to another shard, and away again when that shard drains, while its players play on',
+  async () => {
+    const owner = shards.owner('den')
+    const target = shards.named(owner.name === 'a' ? 'b' : 'a')
+    expect(await owner.move('den', target)).toMatchObject({ outcome: 'moved' })
+    await shards.settled(MATCHES)
+    expect(shards.owner('den').name).toBe(target.name)
+    const links: boolean[] = []
+    const goneOn = async (): Promise<boolean[]> => {
+      for (const { room, afterLoss } of await players.gaps()) if (room === 'den') links.push(afterLoss)
+      return links
+    }
+    await expect.poll(goneOn, { timeout: 10_000 }).toEqual(Array.from({ length: BOTS }, () => false))
+    await restart(target)
+    await expectUndisturbed()
+  },
+  SLOW,
+)
 
 it(
   'when a shard is killed, its matches continue elsewhere, and no input is applied twice or lost unreported',
