@@ -1,6 +1,6 @@
 // @module-tag long
 /** Plays through real proxies, started by the configurations in docs/operations/proxies.md, on both WebSocket libraries. */
-import { request } from 'node:https'
+import https from 'node:https'
 import { join, type Room } from '@tickmesh/client'
 import { type ServeOptions, type Server, serve } from '@tickmesh/server'
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
@@ -17,20 +17,17 @@ const SLOW = 120_000
 const COOKIE = `theme=${'dark'.repeat(2_000)}`
 
 /** How the players of this test connect: what their browser sends, and from which address. */
-const browser = vi.hoisted(() => ({ ca: '', cookie: '', address: '127.0.0.1' }))
+const browser = { ca: '', cookie: '', address: '127.0.0.1' }
 
-vi.mock('ws', async (original) => {
-  const ws = await original<typeof import('ws')>()
-  class WebSocket extends ws.WebSocket {
-    constructor(url: string, protocols?: string[], options: object = {}) {
-      const { ca, cookie, address } = browser
-      const headers = { Cookie: cookie, Origin: new URL(url).origin.replace('wss', 'https') }
-      if (url.startsWith('wss:')) super(url, protocols, { ...options, ca, headers, localAddress: address, family: 4 })
-      else super(url, protocols, options)
-    }
-  }
-  return { ...ws, WebSocket, default: WebSocket }
+// The package `ws` opens each secure WebSocket with this function. To mock the package would make all imports slow.
+const { request } = https
+const opening = vi.spyOn(https, 'request').mockImplementation((given) => {
+  const options = given as https.RequestOptions
+  const { ca, cookie, address } = browser
+  const headers = { ...options.headers, Cookie: cookie, Origin: `https://${options.host}:${options.port}` }
+  return request({ ...options, ca, headers, localAddress: address, family: 4 })
 })
+afterAll(() => opening.mockRestore())
 
 const certificate = new Certificate()
 browser.ca = certificate.text
