@@ -6,7 +6,7 @@ import { IS_WINDOWS, NO_SIGNALS } from '../../../scripts/rigs/windows.ts'
 import { game } from './sample-game/src/game.ts'
 import { type Running, SampleProject } from './sample-project.ts'
 
-const project = new SampleProject()
+const project = SampleProject.light()
 afterAll(() => project.remove())
 
 let building: Running | undefined
@@ -119,7 +119,7 @@ describe('tickmesh build and start', () => {
 
 describe('a game under a base, whose server reads a file by a plain path', { tags: ['long'] }, () => {
   it('has the same address under dev and start, and start says which file is missing', async () => {
-    const boats = new SampleProject()
+    const boats = SampleProject.light()
     onTestFinished(() => boats.remove())
     boats.write({
       'vite.config.mjs': "export default { base: '/boats/' }",

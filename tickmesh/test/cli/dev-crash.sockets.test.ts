@@ -28,7 +28,7 @@ type Provoke = (bob: Joined, ann: Joined) => unknown
 
 /** Bob, in seat 2, makes a production server fail. Returns `tickmesh dev` on its crash file. */
 async function openCrash(provoke: Provoke) {
-  const project = new SampleProject(new URL('vault-game', import.meta.url))
+  const project = SampleProject.light(new URL('vault-game', import.meta.url))
   onTestFinished(() => project.remove())
   const lines: LogLine[] = []
   const server = await serve(

@@ -10,7 +10,7 @@ const PATIENT = { timeoutMs: 20_000 }
 const RULES = 'src/server.ts'
 
 async function develop(variables: Record<string, string>, ...flags: string[]) {
-  const project = new SampleProject(new URL('vault-game', import.meta.url))
+  const project = SampleProject.light(new URL('vault-game', import.meta.url))
   Object.assign(project.variables, { TICKMESH_MAX_BUSY_SHARE: '1' }, variables)
   const dev = project.runWithInput('dev', '--port', '0', '--host', '127.0.0.1', ...flags)
   onTestFinished(() => project.remove())

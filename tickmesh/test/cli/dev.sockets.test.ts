@@ -10,7 +10,7 @@ const projects: SampleProject[] = []
 afterAll(() => Promise.all(projects.map((project) => project.remove())))
 
 function newProject(): SampleProject {
-  const project = new SampleProject()
+  const project = SampleProject.light()
   projects.push(project)
   return project
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { SampleProject } from './sample-project.ts'
 
-const project = new SampleProject()
+const project = SampleProject.light()
 // Stands for what `tickmesh build` writes, which takes long.
 const dist = join(project.folder, 'dist')
 mkdirSync(join(dist, 'server'), { recursive: true })

@@ -7,10 +7,11 @@ import { join } from 'tickmesh/client'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { WebSocket } from 'ws'
 import { projectsOf } from '../../../docs/.vitepress/projects.ts'
+import { rotating } from '../../../scripts/rigs/rounds.ts'
 import { game } from './sample-game/src/game.ts'
 import { SampleProject } from './sample-project.ts'
 
-const project = new SampleProject(undefined, ['express', 'socket.io', 'fastify', '@fastify', 'hono', '@hono', 'ws'])
+const project = SampleProject.light(undefined, ['express', 'socket.io', 'fastify', '@fastify', 'hono', '@hono', 'ws'])
 const SHARD = ['--cluster', 'apps', '--cluster-port', '0', '--found', 'alone', '--host', '127.0.0.1']
 
 beforeAll(async () => {
@@ -61,19 +62,23 @@ it.each([
   ['express.mjs', 'a shard', 'Cannot GET /metrics'],
   ['fastify.mjs', 'alone', 'Route GET:/metrics not found'],
   ['hono.mjs', 'alone', '404 Not Found'],
-])('%s, %s, has the game and keeps its own routes, WebSockets, limits and errors', async (file, how, notFound) => {
-  const { host, stop } = await playIn(file, how === 'alone' ? [] : SHARD)
-  const text = async (path: string) => (await fetch(`http://${host}${path}`)).text()
-  const post = (body: string) =>
-    fetch(`http://${host}/api/levels`, { method: 'POST', headers: { 'content-type': 'application/json' }, body })
-  expect(JSON.parse(await text('/api/players')).players).toBeGreaterThan(1)
-  expect(await (await post(JSON.stringify(Array(1_000_000).fill(0)))).json()).toEqual({ tiles: 1_000_000 })
-  expect((await post('{')).status).toBe(400)
-  expect(await text('/metrics')).toContain(notFound)
-  expect(await text('/tickmesh/metrics')).toContain('tickmesh_')
-  expect(await echoOf(file, host)).toBe('hello')
-  await stop()
-})
+])(
+  '%s, %s, has the game and keeps its own routes, WebSockets, limits and errors',
+  { meta: rotating(3) },
+  async (file, how, notFound) => {
+    const { host, stop } = await playIn(file, how === 'alone' ? [] : SHARD)
+    const text = async (path: string) => (await fetch(`http://${host}${path}`)).text()
+    const post = (body: string) =>
+      fetch(`http://${host}/api/levels`, { method: 'POST', headers: { 'content-type': 'application/json' }, body })
+    expect(JSON.parse(await text('/api/players')).players).toBeGreaterThan(1)
+    expect(await (await post(JSON.stringify(Array(1_000_000).fill(0)))).json()).toEqual({ tiles: 1_000_000 })
+    expect((await post('{')).status).toBe(400)
+    expect(await text('/metrics')).toContain(notFound)
+    expect(await text('/tickmesh/metrics')).toContain('tickmesh_')
+    expect(await echoOf(file, host)).toBe('hello')
+    await stop()
+  },
+)
 
 it('routes.mjs answers its route beside the game', async () => {
   const { host, stop } = await playIn('routes.mjs')

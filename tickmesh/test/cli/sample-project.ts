@@ -5,7 +5,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symli
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
+import { FOR_LIGHT_LOAD, SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 
 const PACKAGE = fileURLToPath(new URL('../..', import.meta.url))
 const MAIN = join(PACKAGE, 'src', 'cli', 'main.ts')
@@ -24,6 +24,14 @@ export class SampleProject {
   /** For all commands that start from now on. */
   readonly variables: Record<string, string> = {}
   readonly #running: Running[] = []
+  #nodeFlags = SOURCE_FLAGS
+
+  /** A project whose commands compute little, and whose servers get only a few players. They take less CPU time. */
+  static light(source?: URL, packages?: readonly string[]): SampleProject {
+    const project = new SampleProject(source, packages)
+    project.#nodeFlags = FOR_LIGHT_LOAD
+    return project
+  }
 
   /** `packages` are the names in this repository's node_modules that the game needs, too. */
   constructor(source = new URL('sample-game', import.meta.url), packages: readonly string[] = []) {
@@ -67,17 +75,17 @@ export class SampleProject {
   }
 
   run(...args: readonly string[]): Running {
-    return this.#start(process.execPath, [...SOURCE_FLAGS, MAIN, ...args])
+    return this.#start(process.execPath, [...this.#nodeFlags, MAIN, ...args])
   }
 
   /** Like `run`, with an open stdin. */
   runWithInput(...args: readonly string[]): Running {
-    return this.#start(process.execPath, [...SOURCE_FLAGS, MAIN, ...args], {}, 'pipe')
+    return this.#start(process.execPath, [...this.#nodeFlags, MAIN, ...args], {}, 'pipe')
   }
 
   /** Runs a program of the author's own with Node. */
   runProgram(args: readonly string[], variables: Readonly<Record<string, string>>): Running {
-    return this.#start(process.execPath, [...SOURCE_FLAGS, ...args], variables)
+    return this.#start(process.execPath, [...this.#nodeFlags, ...args], variables)
   }
 
   /** Runs `npx tickmesh`, as authors do. npm then starts a shell, which starts the program. */
@@ -96,7 +104,7 @@ export class SampleProject {
   #addCommand(): string {
     const commands = join(this.folder, 'node_modules', '.bin')
     mkdirSync(commands, { recursive: true })
-    const line = [process.execPath, ...SOURCE_FLAGS, MAIN].map((part) => `'${part}'`).join(' ')
+    const line = [process.execPath, ...this.#nodeFlags, MAIN].map((part) => `'${part}'`).join(' ')
     writeFileSync(join(commands, 'tickmesh'), `#!/bin/sh\nexec ${line} "$@"\n`, { mode: 0o755 })
     return commands
   }

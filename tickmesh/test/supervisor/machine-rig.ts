@@ -9,7 +9,7 @@ export const PATIENCE = { timeout: 40_000 }
 
 /** A room's greeting is a random text that it gets once. So it shows whether a match is still the same. */
 export async function builtProject(more = ''): Promise<SampleProject> {
-  const project = new SampleProject()
+  const project = SampleProject.light()
   onTestFinished(() => project.remove())
   project.change('src/game.ts', "greeting: 'hello'", 'greeting: room.attributes.greeting || String(room.random())')
   project.change('src/game.ts', 'onJoin(', 'rests: false, onJoin(')

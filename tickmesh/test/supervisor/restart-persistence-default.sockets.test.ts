@@ -8,7 +8,7 @@ import { startMachine } from './machine-rig.ts'
 it('a match survives restarts with and without shards, and a second server leaves it alone', {
   timeout: 180_000,
 }, async () => {
-  const project = new SampleProject()
+  const project = SampleProject.light()
   onTestFinished(() => project.remove())
   project.change('src/game.ts', "id: 'sample',", "id: 'sample', edition: 3,")
   project.change('src/game.ts', "greeting: 'hello'", 'greeting: room.attributes.greeting || String(room.random())')
