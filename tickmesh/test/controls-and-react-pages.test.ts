@@ -1,12 +1,13 @@
 // @module-tag long
 /** The TypeScript examples of the reference pages have right types. */
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
+import { shareUncheckedSources } from './check/unchecked-sources.ts'
 
 const root = fileURLToPath(new URL('../../', import.meta.url))
-const folder = `${root}test-output/reference/`
+const unchecked = shareUncheckedSources()
 
 /** The game that the examples import. */
 const GAME = `
@@ -31,14 +32,14 @@ export const Help = (_: { onClose: () => void }) => null
 export const Match = (_: { room: RoomOf<typeof game> | undefined; onHelp: () => void }) => null
 `
 const CONFIG = {
-  extends: '../../tsconfig.base.json',
+  extends: `${root}tsconfig.base.json`,
   compilerOptions: { lib: ['ES2023', 'DOM', 'DOM.Iterable'], types: ['node'], jsx: 'react-jsx' },
   include: ['*'],
 }
 
 it('the examples of the manual for controls, sprites and React have right types', () => {
-  rmSync(folder, { recursive: true, force: true })
-  mkdirSync(folder, { recursive: true })
+  const folder = unchecked('reference/')
+  mkdirSync(folder)
   writeFileSync(`${folder}game.ts`, GAME)
   writeFileSync(`${folder}pages.tsx`, PAGES)
   // Otherwise `tickmesh` would be the package around this folder, which is the built one.

@@ -2,22 +2,28 @@
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
-import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
+import { FOR_SHORT_RUNS, SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 import { SampleProject } from '../cli/sample-project.ts'
+import { shareUncheckedSources } from './unchecked-sources.ts'
 
 const PROGRAM = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url))
 const FAULTY = fileURLToPath(new URL('./faulty-game', import.meta.url))
-const SHARING = fileURLToPath(new URL('./sharing-game', import.meta.url))
+const unchecked = shareUncheckedSources()
 
 function tickmesh(cwd: string, ...args: string[]): Promise<{ code: unknown; output: string }> {
-  const node = [...SOURCE_FLAGS, PROGRAM, ...args]
+  const node = [...FOR_SHORT_RUNS, ...SOURCE_FLAGS, PROGRAM, ...args]
   return new Promise((resolve) => {
     execFile(process.execPath, node, { cwd }, (error, output) => resolve({ code: error?.code ?? 0, output }))
   })
 }
 
 it('tickmesh check names the author’s line, and fails if there is an error', async () => {
-  const { code, output } = await tickmesh(FAULTY, 'check', '--json')
+  const project = new SampleProject(new URL('faulty-game', import.meta.url), ['typescript'])
+  onTestFinished(() => project.remove())
+  const paths = { tickmesh: [unchecked('tickmesh/src/index.ts')] }
+  const compilerOptions = { strict: true, types: [], module: 'preserve', skipLibCheck: true, paths }
+  project.write({ 'tsconfig.json': JSON.stringify({ compilerOptions }) })
+  const { code, output } = await tickmesh(project.folder, 'check', '--json')
   expect(code).toBe(1)
   expect(JSON.parse(output)).toMatchObject({
     ok: false,
@@ -36,7 +42,10 @@ it('tickmesh synctest fails if the game is not deterministic', async () => {
 })
 
 it('tickmesh check gives rooms options, and gives pages their own variables', async () => {
-  const { code, output } = await tickmesh(SHARING, 'check', '--json', '--seconds', '1', '--room-options', '{"speed":5}')
+  const project = new SampleProject(new URL('sharing-game', import.meta.url))
+  onTestFinished(() => project.remove())
+  const flags = ['--json', '--seconds', '1', '--room-options', '{"speed":5}']
+  const { code, output } = await tickmesh(project.folder, 'check', ...flags)
   expect(code).toBe(1)
   expect(JSON.parse(output).problems).toEqual([
     expect.objectContaining({
@@ -45,6 +54,7 @@ it('tickmesh check gives rooms options, and gives pages their own variables', as
       message: expect.stringContaining('another value on the server than in a page'),
     }),
     expect.objectContaining({ code: 'ROOMS_SHARE_STATE', where: 'speed', place: 'src/game.ts:21:5' }),
+    expect.objectContaining({ code: 'NO_TYPE_CHECK' }),
   ])
 })
 

@@ -1,9 +1,9 @@
 // @module-tag long
 /** Runs `tickmesh diff` in a project, as authors do. */
 import { execFileSync } from 'node:child_process'
-import { readdirSync, writeFileSync } from 'node:fs'
+import { cpSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { openStore } from '../../../server/src/database/open-store.ts'
 import { askerOf } from '../../../test/stores/store-suite.ts'
 import { testMatch } from '../../src/testing/index.ts'
@@ -11,11 +11,20 @@ import { game, rules } from './sample-game/src/game.ts'
 import { SampleProject } from './sample-project.ts'
 
 let project: SampleProject
+/** The unchanged game, with its `dist` folder. */
+let built: SampleProject
 
+beforeAll(async () => {
+  built = new SampleProject()
+  expect(await built.run('build').exited).toBe(0)
+})
+afterAll(() => built.remove())
 beforeEach(() => {
   project = new SampleProject()
 })
 afterEach(() => project.remove())
+
+const copyBuild = () => cpSync(join(built.folder, 'dist'), join(project.folder, 'dist'), { recursive: true })
 
 async function diff(...args: string[]) {
   const running = project.run('diff', ...args)
@@ -46,8 +55,7 @@ it('compares with a git revision, names the missing function, and leaves nothing
 })
 
 it('compares with a dist folder, and tries recordings', async () => {
-  expect(await project.run('build').exited).toBe(0)
-  expect(await diff('dist')).toEqual({ code: 0, text: expect.stringContaining('players notice nothing') })
+  copyBuild()
   const match = testMatch(game, rules, { record: true })
   await match.join()
   await match.run(1_000)
@@ -67,7 +75,7 @@ it('compares with a dist folder, and tries recordings', async () => {
 })
 
 it('finds no change in naming the edition that a game has, and says what another one changes', async () => {
-  expect(await project.run('build').exited).toBe(0)
+  copyBuild()
   project.change('src/game.ts', "  id: 'sample',\n", "  id: 'sample',\n  edition: 2,\n")
   expect(await diff('dist')).toEqual({ code: 0, text: expect.stringContaining('players notice nothing') })
   project.change('src/game.ts', 'edition: 2', 'edition: 3')
