@@ -3,6 +3,7 @@
 import { type Browser, chromium, type Page } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { chromiumPath } from '../../../scripts/install/chromium.mjs'
+import { DISABLE_FEATURES } from '../../../scripts/rigs/launch-chromium.ts'
 import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
 import { Example } from '../../arena/test/browser.ts'
 
@@ -34,7 +35,7 @@ shareUntilFailure(
     example = await Example.start('hello/src/main.ts', [], { PORT })
     browser = await chromium.launch({
       executablePath: chromiumPath(),
-      args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking'],
+      args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking', DISABLE_FEATURES],
       // Real browsers keep pages for the Back button.
       ignoreDefaultArgs: ['--disable-back-forward-cache'],
     })

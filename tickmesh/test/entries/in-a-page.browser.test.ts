@@ -1,13 +1,15 @@
 // @module-tag long
 import type { Browser } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 import { bundle, importing, PAGE_ENTRIES } from './entries.ts'
 
 let browser: Browser
 beforeAll(async () => {
-  browser = await launchChromium()
+  browser = await launchHeadlessShell()
 })
+// A page that stayed open would keep running its game.
+afterEach(() => Promise.all(browser.contexts().map((context) => context.close())))
 afterAll(() => browser.close())
 
 /** Runs in a page or a worker. Runs the code, and lists what it has started or changed. */
