@@ -1,7 +1,7 @@
 /** The smallest example in Chromium, with two players on two pages. */
 import type { Browser, Page } from 'playwright-core'
 import { expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
 import { Example, keepScreenshot } from '../../arena/test/browser.ts'
 
@@ -30,7 +30,7 @@ const dotsOn = (page: Page): Promise<Dot[]> =>
 shareUntilFailure(
   async () => {
     example = await Example.start('hello/src/main.ts', [], { PORT: '0' })
-    browser = await launchChromium()
+    browser = await launchHeadlessShell()
     pages = [await browser.newPage(), await browser.newPage()]
     for (const page of pages) await page.goto(example.url)
   },

@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib'
 import type { Browser } from 'playwright-core'
 import { build } from 'vite'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 
 interface Bundle {
   readonly code: string
@@ -33,7 +33,7 @@ let page: Bundle
 
 beforeAll(async () => {
   page = await bundle()
-  browser = await launchChromium()
+  browser = await launchHeadlessShell()
 })
 
 afterAll(() => browser?.close())

@@ -6,8 +6,8 @@ import type { Browser } from 'playwright-core'
 import { defineRules } from 'tickmesh'
 import { serve } from 'tickmesh/server'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
-import { chosenRows } from '../../../scripts/rigs/rounds.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
+import { rotating, rounds } from '../../../scripts/rigs/rounds.ts'
 import { cave, town } from './game.ts'
 
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
@@ -19,7 +19,7 @@ let script: string
 beforeAll(async () => {
   const built = await build({ entryPoints: [pathOf('page.ts')], bundle: true, write: false, conditions: ['source'] })
   script = built.outputFiles[0]?.text ?? ''
-  browser = await launchChromium()
+  browser = await launchHeadlessShell()
 })
 afterAll(() => browser.close())
 
@@ -109,7 +109,7 @@ describe.for(VERSIONS)('with %s', (version) => {
   })
 })
 
-describe.for(chosenRows(VERSIONS, (version) => version === 'phaser3'))('with %s', (version) => {
+describe.for(VERSIONS)('joining with %s', { meta: rotating(2) }, (version) => {
   it('a scene that joins follows a travel in a hidden tab, and leaves when it stops, also while it joins', async () => {
     const { page, players, problems, run, step } = await open(version)
     const startTwice = "for (const _ of [1, 2]) phaser.scene.start('Play', { joins: true })"
@@ -126,7 +126,7 @@ describe.for(chosenRows(VERSIONS, (version) => version === 'phaser3'))('with %s'
   })
 })
 
-for (const version of chosenRows(VERSIONS, () => false)) {
+for (const version of VERSIONS.slice(0, rounds(0, VERSIONS.length))) {
   it(`${version} renders while the player is parked, and stays asleep if the game wants that`, async () => {
     const { page, step } = await open(version, { parkAfterMs: 1000 })
     await step("scene('Menu').start('Play', { joins: true })", 'Play render', 'Play plays')

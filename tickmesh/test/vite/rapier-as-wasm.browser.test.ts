@@ -10,8 +10,8 @@ import { fileURLToPath } from 'node:url'
 import type { Browser, Route } from 'playwright-core'
 import { build, defaultClientConditions, type InlineConfig } from 'vite'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
-import { chosenRows } from '../../../scripts/rigs/rounds.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
+import { rotating } from '../../../scripts/rigs/rounds.ts'
 import { servePage } from '../../src/static-page/static-files.ts'
 import { tickmesh } from '../../src/vite/plugin.ts'
 
@@ -57,7 +57,7 @@ async function visit(files: string, host?: (route: Route) => Promise<void>) {
 }
 
 beforeAll(async () => {
-  browser = await launchChromium()
+  browser = await launchHeadlessShell()
   usual = await built({ base: './' })
 })
 afterAll(async () => {
@@ -80,13 +80,10 @@ const FAILURES: [string, (route: Route) => Promise<void>][] = [
   ['sends HTML in place of the WebAssembly', (route) => route.fulfill({ body: '<p>', contentType: 'text/html' })],
   ['is offline, with only scripts cached', (route) => route.abort()],
 ]
-it.each(chosenRows(FAILURES, (_row, at) => at === 0))(
-  'if a host %s, the page warns and starts',
-  async (_name, host) => {
-    const { lines, hasFallback } = await visit(usual, host)
-    expect([hasFallback, lines.join()]).toEqual([true, expect.stringContaining('a larger copy of Rapier')])
-  },
-)
+it.each(FAILURES)('if a host %s, the page warns and starts', { meta: rotating(3) }, async (_name, host) => {
+  const { lines, hasFallback } = await visit(usual, host)
+  expect([hasFallback, lines.join()]).toEqual([true, expect.stringContaining('a larger copy of Rapier')])
+})
 
 const WORKER = "new Worker(new URL('./start.js', import.meta.url), { type: 'module' })"
 const BUILDS: [string, Parameters<typeof built>, string[], number][] = [
@@ -95,6 +92,6 @@ const BUILDS: [string, Parameters<typeof built>, string[], number][] = [
   ['from a build of one script', [{ build: { rollupOptions: { output: { codeSplitting: false } } } }], [], 0],
   ['in a worker', [{ worker: { format: 'es' } }, WORKER], [], 0],
 ]
-it.each(chosenRows(BUILDS, (_row, at) => at === 0))('Rapier starts %s', async (_name, project, wasm, preloads) => {
+it.each(BUILDS)('Rapier starts %s', { meta: rotating() }, async (_name, project, wasm, preloads) => {
   expect(await visit(await built(...project))).toMatchObject({ wasm, preloads, hasFallback: false })
 })
