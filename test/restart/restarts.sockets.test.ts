@@ -9,7 +9,7 @@ import { serve } from 'tickmesh/server'
 import { afterAll, expect, it, onTestFinished } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { freePort } from '../../scripts/rigs/free-ports.ts'
-import { startPostgres } from '../stores/postgres-process.ts'
+import { type PostgresProcess, startPostgres } from '../stores/postgres-process.ts'
 
 const LONG = { tags: ['long'] }
 const TOKEN = 'the-token-of-an-operator-0123456789'
@@ -57,7 +57,7 @@ async function machine(common = {}) {
   }
 }
 
-let postgres
+let postgres: PostgresProcess | undefined
 let databases = 0
 afterAll(() => postgres?.end())
 
