@@ -2,6 +2,7 @@ import { MeshoptDecoder } from 'meshoptimizer'
 import { type LevelMesh, NetError, SeededRandom, solidMesh } from 'tickmesh'
 import { readGltf } from 'tickmesh/gltf'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { collectAdvice } from '../collect-advice.ts'
 import { withDraco, withMeshopt } from './compressed-files.ts'
 import { glbOf, gltfWith } from './small-files.ts'
@@ -67,7 +68,7 @@ it('compressed data with a changed byte gives a valid mesh or an error, and the 
 }, async () => {
   const random = new SeededRandom(1)
   for (const file of [files.Draco, files.meshopt]) {
-    for (let round = 0; round < 20; round++) {
+    for (let round = 0; round < rounds(6, 20); round++) {
       const bytes = Buffer.from(file.bytes)
       bytes[Math.floor(random.next() * bytes.length)] = random.uint32()
       const result = await readGltf(glbOf({ ...file, bytes })).catch((error: unknown) => error as NetError)
