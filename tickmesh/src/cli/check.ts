@@ -1,6 +1,7 @@
 /** `tickmesh check`: says what is wrong with the game of this folder. */
 
 import { readFileSync } from 'node:fs'
+import { setImmediate } from 'node:timers/promises'
 import { styleText } from 'node:util'
 import { checkOptions, serverDefaults } from '@tickmesh/shared/internal'
 import { CapturedFunctionDetector } from '../commands/check/captured-function-detector.ts'
@@ -45,6 +46,8 @@ export async function run(args: readonly string[]): Promise<number> {
     findTypeErrors(root),
     withUnknownOptions('error', () => check(root, seconds, roomOptions, uncaught, editions)),
   ])
+  // Node reports an unhandled rejection only between two turns of the event loop, and a short match needs none.
+  await setImmediate()
   const ofGame = withLateErrors(ofPlay, late.list).map((problem) => findingOf(problem, root))
   const findings = [...withoutRepeats(ofGame), ...ofTypes].sort(errorsFirst)
   const ok = findings.every(({ level }) => level !== 'error')
