@@ -150,7 +150,8 @@ describe('testMatch', () => {
         ...rules,
         async onJoin(room) {
           const [beganMs, tick] = [performance.now(), room.tick]
-          await new Promise((resolve) => setTimeout(resolve, 100))
+          // On a busy machine, a single timer could be due before the match has had its next turn.
+          for (let wait = 0; wait < 10; wait++) await new Promise((resolve) => setTimeout(resolve, 10))
           waited.ms = performance.now() - beganMs
           waited.ticks = room.tick - tick
         },
