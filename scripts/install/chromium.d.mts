@@ -2,5 +2,7 @@
 
 /** Returns the path of a Chromium or Chrome. Throws an error that says what to do if there is none. */
 export function chromiumPath(): string
+/** Returns the path of Chromium's headless shell, if tests should use one. */
+export function headlessShellPath(): string | undefined
 /** Returns the path of a Chromium or Chrome, and installs one first if there is none. */
 export function ensureChromium(): string

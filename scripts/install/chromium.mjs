@@ -68,13 +68,20 @@ export function chromiumPath() {
   return found
 }
 
+/** Returns the path of Chromium's headless shell, unless the machine has none, or `CHROMIUM_PATH` names a browser. */
+export function headlessShellPath() {
+  return process.env.CHROMIUM_PATH ? undefined : candidatesInPath(['chromium-headless-shell']).find(isExecutable)
+}
+
 /**
- * Returns the path of a Chromium on this machine, and installs one first if there is none.
+ * Returns the path of a Chromium on this machine, and installs one first if there is none. The headless shell only
+ * makes tests cheaper, so it may stay missing.
  * @returns {string}
  */
 export function ensureChromium() {
-  if (findChromium() !== undefined) return chromiumPath()
-  installDebianPackages(['chromium'])
+  const lacksShell = !process.env.CHROMIUM_PATH && headlessShellPath() === undefined
+  if (findChromium() === undefined) installDebianPackages(['chromium'])
+  if (lacksShell) installDebianPackages(['chromium-headless-shell'])
   const installed = findChromium()
   if (installed !== undefined) return installed
   throw new Error(`found no Chromium for the browser tests, and could not install one. ${remedy}`)

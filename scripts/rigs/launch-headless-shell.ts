@@ -4,12 +4,12 @@
  * clipboard, the Back button, or iframes of other sites.
  */
 import { type Browser, chromium } from 'playwright-core'
-import { candidatesInPath, isExecutable } from '../install/programs.mjs'
+import { headlessShellPath } from '../install/chromium.mjs'
 import { launchChromium } from './launch-chromium.ts'
 
 /** Starts the whole browser if the machine has no shell, or if `CHROMIUM_PATH` names a browser. */
 export function launchHeadlessShell(...more: readonly string[]): Promise<Browser> {
-  const executablePath = candidatesInPath(['chromium-headless-shell']).find(isExecutable)
-  if (executablePath === undefined || process.env.CHROMIUM_PATH) return launchChromium(...more)
+  const executablePath = headlessShellPath()
+  if (executablePath === undefined) return launchChromium(...more)
   return chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-gpu', '--disable-quic', ...more] })
 }
