@@ -2,6 +2,7 @@
 /** Tests the latency bench on virtual time, where the true delays are known. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import { ProgressMeter } from '../../tickmesh/src/commands/bench/progress-meter.ts'
 import type { Condition } from '../../tickmesh/src/traces/network-conditions.ts'
 import { percentile } from '../src/figures.ts'
@@ -30,22 +31,26 @@ describe('a press on virtual time', () => {
     { rttMs: 40, jitterMs: 50, lossPct: 5, link: 'ordered' },
     { rttMs: 200, jitterMs: 0, lossPct: 10, link: 'ordered' },
   ]
-  it.each(conditions)('has stages that add up to the time until another screen shows it: %o', async (condition) => {
-    const records = await playVirtual(condition, PLAN)
-    const shown = shownOf(records)
-    expect(shown.length).toBeGreaterThan(150)
-    expect(records.length - shown.length).toBeLessThan(0.1 * records.length)
-    for (const record of shown) {
-      const stages = stagesOf(record)
-      for (const stage of stages) expect(stage).toBeGreaterThanOrEqual(0)
-      const sum = stages.reduce((total, stage) => total + stage, 0)
-      expect(Math.abs(sum - (record.shownMs - record.pressedMs))).toBeLessThan(EXACT_MS)
-      expect(stageOf(record, 'uplink')).toBeGreaterThanOrEqual(condition.rttMs / 2 - EXACT_MS)
-      expect(stageOf(record, 'downlink')).toBeGreaterThanOrEqual(condition.rttMs / 2 - EXACT_MS)
-      expect(stageOf(record, 'display')).toBeLessThanOrEqual(FRAME_MS + EXACT_MS)
-      expect(record.usableTick).toBeGreaterThanOrEqual(record.tick)
-    }
-  })
+  it.each(conditions)(
+    'has stages that add up to the time until another screen shows it: %o',
+    { meta: rotating() },
+    async (condition) => {
+      const records = await playVirtual(condition, PLAN)
+      const shown = shownOf(records)
+      expect(shown.length).toBeGreaterThan(150)
+      expect(records.length - shown.length).toBeLessThan(0.1 * records.length)
+      for (const record of shown) {
+        const stages = stagesOf(record)
+        for (const stage of stages) expect(stage).toBeGreaterThanOrEqual(0)
+        const sum = stages.reduce((total, stage) => total + stage, 0)
+        expect(Math.abs(sum - (record.shownMs - record.pressedMs))).toBeLessThan(EXACT_MS)
+        expect(stageOf(record, 'uplink')).toBeGreaterThanOrEqual(condition.rttMs / 2 - EXACT_MS)
+        expect(stageOf(record, 'downlink')).toBeGreaterThanOrEqual(condition.rttMs / 2 - EXACT_MS)
+        expect(stageOf(record, 'display')).toBeLessThanOrEqual(FRAME_MS + EXACT_MS)
+        expect(record.usableTick).toBeGreaterThanOrEqual(record.tick)
+      }
+    },
+  )
 
   it('has exactly the configured network delays on a clean network', async () => {
     const shown = shownOf(await playVirtual(CLEAN, PLAN))

@@ -23,9 +23,13 @@ export function dealt(names: readonly string[], turns: number): number[][] {
   return groups.map(({ rows }) => rows)
 }
 
-/** Any other text than a commit also selects rows, so a copy without Git always gets the same ones. */
+/**
+ * Returns the last commit that changed more than docs and recorded times, so that those do not change the rows that
+ * were tried. Any other text than a commit also selects rows, so a copy without Git always gets the same ones.
+ */
 export function commitOf(root: string, revision = 'HEAD'): string {
-  const { status, stdout } = spawnSync('git', ['rev-parse', '--verify', revision], { cwd: root, encoding: 'utf8' })
+  const args = ['rev-list', '-1', revision, '--', '.', ':!*.md', ':!*.tsv']
+  const { status, stdout } = spawnSync('git', args, { cwd: root, encoding: 'utf8' })
   return status === 0 ? stdout.trim() : revision
 }
 

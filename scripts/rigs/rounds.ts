@@ -1,14 +1,15 @@
+import type { TaskMeta } from 'vitest'
+
 /** Returns how many cases a test tries: `rounds(2, 8)` is 2 in `npm test` and `test:long`, and 8 in `npm run prove`. */
 export function rounds(quick: number, full: number): number {
   return process.env.FULL_ROUNDS === 'yes' ? full : quick
 }
 
-/**
- * Returns the rows of a matrix that a test tries: the chosen ones in `npm test` and in CI, and all in `npm run prove`.
- * Choose rows that together reach all the code that the whole matrix reaches.
- */
-export function chosenRows<Row>(rows: readonly Row[], isChosen: (row: Row, at: number) => boolean): Row[] {
-  return rows.filter((row, at) => process.env.FULL_ROUNDS === 'yes' || isChosen(row, at))
+declare module 'vitest' {
+  interface TaskMeta {
+    matrix?: number
+    turns?: number
+  }
 }
 
 let matrices = 0
@@ -17,7 +18,7 @@ let matrices = 0
  * Returns the `meta` of a matrix: `it.each(ROWS)('…', { meta: rotating() }, …)`. The tests or suites that get the same
  * value are its rows. One in `turns` runs at each commit, and all run in `npm run prove`.
  */
-export function rotating(turns = 4): { matrix: number; turns: number } {
+export function rotating(turns = 4): TaskMeta {
   return { matrix: ++matrices, turns }
 }
 

@@ -1,13 +1,10 @@
-/** Vitest's runner, with two additions: it rotates the rows of matrices, and notes the CPU time of each file. */
+/** Vitest's runner, with two additions: it rotates the rows that `rotating` of rounds.ts marks, and notes the CPU time of each file. */
 import { type RunnerTask, type RunnerTestFile, type RunnerTestSuite, TestRunner } from 'vitest'
 import { cpuSeconds } from './cpu-time.ts'
 import { FAILED_ROWS, readFailedRows, rowsInTurn } from './rotation.ts'
 
 declare module 'vitest' {
   interface TaskMeta {
-    /** See `rotating` in rounds.ts. */
-    matrix?: number
-    turns?: number
     /** This row runs at another commit. */
     isLeftOut?: boolean
     /** Of a file: its rows that failed, as lines of the list. */

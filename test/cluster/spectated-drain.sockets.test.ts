@@ -5,6 +5,7 @@ import { type Rules, serve } from '@tickmesh/server'
 import { defineGame, int } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 import { afterEach, expect, it } from 'vitest'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 
 const game = defineGame({
   id: 'show',
@@ -22,6 +23,7 @@ afterEach(async () => {
 
 it.each(['redirect', 'proxy'] as const)(
   'the spectator gets the broadcast of each tick once, with ingress "%s"',
+  { meta: rotating(2), timeout: 60_000 },
   async (ingress) => {
     const start = async (name: string, more: object) => {
       const keys = [Buffer.alloc(32, 7).toString('base64')]
@@ -47,5 +49,4 @@ it.each(['redirect', 'proxy'] as const)(
     await expect.poll(() => seen.at(-1), { timeout: 20_000 }).toBeGreaterThan(tick)
     expect(seen).toEqual(seen.map((_, at) => (seen[0] ?? 0) + at))
   },
-  60_000,
 )

@@ -10,6 +10,7 @@ import { afterEach, expect, it } from 'vitest'
 import { readShardSettings } from '../../examples/arena/src/shard-settings.ts'
 import { freePort } from '../../scripts/rigs/free-ports.ts'
 import { endingsInBackground } from '../../scripts/rigs/in-background.ts'
+import { rotating } from '../../scripts/rigs/rounds.ts'
 import { makeWalkers, type Walkers, walkerRules, walkers } from '../../server/test/test-game.ts'
 import { RoundRobin } from './round-robin.ts'
 
@@ -83,23 +84,27 @@ async function recipe(): Promise<(n: number, url: string) => ServeOptions> {
 it.each([
   ['started by the recipe for Kubernetes', recipe],
   ['that redirect players', () => localShards('redirect')],
-] as const)("shards behind one address, %s, let players into each other's rooms", async (_, options) => {
-  const { url, all } = await behindOneAddress([walkers, walkers, walkers], await options())
-  // Which shard runs a room depends on its name.
-  for (let n = 0; all.some(({ rooms }) => rooms.size === 0); n++)
-    await all[0]?.cluster?.create({ id: `room-${n}`, attributes: { mode: 'duel' } })
-  for (const { rooms } of all) {
-    const [room = ''] = rooms.keys()
-    const players: Room<Walkers>[] = []
-    for (let n = 0; n < 3; n++) players.push(await join(walkers, url, { room, sample: () => ({ move: 1 }) }))
-    expect(players.map(({ seat }) => seat)).toEqual([1, 2, 3])
-    const [any] = players
-    const everybodyWalks = () => [...(any?.debug.server.walker ?? [])].filter(({ x }) => x > 0).length === 3
-    await expect.poll(everybodyWalks, { timeout: 10_000 }).toBe(true)
-  }
-  const place = await (await lobby(walkers, url)).create()
-  expect((await join(walkers, place)).seat).toBe(1)
-})
+] as const)(
+  "shards behind one address, %s, let players into each other's rooms",
+  { meta: rotating(2) },
+  async (_, options) => {
+    const { url, all } = await behindOneAddress([walkers, walkers, walkers], await options())
+    // Which shard runs a room depends on its name.
+    for (let n = 0; all.some(({ rooms }) => rooms.size === 0); n++)
+      await all[0]?.cluster?.create({ id: `room-${n}`, attributes: { mode: 'duel' } })
+    for (const { rooms } of all) {
+      const [room = ''] = rooms.keys()
+      const players: Room<Walkers>[] = []
+      for (let n = 0; n < 3; n++) players.push(await join(walkers, url, { room, sample: () => ({ move: 1 }) }))
+      expect(players.map(({ seat }) => seat)).toEqual([1, 2, 3])
+      const [any] = players
+      const everybodyWalks = () => [...(any?.debug.server.walker ?? [])].filter(({ x }) => x > 0).length === 3
+      await expect.poll(everybodyWalks, { timeout: 10_000 }).toBe(true)
+    }
+    const place = await (await lobby(walkers, url)).create()
+    expect((await join(walkers, place)).seat).toBe(1)
+  },
+)
 
 it('during a deployment, pages of both builds create rooms and play, whichever shard they reach', async () => {
   const newer = makeWalkers(undefined, { tickRate: 30, snapshotRate: 10 })

@@ -19,7 +19,7 @@ const anything = {
 } as const
 
 describe('a simulated cluster', () => {
-  // In CI, `npm run simulate` proves this with twenty seeds.
+  // In CI, `npm run simulate` proves this with other seeds.
   it.each([1, 2, 3].slice(0, rounds(0, 3)))(
     'keeps all invariants during faults, and recovers afterwards: seed %i',
     async (seed) => {

@@ -3,6 +3,7 @@
 import type { Browser, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
 import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
+import { rotating } from '../../../scripts/rigs/rounds.ts'
 import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
 import { skipWebGl } from '../../../scripts/rigs/skip-webgl.ts'
 import { playerColor } from '../src/page/palette.ts'
@@ -243,21 +244,25 @@ describe('the arena in Chromium', () => {
   it.each([
     ['a canvas', 'without a GPU', ''],
     ['WebGL', 'with a GPU', PRETEND_GPU],
-  ])("draws a fighter in its player's colour with %s on a machine %s", async (expected, _machine, script) => {
-    await bob.addInitScript({ content: script })
-    await bob.goto(example.url)
-    await waitForFighters(bob, ['Bob'])
-    // The gun must not cover the left side.
-    await bob.mouse.move(799, 300)
-    const { renderer, rgb } = await drawnBody(bob, 'Bob')
-    expect(renderer).toBe(expected)
-    const scores = await bob.evaluate(() => window.__arena.scores())
-    const color = playerColor(scores.find(({ name }) => name === 'Bob')?.color ?? Number.NaN)
-    // The body is shaded, so only the proportions of red, green and blue are compared.
-    const proportions = (channels: number[]) => channels.map((channel) => channel / Math.hypot(...channels))
-    const wanted = proportions([color >> 16, (color >> 8) & 255, color & 255])
-    for (const [i, drawn] of proportions(rgb).entries()) expect(Math.abs(drawn - (wanted[i] ?? 0))).toBeLessThan(0.1)
-  })
+  ])(
+    "draws a fighter in its player's colour with %s on a machine %s",
+    { meta: rotating(3) },
+    async (expected, _machine, script) => {
+      await bob.addInitScript({ content: script })
+      await bob.goto(example.url)
+      await waitForFighters(bob, ['Bob'])
+      // The gun must not cover the left side.
+      await bob.mouse.move(799, 300)
+      const { renderer, rgb } = await drawnBody(bob, 'Bob')
+      expect(renderer).toBe(expected)
+      const scores = await bob.evaluate(() => window.__arena.scores())
+      const color = playerColor(scores.find(({ name }) => name === 'Bob')?.color ?? Number.NaN)
+      // The body is shaded, so only the proportions of red, green and blue are compared.
+      const proportions = (channels: number[]) => channels.map((channel) => channel / Math.hypot(...channels))
+      const wanted = proportions([color >> 16, (color >> 8) & 255, color & 255])
+      for (const [i, drawn] of proportions(rgb).entries()) expect(Math.abs(drawn - (wanted[i] ?? 0))).toBeLessThan(0.1)
+    },
+  )
 
   it('fills a large window with a smaller canvas on a machine without a GPU', async () => {
     await ada.setViewportSize({ width: 1920, height: 1080 })

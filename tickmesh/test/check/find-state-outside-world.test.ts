@@ -1,6 +1,7 @@
 // @module-tag long
 import { axis2, defineGame, defineRules, fixed, int, level, type Rules, type Shape, type ShapeOf } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
+import { rotating } from '../../../scripts/rigs/rounds.ts'
 import { type CheckedGame, type CheckOptions, checkGame, checkWithCopies } from '../../src/testing/check/check-game.ts'
 
 /** Stands for the variables of a game's module. */
@@ -75,7 +76,7 @@ const SETTERS: Record<string, (module: Module) => Partial<WalkRules>> = {
 describe('a variable of a module that a motion reads', () => {
   const found = expect.objectContaining({ level: 'error', code: 'MODULE_STATE', where: 'entities.hero.x' })
 
-  it.each(Object.entries(SETTERS))('is found if it is set by %s', async (_, rulesIn) => {
+  it.each(Object.entries(SETTERS))('is found if it is set by %s', { meta: rotating(3) }, async (_, rulesIn) => {
     expect(await checkCopies(walkWith(rulesIn))).toContainEqual(found)
     expect(await checkGame(walkWith(rulesIn)(), { seconds: 3 })).toContainEqual(found)
   })

@@ -6,9 +6,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll } from 'vitest'
-import { PACKAGES } from '../../../scripts/loader/build-inputs.mjs'
 
 const REPOSITORY = fileURLToPath(new URL('../../../', import.meta.url))
+const PACKAGES = ['shared', 'server', 'client-sdk', 'tickmesh']
 
 function write(path: string, text: string): void {
   mkdirSync(dirname(path), { recursive: true })

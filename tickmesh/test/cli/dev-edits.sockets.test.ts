@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'tickmesh/client'
 import { expect, it, onTestFailed, onTestFinished, vi } from 'vitest'
+import { rotating } from '../../../scripts/rigs/rounds.ts'
 import { SampleProject } from './sample-project.ts'
 import { game } from './vault-game/src/game.ts'
 
@@ -28,6 +29,7 @@ async function develop(variables: Record<string, string>, ...flags: string[]) {
 
 it.each(['data/tickmesh.db', 'memory'])(
   'a match that saves in %s continues through edits and errors',
+  { meta: rotating(2) },
   async (where) => {
     const { project, dev, enter } = await develop({ TICKMESH_DATABASE: where })
     const ann = await enter()

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 import { testMatch } from '../../src/testing/index.ts'
-import { game, rules } from './sample-game/src/game.ts'
 import { prebundle } from './prebundle.ts'
+import { game, rules } from './sample-game/src/game.ts'
 import { SampleProject } from './sample-project.ts'
 
 const PATIENCE = { timeout: 60_000 }

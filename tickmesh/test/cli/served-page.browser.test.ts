@@ -4,7 +4,7 @@ import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
-import { rounds } from '../../../scripts/rigs/rounds.ts'
+import { rotating, rounds } from '../../../scripts/rigs/rounds.ts'
 import { prebundle } from './prebundle.ts'
 import { SampleProject } from './sample-project.ts'
 
@@ -52,7 +52,7 @@ describe.each(['dev', 'start'])('under tickmesh %s', (command) => {
     // The first case has an ordinary page, too, and the second has a link.
     { what: 'an ordinary page plays behind a link', base: './', path: '/room/final', page: '', expected: ORDINARY },
   ]
-  it.each(cases.slice(0, rounds(2, 3)))('$what', async ({ base, path, page, expected }) => {
+  it.each(cases.slice(0, rounds(2, 3)))('$what', { meta: rotating(2) }, async ({ base, path, page, expected }) => {
     const project = new SampleProject()
     onTestFinished(() => project.remove())
     const file = (name: string) => join(project.folder, name)

@@ -7,6 +7,7 @@ import { expect, it, onTestFailed, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import { parseDockerfile } from '../../../scripts/rigs/carried-out-dockerfile.ts'
 import { freePortsInARow } from '../../../scripts/rigs/free-ports.ts'
+import { rotating } from '../../../scripts/rigs/rounds.ts'
 import { game } from '../cli/sample-game/src/game.ts'
 import type { SampleProject } from '../cli/sample-project.ts'
 import { builtProject } from '../supervisor/machine-rig.ts'
@@ -61,6 +62,7 @@ it.each([
   ['3', 'data/real.db', 'data/real.db'],
 ])(
   'with %s cores and the database %s, it saves in %s, plays by WebRTC, and opens the console',
+  { meta: rotating(2) },
   async (CORES, TICKMESH_DATABASE, file) => {
     const project = await deployed()
     const { command, page } = await start(project, { CORES, TICKMESH_DATABASE })

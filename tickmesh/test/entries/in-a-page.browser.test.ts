@@ -2,6 +2,7 @@
 import type { Browser } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
+import { rotating } from '../../../scripts/rigs/rounds.ts'
 import { bundle, importing, PAGE_ENTRIES } from './entries.ts'
 
 let browser: Browser
@@ -58,11 +59,15 @@ const falling = (dimensions: number, kind: string) => `
 it.each([
   [2, 'circle'],
   [3, 'sphere'],
-])('a classic script with bodies in %dD plays, and code that does not wait is told to', async (dimensions, kind) => {
-  const page = await browser.newPage()
-  await page.addScriptTag({ content: (await bundle(falling(dimensions, kind))).code })
-  expect(await page.evaluate('result')).toEqual([expect.stringContaining('await physicsReady()'), true, 'fell'])
-})
+])(
+  'a classic script with bodies in %dD plays, and code that does not wait is told to',
+  { meta: rotating(2) },
+  async (dimensions, kind) => {
+    const page = await browser.newPage()
+    await page.addScriptTag({ content: (await bundle(falling(dimensions, kind))).code })
+    expect(await page.evaluate('result')).toEqual([expect.stringContaining('await physicsReady()'), true, 'fell'])
+  },
+)
 
 it('a page can test a game with bodies before Rapier has loaded', async () => {
   const { code } = await bundle(`
