@@ -11,7 +11,7 @@
  */
 import { execFileSync } from 'node:child_process'
 import { ensureServers } from '../../../scripts/install/servers.mjs'
-import { nodeOf } from '../../../tickmesh/test/package/other-node.ts'
+import { nodeOf } from '../../../scripts/rigs/other-node.ts'
 import { option, readOptions } from '../options.ts'
 import { machineText } from '../peers/markdown-table.ts'
 import { problemText } from '../problem-text.ts'

@@ -5,8 +5,8 @@
 import { cp, mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { nodeOf } from '../../../scripts/rigs/other-node.ts'
 import { run } from './commands.ts'
-import { nodeOf } from './other-node.ts'
 import { PackedPackage } from './packed-package.ts'
 
 const SLOW = 300_000
