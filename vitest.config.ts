@@ -25,6 +25,8 @@ process.env[process.platform === 'win32' ? 'TEMP' : 'TMPDIR'] = realpathSync.nat
 
 // Tests build many games, and the best quality takes seconds for each.
 process.env.BROTLI_QUALITY ??= '1'
+// The compiler is a Go program, and would spend much of its time on collecting garbage.
+process.env.GOGC ??= '400'
 
 const cores = availableParallelism()
 const CORES_PER_CLUSTER = 2

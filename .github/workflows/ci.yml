@@ -17,7 +17,7 @@ jobs:
   test:
     # This image has Chrome. `.ci/run` unpacks the other programs that tests need, which takes no root rights.
     runs-on: ubuntu-24.04
-    timeout-minutes: 75
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
         with:
@@ -29,10 +29,6 @@ jobs:
           # The version in the images of `tickmesh deploy`.
           node-version: 24
           cache: npm
-          # A test runs `npm run docs`, which has packages of its own.
-          cache-dependency-path: |
-            package-lock.json
-            docs/package-lock.json
       - name: Install the npm that package.json names
         run: npm install --global "$(node --print 'require("./package.json").packageManager')"
       - run: .ci/run
