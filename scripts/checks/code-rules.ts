@@ -8,6 +8,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { lockViolations } from '../package/lock-file.ts'
 import { packageFieldProblems } from '../package/package-fields.ts'
+import { readTimes } from '../prove/recorded-times.ts'
+import { readSources } from '../rigs/test-files.ts'
 import { outdatedWalks, unknownTypes } from './architecture-walks.ts'
 import { switchedBehaviour } from './build-switches.ts'
 import { overBudget } from './doc-budgets.ts'
@@ -17,6 +19,7 @@ import { largeFiles, largeTypes } from './large-parts.ts'
 import { importsAgainstTheOrder } from './layers.ts'
 import { publicNameProblems } from './public-names.ts'
 import type { SourceFile } from './source-file.ts'
+import { overTimeBudget } from './test-budgets.ts'
 
 interface Rule {
   readonly name: string
@@ -154,6 +157,10 @@ const rules: readonly Rule[] = [
   { name: 'ARCHITECTURE.md names types that exist', check: unknownTypes },
   { name: 'links in the docs lead somewhere', check: (files) => brokenLinks(root, files) },
   { name: 'the README and the docs keep their budgets', check: overBudget },
+  {
+    name: '`npm test` and `.ci/run` keep their budgets, by the recorded times',
+    check: () => overTimeBudget(readSources(root), readTimes(root)),
+  },
   {
     name: 'the root package has the entries and dependencies of the packages in it',
     check: () => packageFieldProblems(root),

@@ -10,7 +10,7 @@ import { runLanes } from './lanes.ts'
 import { installProgramsFor } from './needed-programs.ts'
 import { isForVitest, readOptions } from './options.ts'
 import { filesWith, restOf, searchesOf, tenthOf, withMoreInProve } from './plan.ts'
-import { recordTimes } from './record.ts'
+import { recordTimes, scaleOf } from './record.ts'
 import { type Part, readTimes } from './recorded-times.ts'
 import { type FileResult, OUTPUT_FOLDER, Results } from './results.ts'
 
@@ -115,12 +115,14 @@ async function prove(files: readonly TestFile[], part: Part, { names, fresh, fai
 
 /** Measures each part of the files in turn. The last part takes hours, so it continues where it was stopped. */
 async function record(options: Options): Promise<void> {
+  if (process.platform !== 'linux') throw new Error('--record needs Linux, to count the CPU time of child processes.')
+  const scale = scaleOf()
   for (const part of ['quick', 'long'] as const) {
     const files = named(filesWith(part, sources), options.names)
-    if (files.length > 0) print(recordTimes(root, sources, part, await run(files, MODES[part])))
+    if (files.length > 0) print(recordTimes(root, sources, part, await run(files, MODES[part]), scale))
   }
   const files = options.ci === undefined ? named(withMoreInProve(sources), options.names) : []
-  if (files.length > 0) print(recordTimes(root, sources, 'prove', await prove(files, 'prove', options)))
+  if (files.length > 0) print(recordTimes(root, sources, 'prove', await prove(files, 'prove', options), scale))
 }
 
 /** Tries one seed after another, until a test fails or the time is up. A given seed is tried once. */

@@ -5,26 +5,29 @@ import { type FileTimes, linesOf, PARTS, type Part, readTimes, TIMES_FILE, write
 import type { FileResult } from './results.ts'
 
 /** What `referenceMs` returns on the slow cores of the budgets: a Xeon at 2.0 GHz, with Node 20. */
-const REFERENCE_MS = 100
+const REFERENCE_MS = 77
 /** Two measurements on one machine can differ by this factor. */
 const NOISE = 1.3
 
-/** The CPU time of a fixed piece of work. The best of several tries is the least disturbed. */
-export function referenceMs(): number {
+/** The CPU time of a fixed piece of work, without compiler or garbage collector. The best of several tries is the least disturbed. */
+function referenceMs(): number {
   const tries = Array.from({ length: 9 }, () => {
+    const values = Float64Array.from({ length: 500_000 }, (_, at) => Math.sin(at))
     const before = process.cpuUsage()
-    const values = Array.from({ length: 60_000 }, (_, at) => ({ id: `id ${(at * 7919) % 60_013}`, at }))
-    JSON.parse(JSON.stringify(values.sort((a, b) => (a.id < b.id ? -1 : 1))))
+    values.sort()
     const { user, system } = process.cpuUsage(before)
     return (user + system) / 1000
   })
   return Math.min(...tries)
 }
 
-/** Without this factor, figures from a fast machine would make room in the budget that CI does not have. */
-export function scaleOf(measuredMs: number): number {
-  const scale = REFERENCE_MS / measuredMs
-  return scale > NOISE || scale < 1 / NOISE ? scale : 1
+/**
+ * Returns the factor for the CPU times of a machine, by how long it takes for the reference. Without it, figures from a
+ * fast machine would make room in the budget that CI does not have. A machine that seems slow may only be busy, so its
+ * figures stay as they are.
+ */
+export function scaleOf(slowness = referenceMs() / REFERENCE_MS): number {
+  return slowness < 1 / NOISE ? 1 / slowness : 1
 }
 
 /** Drops the figures of files and parts that no longer exist. */
@@ -39,10 +42,14 @@ function stillValid(times: ReadonlyMap<string, FileTimes>, sources: Sources): Ma
 }
 
 /** Returns a line for the terminal. A file that failed keeps its figures, because it may have ended early. */
-export function recordTimes(root: string, sources: Sources, part: Part, results: readonly FileResult[]): string {
-  if (process.platform !== 'linux') throw new Error('--record needs Linux, to count the CPU time of child processes.')
+export function recordTimes(
+  root: string,
+  sources: Sources,
+  part: Part,
+  results: readonly FileResult[],
+  scale: number,
+): string {
   const times = stillValid(readTimes(root), sources)
-  const scale = scaleOf(referenceMs())
   const passed = results.filter(({ failures }) => failures.length === 0)
   for (const { path, seconds, cpuSeconds = 0 } of passed) {
     const lines = linesOf(sources.get(path) ?? '')
