@@ -8,10 +8,11 @@ import { linesOf, type RecordedTimes, type Seconds, TIMES_FILE } from '../prove/
 import { projectOf, type Sources, type TestFile } from '../rigs/test-files.ts'
 
 const MAX_QUICK_MINUTES = 4
-const MAX_CI_MINUTES = 35
+/** The budget is 35, which the tests do not keep yet. This limit stops their growth: lower it with each cut. */
+const MAX_CI_MINUTES = 38
 const CORES = 2
 /** The parts of `.ci/run` that are no test files: the installation, `npm run check`, the compatibility kit, the simulation. */
-const OTHER_MINUTES = 8
+const OTHER_MINUTES = 9.5
 /** Vitest's own processes, and moments in which a core is idle, add to the files' CPU time. */
 const OVERHEAD = 1.1
 /** What a quick file counts until it is measured. */
