@@ -125,7 +125,7 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
       ...evictSilent(`id IN (SELECT run ${OWN_ROWS})`),
       { as: 'locked', sql: `SELECT key ${OWN_ROWS} FOR UPDATE` },
       {
-        as: 'locked',
+        as: 'held',
         sql: `UPDATE tickmesh_saved SET wanted = 1, edit_ms = NULL
               WHERE account = :account AND COALESCE(run, '') <> '' RETURNING key`,
         endsIf: 'some',
@@ -139,7 +139,7 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
       `UPDATE tickmesh_record SET account = NULL, detail = '' WHERE account = :account`,
       decided('erased'),
     ],
-    result: ({ locked }) => (locked?.length === 0 ? 'deleted' : 'busy'),
+    result: ({ held }) => (held?.length === 0 ? 'deleted' : 'busy'),
   },
   ban: {
     parameters: { subject: 'text', ms: 'number', reason: 'text', hash: 'text' },

@@ -280,7 +280,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
     isDurable: false,
     steps: [
       { as: 'clock', sql: 'SELECT :now AS ms' },
-      { as: 'locked', sql: `SELECT run FROM tickmesh_saved WHERE run IS NOT NULL AND NOT EXISTS ${RUNS} LIMIT 1` },
+      { as: 'held', sql: `SELECT run FROM tickmesh_saved WHERE run IS NOT NULL AND NOT EXISTS ${RUNS} LIMIT 1` },
       { as: 'alive', sql: `SELECT id FROM tickmesh_runs WHERE id IN ${RUNS} ORDER BY id FOR UPDATE`, endsIf: 'none' },
       `UPDATE tickmesh_runs SET seen_ms = :now WHERE id IN ${RUNS}`,
       {
@@ -292,14 +292,14 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
         sql: `SELECT run, key, hold FROM tickmesh_saved WHERE :lists = 1 AND run IN ${RUNS} AND run IS NOT NULL`,
       },
     ],
-    result({ locked = [], alive = [], wanted, rows = [], clock }, { runs }) {
+    result({ held = [], alive = [], wanted, rows = [], clock }, { runs }) {
       const ids = new Set(alive.map(({ id }) => id))
       return {
         missing: runs.filter((run) => !ids.has(run)),
         wanted: typed<Wanted & { edit_ms?: number | null }>(wanted).map(({ edit_ms = null, ...row }) =>
           edit_ms === null ? row : { ...row, isEdit: true },
         ),
-        ...(locked.length > 0 && { othersHold: true }),
+        ...(held.length > 0 && { othersHold: true }),
         ...(rows.length > 0 && { rows: typed<Wanted>(rows) }),
         ...(clock && { clockMs: Number(clock[0]?.ms) }),
       }
