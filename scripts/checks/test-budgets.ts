@@ -37,7 +37,7 @@ function measured(part: 'quick' | 'long', sources: Sources, times: RecordedTimes
 }
 
 /** The long tests run in two lanes side by side, so either the cores or the lane in real time set their duration. */
-export function estimate(sources: Sources, times: RecordedTimes) {
+function estimate(sources: Sources, times: RecordedTimes) {
   const [quick, long] = [measured('quick', sources, times), measured('long', sources, times)]
   const [quickMinutes, laneMinutes] = [computingMinutes(quick), sum(long.map(laneSeconds)) / 60]
   const ciMinutes = OTHER_MINUTES + quickMinutes + Math.max(computingMinutes(long), laneMinutes)

@@ -79,9 +79,9 @@ export function headlessShellPath() {
  * @returns {string}
  */
 export function ensureChromium() {
-  const lacksShell = !process.env.CHROMIUM_PATH && headlessShellPath() === undefined
-  if (findChromium() === undefined) installDebianPackages(['chromium'])
-  if (lacksShell) installDebianPackages(['chromium-headless-shell'])
+  if (findChromium() === undefined) installDebianPackages(['chromium', 'chromium-headless-shell'])
+  else if (!process.env.CHROMIUM_PATH && headlessShellPath() === undefined)
+    installDebianPackages(['chromium-headless-shell'])
   const installed = findChromium()
   if (installed !== undefined) return installed
   throw new Error(`found no Chromium for the browser tests, and could not install one. ${remedy}`)

@@ -17,7 +17,7 @@ export function initialize(given) {
 }
 
 /**
- * By the root of each checkout, because a test may load an earlier release beside this one.
+ * Maps the root of a checkout to its build. There can be several, because a test may also load an earlier release.
  * @type {Map<string, ReturnType<typeof readBuild>>}
  */
 const builds = new Map()

@@ -17,8 +17,11 @@ import { OUTPUT_FOLDER } from './results.ts'
 const NICENESS = { sockets: 0, browser: 0, computing: 5, virtual: 5, alone: 0 }
 /** These measure ticks or delays in real time, or allow no missed probe, so they run after all others. */
 const ALONE = /\/(hostile|latency|overload|rooms|press-to-frame|failover|processes|serf|rolling-restart)\.\w+\.prove\./
-/** These depend on Node 20: on what it allocates and collects, or on the native code of uWebSockets.js. */
-const ON_OWN_NODE = /\/(closing-rooms|garbage|loading-uws|soak-objects)\.test\./
+/**
+ * The allocation limits and the native code of uWebSockets.js are for Node 20. On Node 24, `closing-rooms` has once found
+ * a room that was not collected, for an unknown reason.
+ */
+const ON_OWN_NODE = /\/(closing-rooms|garbage|loading-uws)\.test\./
 /** The version in the images of `tickmesh deploy`. It simulates a match in less CPU time than Node 20. */
 const FAST_NODE = 24
 

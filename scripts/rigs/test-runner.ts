@@ -7,7 +7,7 @@ declare module 'vitest' {
   interface TaskMeta {
     /** This row runs at another commit. */
     isLeftOut?: boolean
-    /** Of a file: its rows that failed, as lines of the list. */
+    /** The rows of this file that failed, in the format of failed-rows.txt. */
     failedRows?: string[]
     cpuSeconds?: number | undefined
   }
@@ -42,7 +42,7 @@ function rotate(file: RunnerTestFile, commit: string, failed: readonly string[])
   }
 }
 
-/** A row that was renamed would silently go back into the rotation. */
+/** Fails a file if failed-rows.txt names a row that it lacks. Otherwise a renamed row would silently rotate again. */
 function checkListed(file: RunnerTestFile, failed: readonly string[]): void {
   const rows = rowsOf(file).map(lineOf)
   const stale = failed.find((line) => line.startsWith(`${file.name} > `) && !rows.includes(line))

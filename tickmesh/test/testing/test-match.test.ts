@@ -150,8 +150,7 @@ describe('testMatch', () => {
         ...rules,
         async onJoin(room) {
           const [beganMs, tick] = [performance.now(), room.tick]
-          // On a busy machine, a single timer could be due before the match has had its next turn.
-          for (let wait = 0; wait < 10; wait++) await new Promise((resolve) => setTimeout(resolve, 10))
+          await vi.waitUntil(() => room.tick > tick + 2, { timeout: 10_000, interval: 10 })
           waited.ms = performance.now() - beganMs
           waited.ticks = room.tick - tick
         },
