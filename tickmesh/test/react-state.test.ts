@@ -144,8 +144,15 @@ const Row = memo(({ player }: { readonly player: RoomPlayer<Cards['playerAttribu
   return null
 })
 
+/** React renders a suspended tree in slices, and may start over. Only an effect shows that it has finished. */
+let shownNames: string[] = []
+
 function List() {
-  return [...use(Players).values()].map((player) => createElement(Row, { key: player.seat, player }))
+  const players = [...use(Players).values()]
+  useEffect(() => {
+    shownNames = players.map(({ attributes }) => attributes.name)
+  })
+  return players.map((player) => createElement(Row, { key: player.seat, player }))
 }
 
 function Match({ joined }: { readonly joined: Promise<Room<Cards>> }) {
@@ -157,7 +164,8 @@ function Match({ joined }: { readonly joined: Promise<Room<Cards>> }) {
 describe('a page with a context, Suspense and a list of memo components', () => {
   it('draws only the player who has changed', async () => {
     show(createElement(Suspense, { fallback: null }, createElement(Match, { joined: server.join() })))
-    await soon(() => [...new Set(drawn)]).toEqual(['1: 0', '2: 0', '3: 0'])
+    await soon(() => shownNames).toEqual(['p1', 'p2', 'p3'])
+    expect([...new Set(drawn)]).toEqual(['1: 0', '2: 0', '3: 0'])
     drawn.length = 0
     other.send('win')
     // StrictMode renders each component twice.
