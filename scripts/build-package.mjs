@@ -31,11 +31,14 @@ function isPlainInstall() {
   return asDependency === undefined && (command === 'install' || command === 'ci')
 }
 
-/** @param {string} folder */
+/**
+ * `npm run check` has checked the types, which takes most of the compiler's time.
+ * @param {string} folder
+ */
 function compile(folder) {
   const tsc = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin', 'tsc')
   rmSync(join(root, folder, 'dist'), { recursive: true, force: true })
-  const { status } = spawnSync(process.execPath, [tsc, '-p', 'tsconfig.build.json'], {
+  const { status } = spawnSync(process.execPath, [tsc, '-p', 'tsconfig.build.json', '--noCheck'], {
     cwd: join(root, folder),
     stdio: ['ignore', 'inherit', 'inherit'],
   })
