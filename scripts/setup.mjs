@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * Prepares a clone: installs the npm packages if they are missing, or if they were installed for another lock file,
- * platform or version of Node. npm scripts that need packages run this first. It may import only Node's own modules.
+ * Prepares a clone: installs the npm packages if they are missing, or if they were installed for another lock file
+ * or platform. npm scripts that need packages run this first. It may import only Node's own modules.
  * `--browser` also installs a Chromium for the browser tests. `--servers` unpacks the proxies, `promtool`, etcd,
  * PostgreSQL, PgBouncer and Serf, which the long tests run. `npm run prove` installs what its own tests need.
  */
@@ -16,12 +16,12 @@ import { ensureServers } from './install/servers.mjs'
 const root = fileURLToPath(new URL('..', import.meta.url))
 const stampFile = join(root, 'node_modules', '.tickmesh-setup')
 
-/** Returns a text that changes when the packages must be installed again. */
+/** Returns a text that changes when the packages must be installed again. They suit every version of Node. */
 function wantedStamp() {
   const lock = createHash('sha256')
     .update(readFileSync(join(root, 'package-lock.json')))
     .digest('hex')
-  return `${process.platform} ${process.arch} abi-${process.versions.modules} ${lock}\n`
+  return `${process.platform} ${process.arch} ${lock}\n`
 }
 
 /** Returns the environment without npm settings that would make `npm install` leave out packages, or do nothing. */

@@ -28,7 +28,7 @@ const computingMinutes = (files: readonly Measured[]) => (sum(files.map(({ cpu }
 
 /** How long a file occupies the lane of the tests in real time. Those that mostly wait share it. */
 function laneSeconds(file: Measured): number {
-  if (['computing', 'virtual'].includes(laneOf(file))) return 0
+  if (laneOf(file) === 'computing') return 0
   return ['sockets', 'waiting'].includes(projectOf(file)) ? file.wall / CORES : file.wall
 }
 

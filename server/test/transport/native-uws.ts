@@ -17,6 +17,8 @@ const uws = await findUws()
 /** Returns why this version of Node cannot run `transport`, or undefined if it can. */
 export function whyNot(transport: FrontName | 'auto' | undefined): string | undefined {
   if (transport !== 'uWebSockets.js' || uws.found || Number(process.versions.modules) <= NEWEST_ABI) return undefined
+  if (process.env.BORROWED_NODE !== undefined)
+    throw new Error('This test needs uWebSockets.js. List its file in scripts/prove/fast-node.ts.')
   return `uWebSockets.js has no native code for Node ${process.versions.node}`
 }
 
