@@ -192,6 +192,14 @@ it('a player who joins just before an upgrade is paused, too', () => {
   expect(isPaused(late)).toBe(true)
 })
 
+it('pages that were paused for an upgrade play on if it is called off', () => {
+  const { old, players, owners } = pausedForUpgrade()
+  old.call((node, nowMs) => node.moves.abort('main', nowMs))
+  old.server.run(20)
+  expect(owners()).toEqual([old])
+  for (const player of players) expect(player.of('notice').at(-1)?.kind).toBe('resumed')
+})
+
 it('players who do not reload are away after a few seconds, and the match goes on without them', {
   tags: ['long'],
 }, () => {
