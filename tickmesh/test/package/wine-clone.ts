@@ -60,9 +60,8 @@ export class WineClone {
     await Promise.all([this.install('repo', { vitest: 'vitest/vitest.mjs' }), this.#boot()])
     this.write('mend-wine.cjs', MEND_WINE)
     // With this stamp, scripts/setup.mjs does not install the packages again.
-    const abi = (await this.succeed('repo', 'node --print process.versions.modules')).trim()
     const lock = createHash('sha256').update(readFileSync(join(this.#drive, 'repo/package-lock.json')))
-    this.write('repo/node_modules/.tickmesh-setup', `win32 x64 abi-${abi} ${lock.digest('hex')}\n`)
+    this.write('repo/node_modules/.tickmesh-setup', `win32 x64 ${lock.digest('hex')}\n`)
   }
 
   async #boot(): Promise<void> {
