@@ -1,5 +1,5 @@
 /**
- * Runs test files in two Vitest processes side by side. Tests in real time mostly wait, but need a core at once when
+ * Runs test files in two lanes side by side. Tests in real time mostly wait, but need a core at once when
  * they wake. Those that only compute or build have a lower priority, and use the rest of the cores' time.
  */
 import { fork } from 'node:child_process'
@@ -36,11 +36,11 @@ interface RunOptions {
 /** Resolves when all lanes have ended. Each writes Vitest's own output to a log. */
 export async function runLanes(files: readonly TestFile[], options: RunOptions): Promise<void> {
   const { sources, mode, onMessage, signal } = options
+  installProgramsFor(files, sources)
   const compileCache = mkdtempSync(join(tmpdir(), 'tickmesh-compiled-'))
 
   async function runVitest(lane: Lane, own: readonly TestFile[], execPath: string, log: number): Promise<void> {
     if (own.length === 0 || signal?.aborted) return
-    installProgramsFor(own, sources)
     const env = { ...environmentOf(execPath), NODE_COMPILE_CACHE: compileCache }
     // vitest.config.ts looks for the argument `run`.
     const child = fork(new URL('lane-process.ts', import.meta.url), ['run'], {
@@ -63,14 +63,12 @@ export async function runLanes(files: readonly TestFile[], options: RunOptions):
     const stays = ({ path }: TestFile) => mode === 'test' || needsOwnNode(path, sources)
     const execPath = own.every(stays) ? process.execPath : await fastNode()
     const moved = execPath === process.execPath ? [] : own.filter((file) => !stays(file))
+    const staying = own.filter((file) => !moved.includes(file))
     const log = openSync(join(OUTPUT_FOLDER, `${lane}.log`), 'w')
-    await runVitest(
-      lane,
-      own.filter((file) => !moved.includes(file)),
-      process.execPath,
-      log,
-    )
-    await runVitest(lane, moved, execPath, log)
+    const onOwnNode = runVitest(lane, staying, process.execPath, log)
+    // Tests that only compute need not wait for the last file of the other Node.
+    if (lane !== 'computing') await onOwnNode
+    await Promise.all([onOwnNode, runVitest(lane, moved, execPath, log)])
     closeSync(log)
   }
 
