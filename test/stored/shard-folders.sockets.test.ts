@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { tankRules, tanks } from './games/tanks.ts'
 import { contentsOf } from './room-contents.ts'
 import { startPair } from './shard-pair.ts'
-import { readStored, releasesSince, restoreTab, rotatingReleasesSince, unpackStored } from './stored-files.ts'
+import { readStored, restoreTab, rotatingReleasesSince, unpackStored } from './stored-files.ts'
 
 const PATIENCE = { timeout: 60_000 }
 const readJson = (path: string) => JSON.parse(readFileSync(path, 'utf8'))
@@ -38,9 +38,8 @@ for (const { release, options } of rotatingReleasesSince('0.1.0'))
     await expect.poll(() => room.attributes.rounds, PATIENCE).toBeGreaterThan(duel.attributes.rounds)
   })
 
-it.each(releasesSince('0.2.0'))(
-  "two shards continue from the data folders and the tie-breaker's record of %s",
-  async (release) => {
+for (const { release, options } of rotatingReleasesSince('0.2.0'))
+  it(`two shards continue from the data folders and the tie-breaker's record of ${release}`, options, async () => {
     const folder = unpackStored(release, 'pair')
     const record = () => readJson(`${folder}/authority.json`)
     const [before, { generation, number }] = [record(), readJson(`${folder}/a/pair.view.json`)]
@@ -58,5 +57,4 @@ it.each(releasesSince('0.2.0'))(
       (await (await fetch(`http://127.0.0.1:${shards[0].port}/tickmesh/origin`, { headers: { origin } })).json()).code
     await expect.poll(() => refusalOf('http://c.old.test'), PATIENCE).toBe('ORIGIN_REFUSED')
     expect(await refusalOf('http://b.old.test')).toBeUndefined()
-  },
-)
+  })

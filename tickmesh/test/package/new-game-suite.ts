@@ -18,6 +18,7 @@ import { PORTAL_HOSTS, Portal } from '../../../scripts/rigs/portal.ts'
 import { readmeCommands, withArguments } from '../../../scripts/rigs/readme-commands.ts'
 import { skipWebGl } from '../../../scripts/rigs/skip-webgl.ts'
 import { ownAddresses } from '../../../server/src/transport/rtc-reachability.ts'
+import { expectImageToSurviveKill } from './built-starter.ts'
 import { run, Servers } from './commands.ts'
 import { putTarball } from './packed-package.ts'
 import { runStarterTests } from './starter-tests.ts'
@@ -244,6 +245,11 @@ export function newGameSuite(starter: string): void {
   it.for(readmeCommands().ofNewGame)('works with %s', { timeout: SLOW }, async (command) => {
     await (checks[command]?.(command, gameFolder()) ?? run(gameFolder(), withArguments(command)))
   })
+
+  if (starter === 'dots')
+    it('runs from lib/bundle on Node 24 once it is built, and its match survives a kill', { timeout: SLOW }, () =>
+      expectImageToSurviveKill(gameFolder(), servers),
+    )
 
   if (starter === 'strike')
     it('keeps its player through the kill of each of two shards', { timeout: SLOW }, () =>

@@ -1,19 +1,16 @@
-// @module-tag long
 /** Runs simulations in processes of their own, as `npm run simulate -- --runs` does. */
 import { expect, it } from 'vitest'
 import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
 import { foldHashes, playSeeds } from '../../bench/src/simulate/many-runs.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { settingsOf } from '../../bench/src/simulate/seeds.ts'
-import { rounds } from '../../scripts/rigs/rounds.ts'
 
 it('simulations in other processes give the same results, in the order of their seeds', async () => {
-  const all = [21, 22, 23].map((seed) => settingsOf(seed, { shards: 3, minutes: rounds(0.25, 0.4), faults: FAULTS }))
+  const all = [21, 22, 23].map((seed) => settingsOf(seed, { shards: 3, minutes: 0.4, faults: FAULTS }))
   const counted: number[] = []
   const played = await playSeeds(all, (_, done) => counted.push(done))
   expect(counted).toEqual([1, 2, 3])
   expect(played.map(({ settings }) => settings.seed)).toEqual([21, 22, 23])
-  // On two cores, the last seed is the one that a process plays after another seed.
-  for (const { settings, result } of played.slice(-rounds(1, 3))) expect(result).toEqual(await runSimulation(settings))
+  for (const { settings, result } of played) expect(result).toEqual(await runSimulation(settings))
   expect(foldHashes(['a', 'b'])).not.toBe(foldHashes(['b', 'a']))
 })

@@ -1,26 +1,21 @@
-// @module-tag long
 /** Runs a starter as its image does, whichever version of Node runs the tests. */
 import { appendFile, cp } from 'node:fs/promises'
 import { join as pathOf } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import type * as Dots from '../../../examples/starters/dots/src/game.ts'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { nodeOf } from '../../../scripts/rigs/other-node.ts'
 import type * as Client from '../../src/client.ts'
 import { IMAGE_NODE_FLAGS, IMAGE_VARIABLES } from '../../src/commands/deploy/dockerfile.ts'
-import { run } from './commands.ts'
-import { PackedPackage } from './packed-package.ts'
+import { run, type Servers } from './commands.ts'
 
 const TICKMESH = 'node_modules/tickmesh/bin/tickmesh.js'
 const PATIENCE = { timeout: 60_000 }
 
-it('a built starter runs from lib/bundle on Node 24, and its match survives a kill', { timeout: 900_000 }, async () => {
+/** `source` is a new game from the starter dots, with its packages installed. */
+export async function expectImageToSurviveKill(source: string, servers: Servers): Promise<void> {
   const node = await nodeOf('24')
-  const packed = await PackedPackage.install('tickmesh-built-')
-  onTestFinished(() => packed.remove())
-  const [source, image] = [pathOf(packed.folder, 'source'), pathOf(packed.folder, 'image')]
-  await run(packed.folder, [node, TICKMESH, 'new', source, '--starter', 'dots'])
-  await run(source, ['npm', 'install'])
+  const image = pathOf(source, '../image')
   await run(source, [node, TICKMESH, 'build'])
   await run(source, [node, TICKMESH, 'prune', image])
   await cp(pathOf(source, 'dist'), pathOf(image, 'dist'), { recursive: true })
@@ -41,8 +36,8 @@ it('a built starter runs from lib/bundle on Node 24, and its match survives a ki
     '--host=127.0.0.1',
     `--port=${port}`,
   ]
-  const page = await packed.serve(image, port, start)
-  expect(packed.output()).toMatch(/v24\.\S+ \S+\/image\/node_modules\/tickmesh\/lib\/bundle\//)
+  const page = await servers.serve(image, port, start)
+  expect(servers.output()).toMatch(/v24\.\S+ \S+\/image\/node_modules\/tickmesh\/lib\/bundle\//)
 
   const { join }: typeof Client = await import(pathOf(source, 'node_modules/tickmesh/lib/tickmesh/dist/client.js'))
   const { game }: typeof Dots = await import(pathOf(source, 'dist/server/game.mjs'))
@@ -53,11 +48,11 @@ it('a built starter runs from lib/bundle on Node 24, and its match survives a ki
   await expect.poll(() => ownDot()?.x, PATIENCE).toBe(0)
   const id = ownDot()?.id
 
-  packed.stop()
-  await packed.serve(image, port, start)
+  servers.stop()
+  await servers.serve(image, port, start)
   const metrics = async () => (await fetch(`${page}/metrics`)).text()
   await expect.poll(metrics, PATIENCE).toMatch(/^tickmesh_resumes_total\S* [1-9]/m)
   move.x = 1
   await expect.poll(() => ownDot()?.x, PATIENCE).toBe(1_000)
   expect(ownDot()?.id).toBe(id)
-})
+}

@@ -1,4 +1,3 @@
-// @module-tag long
 /** Runs the program behind `npm run prove` on small checkouts. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
