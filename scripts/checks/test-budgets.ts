@@ -8,8 +8,7 @@ import { linesOf, type RecordedTimes, type Seconds, TIMES_FILE } from '../prove/
 import { projectOf, type Sources, type TestFile } from '../rigs/test-files.ts'
 
 const MAX_QUICK_MINUTES = 4
-/** The budget is 35, which the tests do not keep yet. This limit stops their growth: lower it with each cut. */
-const MAX_CI_MINUTES = 38
+const MAX_CI_MINUTES = 35
 const CORES = 2
 /** The parts of `.ci/run` that are no test files: the installation, `npm run check`, the compatibility kit, the simulation. */
 const OTHER_MINUTES = 9.5

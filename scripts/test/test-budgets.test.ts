@@ -29,7 +29,7 @@ it('a long file must have a recorded time, which must be renewed when the file h
 
 it('too much CPU time fails, and the dearest files are named first', () => {
   const found = problems({ a: [LONG, { long: seconds(1_000) }], b: [LONG, { long: seconds(3_000) }] })
-  expect(found).toMatch(/^`\.ci\/run` would take .* may take 38.*\n 3000\.0 s {2}test\/b.*\n 1000\.0 s {2}test\/a/)
+  expect(found).toMatch(/^`\.ci\/run` would take .* may take 35.*\n 3000\.0 s {2}test\/b.*\n 1000\.0 s {2}test\/a/)
 })
 
 it('waiting counts if it holds up the other tests in real time', () => {
