@@ -7,9 +7,6 @@ import type { WallFigures } from '../src/world/walls-process.ts'
 // Node 24 exceeds these limits, partly in code from its Maglev compiler.
 const onNode20 = test.runIf(process.version.startsWith('v20.'))
 
-/** The same check for the features that only some games have. */
-const IN_TURN = { meta: rotating(2) }
-
 // If this fails, a sampling heap profile shows the function: `HeapProfiler.startSampling` of `node:inspector`, with
 // `includeObjectsCollectedByMinorGC`. The usual causes are listed in CONTRIBUTING.md, under "Hot and cold".
 test('a room of 16 players allocates next to nothing for its ticks and input messages', () => {
@@ -21,11 +18,11 @@ test('a room of 16 players allocates next to nothing for its ticks and input mes
   expect(allocated.bytesAllocatedPerInput).toBeLessThan(16)
 })
 
-onNode20('entities that move and ask for their neighbours allocate nothing', IN_TURN, () => {
+onNode20('entities that move and ask for their neighbours allocate nothing', () => {
   expect(measureScript<number>(new URL('../src/world/neighbours-garbage-process.ts', import.meta.url))).toBeLessThan(64)
 })
 
-test('circles and rays among thousands of walls allocate nothing, and neither does reading a tile', IN_TURN, () => {
+test('circles and rays among thousands of walls allocate nothing, and neither does reading a tile', () => {
   const { walls, queries } = measureScript<WallFigures>(new URL('../src/world/walls-process.ts', import.meta.url))
   expect(walls).toBeGreaterThan(5000)
   // One boxed number takes 16 bytes.
@@ -33,12 +30,12 @@ test('circles and rays among thousands of walls allocate nothing, and neither do
     expect(queries[name].bytes, name).toBeLessThan(8)
 })
 
-onNode20('boxes that run, jump and bounce among walls, cells and each other allocate nothing', IN_TURN, () => {
+onNode20('boxes that run, jump and bounce among walls, cells and each other allocate nothing', () => {
   // One boxed number takes 16 bytes, and each type makes a third of the calls.
   expect(measureScript<number>(new URL('../src/world/boxes-garbage-process.ts', import.meta.url))).toBeLessThan(5)
 })
 
-onNode20('walks and rays in a mesh allocate nothing', IN_TURN, () => {
+onNode20('walks and rays in a mesh allocate nothing', () => {
   // One boxed number takes 16 bytes.
   expect(measureScript<number>(new URL('../src/fights/walk-garbage-process.ts', import.meta.url))).toBeLessThan(8)
 })
@@ -58,14 +55,14 @@ onNode20.each([
   },
 )
 
-onNode20('interest allocates next to nothing for armies and hordes', IN_TURN, () => {
+onNode20('interest allocates next to nothing for armies and hordes', () => {
   const script = new URL('../src/world/horde-garbage-process.ts', import.meta.url)
   const { bytesPerTick, frames } = measureScript<{ bytesPerTick: number; frames: number }>(script)
   expect(frames).toBeGreaterThan(150)
   expect(bytesPerTick).toBeLessThanOrEqual(2 * BYTES_GOAL)
 })
 
-onNode20('the packed history of a room with kill cams and spectators allocates next to nothing', IN_TURN, () => {
+onNode20('the packed history of a room with kill cams and spectators allocates next to nothing', () => {
   const script = new URL('../src/memory/history-garbage-process.ts', import.meta.url)
   const { bytesPerTick, arrayBytes, frames } = measureScript<Record<string, number>>(script)
   expect(frames).toBeGreaterThan(2_000)
@@ -74,7 +71,7 @@ onNode20('the packed history of a room with kill cams and spectators allocates n
   expect(bytesPerTick).toBeLessThanOrEqual(1.5 * BYTES_GOAL)
 })
 
-test('characters and a lasting world allocate nothing in the ticks between their saves', IN_TURN, () => {
+test('characters and a lasting world allocate nothing in the ticks between their saves', () => {
   const script = new URL('../src/world/saves-garbage-process.ts', import.meta.url)
   const measure = (mode: string) => measureScript<{ bytesPerTick: number; players: number }>(script, [mode])
   const [plain, saving] = [measure('plain'), measure('saves')]
