@@ -103,6 +103,7 @@ export type {
   ReadonlyEntityView,
 } from './game/inferred-types.ts'
 export type { WatchedScreen } from './game/kill-cam-declaration.ts'
+export { type LateInputObstacle, lateInputObstacle, runsLateInputs } from './game/late-inputs.ts'
 export type { MessageField, RequestField } from './game/message-field.ts'
 export { checkedSizeOf } from './game/message-size.ts'
 export type { HandlerResult, ReceivedValues, RequestName, SentValues } from './game/message-types.ts'

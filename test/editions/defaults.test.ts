@@ -42,6 +42,28 @@ describe('an edition', () => {
     )
   })
 
+  it('4 stays as 0.7.0 released it', () => {
+    const changed = Object.entries(EDITIONS[4]).filter(([name, value]) => value !== EDITIONS[3][name])
+    expect(Object.fromEntries(changed)).toEqual({
+      drawsLifetimes: true,
+      pressRolls: 'own',
+      interpolatesHiddenMoves: false,
+      guessesLandings: false,
+      declaresGrounded: true,
+      rewindsPredicted: true,
+      coastsFarBodies: true,
+      shedsExtras: true,
+      parksClients: true,
+      restoresCutValues: false,
+      watchAfterMove: 'continues',
+      strictCheck: true,
+      afterThrow: 'resume',
+      waitsForDisk: true,
+      editsKeepMatches: true,
+      measuresContainer: true,
+    })
+  })
+
   it('has the server columns in `game.defaults`, as 0.6.0 had', () => {
     for (const edition of [1, 2, 3, 4]) expect(gameOf(edition).defaults).toMatchObject(SERVER_EDITIONS[edition])
   })
@@ -51,7 +73,7 @@ describe('an edition', () => {
   })
 
   it.each([
-    [5, 'is 5'],
+    [6, 'is 6'],
     [0, 'is 0'],
     [2.5, 'is 2.5'],
     [2026, 'is 2026'],
@@ -61,7 +83,7 @@ describe('an edition', () => {
     ['constructor', 'is the string "constructor"'],
   ])('%j is refused, with the editions that exist', (edition, text) => {
     expect(() => gameOf(edition)).toThrow(
-      `pond.edition ${text}, but this release of Tickmesh has the editions 1, 2, 3, 4.`,
+      `pond.edition ${text}, but this release of Tickmesh has the editions 1, 2, 3, 4, 5.`,
     )
   })
 

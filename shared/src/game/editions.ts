@@ -34,6 +34,8 @@ export interface EditionDefaults extends ServerDefaults {
   readonly rewindsPredicted: boolean
   /** With `predict: 'near'`, a rollback of many bodies solves the distant ones only as far as they are drawn. */
   readonly coastsFarBodies: boolean
+  /** A late input runs in its own tick if the game allows that (late-inputs.ts). Buffers then cover jitter, not stalls. */
+  readonly runsLateInputs: boolean
 }
 
 /** The columns that only servers and development tools read. */
@@ -96,6 +98,7 @@ const FIRST: EditionDefaults = {
   pressRolls: 'currentTick',
   rewindsPredicted: false,
   coastsFarBodies: false,
+  runsLateInputs: false,
   keepsOmittedScores: false,
   budgetSparesMovement: false,
   strictCheck: false,
@@ -166,8 +169,19 @@ const FOURTH: EditionDefaults = {
   measuresContainer: true,
 }
 
-/** Editions 1, 2 and 3 have the defaults of the releases 0.4.0, 0.5.0 and 0.6.0. */
-export const EDITIONS: Readonly<Record<number, EditionDefaults>> = { 1: FIRST, 2: SECOND, 3: THIRD, 4: FOURTH }
+const FIFTH: EditionDefaults = {
+  ...FOURTH,
+  runsLateInputs: true,
+}
+
+/** Editions 1 to 4 have the defaults of the releases 0.4.0 to 0.7.0. */
+export const EDITIONS: Readonly<Record<number, EditionDefaults>> = {
+  1: FIRST,
+  2: SECOND,
+  3: THIRD,
+  4: FOURTH,
+  5: FIFTH,
+}
 
 /** @alias */
 export const SERVER_EDITIONS: Readonly<Record<number, ServerDefaults>> = EDITIONS

@@ -88,5 +88,5 @@ it('going back describes the older behaviour', () => {
 it('a game is offered the newest edition, and edition 1 only if it may have been tuned for it', () => {
   const offered = (parts) => offeredEditions(project(parts)).map(({ to }) => to)
   const hero = { fields: walker }
-  expect([{}, { hero }, { hero, edition: 1 }, { hero, edition: 4 }].map(offered)).toEqual([[4], [1, 4], [4], []])
+  expect([{}, { hero }, { hero, edition: 1 }, { hero, edition: 5 }].map(offered)).toEqual([[5], [1, 5], [5], []])
 })

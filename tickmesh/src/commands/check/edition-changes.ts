@@ -4,6 +4,7 @@ import {
   EDITIONS,
   type EditionDefaults,
   IMPLIED_EDITION,
+  lateInputObstacle,
   predictsAll,
 } from '@tickmesh/shared/internal'
 import type { ProjectGame } from '../../project/game-module.ts'
@@ -213,6 +214,11 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
     before: 'A client resimulates all moving bodies up to the present, which takes more CPU.',
     after:
       'While many bodies move, a client extrapolates the distant ones after the tick that it draws. Its steps see that.',
+  },
+  runsLateInputs: {
+    matters: ({ game }) => lateInputObstacle(game) === undefined,
+    before: 'The server guesses a late input for good, so buffers cover stalls, and add latency on a bad network.',
+    after: 'A late input runs in its own tick, up to `maxInputWaitMs` later, so buffers cover only jitter.',
   },
   shedsExtras: {
     matters: () => true,
