@@ -8,6 +8,9 @@ import type { ViewStamp } from '../interpolation/interpolation-clock.ts'
 
 type Sample = Readonly<Record<string, unknown>>
 
+/** Stands for the result of a `sample` that has thrown. It releases efforts, and keeps settings. */
+export const FAILED_SAMPLE: Sample = {}
+
 /** A tick applies at most this many presses of one kind. More are dropped and counted. */
 export const MAX_PRESSES_PER_TICK = 8
 /** While play is stalled, this many presses of one kind may wait. */
@@ -46,21 +49,34 @@ export class InputAccumulator {
   constructor(game: CompiledGame, strict: boolean) {
     this.#game = game
     this.#strict = strict
-    this.held = new Int32Array(game.levels.length)
-    this.release()
+    this.held = Int32Array.from(game.levels, ({ field }) => field.initial)
     this.presses = new Int32Array(game.presses.length)
     this.#pressTimesMs = game.presses.map(() => [])
     this.pressStamps = game.presses.map(() => ({ older: -1, newer: -1, fraction: 0 }))
     this.queues = game.pressValues?.queues(game.presses, strict)
   }
 
-  /** Makes all inputs neutral, as if the player touched nothing. Presses that wait for the next tick are kept. */
+  /** Makes all efforts neutral, as if the player touched nothing. Settings stay, and so do presses that wait. */
   release(): void {
-    for (let i = 0; i < this.held.length; i++) this.held[i] = this.#game.levels[i]?.field.initial ?? 0
+    for (let i = 0; i < this.held.length; i++) {
+      const heldInput = this.#game.levels[i]
+      if (heldInput?.isSetting === false) this.held[i] = heldInput.field.initial
+    }
   }
 
   /** Takes the result of `sample`. Inputs that it leaves out are neutral. `shown` says what is on the screen. */
   take(sample: Sample, shown: ViewStamp, nowMs: number): void {
+    if (sample === FAILED_SAMPLE) this.release()
+    else this.#hold(sample)
+    const game = this.#game
+    for (let i = 0; i < game.presses.length; i++) {
+      const given = sample[game.presses[i]?.name ?? '']
+      if (given) this.#add(i, given, shown, nowMs)
+    }
+    this.observer?.afterTake(sample)
+  }
+
+  #hold(sample: Sample): void {
     const { held } = this
     const game = this.#game
     for (let i = 0; i < game.levels.length; i++) {
@@ -73,11 +89,6 @@ export class InputAccumulator {
           ? heldInput.field.initial
           : toRaw(heldInput.field, value, this.#strict, `input ${heldInput.name}`)
     }
-    for (let i = 0; i < game.presses.length; i++) {
-      const given = sample[game.presses[i]?.name ?? '']
-      if (given) this.#add(i, given, shown, nowMs)
-    }
-    this.observer?.afterTake(sample)
   }
 
   /** Adds presses at the moment of a key event. Throws BAD_ARGUMENT if `name` is not a press of the game. */

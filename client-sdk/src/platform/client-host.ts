@@ -35,7 +35,7 @@ export interface ClientHost extends Scheduler {
    * Calls `run` at the next display frame, and returns a function that cancels the call. Undefined without a display.
    */
   readonly requestFrame: ((run: () => void) => () => void) | undefined
-  /** True while the page is hidden or not focused. The player's input is neutral then. */
+  /** True while the page is hidden or not focused. The player's efforts are neutral then. */
   isAway(): boolean
   /** A random number from 0 to below 1, for waits between attempts to connect. The game never depends on it. */
   random(): number

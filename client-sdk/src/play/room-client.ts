@@ -475,7 +475,7 @@ export class RoomClient {
     this.#lateTick = tooLate
   }
 
-  /** Reads the player's input. It is neutral while the page is hidden or not focused. */
+  /** Reads the player's input. Its efforts are neutral while the page is hidden or not focused. */
   #sampleInput(nowMs: number): void {
     if (this.#isOver) return
     if (this.#host.isAway()) this.accumulator.release()

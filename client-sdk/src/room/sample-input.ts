@@ -1,9 +1,10 @@
 import { FULL_TEXTS, usageError } from '@tickmesh/shared/internal'
 import { report } from '../api/listeners.ts'
+import { FAILED_SAMPLE } from '../input/input-accumulator.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
-/** Reads the player's input. If the client's function throws, its error is reported and the input is neutral. */
+/** Reads the player's input. If the client's function throws, its error is reported and all efforts are neutral. */
 export function sampleInput(sample: () => Values | undefined): Values {
   try {
     const values = sample()
@@ -15,6 +16,6 @@ export function sampleInput(sample: () => Values | undefined): Values {
     )
   } catch (error) {
     report(error)
-    return {}
+    return FAILED_SAMPLE
   }
 }

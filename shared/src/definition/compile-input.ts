@@ -14,7 +14,11 @@ export interface CompiledInputs {
   readonly pressValues?: PressValuesCode
 }
 
-export function compileInputs(inputs: Readonly<Record<string, InputDefinition>>, seatRows: number): CompiledInputs {
+export function compileInputs(
+  inputs: Readonly<Record<string, InputDefinition>>,
+  seatRows: number,
+  fieldsAreSettings: boolean,
+): CompiledInputs {
   const levels: CompiledLevel[] = []
   const presses: DeclaredPress[] = []
   const sticks: number[] = []
@@ -27,8 +31,14 @@ export function compileInputs(inputs: Readonly<Record<string, InputDefinition>>,
     }
     if (input.kind === 'level' && input.isStick === true) sticks.push(levels.length)
     const heldInput = toHeldInput(input)
+    const followsEdition = heldInput.isField === true && heldInput.isSetting === undefined
+    const kind = {
+      private: heldInput.private,
+      isSetting: heldInput.isSetting ?? (followsEdition && fieldsAreSettings),
+      followsEdition,
+    }
     for (const { name: part, field } of heldInput.parts)
-      levels.push({ name, part, field, index: levels.length, shared: false, private: heldInput.private })
+      levels.push({ name, part, field, index: levels.length, shared: false, ...kind })
   }
   if (pressValues) return { levels, presses: pressValues.place(presses, seatRows), sticks, pressValues }
   return { levels, presses: presses as CompiledPress[], sticks }

@@ -34,7 +34,7 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
   const defaults = EDITIONS[edition] as EditionDefaults
   const definition = withBodies(given)
   const seatRows = maxPlayers + 1
-  const { levels, presses, sticks, pressValues } = compileInputs(definition.input, seatRows)
+  const { levels, presses, sticks, pressValues } = compileInputs(definition.input, seatRows, defaults.fieldsAreSettings)
   const inputWidth = levels.length + presses.length
   const types = Object.entries(definition.entities)
   for (const [name, grid] of Object.entries(definition.grids ?? {})) types.push([name, grid.entity()])

@@ -122,6 +122,10 @@ export interface CompiledLevel {
   /** True if the server sends this value to all clients, because a motion reads it, or the game has bodies. */
   readonly shared: boolean
   readonly private: boolean
+  /** True if it keeps its value while inputs are missing. It is not part of the schema, because it changes no format. */
+  readonly isSetting: boolean
+  /** True if the edition has decided `isSetting`. */
+  readonly followsEdition: boolean
 }
 
 export type { CompiledPress }

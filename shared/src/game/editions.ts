@@ -34,6 +34,8 @@ export interface EditionDefaults extends ServerDefaults {
   readonly rewindsPredicted: boolean
   /** With `predict: 'near'`, a rollback of many bodies solves the distant ones only as far as they are drawn. */
   readonly coastsFarBodies: boolean
+  /** An input of a field type, such as a weapon or an aim, keeps its value in a stall, unless it is an `effort`. */
+  readonly fieldsAreSettings: boolean
   /** A late input runs in its own tick if the game allows that (late-inputs.ts). Buffers then cover jitter, not stalls. */
   readonly runsLateInputs: boolean
 }
@@ -98,6 +100,7 @@ const FIRST: EditionDefaults = {
   pressRolls: 'currentTick',
   rewindsPredicted: false,
   coastsFarBodies: false,
+  fieldsAreSettings: false,
   runsLateInputs: false,
   keepsOmittedScores: false,
   budgetSparesMovement: false,
@@ -171,6 +174,7 @@ const FOURTH: EditionDefaults = {
 
 const FIFTH: EditionDefaults = {
   ...FOURTH,
+  fieldsAreSettings: true,
   runsLateInputs: true,
 }
 

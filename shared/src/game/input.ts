@@ -41,6 +41,10 @@ export interface HeldInput<Value = unknown, Private extends boolean = boolean> {
   readonly parts: readonly { readonly name: string; readonly field: AnyField }[]
   /** @internal True if `x` and `y` together have a length of at most 1. */
   readonly isStick?: boolean
+  /** @internal What `setting` or `effort` has declared. */
+  readonly isSetting?: boolean
+  /** @internal True if the game has declared a field type, such as `int(0, 3)`. */
+  readonly isField?: boolean
   /** @internal */
   readonly valueType?: Value
 }
@@ -53,7 +57,8 @@ export interface Axis2 {
 /**
  * What a game can declare as an input: `press()`, `button()`, `stick()`, `axis()`, `axis2()`, and any public field
  * except `flags` and `float32`, such as `aim: angle(12)`, `weapon: int(0, 3)`, `pointerX: fixed(0, 1000, 1)` or `stance:
- * enumeration('stand', 'duck')`. All but `press()` keep their value until it changes.
+ * enumeration('stand', 'duck')`. All but `press()` keep their value until it changes. A stall releases buttons, sticks
+ * and axes, and from edition 5 on keeps the values of fields: see `effort` and `setting`.
  */
 export type InputDefinition = Press | HeldInput | Field<unknown, 'public'>
 
@@ -161,10 +166,32 @@ export function press(values?: PressFields, options?: { readonly perTick: number
  * Hides an input from other players. A `motion` cannot read it, because the clients of other players run motions too.
  */
 export function privateInput<Value>(level: HeldInput<Value, false> | Field<Value, 'public'>): HeldInput<Value, true> {
-  return { ...toHeldInput<Value>(level), private: true }
+  return { ...toHeldInput(level), private: true }
 }
 
-export function toHeldInput<Value>(definition: HeldInput<Value> | Field<Value, 'public'>): HeldInput<Value> {
+/**
+ * Declares an input as an effort, like a button or a stick: it returns to its initial value while the player is stalled,
+ * disconnected or in another tab. Use it for a field that makes an entity move or act.
+ *
+ *     input: { steer: effort(int(-1, 1)) }
+ */
+export function effort<Value>(input: HeldInput<Value, false> | Field<Value, 'public'>): HeldInput<Value, false> {
+  return { ...toHeldInput(input), isSetting: false }
+}
+
+/**
+ * Declares an input as a setting, like a weapon or an aim: it keeps its value while the player is stalled, disconnected
+ * or in another tab. From edition 5 on, a field is a setting anyway.
+ *
+ *     input: { lamp: setting(button()), throttle: setting(axis()) }
+ */
+export function setting<Value>(input: HeldInput<Value, false> | Field<Value, 'public'>): HeldInput<Value, false> {
+  return { ...toHeldInput(input), isSetting: true }
+}
+
+export function toHeldInput<Value, Private extends boolean = false>(
+  definition: HeldInput<Value, Private> | Field<Value, 'public'>,
+): HeldInput<Value, Private | false> {
   if (definition.kind === 'level') return definition
-  return { kind: 'level', private: false, parts: [{ name: '', field: definition }] }
+  return { kind: 'level', private: false, parts: [{ name: '', field: definition }], isField: true }
 }

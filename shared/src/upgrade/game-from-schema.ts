@@ -58,7 +58,16 @@ export function gameFromDescription(description: GameDescription): CompiledGame 
     defaults: EDITIONS[IMPLIED_EDITION] as EditionDefaults,
     blocks: compileBlocks(entities),
     ticksPerSnapshot: tickRate / snapshotRate,
-    levels: levels.map(({ name, field }, index) => ({ name, part: '', field, index, shared: false, private: false })),
+    levels: levels.map(({ name, field }, index) => ({
+      name,
+      part: '',
+      field,
+      index,
+      shared: false,
+      private: false,
+      isSetting: false,
+      followsEdition: false,
+    })),
     presses: PRESS_VALUES.place(
       presses.map((name, index) => ({
         name,

@@ -4,6 +4,7 @@ import { type Game, type InputSample, NetError, type Shape } from '@tickmesh/sha
 import type { BotEnvironment } from './bot-environment.ts'
 import { BotPlayerFacade } from './bot-player-facade.ts'
 import type { BotPlayer, Bots } from './define-bots.ts'
+import { settingsOf } from './settings-of.ts'
 
 export class BotController<S extends Shape> {
   readonly index: number
@@ -57,13 +58,13 @@ export class BotController<S extends Shape> {
     return this.#player
   }
 
-  /** Returns the input of the next tick. It is neutral if `play` throws. */
+  /** Returns the input of the next tick. If `play` throws, only the settings of the last one stay. */
   decide(player: BotPlayerFacade<S>): InputSample<S['inputs']> {
     this.#player = player
     try {
       this.#played = atOnce(this.#bots.play(player)) ?? {}
     } catch (error) {
-      this.#played = {}
+      this.#played = settingsOf(this.#game, this.#played)
       this.#setting.report(error)
     }
     return this.#played

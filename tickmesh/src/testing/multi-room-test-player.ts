@@ -2,6 +2,7 @@
 import { type ClientHost, type FrameView, otherGame, type Room } from '@tickmesh/client'
 import { TravelFollower } from '@tickmesh/client/journey'
 import type { CloseReason, Game, InputSample, Shape } from '@tickmesh/shared/authors'
+import { settingsOf } from '../bots/settings-of.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
@@ -75,6 +76,10 @@ export class MultiRoomTestPlayer {
     throw new Error(
       `the player has not been in the game "${game.id}". Run the match until its \`roomId\` is the destination.`,
     )
+  }
+
+  release(): void {
+    this.held = settingsOf(this.#game, this.held)
   }
 
   arrive(joined: object): void {

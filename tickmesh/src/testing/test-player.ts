@@ -89,9 +89,9 @@ export class TestPlayer<S extends Shape> {
     this.#person.held = { ...this.#person.held, ...inputs }
   }
 
-  /** Releases all of the player's held inputs. */
+  /** Releases the player's efforts, such as buttons and sticks. Its settings stay, such as an aim from edition 5 on. */
   release(): void {
-    this.#person.held = {}
+    this.#person.release()
   }
 
   /**

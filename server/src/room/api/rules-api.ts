@@ -234,8 +234,8 @@ export interface Player<S extends Shape = Shape> {
    */
   readonly hasLeft: boolean
   /**
-   * False after the player has left, and while its connection is lost and its seat is kept. During this time its inputs
-   * are neutral, and the server keeps the newest 4,096 messages to it, up to 512 kB.
+   * False after the player has left, and while its connection is lost and its seat is kept. During this time its efforts,
+   * such as buttons, are neutral, and the server keeps the newest 4,096 messages to it, up to 512 kB.
    */
   readonly connected: boolean
   /**

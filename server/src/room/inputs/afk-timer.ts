@@ -28,13 +28,14 @@ export class AfkTimer {
 
   /**
    * Call this once a tick, after the simulation got the player's inputs. `isReleased`: inputs are missing, so the server
-   * has released what the player held. That is no change by the player.
+   * has released the player's efforts. That is no change by the player.
    */
   update({ game, world }: Simulation, seat: number, isReleased: boolean): void {
     const { known } = this
     this.ticks++
     this.hasChanged = false
-    for (let column = isReleased ? game.levels.length : 0; column < known.length; column++) {
+    for (let column = 0; column < known.length; column++) {
+      if (isReleased && game.levels[column]?.isSetting === false) continue
       const value = seatInput(game, world.ints, seat, column)
       if (value === known[column]) continue
       known[column] = value

@@ -19,7 +19,7 @@ import {
   usesOwnHeldInputs,
 } from '@tickmesh/shared/internal'
 import { batchEndOf } from '../../tick/tick-batch-end.ts'
-import { seatInput } from '../match/seat-presence.ts'
+import { releaseEfforts, seatInput } from '../match/seat-presence.ts'
 import {
   type CheatSuspicionCounters,
   PRESS_REFUSED,
@@ -299,7 +299,7 @@ export class InputBuffer {
       tick > this.idleEndTick &&
       tick - Math.max(this.heldInputTick, this.unchangedUntilTick) > this.repeatTicks
     ) {
-      sim.setNeutral(seat)
+      releaseEfforts(sim, seat)
       this.neutral = true
     }
   }

@@ -1,5 +1,6 @@
 import {
   type CompiledGame,
+  heldInputOffset,
   type InputRing,
   SEAT_LEVELS,
   SEAT_PRESENT,
@@ -13,7 +14,7 @@ interface Presser {
 }
 
 /**
- * Marks a seat as taken or free. Also sets its held buttons and directions to neutral, and its team to 0. Its press
+ * Marks a seat as taken or free. Also makes all its held inputs neutral, even settings, and sets its team to 0. Its press
  * counters stay: the ids of what steps spawn come from them, and must not repeat for the seat's next player.
  */
 export function setPresent(sim: Simulation, seat: number, present: boolean): void {
@@ -22,6 +23,14 @@ export function setPresent(sim: Simulation, seat: number, present: boolean): voi
   sim.setNeutral(seat)
   sim.inputs.pressTotals[seat] = 0
   world.ints[game.seatBase + SEAT_PRESENT * game.seatRows + seat] = present ? 1 : 0
+}
+
+/** Makes a seat's efforts neutral, such as buttons and sticks. Its settings stay, such as a weapon or an aim. */
+export function releaseEfforts({ game, world }: Simulation, seat: number): void {
+  for (let i = 0; i < game.levels.length; i++) {
+    const heldInput = game.levels[i]
+    if (heldInput?.isSetting === false) world.ints[heldInputOffset(game, i) + seat] = heldInput.field.initial
+  }
 }
 
 /** Lets a new player's presses count on from those of its seat. If its client cannot do that, they begin at 0. */

@@ -7,7 +7,10 @@ import type { InputRing } from './input-ring.ts'
 
 /** An input holds for at most this long, so that a dead link soon releases the player's keys. */
 const HOLD_MS = 100
-/** The same for a neutral input, which has nothing to release. */
+/**
+ * The same for a neutral input, which has nothing to release. Its settings must be neutral, too: which inputs are
+ * settings is not part of the schema, so the two sides may disagree on it.
+ */
 const NEUTRAL_HOLD_MS = 250
 
 /** For how many ticks the input in `slot` holds, including its own. The client must send an input for the tick after. */

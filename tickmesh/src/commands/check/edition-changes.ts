@@ -215,6 +215,12 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
     after:
       'While many bodies move, a client extrapolates the distant ones after the tick that it draws. Its steps see that.',
   },
+  fieldsAreSettings: {
+    matters: ({ game }) => game.levels.some(({ followsEdition }) => followsEdition),
+    before: 'A stall or a hidden tab resets an input of a field type, such as an aim, unless you wrap it in `setting`.',
+    after:
+      'An input of a field type keeps its value in a stall or a hidden tab. If it moves or fires, wrap it in `effort`.',
+  },
   runsLateInputs: {
     matters: ({ game }) => lateInputObstacle(game) === undefined,
     before: 'The server guesses a late input for good, so buffers cover stalls, and add latency on a bad network.',
