@@ -1,7 +1,10 @@
 /** Runs a small bench of all peers with real sockets and processes. It installs the peers from npm. */
 import { execFile } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { beforeAll, expect, it } from 'vitest'
+import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { ownCheckout } from '../../scripts/rigs/own-checkout.ts'
 import { whyNot } from '../../server/test/transport/native-uws.ts'
 import type { DuelResult } from '../src/latency/duel/duel-table.ts'
@@ -88,7 +91,11 @@ async function duel(options: string) {
 
 it('on a clean path, both frameworks hit, and a longer buffer shows as latency', { timeout: TIMEOUT_MS }, async () => {
   const figures = await duel('--virtual --only clean --seconds 15')
-  for (const { hitsPct, correctionsPerMinute } of figures) {
+  for (const { hitsPct, correctionsPerMinute, hitAgeMs, latencyMs, ...rest } of figures) {
+    expect(rest).toMatchObject({ jumpsPerMinute: 0, misplacedHitsPct: 0, phantomHitsPct: 0, redialsPerMinute: 0 })
+    // A place reaches the rival's screen, and then the shot reaches the server.
+    expect(hitAgeMs).toBeGreaterThan(latencyMs)
+    expect(hitAgeMs).toBeLessThan(latencyMs + 80)
     expect(hitsPct).toBeGreaterThan(95)
     expect(correctionsPerMinute).toBeLessThan(5)
   }
@@ -103,5 +110,20 @@ it('the duel runs in real time, never faster than the profile allows', { timeout
     expect(hitsPct).toBeGreaterThan(0)
     expect(latencyMs).toBeGreaterThan(90)
     expect(bytesUp).toBeGreaterThan(100)
+  }
+})
+
+it('after an outage of 10 s, the clients of both frameworks redial and play on', { timeout: TIMEOUT_MS }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'duel-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  // Only the first player gets to the outage, from 5 s to 15 s.
+  const delaysMs = Array.from({ length: 6000 }, (_, line) => 20 + (line >= 500 && line < 1500 ? 15_000 - 10 * line : 0))
+  writeFileSync(join(folder, 'tunnel.txt'), delaysMs.map((ms) => `${ms} ${ms}`).join('\n'))
+  for (const figures of await duel(`--virtual --network ${join(folder, 'tunnel.txt')} --warm-up 3 --seconds 25`)) {
+    expect(figures).toMatchObject({ lostPlayers: 0, unshownTurns: 0 })
+    expect(figures.redialsPerMinute).toBeGreaterThan(0)
+    expect(figures.hitsPct).toBeGreaterThan(50)
+    // For a fifth of all frames, the rival is frozen because the own link is down. For another, it stands still.
+    expect(figures.unevenFramesPct).toBeGreaterThan(30)
   }
 })

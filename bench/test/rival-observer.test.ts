@@ -15,3 +15,7 @@ it('a turn counts as shown halfway between its snapshots, and standing still the
 it('a stall counts its frozen frames and its jump, which shows all turns that it has hidden', () => {
   expect(observe([0, 75, 75, 75, 300], [0, 0, 0, 0, 2])).toMatchObject({ shownMs: [40, 40], unevenFrames: 3 })
 })
+
+it("a jump exceeds the rival's speed by more than a head's width, in either direction", () => {
+  expect(observe([0, 375, 751, 0], []).jumpsMm).toEqual([301, 676])
+})

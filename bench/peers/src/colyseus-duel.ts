@@ -11,6 +11,7 @@ import {
   DISTANCE,
   type Duellist,
   HEAD_RADIUS,
+  keysAfter,
   type Screen,
   SNAPSHOT_RATE,
   type StartDuel,
@@ -21,12 +22,19 @@ import { serveRoom } from './colyseus-listen.ts'
 
 const Fighter = schema({ y: t.int16(), aim: t.angle(), turns: t.uint16() }, 'Fighter')
 const DuelState = schema({ players: t.map(Fighter) }, 'DuelState')
-const DuelInput = schema({ turns: t.uint16(), aim: t.angle(), fire: t.boolean() }, 'DuelInput')
+const DuelInput = schema({ direction: t.int8(), turns: t.uint16(), aim: t.angle(), fire: t.boolean() }, 'DuelInput')
 
-/** The default of 32 would drop inputs after a stall of half a second. This outlasts the stalls of every profile. */
-const BUFFERED_INPUTS = 256
+/** The default of 32 would drop inputs after a stall of half a second. This outlasts every stall that a connection survives. */
+const BUFFERED_INPUTS = 1024
+/** Tickmesh keeps a seat for this long by default. */
+const GRACE_SECONDS = 15
 
-export const start: StartDuel = async (onShot, { delayMs = 100 }) => {
+export const start: StartDuel = async (referee, { delayMs = 100 }) => {
+  // The SDK logs each attempt to reconnect.
+  console.info = () => {}
+  // When a client reconnects, the server reads this constant of a global that Node 20 lacks.
+  if (!('WebSocket' in globalThis)) Object.assign(globalThis, { WebSocket: { OPEN: 1 } })
+  let steps = 0
   class DuelRoom extends Room<{ state: InstanceType<typeof DuelState>; input: InstanceType<typeof DuelInput> }> {
     override state = new DuelState()
     override inputs = this.defineInput(DuelInput, { bufferMaxSize: BUFFERED_INPUTS })
@@ -34,7 +42,7 @@ export const start: StartDuel = async (onShot, { delayMs = 100 }) => {
     readonly history = this.allowRewindState()
 
     override onCreate(): void {
-      this.history.attachAll(this.state.players, { fields: ['y'] })
+      this.history.attachAll(this.state.players, { fields: ['y', 'turns'] })
       this.setFixedTimestep(({ dt }) => this.applyInputs(dt), TICK_RATE)
       this.patchRate = 1000 / SNAPSHOT_RATE
     }
@@ -43,13 +51,20 @@ export const start: StartDuel = async (onShot, { delayMs = 100 }) => {
       this.state.players.set(sessionId, new Fighter({ y: 0, aim: 0, turns: 0 }))
     }
 
-    /** Applies all inputs that have arrived. With one input a tick, each stall would add latency for good. */
+    override onDrop(player: Player): void {
+      this.allowReconnection(player, GRACE_SECONDS).catch(() => {})
+    }
+
+    /**
+     * Applies all inputs that have arrived, so a stalled player stands still. With one input a tick, each stall would add
+     * latency for good.
+     */
     applyInputs(dt: number): void {
       for (const [id, player] of this.state.players)
-        for (const { turns, aim, fire } of this.inputs.get(id)) {
+        for (const { direction, turns, aim, fire } of this.inputs.get(id)) {
           if (fire) this.judgeShot(id, player.y, aim)
-          strafe(player, turns, dt)
-          player.turns = turns
+          strafe(player, { direction, turns }, dt)
+          referee.onStep(id, steps++, player)
           player.aim = aim
         }
     }
@@ -57,8 +72,9 @@ export const start: StartDuel = async (onShot, { delayMs = 100 }) => {
     judgeShot(shooter: string, fromY: number, aim: number): void {
       for (const [id, rival] of this.state.players) {
         if (id === shooter) continue
-        const dy = this.history.lastSeenBy(shooter).value(rival, 'y') - fromY
-        onShot(Math.abs(dy * Math.cos(aim) - DISTANCE * Math.sin(aim)) <= HEAD_RADIUS)
+        const { y, turns } = this.history.lastSeenBy(shooter).read(rival, ['y', 'turns'])
+        const isHit = Math.abs((y - fromY) * Math.cos(aim) - DISTANCE * Math.sin(aim)) <= HEAD_RADIUS
+        referee.onShot(isHit ? { victim: id, y, turns } : undefined)
       }
     }
   }
@@ -69,7 +85,10 @@ export const start: StartDuel = async (onShot, { delayMs = 100 }) => {
 
 async function join(port: number, screen: Screen, delay: number): Promise<Duellist> {
   const room = await new Client(`http://127.0.0.1:${port}`).joinOrCreate('game', { room: 'duel' }, DuelState)
-  room.reconnection.enabled = false
+  let hasLeft = false
+  room.onLeave(() => {
+    hasLeft = true
+  })
   const own = await new Promise<InstanceType<typeof Fighter>>((resolve) =>
     room.onStateChange(({ players }) => {
       const player = players.get(room.sessionId)
@@ -82,7 +101,7 @@ async function join(port: number, screen: Screen, delay: number): Promise<Duelli
   const predicted = predict.reconciler(own, {
     input,
     fields: ['y'],
-    step: ({ dt }, player, { turns }) => strafe(player, turns, dt),
+    step: ({ dt }, player, keys) => strafe(player, keys, dt),
   })
   const waitingShots: number[] = []
   let [turns, corrections] = [0, 0]
@@ -97,18 +116,21 @@ async function join(port: number, screen: Screen, delay: number): Promise<Duelli
       // The SDK stamps an input when it is sent, and the server shoots from the simulated position. So the bot aims
       // from there, at the rival of this very frame. A player aims by the frame before instead.
       const offset = waitingShots.shift()
-      Object.assign(input.data, { turns, aim: aimAt(predicted.state.y, rivalY, offset), fire: offset !== undefined })
+      const aim = aimAt(predicted.state.y, rivalY, offset)
+      Object.assign(input.data, { ...keysAfter(turns), aim, fire: offset !== undefined })
       input.send()
     }
+    screen.drawSelf(predicted.value('y'))
     if (rival) screen.drawRival(rivalY, predict.value(rival, 'turns'))
     requestFrame(screen.displayHz, frame)
   }
   requestFrame(screen.displayHz, frame)
 
   return {
+    id: room.sessionId,
     turn: () => void turns++,
     fire: (offset) => void waitingShots.push(offset),
     corrections: () => corrections,
-    isConnected: () => room.connection.isOpen,
+    isConnected: () => !hasLeft,
   }
 }

@@ -3,6 +3,9 @@
  * lag compensation. Two players strafe, and fire five shots a second at each other's drawn head.
  *
  *     --only clean,lte   some of the networks: clean, loss, starlink, wifi-poor, lte
+ *     --network a.txt,5g recordings or profiles, in place of those five, or after the ones of `--only`
+ *     --contenders Tickmesh   some of: Tickmesh, Colyseus-100, Colyseus-50
+ *     --edition 5        Tickmesh's edition, by default the newest
  *     --virtual          runs on virtual time, which is faster and independent of the machine's load
  *     --rounds 3         each round has another seed
  *     --warm-up 10       seconds before each round's measurement
@@ -12,29 +15,37 @@
  *
  * Each real client reaches its real server on a WebSocket, through the TCP relay. A network's duels run at once, a
  * process each, so a busy machine affects both frameworks. They get the same keys, and on a profile the same stalls.
- * Random loss strikes by packet, so it is only equal on average.
+ * Random loss strikes by packet, so it is only equal on average. A recording loops from the start of the warm-up, and the
+ * second player is 20 s ahead in it. Clients redial through their relay, which delays the WebSocket's handshake, but not
+ * TCP's. Both servers keep a seat for 15 s, and a player whose inputs stay away stands still.
  *
  * A shot that the server drops is a miss. The latency runs from the key that turns a player to the rival's first frame
  * that shows the turn. Bytes are TCP payload, so they include the WebSocket's framing.
+ *
+ * docs/benchmarks/networks.md defines jumps, the age of hits, and misplaced and phantom hits.
  */
 import { loadavg } from 'node:os'
+import { EDITIONS } from '../../../../shared/src/game/editions.ts'
 import { startServerChild } from '../../child.ts'
 import { option, readOptions, SEED } from '../../options.ts'
 import { buildPeers } from '../../peers/build-peers.ts'
 import { peerVersion } from '../../peers/peers-folder.ts'
 import { finish, heading, progress } from '../../report.ts'
 import { judgeTimers } from '../timer-lateness.ts'
-import { CONTENDER_NAMES, NETWORKS } from './duel-plan.ts'
+import { CONTENDERS, chooseNetworks, NETWORKS, readContenders } from './duel-plan.ts'
 import type { DuelProcess, DuelSetup } from './duel-process.ts'
 import { type DuelResult, type DuelRow, duelTable, timersLateMs } from './duel-table.ts'
 
 const PROCESS = new URL('./duel-process.ts', import.meta.url)
 /** A duel that takes this much longer than planned hangs. */
-const OVERTIME_MS = 60_000
+const OVERTIME_MS = 90_000
 
 export async function run(args: readonly string[]): Promise<void> {
   const {
     only,
+    network: named,
+    contenders,
+    edition: editionName,
     rounds,
     warmUp,
     seconds,
@@ -43,21 +54,34 @@ export async function run(args: readonly string[]): Promise<void> {
   } = readOptions(args, {
     duel: option.flag,
     virtual: option.flag,
-    only: option.list(NETWORKS),
+    only: option.list(NETWORKS, []),
+    network: option.text,
+    contenders: readContenders,
+    edition: option.choice(Object.keys(EDITIONS).reverse()),
     rounds: option.number(3, 1, 100),
     warmUp: option.number(10, 2, 600),
     seconds: option.number(120, 2, 600),
     seed: SEED,
   })
+  const networks = chooseNetworks(only, named)
+  const edition = Number(editionName)
   heading('A duel on Tickmesh and on Colyseus')
-  const peerModule = new URL('colyseus-duel.js', await buildPeers()).href
-  const rows = only.flatMap((network) =>
-    CONTENDER_NAMES.map((contender): DuelRow => ({ network, contender, rounds: [] })),
+  const hasPeer = contenders.some((contender) => CONTENDERS[contender].isPeer)
+  const peerModule = hasPeer ? new URL('colyseus-duel.js', await buildPeers()).href : ''
+  const rows = networks.flatMap((network) =>
+    contenders.map((contender): DuelRow => ({ network, contender, rounds: [] })),
   )
   const loads: number[] = []
   for (let round = 0; round < rounds; round++) {
-    const plan = { peerModule, isVirtual, seed: seed + round, warmUpMs: warmUp * 1000, measuredMs: seconds * 1000 }
-    for (const network of only) {
+    const plan = {
+      peerModule,
+      edition,
+      isVirtual,
+      seed: seed + round,
+      warmUpMs: warmUp * 1000,
+      measuredMs: seconds * 1000,
+    }
+    for (const network of networks) {
       progress(`round ${round + 1} of ${rounds}: ${network}`)
       await playRound(
         rows.filter((row) => row.network === network),
@@ -66,7 +90,14 @@ export async function run(args: readonly string[]): Promise<void> {
       loads.push(loadavg()[0] ?? 0)
     }
   }
-  const result: DuelResult = { isVirtual, seconds, colyseusVersion: peerVersion('@colyseus/core'), loads, rows }
+  const result: DuelResult = {
+    isVirtual,
+    seconds,
+    edition,
+    colyseusVersion: peerVersion('@colyseus/core'),
+    loads,
+    rows,
+  }
   console.log(`\n${duelTable(result)}`)
   if (!isVirtual) judgeTimers(timersLateMs(rows))
   finish(args, result)

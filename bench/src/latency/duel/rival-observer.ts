@@ -1,5 +1,5 @@
 /** Measures, from one player's frames, when the rival's turns appear and how evenly the rival moves. */
-import { SPEED } from './duel-rules.ts'
+import { HEAD_WIDTH, SPEED } from './duel-rules.ts'
 
 export class RivalObserver {
   /** For each of the rival's turns, the time of the first frame that showed it. */
@@ -7,6 +7,8 @@ export class RivalObserver {
   frames = 0
   /** Frames in which the rival stood still, or moved at more than twice its speed. */
   unevenFrames = 0
+  /** For each frame that moved the rival over a head's width further than its speed explains, that excess. */
+  readonly jumpsMm: number[] = []
   #last = { nowMs: 0, y: 0, turns: Number.NaN }
 
   onFrame(nowMs: number, y: number, turns: number): void {
@@ -17,7 +19,9 @@ export class RivalObserver {
     // Between the two snapshots around a turn, the rival may rightly stand still.
     const stands = distance === 0 && turns === last.turns
     this.frames++
-    if (stands || distance > (2 * SPEED * (nowMs - last.nowMs)) / 1000) this.unevenFrames++
+    const explained = (SPEED * (nowMs - last.nowMs)) / 1000
+    if (stands || distance > 2 * explained) this.unevenFrames++
+    if (distance - explained > HEAD_WIDTH) this.jumpsMm.push(distance - explained)
     this.#last = { nowMs, y, turns }
   }
 }

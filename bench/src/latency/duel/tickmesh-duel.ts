@@ -1,14 +1,16 @@
-/** The duel on Tickmesh, with the default settings of the newest edition, on a WebSocket. */
+/** The duel on Tickmesh, with the default settings of an edition, on a WebSocket. */
 import { connectWebSocket, joinOver } from '@tickmesh/client'
-import { angle, circle, defineGame, fixed, int, press } from '@tickmesh/shared'
+import { angle, axis, circle, defineGame, fixed, int, press, SeededRandom } from '@tickmesh/shared'
 import { hostWithDisplay, serveOnWebSocket } from '../real-hosts.ts'
 import {
   aimAt,
   DISTANCE,
   type Duellist,
   HEAD_RADIUS,
+  keysAfter,
   MAX_TURNS,
   MAX_Y,
+  type Referee,
   type Screen,
   SNAPSHOT_RATE,
   type StartDuel,
@@ -25,34 +27,39 @@ const PLAIN_TIMER = {
   },
 }
 
-function makeGame(onShot: (isHit: boolean) => void) {
+function makeGame(referee: Referee, edition: number) {
   const place = fixed(-MAX_Y, MAX_Y, 1)
   return defineGame({
     id: 'duel',
-    edition: 4,
+    edition,
     tickRate: TICK_RATE,
     snapshotRate: SNAPSHOT_RATE,
-    input: { turns: int(0, MAX_TURNS), aim: angle(16), fire: press({ aim: angle(16) }) },
+    input: { direction: axis(), turns: int(0, MAX_TURNS), aim: angle(16), fire: press({ aim: angle(16) }) },
     entities: {
       player: {
         fields: { x: place, y: place, aim: angle(16), turns: fixed(0, MAX_TURNS, 1 / 64) },
         hitbox: circle(HEAD_RADIUS),
-        motion: (player, { turns }, dt) => strafe(player, turns, dt),
-        step(player, { turns, aim, fire }, ctx) {
+        motion: strafe,
+        step(player, { aim, fire }, ctx) {
+          // The tick before may have been a guess, which runs no step.
+          if (!ctx.predicting) referee.onStep(player.owner, ctx.tick - 1, player)
           ctx.move(player)
-          player.turns = turns
+          if (!ctx.predicting) referee.onStep(player.owner, ctx.tick, player)
           player.aim = aim
           if (!fire) return
-          const hit = ctx.seenBy(player).raycast(player, player.owner === 1 ? fire.aim : Math.PI - fire.aim)
-          if (!ctx.predicting) onShot(Boolean(hit))
+          const seen = ctx.seenBy(player)
+          const hit = seen.raycast(player, player.owner === 1 ? fire.aim : Math.PI - fire.aim)
+          if (ctx.predicting) return
+          const victim = hit && seen.world.player.ownedBy(3 - player.owner)
+          referee.onShot(victim && { victim: victim.owner, y: victim.y, turns: victim.turns, step: seen.tick })
         },
       },
     },
   })
 }
 
-export const start: StartDuel = async (onShot, { isVirtual }) => {
-  const game = makeGame(onShot)
+export const start: StartDuel = async (referee, { edition, isVirtual, seed }) => {
+  const game = makeGame(referee, edition)
   const { port } = await serveOnWebSocket(
     game,
     {
@@ -60,25 +67,34 @@ export const start: StartDuel = async (onShot, { isVirtual }) => {
     },
     { timer: isVirtual ? PLAIN_TIMER : undefined },
   )
-  return { port, join: (port, screen) => join(game, port, screen) }
+  const random = new SeededRandom(seed)
+  return { port, join: (port, screen) => join(game, port, screen, random) }
 }
 
-async function join(game: ReturnType<typeof makeGame>, port: number, screen: Screen): Promise<Duellist> {
+async function join(
+  game: ReturnType<typeof makeGame>,
+  port: number,
+  screen: Screen,
+  random: SeededRandom,
+): Promise<Duellist> {
   let [turns, ownY, rivalY] = [0, 0, 0]
-  const host = hostWithDisplay(screen.displayHz)
-  const link = await connectWebSocket(`ws://127.0.0.1:${port}/`, { scheduler: host })
-  const room = await joinOver(game, link, host, {
+  const host = { ...hostWithDisplay(screen.displayHz), random: () => random.next() }
+  const url = `ws://127.0.0.1:${port}/`
+  const room = await joinOver(game, await connectWebSocket(url, { scheduler: host }), host, {
     development: false,
-    sample: () => ({ turns, aim: aimAt(ownY, rivalY) }),
+    redial: ({ signal }) => connectWebSocket(url, { scheduler: host, signal }),
+    sample: () => ({ ...keysAfter(turns), aim: aimAt(ownY, rivalY) }),
   })
   room.onFrame(({ player }) => {
     ownY = player.ownedBy(room.seat)?.y ?? 0
+    screen.drawSelf(ownY)
     const rival = player.ownedBy(3 - room.seat)
     if (rival === undefined) return
     rivalY = rival.y
     screen.drawRival(rival.y, rival.turns)
   })
   return {
+    id: room.seat,
     turn: () => void turns++,
     fire: (offset) => room.press('fire', { aim: aimAt(ownY, rivalY, offset) }),
     corrections: () => room.stats.ownCorrections,
