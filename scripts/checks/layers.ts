@@ -15,8 +15,8 @@ const LAYERS = {
     session room regions join lobby page replay netgraph`,
   'server/src/': `env platform log tick store interest room features connections host transport journal cluster
     database dev lobby shard operations settings doctor`,
-  'server/src/room/': `state api match effects connection inputs players extension snapshots rules messages output
-    seats lifecycle backup idle`,
+  'server/src/room/': `state api match effects connection late-inputs inputs players extension snapshots rules
+    messages output seats lifecycle backup idle`,
   'server/src/cluster/': `core gossip membership tie-breaker consensus clock-sync ownership standby migration lobby
     matchmaking node hosting net`,
   // The lines hold libraries for games, what builds and serves a game, and the commands.

@@ -29,6 +29,7 @@ export { type CellWatch, watchCells } from './collections/cell-change-tracker.ts
 export type { Measure, Part } from './collision/hitbox.ts'
 export { isRequestable } from './definition/compile-input.ts'
 export type { OpaqueState, ShapeOf } from './definition/define-game.ts'
+export { heldInputsReadBy } from './definition/detect-motion-inputs.ts'
 export { describeDifferenceAt, describeEffects, notDeterministic } from './diagnostics/describe-difference.ts'
 export { describeDifference, SyncTest } from './diagnostics/sync-test.ts'
 export { whyNotIdle } from './diagnostics/why-not-idle.ts'
@@ -46,6 +47,7 @@ export {
   OBSERVED,
   refuse,
   UNLOCKED,
+  WATCHED,
   type WorldObserver,
   type WriteObserver,
 } from './fields/row-view.ts'
@@ -257,6 +259,7 @@ export {
 export { type UnpredictableEntities, unpredictableEntitiesOf } from './sim/older-editions/unpredictable-entities.ts'
 export { Simulation, type SimulationOptions } from './sim/simulation.ts'
 export { MAX_COMMANDS, type QueuedCommand, type SimulationContext } from './sim/step-context.ts'
+export type { StepGate } from './sim/step-gate.ts'
 export type { StepObserver } from './sim/step-observer.ts'
 export { STAMP_WIDTH, type TickInputs } from './sim/tick-inputs.ts'
 export {
@@ -323,8 +326,8 @@ export type { GridChunkType } from './wire/blocks/grid-chunk-type.ts'
 export type { ListBlockType } from './wire/blocks/list-block-type.ts'
 export { InputCodec } from './wire/inputs/input-codec.ts'
 export { InputEncoder } from './wire/inputs/input-encoder.ts'
-export { createInputHead, type InputMessageHead, readInputHead } from './wire/inputs/input-header.ts'
-export { holdTicks, isSameInput } from './wire/inputs/input-hold-duration.ts'
+export { createInputHead, type InputMessageHead, MAX_RECORDS, readInputHead } from './wire/inputs/input-header.ts'
+export { holdTicks, isSameInput, NEUTRAL_HOLD_MS, REPEAT_MS } from './wire/inputs/input-hold-duration.ts'
 export { InputRing, STAMP_INTS, TICK_STAMP } from './wire/inputs/input-ring.ts'
 export { usesOwnHeldInputs } from './wire/inputs/late-press.ts'
 export { assertPlain } from './wire/messages/assert-plain.ts'
@@ -441,7 +444,7 @@ export { clearRows, copyRow, findRow, gatherRows, teleportsOf } from './world/en
 export { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from './world/event-log.ts'
 export { advanceByMotion, moveEntity } from './world/extrapolation.ts'
 export { HistoryLifetimes } from './world/history-lifetimes.ts'
-export { heldInputOffset, pressOffset } from './world/input-view.ts'
+export { heldInputOffset, type PlayerInputView, pressOffset, releaseEfforts } from './world/input-view.ts'
 export { FRACTION_ONE, interpolate, lerpRaw, lerpRow, mergeTable } from './world/interpolation.ts'
 export { type LifeEvent, type Lifetimes, lifetimeWindow, perTickLifetimes, unlistedEvent } from './world/lifetimes.ts'
 export { packedLevelOf, useLevel } from './world/load-level.ts'

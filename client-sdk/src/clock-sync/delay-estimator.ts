@@ -8,6 +8,8 @@
  * - **Jitter:** peaks that recur, whether the network or a busy client causes them. The buffer covers them.
  * - **A stall:** a peak that is rare, or too long to hide. Covering it would cost more latency than it saves.
  *
+ * If a late message does little harm, every peak far above the usual delay counts as a stall (`slotsAJitterPeak`).
+ *
  * docs/decisions/010-lead-and-delay-by-what-they-cost.md gives the reasons.
  */
 const SLOT_MS = 250
@@ -19,6 +21,8 @@ const SLOTS_A_PEAK = 22
 const LONE_PEAK_MS = 16
 /** A peak this far above the base is a stall, however often it recurs. */
 const STALL_MS = 250
+/** With `slotsAJitterPeak`, so is a peak this far above the usual delay. */
+const JITTER_MS = 20
 /** The buffer is at most twice the highest peak of this many slots, so trouble that has ended is soon forgotten. */
 const CALM_SLOTS = 14
 /** A client that sends few inputs needs longer to tell that the path is calm. */
@@ -48,6 +52,8 @@ const sorted = new Float64Array(SLOTS)
 export class DelayEstimator {
   /** The longest buffer with which lag compensation still works. */
   limitMs = Number.POSITIVE_INFINITY
+  /** If above 0, the buffer covers only jitter, and leaves the peak of one in this many slots uncovered. */
+  slotsAJitterPeak = 0
   readonly #floorsMs = new Float64Array(SLOTS)
   readonly #peaksMs = new Float64Array(SLOTS)
   readonly #messages = new Float64Array(SLOTS)
@@ -116,6 +122,8 @@ export class DelayEstimator {
     for (let age = 0; age < count; age++) sorted[age] = this.#peakMs(age) - this.#floorMs(age)
     const usualMs = baseMs + Math.min(STALL_MS, sorted.sort()[(count - 1) >> 1] ?? 0)
 
+    const { slotsAJitterPeak } = this
+    const stallMs = Math.min(baseMs + STALL_MS, slotsAJitterPeak > 0 ? usualMs + JITTER_MS : Number.POSITIVE_INFINITY)
     let messages = 0
     let recentMs = baseMs
     for (let age = 0; age < count; age++) {
@@ -130,11 +138,13 @@ export class DelayEstimator {
             )
           : baseMs
       const peakMs = this.#peakMs(age) - (floorMs > usualMs + STEP_MS ? floorMs - baseMs : 0)
-      sorted[age] = peakMs > baseMs + STALL_MS ? baseMs : peakMs
+      sorted[age] = peakMs > stallMs ? baseMs : peakMs
       if (age < CALM_SLOTS || messages < CALM_MESSAGES) recentMs = Math.max(recentMs, sorted[age] ?? 0)
       messages += this.#messages[this.#slotAt(age)] ?? 0
     }
-    const uncovered = Math.floor(Math.min(count / SLOTS_A_PEAK, messages / this.#messagesAPeak))
+    const uncovered = Math.floor(
+      slotsAJitterPeak > 0 ? count / slotsAJitterPeak : Math.min(count / SLOTS_A_PEAK, messages / this.#messagesAPeak),
+    )
     const recurringMs = sorted.sort()[count - 1 - uncovered] ?? 0
     const loneMs = (sorted[Math.max(0, count - 2)] ?? 0) + LONE_PEAK_MS
     this.#baseMs = baseMs

@@ -10,16 +10,20 @@ import {
   InputEncoder,
   type InputMessageHead,
   type InputRing,
+  MAX_RECORDS,
   type SnapshotRing,
   THROTTLED_TICKS,
 } from '@tickmesh/shared/internal'
 import type { NetcodeCounters } from '../connection/netcode-counters.ts'
 import type { LinkSender } from '../connection/swappable-link.ts'
 import { InputDeduplicator } from './input-deduplicator.ts'
+import { LateInputTracker } from './late-input-tracker.ts'
 import { SentInputHistory } from './sent-input-history.ts'
 import { ShotOriginFilter } from './shot-origin-filter.ts'
 
-const MAX_INPUTS_PER_PACKET = 12
+/** While the server lacks inputs that datagrams no longer repeat, the oldest are sent again once in this many ticks. */
+const BACKLOG_TICKS = 6
+const MAX_BACKLOG_INPUTS = 22
 /** If more than this share of the snapshots is lost, each input message is sent twice. */
 const LOSSY_SHARE = 0.005
 /** If ticks are shorter than this, no message is sent twice, because a server accepts at most 400 messages a second. */
@@ -38,6 +42,7 @@ export interface InputSources {
     readonly inputs: InputRing
     readonly firstInputTick: number
     readonly inputDelayTicks?: number
+    readonly effectTick?: number
   }
   readonly snapshots: Pick<SnapshotRing, 'find' | 'newestTick'>
   readonly playback: { readonly delayMs: number }
@@ -51,6 +56,7 @@ export class InputSender {
   readonly sent = new SentInputHistory()
   readonly changes: InputDeduplicator
   readonly origins: ShotOriginFilter
+  readonly late: LateInputTracker
   /** True if the server on the current link has said that inputs may have origins. */
   takesOrigins = false
   /** Local time at which the last message is sent again. */
@@ -88,6 +94,7 @@ export class InputSender {
     this.#isSpectator = seat === 0
     this.changes = new InputDeduplicator(game, sources.prediction.inputs, sources.snapshots)
     this.origins = new ShotOriginFilter(game, sources.prediction.inputs, sources.prediction.inputDelayTicks)
+    this.late = new LateInputTracker(game, sources.prediction.inputs)
     this.#head = createInputHead(game)
     this.#encoder = new InputEncoder(game)
   }
@@ -161,13 +168,34 @@ export class InputSender {
     this.sent.add(newestTick, Number.NaN, Number.NaN)
     this.#head.confirmedTick = -1
     if (newestTick < 0 || this.#isSpectator) return
-    let from = Math.max(known + 1, oldest, this.#sources.prediction.firstInputTick)
+    const { waitTicks } = this.late
+    let from = Math.max(known + 1, oldest, waitTicks > 0 ? 0 : this.#sources.prediction.firstInputTick)
     if (from <= this.sent.withheldTick && this.sent.expiredTick > known) this.#send(this.sent.expiredTick, nowMs, 1)
-    for (; from <= newestTick; from += MAX_INPUTS_PER_PACKET) {
-      const tick = Math.min(newestTick, from + MAX_INPUTS_PER_PACKET - 1)
+    if (waitTicks > 0) return this.#sendAll(from, newestTick, nowMs)
+    for (; from <= newestTick; from += MAX_RECORDS) {
+      const tick = Math.min(newestTick, from + MAX_RECORDS - 1)
       // A client that has slept through an idle period has no inputs for some ticks.
       if (this.#sources.prediction.inputs.find(tick) >= 0) this.#send(tick, nowMs, tick - from + 1)
     }
+  }
+
+  /** Sends the inputs of these ticks, oldest first. No message is full, because a full one says that earlier inputs follow. */
+  #sendAll(fromTick: number, toTick: number, nowMs: number): void {
+    const { inputs } = this.#sources.prediction
+    const { late } = this
+    for (let from = late.inputFrom(Math.max(fromTick, this.sent.withheldTick + 1)); from <= toTick; ) {
+      let tick = Math.min(toTick, from + MAX_RECORDS - 2)
+      while (inputs.find(tick) < 0) tick--
+      this.#send(tick, nowMs, tick - from + 1)
+      from = late.inputFrom(tick + 1)
+    }
+  }
+
+  #sendBacklog(tick: number, nowMs: number): void {
+    // On a long path, many inputs are unacknowledged, although none is missing.
+    if (this.#receivedTick - this.#ackedInputTick <= BACKLOG_TICKS) return
+    const from = this.late.inputFrom(Math.max(this.#ackedInputTick + 1, tick - this.late.waitTicks))
+    this.#sendAll(from, Math.min(from + MAX_BACKLOG_INPUTS - 1, tick - MAX_RECORDS), nowMs)
   }
 
   /** Sends one input, without measuring by it how long inputs take. */
@@ -186,8 +214,14 @@ export class InputSender {
   /** Sends the input of `tick`, unless it is left out or waits. It was due `leadMs` ahead of the server's clock. */
   sendTick(tick: number, nowMs: number, leadMs: number): void {
     if (this.origins.keep(tick)) this.changes.sentTick = tick
+    const { late } = this
+    const waits = late.waitTicks > 0
+    // The server cannot take back an effect of a held input. So no input holds while steps have effects, as in automatic fire.
+    if (waits && tick - (this.#sources.prediction.effectTick ?? tick) < this.#tickRate) this.changes.mustSend(tick)
+    late.made(tick, this.changes.sentTick)
     if (this.changes.holds && this.changes.sentTick < tick) return
-    if (tick % (this.#isThrottled && this.batchTicks === 1 ? THROTTLED_TICKS : this.batchTicks) !== 0) {
+    const endsBatch = tick % (this.#isThrottled && this.batchTicks === 1 ? THROTTLED_TICKS : this.batchTicks) === 0
+    if (!endsBatch && !(waits && !this.#isThrottled && late.isTurn(tick))) {
       if (this.#batchStartTick < 0) this.#batchStartTick = tick
       return
     }
@@ -197,6 +231,7 @@ export class InputSender {
     if (tick % THROTTLED_TICKS === 0)
       this.#isThrottled = !this.#link.ordered && this.#receivedTick < this.#throttledUntil
     if (this.#link.ordered || this.#isThrottled) return
+    if (waits && tick % BACKLOG_TICKS === 0) this.#sendBacklog(tick, nowMs)
     // Repeats could flood a narrow uplink before the first report of its queue arrives.
     if (this.#replacedTick >= 0 && tick < this.#replacedTick + this.#tickRate) return
     const tickMs = 1000 / this.#tickRate
@@ -240,6 +275,12 @@ export class InputSender {
     if (tick >= 0) this.#send(tick, nowMs)
   }
 
+  /** A server that waits for late inputs also needs those from before the ticks that the client has skipped. */
+  #firstUnackedTick(): number {
+    const tick = this.#ackedInputTick + 1
+    return this.late.waitTicks > 0 ? this.late.inputFrom(tick) : Math.max(tick, this.#sources.prediction.firstInputTick)
+  }
+
   /** Sends the last `count` inputs up to `tick`. 0 means all that the server may lack. */
   #send(tick: number, nowMs: number, count = 0): void {
     const head = this.#head
@@ -251,9 +292,8 @@ export class InputSender {
     if (isSpectator && head.ackTick === this.#receivedTick && !this.needsFull) return
     head.newestTick = tick
     const waitingTick = this.#batchStartTick < 0 ? tick : this.#batchStartTick
-    const fromTick =
-      isOrdered || isSpectator ? waitingTick : Math.max(this.#ackedInputTick + 1, prediction.firstInputTick)
-    head.count = count > 0 ? count : Math.max(1, Math.min(MAX_INPUTS_PER_PACKET, tick - fromTick + 1))
+    const fromTick = isOrdered || isSpectator ? waitingTick : this.#firstUnackedTick()
+    head.count = count > 0 ? count : Math.max(1, Math.min(MAX_RECORDS, tick - fromTick + 1))
     this.#batchStartTick = -1
     if (!isSpectator && tick !== this.sent.expiredTick) head.count = Math.min(head.count, tick - this.sent.withheldTick)
     if (head.count < 1) return this.changes.mustSend(prediction.inputs.newestTick)

@@ -2,7 +2,14 @@
  * The part of a room that runs in the client: runs its ticks, and receives the server's snapshots. Clock, timers and
  * display are passed in, so the same code runs in browsers, in bots and on virtual time.
  */
-import { type CompiledGame, type FrameHead, packControl, type View } from '@tickmesh/shared/internal'
+import {
+  type CompiledGame,
+  type FrameHead,
+  heldInputOffset,
+  packControl,
+  REPEAT_MS,
+  type View,
+} from '@tickmesh/shared/internal'
 import type { ClockSync } from '../clock-sync/clock-sync.ts'
 import { InputLeadController } from '../clock-sync/input-lead-controller.ts'
 import { ServerTickEstimator } from '../clock-sync/server-tick-estimator.ts'
@@ -36,6 +43,9 @@ const DISPLAY_LATENCY_MS = 35
 const MAX_IDLE_RESERVE_MS = 5
 /** Long enough for one retransmission of a lost notice. */
 const NOTICE_MS = 300
+/** If late inputs run in their own ticks, the lead leaves one jitter peak in this many uncovered, and the delay one in that many. */
+const SLOTS_A_LEAD_PEAK = 2
+const SLOTS_A_DELAY_PEAK = 4
 
 /** If several states apply, the first one counts. Only the last two run ticks. */
 type PlayState =
@@ -120,6 +130,13 @@ export class RoomClient {
     return this.#sender
   }
 
+  /** The server waits this long for a late input, and then runs it in its own tick. So the buffers need not cover stalls. */
+  useInputWait(waitMs: number): void {
+    this.#sender.late.waitTicks = Math.ceil(waitMs / this.#tickMs)
+    this.lead.uplink.slotsAJitterPeak = waitMs && SLOTS_A_LEAD_PEAK
+    this.display.playback.downlink.slotsAJitterPeak = waitMs && SLOTS_A_DELAY_PEAK
+  }
+
   /** The state is derived, not stored, because time alone turns play into a stall. */
   #stateAt(nowMs: number): PlayState {
     if (this.#isOver) return 'over'
@@ -166,7 +183,9 @@ export class RoomClient {
     this.#detectClientStall(nowMs)
     const oldest = this.#oldestUsefulTick(nowMs)
     this.#sender.sent.expiredTick = this.pressClock.expiredTick(oldest)
-    this.#sender.linkReplaced(nowMs, oldest, ...takeoverTicks)
+    // The same server may still wait for older inputs. It refuses their presses itself.
+    const awaited = Math.floor(timeline.tickAt(nowMs)) - (owner === 'same' ? this.#sender.late.waitTicks : 0)
+    this.#sender.linkReplaced(nowMs, Math.min(oldest, awaited), ...takeoverTicks)
   }
 
   /** The server refuses presses that are more than `maxRewindMs` late, so inputs before this tick are of no use to it. */
@@ -277,7 +296,7 @@ export class RoomClient {
     }
   }
 
-  #applySnapshot({ tick, baselineTick }: FrameHead, nowMs: number): void {
+  #applySnapshot({ tick, baselineTick, newestInputTick }: FrameHead, nowMs: number): void {
     const { snapshots, prediction, events, lead } = this
     const { playback } = this.display
     const clock = this.#clock
@@ -295,8 +314,10 @@ export class RoomClient {
     lead.boundTo(Math.max(aheadMs / 2, aheadMs - clock.delayMs / 2 - 2000 / this.#game.snapshotRate))
     playback.onSnapshot(tick, latenessMs, nowMs)
     events?.onServer(snapshots.events, tick, events.committedTick)
-    if (this.inSync(nowMs)) prediction.onSnapshot(tick, snapshots.newest)
-    events?.withdraw(tick, prediction.isLate)
+    const isGuess = this.#sender.late.isGuess(tick, Math.max(newestInputTick, this.idle.inputTick))
+    if (this.inSync(nowMs) && isGuess) prediction.onGuess(tick)
+    else if (this.inSync(nowMs)) prediction.onSnapshot(tick, snapshots.newest)
+    events?.withdraw(tick, isGuess || prediction.isLate)
     this.runTicks(nowMs)
     this.#acknowledge(nowMs)
   }
@@ -432,6 +453,9 @@ export class RoomClient {
     if (!isFirst) {
       this.counts.stalls++
       this.lead.jump()
+      const { late, changes } = this.#sender
+      // The server repeats the last input for a short time, also when it runs the skipped ticks late.
+      if (late.waitTicks > 0) prediction.releaseTick = changes.sentTick + Math.floor(REPEAT_MS / this.#tickMs) + 1
     }
     const limit = this.snapshots.newestTick + prediction.maxAheadTicks + prediction.inputDelayTicks
     prediction.skipTo(Math.max(prediction.inputTick, Math.min(due, limit) - 1))
@@ -470,7 +494,14 @@ export class RoomClient {
     const tooLate = Math.min(this.#oldestUsefulTick(nowMs) - 1, prediction.inputTick)
     if (newestTick <= this.idle.inputTick || newestTick >= tooLate) return
     if (newestTick > this.pressClock.expiredTick(tooLate)) return
-    prediction.fillIn(tooLate, this.accumulator.held)
+    if (tooLate < prediction.releaseTick) return
+    // If this input still runs in its own tick, it must hold what the client has predicted for the skipped ticks.
+    const predicted = (_: number, level: number) =>
+      prediction.present[heldInputOffset(this.#game, level) + prediction.seat] ?? 0
+    prediction.fillIn(
+      tooLate,
+      this.#sender.late.waitTicks > 0 ? this.accumulator.held.map(predicted) : this.accumulator.held,
+    )
     this.#sender.sendOne(tooLate, nowMs)
     this.#lateTick = tooLate
   }

@@ -13,6 +13,7 @@ import {
   type CompiledEntity,
   type CompiledField,
   type CompiledGame,
+  FIRST_KEYED_ID,
   firstDifference,
   HEADER_COUNTS,
   HEADER_TICK,
@@ -23,6 +24,7 @@ import {
   PREDICTED,
   predictsAll,
   pressOffset,
+  releaseEfforts,
   SEAT_LEVELS,
   type ShotOrigin,
   Simulation,
@@ -105,6 +107,10 @@ export class RollbackPrediction {
   inputTick = -1
   /** From this tick on, every tick has an input. Earlier ticks may have been skipped. */
   firstInputTick = 0
+  /** If the server runs late inputs: the skipped tick in which it releases the player's efforts; -1: none. */
+  releaseTick = -1
+  /** The newest tick in which a step of the player has had an effect, such as an event, without a press. */
+  effectTick = Number.NEGATIVE_INFINITY
   /** The client predicts at most this far ahead of the newest snapshot. Then it waits for the next one. */
   readonly maxAheadTicks: number
   readonly inputDelayTicks: number
@@ -144,6 +150,8 @@ export class RollbackPrediction {
   /** The tick of the newest snapshot that arrived, and of the newest one that was reconciled. */
   #snapshotTick = -1
   #reconciledTick = -1
+  /** The newest ticks whose snapshots only guess the player's entities, each at its own remainder. */
+  readonly #guessedTicks = new Int32Array(HISTORY_TICKS).fill(-1)
 
   constructor(game: CompiledGame, seat: number, received: SnapshotSource, options: PredictionOptions) {
     this.#game = game
@@ -170,6 +178,12 @@ export class RollbackPrediction {
     this.#tentativeSim = new Simulation(game, { ...simulation, eventTicks: 1 })
     options.blocks?.pin(this.#sim.world.ints)
     this.#sim.inputs.onOrigin = options.onOrigin
+    const { world, context, inputs } = this.#sim
+    world.onEffect = () => {
+      // The server does not wait with what steps have spawned.
+      if (context.entityId < FIRST_KEYED_ID && !inputs.hasPress(seat))
+        this.effectTick = Math.max(this.effectTick, world.tick)
+    }
     this.#sim.seat = seat
     this.#tentativeSim.seat = seat
     this.#unpredictable = unpredictableEntitiesOf(this.#sim)
@@ -247,7 +261,7 @@ export class RollbackPrediction {
       this.#events?.onSimulated(this.#sim.events, this.tick)
       this.#syncTest?.run(this.tick, this.#reconciledTick, this.#simulate)
       const snapshot = this.tick > this.#reconciledTick ? this.#snapshots.find(this.tick) : undefined
-      if (snapshot !== undefined) this.#reconcile(this.tick, snapshot)
+      if (snapshot !== undefined && !this.#isGuess(this.tick)) this.#reconcile(this.tick, snapshot)
     }
   }
 
@@ -346,7 +360,7 @@ export class RollbackPrediction {
     if (slot >= 0) {
       sim.setLevels(sim.seat, inputs.rows, inputs.rowOffset(slot))
       this.#loadViewStamp(sim, inputs.stampOffset(slot, TICK_STAMP))
-    }
+    } else if (tick === this.releaseTick) releaseEfforts(sim.world, sim.seat)
     this.#setOrigin(sim, inputs.origins[slot])
     this.#applyPresses(sim, tick)
     sim.step(tick)
@@ -412,9 +426,20 @@ export class RollbackPrediction {
     return this.#resimulateWithRemotes(sim, this.tick) ? this.tentative(accumulator, shown, partial) : sim.world.ints
   }
 
+  /** Call this in place of `onSnapshot` if the server will take back what the snapshot has of the player's entities. */
+  onGuess(tick: number): void {
+    this.#snapshotTick = this.#guessedTicks[tick % HISTORY_TICKS] = tick
+  }
+
+  #isGuess(tick: number): boolean {
+    return this.#guessedTicks[tick % HISTORY_TICKS] === tick
+  }
+
   /** Reconciles the prediction with a snapshot. Then the caller must confirm or withdraw events. */
   onSnapshot(tick: number, snapshot: Int32Array): void {
     this.#snapshotTick = tick
+    // After a failover, a tick may come a second time.
+    this.#guessedTicks[tick % HISTORY_TICKS] = -1
     if (this.inputs.newestTick < 0) this.#resumePressCounters(snapshot)
     if (tick > this.tick && tick <= this.inputTick && this.tick >= 0) return
     if (tick > this.inputTick) this.inputTick = tick

@@ -110,6 +110,7 @@ export function helloOf<S extends Shape>(
     drawsCarried: true,
     ...(game.attachments && { slides: true }),
     ...(game.defaults.drawsLifetimes && { takesLifetimes: true }),
+    ...(game.defaults.runsLateInputs && { resendsInputs: true }),
     ...(game.watch && { takesWatch: true }),
     followsQueries: true,
     // Always sent, because `takesSwitch` in the welcome also says that a second connection causes no `onDisconnect`.

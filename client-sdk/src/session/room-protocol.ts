@@ -261,6 +261,7 @@ export class RoomProtocol implements SessionRoom {
     this.#protect()
     this.client.sender.changes.isAllowed = welcome.holdsInputs === true
     this.client.sender.takesOrigins = welcome.takesOrigins === true
+    this.client.useInputWait(welcome.maxInputWaitMs ?? 0)
     const { snapshots, display, prediction } = this.client
     snapshots.hasAllLifetimes = welcome.sendsLifetimes === true
     display.playback.expectsThinning = this.#seat !== 0 && welcome.takesSwitch !== true

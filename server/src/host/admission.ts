@@ -393,6 +393,7 @@ export class Admission {
       takesPieces: takesPieces === true,
       takesLifetimes: hello.takesLifetimes === true,
       takesRests: takesRests === true,
+      resendsInputs: hello.resendsInputs === true,
       takesGroups: takesGroups === true,
       takesWatch: hello.takesWatch === true,
       drawsCarried: hello.drawsCarried === true,

@@ -67,6 +67,11 @@ export interface HostOptions {
    * default, 1,000 at most.
    */
   readonly maxRewindMs?: number
+  /**
+   * How late an input may arrive, in ms, and still run in its own tick; 2,000 by default, and at most. With 0, the server
+   * guesses each late input for good. This applies from edition 5 on, unless the game's steps share a tick.
+   */
+  readonly maxInputWaitMs?: number
   /** Knows the files of the built client, so that the log can point out clients of another version. */
   readonly handleRequest?: { readonly hasFile?: (name: string) => boolean }
   /** Limits for clients, such as messages per second. Each has a default that suits a public server. */
@@ -236,6 +241,7 @@ export interface HostCounts {
 }
 
 const MAX_REWIND_MS = 1000
+const MAX_INPUT_WAIT_MS = 2000
 const MAX_GRACE_MS = 600_000
 
 function checkedMs(name: string, ms: number, max: number): number {
@@ -256,6 +262,7 @@ export function roomSettings(options: HostOptions) {
     clock: options.timer,
     timer: options.timer,
     maxRewindMs: checkedMs('maxRewindMs', options.maxRewindMs ?? 500, MAX_REWIND_MS),
+    maxInputWaitMs: checkedMs('maxInputWaitMs', options.maxInputWaitMs ?? MAX_INPUT_WAIT_MS, MAX_INPUT_WAIT_MS),
     graceMs: checkedMs('graceMs', options.graceMs ?? 15_000, MAX_GRACE_MS),
     restartMs: options.restartMs,
     spectators: spectatorLimits(options.spectators),

@@ -33,6 +33,7 @@ import { RoomFacade } from './room-facade.ts'
 import { CommandDispatcher } from './rules/command-dispatcher.ts'
 import { EntityIdReuseGuard } from './rules/entity-id-reuse-guard.ts'
 import { HookRunner } from './rules/hook-runner.ts'
+import { LateTickRunner } from './rules/late-tick-runner.ts'
 import { RulesDiagnostics } from './rules/rules-diagnostics.ts'
 import { TickTimers, type TimersOptions } from './rules/tick-timers.ts'
 import { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
@@ -72,6 +73,7 @@ export function assembleCore(
   const closePolicy = new RoomClosePolicy(options)
   const hooks = new HookRunner(rules, new RulesDiagnostics(game, options), options)
   const events = new CommandDispatcher(match, hooks)
+  const lateTicks = match.maxInputWaitMs > 0 ? new LateTickRunner(match, features, events) : undefined
   const timers = states.add(new TickTimers(game.tickRate, hooks, time.handle, options))
   const { serverEffects } = options
   const effects = states.add(
@@ -81,7 +83,7 @@ export function assembleCore(
   states.add(new RandomGeneratorState(match))
   states.add(closingState(closePolicy))
   match.sim.context.referred = new EntityIdReuseGuard(match, players, states)
-  return { states, features, players, match, batchTicks, time, closePolicy, hooks, events, timers, effects }
+  return { states, features, players, match, batchTicks, time, closePolicy, hooks, events, lateTicks, timers, effects }
 }
 
 /** What clients send, and what they get. */

@@ -163,7 +163,7 @@ export class CoreRoom implements TickedRoom {
 
   /** Everything that happens in a tick, in this order. */
   private run(tick: number, lateMs: number): void {
-    const { match, time, hooks, timers, events, closePolicy, features } = this.core
+    const { match, time, hooks, timers, events, lateTicks, closePolicy, features } = this.core
     const { inputQueue, inbox, readMonitor, batching, output } = this.traffic
     const { seats, transfers } = this.seating
     const { idle, backup } = this
@@ -189,7 +189,9 @@ export class CoreRoom implements TickedRoom {
     match.sim.settle()
 
     // The game itself. Browsers run the same steps ahead of this.
+    lateTicks?.run(seats.players)
     resolveInputs(seats.players, match, hooks)
+    lateTicks?.inputsResolved()
     features.emit('beforeSteps')
     readMonitor?.beforeSteps(seats.players)
     match.stepper.step(tick)

@@ -63,7 +63,7 @@ export const NOT_THE_AUTHORS: Record<Exclude<keyof InnerOptions, keyof ServeOpti
   supervisorFolder: undefined,
 }
 
-type RoomSetting = 'maxRooms' | 'maxRewindMs' | 'roomIdleMs' | 'graceMs' | 'spectators' | 'limits'
+type RoomSetting = 'maxRooms' | 'maxRewindMs' | 'maxInputWaitMs' | 'roomIdleMs' | 'graceMs' | 'spectators' | 'limits'
 
 export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
   /**

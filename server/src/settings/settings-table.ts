@@ -141,6 +141,9 @@ const rooms = {
     usual: 15_000,
   }),
   maxRewindMs: setting('max-rewind-ms', ms(1_000), 'maximum rewind for lag compensation', { usual: 500 }),
+  maxInputWaitMs: setting('max-input-wait-ms', ms(2_000), 'how late an input may be, and still run in its own tick', {
+    usual: 2_000,
+  }),
   lobby: setting('lobby', onOrOff, 'a list of rooms, quick match, parties and chat; always on in a cluster'),
   spectators: setting('spectators', onOrOff, 'lets clients watch without playing'),
   'spectators.max': setting('spectators-max', wholeNumber(1, 1_000), 'maximum spectators per room', {

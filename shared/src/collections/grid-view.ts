@@ -90,8 +90,8 @@ export class GridView implements Grid<unknown> {
 
   #mayWrite(): boolean {
     const world = this.#world
-    if (world.viewsLocked) refuse(this.#table.viewAt(0), `a cell of ${this.#table.type.name}`)
-    return !(world.viewsLocked || this.#isHidden || (world.hidesServerFields && !this.definition.predict))
+    if (world.viewsLocked > 0) refuse(this.#table.viewAt(0), `a cell of ${this.#table.type.name}`)
+    return !(world.viewsLocked > 0 || this.#isHidden || (world.hidesServerFields && !this.definition.predict))
   }
 
   #put(x: number, y: number, stored: number): void {
@@ -99,6 +99,7 @@ export class GridView implements Grid<unknown> {
     const row = this.#rowAt(x, y)
     const index = this.#indexOf(x, y)
     if (row < 0 || chunk.read(this.#blockAt(row).words, index) === stored) return
+    this.#world.onEffect?.()
     const { blocks, ints } = this.#world
     if (blocks !== undefined) chunk.write(blocks.write(ints, this.#handles + row, chunk).words, index, stored)
   }

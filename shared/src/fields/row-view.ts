@@ -23,6 +23,8 @@ export const LOCKED_GONE = 5
 export const LOCKED_IDLE = 6
 /** The row is writable, but its writes take the slow path of locked rows, and the world's observer sees them. */
 export const OBSERVED = -1
+/** The row is writable, but each write is first reported to the world's `onEffect`. */
+export const WATCHED = -2
 
 /** Production builds leave out the reasons, because only the checks of development need them. */
 const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> = FULL_TEXTS
@@ -92,6 +94,8 @@ export interface ViewHost {
   /** Only on servers, also that of an offline game. It gets the writes that may be clamped, cut or replaced. */
   readonly watchWrite?: WriteObserver | undefined
   /** @internal */
+  readonly onEffect?: ((written?: RowView) => void) | undefined
+  /** @internal */
   readonly observer?: WorldObserver | undefined
   /** @internal */
   readonly releases?: Releases | undefined
@@ -139,6 +143,7 @@ export function refuse(view: RowView, place: string, action = 'written'): boolea
       `${place} was ${action}, but it is only a copy.`,
       'Get the entity itself by its `id`.',
     )
+  if (view.locked < UNLOCKED) view.world.onEffect?.(view)
   if (view.locked === LOCKED_IDLE) view.world.wake?.()
   if (view.locked === LOCKED_GONE && !view.world.strict) return !view.world.observer?.acceptsLateWrite(view, place)
   if (!(view.locked > UNLOCKED && view.world.strict)) return view.locked > UNLOCKED

@@ -4,14 +4,13 @@
  */
 import type { CompiledGame } from './compiled-game.ts'
 
-export type LateInputObstacle = 'physics' | 'opaque' | 'parentRef' | 'step' | 'predict'
+export type LateInputObstacle = 'physics' | 'opaque' | 'parentRef' | 'predict'
 
 /** Returns the declaration that ties the steps of different seats together, if there is one. */
 export function lateInputObstacle(game: CompiledGame): LateInputObstacle | undefined {
   if (game.physics) return 'physics'
   if (game.opaque) return 'opaque'
   if (game.attachments) return 'parentRef'
-  if (game.step) return 'step'
   return game.predict === 'own' ? undefined : 'predict'
 }
 

@@ -24,8 +24,8 @@ export class PackedEventLog extends EventLog {
     this.#ticks = new Int32Array(historyTicks).fill(-1)
   }
 
-  override begin(tick: number): void {
-    super.begin(tick)
+  override begin(tick: number, kept = 0): void {
+    super.begin(tick, kept)
     this.#ticks[tick % this.historyTicks] = tick
     this.#begunTicks = (this.#begunTicks + 1) % this.historyTicks
     // After a burst, it could take very long until the log is full again.

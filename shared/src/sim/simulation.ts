@@ -27,6 +27,7 @@ import { World } from '../world/world.ts'
 import type { DeterminismGuard } from './determinism-guard.ts'
 import type { SnapshotSource } from './lag-compensation/rewound-world.ts'
 import { type QueuedCommand, SimulationContext } from './step-context.ts'
+import type { StepGate } from './step-gate.ts'
 import { TickInputs } from './tick-inputs.ts'
 
 /** Used instead of an entity id for random numbers that the game's server code draws. */
@@ -69,11 +70,14 @@ export class Simulation {
   readonly context: SimulationContext
   /** The client's own seat. 0 on the server. */
   seat = 0
+  /** @internal */
+  gate: StepGate | undefined
   readonly #predicting: boolean
-  readonly #stepGuarded: (() => void) | undefined
+  readonly #guard: DeterminismGuard | undefined
   readonly #bodies: BodyStepper | undefined
   readonly #propagator: Propagator | undefined
   readonly #stepRows = (index: number, from: number, to: number): void => this.#stepTable(index, from, to)
+  readonly #stepAll = (): void => this.#stepEntities()
   readonly #stepBodies = (): void => this.#bodies?.step()
 
   constructor(game: CompiledGame, options: SimulationOptions) {
@@ -98,9 +102,7 @@ export class Simulation {
     this.actAsRules()
     this.#bodies = game.physics?.stepperFor(this.world, this.context)
     this.#propagator = game.attachments?.carrierFor(this)
-    const { guard } = options
-    const stepAll = () => this.#stepEntities()
-    if (guard) this.#stepGuarded = () => guard.run(stepAll, this.world)
+    this.#guard = options.guard
   }
 
   /**
@@ -174,20 +176,25 @@ export class Simulation {
   step(tick: number): void {
     this.settle()
     this.world.tick = tick
-    this.events.begin(tick)
+    this.events.begin(tick, this.gate?.lateEvents)
     this.context.begin(tick)
-    const outer = running.physicsRevision
-    running.physicsRevision = this.world.physicsRevision
-    try {
-      if (this.#stepGuarded) this.#stepGuarded()
-      else this.#stepEntities()
-    } finally {
-      running.physicsRevision = outer
-    }
+    this.runSteps(this.#stepAll)
     this.#bodies?.closeJoints()
     this.#propagator?.carry()
     this.world.seal()
     this.actAsRules()
+  }
+
+  /** @internal Calls a function that runs steps. */
+  runSteps(steps: () => void): void {
+    const outer = running.physicsRevision
+    running.physicsRevision = this.world.physicsRevision
+    try {
+      if (this.#guard) this.#guard.run(steps, this.world)
+      else steps()
+    } finally {
+      running.physicsRevision = outer
+    }
   }
 
   /**
@@ -210,7 +217,9 @@ export class Simulation {
     if (this.#predicting && !this.context.skipsOthers) this.#lockUnpredicted()
     if (this.#propagator !== undefined) this.#propagator.step(this.#stepRows, this.#stepBodies)
     else {
+      this.gate?.begin()
       for (let index = 0; index < tables.length; index++) this.#stepTable(index, 0, this.world.settledCount(index))
+      this.gate?.end()
       this.#bodies?.step()
     }
     if ((!this.#predicting || predictsAll(this.game)) && this.game.step) {
@@ -242,7 +251,7 @@ export class Simulation {
   #stepTable(index: number, from: number, to: number): void {
     const table = this.world.tables[index] as Table
     const { type, views } = table
-    const { world, context } = this
+    const { world, context, gate } = this
     const predicting = this.#predicting
     const isBody = this.game.physics?.bodies[index] !== undefined
     if (type.step === undefined && (type.motion === undefined || isBody)) return
@@ -256,7 +265,8 @@ export class Simulation {
       const owner = ints[owners + row] ?? 0
       if (context.skipsOthers && owner !== this.seat) continue
       const view = views[row] ?? table.viewAt(row)
-      if (type.step === undefined || (predicting && view.locked !== UNLOCKED)) {
+      if (gate?.takes(owner, ints[ids + row] ?? 0)) gate.step(type, view)
+      else if (type.step === undefined || (predicting && view.locked !== UNLOCKED)) {
         if (!isBody) moveEntity(world, type, view, context.dt)
       } else {
         const seat = attachments === undefined ? owner : attachments.seatOf(view)

@@ -16,6 +16,7 @@ import type { World } from '../world/world.ts'
 import { LagCompensation } from './lag-compensation/lag-compensation.ts'
 import type { RewoundWorld, SeatViews, SnapshotSource } from './lag-compensation/rewound-world.ts'
 import { type DrawnNumbers, rollTick } from './older-editions/roll-tick.ts'
+import type { StepGate } from './step-gate.ts'
 import type { StepObserver } from './step-observer.ts'
 import type { TickInputs } from './tick-inputs.ts'
 
@@ -61,6 +62,8 @@ export class SimulationContext {
   referred: { has(key: number): boolean } | undefined
   /** @internal */
   drawn: DrawnNumbers | undefined
+  /** @internal */
+  gate: StepGate | undefined
   readonly commands: QueuedCommand[] = []
   droppedCommands = 0
   /** @internal */
@@ -75,6 +78,8 @@ export class SimulationContext {
   /** The entity whose step runs. */
   entityId = 0
   #tick = 0
+  /** The tick that gets the events. In a late tick, that is the present one. */
+  #eventTick = 0
   /** The seat whose input this step has last read by `inputOf`, if clients predict such steps. */
   #readSeat = 0
   #unsteady = ''
@@ -145,8 +150,9 @@ export class SimulationContext {
     return this.#live.level
   }
 
-  begin(tick: number): void {
+  begin(tick: number, eventTick = tick): void {
     this.#tick = tick
+    this.#eventTick = eventTick
     this.#unsteady = ''
     // Setting the length is slow, even if it stays the same.
     if (this.commands.length > 0) this.commands.length = 0
@@ -178,13 +184,13 @@ export class SimulationContext {
   move(entity: View): void {
     const table = this.#live.byName[entity.type]
     if (table === undefined) return
-    if (entity.locked > UNLOCKED) refuse(entity, entity.type, 'moved')
-    else moveEntity(this.#live, table.type, entity, this.dt)
+    if (entity.locked) refuse(entity, entity.type, 'moved')
+    if (!(entity.locked > UNLOCKED)) moveEntity(this.#live, table.type, entity, this.dt)
   }
 
   inputOf(seat: number): object {
     if (predictsAll(this.game)) this.#readSeat = seat
-    return this.#live.inputView(seat)
+    return this.gate?.inputOf(seat) ?? this.#live.inputView(seat)
   }
 
   areTeammates(a: number, b: number): boolean {
@@ -209,7 +215,8 @@ export class SimulationContext {
   emit(name: string, values: Values = NO_VALUES): void {
     const event = this.#eventIndex.get(name)
     if (event === undefined) throw unknown('event', name, this.game.events)
-    const at = this.#events.add(this.#tick, event.index, this.#nextKey(this.emitted, event.index))
+    this.#live.onEffect?.()
+    const at = this.#events.add(this.#eventTick, event.index, this.#nextKey(this.emitted, event.index))
     if (at < 0) return
     for (let i = 0; i < event.fields.length; i++) {
       const declared = event.fields[i]
@@ -225,6 +232,7 @@ export class SimulationContext {
   command(name: string, values: Values = NO_VALUES): void {
     const command = this.#commandIndex.get(name)
     if (command === undefined) throw unknown('command', name, this.game.commands)
+    this.#live.onEffect?.()
     for (let i = 0; i < this.observers.length; i++) this.observers[i]?.commanded?.(command.fields, values)
     if (this.predicting) return
     if (this.commands.length >= MAX_COMMANDS) {
@@ -241,6 +249,7 @@ export class SimulationContext {
   spawn(name: string, fields: Values & { readonly owner?: unknown } = NO_VALUES): View {
     const table = this.#live.byName[name]
     if (table?.type === undefined) throw unknown('entity type', name, this.game.entities)
+    this.#live.onEffect?.()
     let key = this.#nextKey(this.spawned, 0)
     if (this.#live.mixesKeys) key = mixKey(key)
     const id = key !== 0 && !this.#live.has(key) && !this.referred?.has(key) ? key : this.#live.takeId()
@@ -249,6 +258,7 @@ export class SimulationContext {
   }
 
   despawn(entity: View): void {
+    this.#live.onEffect?.()
     if (entity.locked > UNLOCKED) refuse(entity, entity.type, 'despawned')
     else this.#live.despawn(entity)
   }

@@ -36,12 +36,12 @@ export class EventLog {
     this.#counts = new Int32Array(historyTicks)
   }
 
-  /** Starts a new tick, which has no events yet. It replaces the oldest tick in the log. */
-  begin(tick: number): void {
+  /** Starts a new tick, which replaces the oldest tick in the log. If it has begun before, its first `kept` events stay. */
+  begin(tick: number, kept = 0): void {
     if (this.maxPerTick === 0) return
     const slot = tick % this.historyTicks
     this.#ticks[slot] = tick
-    this.#counts[slot] = 0
+    this.#counts[slot] = kept
   }
 
   /**

@@ -28,6 +28,14 @@ export function heldInputOffset(game: CompiledGame, level: number): number {
   return game.seatBase + (SEAT_LEVELS + level) * game.seatRows
 }
 
+/** Makes a seat's efforts neutral, such as buttons and sticks. Its settings stay, such as a weapon or an aim. */
+export function releaseEfforts({ game, ints }: { game: CompiledGame; ints: Int32Array }, seat: number): void {
+  for (let i = 0; i < game.levels.length; i++) {
+    const heldInput = game.levels[i]
+    if (heldInput?.isSetting === false) ints[heldInputOffset(game, i) + seat] = heldInput.field.initial
+  }
+}
+
 /** Returns where the counters of one kind of press start in `World.ints`. There is one counter for each seat. */
 export function pressOffset(game: CompiledGame, press: number): number {
   return game.seatBase + (SEAT_LEVELS + game.levels.length + press) * game.seatRows

@@ -8,7 +8,7 @@ import { FULL_TEXTS } from '#texts'
 import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import { hashInts } from '../bytes/hash.ts'
 import { usageError } from '../errors/usage-error.ts'
-import { type Releases, UNLOCKED, type WorldObserver, type WriteObserver } from '../fields/row-view.ts'
+import { type Releases, type RowView, UNLOCKED, type WorldObserver, type WriteObserver } from '../fields/row-view.ts'
 import type { Riders } from '../game/attachments.ts'
 import {
   COLUMN_FLAGS,
@@ -109,6 +109,8 @@ export class World implements TableHost {
   observedInputs: readonly PlayerInputView[] | undefined
   /** @internal */
   observer: WorldObserver | undefined
+  /** @internal Called before an event, a command, a step's spawn or despawn, and a write to a grid or a `WATCHED` entity. */
+  onEffect: ((written?: RowView) => void) | undefined
   /** @internal A server notes here where each entity ends. */
   onDespawn: ((typeIndex: number, row: number) => void) | undefined
   /** @internal Set in the simulated worlds of rooms and players. */
@@ -270,7 +272,7 @@ export class World implements TableHost {
     clearRow(this.ints, table.type, row, id, seat)
     table.places?.moved(row)
     const view = table.viewAt(row)
-    view.locked = UNLOCKED
+    view.locked = Math.min(UNLOCKED, this.viewsLocked)
     return view
   }
 

@@ -42,7 +42,10 @@ export interface TestMatchOptions<S extends Shape> {
   /** Records the match, for `recording()`. */
   readonly record?: boolean
   /** Options of the server that matter to a match, as `serve` has them. You can pass all that your game uses. */
-  readonly server?: Pick<ServeOptions, 'authenticate' | 'graceMs' | 'maxRewindMs' | 'roomIdleMs' | 'limits'>
+  readonly server?: Pick<
+    ServeOptions,
+    'authenticate' | 'graceMs' | 'maxRewindMs' | 'maxInputWaitMs' | 'roomIdleMs' | 'limits'
+  >
 }
 
 const ROOM = 'main'
@@ -89,7 +92,7 @@ export class TestMatch<S extends Shape> implements Play {
   /** @internal */
   constructor(game: Game<S>, rules: Rules<S>, options: TestMatchOptions<S>) {
     const { seed = 1, network = {}, bots, games = [], server = {}, record = false, roomOptions, ranked } = options
-    const { authenticate, graceMs, maxRewindMs, roomIdleMs, limits } = server
+    const { authenticate, graceMs, maxRewindMs, maxInputWaitMs, roomIdleMs, limits } = server
     this.#game = game
     this.#network = network
     this.#others = games.map(({ game }) => game)
@@ -109,6 +112,7 @@ export class TestMatch<S extends Shape> implements Play {
       ...(authenticate === undefined ? {} : { authenticate }),
       ...(graceMs === undefined ? {} : { graceMs }),
       ...(maxRewindMs === undefined ? {} : { maxRewindMs }),
+      ...(maxInputWaitMs === undefined ? {} : { maxInputWaitMs }),
       ...(roomIdleMs === undefined ? {} : { roomIdleMs }),
       ...(limits === undefined ? {} : { limits }),
     })

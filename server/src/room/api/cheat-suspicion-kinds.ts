@@ -7,6 +7,7 @@ export const SUSPICION_KINDS = [
   'delay-too-long',
   'ack-impossible',
   'input-contradicts',
+  'input-withheld',
 ] as const
 
 export type SuspicionKind = (typeof SUSPICION_KINDS)[number]

@@ -143,6 +143,7 @@ export interface Suspicion {
    * - delay-too-long: the client says that it draws other players with a longer delay than its connection needs.
    * - ack-impossible: the client acknowledged a snapshot that was never sent to it.
    * - input-contradicts: the client sent an input again with different content.
+   * - input-withheld: the client's inputs stalled for long so often that the server has stopped waiting for them.
    */
   readonly kind: SuspicionKind
   readonly tick: number
@@ -158,7 +159,7 @@ export interface Suspicion {
   readonly share: number
   /**
    * How bad the worst violation in this tick was. The unit depends on `kind`: milliseconds (stamp-clamped,
-   * delay-too-long), presses (press-refused, press-too-fast), or ticks (input-ignored, ack-impossible). For
+   * delay-too-long, input-withheld), presses (press-refused, press-too-fast), or ticks (input-ignored, ack-impossible). For
    * input-contradicts it is always 1. It is 0 if a bad network can explain what happened.
    */
   readonly amount: number

@@ -31,6 +31,8 @@ interface ClientCapabilities {
   takesPriors: boolean
   takesPieces: boolean
   takesRests: boolean
+  /** The client sends late inputs again, and does not reconcile with a guess of them. */
+  resendsInputs?: boolean
   /** The client draws entities from their spawn to their despawn, if packets list those. Direct bots do not. */
   takesLifetimes?: boolean
   /** The client can send the inputs of several ticks at once. */

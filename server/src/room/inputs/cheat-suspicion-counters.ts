@@ -12,6 +12,7 @@ export const PRESS_TOO_FAST = 3
 export const DELAY_TOO_LONG = 4
 export const ACK_IMPOSSIBLE = 5
 export const INPUT_CONTRADICTS = 6
+export const INPUT_WITHHELD = 7
 /** View stamps of button presses count separately, because a cheat may lie only in these stamps. */
 const STAMP_OF_PRESS = SUSPICION_KINDS.length
 const LANES = STAMP_OF_PRESS + 1

@@ -5,6 +5,8 @@
  *
  * Each input says how often each button was pressed so far. So a press that arrives late is still applied once, in a
  * later tick, with the held inputs and the view stamp of its own. It is refused if it is too old.
+ *
+ * If the server waits for the player's inputs (../late-inputs), a tick without one is resolved again when they arrive.
  */
 
 import {
@@ -13,13 +15,17 @@ import {
   type InputMessageHead,
   InputRing,
   isSameInput,
+  NEUTRAL_HOLD_MS,
+  REPEAT_MS,
+  releaseEfforts,
+  runsLateInputs,
   type Simulation,
   STAMP_INTS,
   TICK_STAMP,
   usesOwnHeldInputs,
 } from '@tickmesh/shared/internal'
 import { batchEndOf } from '../../tick/tick-batch-end.ts'
-import { releaseEfforts, seatInput } from '../match/seat-presence.ts'
+import { seatInput } from '../match/seat-presence.ts'
 import {
   type CheatSuspicionCounters,
   PRESS_REFUSED,
@@ -32,10 +38,9 @@ import type { ViewStampValidator, ViewTiming } from './view-stamp-validator.ts'
 export interface InputBufferOptions {
   /** Presses that arrive more than this many ms late are refused. */
   readonly maxRewindMs: number
+  readonly maxInputWaitMs?: number
 }
 
-/** If inputs are missing, the last held buttons and directions are repeated for this time. Then they become neutral. */
-const REPEAT_MS = 150
 /** If one input has more presses of a button than this, they are refused, because no hand is that fast. */
 const MAX_PRESSES_AT_ONCE = 64
 /** After such a gap in the inputs, the client's clock may have jumped, so `usualMarginMs` is measured anew. */
@@ -83,6 +88,12 @@ export class InputBuffer {
   usedMask = 0
   /** Up to this tick, the client leaves out unchanged inputs. */
   unchangedUntilTick = -1
+  /** True if the server waits for this player's late inputs. */
+  isWaitedFor = false
+  /** An input from this tick on still runs in its own tick, however late it is; -1: none does. */
+  openTick = -1
+  /** The room's tick. It is later than the tick that is resolved if that runs late. */
+  presentTick = 0
   private readonly game: CompiledGame
   private readonly suspicionCounters: CheatSuspicionCounters
   private readonly tickMs: number
@@ -91,8 +102,9 @@ export class InputBuffer {
   private readonly newPaceTicks: number
   private simulatedTick: number
   private viewedTick = -1
+  private usableTick = -1
   /** The player's held buttons and directions come from the input of this tick. -1: there was no input yet. */
-  private heldInputTick = -1
+  heldInputTick = -1
   /** The newest tick whose input came too late. The next tick without an input uses its buttons. */
   private lateHeldInputTick = -1
   /** True while held buttons and directions are neutral because inputs are missing. */
@@ -120,11 +132,13 @@ export class InputBuffer {
     this.maxRewindTicks = Math.floor((options.maxRewindMs * game.tickRate) / 1000)
     this.repeatTicks = Math.floor(REPEAT_MS / this.tickMs)
     this.newPaceTicks = NEW_PACE_MS / this.tickMs
-    // Enough space for inputs that arrive up to one second early or `maxRewindMs` late.
-    this.ring = new InputRing(game, 2 ** Math.ceil(Math.log2(game.tickRate + this.maxRewindTicks + 16)))
+    const waitMs = runsLateInputs(game) ? (options.maxInputWaitMs ?? 0) : 0
+    const lateTicks = Math.max(this.maxRewindTicks, waitMs && (waitMs + NEUTRAL_HOLD_MS) / this.tickMs)
+    // Enough space for inputs that arrive up to one second early, or as late as they are of use.
+    this.ring = new InputRing(game, 2 ** Math.ceil(Math.log2(game.tickRate + lateTicks + 16)))
     this.pendingPressTicks = new Int32Array(this.ring.capacity)
     this.counters = new Int32Array(game.presses.length)
-    this.simulatedTick = computedTick
+    this.simulatedTick = this.presentTick = computedTick
   }
 
   /** Drops inputs for future ticks: a reloaded page does not know them, and other clients send them again. */
@@ -163,7 +177,8 @@ export class InputBuffer {
 
   /** True if the ticks after `tick` would change nothing for this player, unless more inputs come. */
   isDrained(tick: number): boolean {
-    return this.ring.newestTick <= tick && !this.hasLatePresses && (this.neutral || tick < this.idleEndTick)
+    const isReleased = this.neutral && this.openTick < 0
+    return this.ring.newestTick <= tick && !this.hasLatePresses && (isReleased || tick < this.idleEndTick)
   }
 
   /** Call this with the number of ticks that an idle period has left out. */
@@ -226,7 +241,8 @@ export class InputBuffer {
     const wrongTicks = Math.min(32, this.simulatedTick - tick + 1)
     if (tick > this.heldInputTick) this.usedMask = wrongTicks === 32 ? 0 : (this.usedMask >>> wrongTicks) << wrongTicks
     this.late.inputs++
-    if (!isSameInput(this.ring, tick, Math.min(tick - 1, this.heldInputTick))) this.late.corrections++
+    const isOpen = this.openTick >= 0 && tick >= this.openTick
+    if (!isOpen && !isSameInput(this.ring, tick, Math.min(tick - 1, this.heldInputTick))) this.late.corrections++
     this.sinceSnapshot.late++
     if (tick > this.lateHeldInputTick) this.lateHeldInputTick = tick
     if (tick > this.pressTick) this.hasLatePresses = true
@@ -247,10 +263,29 @@ export class InputBuffer {
     this.samples++
   }
 
-  /** Returns the tick of the input by whose view this tick is judged: `tick`, or that of a late press. */
-  resolve(tick: number, seat: number, sim: Simulation, stamps: ViewStampValidator, timing: ViewTiming): number {
+  /** The ticks from `tick` on will be resolved again. The other arguments are the values from before it. */
+  reopen(tick: number, heldInputTick: number, neutral: boolean): void {
+    this.heldInputTick = heldInputTick
+    this.neutral = neutral
+    if (this.lateHeldInputTick >= tick) this.lateHeldInputTick = -1
+  }
+
+  /**
+   * Returns the tick of the input by whose view this tick is judged: `tick`, or that of a late press. The presses and view
+   * stamps of inputs after `usableTick` stay for later.
+   */
+  resolve(
+    tick: number,
+    seat: number,
+    sim: Simulation,
+    stamps: ViewStampValidator,
+    timing: ViewTiming,
+    usableTick = tick,
+  ): number {
     this.simulatedTick = this.viewedTick = tick
-    const slot = this.ring.find(tick)
+    if (!this.isWaitedFor) this.presentTick = tick
+    this.usableTick = usableTick
+    const slot = tick <= usableTick ? this.ring.find(tick) : -1
     let possible = true
     if (slot >= 0) {
       sim.setLevels(seat, this.ring.rows, this.ring.rowOffset(slot))
@@ -263,7 +298,7 @@ export class InputBuffer {
       else stamps.extrapolateTo(tick)
     }
     const isHeld = (tick <= this.unchangedUntilTick || tick <= this.idleEndTick) && !this.neutral
-    this.usedMask = (this.usedMask << 1) | (slot >= 0 || isHeld ? 1 : 0)
+    if (tick === this.presentTick) this.usedMask = (this.usedMask << 1) | (slot >= 0 || isHeld ? 1 : 0)
     this.setStamp(seat, sim, stamps)
     if (this.counters.length > 0) this.resolvePresses(tick, slot, seat, sim, stamps, timing, possible)
     else this.hasLatePresses = false
@@ -294,14 +329,18 @@ export class InputBuffer {
           this.resolveStamp(slot, TICK_STAMP, this.heldInputTick, false, stamps, timing)
       }
     }
-    if (
-      !this.neutral &&
-      tick > this.idleEndTick &&
-      tick - Math.max(this.heldInputTick, this.unchangedUntilTick) > this.repeatTicks
-    ) {
-      releaseEfforts(sim, seat)
+    if (!this.neutral && tick > this.idleEndTick && tick > this.lastRepeatedTick(tick)) {
+      releaseEfforts(sim.world, seat)
       this.neutral = true
     }
+  }
+
+  private lastRepeatedTick(tick: number): number {
+    const { ring, heldInputTick, repeatTicks } = this
+    const slot = this.isWaitedFor && tick < this.usableTick ? ring.find(heldInputTick) : -1
+    if (slot < 0) return Math.max(heldInputTick, this.unchangedUntilTick) + repeatTicks
+    // A later input has arrived, so the client has left this tick out or skipped it. It has predicted the same.
+    return heldInputTick + Math.max(repeatTicks, holdTicks(this.game, ring, slot))
   }
 
   private resolvePresses(
@@ -320,7 +359,7 @@ export class InputBuffer {
         : 0
     if (!this.hasLatePresses && slot >= 0 && count === 0) this.pressTick = tick
     if (count === 0) return
-    let done = this.refuseOld(tick, count, seat, sim)
+    let done = this.refuseOld(count, seat, sim)
     if (done === count) return
     // Apply the presses of only one input per tick. So each press can be judged by what the player saw when it pressed.
     done++
@@ -359,10 +398,10 @@ export class InputBuffer {
   }
 
   /** Refuses the presses at the beginning of `pendingPressTicks` that are too old, unless the server was late. Returns their number. */
-  private refuseOld(tick: number, count: number, seat: number, sim: Simulation): number {
+  private refuseOld(count: number, seat: number, sim: Simulation): number {
     if (this.suspicionCounters.excusedTicks > 0) return 0
     let old = 0
-    while (old < count && tick - (this.pendingPressTicks[old] ?? 0) > this.maxRewindTicks) old++
+    while (old < count && this.presentTick - (this.pendingPressTicks[old] ?? 0) > this.maxRewindTicks) old++
     if (old === 0) return 0
     const last = this.pendingPressTicks[old - 1] ?? 0
     const slot = this.ring.find(last)
@@ -376,10 +415,11 @@ export class InputBuffer {
   private collectPendingPresses(tick: number): number {
     const { ring, counters } = this
     const { levels } = ring
+    const lastTick = Math.min(tick, this.usableTick)
     let count = 0
     let before = -1
     let newest = this.pressTick
-    for (let at = Math.max(this.pressTick + 1, tick - ring.capacity + 1); at <= tick; at++) {
+    for (let at = Math.max(this.pressTick + 1, tick - ring.capacity + 1); at <= lastTick; at++) {
       const slot = ring.find(at)
       if (slot < 0) continue
       newest = at
@@ -394,7 +434,7 @@ export class InputBuffer {
       before = row
     }
     if (count === 0) {
-      this.hasLatePresses = false
+      this.hasLatePresses = lastTick < Math.min(tick, ring.newestTick)
       this.pressTick = newest
     }
     return count
@@ -496,6 +536,8 @@ export class InputBuffer {
     const accepted = stamps.resolve(older, values[at + 1] ?? -1, values[at + 2] ?? 0, tick, ofPress, timing)
     if (older >= 0) this.suspicionCounters.stamps++
     if (accepted) return true
+    // The view of a tick that runs late may well be older than lag compensation reaches.
+    if (this.simulatedTick < this.presentTick && !ofPress && !this.hasNewPresses(slot)) return true
     // A new connection is not measured well yet, so a wrong view stamp is not suspicious.
     const beyondMs = this.samples < FIRST_SAMPLES ? 0 : stamps.beyondMs
     this.suspicionCounters.note(STAMP_CLAMPED, 1, beyondMs)

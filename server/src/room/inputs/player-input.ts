@@ -19,6 +19,7 @@ import {
 } from './cheat-suspicion-counters.ts'
 import type { DirectBotInput } from './direct-bot-input.ts'
 import { InputBuffer, type InputBufferOptions } from './input-buffer.ts'
+import { InputWait } from './input-wait.ts'
 import { MAX_TRUSTED_JITTER_MS, ViewStampValidator, type ViewTiming } from './view-stamp-validator.ts'
 
 export interface PlayerInputOptions extends InputBufferOptions {
@@ -53,6 +54,8 @@ export class PlayerInput {
   hasStopped = false
   /** Set for a server bot, whose inputs bypass the buffer. */
   direct: DirectBotInput | undefined = undefined
+  /** Set while the server waits for this player's late inputs. */
+  wait: InputWait | undefined = undefined
   private readonly snapshots: SnapshotAckTracker
   /** The newest tick in the client's last input message; -1: none. */
   private receivedTick = -1
@@ -85,9 +88,22 @@ export class PlayerInput {
       this.buffer.newLink()
       this.timing.lagMs = 0
     }
+    this.wait?.newLink()
     this.receivedTick = -1
     this.isReported = true
     this.receivedAtMs = nowMs
+  }
+
+  /** Call this before each tick of a game that runs late inputs. With 0, the server does not wait for this player. */
+  waitFor(maxMs: number, seat: number, sim: Simulation): InputWait | undefined {
+    const { buffer } = this
+    buffer.isWaitedFor = maxMs > 0
+    if (maxMs > 0) this.wait ??= new InputWait(seat, sim, buffer, this.suspicion, maxMs)
+    else {
+      this.wait = undefined
+      buffer.openTick = -1
+    }
+    return this.wait
   }
 
   /** Reads an input message. `tick` is the newest that has run. Returns false if the message is malformed. */
@@ -110,6 +126,7 @@ export class PlayerInput {
     buffer.marginMs = schedule.dueMs(head.newestTick) - this.receivedAtMs
     // A datagram with a change can get lost, so no input holds on such a link.
     if (!ordered) head.holds = false
+    if (!ordered) this.wait?.onDatagram(head, newestBefore)
     buffer.onReceived(head, newestBefore, schedule.batchTicks)
     return true
   }
@@ -167,8 +184,16 @@ export class PlayerInput {
       return tick
     }
     this.suspicion.startTick(tick)
-    const inputTick = this.buffer.resolve(tick, seat, sim, this.stamps, this.timing)
+    const inputTick = this.resolveTick(tick, seat, sim)
     this.idle.update(sim, seat, this.buffer.neutral)
+    return inputTick
+  }
+
+  /** Like `resolve`, but also for a tick that runs late. */
+  resolveTick(tick: number, seat: number, sim: Simulation): number {
+    const { wait } = this
+    const inputTick = this.buffer.resolve(tick, seat, sim, this.stamps, this.timing, wait?.prepare(tick))
+    wait?.classify(tick)
     return inputTick
   }
 
@@ -181,7 +206,7 @@ export class PlayerInput {
   /** Tells the client in the head of a snapshot what has become of its inputs since the last snapshot. */
   report(head: FrameHead, nowMs: number): void {
     const { buffer } = this
-    head.newestInputTick = buffer.ring.newestTick
+    head.newestInputTick = this.wait?.newestInputAt(head.tick) ?? buffer.ring.newestTick
     head.usedMask = buffer.usedMask
     head.marginMs = buffer.sinceSnapshot.minMarginMs
     head.lateInputs = buffer.sinceSnapshot.late

@@ -7,7 +7,9 @@ import {
   DeterminismGuard,
   HistoryLifetimes,
   LazyLagCompensation,
+  NEUTRAL_HOLD_MS,
   PackedEventLog,
+  runsLateInputs,
   Simulation,
   SyncTest,
   WorldHistory,
@@ -70,6 +72,8 @@ export class Match {
   occasion: Occasion | undefined = undefined
   /** True once the match has ended here, or runs on another shard. */
   isOver = false
+  /** How long the server waits for a late input, to run it in its own tick. 0: it is guessed for good. */
+  readonly maxInputWaitMs: number
   private readonly maxRewindTicks: number
   private readonly keptTicks: number
   /** Made when a step first calls `ctx.seenBy`. */
@@ -100,7 +104,10 @@ export class Match {
     if (game.presses.length > 0 && game.defaults.pressRolls === 'pressTickOnceRead')
       this.sim.context.drawn = new RngHistory(this.sim, this.keptTicks)
     this.sim.world.mixesKeys = development
-    this.sim.world.blocks?.keepFor(this.history.capacity)
+    this.maxInputWaitMs = runsLateInputs(game) ? options.maxInputWaitMs : 0
+    // An entity that goes back to before its open ticks gets its lists and strings of that time.
+    const openTicks = this.maxInputWaitMs && Math.ceil(((this.maxInputWaitMs + NEUTRAL_HOLD_MS) * game.tickRate) / 1000)
+    this.sim.world.blocks?.keepFor(Math.max(this.history.capacity, openTicks + 1))
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
     this.origins = new ShotOriginValidator(this)
     if (game.defaults.rewindsPredicted && game.predict !== 'all')

@@ -18,6 +18,8 @@ export interface RoomOptions {
   readonly syncTest: boolean
   /** How far back in time the server may judge a shot, in ms. */
   readonly maxRewindMs: number
+  /** How long the server may wait for a late input, in ms, if the game runs late inputs. */
+  readonly maxInputWaitMs: number
   /** A client that acknowledges no snapshot for this long is disconnected. */
   readonly stuckMs: number
   /** How many packets with the whole snapshot one client gets per second at most. */

@@ -1,6 +1,5 @@
 import {
   type CompiledGame,
-  heldInputOffset,
   type InputRing,
   SEAT_LEVELS,
   SEAT_PRESENT,
@@ -23,14 +22,6 @@ export function setPresent(sim: Simulation, seat: number, present: boolean): voi
   sim.setNeutral(seat)
   sim.inputs.pressTotals[seat] = 0
   world.ints[game.seatBase + SEAT_PRESENT * game.seatRows + seat] = present ? 1 : 0
-}
-
-/** Makes a seat's efforts neutral, such as buttons and sticks. Its settings stay, such as a weapon or an aim. */
-export function releaseEfforts({ game, world }: Simulation, seat: number): void {
-  for (let i = 0; i < game.levels.length; i++) {
-    const heldInput = game.levels[i]
-    if (heldInput?.isSetting === false) world.ints[heldInputOffset(game, i) + seat] = heldInput.field.initial
-  }
 }
 
 /** Lets a new player's presses count on from those of its seat. If its client cannot do that, they begin at 0. */

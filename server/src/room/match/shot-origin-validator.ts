@@ -36,6 +36,7 @@ const CLAIM = MAX_TICKS
 /** Line n has the fields of the checked entity, n ticks before the end of its input's tick. All rooms share this memory. */
 const values = new Float64Array((MAX_TICKS + 1) * FIELDS)
 const isClaimed = new Uint8Array(FIELDS)
+let lateInts = new Int32Array(0)
 
 const valueAt = (line: number, field: number): number => values[line * FIELDS + field] ?? 0
 
@@ -71,6 +72,8 @@ interface CheckedMatch {
 }
 
 export class ShotOriginValidator {
+  /** Writes an entity as it was after a tick that ran late to row 0 of `out`. Returns false for any other tick. */
+  latePath: ((entity: View, tick: number, out: Int32Array) => boolean) | undefined = undefined
   private readonly match: CheckedMatch
   private readonly groups: readonly (readonly number[])[][]
   /** How many ticks before its input's tick an honest screen can have its newest predicted tick. */
@@ -88,6 +91,11 @@ export class ShotOriginValidator {
     this.claimTicks = new Int32Array(game.seatRows)
     sim.inputs.origins = this.believed
     sim.inputs.onOrigin = (entity) => this.check(entity)
+  }
+
+  /** How many ticks of an entity's path a check reads. */
+  get pathTicks(): number {
+    return this.ticksBack + 2
   }
 
   /** Call this when a tick begins. */
@@ -154,11 +162,18 @@ export class ShotOriginValidator {
   private loadWay(type: CompiledEntity, entity: View, key: number): number {
     const inputTick = this.claimTicks[entity.owner] ?? 0
     let line = 0
-    for (; line <= this.ticksBack + 1; line++) {
+    if (this.latePath !== undefined && lateInts.length < entity.ints.length)
+      lateInts = new Int32Array(entity.ints.length)
+    for (; line < this.pathTicks; line++) {
       const isNow = inputTick - line === entity.world.tick
-      const ints = isNow ? entity.ints : this.match.history.find(inputTick - line)
+      const ranLate = !isNow && this.latePath?.(entity, inputTick - line, lateInts) === true
+      const ints = isNow ? entity.ints : ranLate ? lateInts : this.match.history.find(inputTick - line)
       if (ints === undefined) break
-      const row = isNow ? entity.row : findRow(type, ints, ints[HEADER_COUNTS + type.index] ?? 0, entity.id)
+      const row = isNow
+        ? entity.row
+        : ranLate
+          ? 0
+          : findRow(type, ints, ints[HEADER_COUNTS + type.index] ?? 0, entity.id)
       if (row < 0 || originKey(type, ints, row) !== key) break
       load(type, ints, row, line)
     }

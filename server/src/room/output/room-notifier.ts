@@ -92,6 +92,7 @@ export class RoomNotifier {
       resume,
       ...(connection.client.holdsInputs && connection.link.ordered && { holdsInputs: true }),
       takesOrigins: true,
+      ...(connection.client.resendsInputs && match.maxInputWaitMs > 0 && { maxInputWaitMs: match.maxInputWaitMs }),
       ...(connection.client.takesLifetimes && match.lifetimes && { sendsLifetimes: true }),
       ...(maySwitch && { takesSwitch: true }),
       ...(maySwitch && connection.client.lacksWebRtc && { lacksWebRtc: true }),

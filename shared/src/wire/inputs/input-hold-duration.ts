@@ -11,7 +11,9 @@ const HOLD_MS = 100
  * The same for a neutral input, which has nothing to release. Its settings must be neutral, too: which inputs are
  * settings is not part of the schema, so the two sides may disagree on it.
  */
-const NEUTRAL_HOLD_MS = 250
+export const NEUTRAL_HOLD_MS = 250
+/** If inputs are missing, the last one is repeated for this time. Then its efforts are released. */
+export const REPEAT_MS = 150
 
 /** For how many ticks the input in `slot` holds, including its own. The client must send an input for the tick after. */
 export function holdTicks({ levels, tickRate }: CompiledGame, ring: InputRing, slot: number): number {

@@ -77,6 +77,8 @@ export interface HelloMessage {
   readonly takesLifetimes?: boolean
   /** True if the client would like to send only the inputs that change. */
   readonly holdsInputs?: boolean
+  /** True if the client sends late inputs again, and does not reconcile with a guess of them. */
+  readonly resendsInputs?: boolean
   /** True if the client can go idle while the world is still. */
   readonly takesRests?: boolean
   /** True if the client understands `group` messages. */
@@ -191,6 +193,8 @@ export interface WelcomeMessage {
   readonly maxPlayers: number
   /** The longest time by which the server rewinds to judge a shot, in milliseconds; 500 if left out. */
   readonly maxRewindMs?: number
+  /** For how many milliseconds the server waits for a late input, to run it in its own tick. Left out if it does not. */
+  readonly maxInputWaitMs?: number
   /**
    * Each server that takes over the room gets a higher epoch (see room-epoch.ts). Left out if the server is not part of
    * a cluster.

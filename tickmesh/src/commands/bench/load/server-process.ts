@@ -62,7 +62,7 @@ answerTasks<ServerTasks>({
     const hasWebRtc = deployed.hasWebRtc && allowed.hasWebRtc
     const keepsMatches = deployed.keepsMatches && allowed.keepsMatches
     // Only options that change what a match costs are kept. Others could join the author's cluster, or write files.
-    const { transport, maxRewindMs, limits, authenticate } = project.options
+    const { transport, maxRewindMs, maxInputWaitMs, limits, authenticate } = project.options
     const options = {
       port: 0,
       host: '127.0.0.1',
@@ -85,6 +85,7 @@ answerTasks<ServerTasks>({
       ) && { database: join(folder, 'saves.db'), authenticate: newGuest }),
       ...(transport !== undefined && { transport }),
       ...(maxRewindMs !== undefined && { maxRewindMs }),
+      ...(maxInputWaitMs !== undefined && { maxInputWaitMs }),
       ...(authenticate && choices.auth !== undefined && { authenticate }),
     }
     // In rooms that the players fill, bots would only come and go while the players join.

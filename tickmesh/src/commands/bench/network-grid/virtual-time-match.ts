@@ -40,6 +40,7 @@ export class VirtualTimeMatch {
 
   constructor(server: GameModule, settings: MatchSettings) {
     const { choices, changes } = settings
+    const { maxInputWaitMs } = server.options
     const { maxRewindMs = server.options.maxRewindMs } = changes ?? {}
     const { limits, authenticate } = server.options
     this.#settings = settings
@@ -56,6 +57,7 @@ export class VirtualTimeMatch {
       tapTimer: (run) => () => this.cpu.as('server', run),
       ...(limits && { limits }),
       ...(maxRewindMs !== undefined && { maxRewindMs }),
+      ...(maxInputWaitMs !== undefined && { maxInputWaitMs }),
       ...(authenticate && choices.auth !== undefined && { authenticate }),
     })
   }

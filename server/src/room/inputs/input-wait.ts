@@ -1,0 +1,178 @@
+/**
+ * Decides for how long the server waits for one player's inputs, and from which tick the player's entities run again when
+ * they arrive. Allocates nothing.
+ *
+ * A lag switch could hide a peek in each wait. So a wait beyond `FREE_MS` draws on a credit, which returns slowly.
+ */
+import { type InputMessageHead, MAX_RECORDS, NEUTRAL_HOLD_MS, type Simulation } from '@tickmesh/shared/internal'
+import { OpenTicks } from '../late-inputs/open-ticks.ts'
+import { readSeatRow } from '../match/seat-presence.ts'
+import { type CheatSuspicionCounters, INPUT_WITHHELD } from './cheat-suspicion-counters.ts'
+import type { InputBuffer } from './input-buffer.ts'
+
+const FREE_MS = 300
+/** The credit for one tick of waiting takes this many ticks to return: 3 s a minute. */
+const TICK_PRICE = 20
+/** A snapshot may wait this many ticks for the room's standbys, and still says exactly which inputs it has. */
+const REPORTED_TICKS = 64
+
+export class InputWait {
+  readonly open: OpenTicks
+  private readonly buffer: InputBuffer
+  private readonly suspicion: CheatSuspicionCounters
+  private readonly sim: Simulation
+  private readonly maxTicks: number
+  private readonly freeTicks: number
+  /** An input may hold before the wait begins. */
+  private readonly maxOpenTicks: number
+  private readonly maxCredit: number
+  private credit: number
+  /** True from the end of a wait until inputs are nearly in time again. Meanwhile a late input is guessed for good. */
+  private hasGivenUp = false
+  /** The first tick whose datagrams were all lost, and which the client will send again; -1: none. */
+  private gapTick = -1
+  private presentTick = -1
+  /** What the seat held before the first open tick. */
+  private readonly savedRow: Int32Array
+  private savedHeldTick = -1
+  private wasNeutral = true
+  /** For the newest ticks: the newest input that the tick's snapshot has, or -1 if it has all that it needs. */
+  private readonly reported = new Int32Array(REPORTED_TICKS).fill(-1)
+
+  constructor(seat: number, sim: Simulation, buffer: InputBuffer, suspicion: CheatSuspicionCounters, maxMs: number) {
+    const ticksOf = (ms: number) => Math.floor((ms * sim.game.tickRate) / 1000)
+    this.open = new OpenTicks(seat)
+    this.sim = sim
+    this.buffer = buffer
+    this.suspicion = suspicion
+    this.maxTicks = ticksOf(maxMs)
+    this.freeTicks = Math.min(this.maxTicks, Math.max(1, ticksOf(FREE_MS)))
+    this.maxOpenTicks = this.maxTicks + ticksOf(NEUTRAL_HOLD_MS)
+    this.credit = this.maxCredit = (this.maxTicks - this.freeTicks) * TICK_PRICE
+    this.savedRow = new Int32Array(sim.game.inputWidth)
+  }
+
+  /** Up to this tick, the server has all inputs that the client has made. */
+  private get knownTick(): number {
+    const { newestTick } = this.buffer.ring
+    return this.gapTick < 0 ? newestTick : Math.min(newestTick, this.gapTick - 1)
+  }
+
+  /**
+   * A datagram repeats at most `MAX_RECORDS` inputs. So a full one may follow a gap, which the client then fills. A
+   * shorter one says that the client has no earlier inputs to send.
+   */
+  onDatagram({ newestTick, count }: InputMessageHead, newestBefore: number): void {
+    const { ring } = this.buffer
+    const firstMissing = this.gapTick < 0 ? newestBefore + 1 : this.gapTick
+    if (newestTick < firstMissing || newestBefore < 0) return
+    const followsGap = count === MAX_RECORDS && newestTick - count >= firstMissing
+    let gapTick = followsGap ? firstMissing : newestTick + 1
+    while (ring.find(gapTick) >= 0) gapTick++
+    this.gapTick = gapTick > ring.newestTick ? -1 : gapTick
+  }
+
+  /** A client sends all that it has on a new link. */
+  newLink(): void {
+    this.gapTick = -1
+  }
+
+  /** Returns the first tick that the seat's entities run now. If that is an earlier one, they have gone back to it. */
+  begin(presentTick: number): number {
+    const { open, buffer } = this
+    const hasSkipped = presentTick !== this.presentTick + 1
+    this.presentTick = buffer.presentTick = presentTick
+    this.payForWait()
+    if (open.fromTick < 0) return presentTick
+    const isTooLong = presentTick - open.fromTick > this.maxOpenTicks && !open.hasGuess
+    // The player is idle. Its ticks stay open as far as they have changed nothing, because it may have woken already.
+    if (open.mustClose || ((hasSkipped || isTooLong) && open.hasChanges)) return this.close()
+    if (isTooLong) open.fromTick = presentTick - this.maxOpenTicks
+    if (this.knownTick < open.fromTick && !this.hasGivenUp) return presentTick
+    let { fromTick } = open
+    if (!open.hasGuess) {
+      let lateTick = fromTick
+      while (lateTick < presentTick && buffer.ring.find(lateTick) < 0) lateTick++
+      // The input has held, as the client said.
+      if (lateTick === presentTick) return this.close()
+      if (!open.hasChanges) fromTick = lateTick
+    }
+    if (!open.takeBack(this.sim.world)) return this.close()
+    this.sim.setLevels(open.seat, this.savedRow, 0)
+    buffer.reopen(fromTick, this.savedHeldTick, this.wasNeutral)
+    return fromTick
+  }
+
+  private close(): number {
+    if (this.open.hasGuess) this.buffer.late.corrections++
+    this.open.close()
+    return this.presentTick
+  }
+
+  private payForWait(): void {
+    const { buffer, presentTick } = this
+    const lateTicks = presentTick - Math.max(this.knownTick, buffer.unchangedUntilTick, buffer.idleEndTick)
+    this.credit = Math.min(this.maxCredit, this.credit + 1)
+    if (lateTicks <= this.freeTicks) this.hasGivenUp = false
+    else if (!this.hasGivenUp && this.open.hasGuess) {
+      this.hasGivenUp = lateTicks > this.maxTicks || this.credit < TICK_PRICE
+      // The server's own stall is no fault of the player.
+      if (!this.hasGivenUp && this.suspicion.excusedTicks === 0) this.credit -= TICK_PRICE
+      // One long outage ends at `maxTicks`. Only repeated long waits use up the credit before that.
+      if (this.hasGivenUp && lateTicks <= this.maxTicks) this.reportAbuse(lateTicks)
+    }
+    if (this.hasGivenUp) this.gapTick = -1
+  }
+
+  private reportAbuse(lateTicks: number): void {
+    this.suspicion.weigh(INPUT_WITHHELD, 1)
+    this.suspicion.note(INPUT_WITHHELD, 1, Math.ceil((lateTicks * 1000) / this.sim.game.tickRate))
+  }
+
+  /** Call this before the buffer resolves a late or the present tick. Returns the newest input that the tick may use. */
+  prepare(tick: number): number {
+    const { open, buffer, sim } = this
+    if (open.mustClose) this.close()
+    if (this.isFinal(tick)) {
+      if (open.fromTick >= 0) open.close()
+      return Math.max(tick, buffer.ring.newestTick)
+    }
+    if (open.fromTick < 0) {
+      open.fromTick = tick
+      readSeatRow(sim.game, sim.world.ints, open.seat, this.savedRow)
+      this.savedHeldTick = buffer.heldInputTick
+      this.wasNeutral = buffer.neutral
+    }
+    // A press of an earlier tick would make this tick final, and with it the guesses before it. So it waits, too.
+    return open.hasGuess || tick <= this.knownTick ? -1 : this.knownTick
+  }
+
+  private isFinal(tick: number): boolean {
+    const { events } = this.sim
+    if (this.hasGivenUp || this.buffer.ring.newestTick < 0) return true
+    if (tick > this.knownTick || this.open.hasGuess) return false
+    // A tick has room for only so many events. The remaining late ticks run with the next one.
+    return !this.open.isCatchingUp || 2 * events.count(this.presentTick) <= events.maxPerTick
+  }
+
+  /** Call this afterwards. */
+  classify(tick: number): void {
+    const { open, buffer } = this
+    if (open.fromTick >= 0 && this.sim.inputs.hasPress(open.seat)) open.close()
+    if (open.fromTick >= 0) {
+      const isHeld = tick > this.knownTick && tick <= Math.max(buffer.unchangedUntilTick, buffer.idleEndTick)
+      open.hasGuess ||= !isHeld
+      open.kind = open.hasGuess ? 'guessed' : 'held'
+    }
+    buffer.openTick = open.fromTick
+    if (tick < this.presentTick) return
+    this.reported[tick % REPORTED_TICKS] = open.fromTick < 0 ? -1 : Math.min(this.knownTick, open.fromTick - 1)
+  }
+
+  /** The newest input that the snapshot of `tick` reports. A client reconciles only with a snapshot that has its inputs. */
+  newestInputAt(tick: number): number {
+    const isRemembered = tick <= this.presentTick && tick > this.presentTick - REPORTED_TICKS
+    const reported = isRemembered ? (this.reported[tick % REPORTED_TICKS] ?? -1) : -1
+    return reported < 0 ? this.knownTick : reported
+  }
+}

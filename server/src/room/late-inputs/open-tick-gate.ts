@@ -1,0 +1,210 @@
+/**
+ * Steps the entities of seats with open ticks, so that these ticks can be taken back.
+ *
+ * - In a held tick, the step runs as usual. If it has an effect, the open ticks become final.
+ * - In a guessed tick, only the `motion` runs. A type without one runs its step, which is undone at its first effect.
+ * - What a step has spawned, such as a bullet, does not wait, unless its type reads the input.
+ *
+ * An *effect* is all that a step does beyond its seat's waiting entities: an event, a command, a spawn, a despawn, or a
+ * write to a grid or to another entity.
+ */
+import {
+  type CompiledEntity,
+  FIRST_KEYED_ID,
+  moveEntity,
+  type PlayerInputView,
+  type Simulation,
+  type StepGate,
+  UNLOCKED,
+  type View,
+  WATCHED,
+} from '@tickmesh/shared/internal'
+import { InputReaders } from './input-readers.ts'
+import type { OpenTicks } from './open-ticks.ts'
+import type { SavedEntity } from './saved-entity.ts'
+
+/** Ends a guessed step before its first effect. */
+const GUESS_ENDED = new Error('Tickmesh ends this step, because its input has not arrived. Do not catch this error.')
+
+export class OpenTickGate implements StepGate {
+  /** By seat. Undefined for a seat whose inputs the server does not wait for. */
+  readonly seats: (OpenTicks | undefined)[]
+  lateEvents = 0
+  /** True if a step has had an effect since this was last cleared. */
+  hadEffect = false
+  /** The room's tick. In a late tick, the world has an earlier one. */
+  presentTick = 0
+  /** True once a step has called `ctx.inputOf` for another seat than its own. */
+  isAskedForInputs = false
+  private readonly sim: Simulation
+  private readonly readers: InputReaders
+  /** True while all entities but the stepping one are `WATCHED`. */
+  private isWatching = false
+  /** The open ticks to which the running step belongs, and its entity. */
+  private running: OpenTicks | undefined = undefined
+  private stepping: View | undefined = undefined
+  private isGuessEnded = false
+  /** The seat's other entities to which the running step has written. */
+  private readonly written: SavedEntity[] = []
+  private begunTick = -1
+
+  constructor(sim: Simulation) {
+    this.sim = sim
+    this.seats = Array.from({ length: sim.game.seatRows })
+    this.readers = new InputReaders(sim)
+    sim.gate = sim.context.gate = this
+    sim.world.onEffect = (entity) => this.onEffect(entity as View | undefined)
+  }
+
+  begin(): void {
+    const { tick } = this.sim.world
+    // The sync test runs each tick twice. That it has put the entities back must not count as a write of other code.
+    if (tick === this.begunTick)
+      for (const open of this.seats) for (let i = 0; i < (open?.count ?? 0); i++) open?.entities[i]?.noteStep()
+    this.begunTick = tick
+  }
+
+  end(): void {
+    if (this.isWatching) this.watch(false)
+  }
+
+  /** Lets each write to an entity reach `onEffect`, or ends that. */
+  private watch(isOn: boolean): void {
+    const { world } = this.sim
+    const before = isOn ? UNLOCKED : WATCHED
+    this.isWatching = isOn
+    world.viewsLocked = isOn ? WATCHED : UNLOCKED
+    for (let index = 0; index < world.tables.length; index++) {
+      const { views } = world.table(index)
+      for (let row = 0; row < views.length; row++) {
+        const view = views[row]
+        if (view?.locked === before) view.locked = world.viewsLocked
+      }
+    }
+  }
+
+  takes(owner: number, id: number): boolean {
+    if (this.isWatching) return true
+    const open = this.seats[owner]
+    return open !== undefined && (open.kind !== 'final' || id >= FIRST_KEYED_ID)
+  }
+
+  step(type: CompiledEntity, view: View): void {
+    const { sim } = this
+    const { owner } = view
+    const open = this.seats[owner]
+    const waits = this.waits(type, view)
+    if (view.locked === WATCHED) view.locked = UNLOCKED
+    if (open === undefined || (waits && open.kind === 'final')) this.run(type, view, sim.world.inputView(owner))
+    else if (waits) this.stepOpen(open, type, view)
+    else this.run(type, view, this.readers.probeFor(type))
+    if (this.isWatching && view.locked === UNLOCKED) view.locked = WATCHED
+  }
+
+  private waits(type: CompiledEntity, view: View): boolean {
+    return view.id < FIRST_KEYED_ID || this.readers.has(type)
+  }
+
+  private run(type: CompiledEntity, view: View, input: object): void {
+    const { world, context } = this.sim
+    if (type.step === undefined) return moveEntity(world, type, view, context.dt)
+    context.actFor(view.owner, view.id)
+    type.step(view, input, context)
+  }
+
+  private stepOpen(open: OpenTicks, type: CompiledEntity, view: View): void {
+    const { world, context, inputs } = this.sim
+    const entity = open.list(type, view, this.presentTick)
+    world.seal()
+    open.prepare(entity)
+    // Journals lack the kind of a tick, so standbys and recordings get the result of a guess.
+    if (open.kind === 'guessed') inputs.isRepeatable = false
+    if (open.kind === 'guessed' && type.motion !== undefined) moveEntity(world, type, view, context.dt)
+    else this.runWatched(open, entity)
+    world.seal()
+    open.noteStep(entity)
+  }
+
+  private runWatched(open: OpenTicks, entity: SavedEntity): void {
+    const { world, context } = this.sim
+    const { written } = this
+    const { type, view } = entity
+    // A step gets other entities only through `ctx.world`.
+    if (context.hasLooked && !this.isWatching) {
+      this.watch(true)
+      view.locked = UNLOCKED
+    }
+    this.running = open
+    this.stepping = view
+    this.isGuessEnded = false
+    try {
+      this.run(type, view, world.inputView(open.seat))
+    } catch (error) {
+      if (!this.isGuessEnded) throw error
+    } finally {
+      this.running = undefined
+    }
+    // This is the first step of the room to get other entities, so its writes to them were not watched.
+    if (context.hasLooked && !this.isWatching) open.mustClose = true
+    if (this.isGuessEnded) entity.undoStep(world)
+    if (written.length > 0) world.seal()
+    for (let other = written.pop(); other !== undefined; other = written.pop()) {
+      if (this.isGuessEnded) other.undoStep(world)
+      else open.noteStep(other)
+    }
+  }
+
+  /** Called before each effect of a step, and before each write to a `WATCHED` entity. */
+  private onEffect(target: View | undefined): void {
+    const open = this.running
+    if (open !== undefined && target !== undefined && this.addWritten(open, target)) return
+    if (open?.kind === 'guessed') {
+      this.isGuessEnded = true
+      throw GUESS_ENDED
+    }
+    this.hadEffect = true
+    if (open !== undefined) open.mustClose = true
+  }
+
+  /** A write to another waiting entity of the same seat goes back with the open ticks. Returns false for any other. */
+  private addWritten(open: OpenTicks, target: View): boolean {
+    if (target === this.stepping) return true
+    const { world } = this.sim
+    const type = world.byName[target.type]?.type
+    const isOwn = target.alive && target.owner === open.seat
+    // An entity that was spawned in this tick has not stepped yet, and a later tick may be the first to show it.
+    if (type === undefined || !isOwn || target.row >= world.settledCount(type.index)) return false
+    if (!this.waits(type, target)) return false
+    const entity = open.list(type, target, this.presentTick)
+    if (this.written.includes(entity)) return true
+    open.prepare(entity)
+    open.areLinked = true
+    this.written.push(entity)
+    return true
+  }
+
+  inputOf(seat: number): object {
+    const { world, context } = this.sim
+    if (seat === context.seat) return this.readers.own(context.entityId)
+    this.isAskedForInputs = true
+    return this.seats[seat]?.shownPresses ?? world.inputView(seat)
+  }
+
+  /** Call this once the seat has its input for a late or the present tick. Other steps see each press once, in order. */
+  showPresses(open: OpenTicks): void {
+    const { world, inputs } = this.sim
+    const { seat, unseenPresses } = open
+    if (!open.isCatchingUp && unseenPresses.length === 0) return
+    if (this.isAskedForInputs && inputs.hasPress(seat)) unseenPresses.push(copyOf(world.inputView(seat), seat))
+    if (open.isCatchingUp) return
+    open.shownPresses = unseenPresses.shift()
+    inputs.isRepeatable = false
+  }
+}
+
+/** The copy keeps the presses that the input has now, and always has the current held inputs. */
+function copyOf(input: PlayerInputView, seat: number): PlayerInputView {
+  const copy: PlayerInputView = Reflect.construct(input.constructor, [input.world, seat])
+  copy._pressed = input._pressed.slice()
+  return copy
+}

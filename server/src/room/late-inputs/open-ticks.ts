@@ -1,0 +1,131 @@
+/**
+ * The ticks that one seat's entities have run without its input, and that can still be taken back. They become final if
+ * taking them back could lose or double anything: a step has had an effect, or other code has built on their result.
+ */
+import type { CompiledEntity, PlayerInputView, View, World } from '@tickmesh/shared/internal'
+import { SavedEntity } from './saved-entity.ts'
+
+/**
+ * - `final`: the tick has its input, or the server waits no longer.
+ * - `held`: the last input holds. The steps run as usual, but a change of the input may be on its way.
+ * - `guessed`: the input is missing. Entities only move.
+ */
+export type TickKind = 'final' | 'held' | 'guessed'
+
+export class OpenTicks {
+  readonly seat: number
+  /** The kind of the running tick. */
+  kind: TickKind = 'final'
+  /** The first open tick; -1: none. */
+  fromTick = -1
+  hasGuess = false
+  /** False while the open ticks have left all entities as they were. */
+  hasChanges = false
+  /** True if the open ticks cannot be taken back any more. */
+  mustClose = false
+  /** True if an open tick's step has written to another entity of the seat. These then go back together, or not at all. */
+  areLinked = false
+  /** True while late ticks run. `entities` then also has those that only need to catch up. */
+  isCatchingUp = false
+  /** The first `count` are the entities that go back. */
+  readonly entities: (SavedEntity | undefined)[] = []
+  count = 0
+  /** Inputs with presses that the steps of other seats have yet to see through `ctx.inputOf`, and the one that they see now. */
+  readonly unseenPresses: PlayerInputView[] = []
+  shownPresses: PlayerInputView | undefined = undefined
+  /** A record stays with its entity, so that opening ticks again allocates nothing. */
+  private readonly records = new WeakMap<View, SavedEntity>()
+
+  constructor(seat: number) {
+    this.seat = seat
+  }
+
+  find(view: View): SavedEntity | undefined {
+    return this.records.get(view)
+  }
+
+  /** Adds an entity that runs late ticks from `fromTick` on, unless it is listed already. */
+  list(type: CompiledEntity, view: View, fromTick: number): SavedEntity {
+    const entity = this.records.get(view) ?? this.addRecord(type, view)
+    if (entity.isListed) return entity
+    entity.isListed = true
+    entity.fromTick = fromTick
+    this.entities[this.count++] = entity
+    return entity
+  }
+
+  private addRecord(type: CompiledEntity, view: View): SavedEntity {
+    const entity = new SavedEntity(type, view)
+    this.records.set(view, entity)
+    return entity
+  }
+
+  /** Call this before an open tick changes the entity. */
+  prepare(entity: SavedEntity): void {
+    if (!entity.isSaved) entity.save()
+    else if (!entity.mergeWrites()) this.mustClose = true
+  }
+
+  /** Call this afterwards. */
+  noteStep(entity: SavedEntity): void {
+    if (entity.noteStep()) this.hasChanges = true
+    if (!entity.belongsTo(this.seat)) this.mustClose = true
+  }
+
+  /** Puts the entities back to before the first open tick. Returns false, and changes nothing, if it is too late for that. */
+  takeBack(world: World): boolean {
+    for (let i = 0; i < this.count; i++) {
+      const entity = this.entities[i] as SavedEntity
+      if (entity.belongsTo(this.seat) ? !entity.mergeWrites() : this.areLinked) this.mustClose = true
+    }
+    if (this.mustClose) return false
+    for (let i = 0; i < this.count; i++) {
+      const entity = this.entities[i] as SavedEntity
+      if (entity.belongsTo(this.seat)) entity.restore(world)
+    }
+    this.isCatchingUp = true
+    this.close()
+    return true
+  }
+
+  /** Call this after the last late tick. */
+  caughtUp(): void {
+    this.isCatchingUp = false
+    this.dropUnsaved()
+  }
+
+  /** Makes the open ticks final as they are. */
+  close(): void {
+    this.fromTick = -1
+    this.kind = 'final'
+    this.hasGuess = this.hasChanges = this.mustClose = this.areLinked = false
+    for (let i = 0; i < this.count; i++) (this.entities[i] as SavedEntity).isSaved = false
+    if (!this.isCatchingUp) this.dropUnsaved()
+  }
+
+  private dropUnsaved(): void {
+    const { entities, count } = this
+    this.count = 0
+    for (let i = 0; i < count; i++) {
+      const entity = entities[i] as SavedEntity
+      entities[i] = undefined
+      entity.isListed = entity.isSaved
+      if (entity.isSaved) entities[this.count++] = entity
+    }
+  }
+
+  /** Puts the entities in the order in which a tick steps them. They are nearly always in it already. */
+  sort(): void {
+    const { entities } = this
+    for (let i = 1; i < this.count; i++) {
+      const entity = entities[i] as SavedEntity
+      let to = i
+      for (; to > 0 && stepsAfter(entities[to - 1] as SavedEntity, entity); to--) entities[to] = entities[to - 1]
+      entities[to] = entity
+    }
+  }
+}
+
+function stepsAfter(a: SavedEntity, b: SavedEntity): boolean {
+  return a.type === b.type ? a.view.id > b.view.id : a.type.index > b.type.index
+}

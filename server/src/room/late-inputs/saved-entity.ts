@@ -1,0 +1,114 @@
+/** An entity as it was before its owner's open ticks, with what other code has written to it since. */
+import { BUILT_IN_COLUMNS, COLUMN_OWNER, type CompiledEntity, type View, type World } from '@tickmesh/shared/internal'
+
+export class SavedEntity {
+  readonly type: CompiledEntity
+  readonly view: View
+  /** The first tick that the entity runs if its seat goes back. Before it, the entity did not exist, or did not wait. */
+  fromTick = 0
+  /** True while the entity is among those of its seat's `OpenTicks`. */
+  isListed = false
+  /** False while the entity has run no open tick. */
+  isSaved = false
+  /** The entity's columns before its first open tick, then as its own steps last left them. */
+  private readonly saved: Int32Array
+  private readonly last: Int32Array
+  /** 1 for each column that an open tick has changed. */
+  private readonly changed: Uint8Array
+  /** The columns after the newest late ticks, each followed by its tick. The history has the guesses that rivals saw. */
+  private path: Int32Array | undefined = undefined
+
+  constructor(type: CompiledEntity, view: View) {
+    this.type = type
+    this.view = view
+    this.saved = new Int32Array(type.columns)
+    this.last = new Int32Array(type.columns)
+    this.changed = new Uint8Array(type.columns)
+  }
+
+  belongsTo(seat: number): boolean {
+    const { type, view } = this
+    return view.alive && view.ints[type.base + COLUMN_OWNER * type.rows + view.row] === seat
+  }
+
+  save(): void {
+    const { base, rows, columns } = this.type
+    const { ints, row } = this.view
+    for (let column = 0; column < columns; column++) {
+      this.saved[column] = this.last[column] = ints[base + column * rows + row] ?? 0
+      this.changed[column] = 0
+    }
+    this.isSaved = true
+  }
+
+  /**
+   * Takes over what other code has written since the entity's last step, such as damage. It then counts as written before
+   * the open ticks. Returns false if that is impossible: the new value may be computed from what an open tick changed.
+   */
+  mergeWrites(): boolean {
+    const { base, rows, columns } = this.type
+    const { ints, row } = this.view
+    let isMerged = true
+    for (let column = 0; column < columns; column++) {
+      const value = ints[base + column * rows + row] ?? 0
+      if (value === this.last[column]) continue
+      // After a teleport, such as a respawn, earlier inputs must not run from the new place.
+      if (this.changed[column] === 1 || column < BUILT_IN_COLUMNS) isMerged = false
+      this.saved[column] = this.last[column] = value
+    }
+    return isMerged
+  }
+
+  /** Call this after an open tick has stepped the entity. Returns true if it has changed. */
+  noteStep(): boolean {
+    const { base, rows, columns } = this.type
+    const { ints, row } = this.view
+    let hasChanged = false
+    for (let column = 0; column < columns; column++) {
+      const value = ints[base + column * rows + row] ?? 0
+      if (value === this.last[column]) continue
+      this.last[column] = value
+      this.changed[column] = 1
+      hasChanged = true
+    }
+    return hasChanged
+  }
+
+  /** Takes back the step that is running. */
+  undoStep(world: World): void {
+    this.load(this.last, world)
+  }
+
+  /** Takes back all open ticks. */
+  restore(world: World): void {
+    this.load(this.saved, world)
+  }
+
+  private load(values: Int32Array, world: World): void {
+    const { base, rows, columns, index } = this.type
+    const { row } = this.view
+    for (let column = 0; column < columns; column++) world.ints[base + column * rows + row] = values[column] ?? 0
+    world.table(index).places?.moved(row)
+  }
+
+  /** Remembers the entity as it is after a late tick, and as it was in the `keptTicks` - 1 before. */
+  extendPath(tick: number, keptTicks: number): void {
+    const { base, rows, columns } = this.type
+    const { ints, row } = this.view
+    this.path ??= new Int32Array(keptTicks * (columns + 1)).fill(-1)
+    const at = (tick * (columns + 1)) % this.path.length
+    for (let column = 0; column < columns; column++) this.path[at + column] = ints[base + column * rows + row] ?? 0
+    this.path[at + columns] = tick
+  }
+
+  /** Writes the entity as it was after a late tick to row 0 of `out`. Returns false if that tick did not run late. */
+  readPath(tick: number, out: Int32Array): boolean {
+    const { path } = this
+    const { base, rows, columns } = this.type
+    if (path === undefined || tick < 0) return false
+    const at = (tick * (columns + 1)) % path.length
+    if (path[at + columns] !== tick) return false
+    for (let column = 0; column < columns; column++) out[base + column * rows] = path[at + column] ?? 0
+    return true
+  }
+}

@@ -1,0 +1,142 @@
+/**
+ * Runs late inputs in their own ticks, before the steps of the present tick. Only their seat's entities go back, never the
+ * world. The commands of each late tick are carried out before the next one, and its events belong to the present tick.
+ */
+import { EVENT_INDEX, EVENT_KEY, seatOfKey } from '@tickmesh/shared/internal'
+import type { FeatureRegistry } from '../extension/feature-registry.ts'
+import { OpenTickGate } from '../late-inputs/open-tick-gate.ts'
+import type { OpenTicks } from '../late-inputs/open-ticks.ts'
+import type { SavedEntity } from '../late-inputs/saved-entity.ts'
+import type { Match } from '../match/match.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import type { CommandDispatcher } from './command-dispatcher.ts'
+
+export class LateTickRunner {
+  private readonly gate: OpenTickGate
+  private readonly match: Match
+  private readonly features: FeatureRegistry
+  private readonly commands: CommandDispatcher
+  /** The number of entities of each type before the late tick. */
+  private readonly counts: Int32Array
+  private running: OpenTicks | undefined = undefined
+  private readonly stepRunning = (): void => this.stepEntities(this.running as OpenTicks)
+
+  constructor(match: Match, features: FeatureRegistry, commands: CommandDispatcher) {
+    this.match = match
+    this.features = features
+    this.commands = commands
+    this.gate = new OpenTickGate(match.sim)
+    this.counts = new Int32Array(match.game.entities.length)
+    match.origins.latePath = (entity, tick, out) =>
+      this.gate.seats[entity.owner]?.find(entity)?.readPath(tick, out) === true
+  }
+
+  /** Call this when the world has settled, before the inputs of the present tick are resolved. */
+  run(players: readonly ServerPlayer[]): void {
+    const { gate, match } = this
+    const { sim, tick } = match
+    gate.presentTick = tick
+    gate.lateEvents = 0
+    gate.seats.fill(undefined)
+    for (let i = 0; i < players.length; i++) {
+      const { seat, seated, input, connection } = players[i] as ServerPlayer
+      const isWaitedFor = seated && input.direct === undefined && connection.client.resendsInputs === true
+      const open = input.waitFor(isWaitedFor ? match.maxInputWaitMs : 0, seat, sim)?.open
+      if (open !== undefined) open.shownPresses = undefined
+      gate.seats[seat] = open
+    }
+    for (let i = 0; i < players.length && !match.isOver; i++) {
+      const player = players[i] as ServerPlayer
+      const { wait } = player.input
+      const fromTick = wait?.begin(tick) ?? tick
+      if (wait !== undefined && fromTick < tick) this.catchUp(player, wait.open, fromTick)
+    }
+  }
+
+  /** Call this when the inputs of the present tick are resolved. */
+  inputsResolved(): void {
+    const { gate } = this
+    for (let seat = 1; gate.isAskedForInputs && seat < gate.seats.length; seat++) {
+      const open = gate.seats[seat]
+      if (open !== undefined) gate.showPresses(open)
+    }
+  }
+
+  private catchUp({ seat, input }: ServerPlayer, open: OpenTicks, fromTick: number): void {
+    const { gate, match } = this
+    const { sim, origins, tick: presentTick } = match
+    const worldTick = sim.world.tick
+    // Journals have one input for each tick, so standbys and recordings get the result of this one.
+    sim.inputs.isRepeatable = false
+    sim.events.begin(presentTick, gate.lateEvents)
+    for (let tick = fromTick; tick < presentTick && !match.isOver; tick++) {
+      sim.inputs.clear()
+      origins.claim(seat, input.buffer.ring, input.resolveTick(tick, seat, sim))
+      gate.showPresses(open)
+      this.runTick(open, tick)
+      origins.forget()
+    }
+    open.caughtUp()
+    gate.lateEvents = sim.events.count(presentTick)
+    sim.world.tick = worldTick
+  }
+
+  private runTick(open: OpenTicks, tick: number): void {
+    const { gate, match, features, counts } = this
+    const { sim } = match
+    const { world, context } = sim
+    for (let index = 0; index < counts.length; index++) counts[index] = world.table(index).count
+    gate.hadEffect = false
+    features.emit('beforeSteps')
+    world.tick = tick
+    context.begin(tick, match.tick)
+    this.skipUsedKeys(open.seat, tick)
+    this.running = open
+    sim.runSteps(this.stepRunning)
+    gate.end()
+    world.seal()
+    sim.actAsRules()
+    world.tick = match.tick
+    features.emit('afterSteps')
+    this.commands.run()
+    for (let i = 0; i < open.count; i++) open.entities[i]?.extendPath(tick, match.origins.pathTicks)
+    // Settling discards the spatial indexes, which is too expensive for each late tick.
+    if (!gate.hadEffect) return
+    this.listSpawned(open, tick + 1)
+    sim.settle()
+  }
+
+  private stepEntities(open: OpenTicks): void {
+    const { world } = this.match.sim
+    open.sort()
+    for (let i = 0, { count } = open; i < count; i++) {
+      const entity = open.entities[i] as SavedEntity
+      if (entity.fromTick <= world.tick && entity.belongsTo(open.seat) && !entity.view.asleep)
+        this.gate.step(entity.type, entity.view)
+    }
+  }
+
+  /** The seat's bullets have not waited, and may have emitted events in this tick. Two events must not get the same key. */
+  private skipUsedKeys(seat: number, tick: number): void {
+    const { game, events, context, inputs } = this.match.sim
+    if (inputs.hasPress(seat)) return
+    for (let n = 0; n < events.count(tick); n++) {
+      const at = events.at(tick, n)
+      if (seatOfKey(events.ints[at + EVENT_KEY] ?? 0) !== seat) continue
+      const counter = (events.ints[at + EVENT_INDEX] ?? 0) * game.seatRows + seat
+      context.emitted[counter] = (context.emitted[counter] ?? 0) + 1
+    }
+  }
+
+  /** What a late tick has spawned for the seat runs the remaining late ticks, too, as it did on the client. */
+  private listSpawned(open: OpenTicks, fromTick: number): void {
+    for (const table of this.match.sim.world.tables) {
+      const { type, count, reusedRows } = table
+      const before = this.counts[type.index] ?? 0
+      for (let n = before - reusedRows.length; n < count; n++) {
+        const view = table.viewAt(n < before ? (reusedRows[before - 1 - n] ?? 0) : n)
+        if (view.alive && view.owner === open.seat) open.list(type, view, fromTick)
+      }
+    }
+  }
+}

@@ -1,0 +1,16 @@
+import type { CompiledEntity } from '../game/compiled-game.ts'
+import type { View } from '../world/entity-view.ts'
+
+/** Lets a server decide how an entity steps while its owner's input is missing (server/src/room/late-inputs). */
+export interface StepGate {
+  /** How many events late ticks have already added to the running tick. */
+  readonly lateEvents: number
+  /** Called before and after the entities of a tick step. */
+  begin(): void
+  end(): void
+  /** If true, the simulation calls `step` in place of the entity's own function. */
+  takes(owner: number, id: number): boolean
+  step(type: CompiledEntity, entity: View): void
+  /** The result of `ctx.inputOf`. */
+  inputOf(seat: number): object
+}
