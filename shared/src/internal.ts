@@ -337,6 +337,7 @@ export type {
   AttributesMessage,
   ClientMessage,
   HelloMessage,
+  MissedEventsMessage,
   MovedMessage,
   ServerMessage,
   Travel,
@@ -393,9 +394,11 @@ export {
 export { SERVER_CONTROL_LIMITS } from './wire/messages/msgpack-validator.ts'
 export { packControl } from './wire/messages/pack-control.ts'
 export {
+  isEventList,
   isRoomId,
   isTravel,
   MAX_BATCH_TICKS,
+  MAX_MISSED_EVENTS,
   MAX_SPECTATOR_DELAY_MS,
   parseClientMessage,
   parseServerMessage,
@@ -449,5 +452,5 @@ export { FRACTION_ONE, interpolate, lerpRaw, lerpRow, mergeTable } from './world
 export { type LifeEvent, type Lifetimes, lifetimeWindow, perTickLifetimes, unlistedEvent } from './world/lifetimes.ts'
 export { packedLevelOf, useLevel } from './world/load-level.ts'
 export { maxSnapshots, SnapshotRing } from './world/snapshot-ring.ts'
-export { seatOfKey } from './world/spawn-key.ts'
+export { isAfterPress, isKeyOfTick, seatOfKey } from './world/spawn-key.ts'
 export { FIRST_KEYED_ID, invalidateSpatialIndex, type Table, type View, World } from './world/world.ts'

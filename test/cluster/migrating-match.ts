@@ -56,6 +56,8 @@ export class MigratingMatch<S extends Shape> {
   readonly players: Room<S>[] = []
   /** While this is true, the second shard gets no ticks. */
   isStandbyCutOff = false
+  /** While this is false, clients cannot connect to either shard. */
+  isReachable = true
   readonly #conditions: MoveConditions
   readonly #time = new VirtualScheduler()
   readonly #played: Played<S>
@@ -204,6 +206,7 @@ export class MigratingMatch<S extends Shape> {
     const server = isSecond ? processes?.second : processes?.first
     for (const process of [server, processes?.client])
       if (process !== undefined) await new Promise<void>((resolve) => process.tapTimer(resolve)())
+    if (!this.isReachable) throw new NetError('CONNECT_FAILED', `${url} does not answer.`, '')
     if (this.#hasFailed && !(isSecond && this.room)) throw new NetError('CONNECT_FAILED', `${url} has no room.`, '')
     const way = () =>
       new Impairment({

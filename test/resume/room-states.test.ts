@@ -74,6 +74,12 @@ const CASES: Record<keyof typeof ROOM_STATES, Case> = {
     yard.rig.run(2_000)
     return (isKept) => expect(yard.room.players.get(1).idleMs > 2_000).toBe(isKept)
   },
+  async MISSED_EVENTS(yard) {
+    const row = { seat: 1, tick: 9, events: [[9, 0, 2 ** 30 + 2 ** 19, -5]], ownEnd: 99, othersEnd: 0 }
+    yard.core.traffic.missed.set(row)
+    yard.core.time.handle.wake()
+    return (isKept) => expect(yard.core.traffic.missed.get(1)).toEqual(isKept ? row : undefined)
+  },
   async RUN(yard) {
     const runOf = () => yard.core.saves?.run.id
     const before = runOf()

@@ -7,7 +7,7 @@ import {
   EVENT_FIELDS,
   EVENT_INDEX,
   EVENT_KEY,
-  type EventLog,
+  type EventSource,
   fromRaw,
   seatOfKey,
 } from '@tickmesh/shared/internal'
@@ -67,7 +67,7 @@ export class EventDeduplicator {
    * Compares the events in the ticks from `first` to `last` with the known ones. Returns how many are new: `takeNew`
    * returns each of them. `told` is true if the server has reported these ticks.
    */
-  findNew(log: EventLog, first: number, last: number, told: boolean): number {
+  findNew(log: EventSource, first: number, last: number, told: boolean): number {
     const open = this.#new
     let end = 0
     for (let tick = first; tick <= last; tick++) {
@@ -104,7 +104,7 @@ export class EventDeduplicator {
   }
 
   /** Reads the `n`th new event from the log that `findNew` was called with. To recognise it later, call `add`. */
-  takeNew(log: EventLog, n: number, told: boolean): KnownEvent {
+  takeNew(log: EventSource, n: number, told: boolean): KnownEvent {
     const at = this.#new[n * 2] ?? 0
     const tick = this.#new[n * 2 + 1] ?? 0
     const { name = '', fields = [] } = this.#game.events[log.ints[at + EVENT_INDEX] ?? 0] ?? {}
@@ -149,7 +149,7 @@ export class EventDeduplicator {
    * contains the tick, or the number of a press in the same tick. `toldTick` is the newest tick that the server has
    * reported, or -1 if the new event was simulated.
    */
-  #similar(log: EventLog, at: number, tick: number, differs: number, toldTick: number): KnownEvent | undefined {
+  #similar(log: EventSource, at: number, tick: number, differs: number, toldTick: number): KnownEvent | undefined {
     const identity = identityOf(log, at)
     const key = log.ints[at + EVENT_KEY] ?? 0
     const told = toldTick >= 0
@@ -180,7 +180,7 @@ export class EventDeduplicator {
   }
 
   /** Compares the values. With `isRough`, values that change gradually, such as positions, may differ. */
-  #equals({ raw }: KnownEvent, log: EventLog, at: number, isRough = false): boolean {
+  #equals({ raw }: KnownEvent, log: EventSource, at: number, isRough = false): boolean {
     const fields = this.#game.events[log.ints[at + EVENT_INDEX] ?? 0]?.fields
     for (let i = 0; i < raw.length; i++)
       if (raw[i] !== log.ints[at + EVENT_FIELDS + i] && !(isRough && fields?.[i]?.field.smooth === true)) return false
@@ -201,7 +201,7 @@ export class EventDeduplicator {
   }
 }
 
-function identityOf(log: EventLog, at: number): number {
+function identityOf(log: EventSource, at: number): number {
   return (log.ints[at + EVENT_KEY] ?? 0) * MAX_EVENT_TYPES + (log.ints[at + EVENT_INDEX] ?? 0)
 }
 

@@ -7,8 +7,19 @@
  * If the server dies, a standby server continues the match from the last tick that it has received. So an event is
  * final only when all standby servers have its tick.
  */
-import { type CompiledGame, type EventLog, type NearDrawing, seatOfKey } from '@tickmesh/shared/internal'
+import {
+  type CompiledGame,
+  type EventLog,
+  type EventSource,
+  isAfterPress,
+  type MissedEventsMessage,
+  type NearDrawing,
+  pressOffset,
+  runsLateInputs,
+  seatOfKey,
+} from '@tickmesh/shared/internal'
 import { EventDeduplicator, type KnownEvent, keyOf } from './event-deduplicator.ts'
+import { missedEventSource } from './missed-event-source.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
@@ -42,6 +53,8 @@ interface Waiting {
 const MAX_WAITING = 512
 /** How long an event is remembered after the server confirmed it, in ticks. */
 const MEMORY_TICKS = 600
+/** No server waits this long for a late input. */
+const MAX_INPUT_WAIT_S = 10
 
 export class EventTracker {
   predictedCount = 0
@@ -54,8 +67,13 @@ export class EventTracker {
   readonly #listener: EventListener
   readonly #known: EventDeduplicator
   readonly #waiting: Waiting[] = []
+  /** While the server lacks inputs or presses of this player, its own events wait this many ticks at most. */
+  readonly #lateTicks: number
   #seenTick = -1
+  #missed: MissedEventsMessage | undefined
   seat = 0
+  /** The newest snapshot. Its press counters say which presses the server has applied or refused. */
+  snapshot: Int32Array | undefined
   /** The newest tick that all standby servers have. Events up to this tick are final. */
   committedTick = -1
   /** Events before this tick are too old to play. */
@@ -67,6 +85,7 @@ export class EventTracker {
     this.#game = game
     this.#listener = listener
     this.#known = new EventDeduplicator(game)
+    this.#lateTicks = (runsLateInputs(game) ? MAX_INPUT_WAIT_S : 1) * game.tickRate
   }
 
   beginPass(): void {
@@ -104,9 +123,33 @@ export class EventTracker {
     return this.seat !== 0 && seatOfKey(keyOf(event)) === this.seat
   }
 
-  /** A full snapshot of `tick` contains no events, so all predicted ones up to `tick` count as confirmed. */
+  /** True if the event comes from a press that the server has neither applied nor refused yet. */
+  #awaitsPress(event: KnownEvent): boolean {
+    const game = this.#game
+    if (!game.defaults.listsMissedEvents || !this.#isOwn(event)) return false
+    let total = 0
+    for (let press = 0; press < game.presses.length; press++)
+      total += this.snapshot?.[pressOffset(game, press) + this.seat] ?? 0
+    return isAfterPress(keyOf(event), total)
+  }
+
+  /** Keeps the server's list of events for the full snapshot that follows. */
+  onMissed(missed: MissedEventsMessage): void {
+    this.#missed = missed
+  }
+
+  /**
+   * A full snapshot of `tick` contains no events. Those in the server's list are confirmed, and `withdraw` decides on the
+   * rest. Where there is no complete list, predicted events count as confirmed, because they may have happened.
+   */
   onGap(tick: number): void {
-    for (const event of this.#known) if (event.tick <= tick) event.told = true
+    const missed = this.#missed !== undefined && this.#missed.tick >= tick ? this.#missed : undefined
+    // Before its first snapshot, a client has predicted nothing. After a reload, the last page has played these events.
+    if (missed && this.#seenTick >= 0) this.#report(missedEventSource(missed), this.#seenTick + 1, tick)
+    for (const event of this.#known) {
+      const listedEnd = (this.#isOwn(event) ? missed?.ownEnd : missed?.othersEnd) ?? 0
+      if (event.tick >= listedEnd && event.tick <= tick && !this.#awaitsPress(event)) event.told = true
+    }
     if (this.#seenTick >= 0 && tick > this.#seenTick) this.untoldTicks += tick - this.#seenTick
     this.#seenTick = Math.max(this.#seenTick, tick)
   }
@@ -134,6 +177,7 @@ export class EventTracker {
 
   /** Another server continues the room after `tick`: what the old one said about later ticks does not count. */
   forgetAfter(tick: number): void {
+    this.#missed = undefined
     this.#seenTick = Math.min(this.#seenTick, tick)
     this.committedTick = Math.min(this.committedTick, tick)
     for (const event of this.#known) if (event.tick > tick) event.told = false
@@ -147,7 +191,15 @@ export class EventTracker {
 
   /** Handles the events that the server reported since the last call, up to `tick`. */
   onServer(log: EventLog, tick: number, committedTick = tick): void {
-    const count = this.#known.findNew(log, Math.max(this.#seenTick + 1, tick - 127), tick, true)
+    this.#report(log, Math.max(this.#seenTick + 1, tick - 127), tick)
+    this.#seenTick = Math.max(this.#seenTick, tick)
+    this.committedTick = Math.max(this.committedTick, committedTick)
+    this.#playDeferred()
+  }
+
+  /** Confirms the predicted events that the server has had in these ticks, and queues its other events. */
+  #report(log: EventSource, first: number, last: number): void {
+    const count = this.#known.findNew(log, first, last, true)
     const { predict } = this.#game
     for (let n = 0; n < count; n++) {
       const event = this.#known.takeNew(log, n, true)
@@ -159,15 +211,12 @@ export class EventTracker {
       const atOnce = own || (this.seat !== 0 && predict === 'all')
       this.#wait({ event, tick: event.tick, own, atOnce })
     }
-    this.#seenTick = Math.max(this.#seenTick, tick)
-    this.committedTick = Math.max(this.committedTick, committedTick)
-    this.#playDeferred()
   }
 
   /**
    * Withdraws predicted events that did not happen on the server. Call this after `onServer` and the simulation. Set
-   * `isLate` while presses of this player wait, because the server has not applied them in time. The simulation has not
-   * reached what they cause, so that is not withdrawn yet.
+   * `isLate` while the server may still run inputs or presses of this player that it did not get in time. What they cause
+   * is not withdrawn yet, or it would play twice.
    */
   withdraw(serverTick: number, isLate = false): void {
     const finalTick = Math.min(serverTick, this.committedTick)
@@ -175,8 +224,8 @@ export class EventTracker {
       if (event.told) {
         if (event.tick < finalTick - MEMORY_TICKS) this.#known.delete(event)
       } else if (event.tick <= finalTick && !this.#known.isInPass(event)) {
-        const waits = isLate && event.tick > finalTick - this.#game.tickRate && this.#isOwn(event)
-        if (!waits) this.#withdraw(event)
+        const waits = isLate && event.tick > finalTick - this.#lateTicks && this.#isOwn(event)
+        if (!waits && !this.#awaitsPress(event)) this.#withdraw(event)
       }
     }
   }

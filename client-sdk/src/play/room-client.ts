@@ -105,6 +105,7 @@ export class RoomClient {
     if (game.events.length > 0) {
       this.events = new EventTracker(game, watched ?? options.events)
       this.events.seat = options.seat
+      this.events.snapshot = this.snapshots.newest
     }
     this.prediction = new (options.prediction ?? RollbackPrediction)(game, options.seat, this.snapshots, {
       ...options,

@@ -111,6 +111,7 @@ export function helloOf<S extends Shape>(
     ...(game.attachments && { slides: true }),
     ...(game.defaults.drawsLifetimes && { takesLifetimes: true }),
     ...(game.defaults.runsLateInputs && { resendsInputs: true }),
+    ...(game.defaults.listsMissedEvents && { takesMissed: true }),
     ...(game.watch && { takesWatch: true }),
     followsQueries: true,
     // Always sent, because `takesSwitch` in the welcome also says that a second connection causes no `onDisconnect`.

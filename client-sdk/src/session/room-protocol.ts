@@ -222,6 +222,8 @@ export class RoomProtocol implements SessionRoom {
         this.client.sender.batchTicks = message.ticks
         this.client.counts.reserveMs = message.reserveMs ?? 0
         return
+      case 'missed':
+        return this.client.events?.onMissed(message)
       case 'prior':
         return this.client.snapshots.addPrior(message.entries)
       case 'got':

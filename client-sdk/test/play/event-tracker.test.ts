@@ -1,4 +1,4 @@
-import { EventLog } from '@tickmesh/shared/internal'
+import { type CompiledGame, EDITIONS, EventLog, pressOffset } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { EventTracker } from '../../src/events/event-tracker.ts'
 import { pond } from '../pond-game.ts'
@@ -16,9 +16,9 @@ function logOf(...events: readonly Emitted[]): EventLog {
   return log
 }
 
-function tracker() {
+function tracker(game: CompiledGame = pond) {
   const heard: string[] = []
-  const events = new EventTracker(pond, {
+  const events = new EventTracker(game, {
     onEvent: (name, values, { predicted, own, tick }) =>
       heard.push(`${name} ${values.by} ${predicted ? 'predicted' : 'told'} ${own ? 'own' : 'other'} ${tick}`),
     onWithdrawn: (name, values) => heard.push(`${name} ${values.by} withdrawn`),
@@ -296,5 +296,45 @@ describe('events on a client', () => {
     events.onServer(logOf([99, key(1)], [100, key(2)]), 101)
     expect(heard).toHaveLength(1)
     expect(events.staleCount).toBe(1)
+  })
+})
+
+describe('a full snapshot with a list of missed events', () => {
+  const listing = { ...pond, defaults: { ...pond.defaults, ...EDITIONS[5] } }
+  const NEVER = 2 ** 30
+
+  /** The client has the snapshot of tick 3, and has predicted `event` for tick 10. The server lists nothing up to tick 100. */
+  function afterGap(event: number) {
+    const { heard, events } = tracker(listing)
+    events.snapshot = new Int32Array(pond.worldInts)
+    snapshot(events, 3, [[10, event]], [])
+    events.onMissed({ t: 'missed', tick: 100, events: [], ownEnd: NEVER, othersEnd: 0 })
+    events.onGap(100)
+    return { heard, events, world: events.snapshot }
+  }
+
+  it('leaves the event of a press alone until the server has counted that press', () => {
+    const { heard, events, world } = afterGap(key(1))
+    snapshot(events, 100, [], [])
+    snapshot(events, 103, [[110, key(1)]], [])
+    snapshot(events, 112, [], [])
+    expect(heard).toHaveLength(1)
+    world[pressOffset(pond, 0) + SEAT] = 1
+    snapshot(events, 115, [], [])
+    expect(heard.slice(1)).toEqual([expect.stringContaining('withdrawn')])
+  })
+
+  it.each([
+    ['runs', 0],
+    ['gives up', 1],
+  ])('neither confirms nor withdraws an own event before the server %s its late input', (_, withdrawals) => {
+    const byTick = key(10) - 2 ** 18
+    const { heard, events } = afterGap(byTick)
+    events.beginPass()
+    events.onServer(logOf(), 100)
+    events.withdraw(100, true)
+    expect(heard).toHaveLength(1)
+    snapshot(events, 103, [], withdrawals === 0 ? [[102, byTick]] : [])
+    expect([heard.length, events.withdrawnCount]).toEqual([1 + withdrawals, withdrawals])
   })
 })

@@ -392,6 +392,7 @@ export class Admission {
       takesPriors: takesPriors === true,
       takesPieces: takesPieces === true,
       takesLifetimes: hello.takesLifetimes === true,
+      takesMissed: hello.takesMissed === true,
       takesRests: takesRests === true,
       resendsInputs: hello.resendsInputs === true,
       takesGroups: takesGroups === true,

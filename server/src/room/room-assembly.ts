@@ -40,6 +40,7 @@ import { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
 import { type PlayersOptions, ReplicatedPlayerSessions } from './seats/replicated-player-sessions.ts'
 import { ReplicatedReservations } from './seats/replicated-reservations.ts'
 import { Seats } from './seats/seats.ts'
+import { MissedEvents } from './snapshots/missed-events.ts'
 import { PlayerLifetimes } from './snapshots/player-lifetimes.ts'
 import { hasSecrets } from './snapshots/public-state.ts'
 import { type MotionMismatchListener, Replication } from './snapshots/replication.ts'
@@ -102,7 +103,8 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
   if (interest?.setup.rule.visible !== undefined)
     match.lifetimes?.secretTypes.set(interest.setup.tables.map(({ always }) => (always ? 0 : 1)))
   const lifetimes = match.lifetimes && new PlayerLifetimes(match.lifetimes, history, interest)
-  const sources = { history, held: history.held, events: sim.events, world: sim.world, interest, lifetimes }
+  const missed = core.states.add(new MissedEvents(match, players, interest !== undefined))
+  const sources = { history, held: history.held, events: sim.events, world: sim.world, interest, lifetimes, missed }
   const replication = new Replication(game, codecs, sources, options, onPlainType)
   const changes = new AttributeBroadcast(match, players, (bytes, change) => {
     hooks.checks.attributesSent(change)
@@ -121,6 +123,7 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
   return {
     interest,
     readMonitor,
+    missed,
     replication,
     onPlainType,
     changes,

@@ -205,6 +205,7 @@ export class CoreRoom implements TickedRoom {
     // What the tick has changed goes to standbys and players.
     hooks.checks.endTick(match, seats.players)
     transfers.endTick()
+    this.traffic.missed.endTick(tick)
     features.emit('stored', tick)
     closePolicy.endTick(tick, seats, time.handle, features)
     idle.endTick(tick)

@@ -36,6 +36,8 @@ export interface EditionDefaults extends ServerDefaults {
   readonly coastsFarBodies: boolean
   /** An input of a field type, such as a weapon or an aim, keeps its value in a stall, unless it is an `effort`. */
   readonly fieldsAreSettings: boolean
+  /** The server lists the events that a full snapshot skips, so a client withdraws those that never happened. */
+  readonly listsMissedEvents: boolean
   /** A late input runs in its own tick if the game allows that (late-inputs.ts). Buffers then cover jitter, not stalls. */
   readonly runsLateInputs: boolean
 }
@@ -101,6 +103,7 @@ const FIRST: EditionDefaults = {
   rewindsPredicted: false,
   coastsFarBodies: false,
   fieldsAreSettings: false,
+  listsMissedEvents: false,
   runsLateInputs: false,
   keepsOmittedScores: false,
   budgetSparesMovement: false,
@@ -175,6 +178,7 @@ const FOURTH: EditionDefaults = {
 const FIFTH: EditionDefaults = {
   ...FOURTH,
   fieldsAreSettings: true,
+  listsMissedEvents: true,
   runsLateInputs: true,
 }
 

@@ -18,6 +18,17 @@ export function seatOfKey(key: number): number {
   return key >= 2 ** 30 ? (key >> 19) & 1023 : 0
 }
 
+/** True if a step of `seat` has made the key in `tick`, without a press. */
+export function isKeyOfTick(key: number, seat: number, tick: number): boolean {
+  return key - (key % KEY_ORDINALS) === makeKey(seat, false, tick, 0)
+}
+
+/** True if the key is that of a press which comes after the seat's first `pressTotal` presses. */
+export function isAfterPress(key: number, pressTotal: number): boolean {
+  // Keys have 14 bits of the total, so the difference is taken in 14 bits, with a sign.
+  return (key & (2 ** 18)) !== 0 && ((key >> 4) - pressTotal) << 18 > 0
+}
+
 /** The bits of a key that have the number of its press or tick. */
 const STAMP_BITS = (2 ** 14 - 1) * KEY_ORDINALS
 /** The factor is odd, so that different keys stay different, and 0.618 of 2^14, so that near keys end far apart. */

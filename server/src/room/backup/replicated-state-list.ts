@@ -9,6 +9,7 @@ import { SESSIONS } from '../players/session-state.ts'
 import { TIMERS } from '../rules/tick-timers.ts'
 import { DEPARTURES, DUE_TRAVELS } from '../seats/outgoing-player-transfers.ts'
 import { RESERVATIONS } from '../seats/replicated-reservations.ts'
+import { MISSED_EVENTS } from '../snapshots/missed-events.ts'
 import { WATCHES } from '../state/kill-cam-state.ts'
 import { ASIDE } from '../state/orphaned-data-state.ts'
 import type { RoomState } from '../state/replicated-state-api.ts'
@@ -24,6 +25,7 @@ export const ROOM_STATES = {
   SESSIONS,
   TEAMS,
   IDLE_TIMES,
+  MISSED_EVENTS,
   RUN,
   SAVED_ROWS,
   RESERVATIONS,

@@ -35,6 +35,8 @@ interface ClientCapabilities {
   resendsInputs?: boolean
   /** The client draws entities from their spawn to their despawn, if packets list those. Direct bots do not. */
   takesLifetimes?: boolean
+  /** The client reads the list of events that a full snapshot skips. */
+  takesMissed?: boolean
   /** The client can send the inputs of several ticks at once. */
   takesGroups?: boolean
   /** The server has told the client to send the inputs of this many ticks at once. */

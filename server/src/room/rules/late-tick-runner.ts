@@ -2,7 +2,7 @@
  * Runs late inputs in their own ticks, before the steps of the present tick. Only their seat's entities go back, never the
  * world. The commands of each late tick are carried out before the next one, and its events belong to the present tick.
  */
-import { EVENT_INDEX, EVENT_KEY, seatOfKey } from '@tickmesh/shared/internal'
+import { EVENT_INDEX, EVENT_KEY, isKeyOfTick } from '@tickmesh/shared/internal'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import { OpenTickGate } from '../late-inputs/open-tick-gate.ts'
 import type { OpenTicks } from '../late-inputs/open-ticks.ts'
@@ -122,7 +122,8 @@ export class LateTickRunner {
     if (inputs.hasPress(seat)) return
     for (let n = 0; n < events.count(tick); n++) {
       const at = events.at(tick, n)
-      if (seatOfKey(events.ints[at + EVENT_KEY] ?? 0) !== seat) continue
+      // The log of that tick may also have the events of earlier late ticks.
+      if (!isKeyOfTick(events.ints[at + EVENT_KEY] ?? 0, seat, tick)) continue
       const counter = (events.ints[at + EVENT_INDEX] ?? 0) * game.seatRows + seat
       context.emitted[counter] = (context.emitted[counter] ?? 0) + 1
     }

@@ -10,6 +10,7 @@ import type {
   World,
 } from '@tickmesh/shared/internal'
 import type { Interest } from '../../interest/interest.ts'
+import type { MissedEvents } from './missed-events.ts'
 import type { LifetimeLists } from './player-lifetimes.ts'
 
 export interface ReplicationSources {
@@ -22,6 +23,8 @@ export interface ReplicationSources {
   /** Selects the part of the world that each client gets. Undefined: all clients get the whole world. */
   readonly interest?: Interest | undefined
   readonly lifetimes?: LifetimeLists | undefined
+  /** Undefined for spectators, who predict no events. */
+  readonly missed?: MissedEvents
 }
 
 export class EncoderInput implements BodyInput {

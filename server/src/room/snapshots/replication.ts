@@ -65,6 +65,7 @@ export class Replication {
   private readonly history: SnapshotSource
   private readonly world: ReplicationSources['world']
   private readonly lifetimes: ReplicationSources['lifetimes']
+  private readonly missed: ReplicationSources['missed']
   private readonly stuckMs: number
   private readonly interest: Interest | undefined
   /** Used only with interest management: collects the packets of a tick and sends them together. */
@@ -119,6 +120,7 @@ export class Replication {
     this.history = sources.history
     this.world = sources.world
     this.lifetimes = sources.lifetimes
+    this.missed = sources.missed
     this.stuckMs = options.stuckMs
     this.interest = sources.interest
     if (sources.interest !== undefined) this.batch = new PacketBatch(this.memory, game.maxPlayers)
@@ -370,6 +372,7 @@ export class Replication {
   private sendPacket(player: ServerPlayer, baselineTick: number, bodyEnd: number, nowMs: number): void {
     const { memory, body } = this
     if (player.snapshots.remoteInputs !== undefined) this.sendRemoteInputs(player, player.snapshots.remoteInputs)
+    if (baselineTick === FULL) this.missed?.send(player, body.tick)
     const tailEnd = player.seat === 0 ? bodyEnd : this.writeTail(player.seat, bodyEnd)
     const end = this.writeLifetimes(player, tailEnd)
     this.head.lifetimeBytes = end - tailEnd

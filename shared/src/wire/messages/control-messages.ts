@@ -75,6 +75,8 @@ export interface HelloMessage {
   readonly takesPieces?: boolean
   /** The client reads the spawns and despawns at the end of a snapshot packet, and draws by them. */
   readonly takesLifetimes?: boolean
+  /** True if the client understands `missed` messages. */
+  readonly takesMissed?: boolean
   /** True if the client would like to send only the inputs that change. */
   readonly holdsInputs?: boolean
   /** True if the client sends late inputs again, and does not reconcile with a guess of them. */
@@ -379,6 +381,18 @@ export interface IdleMessage {
   readonly tick: number
 }
 
+/** Comes before the full snapshot of `tick`, and lists events up to it that the client has not acknowledged. */
+export interface MissedEventsMessage {
+  readonly t: 'missed'
+  readonly tick: number
+  /** For each event, oldest first: its tick, its index, its key, and the raw values of its fields. */
+  readonly events: readonly (readonly number[])[]
+  /** If the list lacks an event of this player that was predicted for an earlier tick, the event has not happened. */
+  readonly ownEnd: number
+  /** The same for all other events. */
+  readonly othersEnd: number
+}
+
 export interface WakeMessage {
   readonly t: 'wake'
 }
@@ -416,4 +430,5 @@ export type ServerMessage =
   | ReadyMessage
   | PriorMessage
   | IdleMessage
+  | MissedEventsMessage
   | TickBatchMessage

@@ -43,6 +43,7 @@ import { isEpochTriple } from './room-epoch.ts'
 export const MAX_SPECTATOR_DELAY_MS = 120_000
 /** The inputs of a group fit into one message. */
 export const MAX_BATCH_TICKS = 12
+export const MAX_MISSED_EVENTS = 256
 /** On a congested uplink, a client sends datagrams only for the multiples of this many ticks. */
 export const THROTTLED_TICKS = 3
 
@@ -160,6 +161,7 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
     takesPieces: flag,
     takesLifetimes: flag,
     resendsInputs: flag,
+    takesMissed: flag,
     takesRests: flag,
     takesGroups: flag,
     takesWatch: flag,
@@ -217,6 +219,13 @@ const seats =
 
 function isUrls(value: unknown): value is readonly string[] {
   return isList(value, MAX_STANDBYS) && value.every(text(MAX_URL_LENGTH))
+}
+
+/** Checks the `events` of a `missed` message. */
+export function isEventList(value: unknown): value is number[][] {
+  return (
+    isList(value, MAX_MISSED_EVENTS) && value.every((event) => Array.isArray(event) && event.every(Number.isInteger))
+  )
 }
 
 const IDS = optional(seats(text(MAX_PLAYER_ID_LENGTH)))
@@ -299,6 +308,7 @@ const FROM_SERVER: { readonly [Message in Checked as Message['t']]: Checks<Messa
   prior: {
     entries: (value): value is Uint8Array => value instanceof Uint8Array && value.length % PRIOR_ENTRY_BYTES === 0,
   },
+  missed: { tick: whole(0, MAX_TICK), events: isEventList, ownEnd: isCount, othersEnd: isCount },
   rest: { tick: whole(0, MAX_TICK) },
   group: { reserveMs: optional(isDuration), ticks: whole(1, MAX_BATCH_TICKS) },
   guest: { secret: isResume },

@@ -221,6 +221,11 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
     after:
       'An input of a field type keeps its value in a stall or a hidden tab. If it moves or fires, wrap it in `effort`.',
   },
+  listsMissedEvents: {
+    matters: ({ game }) => game.events.length > 0,
+    before: 'After a reconnect, all predicted events count as confirmed, even if their inputs never arrived.',
+    after: 'After a reconnect, `onEventWithdrawn` reports the predicted events that did not happen on the server.',
+  },
   runsLateInputs: {
     matters: ({ game }) => lateInputObstacle(game) === undefined,
     before: 'The server guesses a late input for good, so buffers cover stalls, and add latency on a bad network.',

@@ -1,0 +1,146 @@
+/**
+ * A full snapshot has no events, so a client cannot tell from it which of its predicted events have happened. The server
+ * lists them in a `missed` message before it. The event log reaches back only 128 ticks, so older events that a player
+ * has not acknowledged are kept here. They resume with the match, because a player may be away during a migration.
+ */
+import {
+  EVENT_FIELDS,
+  EVENT_INDEX,
+  EVENT_KEY,
+  is,
+  isEventList,
+  MAX_MISSED_EVENTS,
+  type MissedEventsMessage,
+  seatOfKey,
+} from '@tickmesh/shared/internal'
+import { packToClient } from '../connection/player-connection.ts'
+import type { Match } from '../match/match.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import { ReplicatedTable, table } from '../state/replicated-table.ts'
+import { COUNT, isSeat } from '../state/state-change-validators.ts'
+
+interface MissedRow {
+  readonly seat: number
+  /** The log has been read up to this tick. */
+  tick: number
+  readonly events: MissedEventsMessage['events']
+  /** `events` is complete before these ticks: for the player's own events, and for all others. */
+  readonly ownEnd: number
+  readonly othersEnd: number
+}
+
+export const MISSED_EVENTS = table<MissedRow>({
+  kind: 'missed',
+  lasts: 'session',
+  mayWait: true,
+  fields: { seat: is(isSeat), tick: COUNT, events: is(isEventList), ownEnd: COUNT, othersEnd: COUNT },
+  max: 1_000,
+})
+
+/** Events are kept for a player whose acknowledgement is this many ticks old. With `CHECK_TICKS`, the log still has them. */
+const LAGGING_TICKS = 64
+const CHECK_TICKS = 32
+/** The events of others may fill only this part of a list, so that space is left for the player's own. */
+const MAX_OTHERS = MAX_MISSED_EVENTS / 2
+/** An event may be logged `maxInputWaitMs` after the tick for which the client has predicted it, and this much later still. */
+const LATE_MS = 1_000
+/** Later than any tick. */
+const NEVER = 0x7fff_ffff
+
+export class MissedEvents extends ReplicatedTable<MissedRow> {
+  /** The tick of the next check. Undefined while all events are acknowledged or kept. */
+  dueTick: number | undefined
+  readonly #match: Match
+  readonly #players: readonly ServerPlayer[]
+  readonly #isOn: boolean
+  readonly #listsOthers: boolean
+  #newestEventTick = -1
+
+  /** With interest management, a list has only the player's own events, because others may be hidden from it. */
+  constructor(match: Match, players: readonly ServerPlayer[], hasInterest: boolean) {
+    super(MISSED_EVENTS)
+    const { defaults, events, predict } = match.game
+    this.#match = match
+    this.#players = players
+    this.#isOn = defaults.listsMissedEvents && events.length > 0
+    this.#listsOthers = predict !== 'own' && !hasInterest
+  }
+
+  endTick(tick: number): void {
+    if (!this.#isOn) return
+    // A room that has just resumed has events in its log, and knows of no acknowledgement.
+    const isFirst = this.#newestEventTick < 0
+    if (isFirst || this.#match.sim.events.count(tick) > 0) {
+      this.#newestEventTick = tick
+      this.dueTick ??= isFirst ? tick : tick + CHECK_TICKS
+    }
+    if (this.dueTick === undefined || tick < this.dueTick) return
+    this.dueTick = undefined
+    for (let i = 0; i < this.#players.length; i++) this.#check(this.#players[i] as ServerPlayer, tick)
+    if (this.size > 0) this.#forgetEmptySeats()
+  }
+
+  #check(player: ServerPlayer, tick: number): void {
+    if (!player.seated || player.input.direct !== undefined) return
+    const { seat } = player
+    const ackTick = ackTickOf(player)
+    const kept = this.get(seat)
+    if (kept !== undefined && kept.tick <= ackTick) this.delete(seat)
+    if (ackTick >= this.#newestEventTick) return
+    if (tick - ackTick <= LAGGING_TICKS) this.dueTick = tick + CHECK_TICKS
+    else this.#keep(this.#collect(player, tick))
+  }
+
+  /** Standbys get a row only if it has a new event. The ends of a list change only with one. */
+  #keep(row: MissedRow): void {
+    const kept = this.get(row.seat)
+    if ((row.events.at(-1)?.[0] ?? -1) > (kept?.tick ?? -1)) this.set(row)
+    else if (kept !== undefined) kept.tick = row.tick
+  }
+
+  #forgetEmptySeats(): void {
+    for (const { seat } of this.values()) if (!this.#players.some((player) => player.seat === seat)) this.delete(seat)
+  }
+
+  /** Call this before a full snapshot of `tick` is sent. */
+  send(player: ServerPlayer, tick: number): void {
+    const { connection } = player
+    if (!this.#isOn || connection.client.takesMissed !== true) return
+    const { events, ownEnd, othersEnd } = this.#collect(player, tick)
+    const message = { t: 'missed', tick, events: events.filter(([at = 0]) => at <= tick), ownEnd, othersEnd }
+    connection.sendNow(packToClient(message))
+  }
+
+  /** Returns the events up to `tick` that the player has not acknowledged. A list that is full keeps its oldest events. */
+  #collect(player: ServerPlayer, tick: number): MissedRow {
+    const { game, sim, maxInputWaitMs } = this.#match
+    const lateTicks = Math.ceil(((maxInputWaitMs + LATE_MS) * game.tickRate) / 1000)
+    const { events: log } = sim
+    const { seat } = player
+    const ackTick = ackTickOf(player)
+    const found = this.get(seat)
+    const kept = found !== undefined && found.tick > ackTick ? found : undefined
+    const events = kept?.events.filter(([at = 0]) => at > ackTick) ?? []
+    let ownEnd = kept?.ownEnd ?? NEVER
+    let othersEnd = this.#listsOthers ? (kept?.othersEnd ?? NEVER) : 0
+    for (let at = Math.max(kept?.tick ?? ackTick, tick - log.historyTicks) + 1; at <= tick; at++) {
+      for (let n = 0; n < log.count(at) && ownEnd === NEVER; n++) {
+        const start = log.at(at, n)
+        const key = log.ints[start + EVENT_KEY] ?? 0
+        const isOwn = seatOfKey(key) === seat
+        // No client predicts an event without a key.
+        if (key === 0 || (!isOwn && othersEnd !== NEVER)) continue
+        const fields = game.events[log.ints[start + EVENT_INDEX] ?? 0]?.fields.length ?? 0
+        events.push([at, ...log.ints.subarray(start, start + EVENT_FIELDS + fields)])
+        if (events.length >= MAX_OTHERS) othersEnd = Math.min(othersEnd, at)
+        if (events.length >= MAX_MISSED_EVENTS) ownEnd = Math.max(0, at - lateTicks)
+      }
+    }
+    return { seat, tick, events, ownEnd, othersEnd }
+  }
+}
+
+/** The client has the events up to this tick. What it has acknowledged on an earlier connection may have been rolled back. */
+function ackTickOf({ snapshots: { ackTick, idle, firstTick } }: ServerPlayer): number {
+  return ackTick > idle.linkTick ? ackTick : firstTick - 1
+}
