@@ -11,10 +11,10 @@ const VERSION = 24
 /** Our build of uWebSockets.js has native code only up to Node 20. */
 const TESTS_UWS = /uWebSockets|native-uws|listener-rig/
 /**
- * The allocation limits are for Node 20, and only there does SQLite run as WebAssembly. On Node 24, `closing-rooms` has
- * once found a room that was not collected, for an unknown reason.
+ * The limits on allocations and on an idle shard's memory are for Node 20, and only there does SQLite run as WebAssembly.
+ * On Node 24, `closing-rooms` has once found a room that was not collected, for an unknown reason.
  */
-const ON_OWN_NODE = /\/(closing-rooms|databases|garbage|loading-uws|sqlite-file)\./
+const ON_OWN_NODE = /\/(closing-rooms|databases|garbage|image|loading-uws|sqlite-file)\./
 
 export const needsOwnNode = (path: string, sources: Sources): boolean =>
   ON_OWN_NODE.test(path) || TESTS_UWS.test(sources.get(path) ?? '')

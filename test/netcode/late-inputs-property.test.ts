@@ -47,7 +47,9 @@ const game = defineGame({
     /** It has no motion, and follows by its step. */
     dog: {
       fields: { x: place },
-      step: (dog, { run }) => void (dog.x += run),
+      step(dog, { run }) {
+        dog.x += run
+      },
     },
     diary: { fields: { airTicks: count } },
     bullet: { max: 200, fields: { x: place, vx: place }, motion: linear(['x', 'vx']) },
