@@ -35,6 +35,11 @@ export class FrozenLink {
     this.frozen = true
   }
 
+  /** Sends only the oldest queued messages. */
+  pass(count: number): void {
+    for (const { lane, bytes } of this.held.splice(0, count)) this.link?.send(lane, bytes)
+  }
+
   thaw(): void {
     this.frozen = false
     for (const { lane, bytes } of this.held) this.link?.send(lane, bytes)

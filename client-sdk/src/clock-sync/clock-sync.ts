@@ -11,6 +11,9 @@ const MAX_FUTURE_MS = 250
 const FUTURE_MESSAGES_TO_STEP = 3
 /** Inputs that are sent within this time after a correction of the clock are not used to measure the network. */
 const SETTLING_MS = 100
+/** A round trip that is this much longer than the shortest one has met a stall, unless all are for `OUTAGE_MS`. */
+const STALL_MS = 250
+const OUTAGE_MS = 30_000
 
 export class ClockSync {
   /** Set while the client reads its clock seldom on purpose. Only a longer gap then means that the page was suspended. */
@@ -21,6 +24,9 @@ export class ClockSync {
   /** How often the clock was set at once instead of gradually, including the first time. */
   steps = 0
   driftDetector: ClockDriftDetector | undefined
+  /** In a long outage of one direction, only stalled exchanges are left, and each is wrong by half its stall. */
+  ignoresStalls = false
+  #sampledMs = Number.NEGATIVE_INFINITY
   readonly #filter = new ClockFilter()
   #discipline = new ClockDiscipline()
   /** True if the clock was corrected only roughly. The next answer of the server sets it precisely. */
@@ -43,6 +49,9 @@ export class ClockSync {
     // If the page was suspended after the request was sent, ignore the answer: it is unknown when it really arrived.
     if (sentMs < this.#wokeAtMs) return
     this.driftDetector?.onSample(sentMs, serverReceivedMs, serverSentMs, receivedMs)
+    const isStalled = receivedMs - sentMs - (serverSentMs - serverReceivedMs) > this.delayMs + STALL_MS
+    if (this.ignoresStalls && isStalled && this.isSettled(sentMs) && receivedMs < this.#sampledMs + OUTAGE_MS) return
+    this.#sampledMs = receivedMs
     if (!this.#filter.addSample(sentMs, serverReceivedMs, serverSentMs, receivedMs)) return
     const estimate = this.#filter.estimate(receivedMs)
     if (estimate === undefined) return

@@ -54,6 +54,8 @@ export class DelayEstimator {
   limitMs = Number.POSITIVE_INFINITY
   /** If above 0, the buffer covers only jitter, and leaves the peak of one in this many slots uncovered. */
   slotsAJitterPeak = 0
+  /** The base is the least delay of this many slots. */
+  baseSlots = 2
   readonly #floorsMs = new Float64Array(SLOTS)
   readonly #peaksMs = new Float64Array(SLOTS)
   readonly #messages = new Float64Array(SLOTS)
@@ -116,7 +118,8 @@ export class DelayEstimator {
 
   #estimate(): void {
     const count = Math.min(SLOTS, this.#slots)
-    const baseMs = Math.min(this.#floorMs(0), this.#floorMs(Math.min(1, count - 1)))
+    let baseMs = this.#floorMs(0)
+    for (let age = 1; age < Math.min(this.baseSlots, count); age++) baseMs = Math.min(baseMs, this.#floorMs(age))
     // Unused places sort to the end.
     sorted.fill(Number.POSITIVE_INFINITY)
     for (let age = 0; age < count; age++) sorted[age] = this.#peakMs(age) - this.#floorMs(age)

@@ -103,7 +103,7 @@ export class InputSender {
   onInputAck(tick: number): void {
     if (tick > this.#ackedInputTick) this.#ackedInputTick = tick
     // Only an input that was made for this link proves that the server there has the values of earlier presses.
-    if (tick > this.#replacedTick) this.#head.confirmedTick = tick
+    if (tick > this.#replacedTick) this.#head.confirmedTick = Math.max(tick, this.#head.confirmedTick ?? -1)
   }
 
   /** The snapshot of `tick` was decoded. The next message acknowledges it. */
@@ -220,8 +220,10 @@ export class InputSender {
     if (waits && tick - (this.#sources.prediction.effectTick ?? tick) < this.#tickRate) this.changes.mustSend(tick)
     late.made(tick, this.changes.sentTick)
     if (this.changes.holds && this.changes.sentTick < tick) return
-    const endsBatch = tick % (this.#isThrottled && this.batchTicks === 1 ? THROTTLED_TICKS : this.batchTicks) === 0
-    if (!endsBatch && !(waits && !this.#isThrottled && late.isTurn(tick))) {
+    // While none gets through, all that is sent only lengthens the queue in the uplink.
+    const isThrottled = this.#isThrottled || late.isCutOff
+    const endsBatch = tick % (isThrottled && this.batchTicks === 1 ? THROTTLED_TICKS : this.batchTicks) === 0
+    if (!endsBatch && !(waits && !isThrottled && late.isTurn(tick))) {
       if (this.#batchStartTick < 0) this.#batchStartTick = tick
       return
     }
@@ -230,7 +232,7 @@ export class InputSender {
     // The server would take a shorter gap for a loss.
     if (tick % THROTTLED_TICKS === 0)
       this.#isThrottled = !this.#link.ordered && this.#receivedTick < this.#throttledUntil
-    if (this.#link.ordered || this.#isThrottled) return
+    if (this.#link.ordered || isThrottled) return
     if (waits && tick % BACKLOG_TICKS === 0) this.#sendBacklog(tick, nowMs)
     // Repeats could flood a narrow uplink before the first report of its queue arrives.
     if (this.#replacedTick >= 0 && tick < this.#replacedTick + this.#tickRate) return
@@ -314,5 +316,8 @@ export class InputSender {
     const message = this.#subarrays[writer.position] ?? this.#bytes.subarray(0, writer.position)
     this.#subarrays[writer.position] = message
     link.send('datagram', message)
+    // An ordered link loses nothing, so a stall need not make each message repeat the values of all presses since.
+    if (isOrdered && this.late.waitTicks > 0 && !link.also && (head.confirmedTick ?? -1) >= 0)
+      head.confirmedTick = Math.max(head.confirmedTick ?? -1, tick)
   }
 }

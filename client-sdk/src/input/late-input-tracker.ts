@@ -10,6 +10,8 @@ const CALM_TICKS = 3
 export class LateInputTracker {
   /** For how many ticks the server waits for an input. 0: it guesses a late one for good. */
   waitTicks = 0
+  /** True while snapshots arrive, but inputs have not for longer than the server waits. */
+  isCutOff = false
   readonly #game: CompiledGame
   readonly #inputs: InputRing
   /** For each input's slot in the ring: the newest input up to it that is sent, rather than left out. */
@@ -32,6 +34,9 @@ export class LateInputTracker {
     const slot = this.#inputs.find(tick)
     const lacksInput = inputTick >= 0 && inputTick < (slot < 0 ? tick : (this.#sentTicks[slot] ?? 0))
     const maxTicks = this.waitTicks + (NEUTRAL_HOLD_MS * this.#game.tickRate) / 1000
+    // After an outage in both directions, the client has only just begun to make inputs again.
+    const hasPlayed = this.isCutOff || this.#inputs.find(tick - (this.#game.tickRate >> 1)) >= 0
+    this.isCutOff = this.waitTicks > 0 && lacksInput && tick - inputTick > maxTicks && hasPlayed
     // If all inputs are late for long, the player must still learn what others have done to it.
     const isAwaited = this.waitTicks > 0 && tick - Math.min(inputTick, this.#finalTick) <= maxTicks
     if (lacksInput && isAwaited && this.#inputs.newestTick >= 0) return true

@@ -7,7 +7,7 @@
 /** What `room.onStall` reports: when to show "reconnecting...", and when to hide it. */
 export type Stall =
   | {
-      /** The server is silent, or has paused the room. Nothing is predicted, and no new inputs are sent. */
+      /** The server is silent, has paused the room, or has stopped waiting for this player's inputs. No input is predicted. */
       readonly kind: 'waiting'
     }
   | {

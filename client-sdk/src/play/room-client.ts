@@ -46,6 +46,8 @@ const NOTICE_MS = 300
 /** If late inputs run in their own ticks, the lead leaves one jitter peak in this many uncovered, and the delay one in that many. */
 const SLOTS_A_LEAD_PEAK = 2
 const SLOTS_A_DELAY_PEAK = 4
+/** The few inputs that get through an outage are all late. The lead follows a longer delay only after this many slots. */
+const LEAD_BASE_SLOTS = 8
 
 /** If several states apply, the first one counts. Only the last two run ticks. */
 type PlayState =
@@ -134,7 +136,9 @@ export class RoomClient {
   /** The server waits this long for a late input, and then runs it in its own tick. So the buffers need not cover stalls. */
   useInputWait(waitMs: number): void {
     this.#sender.late.waitTicks = Math.ceil(waitMs / this.#tickMs)
+    this.#clock.ignoresStalls = waitMs > 0
     this.lead.uplink.slotsAJitterPeak = waitMs && SLOTS_A_LEAD_PEAK
+    this.lead.uplink.baseSlots = waitMs > 0 ? LEAD_BASE_SLOTS : 2
     this.display.playback.downlink.slotsAJitterPeak = waitMs && SLOTS_A_DELAY_PEAK
   }
 
@@ -316,6 +320,8 @@ export class RoomClient {
     playback.onSnapshot(tick, latenessMs, nowMs)
     events?.onServer(snapshots.events, tick, events.committedTick)
     const isGuess = this.#sender.late.isGuess(tick, Math.max(newestInputTick, this.idle.inputTick))
+    // Otherwise each snapshot would pull the player back. Inputs are still sent, so that play resumes with the first to arrive.
+    prediction.ignoresInputs = this.#sender.late.isCutOff
     if (this.inSync(nowMs) && isGuess) prediction.onGuess(tick)
     else if (this.inSync(nowMs)) prediction.onSnapshot(tick, snapshots.newest)
     events?.withdraw(tick, isGuess || prediction.isLate)
@@ -352,6 +358,7 @@ export class RoomClient {
     if (this.timeline.isAhead(nowMs)) this.accumulator.stalled = true
     if (prediction.blocked) this.#sender.flush(nowMs)
     if (prediction.blocked && prediction.inputTick < due) this.#markStalled(nowMs)
+    else if (prediction.ignoresInputs) this.#stall.waits(nowMs)
     else if (!isFirst && !this.timeline.isAhead(nowMs) && this.#stall.resume(nowMs, jumps ? behind - 1 : 0))
       this.counts.resyncs++
     const ahead = prediction.inputTick + 1 - this.#inputTickAt(nowMs)

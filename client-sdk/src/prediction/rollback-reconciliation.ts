@@ -109,6 +109,8 @@ export class RollbackPrediction {
   firstInputTick = 0
   /** If the server runs late inputs: the skipped tick in which it releases the player's efforts; -1: none. */
   releaseTick = -1
+  /** If true, inputs are recorded, but not predicted, because none reaches the server. */
+  ignoresInputs = false
   /** The newest tick in which a step of the player has had an effect, such as an event, without a press. */
   effectTick = Number.NEGATIVE_INFINITY
   /** The client predicts at most this far ahead of the newest snapshot. Then it waits for the next one. */
@@ -349,7 +351,7 @@ export class RollbackPrediction {
 
   /** Returns the slot of the input that the server will use in `tick`, or -1. An input from `fillIn` arrives too late. */
   #onTimeInputSlot(tick: number): number {
-    return tick === this.#refusedTick ? -1 : this.inputs.find(tick)
+    return tick === this.#refusedTick || this.ignoresInputs ? -1 : this.inputs.find(tick)
   }
 
   #stepWithInputs(sim: Simulation, tick: number): void {
@@ -362,7 +364,7 @@ export class RollbackPrediction {
       this.#loadViewStamp(sim, inputs.stampOffset(slot, TICK_STAMP))
     } else if (tick === this.releaseTick) releaseEfforts(sim.world, sim.seat)
     this.#setOrigin(sim, inputs.origins[slot])
-    this.#applyPresses(sim, tick)
+    if (!this.ignoresInputs) this.#applyPresses(sim, tick)
     sim.step(tick)
     sim.settle()
   }
@@ -408,7 +410,8 @@ export class RollbackPrediction {
     if (snapshot) this.#reconcile(this.#reconciledTick, snapshot, true)
     const sim = this.#tentativeSim
     sim.world.load(this.#sim.world.ints)
-    if (this.tick < this.inputTick) {
+    if (this.ignoresInputs) this.#stepWithInputs(sim, this.tick + 1)
+    else if (this.tick < this.inputTick) {
       this.#stepWithInputs(sim, this.tick + 1)
       this.preview?.add(this.inputs.rows, this.inputs.rowOffset(this.#onTimeInputSlot(this.tick + 1)))
     } else {

@@ -19,6 +19,11 @@ const SILENCE_MS = 1_000
  * They fit into one TCP segment, and keep the screen moving if only the uplink has stalled.
  */
 const SILENCE_BYTES = 1_200
+/**
+ * If only the uplink may be down, a server that waits for late inputs keeps the usual rate for this many bytes. TCP sends
+ * as many in its first round trip.
+ */
+const OUTAGE_BYTES = 14_000
 /** A client that gets datagrams but acknowledges none gets at most one snapshot in this time. */
 const DATAGRAM_PROBE_MS = 200
 /**
@@ -85,13 +90,19 @@ export class BaselineSelector {
         }
         // With datagrams, the pauses grow with the silence, so that a queue in the network can drain.
         const probeMs = ordered ? this.probeMs : Math.max(DATAGRAM_PROBE_MS, outstandingMs / 4)
-        if (sinceSentMs < probeMs) return this.skip(snapshots)
+        if (sinceSentMs < probeMs && !this.mayLackOnlyUplink(player)) return this.skip(snapshots)
       }
     }
     if (quality.thinning > 0 && sinceSentMs < this.thinnedMs(quality.thinning, ordered)) return this.skip(snapshots)
     const baseline = snapshots.wantsFull ? FULL : ordered ? lastSentTick : ackTick
     if (this.isUsableBaseline(baseline, tick)) return baseline
     return nowMs - snapshots.lastFull.atMs < 1000 / this.options.fullFramesPerSecond ? this.skip(snapshots) : FULL
+  }
+
+  /** True if the client still got its snapshots in time when it sent the newest input that has arrived. */
+  private mayLackOnlyUplink({ input, snapshots, connection }: ServerPlayer): boolean {
+    if (input.wait === undefined || connection.bytesSent - snapshots.quality.onTimeBytes > OUTAGE_BYTES) return false
+    return (input.buffer.ring.newestTick - snapshots.ackTick) * this.tickMs < PROBE_MS
   }
 
   /** Decides whether the next snapshot goes in fragments, for a connection that has had a large snapshot. */
