@@ -21,11 +21,10 @@ const rules = { onJoin: (room, { seat }) => void room.spawn('hero', { owner: sea
 const script = (tick) => ({ run: tick % 40 < 30 ? 1 : -1, ...(tick > 0 && tick % 6 === 0 && { mark: { at: tick } }) })
 const stats = {}
 const stalls = []
-let match
 
 // One message gets through after 3 s, as on a weak radio link, and the rest after 13 s.
 beforeAll(async () => {
-  match = await scriptedMatch(game, rules, script, { server: { development: false }, client: { displayHz: 0 } })
+  const match = await scriptedMatch(game, rules, script, { server: { development: false }, client: { displayHz: 0 } })
   const { room, uplink, until } = match
   room.onStall(({ kind }) => stalls.push(kind))
   const note = async (name, tick) => {
@@ -45,10 +44,11 @@ beforeAll(async () => {
   uplink.thaw()
   await note('after', 810)
   await until(900)
+  stats.corrections = match.corrections()
 })
 
 it('corrects the player when the server stops waiting and when play resumes, and tells the page', () => {
-  expect(match.corrections()).toBeLessThanOrEqual(3)
+  expect(stats.corrections).toBeLessThanOrEqual(3)
   expect(stalls).toEqual(['waiting', 'resynced'])
 })
 

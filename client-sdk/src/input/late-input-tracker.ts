@@ -16,8 +16,8 @@ export class LateInputTracker {
   readonly #inputs: InputRing
   /** For each input's slot in the ring: the newest input up to it that is sent, rather than left out. */
   readonly #sentTicks: Int32Array
-  /** The newest snapshot that was no guess. */
-  #finalTick = -1
+  /** The first of the snapshots in a row that were guesses. */
+  #firstGuessTick = Number.POSITIVE_INFINITY
 
   constructor(game: CompiledGame, inputs: InputRing) {
     this.#game = game
@@ -38,10 +38,10 @@ export class LateInputTracker {
     const hasPlayed = this.isCutOff || this.#inputs.find(tick - (this.#game.tickRate >> 1)) >= 0
     this.isCutOff = this.waitTicks > 0 && lacksInput && tick - inputTick > maxTicks && hasPlayed
     // If all inputs are late for long, the player must still learn what others have done to it.
-    const isAwaited = this.waitTicks > 0 && tick - Math.min(inputTick, this.#finalTick) <= maxTicks
-    if (lacksInput && isAwaited && this.#inputs.newestTick >= 0) return true
-    this.#finalTick = tick
-    return false
+    const isAwaited = this.waitTicks > 0 && tick - Math.min(inputTick, this.#firstGuessTick) <= maxTicks
+    const isGuess = lacksInput && isAwaited && this.#inputs.newestTick >= 0
+    this.#firstGuessTick = isGuess ? Math.min(tick, this.#firstGuessTick) : Number.POSITIVE_INFINITY
+    return isGuess
   }
 
   /** True if an input that a motion reads has just changed. Rivals would see a guess without it as a jump. */

@@ -149,10 +149,10 @@ export class InputWait {
 
   private isFinal(tick: number): boolean {
     const { events } = this.sim
-    if (this.hasGivenUp || this.buffer.ring.newestTick < 0) return true
-    if (tick > this.knownTick || this.open.hasGuess) return false
+    if (this.buffer.ring.newestTick < 0) return true
     // A tick has room for only so many events. The remaining late ticks run with the next one.
-    return !this.open.isCatchingUp || 2 * events.count(this.presentTick) <= events.maxPerTick
+    const isFull = this.open.isCatchingUp && 2 * events.count(this.presentTick) > events.maxPerTick
+    return !isFull && !this.open.hasGuess && (this.hasGivenUp || tick <= this.knownTick)
   }
 
   /** Call this afterwards. */
