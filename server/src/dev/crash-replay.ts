@@ -138,7 +138,7 @@ function hideClients({ match, seats }: ServerRoom): void {
 }
 
 /** Lets the room's next tick get the same messages, joins, leaves and inputs. */
-function repeat({ match, seats, parts }: ServerRoom, { players, messages, inputs }: FailedTick): void {
+function repeat({ match, seats, parts }: ServerRoom, { players, messages, inputs, late }: FailedTick): void {
   const before = [...seats.players]
   parts.inbox.repeated = messages.flatMap((message) =>
     before.filter(({ seat }) => seat === message.seat).map((player) => ({ ...message, player })),
@@ -157,6 +157,7 @@ function repeat({ match, seats, parts }: ServerRoom, { players, messages, inputs
         sim.applyPresses(seat, Int32Array.from(row), 0, true)
       }
       for (const [at, name] of INPUT_ARRAYS.entries()) sim.inputs[name]?.set(inputs[at] ?? [])
+      if (late !== undefined) parts.lateTicks?.repeatFailure(late)
       stepper.step(tick)
     },
   }

@@ -12,8 +12,10 @@ import {
   record,
 } from '@tickmesh/shared/internal'
 import type { CrashReport, FailedTick } from '../host/recovery/crash-report.ts'
+import type { LateEntityCopy } from '../room/late-inputs/late-entity-copy.ts'
 import type { Keyframe } from '../room/match/standby-stream.ts'
 import { isWho } from '../room/players/session-state.ts'
+import type { LateFailure } from '../room/rules/late-tick-runner.ts'
 import { COUNT, NAME } from '../room/state/state-change-validators.ts'
 
 const VERSION = 1
@@ -26,6 +28,10 @@ const INTS = listOf(
   is((value): value is number => Number.isInteger(value)),
   MAX_ITEMS,
 )
+const LATE_FAILURE = record<LateFailure>({
+  failed: optional(record<NonNullable<LateFailure['failed']>>({ seat: COUNT, tick: COUNT })),
+  entities: listOf(record<LateEntityCopy>({ type: COUNT, columns: INTS, blocks: listOf(INTS, MAX_ITEMS) }), MAX_ITEMS),
+})
 const FAILED_TICK = record<FailedTick>({
   players: listOf(record<FailedTick['players'][number]>({ seat: COUNT, who: is(isWho), row: INTS }), MAX_ITEMS),
   messages: listOf(
@@ -33,6 +39,7 @@ const FAILED_TICK = record<FailedTick>({
     MAX_ITEMS,
   ),
   inputs: listOf(INTS, MAX_ITEMS),
+  late: optional(LATE_FAILURE),
 })
 const readReport = readerOf(
   record<CrashReport>({

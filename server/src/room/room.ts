@@ -70,7 +70,9 @@ export class CoreRoom implements TickedRoom {
   /** The `room` object that the game's server code gets. */
   readonly forRules: Room
   /** What the connections of players and the console reach. */
-  readonly parts: SeatParts & Pick<CoreParts, 'hooks' | 'timers' | 'effects'> & Pick<TrafficParts, 'interest'>
+  readonly parts: SeatParts &
+    Pick<CoreParts, 'hooks' | 'timers' | 'effects' | 'lateTicks'> &
+    Pick<TrafficParts, 'interest'>
   protected readonly core: CoreParts
   protected readonly traffic: TrafficParts
   private readonly seating: SeatingParts
@@ -93,7 +95,7 @@ export class CoreRoom implements TickedRoom {
     this.core = assembleCore(game, rules, options, (batchTicks) => schedule(this, batchTicks))
     this.traffic = assembleTraffic(this.core, codecs, options)
     this.seating = assemblePlayers(this.core, this.traffic, options)
-    const { states, features, match, time, closePolicy, hooks, timers, effects } = this.core
+    const { states, features, match, time, closePolicy, hooks, timers, effects, lateTicks } = this.core
     const { inputQueue, inbox, replication, interest, notifier, output } = this.traffic
     const { seats } = this.seating
 
@@ -121,7 +123,20 @@ export class CoreRoom implements TickedRoom {
     this.closePolicy = closePolicy
     this.seats = seats
     this.notifier = notifier
-    this.parts = { match, time, seats, inputQueue, inbox, replication, codecs, hooks, timers, effects, interest }
+    this.parts = {
+      match,
+      time,
+      seats,
+      inputQueue,
+      inbox,
+      replication,
+      codecs,
+      hooks,
+      timers,
+      effects,
+      lateTicks,
+      interest,
+    }
     hooks.room = rulesRoomOf(this.core, this.traffic, this.seating, options, () => this.stats)
     this.forRules = hooks.room as Room
   }

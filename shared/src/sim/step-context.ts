@@ -113,8 +113,13 @@ export class SimulationContext {
   }
 
   get world(): Values {
-    this.hasLooked = true
+    if (!this.hasLooked) this.#look()
     return this.#world
+  }
+
+  #look(): void {
+    this.hasLooked = true
+    this.gate?.watchOthers()
   }
 
   /** A server may replace it, to watch what steps read. */
@@ -269,7 +274,7 @@ export class SimulationContext {
     for (let i = 0; i < this.observers.length; i++) this.observers[i]?.rewinding?.(entity)
     let seen = this.past.seenBy(this.game.attachments?.seatOf(entity) ?? entity.owner, this.views)
     seen.viewer = entity
-    if (seen.moment === this.#live) this.hasLooked = true
+    if (seen.moment === this.#live) this.#look()
     for (let i = 0; i < this.observers.length; i++) seen = this.observers[i]?.rewound?.(seen) ?? seen
     return seen
   }

@@ -11,6 +11,8 @@ export interface StepGate {
   /** If true, the simulation calls `step` in place of the entity's own function. */
   takes(owner: number, id: number): boolean
   step(type: CompiledEntity, entity: View): void
+  /** Called when a step is the first of the room to get other entities. */
+  watchOthers(): void
   /** The result of `ctx.inputOf`. */
   inputOf(seat: number): object
 }

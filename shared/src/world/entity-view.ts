@@ -73,6 +73,7 @@ function defineIdentity(proto: object, entity: CompiledEntity): void {
       set(this: View, seat: number) {
         if (this.locked && refuse(this, `${entity.name}.owner`)) return
         const before = this.owner
+        if (seat !== before) this.world.onEffect?.()
         this.ints[ownerOffset + this.row] = checkedSeat(this.world, seat, `${entity.name}.owner`)
         if (seat === before) return
         this.world.observer?.lost(this, before)

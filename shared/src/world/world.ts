@@ -109,7 +109,7 @@ export class World implements TableHost {
   observedInputs: readonly PlayerInputView[] | undefined
   /** @internal */
   observer: WorldObserver | undefined
-  /** @internal Called before an event, a command, a step's spawn or despawn, and a write to a grid or a `WATCHED` entity. */
+  /** @internal Called before an event, a command, a step's spawn or despawn, and a write to an owner, a grid or a `WATCHED` entity. */
   onEffect: ((written?: RowView) => void) | undefined
   /** @internal A server notes here where each entity ends. */
   onDespawn: ((typeIndex: number, row: number) => void) | undefined

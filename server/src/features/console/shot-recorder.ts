@@ -108,14 +108,16 @@ export class ShotRecorder implements StepObserver {
   }
 
   private getsFurther(seat: number): boolean {
-    const { tick, sim } = this.match
+    const { sim } = this.match
+    // Late inputs run in earlier ticks than the room's, some of them for the second time.
+    const { tick } = sim.world
     const hasPress = sim.inputs.hasPress(seat)
     const level = this.hits.size > 0 ? FOUND : this.queries.length > 0 || hasPress ? ASKED : LOOKED
     // A seat's first look may be one of a step that always looks.
     this.seats[seat] ??= { tick: tick - 1, level: hasPress ? 0 : ASKED, levelBefore: 0 }
     const looks = this.seats[seat]
     if (looks.tick !== tick) {
-      looks.levelBefore = looks.tick === tick - 1 ? looks.level : 0
+      looks.levelBefore = looks.tick >= tick - 1 ? looks.level : 0
       looks.level = 0
       looks.tick = tick
     }
@@ -127,8 +129,9 @@ export class ShotRecorder implements StepObserver {
     const { tick, history } = this.match
     const real = history.find(tick - 1)
     const inTick = this.shots.slice(-MAX_IN_TICK).filter((shot) => shot.tick === tick)
-    // The sync test runs each step twice.
-    if (real === undefined || inTick.length === MAX_IN_TICK || inTick.some(({ by }) => by.id === id)) return
+    // The sync test runs each step twice. Late ticks have views of their own.
+    const isKnown = inTick.some(({ by, seenTick }) => by.id === id && seenTick === seen.tick)
+    if (real === undefined || inTick.length === MAX_IN_TICK || isKnown) return
     const shot = { tick, seenTick: seen.tick, seat, by: { type, id }, queries: [...this.queries] }
     for (const { index } of this.match.game.entities) seen.moment.rewindTable?.(index)
     this.shots.push({ ...shot, targets: targetsOf(seen.moment, real, shot, this.hits) })

@@ -144,7 +144,7 @@ export class SavedFieldTransfers implements WorldObserver {
     if (isLost) this.#observe(holder, { holding })
     const observed = this.#observed.get(next)
     const set = observed?.holding === holding ? observed.set : undefined
-    if (set === undefined && this.#observed.delete(next)) next.locked = UNLOCKED
+    if (set === undefined && this.#observed.delete(next)) next.locked = Math.min(UNLOCKED, next.world.viewsLocked)
     this.#match.sim.world.seal()
     for (const field of set ?? [])
       if (rawOf(next, field.offset) !== rawOf(holder, field.offset) && set?.delete(field))

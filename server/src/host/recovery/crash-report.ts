@@ -6,6 +6,7 @@ import { readSeatRow } from '../../room/match/seat-presence.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
 import type { AppliedMessage } from '../../room/messages/message-inbox.ts'
 import type { IdentityNote } from '../../room/players/session-state.ts'
+import type { LateFailure } from '../../room/rules/late-tick-runner.ts'
 import { whoIs } from '../../room/seats/replicated-player-sessions.ts'
 
 export interface CrashReport {
@@ -40,6 +41,8 @@ export interface FailedTick {
   readonly messages: readonly (Omit<AppliedMessage, 'player'> & { readonly seat: number })[]
   /** In the order of `INPUT_ARRAYS`. Empty if the tick has failed before its steps. */
   readonly inputs: readonly (readonly number[])[]
+  /** Set if late inputs have run in the tick. If a late tick has thrown, `inputs` and the rows are its own. */
+  readonly late?: LateFailure | undefined
 }
 
 /** With these notes, a reader could take a seat or repeat a payout. Messages to clients may have tickets. */
@@ -62,9 +65,12 @@ function failedTickOf({ match: { game, sim, tick }, seats, parts, backup }: Serv
       readSeatRow(game, sim.world.ints, player.seat, row)
       return { seat: player.seat, who: whoIs(player, backup.parts.options.log), row: [...row] }
     })
+  const late = parts.lateTicks?.describeFailure()
+  const hasInputs = sim.world.tick === tick || late?.failed !== undefined
   return {
     players,
     messages: parts.inbox.ofTick.map(({ player, index, values }) => ({ seat: player.seat, index, values })),
-    inputs: sim.world.tick === tick ? INPUT_ARRAYS.map((name) => [...(sim.inputs[name] ?? [])]) : [],
+    inputs: hasInputs ? INPUT_ARRAYS.map((name) => [...(sim.inputs[name] ?? [])]) : [],
+    ...(late && { late }),
   }
 }

@@ -175,6 +175,11 @@ export class InputBuffer {
     return Math.max(0, Math.min(simulatedTick - REPEATED_TICKS, late, hasLatePresses ? pressTick + 1 : simulatedTick))
   }
 
+  /** While late presses wait for their turn: the newest tick whose presses were applied. Otherwise -1. */
+  get appliedTick(): number {
+    return this.hasLatePresses ? this.pressTick : -1
+  }
+
   /** True if the ticks after `tick` would change nothing for this player, unless more inputs come. */
   isDrained(tick: number): boolean {
     const isReleased = this.neutral && this.openTick < 0
@@ -267,7 +272,11 @@ export class InputBuffer {
   reopen(tick: number, heldInputTick: number, neutral: boolean): void {
     this.heldInputTick = heldInputTick
     this.neutral = neutral
-    if (this.lateHeldInputTick >= tick) this.lateHeldInputTick = -1
+    if (this.lateHeldInputTick < tick) return
+    const oldest = Math.max(heldInputTick, tick - this.ring.capacity)
+    let lateTick = tick - 1
+    while (lateTick > oldest && this.ring.find(lateTick) < 0) lateTick--
+    this.lateHeldInputTick = lateTick > oldest ? lateTick : -1
   }
 
   /**

@@ -32,6 +32,8 @@ export class InputWait {
   /** The first tick whose datagrams were all lost, and which the client will send again; -1: none. */
   private gapTick = -1
   private presentTick = -1
+  /** For how many ticks in a row late presses have waited for their turn. */
+  private queuedTicks = 0
   /** What the seat held before the first open tick. */
   private readonly savedRow: Int32Array
   private savedHeldTick = -1
@@ -86,17 +88,16 @@ export class InputWait {
     if (open.fromTick < 0) return presentTick
     const isTooLong = presentTick - open.fromTick > this.maxOpenTicks && !open.hasGuess
     // The player is idle. Its ticks stay open as far as they have changed nothing, because it may have woken already.
-    if (open.mustClose || ((hasSkipped || isTooLong) && open.hasChanges)) return this.close()
+    if (open.mustClose || ((hasSkipped || isTooLong) && open.changeTick >= 0)) return this.close()
     if (isTooLong) open.fromTick = presentTick - this.maxOpenTicks
     if (this.knownTick < open.fromTick && !this.hasGivenUp) return presentTick
-    let { fromTick } = open
-    if (!open.hasGuess) {
-      let lateTick = fromTick
-      while (lateTick < presentTick && buffer.ring.find(lateTick) < 0) lateTick++
-      // The input has held, as the client said.
-      if (lateTick === presentTick) return this.close()
-      if (!open.hasChanges) fromTick = lateTick
-    }
+    // If ticks became final during the stall, an input of theirs may hold into the open ones.
+    let lateTick = Math.max(this.savedHeldTick + 1, open.fromTick - (this.maxOpenTicks - this.maxTicks))
+    while (lateTick < presentTick && buffer.ring.find(lateTick) < 0) lateTick++
+    // The input has held, as the client said.
+    if (lateTick === presentTick && !open.hasGuess) return this.close()
+    // What others have written meanwhile counts from the first tick that runs again, so that is as late as it can be.
+    const fromTick = Math.max(open.fromTick, open.changeTick < 0 ? lateTick : Math.min(lateTick, open.changeTick))
     if (!open.takeBack(this.sim.world)) return this.close()
     this.sim.setLevels(open.seat, this.savedRow, 0)
     buffer.reopen(fromTick, this.savedHeldTick, this.wasNeutral)
@@ -162,11 +163,16 @@ export class InputWait {
     if (open.fromTick >= 0) {
       const isHeld = tick > this.knownTick && tick <= Math.max(buffer.unchangedUntilTick, buffer.idleEndTick)
       open.hasGuess ||= !isHeld
+      if (open.hasGuess) open.noteChange(tick)
       open.kind = open.hasGuess ? 'guessed' : 'held'
     }
     buffer.openTick = open.fromTick
     if (tick < this.presentTick) return
-    this.reported[tick % REPORTED_TICKS] = open.fromTick < 0 ? -1 : Math.min(this.knownTick, open.fromTick - 1)
+    // Presses of ticks that are final apply one by one, as after a takeover. The client is corrected once, after the last.
+    this.queuedTicks = buffer.appliedTick < 0 ? 0 : this.queuedTicks + 1
+    const appliedTick = this.queuedTicks > this.freeTicks ? -1 : buffer.appliedTick
+    const reported = open.fromTick < 0 ? appliedTick : Math.min(this.knownTick, open.fromTick - 1)
+    this.reported[tick % REPORTED_TICKS] = reported
   }
 
   /** The newest input that the snapshot of `tick` reports. A client reconciles only with a snapshot that has its inputs. */

@@ -1,6 +1,7 @@
 /**
  * Knows which entity types read their owner's input. It is needed for what steps spawn: a bullet flies on during its
- * owner's stall, but a guided missile waits. A type counts from the first time that one of its steps reads the input.
+ * owner's stall, but a guided missile waits. A type counts from the tick after one of its steps has read the input:
+ * the sync test runs each tick twice, and both runs must agree.
  */
 import { type CompiledEntity, type CompiledGame, heldInputsReadBy, type Simulation } from '@tickmesh/shared/internal'
 
@@ -18,6 +19,8 @@ function steeredTypesOf(game: CompiledGame): Uint8Array {
 export class InputReaders {
   private readonly sim: Simulation
   private readonly readsInput: Uint8Array
+  /** Also has the types that have read the input in this tick. */
+  private readonly hasRead: Uint8Array
   /** Stands in for the input of the running step, and notes each read. */
   private readonly probe: object = {}
   private probedType = 0
@@ -26,13 +29,18 @@ export class InputReaders {
     const { game, world, context } = sim
     this.sim = sim
     this.readsInput = steeredTypesOf(game).slice()
+    this.hasRead = this.readsInput.slice()
     for (const name of inputNames(game)) {
       const get = (): unknown => {
-        this.readsInput[this.probedType] = 1
+        this.hasRead[this.probedType] = 1
         return Reflect.get(world.inputView(context.seat), name)
       }
       Object.defineProperty(this.probe, name, { enumerable: true, get })
     }
+  }
+
+  beginTick(): void {
+    for (let index = 0; index < this.hasRead.length; index++) this.readsInput[index] = this.hasRead[index] ?? 0
   }
 
   has(type: CompiledEntity): boolean {
@@ -49,7 +57,7 @@ export class InputReaders {
   own(entityId: number): object {
     const { world, context } = this.sim
     const type = world.byName[world.find(entityId)?.type ?? '']?.type
-    if (type !== undefined) this.readsInput[type.index] = 1
+    if (type !== undefined) this.hasRead[type.index] = 1
     return world.inputView(context.seat)
   }
 }

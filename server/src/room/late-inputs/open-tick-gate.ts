@@ -5,8 +5,8 @@
  * - In a guessed tick, only the `motion` runs. A type without one runs its step, which is undone at its first effect.
  * - What a step has spawned, such as a bullet, does not wait, unless its type reads the input.
  *
- * An *effect* is all that a step does beyond its seat's waiting entities: an event, a command, a spawn, a despawn, or a
- * write to a grid or to another entity.
+ * An *effect* is all that a step does beyond its seat's waiting entities: an event, a command, a spawn, a despawn, a
+ * change of owner, or a write to a grid or to another entity.
  */
 import {
   type CompiledEntity,
@@ -58,14 +58,27 @@ export class OpenTickGate implements StepGate {
 
   begin(): void {
     const { tick } = this.sim.world
-    // The sync test runs each tick twice. That it has put the entities back must not count as a write of other code.
-    if (tick === this.begunTick)
-      for (const open of this.seats) for (let i = 0; i < (open?.count ?? 0); i++) open?.entities[i]?.noteStep()
+    // The sync test runs each tick twice.
+    if (tick !== this.begunTick) this.readers.beginTick()
+    else for (const open of this.seats) for (let i = 0; i < (open?.count ?? 0); i++) open?.entities[i]?.noteUndoneTick()
     this.begunTick = tick
   }
 
   end(): void {
+    const { seats } = this
+    this.endLateTick()
+    for (let seat = 1; seat < seats.length; seat++) seats[seat]?.endTick(this.sim.world)
+  }
+
+  endLateTick(): void {
     if (this.isWatching) this.watch(false)
+  }
+
+  watchOthers(): void {
+    const { stepping } = this
+    if (this.running === undefined || this.isWatching) return
+    this.watch(true)
+    if (stepping?.locked === WATCHED) stepping.locked = UNLOCKED
   }
 
   /** Lets each write to an entity reach `onEffect`, or ends that. */
@@ -122,21 +135,18 @@ export class OpenTickGate implements StepGate {
     if (open.kind === 'guessed' && type.motion !== undefined) moveEntity(world, type, view, context.dt)
     else this.runWatched(open, entity)
     world.seal()
-    open.noteStep(entity)
+    open.noteStep(entity, world.tick)
   }
 
   private runWatched(open: OpenTicks, entity: SavedEntity): void {
     const { world, context } = this.sim
     const { written } = this
     const { type, view } = entity
-    // A step gets other entities only through `ctx.world`.
-    if (context.hasLooked && !this.isWatching) {
-      this.watch(true)
-      view.locked = UNLOCKED
-    }
     this.running = open
     this.stepping = view
     this.isGuessEnded = false
+    // A step gets other entities only through `ctx.world`, which it may have kept.
+    if (context.hasLooked) this.watchOthers()
     try {
       this.run(type, view, world.inputView(open.seat))
     } catch (error) {
@@ -144,13 +154,11 @@ export class OpenTickGate implements StepGate {
     } finally {
       this.running = undefined
     }
-    // This is the first step of the room to get other entities, so its writes to them were not watched.
-    if (context.hasLooked && !this.isWatching) open.mustClose = true
     if (this.isGuessEnded) entity.undoStep(world)
     if (written.length > 0) world.seal()
     for (let other = written.pop(); other !== undefined; other = written.pop()) {
       if (this.isGuessEnded) other.undoStep(world)
-      else open.noteStep(other)
+      else open.noteStep(other, world.tick)
     }
   }
 

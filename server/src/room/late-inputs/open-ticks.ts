@@ -19,8 +19,8 @@ export class OpenTicks {
   /** The first open tick; -1: none. */
   fromTick = -1
   hasGuess = false
-  /** False while the open ticks have left all entities as they were. */
-  hasChanges = false
+  /** The first open tick that was guessed, or has changed an entity; -1: none. The ticks before it need not run again. */
+  changeTick = -1
   /** True if the open ticks cannot be taken back any more. */
   mustClose = false
   /** True if an open tick's step has written to another entity of the seat. These then go back together, or not at all. */
@@ -64,12 +64,36 @@ export class OpenTicks {
   prepare(entity: SavedEntity): void {
     if (!entity.isSaved) entity.save()
     else if (!entity.mergeWrites()) this.mustClose = true
+    entity.isMerged = true
   }
 
   /** Call this afterwards. */
-  noteStep(entity: SavedEntity): void {
-    if (entity.noteStep()) this.hasChanges = true
+  noteStep(entity: SavedEntity, tick: number): void {
+    if (entity.noteStep()) this.noteChange(tick)
     if (!entity.belongsTo(this.seat)) this.mustClose = true
+  }
+
+  noteChange(tick: number): void {
+    if (this.changeTick < 0) this.changeTick = tick
+  }
+
+  /**
+   * Call this after the steps of each present tick. An entity that has missed its step may be asleep, or have another
+   * owner. If that ended before the inputs arrive, no trace of it would be left, and the entity would run those ticks.
+   */
+  endTick(world: World): void {
+    let hasLost = false
+    for (let i = 0; i < this.count; i++) {
+      const entity = this.entities[i] as SavedEntity
+      if (!entity.belongsTo(this.seat)) {
+        this.mustClose ||= this.areLinked
+        entity.isSaved = false
+        hasLost = true
+      } else if (!entity.isMerged && !entity.mergeWrites()) this.mustClose = true
+      entity.isMerged = false
+      entity.keepBlocks(world)
+    }
+    if (hasLost) this.dropUnsaved()
   }
 
   /** Puts the entities back to before the first open tick. Returns false, and changes nothing, if it is too late for that. */
@@ -92,13 +116,14 @@ export class OpenTicks {
   caughtUp(): void {
     this.isCatchingUp = false
     this.dropUnsaved()
+    for (let i = 0; i < this.count; i++) (this.entities[i] as SavedEntity).isMerged = false
   }
 
   /** Makes the open ticks final as they are. */
   close(): void {
-    this.fromTick = -1
+    this.fromTick = this.changeTick = -1
     this.kind = 'final'
-    this.hasGuess = this.hasChanges = this.mustClose = this.areLinked = false
+    this.hasGuess = this.mustClose = this.areLinked = false
     for (let i = 0; i < this.count; i++) (this.entities[i] as SavedEntity).isSaved = false
     if (!this.isCatchingUp) this.dropUnsaved()
   }

@@ -1,5 +1,12 @@
 /** An entity as it was before its owner's open ticks, with what other code has written to it since. */
-import { BUILT_IN_COLUMNS, COLUMN_OWNER, type CompiledEntity, type View, type World } from '@tickmesh/shared/internal'
+import {
+  BUILT_IN_COLUMNS,
+  COLUMN_OWNER,
+  type CompiledEntity,
+  type CompiledField,
+  type View,
+  type World,
+} from '@tickmesh/shared/internal'
 
 export class SavedEntity {
   readonly type: CompiledEntity
@@ -10,6 +17,8 @@ export class SavedEntity {
   isListed = false
   /** False while the entity has run no open tick. */
   isSaved = false
+  /** True if a step of the running tick has already merged what other code has written. */
+  isMerged = false
   /** The entity's columns before its first open tick, then as its own steps last left them. */
   private readonly saved: Int32Array
   private readonly last: Int32Array
@@ -74,6 +83,25 @@ export class SavedEntity {
     return hasChanged
   }
 
+  /** Call this when the sync test has put the world back to before a tick. That is no write of other code. */
+  noteUndoneTick(): void {
+    const { base, rows, columns } = this.type
+    const { ints, row } = this.view
+    for (let column = 0; column < columns; column++) {
+      this.last[column] = ints[base + column * rows + row] ?? 0
+      if (this.changed[column] === 0) this.saved[column] = this.last[column] ?? 0
+    }
+  }
+
+  /** Call this in each tick, or the store may recycle the saved lists and strings. */
+  keepBlocks({ blocks }: World): void {
+    const { base, rows, fields } = this.type
+    for (let i = 0; blocks !== undefined && i < fields.length; i++) {
+      const { field, offset } = fields[i] as CompiledField
+      if (field.block !== undefined) blocks.keep(this.saved[(offset - base) / rows] ?? 0)
+    }
+  }
+
   /** Takes back the step that is running. */
   undoStep(world: World): void {
     this.load(this.last, world)
@@ -99,6 +127,12 @@ export class SavedEntity {
     const at = (tick * (columns + 1)) % this.path.length
     for (let column = 0; column < columns; column++) this.path[at + column] = ints[base + column * rows + row] ?? 0
     this.path[at + columns] = tick
+  }
+
+  /** Writes the entity as it was before its open ticks to row 0 of `out`. */
+  readSaved(out: Int32Array): void {
+    const { base, rows, columns } = this.type
+    for (let column = 0; column < columns; column++) out[base + column * rows] = this.saved[column] ?? 0
   }
 
   /** Writes the entity as it was after a late tick to row 0 of `out`. Returns false if that tick did not run late. */

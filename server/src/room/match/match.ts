@@ -7,7 +7,6 @@ import {
   DeterminismGuard,
   HistoryLifetimes,
   LazyLagCompensation,
-  NEUTRAL_HOLD_MS,
   PackedEventLog,
   runsLateInputs,
   Simulation,
@@ -105,9 +104,7 @@ export class Match {
       this.sim.context.drawn = new RngHistory(this.sim, this.keptTicks)
     this.sim.world.mixesKeys = development
     this.maxInputWaitMs = runsLateInputs(game) ? options.maxInputWaitMs : 0
-    // An entity that goes back to before its open ticks gets its lists and strings of that time.
-    const openTicks = this.maxInputWaitMs && Math.ceil(((this.maxInputWaitMs + NEUTRAL_HOLD_MS) * game.tickRate) / 1000)
-    this.sim.world.blocks?.keepFor(Math.max(this.history.capacity, openTicks + 1))
+    this.sim.world.blocks?.keepFor(this.history.capacity)
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
     this.origins = new ShotOriginValidator(this)
     if (game.defaults.rewindsPredicted && game.predict !== 'all')

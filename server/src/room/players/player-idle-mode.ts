@@ -36,6 +36,8 @@ export function mayIdle(
     !connection.isEnding &&
     !wantsFull &&
     fragments?.isInUse !== true &&
+    // A guess runs no steps, so it only seems to be still.
+    input.wait?.open.hasGuess !== true &&
     // The server has released what the player holds, but the client does not know that.
     !input.buffer.neutral
   )

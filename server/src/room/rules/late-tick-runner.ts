@@ -4,12 +4,21 @@
  */
 import { EVENT_INDEX, EVENT_KEY, isKeyOfTick } from '@tickmesh/shared/internal'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
+import { copyLateEntity, type LateEntityCopy, loadLateEntity } from '../late-inputs/late-entity-copy.ts'
 import { OpenTickGate } from '../late-inputs/open-tick-gate.ts'
-import type { OpenTicks } from '../late-inputs/open-ticks.ts'
+import { OpenTicks } from '../late-inputs/open-ticks.ts'
 import type { SavedEntity } from '../late-inputs/saved-entity.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { CommandDispatcher } from './command-dispatcher.ts'
+
+/** What a crash file needs to repeat a tick in which late inputs have run. */
+export interface LateFailure {
+  /** The late tick that has thrown. Left out if the present tick has. */
+  readonly failed?: { readonly seat: number; readonly tick: number } | undefined
+  /** The entities that have run late ticks, as they were before the tick that has thrown. */
+  readonly entities: readonly LateEntityCopy[]
+}
 
 export class LateTickRunner {
   private readonly gate: OpenTickGate
@@ -18,7 +27,10 @@ export class LateTickRunner {
   private readonly commands: CommandDispatcher
   /** The number of entities of each type before the late tick. */
   private readonly counts: Int32Array
+  /** The seat that catches up, the first of its late ticks, and the one that runs. */
   private running: OpenTicks | undefined = undefined
+  private firstTick = 0
+  private tick = 0
   private readonly stepRunning = (): void => this.stepEntities(this.running as OpenTicks)
 
   constructor(match: Match, features: FeatureRegistry, commands: CommandDispatcher) {
@@ -69,6 +81,7 @@ export class LateTickRunner {
     // Journals have one input for each tick, so standbys and recordings get the result of this one.
     sim.inputs.isRepeatable = false
     sim.events.begin(presentTick, gate.lateEvents)
+    this.firstTick = fromTick
     for (let tick = fromTick; tick < presentTick && !match.isOver; tick++) {
       sim.inputs.clear()
       origins.claim(seat, input.buffer.ring, input.resolveTick(tick, seat, sim))
@@ -79,6 +92,42 @@ export class LateTickRunner {
     open.caughtUp()
     gate.lateEvents = sim.events.count(presentTick)
     sim.world.tick = worldTick
+  }
+
+  /** Call this after the room's tick has thrown. Undefined if no late tick has run in it. */
+  describeFailure(): LateFailure | undefined {
+    const { gate, match, running, tick } = this
+    const { world } = match.sim
+    const ints = new Int32Array(match.game.worldInts)
+    const entities: LateEntityCopy[] = []
+    for (const table of world.tables)
+      for (let row = 0; row < table.count; row++) {
+        const view = table.viewAt(row)
+        const entity = gate.seats[view.owner]?.find(view)
+        const hasFailed = view.owner === running?.seat
+        if (entity === undefined || (hasFailed && (!entity.isListed || entity.fromTick > tick))) continue
+        if (hasFailed && tick === this.firstTick) entity.readSaved(ints)
+        else if (!entity.readPath((hasFailed ? tick : match.tick) - 1, ints)) continue
+        entities.push(copyLateEntity(world, table.type, ints))
+      }
+    if (running !== undefined) return { failed: { seat: running.seat, tick }, entities }
+    return entities.length > 0 ? { entities } : undefined
+  }
+
+  /** Call this just before the steps of the room's tick, when the inputs of the tick that has thrown are set. */
+  repeatFailure({ failed, entities }: LateFailure): void {
+    const { gate, match } = this
+    const { sim } = match
+    const open = new OpenTicks(failed?.seat ?? 0)
+    sim.inputs.isRepeatable = false
+    for (const copy of entities) open.list(sim.world.table(copy.type).type, loadLateEntity(sim.world, copy), 0)
+    sim.settle()
+    if (failed === undefined) return
+    sim.events.begin(match.tick)
+    this.runTick(open, failed.tick)
+    gate.lateEvents = sim.events.count(match.tick)
+    sim.inputs.clear()
+    this.features.emit('beforeSteps')
   }
 
   private runTick(open: OpenTicks, tick: number): void {
@@ -92,18 +141,21 @@ export class LateTickRunner {
     context.begin(tick, match.tick)
     this.skipUsedKeys(open.seat, tick)
     this.running = open
+    this.tick = tick
     sim.runSteps(this.stepRunning)
-    gate.end()
+    gate.endLateTick()
     world.seal()
     sim.actAsRules()
     world.tick = match.tick
     features.emit('afterSteps')
     this.commands.run()
-    for (let i = 0; i < open.count; i++) open.entities[i]?.extendPath(tick, match.origins.pathTicks)
     // Settling discards the spatial indexes, which is too expensive for each late tick.
-    if (!gate.hadEffect) return
-    this.listSpawned(open, tick + 1)
-    sim.settle()
+    if (gate.hadEffect) {
+      this.listSpawned(open, tick + 1)
+      sim.settle()
+    }
+    for (let i = 0; i < open.count; i++) open.entities[i]?.extendPath(tick, match.origins.pathTicks)
+    this.running = undefined
   }
 
   private stepEntities(open: OpenTicks): void {
