@@ -28,6 +28,8 @@ function optionsOf(shard: RestartedShard) {
 
 export class SpectatedCluster<S extends Shape> {
   readonly rig: RestartRig
+  /** Wraps the client's end of each new link. */
+  tapClient = (link: Link): Link => link
   readonly #game: Game<S>
   readonly #ends = new Map<Link, RestartedShard>()
   readonly #dead = new Set<RestartedShard>()
@@ -152,6 +154,6 @@ export class SpectatedCluster<S extends Shape> {
     const [near, far] = createLinkPair(this.rig.time, way(), way(), { ordered: true })
     shard.server.host.accept(far)
     this.#ends.set(far, shard)
-    return near
+    return this.tapClient(near)
   }
 }

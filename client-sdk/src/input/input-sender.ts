@@ -305,6 +305,8 @@ export class InputSender {
     head.needsFull = this.needsFull
     head.holds = this.changes.holds && link.also === undefined
     head.originBytes = !this.takesOrigins || link.also ? 0 : isOrdered ? ORDERED_ORIGIN_BYTES : DATAGRAM_ORIGIN_BYTES
+    // The next link must get the values that a stalled one may never deliver.
+    if (link.also) head.confirmedTick = Math.min(head.confirmedTick ?? -1, this.#ackedInputTick)
     // Press counters are sent with 8 bits, or with 16 if the server may have missed many presses.
     const isNew = this.#ackedInputTick < this.#replacedTick
     head.wideCounters = isNew || (!isOrdered && tick - this.#ackedInputTick > this.#tickRate)

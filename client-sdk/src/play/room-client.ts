@@ -322,7 +322,7 @@ export class RoomClient {
     const isGuess = this.#sender.late.isGuess(tick, Math.max(newestInputTick, this.idle.inputTick))
     // Otherwise each snapshot would pull the player back. Inputs are still sent, so that play resumes with the first to arrive.
     prediction.ignoresInputs = this.#sender.late.isCutOff
-    if (this.inSync(nowMs) && isGuess) prediction.onGuess(tick)
+    if (isGuess) prediction.onGuess(tick)
     else if (this.inSync(nowMs)) prediction.onSnapshot(tick, snapshots.newest)
     events?.withdraw(tick, isGuess || prediction.isLate)
     this.runTicks(nowMs)
