@@ -40,7 +40,7 @@ it('edition 2 keeps its drift, and warns of it if the disc turns slowly', async 
   await drift({ edition: 2, turn: 2 })
   expect(warn).not.toHaveBeenCalled()
   expect(await drift({ edition: 2 })).toBeGreaterThan(0.5)
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('edition: 4')]])
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('edition: 5')]])
   warn.mockRestore()
 })
 
@@ -76,7 +76,7 @@ it('a parent with a quaternion warns of drift too, unless a step places the chil
   )
   expect(warn).not.toHaveBeenCalled()
   await afterSixSeconds(carousel(2))
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('edition: 4')]])
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('edition: 5')]])
   warn.mockRestore()
 })
 

@@ -241,7 +241,7 @@ type None = Record<never, never>
  *
  *     export const game = defineGame({
  *       id: 'hello',
- *       edition: 4,
+ *       edition: 5,
  *       input: { move: stick() },
  *       entities: {
  *         hero: {

@@ -264,7 +264,7 @@ function boarding(edition: 2 | 3) {
 }
 
 it('a jump that only a screen has is reported, and a slide is not', async () => {
-  expect(await findings(boarding(2))).toMatchObject(warning('JUMPS_ON_SCREEN', 'hero', 'edition: 4'))
+  expect(await findings(boarding(2))).toMatchObject(warning('JUMPS_ON_SCREEN', 'hero', 'edition: 5'))
   expect(await findings(boarding(3))).toEqual([])
 })
 
@@ -302,6 +302,6 @@ it.each([
         void [room.spawn('hero', { owner: seat, vx: 9 }), room.spawn('drone', { owner, vx: 20 })],
     })
     const found = (await findings({ game, rules })).filter(({ code }) => code === 'PREDICTED_TARGET')
-    expect(found).toMatchObject(warns ? warning('PREDICTED_TARGET', 'drone.hitbox', 'edition: 4') : [])
+    expect(found).toMatchObject(warns ? warning('PREDICTED_TARGET', 'drone.hitbox', 'edition: 5') : [])
   },
 )

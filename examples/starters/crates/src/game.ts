@@ -32,7 +32,7 @@ const metres = fixed(-60, 60, 1 / 1024)
 
 export const game = defineGame({
   id: 'crates',
-  edition: 4,
+  edition: 5,
   up: 'y',
   tickRate: TICKS,
   snapshotRate: 20,

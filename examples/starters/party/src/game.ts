@@ -35,7 +35,7 @@ export interface ChatLine {
 
 export const game = defineGame({
   id: 'party',
-  edition: 4,
+  edition: 5,
   tickRate: TICKS,
   snapshotRate: 20,
   maxPlayers: SEATS,

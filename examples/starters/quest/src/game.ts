@@ -49,7 +49,7 @@ export const NAME_LENGTH = 24
 
 export const game = defineGame({
   id: 'quest',
-  edition: 4,
+  edition: 5,
   tickRate: SECOND,
   maxPlayers: 24,
   level: level<TiledMap>(),

@@ -46,7 +46,7 @@ export const cones = [
 
 export const game = defineGame({
   id: 'racers',
-  edition: 4,
+  edition: 5,
   tickRate: TICKS,
   snapshotRate: 20,
   maxPlayers: SEATS,

@@ -51,7 +51,7 @@ const [team, seat, weapon] = [enumeration(...TEAMS), int(0, 255), enumeration('r
 
 export const game = defineGame({
   id: 'strike',
-  edition: 4,
+  edition: 5,
   up: 'y',
   maxPlayers: 12,
   level: level<GltfLevel>(),
@@ -103,11 +103,13 @@ export const game = defineGame({
         me.vz += (pace * (move.y * cos(yaw) - move.x * sin(yaw)) - me.vz) * grip
         if (me.health > 0) turn(me, yaw, pitch)
         walk(me, dt, solidMesh(arena), crouch ? CROUCHING : STANDING)
+        // The step waits for late inputs. There, a player could keep its shield by holding them back.
+        if (me.shield > 0) me.shield -= 1
       },
       step(me, input, ctx) {
         if (input.jump && me.grounded && me.health > 0) me.vy = LEGS.jump
         ctx.move(me)
-        for (const timer of ['shield', 'rifleWait', 'rocketWait'] as const) if (me[timer] > 0) me[timer] -= 1
+        for (const timer of ['rifleWait', 'rocketWait'] as const) if (me[timer] > 0) me[timer] -= 1
         if (me.health === 0) return
         // A click fires one shot, and the held trigger goes on firing.
         if (input.rocket && me.rocketWait === 0) launch(me, input.rocket, ctx)

@@ -42,7 +42,7 @@ export class RoundingDriftWarning {
       code: 'CHILD_DRIFTS',
       where: `entities.${child.type.name}`,
       problem: `A "${parent.type.name}" turns so slowly that rounding moves the "${child.type.name}" on it off its place.`,
-      remedy: 'Set `edition: 4` in defineGame, or give the position fields a smaller step.',
+      remedy: 'Set `edition: 5` in defineGame, or give the position fields a smaller step.',
     })
   }
 }

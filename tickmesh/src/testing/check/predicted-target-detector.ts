@@ -43,7 +43,7 @@ export function watchPredictedTargets({ game, world, context }: Simulation, prob
         'PREDICTED_TARGET',
         `entities.${name}.hitbox`,
         `A shooter's client predicts a moving ${name}, but \`ctx.seenBy\` has it in the past, so shots at it miss.`,
-        "Set `edition: 4`. If it is no target, leave it out of the ray's `types`.",
+        "Set `edition: 5`. If it is no target, leave it out of the ray's `types`.",
       )
     }
   }

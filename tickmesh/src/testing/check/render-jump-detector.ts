@@ -53,7 +53,7 @@ export class RenderJumpDetector {
     if (float !== undefined)
       return `Clients do not smooth corrections of a float32. Declare ${of.type.name}.${float.name} with fixed(...).`
     if (isAttachable(of) && !this.#game.defaults.steadyRiders)
-      return 'It snaps onto a parent that is drawn at another time. With `edition: 4` in defineGame, it slides there.'
+      return 'It snaps onto a parent that is drawn at another time. With `edition: 5` in defineGame, it slides there.'
     return 'Call teleported() only where clients predict it rightly. If `interest` delays its updates, raise interest.budgetBytesPerSecond.'
   }
 }
