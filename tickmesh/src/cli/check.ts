@@ -6,6 +6,7 @@ import { styleText } from 'node:util'
 import { checkOptions, serverDefaults } from '@tickmesh/shared/internal'
 import { CapturedFunctionDetector } from '../commands/check/captured-function-detector.ts'
 import { type EditionChange, effectLines, offeredEditions } from '../commands/check/edition-changes.ts'
+import { type LateInputPath, lateInputPath, lateInputText } from '../commands/check/late-input-path.ts'
 import { adviseOnMath } from '../commands/check/lint-deterministic-math.ts'
 import { adviseOnKeys, adviseOnSource, readSource } from '../commands/check/lint-sources.ts'
 import { findTypeErrors } from '../commands/check/type-errors.ts'
@@ -25,6 +26,12 @@ type Finding = Omit<PlacedProblem, 'stack'>
 /** What another edition would change for the game with this id. */
 type Offer = EditionChange & { readonly game: string }
 
+/** What the command says about each game, besides its problems. */
+interface Facts {
+  readonly editions: Offer[]
+  readonly lateInputs: LateInputPath[]
+}
+
 const UNCAUGHT = 'Catch the error. In the rules, await each promise, and use room.schedule instead of setTimeout.'
 
 export async function run(args: readonly string[]): Promise<number> {
@@ -41,19 +48,19 @@ export async function run(args: readonly string[]): Promise<number> {
     }
     process.on('uncaughtException', add).on('unhandledRejection', add)
   })
-  const editions: Offer[] = []
+  const facts: Facts = { editions: [], lateInputs: [] }
   const [ofTypes, ofPlay] = await Promise.all([
     findTypeErrors(root),
-    withUnknownOptions('error', () => check(root, seconds, roomOptions, uncaught, editions)),
+    withUnknownOptions('error', () => check(root, seconds, roomOptions, uncaught, facts)),
   ])
   // Node reports an unhandled rejection only between two turns of the event loop, and a short match needs none.
   await setImmediate()
   const ofGame = withLateErrors(ofPlay, late.list).map((problem) => findingOf(problem, root))
   const findings = [...withoutRepeats(ofGame), ...ofTypes].sort(errorsFirst)
   const ok = findings.every(({ level }) => level !== 'error')
-  if (values.json === true) console.log(JSON.stringify({ ok, problems: findings, editions }))
+  if (values.json === true) console.log(JSON.stringify({ ok, problems: findings, ...facts }))
   else {
-    const texts = [...editions.map(offerText), ...findings.map(textOf)]
+    const texts = [...facts.editions.map(offerText), ...facts.lateInputs.map(lateInputText), ...findings.map(textOf)]
     const isClean = findings.every(({ level }) => level === 'note')
     const verdict = isClean ? ' The other checks found no problem.' : ''
     if (ofTypes.some(({ code }) => code === 'NO_TYPE_CHECK'))
@@ -64,13 +71,13 @@ export async function run(args: readonly string[]): Promise<number> {
   return ok ? 0 : 1
 }
 
-/** Adds to `editions` once the game has loaded. */
+/** Adds to the facts once the game has loaded. */
 async function check(
   root: string,
   seconds: number,
   roomOptions: readonly RoomOptions[],
   uncaught: Promise<undefined>,
-  editions: Offer[],
+  { editions, lateInputs }: Facts,
 ): Promise<readonly Problem[]> {
   const captured = new CapturedFunctionDetector()
   let game: LoadedGame | undefined
@@ -95,7 +102,10 @@ async function check(
       const forServer = async () => gamesOf(await game.forServer())[at] ?? one
       const copies = at === 0 ? game : { forServer, forPage: async () => (await forServer()).game }
       const checked = { ...one, games: all.filter((_, other) => other !== at) }
-      const found = await checkWithCopies(checked, copies, { seconds, source: sourceOf(root), roomOptions })
+      const changed = new Set<string>()
+      const found = await checkWithCopies(checked, copies, { seconds, source: sourceOf(root), roomOptions, changed })
+      const path = lateInputPath(one.game, game.options.maxInputWaitMs, changed)
+      if (path !== undefined) lateInputs.push(path)
       for (const problem of [...captured.take(serverDefaults(one.game).strictCheck ? 'error' : 'warning'), ...found])
         problems.push(all.length === 1 ? problem : { ...problem, where: `${one.game.id}: ${problem.where}` })
     }

@@ -27,7 +27,8 @@ it('tickmesh check names the author’s line, and fails if there is an error', a
   expect(code).toBe(1)
   expect(JSON.parse(output)).toMatchObject({
     ok: false,
-    editions: [{ from: 2, to: 4, effects: expect.arrayContaining([expect.stringContaining('`upgrade: false`')]) }],
+    lateInputs: [],
+    editions: [{ from: 2, to: 5, effects: expect.arrayContaining([expect.stringContaining('`upgrade: false`')]) }],
     problems: [
       { code: 'NON_DETERMINISTIC', where: 'entities.dot.step', place: expect.stringMatching(/^src\/game\.ts:14:/) },
       { code: 'OUT_OF_RANGE', where: 'entities.dot.step', place: expect.stringMatching(/^src\/game\.ts:13:/) },
@@ -74,12 +75,15 @@ it('tickmesh check reports what the game throws late or rejects, beside its othe
   ])
 })
 
-it('tickmesh check does not give the all-clear without TypeScript', async () => {
+it('tickmesh check says how late inputs run, and does not give the all-clear without TypeScript', async () => {
   const project = new SampleProject(new URL('sharing-game', import.meta.url))
   onTestFinished(() => project.remove())
   project.change('src/game.ts', 'speed = Number(room.options.speed ?? 1)', 'void room')
+  project.change('src/game.ts', 'defineGame({', 'defineGame({ edition: 5,')
+  project.change('src/game.ts', 'motion(dot', 'step(dot')
   const { code, output } = await tickmesh(project.folder, 'check', '--seconds', '1')
   expect([code, output]).toEqual([0, expect.stringMatching(/The check is incomplete.* found no problem/)])
+  expect(output).toMatch(/runs late inputs in their own ticks.*\n {2}"dot" moves without a `motion`/)
   expect(output).not.toMatch(/No problem found|warning/)
 })
 

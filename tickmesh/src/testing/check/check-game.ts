@@ -69,11 +69,16 @@ export function checkGame<S extends Shape>(
   ).then((problems) => problems.filter(({ code }) => !ONLY_IN_COMMAND.includes(code)))
 }
 
+interface CommandOptions extends CheckOptions {
+  /** Receives the fields of players' entities that have changed in the match, as `type.field`. */
+  readonly changed?: Set<string>
+}
+
 /** Like `checkGame`. It finds more if `copies` runs the game's modules anew. `checkGame` passes false for `isCommand`, because users' tests expect an empty list. */
 export async function checkWithCopies(
   { game, rules, bots, games }: CheckedGame<Shape>,
   copies: Copies,
-  options: CheckOptions,
+  options: CommandOptions,
   isCommand = true,
 ): Promise<readonly Problem[]> {
   const problemCollector = new ProblemCollector()
@@ -90,6 +95,7 @@ export async function checkWithCopies(
     where = 'match'
     const { seconds = 15, notes = source !== undefined } = options
     await match.play(bots, { seconds, source, notes, screens: isCommand })
+    for (const field of match.changed) options.changed?.add(field)
     // A motion that disagrees is often a sign of state outside the world. Other errors would only mislead the search.
     const isBroken = problemCollector.list.some(
       ({ level, where, stack, message }) =>

@@ -62,6 +62,8 @@ interface RandomPlayer {
 export class RandomMatch {
   /** The world after each third of the match. */
   readonly moments: WorldCheckpoint[] = []
+  /** The fields of players' entities that have changed, as `type.field`. */
+  changed: ReadonlySet<string> = new Set()
   /** More moments, at which inputs are tried. At some, a match may stand still. */
   readonly #samples: WorldCheckpoint[] = []
   readonly #game: Game
@@ -124,6 +126,7 @@ export class RandomMatch {
     await this.#join(LATE_PATH, { name: 'Player' })
     await this.#run(part, record)
     this.#keepMoment()
+    this.changed = record.played.changed
     const end = {
       player: first.room.stats,
       corrections: first.room.debug.corrections ?? [],
