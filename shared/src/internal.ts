@@ -45,6 +45,7 @@ export {
   LOCKED_IDLE,
   LOCKED_SHOWN,
   OBSERVED,
+  RowView,
   refuse,
   UNLOCKED,
   WATCHED,

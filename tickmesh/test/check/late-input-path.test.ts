@@ -1,7 +1,7 @@
-import { defineGame, defineRules, fixed, int, parentRef, stick } from 'tickmesh'
+import { defineGame, defineRules, fixed, int, level, parentRef, stick } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { lateInputPath, lateInputText } from '../../src/commands/check/late-input-path.ts'
-import { checkWithCopies } from '../../src/testing/check/check-game.ts'
+import { checkGame, checkWithCopies } from '../../src/testing/check/check-game.ts'
 
 const place = { x: fixed(-500, 500, 1 / 64), y: fixed(-500, 500, 1 / 64) }
 const gameWith = (more) => defineGame({ id: 'pond', edition: 5, input: {}, entities: {}, ...more })
@@ -46,4 +46,29 @@ it('names the types that glide without a motion, and no others', async () => {
   expect(lateInputText(path)).toMatch(
     /^"pond" runs late inputs in their own ticks.*\n {2}"frog" moves without a `motion`/,
   )
+})
+
+it('finds no mistake in a motion that reads the level, or in a step that a guess ends', async () => {
+  const game = gameWith({
+    tickRate: 10,
+    level: level(),
+    input: { move: stick() },
+    events: { croak: {} },
+    entities: {
+      duck: {
+        fields: place,
+        motion(me, { move }, _dt, pond) {
+          me.x += move.x * pond.speed
+        },
+      },
+      frog: { fields: place, step: (_me, _input, ctx) => ctx.emit('croak', {}) },
+    },
+  })
+  const rules = defineRules(game, {
+    onCreate: (room) => room.setLevel({ speed: 1 }),
+    onJoin(room, { seat }) {
+      for (const type of ['duck', 'frog']) room.spawn(type, { owner: seat })
+    },
+  })
+  expect(await checkGame({ game, rules }, { seconds: 1 })).toEqual([])
 })

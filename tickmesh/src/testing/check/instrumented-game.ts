@@ -4,7 +4,7 @@
  */
 import type { Room, Rules } from '@tickmesh/server/host'
 import { type Game, NetError, type NetErrorCode, type Shape } from '@tickmesh/shared/authors'
-import { requestOf, serverDefaults } from '@tickmesh/shared/internal'
+import { RowView, requestOf, serverDefaults } from '@tickmesh/shared/internal'
 import type { ProblemCollector, Verdict } from './problem.ts'
 
 type AnyFunction = (...args: never[]) => unknown
@@ -107,8 +107,11 @@ export class InstrumentedGame {
 
   #motion(type: string, motion: Motion): Motion {
     const where = `entities.${type}.motion`
-    return (entity, held, dt, level) =>
+    return (entity, held, dt, level) => {
+      // The server also tries motions with sample values, and expects an error from one that reads the level.
+      if (!(entity instanceof RowView)) return motion(entity, held, dt, level)
       this.#note(where, () => motion(entity, this.#instrumentInput(held, type), dt, level))
+    }
   }
 
   /** The function may throw an error with the code `refusal`, which is no mistake. */
@@ -145,6 +148,7 @@ export class InstrumentedGame {
         `Remove \`async\`. ${where.endsWith('.motion') ? 'A step' : 'It'} can ask the rules by \`ctx.command\`, and their functions may be async.`,
       )
     } catch (error) {
+      if (endsGuess(error)) throw error
       this.#threw(where, error, outcomeOfTick(this.game))
     }
   }
@@ -184,6 +188,11 @@ export class InstrumentedGame {
       },
     })
   }
+}
+
+/** While its input is missing, the server ends a step before its first effect, by an error that it catches itself. */
+function endsGuess(error: unknown): boolean {
+  return error instanceof Error && error.message.startsWith('Tickmesh ends this step')
 }
 
 function outcomeOfTick(game: Game): string {
