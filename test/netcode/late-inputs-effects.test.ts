@@ -88,10 +88,11 @@ describe.each([false, true])('with the sync test %s', LONG, (syncTest) => {
     const pet = (me, { hold }, ctx) => {
       if (hold || ctx.tick < START) return
       me.n++
-      for (const effect of effects)
-        try {
-          effect(me, ctx)
-        } catch {}
+      try {
+        effects[ctx.tick % effects.length](me, ctx)
+      } catch {
+        me.n++
+      }
     }
     const match = await play({ pet }, () => ({ hold: true }), { server: { syncTest } })
     const state = () => [JSON.stringify(match.world), match.world.floor.get(0, 0), match.did, match.played]
@@ -114,6 +115,16 @@ describe.each([false, true])('with the sync test %s', LONG, (syncTest) => {
     await stall(2, 25)
     await until(50)
     expect(world.pet.at(1).n).toBe(6)
+  })
+
+  it('such an entity may first read the input in a guessed tick', async () => {
+    const hero = (_me, { use }, ctx) => use && ctx.spawn('pet')
+    const pet = (me, input, ctx) => me.id > 99 && ctx.tick === START + 24 && !input.hold && ctx.command('did')
+    const script = (tick) => (tick === 0 ? { use: { kind: 1 } } : {})
+    const { stall, until, did, log } = await play({ hero, pet }, script, { server: { syncTest } })
+    await stall(2, 27)
+    await until(50)
+    expect([did, log]).toEqual([[0], []])
   })
 })
 

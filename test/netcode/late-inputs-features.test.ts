@@ -95,7 +95,7 @@ describe('a stall costs nothing', () => {
     expect([await result(), player.stats.lateInputs > 0]).toEqual([EXACT, true])
   })
 
-  it('with interest, once a late press has shown that the client needs the state of the room', async () => {
+  it('interest gives no false warning if a late press is the first to read the state of the room', async () => {
     const game = minerGame({
       entities: {
         hero: {

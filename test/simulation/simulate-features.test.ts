@@ -50,10 +50,11 @@ describe('the features of the simulated game', () => {
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
   })
 
-  it('keep boxes out of a changing grid, through faults and upgrades', LONG, async () => {
-    const features = ['boxes', 'interest', 'spectators', 'versions', 'watch'] as const
+  it('keep boxes out of a changing grid, through faults, stalls and upgrades', LONG, async () => {
+    const features = ['boxes', 'interest', 'spectators', 'versions', 'watch', 'stalls'] as const
     const result = await runSimulation(settingsOf(4, { ...anything, features }))
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
+    expect(result.guessedTicks).toBeGreaterThan(20)
   })
 
   const inTurn = takingTurns()

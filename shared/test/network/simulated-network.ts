@@ -86,6 +86,7 @@ export class SimulatedNetwork<E extends Endpoint = Endpoint> {
   /** For each direction: how many faults cut it at the moment. */
   readonly #cuts = new Map<number, number>()
   /** For each direction: the additional delay of `slowDown`. */
+  readonly #heldUntilMs = new Map<number, number>()
   readonly #slowMs = new Map<number, number>()
   /** The directions that are in a burst of losses. */
   readonly #bursts = new Set<number>()
@@ -204,7 +205,7 @@ export class SimulatedNetwork<E extends Endpoint = Endpoint> {
     // A cut adds no delay here: `#pump` waits for its end.
     for (let stall = RETRANSMIT_MS; stall <= MAX_RETRANSMIT_MS && loss < 1 && this.random.next() < loss; stall *= 2)
       arriveMs += stall
-    pipe.lastArriveMs = Math.max(pipe.lastArriveMs, arriveMs)
+    pipe.lastArriveMs = Math.max(pipe.lastArriveMs, arriveMs, this.#heldUntilMs.get(from) ?? 0)
     pipe.segments.push({ arriveMs: pipe.lastArriveMs, boot: this.at(to).boot, deliver, fail })
     this.waiting++
     if (this.#chance(this.weather.breaks)) {
@@ -214,6 +215,11 @@ export class SimulatedNetwork<E extends Endpoint = Endpoint> {
     if (pipe.pumping) return
     pipe.pumping = true
     this.time.at(pipe.lastArriveMs, () => this.#pump(from, to, pipe, RETRANSMIT_MS))
+  }
+
+  /** What a machine sends on its connections from now on arrives at `untilMs` at the earliest. */
+  holdStreams(from: number, untilMs: number): void {
+    this.#heldUntilMs.set(from, untilMs)
   }
 
   /**

@@ -26,6 +26,7 @@ const SHARES = {
   payouts: 0.7,
   throws: 0.5,
   retries: 0.75,
+  stalls: 0.5,
 } as const
 
 export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'boxes' | 'kept-journals'

@@ -27,6 +27,7 @@ import { secrets } from './features/secrets.ts'
 import { shots } from './features/shots.ts'
 import { spawns } from './features/spawns.ts'
 import { spectators } from './features/spectators.ts'
+import { stalls } from './features/stalls.ts'
 import { teams } from './features/teams.ts'
 import { throws } from './features/throws.ts'
 import { timers } from './features/timers.ts'
@@ -70,6 +71,7 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   throws: [throws],
   // The game then recovers from failures as in edition 4.
   retries: [],
+  stalls: [stalls],
 }
 
 const RETRIES = { afterThrow: 'resume', waitsForDisk: true } as const
@@ -90,7 +92,8 @@ export function makeGame(
   const usual = defineGame(definition as never) as unknown as Game<Sim>
   const rewindsPredicted = features.has('shots')
   const server = features.has('retries') && { serverDefaults: { ...serverDefaults(usual), ...RETRIES } }
-  const game = { ...usual, defaults: { ...usual.defaults, rewindsPredicted }, ...server }
+  const runsLateInputs = features.has('stalls')
+  const game = { ...usual, defaults: { ...usual.defaults, rewindsPredicted, runsLateInputs }, ...server }
   if (!features.has('attachments')) return game
   // The attachments of editions 3 and 4 have no option. The other defaults stay.
   const steady = defineGame({

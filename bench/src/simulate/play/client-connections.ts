@@ -152,6 +152,12 @@ export class ClientConnections {
     this.#ground = ground
   }
 
+  /** Holds up all that a player sends from now on, until `ms` have passed. */
+  stall(client: number, ms: number): void {
+    const { network, time } = this.#ground
+    network.holdStreams(client, time.now() + ms)
+  }
+
   /** Adds a player to the network and returns its address there. */
   attach(): number {
     return this.#ground.network.attach({ listens: true, boot: 1 })

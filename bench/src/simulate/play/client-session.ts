@@ -35,6 +35,8 @@ export interface Visitor {
   goTo(room: string): void
   /** Joins in a second tab, while the first one stays open. */
   openTab(room: string): void
+  /** Holds up what it sends for so long. */
+  stall(ms: number): void
 }
 
 /** A page checks its world only once in this many frames, because what is wrong stays for seconds. */

@@ -42,6 +42,8 @@ const FIGURES = {
   ticksSkipped: ofMatches(({ rests }) => rests.ticks),
   /** How often another shard has continued a resting room. */
   restsTakenOver: ofMatches(({ rests }) => rests.takenOver),
+  /** For how many ticks a player's entities were guessed while the server waited for its inputs. */
+  guessedTicks: ({ byName }) => byName.get('stalls')?.[0]?.counts?.().guessedTicks ?? 0,
   joins: ({ stage }) => sum(stage.players.map(({ joins }) => joins)),
   reconnects: ({ stage }) => sum(stage.players.map(({ reconnects }) => reconnects)),
 } satisfies Record<string, (play: GameplayDriver) => number>

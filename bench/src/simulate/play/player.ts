@@ -122,6 +122,10 @@ export class SimPlayer implements Visitor {
     this.#join()
   }
 
+  stall(ms: number): void {
+    this.#ground.lines.stall(this.place, ms)
+  }
+
   #newTab(): ClientHost {
     const { time } = this.#stage
     const page = this.#stage.has('versions') ? openTab(() => time.now()) : undefined
