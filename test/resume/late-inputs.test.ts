@@ -135,7 +135,7 @@ describe('in a cluster', LONG, () => {
     player.thaw()
     await cluster.run(1_500)
     player.expectOnce(core().forRules.world, first === neverWaits ? 9 : 1)
-    expect(player.room.client.sender.late.waitTicks > 0).toBe(next !== neverWaits)
+    expect(player.room.client.lead.uplink.slotsAJitterPeak > 0).toBe(next !== neverWaits)
   })
 
   it('an upgrade waits for the late inputs, and runs them in their own ticks', async () => {

@@ -42,7 +42,6 @@ export interface InputSources {
     readonly inputs: InputRing
     readonly firstInputTick: number
     readonly inputDelayTicks?: number
-    readonly effectTick?: number
   }
   readonly snapshots: Pick<SnapshotRing, 'find' | 'newestTick'>
   readonly playback: { readonly delayMs: number }
@@ -56,7 +55,7 @@ export class InputSender {
   readonly sent = new SentInputHistory()
   readonly changes: InputDeduplicator
   readonly origins: ShotOriginFilter
-  readonly late: LateInputTracker
+  readonly #late: LateInputTracker
   /** True if the server on the current link has said that inputs may have origins. */
   takesOrigins = false
   /** Local time at which the last message is sent again. */
@@ -86,7 +85,14 @@ export class InputSender {
   /** The newest input at the last change of links. Press counters have 16 bits until the server has it. */
   #replacedTick = -1
 
-  constructor(game: CompiledGame, link: LinkSender, seat: number, sources: InputSources, counts: NetcodeCounters) {
+  constructor(
+    game: CompiledGame,
+    link: LinkSender,
+    seat: number,
+    sources: InputSources,
+    counts: NetcodeCounters,
+    late = new LateInputTracker(game),
+  ) {
     this.#link = link
     this.#sources = sources
     this.#counts = counts
@@ -94,7 +100,7 @@ export class InputSender {
     this.#isSpectator = seat === 0
     this.changes = new InputDeduplicator(game, sources.prediction.inputs, sources.snapshots)
     this.origins = new ShotOriginFilter(game, sources.prediction.inputs, sources.prediction.inputDelayTicks)
-    this.late = new LateInputTracker(game, sources.prediction.inputs)
+    this.#late = late
     this.#head = createInputHead(game)
     this.#encoder = new InputEncoder(game)
   }
@@ -168,7 +174,7 @@ export class InputSender {
     this.sent.add(newestTick, Number.NaN, Number.NaN)
     this.#head.confirmedTick = -1
     if (newestTick < 0 || this.#isSpectator) return
-    const { waitTicks } = this.late
+    const { waitTicks } = this.#late
     let from = Math.max(known + 1, oldest, waitTicks > 0 ? 0 : this.#sources.prediction.firstInputTick)
     if (from <= this.sent.withheldTick && this.sent.expiredTick > known) this.#send(this.sent.expiredTick, nowMs, 1)
     if (waitTicks > 0) return this.#sendAll(from, newestTick, nowMs)
@@ -182,19 +188,26 @@ export class InputSender {
   /** Sends the inputs of these ticks, oldest first. No message is full, because a full one says that earlier inputs follow. */
   #sendAll(fromTick: number, toTick: number, nowMs: number): void {
     const { inputs } = this.#sources.prediction
-    const { late } = this
-    for (let from = late.inputFrom(Math.max(fromTick, this.sent.withheldTick + 1)); from <= toTick; ) {
+    for (let from = this.#inputFrom(Math.max(fromTick, this.sent.withheldTick + 1)); from <= toTick; ) {
       let tick = Math.min(toTick, from + MAX_RECORDS - 2)
       while (inputs.find(tick) < 0) tick--
       this.#send(tick, nowMs, tick - from + 1)
-      from = late.inputFrom(tick + 1)
+      from = this.#inputFrom(tick + 1)
     }
+  }
+
+  /** Returns the first tick from `tick` on that has an input. If there is none, it is later than the newest input. */
+  #inputFrom(tick: number): number {
+    const { inputs } = this.#sources.prediction
+    let from = Math.max(tick, inputs.newestTick - inputs.capacity + 1)
+    while (from <= inputs.newestTick && inputs.find(from) < 0) from++
+    return from
   }
 
   #sendBacklog(tick: number, nowMs: number): void {
     // On a long path, many inputs are unacknowledged, although none is missing.
     if (this.#receivedTick - this.#ackedInputTick <= BACKLOG_TICKS) return
-    const from = this.late.inputFrom(Math.max(this.#ackedInputTick + 1, tick - this.late.waitTicks))
+    const from = this.#inputFrom(Math.max(this.#ackedInputTick + 1, tick - this.#late.waitTicks))
     this.#sendAll(from, Math.min(from + MAX_BACKLOG_INPUTS - 1, tick - MAX_RECORDS), nowMs)
   }
 
@@ -214,16 +227,16 @@ export class InputSender {
   /** Sends the input of `tick`, unless it is left out or waits. It was due `leadMs` ahead of the server's clock. */
   sendTick(tick: number, nowMs: number, leadMs: number): void {
     if (this.origins.keep(tick)) this.changes.sentTick = tick
-    const { late } = this
+    const late = this.#late
     const waits = late.waitTicks > 0
     // The server cannot take back an effect of a held input. So no input holds while steps have effects, as in automatic fire.
-    if (waits && tick - (this.#sources.prediction.effectTick ?? tick) < this.#tickRate) this.changes.mustSend(tick)
+    if (waits && tick - late.effectTick < this.#tickRate) this.changes.mustSend(tick)
     late.made(tick, this.changes.sentTick)
     if (this.changes.holds && this.changes.sentTick < tick) return
     // While none gets through, all that is sent only lengthens the queue in the uplink.
     const isThrottled = this.#isThrottled || late.isCutOff
     const endsBatch = tick % (isThrottled && this.batchTicks === 1 ? THROTTLED_TICKS : this.batchTicks) === 0
-    if (!endsBatch && !(waits && !isThrottled && late.isTurn(tick))) {
+    if (!endsBatch && !(waits && !isThrottled && late.isTurn(tick, this.#sources.prediction.inputs))) {
       if (this.#batchStartTick < 0) this.#batchStartTick = tick
       return
     }
@@ -280,7 +293,7 @@ export class InputSender {
   /** A server that waits for late inputs also needs those from before the ticks that the client has skipped. */
   #firstUnackedTick(): number {
     const tick = this.#ackedInputTick + 1
-    return this.late.waitTicks > 0 ? this.late.inputFrom(tick) : Math.max(tick, this.#sources.prediction.firstInputTick)
+    return this.#late.waitTicks > 0 ? this.#inputFrom(tick) : Math.max(tick, this.#sources.prediction.firstInputTick)
   }
 
   /** Sends the last `count` inputs up to `tick`. 0 means all that the server may lack. */
@@ -319,7 +332,7 @@ export class InputSender {
     this.#subarrays[writer.position] = message
     link.send('datagram', message)
     // An ordered link loses nothing, so a stall need not make each message repeat the values of all presses since.
-    if (isOrdered && this.late.waitTicks > 0 && !link.also && (head.confirmedTick ?? -1) >= 0)
+    if (isOrdered && this.#late.waitTicks > 0 && !link.also && (head.confirmedTick ?? -1) >= 0)
       head.confirmedTick = Math.max(head.confirmedTick ?? -1, tick)
   }
 }

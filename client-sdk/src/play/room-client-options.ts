@@ -25,6 +25,8 @@ export interface RoomClientOptions extends PlayChoices {
   readonly epochMs: number
   /** The server rewinds by at most this when it judges a shot. */
   readonly maxRewindMs: number
+  /** From the welcome. Undefined if the server guesses late inputs for good. */
+  readonly maxInputWaitMs?: number | undefined
   readonly events: EventListener
   readonly onStall?: (stall: Stall) => void
 }

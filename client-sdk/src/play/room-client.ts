@@ -2,14 +2,7 @@
  * The part of a room that runs in the client: runs its ticks, and receives the server's snapshots. Clock, timers and
  * display are passed in, so the same code runs in browsers, in bots and on virtual time.
  */
-import {
-  type CompiledGame,
-  type FrameHead,
-  heldInputOffset,
-  packControl,
-  REPEAT_MS,
-  type View,
-} from '@tickmesh/shared/internal'
+import { type CompiledGame, type FrameHead, heldInputOffset, packControl, type View } from '@tickmesh/shared/internal'
 import type { ClockSync } from '../clock-sync/clock-sync.ts'
 import { InputLeadController } from '../clock-sync/input-lead-controller.ts'
 import { ServerTickEstimator } from '../clock-sync/server-tick-estimator.ts'
@@ -19,6 +12,7 @@ import type { LinkSender } from '../connection/swappable-link.ts'
 import { EventTracker } from '../events/event-tracker.ts'
 import { InputAccumulator, MAX_PRESSES_PER_TICK } from '../input/input-accumulator.ts'
 import { InputSender } from '../input/input-sender.ts'
+import { LateInputTracker } from '../input/late-input-tracker.ts'
 import { PressAgeClock } from '../input/press-age-clock.ts'
 import { CorrectionSmoothing } from '../interpolation/correction-smoothing.ts'
 import type { ClientHost } from '../platform/client-host.ts'
@@ -84,6 +78,7 @@ export class RoomClient {
   readonly #clock: ClockSync
   readonly #options: RoomClientOptions
   readonly #sender: InputSender
+  readonly #late: LateInputTracker
   readonly #stall: ConnectionStallNotifier
   #fullRequestedMs = Number.NEGATIVE_INFINITY
   /** The last input that was late on purpose. It says nothing about the lead, so the first report of it is ignored. */
@@ -109,10 +104,12 @@ export class RoomClient {
       this.events.seat = options.seat
       this.events.snapshot = this.snapshots.newest
     }
+    this.#late = new LateInputTracker(game)
     this.prediction = new (options.prediction ?? RollbackPrediction)(game, options.seat, this.snapshots, {
       ...options,
       events: this.events,
       smoothing,
+      late: this.#late,
       blocks: this.snapshots.blocks,
       onOrigin: (entity: View) => entity.owner === options.seat && this.#sender.origins.use(entity),
     })
@@ -125,7 +122,8 @@ export class RoomClient {
     const firstLeadMs = options.seat === 0 ? 0 : clock.delayMs / 2 + this.#tickMs
     this.lead = new InputLeadController(firstLeadMs)
     this.idle = new IdleMode(game, link, this.snapshots, this.display.playback, this.prediction.inputs)
-    this.#sender = new InputSender(game, link, options.seat, this.display, this.counts)
+    this.#sender = new InputSender(game, link, options.seat, this.display, this.counts, this.#late)
+    this.#useInputWait(options.maxInputWaitMs ?? 0)
   }
 
   /** The welcome and later messages of the server say which inputs may be left out, and which may wait. */
@@ -134,8 +132,8 @@ export class RoomClient {
   }
 
   /** The server waits this long for a late input, and then runs it in its own tick. So the buffers need not cover stalls. */
-  useInputWait(waitMs: number): void {
-    this.#sender.late.waitTicks = Math.ceil(waitMs / this.#tickMs)
+  #useInputWait(waitMs: number): void {
+    this.#late.waitTicks = Math.ceil(waitMs / this.#tickMs)
     this.#clock.ignoresStalls = waitMs > 0
     this.lead.uplink.slotsAJitterPeak = waitMs && SLOTS_A_LEAD_PEAK
     this.lead.uplink.baseSlots = waitMs > 0 ? LEAD_BASE_SLOTS : 2
@@ -166,8 +164,9 @@ export class RoomClient {
    * Call this when a new link is in use, and the server there has the room at `tick`. Sends inputs again that it may not
    * have. If it is another server, what the old one sent about later ticks no longer counts.
    */
-  resume(tick: number, tickZeroMs: number, owner: OwnerChange, nowMs: number): void {
+  resume(tick: number, tickZeroMs: number, owner: OwnerChange, nowMs: number, inputWaitMs = 0): void {
     const { timeline, snapshots, counts } = this
+    this.#useInputWait(inputWaitMs)
     if (this.idle.isOn) this.runTicks(nowMs)
     // An idle room skips the time of a failover, instead of postponing its ticks.
     if (this.idle.tick >= 0 && owner !== 'same') this.pressClock.addStall((tick - snapshots.newestTick) * this.#tickMs)
@@ -189,7 +188,7 @@ export class RoomClient {
     const oldest = this.#oldestUsefulTick(nowMs)
     this.#sender.sent.expiredTick = this.pressClock.expiredTick(oldest)
     // The same server may still wait for older inputs. It refuses their presses itself.
-    const awaited = Math.floor(timeline.tickAt(nowMs)) - (owner === 'same' ? this.#sender.late.waitTicks : 0)
+    const awaited = Math.floor(timeline.tickAt(nowMs)) - (owner === 'same' ? this.#late.waitTicks : 0)
     this.#sender.linkReplaced(nowMs, Math.min(oldest, awaited), ...takeoverTicks)
   }
 
@@ -319,11 +318,9 @@ export class RoomClient {
     lead.boundTo(Math.max(aheadMs / 2, aheadMs - clock.delayMs / 2 - 2000 / this.#game.snapshotRate))
     playback.onSnapshot(tick, latenessMs, nowMs)
     events?.onServer(snapshots.events, tick, events.committedTick)
-    const isGuess = this.#sender.late.isGuess(tick, Math.max(newestInputTick, this.idle.inputTick))
-    // Otherwise each snapshot would pull the player back. Inputs are still sent, so that play resumes with the first to arrive.
-    prediction.ignoresInputs = this.#sender.late.isCutOff
-    if (isGuess) prediction.onGuess(tick)
-    else if (this.inSync(nowMs)) prediction.onSnapshot(tick, snapshots.newest)
+    this.#late.onSnapshot(tick, Math.max(newestInputTick, this.idle.inputTick), prediction.inputs)
+    const isGuess = this.#late.isGuess(tick)
+    if (isGuess || this.inSync(nowMs)) prediction.onSnapshot(tick, snapshots.newest)
     events?.withdraw(tick, isGuess || prediction.isLate)
     this.runTicks(nowMs)
     this.#acknowledge(nowMs)
@@ -358,7 +355,7 @@ export class RoomClient {
     if (this.timeline.isAhead(nowMs)) this.accumulator.stalled = true
     if (prediction.blocked) this.#sender.flush(nowMs)
     if (prediction.blocked && prediction.inputTick < due) this.#markStalled(nowMs)
-    else if (prediction.ignoresInputs) this.#stall.waits(nowMs)
+    else if (this.#late.isCutOff) this.#stall.waits(nowMs)
     else if (!isFirst && !this.timeline.isAhead(nowMs) && this.#stall.resume(nowMs, jumps ? behind - 1 : 0))
       this.counts.resyncs++
     const ahead = prediction.inputTick + 1 - this.#inputTickAt(nowMs)
@@ -461,9 +458,7 @@ export class RoomClient {
     if (!isFirst) {
       this.counts.stalls++
       this.lead.jump()
-      const { late, changes } = this.#sender
-      // The server repeats the last input for a short time, also when it runs the skipped ticks late.
-      if (late.waitTicks > 0) prediction.releaseTick = changes.sentTick + Math.floor(REPEAT_MS / this.#tickMs) + 1
+      this.#late.skipped(this.#sender.changes.sentTick)
     }
     const limit = this.snapshots.newestTick + prediction.maxAheadTicks + prediction.inputDelayTicks
     prediction.skipTo(Math.max(prediction.inputTick, Math.min(due, limit) - 1))
@@ -502,14 +497,11 @@ export class RoomClient {
     const tooLate = Math.min(this.#oldestUsefulTick(nowMs) - 1, prediction.inputTick)
     if (newestTick <= this.idle.inputTick || newestTick >= tooLate) return
     if (newestTick > this.pressClock.expiredTick(tooLate)) return
-    if (tooLate < prediction.releaseTick) return
+    if (tooLate < this.#late.releaseTick) return
     // If this input still runs in its own tick, it must hold what the client has predicted for the skipped ticks.
     const predicted = (_: number, level: number) =>
       prediction.present[heldInputOffset(this.#game, level) + prediction.seat] ?? 0
-    prediction.fillIn(
-      tooLate,
-      this.#sender.late.waitTicks > 0 ? this.accumulator.held.map(predicted) : this.accumulator.held,
-    )
+    prediction.fillIn(tooLate, this.#late.waitTicks > 0 ? this.accumulator.held.map(predicted) : this.accumulator.held)
     this.#sender.sendOne(tooLate, nowMs)
     this.#lateTick = tooLate
   }

@@ -41,6 +41,7 @@ import {
 } from '@tickmesh/shared/internal'
 import type { EventTracker } from '../events/event-tracker.ts'
 import type { InputAccumulator } from '../input/input-accumulator.ts'
+import { LateInputTracker } from '../input/late-input-tracker.ts'
 import type { CorrectionSmoothing } from '../interpolation/correction-smoothing.ts'
 import type { ViewStamp } from '../interpolation/interpolation-clock.ts'
 import type { ClientSyncTest } from './client-sync-test.ts'
@@ -74,6 +75,7 @@ export interface PredictionOptions {
   readonly events: EventTracker | undefined
   readonly smoothing: Pick<CorrectionSmoothing, 'onCorrection' | 'ownMoved'>
   readonly development: boolean
+  readonly late?: LateInputTracker
   /** The store to which the handles in the snapshots belong. */
   readonly blocks?: CollectionBlockStore | undefined
   /** How many ticks may be resimulated. The client also predicts at most this far ahead of the newest snapshot. */
@@ -107,12 +109,6 @@ export class RollbackPrediction {
   inputTick = -1
   /** From this tick on, every tick has an input. Earlier ticks may have been skipped. */
   firstInputTick = 0
-  /** If the server runs late inputs: the skipped tick in which it releases the player's efforts; -1: none. */
-  releaseTick = -1
-  /** If true, inputs are recorded, but not predicted, because none reaches the server. */
-  ignoresInputs = false
-  /** The newest tick in which a step of the player has had an effect, such as an event, without a press. */
-  effectTick = Number.NEGATIVE_INFINITY
   /** The client predicts at most this far ahead of the newest snapshot. Then it waits for the next one. */
   readonly maxAheadTicks: number
   readonly inputDelayTicks: number
@@ -152,8 +148,7 @@ export class RollbackPrediction {
   /** The tick of the newest snapshot that arrived, and of the newest one that was reconciled. */
   #snapshotTick = -1
   #reconciledTick = -1
-  /** The newest ticks whose snapshots only guess the player's entities, each at its own remainder. */
-  readonly #guessedTicks = new Int32Array(HISTORY_TICKS).fill(-1)
+  readonly #late: LateInputTracker
 
   constructor(game: CompiledGame, seat: number, received: SnapshotSource, options: PredictionOptions) {
     this.#game = game
@@ -181,10 +176,12 @@ export class RollbackPrediction {
     options.blocks?.pin(this.#sim.world.ints)
     this.#sim.inputs.onOrigin = options.onOrigin
     const { world, context, inputs } = this.#sim
+    const { late = new LateInputTracker(game) } = options
+    this.#late = late
     world.onEffect = () => {
       // The server does not wait with what steps have spawned.
       if (context.entityId < FIRST_KEYED_ID && !inputs.hasPress(seat))
-        this.effectTick = Math.max(this.effectTick, world.tick)
+        late.effectTick = Math.max(late.effectTick, world.tick)
     }
     this.#sim.seat = seat
     this.#tentativeSim.seat = seat
@@ -263,7 +260,7 @@ export class RollbackPrediction {
       this.#events?.onSimulated(this.#sim.events, this.tick)
       this.#syncTest?.run(this.tick, this.#reconciledTick, this.#simulate)
       const snapshot = this.tick > this.#reconciledTick ? this.#snapshots.find(this.tick) : undefined
-      if (snapshot !== undefined && !this.#isGuess(this.tick)) this.#reconcile(this.tick, snapshot)
+      if (snapshot !== undefined && !this.#late.isGuess(this.tick)) this.#reconcile(this.tick, snapshot)
     }
   }
 
@@ -351,7 +348,7 @@ export class RollbackPrediction {
 
   /** Returns the slot of the input that the server will use in `tick`, or -1. An input from `fillIn` arrives too late. */
   #onTimeInputSlot(tick: number): number {
-    return tick === this.#refusedTick || this.ignoresInputs ? -1 : this.inputs.find(tick)
+    return tick === this.#refusedTick || this.#late.isCutOff ? -1 : this.inputs.find(tick)
   }
 
   #stepWithInputs(sim: Simulation, tick: number): void {
@@ -362,9 +359,9 @@ export class RollbackPrediction {
     if (slot >= 0) {
       sim.setLevels(sim.seat, inputs.rows, inputs.rowOffset(slot))
       this.#loadViewStamp(sim, inputs.stampOffset(slot, TICK_STAMP))
-    } else if (tick === this.releaseTick) releaseEfforts(sim.world, sim.seat)
+    } else if (tick === this.#late.releaseTick) releaseEfforts(sim.world, sim.seat)
     this.#setOrigin(sim, inputs.origins[slot])
-    if (!this.ignoresInputs) this.#applyPresses(sim, tick)
+    if (!this.#late.isCutOff) this.#applyPresses(sim, tick)
     sim.step(tick)
     sim.settle()
   }
@@ -410,7 +407,7 @@ export class RollbackPrediction {
     if (snapshot) this.#reconcile(this.#reconciledTick, snapshot, true)
     const sim = this.#tentativeSim
     sim.world.load(this.#sim.world.ints)
-    if (this.ignoresInputs) this.#stepWithInputs(sim, this.tick + 1)
+    if (this.#late.isCutOff) this.#stepWithInputs(sim, this.tick + 1)
     else if (this.tick < this.inputTick) {
       this.#stepWithInputs(sim, this.tick + 1)
       this.preview?.add(this.inputs.rows, this.inputs.rowOffset(this.#onTimeInputSlot(this.tick + 1)))
@@ -429,20 +426,10 @@ export class RollbackPrediction {
     return this.#resimulateWithRemotes(sim, this.tick) ? this.tentative(accumulator, shown, partial) : sim.world.ints
   }
 
-  /** Call this in place of `onSnapshot` if the server will take back what the snapshot has of the player's entities. */
-  onGuess(tick: number): void {
-    this.#snapshotTick = this.#guessedTicks[tick % HISTORY_TICKS] = tick
-  }
-
-  #isGuess(tick: number): boolean {
-    return this.#guessedTicks[tick % HISTORY_TICKS] === tick
-  }
-
   /** Reconciles the prediction with a snapshot. Then the caller must confirm or withdraw events. */
   onSnapshot(tick: number, snapshot: Int32Array): void {
     this.#snapshotTick = tick
-    // After a failover, a tick may come a second time.
-    this.#guessedTicks[tick % HISTORY_TICKS] = -1
+    if (this.#late.isGuess(tick)) return
     if (this.inputs.newestTick < 0) this.#resumePressCounters(snapshot)
     if (tick > this.tick && tick <= this.inputTick && this.tick >= 0) return
     if (tick > this.inputTick) this.inputTick = tick

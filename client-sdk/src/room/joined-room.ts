@@ -102,6 +102,7 @@ export class JoinedRoom {
       seat: welcome.seat,
       epochMs: welcome.epochMs,
       maxRewindMs: welcome.maxRewindMs ?? DEFAULT_MAX_REWIND_MS,
+      maxInputWaitMs: welcome.maxInputWaitMs,
       onStall: (stall) => this.#stallListeners.call(stall),
       sample: () => (sample ? sampleInput(sample) : NOTHING),
       hasSample: sample !== undefined,

@@ -263,7 +263,6 @@ export class RoomProtocol implements SessionRoom {
     this.#protect()
     this.client.sender.changes.isAllowed = welcome.holdsInputs === true
     this.client.sender.takesOrigins = welcome.takesOrigins === true
-    this.client.useInputWait(welcome.maxInputWaitMs ?? 0)
     const { snapshots, display, prediction } = this.client
     snapshots.hasAllLifetimes = welcome.sendsLifetimes === true
     display.playback.expectsThinning = this.#seat !== 0 && welcome.takesSwitch !== true
@@ -292,7 +291,7 @@ export class RoomProtocol implements SessionRoom {
     if (owner === 'same') this.#clock.onSample(sentMs, welcome.serverNowMs, welcome.serverNowMs, nowMs)
     // This comes first, because the client then sends inputs again, and this server must be able to read them.
     this.#adaptTo(welcome)
-    client.resume(welcome.tick, welcome.epochMs, owner, nowMs)
+    client.resume(welcome.tick, welcome.epochMs, owner, nowMs, welcome.maxInputWaitMs)
     this.#exchange.burst()
     this.messages.resume(welcome.said)
     this.outbox.kept.resume(welcome.heard ?? 0, welcome.ahead)

@@ -19,7 +19,7 @@ import { closingState } from './lifecycle/closing-state.ts'
 import { RoomClosePolicy } from './lifecycle/room-close-policy.ts'
 import { Match, watchedTicksOf } from './match/match.ts'
 import { LobbyListingState, RandomGeneratorState } from './match/replicated-match-state.ts'
-import type { RoomOptions } from './match/room-options.ts'
+import { inputWaitMsOf, type RoomOptions } from './match/room-options.ts'
 import { RoomTickClock } from './match/room-tick-clock.ts'
 import { MessageInbox } from './messages/message-inbox.ts'
 import { RoomNotifier } from './output/room-notifier.ts'
@@ -74,7 +74,8 @@ export function assembleCore(
   const closePolicy = new RoomClosePolicy(options)
   const hooks = new HookRunner(rules, new RulesDiagnostics(game, options), options)
   const events = new CommandDispatcher(match, hooks)
-  const lateTicks = match.maxInputWaitMs > 0 ? new LateTickRunner(match, features, events) : undefined
+  const waitMs = inputWaitMsOf(game, options)
+  const lateTicks = waitMs > 0 ? new LateTickRunner(match, features, events, waitMs) : undefined
   const timers = states.add(new TickTimers(game.tickRate, hooks, time.handle, options))
   const { serverEffects } = options
   const effects = states.add(
@@ -103,7 +104,7 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
   if (interest?.setup.rule.visible !== undefined)
     match.lifetimes?.secretTypes.set(interest.setup.tables.map(({ always }) => (always ? 0 : 1)))
   const lifetimes = match.lifetimes && new PlayerLifetimes(match.lifetimes, history, interest)
-  const missed = core.states.add(new MissedEvents(match, players, interest !== undefined))
+  const missed = core.states.add(new MissedEvents(match, players, interest !== undefined, inputWaitMsOf(game, options)))
   const sources = { history, held: history.held, events: sim.events, world: sim.world, interest, lifetimes, missed }
   const replication = new Replication(game, codecs, sources, options, onPlainType)
   const changes = new AttributeBroadcast(match, players, (bytes, change) => {

@@ -18,13 +18,13 @@ import {
   NEUTRAL_HOLD_MS,
   REPEAT_MS,
   releaseEfforts,
-  runsLateInputs,
   type Simulation,
   STAMP_INTS,
   TICK_STAMP,
   usesOwnHeldInputs,
 } from '@tickmesh/shared/internal'
 import { batchEndOf } from '../../tick/tick-batch-end.ts'
+import { inputWaitMsOf } from '../match/room-options.ts'
 import { seatInput } from '../match/seat-presence.ts'
 import {
   type CheatSuspicionCounters,
@@ -34,6 +34,7 @@ import {
 } from './cheat-suspicion-counters.ts'
 import { dropInputsFrom } from './drop-future-inputs.ts'
 import type { ViewStampValidator, ViewTiming } from './view-stamp-validator.ts'
+import type { WaitedTicks } from './waited-ticks.ts'
 
 export interface InputBufferOptions {
   /** Presses that arrive more than this many ms late are refused. */
@@ -41,6 +42,8 @@ export interface InputBufferOptions {
   readonly maxInputWaitMs?: number
 }
 
+/** The lead leaves such jitter uncovered on purpose, so an input that still runs in its own tick is no sign of trouble. */
+const JITTER_MS = 50
 /** If one input has more presses of a button than this, they are refused, because no hand is that fast. */
 const MAX_PRESSES_AT_ONCE = 64
 /** After such a gap in the inputs, the client's clock may have jumped, so `usualMarginMs` is measured anew. */
@@ -88,12 +91,7 @@ export class InputBuffer {
   usedMask = 0
   /** Up to this tick, the client leaves out unchanged inputs. */
   unchangedUntilTick = -1
-  /** True if the server waits for this player's late inputs. */
-  isWaitedFor = false
-  /** An input from this tick on still runs in its own tick, however late it is; -1: none does. */
-  openTick = -1
-  /** The room's tick. It is later than the tick that is resolved if that runs late. */
-  presentTick = 0
+  private readonly waited: WaitedTicks
   private readonly game: CompiledGame
   private readonly suspicionCounters: CheatSuspicionCounters
   private readonly tickMs: number
@@ -102,9 +100,8 @@ export class InputBuffer {
   private readonly newPaceTicks: number
   private simulatedTick: number
   private viewedTick = -1
-  private usableTick = -1
   /** The player's held buttons and directions come from the input of this tick. -1: there was no input yet. */
-  heldInputTick = -1
+  private heldInputTick = -1
   /** The newest tick whose input came too late. The next tick without an input uses its buttons. */
   private lateHeldInputTick = -1
   /** True while held buttons and directions are neutral because inputs are missing. */
@@ -125,20 +122,22 @@ export class InputBuffer {
     computedTick: number,
     options: InputBufferOptions,
     suspicionCounters: CheatSuspicionCounters,
+    waited: WaitedTicks,
   ) {
+    this.waited = waited
     this.game = game
     this.suspicionCounters = suspicionCounters
     this.tickMs = 1000 / game.tickRate
     this.maxRewindTicks = Math.floor((options.maxRewindMs * game.tickRate) / 1000)
     this.repeatTicks = Math.floor(REPEAT_MS / this.tickMs)
     this.newPaceTicks = NEW_PACE_MS / this.tickMs
-    const waitMs = runsLateInputs(game) ? (options.maxInputWaitMs ?? 0) : 0
+    const waitMs = inputWaitMsOf(game, options)
     const lateTicks = Math.max(this.maxRewindTicks, waitMs && (waitMs + NEUTRAL_HOLD_MS) / this.tickMs)
     // Enough space for inputs that arrive up to one second early, or as late as they are of use.
     this.ring = new InputRing(game, 2 ** Math.ceil(Math.log2(game.tickRate + lateTicks + 16)))
     this.pendingPressTicks = new Int32Array(this.ring.capacity)
     this.counters = new Int32Array(game.presses.length)
-    this.simulatedTick = this.presentTick = computedTick
+    this.simulatedTick = computedTick
   }
 
   /** Drops inputs for future ticks: a reloaded page does not know them, and other clients send them again. */
@@ -175,14 +174,9 @@ export class InputBuffer {
     return Math.max(0, Math.min(simulatedTick - REPEATED_TICKS, late, hasLatePresses ? pressTick + 1 : simulatedTick))
   }
 
-  /** While late presses wait for their turn: the newest tick whose presses were applied. Otherwise -1. */
-  get appliedTick(): number {
-    return this.hasLatePresses ? this.pressTick : -1
-  }
-
   /** True if the ticks after `tick` would change nothing for this player, unless more inputs come. */
   isDrained(tick: number): boolean {
-    const isReleased = this.neutral && this.openTick < 0
+    const isReleased = this.neutral && this.waited.openTick < 0
     return this.ring.newestTick <= tick && !this.hasLatePresses && (isReleased || tick < this.idleEndTick)
   }
 
@@ -245,10 +239,13 @@ export class InputBuffer {
     // The ticks since then have run with an earlier input that seemed to hold.
     const wrongTicks = Math.min(32, this.simulatedTick - tick + 1)
     if (tick > this.heldInputTick) this.usedMask = wrongTicks === 32 ? 0 : (this.usedMask >>> wrongTicks) << wrongTicks
-    this.late.inputs++
-    const isOpen = this.openTick >= 0 && tick >= this.openTick
+    const { openTick } = this.waited
+    const isOpen = openTick >= 0 && tick >= openTick
     if (!isOpen && !isSameInput(this.ring, tick, Math.min(tick - 1, this.heldInputTick))) this.late.corrections++
-    this.sinceSnapshot.late++
+    if (!isOpen || wrongTicks * this.tickMs > JITTER_MS) {
+      this.late.inputs++
+      this.sinceSnapshot.late++
+    }
     if (tick > this.lateHeldInputTick) this.lateHeldInputTick = tick
     if (tick > this.pressTick) this.hasLatePresses = true
   }
@@ -268,10 +265,11 @@ export class InputBuffer {
     this.samples++
   }
 
-  /** The ticks from `tick` on will be resolved again. The other arguments are the values from before it. */
-  reopen(tick: number, heldInputTick: number, neutral: boolean): void {
+  /** The open ticks are resolved again, from `tick` on. */
+  private goBack(tick: number): void {
+    const heldInputTick = this.waited.savedHeldTick
     this.heldInputTick = heldInputTick
-    this.neutral = neutral
+    this.neutral = this.waited.wasNeutral
     if (this.lateHeldInputTick < tick) return
     const oldest = Math.max(heldInputTick, tick - this.ring.capacity)
     let lateTick = tick - 1
@@ -279,22 +277,17 @@ export class InputBuffer {
     this.lateHeldInputTick = lateTick > oldest ? lateTick : -1
   }
 
-  /**
-   * Returns the tick of the input by whose view this tick is judged: `tick`, or that of a late press. The presses and view
-   * stamps of inputs after `usableTick` stay for later.
-   */
-  resolve(
-    tick: number,
-    seat: number,
-    sim: Simulation,
-    stamps: ViewStampValidator,
-    timing: ViewTiming,
-    usableTick = tick,
-  ): number {
+  /** Returns the tick of the input by whose view this tick is judged: `tick`, or that of a late press. */
+  resolve(tick: number, seat: number, sim: Simulation, stamps: ViewStampValidator, timing: ViewTiming): number {
+    const { waited } = this
+    if (!waited.isOn) waited.presentTick = waited.usableTick = tick
+    else if (tick <= this.simulatedTick) this.goBack(tick)
+    if (tick === waited.openTick) {
+      waited.savedHeldTick = this.heldInputTick
+      waited.wasNeutral = this.neutral
+    }
     this.simulatedTick = this.viewedTick = tick
-    if (!this.isWaitedFor) this.presentTick = tick
-    this.usableTick = usableTick
-    const slot = tick <= usableTick ? this.ring.find(tick) : -1
+    const slot = tick <= waited.usableTick ? this.ring.find(tick) : -1
     let possible = true
     if (slot >= 0) {
       sim.setLevels(seat, this.ring.rows, this.ring.rowOffset(slot))
@@ -307,10 +300,11 @@ export class InputBuffer {
       else stamps.extrapolateTo(tick)
     }
     const isHeld = (tick <= this.unchangedUntilTick || tick <= this.idleEndTick) && !this.neutral
-    if (tick === this.presentTick) this.usedMask = (this.usedMask << 1) | (slot >= 0 || isHeld ? 1 : 0)
+    if (tick === this.waited.presentTick) this.usedMask = (this.usedMask << 1) | (slot >= 0 || isHeld ? 1 : 0)
     this.setStamp(seat, sim, stamps)
     if (this.counters.length > 0) this.resolvePresses(tick, slot, seat, sim, stamps, timing, possible)
     else this.hasLatePresses = false
+    waited.appliedTick = this.hasLatePresses ? this.pressTick : -1
     return this.viewedTick
   }
 
@@ -346,7 +340,7 @@ export class InputBuffer {
 
   private lastRepeatedTick(tick: number): number {
     const { ring, heldInputTick, repeatTicks } = this
-    const slot = this.isWaitedFor && tick < this.usableTick ? ring.find(heldInputTick) : -1
+    const slot = this.waited.isOn && tick < this.waited.usableTick ? ring.find(heldInputTick) : -1
     if (slot < 0) return Math.max(heldInputTick, this.unchangedUntilTick) + repeatTicks
     // A later input has arrived, so the client has left this tick out or skipped it. It has predicted the same.
     return heldInputTick + Math.max(repeatTicks, holdTicks(this.game, ring, slot))
@@ -410,7 +404,7 @@ export class InputBuffer {
   private refuseOld(count: number, seat: number, sim: Simulation): number {
     if (this.suspicionCounters.excusedTicks > 0) return 0
     let old = 0
-    while (old < count && this.presentTick - (this.pendingPressTicks[old] ?? 0) > this.maxRewindTicks) old++
+    while (old < count && this.waited.presentTick - (this.pendingPressTicks[old] ?? 0) > this.maxRewindTicks) old++
     if (old === 0) return 0
     const last = this.pendingPressTicks[old - 1] ?? 0
     const slot = this.ring.find(last)
@@ -424,7 +418,7 @@ export class InputBuffer {
   private collectPendingPresses(tick: number): number {
     const { ring, counters } = this
     const { levels } = ring
-    const lastTick = Math.min(tick, this.usableTick)
+    const lastTick = Math.min(tick, this.waited.usableTick)
     let count = 0
     let before = -1
     let newest = this.pressTick
@@ -546,7 +540,7 @@ export class InputBuffer {
     if (older >= 0) this.suspicionCounters.stamps++
     if (accepted) return true
     // The view of a tick that runs late may well be older than lag compensation reaches.
-    if (this.simulatedTick < this.presentTick && !ofPress && !this.hasNewPresses(slot)) return true
+    if (this.simulatedTick < this.waited.presentTick && !ofPress && !this.hasNewPresses(slot)) return true
     // A new connection is not measured well yet, so a wrong view stamp is not suspicious.
     const beyondMs = this.samples < FIRST_SAMPLES ? 0 : stamps.beyondMs
     this.suspicionCounters.note(STAMP_CLAMPED, 1, beyondMs)

@@ -9,6 +9,7 @@ import { OpenTicks } from '../late-inputs/open-ticks.ts'
 import { readSeatRow } from '../match/seat-presence.ts'
 import { type CheatSuspicionCounters, INPUT_WITHHELD } from './cheat-suspicion-counters.ts'
 import type { InputBuffer } from './input-buffer.ts'
+import type { WaitedTicks } from './waited-ticks.ts'
 
 const FREE_MS = 300
 /** The credit for one tick of waiting takes this many ticks to return: 3 s a minute. */
@@ -16,10 +17,16 @@ const TICK_PRICE = 20
 /** A snapshot may wait this many ticks for the room's standbys, and still says exactly which inputs it has. */
 const REPORTED_TICKS = 64
 
+interface WaitingPlayer {
+  readonly buffer: InputBuffer
+  readonly suspicion: CheatSuspicionCounters
+}
+
 export class InputWait {
   readonly open: OpenTicks
   private readonly buffer: InputBuffer
   private readonly suspicion: CheatSuspicionCounters
+  private readonly waited: WaitedTicks
   private readonly sim: Simulation
   private readonly maxTicks: number
   private readonly freeTicks: number
@@ -36,17 +43,16 @@ export class InputWait {
   private queuedTicks = 0
   /** What the seat held before the first open tick. */
   private readonly savedRow: Int32Array
-  private savedHeldTick = -1
-  private wasNeutral = true
   /** For the newest ticks: the newest input that the tick's snapshot has, or -1 if it has all that it needs. */
   private readonly reported = new Int32Array(REPORTED_TICKS).fill(-1)
 
-  constructor(seat: number, sim: Simulation, buffer: InputBuffer, suspicion: CheatSuspicionCounters, maxMs: number) {
+  constructor(seat: number, sim: Simulation, { buffer, suspicion }: WaitingPlayer, waited: WaitedTicks, maxMs: number) {
     const ticksOf = (ms: number) => Math.floor((ms * sim.game.tickRate) / 1000)
     this.open = new OpenTicks(seat)
     this.sim = sim
     this.buffer = buffer
     this.suspicion = suspicion
+    this.waited = waited
     this.maxTicks = ticksOf(maxMs)
     this.freeTicks = Math.min(this.maxTicks, Math.max(1, ticksOf(FREE_MS)))
     this.maxOpenTicks = this.maxTicks + ticksOf(NEUTRAL_HOLD_MS)
@@ -83,7 +89,7 @@ export class InputWait {
   begin(presentTick: number): number {
     const { open, buffer } = this
     const hasSkipped = presentTick !== this.presentTick + 1
-    this.presentTick = buffer.presentTick = presentTick
+    this.presentTick = this.waited.presentTick = presentTick
     this.payForWait()
     if (open.fromTick < 0) return presentTick
     const isTooLong = presentTick - open.fromTick > this.maxOpenTicks && !open.hasGuess
@@ -92,7 +98,7 @@ export class InputWait {
     if (isTooLong) open.fromTick = presentTick - this.maxOpenTicks
     if (this.knownTick < open.fromTick && !this.hasGivenUp) return presentTick
     // If ticks became final during the stall, an input of theirs may hold into the open ones.
-    let lateTick = Math.max(this.savedHeldTick + 1, open.fromTick - (this.maxOpenTicks - this.maxTicks))
+    let lateTick = Math.max(this.waited.savedHeldTick + 1, open.fromTick - (this.maxOpenTicks - this.maxTicks))
     while (lateTick < presentTick && buffer.ring.find(lateTick) < 0) lateTick++
     // The input has held, as the client said.
     if (lateTick === presentTick && !open.hasGuess) return this.close()
@@ -100,7 +106,6 @@ export class InputWait {
     const fromTick = Math.max(open.fromTick, open.changeTick < 0 ? lateTick : Math.min(lateTick, open.changeTick))
     if (!open.takeBack(this.sim.world)) return this.close()
     this.sim.setLevels(open.seat, this.savedRow, 0)
-    buffer.reopen(fromTick, this.savedHeldTick, this.wasNeutral)
     return fromTick
   }
 
@@ -130,22 +135,22 @@ export class InputWait {
     this.suspicion.note(INPUT_WITHHELD, 1, Math.ceil((lateTicks * 1000) / this.sim.game.tickRate))
   }
 
-  /** Call this before the buffer resolves a late or the present tick. Returns the newest input that the tick may use. */
-  prepare(tick: number): number {
-    const { open, buffer, sim } = this
+  /** Call this before the buffer resolves a late or the present tick. */
+  prepare(tick: number): void {
+    const { open, buffer, sim, waited } = this
     if (open.mustClose) this.close()
     if (this.isFinal(tick)) {
       if (open.fromTick >= 0) open.close()
-      return Math.max(tick, buffer.ring.newestTick)
+      waited.usableTick = Math.max(tick, buffer.ring.newestTick)
+      waited.openTick = -1
+      return
     }
     if (open.fromTick < 0) {
-      open.fromTick = tick
+      open.fromTick = waited.openTick = tick
       readSeatRow(sim.game, sim.world.ints, open.seat, this.savedRow)
-      this.savedHeldTick = buffer.heldInputTick
-      this.wasNeutral = buffer.neutral
     }
     // A press of an earlier tick would make this tick final, and with it the guesses before it. So it waits, too.
-    return open.hasGuess || tick <= this.knownTick ? -1 : this.knownTick
+    waited.usableTick = open.hasGuess || tick <= this.knownTick ? -1 : this.knownTick
   }
 
   private isFinal(tick: number): boolean {
@@ -158,7 +163,7 @@ export class InputWait {
 
   /** Call this afterwards. */
   classify(tick: number): void {
-    const { open, buffer } = this
+    const { open, buffer, waited } = this
     if (open.fromTick >= 0 && this.sim.inputs.hasPress(open.seat)) open.close()
     if (open.fromTick >= 0) {
       const isHeld = tick > this.knownTick && tick <= Math.max(buffer.unchangedUntilTick, buffer.idleEndTick)
@@ -166,11 +171,11 @@ export class InputWait {
       if (open.hasGuess) open.noteChange(tick)
       open.kind = open.hasGuess ? 'guessed' : 'held'
     }
-    buffer.openTick = open.fromTick
+    waited.openTick = open.fromTick
     if (tick < this.presentTick) return
     // Presses of ticks that are final apply one by one, as after a takeover. The client is corrected once, after the last.
-    this.queuedTicks = buffer.appliedTick < 0 ? 0 : this.queuedTicks + 1
-    const appliedTick = this.queuedTicks > this.freeTicks ? -1 : buffer.appliedTick
+    this.queuedTicks = waited.appliedTick < 0 ? 0 : this.queuedTicks + 1
+    const appliedTick = this.queuedTicks > this.freeTicks ? -1 : waited.appliedTick
     const reported = open.fromTick < 0 ? appliedTick : Math.min(this.knownTick, open.fromTick - 1)
     this.reported[tick % REPORTED_TICKS] = reported
   }

@@ -21,6 +21,7 @@ import type { DirectBotInput } from './direct-bot-input.ts'
 import { InputBuffer, type InputBufferOptions } from './input-buffer.ts'
 import { InputWait } from './input-wait.ts'
 import { MAX_TRUSTED_JITTER_MS, ViewStampValidator, type ViewTiming } from './view-stamp-validator.ts'
+import { WaitedTicks } from './waited-ticks.ts'
 
 export interface PlayerInputOptions extends InputBufferOptions {
   /** The newest tick that has run. */
@@ -57,6 +58,7 @@ export class PlayerInput {
   /** Set while the server waits for this player's late inputs. */
   wait: InputWait | undefined = undefined
   private readonly snapshots: SnapshotAckTracker
+  private readonly waited = new WaitedTicks()
   /** The newest tick in the client's last input message; -1: none. */
   private receivedTick = -1
   /** When the message that `receivedTick` belongs to has arrived. */
@@ -71,7 +73,7 @@ export class PlayerInput {
     this.neverRepeats = game.tickRate > MAX_REPEATING_RATE
     this.receivedAtMs = nowMs
     this.suspicion = new CheatSuspicionCounters(game.tickRate, game.presses.length)
-    this.buffer = new InputBuffer(game, options.tick, options, this.suspicion)
+    this.buffer = new InputBuffer(game, options.tick, options, this.suspicion, this.waited)
     this.idle = new AfkTimer(game)
     this.stamps = new ViewStampValidator(snapshots.sent, options.window, 1000 / game.tickRate, 1000 / game.snapshotRate)
   }
@@ -96,12 +98,12 @@ export class PlayerInput {
 
   /** Call this before each tick of a game that runs late inputs. With 0, the server does not wait for this player. */
   waitFor(maxMs: number, seat: number, sim: Simulation): InputWait | undefined {
-    const { buffer } = this
-    buffer.isWaitedFor = maxMs > 0
-    if (maxMs > 0) this.wait ??= new InputWait(seat, sim, buffer, this.suspicion, maxMs)
+    const { waited } = this
+    waited.isOn = maxMs > 0
+    if (maxMs > 0) this.wait ??= new InputWait(seat, sim, this, waited, maxMs)
     else {
       this.wait = undefined
-      buffer.openTick = -1
+      waited.openTick = -1
     }
     return this.wait
   }
@@ -192,7 +194,8 @@ export class PlayerInput {
   /** Like `resolve`, but also for a tick that runs late. */
   resolveTick(tick: number, seat: number, sim: Simulation): number {
     const { wait } = this
-    const inputTick = this.buffer.resolve(tick, seat, sim, this.stamps, this.timing, wait?.prepare(tick))
+    wait?.prepare(tick)
+    const inputTick = this.buffer.resolve(tick, seat, sim, this.stamps, this.timing)
     wait?.classify(tick)
     return inputTick
   }

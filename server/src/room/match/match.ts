@@ -8,7 +8,6 @@ import {
   HistoryLifetimes,
   LazyLagCompensation,
   PackedEventLog,
-  runsLateInputs,
   Simulation,
   SyncTest,
   WorldHistory,
@@ -71,8 +70,6 @@ export class Match {
   occasion: Occasion | undefined = undefined
   /** True once the match has ended here, or runs on another shard. */
   isOver = false
-  /** How long the server waits for a late input, to run it in its own tick. 0: it is guessed for good. */
-  readonly maxInputWaitMs: number
   private readonly maxRewindTicks: number
   private readonly keptTicks: number
   /** Made when a step first calls `ctx.seenBy`. */
@@ -103,7 +100,6 @@ export class Match {
     if (game.presses.length > 0 && game.defaults.pressRolls === 'pressTickOnceRead')
       this.sim.context.drawn = new RngHistory(this.sim, this.keptTicks)
     this.sim.world.mixesKeys = development
-    this.maxInputWaitMs = runsLateInputs(game) ? options.maxInputWaitMs : 0
     this.sim.world.blocks?.keepFor(this.history.capacity)
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
     this.origins = new ShotOriginValidator(this)

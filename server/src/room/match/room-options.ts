@@ -1,5 +1,5 @@
 import type { CloseReason } from '@tickmesh/shared'
-import type { EpochTriple } from '@tickmesh/shared/internal'
+import { type CompiledGame, type EpochTriple, runsLateInputs } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
 import type { SnapshotExtras } from '../../tick/snapshot-extras.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
@@ -70,4 +70,9 @@ export interface RoomOptions {
   readonly onEffectsDone?: ((room: string) => void) | undefined
   /** Called when the room has to end and its standbys have the last tick, or a second has passed. */
   readonly onEnd: (reason: CloseReason) => void
+}
+
+/** How long a room of this game waits for a late input. 0: it guesses the input for good. */
+export function inputWaitMsOf(game: CompiledGame, options: { readonly maxInputWaitMs?: number }): number {
+  return runsLateInputs(game) ? (options.maxInputWaitMs ?? 0) : 0
 }

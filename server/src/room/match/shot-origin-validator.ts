@@ -36,7 +36,6 @@ const CLAIM = MAX_TICKS
 /** Line n has the fields of the checked entity, n ticks before the end of its input's tick. All rooms share this memory. */
 const values = new Float64Array((MAX_TICKS + 1) * FIELDS)
 const isClaimed = new Uint8Array(FIELDS)
-let lateInts = new Int32Array(0)
 
 const valueAt = (line: number, field: number): number => values[line * FIELDS + field] ?? 0
 
@@ -72,8 +71,8 @@ interface CheckedMatch {
 }
 
 export class ShotOriginValidator {
-  /** Writes an entity as it was after a tick that ran late to row 0 of `out`. Returns false for any other tick. */
-  latePath: ((entity: View, tick: number, out: Int32Array) => boolean) | undefined = undefined
+  /** Returns a world whose row 0 has the entity as it was after a tick that ran late. Undefined for any other tick. */
+  latePath: ((entity: View, tick: number) => Int32Array | undefined) | undefined = undefined
   private readonly match: CheckedMatch
   private readonly groups: readonly (readonly number[])[][]
   /** How many ticks before its input's tick an honest screen can have its newest predicted tick. */
@@ -162,18 +161,13 @@ export class ShotOriginValidator {
   private loadWay(type: CompiledEntity, entity: View, key: number): number {
     const inputTick = this.claimTicks[entity.owner] ?? 0
     let line = 0
-    if (this.latePath !== undefined && lateInts.length < entity.ints.length)
-      lateInts = new Int32Array(entity.ints.length)
     for (; line < this.pathTicks; line++) {
       const isNow = inputTick - line === entity.world.tick
-      const ranLate = !isNow && this.latePath?.(entity, inputTick - line, lateInts) === true
-      const ints = isNow ? entity.ints : ranLate ? lateInts : this.match.history.find(inputTick - line)
+      const late = isNow ? undefined : this.latePath?.(entity, inputTick - line)
+      const ints = isNow ? entity.ints : (late ?? this.match.history.find(inputTick - line))
       if (ints === undefined) break
-      const row = isNow
-        ? entity.row
-        : ranLate
-          ? 0
-          : findRow(type, ints, ints[HEADER_COUNTS + type.index] ?? 0, entity.id)
+      const count = late === undefined ? (ints[HEADER_COUNTS + type.index] ?? 0) : 1
+      const row = isNow ? entity.row : findRow(type, ints, count, entity.id)
       if (row < 0 || originKey(type, ints, row) !== key) break
       load(type, ints, row, line)
     }

@@ -7,7 +7,7 @@ import type { WelcomeMessage } from '@tickmesh/shared/internal'
 import { packToClient } from '../connection/player-connection.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { Match } from '../match/match.ts'
-import type { RoomOptions } from '../match/room-options.ts'
+import { inputWaitMsOf, type RoomOptions } from '../match/room-options.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { AttributeBroadcast } from '../players/attribute-broadcast.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -77,6 +77,7 @@ export class RoomNotifier {
     const roster = this.changes.roster(tick, player)
     const keeps = back?.keepsToken === true
     if (keeps) who.pass?.keepSecret()
+    const maxInputWaitMs = inputWaitMsOf(match.game, this.options)
     const { maySwitch = false } = connection.client
     const mayReturn = graceMs > 0 || restartMs !== undefined
     const resume = (mayReturn || maySwitch) && !keeps ? (who.pass?.nextSecret() ?? '') : ''
@@ -92,7 +93,7 @@ export class RoomNotifier {
       resume,
       ...(connection.client.holdsInputs && connection.link.ordered && { holdsInputs: true }),
       takesOrigins: true,
-      ...(connection.client.resendsInputs && match.maxInputWaitMs > 0 && { maxInputWaitMs: match.maxInputWaitMs }),
+      ...(connection.client.resendsInputs && maxInputWaitMs > 0 && { maxInputWaitMs }),
       ...(connection.client.takesLifetimes && match.lifetimes && { sendsLifetimes: true }),
       ...(maySwitch && { takesSwitch: true }),
       ...(maySwitch && connection.client.lacksWebRtc && { lacksWebRtc: true }),

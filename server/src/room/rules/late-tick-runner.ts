@@ -2,7 +2,7 @@
  * Runs late inputs in their own ticks, before the steps of the present tick. Only their seat's entities go back, never the
  * world. The commands of each late tick are carried out before the next one, and its events belong to the present tick.
  */
-import { EVENT_INDEX, EVENT_KEY, isKeyOfTick } from '@tickmesh/shared/internal'
+import { EVENT_INDEX, EVENT_KEY, isKeyOfTick, type View } from '@tickmesh/shared/internal'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import { copyLateEntity, type LateEntityCopy, loadLateEntity } from '../late-inputs/late-entity-copy.ts'
 import { OpenTickGate } from '../late-inputs/open-tick-gate.ts'
@@ -20,11 +20,15 @@ export interface LateFailure {
   readonly entities: readonly LateEntityCopy[]
 }
 
+/** All rooms share this memory. */
+const scratch = { ints: new Int32Array(0) }
+
 export class LateTickRunner {
   private readonly gate: OpenTickGate
   private readonly match: Match
   private readonly features: FeatureRegistry
   private readonly commands: CommandDispatcher
+  private readonly maxWaitMs: number
   /** The number of entities of each type before the late tick. */
   private readonly counts: Int32Array
   /** The seat that catches up, the first of its late ticks, and the one that runs. */
@@ -33,14 +37,22 @@ export class LateTickRunner {
   private tick = 0
   private readonly stepRunning = (): void => this.stepEntities(this.running as OpenTicks)
 
-  constructor(match: Match, features: FeatureRegistry, commands: CommandDispatcher) {
+  constructor(match: Match, features: FeatureRegistry, commands: CommandDispatcher, maxWaitMs: number) {
+    this.maxWaitMs = maxWaitMs
     this.match = match
     this.features = features
     this.commands = commands
     this.gate = new OpenTickGate(match.sim)
     this.counts = new Int32Array(match.game.entities.length)
-    match.origins.latePath = (entity, tick, out) =>
-      this.gate.seats[entity.owner]?.find(entity)?.readPath(tick, out) === true
+    match.origins.latePath = (entity, tick) => this.pathOf(entity, tick)
+  }
+
+  private pathOf(view: View, tick: number): Int32Array | undefined {
+    const entity = this.gate.seats[view.owner]?.find(view)
+    if (entity === undefined) return undefined
+    const { worldInts } = this.match.game
+    if (scratch.ints.length < worldInts) scratch.ints = new Int32Array(worldInts)
+    return entity.readPath(tick, scratch.ints) ? scratch.ints : undefined
   }
 
   /** Call this when the world has settled, before the inputs of the present tick are resolved. */
@@ -53,7 +65,7 @@ export class LateTickRunner {
     for (let i = 0; i < players.length; i++) {
       const { seat, seated, input, connection } = players[i] as ServerPlayer
       const isWaitedFor = seated && input.direct === undefined && connection.client.resendsInputs === true
-      const open = input.waitFor(isWaitedFor ? match.maxInputWaitMs : 0, seat, sim)?.open
+      const open = input.waitFor(isWaitedFor ? this.maxWaitMs : 0, seat, sim)?.open
       if (open !== undefined) open.shownPresses = undefined
       gate.seats[seat] = open
     }

@@ -53,12 +53,14 @@ export class MissedEvents extends ReplicatedTable<MissedRow> {
   readonly #match: Match
   readonly #players: readonly ServerPlayer[]
   readonly #isOn: boolean
+  readonly #lateTicks: number
   readonly #listsOthers: boolean
   #newestEventTick = -1
 
   /** With interest management, a list has only the player's own events, because others may be hidden from it. */
-  constructor(match: Match, players: readonly ServerPlayer[], hasInterest: boolean) {
+  constructor(match: Match, players: readonly ServerPlayer[], hasInterest: boolean, maxInputWaitMs: number) {
     super(MISSED_EVENTS)
+    this.#lateTicks = Math.ceil(((maxInputWaitMs + LATE_MS) * match.game.tickRate) / 1000)
     const { defaults, events, predict } = match.game
     this.#match = match
     this.#players = players
@@ -113,8 +115,8 @@ export class MissedEvents extends ReplicatedTable<MissedRow> {
 
   /** Returns the events up to `tick` that the player has not acknowledged. A list that is full keeps its oldest events. */
   #collect(player: ServerPlayer, tick: number): MissedRow {
-    const { game, sim, maxInputWaitMs } = this.#match
-    const lateTicks = Math.ceil(((maxInputWaitMs + LATE_MS) * game.tickRate) / 1000)
+    const { game, sim } = this.#match
+    const lateTicks = this.#lateTicks
     const { events: log } = sim
     const { seat } = player
     const ackTick = ackTickOf(player)
