@@ -35,7 +35,7 @@ function gameWith({ hero = nothing, pet = nothing, trap = nothing, world = nothi
   })
 }
 
-async function play(steps, script, { rules, ...options } = {}) {
+async function play(steps, script, { rules, server } = {}) {
   const did = []
   const all = {
     rests: false,
@@ -47,7 +47,10 @@ async function play(steps, script, { rules, ...options } = {}) {
     commands: { did: (_room, { kind }) => void did.push(kind) },
     ...rules,
   }
-  const match = await scriptedMatch(gameWith(steps), all, script, { client: { displayHz: 0 }, ...options })
+  const match = await scriptedMatch(gameWith(steps), all, script, {
+    client: { displayHz: 0 },
+    server: { development: false, ...server },
+  })
   const [trap, hero, pet, diary] = ['trap', 'hero', 'pet', 'diary'].map((type) => match.world[type].at(0))
   return { ...match, did, trap, hero, pet, diary }
 }

@@ -237,6 +237,37 @@ it('shots in late ticks start and hit where they were drawn, and the console rec
   expect(Reflect.get(pastOf(match.core.backup), 'shots').shots).toHaveLength(3)
 })
 
+it("a player's own grenades are seen where it has predicted them, in late ticks and after them", async () => {
+  const seen = { server: new Map(), client: new Map() }
+  const game = defineGame({
+    id: 'grenades',
+    edition: 5,
+    input: { toss: press() },
+    entities: {
+      hero: {
+        fields: {},
+        step(hero, { toss }, ctx) {
+          if (toss) ctx.spawn('grenade')
+          if (ctx.tick < START) return
+          const places = [...ctx.seenBy(hero).world.grenade].map(({ x }) => x)
+          seen[ctx.predicting ? 'client' : 'server'].set(ctx.tick, toss ? [] : places.sort())
+        },
+      },
+      grenade: {
+        fields: { x: place, y: place },
+        hitbox: circle(1),
+        step: (grenade, _input, ctx) => void (++grenade.x === 10 && ctx.despawn(grenade)),
+      },
+    },
+  })
+  const inputs = (tick) => ({ toss: [0, 5, 16].includes(tick) })
+  const match = await play({ game, rules: { onCreate() {}, commands: {} }, inputs })
+  await match.stall(-4, 19)
+  await match.until(40)
+  expect(seen.server.get(START + 8)).toEqual([2, 7])
+  expect([...seen.client]).toEqual(expect.arrayContaining([...seen.server]))
+})
+
 describe('an idle room', () => {
   it('runs a late input after its idle period, and goes idle again', async () => {
     const input = { run: 0 }

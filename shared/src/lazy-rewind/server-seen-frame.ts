@@ -14,7 +14,7 @@ export class ServerSeenFrame extends SeenFrame {
   readonly #isOwned: Int8Array
 
   constructor(sim: Simulation, history: SnapshotSource) {
-    super(sim.world, sim.inputs, history)
+    super(sim.world, sim.inputs, history, sim.gate?.predictedTicks)
     this.#sim = sim
     this.#isOwned = new Int8Array(sim.game.entities.length).fill(UNKNOWN)
   }

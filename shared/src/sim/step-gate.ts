@@ -1,10 +1,13 @@
 import type { CompiledEntity } from '../game/compiled-game.ts'
 import type { View } from '../world/entity-view.ts'
+import type { SnapshotSource } from './lag-compensation/rewound-world.ts'
 
 /** Lets a server decide how an entity steps while its owner's input is missing (server/src/room/late-inputs). */
 export interface StepGate {
   /** How many events late ticks have already added to the running tick. */
   readonly lateEvents: number
+  /** The history, with the results of late ticks in place of their guesses. */
+  readonly predictedTicks: SnapshotSource
   /** Called before and after the entities of a tick step. */
   begin(): void
   end(): void

@@ -168,7 +168,7 @@ export class InputWait {
     if (open.fromTick >= 0) {
       const isHeld = tick > this.knownTick && tick <= Math.max(buffer.unchangedUntilTick, buffer.idleEndTick)
       open.hasGuess ||= !isHeld
-      if (open.hasGuess) open.noteChange(tick)
+      if (open.hasGuess && open.changeTick < 0) open.changeTick = tick
       open.kind = open.hasGuess ? 'guessed' : 'held'
     }
     waited.openTick = open.fromTick

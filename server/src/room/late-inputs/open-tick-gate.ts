@@ -21,6 +21,7 @@ import {
 } from '@tickmesh/shared/internal'
 import { InputReaders } from './input-readers.ts'
 import type { OpenTicks } from './open-ticks.ts'
+import type { PredictedTicks } from './predicted-ticks.ts'
 import type { SavedEntity } from './saved-entity.ts'
 
 /** Ends a guessed step before its first effect. */
@@ -29,6 +30,7 @@ const GUESS_ENDED = new Error('Tickmesh ends this step, because its input has no
 export class OpenTickGate implements StepGate {
   /** By seat. Undefined for a seat whose inputs the server does not wait for. */
   readonly seats: (OpenTicks | undefined)[]
+  readonly predictedTicks: PredictedTicks
   lateEvents = 0
   /** True if a step has had an effect since this was last cleared. */
   hadEffect = false
@@ -48,8 +50,9 @@ export class OpenTickGate implements StepGate {
   private readonly written: SavedEntity[] = []
   private begunTick = -1
 
-  constructor(sim: Simulation) {
+  constructor(sim: Simulation, predictedTicks: PredictedTicks) {
     this.sim = sim
+    this.predictedTicks = predictedTicks
     this.seats = Array.from({ length: sim.game.seatRows })
     this.readers = new InputReaders(sim)
     sim.gate = sim.context.gate = this

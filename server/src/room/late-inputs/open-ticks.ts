@@ -69,12 +69,8 @@ export class OpenTicks {
 
   /** Call this afterwards. */
   noteStep(entity: SavedEntity, tick: number): void {
-    if (entity.noteStep()) this.noteChange(tick)
+    if (entity.noteStep() && this.changeTick < 0) this.changeTick = tick
     if (!entity.belongsTo(this.seat)) this.mustClose = true
-  }
-
-  noteChange(tick: number): void {
-    if (this.changeTick < 0) this.changeTick = tick
   }
 
   /**
@@ -138,16 +134,15 @@ export class OpenTicks {
       if (entity.isSaved) entities[this.count++] = entity
     }
   }
+}
 
-  /** Puts the entities in the order in which a tick steps them. They are nearly always in it already. */
-  sort(): void {
-    const { entities } = this
-    for (let i = 1; i < this.count; i++) {
-      const entity = entities[i] as SavedEntity
-      let to = i
-      for (; to > 0 && stepsAfter(entities[to - 1] as SavedEntity, entity); to--) entities[to] = entities[to - 1]
-      entities[to] = entity
-    }
+/** Puts the entities in the order in which a tick steps them. They are nearly always in it already. */
+export function sortForSteps({ entities, count }: OpenTicks): void {
+  for (let i = 1; i < count; i++) {
+    const entity = entities[i] as SavedEntity
+    let to = i
+    for (; to > 0 && stepsAfter(entities[to - 1] as SavedEntity, entity); to--) entities[to] = entities[to - 1]
+    entities[to] = entity
   }
 }
 

@@ -19,6 +19,8 @@ export class SavedEntity {
   isSaved = false
   /** True if a step of the running tick has already merged what other code has written. */
   isMerged = false
+  /** The room's tick in which it last ran late ticks; -1: that was long ago. */
+  caughtUpTick = -1
   /** The entity's columns before its first open tick, then as its own steps last left them. */
   private readonly saved: Int32Array
   private readonly last: Int32Array

@@ -6,7 +6,8 @@ import { EVENT_INDEX, EVENT_KEY, isKeyOfTick, type View } from '@tickmesh/shared
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import { copyLateEntity, type LateEntityCopy, loadLateEntity } from '../late-inputs/late-entity-copy.ts'
 import { OpenTickGate } from '../late-inputs/open-tick-gate.ts'
-import { OpenTicks } from '../late-inputs/open-ticks.ts'
+import { OpenTicks, sortForSteps } from '../late-inputs/open-ticks.ts'
+import { PredictedTicks } from '../late-inputs/predicted-ticks.ts'
 import type { SavedEntity } from '../late-inputs/saved-entity.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -42,7 +43,7 @@ export class LateTickRunner {
     this.match = match
     this.features = features
     this.commands = commands
-    this.gate = new OpenTickGate(match.sim)
+    this.gate = new OpenTickGate(match.sim, new PredictedTicks(match.sim, match.history, match.origins.pathTicks))
     this.counts = new Int32Array(match.game.entities.length)
     match.origins.latePath = (entity, tick) => this.pathOf(entity, tick)
   }
@@ -61,6 +62,7 @@ export class LateTickRunner {
     const { sim, tick } = match
     gate.presentTick = tick
     gate.lateEvents = 0
+    gate.predictedTicks.dropOld(tick)
     gate.seats.fill(undefined)
     for (let i = 0; i < players.length; i++) {
       const { seat, seated, input, connection } = players[i] as ServerPlayer
@@ -166,13 +168,13 @@ export class LateTickRunner {
       this.listSpawned(open, tick + 1)
       sim.settle()
     }
-    for (let i = 0; i < open.count; i++) open.entities[i]?.extendPath(tick, match.origins.pathTicks)
+    gate.predictedTicks.add(open, tick, match.tick)
     this.running = undefined
   }
 
   private stepEntities(open: OpenTicks): void {
     const { world } = this.match.sim
-    open.sort()
+    sortForSteps(open)
     for (let i = 0, { count } = open; i < count; i++) {
       const entity = open.entities[i] as SavedEntity
       if (entity.fromTick <= world.tick && entity.belongsTo(open.seat) && !entity.view.asleep)
