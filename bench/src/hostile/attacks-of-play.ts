@@ -1,5 +1,5 @@
 /**
- * Attacks by players that join properly and then misbehave: they replay or reorder inputs, make false claims and flood
+ * Attacks by players that join properly and then misbehave: they replay, reorder or withhold inputs, make false claims and flood
  * the server. Also attempts to join with wrong data.
  */
 import { packControl } from '@tickmesh/shared/internal'
@@ -8,6 +8,8 @@ import { helloBytes } from './attack-player.ts'
 
 const TICK_MS = 1000 / 60
 const RECORDED_STEPS = 120
+/** The lag switch is on for the last `on` steps of each `cycle`. */
+const SWITCH_STEPS = { on: 90, cycle: 120 }
 
 export const replayed: Attack = {
   name: 'replayed',
@@ -85,6 +87,27 @@ export const lying: Attack = {
         { ackTick: tick + 600 },
       ]
       socket.frame(player.input(next, random.next() < 0.5 ? lies[turn % lies.length] : {}))
+    }
+  },
+}
+
+/** The server must run each burst of late inputs within one tick, until the player's credit is spent. */
+export const lagSwitch: Attack = {
+  name: 'lagSwitch',
+  what: 'players that move and shoot, but hold their inputs back for 1.5 s at a time, and then send them at once',
+  upgrade: true,
+  connections: 3,
+  everyMs: TICK_MS,
+  lifeMs: 10_000,
+  begin({ socket, player, room }) {
+    socket.frame(helloBytes({ room, resendsInputs: true }))
+    const withheld: Uint8Array[] = []
+    return (n) => {
+      if (!player.welcomed) return
+      withheld.push(player.input(player.nextTick(), { presses: Number(n % 10 === 0) }))
+      // The switch starts off, because the server waits only for a player that has sent an input.
+      if (n % SWITCH_STEPS.cycle >= SWITCH_STEPS.cycle - SWITCH_STEPS.on) return
+      for (const bytes of withheld.splice(0)) socket.frame(bytes)
     }
   },
 }

@@ -1,7 +1,17 @@
 import type { Attack } from './attack.ts'
 import { deep, malformed, oversized, truncated, wrongMessages } from './attacks-of-bytes.ts'
 import { getFlood, httpGarbage, postFlood, rtcOffers, strangersPages } from './attacks-of-http.ts'
-import { busy, byteFlood, lying, messageFlood, reordered, replayed, roomFlood, wrongHello } from './attacks-of-play.ts'
+import {
+  busy,
+  byteFlood,
+  lagSwitch,
+  lying,
+  messageFlood,
+  reordered,
+  replayed,
+  roomFlood,
+  wrongHello,
+} from './attacks-of-play.ts'
 import { halfOpen, handshakeFlood, neverReading, noHello, slowHttp, slowMessage } from './attacks-of-time.ts'
 
 export const attacks: readonly Attack[] = [
@@ -9,6 +19,7 @@ export const attacks: readonly Attack[] = [
   ...[replayed, reordered, lying, messageFlood, byteFlood, busy, wrongHello, roomFlood],
   ...[slowHttp, slowMessage, noHello, halfOpen, neverReading, handshakeFlood],
   ...[httpGarbage, postFlood, getFlood, rtcOffers, strangersPages],
+  lagSwitch,
 ]
 
 export function attackNamed(name: string): Attack {
