@@ -18,6 +18,16 @@ test('a room of 16 players allocates next to nothing for its ticks and input mes
   expect(allocated.bytesAllocatedPerInput).toBeLessThan(16)
 })
 
+onNode20('held, guessed and late ticks allocate next to nothing', () => {
+  const script = new URL('../src/rollback/open-ticks-garbage-process.ts', import.meta.url)
+  const { bytesPerTick, frames, held, guessed } = measureScript<Record<string, number>>(script)
+  expect(frames).toBeGreaterThan(3_000)
+  expect(held).toBeGreaterThan(300)
+  expect(guessed).toBeGreaterThan(80)
+  // With these players, a tick takes 74 bytes in edition 4, too. A boxed number for each guess would add 19.
+  expect(bytesPerTick).toBeLessThanOrEqual(BYTES_GOAL + 24)
+})
+
 onNode20('entities that move and ask for their neighbours allocate nothing', () => {
   expect(measureScript<number>(new URL('../src/world/neighbours-garbage-process.ts', import.meta.url))).toBeLessThan(64)
 })

@@ -8,9 +8,10 @@ const SIZE = 4096
 const ACCELERATION = 900
 const DRAG = 3
 
-export function makeRollbackGame(entities: number): CompiledGame {
+export function makeRollbackGame(entities: number, edition: 2 | 5 = 2): CompiledGame {
   return defineGame({
     id: 'bench-rollback',
+    edition,
     tickRate: TICK_RATE,
     snapshotRate: 20,
     maxPlayers: PLAYERS,

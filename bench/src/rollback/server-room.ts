@@ -32,12 +32,18 @@ const LEAD_TICKS = 2
 export const STRETCH_TICKS = 3
 const VIEW_TICKS = 9
 const INPUT_BYTES = 64
+/** A player whose inputs hold changes them once in this many ticks. */
+const HELD_TICKS = 5
+/** A player that stalls sends nothing in the first `silent` stretches of each `cycle`. */
+const STALL = { silent: 4, cycle: 20 }
 
 interface BenchPlayers {
   /** The room's level, which the players have already. */
   readonly level?: PackedLevel | undefined
   /** Makes the links unordered, as with WebRTC. A player acknowledges a snapshot this late, in whole stretches. */
   readonly roundTripMs?: (player: number) => number
+  /** `holds`: the player leaves out unchanged inputs. `stalls`: once a second, its inputs are up to 200 ms late. */
+  readonly habit?: (player: number) => 'holds' | 'stalls'
 }
 
 class BenchLink implements Link {
@@ -89,7 +95,9 @@ export class ServerRoom {
    */
   private readonly views: Uint8Array[] = []
   private readonly tickMs: number
+  private readonly habit: BenchPlayers['habit']
   private timeMs = 0
+  private stretches = 0
 
   /** Each player gets `entitiesEach` entities of the first type, unless `rules` has another `onJoin`. */
   constructor(
@@ -99,8 +107,9 @@ export class ServerRoom {
     rooms = 1,
     rules: object = {},
     options: Partial<HostOptions> = {},
-    { level, roundTripMs }: BenchPlayers = {},
+    { level, roundTripMs, habit }: BenchPlayers = {},
   ) {
+    this.habit = habit
     this.game = game
     this.tickMs = 1000 / game.tickRate
     this.codec = new InputCodec(game)
@@ -144,6 +153,7 @@ export class ServerRoom {
       schema: game.schemaHash >>> 0,
       room,
       create: true,
+      ...(game.defaults.runsLateInputs && { resendsInputs: true }),
       ...(level && { level: [level.hash, level.bytes.length] }),
     }
     link.receiver?.onMessage('reliable', Uint8Array.of(CONTROL, ...encodeControl(hello)))
@@ -162,7 +172,14 @@ export class ServerRoom {
   sendInputs(): void {
     for (const { acks, ackTick } of this.links) acks.copyWithin(0, 1)[acks.length - 1] = ackTick
     for (let n = 0; n < STRETCH_TICKS; n++)
-      for (let player = 0; player < this.links.length; player++) this.sendInput(player)
+      for (let player = 0; player < this.links.length; player++) this.sendDue(player)
+    this.stretches++
+  }
+
+  private sendDue(player: number): void {
+    const phase = (this.stretches + player) % STALL.cycle
+    if (this.habit?.(player) !== 'stalls' || phase > STALL.silent) this.sendInput(player)
+    else if (phase === STALL.silent) for (let n = 0; n <= STALL.silent; n++) this.sendInput(player)
   }
 
   /** Advances all rooms by 3 ticks. */
@@ -183,16 +200,22 @@ export class ServerRoom {
     const tick = ring.newestTick >= 0 ? ring.newestTick + 1 : link.ackTick + LEAD_TICKS
     // Sends no input if the player is already too far ahead of the newest snapshot that it received.
     if (tick > link.ackTick + LEAD_TICKS + 2 * STRETCH_TICKS) return
+    head.holds = this.habit?.(player) === 'holds'
+    // A held tick is open only until the next input has arrived, so this player sends just in time.
+    if (head.holds && tick > link.ackTick + STRETCH_TICKS) return
     const slot = ring.slotFor(tick)
     if (slot < 0) return
     const row = ring.rowOffset(slot)
-    const beat = Math.floor((tick + player * 13) / 20)
+    const changedTick = head.holds ? tick - (tick % HELD_TICKS) : tick
+    const beat = Math.floor((changedTick + player * 13) / 20)
     ring.rows[row] = ((beat % 3) - 1) * 127
     ring.rows[row + 1] = (((beat * 7) % 3) - 1) * 127
-    ring.rows[row + 2] = ((tick * 3 + player * 50) & 1023) - 512
+    ring.rows[row + 2] = ((changedTick * 3 + player * 50) & 1023) - 512
     ring.rows[row + 3] = beat & 1
-    ring.rows[row + 4] = Math.floor((tick + player) / 200)
-    this.stamp(ring, slot, tick)
+    ring.rows[row + 4] = Math.floor((changedTick + player) / 200)
+    if (changedTick < tick) return
+    // With less lead, the same view is fewer ticks before the input.
+    this.stamp(ring, slot, head.holds ? tick + STRETCH_TICKS + 1 : tick)
     head.newestTick = tick
     head.ackTick = ackTick
     head.ackHoldMs = 1
