@@ -38,7 +38,7 @@ export { assert, messageOf } from './errors/error.ts'
 export { usageError } from './errors/usage-error.ts'
 export type { AnyField } from './fields/field.ts'
 export { isGroundedFlag } from './fields/grounded-flag.ts'
-export { angleShift, fromRaw, ROUNDING, toRaw, wrapRawAngle } from './fields/quantize.ts'
+export { angleShift, fromRaw, ROUNDING, toRaw } from './fields/quantize.ts'
 export type { Releases } from './fields/row-view.ts'
 export {
   LOCKED_GONE,
@@ -230,8 +230,23 @@ export {
   TOO_MANY,
 } from './requests/rpc-format.ts'
 export { DeterminismGuard, GUARDED_FUNCTIONS } from './sim/determinism-guard.ts'
+export {
+  BLEND_SPEED,
+  type Blend,
+  blendTicks,
+  extrapolationTicks,
+  isBlendKey,
+  MAX_BLENDS,
+  packBlend,
+  pastOlder,
+  STARVED_KEY,
+  SUB_TICK_KEY,
+  TAKEN_BACK_KEY,
+  unpackBlend,
+} from './sim/lag-compensation/blend-report.ts'
 export { type HitboxRewind, hitboxRewindOf } from './sim/lag-compensation/hitbox-rewind.ts'
 export { LagCompensation } from './sim/lag-compensation/lag-compensation.ts'
+export { PlaybackBlender, sameRow } from './sim/lag-compensation/playback-blender.ts'
 export {
   MAX_EXTRAPOLATED_TICKS,
   makePastWorld,
@@ -450,7 +465,15 @@ export { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from './world/event-lo
 export { advanceByMotion, moveEntity } from './world/extrapolation.ts'
 export { HistoryLifetimes } from './world/history-lifetimes.ts'
 export { heldInputOffset, type PlayerInputView, pressOffset, releaseEfforts } from './world/input-view.ts'
-export { FRACTION_ONE, interpolate, lerpRaw, lerpRow, mergeTable } from './world/interpolation.ts'
+export {
+  FRACTION_ONE,
+  interpolate,
+  lerpRaw,
+  lerpRow,
+  mergeTable,
+  shiftRaw,
+  wrapIfAngle,
+} from './world/interpolation.ts'
 export { type LifeEvent, type Lifetimes, lifetimeWindow, perTickLifetimes, unlistedEvent } from './world/lifetimes.ts'
 export { packedLevelOf, useLevel } from './world/load-level.ts'
 export { maxSnapshots, SnapshotRing } from './world/snapshot-ring.ts'

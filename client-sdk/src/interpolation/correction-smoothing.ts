@@ -9,9 +9,10 @@ import {
   type CompiledGame,
   findRow,
   HEADER_COUNTS,
+  shiftRaw,
   teleportsOf,
   type World,
-  wrapRawAngle,
+  wrapIfAngle,
 } from '@tickmesh/shared/internal'
 
 /** After a correction, an entity slides to its new place. After this time, 37 % (1/e) of the distance is left. */
@@ -116,7 +117,7 @@ export class CorrectionSmoothing {
       if (gap === 0) continue
       changed = true
       if (!field.field.smooth || field.field.kind === 'float32' || teleported) continue
-      if (field.field.kind === 'angle') gap = wrapRawAngle(field.field, gap)
+      gap = wrapIfAngle(field.field, gap)
       if (known === undefined) {
         known = { typeIndex: type.index, raw: new Float64Array(type.fields.length), past: false, teleports }
         this.#offsets.set(id, known)
@@ -183,9 +184,7 @@ export class CorrectionSmoothing {
         const offset = raw[i] ?? 0
         if (field === undefined || offset === 0) continue
         const at = field.offset + row
-        const value = Math.round((world.ints[at] ?? 0) + offset)
-        const { rawMin, rawMax, kind } = field.field
-        world.ints[at] = kind === 'angle' ? wrapRawAngle(field.field, value) : Math.min(rawMax, Math.max(rawMin, value))
+        world.ints[at] = shiftRaw(field.field, world.ints[at] ?? 0, offset)
       }
     }
   }

@@ -28,10 +28,13 @@ import {
 import type { CorrectionSmoothing } from './correction-smoothing.ts'
 import type { ViewStamp } from './interpolation-clock.ts'
 import type { PredictedToInterpolatedBlend } from './predicted-to-interpolated-blend.ts'
+import type { RivalBlends } from './rival-blends.ts'
 
 export class FrameInterpolator {
   /** Undefined for a spectator, who predicts nothing. */
   leaving: PredictedToInterpolatedBlend | undefined
+  /** Set while rivals are blended. */
+  blends: RivalBlends | undefined
   readonly world: World
   /** Moves the bodies, children and riders of a composed frame. `next` is the newer predicted world. */
   drawBodies: ((next: Int32Array) => void) | undefined
@@ -85,6 +88,7 @@ export class FrameInterpolator {
     smoothing: CorrectionSmoothing,
   ): boolean {
     if (!worldAtStamp(snapshots, stamp.older, stamp.newer, stamp.fraction, this.past)) return false
+    this.blends?.draw()
     const part = Math.min(FRACTION_ONE, Math.max(0, Math.floor(fraction * FRACTION_ONE)))
     // `interpolate` copies fields that cannot change gradually, such as counters, from the first world that it gets. So
     // pass the newer one first.

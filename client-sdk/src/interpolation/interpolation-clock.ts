@@ -2,7 +2,7 @@
  * Decides the interpolation delay: how far in the past a client draws the entities that it does not predict. Each
  * snapshot must arrive before the screen passes the one before it.
  */
-import { FRACTION_ONE, type ShotOrigin } from '@tickmesh/shared/internal'
+import { extrapolationTicks, FRACTION_ONE, type ShotOrigin } from '@tickmesh/shared/internal'
 import { DelayEstimator, SAFETY_MS } from '../clock-sync/delay-estimator.ts'
 
 /**
@@ -22,8 +22,6 @@ export interface ViewStamp {
 
 /** Snapshots right after joining are ignored, because full snapshots and bursts of messages delay them. */
 const SETTLING_MS = 1_000
-/** If no new snapshot arrives, entities keep moving for this long. Then they stand still. */
-const MAX_EXTRAPOLATION_MS = 150
 /** A longer gap between snapshots is a stall, or the server only probes the link. Extrapolation bridges the rest. */
 const MAX_GAP_MS = 250
 const MAX_SNAPSHOT_TICKS = 64
@@ -36,6 +34,8 @@ export class InterpolationClock {
   viewTick = -1
   /** True if the moment on the screen is later than the newest snapshot. */
   starved = false
+  /** How far a starved screen is past the whole ticks of its stamp, in 256ths of a tick. */
+  subTick = 0
   /** Nothing later than this tick is shown, because the match has ended with it. */
   lastTick = Number.POSITIVE_INFINITY
   /** The quality bench puts a constant model here, as its baseline. */
@@ -126,11 +126,13 @@ export class InterpolationClock {
     const moment = this.viewTick
     const newest = this.newestTick
     this.starved = moment >= newest
+    this.subTick = 0
     if (this.starved) {
-      const beyond = newest < this.lastTick ? Math.floor(moment - newest) : 0
+      const beyond = newest < this.lastTick ? Math.min(moment - newest, extrapolationTicks(this.#tickMs)) : 0
       stamp.older = newest
       stamp.newer = newest
-      stamp.fraction = Math.min(beyond, Math.floor(MAX_EXTRAPOLATION_MS / this.#tickMs))
+      stamp.fraction = Math.floor(beyond)
+      this.subTick = Math.floor((beyond % 1) * FRACTION_ONE)
       return
     }
     let at = ticks.length - 1

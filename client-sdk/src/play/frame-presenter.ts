@@ -14,8 +14,13 @@ import { drawnOrigin } from '../input/shot-origin.ts'
 import type { CorrectionSmoothing } from '../interpolation/correction-smoothing.ts'
 import { FrameInterpolator } from '../interpolation/frame-interpolator.ts'
 import { InterpolationClock } from '../interpolation/interpolation-clock.ts'
+import { movesWithoutMotion } from '../interpolation/moves-without-motion.ts'
 import { PredictedToInterpolatedBlend } from '../interpolation/predicted-to-interpolated-blend.ts'
+import { RivalBlends } from '../interpolation/rival-blends.ts'
 import type { RollbackPrediction } from '../prediction/rollback-reconciliation.ts'
+
+/** If late inputs run in their own ticks, the delay leaves one jitter peak in this many uncovered. */
+const SLOTS_A_DELAY_PEAK = 4
 
 export class FramePresenter {
   readonly playback: InterpolationClock
@@ -31,6 +36,7 @@ export class FramePresenter {
   watched: WatchedScreen | undefined
   advancedMs = Number.NaN
   readonly #partial: PartialPrediction | undefined
+  #comparedTick = -1
 
   /** With `strict`, writing to a drawn entity throws an error. */
   constructor(
@@ -58,6 +64,8 @@ export class FramePresenter {
       this.screen.leaving = new PredictedToInterpolatedBlend(game, this)
       for (const world of prediction.worlds) world.releases = this.screen.leaving
       this.screen.drawBodies = (next) => {
+        // Riders are drawn by the view stamp of their platforms.
+        if (live?.riders) this.screen.blends = undefined
         live?.riders?.draw(this)
         this.near?.draw(this.screen.world, this, next)
       }
@@ -69,9 +77,30 @@ export class FramePresenter {
     for (const world of [...this.screen.worlds, ...this.prediction.worlds]) world.level = level
   }
 
+  /** With late inputs, the delay covers only jitter. A screen then starves more often, and blends the jumps that follow. */
+  useLateInputs(isOn: boolean): void {
+    const { screen, playback, prediction } = this
+    playback.downlink.slotsAJitterPeak = isOn ? SLOTS_A_DELAY_PEAK : 0
+    // Shots with a longer input delay than the game's report nothing about their frames.
+    const isJudged = isOn && prediction.inputDelayTicks <= screen.world.game.inputDelayTicks
+    screen.blends = isJudged ? new RivalBlends(this) : undefined
+  }
+
+  /** What has no `motion` freezes on a starved screen. So once such an entity has moved, the delay covers stalls again. */
+  #checkMotions(): void {
+    const { stamp, downlink } = this.playback
+    if (!downlink.slotsAJitterPeak || stamp.older === stamp.newer || stamp.newer === this.#comparedTick) return
+    this.#comparedTick = stamp.newer
+    const older = this.snapshots.find(stamp.older)
+    const newer = this.snapshots.find(stamp.newer)
+    if (older && newer && movesWithoutMotion(this.screen.world.game, this.prediction.seat, older, newer))
+      downlink.slotsAJitterPeak = 0
+  }
+
   /** Moves on to local time `nowMs` without drawing. Returns false until there is something to draw. */
   advance(serverTick: number, nowMs: number): boolean {
     if (!this.playback.advance(serverTick, nowMs)) return false
+    this.#checkMotions()
     this.smoothing.decay(nowMs - this.advancedMs || 0)
     this.advancedMs = nowMs
     this.playback.stamp.origin = undefined
@@ -101,10 +130,13 @@ export class FramePresenter {
   #compose(fraction: number, present: Int32Array, next: Int32Array): boolean {
     this.drawnTick = this.prediction.tick + fraction
     const { stamp } = this.playback
-    const isDrawn = this.screen.compose(this.snapshots, stamp, present, next, fraction, this.smoothing)
-    if (isDrawn) stamp.origin = drawnOrigin(this.screen.world, this.prediction.seat, present, next)
+    const { screen, prediction } = this
+    if (!screen.compose(this.snapshots, stamp, present, next, fraction, this.smoothing)) return false
+    const origin = drawnOrigin(screen.world, prediction.seat, present, next)
+    const report = screen.blends?.report
+    stamp.origin = report ? [...(origin ?? []), ...report] : origin
     // Even at its start, a tick shows its births and teleports.
-    if (isDrawn) stamp.presentTick = this.prediction.tick + Math.max(fraction, present === next ? 0 : 1 / FRACTION_ONE)
-    return isDrawn
+    stamp.presentTick = prediction.tick + Math.max(fraction, present === next ? 0 : 1 / FRACTION_ONE)
+    return true
   }
 }

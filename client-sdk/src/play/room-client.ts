@@ -37,9 +37,8 @@ const DISPLAY_LATENCY_MS = 35
 const MAX_IDLE_RESERVE_MS = 5
 /** Long enough for one retransmission of a lost notice. */
 const NOTICE_MS = 300
-/** If late inputs run in their own ticks, the lead leaves one jitter peak in this many uncovered, and the delay one in that many. */
+/** If late inputs run in their own ticks, the lead leaves one jitter peak in this many uncovered. */
 const SLOTS_A_LEAD_PEAK = 2
-const SLOTS_A_DELAY_PEAK = 4
 /** The few inputs that get through an outage are all late. The lead follows a longer delay only after this many slots. */
 const LEAD_BASE_SLOTS = 8
 
@@ -137,7 +136,7 @@ export class RoomClient {
     this.#clock.ignoresStalls = waitMs > 0
     this.lead.uplink.slotsAJitterPeak = waitMs && SLOTS_A_LEAD_PEAK
     this.lead.uplink.baseSlots = waitMs > 0 ? LEAD_BASE_SLOTS : 2
-    this.display.playback.downlink.slotsAJitterPeak = waitMs && SLOTS_A_DELAY_PEAK
+    this.display.useLateInputs(waitMs > 0)
   }
 
   /** The state is derived, not stored, because time alone turns play into a stall. */
@@ -290,6 +289,7 @@ export class RoomClient {
       sender.onQueue(Math.min(upMs - this.#clock.delayMs / 2, counts.echoMs - this.#clock.delayMs) | 0)
     }
     countSnapshotHeader(counts, head, this.#game.snapshotRate)
+    if (head.followsTakeBack) this.display.screen.blends?.onTakenBack(head.tick)
     sender.onInputAck(head.newestInputTick)
     if (!Number.isNaN(head.marginMs)) {
       counts.marginMs = head.marginMs

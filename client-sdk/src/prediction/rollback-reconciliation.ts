@@ -20,6 +20,7 @@ import {
   type HitboxRewind,
   hitboxRewindOf,
   InputRing,
+  isBlendKey,
   type PartialPrediction,
   PREDICTED,
   predictsAll,
@@ -91,6 +92,8 @@ export interface PredictionOptions {
 }
 
 const MAX_INPUT_DELAY_TICKS = 30
+
+const isBlendPair = (int: number, at: number): boolean => at % 2 === 0 && isBlendKey(int)
 
 export class RollbackPrediction {
   readonly inputs: InputRing
@@ -317,6 +320,7 @@ export class RollbackPrediction {
 
   #setOrigin({ inputs, seat }: Simulation, origin: ShotOrigin | undefined): void {
     inputs.origins = origin
+    inputs.blends[seat] = origin?.some(isBlendPair) ? origin : undefined
     inputs.frameLags[seat] = this.#shots?.frameLagOf(origin, this.#game) ?? -1
   }
 

@@ -1,6 +1,7 @@
 /** A rewound world whose tables stay empty until something reads them. */
 import type { GridView } from '../collections/grid-view.ts'
 import { type CompiledEntity, HEADER_COUNTS } from '../game/compiled-game.ts'
+import { PlaybackBlender } from '../sim/lag-compensation/playback-blender.ts'
 import { MAX_EXTRAPOLATED_TICKS, type SeatViews, type SnapshotSource } from '../sim/lag-compensation/rewound-world.ts'
 import type { SeenFrame } from '../sim/lag-compensation/seen-frame.ts'
 import { tablesBase } from '../world/copy-and-compare.ts'
@@ -27,6 +28,7 @@ export class LazyRewoundTables {
   readonly #keptRows: Int32Array
   readonly #before: Int32Array
   #hasSeats = false
+  #blender: PlaybackBlender | undefined
 
   constructor(world: World, history: SnapshotSource, frame: SeenFrame) {
     const { entities, worldInts } = world.game
@@ -105,7 +107,7 @@ export class LazyRewoundTables {
     this.#adopt()
   }
 
-  /** Adds the hidden entities. An empty table is loaded and extrapolated first. */
+  /** Adds the hidden entities. An empty table is loaded, extrapolated and blended first. */
   complete(index: number): void {
     if ((this.#states[index] as number) >= COMPLETE) return
     const type = this.world.game.entities[index] as CompiledEntity
@@ -113,6 +115,11 @@ export class LazyRewoundTables {
       this.load(index)
       for (let tick = this.extrapolatedTicks; tick > 0; tick--)
         moveTable(this.world, index, 1 / this.world.game.tickRate)
+      const { frame } = this
+      if (frame.blends) {
+        this.#blender ??= new PlaybackBlender(this.world)
+        this.#blender.apply(type, frame.source, this.stamp, frame.blends, frame.seat)
+      }
     }
     this.views?.hidden?.add(type, this.world, this.stamp)
     this.#states[index] = COMPLETE

@@ -63,7 +63,7 @@ export class RewindCandidates {
     const { views, stamp, history, queries } = tables
     if (!tables.isEmpty(type.index) || this.#wraps || !queryVolume.aimAt(this.target)) return -1
     // A motion may take an entity anywhere.
-    if (type.motion !== undefined && tables.extrapolatedTicks > 0) return -1
+    if (type.motion !== undefined && (tables.extrapolatedTicks > 0 || tables.frame.blends !== undefined)) return -1
     const a = history.find(stamp[0] as number)
     const b = history.find(stamp[1] as number)
     if (a === undefined || b === undefined || queries[type.index] === MAX_QUERIES) return -1

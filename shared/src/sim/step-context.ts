@@ -274,6 +274,8 @@ export class SimulationContext {
     for (let i = 0; i < this.observers.length; i++) this.observers[i]?.rewinding?.(entity)
     let seen = this.past.seenBy(this.game.attachments?.seatOf(entity) ?? entity.owner, this.views)
     seen.viewer = entity
+    // A client sends a frame's blends with its origin, and that only if a step has used it.
+    if (this.predicting && this.#inputs.blends[entity.owner]) this.#inputs.onOrigin?.(entity)
     if (seen.moment === this.#live) this.#look()
     for (let i = 0; i < this.observers.length; i++) seen = this.observers[i]?.rewound?.(seen) ?? seen
     return seen

@@ -43,6 +43,8 @@ export class TickInputs {
   lifetimes: Lifetimes | undefined
   /** Where screens drew their own players. On a server, `onOrigin` adds what it believes of each entity that shoots. */
   origins: ShotOrigin | undefined
+  /** @internal By seat: its origin, if the screen has blended rivals or was between two extrapolated ticks. Journals lack it. */
+  readonly blends: (ShotOrigin | undefined)[] = []
   /** Called before a step gets an entity as its screen drew it. */
   onOrigin: ((entity: View) => void) | undefined
   readonly #presses: number
@@ -61,6 +63,7 @@ export class TickInputs {
     this.pressed.fill(0)
     this.stamps.fill(-1)
     this.frameLags.fill(-1)
+    this.blends.fill(undefined)
   }
 
   setStamp(seat: number, older: number, newer: number, fraction: number): void {

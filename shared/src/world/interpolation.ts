@@ -28,15 +28,21 @@ function mixFloat(a: number, b: number, fraction: number): number {
   return floatBits(from + ((floatOfBits(b) - from) * fraction) / FRACTION_ONE)
 }
 
+export function wrapIfAngle(field: AnyField, raw: number): number {
+  return field.kind === 'angle' ? wrapRawAngle(field, raw) : raw
+}
+
+/** Adds an offset to a raw value that is no float, and keeps it within the field's range. */
+export function shiftRaw(field: AnyField, raw: number, offset: number): number {
+  return Math.min(field.rawMax, Math.max(field.rawMin, wrapIfAngle(field, Math.round(raw + offset))))
+}
+
 /** Returns the raw value `fraction`/256 of the way from `a` to `b`. Angles take the shorter way round. */
 export function lerpRaw(field: AnyField, a: number, b: number, fraction: number): number {
   // Return early: the calculation below would turn a float of -0 into 0.
   if (a === b || fraction === 0) return a
   if (field.kind === 'float32') return mixFloat(a, b, fraction)
-  const isAngle = field.kind === 'angle'
-  const way = isAngle ? wrapRawAngle(field, b - a) : b - a
-  const raw = a + Math.floor((way * fraction) / FRACTION_ONE + 0.5)
-  return isAngle ? wrapRawAngle(field, raw) : raw
+  return wrapIfAngle(field, a + Math.floor((wrapIfAngle(field, b - a) * fraction) / FRACTION_ONE + 0.5))
 }
 
 /** Writes an entity, `fraction`/256 of the way from its row in `a` to that in `b`, to row `to` of `out`. */

@@ -10,6 +10,7 @@ import type { GameCodecs } from '../connection/game-codecs.ts'
 import type { SnapshotAckTracker } from '../connection/snapshot-ack-tracker.ts'
 import type { RewindWindow } from '../match/match.ts'
 import { AfkTimer } from './afk-timer.ts'
+import { hasPossibleBlends } from './blend-validator.ts'
 import {
   ACK_IMPOSSIBLE,
   CheatSuspicionCounters,
@@ -57,6 +58,8 @@ export class PlayerInput {
   direct: DirectBotInput | undefined = undefined
   /** Set while the server waits for this player's late inputs. */
   wait: InputWait | undefined = undefined
+  /** The last tick in which the server has taken back a guess for any player, whose rivals may then see it jump. */
+  takenBackTick = -1
   private readonly snapshots: SnapshotAckTracker
   private readonly waited = new WaitedTicks()
   /** The newest tick in the client's last input message; -1: none. */
@@ -197,7 +200,17 @@ export class PlayerInput {
     wait?.prepare(tick)
     const inputTick = this.buffer.resolve(tick, seat, sim, this.stamps, this.timing)
     wait?.classify(tick)
+    if (wait !== undefined && this.stamps.isAsClaimed) this.believeBlends(inputTick, seat, sim)
     return inputTick
+  }
+
+  /** Without its blends, a shot is judged by the view stamp alone. */
+  private believeBlends(inputTick: number, seat: number, sim: Simulation): void {
+    const { ring } = this.buffer
+    const slot = ring.find(inputTick)
+    const origin = slot < 0 ? undefined : ring.origins[slot]
+    if (origin !== undefined && hasPossibleBlends(sim.game, origin, this.stamps, this.snapshots.sent))
+      sim.inputs.blends[seat] = origin
   }
 
   /** Call this with the number of ticks that an idle period has left out. */
@@ -210,6 +223,7 @@ export class PlayerInput {
   report(head: FrameHead, nowMs: number): void {
     const { buffer } = this
     head.newestInputTick = this.wait?.newestInputAt(head.tick) ?? buffer.ring.newestTick
+    head.followsTakeBack = (this.wait !== undefined && this.takenBackTick > head.tick - head.usedCount) || undefined
     head.usedMask = buffer.usedMask
     head.marginMs = buffer.sinceSnapshot.minMarginMs
     head.lateInputs = buffer.sinceSnapshot.late

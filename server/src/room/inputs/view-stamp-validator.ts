@@ -73,6 +73,10 @@ export class ViewStampValidator {
   fraction = 0
   /** By how many ms the client was wrong about what its screen showed, rounded up. 0: not suspicious. */
   beyondMs = 0
+  /** True if the stamp is the one that the client has claimed. */
+  isAsClaimed = false
+  /** `resolve` sets this to the oldest moment that the screen can have shown, in ticks. */
+  oldestView = 0.5
   private readonly sent: SentSnapshots
   private readonly window: RewindWindow
   private readonly tickMs: number
@@ -154,6 +158,8 @@ export class ViewStampValidator {
     const accepted = !silent && isDrawable && moments.view === moments.claimed && this.isKnown(older, newer)
     if (accepted) this.setStamp(older, newer, fraction)
     else this.setNearestStamp()
+    this.isAsClaimed = accepted
+    this.oldestView = Math.max(moments.earliest, window.oldestView)
     if (!accepted && !silent) this.measureViolation(older, newer, timing)
     if (!silent) this.remember(inputTick, ofPress)
     return accepted || silent
@@ -218,6 +224,7 @@ export class ViewStampValidator {
   }
 
   private setStamp(older: number, newer: number, fraction: number): void {
+    this.isAsClaimed = false
     this.older = older
     this.newer = newer
     this.fraction = fraction

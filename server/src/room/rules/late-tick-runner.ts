@@ -23,6 +23,8 @@ export interface LateFailure {
 
 /** All rooms share this memory. */
 const scratch = { ints: new Int32Array(0) }
+/** Interpolation hides a wrong guess of this many ticks. Such guesses are frequent, so clients are not told of them. */
+const SMOOTH_TICKS = 2
 
 export class LateTickRunner {
   private readonly gate: OpenTickGate
@@ -71,12 +73,15 @@ export class LateTickRunner {
       if (open !== undefined) open.shownPresses = undefined
       gate.seats[seat] = open
     }
+    let mayJump = false
     for (let i = 0; i < players.length && !match.isOver; i++) {
       const player = players[i] as ServerPlayer
       const { wait } = player.input
       const fromTick = wait?.begin(tick) ?? tick
       if (wait !== undefined && fromTick < tick) this.catchUp(player, wait.open, fromTick)
+      if (tick - fromTick > SMOOTH_TICKS) mayJump = true
     }
+    for (let i = 0; mayJump && i < players.length; i++) (players[i] as ServerPlayer).input.takenBackTick = tick
   }
 
   /** Call this when the inputs of the present tick are resolved. */

@@ -6,6 +6,7 @@ import type { World } from '../../world/world.ts'
 import type { StepObserver } from '../step-observer.ts'
 import type { TickInputs } from '../tick-inputs.ts'
 import { entityAtShotOrigin } from './entity-at-shot-origin.ts'
+import { PlaybackBlender } from './playback-blender.ts'
 import {
   makePastWorld,
   type Present,
@@ -28,6 +29,7 @@ export class LagCompensation {
   readonly #frame: SeenFrame
   readonly #rewound: World
   readonly #seen: RewoundWorld
+  #blender: PlaybackBlender | undefined
 
   constructor(
     live: World,
@@ -72,6 +74,10 @@ export class LagCompensation {
     world.physicsRevision = this.#live.physicsRevision
     const before = rememberWorld(world)
     worldAtStamp(frame.source, stamp[0] as number, stamp[1] as number, stamp[2] as number, world)
+    if (frame.blends) {
+      this.#blender ??= new PlaybackBlender(world)
+      for (const type of world.game.entities) this.#blender.apply(type, frame.source, stamp, frame.blends, frame.seat)
+    }
     frame.views?.addHidden?.(world, stamp)
     frame.moveBodies(world)
     for (let index = 0; index < world.tables.length; index++) frame.retimeTable(world.table(index).type, world)

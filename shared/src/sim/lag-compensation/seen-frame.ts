@@ -19,13 +19,17 @@ import {
   type Timeline,
   timelineOf,
 } from '../timeline.ts'
+import { pastOlder } from './blend-report.ts'
 import { DrawnPresent } from './drawn-present.ts'
 import { makePastWorld, type SeatViews, type SnapshotSource } from './rewound-world.ts'
+import type { ShotOrigin } from './shot-origin.ts'
 
 export class SeenFrame {
   /** 0 if all seats with the same times see the same. */
   seat = -1
   readonly stamp = new Int32Array(STAMP_WIDTH).fill(-1)
+  /** What the frame adds to its stamp, for `PlaybackBlender`. */
+  blends: ShotOrigin | undefined
   views: SeatViews | undefined
   lifetimes: World['lifetimes']
   viewTick = 0.5
@@ -102,7 +106,9 @@ export class SeenFrame {
     const seat = isShared ? 0 : owner
     if (lag !== this.#usualLag && game.predict !== 'own') this.#inputs.isRepeatable = false
     if (older < 0) return 'missing'
-    const hasSameStamp = stamp[0] === older && stamp[1] === newer && stamp[2] === fraction
+    const blends = this.#inputs.blends[owner]
+    if (blends) this.#inputs.isRepeatable = false
+    const hasSameStamp = stamp[0] === older && stamp[1] === newer && stamp[2] === fraction && this.blends === blends
     const lifetimes = this.#snapshots.lifetimes ?? this.#inputs.lifetimesOf(owner)
     if (this.isCurrent && this.seat === seat && this.lifetimes === lifetimes && this.#lag === lag && hasSameStamp)
       return 'same'
@@ -111,6 +117,7 @@ export class SeenFrame {
     const playback = source.find(older) && source.find(newer)
     if (playback === undefined) return 'missing'
     this.seat = seat
+    this.blends = blends
     this.views = views
     this.lifetimes = lifetimes
     this.#tick = tick
@@ -119,8 +126,7 @@ export class SeenFrame {
     stamp[1] = newer
     stamp[2] = fraction
     this.viewTick = this.presentTick = tick - lag / FRACTION_ONE
-    // Beyond the newest snapshot, both ticks are the same, and the fraction counts whole ticks.
-    if (!isAll) this.viewTick = older + ((newer - older || FRACTION_ONE) * fraction) / FRACTION_ONE
+    if (!isAll) this.viewTick = older + pastOlder(older, newer, fraction) / FRACTION_ONE
     if (this.present) this.#openPresent(this.present, playback)
     this.isCurrent = true
     return 'new'

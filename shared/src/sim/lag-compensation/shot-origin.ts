@@ -7,6 +7,7 @@ import type { AnyField } from '../../fields/field.ts'
 import { COLUMN_ID, type CompiledEntity, type CompiledGame } from '../../game/compiled-game.ts'
 import { teleportsOf } from '../../world/entity-rows.ts'
 import { FRACTION_ONE } from '../../world/interpolation.ts'
+import { isBlendKey } from './blend-report.ts'
 
 export type ShotOrigin = readonly number[]
 
@@ -41,6 +42,8 @@ export function frameLagOf(origin: ShotOrigin | undefined, game: CompiledGame): 
 
 /** Returns the origin of a press in the input of `tick`. If there is room, it also has the time of its frame. */
 export function timedOrigin(origin: ShotOrigin | undefined, tick: number, presentTick = -1): ShotOrigin | undefined {
-  if (presentTick < 0 || origin?.length === MAX_ORIGIN_INTS) return origin
+  // Only the pairs of blends, whose keys are negative, may go beyond the limit.
+  const isFull = origin?.length === MAX_ORIGIN_INTS && !isBlendKey(origin[MAX_ORIGIN_INTS - 2] as number)
+  if (presentTick < 0 || isFull) return origin
   return [...(origin ?? []), FRAME_LAG_KEY, Math.ceil((tick - presentTick) * FRACTION_ONE) | 0]
 }

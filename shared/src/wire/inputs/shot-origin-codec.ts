@@ -2,11 +2,14 @@
 
 import type { ByteReader } from '../../bytes/byte-reader.ts'
 import type { ByteWriter } from '../../bytes/byte-writer.ts'
+import { MAX_BLENDS } from '../../sim/lag-compensation/blend-report.ts'
 import { MAX_ORIGIN_INTS } from '../../sim/lag-compensation/shot-origin.ts'
 import type { InputRing } from './input-ring.ts'
 
 /** The low bits of an origin's first byte. The flags of a head never have them. */
 const MARK = 15
+/** Fields, blends, a sub-tick and the frame's lag. */
+const MAX_INTS = MAX_ORIGIN_INTS + 2 * (MAX_BLENDS + 2)
 
 /** Writes the origins of `count` ticks, newest first, until the message has `bytes` bytes. */
 export function writeOrigins(writer: ByteWriter, ring: InputRing, newestTick: number, count: number, bytes = 0): void {
@@ -29,7 +32,7 @@ export function readOrigins(reader: ByteReader, newestTick: number, ring?: Input
     if ((byte & MARK) !== MARK) return byte
     const age = byte >> 4
     const length = reader.u8()
-    if (age < minAge || length > MAX_ORIGIN_INTS || length % 2 === 1) return -1
+    if (age < minAge || length > MAX_INTS || length % 2 === 1) return -1
     minAge = age + 1
     const slot = ring?.find(newestTick - age) ?? -1
     const origin = slot >= 0 && ring?.origins[slot] === undefined ? new Array<number>(length) : undefined

@@ -55,6 +55,8 @@ export interface FrameHead {
   bodyBytes: number
   /** Length of the list of spawns and despawns that ends the message. Undefined or 0 if there is none. */
   lifetimeBytes?: number | undefined
+  /** @internal True if the server has taken a guess back since the last snapshot. Only for a client that resends inputs. */
+  followsTakeBack?: true | undefined
 }
 
 const MAX_USED_COUNT = 32
@@ -68,8 +70,9 @@ const HAS_NEWEST = 16
 const HAS_ECHO = 32
 const HAS_RARE = 64
 const HAS_TAIL = 128
-/** A bit in the byte with `usedCount`. */
+/** Bits in the byte with `usedCount`. */
 const HAS_LIFETIMES = 128
+const TAKEN_BACK = 64
 const RARE_LATE = 4
 const RARE_REFUSED = 8
 const NO_MARGIN = -128
@@ -93,6 +96,7 @@ export function createFrameHead(): FrameHead {
     prior: 0,
     bodyBytes: -1,
     lifetimeBytes: undefined,
+    followsTakeBack: undefined,
   }
 }
 
@@ -110,7 +114,8 @@ export function encodeFrameHead(writer: ByteWriter, head: FrameHead, ticksPerSna
     (head.lateInputs > 0 ? RARE_LATE : 0) |
     (head.refusedPresses > 0 ? RARE_REFUSED : 0)
   let flags = full ? FULL : 0
-  if (count === ticksPerSnapshot && lifetimeBytes === 0) flags |= USUAL_COUNT
+  const countBits = (lifetimeBytes > 0 ? HAS_LIFETIMES : 0) | (head.followsTakeBack ? TAKEN_BACK : 0)
+  if (count === ticksPerSnapshot && countBits === 0) flags |= USUAL_COUNT
   if (afterLast) flags |= LAST_SNAPSHOT
   if (mask === all) flags |= ALL_USED
   if (newestInputTick >= 0) flags |= HAS_NEWEST
@@ -120,7 +125,7 @@ export function encodeFrameHead(writer: ByteWriter, head: FrameHead, ticksPerSna
   writer.u8(flags)
   if (full) writer.u32(tick)
   else writer.u16(tick)
-  if ((flags & USUAL_COUNT) === 0) writer.u8(lifetimeBytes > 0 ? count | HAS_LIFETIMES : count)
+  if ((flags & USUAL_COUNT) === 0) writer.u8(count | countBits)
   if (!full && !afterLast) writer.varint(tick - baselineTick)
   if (mask !== all) for (let bit = 0; bit < count; bit += 8) writer.u8((mask >>> bit) & 255)
   if (newestInputTick >= 0) writer.signedVarint(newestInputTick - tick)
@@ -154,7 +159,7 @@ export function decodeFrameHead(
   const full = (flags & FULL) !== 0
   const tick = full ? reader.u32() : unwrapTick(reader.u16(), expectedNearTick)
   const countByte = (flags & USUAL_COUNT) !== 0 ? ticksPerSnapshot : reader.u8()
-  const usedCount = countByte & ~HAS_LIFETIMES
+  const usedCount = countByte & ~(HAS_LIFETIMES | TAKEN_BACK)
   if (tick < 0 || tick > 0x7fff_ffff || usedCount > MAX_USED_COUNT) return false
   const baselineTick = readBaseline(reader, flags, tick, usedCount)
   const all = maskOf(usedCount)
@@ -168,7 +173,7 @@ export function decodeFrameHead(
   const late = (rare & RARE_LATE) !== 0 ? reader.u8() : 0
   const refused = (rare & RARE_REFUSED) !== 0 ? reader.u8() : 0
   const bodyBytes = (flags & HAS_TAIL) !== 0 ? reader.varint() : -1
-  const lifetimeBytes = countByte === usedCount ? undefined : reader.varint()
+  const lifetimeBytes = (countByte & HAS_LIFETIMES) === 0 ? undefined : reader.varint()
   if (lifetimeBytes === 0 || Math.max(0, bodyBytes) + (lifetimeBytes ?? 0) > reader.left) return false
   if (!reader.ok || baselineTick < -1 || (usedMask & ~all) !== 0) return false
   if (hold > MAX_SIXTEENTHS || send > MAX_SIXTEENTHS) return false
@@ -188,6 +193,7 @@ export function decodeFrameHead(
   head.prior = rare >> 4
   head.bodyBytes = bodyBytes
   head.lifetimeBytes = lifetimeBytes
+  head.followsTakeBack = (countByte & TAKEN_BACK) !== 0 || undefined
   return true
 }
 

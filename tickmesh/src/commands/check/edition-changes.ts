@@ -229,7 +229,8 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
   runsLateInputs: {
     matters: ({ game }) => lateInputObstacle(game) === undefined,
     before: 'The server guesses a late input for good, so buffers cover stalls, and add latency on a bad network.',
-    after: 'A late input runs in its own tick, up to `maxInputWaitMs` later, so buffers cover only jitter.',
+    after:
+      'A late input runs in its own tick, up to `maxInputWaitMs` later, so buffers cover only jitter. Rivals slide after a stall.',
   },
   shedsExtras: {
     matters: () => true,
