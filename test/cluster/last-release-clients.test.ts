@@ -9,7 +9,15 @@ import { describe, expect, it } from 'vitest'
 import * as duel from '../../bench/src/lab/duel.ts'
 import type { Lab } from '../../bench/src/lab/lab.ts'
 import { rotating } from '../../scripts/rigs/rounds.ts'
-import { folderOfRelease, hasLastRelease, LAST_RELEASE, RELEASE_0_4, RELEASE_0_5 } from './last-release/peers.ts'
+import { playsWithEdition5 } from './last-release/edition-5-suite.ts'
+import {
+  folderOfRelease,
+  hasLastRelease,
+  RELEASE_0_4,
+  RELEASE_0_5,
+  RELEASE_0_6,
+  RELEASE_0_7,
+} from './last-release/peers.ts'
 
 const STANDBY = 'ws://standby.test'
 
@@ -85,8 +93,9 @@ describe.runIf(hasLastRelease).each([
   // It judges a view by averages, which lag behind a change of the round trip.
   { release: RELEASE_0_4.slice(0, 8), autoLink: 'websocket', replacedMs: 4_500, mostMisjudged: 1 },
   { release: RELEASE_0_5.slice(0, 8), autoLink: 'webrtc', replacedMs: 1_500, mostMisjudged: 0 },
-  { release: LAST_RELEASE.slice(0, 8), autoLink: 'webrtc', replacedMs: 1_500, mostMisjudged: 0 },
-])('on a server of $release', { meta: rotating(2) }, ({ release, autoLink, replacedMs, mostMisjudged }) => {
+  { release: RELEASE_0_6.slice(0, 8), autoLink: 'webrtc', replacedMs: 1_500, mostMisjudged: 0 },
+  { release: RELEASE_0_7.slice(0, 8), autoLink: 'webrtc', replacedMs: 1_500, mostMisjudged: 0 },
+])('on a server of $release', { meta: rotating() }, ({ release, autoLink, replacedMs, mostMisjudged }) => {
   it(`link: 'auto' ends up on ${autoLink}, and the rules learn of no disconnect`, async () => {
     const { room, told } = await play(release, 'auto')
     expect({ told, link: room.stats.link }).toEqual({ told: [], link: autoLink })
@@ -119,4 +128,7 @@ describe.runIf(hasLastRelease).each([
     const misjudged = targetX.drawn.filter((x, shot) => x !== targetX.rewound[shot])
     expect(misjudged.length).toBeLessThanOrEqual(mostMisjudged)
   })
+
+  // This suite shares the row, because loading a release takes longer than all its tests.
+  if (RELEASE_0_7.startsWith(release)) playsWithEdition5()
 })

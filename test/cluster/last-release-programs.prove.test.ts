@@ -10,6 +10,7 @@ import {
   RELEASE_0_4,
   RELEASE_0_5,
   RELEASE_0_6,
+  RELEASE_0_7,
   RELEASES,
   unpackPrograms,
 } from './last-release/peers.ts'
@@ -22,6 +23,7 @@ const NOT_PUBLIC = /^#|\/(internal|host)$|^@tickmesh\/(bench|example)|^(node:chi
 const MOCKS_A_DEPENDENCY = 'the error says how to install .* if a file needs it'
 /** Names of tests, by release. Each needs a reason why no user's program is affected. */
 const OUTDATED: Record<string, readonly string[]> = {
+  [RELEASE_0_7]: [MOCKS_A_DEPENDENCY],
   [RELEASE_0_6]: [MOCKS_A_DEPENDENCY],
   [RELEASE_0_5]: [MOCKS_A_DEPENDENCY],
   [RELEASE_0_4]: [

@@ -2,7 +2,15 @@
 /** Pages and shards of the last release of Tickmesh play together with today's, in both roles. */
 import { expect, it } from 'vitest'
 import { rounds } from '../../scripts/rigs/rounds.ts'
-import { hasLastRelease, LAST_RELEASE, RELEASE_0_4, RELEASE_0_5, startPeer, unpackPeer } from './last-release/peers.ts'
+import {
+  hasLastRelease,
+  LAST_RELEASE,
+  RELEASE_0_4,
+  RELEASE_0_5,
+  RELEASE_0_6,
+  startPeer,
+  unpackPeer,
+} from './last-release/peers.ts'
 
 const PATIENCE = { timeout: 40_000, interval: 100 }
 const ROOM = 'duel'
@@ -55,11 +63,21 @@ const inEachRole = <Role>(...roles: Role[]) => roles.slice(0, rounds(1, roles.le
 const TODAY = 'this release'
 const [LAST, OLDER] = [LAST_RELEASE.slice(0, 8), RELEASE_0_4.slice(0, 8)]
 const WITHOUT_BINARY_COMMITS = RELEASE_0_5.slice(0, 8)
+const BEFORE_EDITION_4 = RELEASE_0_6.slice(0, 8)
 const programOf = (release: string) => (release === TODAY ? undefined : unpackPeer(release))
 
 it
   .runIf(hasLastRelease)
-  .each(inEachRole([LAST, TODAY], [TODAY, LAST], [OLDER, TODAY], [TODAY, WITHOUT_BINARY_COMMITS]))(
+  .each(
+    inEachRole(
+      [LAST, TODAY],
+      [TODAY, LAST],
+      [OLDER, TODAY],
+      [TODAY, WITHOUT_BINARY_COMMITS],
+      [BEFORE_EDITION_4, TODAY],
+      [TODAY, BEFORE_EDITION_4],
+    ),
+  )(
   'a shard of %s shares lobby and matches with two of %s, moves a match there and back, and is outlived by it',
   async (founder, joiner) => {
     const [one, other] = [programOf(founder), programOf(joiner)]
@@ -119,7 +137,18 @@ it
 )
 
 // The older release comes first, because it has another revision of the physics.
-it.runIf(hasLastRelease).each(inEachRole([OLDER, TODAY], [TODAY, OLDER], [LAST, TODAY], [TODAY, LAST]))(
+it
+  .runIf(hasLastRelease)
+  .each(
+    inEachRole(
+      [OLDER, TODAY],
+      [TODAY, OLDER],
+      [LAST, TODAY],
+      [TODAY, LAST],
+      [BEFORE_EDITION_4, TODAY],
+      [TODAY, BEFORE_EDITION_4],
+    ),
+  )(
   'a match with bodies that a shard of %s began is continued by its standby of %s',
   async (founder, joiner) => {
     const [one, other] = [programOf(founder), programOf(joiner)]
@@ -147,7 +176,7 @@ it.runIf(hasLastRelease).each(inEachRole([OLDER, TODAY], [TODAY, OLDER], [LAST, 
   150_000,
 )
 
-it.runIf(hasLastRelease).each(inEachRole(LAST, TODAY))(
+it.runIf(hasLastRelease).each(inEachRole(LAST, TODAY, BEFORE_EDITION_4))(
   'a resting room gets a standby of %s, rests on, and keeps its timer through a takeover',
   async (release) => {
     const other = programOf(release)
@@ -173,10 +202,12 @@ it.runIf(hasLastRelease).each(inEachRole(LAST, TODAY))(
   150_000,
 )
 
-it.runIf(hasLastRelease).each(inEachRole(TODAY, LAST))(
-  'in a busy room on a shard of %s, pages of both releases send their inputs in groups',
-  async (release) => {
-    const old = programOf(LAST)
+it
+  .runIf(hasLastRelease)
+  .each(inEachRole([TODAY, LAST], [LAST, LAST], [TODAY, BEFORE_EDITION_4], [BEFORE_EDITION_4, BEFORE_EDITION_4]))(
+  'in a busy room on a shard of %s, pages of %s and of this release send their inputs in groups',
+  async (release, releaseOfPage) => {
+    const old = programOf(releaseOfPage)
     const shard = startPeer(programOf(release), 'busy')
     const [oldPage, newPage] = [startPeer(old, 'busy'), startPeer(undefined, 'busy')]
     const { url } = await serve(shard, 'first', [])

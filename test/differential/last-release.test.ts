@@ -1,10 +1,10 @@
 // @module-tag long
 /** The differential test. CONTRIBUTING.md says how it works, and what to do if it fails. */
 import { describe } from 'vitest'
-import { EDITION_3 } from './editions.ts'
+import { EDITION_4 } from './editions.ts'
 import { playsTheSame } from './round.ts'
 
 /** With those of edition 2, these have most traits and each kind of resume. */
 const IN_CI = [16, 17, 'docs/recipes/saving/1']
 
-describe("with `edition: 3`, today's code plays like 0.6.0", () => playsTheSame(EDITION_3, IN_CI))
+describe("with `edition: 4`, today's code plays like 0.7.0", () => playsTheSame(EDITION_4, IN_CI))

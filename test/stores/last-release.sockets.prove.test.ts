@@ -12,7 +12,7 @@ import { runAlone } from '../../server/src/database/sqlite-backup-file.ts'
 import { openSqliteFile } from '../../server/src/database/sqlite-file.ts'
 import type { Backend, Opening, Outcome } from '../../server/src/database/thread-messages.ts'
 import { patient } from '../../server/test/cluster/tie-breaker/conformance.ts'
-import { folderOfRelease, hasLastRelease, RELEASES } from '../cluster/last-release/peers.ts'
+import { folderOfRelease, hasLastRelease, LAST_RELEASE, RELEASE_0_6, RELEASES } from '../cluster/last-release/peers.ts'
 import { AGE_GUESTS, MONTH_MS } from './guest-suite.ts'
 import { open as openAuthority } from './open-for-test.ts'
 import { type PostgresProcess, startPostgres } from './postgres-process.ts'
@@ -24,6 +24,8 @@ vi.setConfig({ testTimeout: 120_000, hookTimeout: 90_000 })
 /** The first release with a database. Its tables lack later additions, and are open to the public roles. */
 const FIRST_RELEASE = 'b2cfbdd0b311918be31d0c6f3c785b7c21291857'
 const WITH_DATABASE = [FIRST_RELEASE, ...RELEASES]
+/** These releases do not know about the visits of guests. */
+const WITHOUT_VISITS = RELEASES.slice(0, RELEASES.indexOf(RELEASE_0_6) + 1)
 
 async function openerOf(release: string, file: string, name: string): Promise<Open> {
   return (await import(join(folderOfRelease(release), 'server/src/database', file)))[name]
@@ -108,7 +110,7 @@ async function absentAfterRollback(old: Open, today: Open, where: string, sql: (
   return absentFor(MONTH_MS).finally(store.close)
 }
 
-it.skipIf(!hasLastRelease).each(RELEASES)(
+it.skipIf(!hasLastRelease).each(WITHOUT_VISITS)(
   'after a rollback of an SQLite file to %s, all guests count as seen',
   async (release) => {
     const folder = mkdtempSync(join(tmpdir(), 'tickmesh-update-'))
@@ -176,14 +178,14 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
     })
 
     it.each(RELEASES)(
-      'records the visits of guests under %s, and the last release can still back it up',
+      'records the visits of guests under %s, and 0.6.0 and the last release can still back it up',
       async (release) => {
         const name = `guests_${release}`
         const url = await newDatabase(name)
         expect(
           await absentAfterRollback(await openOld(release), openPostgresStore, url, (text) => postgres.sql(text, name)),
         ).toEqual(['away'])
-        if (release !== RELEASES.at(-1)) return
+        if (release !== RELEASE_0_6 && release !== LAST_RELEASE) return
         const folder = mkdtempSync(join(tmpdir(), 'tickmesh-update-'))
         onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
         const { backUp } = await import(join(folderOfRelease(release), 'server/src/database/back-up.ts'))
@@ -191,7 +193,7 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
         const copy = await kept(openSqliteFile, join(folder, 'backup.db'))
         expect(await copy.ask('absentGuests', { after: '', limit: 9, absentMs: MONTH_MS })).toMatchObject({
           examined: 3,
-          absent: [],
+          absent: WITHOUT_VISITS.includes(release) ? [] : [{ account: 'away' }],
         })
       },
     )

@@ -7,7 +7,15 @@ import { afterAll, onTestFinished } from 'vitest'
 import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 import { extract, unpackRelease } from './release-sources.ts'
 
-export { hasLastRelease, LAST_RELEASE, RELEASE_0_4, RELEASE_0_5, RELEASE_0_6, RELEASES } from './release-sources.ts'
+export {
+  hasLastRelease,
+  LAST_RELEASE,
+  RELEASE_0_4,
+  RELEASE_0_5,
+  RELEASE_0_6,
+  RELEASE_0_7,
+  RELEASES,
+} from './release-sources.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const today = fileURLToPath(new URL('peer.mjs', import.meta.url))
