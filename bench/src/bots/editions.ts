@@ -93,8 +93,9 @@ export async function run(args: readonly string[]): Promise<void> {
   ).href
   const module = gameModule(await import(file), file)
   const rooms: Awaited<ReturnType<typeof open>>[] = []
+  // The game's functions run fastest for the room that has called them first, so the editions take turns at that.
   for (let n = 0; n < given.rooms; n++)
-    for (const edition of [4, 5]) rooms.push(await open(module, edition, given.seed + n))
+    for (const edition of n % 2 === 0 ? [4, 5] : [5, 4]) rooms.push(await open(module, edition, given.seed + n))
   const play = async (ms: number) => {
     for (let atMs = 0; atMs < ms; atMs += TURN_MS) for (const { lab } of rooms) await lab.run(TURN_MS)
   }

@@ -27,7 +27,7 @@ const tick = int(0, 2 ** 31 - 1)
 
 export const game = defineGame({
   id: 'duel',
-  edition: 4,
+  edition: 5,
   maxPlayers: 2,
   input: {
     move: stick(),

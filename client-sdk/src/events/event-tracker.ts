@@ -15,7 +15,6 @@ import {
   type MissedEventsMessage,
   type NearDrawing,
   pressOffset,
-  runsLateInputs,
   seatOfKey,
 } from '@tickmesh/shared/internal'
 import { EventDeduplicator, type KnownEvent, keyOf } from './event-deduplicator.ts'
@@ -67,8 +66,6 @@ export class EventTracker {
   readonly #listener: EventListener
   readonly #known: EventDeduplicator
   readonly #waiting: Waiting[] = []
-  /** While the server lacks inputs or presses of this player, its own events wait this many ticks at most. */
-  readonly #lateTicks: number
   #seenTick = -1
   #missed: MissedEventsMessage | undefined
   seat = 0
@@ -85,7 +82,6 @@ export class EventTracker {
     this.#game = game
     this.#listener = listener
     this.#known = new EventDeduplicator(game)
-    this.#lateTicks = (runsLateInputs(game) ? MAX_INPUT_WAIT_S : 1) * game.tickRate
   }
 
   beginPass(): void {
@@ -220,11 +216,12 @@ export class EventTracker {
    */
   withdraw(serverTick: number, isLate = false): void {
     const finalTick = Math.min(serverTick, this.committedTick)
+    const lateTicks = (this.#game.defaults.runsLateInputs ? MAX_INPUT_WAIT_S : 1) * this.#game.tickRate
     for (const event of this.#known) {
       if (event.told) {
         if (event.tick < finalTick - MEMORY_TICKS) this.#known.delete(event)
       } else if (event.tick <= finalTick && !this.#known.isInPass(event)) {
-        const waits = isLate && event.tick > finalTick - this.#lateTicks && this.#isOwn(event)
+        const waits = isLate && event.tick > finalTick - lateTicks && this.#isOwn(event)
         if (!waits && !this.#awaitsPress(event)) this.#withdraw(event)
       }
     }

@@ -2,15 +2,16 @@ import type { EventSource, MissedEventsMessage } from '@tickmesh/shared/internal
 
 /** Lets the events of a `missed` message be read like those of a snapshot. */
 export function missedEventSource({ events }: MissedEventsMessage): EventSource {
-  const starts = new Map<number | undefined, number[]>()
-  let at = 0
+  const starts: Record<number, number[]> = {}
+  let at = 1
   for (const event of events) {
-    starts.set(event[0], [...(starts.get(event[0]) ?? []), at + 1])
+    const [tick = 0] = event
+    starts[tick] = [...(starts[tick] ?? []), at]
     at += event.length
   }
   return {
     ints: Int32Array.from(events.flat()),
-    count: (tick) => starts.get(tick)?.length ?? 0,
-    at: (tick, n) => starts.get(tick)?.[n] ?? 0,
+    count: (tick) => starts[tick]?.length ?? 0,
+    at: (tick, n) => starts[tick]?.[n] ?? 0,
   }
 }

@@ -17,7 +17,7 @@ import {
 import type { NetcodeCounters } from '../connection/netcode-counters.ts'
 import type { LinkSender } from '../connection/swappable-link.ts'
 import { InputDeduplicator } from './input-deduplicator.ts'
-import { LateInputTracker } from './late-input-tracker.ts'
+import type { LateInputTracker } from './late-input-tracker.ts'
 import { SentInputHistory } from './sent-input-history.ts'
 import { ShotOriginFilter } from './shot-origin-filter.ts'
 
@@ -84,6 +84,9 @@ export class InputSender {
   #receivedMs = 0
   /** The newest input at the last change of links. Press counters have 16 bits until the server has it. */
   #replacedTick = -1
+  /** The server has the values of the presses up to the first of these inputs. The link has taken those up to the second. */
+  #confirmedTick = -1
+  #sentTick = -1
 
   constructor(
     game: CompiledGame,
@@ -91,7 +94,7 @@ export class InputSender {
     seat: number,
     sources: InputSources,
     counts: NetcodeCounters,
-    late = new LateInputTracker(game),
+    late: LateInputTracker,
   ) {
     this.#link = link
     this.#sources = sources
@@ -109,7 +112,7 @@ export class InputSender {
   onInputAck(tick: number): void {
     if (tick > this.#ackedInputTick) this.#ackedInputTick = tick
     // Only an input that was made for this link proves that the server there has the values of earlier presses.
-    if (tick > this.#replacedTick) this.#head.confirmedTick = Math.max(tick, this.#head.confirmedTick ?? -1)
+    if (tick > this.#replacedTick) this.#confirmedTick = tick
   }
 
   /** The snapshot of `tick` was decoded. The next message acknowledges it. */
@@ -172,12 +175,11 @@ export class InputSender {
     this.changes.restart(newestTick)
     // The server's next report is about inputs that are sent again, so it must not count for the lead.
     this.sent.add(newestTick, Number.NaN, Number.NaN)
-    this.#head.confirmedTick = -1
+    this.#confirmedTick = this.#sentTick = -1
     if (newestTick < 0 || this.#isSpectator) return
-    const { waitTicks } = this.#late
-    let from = Math.max(known + 1, oldest, waitTicks > 0 ? 0 : this.#sources.prediction.firstInputTick)
+    let from = this.#firstToSend(Math.max(known + 1, oldest))
     if (from <= this.sent.withheldTick && this.sent.expiredTick > known) this.#send(this.sent.expiredTick, nowMs, 1)
-    if (waitTicks > 0) return this.#sendAll(from, newestTick, nowMs)
+    if (this.#late.waitTicks > 0) return this.#sendAll(from, newestTick, nowMs)
     for (; from <= newestTick; from += MAX_RECORDS) {
       const tick = Math.min(newestTick, from + MAX_RECORDS - 1)
       // A client that has slept through an idle period has no inputs for some ticks.
@@ -229,14 +231,14 @@ export class InputSender {
     if (this.origins.keep(tick)) this.changes.sentTick = tick
     const late = this.#late
     const waits = late.waitTicks > 0
-    // The server cannot take back an effect of a held input. So no input holds while steps have effects, as in automatic fire.
-    if (waits && tick - late.effectTick < this.#tickRate) this.changes.mustSend(tick)
+    const { inputs } = this.#sources.prediction
+    if (waits && late.mayCauseEffect(tick, inputs)) this.changes.mustSend(tick)
     late.made(tick, this.changes.sentTick)
     if (this.changes.holds && this.changes.sentTick < tick) return
     // While none gets through, all that is sent only lengthens the queue in the uplink.
     const isThrottled = this.#isThrottled || late.isCutOff
     const endsBatch = tick % (isThrottled && this.batchTicks === 1 ? THROTTLED_TICKS : this.batchTicks) === 0
-    if (!endsBatch && !(waits && !isThrottled && late.isTurn(tick, this.#sources.prediction.inputs))) {
+    if (!endsBatch && (isThrottled || !late.isTurn(tick, inputs))) {
       if (this.#batchStartTick < 0) this.#batchStartTick = tick
       return
     }
@@ -291,8 +293,7 @@ export class InputSender {
   }
 
   /** A server that waits for late inputs also needs those from before the ticks that the client has skipped. */
-  #firstUnackedTick(): number {
-    const tick = this.#ackedInputTick + 1
+  #firstToSend(tick: number): number {
     return this.#late.waitTicks > 0 ? this.#inputFrom(tick) : Math.max(tick, this.#sources.prediction.firstInputTick)
   }
 
@@ -307,7 +308,7 @@ export class InputSender {
     if (isSpectator && head.ackTick === this.#receivedTick && !this.needsFull) return
     head.newestTick = tick
     const waitingTick = this.#batchStartTick < 0 ? tick : this.#batchStartTick
-    const fromTick = isOrdered || isSpectator ? waitingTick : this.#firstUnackedTick()
+    const fromTick = isOrdered || isSpectator ? waitingTick : this.#firstToSend(this.#ackedInputTick + 1)
     head.count = count > 0 ? count : Math.max(1, Math.min(MAX_RECORDS, tick - fromTick + 1))
     this.#batchStartTick = -1
     if (!isSpectator && tick !== this.sent.expiredTick) head.count = Math.min(head.count, tick - this.sent.withheldTick)
@@ -318,8 +319,11 @@ export class InputSender {
     head.needsFull = this.needsFull
     head.holds = this.changes.holds && link.also === undefined
     head.originBytes = !this.takesOrigins || link.also ? 0 : isOrdered ? ORDERED_ORIGIN_BYTES : DATAGRAM_ORIGIN_BYTES
-    // The next link must get the values that a stalled one may never deliver.
-    if (link.also) head.confirmedTick = Math.min(head.confirmedTick ?? -1, this.#ackedInputTick)
+    // An ordered link loses nothing, so a stall need not make each message repeat the values of all presses since.
+    // But the next link must get the values that a stalled one may never deliver.
+    const isDelivered = isOrdered && this.#late.waitTicks > 0 && !link.also && this.#confirmedTick >= 0
+    head.confirmedTick = isDelivered ? this.#sentTick : this.#confirmedTick
+    this.#sentTick = tick
     // Press counters are sent with 8 bits, or with 16 if the server may have missed many presses.
     const isNew = this.#ackedInputTick < this.#replacedTick
     head.wideCounters = isNew || (!isOrdered && tick - this.#ackedInputTick > this.#tickRate)
@@ -331,8 +335,5 @@ export class InputSender {
     const message = this.#subarrays[writer.position] ?? this.#bytes.subarray(0, writer.position)
     this.#subarrays[writer.position] = message
     link.send('datagram', message)
-    // An ordered link loses nothing, so a stall need not make each message repeat the values of all presses since.
-    if (isOrdered && this.#late.waitTicks > 0 && !link.also && (head.confirmedTick ?? -1) >= 0)
-      head.confirmedTick = Math.max(head.confirmedTick ?? -1, tick)
   }
 }

@@ -6,8 +6,12 @@ import { type CompiledGame, type InputRing, NEUTRAL_HOLD_MS, REPEAT_MS } from '@
 
 /** A change of the input is a turn if the input had stayed the same for this many ticks. */
 const CALM_TICKS = 3
+/** Turns are sent at once for this many ticks after a guess. On a path without any, they would only cost the server. */
+const ALERT_TICKS = 4_000
 /** More than a client can be ahead of a snapshot, or behind it. */
 const KEPT_TICKS = 256
+
+const rowOf = (tick: number, inputs: InputRing): number => inputs.rowOffset(inputs.find(tick))
 
 export class LateInputTracker {
   /** For how many ticks the server waits for an input. 0: it guesses a late one for good. */
@@ -25,6 +29,7 @@ export class LateInputTracker {
   readonly #guessedTicks = new Int32Array(KEPT_TICKS).fill(-1)
   /** The first of the snapshots in a row that were guesses. */
   #firstGuessTick = Number.POSITIVE_INFINITY
+  #alertUntilTick = -1
 
   constructor(game: CompiledGame) {
     this.#game = game
@@ -52,6 +57,7 @@ export class LateInputTracker {
     const isGuess = lacksInput && tick - Math.min(inputTick, this.#firstGuessTick) <= maxTicks
     this.#firstGuessTick = isGuess ? Math.min(tick, this.#firstGuessTick) : Number.POSITIVE_INFINITY
     this.#guessedTicks[tick % KEPT_TICKS] = isGuess ? tick : -1
+    if (isGuess) this.#alertUntilTick = tick + ALERT_TICKS
   }
 
   /** True if the server will take back what this tick's snapshot has of the player's entities. */
@@ -59,13 +65,22 @@ export class LateInputTracker {
     return this.#guessedTicks[tick % KEPT_TICKS] === tick
   }
 
+  /** The server cannot take back an effect of a held input. So one does not hold while it may cause any, as in automatic fire. */
+  mayCauseEffect(tick: number, inputs: InputRing): boolean {
+    const { levels, tickRate } = this.#game
+    const row = rowOf(tick, inputs)
+    for (let i = 0; i < levels.length && tick - this.effectTick < tickRate; i++)
+      if (inputs.rows[row + i] !== levels[i]?.field.initial) return true
+    return false
+  }
+
   /** True if an input that a motion reads has just changed. Rivals would see a guess without it as a jump. */
   isTurn(tick: number, inputs: InputRing): boolean {
     const { rows } = inputs
-    const now = inputs.rowOffset(inputs.find(tick))
-    const before = inputs.rowOffset(inputs.find(tick - 1))
-    const calm = inputs.rowOffset(inputs.find(tick - CALM_TICKS))
-    for (let i = 0; i < inputs.levels; i++)
+    const now = rowOf(tick, inputs)
+    const before = rowOf(tick - 1, inputs)
+    const calm = rowOf(tick - CALM_TICKS, inputs)
+    for (let i = 0; i < inputs.levels && tick < this.#alertUntilTick; i++)
       if (this.#game.levels[i]?.shared && rows[now + i] !== rows[before + i] && rows[before + i] === rows[calm + i])
         return true
     return false

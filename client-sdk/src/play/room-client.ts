@@ -132,11 +132,13 @@ export class RoomClient {
 
   /** The server waits this long for a late input, and then runs it in its own tick. So the buffers need not cover stalls. */
   #useInputWait(waitMs: number): void {
+    const waits = waitMs > 0
+    const { uplink } = this.lead
     this.#late.waitTicks = Math.ceil(waitMs / this.#tickMs)
-    this.#clock.ignoresStalls = waitMs > 0
-    this.lead.uplink.slotsAJitterPeak = waitMs && SLOTS_A_LEAD_PEAK
-    this.lead.uplink.baseSlots = waitMs > 0 ? LEAD_BASE_SLOTS : 2
-    this.display.useLateInputs(waitMs > 0)
+    this.#clock.ignoresStalls = waits
+    uplink.slotsAJitterPeak = waits ? SLOTS_A_LEAD_PEAK : 0
+    uplink.baseSlots = waits ? LEAD_BASE_SLOTS : 2
+    this.display.useLateInputs(waits)
   }
 
   /** The state is derived, not stored, because time alone turns play into a stall. */

@@ -183,8 +183,7 @@ export class RollbackPrediction {
     this.#late = late
     world.onEffect = () => {
       // The server does not wait with what steps have spawned.
-      if (context.entityId < FIRST_KEYED_ID && !inputs.hasPress(seat))
-        late.effectTick = Math.max(late.effectTick, world.tick)
+      if (context.entityId < FIRST_KEYED_ID && !inputs.hasPress(seat)) late.effectTick = world.tick
     }
     this.#sim.seat = seat
     this.#tentativeSim.seat = seat

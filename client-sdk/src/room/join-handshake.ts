@@ -107,11 +107,11 @@ export function helloOf<S extends Shape>(
     takesPieces: true,
     takesRests: true,
     takesGroups: true,
+    takesMissed: true,
+    resendsInputs: true,
     drawsCarried: true,
     ...(game.attachments && { slides: true }),
     ...(game.defaults.drawsLifetimes && { takesLifetimes: true }),
-    ...(game.defaults.runsLateInputs && { resendsInputs: true }),
-    ...(game.defaults.listsMissedEvents && { takesMissed: true }),
     ...(game.watch && { takesWatch: true }),
     followsQueries: true,
     // Always sent, because `takesSwitch` in the welcome also says that a second connection causes no `onDisconnect`.

@@ -9,6 +9,7 @@ import {
 import { describe, expect, it } from 'vitest'
 import { createCounters } from '../../src/connection/netcode-counters.ts'
 import { InputSender } from '../../src/input/input-sender.ts'
+import { LateInputTracker } from '../../src/input/late-input-tracker.ts'
 import { pond } from '../pond-game.ts'
 
 const TICK_MS = 1000 / 60
@@ -34,7 +35,7 @@ class Bench {
       snapshots: { find: () => undefined, newestTick: -1 },
       playback: { delayMs: 100 },
     }
-    this.sender = new InputSender(game, link as unknown as Link, seat, sources, this.counts)
+    this.sender = new InputSender(game, link as unknown as Link, seat, sources, this.counts, new LateInputTracker(game))
   }
 
   /** Creates the input of a tick, and sends it. */

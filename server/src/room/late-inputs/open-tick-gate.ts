@@ -110,6 +110,8 @@ export class OpenTickGate implements StepGate {
     const { owner } = view
     const open = this.seats[owner]
     const waits = this.waits(type, view)
+    // The players' table has stepped. The others, such as monsters, are often many, and step faster without the gate.
+    if (this.isWatching && open === undefined && view.type !== this.stepping?.type) this.watch(false)
     if (view.locked === WATCHED) view.locked = UNLOCKED
     if (open === undefined || (waits && open.kind === 'final')) this.run(type, view, sim.world.inputView(owner))
     else if (waits) this.stepOpen(open, type, view)
