@@ -116,7 +116,7 @@ async function play(moves, stalls, link, groupsTicks) {
   return { entities, spent, played, withdrawn, problems, corrections: match.corrections() }
 }
 
-it('late inputs end in the same state, events and commands, without a correction', async () => {
+it('late inputs end in the same state, events and commands, without a correction', { tags: ['long'] }, async () => {
   const moves = fc.array(move, { minLength: 20, maxLength: 30 })
   const stalls = fc.array(stall, { minLength: 4, maxLength: 8 })
   const link = fc.constantFrom('ordered', 'ordered', 'delayed', 'lost')

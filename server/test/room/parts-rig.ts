@@ -83,6 +83,7 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   }
   const options: RoomOptions = {
     ...{ id: 'main', publicSeed: 1, secretSeed: 2, development: false, syncTest: false, maxRewindMs: 500 },
+    maxInputWaitMs: 0,
     ...{ stuckMs: 5_000, fullFramesPerSecond: 4, messagesAhead: 256, idleMs: 5_000, graceMs: 10_000 },
     ...{ log: () => {}, clock, timer, onEnd: ({ message }) => void calls.push(message) },
     slicedJobs: new TimeSlicedJobs(timer),

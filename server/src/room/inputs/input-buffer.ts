@@ -176,8 +176,11 @@ export class InputBuffer {
 
   /** True if the ticks after `tick` would change nothing for this player, unless more inputs come. */
   isDrained(tick: number): boolean {
-    const isReleased = this.neutral && this.waited.openTick < 0
-    return this.ring.newestTick <= tick && !this.hasLatePresses && (isReleased || tick < this.idleEndTick)
+    if (this.ring.newestTick > tick || this.hasLatePresses) return false
+    const { isOn, openTick } = this.waited
+    // An idle player's ticks must be open before the room skips any, because the input that ends them may be late.
+    if (tick < this.idleEndTick) return !isOn || openTick >= 0 || this.ring.newestTick < 0
+    return this.neutral && openTick < 0
   }
 
   /** Call this with the number of ticks that an idle period has left out. */

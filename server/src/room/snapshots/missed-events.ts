@@ -19,7 +19,7 @@ import type { ServerPlayer } from '../players/player.ts'
 import { ReplicatedTable, table } from '../state/replicated-table.ts'
 import { COUNT, isSeat } from '../state/state-change-validators.ts'
 
-interface MissedRow {
+export interface MissedRow {
   readonly seat: number
   /** The log has been read up to this tick. */
   tick: number
