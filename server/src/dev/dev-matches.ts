@@ -13,6 +13,7 @@ import { functionsOf } from '../room/api/check-rules.ts'
 import { unpackHead } from '../room/backup/keyframe-header.ts'
 import { upgradeLevel } from '../room/backup/upgrade-level.ts'
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
+import { KeyedSideEffectQueues } from '../room/effects/keyed-side-effect-queues.ts'
 import { operatorsInMemory } from '../store/memory-admin-operations.ts'
 import { MemoryStore } from '../store/memory-store.ts'
 import { CrashReplay, type DevServerParts } from './crash-replay.ts'
@@ -28,6 +29,7 @@ export class DevMatches {
   /** Set while a server has a crash file open. */
   replay: CrashReplay | undefined
   readonly #journals = new MemoryJournals()
+  readonly #effectKeys = new KeyedSideEffectQueues()
   readonly #crash: CrashReport | undefined
   #server: (DevServerParts & { readonly keeper: RestartCoordinator }) | undefined
 
@@ -46,8 +48,8 @@ export class DevMatches {
     const { host, timer, database, log } = server
     const offsetMs = Date.now() - timer.nowMs()
     const wallMs = () => timer.nowMs() + offsetMs
-    const journals = this.#journals
-    const keeper = new RestartCoordinator({ host, journals, database: database?.saves.database, timer, wallMs, log })
+    const lasting = { journals: this.#journals, effectKeys: this.#effectKeys }
+    const keeper = new RestartCoordinator({ host, ...lasting, database: database?.saves.database, timer, wallMs, log })
     this.#server = { ...server, keeper }
     // If this server fails to start, the matches wait for the next.
     this.keeps = true

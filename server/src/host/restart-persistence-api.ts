@@ -5,6 +5,7 @@ import type { EpochTriple, HelloMessage } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { EffectRules } from '../room/api/side-effect-api.ts'
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
+import type { KeyedSideEffectQueues } from '../room/effects/keyed-side-effect-queues.ts'
 import type { StandbyStream } from '../room/match/standby-stream.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 
@@ -18,11 +19,13 @@ export type Vacate = (reason: CloseReason) => void
 export interface RoomCopies {
   /** Another room continues the match, from the last tick that the copies have. */
   continueWith(room: ServerRoom): void
-  /** Replaces the journal's ticks by this state. */
-  rewrite(state: () => MovingRoom): void
+  /** Replaces the journal's ticks by this state. By default, the journal from which the room has resumed stays. */
+  rewrite(state: () => MovingRoom, evenInherited?: boolean): void
 }
 
 export interface RoomKeeper {
+  /** Set if the previous server ran in this process, as under `tickmesh dev`. Its effects' calls may still run. */
+  readonly effectKeys?: KeyedSideEffectQueues | undefined
   attach(vacate: Vacate): void
   /**
    * Resolves when a client may enter this room, or without one, when all stored rooms have resumed. Undefined if that is so

@@ -109,7 +109,7 @@ export class RoomRunner {
   private readonly places = new WeakMap<ServerRoom, RoomPlace | undefined>()
   private readonly options: HostOptions
   private readonly maxRooms: number
-  private readonly keyedSideEffectQueues = new KeyedSideEffectQueues()
+  private readonly keyedSideEffectQueues: KeyedSideEffectQueues
   private readonly adoptedTimers = new Map<string, TickTimers>()
   private readonly settings: ReturnType<typeof roomSettings>
 
@@ -118,6 +118,7 @@ export class RoomRunner {
     this.parts = parts
     this.options = options
     this.maxRooms = options.maxRooms ?? DEFAULT_MAX_ROOMS
+    this.keyedSideEffectQueues = keeper?.effectKeys ?? new KeyedSideEffectQueues()
     this.settings = roomSettings(options)
     this.unfinished = new ClosingRooms(timer, parts.log)
     this.formerFeeds = new DrainingSpectatorFeeds(timer, this.rooms)

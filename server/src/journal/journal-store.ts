@@ -103,8 +103,8 @@ export interface JournalStore {
    * as it is until the room has completed a tick. `waitsForDisk` is the edition's default of that name.
    */
   readonly began: Begin<JournalProgress> | Begin<void>
-  /** Replaces the room's ticks by this state, which another version can read. An inherited journal stays as it is. */
-  rewrite?(room: string, state: () => MovingRoom): void
+  /** Replaces the room's ticks by this state, which another version can read. By default, an inherited journal stays. */
+  rewrite?(room: string, state: () => MovingRoom, evenInherited?: boolean): void
   record(room: string, record: TickRecord): void
   /** Like `record` for a tick without an idle period or a new level. Copies the first `length` bytes of `journal`. */
   copy?(room: string, journal: Uint8Array, length: number, session: Uint8Array): void

@@ -19,7 +19,7 @@ import type { ResumeQueue } from './resume-queue.ts'
 import { packRooms, type UnpackedRooms, unpackRooms } from './room-archive-codec.ts'
 import { countUnwritten, DISK_MS, STOP_MS, within } from './timeouts.ts'
 
-interface KeeperParts extends JournalParts {
+interface KeeperParts extends JournalParts, Pick<RoomKeeper, 'effectKeys'> {
   /** When this code replaced another in the journal folder. */
   readonly deployedMs?: number | undefined
 }
@@ -40,6 +40,7 @@ const SETTLE_MS = 1_100
 const PERSIST_MS = { running: 30_000, stopping: 4_000 }
 
 export class RestartCoordinator implements RoomKeeper {
+  readonly effectKeys: RoomKeeper['effectKeys']
   readonly #parts: KeeperParts
   readonly #rooms: JournaledRooms
   #state: 'idle' | 'arriving' | 'running' | 'leaving' = 'idle'
@@ -62,6 +63,7 @@ export class RestartCoordinator implements RoomKeeper {
 
   constructor(parts: KeeperParts) {
     const { timer } = parts
+    this.effectKeys = parts.effectKeys
     this.#parts = parts
     this.#rooms = new JournaledRooms(parts)
     // If no client comes back, the rooms still have to end, and to finish their effects.

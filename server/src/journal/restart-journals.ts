@@ -120,8 +120,8 @@ export class RestartJournals implements JournalStore {
     return journal
   }
 
-  rewrite(room: string, state: () => MovingRoom): void {
-    if (this.#state === 'open') this.#rooms.get(room)?.rewrite(state)
+  rewrite(room: string, state: () => MovingRoom, evenInherited?: boolean): void {
+    if (this.#state === 'open') this.#rooms.get(room)?.rewrite(state, evenInherited)
   }
 
   record(room: string, { journal, session, restsUntil, hasNewLevel }: TickRecord): void {

@@ -175,8 +175,8 @@ export class RoomJournal implements JournalProgress {
   }
 
   /** Replaces the ticks of a room that does not run by this state. */
-  rewrite(state: () => MovingRoom): void {
-    if (this.#content === 'inherited') return
+  rewrite(state: () => MovingRoom, evenInherited = false): void {
+    if (this.#content === 'inherited' && !evenInherited) return
     this.file.flush()
     this.#replace(state)
     this.#rewriteMs = Number.POSITIVE_INFINITY

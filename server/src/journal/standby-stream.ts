@@ -74,8 +74,8 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
     this.room = room
   }
 
-  rewrite(state: () => MovingRoom): void {
-    this.#store?.rewrite?.(this.#id, state)
+  rewrite(state: () => MovingRoom, evenInherited?: boolean): void {
+    this.#store?.rewrite?.(this.#id, state, evenInherited)
   }
 
   append(record: TickRecord): void {

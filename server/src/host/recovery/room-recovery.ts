@@ -196,23 +196,35 @@ export class RoomRecovery {
     this.#enter(room, state)
     // The players learn why their match ends, if they are back in time.
     if (room.time.state === 'waiting') room.lifecycle.waitForPlayers(RESTART_WAIT_MS)
+    room.parts.effects.hold()
     room.lifecycle.setBlocked('held', false)
   }
 
   #enter(room: ServerRoom, state: RecoveryState): void {
-    const { id, match, closePolicy, lifecycle, saves, backup } = room
+    const { id, match, closePolicy, lifecycle, saves, backup, parts } = room
     this.#keep(room, state)
     if (state.name === 'ending')
       closePolicy.endAt(match.tick, closePolicy.reason ?? GAME_ERROR, !state.mayRestore || closePolicy.haveHooksRun)
     if (state.name !== 'held') return
     lifecycle.setBlocked('held', true)
+    parts.effects.hold((effectId) => {
+      backup.dropFromOriginal(effectId)
+      this.#storeHeld(room, true)
+    })
     if (saves !== undefined) saves.onRowWanted = () => this.#handle(room, { name: 'row-wanted' })
     if (this.#options.isEdited) return
-    // The rollback may be unable to replay this version's ticks.
-    const { withWayBack } = this.#host.games.upgrader
-    this.#host.copiesOf(room)?.rewrite(() => backup.original ?? withWayBack(backup.keyframe('for-restart')))
+    this.#storeHeld(room)
     const message = `the match in the room "${id}" continues if you roll back or fix the release within three minutes.`
     this.#log({ level: 'error', event: 'room-held', message, room: id })
+  }
+
+  /** Stores a keyframe, because the rollback may be unable to replay this version's ticks. */
+  #storeHeld(room: ServerRoom, evenInherited = false): void {
+    const { backup } = room
+    const { withWayBack } = this.#host.games.upgrader
+    this.#host
+      .copiesOf(room)
+      ?.rewrite(() => backup.original ?? withWayBack(backup.keyframe('for-restart')), evenInherited)
   }
 
   #keep(room: ServerRoom, state: RecoveryState): void {

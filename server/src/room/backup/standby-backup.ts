@@ -1,9 +1,11 @@
 /** Copies a running match to its standbys, which can continue it. */
 
 import { NetError } from '@tickmesh/shared'
+import { EFFECTS } from '../effects/replicated-side-effects.ts'
 import type { Stepper } from '../match/match.ts'
 import type { Keyframe, KeyframeUse } from '../match/standby-stream.ts'
 import { type CopiedParts, StandbyRecorder } from './standby-recorder.ts'
+import { packNotes, unpackNotes } from './state-change-codec.ts'
 import type { MovingRoom } from './upgrade-room.ts'
 
 export class StandbyBackup {
@@ -57,6 +59,14 @@ export class StandbyBackup {
   recordEnd(): number {
     this.original = undefined
     return this.stream.recordEnd()
+  }
+
+  /** Marks an effect as done in `original`, so that a rollback does not run it. */
+  dropFromOriginal(effectId: string): void {
+    const { original } = this
+    const notes = original && unpackNotes(original.session)
+    if (original === undefined || notes === undefined) return
+    this.original = { ...original, session: packNotes([...notes, EFFECTS.offNoteOf(effectId)]) }
   }
 
   get hasLastGood(): boolean {

@@ -1,15 +1,19 @@
 /**
  * The unfinished effects of this server that have a key, such as the saves of one player. They may belong to different
- * rooms, also to rooms that have ended. Effects with the same name and key run one after another. When a newer
- * effect has succeeded, the older ones are not needed any more.
+ * rooms, also to rooms that have ended. Effects with the same name and key run one after another. Once a newer
+ * effect has been called, the older ones never run again.
  */
 import { NetError } from '@tickmesh/shared'
 import type { TickTimer } from '../../tick/tick-timer.ts'
+import { type CallOwner, EffectCalls } from './effect-calls.ts'
 import type { PendingEffect } from './replicated-side-effects.ts'
+import { type RankedEffect, WriteOrder } from './write-order.ts'
 
-export interface UnfinishedEffect extends PendingEffect {
+export interface UnfinishedEffect extends PendingEffect, Pick<RankedEffect, 'rank'> {
   /** The effects of the room that has started this effect. */
   readonly room: {
+    /** A room that waits for a rollback runs no effect, so no one waits for its keys. */
+    isHeld(): boolean
     hurry(key: string): void
     finish(effect: UnfinishedEffect): void
     dropFromCopies(effect: UnfinishedEffect): void
@@ -17,11 +21,9 @@ export interface UnfinishedEffect extends PendingEffect {
   /** Whether the effect comes from the copy that its room has resumed from. */
   readonly isInherited: boolean
   readonly bytes: number
+  /** Gets the outcome of the effect's calls. */
+  readonly owner: CallOwner
   running: boolean
-  startedMs: number
-  isSlow: boolean
-  /** How often the function was called. */
-  attempts: number
   failures: number
   dueMs: number
 }
@@ -30,22 +32,44 @@ export interface UnfinishedEffect extends PendingEffect {
 const MAX_WAIT_MS = 8_000
 
 export class KeyedSideEffectQueues {
+  /** The running calls of all effects, also of those without a key. */
+  readonly calls = new EffectCalls((key) => this.tellIfDone(key))
+  private readonly order = new WriteOrder()
   /** Stored matches may have older effects with these keys, so new effects wait until those matches have resumed. */
   private stored: ReadonlySet<string> | 'any' = new Set()
   /** Called when an effect of an ended room must never run again, so that its stored journal can drop it. */
   onObsolete: ((room: string, id: string) => void) | undefined
   /** By key, oldest first. */
   private readonly effects = new Map<string, UnfinishedEffect[]>()
-  /** By key, the functions that tell those who wait until no effect with this key is left. */
+  /** By key, the functions that wake those who wait, if no effect with this key is left. */
   private readonly waiting = new Map<string, Set<() => void>>()
+
+  /** Ranks an effect that a room is about to add. */
+  rankOf(effect: PendingEffect, room: UnfinishedEffect['room'], isInherited: boolean): number {
+    if (effect.key === undefined) return 0
+    if (!isInherited) return this.order.newRank()
+    const previous = this.like(effect).findLast((other) => other.room === room)
+    return this.order.inheritedRank(effect.id, this.isStored(effect.key), previous?.rank)
+  }
 
   add(effect: UnfinishedEffect): void {
     const { key } = effect
     if (key === undefined) return
     const all = this.effects.get(key) ?? []
-    const firstNew = this.isStored(key) && effect.isInherited ? all.findIndex(({ isInherited }) => !isInherited) : -1
-    all.splice(firstNew < 0 ? all.length : firstNew, 0, effect)
+    all.splice(all.findLastIndex(({ rank }) => rank <= effect.rank) + 1, 0, effect)
     this.effects.set(key, all)
+  }
+
+  /** Whether a newer effect with the same name and key has been called, so that this one must never run. */
+  isOutdated(effect: UnfinishedEffect): boolean {
+    return effect.key !== undefined && this.order.isOutdated(effect)
+  }
+
+  /** Call this before the effect's function. Finishes the older effects with its name and key. */
+  begin(effect: UnfinishedEffect): void {
+    if (effect.key === undefined) return
+    this.order.begin(effect)
+    for (const older of this.like(effect)) if (older.rank < effect.rank) older.room.finish(older)
   }
 
   isStored(key: string | undefined): boolean {
@@ -53,26 +77,36 @@ export class KeyedSideEffectQueues {
   }
 
   setStored(keys: ReadonlySet<string> | 'any'): void {
+    if (keys === 'any') this.order.reserveForStored()
     this.stored = keys
+    this.recheck()
+  }
+
+  /** Call this when a key may have become free although no effect has finished. */
+  recheck(): void {
     for (const key of this.waiting.keys()) this.tellIfDone(key)
   }
 
-  delete(effect: UnfinishedEffect): void {
+  /** With `mayReturn`, a new room may adopt the effect in this turn of the event loop, so those who wait keep waiting. */
+  delete(effect: UnfinishedEffect, mayReturn = false): void {
     const { key } = effect
     const all = key === undefined ? undefined : this.effects.get(key)
     if (key === undefined || all === undefined) return
     const left = all.filter((other) => other !== effect)
     if (left.length > 0) this.effects.set(key, left)
     else this.effects.delete(key)
-    this.tellIfDone(key)
+    this.order.remember(effect)
+    if (!mayReturn) this.tellIfDone(key)
+    else if (this.waiting.has(key)) void Promise.resolve().then(() => this.tellIfDone(key))
   }
 
-  private isDone(key: string): boolean {
-    return !this.isStored(key) && !this.effects.has(key)
+  private isDone(key: string, nowMs: number): boolean {
+    if (this.isStored(key) || this.calls.hasKey(key, nowMs)) return false
+    return this.effects.get(key)?.every(({ room }) => room.isHeld()) ?? true
   }
 
   private tellIfDone(key: string): void {
-    if (this.isDone(key)) for (const tell of this.waiting.get(key) ?? []) tell()
+    for (const check of this.waiting.get(key) ?? []) check()
   }
 
   /** Returns all unfinished effects with the same name and key, oldest first. */
@@ -83,7 +117,7 @@ export class KeyedSideEffectQueues {
   /** Resolves when no effect with this key is unfinished. Rejects with TIMED_OUT after 8 s. */
   done(key: string, timer: TickTimer): Promise<void> {
     for (const room of new Set(this.effects.get(key)?.map((effect) => effect.room))) room.hurry(key)
-    if (this.isDone(key)) return Promise.resolve()
+    if (this.isDone(key, timer.nowMs())) return Promise.resolve()
     const done = new Promise<void>((resolve, reject) => {
       const waiting = this.waiting.get(key) ?? new Set()
       this.waiting.set(key, waiting)
@@ -96,6 +130,7 @@ export class KeyedSideEffectQueues {
         reject(notDone())
       })
       const tell = (): void => {
+        if (!this.isDone(key, timer.nowMs())) return
         cancel()
         stopWaiting()
         resolve()

@@ -28,14 +28,14 @@ export function staleLine(room: string, { id, name, data }: PendingEffect): LogL
   return { level: 'warn', event: STALE, message, room }
 }
 
-/** `oldest` is the effect that has been unfinished for the longest time. */
+/** `oldest` is the effect that has been unfinished for the longest time, and `runningMs` the age of its call. */
 export function tooManyEffects(
   name: string,
   how: string,
   oldest: UnfinishedEffect | undefined,
-  nowMs: number,
+  runningMs: number,
 ): LimitError {
-  const problem = `this room already has ${how} unfinished effects, so it cannot start "${name}".${oldest === undefined ? '' : ` The oldest is rules.effects.${oldest.name}, which ${stateOf(oldest, nowMs)}.`}`
+  const problem = `this room already has ${how} unfinished effects, so it cannot start "${name}".${oldest === undefined ? '' : ` The oldest is rules.effects.${oldest.name}, which ${stateOf(oldest, runningMs)}.`}`
   return new LimitError(
     'BAD_STATE',
     problem,
@@ -43,8 +43,8 @@ export function tooManyEffects(
   )
 }
 
-function stateOf({ running, startedMs, failures }: UnfinishedEffect, nowMs: number): string {
-  if (running) return `has been running for ${Math.round((nowMs - startedMs) / 1000)} s`
+function stateOf({ running, failures }: UnfinishedEffect, runningMs: number): string {
+  if (running) return `has been running for ${Math.round(runningMs / 1000)} s`
   if (failures > 0) return `has failed ${failures} times. The log says why: look for "effect-failed"`
   return 'waits for its turn'
 }

@@ -4,7 +4,6 @@
  * with at most 30 s in between. After the room's end, the server tries for another 10 minutes.
  */
 
-import { isThenable } from '../../log/catch-game-errors.ts'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import { type CheckedData, packedBytes } from '../api/check-timer-and-effect-data.ts'
 import type { EffectRules } from '../api/side-effect-api.ts'
@@ -12,6 +11,7 @@ import type { Occasion } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable } from '../state/replicated-table.ts'
+import type { CallOutcome } from './effect-calls.ts'
 import { EffectIds } from './effect-ids.ts'
 import { KeyedSideEffectQueues, type UnfinishedEffect } from './keyed-side-effect-queues.ts'
 import type { RepeatedEnd } from './older-editions/repeated-end.ts'
@@ -26,10 +26,6 @@ const MAX_RETRY_MS = 30_000
 /** Effects that are still unfinished this long after the room's end are given up. */
 const AFTERLIFE_MS = 600_000
 const POLL_EVERY_MS = 250
-/** If a function has not finished after this time, the log says so. */
-const SLOW_MS = 30_000
-/** After this time, an effect with a key counts as failed. Otherwise one call that hangs would stop all newer saves. */
-const HANG_MS = 60_000
 
 /** Stands in for the room after its end. */
 export interface Afterlife {
@@ -59,6 +55,7 @@ export class SideEffectQueue implements StateOwner {
   private readonly ids: EffectIds
   /** What the queues of other rooms may do to an effect with their key. */
   private readonly forOthers: UnfinishedEffect['room'] = {
+    isHeld: () => this.onHeldDrop !== undefined,
     hurry: (key) => this.hurry(key),
     finish: (effect) => this.finish(effect),
     dropFromCopies: (effect) => this.dropFromCopies(effect),
@@ -68,8 +65,12 @@ export class SideEffectQueue implements StateOwner {
   private repeatedEnd: RepeatedEnd | undefined
   /** Why this server runs no effects of the room any more. */
   private stopped: string | undefined
+  /** Set while the room waits for a rollback. */
+  private onHeldDrop: ((id: string) => void) | undefined
   private afterlife: Afterlife | undefined
   private untilMs = 0
+  /** The time that `run` has got, until it returns. */
+  private runMs: number | undefined
   private cancelLook: (() => void) | undefined
 
   constructor(rules: EffectRules = {}, { effectKeys, id, publicSeed, log, timer, caller }: EffectsOptions) {
@@ -142,7 +143,9 @@ export class SideEffectQueue implements StateOwner {
   adopt({ stateTables }: Pick<ResumeContext, 'stateTables'>): void {
     for (const effect of stateTables.rowsOf(EFFECTS)) {
       this.ids.inherit(effect.id)
-      this.keep(effect, packedBytes(effect.data))
+      const kept = this.keep(effect, packedBytes(effect.data))
+      if (this.keys.isOutdated(kept)) this.finish(kept)
+      else kept.running = this.keys.calls.own(kept.id, kept.owner)
     }
   }
 
@@ -172,35 +175,40 @@ export class SideEffectQueue implements StateOwner {
     if (!isFull && this.bytes - (replaced?.bytes ?? 0) + bytes <= MAX_PENDING_BYTES) return
     const how = isFull ? `${MAX_PENDING}` : `${MAX_PENDING_BYTES / 2 ** 20} MiB of`
     const [oldest] = this.effects.values()
-    const error = tooManyEffects(name, how, oldest, this.nowMs)
+    const error = tooManyEffects(name, how, oldest, this.nowMs - (this.keys.calls.startedMs(oldest?.id ?? '') ?? 0))
     this.options.log(givenUpLine(this.options.id, { name, data }, error.text))
     throw error
   }
 
-  private keep(pending: PendingEffect, bytes: number): void {
-    const fresh = { running: false, startedMs: 0, isSlow: false, attempts: 0, failures: 0 }
+  private keep(pending: PendingEffect, bytes: number): UnfinishedEffect {
     const isInherited = this.ids.isInherited(pending.id)
-    const effect = {
+    const effect: UnfinishedEffect = {
       ...pending,
       key: pending.key,
+      rank: this.keys.rankOf(pending, this.forOthers, isInherited),
       room: this.forOthers,
       isInherited,
       bytes,
+      owner: (outcome) => this.settled(effect, outcome),
+      running: false,
+      failures: 0,
       dueMs: Number.NEGATIVE_INFINITY,
-      ...fresh,
     }
     this.effects.set(effect)
     this.bytes += bytes
     this.keys.add(effect)
+    return effect
   }
 
   /** Runs the effects that are due, of all ticks up to the newest one that all standbys have. */
   run(committedTick: number, nowMs: number): void {
     if (this.stopped !== undefined) return
+    this.runMs = nowMs
     for (const effect of this.effects.values()) {
-      if (effect.running) this.watch(effect, nowMs)
+      if (effect.running) this.keys.calls.watch(effect.id, nowMs)
       else if (effect.tick <= committedTick && !this.isReplaced(effect, committedTick)) this.runIfDue(effect, nowMs)
     }
+    this.runMs = undefined
   }
 
   /** Drops an effect if a newer one with the same name and key can run instead. The next attempt is due as before. */
@@ -221,26 +229,11 @@ export class SideEffectQueue implements StateOwner {
 
   private runIfDue(effect: UnfinishedEffect, nowMs: number): void {
     if (effect.dueMs > nowMs || this.keys.isStored(effect.key)) return
-    if (effect.key === undefined || !this.keys.like(effect).some(({ running }) => running)) this.perform(effect, nowMs)
-  }
-
-  private watch(effect: UnfinishedEffect, nowMs: number): void {
-    const { name, key, startedMs, isSlow } = effect
-    if (key !== undefined && nowMs - startedMs >= HANG_MS)
-      return this.failed(effect, new Error(`it has not finished within ${HANG_MS / 1000} s.`), nowMs)
-    if (isSlow || nowMs - startedMs < SLOW_MS) return
-    effect.isSlow = true
-    const { log, id: room } = this.options
-    const again =
-      key === undefined
-        ? 'It runs again only if its promise rejects'
-        : `Newer effects with its key wait for it, until ${HANG_MS / 1000} s are over`
-    const message = `rules.effects.${name} has been running for ${SLOW_MS / 1000} s. ${again}, so give what it waits for a time limit.`
-    log({ level: 'warn', event: 'effect-slow', message, room })
+    if (!this.keys.calls.isBlocked(effect, nowMs)) this.perform(effect, nowMs)
   }
 
   private perform(effect: UnfinishedEffect, nowMs: number): void {
-    const { id, name, data } = effect
+    const { name } = effect
     const rule = this.rules[name]
     if (rule === undefined)
       return this.failed(
@@ -249,39 +242,16 @@ export class SideEffectQueue implements StateOwner {
         nowMs,
       )
     effect.running = true
-    effect.startedMs = nowMs
-    effect.isSlow = false
-    const attempt = ++effect.attempts
-    this.options.caller?.running(this.options.id)
-    try {
-      const result: unknown = rule({ id, room: this.options.id, data })
-      if (!isThenable(result)) return this.done(effect)
-      Promise.resolve(result).then(
-        () => {
-          this.done(effect)
-          this.look()
-        },
-        (error: unknown) => {
-          // The attempt may have counted as failed before.
-          if (effect.running && effect.attempts === attempt)
-            this.failed(effect, error, this.options.timer?.nowMs() ?? nowMs)
-          this.look()
-        },
-      )
-    } catch (error) {
-      this.failed(effect, error, nowMs)
-    } finally {
-      this.options.caller?.running()
-    }
+    this.keys.begin(effect)
+    this.keys.calls.start(effect, rule, this.options, nowMs, effect.owner)
   }
 
-  private done(effect: UnfinishedEffect): void {
-    if (this.effects.get(effect.id) === undefined) return
-    for (const older of this.keys.like(effect)) {
-      if (older === effect) break
-      older.room.finish(older)
-    }
-    this.finish(effect)
+  /** Gets the outcome of a call, which an earlier room of this match may have started. */
+  private settled(effect: UnfinishedEffect, outcome: CallOutcome): void {
+    if (this.effects.get(effect.id) !== effect || this.onHeldDrop !== undefined) return
+    if (outcome.ok) this.finish(effect)
+    else this.failed(effect, outcome.error, this.runMs ?? this.nowMs)
+    if (this.runMs === undefined) this.look()
   }
 
   /** Forgets an effect that is done, or that a newer one has replaced. */
@@ -293,7 +263,9 @@ export class SideEffectQueue implements StateOwner {
 
   /** Rooms resume in any order, so an outdated write in one room's copy could overwrite a newer one of another room. */
   private dropFromCopies(effect: UnfinishedEffect): void {
-    if (!this.effects.keepLocal(effect) || this.afterlife === undefined) return
+    if (!this.effects.keepLocal(effect)) return
+    this.onHeldDrop?.(effect.id)
+    if (this.afterlife === undefined) return
     this.afterlife.dropped?.()
     this.keys.onObsolete?.(this.options.id, effect.id)
   }
@@ -301,7 +273,8 @@ export class SideEffectQueue implements StateOwner {
   private forget(effect: UnfinishedEffect): void {
     if (!this.effects.delete(effect.id)) return
     this.bytes -= effect.bytes
-    this.keys.delete(effect)
+    this.keys.calls.disown(effect.id, effect.owner)
+    this.keys.delete(effect, this.stopped !== undefined)
   }
 
   private failed(effect: UnfinishedEffect, error: unknown, nowMs: number): void {
@@ -309,9 +282,21 @@ export class SideEffectQueue implements StateOwner {
     effect.dueMs = nowMs + Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** effect.failures)
     effect.failures++
     const { log, id: room } = this.options
-    // The effect may have been given up while it ran, or a newer effect has replaced it.
-    const next = this.effects.get(effect.id) === undefined ? 'does not run again here' : 'will run again'
-    log(failureLine('effect-failed', `rules.effects.${effect.name} failed and ${next}`, error, { room }))
+    log(failureLine('effect-failed', `rules.effects.${effect.name} failed and will run again`, error, { room }))
+  }
+
+  /**
+   * Call this when the room begins to wait for a rollback, and without a function when that ends. It makes no records
+   * meanwhile, so it ignores outcomes, and `onDrop` must remove from its journal what a newer effect has replaced.
+   */
+  hold(onDrop?: (id: string) => void): void {
+    const { calls } = this.keys
+    this.onHeldDrop = onDrop
+    for (const effect of this.effects.values()) {
+      calls.disown(effect.id, effect.owner)
+      effect.running = onDrop === undefined && calls.own(effect.id, effect.owner)
+    }
+    this.keys.recheck()
   }
 
   /** Tries failed effects again at once: those with this key, or all. */
@@ -345,6 +330,7 @@ export class SideEffectQueue implements StateOwner {
 
   /** Call this when the room has ended, and then `look`. */
   outlive(afterlife: Afterlife): void {
+    if (this.onHeldDrop !== undefined) this.hold()
     this.afterlife = afterlife
     this.untilMs = this.nowMs + AFTERLIFE_MS
   }
@@ -372,11 +358,8 @@ export class SideEffectQueue implements StateOwner {
 
   private nextLookMs(nowMs: number): number {
     let next = this.untilMs
-    for (const { key, running, isSlow, startedMs, dueMs } of this.effects.values()) {
-      if (!running) next = Math.min(next, Math.max(dueMs, nowMs + POLL_EVERY_MS))
-      else if (!isSlow) next = Math.min(next, startedMs + SLOW_MS)
-      else if (key !== undefined) next = Math.min(next, startedMs + HANG_MS)
-    }
+    for (const { id, running, dueMs } of this.effects.values())
+      next = Math.min(next, running ? this.keys.calls.nextWatchMs(id) : Math.max(dueMs, nowMs + POLL_EVERY_MS))
     return next
   }
 

@@ -1,0 +1,63 @@
+/**
+ * Ranks the keyed effects of this process by age. A room that resumes from a copy may bring back an effect that this
+ * process has seen before. That effect keeps its rank, so it never overwrites a write that has begun meanwhile.
+ */
+import type { PendingEffect } from './replicated-side-effects.ts'
+
+/** Each table forgets its oldest entry beyond this. A forgotten effect ranks as new, like one from another shard. */
+const MAX_REMEMBERED = 8_192
+/** More than all stored matches can hold. */
+const STORED_RANKS = 2 ** 32
+
+export interface RankedEffect extends Pick<PendingEffect, 'id' | 'name' | 'key'> {
+  /** Higher for newer effects. */
+  readonly rank: number
+}
+
+export class WriteOrder {
+  #lastRank = 0
+  #lastStoredRank = 0
+  /** By id, the effects that have left their room's queue. A copy of the room may still have them. */
+  readonly #ranks = new Map<string, number>()
+  /** By name and key, the rank of the newest effect whose function was called. */
+  readonly #begun = new Map<string, number>()
+
+  /** Sets ranks aside for the effects of stored matches, which are older than all effects from now on. */
+  reserveForStored(): void {
+    this.#lastStoredRank = this.#lastRank
+    this.#lastRank += STORED_RANKS
+  }
+
+  newRank(): number {
+    return ++this.#lastRank
+  }
+
+  /** Ranks an effect from a copy. `after` is the rank of the copy's previous effect with the same name and key. */
+  inheritedRank(id: string, isStored: boolean, after = 0): number {
+    const rank = this.#ranks.get(id) ?? (isStored ? ++this.#lastStoredRank : 0)
+    return rank > after ? rank : this.newRank()
+  }
+
+  remember({ id, rank }: RankedEffect): void {
+    setNewest(this.#ranks, id, rank)
+  }
+
+  begin(effect: RankedEffect): void {
+    setNewest(this.#begun, slotOf(effect), effect.rank)
+  }
+
+  /** Whether a newer effect with the same name and key has been called. */
+  isOutdated(effect: RankedEffect): boolean {
+    return effect.rank < (this.#begun.get(slotOf(effect)) ?? 0)
+  }
+}
+
+function slotOf({ name, key }: RankedEffect): string {
+  return `${name.length} ${name}${key}`
+}
+
+function setNewest(map: Map<string, number>, key: string, value: number): void {
+  map.delete(key)
+  const [oldest] = map.set(key, value).keys()
+  if (oldest !== undefined && map.size > MAX_REMEMBERED) map.delete(oldest)
+}
