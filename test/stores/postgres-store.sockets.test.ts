@@ -11,6 +11,7 @@ import { examineServer } from '../../server/src/doctor/doctor.ts'
 import { guestSuite } from './guest-suite.ts'
 import { historySuite } from './history-suite.ts'
 import { operatorSuite } from './operator-suite.ts'
+import { outboxSuite } from './outbox-suite.ts'
 import { type PostgresProcess, startPostgres } from './postgres-process.ts'
 import { savingServer } from './saving-server.ts'
 import { askerOf, race, storeSuite, written } from './store-suite.ts'
@@ -48,6 +49,7 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
   })
 
   storeSuite(anyStore)
+  outboxSuite(anyStore)
   undoSuite(anyStore)
   operatorSuite(anyStore)
   historySuite(anyStore)

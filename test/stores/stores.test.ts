@@ -10,6 +10,7 @@ import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { guestSuite } from './guest-suite.ts'
 import { historySuite } from './history-suite.ts'
 import { operatorSuite } from './operator-suite.ts'
+import { outboxSuite } from './outbox-suite.ts'
 import { askerOf, storeSuite, written } from './store-suite.ts'
 import { undoSuite } from './undo-suite.ts'
 
@@ -24,6 +25,7 @@ describe('the store in memory', () => {
   const store = new MemoryStore(host.nowMs, operatorsInMemory)
   storeSuite(() => store)
   undoSuite(() => store)
+  outboxSuite(() => store)
   operatorSuite(() => store)
   historySuite(() => store, pass)
 })
@@ -36,6 +38,7 @@ describe('SQLite', () => {
   undoSuite(() => store)
   operatorSuite(() => store)
   historySuite(() => store, pass)
+  outboxSuite(() => store)
   guestSuite(async () => {
     const own = open(':memory:')
     const empty = new SqliteStore(
@@ -49,7 +52,9 @@ describe('SQLite', () => {
     // No operation of the suite has read a whole table that grows with the players.
     for (const sql of [...statements])
       for (const { detail } of store.query(`EXPLAIN QUERY PLAN ${sql}`)) {
-        expect(detail, sql).not.toMatch(/^SCAN (tickmesh_)?(saved|scores|logins|runs|results|earlier|decisions)/)
+        expect(detail, sql).not.toMatch(
+          /^SCAN (tickmesh2?_)?(outbox|own|other|saved|scores|logins|runs|results|earlier|decisions)/,
+        )
         if (sql.includes('ORDER BY score')) expect(detail, sql).not.toMatch(/SCAN|TEMP B-TREE/)
       }
     store.close()

@@ -96,7 +96,7 @@ export class ConnectionPoolQueue {
   #laneOf(name: Queued['name']): Lane {
     // If a renewal is late, other servers delete this server's runs. A late handover has the same effect.
     if (name === 'renew' || name.endsWith('Handover')) return this.#lanes.locks
-    if (name === 'absentGuests' || name === 'deleteGuests') return this.#lanes.saves
+    if (name === 'absentGuests' || name === 'deleteGuests' || /effect/i.test(name)) return this.#lanes.saves
     return name === 'save' || name === 'endRun' || name === 'sweep' ? this.#lanes.saves : this.#lanes.joins
   }
 
@@ -104,8 +104,9 @@ export class ConnectionPoolQueue {
     // A row without an account is a world, so the answer can have megabytes.
     if (!BATCHED.includes(name) || (name === 'take' && (given as Take).account === undefined)) return ALONE
     if (name !== 'save') return 0
-    const { id, rows } = given as Save
-    return this.#refusedSaves.has(id) ? ALONE : rows.reduce((sum, { content }) => sum + (content?.data?.length ?? 0), 0)
+    const { id, rows, effects = [] } = given as Save
+    if (this.#refusedSaves.has(id)) return ALONE
+    return [...rows.map(({ content }) => content), ...effects].reduce((sum, one) => sum + (one?.data?.length ?? 0), 0)
   }
 
   #dispatch(): void {

@@ -4,6 +4,7 @@
  */
 import type { GuestOperations } from '../store/guest-api.ts'
 import { NOTED } from '../store/store-api.ts'
+import { disownEffects } from './outbox-sql.ts'
 import { type Transactions, typed } from './transaction.ts'
 
 export const GUESTS = `tickmesh_decisions WHERE kind = 'guest'`
@@ -99,6 +100,7 @@ export const GUEST_SQL: Transactions<keyof GuestOperations> = {
       keepHoldsOf(`FROM tickmesh_saved WHERE ${IS_CHOSEN}`),
       `UPDATE tickmesh_record SET account = NULL, detail = '' WHERE ${IS_CHOSEN}`,
       `DELETE FROM tickmesh_scores WHERE ${IS_CHOSEN}`,
+      ...disownEffects(`SELECT key FROM tickmesh_saved WHERE ${IS_CHOSEN}`),
       `DELETE FROM tickmesh_saved WHERE ${IS_CHOSEN}`,
       `DELETE FROM ${CHOSEN}`,
     ],

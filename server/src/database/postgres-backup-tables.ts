@@ -15,7 +15,7 @@ const SETTINGS = `SET LOCAL extra_float_digits = 3; SET LOCAL row_security = off
   SET LOCAL idle_in_transaction_session_timeout = '10min'`
 /** The table of an authority belongs to a cluster, and not to its saves. */
 const READ_COLUMNS = `SELECT relname::text AS name, json_agg(attname) AS columns FROM pg_class JOIN pg_attribute ON attrelid = pg_class.oid
-  WHERE relname ~ '^tickmesh_' AND relname <> 'tickmesh_authority' AND relkind = 'r' AND pg_table_is_visible(pg_class.oid)
+  WHERE relname ~ '^tickmesh2?_' AND relname <> 'tickmesh_authority' AND relkind = 'r' AND pg_table_is_visible(pg_class.oid)
   AND attnum > 0 AND NOT attisdropped GROUP BY relname`
 const LIVING_RUNS = `SELECT 1 FROM tickmesh_runs WHERE abs(extract(epoch FROM clock_timestamp()) * 1000 - seen_ms) < ${SILENT_MS}`
 /** A cursor counts rows, not bytes. So there is one cursor for each size of rows. */

@@ -2,6 +2,7 @@
 import { closeToPublic } from '../cluster/net/tie-breakers/postgres-revoke-public.ts'
 import { BATCHED } from './connection-pool-queue.ts'
 import { POSTGRES_GUEST_TRIGGERS } from './guest-triggers.ts'
+import { CREATE_OUTBOX, OUTBOX } from './outbox-table.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
 import { batchOf, procedureOf, type StoredProcedure } from './stored-procedures.ts'
 import { ADDITIONS, CREATE_META, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './table-schema.ts'
@@ -31,16 +32,18 @@ export const SET_UP = [
     IF (${READ_FORMAT}) > ${MIGRATIONS.length} THEN RETURN; END IF;
     ${MIGRATIONS.map((sql, at) => `IF (${READ_FORMAT}) = ${at} THEN ${sql}; END IF;`).join('\n')}
     ${ADDITIONS.map((sql, at) => `IF (${READ_ADDITIONS}) = ${at} THEN ${STOP_SAVES}; ${sql}; END IF;`).join('\n')}
+    IF to_regclass('${OUTBOX}') IS NULL THEN ${CREATE_OUTBOX}; END IF;
     IF NOT EXISTS (${POSTGRES_GUEST_TRIGGERS.find}) THEN ${STOP_SAVES}; ${POSTGRES_GUEST_TRIGGERS.create}; END IF;
     ${[...PROCEDURES.values()].map(({ name, create }) => `IF to_regproc('${name}') IS NULL THEN ${create}; END IF;`).join('\n')}
   END $all$`,
   closeToPublic('tickmesh_'),
+  closeToPublic(OUTBOX),
   READ_FORMAT,
 ]
 
 /** The tables that the user cannot both read and write. */
 export const DENIED_TABLES = `SELECT relname::text FROM pg_class, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) AS needed
-  WHERE relname ~ '^tickmesh_' AND relkind = 'r' AND pg_table_is_visible(oid)
+  WHERE relname ~ '^tickmesh2?_' AND relkind = 'r' AND pg_table_is_visible(oid)
   AND (row_security_active(oid) OR NOT has_table_privilege(oid, needed))`
 
 /** Returns each `StoredProcedure`, the newest first. One of another release counts only if its creator may write saves. */

@@ -36,8 +36,8 @@ import { type Found, type Transaction, type Value, valuesOf } from './transactio
 const DEADLOCK = '40P01'
 const UNDEFINED_TABLE = '42P01'
 const NO_PRIVILEGE = '42501'
-const GRANT = 'Connect as the user that owns the tables tickmesh_*, or as a member of it, with CREATE on its schema.'
-const LIMITED = `${NOT_MIGRATED}, so saves work as in the earlier Tickmesh. Later features are off, which can include save history, undo, seasons, score deletion, guests' retention and the audit log. Start once as the owner of the tables tickmesh_*, grant this user all rights on them, and restart.`
+const GRANT = 'Connect as the user that owns the tables tickmesh*, or as a member of it, with CREATE on its schema.'
+const LIMITED = `${NOT_MIGRATED}, so saves work as in the earlier Tickmesh. Later features are off, which can include the outbox, save history, undo, seasons, score deletion, guests' retention and the audit log. Start once as the owner of the tables tickmesh*, grant this user all rights on them, and restart.`
 
 /** A migration builds indexes, so it gets another second for each megabyte of its tables. */
 const READ_EXTRA_MS = `SELECT (pg_relation_size(to_regclass('tickmesh_scores')) + pg_relation_size(to_regclass('tickmesh_saved'))) / 1000 AS ms`
@@ -46,7 +46,7 @@ const READ_SET_UP = [
   `SELECT (${READ_FORMAT}), COALESCE(json_agg(found), '[]') AS stored FROM (${STORED_PROCEDURES}) AS found`,
 ]
 
-const tablesIn = (sql: unknown) => `ANY ('{${[...new Set(JSON.stringify(sql).match(/tickmesh_\w+/g))]}}')`
+const tablesIn = (sql: unknown) => `ANY ('{${[...new Set(JSON.stringify(sql).match(/tickmesh2?_\w+/g))]}}')`
 /** Fails as a save would, if the database is read-only or the user lacks a right. Changes nothing. */
 const TRY_WRITING = [
   'SET LOCAL row_security = off',

@@ -2,6 +2,7 @@
  * The SQL of save sessions and their rows. In PostgreSQL, transactions overlap. A row changes its save session only while that run is locked,
  * so a save that has locked its save session can trust what it checks. Locks are taken in one order: runs by id, rows, scores.
  */
+import type { OwnedEffect } from '../store/outbox-api.ts'
 import { causeOf } from '../store/row-key.ts'
 import {
   EDIT_WAIT_MS,
@@ -12,6 +13,7 @@ import {
   type Taken,
   type Wanted,
 } from '../store/store-api.ts'
+import { ADD_EFFECTS, effectRows, effectsOf, OWNED_EFFECTS, REMOVE_EFFECTS } from './outbox-sql.ts'
 import { dropStatesOf } from './save-history-sql.ts'
 import { type Statements, type Transactions, tableOf, typed } from './transaction.ts'
 
@@ -170,13 +172,19 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
         sql: `SELECT board, name, score + base AS score FROM tickmesh_saved AS saved CROSS JOIN tickmesh_scores AS scores
               WHERE saved.key = :key AND ${IS_OWN_SCORE}`,
       },
+      { as: 'effects', sql: OWNED_EFFECTS },
     ],
-    result({ homes, rows, scores = [] }) {
+    result({ homes, rows, scores = [], effects = [] }) {
       const [home] = typed<{ value: string }>(homes)
       if (home !== undefined) return { kind: 'elsewhere', region: home.value }
       const [row] = typed<Omit<Extract<Taken, { kind: 'taken' }>, 'kind'>>(rows)
       if (row === undefined) return { kind: rows === undefined ? 'lost' : 'busy' }
-      return { kind: 'taken', ...row, ...(scores.length > 0 && { scores: typed<Score>(scores) }) }
+      return {
+        kind: 'taken',
+        ...row,
+        ...(scores.length > 0 && { scores: typed<Score>(scores) }),
+        ...(effects.length > 0 && { effects: effectsOf<OwnedEffect>(effects) }),
+      }
     },
   },
   save: {
@@ -191,9 +199,15 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       freed: 'list',
       reclaims: 'list',
       mayReclaim: 'number',
+      effects: 'list',
+      removed: 'list',
+      hasEffects: 'number',
     },
     isDurable: true,
-    derive: ({ rows, reclaims }) => ({
+    derive: ({ rows, reclaims, effects = [], removedEffects = [] }) => ({
+      effects: effectRows(effects),
+      removed: removedEffects,
+      hasEffects: effects.length + removedEffects.length,
       reclaims: reclaims ?? [],
       mayReclaim: reclaims === undefined ? 0 : 1,
       holds: rows.filter(({ mayBeFree }) => !mayBeFree).map(holdOf),
@@ -261,6 +275,9 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
          WHERE ${IS_OWN_LOCK} AND ${IS_OWN_SCORE} AND is_removed = 0 AND (board IN (SELECT value FROM jsonb_array_elements_text(given.deleted))
            OR given.boards IS NOT NULL AND board NOT IN (SELECT value FROM jsonb_array_elements_text(given.boards))))`,
       `UPDATE tickmesh_saved AS saved SET run = NULL FROM ${FREED} AS given WHERE ${IS_OWN_LOCK}`,
+      { as: 'outbox', sql: 'SELECT 1 AS changes WHERE :hasEffects > 0', endsIf: 'none' },
+      ADD_EFFECTS,
+      REMOVE_EFFECTS,
     ],
     result({ tombstones, gone = [], before, fenced }, { id }) {
       const lastSave = (tombstones?.[0] ?? before?.[0])?.save

@@ -4,6 +4,7 @@ import { OPERATOR_SQL } from './admin-sql.ts'
 import { HANDOVER_SQL } from './deploy-handover-sql.ts'
 import { FORGET_PASSERS_BY, GUEST_SQL } from './guest-sql.ts'
 import { BOARD_SQL } from './leaderboard-sql.ts'
+import { FORGET_FINISHED_EFFECTS, OUTBOX_SQL } from './outbox-sql.ts'
 import { EARLIER_SQL } from './save-history-sql.ts'
 import { RUN_SQL } from './save-session-sql.ts'
 import type { Statements, Transactions } from './transaction.ts'
@@ -18,6 +19,7 @@ export const TRANSACTIONS: Transactions<Operation> = {
   ...BOARD_SQL,
   ...EARLIER_SQL,
   ...OPERATOR_SQL,
+  ...OUTBOX_SQL,
 }
 
 const DAY_MS = 86_400_000
@@ -37,5 +39,6 @@ export const SWEEP: Statements = {
     `DELETE FROM tickmesh_earlier
      WHERE (key, serial) IN (SELECT key, serial FROM tickmesh_earlier WHERE at_ms < :now - ${EARLIER_DAYS * DAY_MS} LIMIT 1000)`,
     FORGET_PASSERS_BY,
+    FORGET_FINISHED_EFFECTS,
   ],
 }

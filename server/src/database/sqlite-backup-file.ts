@@ -14,6 +14,7 @@ import {
 import { writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { columnsOf, type Table, type Tables } from './copy-tables.ts'
+import { OUTBOX } from './outbox-table.ts'
 import { loadSqlite, type Sqlite } from './sqlite-driver.ts'
 import { SqliteStore } from './sqlite-store.ts'
 import type { Row, Value } from './transaction.ts'
@@ -22,7 +23,8 @@ const BATCH_ROWS = 2_000
 const BATCH_CHARACTERS = 2_000_000
 const READ_COLUMNS = `SELECT tables.name AS name, json_group_array(columns.name) AS columns
   FROM sqlite_master AS tables, pragma_table_info(tables.name) AS columns
-  WHERE tables.type = 'table' AND tables.name GLOB 'tickmesh_*' GROUP BY tables.rowid ORDER BY tables.rowid`
+  WHERE tables.type = 'table' AND (tables.name GLOB 'tickmesh_*' OR tables.name = '${OUTBOX}')
+  GROUP BY tables.rowid ORDER BY tables.rowid`
 
 export class SqliteBackupFile implements Tables {
   readonly path: string

@@ -1,6 +1,7 @@
 /** Runs the operations on SQLite, synchronously. A server has this in a thread of its own. */
 import type { Answer, Given, Operation, Store } from '../store/store-api.ts'
 import { SQLITE_GUEST_TRIGGERS } from './guest-triggers.ts'
+import { CREATE_OUTBOX, OUTBOX } from './outbox-table.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
 import type { Sqlite, SqliteStatement } from './sqlite-driver.ts'
 import { ADDITIONS, CREATE_META, checkFormat, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './table-schema.ts'
@@ -21,7 +22,7 @@ export interface SqliteRequest<Name extends Operation = Operation> {
 /** SQLite runs one transaction at a time, so it needs no locks. It compares texts by their bytes anyway. */
 function translated(sql: string): string {
   return sql
-    .replace(/ FOR UPDATE| COLLATE "\w+"/g, '')
+    .replace(/ FOR UPDATE( SKIP LOCKED)?| COLLATE "\w+"/g, '')
     .replace(/jsonb_array_elements(_text)?/g, 'json_each')
     .replaceAll('jsonb_agg(jsonb_build_object', 'json_group_array(json_object')
     .replaceAll('AS jsonb', 'AS text')
@@ -51,6 +52,8 @@ export class SqliteStore implements Store {
         for (const migration of MIGRATIONS.slice(format)) sqlite.exec(translated(migration))
         const additions = Number(this.query(READ_ADDITIONS)[0]?.additions)
         for (const addition of ADDITIONS.slice(additions)) sqlite.exec(translated(addition))
+        if (this.query('SELECT 1 FROM sqlite_master WHERE name = ?', [OUTBOX]).length === 0)
+          sqlite.exec(translated(CREATE_OUTBOX))
         if (this.query(SQLITE_GUEST_TRIGGERS.find).length === 0) sqlite.exec(SQLITE_GUEST_TRIGGERS.create)
         sqlite.exec(SQLITE_GUEST_TRIGGERS.reopen)
       })

@@ -3,6 +3,7 @@
 import type { OperatorOperations } from './admin-api.ts'
 import type { GuestOperations } from './guest-api.ts'
 import { retainedStates } from './history-retention.ts'
+import { MemoryOutbox } from './memory-outbox.ts'
 import { causeOf } from './row-key.ts'
 import {
   type Answer,
@@ -21,6 +22,7 @@ import {
   type Result,
   type Save,
   type Score,
+  SILENT_MS,
   type Silence,
   type Store,
   type Written,
@@ -68,6 +70,10 @@ export class MemoryStore implements Store {
   readonly #boards = new Map<string, Map<string, Entry>>()
   readonly #results = new Set<string>()
   readonly #bans = new Map<string, { readonly untilMs: number; readonly reason: string }>()
+  readonly #outbox = new MemoryOutbox(
+    () => this.#nowMs(),
+    (key) => this.#nowMs() - (this.#runs.get(this.#rows.get(key)?.run ?? '')?.seenMs ?? -Infinity) < SILENT_MS,
+  )
   #logins: { readonly issuer: string; readonly subject: string; readonly account: string }[] = []
   #banRevision = 0
   #serial = 0
@@ -100,6 +106,7 @@ export class MemoryStore implements Store {
   }
 
   readonly #operations: OwnOperations = {
+    ...this.#outbox.operations,
     openRun: () => {
       const run = `run-${++this.#serial}`
       this.#runs.set(run, { save: '', seenMs: this.#nowMs() })
@@ -131,13 +138,14 @@ export class MemoryStore implements Store {
       row.name = name ?? row.name
       row.room = room
       row.home = region ?? row.home
-      const scores = this.#scoresOf(row)
+      const [scores, effects] = [this.#scoresOf(row), this.#outbox.ownedBy(key)]
       return {
         kind: 'taken',
         hold: row.hold,
         version: row.version,
         data: row.data,
         ...(scores.length > 0 && { scores }),
+        ...(effects.length > 0 && { effects }),
       }
     },
     save: (save) => {
@@ -159,6 +167,8 @@ export class MemoryStore implements Store {
         if (frees) row.run = undefined
         if (content !== undefined) this.#write(key, row, content)
       }
+      this.#outbox.operations.addEffects({ effects: save.effects ?? [] })
+      this.#outbox.remove(save.removedEffects ?? [])
       return 'saved'
     },
     endRun: ({ run, save }) => {
@@ -247,6 +257,7 @@ export class MemoryStore implements Store {
       for (const [, row] of rows) row.editMs = undefined
       if (rows.map(([, row]) => this.#claim(row, silence)).includes(false)) return 'busy'
       for (const [key] of rows) this.#rows.delete(key)
+      for (const [key] of rows) this.#outbox.disown(key)
       for (const entries of this.#boards.values()) entries.delete(account)
       this.#logins = this.#logins.filter((login) => ![account, NOTED + account].includes(login.account))
       this.#operators?.erased(account)

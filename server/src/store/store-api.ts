@@ -7,6 +7,7 @@
 import { NetError } from '@tickmesh/shared'
 import type { OperatorOperations } from './admin-api.ts'
 import type { GuestOperations } from './guest-api.ts'
+import type { OutboxEffect, OutboxOperations, OwnedEffect } from './outbox-api.ts'
 
 /** One time that a save session has held a row. `hold` grows whenever a free row is taken, so it never repeats for a key. */
 export interface Hold {
@@ -62,6 +63,10 @@ export interface Save {
   readonly rows: readonly RowChange[]
   /** All rows that the room uses. If the save session was evicted, and all are untouched since, it gets them back, and saves. */
   readonly reclaims?: readonly Hold[] | undefined
+  /** Added to the outbox, as by `addEffects`. */
+  readonly effects?: readonly OutboxEffect[] | undefined
+  /** The ids of effects that are deleted from the outbox, after `effects` are added. */
+  readonly removedEffects?: readonly string[] | undefined
 }
 
 /** Why an evicted run cannot save: others have taken or deleted the rows `gone`, as `lastSave` had left them. */
@@ -102,6 +107,8 @@ export type Taken =
       readonly version: number
       readonly data: string | null
       readonly scores?: readonly Score[]
+      /** The effects in the outbox whose owner this row is, oldest first, if there are any. */
+      readonly effects?: readonly OwnedEffect[]
     }
   /** Another run holds the row, which is now marked as wanted. */
   | { readonly kind: 'busy' }
@@ -111,6 +118,8 @@ export type Taken =
   | { readonly kind: 'lost' }
 
 export const EDIT_WAIT_MS = 2_000
+/** A save session that was not renewed for this long loses its rows, if another room wants one of them. */
+export const SILENT_MS = 15_000
 
 /** `isEdit`: only an operator wants the row. */
 export type Wanted = Hold & { readonly run: string; readonly isEdit?: boolean }
@@ -255,7 +264,10 @@ export interface AccountOperations {
   isAdopted(given: { readonly account: string }): boolean
   /** With `isBrief`, the store may leave out the earlier states, which can have megabytes. */
   exportAccount(given: { readonly account: string; readonly isBrief?: boolean }): AccountData
-  /** Deletes all but the ban, and blanks its entries in the record. If a save session holds a character, it acts as `take` does, and deletes nothing. */
+  /**
+   * Deletes all but the ban and the pending effects, which lose their owner, and blanks its entries in the record. If a save
+   * session holds a character, it acts as `take` does, and deletes nothing.
+   */
   deleteAccount(given: { readonly account: string } & Silence): 'deleted' | 'busy'
   /** Replaces the subject's ban. With 0 ms, it lifts it. */
   ban(given: Ban): null
@@ -305,6 +317,7 @@ export type Operations = SaveSessionOperations &
   BoardOperations &
   HistoryOperations &
   GuestOperations &
+  OutboxOperations &
   OperatorOperations
 export type Operation = keyof Operations
 export type Given<Name extends Operation> = Parameters<Operations[Name]>[0]

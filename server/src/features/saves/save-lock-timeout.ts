@@ -2,10 +2,10 @@
  * Decides what the silence of another server's save session proves. While the database is away, all save sessions are silent. So a server
  * may evict only a save session that has been silent while this server reached the database.
  */
+import { SILENT_MS } from '../../store/store-api.ts'
 
+export { SILENT_MS }
 export const RENEW_MS = 1_000
-/** A save session that was not renewed for this long loses its rows, if another room wants one of them. */
-export const SILENT_MS = 15_000
 /** A server that can reach the database renews its save sessions within this time, even if its requests have just hung for 3 s. */
 const GAP_MS = 5_000
 

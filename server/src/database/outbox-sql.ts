@@ -1,0 +1,237 @@
+/** The SQL of the outbox. In PostgreSQL, claims overlap, so each skips the rows that another transaction has locked. */
+import { createHash } from 'node:crypto'
+import {
+  type ClaimedEffect,
+  FINISHED_DAYS,
+  MAX_CRASHES,
+  type OutboxEffect,
+  type OutboxEntry,
+  type OutboxOperations,
+} from '../store/outbox-api.ts'
+import { SILENT_MS } from '../store/store-api.ts'
+import { IS_ACTIVE, IS_PENDING, OUTBOX } from './outbox-table.ts'
+import { type Row, type Transactions, tableOf, typed } from './transaction.ts'
+
+const listed = (list: string) => `(SELECT value FROM jsonb_array_elements_text(${list}))`
+/** `COALESCE` keeps the database from searching by this column, where another is more selective. */
+const isAny = (state: string) => state.replace('state', `COALESCE(state, '')`)
+const OF_GAMES = `game IN ${listed(':games')}`
+const EFFECT = 'id, game, room, name, data, key, owner, account'
+const ADDED = tableOf(':effects', {
+  ...Object.fromEntries(`${EFFECT}, digest, slot`.split(', ').map((column) => [column, 'text'])),
+  place: 'integer',
+})
+const DONE = tableOf(':done', { id: 'text', outcome: 'text' })
+const FAILED = tableOf(':failed', { id: 'text', wait_ms: 'float', error: 'text' })
+const FINISH = `state = 'finished', due_ms = :now, room = '', data = '', key = NULL, slot = NULL, owner = NULL, account = NULL, error = NULL`
+const IS_OWN_CLAIM = `COALESCE(state, '') = 'running' AND claimer = :claimer`
+/** The other pending effects with the name and key of the row `own`. */
+const ALIKE = `SELECT 1 FROM ${OUTBOX} AS other WHERE other.slot = own.slot AND other.name = own.name AND other.id <> own.id
+  AND other.owner IS NULL AND own.owner IS NULL AND ${isAny(IS_PENDING)} AND ${OF_GAMES}`
+const IS_OLDER = '(other.serial, other.id) < (own.serial, own.id)'
+const IS_HELD = `EXISTS (SELECT 1 FROM tickmesh_saved AS saved CROSS JOIN tickmesh_runs AS runs
+  WHERE saved.key = own.owner AND runs.id = saved.run AND runs.seen_ms > :now - ${SILENT_MS})`
+const CRASHES = 'crashes + CASE WHEN claimer = :claimer THEN 0 ELSE 1 END'
+
+function claim(condition: string, limit: string): string {
+  return `UPDATE ${OUTBOX} SET state = 'running', claimer = :claimer, due_ms = :now + :leaseMs, attempts = attempts + 1
+    WHERE id IN (SELECT id FROM ${OUTBOX} AS own WHERE state = 'waiting' AND due_ms <= :now AND ${OF_GAMES} AND ${condition}
+      AND NOT ${IS_HELD} AND NOT EXISTS (${ALIKE} AND (other.state = 'running' OR ${IS_OLDER}))
+      ORDER BY due_ms, serial LIMIT ${limit} FOR UPDATE SKIP LOCKED)
+    AND COALESCE(state, '') = 'waiting' RETURNING ${EFFECT}, attempts, crashes, added_ms, serial`
+}
+
+/** Needs the parameter `effects`, from `effectRows`. A match that was set back may write other data under the same id. */
+export const ADD_EFFECTS = `INSERT INTO ${OUTBOX} AS own (${EFFECT}, digest, slot, serial, state, added_ms, due_ms)
+  SELECT ${EFFECT}, digest, slot, place + COALESCE((SELECT MAX(serial) FROM ${OUTBOX} WHERE slot = given.slot), 0), 'waiting', :now, :now
+  FROM ${ADDED} AS given WHERE true ORDER BY id
+  ON CONFLICT (id) DO UPDATE SET ${'room data key owner account digest slot serial state added_ms due_ms attempts crashes error'
+    .split(' ')
+    .map((column) => `${column} = excluded.${column}`)
+    .join(', ')}
+  WHERE own.digest <> excluded.digest AND own.state <> 'running'`
+export const REMOVE_EFFECTS = `DELETE FROM ${OUTBOX} WHERE id IN ${listed(':removed')}`
+export const OWNED_EFFECTS = `SELECT ${EFFECT}, outcome, added_ms, serial FROM ${OUTBOX} WHERE owner = :key`
+
+/** For characters that are about to be deleted. Their pending effects are still delivered, but no answer is kept. */
+export function disownEffects(keys: string): string[] {
+  return [
+    `DELETE FROM ${OUTBOX} WHERE owner IN (${keys}) AND COALESCE(state, '') = 'answered'`,
+    `UPDATE ${OUTBOX} SET owner = NULL WHERE owner IN (${keys})`,
+  ]
+}
+
+export const FORGET_FINISHED_EFFECTS = `DELETE FROM ${OUTBOX} WHERE id IN
+  (SELECT id FROM ${OUTBOX} WHERE state = 'finished' AND due_ms < :now - ${FINISHED_DAYS * 86_400_000} LIMIT 20000)`
+
+const hash = (text: string) => createHash('sha256').update(text).digest('base64url').slice(0, 22)
+
+export function effectRows(effects: readonly OutboxEffect[]): object[] {
+  return [...new Map(effects.map((effect) => [effect.id, effect])).values()].map((effect, at) => ({
+    ...effect,
+    place: at + 1,
+    ...(effect.key !== undefined && { slot: hash(effect.key), digest: hash(effect.data) }),
+  }))
+}
+
+/** Leaves out the columns that are NULL, and puts the oldest effect first. */
+export function effectsOf<Effect>(rows: readonly Row[] = []): readonly Effect[] {
+  const sorted = rows.toSorted((a, b) => Number(a.added_ms) - Number(b.added_ms) || Number(a.serial) - Number(b.serial))
+  return typed(
+    sorted.map(({ added_ms, serial, outcome = null, ...row }) =>
+      Object.fromEntries(Object.entries({ ...row, answer: outcome }).filter(([, value]) => value !== null)),
+    ),
+  )
+}
+
+const idsOf = (rows: readonly Row[] = []) => rows.map(({ id }) => String(id))
+
+export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
+  addEffects: {
+    parameters: { effects: 'list' },
+    isDurable: true,
+    derive: ({ effects }) => ({ effects: effectRows(effects) }),
+    steps: [ADD_EFFECTS],
+    result: () => null,
+  },
+  claimEffects: {
+    parameters: { games: 'list', claimer: 'text', leaseMs: 'number', limit: 'number', suspects: 'number' },
+    isDurable: false,
+    derive: ({ takesSuspect, limit }) => ({ suspects: takesSuspect ? Math.min(1, limit) : 0 }),
+    steps: [
+      { as: 'active', sql: `SELECT id FROM ${OUTBOX} WHERE ${IS_ACTIVE} AND ${OF_GAMES} LIMIT 1`, endsIf: 'none' },
+      {
+        as: 'expired',
+        sql: `UPDATE ${OUTBOX} SET crashes = ${CRASHES}, state = CASE WHEN ${CRASHES} >= ${MAX_CRASHES} THEN 'parked' ELSE 'waiting' END
+              WHERE state = 'running' AND due_ms <= :now AND ${OF_GAMES} RETURNING id, room, name, state`,
+      },
+      `UPDATE ${OUTBOX} SET ${FINISH} WHERE id IN (SELECT id FROM ${OUTBOX} AS own WHERE state IN ('waiting', 'parked')
+         AND slot IS NOT NULL AND ${OF_GAMES} AND EXISTS (${ALIKE} AND NOT ${IS_OLDER}) FOR UPDATE SKIP LOCKED)`,
+      { as: 'claimed', sql: claim('crashes > 0', ':suspects'), endsIf: 'some' },
+      { as: 'claimed', sql: claim('crashes = 0', ':limit') },
+      { as: 'next', sql: `SELECT MIN(due_ms) - :now AS ms FROM ${OUTBOX} WHERE ${IS_ACTIVE} AND ${OF_GAMES}` },
+    ],
+    result({ expired = [], claimed = [], next }) {
+      // After a suspect, the claim has not looked further.
+      const ms = next === undefined && claimed.length > 0 ? 0 : (next?.[0]?.ms ?? null)
+      return {
+        effects: effectsOf<ClaimedEffect>(claimed),
+        parked: typed(expired.filter(({ state }) => state === 'parked').map(({ state, ...effect }) => effect)),
+        nextInMs: ms === null ? null : Math.max(0, Number(ms)),
+      }
+    },
+  },
+  settleEffects: {
+    parameters: { claimer: 'text', leaseMs: 'number', done: 'list', failed: 'list', running: 'list' },
+    // If a power cut brought a finished effect back, it could overwrite a newer write of a room.
+    isDurable: true,
+    derive: ({ done, failed }) => ({
+      done: done.map(({ id, answer }) => ({ id, outcome: answer })),
+      failed: failed.map(({ id, retryInMs, error }) => ({ id, wait_ms: retryInMs, error })),
+    }),
+    steps: [
+      `UPDATE ${OUTBOX} AS own SET state = 'answered', outcome = given.outcome FROM ${DONE} AS given
+       WHERE own.id = given.id AND given.outcome IS NOT NULL AND COALESCE(owner, '') <> '' AND ${isAny(IS_PENDING)}`,
+      `DELETE FROM ${OUTBOX} WHERE id IN (SELECT id FROM ${DONE} AS given) AND key IS NULL AND ${isAny(IS_PENDING)}`,
+      `UPDATE ${OUTBOX} SET ${FINISH} WHERE id IN (SELECT id FROM ${DONE} AS given) AND ${isAny(IS_PENDING)}`,
+      `UPDATE ${OUTBOX} AS own SET state = 'waiting', due_ms = :now + given.wait_ms, crashes = 0, error = given.error
+       FROM ${FAILED} AS given WHERE own.id = given.id AND ${IS_OWN_CLAIM}`,
+      `UPDATE ${OUTBOX} SET due_ms = :now + :leaseMs WHERE id IN ${listed(':running')} AND ${IS_OWN_CLAIM}`,
+    ],
+    result: () => null,
+  },
+  effectKeys: {
+    parameters: { games: 'list', limit: 'number' },
+    isDurable: false,
+    steps: [
+      {
+        as: 'keys',
+        sql: `SELECT DISTINCT name, key FROM ${OUTBOX}
+              WHERE ${IS_PENDING} AND key IS NOT NULL AND owner IS NULL AND ${OF_GAMES} LIMIT :limit`,
+      },
+    ],
+    result: ({ keys }) => typed(keys),
+  },
+  replaceEffects: {
+    parameters: { games: 'list', name: 'text', slot: 'text' },
+    isDurable: true,
+    derive: ({ key }) => ({ slot: hash(key) }),
+    steps: [
+      `UPDATE ${OUTBOX} SET ${FINISH} WHERE slot = :slot AND name = :name AND owner IS NULL AND ${OF_GAMES}
+       AND COALESCE(state, '') IN ('waiting', 'parked')`,
+      {
+        as: 'running',
+        sql: `SELECT id FROM ${OUTBOX} WHERE slot = :slot AND name = :name AND owner IS NULL AND ${OF_GAMES}`,
+      },
+    ],
+    result: ({ running }) => running?.length === 0,
+  },
+  hurryEffects: {
+    parameters: { games: 'list', ids: 'list', slots: 'list' },
+    isDurable: false,
+    derive: ({ keys }) => ({ slots: keys.map(hash) }),
+    steps: [
+      {
+        as: 'effects',
+        sql: `UPDATE ${OUTBOX} SET due_ms = CASE WHEN state = 'waiting' AND due_ms > :now THEN :now ELSE due_ms END
+              WHERE id IN (SELECT value FROM jsonb_array_elements_text(:ids) UNION SELECT id FROM ${OUTBOX} WHERE slot IN ${listed(':slots')})
+              AND ${isAny(IS_ACTIVE)} AND ${OF_GAMES} RETURNING id, key, added_ms, serial`,
+      },
+    ],
+    result: ({ effects }) => effectsOf(effects),
+  },
+  listEffects: {
+    parameters: { id: 'text', game: 'text', account: 'text', skip: 'number', limit: 'number' },
+    isDurable: false,
+    steps: [
+      {
+        as: 'effects',
+        sql: `SELECT ${EFFECT}, state, attempts, crashes, error, :now - added_ms AS "ageMs", added_ms, serial FROM ${OUTBOX}
+              WHERE state IN ('waiting', 'running', 'parked', 'answered') AND id = COALESCE(:id, id) AND game = COALESCE(:game, game)
+              AND (:account IS NULL OR account = :account) ORDER BY added_ms, serial, id LIMIT :limit OFFSET :skip`,
+      },
+    ],
+    result: ({ effects }) => effectsOf<OutboxEntry>(effects),
+  },
+  countEffects: {
+    parameters: {},
+    isDurable: false,
+    steps: [
+      {
+        as: 'games',
+        sql: `SELECT game, COUNT(*) AS pending, SUM(CASE WHEN state = 'parked' THEN 1 ELSE 0 END) AS parked,
+              :now - MIN(added_ms) AS "oldestAgeMs" FROM ${OUTBOX} WHERE ${IS_PENDING} GROUP BY game ORDER BY game`,
+      },
+    ],
+    result: ({ games }) => typed(games),
+  },
+  retryEffects: {
+    parameters: { ids: 'list', all: 'number' },
+    isDurable: true,
+    derive: ({ ids }) => ({ ids: ids ?? [], all: ids === undefined ? 1 : 0 }),
+    steps: [
+      {
+        as: 'effects',
+        sql: `UPDATE ${OUTBOX} SET state = 'waiting', due_ms = :now, crashes = 0
+              WHERE state IN ('waiting', 'parked') AND (:all = 1 OR id IN ${listed(':ids')}) RETURNING id`,
+      },
+    ],
+    result: ({ effects }) => idsOf(effects),
+  },
+  dropEffects: {
+    parameters: { ids: 'list', answer: 'text' },
+    isDurable: true,
+    steps: [
+      {
+        as: 'answered',
+        sql: `UPDATE ${OUTBOX} SET state = 'answered', outcome = :answer WHERE id IN ${listed(':ids')}
+              AND :answer IS NOT NULL AND COALESCE(owner, '') <> '' AND ${isAny(IS_PENDING)} RETURNING id`,
+      },
+      {
+        as: 'dropped',
+        sql: `UPDATE ${OUTBOX} SET ${FINISH} WHERE id IN ${listed(':ids')} AND ${isAny(IS_PENDING)} RETURNING id`,
+      },
+    ],
+    result: ({ answered, dropped }) => [...idsOf(answered), ...idsOf(dropped)],
+  },
+}

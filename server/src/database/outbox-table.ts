@@ -1,0 +1,39 @@
+/**
+ * The table of the outbox. Releases up to 0.7.0 refuse to back up or restore an unknown table `tickmesh_*`, so its name begins
+ * otherwise. It is no counted addition, because their restore brings the count without the table. Creating it locks no other
+ * table.
+ */
+export const OUTBOX = 'tickmesh2_outbox'
+
+export const IS_ACTIVE = `state IN ('waiting', 'running')`
+export const IS_PENDING = `state IN ('waiting', 'running', 'parked')`
+
+/**
+ * - `state` is that of an `OutboxEntry`, or `finished`: only the id and the `digest` of the data are left.
+ * - `due_ms` is when the next attempt is due, the lease expires, or the effect was finished.
+ * - `slot` is a hash of `key`, which may be too long for an index. `serial` orders the effects of a slot.
+ */
+export const CREATE_OUTBOX = `CREATE TABLE ${OUTBOX} (
+    id text COLLATE "C" PRIMARY KEY,
+    state text NOT NULL,
+    game text COLLATE "C" NOT NULL,
+    room text NOT NULL,
+    name text NOT NULL,
+    data text NOT NULL,
+    digest text,
+    key text,
+    slot text COLLATE "C",
+    serial bigint NOT NULL,
+    owner text COLLATE "C",
+    account text COLLATE "C",
+    outcome text,
+    added_ms double precision NOT NULL,
+    due_ms double precision NOT NULL,
+    claimer text,
+    attempts integer NOT NULL DEFAULT 0,
+    crashes integer NOT NULL DEFAULT 0,
+    error text
+  );
+  CREATE INDEX ${OUTBOX}_due ON ${OUTBOX} (state, due_ms);
+  CREATE INDEX ${OUTBOX}_slot ON ${OUTBOX} (slot) WHERE slot IS NOT NULL;
+  CREATE INDEX ${OUTBOX}_owner ON ${OUTBOX} (owner) WHERE owner IS NOT NULL`

@@ -1,0 +1,182 @@
+/** The outbox of the store in memory. */
+import {
+  type Claim,
+  type ClaimedEffect,
+  MAX_CRASHES,
+  type OutboxEffect,
+  type OutboxEntry,
+  type OutboxOperations,
+  type OwnedEffect,
+} from './outbox-api.ts'
+
+interface Row {
+  effect: OutboxEffect
+  state: OutboxEntry['state'] | 'finished'
+  readonly addedMs: number
+  /** When the next attempt is due, or the lease expires. */
+  dueMs: number
+  claimer?: string
+  attempts: number
+  crashes: number
+  error?: string
+  answer?: string
+}
+
+const isActive = ({ state }: Row) => state === 'waiting' || state === 'running'
+const isPending = (row: Row) => isActive(row) || row.state === 'parked'
+const isOrdered = ({ effect }: Row) => effect.key !== undefined && effect.owner === undefined
+const claimedOf = ({ effect, attempts, crashes }: Row): ClaimedEffect => ({ ...effect, attempts, crashes })
+
+export class MemoryOutbox {
+  /** The oldest comes first. */
+  readonly #rows = new Map<string, Row>()
+  readonly #nowMs: () => number
+  readonly #isHeld: (owner: string) => boolean
+
+  /** `isHeld`: whether a living save session holds this row. */
+  constructor(nowMs: () => number, isHeld: (owner: string) => boolean) {
+    this.#nowMs = nowMs
+    this.#isHeld = isHeld
+  }
+
+  readonly operations: OutboxOperations = {
+    addEffects: ({ effects }) => {
+      for (const effect of effects) this.#add(effect)
+      return null
+    },
+    claimEffects: (claim) => {
+      const parked = this.#expireLeases(claim).map(({ effect: { id, room, name } }) => ({ id, room, name }))
+      const due = this.#due(claim.games)
+      const suspect = claim.takesSuspect ? due.find(({ crashes }) => crashes > 0) : undefined
+      const rows = (suspect ? [suspect] : due.filter(({ crashes }) => crashes === 0)).slice(0, claim.limit)
+      const nowMs = this.#nowMs()
+      for (const row of rows)
+        Object.assign(row, { state: 'running', claimer: claim.claimer, dueMs: nowMs + claim.leaseMs })
+      for (const row of rows) row.attempts++
+      const active = this.#pending(claim.games).filter(isActive)
+      const nextMs = active.reduce((min, { dueMs }) => Math.min(min, dueMs), Number.POSITIVE_INFINITY)
+      return { effects: rows.map(claimedOf), parked, nextInMs: active.length > 0 ? Math.max(0, nextMs - nowMs) : null }
+    },
+    settleEffects: ({ claimer, leaseMs, done, failed, running }) => {
+      const own = (id: string) =>
+        [this.#rows.get(id)].find((row) => row?.state === 'running' && row.claimer === claimer)
+      for (const { id, answer } of done) this.#finish(this.#rows.get(id), answer)
+      for (const { id, retryInMs, error } of failed)
+        Object.assign(own(id) ?? {}, { state: 'waiting', dueMs: this.#nowMs() + retryInMs, crashes: 0, error })
+      for (const id of running) Object.assign(own(id) ?? {}, { dueMs: this.#nowMs() + leaseMs })
+      return null
+    },
+    effectKeys: ({ games, limit }) => {
+      const all = this.#pending(games).filter(isOrdered)
+      const keys = new Map(all.map(({ effect: { name, key = '' } }) => [JSON.stringify([name, key]), { name, key }]))
+      return [...keys.values()].slice(0, limit)
+    },
+    replaceEffects: ({ games, name, key }) => {
+      const alike = this.#pending(games).filter(
+        (row) => isOrdered(row) && row.effect.name === name && row.effect.key === key,
+      )
+      for (const row of alike) if (row.state !== 'running') this.#finish(row)
+      return !alike.some(isPending)
+    },
+    hurryEffects: ({ games, ids, keys }) => {
+      const isNamed = ({ effect: { id, key } }: Row) => ids.includes(id) || (key !== undefined && keys.includes(key))
+      const rows = this.#pending(games).filter((row) => isActive(row) && isNamed(row))
+      for (const row of rows) if (row.state === 'waiting') row.dueMs = Math.min(row.dueMs, this.#nowMs())
+      return rows.map(({ effect: { id, key } }) => ({ id, ...(key !== undefined && { key }) }))
+    },
+    listEffects: ({ skip, limit, ...wanted }) =>
+      [...this.#rows.values()]
+        .flatMap((row) => {
+          const { effect, state, addedMs, error } = row
+          const differs = (name: keyof typeof wanted) => (wanted[name] ?? effect[name]) !== effect[name]
+          if (state === 'finished' || differs('id') || differs('game') || differs('account')) return []
+          return { ...claimedOf(row), state, ageMs: this.#nowMs() - addedMs, ...(error !== undefined && { error }) }
+        })
+        .slice(skip, skip + limit),
+    countEffects: () =>
+      [...new Set(this.#pending().map(({ effect }) => effect.game))].sort().map((game) => {
+        const rows = this.#pending([game])
+        const parked = rows.filter(({ state }) => state === 'parked').length
+        return { game, pending: rows.length, parked, oldestAgeMs: this.#nowMs() - (rows[0]?.addedMs ?? 0) }
+      }),
+    retryEffects: ({ ids }) => {
+      const rows = this.#pending().filter(
+        ({ state, effect }) => state !== 'running' && (ids?.includes(effect.id) ?? true),
+      )
+      for (const row of rows) Object.assign(row, { state: 'waiting', dueMs: this.#nowMs(), crashes: 0 })
+      return rows.map(({ effect }) => effect.id)
+    },
+    dropEffects: ({ ids, answer }) => {
+      const rows = this.#pending().filter(({ effect }) => ids.includes(effect.id))
+      for (const row of rows) this.#finish(row, answer, true)
+      return rows.map(({ effect }) => effect.id)
+    },
+  }
+
+  remove(ids: readonly string[]): void {
+    for (const id of ids) this.#rows.delete(id)
+  }
+
+  ownedBy(owner: string): OwnedEffect[] {
+    return [...this.#rows.values()].flatMap(({ effect, state, answer }) =>
+      effect.owner === owner && state !== 'finished' ? { ...effect, ...(answer !== undefined && { answer }) } : [],
+    )
+  }
+
+  /** Call this when a character is erased. Its pending effects are still delivered, but no answer is kept. */
+  disown(owner: string): void {
+    for (const row of this.#rows.values()) {
+      const { owner: own, ...effect } = row.effect
+      if (own !== owner) continue
+      row.effect = effect
+      if (row.state === 'answered') this.#rows.delete(effect.id)
+    }
+  }
+
+  #add(effect: OutboxEffect): void {
+    const before = this.#rows.get(effect.id)
+    // A match that was set back ends again under the same id, and its write is then the newer one.
+    const isRewritten = effect.key !== undefined && before?.effect.data !== effect.data && before?.state !== 'running'
+    if (before !== undefined && !isRewritten) return
+    const nowMs = this.#nowMs()
+    this.#rows.delete(effect.id)
+    this.#rows.set(effect.id, { effect, state: 'waiting', addedMs: nowMs, dueMs: nowMs, attempts: 0, crashes: 0 })
+  }
+
+  #pending(games?: readonly string[]): Row[] {
+    return [...this.#rows.values()].filter((row) => isPending(row) && (games?.includes(row.effect.game) ?? true))
+  }
+
+  /** Returns the effects that are parked now. */
+  #expireLeases({ games, claimer }: Claim): Row[] {
+    const expired = this.#pending(games).filter(({ state, dueMs }) => state === 'running' && dueMs <= this.#nowMs())
+    for (const row of expired) {
+      if (row.claimer !== claimer) row.crashes++
+      row.state = row.crashes >= MAX_CRASHES ? 'parked' : 'waiting'
+    }
+    return expired.filter(({ state }) => state === 'parked')
+  }
+
+  /** Finishes the effects that newer ones replace, and returns those that may be claimed. */
+  #due(games: readonly string[]): Row[] {
+    const slotOf = ({ effect }: Row) => JSON.stringify([effect.name, effect.key])
+    const ordered = this.#pending(games).filter(isOrdered)
+    const newest = new Map(ordered.map((row) => [slotOf(row), row]))
+    for (const row of ordered) if (row.state !== 'running' && newest.get(slotOf(row)) !== row) this.#finish(row)
+    const busy = new Set(ordered.filter(({ state }) => state === 'running').map(slotOf))
+    const isFree = (row: Row) =>
+      row.effect.owner === undefined ? !busy.has(slotOf(row)) : !this.#isHeld(row.effect.owner)
+    const nowMs = this.#nowMs()
+    return this.#pending(games)
+      .filter((row) => row.state === 'waiting' && row.dueMs <= nowMs && isFree(row))
+      .sort((a, b) => a.dueMs - b.dueMs)
+  }
+
+  #finish(row: Row | undefined, answer?: string, isDropped = false): void {
+    if (row === undefined || !isPending(row)) return
+    const { id, key, owner } = row.effect
+    if (owner !== undefined && answer !== undefined) Object.assign(row, { state: 'answered', answer })
+    else if (key !== undefined || isDropped) row.state = 'finished'
+    else this.#rows.delete(id)
+  }
+}

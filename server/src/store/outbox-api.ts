@@ -1,0 +1,122 @@
+/**
+ * The outbox: effects that wait in the database until a server has delivered them. A `Save` adds and removes rows in its own
+ * transaction. Like all operations, these may get lost, arrive late, or arrive twice.
+ */
+
+/** An effect is parked when this many processes in a row have died during its call. */
+export const MAX_CRASHES = 3
+/** For this many days, the outbox remembers the id of a finished effect with a key, and of a dropped one. */
+export const FINISHED_DAYS = 30
+
+export interface OutboxEffect {
+  readonly id: string
+  readonly game: string
+  readonly room: string
+  readonly name: string
+  /** JSON. */
+  readonly data: string
+  /** Effects with the same name and key are delivered one at a time, and a newer one replaces those that wait. */
+  readonly key?: string | undefined
+  /**
+   * The key of the character's row that awaits the answer. While a living save session holds that row, its room runs the
+   * effect, and no server claims it. Nothing replaces such an effect.
+   */
+  readonly owner?: string | undefined
+  /** The account of the owner, or of the player whose `onLeave` has queued the effect. */
+  readonly account?: string | undefined
+}
+
+/** `answer` is set if a server has delivered the effect while no room had its owner. */
+export interface OwnedEffect extends OutboxEffect {
+  readonly answer?: string | undefined
+}
+
+export interface ClaimedEffect extends OutboxEffect {
+  /** How often it was claimed, including this time. */
+  readonly attempts: number
+  /** How many processes in a row have died during its call. Above 0, the effect is a *suspect*. */
+  readonly crashes: number
+}
+
+export interface OutboxEntry extends ClaimedEffect {
+  /** An `answered` effect is delivered, and waits only for its owner to join a room. */
+  readonly state: 'waiting' | 'running' | 'parked' | 'answered'
+  readonly ageMs: number
+  /** Why the last attempt has failed. */
+  readonly error?: string | undefined
+}
+
+export interface Claim {
+  /** Keys order the effects of all these games together, as they do in the rooms of one server. */
+  readonly games: readonly string[]
+  /** Stands for one process. */
+  readonly claimer: string
+  /** By the database's clock. If another process finds the lease expired, that counts as a crash. */
+  readonly leaseMs: number
+  readonly limit: number
+  /** If a suspect is due, the claim gets only that one. Without this flag, it gets none. */
+  readonly takesSuspect: boolean
+}
+
+export interface Claimed {
+  /** Those that have been due for the longest time. */
+  readonly effects: readonly ClaimedEffect[]
+  /** The effects that this claim has parked. */
+  readonly parked: readonly Pick<OutboxEffect, 'id' | 'room' | 'name'>[]
+  /** When the next effect of these games is due, or its lease expires. 0 if one is overdue; null if none waits or runs. */
+  readonly nextInMs: number | null
+}
+
+export interface Settlement extends Pick<Claim, 'claimer' | 'leaseMs'> {
+  /** Counts for any claimer. The `answer` stays in the row of an effect with an owner. */
+  readonly done: readonly { readonly id: string; readonly answer?: string | undefined }[]
+  /** Counts only while the claim is still this claimer's. */
+  readonly failed: readonly { readonly id: string; readonly retryInMs: number; readonly error: string }[]
+  /** The calls that still run. Their leases begin anew. */
+  readonly running: readonly string[]
+}
+
+export interface OutboxCount {
+  readonly game: string
+  /** All effects that are not delivered yet, including the parked ones. */
+  readonly pending: number
+  readonly parked: number
+  readonly oldestAgeMs: number
+}
+
+export type EffectKey = { readonly name: string; readonly key: string }
+
+export interface OutboxOperations {
+  /**
+   * For a room without a save session. Later effects in the list are newer. An id counts once while its row exists. A
+   * finished effect with a key comes back only with other data, so a repeated request cannot overwrite a newer write.
+   */
+  addEffects(given: { readonly effects: readonly OutboxEffect[] }): null
+  /** Records an attempt for each effect that it returns. */
+  claimEffects(given: Claim): Claimed
+  settleEffects(given: Settlement): null
+  /** The names and keys of the effects that are not delivered yet, each once. */
+  effectKeys(given: { readonly games: readonly string[]; readonly limit: number }): readonly EffectKey[]
+  /** Finishes the effects with this name and key, because a room has a newer one. Returns false if one still runs. */
+  replaceEffects(given: EffectKey & { readonly games: readonly string[] }): boolean
+  /** Makes the waiting effects with one of these ids or keys due. Returns those, and those that run. */
+  hurryEffects(given: {
+    readonly games: readonly string[]
+    readonly ids: readonly string[]
+    readonly keys: readonly string[]
+  }): readonly Pick<OutboxEffect, 'id' | 'key'>[]
+  /** The oldest first, after the first `skip`. Each filter that is given must match. */
+  listEffects(given: {
+    readonly id?: string | undefined
+    readonly game?: string | undefined
+    readonly account?: string | undefined
+    readonly skip: number
+    readonly limit: number
+  }): readonly OutboxEntry[]
+  /** Has an entry for each game with pending effects, by name. */
+  countEffects(given: null): readonly OutboxCount[]
+  /** Makes waiting and parked effects due, and forgets their crashes. Without `ids`, all of them. Returns their ids. */
+  retryEffects(given: { readonly ids?: readonly string[] | undefined }): readonly string[]
+  /** Gives pending effects up, and returns their ids. Those with an owner get the `answer`, if there is one. */
+  dropEffects(given: { readonly ids: readonly string[]; readonly answer?: string | undefined }): readonly string[]
+}

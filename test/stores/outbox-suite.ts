@@ -1,0 +1,152 @@
+/** The outbox of every store. The tests share one store, so each has a game of its own. Leases of 0 ms stand for time. */
+import { expect, it } from 'vitest'
+import type { Claim, OutboxEffect, Settlement } from '../../server/src/store/outbox-api.ts'
+import type { Store } from '../../server/src/store/store-api.ts'
+import { askerOf, written } from './store-suite.ts'
+
+export function outboxSuite(store: () => Store): void {
+  const { ask, room, saved } = askerOf(store)
+
+  function outboxOf(game: string) {
+    const idOf = (name: string) => `${game}/${name}`
+    const short = ({ id }: { id: string }) => id.slice(game.length + 1)
+    const effect = (name: string, more?: Partial<OutboxEffect>) => ({
+      id: idOf(name),
+      game,
+      room: 'main',
+      name: 'pay',
+      data: JSON.stringify(`${name} "ü'\0`),
+      ...more,
+    })
+    const own = { claimer: 'one', leaseMs: 60_000 }
+    const claimAll = (more?: Partial<Claim>) =>
+      ask('claimEffects', { games: [game], ...own, limit: 99, takesSuspect: true, ...more })
+    const settle = (more: Partial<Settlement>) =>
+      ask('settleEffects', { ...own, done: [], failed: [], running: [], ...more })
+    const list = () => ask('listEffects', { game, skip: 0, limit: 99 })
+    return {
+      games: [game],
+      idOf,
+      effect,
+      claimAll,
+      settle,
+      list,
+      add: (...effects: OutboxEffect[]) => ask('addEffects', { effects }),
+      claim: async (more?: Partial<Claim>) => (await claimAll(more)).effects.map(short),
+      done: (name: string, answer?: string) => settle({ done: [{ id: idOf(name), answer }] }),
+      fail: (name: string, retryInMs: number, claimer = 'one') =>
+        settle({ claimer, failed: [{ id: idOf(name), retryInMs, error: 'away' }] }),
+      states: async () => (await list()).map((entry) => `${short(entry)} ${entry.state}`),
+      count: async () => (await ask('countEffects', null)).find((count) => count.game === game),
+    }
+  }
+
+  it('a save and its effects commit together, or neither does', async () => {
+    const { effect, states, idOf } = outboxOf('together')
+    const { run, hold } = await room()
+    const rows = [written(await hold('banker'), '0')]
+    expect(await ask('save', { run, id: 'b', known: ['a'], rows, effects: [effect('refused')] })).toBe('lost')
+    expect([await saved('banker'), await states()]).toEqual([undefined, []])
+    await ask('save', { run, id: 'a', known: [''], rows, effects: [effect('z'), effect('a')] })
+    expect([await saved('banker'), await states()]).toEqual(['0', ['z waiting', 'a waiting']])
+    await ask('save', { run, id: 'c', known: ['b'], rows: [], removedEffects: [idOf('a')] })
+    await ask('save', { run, id: 'b', known: ['a'], rows: [], removedEffects: [idOf('z')] })
+    expect(await states()).toEqual(['a waiting'])
+  })
+
+  it('an effect goes to one claimer of its game, and comes back after a failure until it is done', async () => {
+    const { effect, add, claim, claimAll, fail, done, list, count, games, idOf } = outboxOf('retries')
+    await add(effect('a', { account: 'ann' }), effect('b'))
+    await add(effect('a', { data: '1' }))
+    expect(await claimAll({ games: ['another'] })).toEqual({ effects: [], parked: [], nextInMs: null })
+    const first = { ...effect('a', { account: 'ann' }), attempts: 1, crashes: 0 }
+    expect(await claimAll({ limit: 1 })).toEqual({ effects: [first], parked: [], nextInMs: 0 })
+    expect([await claim({ claimer: 'two' }), await claim()]).toEqual([['b'], []])
+    await fail('b', 0)
+    await fail('a', 30_000)
+    expect(await claimAll()).toMatchObject({ effects: [], nextInMs: expect.closeTo(30_000, -4) })
+    expect(await list()).toMatchObject([{ state: 'waiting', error: 'away' }, { state: 'running' }])
+    expect(await count()).toMatchObject({ pending: 2, parked: 0, oldestAgeMs: expect.closeTo(0, -4) })
+    expect(await ask('hurryEffects', { games, ids: [idOf('a'), 'none'], keys: [] })).toEqual([{ id: idOf('a') }])
+    expect(await claim()).toEqual(['a'])
+    await Promise.all([done('a'), done('b')])
+    expect([await list(), await count(), (await claimAll()).nextInMs]).toEqual([[], undefined, null])
+  })
+
+  it('claimers that race get each effect once', async () => {
+    const { effect, add, claim } = outboxOf('race')
+    const names = Array.from({ length: 40 }, (_, at) => `${at}`)
+    await add(...names.map((name) => effect(name)))
+    const claims = await Promise.all([...'abcdef'].map((claimer) => claim({ claimer, limit: 10 })))
+    expect([...claims.flat(), ...(await claim())].sort()).toEqual(names.sort())
+  })
+
+  it('effects with one name and key run one at a time, and no older write follows a newer one', async () => {
+    const { effect, add, claim, fail, done, states, games } = outboxOf('keys')
+    const key = [...Array(1_024).keys()].map((at) => String.fromCharCode(0x4e00 + ((at * 7919) % 20_000))).join('')
+    const write = (name: string) => effect(name, { key })
+    await add(write('z'), effect('other', { key, name: 'log' }))
+    expect(await claim()).toEqual(['z', 'other'])
+    await add(write('y'), write('x'))
+    expect([await claim(), await states()]).toEqual([[], ['z running', 'other running', 'x waiting']])
+    await Promise.all([fail('z', 30_000), done('other')])
+    expect([await claim(), await ask('effectKeys', { games, limit: 9 })]).toEqual([['x'], [{ name: 'pay', key }]])
+    expect(await ask('replaceEffects', { games, name: 'pay', key })).toBe(false)
+    await done('x')
+    // A journal is finished twice.
+    await add(write('z'), write('y'))
+    expect(await states()).toEqual([])
+    // A match was set back, and has ended again.
+    await add({ ...write('z'), data: '2' })
+    expect(await ask('hurryEffects', { games, ids: [], keys: [key] })).toMatchObject([{ key }])
+    expect([await ask('replaceEffects', { games, name: 'pay', key }), await states()]).toEqual([true, []])
+  })
+
+  it('an effect that keeps crashing its process is parked, and its neighbours are delivered', async () => {
+    const { effect, add, claim, claimAll, done, settle, states, count, idOf } = outboxOf('poison')
+    await add(effect('good'), effect('bad'))
+    await claim({ leaseMs: 0 })
+    // A process that finds its own lease expired has not crashed.
+    expect(await claim({ leaseMs: 0 })).toEqual(['good', 'bad'])
+    await add(effect('fresh'))
+    expect(await claim({ claimer: 'two', takesSuspect: false, leaseMs: 0 })).toEqual(['fresh'])
+    await settle({ claimer: 'two', running: [idOf('fresh')] })
+    expect(await claim({ claimer: 'two' })).toEqual(['good'])
+    await done('good')
+    for (const claimer of ['two', 'three']) expect(await claim({ claimer, leaseMs: 0 })).toEqual(['bad'])
+    const parked = [{ id: idOf('bad'), room: 'main', name: 'pay' }]
+    expect(await claimAll({ claimer: 'four' })).toMatchObject({ effects: [], parked })
+    expect([await states(), await count()]).toMatchObject([['bad parked', 'fresh running'], { pending: 2, parked: 1 }])
+    expect(await ask('retryEffects', { ids: [idOf('bad'), idOf('fresh')] })).toEqual([idOf('bad')])
+    expect(await claim({ takesSuspect: false })).toEqual(['bad'])
+    expect(await ask('dropEffects', { ids: [idOf('bad'), 'none'] })).toEqual([idOf('bad')])
+    await add(effect('bad'))
+    expect(await states()).toEqual(['fresh running'])
+  })
+
+  it('the room that holds a character runs its effects, and otherwise their answers wait for the next room', async () => {
+    const { effect, claim, done, count, states, idOf } = outboxOf('answers')
+    const [first, second] = [await room(), await room()]
+    const row = await first.hold('buyer')
+    const effects = ['a', 'b', 'c'].map((name) => effect(name, { owner: row.key, account: 'buyer' }))
+    await ask('save', { run: first.run, id: 'a', known: [''], rows: [], effects })
+    expect(await claim()).toEqual([])
+    await first.save('b', ['a'], { ...row, frees: true })
+    expect(await claim()).toEqual(['a', 'b', 'c'])
+    await done('a', 'yes')
+    await done('a', 'again')
+    await ask('dropEffects', { ids: [idOf('b')], answer: 'no' })
+    expect((await count())?.pending).toBe(1)
+    const [a, b, c] = effects
+    expect(await second.take('buyer')).toEqual(
+      expect.objectContaining({ effects: [{ ...a, answer: 'yes' }, { ...b, answer: 'no' }, c] }),
+    )
+    await ask('endRun', { run: second.run, save: '' })
+
+    // An erased account's effects are still delivered, but a new character gets none of their answers.
+    expect(await ask('deleteAccount', { account: 'buyer' })).toBe('deleted')
+    expect(await ask('listEffects', { account: 'buyer', skip: 0, limit: 9 })).toMatchObject([{ id: idOf('c') }])
+    await done('c', 'late')
+    expect([await states(), await first.take('buyer')]).toEqual([[], expect.not.objectContaining({ effects })])
+  })
+}
