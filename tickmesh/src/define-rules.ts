@@ -1,6 +1,9 @@
-import type { Player, Room, Rules } from '@tickmesh/server/authors'
+import type { Effect, Player, Room, Rules } from '@tickmesh/server/authors'
 import type { Game, Shape } from '@tickmesh/shared/authors'
 import type { ShapeOf } from '@tickmesh/shared/internal'
+
+/** Like `EffectRules`, but a function may return anything, as `void` allows. They are methods, so `data` may have a type. */
+type EffectFunctions = Readonly<Record<string, { run(effect: Effect): void }['run']>>
 
 /**
  * Gives your rules the types of your game. Rules are the code that runs only on the server.
@@ -11,8 +14,11 @@ import type { ShapeOf } from '@tickmesh/shared/internal'
  *
  * @__NO_SIDE_EFFECTS__
  */
-export function defineRules<S extends Shape>(_game: Game<S>, rules: Rules<S>): Rules<S> {
-  return rules
+export function defineRules<S extends Shape, Effects extends EffectFunctions = EffectFunctions>(
+  _game: Game<S>,
+  rules: Rules<S, Effects>,
+): Rules<S> {
+  return rules as Rules<S>
 }
 
 /** The `room` of a game's rules, for functions of your own: `function nextRound(room: RulesRoomOf<typeof game>)`. */

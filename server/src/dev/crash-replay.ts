@@ -137,12 +137,16 @@ function hideClients({ match, seats }: ServerRoom): void {
   }
 }
 
-/** Lets the room's next tick get the same messages, joins, leaves and inputs. */
-function repeat({ match, seats, parts }: ServerRoom, { players, messages, inputs, late }: FailedTick): void {
+/** Lets the room's next tick get the same messages, answers, joins, leaves and inputs. */
+function repeat(
+  { match, seats, parts }: ServerRoom,
+  { players, messages, answers = [], inputs, late }: FailedTick,
+): void {
   const before = [...seats.players]
   parts.inbox.repeated = messages.flatMap((message) =>
     before.filter(({ seat }) => seat === message.seat).map((player) => ({ ...message, player })),
   )
+  if (parts.answers !== undefined) parts.answers.repeated = [...answers]
   for (const player of before) if (!players.some(({ who }) => who.id === player.id)) seats.leave(player, LEFT)
   for (const { seat, who } of players)
     if (!before.some(({ id }) => id === who.id)) seats.admit(STAND_IN, { ...who, wantedSeat: seat })

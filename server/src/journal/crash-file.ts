@@ -15,8 +15,9 @@ import type { CrashReport, FailedTick } from '../host/recovery/crash-report.ts'
 import type { LateEntityCopy } from '../room/late-inputs/late-entity-copy.ts'
 import type { Keyframe } from '../room/match/standby-stream.ts'
 import { isWho } from '../room/players/session-state.ts'
+import type { HandledAnswer } from '../room/rules/effect-answers.ts'
 import type { LateFailure } from '../room/rules/late-tick-runner.ts'
-import { COUNT, NAME } from '../room/state/state-change-validators.ts'
+import { ANY_DATA, COUNT, NAME, STRING } from '../room/state/state-change-validators.ts'
 
 const VERSION = 1
 const MAX_BYTES = 64 * 1024 * 1024
@@ -37,6 +38,9 @@ const FAILED_TICK = record<FailedTick>({
   messages: listOf(
     record<FailedTick['messages'][number]>({ seat: COUNT, index: COUNT, values: is(isRecord) }),
     MAX_ITEMS,
+  ),
+  answers: optional(
+    listOf(record<HandledAnswer>({ name: NAME, data: ANY_DATA, answer: STRING, seat: COUNT }), MAX_ITEMS),
   ),
   inputs: listOf(INTS, MAX_ITEMS),
   late: optional(LATE_FAILURE),

@@ -3,7 +3,7 @@
  * are logged, and the rest are counted. Operators' actions and effects that were given up are all logged: they may stand nowhere else.
  */
 import type { Log, LogLine } from '../log/log-line.ts'
-import { GIVEN_UP, STALE } from '../room/effects/side-effect-errors.ts'
+import { ANSWER_FAILED, GIVEN_UP, STALE } from '../room/effects/side-effect-errors.ts'
 import { OPERATOR_ACTION } from '../store/audit-log.ts'
 
 export interface LogLimitClock {
@@ -25,6 +25,8 @@ interface Kind {
   newest: LogLine
 }
 
+const NEVER_SUPPRESSED = new Set([GIVEN_UP, STALE, ANSWER_FAILED, OPERATOR_ACTION])
+
 export class LogRateLimiter {
   private readonly kinds = new Map<string, Kind>()
   private readonly log: Log
@@ -37,7 +39,7 @@ export class LogRateLimiter {
   }
 
   readonly take: Log = (line) => {
-    if (line.event === GIVEN_UP || line.event === STALE || line.event === OPERATOR_ACTION) return this.log(line)
+    if (NEVER_SUPPRESSED.has(line.event)) return this.log(line)
     const nowMs = this.clock.nowMs()
     const kind = this.kindOf(line, nowMs)
     kind.newest = line

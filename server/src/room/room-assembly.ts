@@ -12,6 +12,7 @@ import type { EffectRules } from './api/side-effect-api.ts'
 import { ALL_STATES } from './backup/replicated-state-list.ts'
 import type { GameCodecs } from './connection/game-codecs.ts'
 import { OutputCommit } from './connection/output-commit.ts'
+import { effectFunctionsOf } from './effects/packed-answer.ts'
 import { type EffectsOptions, SideEffectQueue } from './effects/side-effect-queue.ts'
 import { FeatureRegistry } from './extension/feature-registry.ts'
 import { InputPacketQueue } from './inputs/input-packet-queue.ts'
@@ -31,6 +32,7 @@ import { PlayerTeams } from './players/player-team.ts'
 import { idleTimeState } from './players/replicated-afk-time.ts'
 import { RoomFacade } from './room-facade.ts'
 import { CommandDispatcher } from './rules/command-dispatcher.ts'
+import { EffectAnswers } from './rules/effect-answers.ts'
 import { EntityIdReuseGuard } from './rules/entity-id-reuse-guard.ts'
 import { HookRunner } from './rules/hook-runner.ts'
 import { LateTickRunner } from './rules/late-tick-runner.ts'
@@ -78,14 +80,30 @@ export function assembleCore(
   const lateTicks = waitMs > 0 ? new LateTickRunner(match, features, events, waitMs) : undefined
   const timers = states.add(new TickTimers(game.tickRate, hooks, time.handle, options))
   const { serverEffects } = options
-  const effects = states.add(
-    new SideEffectQueue(serverEffects ? { ...rules.effects, ...serverEffects } : rules.effects, options),
+  const ofRules = effectFunctionsOf(rules)
+  const effects = states.add(new SideEffectQueue(serverEffects ? { ...ofRules, ...serverEffects } : ofRules, options))
+  const answers = states.add(
+    rules.answers && new EffectAnswers({ match, hooks, effects, features, players, handle: time.handle }, options),
   )
   states.add(new LobbyListingState(match))
   states.add(new RandomGeneratorState(match))
   states.add(closingState(closePolicy))
   match.sim.context.referred = new EntityIdReuseGuard(match, players, states)
-  return { states, features, players, match, batchTicks, time, closePolicy, hooks, events, lateTicks, timers, effects }
+  return {
+    states,
+    features,
+    players,
+    match,
+    batchTicks,
+    time,
+    closePolicy,
+    hooks,
+    events,
+    lateTicks,
+    timers,
+    effects,
+    answers,
+  }
 }
 
 /** What clients send, and what they get. */
@@ -163,7 +181,7 @@ export function rulesRoomOf(
   options: AssemblyOptions,
   stats: () => RoomStats,
 ) {
-  const { match, time, closePolicy, hooks, events, timers, effects, features } = core
+  const { match, time, closePolicy, hooks, events, timers, effects, answers, features } = core
   const { interest, changes, output } = traffic
   const { seats, transfers } = seating
   const reached = {
@@ -174,6 +192,7 @@ export function rulesRoomOf(
     events,
     timers,
     effects,
+    answers,
     output,
     changes,
     features,

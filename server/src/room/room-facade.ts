@@ -14,6 +14,7 @@ import type { EntityViewers } from '../interest/entity-viewers.ts'
 import type { LeaderboardCache } from '../store/leaderboard-cache.ts'
 import { noLeaderboards } from '../store/leaderboards-unavailable.ts'
 import type { TickHandle } from '../tick/tick-loop.ts'
+import { handlesAnswer } from './api/check-rules.ts'
 import { checkedData, checkedKey } from './api/check-timer-and-effect-data.ts'
 import { optionsForRules } from './api/creation-options.ts'
 import { withinLimits } from './api/limit-error.ts'
@@ -32,6 +33,7 @@ import type { ServerPlayer } from './players/player.ts'
 import { PlayerFacade } from './players/player-facade.ts'
 import { checkOwnEntity, typeOfLive } from './rules/check-entity-argument.ts'
 import type { CommandDispatcher } from './rules/command-dispatcher.ts'
+import type { EffectAnswers } from './rules/effect-answers.ts'
 import type { HookRunner } from './rules/hook-runner.ts'
 import type { TickTimers } from './rules/tick-timers.ts'
 import type { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
@@ -46,6 +48,14 @@ const NO_EXCEPT = {
   remedy: 'Call room.send for each of the others.',
 } as const
 
+const noHandler = (name: string) =>
+  ({
+    code: 'UNKNOWN_OPTION',
+    where: 'room.effect.player',
+    problem: `the effect "${name}" got a player, but it does not answer.`,
+    remedy: `Add the function rules.answers.${name}, or leave out \`player\`.`,
+  }) as const
+
 export interface RulesParts {
   readonly match: Match
   readonly hooks: HookRunner
@@ -54,6 +64,7 @@ export interface RulesParts {
   readonly events: CommandDispatcher
   readonly timers: TickTimers
   readonly effects: SideEffectQueue
+  readonly answers?: EffectAnswers | undefined
   readonly boards?: LeaderboardCache | undefined
   readonly output: RoomOutput
   readonly changes: AttributeBroadcast
@@ -227,13 +238,27 @@ export class RoomFacade {
     return timers.unschedule(name, data)
   }
 
-  effect(name: string, data?: unknown, options: { readonly key?: string | undefined } = {}): void {
+  effect(
+    name: string,
+    data?: unknown,
+    options: { readonly key?: string | undefined; readonly player?: unknown } = {},
+  ): void {
     if (this.#options.development) checkOptions('room.effect', options)
     const { key } = options
-    const { effects, closePolicy, hooks, match } = this.#awake
+    const { effects, answers, closePolicy, hooks, match } = this.#awake
     const checked = checkedData('effects', hooks.rules.effects, name, data)
     closePolicy.effectCalls++
-    effects.add(match.openTick, name, checked, key === undefined ? undefined : checkedKey(key), match.occasion)
+    if (answers !== undefined && handlesAnswer(hooks.rules, name)) return answers.add(name, checked, options)
+    if (options.player !== undefined && this.#options.development) advise(noHandler(name))
+    const id = effects.add(
+      match.openTick,
+      name,
+      checked,
+      key === undefined ? undefined : checkedKey(key),
+      match.occasion,
+    )
+    // An effect with a key may have replaced an earlier one.
+    if (key === undefined) answers?.queued(id)
   }
 
   effectsDone(key: string): Promise<void> {

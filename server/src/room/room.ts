@@ -71,7 +71,7 @@ export class CoreRoom implements TickedRoom {
   readonly forRules: Room
   /** What the connections of players and the console reach. */
   readonly parts: SeatParts &
-    Pick<CoreParts, 'hooks' | 'timers' | 'effects' | 'lateTicks'> &
+    Pick<CoreParts, 'hooks' | 'timers' | 'effects' | 'answers' | 'lateTicks'> &
     Pick<TrafficParts, 'interest'>
   protected readonly core: CoreParts
   protected readonly traffic: TrafficParts
@@ -95,7 +95,7 @@ export class CoreRoom implements TickedRoom {
     this.core = assembleCore(game, rules, options, (batchTicks) => schedule(this, batchTicks))
     this.traffic = assembleTraffic(this.core, codecs, options)
     this.seating = assemblePlayers(this.core, this.traffic, options)
-    const { states, features, match, time, closePolicy, hooks, timers, effects, lateTicks } = this.core
+    const { states, features, match, time, closePolicy, hooks, timers, effects, answers, lateTicks } = this.core
     const { inputQueue, inbox, replication, interest, notifier, output } = this.traffic
     const { seats } = this.seating
 
@@ -134,6 +134,7 @@ export class CoreRoom implements TickedRoom {
       hooks,
       timers,
       effects,
+      answers,
       lateTicks,
       interest,
     }
@@ -178,7 +179,7 @@ export class CoreRoom implements TickedRoom {
 
   /** Everything that happens in a tick, in this order. */
   private run(tick: number, lateMs: number): void {
-    const { match, time, hooks, timers, events, lateTicks, closePolicy, features } = this.core
+    const { match, time, hooks, timers, answers, events, lateTicks, closePolicy, features } = this.core
     const { inputQueue, inbox, readMonitor, batching, output } = this.traffic
     const { seats, transfers } = this.seating
     const { idle, backup } = this
@@ -196,6 +197,7 @@ export class CoreRoom implements TickedRoom {
     // What has happened since the last tick, and what the game's server code does about it.
     seats.reportConnections()
     inbox.run(tick)
+    answers?.run()
     seats.enterAndLeave()
     timers.run(tick)
     this.reportDrain()

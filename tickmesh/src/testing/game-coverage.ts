@@ -9,7 +9,7 @@ import type { Game, Shape } from '@tickmesh/shared/authors'
 type AnyFunction = (...args: never[]) => unknown
 type Tables = Readonly<Record<string, Readonly<Record<string, AnyFunction>> | undefined>>
 
-const TABLES = ['commands', 'messages', 'timers', 'effects']
+const TABLES = ['commands', 'messages', 'timers', 'effects', 'answers']
 
 export class GameCoverage<S extends Shape> {
   /** The game's rules. Use these in the match. */

@@ -6,6 +6,7 @@ import { readSeatRow } from '../../room/match/seat-presence.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
 import type { AppliedMessage } from '../../room/messages/message-inbox.ts'
 import type { IdentityNote } from '../../room/players/session-state.ts'
+import type { HandledAnswer } from '../../room/rules/effect-answers.ts'
 import type { LateFailure } from '../../room/rules/late-tick-runner.ts'
 import { whoIs } from '../../room/seats/replicated-player-sessions.ts'
 
@@ -39,6 +40,7 @@ export interface FailedTick {
   /** All who had a seat at the failure. `row` has the held inputs and the counters of presses. */
   readonly players: readonly { readonly seat: number; readonly who: IdentityNote; readonly row: readonly number[] }[]
   readonly messages: readonly (Omit<AppliedMessage, 'player'> & { readonly seat: number })[]
+  readonly answers?: readonly HandledAnswer[] | undefined
   /** In the order of `INPUT_ARRAYS`. Empty if the tick has failed before its steps. */
   readonly inputs: readonly (readonly number[])[]
   /** Set if late inputs have run in the tick. If a late tick has thrown, `inputs` and the rows are its own. */
@@ -70,6 +72,7 @@ function failedTickOf({ match: { game, sim, tick }, seats, parts, backup }: Serv
   return {
     players,
     messages: parts.inbox.ofTick.map(({ player, index, values }) => ({ seat: player.seat, index, values })),
+    ...(parts.answers && { answers: [...parts.answers.ofTick] }),
     inputs: hasInputs ? INPUT_ARRAYS.map((name) => [...(sim.inputs[name] ?? [])]) : [],
     ...(late && { late }),
   }

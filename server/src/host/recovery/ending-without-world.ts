@@ -2,6 +2,7 @@
 import type { Saves } from '../../features/saves/saves.ts'
 import { unpackHead } from '../../room/backup/keyframe-header.ts'
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
+import { effectFunctionsOf } from '../../room/effects/packed-answer.ts'
 import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
 import { givenUpLine } from '../../room/effects/side-effect-errors.ts'
 import { type EffectsOptions, SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
@@ -26,7 +27,7 @@ const COMMITTED: EndCopies = { record() {}, isCommitted: () => true, endOutput()
 export function endWithoutWorld({ keyframe, stateTables }: UnreadCopy, options: EndingOptions) {
   const { id, games, saves, timer, log } = options
   const head = unpackHead(keyframe.about)
-  const rules = { ...games.named(head?.game ?? '')?.rules.effects, ...saves?.ranking?.effects }
+  const rules = { ...effectFunctionsOf(games.named(head?.game ?? '')?.rules ?? {}), ...saves?.ranking?.effects }
   // Characters are never saved without their persistent world.
   const isWhole = head?.saves?.world === undefined && stateTables.rowsOf(CLOSING)[0]?.stage === 'ended'
   const { save, lastSave } = saves?.finishCopy(stateTables, isWhole ? 'saving' : 'dropping') ?? {}

@@ -39,6 +39,7 @@ export interface UntypedRules {
   onRestore?(room: object): unknown
   readonly timers?: Readonly<Record<string, ((room: object, data: unknown) => unknown) | undefined>>
   readonly effects?: EffectRules
+  readonly answers?: Readonly<Record<string, ((room: object, answer: object) => unknown) | undefined>>
   readonly character?: { readonly definition: CharacterDefinition<object> }
   readonly savedFields?: SavedFieldNames
   readonly lasting?: boolean | ((room: string) => boolean)
@@ -78,9 +79,34 @@ export function checkedRules(
       `rules.lasting is ${JSON.stringify(rules.lasting)}.`,
       "Use true, or a function: (id) => id === 'town'.",
     )
+  checkAnswers(rules, refuse)
   checkUpgrade(game, rules, refuse)
   checkWatchedPast(game, refuse)
   return rules
+}
+
+/** Whether the effect of this name answers. */
+export function handlesAnswer({ answers }: { readonly answers?: object | undefined }, name: string): boolean {
+  // Rules from before `answers` may use that name for data of their own.
+  const handlers: Readonly<Record<string, unknown>> = Object(answers)
+  return Object.hasOwn(handlers, name) && typeof handlers[name] === 'function'
+}
+
+function checkAnswers(rules: UntypedRules, refuse: (problem: string, remedy: string) => Error): void {
+  const effects = Object.keys(rules.effects ?? {})
+  for (const [name, handler] of Object.entries(rules.answers ?? {})) {
+    if (!handlesAnswer(rules, name)) continue
+    if (!effects.includes(name))
+      throw refuse(
+        `rules.answers.${name} has no effect that could answer.`,
+        `Add the function rules.effects.${name}, or rename the handler. The effects are: ${effects.join(', ') || 'none'}.`,
+      )
+    if (Object.prototype.toString.call(handler) === '[object AsyncFunction]')
+      throw refuse(
+        `rules.answers.${name} is async, but what follows an \`await\` would be lost in a restart.`,
+        `Remove \`async\`. Wait in rules.effects.${name}, or queue another effect.`,
+      )
+  }
 }
 
 /** Throws if `maxMsAgo` may need too much memory: a full room keeps a whole world for each tick that `player.watch` can show. */

@@ -31,6 +31,9 @@ const EFFECT_LIMITS: DataLimits = {
   maxValues: MAX_EFFECT_VALUES,
   remedy: 'Save it in parts: start an effect for each, with a `key` of its own.',
 }
+const RESULT_LIMITS: DataLimits = { ...EFFECT_LIMITS, remedy: 'Return only what rules.answers needs.' }
+/** A standby's note has room for this beside the effect's data. */
+const MAX_RESULT_JSON_BYTES = 196_608
 /** Larger data are refused before their size is known. */
 const MEASURED = { maxBytes: 16_777_216, maxDepth: 16, maxElements: 65_536, maxStringBytes: 16_777_216 }
 const MAX_KEY_LENGTH = 1_024
@@ -52,11 +55,28 @@ export function checkedData(
       `Add the function rules.${kind}.${name}.`,
     )
   }
-  const { maxBytes, maxValues, remedy } = kind === 'timers' ? TIMER_LIMITS : EFFECT_LIMITS
-  assertFits(data, `the data of "${name}"`, maxValues, remedy)
+  return checkedPlain(data, `the data of "${name}"`, kind === 'timers' ? TIMER_LIMITS : EFFECT_LIMITS)
+}
+
+/** Returns a copy of what the function of an effect that answers has returned. Throws BAD_ARGUMENT. */
+export function checkedResult(name: string, result: unknown): Plain | undefined {
+  if (result === undefined) return undefined
+  const what = `the data that rules.effects.${name} returned`
+  const { data } = checkedPlain(result, what, RESULT_LIMITS)
+  // Answers are kept as JSON, in which a control character takes six bytes.
+  if (packedBytes(JSON.stringify(data)) <= MAX_RESULT_JSON_BYTES) return data
+  throw new LimitError(
+    'BAD_ARGUMENT',
+    `${what} take over ${MAX_RESULT_JSON_BYTES} bytes as JSON.`,
+    RESULT_LIMITS.remedy,
+  )
+}
+
+function checkedPlain(data: unknown, what: string, { maxBytes, maxValues, remedy }: DataLimits): CheckedData {
+  assertFits(data, what, maxValues, remedy)
   const bytes = packedBytes(data)
   if (bytes > maxBytes) {
-    const problem = `the data of "${name}" take ${bytes} bytes, but at most ${maxBytes} are allowed.`
+    const problem = `${what} take ${bytes} bytes, but at most ${maxBytes} are allowed.`
     throw new LimitError('BAD_ARGUMENT', problem, remedy)
   }
   return { data: copyPlain(data), bytes }

@@ -24,6 +24,7 @@ import type {
 } from '@tickmesh/shared/internal'
 import type { InterestOf } from '../../interest/interest-api.ts'
 import type { SuspicionKind } from './cheat-suspicion-kinds.ts'
+import type { AnswerRules } from './effect-answer-api.ts'
 import type { RoomListing } from './room-listing.ts'
 import type { EffectRules } from './side-effect-api.ts'
 
@@ -417,8 +418,17 @@ export interface Room<S extends Shape = Shape> {
    *
    * On one server, effects with the same name and key run one after the other. A newer effect replaces the queued ones,
    * so the newest value is the last one saved.
+   *
+   * If `rules.answers[name]` exists, it gets the function's result, and the `player` that you pass. Such an effect
+   * cannot have a key:
+   *
+   *     room.effect('charge', { price: 8 }, { player })
    */
-  effect(name: string, data?: unknown, options?: { readonly key?: string | undefined }): void
+  effect(
+    name: string,
+    data?: unknown,
+    options?: { readonly key?: string | undefined; readonly player?: Player<S> | undefined },
+  ): void
   /**
    * Resolves when no effect with this key is unfinished on this server, also in other rooms and in those that have ended.
    * Wait for it in `onJoin` before you load what an effect saves. Rejects after 8 s: `onJoin` then refuses the player, who
@@ -506,7 +516,7 @@ type CommandRules<S extends Shape> = {
 /**
  * Your game's server logic (`rules`).
  *
- * Its functions may be `async`, except those of `interest`. Players wait for `onCreate`, `onRestore` and `onJoin`, up
+ * Its functions may be `async`, except those of `interest` and `answers`. Players wait for `onCreate`, `onRestore` and `onJoin`, up
  * to 10 s. Nothing waits for the others. After an `await`, the match has advanced: `find` entities again by their `id`,
  * and return if `player.hasLeft` is true.
  *
@@ -521,7 +531,7 @@ type CommandRules<S extends Shape> = {
  * If an `async` function fails, even before its first `await`, the same happens for `onCreate`, `onRestore`, `onJoin`
  * and `effects`. For all others, the match continues, and no player is removed.
  */
-export type Rules<S extends Shape = Shape> = {
+export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   onCreate?(room: Room<S>): unknown
   /**
    * Runs before the player's first tick. Create its entities here. To refuse the player, throw `new
@@ -600,7 +610,23 @@ export type Rules<S extends Shape = Shape> = {
    * that gets the result must ignore an `id` that it has already seen. If a function throws or rejects, it runs again
    * after 1 s, 2 s, 4 s and so on, with at most 30 s in between.
    */
-  readonly effects?: EffectRules
+  readonly effects?: Effects
+  /**
+   * Functions that get the answers of the effects with the same names: what the effect's function has returned, or the
+   * `new NetError('REQUEST_REFUSED', why)` that it has thrown. Each runs exactly once for an effect, in a tick, and must
+   * not be `async`. Write them below `effects`, from which `defineRules` infers their types.
+   *
+   *     effects: { charge: ({ id }) => bank.charge(id) },
+   *     answers: {
+   *       charge(room, { player, refusal }) {
+   *         if (player && !refusal) hero.change(player, (data) => { data.swords += 1 })
+   *       },
+   *     },
+   *
+   * The answer for a player with a character is saved with that character. If the player has left, the function runs in
+   * the next room of this game that the player joins.
+   */
+  readonly answers?: AnswerRules<Room<S>, Player<S>, NoInfer<Effects>>
   /** Runs when a player's client has sent something that honest clients seldom send. */
   onSuspicion?(room: Room<S>, player: Player<S>, what: Suspicion): unknown
   /**

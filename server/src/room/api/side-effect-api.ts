@@ -1,12 +1,15 @@
-/** What a function in `rules.effects` gets. */
-export interface Effect {
+/** What a function in `rules.effects` gets. To give `data` a type, write `({ data }: Effect<Order>) => …`. It is not checked. */
+export interface Effect<Data = unknown> {
   /**
    * Stays the same when the effect runs again, also on another shard. A database or service that gets the result must
    * ignore an id that it has already seen.
    */
   readonly id: string
   readonly room: string
-  readonly data: unknown
+  readonly data: Data
 }
 
 export type EffectRules = Readonly<Record<string, (effect: Effect) => void | Promise<void>>>
+
+/** `EffectRules` as the server calls them. Those that answer return a result. */
+export type EffectFunctions = Readonly<Record<string, (effect: Effect) => unknown>>

@@ -9,6 +9,7 @@ import {
   UpgradeRefusal,
   unpackOrphanedData,
 } from '@tickmesh/shared/internal'
+import { handlesAnswer } from '../api/check-rules.ts'
 import { RATE_EFFECT } from '../api/ranked-reserved-names.ts'
 import { EFFECTS, type PendingEffect } from '../effects/replicated-side-effects.ts'
 import { LISTING } from '../match/replicated-match-state.ts'
@@ -99,18 +100,20 @@ export function upgradeCalls(
     shift: (row: Row, ticks: number) => Row,
   ) => {
     const rows = replicaStateTables.of(state)
-    const exists = (name: string) => rules[list]?.[name] !== undefined || name === RATE_EFFECT
+    const exists = (name: string, row: object) =>
+      (rules[list]?.[name] !== undefined || name === RATE_EFFECT) &&
+      (Reflect.get(row, 'answerTo') === undefined || handlesAnswer(rules, name))
     for (const row of [...rows.values()]) {
       const name = conversion.renames.name(row.name, list)
       conversion.hasChanged ||= name !== row.name
       rows.set(row.id, { ...row, name })
       // In other matches it stays, so that the state refuses this version.
-      if (exists(name) || !(conversion.lasts || conversion.isDropped(`${list}.${name}`))) continue
+      if (exists(name, row) || !(conversion.lasts || conversion.isDropped(`${list}.${name}`))) continue
       rows.delete(row.id)
       conversion.cutOther(list, name, shift(row, -tick))
     }
     conversion.offerOthers(list, (name, value) => {
-      if (!exists(name) || !isRecord(value)) return false
+      if (!isRecord(value) || !exists(name, value)) return false
       const row = shift({ ...(value as unknown as Row), name }, tick)
       if (rows.has(row.id) || rows.size >= state.max) return false
       rows.set(row.id, row)

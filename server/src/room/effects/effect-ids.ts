@@ -1,7 +1,8 @@
 /**
  * Gives effects their ids, which backends use as idempotency keys. Most ids count the effects of a tick. But a player
  * leaves only once, and a match ends only once, so the effects of these hooks are named after the occasion. They keep
- * their ids even if the match is set back, as by a power cut, and then ends in another tick.
+ * their ids even if the match is set back, as by a power cut, and then ends in another tick. So do the
+ * effects of `rules.answers`, which are named after the answer, in whatever room it arrives.
  */
 import { hashText } from '@tickmesh/shared/internal'
 import type { Occasion } from '../match/match.ts'
@@ -45,6 +46,11 @@ export class EffectIds {
     this.#occasion = occasion
     const count = this.#countOf.get(name) ?? 0
     this.#countOf.set(name, count + 1)
+    if ('answer' in occasion) {
+      const { answer } = occasion
+      const prefix = answer.split('/').slice(0, -2).join('/')
+      return `${prefix}/${hex(hashText(answer))}/a-${hex(hashText(`${name} ${answer}`))}-${count}`
+    }
     const { player, seat, firstTick } = occasion
     return `${this.#prefix}/${firstTick}/${seat}-${hex(hashText(`${player} ${name}`))}-${count}`
   }

@@ -5,6 +5,7 @@
  */
 import { NetError } from '@tickmesh/shared'
 import type { TickTimer } from '../../tick/tick-timer.ts'
+import type { Answering } from './answering-calls.ts'
 import { type CallOwner, EffectCalls } from './effect-calls.ts'
 import type { PendingEffect } from './replicated-side-effects.ts'
 import { type RankedEffect, WriteOrder } from './write-order.ts'
@@ -23,6 +24,8 @@ export interface UnfinishedEffect extends PendingEffect, Pick<RankedEffect, 'ran
   readonly bytes: number
   /** Gets the outcome of the effect's calls. */
   readonly owner: CallOwner
+  /** Set while another part waits for the effect's result, and copies the effect. */
+  answering?: Answering | undefined
   running: boolean
   failures: number
   dueMs: number

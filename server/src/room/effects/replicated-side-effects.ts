@@ -1,9 +1,10 @@
 /** What the copies of a room know of its effects. */
 import { optional } from '@tickmesh/shared/internal'
+import { handlesAnswer } from '../api/check-rules.ts'
 import { RATE_EFFECT } from '../api/ranked-reserved-names.ts'
 import type { StateNote } from '../state/replicated-state-api.ts'
 import { table } from '../state/replicated-table.ts'
-import { ANY_DATA, COUNT, NAME } from '../state/state-change-validators.ts'
+import { ANY_DATA, COUNT, NAME, STRING } from '../state/state-change-validators.ts'
 
 /** An effect that is not done yet, as standbys know it. */
 export interface PendingEffect {
@@ -14,17 +15,31 @@ export interface PendingEffect {
   readonly data: unknown
   /** Effects with the same name and key run one after the other, and newer effects replace those that wait. */
   readonly key?: string | undefined
+  /** Set if `rules.answers` waits for the effect: the id of the player whose answer it is, or ''. */
+  readonly answerTo?: string | undefined
+  /** The JSON of its `PackedAnswer`, from its arrival until its handler runs. */
+  readonly answer?: string | undefined
 }
 
 export const EFFECTS = table<PendingEffect>({
   kind: 'effect',
   off: 'effect-done',
   lasts: 'world',
-  fields: { id: NAME, tick: COUNT, name: NAME, data: ANY_DATA, key: optional(NAME) },
+  fields: {
+    id: NAME,
+    tick: COUNT,
+    name: NAME,
+    data: ANY_DATA,
+    key: optional(NAME),
+    answerTo: optional(STRING),
+    answer: optional(STRING),
+  },
   max: 4_096,
   refusal(effects, { rules }) {
     const name = effects.find(({ name }) => rules.effects?.[name] === undefined && name !== RATE_EFFECT)?.name
-    return name && `the effect "${name}" is not done, but there is no rules.effects.${name} any more`
+    if (name) return `the effect "${name}" is not done, but there is no rules.effects.${name} any more`
+    const awaited = effects.find(({ name, answerTo }) => answerTo !== undefined && !handlesAnswer(rules, name))?.name
+    return awaited && `the effect "${awaited}" has yet to answer, but there is no rules.answers.${awaited} any more`
   },
 })
 

@@ -7,6 +7,7 @@ import type { PendingEffect } from './replicated-side-effects.ts'
 /** The log never leaves out lines with these events, because each has data that may exist nowhere else. */
 export const GIVEN_UP = 'effects-given-up'
 export const STALE = 'effects-stale'
+export const ANSWER_FAILED = 'answer-failed'
 
 type LostEffect = Pick<PendingEffect, 'name' | 'data'> & { readonly id?: string }
 

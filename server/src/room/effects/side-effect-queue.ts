@@ -6,11 +6,12 @@
 
 import { failureLine } from '../../log/game-error-log-line.ts'
 import { type CheckedData, packedBytes } from '../api/check-timer-and-effect-data.ts'
-import type { EffectRules } from '../api/side-effect-api.ts'
+import type { Effect, EffectFunctions } from '../api/side-effect-api.ts'
 import type { Occasion } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable } from '../state/replicated-table.ts'
+import type { Answering, AnsweringCalls } from './answering-calls.ts'
 import type { CallOutcome } from './effect-calls.ts'
 import { EffectIds } from './effect-ids.ts'
 import { KeyedSideEffectQueues, type UnfinishedEffect } from './keyed-side-effect-queues.ts'
@@ -48,7 +49,7 @@ export class SideEffectQueue implements StateOwner {
   readonly state = EFFECTS
   /** How much the data of all unfinished effects take, packed. */
   bytes = 0
-  private readonly rules: EffectRules
+  private readonly rules: EffectFunctions
   private readonly options: EffectsOptions
   private readonly keys: KeyedSideEffectQueues
   private readonly effects = new ReplicatedTable<PendingEffect, UnfinishedEffect>(EFFECTS)
@@ -59,6 +60,24 @@ export class SideEffectQueue implements StateOwner {
     hurry: (key) => this.hurry(key),
     finish: (effect) => this.finish(effect),
     dropFromCopies: (effect) => this.dropFromCopies(effect),
+  }
+  readonly answering: AnsweringCalls = {
+    draw: (tick, name, { data, bytes }, occasion) => {
+      this.refuseIfFull(name, data, bytes, undefined)
+      return this.draw(tick, name, data, occasion)
+    },
+    start: (effect, answering) => {
+      if (this.stopped === undefined) this.keep(effect, packedBytes(effect.data), answering)
+    },
+    withdraw: (id) => {
+      const effect = this.effects.get(id)
+      if (effect !== undefined) this.forget(effect)
+    },
+    makeOrdinary: (id) => {
+      const effect = this.effects.get(id)
+      if (effect !== undefined) this.effects.share(Object.assign(effect, { answering: undefined }))
+      return effect !== undefined
+    },
   }
   /** `repeated`: a release up to 0.6.0 may have run the last hooks already, so their effects get that release's ids. */
   private end: 'none' | 'new' | 'repeated' = 'none'
@@ -73,7 +92,7 @@ export class SideEffectQueue implements StateOwner {
   private runMs: number | undefined
   private cancelLook: (() => void) | undefined
 
-  constructor(rules: EffectRules = {}, { effectKeys, id, publicSeed, log, timer, caller }: EffectsOptions) {
+  constructor(rules: EffectFunctions = {}, { effectKeys, id, publicSeed, log, timer, caller }: EffectsOptions) {
     this.rules = rules
     // Effects outlive their room. The other options would keep it in memory.
     this.options = { id, publicSeed, log, timer, caller }
@@ -89,20 +108,26 @@ export class SideEffectQueue implements StateOwner {
     return this.effects.size
   }
 
-  /** Throws BAD_STATE if too many effects are unfinished. `data` is not copied, so do not change it later. */
-  add(tick: number, name: string, { data, bytes }: CheckedData, key?: string, occasion?: Occasion): void {
+  /** Returns the id, if it keeps the effect. Throws BAD_STATE if too many are unfinished. Do not change `data` later. */
+  add(tick: number, name: string, { data, bytes }: CheckedData, key?: string, occasion?: Occasion): string | undefined {
     const { id: room, log } = this.options
-    if (this.stopped !== undefined) return log(givenUpLine(room, { name, data }, this.stopped))
-    if (this.isRepeat(tick, name, data)) return
+    if (this.stopped !== undefined) return void log(givenUpLine(room, { name, data }, this.stopped))
+    if (this.isRepeat(tick, name, data)) return undefined
     const replaced = this.replacedBy(name, key)
     this.refuseIfFull(name, data, bytes, replaced)
     if (replaced !== undefined) this.finish(replaced)
-    const id = occasion === undefined || this.end === 'repeated' ? this.ids.inTick(tick) : this.ids.on(occasion, name)
-    this.keep({ id, tick: this.end === 'new' ? tick + 1 : tick, name, data, key }, bytes)
-    if (this.afterlife === undefined) return
+    const effect = { ...this.draw(tick, name, data, occasion), key }
+    this.keep(effect, bytes)
+    if (this.afterlife === undefined) return effect.id
     if (this.size === 1) this.untilMs = this.nowMs + AFTERLIFE_MS
     this.afterlife.added()
     this.look()
+    return effect.id
+  }
+
+  private draw(tick: number, name: string, data: unknown, occasion: Occasion | undefined): PendingEffect {
+    const id = occasion === undefined || this.end === 'repeated' ? this.ids.inTick(tick) : this.ids.on(occasion, name)
+    return { id, tick: this.end === 'new' ? tick + 1 : tick, name, data }
   }
 
   /** Call this before the room's last hooks. Their effects belong to the record that follows the last tick. */
@@ -180,7 +205,7 @@ export class SideEffectQueue implements StateOwner {
     throw error
   }
 
-  private keep(pending: PendingEffect, bytes: number): UnfinishedEffect {
+  private keep(pending: PendingEffect, bytes: number, answering?: Answering): UnfinishedEffect {
     const isInherited = this.ids.isInherited(pending.id)
     const effect: UnfinishedEffect = {
       ...pending,
@@ -189,12 +214,14 @@ export class SideEffectQueue implements StateOwner {
       room: this.forOthers,
       isInherited,
       bytes,
+      answering,
       owner: (outcome) => this.settled(effect, outcome),
       running: false,
       failures: 0,
       dueMs: Number.NEGATIVE_INFINITY,
     }
-    this.effects.set(effect)
+    if (answering === undefined) this.effects.set(effect)
+    else this.effects.setLocal(effect)
     this.bytes += bytes
     this.keys.add(effect)
     return effect
@@ -243,7 +270,9 @@ export class SideEffectQueue implements StateOwner {
       )
     effect.running = true
     this.keys.begin(effect)
-    this.keys.calls.start(effect, rule, this.options, nowMs, effect.owner)
+    const room = effect.answering?.room
+    const run = room === undefined ? rule : (given: Effect) => rule({ ...given, room })
+    this.keys.calls.start(effect, run, this.options, nowMs, effect.owner)
   }
 
   /** Gets the outcome of a call, which an earlier room of this match may have started. */
@@ -251,6 +280,7 @@ export class SideEffectQueue implements StateOwner {
     if (this.effects.get(effect.id) !== effect || this.onHeldDrop !== undefined) return
     if (outcome.ok) this.finish(effect)
     else this.failed(effect, outcome.error, this.runMs ?? this.nowMs)
+    if (outcome.ok) effect.answering?.onResult(outcome.result)
     if (this.runMs === undefined) this.look()
   }
 
@@ -271,7 +301,7 @@ export class SideEffectQueue implements StateOwner {
   }
 
   private forget(effect: UnfinishedEffect): void {
-    if (!this.effects.delete(effect.id)) return
+    if (!(effect.answering ? this.effects.forget(effect.id) : this.effects.delete(effect.id))) return
     this.bytes -= effect.bytes
     this.keys.calls.disown(effect.id, effect.owner)
     this.keys.delete(effect, this.stopped !== undefined)

@@ -2,6 +2,7 @@
 import type { CloseReason, NetError } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Ranked } from '../api/rules-api.ts'
+import type { PendingEffect } from '../effects/replicated-side-effects.ts'
 import type { BroadcastChange } from '../players/attribute-changes.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { PlayerWatches } from '../players/player-facade.ts'
@@ -106,7 +107,19 @@ export interface LastSaveControl {
   copiesLeft(how: 'deleted' | 'kept'): void
 }
 
+/** The effects that answer to players with a character. They are saved with that character. */
+export interface CharacterAnswers {
+  /** Undefined if the player has no saved character. Throws if the character cannot take another effect. */
+  of(player: object): { add(effect: PendingEffect): void } | undefined
+  /** Forgets an effect of the running tick. */
+  drop(id: string): void
+  /** Runs the handlers that are due. */
+  run(): void
+}
+
 export interface SavesService {
+  /** Undefined unless the rules have a `character` and `answers`. */
+  readonly answers?: CharacterAnswers | undefined
   readonly head: SavesHead
   readonly run: SaveStatus
   /** Set when the room has closed, if it has a save to make. */

@@ -8,6 +8,7 @@ import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { MessageInbox } from '../messages/message-inbox.ts'
 import type { RoomOutput } from '../output/room-output.ts'
+import type { EffectAnswers } from '../rules/effect-answers.ts'
 import type { HookRunner } from '../rules/hook-runner.ts'
 import type { TickTimers } from '../rules/tick-timers.ts'
 import type { Seats } from '../seats/seats.ts'
@@ -19,6 +20,7 @@ export interface ClosingParts {
   readonly hooks: HookRunner
   readonly timers: TickTimers
   readonly effects: SideEffectQueue
+  readonly answers?: EffectAnswers | undefined
   readonly features: FeatureRegistry
   readonly closePolicy: RoomClosePolicy
   readonly seats: Seats
@@ -48,6 +50,7 @@ export function closeRoom(
   const endOutput = output.finish(hasCopies && !isStopping)
   effects.beginEnd(closePolicy.stage === 'unknown' || closePolicy.stage === 'unrecorded', closePolicy.repeatedEnd)
   const isDisposing = runLastHooks(parts, reason, isStopping && standby?.returnsAfterStop === true)
+  parts.answers?.end(saves?.head.world !== undefined)
   features.emit('ended', 'closed', reason)
   timers.stop(saves?.head.world !== undefined)
   closePolicy.reason = reason
@@ -69,6 +72,7 @@ function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean
   const callsRules = !isRefused && !closePolicy.haveHooksRun
   if (isRefused) effects.dropAfter(saves.run.acceptedTick)
   if (callsRules && reason.code !== 'INTERNAL') inbox.finishAll()
+  if (callsRules && reason.code !== 'INTERNAL') parts.answers?.run()
   inbox.clear()
   seats.end(reason, callsRules)
   if (!callsRules || saves?.isWaking === true) return false

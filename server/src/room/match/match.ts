@@ -34,12 +34,10 @@ export interface Stepper {
   step(tick: number): void
 }
 
-/** What happens only once in a match: the end of a player's stay, or of the match itself. */
-export interface Occasion {
-  readonly player: string
-  readonly seat: number
-  readonly firstTick: number
-}
+/** What happens only once: the end of a player's stay or of the match, or the answer of the effect with this id. */
+export type Occasion =
+  | { readonly player: string; readonly seat: number; readonly firstTick: number }
+  | { readonly answer: string }
 
 /** How many ticks the room keeps for `player.watch`; 0 if the game is not `watchable`. */
 export function watchedTicksOf({ game: { watch, tickRate }, history }: Match): number {
@@ -66,7 +64,7 @@ export class Match {
   /** The tick that runs. Between two ticks: the newest that has run. */
   tick = 0
   inTick = false
-  /** Set while `onLeave` or `onDispose` runs, up to its first `await`. Their effects are named after it. */
+  /** Set while `onLeave`, `onDispose` or a function of `answers` runs, up to its first `await`. Their effects are named after it. */
   occasion: Occasion | undefined = undefined
   /** True once the match has ended here, or runs on another shard. */
   isOver = false

@@ -77,6 +77,11 @@ export class PlayerFacade implements Player {
     stay.lateCalls?.check(who.id, stay, call)
   }
 
+  /** Each room has one guard, so it also tells whose player this is, even after the player has left. */
+  static guardOf(player: PlayerFacade): Stay['lateCalls'] {
+    return player.#parts.stay.lateCalls
+  }
+
   get hasLeft(): boolean {
     return this.#parts.stay.state !== 'here'
   }

@@ -11,7 +11,7 @@ export type StateNote = readonly [kind: string, ...values: unknown[]]
 /** The version of the game under which a match is to go on. */
 export interface Version {
   readonly game: CompiledGame
-  readonly rules: Readonly<Partial<Record<'timers' | 'effects', Readonly<Record<string, unknown>>>>>
+  readonly rules: Readonly<Partial<Record<'timers' | 'effects' | 'answers', Readonly<Record<string, unknown>>>>>
 }
 
 /** How a copy of a room, which has no parts, keeps one state. `table` makes the usual kind. */

@@ -91,6 +91,25 @@ export class ReplicatedTable<Row extends object, Kept extends Row = Row> impleme
     return true
   }
 
+  /** Adds a row that the copies get from another part, or not at all. Remove it with `forget`. */
+  setLocal(row: Kept): void {
+    this.#local ??= new WeakSet()
+    this.#local.add(row)
+    this.#rows.set(this.state.keyOf(row), row)
+  }
+
+  /** Undoes `setLocal`: the copies get the row from this table. */
+  share(row: Kept): void {
+    this.#local?.delete(row)
+    this.set(row)
+  }
+
+  /** Removes a row, but not from the copies. */
+  forget(key: unknown): boolean {
+    this.#changed?.delete(key)
+    return this.#rows.delete(key)
+  }
+
   /** Call this after changing a row in place. The standbys get the change, but it causes no save. */
   touch(key: unknown): void {
     this.#changed?.delete(key)

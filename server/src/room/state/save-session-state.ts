@@ -1,9 +1,7 @@
 /** What the copies of a room know of its save session in the database. Shards that cannot save load this file, too. */
 import { flag, is, isRecord, listOf, optional, record } from '@tickmesh/shared/internal'
 import { table } from './replicated-table.ts'
-import { COUNT } from './state-change-validators.ts'
-
-const STRING = is((value): value is string => typeof value === 'string')
+import { COUNT, STRING } from './state-change-validators.ts'
 
 /** `rules.savedFields`: the names of fields, by entity type. */
 export type SavedFieldNames = Readonly<Record<string, readonly string[] | undefined>>

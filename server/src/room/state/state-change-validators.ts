@@ -11,6 +11,7 @@ export const isHash = (value: unknown): value is Uint8Array | null =>
   value === null || (value instanceof Uint8Array && value.length === HASH_BYTES)
 
 export const NAME = is(isName)
+export const STRING = is((value): value is string => typeof value === 'string')
 export const COUNT = is(isCount)
 export const TIME = is(isTime)
 /** 32 bits, with or without a sign. */

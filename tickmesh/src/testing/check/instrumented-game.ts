@@ -15,7 +15,7 @@ const HOOKS = [
   ...['onCreate', 'onRestore', 'onTick', 'onDrain', 'onDispose', 'onRankedStart', 'onForfeit'],
   ...['onJoin', 'onLeave', 'onDisconnect', 'onReconnect', 'onSuspicion'],
 ]
-const TABLES = ['commands', 'messages', 'timers', 'effects']
+const TABLES = ['commands', 'messages', 'timers', 'effects', 'answers']
 const MEND: Verdict = { level: 'error', remedy: 'Fix the code that the stack trace points to.' }
 
 export class InstrumentedGame {

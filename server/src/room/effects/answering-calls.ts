@@ -1,0 +1,22 @@
+/** What the queue offers for effects that answer. Another part keeps those and copies them, and the queue only makes their calls. */
+import type { CheckedData } from '../api/check-timer-and-effect-data.ts'
+import type { Occasion } from '../match/match.ts'
+import type { PendingEffect } from './replicated-side-effects.ts'
+
+export interface Answering {
+  /** Gets what the effect's function has returned, unless the effect was withdrawn. */
+  onResult(result: unknown): void
+  /** The room that has queued the effect, if that may be another one. */
+  readonly room?: string
+}
+
+export interface AnsweringCalls {
+  /** Gives a new effect its id, but does not queue it. Throws BAD_STATE if too many effects are unfinished. */
+  draw(tick: number, name: string, checked: CheckedData, occasion: Occasion | undefined): PendingEffect
+  /** Calls the effect's function once its tick is final, until a call succeeds. */
+  start(effect: PendingEffect, answering: Answering): void
+  /** Removes an effect, even an ordinary one. A running call cannot be stopped. */
+  withdraw(id: string): void
+  /** From now on, the queue keeps the effect, and ignores its result. Returns false if it is not unfinished. */
+  makeOrdinary(id: string): boolean
+}

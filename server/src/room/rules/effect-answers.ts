@@ -1,0 +1,219 @@
+/**
+ * Runs `rules.answers`. An effect that answers stays in the room's state until its handler has run. The handler runs in a
+ * tick, so one record has both its changes and the removal of the effect. A copy therefore has either both or neither,
+ * and with neither it calls the effect's function again, under the same id.
+ *
+ * The effects of players with a character are kept by features/saves instead, and only their handlers run here.
+ */
+import { NetError } from '@tickmesh/shared'
+import { copyPlain, cutText } from '@tickmesh/shared/internal'
+import { isThenable } from '../../log/catch-game-errors.ts'
+import { failureLine } from '../../log/game-error-log-line.ts'
+import type { CheckedData } from '../api/check-timer-and-effect-data.ts'
+import { PackedAnswer, unpackAnswer } from '../effects/packed-answer.ts'
+import { EFFECTS, type PendingEffect } from '../effects/replicated-side-effects.ts'
+import { ANSWER_FAILED } from '../effects/side-effect-errors.ts'
+import type { SideEffectQueue } from '../effects/side-effect-queue.ts'
+import type { FeatureRegistry } from '../extension/feature-registry.ts'
+import type { Match } from '../match/match.ts'
+import type { RoomOptions } from '../match/room-options.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import { PlayerFacade } from '../players/player-facade.ts'
+import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
+import { ReplicatedTable } from '../state/replicated-table.ts'
+import type { HookRunner } from './hook-runner.ts'
+
+export interface AnswersParts {
+  readonly match: Match
+  readonly hooks: HookRunner
+  readonly effects: SideEffectQueue
+  readonly features: FeatureRegistry
+  readonly players: readonly ServerPlayer[]
+  readonly handle: { wake(): void }
+}
+
+/** An effect with the JSON of its `PackedAnswer`. */
+export type AnsweredEffect = Pick<PendingEffect, 'id' | 'name' | 'data'> & { readonly answer: string }
+
+/** A call of a handler, for crash files. It has no id, with which a reader could repeat the effect. Seat 0 is no player. */
+export type HandledAnswer = Omit<AnsweredEffect, 'id'> & { readonly seat: number }
+
+const KEPT =
+  'Its changes to characters are undone. The answer stays with the character, and the function runs again when the player joins or the match resumes.'
+/** How much of an answer, and how many effects, a log line has. */
+const MAX_LOGGED = 1_000
+const MAX_NAMED = 10
+
+export class EffectAnswers implements StateOwner {
+  readonly state = EFFECTS
+  /** What the newest tick has given to the rules, in case it fails. */
+  readonly ofTick: HandledAnswer[] = []
+  /** The answers of a crash file. The next tick gives them to the rules. */
+  repeated: HandledAnswer[] = []
+  readonly #parts: AnswersParts
+  readonly #options: Pick<RoomOptions, 'id' | 'log'>
+  readonly #awaited = new ReplicatedTable(EFFECTS)
+  /** The effects whose handlers are due, in the order of their answers. */
+  readonly #arrived = new Set<AnsweredEffect>()
+  /** The effects that the running handler has queued. */
+  #queuedByHandler: string[] | undefined
+  #hasEnded = false
+
+  constructor(parts: AnswersParts, options: RoomOptions) {
+    this.#parts = parts
+    this.#options = options
+  }
+
+  get revision(): number {
+    return this.#awaited.revision
+  }
+
+  get busyBecause(): string | undefined {
+    return this.#arrived.size > 0 ? 'an answer has arrived' : undefined
+  }
+
+  /** Queues an effect that answers. Throws before it changes anything. */
+  add(name: string, checked: CheckedData, { key, player }: { key?: unknown; player?: unknown }): void {
+    const { match, effects, features } = this.#parts
+    if (key !== undefined) throw hasKey(name)
+    const asker = this.#askerOf(name, player)
+    const owned = asker && features.services.saves?.answers?.of(asker)
+    if (this.#hasEnded || this.#parts.hooks.isElsewhere) return void effects.add(match.openTick, name, checked)
+    const effect = effects.answering.draw(match.openTick, name, checked, match.occasion)
+    if (owned !== undefined) owned.add(effect)
+    else this.#await({ ...effect, answerTo: asker?.id ?? '' })
+    this.queued(effect.id)
+  }
+
+  #askerOf(name: string, player: unknown): PlayerFacade | undefined {
+    if (player === undefined) return undefined
+    if (player instanceof PlayerFacade && PlayerFacade.guardOf(player) === this.#parts.hooks.lateCalls) return player
+    throw new NetError(
+      'BAD_ARGUMENT',
+      `the \`player\` of the effect "${name}" is no player of this room.`,
+      'Pass the `player` that your function has got, or one of `room.players`.',
+    )
+  }
+
+  /** Call this with each new effect that may be dropped if the running handler throws. */
+  queued(id: string | undefined): void {
+    if (id !== undefined) this.#queuedByHandler?.push(id)
+  }
+
+  #await(effect: PendingEffect): void {
+    const { effects, handle } = this.#parts
+    const { answer } = effect
+    this.#awaited.set(effect)
+    if (answer !== undefined) return void this.#arrived.add({ ...effect, answer })
+    const onResult = (result: unknown): void => {
+      handle.wake()
+      // `tickmesh dev` skips the effects of a crash file.
+      if (result instanceof PackedAnswer) this.#await({ ...effect, answer: result.json })
+      else this.#awaited.delete(effect.id)
+    }
+    effects.answering.start(effect, { onResult })
+  }
+
+  /** Runs the handlers of all answers that have arrived. Call this in each tick, and before the room's last hooks. */
+  run(): void {
+    if (this.ofTick.length > 0) this.ofTick.length = 0
+    if (this.repeated.length > 0) this.#repeat()
+    if (this.#arrived.size > 0) for (const effect of this.#arrived) this.#deliver(effect)
+    this.#parts.features.services.saves?.answers?.run()
+  }
+
+  #repeat(): void {
+    for (const { seat, ...effect } of this.repeated.splice(0)) {
+      const player = this.#parts.players.find((other) => other.seat === seat)
+      this.handle({ ...effect, id: 'crash-file' }, player, 'dropped')
+    }
+  }
+
+  #deliver(effect: AnsweredEffect): void {
+    const answerTo = this.#awaited.get(effect.id)?.answerTo
+    const player = this.#parts.players.find(({ id }) => id === answerTo)
+    // The player's `async` `onJoin` still runs.
+    if (player?.seated === false) return
+    this.#arrived.delete(effect)
+    this.#awaited.delete(effect.id)
+    this.handle(effect, player, 'dropped')
+  }
+
+  /**
+   * Calls a handler, and returns false if it throws. `fate` says what the caller then does with the answer. If it is
+   * `kept`, the handler will run again, so the effects that it has queued are dropped.
+   */
+  handle(effect: AnsweredEffect, player: ServerPlayer | undefined, fate: 'kept' | 'dropped'): boolean {
+    const { match, hooks } = this.#parts
+    const { id, name, data, answer } = effect
+    const queued: string[] = []
+    this.ofTick.push({ name, data, answer, seat: player?.seat ?? 0 })
+    this.#queuedByHandler = queued
+    match.occasion = { answer: id }
+    const before = hooks.enter(player)
+    try {
+      const given = { id, data: copyPlain(data), player: player?.forRules, ...unpackAnswer(answer) }
+      const result = hooks.rules.answers?.[name]?.(hooks.room, given)
+      if (isThenable(result)) hooks.watch(result, `answers.${name}`, player)
+      return true
+    } catch (error) {
+      if (fate === 'kept') for (const queuedId of queued) this.#drop(queuedId)
+      const outcome = fate === 'kept' ? KEPT : `It does not run again for this answer: ${cutText(answer, MAX_LOGGED)}.`
+      const problem = `rules.answers.${name} threw an error for the effect ${id}. ${outcome} Fix the function. The cause`
+      const where = { room: this.#options.id, ...(player && { player: player.id }) }
+      this.#options.log(failureLine(ANSWER_FAILED, problem, error, where))
+      return false
+    } finally {
+      hooks.exit(before)
+      match.occasion = undefined
+      this.#queuedByHandler = undefined
+    }
+  }
+
+  #drop(id: string): void {
+    this.#parts.effects.answering.withdraw(id)
+    this.#awaited.delete(id)
+    this.#parts.features.services.saves?.answers?.drop(id)
+  }
+
+  /**
+   * Call this after the room's last hooks. A world that `sleeps` keeps its effects, and runs them again when it wakes.
+   * Otherwise they go on as ordinary effects.
+   */
+  end(sleeps: boolean): void {
+    const { answering } = this.#parts.effects
+    const unanswered = [...this.#awaited.values()]
+    this.#hasEnded = true
+    for (const { id } of unanswered) {
+      if (sleeps) answering.withdraw(id)
+      // The queue notes the same row from now on.
+      else if (answering.makeOrdinary(id)) this.#awaited.forget(id)
+      else this.#awaited.delete(id)
+    }
+    if (sleeps || unanswered.length === 0) return
+    const which = unanswered.slice(0, MAX_NAMED).map(({ name, id }) => `${name} (${id})`)
+    const message = `the match has ended before ${unanswered.length} effects have answered, so rules.answers does not run for them: ${which.join(', ')}. An answer outlasts its match only if room.effect gets a player with a character.`
+    this.#options.log({ level: 'warn', event: 'answers-unhandled', message, room: this.#options.id })
+  }
+
+  note(notes: StateNote[], which: 'all' | 'changes'): void {
+    this.#awaited.note(notes, which)
+  }
+
+  /** The queue has adopted the same rows, as ordinary effects. */
+  adopt({ stateTables }: ResumeContext): void {
+    for (const effect of stateTables.rowsOf(EFFECTS)) {
+      if (effect.answerTo === undefined) continue
+      this.#parts.effects.answering.withdraw(effect.id)
+      this.#await(effect)
+    }
+  }
+}
+
+function hasKey(name: string): NetError {
+  return new NetError(
+    'BAD_ARGUMENT',
+    `the effect "${name}" answers, so it cannot have a key. A newer effect would replace it, and its answer would be lost.`,
+    'Leave out `key`.',
+  )
+}
