@@ -1,14 +1,15 @@
-import { defineCharacter, enumeration, int, list, record, toPlain } from 'tickmesh'
+import { defineCharacter, enumeration, fixed, int, list, record, toPlain } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { knights, MENDABLE, NARROWED, NEW, RICH, stored } from './knights.ts'
 import { byHand, character, copyBack, type KnightRules, knightsLab, withAnn } from './knights-lab.ts'
 
 const LONG = { tags: ['long'] }
-const CUTS = { ...NARROWED, ...MENDABLE, 'a smaller part': { home: record({ x: int(0, 2) }) } }
+const CUTS = { ...NARROWED, ...MENDABLE, 'a smaller part': { home: record({ x: int(0, 2) }) }, 'a smaller x': { home: record({ x: int(0, 2), y: int(0, 9) }) } }
 const cutsOf = (...kinds: (keyof typeof CUTS)[]) => kinds.map((kind) => [kind, CUTS[kind]] as const)
 const NAMES = cutsOf('an unknown name', 'an unknown name in a list', 'an unknown flag')
 const DROPPED = cutsOf('a shorter list', 'an unknown part in a list', 'an unknown part')
-const RESTORED = [...NAMES, ...DROPPED, ...cutsOf('a shorter text')]
+const CLAMPED = cutsOf('a smaller range', 'a smaller range in a list', 'a smaller part', 'a smaller x')
+const RESTORED = [...NAMES, ...DROPPED, ...CLAMPED, ...cutsOf('a shorter text')]
 const { onLeave: _, ...showsOnly } = byHand()
 const empty: KnightRules = { character, onJoin: (room, { seat }) => room.spawn('knight', { owner: seat }) }
 
@@ -50,9 +51,9 @@ it.each([
 })
 
 it.each([
-  [3, 'a smaller range', { gold: 999 }],
-  [3, 'a smaller range in a list', { bag: [{ item: 'potion', count: 9 }, RICH.bag[1]] }],
-  [3, 'a smaller part', { home: { x: 2, y: 4 } }],
+  [4, 'a smaller range', { gold: 999 }],
+  [4, 'a smaller range in a list', { bag: [{ item: 'potion', count: 9 }, RICH.bag[1]] }],
+  [4, 'a smaller x', { home: { x: 2, y: 4 } }],
   [4, 'a shorter text', { name: 'Ann' }],
 ] as const)('in edition %d, a copy back from %s counts, and is logged', async (edition, kind, cut) => {
   const { join, stop, database, events } = knightsLab(byHand(), withAnn(RICH), knights(CUTS[kind], 'one', edition))
@@ -86,13 +87,58 @@ it.each(Object.entries(CUTS))('a trade of what %s has cut changes both sides or 
       Object.assign(from, rest)
       to.isNoble = true
     })
-  const counts = /range|text/.test(kind)
+  // The numbers of these fields are one below the saved ones.
+  const counts = /(range|text| x)$/.test(kind)
   if (counts) trade()
   else expect(trade).toThrow('the character stays as it is')
   expect([character.of(ann.player), character.of(bob.player).isNoble]).toEqual([
     { ...RICH, ...(counts && rest) },
     counts,
   ])
+})
+
+const WEALTHY = { ...RICH, gold: 5_000 }
+const SMALL_PURSE = knights(CUTS['a smaller range'], 'one', 3)
+
+it.each([
+  [-50, int(0, 999)],
+  [-5_000, int(-999, 999)],
+  [5_000.5, int(0, 999)],
+  [2.75, fixed(0, 1, 1 / 4)],
+  [5_000, int(0, NEW.gold)],
+])('up to edition 3, the save keeps %d gold that its field has clamped', async (gold, field) => {
+  const { join, stop, database } = knightsLab(byHand(), withAnn({ ...RICH, gold }), knights({ gold: field }))
+  ;(await join('ann')).knight().luck = 0.25
+  await stop()
+  expect(stored(database, 'ann')).toEqual({ ...RICH, gold, luck: 0.25 })
+})
+
+it.each<[string, KnightRules['onLeave']]>([
+  [
+    'has spent some',
+    (room, player) => {
+      for (const knight of room.world.knight) knight.gold -= 100
+      copyBack(character, room, player)
+    },
+  ],
+  ['is compared with the save first', (room, player) => character.of(player).gold && copyBack(character, room, player)],
+])('up to edition 3, a clamped purse that %s does not replace the saved one', async (_, onLeave) => {
+  const { join, stop, database, events } = knightsLab({ ...byHand(), onLeave } as KnightRules, withAnn(WEALTHY), SMALL_PURSE)
+  await join('ann')
+  await stop()
+  expect([stored(database, 'ann'), events().includes('character-refused')]).toEqual([WEALTHY, true])
+})
+
+it.each([
+  ['uses one up', RICH, 1],
+  ['pays a price', WEALTHY, 4_500],
+])('up to edition 3, a player who %s of a saved number that a field only shows has less', async (_, data, price) => {
+  const { join } = knightsLab(showsOnly, withAnn(data), SMALL_PURSE)
+  const { player, knight } = await join('ann')
+  const gold = character.of(player).gold - price
+  knight().gold = gold
+  character.change(player, (own) => Object.assign(own, { gold }))
+  expect(character.of(player).gold).toBe(data.gold - price)
 })
 
 it.each([...NAMES, ...DROPPED])('a sale of what %s has cut pays nothing if the item stays', async (_, changed) => {

@@ -71,7 +71,7 @@ export interface ServerDefaults {
   readonly shedsExtras: boolean
   /** A server that may sleep has a default for `parkAfterMs`. */
   readonly parksClients: boolean
-  /** A `change` of one character keeps what a copy in a field has lost, except for a clamped number. */
+  /** A `change` of one character keeps what a copy in a field has lost. */
   readonly restoresCutValues: boolean
   /** What a `player.watch` does when its match resumes from a copy, which lacks the callbacks of `room.after`. */
   readonly watchAfterMove: 'ends' | 'continues' | 'endsWithCallback'

@@ -30,12 +30,6 @@ export function loaded(design: Design, save: Save | undefined, mayBeCut = false)
   }
 }
 
-/** What rules save when they copy the fields back: clamped numbers. */
-export function copiedBack({ things }: Design, { version, data }: Save): Save {
-  const purses = declared(things, 'purse').map((one) => [nameOf(one), Math.min(one.max, Number(data[nameOf(one)]))])
-  return { version, data: { ...data, ...Object.fromEntries(purses) } }
-}
-
 /** What changes in a character that gets the most of each number, and the newest item. */
 export function giftsFor({ things }: Design, data: Data, serial: number): Data {
   const numbers = declared(things, 'property', 'purse').map((one) => [nameOf(one), Math.max(1, one.max - serial)])

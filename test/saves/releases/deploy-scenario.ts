@@ -5,7 +5,7 @@
  * farm sleeps. Dee and the attic sleep through all but the last.
  */
 import { expect } from 'vitest'
-import { copiedBack, giftsFor, loaded, type Save } from './character-model.ts'
+import { giftsFor, loaded, type Save } from './character-model.ts'
 import type { Design } from './design.ts'
 import { Fleet, type Site } from './fleet.ts'
 import { LASTING, type Style, TIMER_MS, versionOf } from './version.ts'
@@ -112,16 +112,14 @@ export class DeployScenario {
     const page = await site.join(account, room)
     const save = loaded(site.version.design, this.#saves.get(account))
     this.#count(`player: ${save === undefined ? 'unfit' : 'loaded'}, ${this.#style}`)
-    // Rules that copy by hand let the player in. The fields are cut then, but the save must keep its items.
+    // Rules that copy by hand let the player in. The fields are cut then, but the save must stay whole.
     const whole = save ?? loaded(site.version.design, this.#saves.get(account), this.#style !== 'declared')
-    const copied = whole && copiedBack(site.version.design, whole)
     expect(page.closed?.code, `${account} joins (${page.closed?.message})`).toBe(whole ? undefined : 'JOIN_REFUSED')
     if (page.welcome?.resume) this.#resumeTokens.set(account, page.welcome.resume)
     if (save !== undefined) return void this.#saves.set(account, save)
-    if (copied !== undefined) this.#saves.set(account, copied)
+    if (whole !== undefined) this.#saves.set(account, whole)
     this.#fleet.rig.run(300)
     this.#leave(site, account)
-    if (copied && loaded(site.version.design, copied)) await this.#enter(site, account, room)
   }
 
   /** A match that the release does not take ends on its own version, as at the end of a drain. */

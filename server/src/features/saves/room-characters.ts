@@ -244,7 +244,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     if (this.#isEditing) wrong('change was called within change.', 'Pass all players to one call.')
     const edits = slots.map((slot): Edit => {
       const copy = JSON.parse(slot.data.json)
-      const guard = slot.cuts.all.size > 0 ? new SaveTruncationGuard(slot, copy) : undefined
+      const guard = slot.cuts.all.size > 0 ? new SaveTruncationGuard(slot, copy, this.definition.initial) : undefined
       return { slot, before: slot.value, copy, guard }
     })
     this.#isEditing = true

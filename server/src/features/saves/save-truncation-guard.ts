@@ -8,7 +8,7 @@ import { type AnyField, equalPlain, isRecord, type World } from '@tickmesh/share
 import type { Values } from './character-data.ts'
 import { isTruncationOf, listTypeOf, type Misfit, misfitOf, misfitOfItem } from './check-field-value.ts'
 import type { LoadedCharacter } from './loaded-character.ts'
-import { restoreCutValue } from './older-editions/restore-cut-value.ts'
+import { type CopyBack, losesNumber, restoreCutValue } from './older-editions/restore-cut-value.ts'
 import { partsOf, valueAt } from './traverse-character-data.ts'
 import type { Place, TruncatedCopy } from './truncated-value-tracker.ts'
 
@@ -22,14 +22,16 @@ export class SaveTruncationGuard {
   readonly #copier: LoadedCharacter
   readonly #before: Values
   readonly #copy: Values
+  readonly #initial: object
   /** The cuts whose saved value does not fit now. */
   readonly #cuts: (TruncatedCopy & { readonly misfit: Misfit })[] = []
   /** For each saved value's path: whether the edit has read that value. */
   readonly #reads = new Map<string, ReadBeforeWriteTracker>()
 
   /** Call this before the edit gets `copy`. */
-  constructor(copier: LoadedCharacter, copy: Values) {
+  constructor(copier: LoadedCharacter, copy: Values, initial: object) {
     this.#copier = copier
+    this.#initial = initial
     this.#before = copier.value
     this.#copy = copy
     for (const [id, cut] of copier.cuts.all) {
@@ -57,16 +59,16 @@ export class SaveTruncationGuard {
       if (isText && !isTruncationOf(saved, next, place.field)) return []
       const wasRead = this.#reads.get(path.join(' '))?.wasRead === true
       const { reads } = this.#copier
-      const mayRestore = reads !== undefined && !isTrade && (isText || !(wasRead || reads.has(path[0] ?? '')))
-      const restored = mayRestore ? restoreCutValue(cut, this.#before, this.#copy) : 'nothing'
-      if (restored === 'all') return []
-      // Fields clamp numbers and shorten strings in working games, so neither is a reason to fail.
+      const readBy = wasRead ? 'edit' : reads?.has(path[0] ?? '') ? 'hook' : undefined
+      const back: CopyBack | undefined = reads && { cut, saved, next, initial: valueAt(this.#initial, path), isTrade, readBy }
+      if (back !== undefined && restoreCutValue(back, this.#copy)) return []
+      // Fields clamp numbers and shorten strings in working games, so from edition 4 on, neither is a reason to fail.
       const misfits = isText ? [] : [misfit, ...misfitsOfItems(place.field, saved)]
       const losesName = hasUnknownName || misfits.some((one) => isValueOfType(one, 'string'))
       const losesItems = misfits.some((one) => !isValueOfType(one, 'number'))
       const remedy = 'Use savedFields, let the field hold that, or convert it in a migration'
       return {
-        failsChange: restored === 'nothing' && (losesName || (losesItems && !wasRead)),
+        failsChange: losesName || (losesItems && !wasRead) || (back !== undefined && !isText && losesNumber(back)),
         cause: `the rules copy its ${path.join('.')} into ${place.id}, which ${misfit.problem}, and back. ${remedy}`,
       }
     })

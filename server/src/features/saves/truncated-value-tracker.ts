@@ -32,6 +32,8 @@ export interface TruncatedCopy {
   readonly place: Place
   /** True if the field lacks one of its enumeration values. */
   readonly hasUnknownName: boolean
+  /** True if no room has recorded the write, and `findTruncations` only suspects one. */
+  readonly isGuess?: boolean | undefined
 }
 
 export class TruncatedValueTracker {
@@ -44,18 +46,19 @@ export class TruncatedValueTracker {
   readonly #searched = new Map<string, unknown>()
   #data: Values | undefined
 
-  add(path: readonly string[], place: Place, misfit?: Misfit): void {
+  add(path: readonly string[], place: Place, misfit?: Misfit, isGuess = false): void {
     const hasUnknownName =
       misfit?.kind === 'value' && typeof misfit.value === 'string' && place.field.kind !== 'textField'
-    if (path.length > 0) this.set({ path, place, hasUnknownName })
+    if (path.length > 0) this.set({ path, place, hasUnknownName, isGuess })
   }
 
   set(cut: TruncatedCopy): void {
     const key = [cut.place.id, ...cut.path].join(' ')
     const known = this.all.get(key)
     const hasUnknownName = cut.hasUnknownName || known?.hasUnknownName === true
-    if (known?.hasUnknownName === hasUnknownName) return
-    this.all.set(key, { ...cut, hasUnknownName })
+    const isGuess = cut.isGuess === true && known?.isGuess !== false
+    if (known?.hasUnknownName === hasUnknownName && known.isGuess === isGuess) return
+    this.all.set(key, { ...cut, hasUnknownName, isGuess })
     this.onChange?.()
   }
 
@@ -102,7 +105,7 @@ export function placesOf(game: CompiledGame): Map<string, Place> {
   return places
 }
 
-function hasNameOf(place: Place, path: readonly string[]): boolean {
+export function hasNameOf(place: Place, path: readonly string[]): boolean {
   return path.findLast((key) => !/^\d+$/.test(key)) === place.path.at(-1)
 }
 
@@ -171,7 +174,7 @@ export function findTruncations(world: World, seat: number, copier: Copier): voi
         path.at(-1) === inEntity.at(-1) ||
         (isList(field) && Array.isArray(value) && isTruncationOf(value, stored, field))
       const misfit = isAlike ? misfitOf(field, '', value, true) : undefined
-      if (misfit !== undefined) copier.cuts.add(path, place, misfit)
+      if (misfit !== undefined) copier.cuts.add(path, place, misfit, true)
     }
   }
 }

@@ -645,7 +645,7 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    * - A field of the player's entity may be unable to hold a copy. If `change` writes a clamped number or a shortened
    *   string back, the server logs `character-may-be-cut`.
    * - If it would lose an item, a flag or an enumeration value that way, `change` throws, and the player is removed.
-   *   Editions 1 to 3 put the value back instead, if the change has one character and its hook has not read the value.
+   * - Editions 1 to 3 put any such value back, if the change has one character and its hook has not read the value.
    * - If a deploy would make a property differ from a field or attribute with the same name or value, the match ends on
    *   the old version.
    *

@@ -1,5 +1,5 @@
 /** What the copies of a room know of the saved values that the rules have written into fields that are too small. */
-import { flag, listOf, record } from '@tickmesh/shared/internal'
+import { flag, listOf, optional, record } from '@tickmesh/shared/internal'
 import { table } from './replicated-table.ts'
 import { COUNT, NAME } from './state-change-validators.ts'
 
@@ -12,6 +12,7 @@ interface Cut {
   /** Leads from the character to the value. */
   readonly path: readonly string[]
   readonly hasUnknownName: boolean
+  readonly isGuess?: boolean | undefined
 }
 
 /** A row without cuts says that there are none. It stays until the seat's next player replaces it. */
@@ -20,7 +21,7 @@ export interface TruncatedCopiesRow {
   readonly cuts: readonly Cut[]
 }
 
-const CUT = record<Cut>({ place: NAME, path: listOf(NAME, MAX_ROW_LENGTH), hasUnknownName: flag })
+const CUT = record<Cut>({ place: NAME, path: listOf(NAME, MAX_ROW_LENGTH), hasUnknownName: flag, isGuess: optional(flag) })
 
 export const TRUNCATED_COPIES = table<TruncatedCopiesRow>({
   kind: 'cuts',

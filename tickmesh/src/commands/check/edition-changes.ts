@@ -111,9 +111,9 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
   restoresCutValues: {
     matters: ({ rules }) => rules.character !== undefined,
     before:
-      'If you copy a field into a character, the save keeps an item, string, flag or name that the field could not hold.',
+      'If you copy a field into a character, the save keeps a number, item, string, flag or name that the field could not hold.',
     after:
-      'If you copy a field into a character, a cut string is saved, and a lost item, flag or name fails the change. Use `savedFields`.',
+      'If you copy a field into a character, a clamped number or cut string is saved, and a lost item, flag or name fails the change. Use `savedFields`.',
   },
   editsKeepMatches: {
     matters: () => true,
