@@ -90,7 +90,9 @@ export {
   IMPLIED_EDITION,
   SERVER_EDITIONS,
   type ServerDefaults,
+  type ServerOnlyDefaults,
   serverDefaults,
+  serverOnlyDefaults,
 } from './game/editions.ts'
 export { codeFingerprint } from './game/fingerprint.ts'
 export type {

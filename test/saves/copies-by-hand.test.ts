@@ -4,7 +4,12 @@ import { knights, MENDABLE, NARROWED, NEW, RICH, stored } from './knights.ts'
 import { byHand, character, copyBack, type KnightRules, knightsLab, withAnn } from './knights-lab.ts'
 
 const LONG = { tags: ['long'] }
-const CUTS = { ...NARROWED, ...MENDABLE, 'a smaller part': { home: record({ x: int(0, 2) }) }, 'a smaller x': { home: record({ x: int(0, 2), y: int(0, 9) }) } }
+const CUTS = {
+  ...NARROWED,
+  ...MENDABLE,
+  'a smaller part': { home: record({ x: int(0, 2) }) },
+  'a smaller x': { home: record({ x: int(0, 2), y: int(0, 9) }) },
+}
 const cutsOf = (...kinds: (keyof typeof CUTS)[]) => kinds.map((kind) => [kind, CUTS[kind]] as const)
 const NAMES = cutsOf('an unknown name', 'an unknown name in a list', 'an unknown flag')
 const DROPPED = cutsOf('a shorter list', 'an unknown part in a list', 'an unknown part')
@@ -123,7 +128,11 @@ it.each<[string, KnightRules['onLeave']]>([
   ],
   ['is compared with the save first', (room, player) => character.of(player).gold && copyBack(character, room, player)],
 ])('up to edition 3, a clamped purse that %s does not replace the saved one', async (_, onLeave) => {
-  const { join, stop, database, events } = knightsLab({ ...byHand(), onLeave } as KnightRules, withAnn(WEALTHY), SMALL_PURSE)
+  const { join, stop, database, events } = knightsLab(
+    { ...byHand(), onLeave } as KnightRules,
+    withAnn(WEALTHY),
+    SMALL_PURSE,
+  )
   await join('ann')
   await stop()
   expect([stored(database, 'ann'), events().includes('character-refused')]).toEqual([WEALTHY, true])

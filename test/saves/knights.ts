@@ -52,7 +52,7 @@ export const NARROWED = {
 export const MENDABLE = { 'an unknown flag': { marks: flags('brave') }, 'a shorter text': { name: textField(3) } }
 
 /** The type stays that of the usual fields. */
-export function knights(changed: object = {}, build = 'one', edition: 1 | 2 | 3 | 4 = 2) {
+export function knights(changed: object = {}, build = 'one', edition: 1 | 2 | 3 | 4 | 5 = 2) {
   const fields = { ...FIELDS, hp: int(0, 100), ...changed }
   return defineGame({
     id: 'knights',

@@ -173,3 +173,35 @@ it.each([
     expect(yard.log).toContain(cause)
   },
 )
+
+it.each([
+  ['move', 'one'],
+  ['move', 'two'],
+  ['restart', 'one'],
+] as const)(
+  'in edition 5, a match with a number that only equals a migrated one survives a %s to build %s',
+  async (way, build) => {
+    const [first, next] = [knights({}, 'one', 5), knights({}, build, 5)]
+    const rules = { ...inHp, character: fame }
+    const { yard, knight, saved } = await release(inHp, rules, next, { ...NEW, fame: 50 }, first)
+    yard[way]()
+    expect([knight().hp, saved()]).toEqual([50, { ...NEW, fame: 5 }])
+    expect(yard.log).toContain("savedFields: { knight: ['hp'] }")
+  },
+)
+
+it('in edition 5, a cut that no room has recorded fails no change', { tags: ['long'] }, async () => {
+  const note = vi.spyOn(ReplicatedTruncations.prototype, 'note').mockImplementation(() => {})
+  onTestFinished(() => note.mockRestore())
+  const game = knights(NARROWED['a shorter list'], 'one', 5)
+  const rest = { bag: RICH.bag.slice(0, 1) }
+  const rules: KnightRules = {
+    character,
+    onJoin: (room, { seat }) => room.spawn('knight', { ...(rest as object), owner: seat }),
+    onLeave: (_, player) => void character.change(player, (data) => Object.assign(data, rest)),
+  }
+  const { yard, saved } = await release(rules, rules, game, RICH, game)
+  yard.move()
+  expect(saved()).toEqual({ ...RICH, ...rest })
+  expect(yard.log).toContain('has lost data if')
+})

@@ -204,3 +204,16 @@ export function serverDefaults(game: {
 }): ServerDefaults {
   return game.serverDefaults ?? (SERVER_EDITIONS[game.edition] as ServerDefaults)
 }
+
+/** The server's columns since 0.7.0. They are not in `game.defaults`, so clients do not ship them. */
+export interface ServerOnlyDefaults {
+  /** What only looks like a copy of a character, by its name or value, can refuse a match or fail a `change`. */
+  readonly refusesSuspectedCopies: boolean
+}
+
+const UP_TO_FOURTH: ServerOnlyDefaults = { refusesSuspectedCopies: true }
+const FROM_FIFTH: ServerOnlyDefaults = { refusesSuspectedCopies: false }
+
+export function serverOnlyDefaults({ edition }: { readonly edition: number }): ServerOnlyDefaults {
+  return edition < 5 ? UP_TO_FOURTH : FROM_FIFTH
+}

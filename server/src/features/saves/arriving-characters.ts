@@ -3,13 +3,7 @@
  * player who was offline: from the fields that the match saved into its data, through the migrations, into the new fields.
  */
 import { toPlain } from '@tickmesh/shared'
-import {
-  type AnyField,
-  equalPlain,
-  type Replica,
-  type SchemaConversion,
-  UpgradeRefusal,
-} from '@tickmesh/shared/internal'
+import { type SchemaConversion, serverOnlyDefaults, UpgradeRefusal } from '@tickmesh/shared/internal'
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import { SESSIONS } from '../../room/players/session-state.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
@@ -22,29 +16,12 @@ import {
   type Definition,
   definitionIn,
   unpackCharacter,
-  type Values,
 } from './character-data.ts'
-import { misfitOf, storedValueOf } from './check-field-value.ts'
+import { storedValueOf } from './check-field-value.ts'
 import { type SavedField, type SavingGame, savedFieldsOf } from './saved-fields.ts'
 import { readStored, storedText } from './stored-character.ts'
-import { partsOf, valueAt } from './traverse-character-data.ts'
-
-type CopiedMatch = Pick<Replica, 'sim' | 'book'>
-
-/** A field of a player's entity, or one of its attributes. */
-interface Place {
-  readonly id: number
-  readonly type: string
-  readonly name: string
-  readonly value: unknown
-  readonly field?: AnyField
-}
-
-interface Arriving {
-  readonly before: Values
-  readonly isMigrated: boolean
-  readonly after: CharacterData
-}
+import { type Arriving, ATTRIBUTES, type CopiedMatch, suspectedCopy } from './suspected-copy.ts'
+import { valueAt } from './traverse-character-data.ts'
 
 export class ArrivingCharacters {
   /** The players' characters, by key. A character stays here after its player has left, until a save frees it. */
@@ -116,48 +93,26 @@ export class ArrivingCharacters {
   }
 
   /**
-   * Rules that copy by hand would write a field or an attribute over the character. So what looks like a copy must agree
-   * with the character, wherever the release changes one of the two. Pass the converted match. Throws UpgradeRefusal.
+   * Rules that copy by hand would write a field or an attribute over the character. Returns a warning if something looks
+   * like such a copy. Up to edition 4, it throws UpgradeRefusal instead. Pass the converted match.
    */
-  checkCopies(match = this.#match): this {
+  checkCopies(match = this.#match): string | undefined {
+    const { game } = this.#next
     const wasSaved = new Set(Object.values(this.#saved).flat())
     const isSaved = new Set(this.#fields.map(({ name }) => name))
-    const isChanged = match !== this.#match || [...isSaved].some((name) => !wasSaved.has(name))
-    for (const [seat, { before, after, isMigrated }] of this.#bySeat) {
-      if (!isChanged && !isMigrated) continue
-      const [earlier, now] = [placesOf(this.#match, seat), placesOf(match, seat)]
-      const isTouched = (place: Place, others: readonly Place[]) =>
-        isMigrated ||
-        !others.some(({ id, name, value }) => id === place.id && name === place.name && equalPlain(value, place.value))
-      const changed = (isMigrated ? changedParts(before, after.value) : []).filter(
-        ({ path }) => !isSaved.has(path[0] ?? ''),
+    const place = suspectedCopy({ game, from: this.#match, to: match, wasSaved, isSaved }, this.#bySeat)
+    if (place === undefined) return undefined
+    const { type, name } = place
+    const suspicion = `${type}.${name} looks like a copy of a player's character, and the two`
+    if (serverOnlyDefaults(game).refusesSuspectedCopies)
+      throw new UpgradeRefusal(
+        `${suspicion} would differ under the new rules. The character is converted when the match has ended. To let such matches move, use rules.savedFields in place of copies`,
       )
-      // The character may lack what was done in the match, if the rules copy back only in `onLeave`.
-      const isAhead = (place: Place) =>
-        !wasSaved.has(place.name) && disagrees(place, before) && (isSaved.has(place.name) || isTouched(place, now))
-      const isBehind = (place: Place) =>
-        !isSaved.has(place.name) &&
-        ((disagrees(place, after.value) && isTouched(place, earlier)) ||
-          changed.some(({ path, value }) => isCopyOf(place, path.at(-1), value, valueAt(after.value, path))))
-      // `onRestore` may make a lost entity anew, with a new type. Its copy would fail when the match has moved.
-      const hasLost = earlier.some(({ id, field }) => field !== undefined && !now.some((place) => place.id === id))
-      const unfit = hasLost ? this.#unfitInNewType(after.value) : undefined
-      const { type, name } = earlier.find(isAhead) ?? now.find(isBehind) ?? unfit ?? {}
-      if (type !== undefined)
-        throw new UpgradeRefusal(
-          `${type}.${name} looks like a copy of a player's character, and the two would differ under the new rules. The character is converted when the match has ended. To let such matches move, use rules.savedFields in place of copies`,
-        )
-    }
-    return this
-  }
-
-  /** A field of an added entity type that cannot hold the property of the same name. */
-  #unfitInNewType(data: Values): Pick<Place, 'type' | 'name'> | undefined {
-    const { byName } = this.#match.sim.world
-    return this.#next.game.entities
-      .filter(({ name, grid }) => grid === undefined && byName[name] === undefined)
-      .flatMap(({ name: type, fields }) => fields.map(({ name, field }) => ({ type, name, field })))
-      .find(({ name, field }) => Object.hasOwn(data, name) && misfitOf(field, name, data[name], true) !== undefined)
+    const remedy =
+      type === ATTRIBUTES
+        ? 'move it into a field of the same name as the saved property, and declare that in rules.savedFields'
+        : `give it the name of the saved property, and declare it in the rules: savedFields: { ${type}: ['${name}'] }`
+    return `${suspicion} differ under the new rules. If the rules copy it back, it overwrites the converted character. In that case, ${remedy}. Otherwise, nothing is wrong.`
   }
 
   /** Puts the converted characters into the copy, whose fields are converted, too. */
@@ -177,37 +132,4 @@ function migrated(definition: Definition, version: number, text: string, fields:
   } catch (error) {
     throw new UpgradeRefusal(`a character cannot be loaded: ${error instanceof CharacterRefusal ? error.why : error}`)
   }
-}
-
-function placesOf({ sim, book }: CopiedMatch, seat: number): Place[] {
-  const attributes = Object.entries(book.players.get(seat)?.attributes ?? {})
-  const places: Place[] = attributes.map(([name, value]) => ({ id: 0, type: 'player.attributes', name, value }))
-  for (const table of sim.world.tables.filter(({ type }) => type.grid === undefined))
-    for (const entity of table)
-      if (entity.owner === seat)
-        for (const { name, field } of table.type.fields)
-          places.push({ id: entity.id, type: entity.type, name, field, value: toPlain(Reflect.get(entity, name)) })
-  return places
-}
-
-/** Whether the character has a property of this name, with another value. */
-function disagrees({ name, value, field }: Place, data: Values): boolean {
-  if (!Object.hasOwn(data, name)) return false
-  if (field === undefined) return !equalPlain(value, data[name])
-  return misfitOf(field, name, data[name], true) !== undefined || !equalPlain(value, storedValueOf(field, data[name]))
-}
-
-/** The old values of what a migration has changed. A property that was only renamed does not count. */
-function changedParts(before: Values, after: Values) {
-  const added = Object.entries(after).flatMap(([name, value]) => (Object.hasOwn(before, name) ? [] : [value]))
-  const isRenamed = (name = '') => !Object.hasOwn(after, name) && added.some((value) => equalPlain(value, before[name]))
-  return partsOf(before, []).filter(
-    ({ path, value }) => !equalPlain(value, valueAt(after, path)) && !isRenamed(path[0]),
-  )
-}
-
-/** Values such as 0, 1, true or [] are equal by chance too often. */
-function isCopyOf({ name, value }: Place, key: string | undefined, old: unknown, now: unknown): boolean {
-  const isTelling = typeof old === 'number' ? Math.abs(old) > 1 : old !== null && Object.keys(Object(old)).length > 0
-  return (name === key && now !== undefined && !equalPlain(value, now)) || (isTelling && equalPlain(value, old))
 }

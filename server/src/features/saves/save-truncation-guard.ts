@@ -4,7 +4,7 @@
  */
 
 import { toPlain } from '@tickmesh/shared'
-import { type AnyField, equalPlain, isRecord, type World } from '@tickmesh/shared/internal'
+import { type AnyField, equalPlain, isRecord, serverOnlyDefaults, type World } from '@tickmesh/shared/internal'
 import type { Values } from './character-data.ts'
 import { isTruncationOf, listTypeOf, type Misfit, misfitOf, misfitOfItem } from './check-field-value.ts'
 import type { LoadedCharacter } from './loaded-character.ts'
@@ -60,15 +60,23 @@ export class SaveTruncationGuard {
       const wasRead = this.#reads.get(path.join(' '))?.wasRead === true
       const { reads } = this.#copier
       const readBy = wasRead ? 'edit' : reads?.has(path[0] ?? '') ? 'hook' : undefined
-      const back: CopyBack | undefined = reads && { cut, saved, next, initial: valueAt(this.#initial, path), isTrade, readBy }
+      const back: CopyBack | undefined = reads && {
+        cut,
+        saved,
+        next,
+        initial: valueAt(this.#initial, path),
+        isTrade,
+        readBy,
+      }
       if (back !== undefined && restoreCutValue(back, this.#copy)) return []
       // Fields clamp numbers and shorten strings in working games, so from edition 4 on, neither is a reason to fail.
       const misfits = isText ? [] : [misfit, ...misfitsOfItems(place.field, saved)]
       const losesName = hasUnknownName || misfits.some((one) => isValueOfType(one, 'string'))
       const losesItems = misfits.some((one) => !isValueOfType(one, 'number'))
       const remedy = 'Use savedFields, let the field hold that, or convert it in a migration'
+      const isLoss = losesName || (losesItems && !wasRead) || (back !== undefined && !isText && losesNumber(back))
       return {
-        failsChange: losesName || (losesItems && !wasRead) || (back !== undefined && !isText && losesNumber(back)),
+        failsChange: isLoss && (cut.isGuess !== true || serverOnlyDefaults(world.game).refusesSuspectedCopies),
         cause: `the rules copy its ${path.join('.')} into ${place.id}, which ${misfit.problem}, and back. ${remedy}`,
       }
     })

@@ -646,8 +646,8 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    *   string back, the server logs `character-may-be-cut`.
    * - If it would lose an item, a flag or an enumeration value that way, `change` throws, and the player is removed.
    * - Editions 1 to 3 put any such value back, if the change has one character and its hook has not read the value.
-   * - If a deploy would make a property differ from a field or attribute with the same name or value, the match ends on
-   *   the old version.
+   * - If a deploy would make a property differ from a field or attribute with the same name or value, the server logs
+   *   `character-may-be-copied`. Up to edition 4, the match ends on the old version instead.
    *
    * It does not see rounding, or values that you compute from the character.
    */

@@ -61,7 +61,7 @@ export interface NextVersion {
 /** The part that saved characters play in an upgrade. */
 interface CharacterUpgrade {
   addTo(conversion: SchemaConversion): this
-  checkCopies(converted: Replica): this
+  checkCopies(converted: Replica): string | undefined
   keep(stateTables: RoomReplica['stateTables']): void
 }
 
@@ -249,9 +249,10 @@ export function* upgradeReplica(
   if (!readsOldMessages(from, conversion.described)) stateTables.rowsOf(SESSIONS).forEach(forgetSaid)
   const keyframe = { tick, about, journal: new Uint8Array(0), session: packNotes([]), ...(level && { level }) }
   const replica = new RoomReplica(game, keyframe, NO_CLOCK, { stateTables, match })
-  characters?.checkCopies(replica.match).keep(stateTables)
+  const copyWarning = characters?.checkCopies(replica.match)
+  characters?.keep(stateTables)
   replica.isUpgraded = true
-  replica.conversion = { hasChanged: conversion.hasChanged, cuts: conversion.cuts }
+  replica.conversion = { hasChanged: conversion.hasChanged, cuts: conversion.cuts, copyWarning }
   replica.restsUntil = old.restsUntil
   return replica
 }

@@ -21,7 +21,12 @@ export interface TruncatedCopiesRow {
   readonly cuts: readonly Cut[]
 }
 
-const CUT = record<Cut>({ place: NAME, path: listOf(NAME, MAX_ROW_LENGTH), hasUnknownName: flag, isGuess: optional(flag) })
+const CUT = record<Cut>({
+  place: NAME,
+  path: listOf(NAME, MAX_ROW_LENGTH),
+  hasUnknownName: flag,
+  isGuess: optional(flag),
+})
 
 export const TRUNCATED_COPIES = table<TruncatedCopiesRow>({
   kind: 'cuts',

@@ -6,6 +6,8 @@ import {
   IMPLIED_EDITION,
   lateInputObstacle,
   predictsAll,
+  type ServerOnlyDefaults,
+  serverOnlyDefaults,
 } from '@tickmesh/shared/internal'
 import type { ProjectGame } from '../../project/game-module.ts'
 import { isUndeclaredRider } from '../../testing/check/lint-definition.ts'
@@ -18,7 +20,12 @@ export interface EditionChange {
   readonly effects: readonly string[]
 }
 
-const defaultsOf = (edition: number): Partial<EditionDefaults> => EDITIONS[edition] ?? {}
+type Defaults = EditionDefaults & ServerOnlyDefaults
+
+const defaultsOf = (edition: number): Partial<Defaults> => ({
+  ...EDITIONS[edition],
+  ...serverOnlyDefaults({ edition }),
+})
 
 interface Column {
   matters(game: ProjectGame): boolean
@@ -47,7 +54,7 @@ function hasHitboxElsewhere(type: CompiledEntity): boolean {
   return hitbox.x !== 'x' || hitbox.y !== 'y' || (hitbox.dimensions === 3 && hitbox.z !== 'z')
 }
 
-const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValue<EditionDefaults[Name]> } = {
+const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defaults[Name]> } = {
   jumpsUphill: {
     matters: ({ game }) => game.entities.some(canWalk),
     before: '`walk` does not raise a jump up a slope, unless you pass `jumpsUphill: true`.',
@@ -114,6 +121,13 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
       'If you copy a field into a character, the save keeps a number, item, string, flag or name that the field could not hold.',
     after:
       'If you copy a field into a character, a clamped number or cut string is saved, and a lost item, flag or name fails the change. Use `savedFields`.',
+  },
+  refusesSuspectedCopies: {
+    matters: ({ rules }) => rules.character !== undefined,
+    before:
+      'If a deploy makes a character differ from a field with the same name or value, the match ends on the old version.',
+    after:
+      'If a deploy makes a character differ from a field with the same name or value, the match resumes, with a warning. Declare real copies in `savedFields`.',
   },
   editsKeepMatches: {
     matters: () => true,
@@ -253,7 +267,7 @@ const COLUMNS: { readonly [Name in keyof EditionDefaults]: Column | ColumnByValu
 }
 
 export function editionChange(game: ProjectGame, from: number, to: number): EditionChange {
-  const effects = (Object.keys(COLUMNS) as (keyof EditionDefaults)[])
+  const effects = (Object.keys(COLUMNS) as (keyof Defaults)[])
     .filter((name) => defaultsOf(from)[name] !== defaultsOf(to)[name] && COLUMNS[name].matters(game))
     .flatMap((name) => {
       const column: Column | ColumnByValue<string> = COLUMNS[name]
