@@ -213,6 +213,41 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
       expect((await admin.query(`UPDATE tickmesh_saved SET data = '999999'`)).rowCount).toBe(0)
     })
 
+    it.each([FIRST_RELEASE, RELEASE_0_6, LAST_RELEASE])(
+      'an update from %s stops no save while a backup runs',
+      async (release) => {
+        const name = `dump_${release}`
+        const url = await newDatabase(name)
+        const old = await kept(await openOld(release), url)
+        const dump = await postgres.connect(name)
+        onTestFinished(() => dump.end())
+        const tables = await dump.query(`SELECT tablename FROM pg_tables WHERE tablename LIKE 'tickmesh%'`)
+        await dump.query(
+          `BEGIN ISOLATION LEVEL REPEATABLE READ; LOCK ${tables.rows.map(({ tablename }) => tablename)} IN ACCESS SHARE MODE`,
+        )
+        const starts = Promise.all([kept(openPostgresStore, url), kept(openPostgresStore, url)])
+        for (let gold = 0; gold < 30; gold++) expect(await old.play('ann', 0, { gold })).toBe('saved')
+        const stores = await starts
+        for (const store of stores) expect(await store.play('bob', 0, { gold: 99 })).toBe('saved')
+        expect(await openToPublic(name)).toEqual([])
+        const { run } = await stores[0].room()
+        const effects = [{ id: 'wage', game: 'g', room: 'r', name: 'pay', data: '1' }]
+        expect(await stores[0].ask('save', { run, id: 'a', known: [''], rows: [], effects })).toBe('saved')
+        const claim = { games: ['g'], claimer: 'c', leaseMs: 9_000, limit: 9, takesSuspect: false }
+        expect(await stores[1].ask('claimEffects', claim)).toMatchObject({ effects })
+        const boards = () => Promise.all(stores.map(({ ask }) => ask('boards', { limit: 9 })))
+        if (release === FIRST_RELEASE) await expect(boards()).rejects.toThrow()
+        else await boards()
+
+        await dump.query('COMMIT')
+        await vi.waitFor(boards, { timeout: 20_000, interval: 500 })
+        expect([await old.play('ann', 0, {}), await stores[0].play('ann', 0, {})]).toEqual(['saved', 'saved'])
+        expect(await postgres.sql(`SELECT 1 FROM pg_trigger WHERE tgname = 'tickmesh_guest_seen'`, name)).toHaveLength(
+          1,
+        )
+      },
+    )
+
     it("the table of a cluster's authority is closed to the public roles, too", async () => {
       const authority = await openAuthority(await newDatabase('votes'))
       expect(await authority.replace(await authority.read(patient()), 'vote', patient())).toBe(true)
@@ -263,8 +298,8 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
       await kept(openPostgresStore, owner)
       await postgres.sql('GRANT ALL ON ALL TABLES IN SCHEMA public TO second', name)
       if (kind === 'migrated')
-        for (const table of ['earlier', 'decisions', 'seasons', 'record'])
-          await postgres.sql(`ALTER TABLE tickmesh_${table} DISABLE ROW LEVEL SECURITY`, name)
+        for (const table of ['_earlier', '_decisions', '_seasons', '_record', '2_outbox'])
+          await postgres.sql(`ALTER TABLE tickmesh${table} DISABLE ROW LEVEL SECURITY`, name)
       const restarted = await serveOn(second)
       expect(await restarted.server.accounts?.boards()).toMatchObject([{ board: 'gold' }])
       expect(restarted.events).not.toContain('database-not-migrated')

@@ -10,7 +10,7 @@ import {
 } from '../store/outbox-api.ts'
 import { SILENT_MS } from '../store/store-api.ts'
 import { IS_ACTIVE, IS_PENDING, OUTBOX } from './outbox-table.ts'
-import { type Row, type Transactions, tableOf, typed } from './transaction.ts'
+import { type Row, type Statements, type Transactions, tableOf, typed } from './transaction.ts'
 
 const listed = (list: string) => `(SELECT value FROM jsonb_array_elements_text(${list}))`
 /** `COALESCE` keeps the database from searching by this column, where another is more selective. */
@@ -51,6 +51,12 @@ export const ADD_EFFECTS = `INSERT INTO ${OUTBOX} AS own (${EFFECT}, digest, slo
     .join(', ')}
   WHERE own.digest <> excluded.digest AND own.state <> 'running'`
 export const REMOVE_EFFECTS = `DELETE FROM ${OUTBOX} WHERE id IN ${listed(':removed')}`
+/** Follows a save whose procedure is that of an earlier release, and so knows no outbox. */
+export const EFFECTS_OF_SAVE: Statements = {
+  parameters: { effects: 'list', removed: 'list' },
+  isDurable: true,
+  steps: [ADD_EFFECTS, REMOVE_EFFECTS],
+}
 export const OWNED_EFFECTS = `SELECT ${EFFECT}, outcome, added_ms, serial FROM ${OUTBOX} WHERE owner = :key`
 
 /** For characters that are about to be deleted. Their pending effects are still delivered, but no answer is kept. */

@@ -51,7 +51,9 @@ export class PostgresBackupTables implements Tables {
   /** Creates what is missing, and keeps all servers out. Nothing counts before `replaceBy` has committed. */
   static lock<Result>(url: string, work: (tables: PostgresBackupTables) => Promise<Result>): Promise<Result> {
     return inSession(url, async (query) => {
-      checkFormat(Number((await query(['BEGIN', SETTINGS, ...SET_UP].join('; ')))[0]?.format))
+      const [state] = await query(['BEGIN', SETTINGS, ...SET_UP].join('; '))
+      checkFormat(Number(state?.format))
+      if (state?.waitsForBackup) throw new Error('A backup is reading the tables. Try again when it has ended.')
       const locked = new PostgresBackupTables(query, await query(READ_COLUMNS))
       // The first check takes no lock, so that it does not stop the saves of a server that runs.
       for (const lock of ['', `LOCK tickmesh_meta, ${namesOf(locked.#tables)};`])

@@ -1,15 +1,21 @@
-/** The statements with which each server brings PostgreSQL's tables and procedures up to date, in one transaction. */
+/**
+ * The statements with which each server brings PostgreSQL's tables and procedures up to date, in one transaction.
+ *
+ * A backup holds a read lock on every table, perhaps for hours. A statement that waits for an `ACCESS EXCLUSIVE` lock would
+ * make all saves queue behind it. So none does: an addition that alters a table is left for a later attempt.
+ */
 import { closeToPublic } from '../cluster/net/tie-breakers/postgres-revoke-public.ts'
 import { BATCHED } from './connection-pool-queue.ts'
 import { POSTGRES_GUEST_TRIGGERS } from './guest-triggers.ts'
+import { EFFECTS_OF_SAVE } from './outbox-sql.ts'
 import { CREATE_OUTBOX, OUTBOX } from './outbox-table.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
-import { batchOf, procedureOf, type StoredProcedure } from './stored-procedures.ts'
+import { batchOf, type Procedure, procedureOf, type StoredProcedure } from './stored-procedures.ts'
 import { ADDITIONS, CREATE_META, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './table-schema.ts'
 
 export const SET_UP_MS = 10_000
 
-const STATEMENTS = { ...TRANSACTIONS, sweep: SWEEP }
+const STATEMENTS = { ...TRANSACTIONS, sweep: SWEEP, effectsOfSave: EFFECTS_OF_SAVE }
 
 export const BATCH_PROCEDURE = batchOf(BATCHED.map((name) => [name, STATEMENTS[name]]))
 export const PROCEDURES = new Map([
@@ -17,8 +23,42 @@ export const PROCEDURES = new Map([
   ['batch', BATCH_PROCEDURE],
 ])
 
-/** Saves lock their run first. So they wait here, before they hold a table that the set-up changes. */
-const STOP_SAVES = 'LOCK TABLE tickmesh_runs'
+/** Saves lock their run first. So they wait here, before they hold a table that the set-up changes. Readers do not. */
+const STOP_SAVES = 'LOCK TABLE tickmesh_runs IN EXCLUSIVE MODE'
+/** A table that another user has added would be closed to the owner. */
+const REQUIRE_OWNER = `IF NOT pg_has_role((SELECT relowner FROM pg_class WHERE oid = 'tickmesh_runs'::regclass), 'USAGE') THEN
+  RAISE insufficient_privilege USING MESSAGE = 'must be owner of table tickmesh_runs'; END IF`
+
+const tablesOf = (sql: string, verbs: string) => [
+  ...new Set(Array.from(sql.matchAll(new RegExp(`(?:${verbs}) TABLE (\\w+)`, 'g')), ([, table = '']) => table)),
+]
+/** These are missing, or lack columns, while an addition waits. */
+const WAITING_TABLES = new RegExp(`\\b(?:${tablesOf(ADDITIONS.join(), 'ALTER|CREATE').join('|')})\\b`)
+const IS_COMPLETE = `(${READ_ADDITIONS}) >= ${ADDITIONS.length}`
+
+/** The first lock stops only autovacuum. A failed attempt gives its locks back, so saves go on between the attempts. */
+function addition(sql: string, at: number): string {
+  const altered = tablesOf(sql, 'ALTER')
+  return `IF (${READ_ADDITIONS}) = ${at} THEN
+    ${altered.map((table) => `LOCK TABLE ${table} IN SHARE UPDATE EXCLUSIVE MODE;`).join(' ')}
+    FOR attempt IN 1 .. 20 LOOP
+      BEGIN
+        ${STOP_SAVES};
+        ${altered.map((table) => `LOCK TABLE ${table} NOWAIT;`).join(' ')}
+        ${sql};
+        EXIT;
+      EXCEPTION WHEN lock_not_available THEN PERFORM pg_sleep(0.02);
+      END;
+    END LOOP;
+  END IF;`
+}
+
+/** Until its tables are complete, a procedure does not exist, so `chooseProcedure` takes that of an earlier release. */
+function procedure({ name, create }: Procedure): string {
+  // The outbox reads only the first columns of other tables.
+  const hasTables = WAITING_TABLES.test(create) && !/^tickmesh_\w*effect/.test(name) ? `AND ${IS_COMPLETE}` : ''
+  return `IF to_regproc('${name}') IS NULL ${hasTables} THEN ${create}; END IF;`
+}
 
 /** Shards may start at once, so they take turns by a lock. Its number is "tick" in ASCII. */
 export const SET_UP = [
@@ -31,14 +71,14 @@ export const SET_UP = [
     IF to_regclass('tickmesh_meta') IS NULL THEN ${CREATE_META}; END IF;
     IF (${READ_FORMAT}) > ${MIGRATIONS.length} THEN RETURN; END IF;
     ${MIGRATIONS.map((sql, at) => `IF (${READ_FORMAT}) = ${at} THEN ${sql}; END IF;`).join('\n')}
-    ${ADDITIONS.map((sql, at) => `IF (${READ_ADDITIONS}) = ${at} THEN ${STOP_SAVES}; ${sql}; END IF;`).join('\n')}
-    IF to_regclass('${OUTBOX}') IS NULL THEN ${CREATE_OUTBOX}; END IF;
-    IF NOT EXISTS (${POSTGRES_GUEST_TRIGGERS.find}) THEN ${STOP_SAVES}; ${POSTGRES_GUEST_TRIGGERS.create}; END IF;
-    ${[...PROCEDURES.values()].map(({ name, create }) => `IF to_regproc('${name}') IS NULL THEN ${create}; END IF;`).join('\n')}
+    ${ADDITIONS.map(addition).join('\n')}
+    IF to_regclass('${OUTBOX}') IS NULL THEN ${REQUIRE_OWNER}; ${CREATE_OUTBOX}; END IF;
+    IF ${IS_COMPLETE} AND NOT EXISTS (${POSTGRES_GUEST_TRIGGERS.find}) THEN ${STOP_SAVES}; ${POSTGRES_GUEST_TRIGGERS.create}; END IF;
+    ${[...PROCEDURES.values()].map(procedure).join('\n')}
   END $all$`,
   closeToPublic('tickmesh_'),
   closeToPublic(OUTBOX),
-  READ_FORMAT,
+  `SELECT (${READ_FORMAT}), NOT ${IS_COMPLETE} AS "waitsForBackup"`,
 ]
 
 /** The tables that the user cannot both read and write. */

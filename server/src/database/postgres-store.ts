@@ -38,6 +38,9 @@ const UNDEFINED_TABLE = '42P01'
 const NO_PRIVILEGE = '42501'
 const GRANT = 'Connect as the user that owns the tables tickmesh*, or as a member of it, with CREATE on its schema.'
 const LIMITED = `${NOT_MIGRATED}, so saves work as in the earlier Tickmesh. Later features are off, which can include the outbox, save history, undo, seasons, score deletion, guests' retention and the audit log. Start once as the owner of the tables tickmesh*, grant this user all rights on them, and restart.`
+const DEFERRED =
+  'a backup or another long query is reading the tables, so their migration waits for its end. Until then, saves work as in the earlier Tickmesh, and later features are off. The server keeps trying, and needs no restart.'
+const RETRY_MIGRATION_MS = 5_000
 
 /** A migration builds indexes, so it gets another second for each megabyte of its tables. */
 const READ_EXTRA_MS = `SELECT (pg_relation_size(to_regclass('tickmesh_scores')) + pg_relation_size(to_regclass('tickmesh_saved'))) / 1000 AS ms`
@@ -99,6 +102,9 @@ class PostgresStore implements Backend {
   #canBatch = false
   readonly #warn: Warn | undefined
   #setUp: Promise<readonly StoredProcedure[]> | undefined
+  /** Set once the migration has had to wait for a backup. */
+  #retry: NodeJS.Timeout | undefined
+  #isClosed = false
 
   constructor(postgres: Postgres, connections: number, warn: Warn | undefined) {
     this.#postgres = postgres
@@ -131,7 +137,7 @@ class PostgresStore implements Backend {
   async #migrate(): Promise<readonly StoredProcedure[]> {
     const { ms } = await run(this.#postgres, [READ_EXTRA_MS], SET_UP_MS)
     let refusal: RequestError | undefined
-    await run(this.#postgres, SET_UP, SET_UP_MS + Number(ms)).catch((error: RequestError) => {
+    const state = await run(this.#postgres, SET_UP, SET_UP_MS + Number(ms)).catch((error: RequestError) => {
       // Without tables, there is no earlier release to fall back on.
       if (error.state !== NO_PRIVILEGE || ms === null) throw error
       refusal = error
@@ -139,10 +145,26 @@ class PostgresStore implements Backend {
     const { format, stored } = await run(this.#postgres, READ_SET_UP, SET_UP_MS)
     checkFormat(format)
     if (refusal !== undefined && chooseProcedure('save', stored) === undefined) throw refusal
-    if ([...PROCEDURES].some(([operation, { name }]) => chooseProcedure(operation, stored)?.name !== name))
+    if (state?.waitsForBackup) {
+      if (this.#retry === undefined) this.#warn?.(DEFERRED)
+      this.#migrateLater()
+    } else if ([...PROCEDURES].some(([operation, { name }]) => chooseProcedure(operation, stored)?.name !== name))
       this.#warn?.(LIMITED)
     else this.#canBatch = chooseProcedure('batch', stored)?.usable === true
     return stored
+  }
+
+  /** Requests do not wait for these attempts. */
+  #migrateLater(): void {
+    if (this.#isClosed) return
+    const attempt = () =>
+      this.#migrate().then(
+        (stored) => {
+          this.#setUp = Promise.resolve(stored)
+        },
+        () => this.#migrateLater(),
+      )
+    this.#retry = setTimeout(attempt, RETRY_MIGRATION_MS).unref()
   }
 
   handle({ name, given }: Request, done: (outcome: Outcome) => void): void {
@@ -155,6 +177,8 @@ class PostgresStore implements Backend {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true
+    clearTimeout(this.#retry)
     this.#queue.clear()
     this.#postgres.connections.close()
   }
@@ -178,7 +202,22 @@ class PostgresStore implements Backend {
       only !== undefined && calls.length === 1
         ? [await this.#call(only)]
         : await this.#call(batchCallOf(BATCH_PROCEDURE, calls))
-    return requests.map((request, at) => outcomeOf(request, found[at] ?? {}))
+    const outcomes = requests.map((request, at) => outcomeOf(request, found[at] ?? {}))
+    // An earlier release's procedure is never batched.
+    const [first] = outcomes
+    if (requests[0]?.name === 'save' && first?.ok && first.result === 'saved')
+      await this.#saveEffectsApart(requests[0].given as Given<'save'>, stored)
+    return outcomes
+  }
+
+  /** While the migration waits for a backup, this takes a second transaction. If that fails, the room repeats both. */
+  async #saveEffectsApart(save: Given<'save'>, stored: readonly StoredProcedure[]): Promise<void> {
+    if (chooseProcedure('save', stored)?.inputs.includes('_effects')) return
+    const { effects = [], removedEffects = [] } = save
+    const procedure = chooseProcedure('effectsOfSave', stored)
+    if (!procedure?.usable || effects.length + removedEffects.length === 0) return
+    const { effects: rows, removed } = valuesOf(TRANSACTIONS.save, save)
+    await this.#call(callOf(procedure, { effects: rows ?? null, removed: removed ?? null }))
   }
 
   /** The loser of a deadlock runs again. */

@@ -25,6 +25,7 @@ export const closeToPublic = (prefix: string) => `DO $close$ DECLARE
     prefix text = '${prefix}';
     api text = (SELECT string_agg(oid::regrole::text, ', ') FROM (${API_ROLES}) AS roles);
     one record;
+    until timestamptz = clock_timestamp() + interval '0.5 s';
   BEGIN
     IF api IS NULL THEN RETURN; END IF;
     FOR one IN SELECT name FROM (${OWN_TABLES}) AS own WHERE ${IS_OPEN} LOOP
@@ -37,6 +38,13 @@ export const closeToPublic = (prefix: string) => `DO $close$ DECLARE
       EXECUTE format('GRANT EXECUTE ON ROUTINE %s TO %s', one.name, COALESCE((${WRITERS}), 'CURRENT_USER'));
     END LOOP;
     FOR one IN SELECT name FROM (${OWN_TABLES}) AS own WHERE NOT is_secured AND NOT ${HAS_OTHER_USER} LOOP
-      EXECUTE format('ALTER TABLE %s ENABLE ROW LEVEL SECURITY', one.name);
+      -- Behind a backup, this lock would stop all saves. The rights are revoked already, so a later start can do this.
+      FOR attempt IN 1 .. 10 LOOP
+        BEGIN
+          EXECUTE format('LOCK TABLE %s NOWAIT; ALTER TABLE %1$s ENABLE ROW LEVEL SECURITY', one.name);
+          EXIT;
+        EXCEPTION WHEN lock_not_available THEN IF clock_timestamp() < until THEN PERFORM pg_sleep(0.02); END IF;
+        END;
+      END LOOP;
     END LOOP;
   END $close$`
