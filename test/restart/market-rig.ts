@@ -10,7 +10,7 @@ export const HOSTS = {
 }
 
 /** This game has no coins, and the coin game cannot read its worlds. */
-class NoCoins extends CoinCensus {
+export class NoCoins extends CoinCensus {
   override count() {
     return { doubled: [], missing: [] }
   }

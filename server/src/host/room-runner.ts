@@ -439,6 +439,7 @@ export class RoomRunner {
     if (this.recovery?.threw(room, error) === true) return
     const problem = `the room "${room.id}" was closed, because its code threw an error at tick ${room.match.tick}. Fix the code that the stack names. The cause`
     this.parts.log(failureLine('room-failed', problem, error, { room: room.id }))
+    room.closePolicy.hasThrown = true
     this.end(room, GAME_ERROR)
   }
 
@@ -452,6 +453,7 @@ export class RoomRunner {
       const next = this.restore(id, { ...place, isRestarted: true, isRewound: true }, replica)
       next.backup.original = backup.original
       next.closePolicy.isAwaited = room.closePolicy.isAwaited
+      next.parts.hooks.hasBegun = room.parts.hooks.hasBegun
       place.copies?.continueWith(next)
       return next
     } catch (error) {

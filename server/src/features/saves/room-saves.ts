@@ -148,6 +148,19 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     this.run.committed(tick)
   }
 
+  continued(tick: number): void {
+    this.run.tick = tick
+  }
+
+  skipped(_from: number, to: number): void {
+    this.run.tick = to
+  }
+
+  /** Whether a save has a part of the world, where code that throws may leave half a change. */
+  get savesFromWorld(): boolean {
+    return this.#world !== undefined || this.characters?.belongings !== undefined
+  }
+
   stored(tick: number): void {
     const { run } = this
     const { feed, options } = this.#parts
@@ -163,7 +176,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     if (this.run.state !== 'lost') return false
     const { options } = this.#parts
     const message =
-      'the database refuses the saves of this room, so it closes without onLeave and onDispose. This server was cut off for 15 s, or the room or the database was restored from an older copy.'
+      'the database refuses the saves of this room, so it closes, and drops the effects of its unsaved ticks and last hooks. This server was cut off for 15 s, or the room or the database was restored from an older copy.'
     options.log({ level: 'error', event: 'run-lost', message, room: options.id })
     options.onEnd(LOST)
     return true
@@ -221,17 +234,19 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   }
 
   /** The save session may outlive the room, but must not keep it in memory. */
-  ended(how: 'closed' | 'abandoned', reason: CloseReason): void {
+  ended(how: 'closed' | 'abandoned'): void {
     this.run.room = NO_ROOM
     this.#worldLoader?.cancel()
     if (how === 'abandoned') return void this.run.finish('elsewhere')
-    const { closePolicy } = this.#parts
-    const isClean = reason.code !== 'INTERNAL' || (closePolicy.endsAtOnce && closePolicy.isDue)
-    // Code that threw, or an unfinished `onCreate`, may have left half a change in the world.
-    const isWhole =
-      this.#world === undefined
-        ? isClean || this.characters?.belongings === undefined
-        : isClean && this.#parts.match.tick > 0 && this.#world.freeze()
-    this.lastSave = this.run.finish(isWhole && closePolicy.stage !== 'reverted' ? 'saving' : 'dropping', true)
+    this.lastSave = this.run.finish(this.#freeze() ? 'saving' : 'dropping', true)
+  }
+
+  /** Keeps the room as it is for its last save. Returns false if it must go back to an earlier one. */
+  #freeze(): boolean {
+    const { closePolicy, match } = this.#parts
+    if (closePolicy.stage === 'reverted') return false
+    if (closePolicy.hasThrown && this.savesFromWorld) return false
+    // Before the first tick, `onCreate` may not be done.
+    return this.#world === undefined || (match.tick > 0 && this.#world.freeze())
   }
 }

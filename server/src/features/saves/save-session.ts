@@ -26,7 +26,9 @@
  * 11. An evicted run reclaims its rows with its next save. If others have taken some, their players leave first. Each
  *     must leave with the character that the save session's last save had, or a trade could be split. Otherwise the room closes.
  * 12. While the database may refuse a room, because it has resumed from a copy or may be evicted, its new effects wait. A
- *     confirmed save lets them run. A refused room drops them, and closes without its hooks.
+ *     confirmed save lets them run.
+ * 13. When a room ends, the effects of its unsaved ticks and of its last hooks wait for the last save. If that is refused or
+ *     dropped, so are they: `revertedTick` is the only place that says so.
  *
  * A persistent room opens like any other, and stays at tick 0 until its row is here. So ownership, seats and tickets need
  * no state for a room that wakes. The room then draws new seeds, because ticks repeat after a crash, and the ids of
@@ -101,6 +103,8 @@ interface Pending {
   save: Save
   readonly tick: number
   readonly waiters: readonly Waiter[]
+  /** The tick before the first change in this save. Undefined if it only frees rows. */
+  readonly unsavedAfter: number | undefined
   /** The save is sent when both are true. */
   isPacked: boolean
   isCommitted: boolean
@@ -123,9 +127,15 @@ export class SaveSession implements SaveStatus {
    */
   state: SaveStatus['state'] = 'open'
   acceptedTick: number | undefined
+  revertedTick: number | undefined
   room = NO_ROOM
   world: SaveSessionWorld | undefined
-  #tick = 0
+  /** The room's newest complete tick. */
+  tick = 0
+  /** The tick before the first change that no save has yet. */
+  #changedAfter: number | undefined
+  /** The save that was under way when the room ended. It may arrive or not, so even a dropped last save repeats it. */
+  #replaced: Pending | undefined
   /** The last save, once the room has ended. */
   #last: LastSave | undefined
   readonly #host: SaveSessionHost
@@ -157,6 +167,11 @@ export class SaveSession implements SaveStatus {
     return this.#dueMs !== NEVER || this.#pending !== undefined
   }
 
+  /** The database has all changes up to this tick. Undefined if it has all. */
+  get #unsavedAfter(): number | undefined {
+    return this.#replaced?.unsavedAfter ?? this.#pending?.unsavedAfter ?? this.#changedAfter
+  }
+
   get isEmpty(): boolean {
     return this.#rows.size === 0 && !this.isUnsaved
   }
@@ -165,7 +180,7 @@ export class SaveSession implements SaveStatus {
   doubt(): void {
     if (this.state !== 'open') return
     this.state = 'doubted'
-    this.#acceptUpTo(this.#tick)
+    this.#acceptUpTo(this.tick)
     this.#saveWithin(0)
   }
 
@@ -197,7 +212,9 @@ export class SaveSession implements SaveStatus {
   /** Without `content`, this only makes a save due. */
   write(key: string, content?: Content, withinMs = this.#usualWaitMs): void {
     const row = this.#rows.get(key)
-    if (row === undefined || (content === undefined && this.#dueMs !== NEVER)) return
+    if (row === undefined) return
+    this.#changedAfter ??= this.tick
+    if (content === undefined && this.#dueMs !== NEVER) return
     // Ties in a leaderboard go by the order of a save's rows, so a new score moves its row to the end.
     if (content !== undefined && scoresOf(content) !== scoresOf(row.content) && this.#rows.delete(key))
       this.#rows.set(key, row)
@@ -249,7 +266,8 @@ export class SaveSession implements SaveStatus {
 
   /** Begins a save if a save is due. Call this before the tick goes to the standbys. */
   endTick(tick: number): void {
-    this.#tick = tick
+    if (this.world?.dueTick !== undefined) this.#changedAfter ??= this.tick
+    this.tick = tick
     if (this.#pending !== undefined || this.#dueMs === NEVER) return
     const nowMs = this.#host.nowMs()
     if (nowMs >= this.#dueMs && (this.world === undefined || nowMs >= this.world.notBeforeMs)) this.#begin(tick)
@@ -269,10 +287,12 @@ export class SaveSession implements SaveStatus {
     // Other rows may name the world's tick, so they are never saved without it.
     const hasChanges = this.world?.dueTick !== undefined || [...this.#rows.values()].some(({ isChanged }) => isChanged)
     const world = hasChanges ? this.world : undefined
+    const repeated = this.#last?.isDropping === true ? this.#replaced?.save.rows : undefined
     const rows: RowChange[] = []
     for (const row of this.#rows.values()) {
       const { key, hold, isChanged, isLeft, mayBeFree } = row
-      const content = key === world?.key ? WORLD_ROW : isChanged ? row.content : undefined
+      const changed = isChanged ? row.content : repeated?.find((one) => one.key === key)?.content
+      const content = key === world?.key ? WORLD_ROW : changed
       // A restored database may be older than the join of a player who has left since.
       const heldAfter = mayBeFree && content !== undefined ? this.#known[0] : undefined
       if (content !== undefined || isLeft) rows.push({ key, hold, content, frees: isLeft, mayBeFree, heldAfter })
@@ -280,8 +300,10 @@ export class SaveSession implements SaveStatus {
       row.mayBeFree ||= isLeft
     }
     const save = { ...(this.#last?.save ?? this.#draw()), rows }
-    const pending = { save, tick, waiters: this.#waiters.splice(0), isPacked: world === undefined, isCommitted: false }
+    const [waiters, unsavedAfter] = [this.#waiters.splice(0), this.#changedAfter]
+    const pending = { save, tick, waiters, unsavedAfter, isPacked: world === undefined, isCommitted: false }
     this.#pending = pending
+    this.#changedAfter = undefined
     this.#dueMs = NEVER
     world?.pack((content) => this.#packed(pending, world.key, content))
   }
@@ -325,13 +347,18 @@ export class SaveSession implements SaveStatus {
     const reclaims = [...this.#rows.values()].flatMap(({ key, hold, content }) => (content ? { key, hold } : []))
     pending.save = { ...pending.save, reclaims }
     if (this.state === 'open') this.state = 'doubted'
-    if (this.state === 'doubted') this.#acceptUpTo(this.acceptedTick ?? this.#tick)
+    if (this.state === 'doubted') this.#acceptUpTo(this.acceptedTick ?? this.tick)
     this.#send(pending)
   }
 
   #evicted({ waiters }: Pending, { lastSave, gone }: Eviction): void {
+    if (this.#replaced?.save.id === lastSave) {
+      this.#replaced = undefined
+      this.#acceptUpTo(this.#unsavedAfter)
+    }
     if (this.state === 'ending' || gone.includes(this.world?.key ?? '')) return this.stop('lost')
     this.#gone = { keys: gone, lastSave: this.#saves - this.#known.toReversed().indexOf(lastSave) }
+    this.#changedAfter = this.#unsavedAfter
     this.#pending = undefined
     this.#waiters.unshift(...waiters)
     for (const row of this.#rows.values()) row.isChanged = true
@@ -355,6 +382,7 @@ export class SaveSession implements SaveStatus {
 
   #confirmed({ save, waiters }: Pending): void {
     this.#pending = undefined
+    this.#replaced = undefined
     this.#known = [save.id]
     this.#acceptUpTo(undefined)
     for (const { key, frees } of save.rows) if (frees && this.#rows.delete(key)) this.#unnoted.add(key)
@@ -376,20 +404,27 @@ export class SaveSession implements SaveStatus {
     if (how === 'elsewhere') return void this.#handOver()
     if (this.state === 'ending' || this.state === 'lost' || this.state === 'over') return undefined
     if (this.id === undefined) return void this.stop('over')
+    // No tick has looked at what the last hooks have done to the world.
+    if (this.world !== undefined) this.#changedAfter ??= this.tick
+    else this.#acceptUpTo(earliest(this.acceptedTick, this.#unsavedAfter))
     const parts = { session: this, host: this.#host, send: () => this.#sendLast(), runNote: () => this.#runNote() }
     const last = this.#end(new LastSave(this.#draw(), parts, waitsForCommit && this.acceptedTick !== undefined), how)
     return waitsForCommit ? last : void last.start()
   }
 
   #end(last: LastSave, how: 'saving' | 'dropping'): LastSave {
+    const pending = this.#pending
     this.#last = last
     this.state = 'ending'
+    if (pending?.isPacked === true) this.#replaced = pending
+    else this.#changedAfter = pending?.unsavedAfter ?? this.#changedAfter
     // This save replaces the one that is under way, which may never arrive.
-    this.#waiters.unshift(...(this.#pending?.waiters ?? []))
+    this.#waiters.unshift(...(pending?.waiters ?? []))
     this.#pending = undefined
     this.#dueMs = this.#host.nowMs()
     last.isDropping = how === 'dropping'
     if (last.isDropping) {
+      this.revertedTick = this.#changedAfter
       this.world = undefined
       for (const { reject } of this.#waiters.splice(0)) reject(unconfirmed('over'))
     }
@@ -413,6 +448,10 @@ export class SaveSession implements SaveStatus {
   /** Writes nothing more. */
   stop(state: 'lost' | 'over'): void {
     if (this.state === 'lost' || this.state === 'over') return
+    // A refused room that has not ended yet can save nothing that it still does.
+    const openAfter = this.state === 'ending' ? undefined : this.tick
+    if (state === 'lost')
+      this.revertedTick = earliest(this.revertedTick, this.#unsavedAfter, this.acceptedTick, openAfter)
     this.state = state
     for (const { reject } of [...(this.#pending?.waiters ?? []), ...this.#waiters.splice(0)]) reject(unconfirmed(state))
     this.#pending = undefined
@@ -474,6 +513,11 @@ export class SaveSession implements SaveStatus {
       }
     }
   }
+}
+
+function earliest(...ticks: (number | undefined)[]): number | undefined {
+  const known = ticks.filter((tick) => tick !== undefined)
+  return known.length === 0 ? undefined : Math.min(...known)
 }
 
 function scoresOf(content: Content | undefined): string {

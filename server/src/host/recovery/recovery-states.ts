@@ -57,6 +57,8 @@ export interface Facts extends Pick<ServerDefaults, 'afterThrow'> {
   readonly release: Release
   /** Whether the match is still on, and has people whose clients wait for the next server. */
   readonly maySuspend: boolean
+  /** Whether the room has saved fields or a persistent world. Closing it after a throw would undo answered ticks. */
+  readonly savesFromWorld?: boolean | undefined
 }
 
 export interface Decision {
@@ -64,8 +66,8 @@ export interface Decision {
   /**
    * - `enter`: the room takes the new state as it is.
    * - `rewind`: a new room takes it, from the last good tick.
-   * - `close`: the room closes as the throw has left it, and goes back to its last save.
-   * - `refuse`: the copy is set aside.
+   * - `close`: the room closes as the throw has left it. If it `savesFromWorld`, it goes back to its last save.
+   * - `refuse`: the match ends from its copy, without any hook.
    */
   readonly action: 'none' | 'enter' | 'rewind' | 'close' | 'refuse'
 }

@@ -243,7 +243,8 @@ export class RoomRecovery {
     const { match, seats, closePolicy, forRules } = room
     const hasPeople = seats.players.some(({ who }) => who.isBot !== true)
     const maySuspend = hasPeople && this.#options.restartMs !== undefined && !closePolicy.endsAtOnce
-    return decide(state, event, this.#factsOf(match.game, forRules.tick, maySuspend))
+    const facts = this.#factsOf(match.game, forRules.tick, maySuspend)
+    return decide(state, event, { ...facts, savesFromWorld: room.saves?.savesFromWorld })
   }
 
   #factsOf(game: CompiledGame, tick: number, maySuspend: boolean): Facts {

@@ -20,7 +20,7 @@ export function givenUpLine(room: string, { id, name, data }: LostEffect, why: s
 
 export function droppedLine(room: string, effects: readonly LostEffect[]): LogLine {
   const which = effects.map(({ name, id }) => `${name} (${id})`).join(', ')
-  const message = `these effects are dropped, because the database refuses to save the ticks that queued them: ${which}.`
+  const message = `these effects are dropped, because the room goes back to a save from before the ticks that queued them: ${which}.`
   return { level: 'warn', event: 'effects-dropped', message, room }
 }
 

@@ -86,6 +86,8 @@ export class SideEffectQueue implements StateOwner {
   private stopped: string | undefined
   /** Set while the room waits for a rollback. */
   private onHeldDrop: ((id: string) => void) | undefined
+  /** The effects of later ticks are dropped, because their changes are not saved. */
+  private revertedTick = Number.POSITIVE_INFINITY
   private afterlife: Afterlife | undefined
   private untilMs = 0
   /** The time that `run` has got, until it returns. */
@@ -119,6 +121,7 @@ export class SideEffectQueue implements StateOwner {
     const effect = { ...this.draw(tick, name, data, occasion), key }
     this.keep(effect, bytes)
     if (this.afterlife === undefined) return effect.id
+    this.dropAfter(this.revertedTick)
     if (this.size === 1) this.untilMs = this.nowMs + AFTERLIFE_MS
     this.afterlife.added()
     this.look()
@@ -154,8 +157,10 @@ export class SideEffectQueue implements StateOwner {
     return true
   }
 
-  /** Forgets the effects of later ticks, because the database has refused the room that has run those. */
-  dropAfter(tick = Number.POSITIVE_INFINITY): void {
+  /** Drops the effects of later ticks, also those that `async` hooks still add. Without a tick, this does nothing. */
+  dropAfter(tick: number | undefined): void {
+    if (tick === undefined) return
+    this.revertedTick = tick
     const dropped = [...this.effects.values()].filter((effect) => effect.tick > tick)
     for (const effect of dropped) this.forget(effect)
     if (dropped.length > 0) this.options.log(droppedLine(this.options.id, dropped))

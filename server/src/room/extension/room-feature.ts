@@ -95,6 +95,8 @@ export interface SaveStatus {
   readonly isUnsaved: boolean
   /** Set while the database may refuse the ticks after this one. Their effects wait. */
   readonly acceptedTick: number | undefined
+  /** Set once the changes of the ticks after this one are given up, the last hooks' too. Their effects must not run. */
+  readonly revertedTick: number | undefined
   stop(state: 'over'): void
 }
 

@@ -1,4 +1,7 @@
-/** Runs a room's last hooks, and records what they have done. room-ending.ts lets it out once that is committed. */
+/**
+ * The exit of every running match. It runs the last hooks, and lets the save session decide between a last save and a
+ * revert. A revert takes the effects of the same ticks with it. room-ending.ts lets the rest out once it is committed.
+ */
 import type { CloseReason } from '@tickmesh/shared'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import { END_OF_MATCH } from '../effects/effect-ids.ts'
@@ -52,6 +55,7 @@ export function closeRoom(
   const isDisposing = runLastHooks(parts, reason, isStopping && standby?.returnsAfterStop === true)
   parts.answers?.end(saves?.head.world !== undefined)
   features.emit('ended', 'closed', reason)
+  effects.dropAfter(saves?.run.revertedTick)
   timers.stop(saves?.head.world !== undefined)
   closePolicy.reason = reason
   closePolicy.stage = saves?.lastSave?.isDropping === true || saves?.run.state === 'lost' ? 'reverted' : 'ended'
@@ -66,13 +70,15 @@ export function closeRoom(
 
 /** Returns whether an `async` `onDispose` still runs. `returns`: the room comes back, and is disposed again. */
 function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean): boolean {
-  const { match, hooks, effects, features, closePolicy, seats, inbox } = parts
+  const { match, hooks, features, closePolicy, seats, inbox } = parts
   const { saves } = features.services
   const isRefused = saves?.run.state === 'lost'
-  const callsRules = !isRefused && !closePolicy.haveHooksRun
-  if (isRefused) effects.dropAfter(saves.run.acceptedTick)
-  if (callsRules && reason.code !== 'INTERNAL') inbox.finishAll()
-  if (callsRules && reason.code !== 'INTERNAL') parts.answers?.run()
+  // A refused copy runs no hook. But once the rules have seen the match, they must clean up after it.
+  const callsRules = !closePolicy.haveHooksRun && (!isRefused || hooks.hasBegun)
+  if (callsRules && !isRefused && reason.code !== 'INTERNAL') {
+    inbox.finishAll()
+    parts.answers?.run()
+  }
   inbox.clear()
   seats.end(reason, callsRules)
   if (!callsRules || saves?.isWaking === true) return false

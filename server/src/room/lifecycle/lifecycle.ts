@@ -132,8 +132,12 @@ export class Lifecycle {
     const { hooks } = this.parts
     const onCreate = () => hooks.rules.onCreate?.(hooks.room)
     // A persistent room knows only at its first tick whether it is new.
-    if (this.parts.features.services.saves?.isWaking === true) this.isRestored = true
-    else this.prepare(hooks.asRoom(onCreate), 'onCreate')
+    if (this.parts.features.services.saves?.isWaking === true) {
+      this.isRestored = true
+      return
+    }
+    hooks.hasBegun = true
+    this.prepare(hooks.asRoom(onCreate), 'onCreate')
   }
 
   /** Returns the first tick to run now that `tick` is due, if any. Throws if `onCreate` or `onRestore` has failed. */
@@ -159,6 +163,7 @@ export class Lifecycle {
     const lastTick = match.tick
     match.tick = tick
     match.inTick = true
+    hooks.hasBegun = true
     const result = hooks.rules.onRestore?.(hooks.room)
     match.inTick = false
     // If the first tick has to wait, copies for standbys must name the tick that they contain.

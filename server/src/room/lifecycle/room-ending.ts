@@ -99,7 +99,7 @@ export class RoomEnding {
       this.#committed()
       lastSave?.start()
     }
-    if (save?.state === 'lost') effects.dropAfter(save.acceptedTick)
+    effects.dropAfter(save?.revertedTick)
     effects.look()
     this.#cancelPoll?.()
     const waitMs = this.#ageMs < POLL.forMs ? POLL.firstMs : POLL.laterMs

@@ -18,6 +18,8 @@ export class HookRunner {
   readonly lateCalls: DepartedPlayerGuard
   /** True once another shard runs the room. */
   isElsewhere = false
+  /** True once this process has called `onCreate` or `onRestore` for the match. It then owes the last hooks. */
+  hasBegun = false
   readonly calls = new PendingAsyncHooks()
   /** Tells one call of the rules from the next. It wraps around, and so stays a small integer. */
   callId = 0

@@ -10,6 +10,8 @@ interface Join {
   readonly player: ServerPlayer
   readonly untilMs: number
   isDone: boolean
+  /** True if `onJoin` has succeeded before the player left, so that it could not notice that. */
+  owesLeave: boolean
   error: unknown
 }
 
@@ -45,13 +47,14 @@ export class PendingJoins {
   }
 
   add(player: ServerPlayer, result: PromiseLike<unknown>, nowMs: number): void {
-    const join: Join = { player, untilMs: nowMs + MAX_JOIN_MS, isDone: false, error: undefined }
+    const join: Join = { player, untilMs: nowMs + MAX_JOIN_MS, isDone: false, owesLeave: false, error: undefined }
     this.joins.push(join)
     player.stay.isJoining = true
     player.stay.runningHooks++
     const done = (error?: unknown): void => {
       join.isDone = true
       join.error = error
+      join.owesLeave = error === undefined && player.stay.state === 'here'
       player.stay.isJoining = false
       player.stay.runningHooks--
     }
@@ -63,6 +66,11 @@ export class PendingJoins {
         if (!player.connection.isOpen) this.hookRunner.failed('onJoin', error, player)
       },
     )
+  }
+
+  /** Whether the player's `onJoin` has succeeded, although no tick has let the player in yet. */
+  owesLeave(player: ServerPlayer): boolean {
+    return this.joins.some((join) => join.player === player && join.owesLeave)
   }
 
   /** Call this when a player leaves. Returns whether its `onJoin` was not over yet. */

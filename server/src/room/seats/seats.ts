@@ -363,12 +363,13 @@ export class Seats {
   private remove(player: ServerPlayer | undefined): void {
     if (player === undefined) return
     const { seated, leaveReason, who } = player
+    const owesLeave = seated || this.pendingJoins.owesLeave(player)
     const wasJoining = this.pendingJoins.remove(player)
     const reason = leaveReason ?? { code: 'CONNECTION_LOST', message: 'The connection ended.' }
     this.parts.features.emit('beforeLeave', reason)
     this.parts.inbox.finish(player)
     player.seated = false
-    if (seated) this.callOnLeave(player, reason)
+    if (owesLeave) this.callOnLeave(player, reason)
     player.stay.state = 'gone'
     this.free.leftBy(player)
     addPlayer(this.past, player)
@@ -381,6 +382,9 @@ export class Seats {
 
   private callOnLeave(player: ServerPlayer, reason: CloseReason): void {
     const { match, hooks } = this.parts
+    // A player whose `async` `onJoin` has only just finished is not visible yet.
+    this.seated.set(player.seat, player.forRules)
+    player.stay.state = 'leaving'
     match.occasion = { player: player.id, seat: player.seat, firstTick: player.snapshots.firstTick }
     hooks.call('onLeave', player, (rules, room) => rules.onLeave?.(room, player.forRules, reason))
     match.occasion = undefined
@@ -414,7 +418,8 @@ export class Seats {
     const { changes } = this.parts.notifier
     for (const player of this.players) {
       player.stay.state = 'leaving'
-      if (player.seated && callsRules) this.callOnLeave(player, player.leaveReason ?? reason)
+      const owesLeave = player.seated || this.pendingJoins.owesLeave(player)
+      if (owesLeave && callsRules) this.callOnLeave(player, player.leaveReason ?? reason)
       player.stay.state = 'gone'
       changes.tell(player)
       player.seated = false

@@ -1,6 +1,7 @@
 /** Up to edition 3, a throw closes the room, unless it has just resumed. A room that has crashed the process is refused. */
 import {
   type Decision,
+  ending,
   type Facts,
   OVER,
   type RecoveryEvent,
@@ -18,9 +19,8 @@ export function decideWithoutRetries(state: RecoveryState, event: RecoveryEvent,
   if (state.name !== 'running' || event.name !== 'threw') return undefined
   const isEarly =
     state.resumedTick !== undefined && facts.tick <= state.resumedTick + PROBATION_SECONDS * facts.tickRate
-  if (!isEarly || !event.hasLastGood || !facts.maySuspend) return { state: OVER, action: 'close' }
-  return {
-    state: facts.release === 'old' ? { name: 'ending', mayRestore: true } : suspended(facts, true),
-    action: 'rewind',
-  }
+  if (!event.hasLastGood) return { state: OVER, action: 'close' }
+  if (isEarly && facts.maySuspend)
+    return { state: facts.release === 'old' ? ending(true) : suspended(facts, true), action: 'rewind' }
+  return facts.savesFromWorld === true ? { state: ending(true), action: 'rewind' } : { state: OVER, action: 'close' }
 }

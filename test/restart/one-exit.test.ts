@@ -1,0 +1,135 @@
+/** However a match ends, its saves and its effects commit together, or neither does. In virtual time. */
+import { describe, expect, it } from 'vitest'
+import { goldRig, KINDS } from './gold-rig.ts'
+
+const LONG = { tags: ['long'] }
+
+describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
+  const tags = kind === 'saved fields' ? {} : LONG
+  const reverts = kind !== 'characters'
+
+  it('a room that throws in its first tick pays only if it saves', tags, async () => {
+    const world = { ...rules, onCreate: () => new Promise((resolve) => rig.time.at(rig.time.now() + 300, resolve)) }
+    const { rig, bugs, calls, start, enter, bagOf, banked } = goldRig({ rules: world })
+    start()
+    bugs.onTick = true
+    await expect(enter('ann')).rejects.toMatchObject({ code: 'INTERNAL' })
+    await rig.run(2_000)
+    expect(calls).toEqual(['onLeave', 'onDispose'])
+    expect([await bagOf('ann'), banked()]).toEqual(reverts ? [100, 0] : [0, 100])
+  })
+
+  it('a throw without a last good tick drops the pending effects of unsaved ticks only', tags, async () => {
+    const { rig, bugs, start, enter, bagOf, banked } = goldRig({ edition: 3, host: { keepsMatches: false }, rules })
+    const { host } = start()
+    const ann = await enter('ann')
+    bugs.bankIsDown = true
+    await ann.ask('sell')
+    await rig.finish(host.rooms.get('den').save())
+    await ann.ask('sell')
+    bugs.onTick = true
+    await rig.run(300)
+    bugs.bankIsDown = false
+    await rig.run(5_000)
+    expect([await bagOf('ann'), banked()]).toEqual(reverts ? [90, 10] : [0, 100])
+  })
+
+  it('a throw in edition 3 undoes no answered sale if the room has a journal', tags, async () => {
+    const { rig, bugs, start, enter, bagOf, banked } = goldRig({ edition: 3, rules })
+    start()
+    await (await enter('ann')).ask('sell')
+    bugs.onTick = true
+    await rig.run(3_000)
+    expect([await bagOf('ann'), banked()]).toEqual([0, 100])
+  })
+
+  it.each(kind === 'a persistent world' ? ['runs'] : ['runs', 'has ended'])(
+    'a room that loses a character while it %s cleans up, and pays nothing',
+    tags,
+    async (how) => {
+      const { rig, calls, start, enter, bagOf, banked } = goldRig({ host: { hasVolume: false }, rules })
+      let isCut = false
+      start({ line: (store) => ({ ask: (...asked) => isCut || store.ask(...asked) }) })
+      const ann = await enter('ann')
+      await rig.run(2_000)
+      isCut = true
+      await ann.ask('stash')
+      if (how === 'has ended') ann.client.send('win', {})
+      start()
+      const gold = await bagOf('ann')
+      isCut = false
+      await rig.run(10_000)
+      expect([gold, banked(), calls]).toEqual([100, 0, ['onCreate', 'onLeave', 'onDispose']])
+    },
+  )
+})
+
+it('a revert keeps the save that is under way, together with its effects', async () => {
+  const setting = { edition: 3, host: { keepsMatches: false }, rules: KINDS['saved fields'] }
+  const { rig, bugs, start, enter, bagOf, banked } = goldRig(setting)
+  let isCut = false
+  start({ line: (store) => ({ ask: (...asked) => isCut || store.ask(...asked) }) })
+  const ann = await enter('ann')
+  isCut = bugs.bankIsDown = true
+  await ann.ask('sell')
+  await rig.run(2_500)
+  bugs.onTick = true
+  await rig.run(300)
+  isCut = bugs.bankIsDown = false
+  await rig.run(10_000)
+  expect([await bagOf('ann'), banked()]).toEqual([90, 10])
+})
+
+it('a revert also drops what an async onLeave queues later', async () => {
+  async function onLeave(room) {
+    await new Promise((resolve) => rig.time.at(rig.time.now() + 500, resolve))
+    room.effect('deposit', 100)
+  }
+  const rules = { ...KINDS['saved fields'], onLeave }
+  const { rig, bugs, start, enter, banked } = goldRig({ edition: 3, host: { keepsMatches: false }, rules })
+  start()
+  await (await enter('ann')).ask('stash')
+  bugs.onTick = true
+  await rig.run(3_000)
+  expect([banked(), rig.events().at(-1)]).toEqual([0, 'effects-dropped'])
+})
+
+it.each([
+  ['saves nothing', { character: undefined }],
+  ['has no unsaved change', KINDS['saved fields']],
+])('a room that %s still runs the effects of onLeave after a throw', async (_, more) => {
+  const rules = { ...more, onLeave: (room) => room.effect('deposit', 7) }
+  const { rig, bugs, start, enter, banked } = goldRig({ edition: 3, host: { keepsMatches: false }, rules })
+  start()
+  await enter('ann')
+  await rig.run(3_000)
+  bugs.onTick = true
+  await rig.run(500)
+  expect(banked()).toBe(7)
+})
+
+it('a join that is repeated because its welcome was lost is a second stay, which cannot bank the same gold', async () => {
+  const joins = []
+  function onJoin() {
+    if (joins.push('join') === 1) server.links[0].close({ code: 'CONNECTION_LOST', message: '' })
+  }
+  const { rig, calls, start, enter, bagOf, banked } = goldRig({ rules: { onJoin } })
+  const server = start()
+  const ann = await enter('ann').catch(() => enter('ann'))
+  await rig.finish(ann.client.leave())
+  await rig.run(1_000)
+  expect([joins.length, calls, await bagOf('ann'), banked()]).toEqual([2, ['onCreate', 'onLeave', 'onLeave'], 0, 100])
+})
+
+it('a player whose async onJoin has finished gets onLeave, even if the room closes before the next tick', async () => {
+  const waiting = []
+  const onJoin = () => new Promise((resolve) => waiting.push(resolve))
+  const { rig, calls, start, enter } = goldRig({ rules: { onJoin } })
+  const { host } = start()
+  enter('ann').catch(() => {})
+  await rig.run(2_000, () => waiting.length > 0)
+  waiting[0]()
+  await new Promise(setImmediate)
+  host.runner.closeRoom('den', { code: 'ROOM_CLOSED', message: 'Closed.' })
+  expect(calls).toEqual(['onCreate', 'onLeave', 'onDispose'])
+})
