@@ -121,8 +121,8 @@ export const parts: readonly Part[] = [
       ),
       page(
         'recipes/awaiting.md',
-        'Awaiting databases and services',
-        'what can have changed after an `await`: players who left, double purchases, calls that overlap, errors',
+        'A shop, and awaiting services',
+        'a purchase that survives a restart; what can have changed after an `await`; calls that overlap',
       ),
       page('recipes/saving.md', 'Saving progress', 'persistent currency and inventories for returning players'),
       page('recipes/replays.md', 'Replays', 'recording matches, playing them back, and finding desyncs'),

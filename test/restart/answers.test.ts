@@ -142,7 +142,7 @@ describe('in a cluster', () => {
     return { rig, heard }
   }
 
-  it.each(['move', 'failover', 'upgrade'])('answers arrive once after: %s', LONG, async (way) => {
+  it.each(['move', 'failover', 'upgrade', 'waking'])('answers arrive once after: %s', LONG, async (way) => {
     expect((await asking(way)).heard.sort()).toEqual([
       [11, 'ann'],
       [2, undefined],
@@ -151,7 +151,7 @@ describe('in a cluster', () => {
 
   it('rules without the handler take no match, and set the effect of a world aside', LONG, async () => {
     expect((await asking('move', { answers: {} })).rig.log).toContain('no rules.answers.ask any more')
-    expect((await asking('waking', { answers: {} })).rig.log).toMatch(/set aside.*2 × effects.ask/)
+    expect((await asking('waking', { answers: {} })).rig.log).toMatch(/set aside.*1 × effects.ask/)
   })
 })
 

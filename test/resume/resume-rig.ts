@@ -49,7 +49,9 @@ export class ResumeRig {
           if (this.isOutsideAway) throw new Error('the outside is away')
           this.calls.push(`post ${data}`)
         },
+        ask: () => new Promise(() => {}),
       },
+      answers: { ask() {} },
     }
     this.#next = { game, rules: { ...rules, ...changes }, store: this.store }
     this.rig = new RestartRig(0, [

@@ -93,6 +93,13 @@ const CASES: Record<keyof typeof ROOM_STATES, Case> = {
       expect(again && purse.of(again)).toEqual({ gold: 5 })
     }
   },
+  async OWNED_EFFECTS(yard) {
+    const { player } = await yard.join('bob')
+    yard.room.effect('ask', 'a', { player })
+    // After a sleep, the database has it instead.
+    return (isKept) =>
+      expect(yard.core.core.states.notes('session').some(([kind]) => kind === 'owned-effect')).toBe(isKept)
+  },
   async RESERVATIONS(yard) {
     const seat = yard.core.seats.free.reserve('ticket', yard.core.time.nowMs() + 60_000)
     yard.core.time.handle.wake()
@@ -191,7 +198,7 @@ describe.each(ALL_WAYS)('by %s', (way) => {
 
   it.each([
     ['timer', 'TIMERS', { timers: { chime() {} } }, 'no rules.timers.ring any more'],
-    ['effect', 'EFFECTS', { effects: { mail() {} } }, 'no rules.effects.post any more'],
+    ['effect', 'EFFECTS', { effects: { mail() {} }, answers: {} }, 'no rules.effects.post any more'],
   ] as const)(
     'rules that lack the function of a running %s never lose it',
     { tags: ['long'] },

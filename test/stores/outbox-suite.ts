@@ -149,4 +149,21 @@ export function outboxSuite(store: () => Store): void {
     await done('c', 'late')
     expect([await states(), await first.take('buyer')]).toEqual([[], expect.not.objectContaining({ effects })])
   })
+
+  it("a character's effects change with its content, and a late copy brings none back that the next room has removed", async () => {
+    const { effect, states, idOf } = outboxOf('late')
+    const [first, second] = [await room(), await room()]
+    const withEffects = (added: OutboxEffect[], removed: string[]) => ({
+      version: 0,
+      data: '{}',
+      outbox: { added, removed },
+    })
+    const row = await first.hold('late-buyer')
+    const buying = { ...row, frees: true, content: withEffects([effect('a', { owner: row.key })], []) }
+    expect(await first.save('a', [''], buying)).toBe('saved')
+    expect(await states()).toEqual(['a waiting'])
+    await second.save('a', [''], { ...(await second.hold('late-buyer')), content: withEffects([], [idOf('a')]) })
+    expect(await first.save('b', ['', 'a'], { ...buying, mayBeFree: true })).toBe('saved')
+    expect(await states()).toEqual([])
+  })
 }

@@ -20,6 +20,7 @@ const EFFECT = 'id, game, room, name, data, key, owner, account'
 const ADDED = tableOf(':effects', {
   ...Object.fromEntries(`${EFFECT}, digest, slot`.split(', ').map((column) => [column, 'text'])),
   place: 'integer',
+  hold: 'bigint',
 })
 const DONE = tableOf(':done', { id: 'text', outcome: 'text' })
 const FAILED = tableOf(':failed', { id: 'text', wait_ms: 'float', error: 'text' })
@@ -44,7 +45,9 @@ function claim(condition: string, limit: string): string {
 /** Needs the parameter `effects`, from `effectRows`. A match that was set back may write other data under the same id. */
 export const ADD_EFFECTS = `INSERT INTO ${OUTBOX} AS own (${EFFECT}, digest, slot, serial, state, added_ms, due_ms)
   SELECT ${EFFECT}, digest, slot, place + COALESCE((SELECT MAX(serial) FROM ${OUTBOX} WHERE slot = given.slot), 0), 'waiting', :now, :now
-  FROM ${ADDED} AS given WHERE true ORDER BY id
+  FROM ${ADDED} AS given
+  WHERE given.hold IS NULL OR EXISTS (SELECT 1 FROM tickmesh_saved AS saved WHERE saved.key = given.owner AND saved.hold = given.hold)
+  ORDER BY id
   ON CONFLICT (id) DO UPDATE SET ${'room data key owner account digest slot serial state added_ms due_ms attempts crashes error'
     .split(' ')
     .map((column) => `${column} = excluded.${column}`)
@@ -57,7 +60,8 @@ export const EFFECTS_OF_SAVE: Statements = {
   isDurable: true,
   steps: [ADD_EFFECTS, REMOVE_EFFECTS],
 }
-export const OWNED_EFFECTS = `SELECT ${EFFECT}, outcome, added_ms, serial FROM ${OUTBOX} WHERE owner = :key`
+export const OWNED_EFFECTS = `SELECT ${EFFECT}, outcome, CASE WHEN state = 'parked' THEN 1 END AS parked, added_ms, serial
+  FROM ${OUTBOX} WHERE owner = :key`
 
 /** For characters that are about to be deleted. Their pending effects are still delivered, but no answer is kept. */
 export function disownEffects(keys: string): string[] {
@@ -72,7 +76,8 @@ export const FORGET_FINISHED_EFFECTS = `DELETE FROM ${OUTBOX} WHERE id IN
 
 const hash = (text: string) => createHash('sha256').update(text).digest('base64url').slice(0, 22)
 
-export function effectRows(effects: readonly OutboxEffect[]): object[] {
+/** An effect with a `hold` is added only if that is still the hold of its owner's row. */
+export function effectRows(effects: readonly (OutboxEffect & { readonly hold?: number })[]): object[] {
   return [...new Map(effects.map((effect) => [effect.id, effect])).values()].map((effect, at) => ({
     ...effect,
     place: at + 1,

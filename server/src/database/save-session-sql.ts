@@ -2,12 +2,13 @@
  * The SQL of save sessions and their rows. In PostgreSQL, transactions overlap. A row changes its save session only while that run is locked,
  * so a save that has locked its save session can trust what it checks. Locks are taken in one order: runs by id, rows, scores.
  */
-import type { OwnedEffect } from '../store/outbox-api.ts'
+import type { OutboxEffect, OwnedEffect } from '../store/outbox-api.ts'
 import { causeOf } from '../store/row-key.ts'
 import {
   EDIT_WAIT_MS,
   type Hold,
   KEEP_EVERY_MS,
+  type RowChange,
   type SaveSessionOperations,
   type Score,
   type Taken,
@@ -112,6 +113,20 @@ const RECLAIM: Statements['steps'] = [
 
 const holdOf = ({ key, hold }: Hold): Hold => ({ key, hold })
 
+function outboxChanges(
+  rows: readonly RowChange[],
+  effects: readonly OutboxEffect[],
+  removedEffects: readonly string[],
+) {
+  const owned = rows.flatMap(({ hold, content }) => content?.outbox?.added.map((effect) => ({ ...effect, hold })) ?? [])
+  const removed = [...removedEffects, ...rows.flatMap(({ content }) => content?.outbox?.removed ?? [])]
+  return {
+    effects: effectRows([...effects, ...owned]),
+    removed,
+    hasEffects: effects.length + owned.length + removed.length,
+  }
+}
+
 export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
   openRun: {
     parameters: {},
@@ -205,9 +220,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
     },
     isDurable: true,
     derive: ({ rows, reclaims, effects = [], removedEffects = [] }) => ({
-      effects: effectRows(effects),
-      removed: removedEffects,
-      hasEffects: effects.length + removedEffects.length,
+      ...outboxChanges(rows, effects, removedEffects),
       reclaims: reclaims ?? [],
       mayReclaim: reclaims === undefined ? 0 : 1,
       holds: rows.filter(({ mayBeFree }) => !mayBeFree).map(holdOf),

@@ -119,7 +119,9 @@ export class MemoryOutbox {
 
   ownedBy(owner: string): OwnedEffect[] {
     return [...this.#rows.values()].flatMap(({ effect, state, answer }) =>
-      effect.owner === owner && state !== 'finished' ? { ...effect, ...(answer !== undefined && { answer }) } : [],
+      effect.owner === owner && state !== 'finished'
+        ? { ...effect, ...(answer !== undefined && { answer }), ...(state === 'parked' && { parked: 1 as const }) }
+        : [],
     )
   }
 

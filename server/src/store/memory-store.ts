@@ -166,6 +166,8 @@ export class MemoryStore implements Store {
         if (row === undefined) continue
         if (frees) row.run = undefined
         if (content !== undefined) this.#write(key, row, content)
+        this.#outbox.operations.addEffects({ effects: content?.outbox?.added ?? [] })
+        this.#outbox.remove(content?.outbox?.removed ?? [])
       }
       this.#outbox.operations.addEffects({ effects: save.effects ?? [] })
       this.#outbox.remove(save.removedEffects ?? [])

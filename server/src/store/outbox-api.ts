@@ -29,6 +29,8 @@ export interface OutboxEffect {
 /** `answer` is set if a server has delivered the effect while no room had its owner. */
 export interface OwnedEffect extends OutboxEffect {
   readonly answer?: string | undefined
+  /** Set if the effect is parked, so that no room calls it either. */
+  readonly parked?: 1 | undefined
 }
 
 export interface ClaimedEffect extends OutboxEffect {

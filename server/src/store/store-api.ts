@@ -34,6 +34,11 @@ export interface Content {
   readonly conversion?: string | undefined
   /** The id of an operator's request that has led to this content. The save keeps it with what the row had before. */
   readonly edit?: string | undefined
+  /**
+   * Only for a character: changes to the effects in the outbox that it owns. Nothing is added if the row has been taken
+   * again, because its next room may have handled and removed the effect.
+   */
+  readonly outbox?: { readonly added: readonly OutboxEffect[]; readonly removed: readonly string[] } | undefined
 }
 
 export interface Score {

@@ -22,7 +22,8 @@ export class GameCoverage<S extends Shape> {
     const tables: Record<string, unknown> = {}
     for (const table of TABLES) {
       const functions = (rules as unknown as Tables)[table]
-      if (functions === undefined) continue
+      // Rules from before `answers` may use that name for data of their own.
+      if (functions === undefined || !Object.values(functions).some((run) => typeof run === 'function')) continue
       tables[table] = Object.fromEntries(
         Object.entries(functions).map(([name, run]) => [name, this.#noted(`rules.${table}.${name}`, functions, run)]),
       )

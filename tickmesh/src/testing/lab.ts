@@ -92,6 +92,9 @@ export interface LabPlayerOptions<S extends Shape> extends JoinOptions<S>, Pick<
 
 /** Virtual time advances in steps of 5 ms. Between two steps, the callbacks of resolved promises run. */
 const STEP_MS = 5
+/** How many labs have used each database. */
+const STARTS = new WeakMap<MemoryStore, number>()
+const SEEDS_APART = 1_000_003
 
 export class Lab<S extends Shape> {
   readonly scheduler = new VirtualScheduler()
@@ -133,7 +136,19 @@ export class Lab<S extends Shape> {
       if (host.authenticate === undefined) this.accounts = 0
     }
     const saving = { saves: this.saves, ...(this.accounts === 0 && { authenticate: accountFromAuth }) }
-    this.host = new RoomHost(game, rules, { groupsTicks: false, ...host, ...saving, timer, seed, development })
+    const starts = STARTS.get(this.database) ?? 0
+    STARTS.set(this.database, starts + 1)
+    // With the same seed, a new effect could get the id of one that still waits for its answer.
+    const hasAnswers = [{ rules }, ...(host.games ?? [])].some(({ rules }) => Reflect.has(rules, 'answers'))
+    const hostSeed = hasAnswers ? seed + starts * SEEDS_APART : seed
+    this.host = new RoomHost(game, rules, {
+      groupsTicks: false,
+      ...host,
+      ...saving,
+      timer,
+      seed: hostSeed,
+      development,
+    })
     this.realIoWaiter = new RealIoWaiter(this.host)
   }
 

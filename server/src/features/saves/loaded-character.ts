@@ -32,14 +32,14 @@ export class LoadedCharacter implements Owner, Copier {
   /** Set until the player is in, or the character changes. Before that, even a migrated row is not written. */
   loaded: (Hold & { readonly isChanged: boolean }) | undefined
   /** Undefined for a bot, whose character is not saved. */
-  readonly #key: string | undefined
+  readonly key: string | undefined
   readonly #parts: SlotParts
   #refusal: CharacterRefusal | undefined
 
   constructor(player: ServerPlayer, key: string | undefined, data: CharacterData, parts: SlotParts) {
     this.player = player
     this.data = data
-    this.#key = key
+    this.key = key
     this.#parts = parts
   }
 
@@ -57,17 +57,22 @@ export class LoadedCharacter implements Owner, Copier {
     return true
   }
 
-  #write(): void {
+  /** Makes a save of the character due at once, even if its data is the same. */
+  saveNow(): void {
+    this.#write(0)
+  }
+
+  #write(withinMs?: number): void {
     this.loaded = undefined
-    if (this.#key !== undefined) this.#parts.run.write(this.#key, this.data.content)
+    if (this.key !== undefined) this.#parts.run.write(this.key, this.data.content, withinMs)
   }
 
   /** `before` names the leaderboards in which the character had a score. */
   checkBoards(before: readonly string[]): void {
-    if (this.#key === undefined) return
+    if (this.key === undefined) return
     const { boardProblem, content } = this.data
     if (boardProblem !== undefined)
-      return this.#parts.warn('score-left-out', `the row "${this.#key}" is saved without a score: ${boardProblem}`)
+      return this.#parts.warn('score-left-out', `the row "${this.key}" is saved without a score: ${boardProblem}`)
     const { scores = {}, deleted } = content.boards ?? {}
     const kept = before.find((board) => !Object.hasOwn(scores, board) && deleted?.includes(board) === false)
     if (kept === undefined || explained.has(this.#parts.definition)) return
@@ -82,7 +87,7 @@ export class LoadedCharacter implements Owner, Copier {
 
   /** Another shard reads the fields of the players who are in the room, but not of those who are still joining. */
   mayWait(): boolean {
-    if (this.#key !== undefined) this.#parts.run.write(this.#key)
+    if (this.key !== undefined) this.#parts.run.write(this.key)
     return this.player.seated
   }
 
@@ -94,14 +99,14 @@ export class LoadedCharacter implements Owner, Copier {
   }
 
   suspect(cause: string): void {
-    if (this.#key === undefined) return
-    this.#parts.warn('character-may-be-cut', `the row "${this.#key}" has lost data if ${cause}.`)
+    if (this.key === undefined) return
+    this.#parts.warn('character-may-be-cut', `the row "${this.key}" has lost data if ${cause}.`)
   }
 
   refuse(cause: string): void {
-    if (this.#refusal !== undefined || this.#key === undefined) return
+    if (this.#refusal !== undefined || this.key === undefined) return
     this.#refusal = new CharacterRefusal(cause)
-    this.#parts.log(refusedLine(this.#key, this.player, this.#refusal))
+    this.#parts.log(refusedLine(this.key, this.player, this.#refusal))
     if (this.player.hasSat) this.#parts.dismiss(this.player, this.#refusal.reason)
   }
 

@@ -30,6 +30,7 @@ import {
 } from './character-data.ts'
 import { LoadedCharacter, refusedLine, type SlotParts } from './loaded-character.ts'
 import { CharacterReads } from './older-editions/character-reads.ts'
+import type { OwnedEffects } from './owned-effects.ts'
 import { ReplicatedTruncations } from './replicated-truncations.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
 import { SaveTruncationGuard } from './save-truncation-guard.ts'
@@ -43,6 +44,7 @@ export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
   readonly hooks: { readonly callId: number }
   readonly fields: readonly SavedField[]
   readonly loads: SaveRowLoader
+  readonly owned: OwnedEffects
 }
 
 /** One character within a call of `change`. */
@@ -99,6 +101,26 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     return this.#slots.get(forRules)?.data.content.boards?.name
   }
 
+  slotOf(player: object): LoadedCharacter | undefined {
+    return this.#slots.get(player)
+  }
+
+  /** The character with this key, until its player has left. */
+  holderOf(key: string): LoadedCharacter | undefined {
+    const player = this.#holders.get(key)
+    return player && this.#slots.get(player.forRules)
+  }
+
+  /** Returns a function that sets all characters, and their saved fields, back to how they are now. */
+  checkpoint(): () => void {
+    this.belongings?.refreshAll()
+    const before = this.#bySeat.flatMap((slot) => (slot === undefined ? [] : { slot, data: slot.data }))
+    return () => {
+      this.belongings?.refreshAll()
+      for (const { slot, data } of before) if (slot.set(data)) this.belongings?.write(slot.player.seat)
+    }
+  }
+
   /** Throws UNAUTHENTICATED if a person cannot have a character. */
   checkAccount(identity: unknown): void {
     if (this.keyOf(identity) === undefined) throw new NetError(NO_ACCOUNT.code, NO_ACCOUNT.message, '')
@@ -112,7 +134,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   admitted(player: ServerPlayer): void {
-    const { run, loads, log, dismiss, fields } = this.#parts
+    const { run, loads, log, dismiss, fields, match, owned } = this.#parts
     const { identity, isBot } = player.who
     const key = isBot ? undefined : this.keyOf(identity)
     if (key === undefined) return void this.#give(player)
@@ -125,10 +147,12 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
       name: nameAtJoin(this.definition, player.who),
       room: this.#parts.room,
       failed,
-      taken: ({ hold, version, data, scores = [] }) => {
+      taken: ({ hold, version, data, scores = [], effects = [] }) => {
         try {
           const loaded = unpackCharacter(this.#parts.definition, version, data, fields)
           run.add({ key, hold }, loaded.content)
+          // Other games may share the character.
+          for (const effect of effects) if (effect.game === match.game.id) owned.load(key, effect)
           this.#waiting.delete(key)
           const isChanged =
             loaded.content.data !== data || loaded.content.version !== version || !hasScores(loaded.content, scores)

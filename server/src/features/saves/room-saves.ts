@@ -6,13 +6,17 @@ import type { RoomFeature, SavesService } from '../../room/extension/room-featur
 import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
+import type { EffectAnswers } from '../../room/rules/effect-answers.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../../room/state/replicated-state-api.ts'
 import { RUN, SAVED_ROWS, type SavedRow, type SavesHead } from '../../room/state/save-session-state.ts'
 import { worldKey } from '../../store/row-key.ts'
+import type { Store } from '../../store/store-api.ts'
 import type { TickHandle } from '../../tick/tick-loop.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
+import { CharacterAnswers } from './character-answers.ts'
 import { nameOf } from './character-data.ts'
 import type { LastSave } from './last-save.ts'
+import type { OwnedEffects } from './owned-effects.ts'
 import { PersistentWorld, type WorldParts } from './persistent-world.ts'
 import { RoomCharacters } from './room-characters.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
@@ -23,8 +27,16 @@ import type { WorldTakeoverRequests } from './world-takeover-requests.ts'
 
 export interface SavesParts extends WorldParts, LoadingRoom {
   readonly handle: TickHandle
+  readonly answers?: EffectAnswers | undefined
   readonly players: readonly ServerPlayer[]
   dismiss(player: ServerPlayer, reason: CloseReason): void
+}
+
+interface SessionParts {
+  readonly run: SaveSession
+  readonly loads: SaveRowLoader
+  readonly owned: OwnedEffects
+  readonly database: Store
 }
 
 const LOST: CloseReason = {
@@ -46,6 +58,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly state = RUN
   readonly run: SaveSession
   readonly characters: RoomCharacters | undefined
+  readonly answers: CharacterAnswers | undefined
   keepsOpen = false
   lastSave: LastSave | undefined
   /** Called when a row is wanted before the resumed room has saved. A room that does not tick cannot free it. */
@@ -60,8 +73,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   /** Only a persistent room gets `claims`. `home` is the region that the rules name for it. */
   constructor(
-    run: SaveSession,
-    loads: SaveRowLoader,
+    { run, loads, owned, database }: SessionParts,
     parts: SavesParts,
     claims: WorldTakeoverRequests | undefined,
     home?: string,
@@ -82,9 +94,13 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         fields,
         run,
         loads,
+        owned,
         log,
         dismiss,
       })
+    const [{ answers }, { characters }] = [parts, this]
+    this.answers =
+      answers && characters && new CharacterAnswers({ ...parts, answers, characters, owned, run, database })
     run.room = {
       savedFields: rules.savedFields,
       beforeSave: () => this.characters?.belongings?.refreshAll(),

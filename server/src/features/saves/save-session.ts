@@ -41,6 +41,7 @@ import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
 import { RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/save-session-state.ts'
 import type { Content, Eviction, Hold, RowChange, Save, Store, Wanted } from '../../store/store-api.ts'
 import { LastSave } from './last-save.ts'
+import { OwnedEffects } from './owned-effects.ts'
 
 export interface SaveSessionHost {
   readonly database: Store
@@ -139,6 +140,7 @@ export class SaveSession implements SaveStatus {
   /** The last save, once the room has ended. */
   #last: LastSave | undefined
   readonly #host: SaveSessionHost
+  readonly #owned: OwnedEffects
   readonly #rows = new Map<string, Row>()
   /** Keys of rows whose newest state the standbys lack. */
   readonly #unnoted = new Set<string>()
@@ -157,7 +159,8 @@ export class SaveSession implements SaveStatus {
   /** Shortens the wait for the first save, so that rooms which begin together do not save together. */
   #waitShare: number
 
-  constructor(host: SaveSessionHost, firstWaitShare: number) {
+  constructor(host: SaveSessionHost, firstWaitShare: number, owned = new OwnedEffects()) {
+    this.#owned = owned
     this.#waitShare = firstWaitShare
     this.#host = host
   }
@@ -291,7 +294,9 @@ export class SaveSession implements SaveStatus {
     const rows: RowChange[] = []
     for (const row of this.#rows.values()) {
       const { key, hold, isChanged, isLeft, mayBeFree } = row
-      const changed = isChanged ? row.content : repeated?.find((one) => one.key === key)?.content
+      const changed = isChanged
+        ? this.#owned.addTo(key, row.content)
+        : repeated?.find((one) => one.key === key)?.content
       const content = key === world?.key ? WORLD_ROW : changed
       // A restored database may be older than the join of a player who has left since.
       const heldAfter = mayBeFree && content !== undefined ? this.#known[0] : undefined
@@ -376,6 +381,7 @@ export class SaveSession implements SaveStatus {
       if (this.state === 'lost' || row?.isLeft === false) return false
     }
     for (const key of keys) if (this.#rows.delete(key)) this.#unnoted.add(key)
+    for (const key of keys) this.#owned.forget(key)
     this.#gone = undefined
     return true
   }
@@ -386,6 +392,7 @@ export class SaveSession implements SaveStatus {
     this.#known = [save.id]
     this.#acceptUpTo(undefined)
     for (const { key, frees } of save.rows) if (frees && this.#rows.delete(key)) this.#unnoted.add(key)
+    this.#owned.confirmed(save.rows)
     for (const { resolve } of waiters) resolve()
     if (this.state === 'ending') {
       for (const { resolve } of this.#waiters.splice(0)) resolve()
@@ -477,6 +484,7 @@ export class SaveSession implements SaveStatus {
       this.#rows.set(key, { key, hold, content, firstSave, isChanged: true, isLeft, mayBeFree: isLeft })
       this.#unnoted.add(key)
     }
+    this.#owned.inherit(stateTables, (key) => this.#rows.has(key))
     this.id = run.id
     this.#known = run.known
     this.acceptedTick = run.acceptedTick ?? doubtedAfter
@@ -486,6 +494,7 @@ export class SaveSession implements SaveStatus {
 
   /** Adds notes for the standbys: about all, or about what has changed. Without `notes`, only forgets the changes. */
   note(notes: StateNote[] | undefined, which: 'all' | 'changes'): void {
+    this.#owned.note(notes, which)
     if (which === 'all') for (const note of this.#noted.values()) notes?.push(note)
     if (which === 'all' || this.id === undefined || (this.#isRunNoted && this.#unnoted.size === 0)) return
     if (notes !== undefined) this.#noteChanges(notes)

@@ -19,6 +19,7 @@ import type { Ranking } from '../ranked/ranking.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
 import { checkDefinition, type Definition, nameOf } from './character-data.ts'
 import { namedHome } from './home-region.ts'
+import { OwnedEffects } from './owned-effects.ts'
 import { PrewarmedSaveSession } from './prewarmed-save-session.ts'
 import { RoomSaves, type SavesParts } from './room-saves.ts'
 import { DatabaseClock, RENEW_MS, SaveLockTimeout, SILENT_MS } from './save-lock-timeout.ts'
@@ -158,10 +159,11 @@ export class Saves {
       throw error
     }
     if (parts.rules.character === undefined && !lasts) return undefined
-    const run = new SaveSession(this.#host, 1 - ((this.#runs.size * GOLDEN_RATIO) % 1))
+    const owned = new OwnedEffects()
+    const run = new SaveSession(this.#host, 1 - ((this.#runs.size * GOLDEN_RATIO) % 1), owned)
     const loads = new SaveRowLoader(run, this.#host)
     this.#runs.set(run, loads)
-    return new RoomSaves(run, loads, parts, lasts ? this.worlds : undefined, home)
+    return new RoomSaves({ run, loads, owned, database: this.database }, parts, lasts ? this.worlds : undefined, home)
   }
 
   /** @internal Prepares the last save of an ended match from its copy's rows. Leaderboards stay as they are. */

@@ -48,7 +48,7 @@ export interface FailedTick {
 }
 
 /** With these notes, a reader could take a seat or repeat a payout. Messages to clients may have tickets. */
-const LEFT_OUT = new Set(['secrets', 'said', 'effect', 'reserve', 'travel', 'due-travel'])
+const LEFT_OUT = new Set(['secrets', 'said', 'effect', 'owned-effect', 'reserve', 'travel', 'due-travel'])
 
 /** Call this before anything else reads the room's last good tick, which clears the inputs. */
 export function crashReportOf(room: ServerRoom, cause: string): CrashReport {

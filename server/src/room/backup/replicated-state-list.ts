@@ -12,6 +12,7 @@ import { RESERVATIONS } from '../seats/replicated-reservations.ts'
 import { MISSED_EVENTS } from '../snapshots/missed-events.ts'
 import { WATCHES } from '../state/kill-cam-state.ts'
 import { ASIDE } from '../state/orphaned-data-state.ts'
+import { OWNED_EFFECTS } from '../state/owned-effects-state.ts'
 import type { RoomState } from '../state/replicated-state-api.ts'
 import { RUN, SAVED_ROWS } from '../state/save-session-state.ts'
 import { TRUNCATED_COPIES } from '../state/truncated-copies-state.ts'
@@ -28,6 +29,7 @@ export const ROOM_STATES = {
   MISSED_EVENTS,
   RUN,
   SAVED_ROWS,
+  OWNED_EFFECTS,
   RESERVATIONS,
   CLOSING,
   DEPARTURES,

@@ -110,7 +110,7 @@ export interface LastSaveControl {
 }
 
 /** The effects that answer to players with a character. They are saved with that character. */
-export interface CharacterAnswers {
+export interface OwnedAnswers {
   /** Undefined if the player has no saved character. Throws if the character cannot take another effect. */
   of(player: object): { add(effect: PendingEffect): void } | undefined
   /** Forgets an effect of the running tick. */
@@ -121,7 +121,7 @@ export interface CharacterAnswers {
 
 export interface SavesService {
   /** Undefined unless the rules have a `character` and `answers`. */
-  readonly answers?: CharacterAnswers | undefined
+  readonly answers?: OwnedAnswers | undefined
   readonly head: SavesHead
   readonly run: SaveStatus
   /** Set when the room has closed, if it has a save to make. */

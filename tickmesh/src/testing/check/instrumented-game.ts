@@ -88,7 +88,8 @@ export class InstrumentedGame {
       }
     for (const table of TABLES) {
       const functions = watched[table] as Readonly<Record<string, AnyFunction>> | undefined
-      if (functions === undefined) continue
+      // Rules from before `answers` may use that name for data of their own.
+      if (functions === undefined || !Object.values(functions).some((run) => typeof run === 'function')) continue
       watched[table] = Object.fromEntries(
         Object.entries(functions).map(([name, run]) => [
           name,

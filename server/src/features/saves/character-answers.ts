@@ -1,0 +1,187 @@
+/**
+ * Makes the calls of the effects that answer to a room's characters, and runs their handlers. The outbox has such an effect
+ * before its first call, and until the save after its handler. So whatever becomes of this room, the next one that loads the
+ * character finds either the effect or what the handler has done.
+ */
+import { handlesAnswer, type UntypedRules } from '../../room/api/check-rules.ts'
+import { packedBytes } from '../../room/api/check-timer-and-effect-data.ts'
+import { LateCallError } from '../../room/api/departed-player-guard.ts'
+import { LimitError } from '../../room/api/limit-error.ts'
+import { PackedAnswer } from '../../room/effects/packed-answer.ts'
+import type { PendingEffect } from '../../room/effects/replicated-side-effects.ts'
+import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
+import type { OwnedAnswers, RoomFeature } from '../../room/extension/room-feature.ts'
+import type { Match } from '../../room/match/match.ts'
+import type { RoomOptions } from '../../room/match/room-options.ts'
+import type { EffectAnswers } from '../../room/rules/effect-answers.ts'
+import type { CharacterEffect } from '../../room/state/owned-effects-state.ts'
+import type { Store } from '../../store/store-api.ts'
+import type { LoadedCharacter } from './loaded-character.ts'
+import type { OwnedEffects } from './owned-effects.ts'
+import type { RoomCharacters } from './room-characters.ts'
+import type { SaveSession } from './save-session.ts'
+
+export interface CharacterAnswersParts {
+  readonly match: Match
+  readonly rules: UntypedRules
+  readonly effects: SideEffectQueue
+  readonly answers: EffectAnswers
+  readonly handle: { wake(): void }
+  readonly options: RoomOptions
+  readonly characters: RoomCharacters
+  readonly owned: OwnedEffects
+  readonly run: SaveSession
+  readonly database: Store
+}
+
+const MAX_OF_CHARACTER = 32
+/** For the effects of a room that wait for a save. Those that are stored count among the room's unfinished effects. */
+const MAX_UNSAVED = 4_000
+const MAX_UNSAVED_BYTES = 16_777_216
+
+export class CharacterAnswers implements OwnedAnswers, RoomFeature {
+  readonly #parts: CharacterAnswersParts
+  /** The effects whose calls the room makes. */
+  readonly #called = new Set<string>()
+  /** The effects that this room does not handle while their player stays. */
+  readonly #skipped = new Set<string>()
+  /** Whether the next tick must look at the effects. */
+  #isDue = true
+  /** Whether the running tick has added or handled an effect. */
+  #hasChanged = false
+
+  constructor(parts: CharacterAnswersParts) {
+    this.#parts = parts
+    parts.owned.onSaved = () => this.#lookNextTick()
+  }
+
+  get busyBecause(): string | undefined {
+    return this.#isDue ? 'an answer has arrived' : undefined
+  }
+
+  of(player: object): { add(effect: PendingEffect): void } | undefined {
+    const { characters, run } = this.#parts
+    const slot = characters.slotOf(player)
+    const owner = slot?.key
+    if (slot === undefined || owner === undefined) return undefined
+    if (slot.isLeft || run.state === 'ending' || run.state === 'over') throw new LateCallError('room.effect')
+    return { add: (effect) => this.#add(slot, owner, effect) }
+  }
+
+  #add(slot: LoadedCharacter, owner: string, { id, name, data }: PendingEffect): void {
+    const { owned, match, options } = this.#parts
+    const { all } = owned
+    if (all.filter((effect) => effect.owner === owner && effect.stage !== 'handled').length >= MAX_OF_CHARACTER)
+      throw tooMany(name, `its player already waits for ${MAX_OF_CHARACTER} answers`)
+    const unsaved = all.filter(({ stage }) => stage === 'new')
+    const bytes = unsaved.reduce((sum, effect) => sum + packedBytes(effect.data), 0)
+    if (unsaved.length >= MAX_UNSAVED || bytes >= MAX_UNSAVED_BYTES)
+      throw tooMany(name, `${unsaved.length} effects of this room, with ${bytes} bytes, wait for the database`)
+    this.#save(slot, { id, owner, game: match.game.id, room: options.id, name, data, stage: 'new' })
+  }
+
+  #save(slot: LoadedCharacter, effect: CharacterEffect): void {
+    this.#parts.owned.set(effect)
+    this.#hasChanged = true
+    slot.saveNow()
+  }
+
+  drop(id: string): void {
+    this.#parts.owned.delete(id)
+  }
+
+  run(): void {
+    if (!this.#isDue) return
+    const { owned, characters, run } = this.#parts
+    this.#isDue = false
+    // The database may have given the characters to another room. The save that settles this makes the effects due again.
+    if (run.state !== 'open') return
+    for (const effect of owned.all) {
+      const slot = characters.holderOf(effect.owner)
+      if (effect.stage !== 'stored' || slot?.player.seated !== true || this.#skipped.has(effect.id)) continue
+      const { answer } = effect
+      if (!handlesAnswer(this.#parts.rules, effect.name)) this.#skipUnknown(effect)
+      else if (answer !== undefined) this.#handle(slot, { ...effect, answer })
+      else if (effect.isParked !== true && !this.#called.has(effect.id)) this.#call(effect)
+    }
+  }
+
+  #skipUnknown({ id, name }: CharacterEffect): void {
+    const { log, id: room } = this.#parts.options
+    this.#skipped.add(id)
+    const message = `a character waits for the answer of the effect ${name} (${id}), but there is no rules.answers.${name}. It stays in the database until the rules have that function.`
+    log({ level: 'warn', event: 'answer-without-handler', message, room })
+  }
+
+  #call(effect: CharacterEffect): void {
+    const { effects, owned } = this.#parts
+    const { id, name, data, room } = effect
+    const onResult = (result: unknown): void => {
+      if (!(result instanceof PackedAnswer)) return
+      this.#called.delete(id)
+      this.#lookNextTick()
+      owned.set({ ...effect, answer: result.json })
+    }
+    this.#called.add(id)
+    // The tick that has queued it is saved, so it is final.
+    effects.answering.start({ id, tick: 0, name, data }, { room, onResult })
+  }
+
+  #handle(slot: LoadedCharacter, effect: CharacterEffect & { readonly answer: string }): void {
+    const { answers, characters, owned } = this.#parts
+    const undo = characters.checkpoint()
+    // The handler may queue another effect in its place, even if the player has as many as allowed.
+    owned.set({ ...effect, stage: 'handled' })
+    if (answers.handle(effect, slot.player, 'kept'))
+      return this.#save(slot, { ...effect, stage: 'handled', data: null, answer: undefined })
+    undo()
+    owned.set(effect)
+    this.#skipped.add(effect.id)
+    this.#storeAnswer(effect)
+  }
+
+  /** Spares the backend another call, perhaps days later. If this request is lost, that call is made. */
+  #storeAnswer({ id, answer }: CharacterEffect): void {
+    if (answer === undefined) return
+    const settlement = { claimer: '', leaseMs: 0, done: [{ id, answer }], failed: [], running: [] }
+    this.#parts.database.ask('settleEffects', settlement, () => {})
+  }
+
+  #lookNextTick(): void {
+    this.#parts.handle.wake()
+    this.#isDue = true
+  }
+
+  joined(): void {
+    this.#isDue = true
+  }
+
+  /** The effects of a player who has left belong to the outbox. */
+  left(): void {
+    const { owned, characters, effects } = this.#parts
+    for (const effect of owned.all) {
+      if (characters.holderOf(effect.owner) !== undefined) continue
+      if (this.#called.delete(effect.id)) effects.answering.withdraw(effect.id)
+      this.#skipped.delete(effect.id)
+      if (effect.stage !== 'stored') continue
+      this.#storeAnswer(effect)
+      owned.delete(effect.id)
+    }
+  }
+
+  /** A copy may be saved without its world, so its rows must have what the saved fields have got for an effect. */
+  beforeStore(): void {
+    if (this.#hasChanged) this.#parts.characters.belongings?.refreshAll()
+    this.#hasChanged = false
+  }
+
+  /** The save session may outlive the room, but must not keep it in memory. */
+  ended(): void {
+    this.#parts.owned.onSaved = undefined
+  }
+}
+
+function tooMany(name: string, why: string): LimitError {
+  const remedy = 'Call room.effect before you take the price, so that the player can try again later.'
+  return new LimitError('BAD_STATE', `the effect "${name}" cannot be queued, because ${why}.`, remedy)
+}

@@ -1,0 +1,91 @@
+/**
+ * The effects that answer to the characters of one save session. Their changes to the outbox are a part of the character's
+ * content, so each save has both or neither: the price and the new effect, the purchase and the effect's removal.
+ */
+import { parseJson } from '@tickmesh/shared/internal'
+import { type CharacterEffect, OWNED_EFFECTS } from '../../room/state/owned-effects-state.ts'
+import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
+import type { OwnedEffect } from '../../store/outbox-api.ts'
+import { splitKey } from '../../store/row-key.ts'
+import type { Content, RowChange } from '../../store/store-api.ts'
+
+export class OwnedEffects {
+  /** Called when a save is confirmed while there are effects. */
+  onSaved: (() => void) | undefined
+  /** The oldest comes first. */
+  readonly #effects = new Map<string, CharacterEffect>()
+  /** The ids of the effects whose newest state the standbys lack. */
+  readonly #unnoted = new Set<string>()
+  /** The notes after the newest tick. Like those of the rows, they must lack later changes. */
+  readonly #noted = new Map<string, StateNote>()
+
+  get all(): CharacterEffect[] {
+    return [...this.#effects.values()]
+  }
+
+  get(id: string): CharacterEffect | undefined {
+    return this.#effects.get(id)
+  }
+
+  set(effect: CharacterEffect): void {
+    this.#effects.set(effect.id, effect)
+    this.#unnoted.add(effect.id)
+  }
+
+  delete(id: string): void {
+    if (this.#effects.delete(id)) this.#unnoted.add(id)
+  }
+
+  /** Adds an effect that the database has returned with its character. */
+  load(owner: string, { id, game, room, name, data, answer, parked }: OwnedEffect): void {
+    this.set({ id, owner, game, room, name, data: parseJson(data), stage: 'stored', answer, isParked: parked === 1 })
+  }
+
+  /** Call this when the save session no longer holds the character. */
+  forget(owner: string): void {
+    for (const effect of this.#effects.values()) if (effect.owner === owner) this.delete(effect.id)
+  }
+
+  /** Returns the character's content for a save, with all changes to its effects that the database may lack. */
+  addTo(owner: string, content: Content | undefined): Content | undefined {
+    const changed = this.all.filter((effect) => effect.owner === owner && effect.stage !== 'stored')
+    if (content === undefined || changed.length === 0) return content
+    const account = splitKey(owner).id
+    const added = changed
+      .filter(({ stage }) => stage === 'new')
+      .map(({ id, game, room, name, data }) => ({ id, game, room, name, data: JSON.stringify(data), owner, account }))
+    const removed = changed.filter(({ stage }) => stage === 'handled').map(({ id }) => id)
+    return { ...content, outbox: { added, removed } }
+  }
+
+  confirmed(rows: readonly RowChange[]): void {
+    if (this.#effects.size === 0) return
+    for (const { key, content, frees } of rows) {
+      for (const { id } of content?.outbox?.added ?? []) {
+        const effect = this.#effects.get(id)
+        if (effect?.stage === 'new') this.set({ ...effect, stage: 'stored' })
+      }
+      for (const id of content?.outbox?.removed ?? []) this.delete(id)
+      if (frees) this.forget(key)
+    }
+    this.onSaved?.()
+  }
+
+  inherit(stateTables: Rows, holds: (owner: string) => boolean): void {
+    for (const effect of stateTables.rowsOf(OWNED_EFFECTS)) if (holds(effect.owner)) this.set(effect)
+  }
+
+  /** Without `notes`, only forgets the changes. */
+  note(notes: StateNote[] | undefined, which: 'all' | 'changes'): void {
+    if (which === 'all') for (const note of this.#noted.values()) notes?.push(note)
+    if (which === 'all' || this.#unnoted.size === 0) return
+    for (const id of notes === undefined ? [] : this.#unnoted) {
+      const effect = this.#effects.get(id)
+      const note = effect === undefined ? OWNED_EFFECTS.offNoteOf(id) : OWNED_EFFECTS.noteOf(effect)
+      notes?.push(note)
+      if (effect === undefined) this.#noted.delete(id)
+      else this.#noted.set(id, note)
+    }
+    this.#unnoted.clear()
+  }
+}
