@@ -29,6 +29,7 @@
  *     confirmed save lets them run.
  * 13. When a room ends, the effects of its unsaved ticks and of its last hooks wait for the last save. If that is refused or
  *     dropped, so are they: `revertedTick` is the only place that says so.
+ * 14. An effect that answers to a character is saved as a part of its content: see owned-effects.ts.
  *
  * A persistent room opens like any other, and stays at tick 0 until its row is here. So ownership, seats and tickets need
  * no state for a room that wakes. The room then draws new seeds, because ticks repeat after a crash, and the ids of

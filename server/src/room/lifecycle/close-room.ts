@@ -52,8 +52,10 @@ export function closeRoom(
   match.inTick = false
   const endOutput = output.finish(hasCopies && !isStopping)
   effects.beginEnd(closePolicy.stage === 'unknown' || closePolicy.stage === 'unrecorded', closePolicy.repeatedEnd)
-  const isDisposing = runLastHooks(parts, reason, isStopping && standby?.returnsAfterStop === true)
-  parts.answers?.end(saves?.head.world !== undefined)
+  const returns = isStopping && standby?.returnsAfterStop === true
+  const isDisposing = runLastHooks(parts, reason, returns)
+  const isMatchOver = !returns || closePolicy.reason !== undefined || match.listing?.ranked !== undefined
+  parts.answers?.end(saves?.head.world !== undefined || !isMatchOver)
   features.emit('ended', 'closed', reason)
   effects.dropAfter(saves?.run.revertedTick)
   timers.stop(saves?.head.world !== undefined)

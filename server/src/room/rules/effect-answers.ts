@@ -177,8 +177,8 @@ export class EffectAnswers implements StateOwner {
   }
 
   /**
-   * Call this after the room's last hooks. A world that `sleeps` keeps its effects, and runs them again when it wakes.
-   * Otherwise they go on as ordinary effects.
+   * Call this after the room's last hooks. A room that only `sleeps`, in the database or in a journal, keeps its
+   * effects, and runs them again when it wakes. Otherwise they go on as ordinary effects.
    */
   end(sleeps: boolean): void {
     const { answering } = this.#parts.effects
