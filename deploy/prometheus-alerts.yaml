@@ -226,6 +226,22 @@ groups:
           summary: "The database of {{ $labels.instance }} is away. Matches continue, but nothing is saved, and players cannot join."
           action: Ask for /readyz on the server's own machine. It says why. Do not restart the server, or it loses what is not saved.
 
+      - alert: TickmeshEffectsStuck
+        # All servers of a database report its outbox, so this fires once for each place.
+        expr: max by (job, place) (tickmesh_effects_oldest_seconds) > 300
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "An effect has waited for {{ $value | humanizeDuration }} in the {{ $labels.place }}, so a payout or write has not reached your backend."
+          action: The lines "effect-failed" of the log and "tickmesh effects list" have the error. See docs/operations/pending-effects.md.
+
+      - alert: TickmeshEffectsParked
+        expr: max by (job) (tickmesh_effects_parked) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} effects are parked, because their calls keep crashing the server."
+          action: Find them with "tickmesh effects list". Deploy a fix and run "tickmesh effects retry", or drop them.
+
       - alert: TickmeshCertificate
         # Lower this for certificates that last only days.
         expr: tickmesh_certificate_left_seconds < 7 * 86400

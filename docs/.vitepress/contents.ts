@@ -203,6 +203,11 @@ export const parts: readonly Part[] = [
       page('operations/regions.md', 'Regions', 'servers near your players, with one account for all'),
       page('operations/releases.md', 'Deploys and rollbacks', 'versions, client reloads, rolling back'),
       page('operations/rolling-updates.md', 'Rolling updates', 'replacing shards with systemd, Compose or Kubernetes'),
+      page(
+        'operations/pending-effects.md',
+        'Pending effects',
+        'watching, retrying and dropping what waits for your backend',
+      ),
       page('operations/retention.md', 'Retention', 'deleting absent guests and old recordings'),
       page('operations/checking-saves.md', 'Checking saved data', 'a dry run of migrations before a deploy'),
       page('operations/rehearsing.md', 'Rehearsing', 'a deploy, a rollback and a failover on your own machine'),

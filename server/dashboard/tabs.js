@@ -3,6 +3,7 @@
 import { bansView } from './bans.js'
 import { boardsView } from './boards.js'
 import { clusterView } from './cluster.js'
+import { effectsView } from './effects.js'
 import { overviewView } from './overview.js'
 import { playersView } from './players.js'
 import { recordView } from './record.js'
@@ -16,6 +17,7 @@ export const TABS = [
   { path: 'players', title: 'Players', view: playersView },
   { path: 'bans', title: 'Bans', view: bansView },
   { path: 'boards', title: 'Leaderboards', view: boardsView },
+  { path: 'effects', title: 'Effects', view: effectsView },
   { path: 'record', title: 'Audit log', view: recordView },
   { path: 'cluster', title: 'Cluster', view: clusterView },
 ]

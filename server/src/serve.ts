@@ -261,6 +261,7 @@ function watchedOf<S extends Shape>(
     keepsMatches: options.keepMatches === true && (kept ?? cluster) !== undefined,
     unsavedRooms: kept?.unsavedRooms,
     saves: database?.saves,
+    outbox: database?.outboxGauge,
     paths: { journals: journalDirOf(options), database: database?.file, recordings: options.record?.dir },
     sharedPort: options.sharedPort,
     watch: () => monitorStalls(host.runner, log, cluster !== undefined),

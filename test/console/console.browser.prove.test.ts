@@ -2,6 +2,7 @@
 import { describe } from 'vitest'
 import { actionTasks } from './action-tasks.ts'
 import { characterTasks } from './character-tasks.ts'
+import { effectTasks } from './effect-tasks.ts'
 import { playerTasks } from './player-tasks.ts'
 import { pastTasks } from './replay-buffer-tasks.ts'
 import { ConsoleRig, type Starter, type Way } from './rig.ts'
@@ -15,6 +16,7 @@ const TASKS: Record<string, (rig: ConsoleRig) => void> = {
   actions: actionTasks,
   past: pastTasks,
   character: characterTasks,
+  effects: effectTasks,
 }
 
 /** What shards add to the console does not depend on the game. */

@@ -11,6 +11,7 @@ import { backUp } from '../../server/src/database/back-up.ts'
 import { openStore } from '../../server/src/database/open-store.ts'
 import { restore } from '../../server/src/database/restore.ts'
 import { CREATE_META, MIGRATIONS } from '../../server/src/database/table-schema.ts'
+import * as effects from '../../tickmesh/src/cli/effects.ts'
 import { startPgBouncer } from './pgbouncer-process.ts'
 import { type PostgresProcess, startPostgres } from './postgres-process.ts'
 import { earlierFile, folder, newPath, type RestoreRig, restoreSuite, SQLITE, using } from './restore-suite.ts'
@@ -117,6 +118,22 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
     expect(await sql(url, `SELECT 1 FROM pg_tables WHERE tableowner = 'game'`)).toEqual([])
     expect(await once(move(), 'exit')).toEqual([0, null])
     expect(await sql(url, 'SELECT COUNT(*)::int AS count FROM tickmesh_saved')).toEqual([{ count: 20_000 }])
+  })
+
+  it('the metrics count the outbox, and `tickmesh effects` lists, retries and drops its effects', async () => {
+    const url = await POSTGRES.create()
+    const effect = { game: 'other', room: 'r', name: 'pay', data: '{"coins":5}' }
+    await using(POSTGRES, url, ({ ask }) => ask('addEffects', { effects: ['a', 'b'].map((id) => ({ ...effect, id })) }))
+    const { get } = await savingServer(url)
+    await expect.poll(() => get('/metrics')).toContain('tickmesh_effects_pending{place="outbox"} 2\n')
+    const [log] = (['log', 'error'] as const).map((name) => vi.spyOn(console, name).mockImplementation(() => {}))
+    onTestFinished(() => void vi.restoreAllMocks())
+    const run = (...args: string[]) =>
+      effects.run([...args, '--json', '--database', url]).then(() => JSON.parse(log?.mock.lastCall?.[0]))
+    expect(await run('drop', 'a')).toMatchObject([{ id: 'a', data: { coins: 5 } }])
+    expect(await run('retry')).toEqual(['b'])
+    expect(await run('list', '--game', 'other')).toMatchObject([{ id: 'b', state: 'waiting', attempts: 0 }])
+    await expect.poll(() => get('/metrics'), { timeout: 10_000 }).toContain('pending{place="outbox"} 1\n')
   })
 
   it('a server without players keeps no connection, and knows a ban at the first join after a restart', async () => {

@@ -9,7 +9,7 @@ import type { RoomKeeper } from '../host/restart-persistence-api.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import { accountOf } from '../store/account.ts'
 import { type AuditLog, SERVER_CODE } from '../store/audit-log.ts'
-import { Database } from '../store/database.ts'
+import { Database, type Requests } from '../store/database.ts'
 import { operatorsInMemory } from '../store/memory-admin-operations.ts'
 import { MemoryStore } from '../store/memory-store.ts'
 import type { RetentionOptions } from '../store/retention-options.ts'
@@ -19,6 +19,7 @@ import { operatorRequests } from './admin-requests.ts'
 import { databaseName, type PlaceOptions, serverDatabaseLocation } from './database-location.ts'
 import { GuestVisits } from './guest-visits.ts'
 import { dialStore, openStore } from './open-store.ts'
+import { OutboxGauge } from './outbox-gauge.ts'
 import { dailyPruning } from './prune-guests.ts'
 import { isUrl, NOT_MIGRATED, UNKNOWN_OPERATION, type Warn } from './thread-messages.ts'
 
@@ -43,6 +44,11 @@ export interface ServerDatabase {
   /** Call this once. From then on, the record is kept in this database. */
   openAccounts(host: Pick<RoomHost, 'bans' | 'runner'>, record: AuditLog, keeper?: RoomKeeper): Accounts
   readonly issuers: ReadIssuers
+  /** Their failures do not mark the database as away. */
+  readonly operatorRequests: Requests
+  readonly outboxGauge: OutboxGauge
+  /** Call this after an operator has retried or dropped effects. */
+  outboxChanged(): void
   /** The size of an SQLite file with its log. Undefined for other databases. */
   fileBytes(): number | undefined
   /** Call this after the last saves. */
@@ -65,13 +71,20 @@ export async function openDatabase(
   let visits: GuestVisits | undefined
   const onVisit = (account: string, isGuest: boolean) => visits?.see(account, isGuest)
   const saves = new Saves({ ...parts, store, passesWorlds, onVisit, region: options.region })
+  const database = operatorRequests(store, parts.timer)
+  const answered = isUrl(where) ? () => store.answered ?? 0 : undefined
+  const outboxGauge = new OutboxGauge({ database, answered, nowMs: () => parts.timer.nowMs() })
   return {
     saves,
+    operatorRequests: database,
+    outboxGauge,
+    outboxChanged() {
+      outboxGauge.forget()
+    },
     file: isUrl(where) || where === 'memory' ? undefined : resolve(options.supervisorFolder ?? '', where),
     shared: isUrl(where) ? store : undefined,
     openAccounts({ bans, runner }, record, keeper) {
       const { timer } = parts
-      const database = operatorRequests(store, timer)
       record.database = database
       record.region = options.region
       const roomsOf = (account: string) => roomsOfAccount(runner, account)
@@ -120,7 +133,7 @@ async function storeOf(
   where: string,
   options: DatabaseOptions,
   warn: Warn,
-): Promise<Store & { close?(): Promise<void> }> {
+): Promise<Store & { readonly answered?: number; close?(): Promise<void> }> {
   const { cluster, shareDatabase, databaseConnections: connections } = options
   if (connections !== undefined && !(Number.isInteger(connections) && connections >= 2 && connections <= 100))
     throw new NetError('BAD_ARGUMENT', `databaseConnections is ${connections}.`, 'Use a whole number from 2 to 100.')

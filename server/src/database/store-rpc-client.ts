@@ -16,6 +16,8 @@ const STUCK_MS = 15_000
 const REOPEN_MS = 1_000
 
 export class StoreRpcClient implements Store {
+  /** How many requests have ended, with or without success. */
+  answered = 0
   readonly #openChannel: OpenChannel
   readonly #waiting = new Map<number, (outcome: Outcome) => void>()
   #channel: Promise<Channel> | undefined
@@ -79,6 +81,7 @@ export class StoreRpcClient implements Store {
     const done = this.#waiting.get(id)
     this.#waiting.delete(id)
     this.#silentSinceMs = performance.now()
+    this.answered++
     done?.(outcome)
   }
 }

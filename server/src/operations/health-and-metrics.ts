@@ -9,6 +9,7 @@ import type { ClusterServer } from '../shard/cluster-server.ts'
 import type { SharedPort } from '../transport/shared-port.ts'
 import type { Agones } from './agones/agones.ts'
 import type { Occupancy } from './agones/allocation.ts'
+import type { EffectsSource } from './effect-metrics.ts'
 import { healthRoute, notReady, type ReadinessSource } from './health-route.ts'
 import { type IdleServer, IdleShutdownMonitor } from './idle-shutdown-monitor.ts'
 import { metricsRoute } from './metrics-route.ts'
@@ -57,6 +58,7 @@ export interface OperatedServer extends IdleServer {
   /** Undefined on a server that is not part of a cluster. */
   readonly cluster?: OperatedShard | undefined
   readonly saves?: MetricsSource['saves']
+  readonly outbox?: EffectsSource['outbox']
   readonly files?: MetricsSource['files']
   readonly paths?: MetricsSource['paths']
   /** Only on a single server that keeps its matches. */
@@ -271,6 +273,7 @@ export class HealthAndMetrics {
       memory: host.runner.loop.headroom.memory,
       cluster: figures,
       saves,
+      effects: { runner: host.runner, outbox: this.server.outbox },
       unsavedRooms,
       isReady,
     }

@@ -14,6 +14,7 @@ import type { LineCounts } from '../log/log-level-counters.ts'
 import { VERSION } from '../platform/version.ts'
 import type { ClusterFigures } from '../shard/options.ts'
 import type { MemoryHeadroom } from '../tick/memory-headroom.ts'
+import { type EffectsSource, effectMetrics } from './effect-metrics.ts'
 import { MachineMetrics, type StoragePaths } from './machine-metrics.ts'
 import { ProcessMetrics } from './process-metrics.ts'
 import { type Metric, metricText } from './prometheus-format.ts'
@@ -35,6 +36,7 @@ export interface MetricsSource {
   readonly cluster?: ClusterFigures | undefined
   /** Undefined on a server without a database. */
   readonly saves?: Saves | undefined
+  readonly effects?: EffectsSource | undefined
   readonly files?: WatchedFiles | undefined
 }
 
@@ -155,7 +157,11 @@ export class ServerMetrics {
     ]
     // The histograms are live, so they are written before the wait.
     const texts = metrics.map(metricText)
-    return [...texts, ...(await this.machine.read(source.paths)).map(metricText)].join('\n')
+    const awaited = await Promise.all([
+      this.machine.read(source.paths),
+      source.effects ? effectMetrics(source.effects) : [],
+    ])
+    return [...texts, ...awaited.flat().map(metricText)].join('\n')
   }
 
   stop(): void {

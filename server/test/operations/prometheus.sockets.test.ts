@@ -38,6 +38,8 @@ const HEALTHY = {
   tickmesh_rooms_held: '0x10 2x2 0x16',
   tickmesh_room_failures_total: '0x10 6x19',
   tickmesh_database_away_seconds: '0x30',
+  'tickmesh_effects_oldest_seconds{place="outbox"}': '0x20 30+60x4 0x4',
+  tickmesh_effects_parked: '0x30',
   tickmesh_certificate_left_seconds: '2600000-60x30',
   'tickmesh_log_lines_total{level="error"}': '0x30',
   'tickmesh_log_lines_total{level="info"}': '0+5x30',
@@ -107,6 +109,8 @@ const CAUSES: Readonly<Record<string, Partial<Record<keyof typeof HEALTHY, strin
   TickmeshStandbyBehind: { tickmesh_cluster_standby_lag_seconds: '0.1x10 3x19' },
   TickmeshCertificate: { tickmesh_certificate_left_seconds: '605000-60x30' },
   TickmeshDatabase: { tickmesh_database_away_seconds: '0x10 5+60x19' },
+  TickmeshEffectsStuck: { 'tickmesh_effects_oldest_seconds{place="outbox"}': '0x20 30+60x9' },
+  TickmeshEffectsParked: { tickmesh_effects_parked: '0x28 1x1' },
   TickmeshDisk: { tickmesh_cluster_unsaved_seconds: '0x10 5+60x19' },
 }
 

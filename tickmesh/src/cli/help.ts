@@ -1,6 +1,6 @@
 /** The text of `tickmesh help`. */
 
-const WITH_DATABASE = ['account', 'undo', 'backup', 'restore']
+const WITH_DATABASE = ['account', 'effects', 'undo', 'backup', 'restore']
 const DATABASE_FLAG = `      [--database FILE|URL]                 selects the database for ${WITH_DATABASE.join(', ')} and move-database`
 
 const WITH_CONFIG = ['dev', 'check', 'synctest', 'diff', 'replay', 'deploy']
@@ -48,6 +48,10 @@ ${CONFIG_FLAG}
   tickmesh account new-season NAME [--gain] resets a leaderboard, and archives its entries as NAME@1, NAME@2 and so on
   tickmesh account bans|boards              lists the bans, or the leaderboards
   tickmesh account record [ID] [--skip 100] prints the audit log
+  tickmesh effects list [--json]            lists the effects that wait in the database's outbox, oldest first
+      [--game ID] [--account ID] [--skip 100]
+  tickmesh effects retry [ID...] [--json]   makes these waiting or parked effects due now, or all
+  tickmesh effects drop ID... [--json]      gives these effects up, and prints them
   tickmesh undo [NAME] [--yes]              lists the conversions of saves, or previews undoing one; --yes undoes it
       [--account ID] [--world ROOM] [--before 2030-01-31T18:00Z] [--reset]
   tickmesh backup FILE                      copies the game's database into an SQLite file, even while the server runs

@@ -18,6 +18,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   cluster: () => import('./cluster.ts'),
   doctor: () => import('./doctor.ts'),
   account: () => import('./account.ts'),
+  effects: () => import('./effects.ts'),
   undo: () => import('./undo.ts'),
   backup: () => import('./backup.ts'),
   restore: () => import('./restore.ts'),
@@ -34,7 +35,17 @@ const HAS_OWN_HELP: ReadonlySet<string> = new Set(['bench', 'start', 'cluster', 
 
 const NEEDS_VITE = ['dev', 'build', 'check', 'synctest', 'diff', 'deploy']
 /** The further commands load Vite only to read the game's sources. */
-const TAKES_CONFIG = [...NEEDS_VITE, 'bench', 'replay', 'account', 'undo', 'backup', 'restore', 'move-database']
+const TAKES_CONFIG = [
+  ...NEEDS_VITE,
+  'bench',
+  'replay',
+  'account',
+  'effects',
+  'undo',
+  'backup',
+  'restore',
+  'move-database',
+]
 
 async function main([name = 'help', ...args]: readonly string[]): Promise<number> {
   const load = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined

@@ -5,6 +5,7 @@ it.each([
   ['new', '--starter'],
   ['dev', '--record'],
   ['account', '--character'],
+  ['effects', '--database'],
   ['backup', '--database'],
   ['move-database', '--database'],
 ])('the help of %s has %s, and no other command', (name, flag) => {

@@ -1,6 +1,7 @@
 /** All actions of the console, by name. This file is loaded at the first request, so other servers do not pay for it. */
 import type { Actions } from './admin-action.ts'
 import { DEV_ACTIONS } from './dev-actions.ts'
+import { EFFECT_ACTIONS } from './effect-actions.ts'
 import { ROOM_VIEW_ACTIONS } from './inspect-room-actions.ts'
 import { OPERATOR_ACTIONS } from './operator-actions.ts'
 import { OVERVIEW_ACTIONS } from './overview-actions.ts'
@@ -14,4 +15,5 @@ export const ACTIONS: Actions = {
   ...DEV_ACTIONS,
   ...OPERATOR_ACTIONS,
   ...REPLAY_ACTIONS,
+  ...EFFECT_ACTIONS,
 }

@@ -1,4 +1,5 @@
 /** The console's first page and its list of rooms. Both are for the whole cluster, and count people apart from bots. */
+import type { OutboxTotals } from '../../database/outbox-gauge.ts'
 import type { RoomHost } from '../../host/room-host.ts'
 import { isOverloaded, tickHealthOf } from '../../host/tick-health.ts'
 import { suspendedText } from '../health-route.ts'
@@ -8,6 +9,8 @@ const MAX_ROOMS = 200
 const MAX_EVENTS = 20
 /** Players feel it if more than this share of their inputs is late. */
 const LATE_SHARE = 0.05
+/** As in the alert. */
+const STUCK_EFFECT_MS = 300_000
 
 type Figures = ReturnType<typeof figuresHere>
 export type Overview = ReturnType<typeof overviewOf>
@@ -16,7 +19,11 @@ export type RoomList = ReturnType<typeof listOf>
 export const OVERVIEW_ACTIONS: Actions = {
   overview: {
     needs: 'read',
-    run: async (_, { call }) => overviewOf((await call('overview.shard', {})) as ShardAnswer<Figures>[]),
+    async run(_, { call, database }) {
+      // The overview must not wait for a database that is away.
+      void database?.outboxGauge.read()
+      return overviewOf((await call('overview.shard', {})) as ShardAnswer<Figures>[], database?.outboxGauge.last)
+    },
   },
   'overview.shard': { needs: 'read', at: 'all', run: (_, context) => figuresHere(context) },
   rooms: { needs: 'read', run: async (args, { call }) => listOf((await call('rooms.shard', args)) as Listed[]) },
@@ -45,7 +52,7 @@ function figuresHere({ host, database, health }: ActionContext) {
   return { counts, faults, events, hasDatabase: database !== undefined, isDatabaseAway: problem !== undefined }
 }
 
-export function overviewOf(answers: readonly ShardAnswer<Figures>[]) {
+export function overviewOf(answers: readonly ShardAnswer<Figures>[], outbox?: OutboxTotals) {
   const all = answers.flatMap(({ shard, result }) => (result === undefined ? [] : [{ shard, ...result }]))
   // Shards of an older release lack some counts.
   const sum = (name: keyof Figures['counts']) => all.reduce((total, { counts }) => total + (counts[name] ?? 0), 0)
@@ -55,6 +62,9 @@ export function overviewOf(answers: readonly ShardAnswer<Figures>[]) {
     ...answers.flatMap(({ error }) => (error === undefined ? [] : `Figures are missing: ${error}`)),
     sum('players') > 0 && lateInputs > LATE_SHARE * sum('inputs') && 'More than one input in twenty comes late.',
     failing > 0 && `The game's code has just thrown in ${failing === 1 ? 'a room' : `${failing} rooms`}.`,
+    outbox !== undefined &&
+      (outbox.parked > 0 || outbox.oldestAgeMs > STUCK_EFFECT_MS) &&
+      'Effects are stuck in the outbox. See the tab Effects.',
     errors > 0 && `The log has ${errors === 1 ? 'an error' : `${errors} errors`} in the last minute.`,
   ].filter((doubt) => doubt !== false)
   const hasDatabase = all.some((one) => one.hasDatabase)

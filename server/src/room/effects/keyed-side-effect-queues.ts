@@ -22,6 +22,8 @@ export interface UnfinishedEffect extends PendingEffect, Pick<RankedEffect, 'ran
   /** Whether the effect comes from the copy that its room has resumed from. */
   readonly isInherited: boolean
   readonly bytes: number
+  /** When this room has got the effect. */
+  readonly queuedMs: number
   /** Gets the outcome of the effect's calls. */
   readonly owner: CallOwner
   /** Set while another part waits for the effect's result, and copies the effect. */
@@ -37,6 +39,8 @@ const MAX_WAIT_MS = 8_000
 export class KeyedSideEffectQueues {
   /** The running calls of all effects, also of those without a key. */
   readonly calls = new EffectCalls((key) => this.tellIfDone(key))
+  /** For metrics: all unfinished effects, also those without a key, oldest first. */
+  readonly all = new Set<UnfinishedEffect>()
   private readonly order = new WriteOrder()
   /** Stored matches may have older effects with these keys, so new effects wait until those matches have resumed. */
   private stored: ReadonlySet<string> | 'any' = new Set()
@@ -56,6 +60,7 @@ export class KeyedSideEffectQueues {
   }
 
   add(effect: UnfinishedEffect): void {
+    this.all.add(effect)
     const { key } = effect
     if (key === undefined) return
     const all = this.effects.get(key) ?? []
@@ -92,6 +97,7 @@ export class KeyedSideEffectQueues {
 
   /** With `mayReturn`, a new room may adopt the effect in this turn of the event loop, so those who wait keep waiting. */
   delete(effect: UnfinishedEffect, mayReturn = false): void {
+    this.all.delete(effect)
     const { key } = effect
     const all = key === undefined ? undefined : this.effects.get(key)
     if (key === undefined || all === undefined) return

@@ -219,6 +219,7 @@ export class SideEffectQueue implements StateOwner {
       room: this.forOthers,
       isInherited,
       bytes,
+      queuedMs: this.nowMs,
       answering,
       owner: (outcome) => this.settled(effect, outcome),
       running: false,

@@ -1,0 +1,95 @@
+// @ts-check
+/** The tab Effects: what waits in the outbox, and in rooms. */
+import { watch } from './calls.js'
+import { act, ask, button, download, report } from './controls.js'
+import { html, nothing } from './lit-html.js'
+import { count, href, LOADING, panel, table, text } from './parts.js'
+import { accountLink, noDatabase } from './record.js'
+
+/** @typedef {import('../src/operations/dashboard/effect-actions.ts').OutboxPage} OutboxPage */
+/** @typedef {OutboxPage['effects'][number]} Effect */
+/** @typedef {ReturnType<typeof import('../src/operations/effect-metrics.ts').effectsInRooms>} InRooms */
+
+const PAGE_EFFECTS = 100
+const STYLES = { waiting: '', running: 'good', parked: 'bad', answered: 'dim' }
+
+/** @param {string[]} parts */
+export function effectsView([skipped]) {
+  return [outboxPanel(Number(skipped) || 0), roomsPanel()]
+}
+
+/** @param {number} skip */
+function outboxPanel(skip) {
+  /** @type {OutboxPage | null | undefined} */
+  const page = watch('effects', { skip }, 3_000)
+  if (!page) return page === null ? noDatabase('Outbox', 'outbox') : LOADING
+  const { effects, totals } = page
+  const turn = (/** @type {string} */ label, /** @type {number} */ to, /** @type {boolean} */ disabled) =>
+    button(label, () => location.assign(href('effects', Math.max(0, to))), { disabled })
+  const retryAll = () => act('effects.retry', { all: true }, 'All effects are due now.')
+  const heads = ['Effect', 'State', 'Age', 'Attempts', '', 'Data and last error']
+  const content = html`${table(heads, effects.map(rowOf), { id: 'outbox', empty: 'No effect waits in the database.' })}
+    <p class="row">${turn('Older', skip - PAGE_EFFECTS, skip === 0)}${turn('Newer', skip + PAGE_EFFECTS, effects.length < PAGE_EFFECTS)}
+      ${button('Retry all', retryAll, { needs: 'change', disabled: totals?.pending === 0 })}</p>`
+  const note = totals && `${count(totals.pending)} pending, of which ${count(totals.parked)} parked. The oldest first.`
+  return panel('Outbox', content, { wide: true, note })
+}
+
+/** @param {Effect} effect */
+function rowOf(effect) {
+  const { id, name, game, account, state, ageMs, attempts, data, error } = effect
+  const disabled = state === 'answered'
+  const retry = () => act('effects.retry', { id }, 'The effect is due now.')
+  return [
+    html`${text(name)} <small>${text(game)}</small><br /><small class="mono">${text(id)}</small>
+      ${account === undefined ? nothing : html`<br />${accountLink(account)}`}`,
+    html`<span class=${STYLES[state]}>${state}</span>`,
+    age(ageMs),
+    attempts,
+    html`${button('Retry', retry, { needs: 'change', disabled: disabled || state === 'running' })}
+      ${button('Download', async () => save(await act('effects.get', { id })))}
+      ${button('Drop', () => drop(effect), { needs: 'change', danger: true, disabled })}`,
+    html`<span class="mono">${text(data)}</span>${error ? html`<br /><span class="warn">${text(error)}</span>` : nothing}`,
+  ]
+}
+
+/** @param {Effect} effect */
+async function drop({ id, name, owner }) {
+  const question = html`Drop ${text(name)} (${text(id)})? No server will call it again, but an earlier call may have reached
+    your backend. ${owner === undefined ? nothing : "The rules get a refusal as the effect's answer."} You get its data as a file.`
+  if (!(await ask(question, 'Drop'))) return
+  const dropped = await act('effects.drop', { id })
+  save(dropped)
+  if (dropped) report(html`Dropped ${text(id)}.`, 'good')
+}
+
+/** @param {unknown} effect Undefined if the action has failed. */
+function save(effect) {
+  if (effect) download('effect.json', JSON.stringify(effect, null, 2), 'application/json')
+}
+
+function roomsPanel() {
+  /** @type {import('../src/operations/dashboard/admin-action.ts').ShardAnswer<InRooms>[] | undefined} */
+  const shards = watch('effects.rooms', {}, 3_000)
+  if (!shards) return nothing
+  const rows = shards
+    .flatMap(({ shard, result }) => result?.oldest.map((effect) => ({ ...effect, shard })) ?? [])
+    .sort((a, b) => b.ageMs - a.ageMs)
+    .map(({ name, ageMs, failures, id, shard }) => [
+      name,
+      age(ageMs),
+      failures,
+      html`<span class="mono">${text(id)}</span> <small>${text(shard)}</small>`,
+    ])
+  const pending = shards.reduce((sum, { result }) => sum + (result?.pending ?? 0), 0)
+  const content = html`${table(['Effect', 'Age', 'Failures', 'Id'], rows, { id: 'room-effects', empty: 'No effect waits in a room.' })}
+    ${shards.map(({ error }) => (error === undefined ? nothing : html`<p class="warn">${text(error)}</p>`))}`
+  return panel('In rooms', content, { wide: true, note: `${count(pending)} pending. Their rooms retry them.` })
+}
+
+/** @param {number} ms */
+function age(ms) {
+  const seconds = Math.floor(ms / 1000)
+  if (seconds < 120) return `${seconds} s`
+  return seconds < 7_200 ? `${Math.floor(seconds / 60)} min` : `${count(Math.floor(seconds / 3_600))} h`
+}
