@@ -27,8 +27,8 @@ export class AsyncCallContext implements Caller {
     this.#called.add(stay)
   }
 
-  running(room?: string): void {
-    executingRoomTracker.running(room)
+  running(match?: string): void {
+    executingRoomTracker.running(match)
   }
 
   #check(): void {
@@ -44,5 +44,5 @@ export const asyncCallContext: Caller = new AsyncCallContext()
 executingRoomTracker.ofAsyncHook = () => {
   const { stay } = asyncCallContext
   // A socket or timer keeps the stay of the hook that created it, long after that hook has ended.
-  return stay !== undefined && (stay.runningHooks > 0 || stay.isJoining) ? stay.lateCalls?.room : undefined
+  return stay !== undefined && (stay.runningHooks > 0 || stay.isJoining) ? stay.lateCalls?.matchId : undefined
 }

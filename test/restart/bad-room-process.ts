@@ -19,13 +19,23 @@ const server = await serve(
   game,
   {
     rests: false,
+    effects: {
+      async pay({ room }) {
+        at('an effect', room)
+        await new Promise(setImmediate)
+        at('an async effect', room)
+        await new Promise((resolve) => setTimeout(resolve, 200))
+      },
+    },
     onCreate: ({ id }) => at('onCreate', id),
     async onJoin({ id }) {
       at('onJoin', id)
       await new Promise(setImmediate)
       at('an async onJoin', id)
     },
-    onTick({ id, tick }) {
+    onTick(room) {
+      const { id, tick } = room
+      if (tick === 10 && place.endsWith('effect')) room.effect('pay')
       if (tick % 10 === 0) at('onTick', id)
     },
   },

@@ -80,6 +80,21 @@ export function hostsRig({
     const user = { timer, entropy, isAlive: () => server.isAlive, beforeWrite: (what) => rig.beforeWrite(server, what) }
     const note = (event, message) => log({ level: CLUSTER_EVENTS[event], event, message })
     const journals = new RestartJournals('.', note, true, { disk: wrapDisk(new SimDisk(disk.files, user).calls) })
+    const stack = []
+    let blame = (_culprit) => {}
+    const reporter = {
+      running: (id) => void (id === undefined ? stack.pop() : stack.push(id)),
+      watch(guard) {
+        blame = guard
+        return () => {}
+      },
+      trace() {},
+    }
+    /** Like `process.exit`: blames the code that runs. */
+    server.exit = () => {
+      blame(stack.at(-1))
+      server.kill()
+    }
     const keeper = new RestartCoordinator({
       ...{ timer, log, wallMs, host: () => host, database: saves.database },
       journals,
@@ -87,7 +102,7 @@ export function hostsRig({
         disk.note,
         (note) => alive(() => Object.assign(disk, { note })),
         timer,
-        undefined,
+        reporter,
         options.codeHash,
       ),
       handover: sharesDatabase

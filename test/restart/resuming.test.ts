@@ -10,7 +10,7 @@ import { hostsRig } from './hosts-rig.ts'
 
 /** With another `drift.by`, the same version of the game computes other ticks. */
 function drifting({ saves = true } = {}) {
-  const drift = { by: 1 }
+  const drift = { by: 1, payments: 0 }
   const step = (raft) => void Object.assign(raft, { x: (raft.x + drift.by) % 1_000 })
   const game = defineGame({
     id: 'raft',
@@ -20,7 +20,7 @@ function drifting({ saves = true } = {}) {
   })
   const rules = {
     ...(saves && { character: purse }),
-    effects: { pay: () => new Promise(() => {}) },
+    effects: { pay: () => new Promise(() => drift.payments++) },
     onCreate(room) {
       room.spawn('raft', { x: 0 })
       room.effect('pay', { gold: 7 })
@@ -30,7 +30,6 @@ function drifting({ saves = true } = {}) {
 }
 
 const givenUp = (lines) => lines.filter(({ event }) => event === 'effects-given-up').map(({ message }) => message)
-const PAY = [expect.stringMatching(/rules\.effects\.pay .* does not resume.*\{"gold":7\}/)]
 
 describe('a single server', () => {
   it.each([
@@ -50,7 +49,7 @@ describe('a single server', () => {
       drift.by = by
       rig.start(version)
       await rig.run(3_000)
-      expect([ann.open, givenUp(rig.lines)]).toEqual([resumes, resumes ? [] : PAY])
+      expect([ann.open, givenUp(rig.lines), drift.payments]).toEqual([resumes, [], 2])
     },
   )
 
@@ -147,7 +146,7 @@ describe('shards', () => {
     shard.journals.put('lake', journal)
     rig.run(4_000)
     const outcome = [shard.notes.join().includes('room-taken-over'), shard.journals.unused, givenUp(lines)]
-    expect(outcome).toEqual(resumes ? [true, [], []] : [false, ['lake'], PAY])
+    expect(outcome).toEqual(resumes ? [true, [], []] : [false, ['lake'], []])
   })
 
   async function failOver(version, options, before = () => {}) {
@@ -171,7 +170,7 @@ describe('shards', () => {
     const blamed = []
     onTick = () => void blamed.push(notes[heir.index])
     rig.run(500)
-    expect(blamed[0]).toEqual({ crashes: 2, suspect: 'lake' })
+    expect(blamed[0]).toEqual({ crashes: 2, suspect: 'lake', suspectId: expect.stringMatching(/^lake\/\w{8}$/) })
     expect(new Set(blamed).size).toBe(1)
     rig.run(10_000)
     expect(notes[heir.index]).toEqual({ crashes: 1 })
@@ -186,7 +185,7 @@ describe('shards', () => {
     guard.inherit({ crashes: 2, suspect: 'lake' })
     guard.resumes(true)
     guard.running('lake')
-    expect(notes.at(-1)).toEqual({ crashes: 2, room: 'lake' })
+    expect(notes.at(-1)).toEqual({ crashes: 2, room: 'lake', culprits: ['lake'] })
   })
 
   it('kills that each come some seconds after a takeover do not add up to a crash loop', async () => {
@@ -194,9 +193,11 @@ describe('shards', () => {
     expect(notes[heir.index]).toEqual({ crashes: 2 })
   })
 
-  it('a shard takes no copy of the room that crashed it', async () => {
-    const { heir, lines } = await failOver(drifting(), { found: () => ({ crashes: 2, room: 'lake' }) })
-    expect([heir, givenUp(lines)]).toEqual([undefined, PAY])
+  it('a shard takes no copy of the room that crashed it, but runs its pending effects', async () => {
+    const version = drifting()
+    const { heir, lines, rig } = await failOver(version, { found: () => ({ crashes: 2, room: 'lake' }) })
+    rig.run(4_000)
+    expect([heir, givenUp(lines), version.drift.payments]).toEqual([undefined, [], 2])
   })
 
   it('a shard takes no copy whose replay differs', async () => {
@@ -204,7 +205,7 @@ describe('shards', () => {
     const { heir, lines } = await failOver(version, {}, (rig) => {
       for (const shard of rig.shards) Object.assign(shard.node.standby.replicaOf('lake') ?? {}, { diverged: 5 })
     })
-    expect([heir, givenUp(lines)]).toEqual([undefined, PAY])
+    expect([heir, givenUp(lines)]).toEqual([undefined, []])
   })
 
   describe('after a clean stop without keepMatches', () => {

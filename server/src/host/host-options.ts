@@ -188,7 +188,7 @@ export interface HostOptions {
   /** @internal On a single server with `keepMatches`. */
   readonly keeper?: RoomKeeper | undefined
   /** @internal On a shard with `keepMatches`. */
-  readonly crashes?: Pick<RoomKeeper, 'running'> | undefined
+  readonly crashes?: Pick<RoomKeeper, 'running' | 'isBlamed'> | undefined
   /** @internal With `keepMatches`: how long clients wait for the next server. */
   readonly restartMs?: number | undefined
 }

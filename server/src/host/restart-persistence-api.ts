@@ -47,8 +47,10 @@ export interface RoomKeeper {
   ): ServerRoom
   /** The room has ended, and adds nothing to its journal any more. */
   ended(id: string): void
-  /** Names the room whose code runs now, in case that crashes the process. */
+  /** Names the match or the effect whose code runs now, in case that crashes the process. */
   running(id?: string): void
+  /** Whether this effect has crashed an earlier process. */
+  isBlamed?(effectId: string): boolean
 }
 
 /** The match of a crash file. */

@@ -17,8 +17,6 @@ import { refuseIncompatible } from '../room/backup/resume-room.ts'
 import { RoomReplica } from '../room/backup/room-replica.ts'
 import { packToClient } from '../room/connection/player-connection.ts'
 import { KeyedSideEffectQueues } from '../room/effects/keyed-side-effect-queues.ts'
-import { EFFECTS } from '../room/effects/replicated-side-effects.ts'
-import { givenUpLine } from '../room/effects/side-effect-errors.ts'
 import type { RoomOptions } from '../room/match/room-options.ts'
 import type { Keyframe, StandbyStream } from '../room/match/standby-stream.ts'
 import type { TickTimers } from '../room/rules/tick-timers.ts'
@@ -119,6 +117,7 @@ export class RoomRunner {
     this.options = options
     this.maxRooms = options.maxRooms ?? DEFAULT_MAX_ROOMS
     this.keyedSideEffectQueues = keeper?.effectKeys ?? new KeyedSideEffectQueues()
+    this.keyedSideEffectQueues.calls.crashes = crashes
     this.settings = roomSettings(options)
     this.unfinished = new ClosingRooms(timer, parts.log)
     this.formerFeeds = new DrainingSpectatorFeeds(timer, this.rooms)
@@ -128,7 +127,7 @@ export class RoomRunner {
       onFailure: (room, error) => {
         if (room instanceof ServerRoom) this.fail(room, error)
       },
-      onRunning: crashes && ((room) => crashes.running(room instanceof ServerRoom ? room.id : undefined)),
+      onRunning: crashes && ((room) => crashes.running(room instanceof ServerRoom ? room.matchId : undefined)),
       onLongTick: (room, ms) => {
         if (room instanceof ServerRoom) this.stalls.tickRan(room.id, ms)
       },
@@ -463,7 +462,7 @@ export class RoomRunner {
           room: id,
         }),
       )
-      for (const effect of replica.stateTables.rowsOf(EFFECTS)) log(givenUpLine(id, effect, 'its match is lost'))
+      void this.recovery?.finishEnded(id, { source: replica, stateTables: replica.stateTables })
       this.options.onRoomEnded?.(id)
       return void this.settings.onEffectsDone(id)
     }

@@ -1,10 +1,14 @@
 /**
  * The file `server` in a journal folder. Its first line is `<volume> <crashes> <room>`. Its second is `?<suspect>`, or
- * empty. Its third is `=<code> <when it was deployed>`, or empty. Anything after that is left over from a longer note.
+ * empty. Its third is `=<code> <when it was deployed>`, or empty. Anything after a fourth is left over from a longer note.
+ *
+ * The fourth is `!<hash> <suspect's id> <culprits>`. Releases up to 0.7.0 neither read nor overwrite it, so it counts only
+ * with the hash of the first three.
  */
 import { randomUUID } from 'node:crypto'
 import { closeSync, constants, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
+import { hashText } from '@tickmesh/shared/internal'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { CrashLoopGuard, type CrashNote, noteUnder } from './crash-loop-guard.ts'
 import { crashReporter } from './crashing-room-reporter.ts'
@@ -17,7 +21,24 @@ interface ServerFile extends CrashNote {
 export function parseServerFile(text: string): ServerFile {
   const [, volume, crashes = 0, room, suspect, code, deployed] =
     /^(\S+) (\d+) (\S+)?\n(?:(?:\?(\S+))?\n(?:=(\S+) (\d+)?\n)?)?/.exec(text) ?? []
-  return { volume, crashes: Number(crashes), room, suspect, code, deployedMs: deployed ? Number(deployed) : undefined }
+  const [, lines = '', hash, suspectId, culprits] = /^(.*\n.*\n.*\n)!(\S+) (\S+)? (\S+)?\n/.exec(text) ?? []
+  const ids = hash === `${hashText(lines)}` && { suspectId, culprits: culprits?.split(',') }
+  const deployedMs = deployed ? Number(deployed) : undefined
+  return { volume, crashes: Number(crashes), room, suspect, ...ids, code, deployedMs }
+}
+
+function serverFileText({
+  volume,
+  crashes,
+  room = '',
+  suspect,
+  suspectId = '',
+  culprits = [],
+  code,
+  deployedMs,
+}: ServerFile): string {
+  const lines = `${volume} ${crashes} ${room}\n${suspect ? `?${suspect}` : ''}\n${code ? `=${code} ${deployedMs ?? ''}` : ''}\n`
+  return `${lines}!${hashText(lines)} ${suspectId} ${culprits.join(',')}\n`
 }
 
 /** The note in another server's folder. */
@@ -58,12 +79,7 @@ export class CrashCountFile {
   /** Each note overwrites the last in place, so it needs no more disk space. */
   #write(volume: string, note: CrashNote): void {
     const known = this.#lines.get(note)
-    const { crashes, room = '', suspect, code } = note
-    const line =
-      known ??
-      Buffer.from(
-        `${volume} ${crashes} ${room}\n${suspect ? `?${suspect}` : ''}\n${code ? `=${code} ${this.deployedMs ?? ''}` : ''}\n`,
-      )
+    const line = known ?? Buffer.from(serverFileText({ ...note, volume, deployedMs: this.deployedMs }))
     if (known === undefined) this.#lines.set(note, line)
     try {
       if (this.#file !== undefined) writeSync(this.#file, line, 0, line.length, 0)

@@ -1,43 +1,51 @@
 /**
- * Finds the cause of a crash loop. If a room's code makes the process exit or hang, a note on disk names that room. The
- * note also counts the crashes in a row. host/recovery decides what the next process does about either.
+ * Finds the cause of a crash loop. If the code of a match or of an effect makes the process exit or hang, a note on disk
+ * names that culprit. The note also counts the crashes in a row. The next process parks such an effect, and host/recovery
+ * decides about the rest.
  *
  * A kill or a native crash leaves no time for a note. So after a crash, the server is on probation: it notes in advance
- * which room's code runs. A kill from outside can hit any room, so a room is only a suspect until it is hit twice in a row.
+ * whose code runs. A kill from outside can hit any code, so that is only a suspect until it is hit twice in a row.
  * A shard is also on probation when it takes over a room, because that room may have crashed its last shard.
  */
 
 import type { Crash } from '../host/recovery/recovery-states.ts'
 import { RESTART_MS } from '../host/restart-persistence-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
+import { isEffect, isSameCulprit, roomOf, strikesOf } from './culprits.ts'
 import type { CrashMonitor } from './resume-journal.ts'
 
 /** What the next process reads. `crashes` counts this process, as if it had crashed already. */
 export interface CrashNote {
   readonly crashes: number
-  /** The room that is to blame. If it is the suspect, too, it was blamed for the crash before. */
+  /** The room of this crash's culprit. If it is the suspect, too, that was blamed before. 0.7.0 reads only these two. */
   readonly room?: string | undefined
   readonly suspect?: string | undefined
+  /** The match or effect that `suspect` stands for, unless it is to blame. */
+  readonly suspectId?: string | undefined
+  /** The culprits of this crash and of those just before it. Otherwise two could take turns for ever. */
+  readonly culprits?: readonly string[] | undefined
   /** The code of the process, if the game is built. */
   readonly code?: string | undefined
 }
 
 /** Sees from inside how the process ends. */
 export interface CrashReporter extends Pick<CrashMonitor, 'running'> {
-  /** `blame` gets the room that ends the process, and undefined if it recovers. Returns a function that ends the watch. */
-  watch(blame: (room: string | undefined) => void): () => void
+  /** `blame` gets the culprit that ends the process, and undefined if it recovers. Returns a function that ends the watch. */
+  watch(blame: (culprit: string | undefined) => void): () => void
   /** Also follows rooms into their promises and callbacks, for some minutes. */
   trace(): void
 }
 
 const PROBATION_MS = 10_000
-const BLAMED: Crash = { kind: 'blamed', why: 'the server crashed or hung while this room ran' }
+const BLAMED = 'the server crashed or hung while this room ran'
+/** Beyond this, the oldest is forgotten. */
+const MAX_CULPRITS = 32
 /** The supervisor restarts a hung sibling within this time. The new process then deals with the room. */
 export const SIBLING_MS = 60_000
 /** A shard that runs this long after a takeover is in no crash loop. Otherwise a series of kills would end all matches. */
 const TAKEOVER_MS = 2_000
 const MAX_CRASHES = 5
-/** Rooms that arrive later are not those of the previous process, even if one has the same id. */
+/** The previous process's matches and effects arrive within this time. After it, its blame is forgotten. */
 const BLAME_MS = RESTART_MS + 60_000
 
 /** The crashes of one release say nothing against the next. */
@@ -45,19 +53,27 @@ export function noteUnder(code: string | undefined, found: CrashNote): CrashNote
   return found.code === code ? found : { crashes: Math.min(found.crashes, 1), code }
 }
 
+function culpritsIn({ culprits, room, suspect }: CrashNote): readonly string[] {
+  if (culprits !== undefined || room === undefined) return culprits ?? []
+  return suspect === room ? [room, room] : [room]
+}
+
 export class CrashLoopGuard implements CrashMonitor {
   readonly #write: (note: CrashNote) => void
   readonly #timer: TickTimer
   readonly #reporter: CrashReporter | undefined
   readonly #blameUntilMs: number
-  /** One note for each room, so that ticks allocate none. */
+  /** One note for each match, so that ticks allocate none. */
   readonly #notes = new Map<string | undefined, CrashNote>()
   readonly #code: string | undefined
+  /** An effect may run within a tick. Index 0 stands for no code of the game. */
+  readonly #stack: (string | undefined)[] = [undefined]
+  #depth = 0
   #previousNote: CrashNote
   #state: 'stopped' | 'running' | 'probation' = 'stopped'
   /** The crashes in a row, if this process crashed now. */
   #crashes = 0
-  #inherited: { readonly room: string; readonly untilMs: number } | undefined
+  #inherited: { readonly culprits: readonly string[]; readonly untilMs: number } | undefined
   #blamed: string | undefined
   #cancel = () => {}
   #unwatch: (() => void) | undefined
@@ -84,7 +100,7 @@ export class CrashLoopGuard implements CrashMonitor {
 
   start(): void {
     if (this.#state !== 'stopped') return
-    this.#unwatch = this.#reporter?.watch((room) => this.#blame(room))
+    this.#unwatch = this.#reporter?.watch((culprit) => this.#blame(culprit))
     const { crashes, room } = this.#previousNote
     this.#setCrashCount((room === undefined && crashes < MAX_CRASHES ? crashes : 1) + 1)
   }
@@ -99,30 +115,48 @@ export class CrashLoopGuard implements CrashMonitor {
     }
   }
 
-  crashOf(id: string): Crash | undefined {
-    if (this.#inherited?.room === id && this.#timer.nowMs() < this.#inherited.untilMs) return BLAMED
+  crashOf(matchId: string): Crash | undefined {
+    const strikes = this.#strikesOf(matchId)
+    if (strikes > 0) return { kind: strikes > 1 ? 'blamed-again' : 'blamed', strikes, why: BLAMED }
     if (this.#timer.nowMs() > this.#blameUntilMs) return undefined
-    const { crashes, room, suspect } = this.#previousNote
-    if (room === id) return suspect === id ? { ...BLAMED, kind: 'blamed-again' } : BLAMED
+    const { crashes, room } = this.#previousNote
     const isLoop = room === undefined && crashes >= MAX_CRASHES
-    return isLoop ? { kind: 'loop', why: `the server crashed ${crashes} times in a row` } : undefined
+    return isLoop ? { kind: 'loop', strikes, why: `the server crashed ${crashes} times in a row` } : undefined
+  }
+
+  isBlamed(effectId: string): boolean {
+    return this.#strikesOf(effectId) > 0
+  }
+
+  #strikesOf(id: string): number {
+    const { culprits = [], untilMs = 0 } = this.#inherited ?? {}
+    return Math.max(strikesOf(this.#culprits, id), this.#timer.nowMs() < untilMs ? strikesOf(culprits, id) : 0)
+  }
+
+  get #culprits(): readonly string[] {
+    return this.#timer.nowMs() > this.#blameUntilMs ? [] : culpritsIn(this.#previousNote)
   }
 
   /** Takes over the note of a sibling that has died or hangs, because this shard may get its rooms. */
-  inherit({ room, suspect, code }: CrashNote): void {
+  inherit(note: CrashNote): void {
+    const { suspect, suspectId, code } = note
     if (code !== this.#code) return
-    if (room !== undefined) this.#inherited = { room, untilMs: this.#timer.nowMs() + SIBLING_MS }
-    this.#previousNote = { ...this.#previousNote, suspect }
+    const culprits = culpritsIn(note)
+    if (culprits.length > 0) this.#inherited = { culprits, untilMs: this.#timer.nowMs() + SIBLING_MS }
+    this.#previousNote = { ...this.#previousNote, culprits: culpritsIn(this.#previousNote), suspect, suspectId }
     this.#notes.clear()
   }
 
-  running(room?: string): void {
-    this.#reporter?.running(room)
+  running(id?: string): void {
+    this.#reporter?.running(id)
+    if (id !== undefined) this.#stack[++this.#depth] = id
+    else if (this.#depth > 0) this.#depth--
     if (this.#state !== 'probation') return
     this.#blamed = undefined
-    const known = this.#notes.get(room)
-    const note = known ?? this.#noteFor(room)
-    if (known === undefined) this.#notes.set(room, note)
+    const current = this.#stack[this.#depth]
+    const known = this.#notes.get(current)
+    const note = known ?? this.#noteFor(current)
+    if (known === undefined && !isEffect(current ?? '')) this.#notes.set(current, note)
     this.#write(note)
   }
 
@@ -137,22 +171,28 @@ export class CrashLoopGuard implements CrashMonitor {
     this.#unwatch?.()
   }
 
-  #noteFor(room: string | undefined): CrashNote {
-    const crashes = this.#crashes
-    const { suspect, room: blamed } = this.#previousNote
-    // To end one room on a suspicion is better than to end all.
-    const isBlamed = room === suspect || room === blamed || crashes >= MAX_CRASHES
-    return isBlamed ? this.#noteAgainst(room) : { crashes, suspect: room, code: this.#code }
+  #noteFor(id: string | undefined): CrashNote {
+    if (id === undefined) return this.#plainNote()
+    const { suspect, suspectId = suspect } = this.#previousNote
+    // To end one match on a suspicion is better than to end all.
+    const isBlamed = isSameCulprit(suspectId, id) || strikesOf(this.#culprits, id) > 0 || this.#crashes >= MAX_CRASHES
+    return isBlamed ? this.#noteAgainst(id) : { ...this.#plainNote(), suspect: roomOf(id), suspectId: id }
   }
 
-  #noteAgainst(room: string | undefined): CrashNote {
-    const suspect = room === this.#previousNote.room ? room : undefined
-    return { crashes: this.#crashes, room, suspect, code: this.#code }
+  #noteAgainst(id: string): CrashNote {
+    const [room, earlier] = [roomOf(id), this.#culprits]
+    const suspect = strikesOf(earlier, id) > 0 ? room : undefined
+    return { ...this.#plainNote(), room, suspect, culprits: [...earlier, id].slice(-MAX_CULPRITS) }
   }
 
-  #blame(room: string | undefined): void {
-    if (room !== this.#blamed) this.#write(this.#noteAgainst(room))
-    this.#blamed = room
+  #plainNote(): CrashNote {
+    const culprits = this.#culprits
+    return { crashes: this.#crashes, code: this.#code, ...(culprits.length > 0 && { culprits }) }
+  }
+
+  #blame(id: string | undefined): void {
+    if (id !== this.#blamed) this.#write(id === undefined ? this.#plainNote() : this.#noteAgainst(id))
+    this.#blamed = id
   }
 
   #setCrashCount(crashes: number): void {
@@ -164,6 +204,6 @@ export class CrashLoopGuard implements CrashMonitor {
     if (this.#state === 'probation') this.#reporter?.trace()
     this.#crashes = crashes
     this.#notes.clear()
-    this.#write({ crashes, code: this.#code })
+    this.#write(this.#plainNote())
   }
 }

@@ -1,4 +1,4 @@
-/** Tells the crash guards of this process which room makes it exit or hang. A kill from outside blames no room. */
+/** Tells the crash guards of this process which match or effect makes it exit or hang. A kill from outside blames none. */
 import { executingRoomTracker } from '../platform/executing-room-tracker.ts'
 import { endProcessIfHung } from '../platform/watchdog.ts'
 import type { CrashReporter } from './crash-loop-guard.ts'

@@ -11,7 +11,7 @@ import type { EndedFile, EndedJournal, NoteJournal, StoppedRoom } from './journa
 import { moveJournal } from './move-journal.ts'
 import { endedName, type RoomEpoch } from './owner-epoch.ts'
 import { packStopped, readRestartFile } from './restart-file.ts'
-import { BESIDE, ENDING, LEVEL } from './restart-journal-writer.ts'
+import { ASIDE, BESIDE, ENDING, LEVEL } from './restart-journal-writer.ts'
 import { withoutEffect } from './without-effect.ts'
 
 export const ENDED_NAME = /^(.+)\.\d+-\d+-\d+\.ended$/
@@ -139,7 +139,7 @@ export class EndedJournalFiles {
 
   #fileAt(id: string, path: string): EndedFile {
     const setAside = () => this.unfinished.delete(path) && this.#setAside(id, path, path + ENDED_LEVEL)
-    return { remove: () => this.remove(path), setAside }
+    return { remove: () => this.remove(path), setAside, asidePath: join(this.#dir, id + ENDING + ASIDE) }
   }
 
   async remove(path: string): Promise<void> {

@@ -66,6 +66,8 @@ export interface EndedJournal {
 }
 
 export interface EndedFile {
+  /** Where `setAside` puts it. */
+  readonly asidePath: string
   remove(): unknown
   setAside(): unknown
 }

@@ -17,7 +17,7 @@ import type { DeployHandover } from './deploy-handover.ts'
 import { freezeEnded, freezeRoom, stateOfEnded } from './freeze-room-for-shutdown.ts'
 import type { JournalStore, StoppedRoom } from './journal-store.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
-import { blaming, replicaStatesOf } from './resume-journal.ts'
+import { blaming, matchIdIn, replicaStatesOf } from './resume-journal.ts'
 import { type Resumed, ResumeQueue } from './resume-queue.ts'
 import { isOfOtherVersion, RoomsAwaitingResume } from './rooms-awaiting-resume.ts'
 import { RoomStandbyStream } from './standby-stream.ts'
@@ -190,9 +190,10 @@ export class JournaledRooms {
     }
     // A room that has not ticked since the last stop still has that stop's journal.
     const hasCrashed = replica.head.isStopped !== true || crashes?.followsCrash === true
-    const about = { created: replica.head.created, isRestarted: true, isStored: true, crash: crashes?.crashOf(id) }
+    const matchId = matchIdIn(id, replica)
+    const about = { created: replica.head.created, isRestarted: true, isStored: true, crash: crashes?.crashOf(matchId) }
     try {
-      const room = blaming(crashes, id, () =>
+      const room = blaming(crashes, matchId, () =>
         this.open(id, (kept) => host().runner.restoreRoom(id, { ...kept, ...about }, replica), epoch),
       )
       this.stored.resumed(id)

@@ -114,6 +114,10 @@ export class RestartCoordinator implements RoomKeeper {
     this.#parts.crashes?.running(id)
   }
 
+  isBlamed(effectId: string): boolean {
+    return this.#parts.crashes?.isBlamed(effectId) === true
+  }
+
   /** Stores all rooms for the next server. A slow disk or database gets `withinMs`. Returns whether all are stored. */
   async stop(withinMs = STOP_MS): Promise<boolean> {
     this.#stopByMs ??= this.#parts.timer.nowMs() + withinMs

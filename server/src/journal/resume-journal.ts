@@ -4,25 +4,24 @@ import type { IncrementalWork } from '@tickmesh/shared/internal'
 import type { Crash } from '../host/recovery/recovery-states.ts'
 import type { RoomRecovery } from '../host/recovery/room-recovery.ts'
 import type { Log } from '../log/log-line.ts'
+import { unpackHead } from '../room/backup/keyframe-header.ts'
 import { ReplicaStateTables } from '../room/backup/replica-state-tables.ts'
 import { unpackNotes } from '../room/backup/state-change-codec.ts'
 import type { Upgraded, Upgrader } from '../room/backup/upgrade-room.ts'
-import { EFFECTS } from '../room/effects/replicated-side-effects.ts'
-import { givenUpLine } from '../room/effects/side-effect-errors.ts'
 import type { Keyframe } from '../room/match/standby-stream.ts'
-import { RUN } from '../room/state/save-session-state.ts'
+import { matchIdOf } from '../room/state/match-id.ts'
 import type { Store } from '../store/store-api.ts'
 import type { StoredJournal } from './journal-store.ts'
 
-/** Finds the room that crashes a process again and again. */
+/** Finds the match that crashes a process again and again. */
 export interface CrashMonitor {
   /** Call this before a room opens. */
   start(): void
   /** Call this before a room resumes. `hasCrashed`: its last shard has died. */
   resumes(hasCrashed?: boolean): void
-  /** What the last process has noted against this room. */
-  crashOf(id: string): Crash | undefined
-  /** Names the room whose code runs now. */
+  /** What the last process has noted against this match. */
+  crashOf(matchId: string): Crash | undefined
+  /** Names the match whose code runs now. */
   running(id?: string): void
 }
 
@@ -33,8 +32,9 @@ export interface ResumeOptions {
   }
   /** Without an upgrader, the server takes no matches of other versions of the game. */
   readonly upgrader?: Upgrader
-  /** Gets the effects of matches that do not resume. */
   readonly log?: Log
+  /** True on a shard, where a match that it refuses may still resume from another shard's copy. */
+  readonly isShard?: boolean
   /** `crashes` is set only with `keepMatches`. */
   readonly keeping?: { readonly crashes?: CrashMonitor | undefined; readonly database?: Store | undefined } | undefined
 }
@@ -48,9 +48,10 @@ export function* replayJournal(options: ResumeOptions, id: string, journal: Stor
   const refusal = crashRefusal(options, id, journal.keyframe)
   if (refusal !== undefined) throw new UnsafeResumeError(refusal)
   const steps = replay(options, journal)
+  const matchId = matchIdIn(id, journal.keyframe)
   for (;;) {
     // Other rooms tick between two steps.
-    const step = blaming(crashes, id, () => steps.next())
+    const step = blaming(crashes, matchId, () => steps.next())
     if (step.done === true) return step.value
     yield step.value
   }
@@ -64,7 +65,7 @@ export function crashRefusal(
   hasCrashed = false,
 ): string | undefined {
   keeping?.crashes?.resumes(hasCrashed)
-  const crash = keeping?.crashes?.crashOf(id)
+  const crash = keeping?.crashes?.crashOf(matchIdIn(id, copy))
   return crash === undefined || host.recovery?.refuses(copy, crash) === false ? undefined : crash.why
 }
 
@@ -83,9 +84,15 @@ function* replay(options: ResumeOptions, { keyframe, records }: StoredJournal): 
   return replica
 }
 
-/** If `run` crashes the process, the next process knows the room. */
-export function blaming<Result>(crashes: CrashMonitor | undefined, id: string, run: () => Result): Result {
-  crashes?.running(id)
+/** The id of the match in a copy of this room. If its head is unreadable, the room's id stands for it. */
+export function matchIdIn(room: string, copy: Keyframe | Upgraded): string {
+  const head = 'head' in copy ? copy.head : unpackHead(copy.about)
+  return head === undefined ? room : matchIdOf(room, head.publicSeed)
+}
+
+/** If `run` crashes the process, the next process knows the match. */
+export function blaming<Result>(crashes: CrashMonitor | undefined, matchId: string, run: () => Result): Result {
+  crashes?.running(matchId)
   try {
     return run()
   } finally {
@@ -105,17 +112,4 @@ export function replicaStatesOf({ keyframe, records }: StoredJournal): ReplicaSt
   const replicaStateTables = new ReplicaStateTables()
   for (const { session } of [keyframe, ...records]) replicaStateTables.apply(unpackNotes(session) ?? [])
   return replicaStateTables
-}
-
-/** Call this for a match that does not resume. Its effects do not run: their code may be gone, or may be what crashes. */
-export function abandonMatch(
-  { log, keeping }: ResumeOptions,
-  id: string,
-  replicaStateTables: ReplicaStateTables,
-): void {
-  for (const effect of replicaStateTables.rowsOf(EFFECTS))
-    log?.(givenUpLine(id, effect, 'its match does not resume here'))
-  // Otherwise its characters and its world would stay locked for 15 s.
-  for (const { id: run, known } of replicaStateTables.rowsOf(RUN))
-    for (const save of known) keeping?.database?.ask('endRun', { run, save }, () => {})
 }

@@ -5,7 +5,7 @@
  * - Every copy passes the checks of resume-journal.ts, and then the database's fence.
  * - A journal stays as it is until its room has completed a tick. host/recovery decides what becomes of a room that fails.
  * - A journal that does not resume is logged and set aside. The newest 100 of those are kept.
- * - An ended match is finished even then.
+ * - Even then, its match makes a last save, and its pending effects run.
  */
 
 import { NetError } from '@tickmesh/shared'
@@ -13,7 +13,7 @@ import { type IncrementalWork, UpgradeRefusal } from '@tickmesh/shared/internal'
 import type { Upgraded } from '../room/backup/upgrade-room.ts'
 import { hasEnded } from '../room/lifecycle/closing-state.ts'
 import { chooseCopy } from './choose-copy.ts'
-import { finishEndedJournal, finishWithoutWorld } from './finish-ended-journal.ts'
+import { finishEndedJournal, finishWithoutRules, logUnrestored } from './finish-ended-journal.ts'
 import {
   claimOf,
   type EndedJournal,
@@ -23,7 +23,7 @@ import {
   type StoredJournal,
 } from './journal-store.ts'
 import { type CopyClaim, endedName } from './owner-epoch.ts'
-import { abandonMatch, type ResumeOptions, replayJournal, replicaStatesOf } from './resume-journal.ts'
+import { type ResumeOptions, replayJournal, replicaStatesOf } from './resume-journal.ts'
 import { withoutEffect } from './without-effect.ts'
 
 export interface StoredOptions extends ResumeOptions {
@@ -128,15 +128,13 @@ export class RoomsAwaitingResume {
     const epoch = this.claims.find((claim) => claim.id === id)?.epoch
     if (journal === undefined || epoch === undefined) return
     this.#inMemory.delete(id)
-    const stateTables = replicaStatesOf(journal)
-    if (hasEnded(stateTables)) {
-      const file = store?.files?.retire(id)
-      if (store?.load(id) !== undefined) store.setAside(id)
-      const room = { id, epoch, journal }
-      return void finishWithoutWorld(this.#options, { ...room, file }, error).then(this.track(room))
-    }
-    refused(id, error, (store?.load(id) && store.setAside(id)) || undefined)
-    abandonMatch(this.#options, id, stateTables)
+    // If this process dies before it is done, the next one finds the retired file.
+    const file = store?.files?.retire(id)
+    const aside = store?.load(id) === undefined ? file?.asidePath : store.setAside(id)
+    if (hasEnded(replicaStatesOf(journal))) logUnrestored(this.#options, id, error)
+    else refused(id, error, aside || undefined)
+    const room = { id, epoch, journal }
+    void finishWithoutRules(this.#options, { ...room, file }).then(this.track(room))
   }
 
   /** Starts the unfinished work of ended matches that have given up their room ids. Each step computes one tick. */

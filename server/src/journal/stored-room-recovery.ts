@@ -51,7 +51,7 @@ export class StoredRoomRecovery {
 
   constructor(options: OfferOptions) {
     this.#options = options
-    this.stored = new RoomsAwaitingResume({ ...options, refused: (...given) => this.#refused(...given) })
+    this.stored = new RoomsAwaitingResume({ ...options, isShard: true, refused: (...given) => this.#refused(...given) })
     this.stored.followEffects()
   }
 

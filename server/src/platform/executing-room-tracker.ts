@@ -1,4 +1,4 @@
-/** Knows which room's code runs now, so that a hang or a crash of the process can be blamed on it. */
+/** Knows which match's or effect's code runs now, so that a hang or a crash of the process can be blamed on it. */
 import { AsyncLocalStorage } from 'node:async_hooks'
 
 class ExecutingRoomTracker {

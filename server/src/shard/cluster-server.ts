@@ -216,7 +216,13 @@ export class ClusterServer {
     return {
       directory: this.#gate,
       restartMs: this.#parts.keepMatches === true ? RESTART_MS : undefined,
-      crashes: this.#parts.keepMatches === true ? { running: (id) => this.#journals?.crashes?.running(id) } : undefined,
+      crashes:
+        this.#parts.keepMatches === true
+          ? {
+              running: (id) => this.#journals?.crashes?.running(id),
+              isBlamed: (id) => this.#journals?.crashes?.isBlamed(id) === true,
+            }
+          : undefined,
       holdSeats: (...asked) => this.#lobbyService.holdSeats(...asked),
       ...(this.#parts.hasLobby !== false && { lobby: this.#lobby }),
       banned: () => this.operator.lobby?.banned(),

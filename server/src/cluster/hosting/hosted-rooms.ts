@@ -6,8 +6,9 @@
 import type { CloseReason } from '@tickmesh/shared'
 import { type EpochTriple, versionText } from '@tickmesh/shared/internal'
 import { chooseCopy, type RecordedCopy } from '../../journal/choose-copy.ts'
+import { finishRefusedReplica } from '../../journal/finish-ended-journal.ts'
 import { keepEndFromOlderStandbys } from '../../journal/older-editions/older-standbys.ts'
-import { abandonMatch, blaming, crashRefusal, replayRefusal } from '../../journal/resume-journal.ts'
+import { blaming, crashRefusal, matchIdIn, replayRefusal } from '../../journal/resume-journal.ts'
 import { NOT_YET, RoomStandbyStream } from '../../journal/standby-stream.ts'
 import { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
@@ -224,7 +225,7 @@ export class HostedRooms {
       if (!(copy instanceof RoomReplica)) return this.#recovery.prepare(id, maxMs)
       const crashes = this.#options.keeping?.crashes
       const refusal = crashRefusal(this.#options, id, copy, true)
-      return refusal !== undefined || blaming(crashes, id, () => copy.catchUp(maxMs))
+      return refusal !== undefined || blaming(crashes, matchIdIn(id, copy), () => copy.catchUp(maxMs))
     },
     takeOver: (id, epoch) => this.#takeOver(id, epoch),
     continued: (id) => this.#recovery.continued(id),
@@ -439,13 +440,14 @@ export class HostedRooms {
     if (this.#rejectsReplica(id, replica, from !== 'own')) return false
     if (from === 'own' ? standby?.held.has(id) === true : from !== 'standby') standby?.succeed(id, epoch, nowMs())
     const isStored = from === 'own' || from === 'sibling' || this.#memory?.isWaiting(id) === true
+    const matchId = matchIdIn(id, replica)
     const how = {
       isStored,
       isRestarted: isStored && store?.sync !== undefined,
-      crash: keeping?.crashes?.crashOf(id),
+      crash: keeping?.crashes?.crashOf(matchId),
       inherits,
     }
-    if (blaming(keeping?.crashes, id, () => this.#restore(id, epoch, replica, how))) return true
+    if (blaming(keeping?.crashes, matchId, () => this.#restore(id, epoch, replica, how))) return true
     this.#recovery.withdraw(id, 'it cannot be restored')
     return false
   }
@@ -454,12 +456,12 @@ export class HostedRooms {
   #rejectsReplica(id: string, replica: RoomReplica, hasCrashed: boolean): boolean {
     const { keeping, note } = this.#options
     let refusal = crashRefusal(this.#options, id, replica, hasCrashed)
-    if (refusal === undefined) blaming(keeping?.crashes, id, () => replica.replay(Number.POSITIVE_INFINITY))
+    if (refusal === undefined)
+      blaming(keeping?.crashes, matchIdIn(id, replica), () => replica.replay(Number.POSITIVE_INFINITY))
     refusal ??= replayRefusal(replica)
     if (refusal === undefined) return false
     note('room-not-restored', `the match in the room "${id}" does not resume from this shard's copy: ${refusal}`)
-    // Another standby may still resume the match, so its rows stay locked.
-    abandonMatch({ ...this.#options, keeping: undefined }, id, replica.stateTables)
+    finishRefusedReplica(this.#options, id, replica)
     return true
   }
 

@@ -18,6 +18,7 @@ import {
   unpackCharacter,
 } from './character-data.ts'
 import { storedValueOf } from './check-field-value.ts'
+import { savedValuesOf } from './saved-field-sync.ts'
 import { type SavedField, type SavingGame, savedFieldsOf } from './saved-fields.ts'
 import { readStored, storedText } from './stored-character.ts'
 import { type Arriving, ATTRIBUTES, type CopiedMatch, suspectedCopy } from './suspected-copy.ts'
@@ -51,11 +52,7 @@ export class ArrivingCharacters {
         this.characters.set(key, migrated(definition, version, data, []))
         continue
       }
-      const before = { ...stored.data }
-      for (const [type, names = []] of Object.entries(this.#saved)) {
-        const entity = match.sim.world.byName[type]?.ownedBy(seat)
-        if (entity !== undefined) for (const name of names) before[name] = toPlain(Reflect.get(entity, name))
-      }
+      const before = { ...stored.data, ...savedValuesOf(match.sim, this.#saved, seat) }
       const after = migrated(definition, version, storedText(before, stored.removed), this.#fields)
       const isMigrated = after.content.version !== version
       this.characters.set(key, after)

@@ -137,6 +137,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     if (this.#worldLoader?.look(this.#parts) === false) return false
     this.#worldLoader = undefined
     this.#world?.markSaved()
+    this.run.savedTick = this.run.tick
     return true
   }
 

@@ -134,6 +134,8 @@ export class SaveSession implements SaveStatus {
   world: SaveSessionWorld | undefined
   /** The room's newest complete tick. */
   tick = 0
+  /** The tick of the last confirmed save, or at which the room began. */
+  savedTick: number | undefined = 0
   /** The tick before the first change that no save has yet. */
   #changedAfter: number | undefined
   /** The save that was under way when the room ended. It may arrive or not, so even a dropped last save repeats it. */
@@ -387,7 +389,9 @@ export class SaveSession implements SaveStatus {
     return true
   }
 
-  #confirmed({ save, waiters }: Pending): void {
+  #confirmed({ save, tick, waiters }: Pending): void {
+    if (this.state !== 'ending') this.savedTick = tick
+    this.#isRunNoted = false
     this.#pending = undefined
     this.#replaced = undefined
     this.#known = [save.id]
@@ -488,6 +492,7 @@ export class SaveSession implements SaveStatus {
     this.#owned.inherit(stateTables, (key) => this.#rows.has(key))
     this.id = run.id
     this.#known = run.known
+    this.savedTick = run.savedTick
     this.acceptedTick = run.acceptedTick ?? doubtedAfter
     this.state = 'inherited'
     this.#dueMs = Number.NEGATIVE_INFINITY
@@ -504,8 +509,15 @@ export class SaveSession implements SaveStatus {
   }
 
   #runNote(): StateNote {
-    const { id = '', room, acceptedTick } = this
-    return RUN.noteOf({ id, known: this.#known, savedFields: room.savedFields, saves: this.#saves, acceptedTick })
+    const { id = '', room, acceptedTick, savedTick } = this
+    return RUN.noteOf({
+      id,
+      known: this.#known,
+      savedFields: room.savedFields,
+      saves: this.#saves,
+      acceptedTick,
+      savedTick,
+    })
   }
 
   #noteChanges(notes: StateNote[]): void {

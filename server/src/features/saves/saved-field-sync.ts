@@ -6,6 +6,7 @@ import { toPlain } from '@tickmesh/shared'
 import { equalPlain, type Simulation } from '@tickmesh/shared/internal'
 import type { Match } from '../../room/match/match.ts'
 import { isPresent } from '../../room/match/seat-presence.ts'
+import type { SavedFieldNames } from '../../room/state/save-session-state.ts'
 import type { Values } from './character-data.ts'
 import { SavedFieldStorage } from './saved-field-storage.ts'
 import { SavedFieldTransfers, type Warn } from './saved-field-transfers.ts'
@@ -135,8 +136,22 @@ export class SavedFieldSync {
   }
 }
 
+/** The values of a seat's saved fields. Those of an entity that the player lacks are in its row. */
+export function savedValuesOf({ world }: Simulation, savedFields: SavedFieldNames, seat: number) {
+  const values: Record<string, unknown> = {}
+  for (const [type, names = []] of Object.entries(savedFields)) {
+    const entity = world.byName[type]?.ownedBy(seat)
+    if (entity !== undefined) for (const name of names) values[name] = toPlain(Reflect.get(entity, name))
+  }
+  return values
+}
+
 /** Takes the players' saved values out of a copy of the world, so that a stored world is no second copy of them. */
-export function removeInventory(sim: Simulation, fields: readonly SavedField[], ints: Int32Array): void {
+export function removeInventory(
+  sim: Simulation,
+  fields: readonly Omit<SavedField, 'earlierNames'>[],
+  ints: Int32Array,
+): void {
   for (let seat = 1; seat < sim.game.seatRows; seat++)
     for (const { type, offset, field } of isPresent(sim, seat) ? fields : []) {
       const entity = sim.world.table(type.index).ownedBy(seat)

@@ -5,10 +5,12 @@
  */
 
 import { NetError } from '@tickmesh/shared'
+import { messageOf } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
 import { isPersistent } from '../../room/api/check-rules.ts'
+import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
-import { RUN, SAVED_ROWS } from '../../room/state/save-session-state.ts'
+import { RUN } from '../../room/state/save-session-state.ts'
 import { AccountResolver, type IdentityParts } from '../../store/account-resolver.ts'
 import { Database } from '../../store/database.ts'
 import { LeaderboardCache } from '../../store/leaderboard-cache.ts'
@@ -22,6 +24,7 @@ import { namedHome } from './home-region.ts'
 import { OwnedEffects } from './owned-effects.ts'
 import { PrewarmedSaveSession } from './prewarmed-save-session.ts'
 import { RoomSaves, type SavesParts } from './room-saves.ts'
+import { type MatchCopy, rowsOfCopy } from './rows-of-copy.ts'
 import { DatabaseClock, RENEW_MS, SaveLockTimeout, SILENT_MS } from './save-lock-timeout.ts'
 import { type LoadHost, SaveRowLoader } from './save-row-loader.ts'
 import { SaveSession, WORLD_ROW } from './save-session.ts'
@@ -166,13 +169,21 @@ export class Saves {
     return new RoomSaves({ run, loads, owned, database: this.database }, parts, lasts ? this.worlds : undefined, home)
   }
 
-  /** @internal Prepares the last save of an ended match from its copy's rows. Leaderboards stay as they are. */
-  finishCopy(stateTables: Rows, how: 'saving' | 'dropping') {
+  /** @internal Prepares a match's last save from its copy. With a `problem`, it reverts. Leaderboards stay as they are. */
+  finishCopy(copy: MatchCopy) {
     const run = new SaveSession(this.#host, 1)
-    const contents = new Map(stateTables.rowsOf(SAVED_ROWS).map(({ key, version, data }) => [key, { version, data }]))
+    let contents: ReturnType<typeof rowsOfCopy>
+    let problem: string | undefined
+    try {
+      contents = rowsOfCopy(copy)
+    } catch (error) {
+      problem = messageOf(error)
+    }
     this.#runs.set(run, new SaveRowLoader(run, this.#host))
-    run.inherit(stateTables, (key) => contents.get(key) ?? WORLD_ROW)
-    return { save: run, lastSave: run.finish(how, true) }
+    // An ended match has noted which of its effects wait for its last save.
+    const doubtedAfter = hasEnded(copy.stateTables) ? undefined : (copy.stateTables.rowsOf(RUN)[0]?.savedTick ?? -1)
+    run.inherit(copy.stateTables, (key) => contents?.get(key) ?? WORLD_ROW, doubtedAfter)
+    return { save: run, lastSave: run.finish(contents === undefined ? 'dropping' : 'saving', true), problem }
   }
 
   /** @internal Stops the save session of a stored copy if the database refuses that, before the room has run any hook. */

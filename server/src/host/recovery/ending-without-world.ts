@@ -1,47 +1,65 @@
-/** Finishes an ended match whose world this version cannot read, from the effects and rows that its copy records. */
+/**
+ * The exit of a match that no room can run again. It calls no hook: it makes the last save from the copy, and takes on the
+ * copy's pending effects. As in a room, the effects of unsaved ticks wait for that save.
+ */
 import type { Saves } from '../../features/saves/saves.ts'
-import { unpackHead } from '../../room/backup/keyframe-header.ts'
-import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import { effectFunctionsOf } from '../../room/effects/packed-answer.ts'
-import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
+import { EFFECTS, type PendingEffect } from '../../room/effects/replicated-side-effects.ts'
 import { givenUpLine } from '../../room/effects/side-effect-errors.ts'
 import { type EffectsOptions, SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
-import { CLOSING } from '../../room/lifecycle/closing-state.ts'
-import { type EndCopies, RoomEnding } from '../../room/lifecycle/room-ending.ts'
-import type { Keyframe } from '../../room/match/standby-stream.ts'
+import { hasEnded } from '../../room/lifecycle/closing-state.ts'
+import { RoomEnding } from '../../room/lifecycle/room-ending.ts'
+import type { Rows } from '../../room/state/replicated-state-api.ts'
 import { RUN } from '../../room/state/save-session-state.ts'
 import type { HostedGames } from '../hosted-games.ts'
-
-export interface UnreadCopy {
-  readonly keyframe: Keyframe
-  readonly stateTables: ReplicaStateTables
-}
+import { openCopy, type UnreadCopy } from './unread-copy.ts'
 
 interface EndingOptions extends Omit<EffectsOptions, 'publicSeed'> {
   readonly games: HostedGames
   readonly saves: Saves | undefined
 }
 
-const COMMITTED: EndCopies = { record() {}, isCommitted: () => true, endOutput() {} }
+/** A shard that resumes the match saves within this time. The database then refuses this copy. */
+const HEAD_START_MS = 3_000
 
-export function endWithoutWorld({ keyframe, stateTables }: UnreadCopy, options: EndingOptions) {
+export function endWithoutWorld(unread: UnreadCopy, options: EndingOptions) {
   const { id, games, saves, timer, log } = options
-  const head = unpackHead(keyframe.about)
+  const copy = openCopy(unread, games)
+  const { head, stateTables } = copy
   const rules = { ...effectFunctionsOf(games.named(head?.game ?? '')?.rules ?? {}), ...saves?.ranking?.effects }
-  // Characters are never saved without their persistent world.
-  const isWhole = head?.saves?.world === undefined && stateTables.rowsOf(CLOSING)[0]?.stage === 'ended'
-  const { save, lastSave } = saves?.finishCopy(stateTables, isWhole ? 'saving' : 'dropping') ?? {}
-  const acceptedTick = isWhole && save !== undefined ? undefined : stateTables.rowsOf(RUN)[0]?.acceptedTick
-  for (const effect of stateTables.rowsOf(EFFECTS)) {
-    const isAccepted = effect.tick <= (acceptedTick ?? effect.tick)
-    if (isAccepted && rules[effect.name] !== undefined) continue
-    log(givenUpLine(id, effect, isAccepted ? 'this version lacks its function' : 'its match cannot be saved'))
-    stateTables.apply([EFFECTS.offNoteOf(effect.id)])
+  const { save, lastSave, problem } = saves?.finishCopy(copy) ?? { problem: 'this server has no database' }
+  const savedTick = savedTickOf(stateTables)
+  const keptTick = problem === undefined ? undefined : savedTick
+  const mayBeStale = unread.mayResumeElsewhere === true && !hasEnded(stateTables)
+  if (keptTick !== undefined) {
+    const message = `the match goes back to its last save, because ${problem?.replace(/\.$/, '')}.`
+    log({ level: 'error', event: 'match-not-saved', message, room: id })
   }
   const effects = new SideEffectQueue(rules, { ...options, publicSeed: head?.publicSeed ?? 0 })
+  const pending = stateTables.of(EFFECTS)
+  const giveUp = (effect: PendingEffect, why: string) => pending.delete(effect.id) && log(givenUpLine(id, effect, why))
+  for (const effect of pending.values()) {
+    // A persistent world keeps the effects that answer, until it wakes.
+    if (effect.answerTo !== undefined && head?.saves?.world !== undefined) pending.delete(effect.id)
+    else if (effect.tick > (keptTick ?? effect.tick)) giveUp(effect, 'its match cannot be saved')
+    else if (rules[effect.name] === undefined) giveUp(effect, 'this version lacks its function')
+    else if (!mayBeStale || effect.key === undefined) continue
+    // This write must not overwrite a newer one of the resumed match. Only the last save can rule that out.
+    else if (savedTick === undefined) giveUp(effect, 'another shard may continue its match')
+    else pending.set(effect.id, { ...effect, tick: Number.MAX_SAFE_INTEGER })
+  }
   effects.adopt({ stateTables })
   const hooks = { running: 0 }
-  const ending = new RoomEnding({ effects, hooks, save, lastSave, timer, released() {} }, COMMITTED)
+  const copies = { record() {}, isCommitted: () => !mayBeStale, endOutput() {} }
+  const ending = new RoomEnding({ effects, hooks, save, lastSave, timer, released() {} }, copies, HEAD_START_MS)
   ending.start()
   return { id, hooks, effects, ending }
+}
+
+/** The database is known to have the changes up to this tick. Undefined if the match has no save session. */
+function savedTickOf(copy: Rows): number | undefined {
+  const [run] = copy.rowsOf(RUN)
+  if (run === undefined) return undefined
+  // Releases up to 0.7.0 do not note it, and have let an ended match's effects out already.
+  return run.savedTick ?? (hasEnded(copy) ? (run.acceptedTick ?? Number.POSITIVE_INFINITY) : -1)
 }

@@ -22,9 +22,11 @@ export type RecoveryState =
   | { readonly name: 'ending'; readonly mayRestore: boolean }
   | { readonly name: 'over' }
 
-/** What the last process has noted: it crashed in this room's code, did so twice in a row, or keeps crashing elsewhere. */
+/** What the last process has noted: it crashed in this match's code, did so again, or keeps crashing elsewhere. */
 export interface Crash {
   readonly kind: 'blamed' | 'blamed-again' | 'loop'
+  /** How many crashes count against the match. */
+  readonly strikes: number
   /** Completes "because …". */
   readonly why: string
 }

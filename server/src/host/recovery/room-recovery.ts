@@ -22,9 +22,10 @@ import type { HostedGames } from '../hosted-games.ts'
 import type { RoomCopies } from '../restart-persistence-api.ts'
 import { type CrashKeeper, crashReportOf } from './crash-report.ts'
 import { DeployTracker } from './deploy-tracker.ts'
-import { endWithoutWorld, type UnreadCopy } from './ending-without-world.ts'
+import { endWithoutWorld } from './ending-without-world.ts'
 import { decide, RECOVERED_SECONDS } from './recovery-machine.ts'
 import type { Crash, Decision, Facts, RecoveryEvent, RecoveryState } from './recovery-states.ts'
+import type { UnreadCopy } from './unread-copy.ts'
 
 /** What recovery asks of the rooms of the process. */
 export interface RecoveryHost {
@@ -105,7 +106,7 @@ export class RoomRecovery {
   }
 
   /**
-   * Runs the effects and the last save of an ended match, without taking its room id. Resolves when its copy may be
+   * Runs the effects and the last save of a match that is over, without taking its room id. Resolves when its copy may be
    * deleted. Throws a NetError if a replica does not fit the rules.
    */
   finishEnded(id: string, copy: RoomReplica | UnreadCopy): Promise<void> | undefined {

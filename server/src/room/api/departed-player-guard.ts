@@ -1,6 +1,7 @@
 /** What the rules do for a player who has left, because an `async` function or a timer did not notice it. */
 import { NetError } from '@tickmesh/shared'
 import type { Log } from '../../log/log-line.ts'
+import { matchIdOf } from '../state/match-id.ts'
 
 /** One player's time in a room. `async` functions of the rules may outlast it. */
 export interface Stay {
@@ -23,8 +24,8 @@ export interface Stay {
 /** Knows for which player the running code of the rules was called, also after an `await`. */
 export interface Caller {
   stay: Stay | undefined
-  /** Call this with a room before its rules, and without one after them. A hang or a crash is blamed on that room. */
-  running(room?: string): void
+  /** Call this with a match's id before its rules, and without one after them. A hang or a crash is blamed on that match. */
+  running(match?: string): void
 }
 
 export class LateCallError extends NetError {
@@ -40,6 +41,7 @@ export class LateCallError extends NetError {
 
 interface LateRoom {
   readonly id: string
+  readonly publicSeed: number
   readonly log: Log
   readonly development: boolean
   readonly caller?: Caller | undefined
@@ -48,13 +50,15 @@ interface LateRoom {
 /** Decides about late calls in one room. Sockets of databases may keep this object for long, so it is small. */
 export class DepartedPlayerGuard {
   readonly room: string
+  readonly matchId: string
   private readonly log: Log
   private readonly development: boolean
   private readonly caller: Caller | undefined
   /** The functions that the log has named. */
   private readonly warned = new Set<string>()
 
-  constructor({ id, log, development, caller }: LateRoom) {
+  constructor({ id, publicSeed, log, development, caller }: LateRoom) {
+    this.matchId = matchIdOf(id, publicSeed)
     this.room = id
     this.log = log
     this.development = development

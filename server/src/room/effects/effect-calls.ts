@@ -6,7 +6,6 @@
 import { isThenable } from '../../log/catch-game-errors.ts'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import type { Log } from '../../log/log-line.ts'
-import type { Caller } from '../api/departed-player-guard.ts'
 import type { Effect } from '../api/side-effect-api.ts'
 import type { PendingEffect } from './replicated-side-effects.ts'
 
@@ -30,7 +29,6 @@ export interface CallSite {
   /** The id of the room that has queued the effect. */
   readonly id: string
   readonly log: Log
-  readonly caller?: Caller | undefined
 }
 
 interface Call extends CalledEffect {
@@ -40,7 +38,15 @@ interface Call extends CalledEffect {
   isSlow: boolean
 }
 
+/** Finds the effect that crashes the process. */
+interface CrashBlame {
+  running(id?: string): void
+  isBlamed?(id: string): boolean
+}
+
 export class EffectCalls {
+  /** Set on a server that keeps its matches. */
+  crashes: CrashBlame | undefined
   readonly #byId = new Map<string, Call>()
   /** By key. Each has at most one call for each name. */
   readonly #byKey = new Map<string, Set<Call>>()
@@ -85,7 +91,7 @@ export class EffectCalls {
     const call: Call = { id, name, key, site, startedMs: nowMs, owners: new Set([owner]), isSlow: false }
     this.#byId.set(id, call)
     if (key !== undefined) this.#byKey.set(key, (this.#byKey.get(key) ?? new Set<Call>()).add(call))
-    const outcome = invoke(run, { id, room: site.id, data }, site.caller)
+    const outcome = invoke(run, { id, room: site.id, data }, this.crashes)
     if (!outcome.ok || !isThenable(outcome.result)) return this.#settle(call, outcome)
     Promise.resolve(outcome.result).then(
       (result) => this.#settle(call, { ok: true, result }),
@@ -158,13 +164,13 @@ export class EffectCalls {
   }
 }
 
-function invoke(run: (effect: Effect) => unknown, effect: Effect, caller: Caller | undefined): CallOutcome {
-  caller?.running(effect.room)
+function invoke(run: (effect: Effect) => unknown, effect: Effect, crashes: CrashBlame | undefined): CallOutcome {
+  crashes?.running(effect.id)
   try {
     return { ok: true, result: run(effect) }
   } catch (error) {
     return { ok: false, error }
   } finally {
-    caller?.running()
+    crashes?.running()
   }
 }

@@ -6,6 +6,7 @@
  */
 import { hashText } from '@tickmesh/shared/internal'
 import type { Occasion } from '../match/match.ts'
+import { hex, matchIdOf } from '../state/match-id.ts'
 
 /** The occasion of `onDispose`. */
 export const END_OF_MATCH: Occasion = { player: '', seat: 0, firstTick: 0 }
@@ -21,7 +22,7 @@ export class EffectIds {
   readonly #countOf = new Map<string, number>()
 
   constructor(room: string, seed: number) {
-    this.#prefix = `${room}/${hex(seed)}`
+    this.#prefix = matchIdOf(room, seed)
   }
 
   inherit(id: string): void {
@@ -54,8 +55,4 @@ export class EffectIds {
     const { player, seat, firstTick } = occasion
     return `${this.#prefix}/${firstTick}/${seat}-${hex(hashText(`${player} ${name}`))}-${count}`
   }
-}
-
-function hex(word: number): string {
-  return (word >>> 0).toString(16).padStart(8, '0')
 }

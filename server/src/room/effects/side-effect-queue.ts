@@ -267,7 +267,8 @@ export class SideEffectQueue implements StateOwner {
 
   private perform(effect: UnfinishedEffect, nowMs: number): void {
     const { name } = effect
-    const rule = this.rules[name]
+    const isBlamed = this.keys.calls.crashes?.isBlamed?.(effect.id) === true
+    const rule = isBlamed ? () => this.park(effect, 'it has crashed the server') : this.rules[name]
     if (rule === undefined)
       return this.failed(
         effect,
@@ -279,6 +280,12 @@ export class SideEffectQueue implements StateOwner {
     const room = effect.answering?.room
     const run = room === undefined ? rule : (given: Effect) => rule({ ...given, room })
     this.keys.calls.start(effect, run, this.options, nowMs, effect.owner)
+  }
+
+  /** Stands in for the effect's function. If that rejects, it is tried again like any other. */
+  private park(effect: PendingEffect, why: string): unknown {
+    const { id: room, log } = this.options
+    return log(givenUpLine(room, effect, why))
   }
 
   /** Gets the outcome of a call, which an earlier room of this match may have started. */

@@ -61,8 +61,8 @@ export class HookRunner {
 
   /** For a function that may run outside a tick, and is about no player. */
   asRoom<Result>(run: () => Result): Result {
-    const { caller, id } = this.options
-    caller?.running(id)
+    const { caller } = this.options
+    caller?.running(this.lateCalls.matchId)
     try {
       return run()
     } finally {
@@ -72,9 +72,9 @@ export class HookRunner {
 
   /** Call this before a function about a player, to recognize its late calls. Pass the result to `exit` after it. */
   enter(player: ServerPlayer | undefined): Stay | undefined {
-    const { caller, id } = this.options
+    const { caller } = this.options
     const before = caller?.stay
-    caller?.running(id)
+    caller?.running(this.lateCalls.matchId)
     this.callFor(player?.stay)
     return before
   }

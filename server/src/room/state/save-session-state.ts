@@ -20,6 +20,8 @@ export const RUN = table<{
   readonly saves?: number | undefined
   /** Set while the database may refuse the ticks after this one. */
   readonly acceptedTick?: number | undefined
+  /** The tick of the last confirmed save, or at which the room began. Releases up to 0.7.0 leave it out. */
+  readonly savedTick?: number | undefined
 }>({
   kind: 'run',
   lasts: 'session',
@@ -30,6 +32,7 @@ export const RUN = table<{
     savedFields: optional(FIELD_NAMES),
     saves: optional(COUNT),
     acceptedTick: optional(COUNT),
+    savedTick: optional(COUNT),
   },
   max: 1,
 })

@@ -142,6 +142,7 @@ export class RestartedShard extends RigNode {
         handOver: (...given) => runner.handOver(...given),
         roomNamed: (id) => runner.roomNamed(id),
         formerFeeds: runner.formerFeeds,
+        ...{ recovery: runner.recovery },
         load: 0,
       },
       upgrader,

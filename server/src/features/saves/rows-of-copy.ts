@@ -1,0 +1,87 @@
+/** Makes a match's last save from its copy, without the rules. The rows stay in the version of the game that has played it. */
+import { KeyframeEncoder, runToCompletion } from '@tickmesh/shared/internal'
+import { packHead, type StandbyHead } from '../../room/backup/keyframe-header.ts'
+import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
+import type { RoomReplica } from '../../room/backup/room-replica.ts'
+import { packNotes } from '../../room/backup/state-change-codec.ts'
+import { worldNotesOf } from '../../room/backup/upgrade-timers-and-effects.ts'
+import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
+import { CLOSING } from '../../room/lifecycle/closing-state.ts'
+import { SESSIONS } from '../../room/players/session-state.ts'
+import { ASIDE } from '../../room/state/orphaned-data-state.ts'
+import { RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/save-session-state.ts'
+import { accountOf } from '../../store/account.ts'
+import { playerKey, worldKey } from '../../store/row-key.ts'
+import type { Content } from '../../store/store-api.ts'
+import { removeInventory, savedValuesOf } from './saved-field-sync.ts'
+import { readStored, storedText } from './stored-character.ts'
+import { packWorld } from './stored-world.ts'
+
+/** A copy's world at its last tick. `head` has the description of its game. */
+export interface CopiedWorld extends Pick<RoomReplica, 'head' | 'match'> {
+  readonly level: Uint8Array | undefined
+}
+
+export interface MatchCopy {
+  readonly head: StandbyHead | undefined
+  readonly stateTables: ReplicaStateTables
+  /** Throws an error that says why the world cannot be read. */
+  readWorld(): CopiedWorld
+}
+
+/** Returns the content of each row, or undefined if the match has nothing to save. Throws if it cannot be saved whole. */
+export function rowsOfCopy({ head, stateTables, readWorld }: MatchCopy): Map<string, Content> | undefined {
+  const [{ stage } = {}] = stateTables.rowsOf(CLOSING)
+  const [{ savedFields = {} } = {}] = stateTables.rowsOf(RUN)
+  const rows = stateTables.rowsOf(SAVED_ROWS)
+  if (stage === 'reverted' || rows.length === 0) return undefined
+  if (head === undefined) throw new Error('its head is damaged')
+  const contents = new Map<string, Content>(rows.map(({ key, version, data }) => [key, { version, data }]))
+  const { character, world: room } = head.saves ?? {}
+  const worldRow = room === undefined ? undefined : rows.find(({ key }) => key === worldKey(head.game, room))
+  // The row of a player who has left has the last values of its saved fields.
+  const seated = stateTables.rowsOf(SESSIONS).flatMap(({ seat, who }) => {
+    const key = who.isBot === true ? undefined : playerKey(character?.name ?? '', accountOf(who.identity) ?? '')
+    return rows.flatMap((row) => (row.key === key && !row.isLeft ? { ...row, seat } : []))
+  })
+  const hasFields = seated.length > 0 && Object.keys(savedFields).length > 0
+  if (!hasFields && worldRow === undefined) return contents
+  const world = readWorld()
+  if (world.match.tick === 0) return undefined
+  for (const { key, version, data, seat } of seated) {
+    const stored = readStored(data)
+    if (stored === undefined) throw new Error(`the row "${key}" is damaged`)
+    const values = { ...stored.data, ...savedValuesOf(world.match.sim, savedFields, seat) }
+    contents.set(key, { version, data: storedText(values, stored.removed) })
+  }
+  if (worldRow === undefined) return contents
+  const conversion = worldRow.data !== '' && { conversion: worldRow.data }
+  return contents.set(worldRow.key, { ...packCopiedWorld(world, stateTables, savedFields), ...conversion })
+}
+
+function packCopiedWorld({ head, match, level }: CopiedWorld, tables: ReplicaStateTables, names: SavedFieldNames) {
+  // Without the values of those functions, the earlier build could never load the world again.
+  if (head.backTo !== undefined) throw new Error('its world needs `rules.upgrade.back`')
+  const { sim, book } = match
+  const fields = sim.game.entities.flatMap((type) =>
+    type.fields.flatMap((field) => (names[type.name]?.includes(field.name) === true ? { ...field, type } : [])),
+  )
+  const tick = tables.rowsOf(CLOSING)[0]?.savedTick ?? match.tick
+  sim.world.tick = tick
+  const packing = new KeyframeEncoder(sim).capture(book.attributes, (ints) => removeInventory(sim, fields, ints))
+  const {
+    saves: _saves,
+    restsUntil: _restsUntil,
+    isStopped: _isStopped,
+    code: _code,
+    deployedMs: _ms,
+    ...lasting
+  } = head
+  const about = packHead({ ...lasting, historyTicks: 1, secretSeed: 0 })
+  // Only an effect that answers has to wait for the world to wake.
+  const awaited = tables.rowsOf(EFFECTS).filter(({ answerTo }) => answerTo !== undefined)
+  const others = worldNotesOf(tables).filter(([kind]) => kind !== 'effect')
+  const session = packNotes([...others, ...awaited.map(EFFECTS.noteOf)])
+  const keyframe = { tick, about, journal: runToCompletion(packing), session, ...(level && { level }) }
+  return runToCompletion(packWorld(keyframe, tables.rowsOf(ASIDE).length > 0))
+}

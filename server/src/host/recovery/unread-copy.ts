@@ -1,0 +1,61 @@
+/** Reads the world of a copy that cannot resume, with as little of the game's code as possible. */
+import { type CompiledGame, gameFromDescription, packedLevelOf } from '@tickmesh/shared/internal'
+import type { CopiedWorld, MatchCopy } from '../../features/saves/rows-of-copy.ts'
+import { forOtherVersions, unpackHead } from '../../room/backup/keyframe-header.ts'
+import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
+import { RoomReplica } from '../../room/backup/room-replica.ts'
+import type { Keyframe, TickRecord } from '../../room/match/standby-stream.ts'
+import type { HostedGames } from '../hosted-games.ts'
+
+export interface UnreadCopy {
+  /** A journal, or a replica that has computed all the ticks that it may. */
+  readonly source: { readonly keyframe: Keyframe; readonly records: readonly TickRecord[] } | RoomReplica
+  readonly stateTables: ReplicaStateTables
+  /** How many crashes count against the match. */
+  readonly strikes?: number | undefined
+  /** True if another shard may resume the match from a copy of its own. */
+  readonly mayResumeElsewhere?: boolean
+}
+
+/** Each crash takes something away: first the ticks, then the hooks, then the steps' replay, and at last the world. */
+export const MAX_STRIKES = { replay: 2, read: 3 }
+const NO_CLOCK = { nowMs: () => 0 }
+
+export function openCopy({ source, stateTables, strikes = 0 }: UnreadCopy, games: HostedGames): MatchCopy {
+  const head = source instanceof RoomReplica ? source.head : unpackHead(source.keyframe.about)
+  const hosted = games.named(head?.game ?? '')
+
+  function readWorld(): CopiedWorld {
+    if (strikes > MAX_STRIKES.read) throw new Error('reading its world has crashed the server')
+    if (source instanceof RoomReplica) return worldOf(source, packedLevelOf(source.match.sim.world)?.bytes)
+    const replay = (game: CompiledGame) => {
+      const replica = new RoomReplica(game, source.keyframe, NO_CLOCK)
+      for (const record of source.records) {
+        replica.append(record)
+        replica.replay(Number.POSITIVE_INFINITY)
+        if (replica.diverged !== undefined) break
+      }
+      return worldOf(replica, source.keyframe.level)
+    }
+    try {
+      // A description has no steps. It is enough for a keyframe, for records of states, and where steps change nothing.
+      if (head?.definition === undefined) throw new Error('it has no description of its version')
+      return replay(gameFromDescription(head.definition))
+    } catch (error) {
+      if (hosted === undefined || hosted.game.schemaHash !== head?.schema || strikes > MAX_STRIKES.replay) throw error
+      return replay(hosted.game)
+    }
+  }
+
+  function worldOf(
+    { head, game, match, diverged, isDamaged }: RoomReplica,
+    level: Uint8Array | undefined,
+  ): CopiedWorld {
+    if (isDamaged || diverged !== undefined) throw new Error(`its ticks from ${diverged} on cannot be computed again`)
+    // A standby gets no description, because it runs the same version.
+    const described = head.definition === undefined && hosted !== undefined && forOtherVersions(game, hosted.rules)
+    return { head: { ...head, ...described }, match, level }
+  }
+
+  return { head, stateTables, readWorld }
+}

@@ -1,0 +1,27 @@
+/**
+ * Reads a list of what was blamed for the recent crashes, with one entry for each crash. A culprit is the id of a match, or
+ * of an effect. Releases up to 0.7.0 blame a room's name, which stands for any match in that room.
+ */
+
+/** After crashes by this many of its effects, a match is blamed too. Otherwise it could queue new ones for ever. */
+const MAX_EFFECTS = 3
+
+export function roomOf(culprit: string): string {
+  return culprit.split('/', 1).join()
+}
+
+export function isEffect(culprit: string): boolean {
+  return culprit.split('/').length > 2
+}
+
+export function isSameCulprit(noted: string | undefined, id: string): boolean {
+  return noted === id || (noted === roomOf(id) && !isEffect(id))
+}
+
+/** How many crashes count against this match or effect. */
+export function strikesOf(culprits: readonly string[], id: string): number {
+  if (culprits.length === 0) return 0
+  const prefix = `${id.split('/', 2).join('/')}/`
+  const effects = new Set(culprits.filter((culprit) => culprit.startsWith(prefix)))
+  return culprits.filter((culprit) => isSameCulprit(culprit, id)).length + (effects.size >= MAX_EFFECTS ? 1 : 0)
+}
