@@ -288,6 +288,7 @@ it('a move does not reserve the seat of an earlier traveller again', async () =>
   const resumeRig = new ResumeRig()
   await resumeRig.join('ann')
   resumeRig.room.travel((await resumeRig.join('bob')).player, { room: 'main' })
+  resumeRig.rig.run(200)
   const { reservations } = resumeRig.core.seats.free
   expect(reservations.size).toBe(1)
   // This stands for a traveller who has come, and left again.

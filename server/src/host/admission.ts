@@ -283,6 +283,7 @@ export class Admission {
     budget?: PerIpLimits,
   ): Participant {
     this.resumeTokens.refuseIfBarred(secret, this.options.timer.nowMs())
+    this.resumeTokens.refuseIfSuspended(secret)
     if (!this.resumeTokens.knowsPlayerOf(secret)) {
       this.options.keeper?.refuseIfEnded(hello)
       if (this.runner.roomNamed(hello.room ?? DEFAULT_ROOM)?.lifecycle.hasResumed !== true)

@@ -56,6 +56,10 @@ export class CrossRoomTravel implements TravelService {
     return { ...travel, ticket: sign(room), back: sign(from.room) }
   }
 
+  reserve(to: Travel): void {
+    this.#seats.reserve(to)
+  }
+
   remember(departure: Departure, untilMs: number, isNew: boolean): void {
     for (const [id, earlier] of this.#gone) {
       if (this.#gone.size < MAX_REMEMBERED && earlier.untilMs > this.#options.timer.nowMs()) break

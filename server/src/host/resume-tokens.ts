@@ -99,6 +99,8 @@ export class ResumeTokens {
   private readonly bars = new Map<string, { hashes: SecretHashes; reason: CloseReason; untilMs: number }>()
   /** Players whose match has continued without them. */
   private readonly unseated = new Set<string>()
+  /** Players whom a tick has removed that is not final yet. Each leaves this set with that tick, or with its room. */
+  private readonly suspended = new Set<string>()
   private readonly entropy: () => number
 
   /** `entropy` returns 32 unpredictable random bits. */
@@ -149,6 +151,7 @@ export class ResumeTokens {
         this.bars.set(id, { hashes: secrets.hashes, reason, untilMs })
         if (this.bars.size > MAX_BARS) this.bars.delete(this.bars.keys().next().value ?? '')
       },
+      suspend: (isSuspended) => void (isSuspended ? this.suspended.add(id) : this.suspended.delete(id)),
       gone: (hadSat) => {
         claim.away(false)
         // If the room moved away and came back, the player already has a newer entry. Do not delete the newer entry.
@@ -172,6 +175,12 @@ export class ResumeTokens {
     if (bar === undefined || nowMs >= bar.untilMs || !ResumeTokens.fits(resume, id, bar.hashes)) return
     if (bar.reason.code === 'KICKED') this.bars.delete(id)
     throw new NetError(bar.reason.code, bar.reason.message)
+  }
+
+  /** Throws NOT_READY while the player's kick or travel may still be undone. */
+  refuseIfSuspended(resume: string): void {
+    if (this.suspended.has(playerOf(resume)))
+      throw new NetError('NOT_READY', 'your place in the match is changing.', 'Try again in a moment.')
   }
 
   /** Call this for a player without a seat here, unless their room has resumed from another process. */

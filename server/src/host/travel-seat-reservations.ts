@@ -29,12 +29,10 @@ export class TravelSeatReservations {
     this.#reservations = reservations
   }
 
-  /** Returns the travel with a pass. `id` must be unpredictable. */
+  /** Returns the travel with a pass, but reserves nothing yet. `id` must be unpredictable. */
   book(who: Newcomer, to: Travel, id: string): Travel {
     const pass: Pass = [id, who.options === undefined && to.options === undefined]
-    const booked = { ...to, options: { ...to.options, [PASS]: pass } }
-    this.reserve(booked)
-    return booked
+    return { ...to, options: { ...to.options, [PASS]: pass } }
   }
 
   /** Does nothing if the seat is reserved or taken already. So a shard that takes a departure over can ask again. */

@@ -15,7 +15,7 @@ import type { LeaderboardCache } from '../store/leaderboard-cache.ts'
 import { noLeaderboards } from '../store/leaderboards-unavailable.ts'
 import type { TickHandle } from '../tick/tick-loop.ts'
 import { handlesAnswer } from './api/check-rules.ts'
-import { checkedData, checkedKey } from './api/check-timer-and-effect-data.ts'
+import { type CheckedData, checkedData, checkedKey } from './api/check-timer-and-effect-data.ts'
 import { optionsForRules } from './api/creation-options.ts'
 import { withinLimits } from './api/limit-error.ts'
 import { checkedListing, type RoomListing, withSeats } from './api/room-listing.ts'
@@ -244,24 +244,26 @@ export class RoomFacade {
     options: { readonly key?: string | undefined; readonly player?: unknown } = {},
   ): void {
     if (this.#options.development) checkOptions('room.effect', options)
-    const { key } = options
-    const { effects, answers, closePolicy, hooks, match } = this.#awake
+    const { closePolicy, hooks, match } = this.#awake
     const checked = checkedData('effects', hooks.rules.effects, name, data)
+    const key = options.key === undefined ? undefined : checkedKey(options.key)
+    const { player } = options
     closePolicy.effectCalls++
-    if (answers !== undefined && handlesAnswer(hooks.rules, name)) return answers.add(name, checked, options)
-    if (options.player !== undefined && this.#options.development) advise(noHandler(name))
-    const id = effects.add(
-      match.openTick,
-      name,
-      checked,
-      key === undefined ? undefined : checkedKey(key),
-      match.occasion,
-    )
+    const queue = () => this.#queueEffect(name, checked, key, player)
+    if (!hooks.joins.defer(hooks.joins.calling(match.inTick), queue, key !== undefined)) queue()
+  }
+
+  #queueEffect(name: string, checked: CheckedData, key: string | undefined, player: unknown): void {
+    const { effects, answers, hooks, match } = this.#awake
+    if (answers !== undefined && handlesAnswer(hooks.rules, name)) return answers.add(name, checked, { key, player })
+    if (player !== undefined && this.#options.development) advise(noHandler(name))
+    const id = effects.add(match.openTick, name, checked, key, match.occasion)
     // An effect with a key may have replaced an earlier one.
     if (key === undefined) answers?.queued(id)
   }
 
   effectsDone(key: string): Promise<void> {
+    this.#parts.hooks.joins.runKeyed()
     return this.#parts.effects.whenDone(checkedKey(key))
   }
 
@@ -273,6 +275,8 @@ export class RoomFacade {
         'this room has nothing to save.',
         'Give the rules a `character`, or make it `lasting`.',
       )
+    const { hooks, match } = this.#parts
+    hooks.joins.commit(hooks.joins.calling(match.inTick))
     const saved = saves.whenSaved()
     // Rules may call this without waiting. A failure must not end the process then.
     saved.catch(() => {})
@@ -308,7 +312,7 @@ export class RoomFacade {
     const { match, output, handle } = this.#awake
     // Between two ticks, what the player has sent arrived before the kick, so it still counts.
     if (kicked !== undefined && match.inTick) kicked.messages.areIgnored = true
-    if (kicked !== undefined) output.dismiss(kicked, { code: 'KICKED', message })
+    if (kicked !== undefined) output.dismissOnceFinal(kicked, { code: 'KICKED', message })
     handle.markActive()
   }
 

@@ -74,7 +74,7 @@ export class CoreRoom implements TickedRoom {
   /** What the connections of players and the console reach. */
   readonly parts: SeatParts &
     Pick<CoreParts, 'hooks' | 'timers' | 'effects' | 'answers' | 'lateTicks'> &
-    Pick<TrafficParts, 'interest'>
+    Pick<TrafficParts, 'interest' | 'output'>
   protected readonly core: CoreParts
   protected readonly traffic: TrafficParts
   private readonly seating: SeatingParts
@@ -140,6 +140,7 @@ export class CoreRoom implements TickedRoom {
       answers,
       lateTicks,
       interest,
+      output,
     }
     hooks.room = rulesRoomOf(this.core, this.traffic, this.seating, options, () => this.stats)
     this.forRules = hooks.room as Room
@@ -258,7 +259,11 @@ export class CoreRoom implements TickedRoom {
     this.core.features.emit('committed', standby?.heldTick ?? this.match.tick)
     if (this.core.effects.size === 0 || (mayAct !== undefined && !mayAct())) return
     if (this.lifecycle.isHeld) return
-    const acceptedTick = this.core.features.services.saves?.run.acceptedTick ?? Number.POSITIVE_INFINITY
+    // An effect that began after the last tick waits for the next one, also if the room needs no standby.
+    const acceptedTick = Math.min(
+      this.match.tick,
+      this.core.features.services.saves?.run.acceptedTick ?? this.match.tick,
+    )
     this.core.effects.run(Math.min(standby?.heldTick ?? acceptedTick, acceptedTick), this.time.nowMs())
   }
 
@@ -307,12 +312,13 @@ export class CoreRoom implements TickedRoom {
     const { id, core, traffic, seats, backup, options } = this
     const { match, time, hooks, effects, features } = core
     time.handle.wake()
-    this.lifecycle.cancel()
+    this.lifecycle.cancel(isStopping)
     features.emit('closing', reason)
     time.handle.remove()
     if (!match.isOver) {
       this.ending = closeRoom({ ...core, ...traffic, seats, backup }, options, reason, isStopping)
       this.ending.start()
+      hooks.onUnload()
     }
     return { id, hooks: hooks.calls, effects, ending: this.ending }
   }
@@ -326,10 +332,12 @@ export class CoreRoom implements TickedRoom {
     this.lifecycle.cancel()
     this.time.handle.remove()
     this.core.features.emit('ended', 'abandoned', reason)
+    this.traffic.output.abandon()
     this.seats.abandon(reason)
     this.traffic.inbox.clear()
     this.core.timers.stop(true)
     this.core.effects.stop()
+    this.core.hooks.onUnload()
   }
 
   get stats(): RoomStats {

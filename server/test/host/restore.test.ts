@@ -197,8 +197,9 @@ describe('a room whose shard died', () => {
     const room = shards.room(shards.second)
     const player = room.players.get(1)
     if (player !== undefined) room.kick(player, 'out')
-    expect(shards.resume(client).closed?.code).toBe('RESUME_REFUSED')
+    expect(shards.resume(client).closed?.code).toBe('NOT_READY')
     shards.run(350)
+    expect(shards.resume(client).closed?.code).toBe('RESUME_REFUSED')
     expect(shards.calls).toEqual(['create', 'join 1', 'restore', 'leave 1'])
   })
 

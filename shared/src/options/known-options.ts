@@ -35,7 +35,7 @@ export const KNOWN_OPTIONS = {
   'defineGame>entities': '*',
   'defineGame>entities>*': 'body fields hitbox index max motion onContact platformRadius step',
   'defineGame>messages': 'toClient toServer',
-  'defineRules': 'answers character commands effects groupsTicks homeRegion interest keepEntities lasting messages onCreate onDisconnect onDispose onDrain onForfeit onJoin onLeave onRankedStart onReconnect onRestore onSuspicion onTick rests savedFields timers upgrade',
+  'defineRules': 'answers character commands effects groupsTicks homeRegion interest keepEntities lasting messages onCreate onDisconnect onDispose onDrain onForfeit onJoin onLeave onRankedStart onReconnect onRestore onSuspicion onTick onUnload rests savedFields timers upgrade',
   'defineRules>interest': 'always budgetBytesPerSecond center extents grid hears hitsHidden maxStalenessMs priority visible',
   'defineRules>interest>extents': '*',
   'defineRules>interest>extents>*': 'depth height width',

@@ -109,7 +109,7 @@ function tooMany(name: string): NetError {
 }
 
 function cutOff(name: string): NetError {
-  const problem = `the room went to another server while the game worked on the request "${name}".`
+  const problem = `the room moved or restarted while the game worked on the request "${name}".`
   return new NetError('MOVED', problem, 'It may have taken effect in part, so look before you repeat it.')
 }
 

@@ -12,6 +12,8 @@ export interface ListableRoom {
     readonly seats: number
     readonly game?: { readonly schemaHash: number }
   }
+  /** Has the listing as of the newest final tick. */
+  readonly parts?: { readonly output?: { readonly listing: RoomListing | undefined } }
   readonly lifecycle?: { readonly isHeld: boolean }
   readonly saves?: { readonly isWaking: boolean } | undefined
   readonly seats: { readonly free: { readonly takenByPeople: number } }
@@ -75,11 +77,12 @@ export class ListingPublisher {
 function entryOf(
   id: string,
   epoch: RoomEpoch,
-  { match, seats, saves, lifecycle }: ListableRoom,
+  { match, seats, saves, lifecycle, parts }: ListableRoom,
   about: ListingContext,
 ): OwnRoom {
   const { draining, standbys } = about
-  const { listing, seats: maxPlayers } = match
+  const { listing } = parts?.output ?? match
+  const maxPlayers = match.seats
   // Seats that are kept for disconnected players are included, because no other player gets them.
   const players = seats.free.takenByPeople
   const isFull = players >= maxPlayers

@@ -8,6 +8,7 @@ import { RECONNECTABLE_CODES } from '../../room/connection/player-connection.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { Match } from '../../room/match/match.ts'
+import type { RoomOutput } from '../../room/output/room-output.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { HookRunner } from '../../room/rules/hook-runner.ts'
 import type { TickTimers } from '../../room/rules/tick-timers.ts'
@@ -21,6 +22,7 @@ export interface RankedParts {
   readonly hooks: HookRunner
   readonly timers: TickTimers
   readonly effects: SideEffectQueue
+  readonly output: Pick<RoomOutput, 'whenFinal'>
   readonly closePolicy: { reason: CloseReason | undefined }
   dismiss(player: ServerPlayer, reason: CloseReason): void
 }
@@ -79,7 +81,8 @@ export class RankedMatch implements RoomFeature {
       this.#enter('over')
       parts.closePolicy.reason ??= CALLED_OFF
       const present = this.#accountsOf(parts.players.filter(isPlaying))
-      calledOff(this.#members.filter(({ account }) => present.includes(account)))
+      const stoodUp = this.#members.filter(({ account }) => present.includes(account))
+      parts.output.whenFinal((isFinal) => isFinal && calledOff(stoodUp))
     })
   }
 

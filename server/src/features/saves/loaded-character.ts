@@ -3,6 +3,7 @@
 import type { CloseReason, NetError } from '@tickmesh/shared'
 import type { Log, LogLine } from '../../log/log-line.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
+import type { JoinTransactions } from '../../room/rules/join-transactions.ts'
 import type { Hold } from '../../store/store-api.ts'
 import { type CharacterData, CharacterRefusal, type Definition, packCharacter, type Values } from './character-data.ts'
 import type { CharacterReads } from './older-editions/character-reads.ts'
@@ -13,6 +14,7 @@ import { type Copier, TruncatedValueTracker } from './truncated-value-tracker.ts
 export interface SlotParts {
   readonly definition: Definition
   readonly run: SaveSession
+  readonly hooks: { readonly joins: JoinTransactions }
   readonly log: Log
   warn(event: string, message: string): void
   /** Removes a player for good. */
@@ -59,10 +61,12 @@ export class LoadedCharacter implements Owner, Copier {
 
   /** Makes a save of the character due at once, even if its data is the same. */
   saveNow(): void {
+    this.#parts.hooks.joins.commit(this.player.stay)
     this.#write(0)
   }
 
-  #write(withinMs?: number): void {
+  readonly #write = (withinMs?: number): void => {
+    if (this.#parts.hooks.joins.defer(this.player.stay, this.#write)) return
     this.loaded = undefined
     if (this.key !== undefined) this.#parts.run.write(this.key, this.data.content, withinMs)
   }

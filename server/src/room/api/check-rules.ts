@@ -29,6 +29,7 @@ export interface UntypedRules {
   onDisconnect?(room: object, player: object, reason: CloseReason): unknown
   onReconnect?(room: object, player: object): unknown
   onDispose?(room: object): unknown
+  onUnload?(room: object): unknown
   onDrain?(room: object, ms: number, why: { readonly newVersion: boolean }): unknown
   onRankedStart?(room: object): unknown
   onForfeit?(room: object, winner: number): unknown

@@ -560,6 +560,16 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    */
   onDispose?(room: Room<S>): unknown
   /**
+   * This process is done with this `room` object. Free here what `onCreate` or `onRestore` has set up outside the room,
+   * such as an interval or a subscription. It runs once: right after `onDispose`, or when the match goes on in a new
+   * `room`, after a throw, a stop, a migration or an edit. So pay nothing here, and change nothing in the room.
+   *
+   * ```ts
+   * onUnload: (room) => clearInterval(intervals.get(room.id))
+   * ```
+   */
+  onUnload?(room: Room<S>): unknown
+  /**
    * Runs instead of `onCreate`, before the first tick, when a persistent room (`lasting`) wakes or a room resumes from
    * another shard. The world, players, attributes, named timers and `random` continue unchanged. Variables of your
    * rules and timers from `after` and `every` are lost, so set them up again here.

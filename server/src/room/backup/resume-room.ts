@@ -40,8 +40,8 @@ export function resumeRoom(room: NewRoom, replica: RoomReplica, lasts: 'world' |
     copySnapshots(match.history, replica.match.history)
     match.attributes.adopt(replica.match.book.attributes)
   }
-  states.adopt({ stateTables: replica.stateTables, match: replica.match, late, conversion }, lasts)
   output.startAfter(match.tick)
+  states.adopt({ stateTables: replica.stateTables, match: replica.match, late, conversion }, lasts)
   features.emit('continued', match.tick)
 }
 

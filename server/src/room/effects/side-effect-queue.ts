@@ -358,10 +358,10 @@ export class SideEffectQueue implements StateOwner {
     return timer === undefined ? Promise.resolve() : this.keys.done(key, timer)
   }
 
-  /** Drops all effects, because another shard runs the room now. Functions that already run cannot be stopped. */
+  /** Drops all effects, because another room continues the match. Functions that already run cannot be stopped. */
   stop(): void {
     this.stopped =
-      'the room moved to another shard while the function that asked for it was waiting. Call room.effect before the first await'
+      'a throw, a stop or a migration replaced the room while the function that asked for it was waiting. Call room.effect before the first await'
     this.clear()
     this.endIfDone()
   }

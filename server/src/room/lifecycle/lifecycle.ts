@@ -334,8 +334,9 @@ export class Lifecycle {
     this.parts.notifier.notify({ t: 'notice', kind: 'timeline' }, true)
   }
 
-  cancel(): void {
-    this.parts.hooks.calls.stopWaiting()
+  /** If the server `isStopping`, messages that were held back for `async` functions stay so. They could not finish. */
+  cancel(isStopping = false): void {
+    if (!isStopping) this.parts.hooks.calls.stopWaiting()
     this.parts.seats.reconnecting.cancel()
     this.preparation?.cancelLimit?.()
     this.preparation = undefined

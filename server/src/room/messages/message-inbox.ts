@@ -144,12 +144,19 @@ export class MessageInbox {
     const senders = new Set<ServerPlayer>()
     const [deferred, others]: [WaitingMessage[], WaitingMessage[]] = [[], []]
     for (const message of due) {
-      if (this.isAsync[message.index] !== false) senders.add(message.player)
+      if (this.mayBeAsync(message.index)) senders.add(message.player)
       const list = senders.has(message.player) ? deferred : others
       list.push(message)
     }
     this.messages = deferred.concat(this.messages)
     return others
+  }
+
+  /** A room that only waits for other rooms plays on, so it holds an unseen message only if its function is declared `async`. */
+  private mayBeAsync(index: number): boolean {
+    const { calls, rules } = this.hookRunner
+    const handle = rules.messages?.[this.match.game.toServer[index]?.name ?? '']
+    return this.isAsync[index] ?? (calls.running > 0 || calls.hasEnded || handle?.constructor.name === 'AsyncFunction')
   }
 
   /** Applies everything that a player has sent. Call this before the player leaves. */

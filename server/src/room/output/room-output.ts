@@ -7,6 +7,7 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { type EpochTriple, MAX_WINDOW_TICKS } from '@tickmesh/shared/internal'
+import type { RoomListing } from '../api/room-listing.ts'
 import type { OutputCommit } from '../connection/output-commit.ts'
 import { packToClient } from '../connection/player-connection.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
@@ -15,6 +16,7 @@ import type { RoomOptions } from '../match/room-options.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Replication } from '../snapshots/replication.ts'
+import { type FinalAction, FinalTickActions } from './final-tick-actions.ts'
 import type { RoomNotifier } from './room-notifier.ts'
 
 export interface OutputParts {
@@ -56,6 +58,9 @@ export class RoomOutput {
   private isOver = false
   /** Players who were removed in this tick, and why. */
   private readonly dismissed: { readonly player: ServerPlayer; readonly reason: CloseReason }[] = []
+  private readonly actions = new FinalTickActions()
+  /** The room's listing after its newest tick, and after its newest final one. Undefined before its first tick here. */
+  private listings: { newest: RoomListing | undefined; final: RoomListing | undefined } | undefined
 
   constructor(parts: OutputParts, { mayAct = () => true, timer }: RoomOptions) {
     this.timer = timer
@@ -66,6 +71,11 @@ export class RoomOutput {
 
   /** Call this for a restored room that continues after `tick`. */
   startAfter(tick: number): void {
+    this.listings = undefined
+    this.advanceTo(tick)
+  }
+
+  private advanceTo(tick: number): void {
     this.tick = tick
     this.parts.commit?.end(tick)
   }
@@ -73,12 +83,15 @@ export class RoomOutput {
   /** Call this between two ticks when an idle period has left out the ticks up to `tick`. */
   skipTo(tick: number): void {
     this.parts.commit?.skipTo(tick)
-    this.startAfter(tick)
+    this.advanceTo(tick)
   }
 
   /** Call this when the room stops for a migration. The next shard sends only snapshots of later ticks. */
   stop(): void {
     this.flush()
+    // No copy has a travel that began after the last tick, nor its toll. So that player stays in the match.
+    const removed = this.dismissed.splice(0).filter(({ reason }) => reason.code !== 'TRAVEL')
+    this.dismissed.push(...removed)
     this.disconnectDismissed()
     this.parts.features.emit('stopped')
   }
@@ -124,6 +137,44 @@ export class RoomOutput {
     this.dismissed.push({ player, reason })
   }
 
+  /** Like `dismiss`, for a call of the rules. A client that reconnects before the tick is final has to try again. */
+  dismissOnceFinal(player: ServerPlayer, reason: CloseReason, onFinal?: () => void): void {
+    const { pass } = player.who
+    pass?.suspend(true)
+    this.whenFinal((isFinal) => {
+      if (isFinal) onFinal?.()
+      pass?.suspend(false)
+    })
+    this.dismiss(player, reason)
+  }
+
+  /** Delays an action until the tick that runs now or comes next is final. Without copies, no tick is ever undone. */
+  whenFinal(action: FinalAction): void {
+    const { commit } = this.parts
+    if (commit === undefined || this.isOver) action(true)
+    else this.actions.add(commit.openTick, action)
+  }
+
+  /** Call this when the room is dropped without an end. */
+  abandon(): void {
+    this.actions.settle(false)
+  }
+
+  /** What the lobby may show of the room. */
+  get listing(): RoomListing | undefined {
+    return this.listings === undefined ? this.parts.match.listing : this.listings.final
+  }
+
+  // A function of its own: with its closure, `endTick` would allocate memory in every tick.
+  private listingChanged(listing: RoomListing | undefined): void {
+    const listings = this.listings ?? { newest: listing, final: listing }
+    this.listings = listings
+    listings.newest = listing
+    this.whenFinal((isFinal) => {
+      if (isFinal) listings.final = listing
+    })
+  }
+
   /** Sends the removed players their last snapshot, and closes their connections. */
   private disconnectDismissed(): void {
     // If a player has left by itself, its connection is closed already.
@@ -148,13 +199,15 @@ export class RoomOutput {
     const { commit } = this.parts
     const maySend = this.mayAct()
     this.isOver = true
+    if (!isRecorded) this.actions.settle(maySend)
+    else if (maySend) this.releaseActions()
     if (!isRecorded) commit?.close(maySend)
     else if (maySend) commit?.release()
     const endOutput = isRecorded ? commit?.holdEnd() : undefined
     this.clearPendingSnapshot()
     this.disconnectDismissed()
     if (maySend) this.sendLast(this.parts.players)
-    return endOutput ?? (() => {})
+    return this.actions.before(endOutput)
   }
 
   /** Call this after each tick, once the tick is in the history and was sent to the standbys. */
@@ -169,6 +222,9 @@ export class RoomOutput {
       this.sendMessageAcks(tick % this.messageAckTicks === 0)
       if (this.dismissed.length > 0) this.disconnectDismissed()
     }
+    const { listing } = this.parts.match
+    if (commit !== undefined && (this.listings === undefined || listing !== this.listings.newest))
+      this.listingChanged(listing)
     features.emit('sealed', tick)
     commit?.end(tick)
     this.pendingSnapshotTick = tick
@@ -191,7 +247,14 @@ export class RoomOutput {
     return this.parts.commit?.committedTick ?? Number.POSITIVE_INFINITY
   }
 
+  /** Actions come before the messages of their tick, so that a traveller's seat is asked for before its client leaves. */
+  private releaseActions(): void {
+    const { committedTick, tick } = this
+    this.actions.release(committedTick < tick ? committedTick : tick)
+  }
+
   private release(): void {
+    this.releaseActions()
     this.parts.commit?.release()
     const { committedTick } = this
     if (this.pendingSnapshotTick !== NO_TICK && this.pendingSnapshotTick <= committedTick) {

@@ -23,6 +23,8 @@ export interface ResumeToken {
   away(isAway: boolean): void
   /** Until `untilMs`, a client that shows the present token is refused with `reason`, also when its seat is gone. */
   bar(reason: CloseReason, untilMs: number): void
+  /** While the token is suspended, its client is told to try again, also when its seat is gone. */
+  suspend(isSuspended: boolean): void
   /** Call this when the player no longer has a seat. `hadSat` is false if its join did not succeed. */
   gone(hadSat: boolean): void
 }

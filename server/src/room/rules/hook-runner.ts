@@ -2,12 +2,13 @@
  * Calls the game's server code, its rules. Their functions may be `async`, for example to wait for a database. The tick
  * does not wait for them. If such a function fails later, the log says so, and the match goes on.
  */
-import { isThenable } from '../../log/catch-game-errors.ts'
+import { callGuarded, isThenable } from '../../log/catch-game-errors.ts'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import type { UntypedRules } from '../api/check-rules.ts'
 import { DepartedPlayerGuard, LateCallError, type Stay } from '../api/departed-player-guard.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
+import { JoinTransactions } from './join-transactions.ts'
 import { PendingAsyncHooks } from './pending-async-hooks.ts'
 import type { RulesDiagnostics } from './rules-diagnostics.ts'
 
@@ -16,7 +17,8 @@ export class HookRunner {
   room: object = {}
   readonly checks: RulesDiagnostics
   readonly lateCalls: DepartedPlayerGuard
-  /** True once another shard runs the room. */
+  readonly joins: JoinTransactions
+  /** True once another `room` object runs the match, here or in another process. */
   isElsewhere = false
   /** True once this process has called `onCreate` or `onRestore` for the match. It then owes the last hooks. */
   hasBegun = false
@@ -26,12 +28,14 @@ export class HookRunner {
   /** Gets each message of the game while a console looks at the room. `who` is a seat, or else names several players. */
   tap: ((way: 'from' | 'to', who: number | string, name: string, values: unknown) => void) | undefined = undefined
   private readonly options: RoomOptions
+  private isUnloaded = false
 
   constructor(rules: UntypedRules, checks: RulesDiagnostics, options: RoomOptions) {
     this.rules = rules
     this.checks = checks
     this.options = options
     this.lateCalls = new DepartedPlayerGuard(options)
+    this.joins = new JoinTransactions(options.caller, (error) => this.failed('onJoin', error, undefined))
   }
 
   nextCall(): void {
@@ -57,6 +61,16 @@ export class HookRunner {
     } catch (error) {
       this.checks.caught('onDrain', error)
     }
+  }
+
+  /** Call this when the room has closed, or is dropped. */
+  onUnload(): void {
+    if (!this.hasBegun || this.isUnloaded) return
+    this.isUnloaded = true
+    callGuarded(
+      () => this.asRoom(() => this.rules.onUnload?.(this.room)),
+      (error) => this.failed('onUnload', error, undefined),
+    )
   }
 
   /** For a function that may run outside a tick, and is about no player. */
@@ -142,7 +156,7 @@ export class HookRunner {
   }
 
   private tooLate(name: string, player: ServerPlayer | undefined): void {
-    const message = `the room moved to another shard while rules.${name} was waiting. What the function did to the room after that is lost. Use room.effect for what must not get lost.`
+    const message = `the room was replaced while rules.${name} was waiting, because of a throw, a stop or a migration. What the function did to the room after that is lost. Use room.effect for what must not get lost.`
     this.options.log({ level: 'warn', event: 'hook-outlived-room', message, ...this.where(player) })
   }
 

@@ -1,10 +1,10 @@
 /**
  * The `async` functions of one room's rules that have not ended. They cannot move to another shard, so a planned migration
- * waits for them. This small object may outlive the room.
+ * or a stop waits for them. This small object may outlive the room.
  */
 
 /** A migration waits for a function until it has run for this long. Requests time out after 10 s by default. */
-const MAX_CALL_MS = 5_000
+export const MAX_CALL_MS = 5_000
 /** Timers and `onTick` go on meanwhile, and may never leave a gap. A migration waits this long for a gap. */
 const MAX_GAP_MS = 500
 
@@ -21,6 +21,16 @@ export class PendingAsyncHooks {
   /** True while a migration waits. Messages that could start further functions are then left to the next shard. */
   get areAwaited(): boolean {
     return this.#wait !== undefined
+  }
+
+  /** Whether a function runs that a migration or a stop would wait for. */
+  isBusy(nowMs: number): boolean {
+    return [...this.#calls].some(({ sinceMs }) => nowMs - sinceMs < MAX_CALL_MS)
+  }
+
+  /** Begins the wait even if no function runs, because the server waits for other rooms. */
+  awaitForStop(nowMs: number): void {
+    this.#wait = { sinceMs: nowMs, untilMs: nowMs + MAX_GAP_MS }
   }
 
   /** Counts a function as running until its promise is settled, which this returns. */

@@ -223,7 +223,7 @@ export class TickTimers implements StateOwner {
     const timer = next?.named.get(id)
     if (timer !== undefined) next?.cancel(timer)
     if (next !== undefined) return
-    const message = `cancel() cannot stop the timer "${name}", because its room sleeps or runs on another shard. Call room.unschedule("${name}") in a function of the rules instead.`
+    const message = `cancel() cannot stop the timer "${name}", because its room sleeps or runs in another process. Call room.unschedule("${name}") in a function of the rules instead.`
     log({ level: 'error', event: 'timer-not-cancelled', message, room })
   }
 

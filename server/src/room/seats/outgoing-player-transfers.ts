@@ -1,4 +1,7 @@
-/** The players that the rules send to another room. Standbys learn of each in the tick in which it leaves. */
+/**
+ * The players that the rules send to another room. Standbys learn of each in the tick in which it leaves. The rest of the
+ * server, and so the destination, learns of it when that tick is final.
+ */
 import { is, isRecord, isTravel, type Travel } from '@tickmesh/shared/internal'
 import type { Destination } from '../api/rules-api.ts'
 import { RECONNECTABLE_CODES, travelReason } from '../connection/player-connection.ts'
@@ -39,10 +42,13 @@ export const DUE_TRAVELS = table<{ readonly player: string; readonly to: Travel 
 export interface TravelService {
   /** Returns what the client needs; undefined for a bot, or while the database is away. Throws if there can be no such room. */
   book(who: Newcomer, from: Travel, to: Destination): Travel | undefined
+  /** Asks the destination for a seat. This may create that room. */
+  reserve(to: Travel): void
   /** `untilMs` is on the server's own clock. If the departure `isNew`, its seat may not be reserved yet. */
   remember(departure: Departure, untilMs: number, isNew: boolean): void
 }
 
+type Output = Pick<RoomOutput, 'dismissOnceFinal' | 'whenFinal'>
 type Options = RoomOptions & { readonly travels?: TravelService }
 
 /** A client tries to resume for the grace time, and at most this much longer. */
@@ -56,12 +62,15 @@ export class OutgoingPlayerTransfers implements StateOwner {
   readonly due = new ReplicatedTable(DUE_TRAVELS)
   readonly #players: readonly ServerPlayer[]
   readonly #game: string
-  readonly #output: Pick<RoomOutput, 'dismiss'>
+  readonly #output: Output
   readonly #options: Options
   /** Only in a room with standbys. The oldest comes first. */
   readonly #recent = new ReplicatedTable(DEPARTURES)
+  /** These join the tables with the next record. A keyframe before it would have a travel without its toll. */
+  readonly #newDepartures: Departure[] = []
+  readonly #newlyDue = new Map<string, Travel>()
 
-  constructor(game: string, players: readonly ServerPlayer[], output: Pick<RoomOutput, 'dismiss'>, options: Options) {
+  constructor(game: string, players: readonly ServerPlayer[], output: Output, options: Options) {
     this.#game = game
     this.#players = players
     this.#output = output
@@ -70,16 +79,23 @@ export class OutgoingPlayerTransfers implements StateOwner {
 
   /** See `room.travel`. */
   begin(player: ServerPlayer, destination: Destination): boolean {
-    if (!isStaying(player) || this.due.get(player.id) !== undefined) return false
-    const to = this.#options.travels?.book(player.who, { game: this.#game, room: this.#options.id }, destination)
+    const { travels, id: room } = this.#options
+    if (!isStaying(player) || this.due.get(player.id) !== undefined || this.#newlyDue.has(player.id)) return false
+    const to = travels?.book(player.who, { game: this.#game, room }, destination)
     if (to === undefined) return false
-    if (isArriving(player)) this.due.set({ player: player.id, to })
-    else this.#depart(player, to)
+    if (isArriving(player)) {
+      this.#newlyDue.set(player.id, to)
+      this.#output.whenFinal((isFinal) => isFinal && travels?.reserve(to))
+    } else this.#depart(player, to)
     return true
   }
 
   /** Call this before the tick goes to the standbys. */
   endTick(): void {
+    if (this.#newlyDue.size > 0) {
+      for (const [player, to] of this.#newlyDue) this.due.set({ player, to })
+      this.#newlyDue.clear()
+    }
     if (this.due.size === 0) return
     for (const { player: id, to } of this.due.values()) {
       const player = this.#playerOf(id)
@@ -95,14 +111,17 @@ export class OutgoingPlayerTransfers implements StateOwner {
 
   #depart(player: ServerPlayer, to: Travel): void {
     const { known = null, newest = null } = player.who.pass?.secrets() ?? {}
-    this.#keep({ player: player.id, known, newest, to, untilMs: this.#expiryMs })
-    this.#output.dismiss(player, travelReason(to))
+    const departure = { player: player.id, known, newest, to, untilMs: this.#expiryMs }
+    if (this.#options.standby !== undefined) this.#newDepartures.push(departure)
+    this.#output.dismissOnceFinal(player, travelReason(to), () => this.#announce(departure, true))
   }
 
-  #keep(departure: Departure, isNew = true): void {
-    const { travels, standby, clusterOffsetMs = 0 } = this.#options
+  #announce(departure: Departure, isNew: boolean): void {
+    const { travels, clusterOffsetMs = 0 } = this.#options
     travels?.remember(departure, departure.untilMs - clusterOffsetMs, isNew)
-    if (standby === undefined) return
+  }
+
+  #keep(departure: Departure): void {
     for (const { departure: earlier } of this.#recent.values()) {
       if (this.#recent.size < MAX_DEPARTURES && earlier.untilMs > this.#clusterMs) break
       this.#recent.delete(earlier.player)
@@ -111,21 +130,27 @@ export class OutgoingPlayerTransfers implements StateOwner {
   }
 
   note(notes: StateNote[], which: 'changes' | 'all'): void {
+    if (which === 'changes' && this.#newDepartures.length > 0)
+      for (const departure of this.#newDepartures.splice(0)) this.#keep(departure)
     this.#recent.note(notes, which)
   }
 
   /** Also removes the players who have left, but still have their seats in the copy. */
   adopt({ stateTables, match }: ResumeContext): void {
+    const { standby, isRewound } = this.#options
+    // After a throw, the journal and the standbys may still lack the last good tick.
+    const isFinal = isRewound !== true || (standby?.heldTick ?? match.tick) >= match.tick
     const lastTickMs = match.book.epochMs + (match.tick * 1000) / match.sim.game.tickRate
     for (const { departure } of stateTables.rowsOf(DEPARTURES)) {
       const leftMs = departure.untilMs - this.#options.graceMs - SLACK_MS
       const player = this.#playerOf(departure.player)
       // This player may not have heard of its destination. Like a seat, that must outlast the time without a server.
-      this.#keep(
-        player === undefined ? departure : { ...departure, untilMs: this.#expiryMs },
-        leftMs > lastTickMs - ASKED_MS,
-      )
+      const kept = player === undefined ? departure : { ...departure, untilMs: this.#expiryMs }
+      const announce = () => this.#announce(kept, leftMs > lastTickMs - ASKED_MS)
+      if (standby !== undefined) this.#keep(kept)
       player?.connection.end(travelReason(departure.to))
+      if (player !== undefined && !isFinal) this.#output.dismissOnceFinal(player, travelReason(departure.to), announce)
+      else announce()
     }
   }
 

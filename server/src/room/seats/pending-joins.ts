@@ -23,6 +23,8 @@ interface JoinOutcome {
 
 /** After this time, the player is refused. Clients wait for 15 s, so they still learn the reason. */
 const MAX_JOIN_MS = 10_000
+/** After this time, a join's effects wait no longer, because it may be waiting for one of them. */
+const MAX_ATOMIC_MS = 5_000
 
 export class PendingJoins {
   private joins: Join[] = []
@@ -76,6 +78,7 @@ export class PendingJoins {
   /** Call this when a player leaves. Returns whether its `onJoin` was not over yet. */
   remove(player: ServerPlayer): boolean {
     const count = this.joins.length
+    this.hookRunner.joins.commit(player.stay)
     this.joins = this.joins.filter((join) => join.player !== player)
     return this.joins.length < count
   }
@@ -85,6 +88,7 @@ export class PendingJoins {
     const { outcome } = this
     // `remove` makes a new list, so this loop still sees everybody, in the order in which they came.
     for (const join of this.joins) {
+      if (nowMs >= join.untilMs - MAX_JOIN_MS + MAX_ATOMIC_MS) this.hookRunner.joins.commit(join.player.stay)
       // If the connection has ended, the player leaves as soon as that is reported.
       if (!join.player.connection.isOpen || (!join.isDone && nowMs < join.untilMs)) continue
       const { player, isDone, error } = join

@@ -303,12 +303,17 @@ export class Seats {
     this.parts.features.emit('beforeJoin', player)
     this.showToRules(player)
     const before = hooks.enter(player)
+    hooks.joins.begin(player.stay)
     try {
       const result = hooks.rules.onJoin?.(hooks.room, player.forRules)
       if (isThenable(result)) {
+        hooks.joins.suspend()
         this.hideFromRules(player)
         return this.pendingJoins.add(player, result, this.ranMs)
       }
+      const errors: unknown[] = []
+      hooks.joins.commit(player.stay, (error) => errors.push(error))
+      if (errors.length > 0) throw errors[0]
     } catch (error) {
       return this.refuse(player, error)
     } finally {
@@ -324,6 +329,7 @@ export class Seats {
 
   private refuse(player: ServerPlayer, error: unknown): void {
     const { id, log } = this.options
+    this.parts.hooks.joins.commit(player.stay)
     this.emptySeat(player)
     player.stay.state = 'gone'
     const reason = turnedAway(log, error, { room: id, player: player.id })
@@ -417,6 +423,7 @@ export class Seats {
   end(reason: CloseReason, callsRules = true): void {
     const { changes } = this.parts.notifier
     for (const player of this.players) {
+      this.parts.hooks.joins.commit(player.stay)
       player.stay.state = 'leaving'
       const owesLeave = player.seated || this.pendingJoins.owesLeave(player)
       if (owesLeave && callsRules) this.callOnLeave(player, player.leaveReason ?? reason)

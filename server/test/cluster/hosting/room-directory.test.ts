@@ -318,9 +318,11 @@ it('lists its rooms with the attributes that the game sets, once for each change
   ])
   for (let n = 0; n < 3; n++) await come(near, { room: 'den' })
   near.server.host.rooms.get('den')?.list({ attributes: { map: 'hills' } })
+  await pass(near.server, 100)
   near.kept.list()
   expect(near.listed.at(-1)).toMatchObject({ state: 'full', players: 4, attributes: { mode: 'duel', map: 'hills' } })
   near.server.host.rooms.get('den')?.list({ state: 'closed' })
+  await pass(near.server, 100)
   near.kept.list()
   expect(near.listed.at(-1)?.state).toBe('closed')
   expect(() => near.server.host.rooms.get('den')?.list({ attributes: { big: 'x'.repeat(2_000) } })).toThrow(

@@ -12,7 +12,7 @@ type Motion = (entity: object, held: object, dt: number, level?: unknown) => voi
 type Step = (entity: object, input: object, ctx: object) => void
 
 const HOOKS = [
-  ...['onCreate', 'onRestore', 'onTick', 'onDrain', 'onDispose', 'onRankedStart', 'onForfeit'],
+  ...['onCreate', 'onRestore', 'onTick', 'onDrain', 'onDispose', 'onUnload', 'onRankedStart', 'onForfeit'],
   ...['onJoin', 'onLeave', 'onDisconnect', 'onReconnect', 'onSuspicion'],
 ]
 const TABLES = ['commands', 'messages', 'timers', 'effects', 'answers']
