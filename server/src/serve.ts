@@ -19,6 +19,7 @@ import { RequestEchoRoute } from './doctor/request-echo-route.ts'
 import { processVariable } from './env/normalize-setting.ts'
 import { betweenTickWorkOf } from './host/between-tick-work.ts'
 import { ClientParking } from './host/client-parking.ts'
+import { awaitHooks } from './host/quiesce-rooms.ts'
 import { RoomHost } from './host/room-host.ts'
 import { CrashFolder } from './journal/crash-folder.ts'
 import type { KeptMatches } from './keep-matches-across-restarts.ts'
@@ -264,6 +265,7 @@ function watchedOf<S extends Shape>(
     outbox: database?.outboxGauge,
     paths: { journals: journalDirOf(options), database: database?.file, recordings: options.record?.dir },
     sharedPort: options.sharedPort,
+    awaitHooks: (leftMs: number) => awaitHooks(host.runner.rooms.values(), outsideWorld().timer, leftMs),
     watch: () => monitorStalls(host.runner, log, cluster !== undefined),
   }
 }
@@ -276,7 +278,7 @@ async function closeRooms<S extends Shape>(
 ): Promise<boolean> {
   const startMs = performance.now()
   const leftOf = (ms: number) => Math.max(0, startMs + ms - performance.now())
-  const storing = kept?.close(storeMs) ?? cluster?.stopping()
+  const storing = kept?.close(storeMs) ?? cluster?.stopping(storeMs)
   // Await only if there are rooms to store: otherwise `server.close()` must end all rooms synchronously.
   const isStored = storing === undefined || (await storing) !== false
   ownLobby?.close()

@@ -91,10 +91,10 @@ describe('a crash just after the end of a match', () => {
 describe('a stop', () => {
   it.each([
     [300, true],
-    [900, true],
-    [5_000, false],
+    [4_000, true],
+    [9_000, false],
   ])(
-    'takes under 2 s, and an async hook of %i ms finishes (%s) or is logged',
+    'waits up to 5 s for an async hook, so one of %i ms finishes (%s) or is logged',
     { tags: ['long'] },
     async (ms, finishes) => {
       const { rig, old, rules, inTick, sleep } = await playing()
@@ -102,7 +102,7 @@ describe('a stop', () => {
         await sleep(ms)
         room.setAttributes({ isPaid: true })
       })
-      expect(await old.stop()).toBeLessThan(1_800)
+      expect(await old.stop()).toBeLessThan(Math.min(ms, 5_000) + 1_800)
       const next = rig.start({ rules })
       await rig.run(2_000)
       expect(next.host.rooms.get('cave-1').attributes.isPaid === true).toBe(finishes)

@@ -145,7 +145,8 @@ it('a room handles no message after its last save, while another room still sett
   start()
   const [ann, bob] = [await rig.join('ann', 'main', game), await rig.join('bob', 'slow', game)]
   bob.request('buy').catch(() => {})
-  await rig.run(200)
+  // A stop lets the rooms play on for a younger handler.
+  await rig.run(5_200)
   rig.time.at(rig.time.now() + 400, () => ann.send('shout'))
   const miner = room().world.miner.ownedBy(1)
   let shouts = -1

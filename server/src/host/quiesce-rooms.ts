@@ -5,13 +5,14 @@
 import type { CloseReason } from '@tickmesh/shared'
 import { SERVER_UPDATING } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../features/server-room.ts'
+import { MAX_CALL_MS } from '../room/rules/pending-async-hooks.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 
 /** Clients of all releases keep their session after this code, and reconnect. */
 export const UPDATING: CloseReason = { code: 'STALE_EPOCH', message: SERVER_UPDATING }
 
 /**
- * All times count from the start of the stop. That must be over within 2 s, and storing the rooms needs the rest.
+ * These times count from the end of `awaitHooks`. The rest of a stop must be over within 2 s, and storing the rooms needs the rest.
  * Unfinished effects travel in the journal.
  */
 const QUIET_MS = 700
@@ -20,6 +21,26 @@ const HOOKS_MS = 950
 /** After this time, the unsaved changes travel only in the journal. */
 const SAVED_MS = 1_070
 const POLL_MS = 10
+
+/** Running hooks get at most this share of the time that the host leaves a stop. Storing the rooms needs the rest. */
+export const HOOKS_SHARE = 1 / 3
+
+/**
+ * The first step of a stop that has `leftMs`. All rooms play on while their running `async` hooks finish, except for messages
+ * that would start more of them. Returns undefined if no hook runs.
+ */
+export function awaitHooks(rooms: Iterable<ServerRoom>, timer: TickTimer, leftMs: number): Promise<void> | undefined {
+  const all = [...rooms].filter(isTicking)
+  const startMs = timer.nowMs()
+  const maxMs = Math.min(MAX_CALL_MS, leftMs * HOOKS_SHARE)
+  if (maxMs <= 0 || !all.some(({ parts }) => parts.hooks.calls.isBusy(startMs))) return undefined
+  for (const { parts } of all) parts.hooks.calls.awaitForStop(startMs)
+  const isWaiting = (room: ServerRoom) => isTicking(room) && room.lifecycle.awaitsCalls(timer.nowMs(), maxMs)
+  const poll = async (): Promise<void> => {
+    while (all.some(isWaiting)) await pause(timer, POLL_MS)
+  }
+  return poll()
+}
 
 /** The rooms still tick when this resolves. The log names each room whose hooks or saves are cut off. */
 export async function quiesceRooms(rooms: Iterable<ServerRoom>, timer: TickTimer): Promise<void> {
@@ -81,7 +102,7 @@ function reportHooks({ id, match, lifecycle, backup }: ServerRoom): void {
   const { running } = lifecycle.calls
   // Before the first tick, the next server runs `onCreate` again.
   if (running === 0 || match.isOver || match.tick === 0) return
-  const message = `the server stops, but async functions of the rules still run in this room (${running}). The match resumes without what they do from now on. A stop waits up to ${HOOKS_MS} ms for them, so move slower work into room.effect.`
+  const message = `the server stops, but async functions of the rules still run in this room (${running}). The match resumes without what they do from now on. A stop waits until they have run for ${MAX_CALL_MS / 1000} s, or a third of its time is over, so move slower work into room.effect.`
   backup.parts.options.log({ level: 'error', event: 'work-unfinished', message, room: id })
 }
 

@@ -7,7 +7,7 @@
 import { NetError } from '@tickmesh/shared'
 import { type HelloMessage, messageOf } from '@tickmesh/shared/internal'
 import { DEFAULT_ROOM } from '../host/default-room.ts'
-import { quiesceRooms } from '../host/quiesce-rooms.ts'
+import { awaitHooks, quiesceRooms } from '../host/quiesce-rooms.ts'
 import { RESTART_MS, type RoomKeeper, type Vacate } from '../host/restart-persistence-api.ts'
 import { ServerBusyError } from '../host/server-busy-error.ts'
 import type { DeployHandover } from './deploy-handover.ts'
@@ -252,6 +252,9 @@ export class RestartCoordinator implements RoomKeeper {
     this.#state = 'leaving'
     this.#queue?.stop()
     this.#rooms.letCrashedRoomsSave()
+    const leftMs = this.#stopByMs === undefined ? STOP_MS : this.#stopByMs - timer.nowMs()
+    const hooks = awaitHooks(host().runner.rooms.values(), timer, leftMs)
+    if (hooks !== undefined) await hooks
     const settled = quiesceRooms(host().runner.rooms.values(), timer)
     await within(timer, SETTLE_MS, Promise.all([settled, handover && this.#look(handover)]))
     const { stopped, writes, lost } = this.#rooms.stopAll(this.#vacate)

@@ -2,7 +2,7 @@
 
 import { basename, dirname, join } from 'node:path'
 import { serverDefaults } from '@tickmesh/shared/internal'
-import { quiesceRooms, UPDATING } from '../host/quiesce-rooms.ts'
+import { awaitHooks, quiesceRooms, UPDATING } from '../host/quiesce-rooms.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import { describeDiskError } from '../log/disk-error.ts'
 import type { Log } from '../log/log-line.ts'
@@ -133,10 +133,12 @@ export class ShardJournals {
   }
 
   /** Freezes and writes the chosen rooms. Other shards resume them once this one has left, or else the next process. */
-  async release(isChosen: (id: string) => boolean): Promise<void> {
+  async release(isChosen: (id: string) => boolean, leftMs = 0): Promise<void> {
     const { timer, log } = this.#options
     const { runner } = this.#host
     const rooms = [...runner.rooms.values()].filter(({ id }) => isChosen(id))
+    const hooks = awaitHooks(rooms, timer, leftMs)
+    if (hooks !== undefined) await hooks
     await quiesceRooms(rooms, timer)
     for (const { id } of rooms) {
       if (!runner.rooms.has(id)) continue
@@ -148,7 +150,7 @@ export class ShardJournals {
   }
 
   /** Call this before the server ends its rooms. */
-  stopping(epochs: ReadonlyMap<string, RoomEpoch>): Promise<void> | undefined {
+  stopping(epochs: ReadonlyMap<string, RoomEpoch>, leftMs = STOP_MS): Promise<void> | undefined {
     const journals = this.store
     const { runner, games } = this.#host
     if (journals === undefined) return undefined
@@ -156,7 +158,7 @@ export class ShardJournals {
     const keep = () => void this.#lastWrites.push(...journals.keep(withWayBack))
     // On the last shard of a version, the matches that no other version can take have had their time, and end.
     if (this.#options.keepMatches === true)
-      return runner.state === 'outdated' ? undefined : this.release(() => true).then(keep)
+      return runner.state === 'outdated' ? undefined : this.release(() => true, leftMs).then(keep)
     keep()
     for (const [id, epoch] of epochs) {
       const room = runner.roomNamed(id)

@@ -1,6 +1,7 @@
 /** Health checks, metrics and a gentle stop for one server. */
 
 import type { HttpRoute } from '../connections/http-route.ts'
+import { HOOKS_SHARE } from '../host/quiesce-rooms.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import { tickHealthOf } from '../host/tick-health.ts'
 import type { LineCounts } from '../log/log-level-counters.ts'
@@ -43,6 +44,9 @@ export interface OpsOptions {
   readonly hangMs?: number
 }
 
+/** Running `async` functions of the rules may prolong a drain by this much. The watchdog allows 8 s, and closing needs 5. */
+const OVERTIME_MS = 2_500
+
 type OperatedShard = Pick<
   ClusterServer,
   'figures' | 'moveAway' | 'drain' | 'isLastOfVersion' | 'keepsRooms' | 'areAllInherited' | 'release'
@@ -69,6 +73,8 @@ export interface OperatedServer extends IdleServer {
   readonly sharedPort?: SharedPort | undefined
   /** Logs from now on when the process stands still. Returns a function that ends that. */
   watch?(): () => void
+  /** Waits for the running `async` functions of the rules, in a stop that has `leftMs`. */
+  awaitHooks?(leftMs: number): Promise<void> | undefined
   /** Unfinished effects of the rules, such as saves, get at least `effectsMs` to succeed. A slow disk gets `storeMs`. */
   close(effectsMs?: number, storeMs?: number): Promise<void>
 }
@@ -162,6 +168,8 @@ export class HealthAndMetrics {
       return this.close(leftMs)
     else if (cluster === undefined || (host.stats.rooms > 0 && !cluster.areAllInherited)) await this.sendAway(leftMs)
     await this.waitWhile(() => host.runner.formerFeeds.areWatched, endMs - performance.now())
+    const hooksMs = Math.max(endMs - performance.now(), Math.min(timeoutMs, OVERTIME_MS / HOOKS_SHARE))
+    if (this.closing === undefined) await this.server.awaitHooks?.(hooksMs)
     const { rooms } = host.stats
     if (cluster !== undefined && rooms > 0 && this.closing === undefined) await cluster.release()
     // Released rooms stay frozen until this shard has left, so effects get only their usual time.

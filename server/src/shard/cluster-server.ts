@@ -456,9 +456,9 @@ export class ClusterServer {
   }
 
   /** Call this before the server ends its rooms. Rooms with a journal on disk then resume after a restart. */
-  stopping(): Promise<void> | undefined {
+  stopping(leftMs?: number): Promise<void> | undefined {
     this.#finder.isStopping = this.#parts.keepMatches === true
-    return this.#rooms && this.#journals?.store && this.#journals.stopping(this.#rooms.closing())
+    return this.#rooms && this.#journals?.store && this.#journals.stopping(this.#rooms.closing(), leftMs)
   }
 
   /** Leaves the cluster. Call this when all rooms have ended. Returns whether all kept matches are stored. */

@@ -315,9 +315,15 @@ export class HostedRooms {
       return players.filter(({ connection }) => connection.isOpen).length
     },
     bestHaltMs: (id, nowMs = this.#options.nowMs()) => this.#host.roomNamed(id)?.lifecycle.bestStopMs(nowMs) ?? nowMs,
-    // In a drain, each room gets an equal share of the time that is left.
-    awaitsCalls: (id, nowMs) =>
-      this.#host.roomNamed(id)?.lifecycle.awaitsCalls(nowMs, (this.#drainsUntilMs - nowMs) / this.#rooms.size) === true,
+    runsCalls: (id, nowMs) => this.#runsCalls(id, nowMs),
+    awaitsCalls: (id, nowMs) => {
+      // In a drain, the rooms with running functions share the time that is left. None gets over half, unless it is alone.
+      const busy = this.#isDraining
+        ? [...this.#rooms.keys()].filter((other) => this.#runsCalls(other, nowMs)).length
+        : 0
+      const maxMs = (this.#drainsUntilMs - nowMs) / Math.max(busy, Math.min(2, this.#rooms.size))
+      return this.#host.roomNamed(id)?.lifecycle.awaitsCalls(nowMs, maxMs) === true
+    },
     halt: (id) => {
       const [room, hosted] = [this.#host.roomNamed(id), this.#rooms.get(id)]
       if (room === undefined || hosted === undefined || hosted.stoppedAfter !== undefined) return undefined
@@ -513,6 +519,10 @@ export class HostedRooms {
     }
     note('room-upgraded', `the match in the room "${id}" has moved on to this version after tick ${tick}`)
     return true
+  }
+
+  #runsCalls(id: string, nowMs: number): boolean {
+    return this.#host.roomNamed(id)?.parts.hooks.calls.isBusy(nowMs) === true
   }
 
   /** Resumes a room on this shard, from a copy of it. */

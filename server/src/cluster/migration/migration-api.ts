@@ -71,6 +71,8 @@ export interface MigrationCallbacks {
   bestHaltMs(room: string, nowMs?: number): number
   /** On the owner: whether the room must not stop yet, because `async` functions of its rules run. It bounds this time itself. */
   awaitsCalls?(room: string, nowMs: number): boolean
+  /** On the owner: whether a migration would have to wait for such functions now. */
+  runsCalls?(room: string, nowMs: number): boolean
   /** Whether the room is suspended for a rollback. */
   awaitsRollback?(room: string): boolean
   /** On the owner: stops the room. Returns undefined if the room does not run here. */

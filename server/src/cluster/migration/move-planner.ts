@@ -24,6 +24,8 @@ export interface PlanFacts {
   readonly rooms: readonly string[]
   /** Only a drain moves a suspended room. On another shard it would fail again, and might then end before its rollback. */
   readonly awaitsRollback?: (room: string) => boolean
+  /** A drain moves such a room last, so that no other waits for its `async` functions. */
+  readonly runsCalls?: (room: string) => boolean
   /** Number of migrations that are under way or waiting. */
   readonly moving: number
   isHolding(room: string, shardId: ShardId): boolean
@@ -78,6 +80,15 @@ const UNEVEN = 0.25
 interface Failure {
   readonly tried: Set<ShardId>
   againMs: number
+}
+
+function* quietFirst({ rooms, runsCalls }: PlanFacts): Iterable<string> {
+  const busy: string[] = []
+  for (const room of rooms) {
+    if (runsCalls?.(room) === true) busy.push(room)
+    else yield room
+  }
+  yield* busy
 }
 
 export class MovePlanner {
@@ -147,7 +158,7 @@ export class MovePlanner {
   #drain(facts: PlanFacts, nowMs: number): Plan[] {
     const plans: Plan[] = []
     const others = this.#others(facts)
-    for (const room of facts.rooms) {
+    for (const room of quietFirst(facts)) {
       if (facts.moving + plans.length >= DRAIN_AT_A_TIME || nowMs < this.#nextUpgradeMs) break
       const failure = this.#failures.get(room)
       if (failure !== undefined && nowMs < failure.againMs) continue

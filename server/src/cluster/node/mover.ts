@@ -127,6 +127,7 @@ export class Mover implements Protocol<MigrationMessage> {
       isUpgrade: targets.some((to) => this.#kindOfMove(to) === 'upgrade'),
       takes: (to, room) => this.#kindOfMove(to, room) !== undefined,
       rooms: [...rooms.owned.keys()].filter((room) => !moving.has(room)),
+      runsCalls: (room) => this.#host.runsCalls?.(room, nowMs) === true,
       awaitsRollback: (room) => this.#host.awaitsRollback?.(room) === true,
       moving: moving.size + inLine,
       isHolding: (room, to) => standby.isHolding(room, to),

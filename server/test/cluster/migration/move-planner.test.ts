@@ -21,6 +21,7 @@ class PlannersRig {
   moves = 0
   isUpgrade = false
   suspended = new Set<string>()
+  busy = new Set<string>()
   readonly rooms: Set<string>[]
   readonly #planners: MovePlanner[]
   readonly #known: number[]
@@ -81,7 +82,8 @@ class PlannersRig {
     }
     const loadOf = (shardId: ShardId) => Math.min(1, roomsOf(shardId) / FULL)
     const facts = { view: this.#membership, rooms, moving: mine.length, isHolding: () => false, loadOf, roomsOf }
-    const more = { isUpgrade: this.isUpgrade, awaitsRollback: (room: string) => this.suspended.has(room) }
+    const runsCalls = (room: string) => this.busy.has(room)
+    const more = { runsCalls, isUpgrade: this.isUpgrade, awaitsRollback: (room: string) => this.suspended.has(room) }
     for (const plan of this.#planners[shard]?.next({ ...facts, ...more }, this.nowMs) ?? []) {
       this.moves++
       this.#moving.push({ from: shard, plan, endMs: this.nowMs + MOVE_MS })
@@ -193,6 +195,16 @@ describe('draining', () => {
       planner.next({ ...facts, view: membership }, 20_000 + at)
     }
     expect(planner.nextMs).toBeGreaterThan(20_000)
+  })
+
+  it('moves rooms with running async hooks last', () => {
+    const rig = new PlannersRig([6, 0, 0], { rebalance: false })
+    rig.busy = new Set(['r0-0', 'r0-1'])
+    rig.drain(0)
+    rig.run(2 * MOVE_MS + 100)
+    expect(rig.rooms[0]).toEqual(rig.busy)
+    rig.run(1_000)
+    expect(rig.counts[0]).toBe(0)
   })
 
   it('moves a suspended room, which rebalancing leaves in place', () => {
