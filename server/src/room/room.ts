@@ -42,6 +42,7 @@ import {
 } from './room-assembly.ts'
 import { statsOf } from './room-stats.ts'
 import type { HookRunner } from './rules/hook-runner.ts'
+import { LifecycleHooks } from './rules/lifecycle-hooks.ts'
 import { resolveInputs } from './rules/resolve-inputs.ts'
 import type { SeatParts } from './seats/player-message-handler.ts'
 import type { Seats } from './seats/seats.ts'
@@ -78,6 +79,7 @@ export class CoreRoom implements TickedRoom {
   protected readonly core: CoreParts
   protected readonly traffic: TrafficParts
   private readonly seating: SeatingParts
+  private readonly lifecycleHooks: LifecycleHooks
   private readonly idle: IdleController
   private readonly options: RoomOptions
   private packing: TimeSlicedJob<void> | undefined
@@ -115,7 +117,12 @@ export class CoreRoom implements TickedRoom {
       features,
       closePolicy,
     })
-    this.lifecycle = new Lifecycle({ match, time, hooks, seats, inputQueue, output, notifier, features, idle }, options)
+    const lifecycleHooks = new LifecycleHooks(hooks, options.caller)
+    this.lifecycleHooks = lifecycleHooks
+    this.lifecycle = new Lifecycle(
+      { match, time, hooks, lifecycleHooks, seats, inputQueue, output, notifier, features, idle },
+      options,
+    )
     this.backup = backup
     this.idle = idle
 
@@ -290,7 +297,8 @@ export class CoreRoom implements TickedRoom {
 
   private reportDrain(): void {
     const { notifier } = this
-    if (notifier.stopsInMs !== undefined) this.core.hooks.onDrain(notifier.stopsInMs, notifier.newVersion !== undefined)
+    if (notifier.stopsInMs !== undefined)
+      this.lifecycleHooks.onDrain(notifier.stopsInMs, notifier.newVersion !== undefined)
     notifier.stopsInMs = undefined
     this.closePolicy.isOutdated = notifier.newVersion !== undefined
   }
@@ -318,7 +326,7 @@ export class CoreRoom implements TickedRoom {
     if (!match.isOver) {
       this.ending = closeRoom({ ...core, ...traffic, seats, backup }, options, reason, isStopping)
       this.ending.start()
-      hooks.onUnload()
+      this.lifecycleHooks.onUnload()
     }
     return { id, hooks: hooks.calls, effects, ending: this.ending }
   }
@@ -337,7 +345,7 @@ export class CoreRoom implements TickedRoom {
     this.traffic.inbox.clear()
     this.core.timers.stop(true)
     this.core.effects.stop()
-    this.core.hooks.onUnload()
+    this.lifecycleHooks.onUnload()
   }
 
   get stats(): RoomStats {

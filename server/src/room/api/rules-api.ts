@@ -561,7 +561,7 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   onDispose?(room: Room<S>): unknown
   /**
    * This process is done with this `room` object. Free here what `onCreate` or `onRestore` has set up outside the room,
-   * such as an interval or a subscription. It runs once: right after `onDispose`, or when the match goes on in a new
+   * such as an interval or a subscription. It follows each of their calls once: right after `onDispose`, or when the match goes on in a new
    * `room`, after a throw, a stop, a migration or an edit. So pay nothing here, and change nothing in the room.
    *
    * ```ts

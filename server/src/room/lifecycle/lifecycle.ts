@@ -25,6 +25,7 @@ import { packMigrationInputs } from '../players/migration-inputs.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { UpgradeInputBarrier } from '../players/upgrade-input-barrier.ts'
 import type { HookRunner } from '../rules/hook-runner.ts'
+import type { LifecycleHooks } from '../rules/lifecycle-hooks.ts'
 import type { Seats } from '../seats/seats.ts'
 
 /** The state of a room at the moment when it was stopped for a migration. */
@@ -40,6 +41,7 @@ export interface LifecycleParts {
   readonly match: Match
   readonly time: RoomTickClock
   readonly hooks: HookRunner
+  readonly lifecycleHooks: LifecycleHooks
   readonly seats: Seats
   readonly inputQueue: InputPacketQueue
   readonly output: RoomOutput
@@ -129,15 +131,9 @@ export class Lifecycle {
 
   /** Calls the game's `onCreate`. If that is `async`, the first tick waits for it. */
   create(): void {
-    const { hooks } = this.parts
-    const onCreate = () => hooks.rules.onCreate?.(hooks.room)
     // A persistent room knows only at its first tick whether it is new.
-    if (this.parts.features.services.saves?.isWaking === true) {
-      this.isRestored = true
-      return
-    }
-    hooks.hasBegun = true
-    this.prepare(hooks.asRoom(onCreate), 'onCreate')
+    if (this.parts.features.services.saves?.isWaking === true) this.isRestored = true
+    else this.prepare(this.parts.lifecycleHooks.onCreate(), 'onCreate')
   }
 
   /** Returns the first tick to run now that `tick` is due, if any. Throws if `onCreate` or `onRestore` has failed. */
@@ -157,14 +153,13 @@ export class Lifecycle {
 
   /** Calls the game's `onRestore`, or `onCreate` if no tick of the room has run on any shard. */
   private restore(tick: number): void {
-    const { match, hooks } = this.parts
+    const { match, lifecycleHooks } = this.parts
     this.isRestored = false
     if (match.tick === 0) return this.create()
     const lastTick = match.tick
     match.tick = tick
     match.inTick = true
-    hooks.hasBegun = true
-    const result = hooks.rules.onRestore?.(hooks.room)
+    const result = lifecycleHooks.onRestore()
     match.inTick = false
     // If the first tick has to wait, copies for standbys must name the tick that they contain.
     if (isThenable(result)) match.tick = lastTick

@@ -2,7 +2,7 @@
  * Calls the game's server code, its rules. Their functions may be `async`, for example to wait for a database. The tick
  * does not wait for them. If such a function fails later, the log says so, and the match goes on.
  */
-import { callGuarded, isThenable } from '../../log/catch-game-errors.ts'
+import { isThenable } from '../../log/catch-game-errors.ts'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import type { UntypedRules } from '../api/check-rules.ts'
 import { DepartedPlayerGuard, LateCallError, type Stay } from '../api/departed-player-guard.ts'
@@ -28,7 +28,6 @@ export class HookRunner {
   /** Gets each message of the game while a console looks at the room. `who` is a seat, or else names several players. */
   tap: ((way: 'from' | 'to', who: number | string, name: string, values: unknown) => void) | undefined = undefined
   private readonly options: RoomOptions
-  private isUnloaded = false
 
   constructor(rules: UntypedRules, checks: RulesDiagnostics, options: RoomOptions) {
     this.rules = rules
@@ -51,36 +50,6 @@ export class HookRunner {
       if (isThenable(result)) checks.repeated(rules, this.ended(result, 'onTick'), () => 'rules.onTick')
     } catch (error) {
       checks.caught('onTick', error)
-    }
-  }
-
-  onDrain(ms: number, newVersion: boolean): void {
-    try {
-      const result = this.asRoom(() => this.rules.onDrain?.(this.room, ms, { newVersion }))
-      if (isThenable(result)) this.watch(result, 'onDrain')
-    } catch (error) {
-      this.checks.caught('onDrain', error)
-    }
-  }
-
-  /** Call this when the room has closed, or is dropped. */
-  onUnload(): void {
-    if (!this.hasBegun || this.isUnloaded) return
-    this.isUnloaded = true
-    callGuarded(
-      () => this.asRoom(() => this.rules.onUnload?.(this.room)),
-      (error) => this.failed('onUnload', error, undefined),
-    )
-  }
-
-  /** For a function that may run outside a tick, and is about no player. */
-  asRoom<Result>(run: () => Result): Result {
-    const { caller } = this.options
-    caller?.running(this.lateCalls.matchId)
-    try {
-      return run()
-    } finally {
-      caller?.running()
     }
   }
 
