@@ -69,7 +69,7 @@ const PAGES: Readonly<Record<string, readonly Limit[]>> = {
   ],
   'manual/effects.md': [
     ['The server tries until', 'server/src/room/effects/side-effect-queue.ts', 'AFTERLIFE_MS =', 60_000],
-    ['An effect without a time limit', 'server/src/room/effects/side-effect-queue.ts', 'HANG_MS =', 1000],
+    ['An effect without a time limit', 'server/src/room/effects/effect-calls.ts', 'HANG_MS =', 1000],
     ['`await room.effectsDone', 'server/src/room/effects/keyed-side-effect-queues.ts', 'MAX_WAIT_MS =', 1000],
   ],
 }
