@@ -35,6 +35,7 @@ import { measureHeadroom } from './measure-headroom.ts'
 import { monitorStalls } from './monitor-process-stalls.ts'
 import { Agones } from './operations/agones/agones.ts'
 import { Dashboard } from './operations/dashboard/dashboard.ts'
+import { keepingGivenUpEffects } from './operations/given-up-effects-file.ts'
 import { HealthAndMetrics, OPERATIONS_PATHS } from './operations/health-and-metrics.ts'
 import { MatchRecordingFiles } from './operations/match-recording-files.ts'
 import { RefusalLog } from './operations/refusal-log.ts'
@@ -48,7 +49,7 @@ import type { Rules } from './room/api/rules-api.ts'
 import { ServerBans } from './server-bans.ts'
 import { type Server, type ServerParts, serverOf } from './server-handle.ts'
 import { checkRegion } from './settings/check-region.ts'
-import { crashDirOf, journalDirOf } from './settings/journal-dir.ts'
+import { crashDirOf, givenUpEffectsFileOf, journalDirOf } from './settings/journal-dir.ts'
 import { serverNeedsDatabase } from './settings/needs-database.ts'
 import { type InnerOptions, NOT_THE_AUTHORS, type ServeOptions } from './settings/serve-options.ts'
 import type { ClusterServer, PlayersPort } from './shard/cluster-server.ts'
@@ -387,7 +388,7 @@ function monitoredLog(options: InnerOptions) {
   const { log: write, flush } = serverLog(options)
   const { log: counted, lines } = countedLog(write)
   const dashboard = new Dashboard(options, counted)
-  const { log } = dashboard
+  const log = keepingGivenUpEffects(dashboard.log, givenUpEffectsFileOf(options))
   const refusals = new RefusalLog(log, LOG_CLOCK)
   const end = (): void => {
     refusals.flush()

@@ -72,7 +72,6 @@ it('a throw brings back no write that another room has overwritten', async () =>
   // The last good tick of "den" still has the first write.
   calls[0].resolve()
   await Promise.resolve()
-  bank.parts.effects.look()
   calls[1].resolve()
   await throwIn(first)
   await rig.run(3_000)

@@ -123,21 +123,24 @@ describe('without a volume', () => {
     expect(readdirSync(dir).sort()).toEqual([expect.stringMatching(/^den\..+\.ended$/), 'den.journal'])
   })
 
-  it('payouts that have failed for two minutes move on, and leave nothing in the database', async () => {
+  it('payouts that have waited for their save for two minutes move on, and leave nothing in the database', async () => {
     const parts = []
     const line = (store) => ({
       ask(name, given, answer) {
         if (name === 'writeHandover') parts.push(given)
-        store.ask(name, given, answer)
+        if (name !== 'save' || savesWork) store.ask(name, given, answer)
       },
     })
+    let savesWork = true
     const { rig, first, ann, start, enter, backend, booked } = await marketRig({ host, line })
     backend.isDown = true
     await ann.ask('sell')
+    savesWork = false
     ann.client.send('win', {})
     await rig.run(120_000)
     await first.stop()
     backend.isDown = false
+    savesWork = true
     start()
     await enter('bob', 'hall')
     await rig.run(8_000)
@@ -196,16 +199,16 @@ describe('a version that cannot read the ended match', () => {
     expect([await savedInOther(), backend.answered.size, endedFiles(first)]).toEqual([SAVED, 3, []])
   })
 
-  it('logs the effects whose function it lacks, and keeps the journal for the operator', LONG, async () => {
-    const { rig, first, setDown, startOther, savedInOther } = await unfinished()
+  it('leaves the effects whose function it lacks to a later version', LONG, async () => {
+    const { rig, first, backend, setDown, startOther, savedInOther } = await unfinished()
     first.kill()
     setDown(false)
     const second = startOther({ effects: {} })
     expect([await savedInOther(), first.files.has('den.journal.lost')]).toEqual([SAVED, true])
     second.kill()
-    await rig.finish(startOther({ effects: {} }).keeper.ready())
-    await rig.run(500)
-    expect(rig.events().filter((event) => event === 'effects-given-up')).toHaveLength(3)
+    startOther()
+    await rig.run(2_000)
+    expect([backend.answered.size, rig.events().includes('effects-given-up')]).toEqual([3, false])
   })
 })
 

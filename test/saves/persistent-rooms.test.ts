@@ -164,7 +164,7 @@ it('a second server that wants the world is refused, and the room goes on', asyn
   expect([coinsIn(first.room()), first.room().players.size]).toEqual([[3], 1])
 })
 
-it('only unfinished effects run again on waking, and repeated ticks give new ids', async () => {
+it('the outbox delivers the unfinished effects of a world once, and repeated ticks give new ids', async () => {
   const ids: string[] = []
   const first = await withCoin({
     onDispose: (room) => ['quick', 'stuck'].map((name) => room.effect(name)),
@@ -177,7 +177,7 @@ it('only unfinished effects run again on waking, and repeated ticks give new ids
   })
   await second.join()
   await second.next(undefined, { seed: 3 }).join()
-  expect(ids.map((id) => ids.indexOf(id))).toEqual([0, 0, 2, 0, 4])
+  expect(ids.map((id) => ids.indexOf(id))).toEqual([0, 0, 2, 3])
 })
 
 it('a newer version converts the world once, and gets an edited level each time', async () => {

@@ -82,7 +82,7 @@ export function outboxSuite(store: () => Store): void {
   })
 
   it('effects with one name and key run one at a time, and no older write follows a newer one', async () => {
-    const { effect, add, claim, fail, done, states, games } = outboxOf('keys')
+    const { effect, add, claim, fail, done, states, games, idOf } = outboxOf('keys')
     const key = [...Array(1_024).keys()].map((at) => String.fromCharCode(0x4e00 + ((at * 7919) % 20_000))).join('')
     const write = (name: string) => effect(name, { key })
     await add(write('z'), effect('other', { key, name: 'log' }))
@@ -90,8 +90,11 @@ export function outboxSuite(store: () => Store): void {
     await add(write('y'), write('x'))
     expect([await claim(), await states()]).toEqual([[], ['z running', 'other running', 'x waiting']])
     await Promise.all([fail('z', 30_000), done('other')])
-    expect([await claim(), await ask('effectKeys', { games, limit: 9 })]).toEqual([['x'], [{ name: 'pay', key }]])
-    expect(await ask('replaceEffects', { games, name: 'pay', key })).toBe(false)
+    expect([await claim(), await ask('keyedEffects', { games, origin: '', limit: 9 })]).toEqual([
+      ['x'],
+      [{ id: idOf('x'), name: 'pay', key }],
+    ])
+    expect(await ask('replaceEffects', { ids: [idOf('x')] })).toEqual([idOf('x')])
     await done('x')
     // A journal is finished twice.
     await add(write('z'), write('y'))
@@ -99,7 +102,37 @@ export function outboxSuite(store: () => Store): void {
     // A match was set back, and has ended again.
     await add({ ...write('z'), data: '2' })
     expect(await ask('hurryEffects', { games, ids: [], keys: [key] })).toMatchObject([{ key }])
-    expect([await ask('replaceEffects', { games, name: 'pay', key }), await states()]).toEqual([true, []])
+    expect([await ask('replaceEffects', { ids: [idOf('z')] }), await states()]).toEqual([[], []])
+  })
+
+  it('the writes of different shards replace nothing, and are delivered in turn', async () => {
+    const { effect, add, claim, fail, done, games, idOf } = outboxOf('origins')
+    for (const origin of ['one', 'two', 'three']) await add(effect(origin, { key: 'ann', origin }))
+    expect(await ask('keyedEffects', { games, origin: 'two', limit: 9 })).toMatchObject([{ id: idOf('two') }])
+    expect(await claim()).toEqual(['one'])
+    await done('one')
+    expect(await claim()).toEqual(['two'])
+    await fail('two', 30_000)
+    expect(await claim()).toEqual([])
+  })
+
+  it('an effect can be parked at once, and then neither replaces nor holds up others with its key', async () => {
+    const { effect, add, claim, settle, list, idOf } = outboxOf('parking')
+    await add(effect('a', { key: 'ann' }), effect('b', { key: 'ann', parkedBecause: 'stale' }))
+    expect(await claim()).toEqual(['a'])
+    await settle({ failed: [{ id: idOf('a'), retryInMs: 0, error: 'crashed', parks: true }] })
+    await add(effect('c'))
+    await add(effect('c', { parkedBecause: 'later' }))
+    const parked = ['crashed', 'stale', 'later'].map((error) => ({ state: 'parked', error }))
+    expect([await claim(), await list()]).toMatchObject([[], parked])
+  })
+
+  it('an effect can be added as claimed, and a claim can ask for some ids only', async () => {
+    const { effect, add, claim, claimAll, idOf } = outboxOf('claimed')
+    const [own, lost] = [60_000, 0].map((leaseMs) => ({ claim: { claimer: 'adder', leaseMs } }))
+    await add(effect('own', own), effect('lost', lost), effect('a'), effect('b'))
+    expect(await claim({ only: [idOf('own'), idOf('b')] })).toEqual(['b'])
+    expect((await claimAll()).effects).toEqual([{ ...effect('lost'), attempts: 2, crashes: 1 }])
   })
 
   it('an effect that keeps crashing its process is parked, and its neighbours are delivered', async () => {

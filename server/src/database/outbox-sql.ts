@@ -7,6 +7,7 @@ import {
   type OutboxEffect,
   type OutboxEntry,
   type OutboxOperations,
+  PARKED_LOOK_MS,
 } from '../store/outbox-api.ts'
 import { SILENT_MS } from '../store/store-api.ts'
 import { IS_ACTIVE, IS_PENDING, OUTBOX } from './outbox-table.ts'
@@ -18,14 +19,17 @@ const isAny = (state: string) => state.replace('state', `COALESCE(state, '')`)
 const OF_GAMES = `game IN ${listed(':games')}`
 const EFFECT = 'id, game, room, name, data, key, owner, account'
 const ADDED = tableOf(':effects', {
-  ...Object.fromEntries(`${EFFECT}, digest, slot`.split(', ').map((column) => [column, 'text'])),
+  ...Object.fromEntries(
+    `${EFFECT}, origin, digest, slot, claimer, error`.split(', ').map((column) => [column, 'text']),
+  ),
   place: 'integer',
+  lease_ms: 'float',
   hold: 'bigint',
 })
 const DONE = tableOf(':done', { id: 'text', outcome: 'text' })
-const FAILED = tableOf(':failed', { id: 'text', wait_ms: 'float', error: 'text' })
+const FAILED = tableOf(':failed', { id: 'text', wait_ms: 'float', error: 'text', state: 'text' })
 const FINISH = `state = 'finished', due_ms = :now, room = '', data = '', key = NULL, slot = NULL, owner = NULL, account = NULL, error = NULL`
-const IS_OWN_CLAIM = `COALESCE(state, '') = 'running' AND claimer = :claimer`
+const IS_OWN_CLAIM = `COALESCE(own.state, '') = 'running' AND claimer = :claimer`
 /** The other pending effects with the name and key of the row `own`. */
 const ALIKE = `SELECT 1 FROM ${OUTBOX} AS other WHERE other.slot = own.slot AND other.name = own.name AND other.id <> own.id
   AND other.owner IS NULL AND own.owner IS NULL AND ${isAny(IS_PENDING)} AND ${OF_GAMES}`
@@ -37,18 +41,20 @@ const CRASHES = 'crashes + CASE WHEN claimer = :claimer THEN 0 ELSE 1 END'
 function claim(condition: string, limit: string): string {
   return `UPDATE ${OUTBOX} SET state = 'running', claimer = :claimer, due_ms = :now + :leaseMs, attempts = attempts + 1
     WHERE id IN (SELECT id FROM ${OUTBOX} AS own WHERE state = 'waiting' AND due_ms <= :now AND ${OF_GAMES} AND ${condition}
-      AND NOT ${IS_HELD} AND NOT EXISTS (${ALIKE} AND (other.state = 'running' OR ${IS_OLDER}))
+      AND (:takesAny = 1 OR id IN ${listed(':only')}) AND NOT ${IS_HELD}
+      AND NOT EXISTS (${ALIKE} AND (other.state = 'running' OR other.state = 'waiting' AND ${IS_OLDER}))
       ORDER BY due_ms, serial LIMIT ${limit} FOR UPDATE SKIP LOCKED)
     AND COALESCE(state, '') = 'waiting' RETURNING ${EFFECT}, attempts, crashes, added_ms, serial`
 }
 
 /** Needs the parameter `effects`, from `effectRows`. A match that was set back may write other data under the same id. */
-export const ADD_EFFECTS = `INSERT INTO ${OUTBOX} AS own (${EFFECT}, digest, slot, serial, state, added_ms, due_ms)
-  SELECT ${EFFECT}, digest, slot, place + COALESCE((SELECT MAX(serial) FROM ${OUTBOX} WHERE slot = given.slot), 0), 'waiting', :now, :now
+export const ADD_EFFECTS = `INSERT INTO ${OUTBOX} AS own (${EFFECT}, origin, digest, slot, claimer, error, serial, state, attempts, added_ms, due_ms)
+  SELECT ${EFFECT}, origin, digest, slot, claimer, error, place + COALESCE((SELECT MAX(serial) FROM ${OUTBOX} WHERE slot = given.slot), 0),
+    CASE WHEN error IS NOT NULL THEN 'parked' WHEN claimer IS NULL THEN 'waiting' ELSE 'running' END, CASE WHEN claimer IS NULL THEN 0 ELSE 1 END, :now, :now + COALESCE(lease_ms, 0)
   FROM ${ADDED} AS given
   WHERE given.hold IS NULL OR EXISTS (SELECT 1 FROM tickmesh_saved AS saved WHERE saved.key = given.owner AND saved.hold = given.hold)
   ORDER BY id
-  ON CONFLICT (id) DO UPDATE SET ${'room data key owner account digest slot serial state added_ms due_ms attempts crashes error'
+  ON CONFLICT (id) DO UPDATE SET ${'room data key owner account origin digest slot claimer serial state added_ms due_ms attempts crashes error'
     .split(' ')
     .map((column) => `${column} = excluded.${column}`)
     .join(', ')}
@@ -78,11 +84,17 @@ const hash = (text: string) => createHash('sha256').update(text).digest('base64u
 
 /** An effect with a `hold` is added only if that is still the hold of its owner's row. */
 export function effectRows(effects: readonly (OutboxEffect & { readonly hold?: number })[]): object[] {
-  return [...new Map(effects.map((effect) => [effect.id, effect])).values()].map((effect, at) => ({
-    ...effect,
-    place: at + 1,
-    ...(effect.key !== undefined && { slot: hash(effect.key), digest: hash(effect.data) }),
-  }))
+  return [...new Map(effects.map((effect) => [effect.id, effect])).values()].map(
+    ({ claim, parkedBecause, ...effect }, at) => ({
+      ...effect,
+      origin: effect.origin ?? '',
+      claimer: claim?.claimer,
+      error: parkedBecause,
+      lease_ms: claim?.leaseMs,
+      place: at + 1,
+      ...(effect.key !== undefined && { slot: hash(effect.key), digest: hash(effect.data) }),
+    }),
+  )
 }
 
 /** Leaves out the columns that are NULL, and puts the oldest effect first. */
@@ -102,25 +114,45 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
     parameters: { effects: 'list' },
     isDurable: true,
     derive: ({ effects }) => ({ effects: effectRows(effects) }),
-    steps: [ADD_EFFECTS],
+    steps: [
+      ADD_EFFECTS,
+      `UPDATE ${OUTBOX} AS own SET state = 'parked', error = given.error FROM ${ADDED} AS given
+       WHERE own.id = given.id AND given.error IS NOT NULL AND COALESCE(own.state, '') = 'waiting'`,
+    ],
     result: () => null,
   },
   claimEffects: {
-    parameters: { games: 'list', claimer: 'text', leaseMs: 'number', limit: 'number', suspects: 'number' },
+    parameters: {
+      games: 'list',
+      claimer: 'text',
+      leaseMs: 'number',
+      limit: 'number',
+      suspects: 'number',
+      only: 'list',
+      takesAny: 'number',
+    },
     isDurable: false,
-    derive: ({ takesSuspect, limit }) => ({ suspects: takesSuspect ? Math.min(1, limit) : 0 }),
+    derive: ({ takesSuspect, limit, only }) => ({
+      suspects: takesSuspect ? Math.min(1, limit) : 0,
+      only: only ?? [],
+      takesAny: only === undefined ? 1 : 0,
+    }),
     steps: [
-      { as: 'active', sql: `SELECT id FROM ${OUTBOX} WHERE ${IS_ACTIVE} AND ${OF_GAMES} LIMIT 1`, endsIf: 'none' },
+      { as: 'active', sql: `SELECT id FROM ${OUTBOX} WHERE ${IS_PENDING} AND ${OF_GAMES} LIMIT 1`, endsIf: 'none' },
       {
         as: 'expired',
         sql: `UPDATE ${OUTBOX} SET crashes = ${CRASHES}, state = CASE WHEN ${CRASHES} >= ${MAX_CRASHES} THEN 'parked' ELSE 'waiting' END
               WHERE state = 'running' AND due_ms <= :now AND ${OF_GAMES} RETURNING id, room, name, state`,
       },
       `UPDATE ${OUTBOX} SET ${FINISH} WHERE id IN (SELECT id FROM ${OUTBOX} AS own WHERE state IN ('waiting', 'parked')
-         AND slot IS NOT NULL AND ${OF_GAMES} AND EXISTS (${ALIKE} AND NOT ${IS_OLDER}) FOR UPDATE SKIP LOCKED)`,
+         AND slot IS NOT NULL AND ${OF_GAMES} AND EXISTS (${ALIKE} AND other.origin = own.origin AND other.state <> 'parked' AND NOT ${IS_OLDER}) FOR UPDATE SKIP LOCKED)`,
       { as: 'claimed', sql: claim('crashes > 0', ':suspects'), endsIf: 'some' },
       { as: 'claimed', sql: claim('crashes = 0', ':limit') },
-      { as: 'next', sql: `SELECT MIN(due_ms) - :now AS ms FROM ${OUTBOX} WHERE ${IS_ACTIVE} AND ${OF_GAMES}` },
+      {
+        as: 'next',
+        sql: `SELECT MIN(CASE WHEN state = 'parked' THEN ${PARKED_LOOK_MS} ELSE due_ms - :now END) AS ms
+              FROM ${OUTBOX} WHERE ${IS_PENDING} AND ${OF_GAMES}`,
+      },
     ],
     result({ expired = [], claimed = [], next }) {
       // After a suspect, the claim has not looked further.
@@ -138,50 +170,51 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
     isDurable: true,
     derive: ({ done, failed }) => ({
       done: done.map(({ id, answer }) => ({ id, outcome: answer })),
-      failed: failed.map(({ id, retryInMs, error }) => ({ id, wait_ms: retryInMs, error })),
+      failed: failed.map(({ id, retryInMs, error, parks }) => ({
+        id,
+        wait_ms: retryInMs,
+        error,
+        state: parks ? 'parked' : 'waiting',
+      })),
     }),
     steps: [
       `UPDATE ${OUTBOX} AS own SET state = 'answered', outcome = given.outcome FROM ${DONE} AS given
        WHERE own.id = given.id AND given.outcome IS NOT NULL AND COALESCE(owner, '') <> '' AND ${isAny(IS_PENDING)}`,
       `DELETE FROM ${OUTBOX} WHERE id IN (SELECT id FROM ${DONE} AS given) AND key IS NULL AND ${isAny(IS_PENDING)}`,
       `UPDATE ${OUTBOX} SET ${FINISH} WHERE id IN (SELECT id FROM ${DONE} AS given) AND ${isAny(IS_PENDING)}`,
-      `UPDATE ${OUTBOX} AS own SET state = 'waiting', due_ms = :now + given.wait_ms, crashes = 0, error = given.error
+      `UPDATE ${OUTBOX} AS own SET state = given.state, due_ms = :now + given.wait_ms, crashes = 0, error = given.error
        FROM ${FAILED} AS given WHERE own.id = given.id AND ${IS_OWN_CLAIM}`,
-      `UPDATE ${OUTBOX} SET due_ms = :now + :leaseMs WHERE id IN ${listed(':running')} AND ${IS_OWN_CLAIM}`,
+      `UPDATE ${OUTBOX} AS own SET due_ms = :now + :leaseMs WHERE id IN ${listed(':running')} AND ${IS_OWN_CLAIM}`,
     ],
     result: () => null,
   },
-  effectKeys: {
-    parameters: { games: 'list', limit: 'number' },
+  keyedEffects: {
+    parameters: { games: 'list', origin: 'text', limit: 'number' },
     isDurable: false,
     steps: [
       {
-        as: 'keys',
-        sql: `SELECT DISTINCT name, key FROM ${OUTBOX}
-              WHERE ${IS_PENDING} AND key IS NOT NULL AND owner IS NULL AND ${OF_GAMES} LIMIT :limit`,
+        as: 'effects',
+        sql: `SELECT id, name, key FROM ${OUTBOX}
+              WHERE ${IS_PENDING} AND key IS NOT NULL AND owner IS NULL AND origin = :origin AND ${OF_GAMES} LIMIT :limit`,
       },
     ],
-    result: ({ keys }) => typed(keys),
+    result: ({ effects }) => typed(effects),
   },
   replaceEffects: {
-    parameters: { games: 'list', name: 'text', slot: 'text' },
+    parameters: { ids: 'list' },
     isDurable: true,
-    derive: ({ key }) => ({ slot: hash(key) }),
     steps: [
-      `UPDATE ${OUTBOX} SET ${FINISH} WHERE slot = :slot AND name = :name AND owner IS NULL AND ${OF_GAMES}
-       AND COALESCE(state, '') IN ('waiting', 'parked')`,
-      {
-        as: 'running',
-        sql: `SELECT id FROM ${OUTBOX} WHERE slot = :slot AND name = :name AND owner IS NULL AND ${OF_GAMES}`,
-      },
+      `UPDATE ${OUTBOX} SET ${FINISH} WHERE id IN ${listed(':ids')} AND COALESCE(state, '') IN ('waiting', 'parked')`,
+      { as: 'running', sql: `SELECT id FROM ${OUTBOX} WHERE id IN ${listed(':ids')} AND ${isAny(IS_PENDING)}` },
     ],
-    result: ({ running }) => running?.length === 0,
+    result: ({ running }) => idsOf(running),
   },
   hurryEffects: {
-    parameters: { games: 'list', ids: 'list', slots: 'list' },
+    parameters: { games: 'list', ids: 'list', slots: 'list', all: 'number' },
     isDurable: false,
-    derive: ({ keys }) => ({ slots: keys.map(hash) }),
+    derive: ({ keys, isAll }) => ({ slots: keys.map(hash), all: isAll ? 1 : 0 }),
     steps: [
+      `UPDATE ${OUTBOX} SET due_ms = :now WHERE :all = 1 AND state = 'waiting' AND due_ms > :now AND ${OF_GAMES}`,
       {
         as: 'effects',
         sql: `UPDATE ${OUTBOX} SET due_ms = CASE WHEN state = 'waiting' AND due_ms > :now THEN :now ELSE due_ms END

@@ -22,6 +22,7 @@ export const CREATE_OUTBOX = `CREATE TABLE ${OUTBOX} (
     data text NOT NULL,
     digest text,
     key text,
+    origin text NOT NULL,
     slot text COLLATE "C",
     serial bigint NOT NULL,
     owner text COLLATE "C",

@@ -13,6 +13,7 @@ import { Database, type Requests } from '../store/database.ts'
 import { operatorsInMemory } from '../store/memory-admin-operations.ts'
 import { MemoryStore } from '../store/memory-store.ts'
 import type { RetentionOptions } from '../store/retention-options.ts'
+import { inRegion } from '../store/row-key.ts'
 import type { Store } from '../store/store-api.ts'
 import { type Accounts, accountsFor } from './accounts.ts'
 import { operatorRequests } from './admin-requests.ts'
@@ -24,7 +25,7 @@ import { dailyPruning } from './prune-guests.ts'
 import { isUrl, NOT_MIGRATED, UNKNOWN_OPERATION, type Warn } from './thread-messages.ts'
 
 export interface DatabaseOptions extends PlaceOptions {
-  readonly cluster?: object
+  readonly cluster?: { readonly name?: string | undefined }
   readonly keepMatches?: boolean
   /** Under `tickmesh dev`: what the server of the last edit has left. */
   readonly devMatches?: { readonly memory: Store; readonly hasMatches: boolean } | undefined
@@ -70,7 +71,10 @@ export async function openDatabase(
   const passesWorlds = options.cluster === undefined && !options.keepMatches
   let visits: GuestVisits | undefined
   const onVisit = (account: string, isGuest: boolean) => visits?.see(account, isGuest)
-  const saves = new Saves({ ...parts, store, passesWorlds, onVisit, region: options.region })
+  const { region, cluster } = options
+  const shard = cluster === undefined ? '' : cluster.name
+  const origin = shard === undefined ? undefined : inRegion(shard, region)
+  const saves = new Saves({ ...parts, store, passesWorlds, onVisit, region, origin, isVolatile: where === 'memory' })
   const database = operatorRequests(store, parts.timer)
   const answered = isUrl(where) ? () => store.answered ?? 0 : undefined
   const outboxGauge = new OutboxGauge({ database, answered, nowMs: () => parts.timer.nowMs() })
@@ -80,6 +84,7 @@ export async function openDatabase(
     outboxGauge,
     outboxChanged() {
       outboxGauge.forget()
+      saves.outbox.lookAgain()
     },
     file: isUrl(where) || where === 'memory' ? undefined : resolve(options.supervisorFolder ?? '', where),
     shared: isUrl(where) ? store : undefined,

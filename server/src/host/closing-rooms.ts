@@ -1,6 +1,7 @@
 /**
  * Rooms that have ended, but whose effects or `async` functions still run, for example to save scores. A server that
- * stops waits for them, because its process often exits right after that. Effects of ended rooms have a common bound.
+ * stops waits for them, because its process often exits right after that. Effects of ended rooms have a common bound
+ * until the outbox has them.
  */
 
 import { NetError } from '@tickmesh/shared'
@@ -10,7 +11,7 @@ import type { RoomEnding } from '../room/lifecycle/room-ending.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { UPDATING } from './quiesce-rooms.ts'
 
-type EndedEffects = Pick<SideEffectQueue, 'size' | 'bytes' | 'hurry' | 'giveUp' | 'leaveToStandbys'>
+type EndedEffects = Pick<SideEffectQueue, 'size' | 'bytes' | 'hurry' | 'giveUp'>
 
 interface UnfinishedRoom {
   readonly id: string
@@ -27,7 +28,7 @@ const POLL_EVERY_MS = 20
 const HURRY_EVERY_MS = 1_000
 /** After this time, `async` functions of an ended room are not waited for any more. */
 const MAX_HOOKS_MS = 70_000
-/** For all ended rooms together. Above it, the effects of the oldest room are given up. */
+/** For all ended rooms together. Above it, the effects of the oldest room are given up. With an outbox, no room opens instead. */
 const MAX_EFFECTS = 16_384
 const MAX_EFFECT_BYTES = 67_108_864
 /** An ended room stays in memory until its copies have its end, which a hung disk delays without limit. */
@@ -59,6 +60,12 @@ export class ClosingRooms {
 
   /** Call this before a room opens. Throws NOT_READY. */
   refuseIfBacklogged(): void {
+    if (this.isOverBounds([...this.rooms].filter(({ ending }) => ending?.awaitsOutbox)))
+      throw new NetError(
+        'NOT_READY',
+        'too many effects of ended matches wait for the database.',
+        'Try again in a minute.',
+      )
     if (this.rooms.size < MAX_UNCOMMITTED) return
     const { length } = [...this.rooms].filter(({ ending }) => ending?.state === 'committing')
     if (length >= MAX_UNCOMMITTED)
@@ -99,24 +106,20 @@ export class ClosingRooms {
   }
 
   private keepWithinBounds(): void {
-    let [count, bytes] = [0, 0]
-    for (const { effects } of this.rooms) {
-      count += effects.size
-      bytes += effects.bytes
-    }
-    for (const { effects } of this.rooms) {
-      if (count <= MAX_EFFECTS && bytes <= MAX_EFFECT_BYTES) return
-      count -= effects.size
-      bytes -= effects.bytes
-      effects.giveUp('too many effects of ended rooms are unfinished')
-    }
+    const rooms = [...this.rooms].filter(({ ending, effects }) => effects.size > 0 && ending?.awaitsOutbox !== true)
+    while (this.isOverBounds(rooms)) rooms.shift()?.effects.giveUp('too many effects of ended rooms are unfinished')
+  }
+
+  private isOverBounds(rooms: readonly UnfinishedRoom[]): boolean {
+    const sum = (name: 'size' | 'bytes') => rooms.reduce((all, { effects }) => all + effects[name], 0)
+    return sum('size') > MAX_EFFECTS || sum('bytes') > MAX_EFFECT_BYTES
   }
 
   private report(): void {
     const waiting = [...this.rooms].filter(({ hooks }) => hooks !== undefined)
     for (const { effects, ending } of this.rooms) {
-      ending?.abandon(UPDATING)
-      effects.leaveToStandbys()
+      if (ending === undefined) effects.giveUp('the server has stopped')
+      else ending.stop(UPDATING)
     }
     if (waiting.length === 0) return
     const names = waiting.slice(0, MAX_NAMED).map(({ id }) => id)

@@ -256,8 +256,8 @@ export class RoomHost<S extends Shape = Shape> {
    * exits.
    */
   async finished(effectsMs = 0): Promise<void> {
-    const saved = this.options.saves?.close(Math.max(MIN_WAIT_MS, effectsMs))
-    await Promise.all([this.runner.unfinished.finished(effectsMs), saved])
+    const roomsDone = this.runner.unfinished.finished(effectsMs)
+    await Promise.all([roomsDone, this.options.saves?.close(Math.max(MIN_WAIT_MS, effectsMs), roomsDone)])
   }
 }
 

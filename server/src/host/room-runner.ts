@@ -118,6 +118,8 @@ export class RoomRunner {
     this.maxRooms = options.maxRooms ?? DEFAULT_MAX_ROOMS
     this.keyedSideEffectQueues = keeper?.effectKeys ?? new KeyedSideEffectQueues()
     this.keyedSideEffectQueues.calls.crashes = crashes
+    // The replay of a crash must deliver nothing.
+    if (options.crashReplay === undefined) options.saves?.openOutbox(this.keyedSideEffectQueues)
     this.settings = roomSettings(options)
     this.unfinished = new ClosingRooms(timer, parts.log)
     this.formerFeeds = new DrainingSpectatorFeeds(timer, this.rooms)
@@ -282,6 +284,7 @@ export class RoomRunner {
       travels,
       slicedJobs: this.parts.slicedJobs,
       effectKeys: this.keyedSideEffectQueues,
+      game: game.id,
       adoptedTimers: cluster?.adoptedTimers ?? this.adoptedTimers,
       extras: serverDefaults(game).shedsExtras ? this.loop.extras : undefined,
       makeToken,

@@ -70,6 +70,11 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
     return this.#store !== undefined && this.#sync === undefined
   }
 
+  get heir(): StandbyStream['heir'] {
+    if (this.#store !== undefined && (this.#sync !== undefined || this.isJournalOnly)) return 'journal'
+    return this.standbys.length > 0 ? 'standbys' : undefined
+  }
+
   continueWith(room: StreamedRoom): void {
     this.room = room
   }

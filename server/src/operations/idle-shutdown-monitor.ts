@@ -16,7 +16,7 @@ export interface IdleServer {
   readonly parking?: ClientParking
   /** Whether the next server resumes the matches, so that a drain need not wait for them. */
   readonly keepsMatches?: boolean
-  readonly saves?: Pick<Saves, 'unsavedRooms' | 'database'> | undefined
+  readonly saves?: Pick<Saves, 'unsavedRooms' | 'database' | 'outbox'> | undefined
 }
 
 export class IdleShutdownMonitor {
@@ -51,7 +51,7 @@ export class IdleShutdownMonitor {
     const { rooms, unfinished } = host.runner
     // The shutdown saves, but would give up on a database that is away.
     if (saves?.database.problem !== undefined && rooms.size + saves.unsavedRooms > 0) return true
-    if (!unfinished.isEmpty) return true
+    if (!unfinished.isEmpty || saves?.outbox.isBusy === true) return true
     return [...rooms.values()].some(({ parts, lifecycle }) => parts.effects.size + lifecycle.calls.running > 0)
   }
 }

@@ -8,6 +8,10 @@ export function journalDirOf({ cluster, keepMatches, matchesDir = DEFAULT_DIR }:
   return cluster?.standby?.journalDir ?? (keepMatches === true ? matchesDir : undefined)
 }
 
+export function givenUpEffectsFileOf(options: ServeOptions): string {
+  return join(journalDirOf(options) ?? options.matchesDir ?? DEFAULT_DIR, 'given-up-effects.jsonl')
+}
+
 /** The folder for crash files. A server of your own that writes no journals keeps those only if it has `matchesDir`. */
 export function crashDirOf(options: InnerOptions): string | undefined {
   const dir = journalDirOf(options) ?? options.matchesDir ?? (options.codeHash === undefined ? undefined : DEFAULT_DIR)

@@ -311,6 +311,8 @@ export class ClusterServer {
         viewInstalled: ({ members }, before) => {
           this.#attachLobby(host)
           if (before === undefined) this.#finder.joined()
+          // A shard that has died or left may have had effects in the outbox.
+          host.runner.recovery?.effectKeys.outbox?.lookAgain()
           this.pages.membersChanged(members)
           ingress.membersChanged(members, this.operator.address)
         },

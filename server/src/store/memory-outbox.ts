@@ -7,11 +7,13 @@ import {
   type OutboxEntry,
   type OutboxOperations,
   type OwnedEffect,
+  PARKED_LOOK_MS,
 } from './outbox-api.ts'
 
 interface Row {
   effect: OutboxEffect
   state: OutboxEntry['state'] | 'finished'
+  readonly origin: string
   readonly addedMs: number
   /** When the next attempt is due, or the lease expires. */
   dueMs: number
@@ -46,42 +48,52 @@ export class MemoryOutbox {
     },
     claimEffects: (claim) => {
       const parked = this.#expireLeases(claim).map(({ effect: { id, room, name } }) => ({ id, room, name }))
-      const due = this.#due(claim.games)
+      const due = this.#due(claim.games).filter(({ effect }) => claim.only?.includes(effect.id) ?? true)
       const suspect = claim.takesSuspect ? due.find(({ crashes }) => crashes > 0) : undefined
       const rows = (suspect ? [suspect] : due.filter(({ crashes }) => crashes === 0)).slice(0, claim.limit)
       const nowMs = this.#nowMs()
       for (const row of rows)
         Object.assign(row, { state: 'running', claimer: claim.claimer, dueMs: nowMs + claim.leaseMs })
       for (const row of rows) row.attempts++
-      const active = this.#pending(claim.games).filter(isActive)
-      const nextMs = active.reduce((min, { dueMs }) => Math.min(min, dueMs), Number.POSITIVE_INFINITY)
-      return { effects: rows.map(claimedOf), parked, nextInMs: active.length > 0 ? Math.max(0, nextMs - nowMs) : null }
+      const waitsMs = this.#pending(claim.games).map((row) => (isActive(row) ? row.dueMs - nowMs : PARKED_LOOK_MS))
+      const nextInMs =
+        waitsMs.length > 0
+          ? Math.max(
+              0,
+              waitsMs.reduce((a, b) => Math.min(a, b)),
+            )
+          : null
+      return { effects: rows.map(claimedOf), parked, nextInMs }
     },
     settleEffects: ({ claimer, leaseMs, done, failed, running }) => {
       const own = (id: string) =>
         [this.#rows.get(id)].find((row) => row?.state === 'running' && row.claimer === claimer)
       for (const { id, answer } of done) this.#finish(this.#rows.get(id), answer)
-      for (const { id, retryInMs, error } of failed)
-        Object.assign(own(id) ?? {}, { state: 'waiting', dueMs: this.#nowMs() + retryInMs, crashes: 0, error })
+      for (const { id, retryInMs, error, parks } of failed)
+        Object.assign(own(id) ?? {}, {
+          state: parks ? 'parked' : 'waiting',
+          dueMs: this.#nowMs() + retryInMs,
+          crashes: 0,
+          error,
+        })
       for (const id of running) Object.assign(own(id) ?? {}, { dueMs: this.#nowMs() + leaseMs })
       return null
     },
-    effectKeys: ({ games, limit }) => {
-      const all = this.#pending(games).filter(isOrdered)
-      const keys = new Map(all.map(({ effect: { name, key = '' } }) => [JSON.stringify([name, key]), { name, key }]))
-      return [...keys.values()].slice(0, limit)
+    keyedEffects: ({ games, origin, limit }) =>
+      this.#pending(games)
+        .filter((row) => isOrdered(row) && row.origin === origin)
+        .slice(0, limit)
+        .map(({ effect: { id, name, key = '' } }) => ({ id, name, key })),
+    replaceEffects: ({ ids }) => {
+      const rows = ids.flatMap((id) => this.#rows.get(id) ?? [])
+      for (const row of rows) if (row.state !== 'running') this.#finish(row)
+      return rows.filter(isPending).map(({ effect }) => effect.id)
     },
-    replaceEffects: ({ games, name, key }) => {
-      const alike = this.#pending(games).filter(
-        (row) => isOrdered(row) && row.effect.name === name && row.effect.key === key,
-      )
-      for (const row of alike) if (row.state !== 'running') this.#finish(row)
-      return !alike.some(isPending)
-    },
-    hurryEffects: ({ games, ids, keys }) => {
+    hurryEffects: ({ games, ids, keys, isAll }) => {
       const isNamed = ({ effect: { id, key } }: Row) => ids.includes(id) || (key !== undefined && keys.includes(key))
       const rows = this.#pending(games).filter((row) => isActive(row) && isNamed(row))
-      for (const row of rows) if (row.state === 'waiting') row.dueMs = Math.min(row.dueMs, this.#nowMs())
+      for (const row of isAll ? this.#pending(games) : rows)
+        if (row.state === 'waiting') row.dueMs = Math.min(row.dueMs, this.#nowMs())
       return rows.map(({ effect: { id, key } }) => ({ id, ...(key !== undefined && { key }) }))
     },
     listEffects: ({ skip, limit, ...wanted }) =>
@@ -113,6 +125,11 @@ export class MemoryOutbox {
     },
   }
 
+  /** Call this when the process that has claimed effects is gone. That counts as no crash. */
+  releaseClaims(): void {
+    for (const row of this.#rows.values()) if (row.state === 'running') row.state = 'waiting'
+  }
+
   remove(ids: readonly string[]): void {
     for (const id of ids) this.#rows.delete(id)
   }
@@ -135,14 +152,23 @@ export class MemoryOutbox {
     }
   }
 
-  #add(effect: OutboxEffect): void {
+  #add({ origin = '', claim, parkedBecause, ...effect }: OutboxEffect): void {
     const before = this.#rows.get(effect.id)
+    const parked = parkedBecause !== undefined && { state: 'parked' as const, error: parkedBecause }
+    if (before?.state === 'waiting') Object.assign(before, parked)
     // A match that was set back ends again under the same id, and its write is then the newer one.
     const isRewritten = effect.key !== undefined && before?.effect.data !== effect.data && before?.state !== 'running'
     if (before !== undefined && !isRewritten) return
     const nowMs = this.#nowMs()
     this.#rows.delete(effect.id)
-    this.#rows.set(effect.id, { effect, state: 'waiting', addedMs: nowMs, dueMs: nowMs, attempts: 0, crashes: 0 })
+    const row: Row = { effect, origin, state: 'waiting', addedMs: nowMs, dueMs: nowMs, attempts: 0, crashes: 0 }
+    const claimed = claim && {
+      state: 'running' as const,
+      claimer: claim.claimer,
+      dueMs: nowMs + claim.leaseMs,
+      attempts: 1,
+    }
+    this.#rows.set(effect.id, { ...row, ...claimed, ...parked })
   }
 
   #pending(games?: readonly string[]): Row[] {
@@ -163,11 +189,17 @@ export class MemoryOutbox {
   #due(games: readonly string[]): Row[] {
     const slotOf = ({ effect }: Row) => JSON.stringify([effect.name, effect.key])
     const ordered = this.#pending(games).filter(isOrdered)
-    const newest = new Map(ordered.map((row) => [slotOf(row), row]))
-    for (const row of ordered) if (row.state !== 'running' && newest.get(slotOf(row)) !== row) this.#finish(row)
-    const busy = new Set(ordered.filter(({ state }) => state === 'running').map(slotOf))
+    const hasNewer = new Set<string>()
+    for (const row of ordered.toReversed()) {
+      if (row.state !== 'running' && hasNewer.has(slotOf(row) + row.origin)) this.#finish(row)
+      if (isActive(row)) hasNewer.add(slotOf(row) + row.origin)
+    }
+    // Each key goes to the effect that runs, or else to the oldest.
+    const first = new Map<string, Row>()
+    for (const row of ordered.filter(isActive))
+      if (row.state === 'running' || !first.has(slotOf(row))) first.set(slotOf(row), row)
     const isFree = (row: Row) =>
-      row.effect.owner === undefined ? !busy.has(slotOf(row)) : !this.#isHeld(row.effect.owner)
+      row.effect.owner === undefined ? (first.get(slotOf(row)) ?? row) === row : !this.#isHeld(row.effect.owner)
     const nowMs = this.#nowMs()
     return this.#pending(games)
       .filter((row) => row.state === 'waiting' && row.dueMs <= nowMs && isFree(row))

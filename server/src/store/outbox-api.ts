@@ -5,6 +5,8 @@
 
 /** An effect is parked when this many processes in a row have died during its call. */
 export const MAX_CRASHES = 3
+/** An operator may retry a parked effect at any time, so it counts as due after this time. */
+export const PARKED_LOOK_MS = 5_000
 /** For this many days, the outbox remembers the id of a finished effect with a key, and of a dropped one. */
 export const FINISHED_DAYS = 30
 
@@ -15,8 +17,13 @@ export interface OutboxEffect {
   readonly name: string
   /** JSON. */
   readonly data: string
-  /** Effects with the same name and key are delivered one at a time, and a newer one replaces those that wait. */
+  /** Effects with the same name and key are delivered one at a time, the oldest first. */
   readonly key?: string | undefined
+  /**
+   * Names the server that has queued an effect with a key. A newer effect replaces only the waiting ones of its own
+   * origin, because another shard may add its newer write earlier.
+   */
+  readonly origin?: string | undefined
   /**
    * The key of the character's row that awaits the answer. While a living save session holds that row, its room runs the
    * effect, and no server claims it. Nothing replaces such an effect.
@@ -24,6 +31,10 @@ export interface OutboxEffect {
   readonly owner?: string | undefined
   /** The account of the owner, or of the player whose `onLeave` has queued the effect. */
   readonly account?: string | undefined
+  /** Only for adding: the row is parked, with this `error`. `addEffects` also parks a row that waits already. */
+  readonly parkedBecause?: string | undefined
+  /** Only for adding: the row begins as claimed, so that its first call needs no other request. */
+  readonly claim?: Pick<Claim, 'claimer' | 'leaseMs'> | undefined
 }
 
 /** `answer` is set if a server has delivered the effect while no room had its owner. */
@@ -58,6 +69,8 @@ export interface Claim {
   readonly limit: number
   /** If a suspect is due, the claim gets only that one. Without this flag, it gets none. */
   readonly takesSuspect: boolean
+  /** If set, the claim gets only effects with these ids. */
+  readonly only?: readonly string[] | undefined
 }
 
 export interface Claimed {
@@ -65,15 +78,20 @@ export interface Claimed {
   readonly effects: readonly ClaimedEffect[]
   /** The effects that this claim has parked. */
   readonly parked: readonly Pick<OutboxEffect, 'id' | 'room' | 'name'>[]
-  /** When the next effect of these games is due, or its lease expires. 0 if one is overdue; null if none waits or runs. */
+  /** When the next effect of these games is due, or its lease expires. 0 if one is overdue; null if none is pending. */
   readonly nextInMs: number | null
 }
 
 export interface Settlement extends Pick<Claim, 'claimer' | 'leaseMs'> {
   /** Counts for any claimer. The `answer` stays in the row of an effect with an owner. */
   readonly done: readonly { readonly id: string; readonly answer?: string | undefined }[]
-  /** Counts only while the claim is still this claimer's. */
-  readonly failed: readonly { readonly id: string; readonly retryInMs: number; readonly error: string }[]
+  /** Counts only while the claim is still this claimer's. An effect that `parks` is not tried again. */
+  readonly failed: readonly {
+    readonly id: string
+    readonly retryInMs: number
+    readonly error: string
+    readonly parks?: boolean | undefined
+  }[]
   /** The calls that still run. Their leases begin anew. */
   readonly running: readonly string[]
 }
@@ -86,7 +104,7 @@ export interface OutboxCount {
   readonly oldestAgeMs: number
 }
 
-export type EffectKey = { readonly name: string; readonly key: string }
+export type KeyedEffect = Pick<OutboxEffect, 'id' | 'name'> & { readonly key: string }
 
 export interface OutboxOperations {
   /**
@@ -97,15 +115,21 @@ export interface OutboxOperations {
   /** Records an attempt for each effect that it returns. */
   claimEffects(given: Claim): Claimed
   settleEffects(given: Settlement): null
-  /** The names and keys of the effects that are not delivered yet, each once. */
-  effectKeys(given: { readonly games: readonly string[]; readonly limit: number }): readonly EffectKey[]
-  /** Finishes the effects with this name and key, because a room has a newer one. Returns false if one still runs. */
-  replaceEffects(given: EffectKey & { readonly games: readonly string[] }): boolean
+  /** The pending effects of this origin that have a key. */
+  keyedEffects(given: {
+    readonly games: readonly string[]
+    readonly origin: string
+    readonly limit: number
+  }): readonly KeyedEffect[]
+  /** Finishes these effects, because a room has newer ones. Returns the ids of those that still run, and so stay. */
+  replaceEffects(given: { readonly ids: readonly string[] }): readonly string[]
   /** Makes the waiting effects with one of these ids or keys due. Returns those, and those that run. */
   hurryEffects(given: {
     readonly games: readonly string[]
     readonly ids: readonly string[]
     readonly keys: readonly string[]
+    /** Also makes all other waiting effects of the games due. */
+    readonly isAll?: boolean
   }): readonly Pick<OutboxEffect, 'id' | 'key'>[]
   /** The oldest first, after the first `skip`. Each filter that is given must match. */
   listEffects(given: {

@@ -204,7 +204,12 @@ describe('an effect', () => {
     sideEffectQueue.add(1, 'good', NO_DATA)
     sideEffectQueue.add(1, 'bad', NO_DATA)
     sideEffectQueue.run(1, 0)
-    sideEffectQueue.outlive({ committedTick: () => 1, added() {}, done: () => void ends.push('done') })
+    sideEffectQueue.outlive({
+      isSaving: () => false,
+      committedTick: () => 1,
+      added() {},
+      done: () => void ends.push('done'),
+    })
     sideEffectQueue.look()
     good.resolve()
     await settled()

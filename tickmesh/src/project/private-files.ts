@@ -8,6 +8,7 @@ const PRIVATE_FILES = [
   '*.crash',
   '*.journal',
   '*.journal.lost',
+  'given-up-effects.jsonl',
   'data/*.db*',
   'data/journals',
 ]

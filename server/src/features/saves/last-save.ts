@@ -1,4 +1,5 @@
 /** The save that frees an ended room's rows: when it begins, and when the save session leaves the database after it. */
+import type { CarriedEffects } from '../../room/effects/effect-outbox.ts'
 import type { LastSaveControl, SaveStatus } from '../../room/extension/room-feature.ts'
 import type { StateNote } from '../../room/state/replicated-state-api.ts'
 import type { Save, Store } from '../../store/store-api.ts'
@@ -10,13 +11,14 @@ interface LastSaveParts {
   runNote(): StateNote
 }
 
-/** The last save of a world waits this long for its effects, because those that it contains run again on waking. */
+/** Without an outbox, the last save of a world waits this long for its effects, because those that it contains run again on waking. */
 const EFFECTS_MS = 1_000
 const POLL_MS = 20
 
 export class LastSave implements LastSaveControl {
   readonly save: Pick<Save, 'run' | 'id' | 'known'>
   isDropping = false
+  effects: CarriedEffects | undefined
   readonly #parts: LastSaveParts
   /**
    * What becomes of the save session. It `awaits-copies` while a copy of the room has effects that only the database can
@@ -28,6 +30,10 @@ export class LastSave implements LastSaveControl {
     this.save = save
     this.#parts = parts
     this.#fate = awaitsCopies ? 'awaits-copies' : 'ends'
+  }
+
+  carry(effects: CarriedEffects): void {
+    this.effects = effects
   }
 
   start(byMs = this.#parts.host.nowMs() + EFFECTS_MS): void {

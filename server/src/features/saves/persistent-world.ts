@@ -73,6 +73,8 @@ export class PersistentWorld implements SaveSessionWorld {
   #hadPlayers = false
   #isAsked = false
   #hasWarned = false
+  /** True for a last save that puts the pending effects into the outbox. */
+  #leavesOutEffects = false
   #last: IncrementalWork<Content> | 'unfit' | undefined
   #packer: KeyframeEncoder | undefined
   #packing: TimeSlicedJob<Content> | undefined
@@ -149,7 +151,8 @@ export class PersistentWorld implements SaveSessionWorld {
     return this.#last !== 'unfit'
   }
 
-  pack(done: (content: Content | 'unfit') => void): void {
+  pack(done: (content: Content | 'unfit') => void, leavesOutEffects: boolean): void {
+    this.#leavesOutEffects = leavesOutEffects
     const work = this.#last ?? this.#tried(() => this.#capture())
     if (work === 'unfit') return done(work)
     this.markSaved()
@@ -171,8 +174,9 @@ export class PersistentWorld implements SaveSessionWorld {
 
   /** The first step takes the timers and effects. So the last save leaves out the effects that are done when it begins. */
   *#packed(tick: number, about: Uint8Array, packing: IncrementalWork<Uint8Array>): IncrementalWork<Content> {
-    const { match, rules, states, options } = this.#parts
-    const session = packNotes(states.notes('world'))
+    const { match, rules, states, effects, options } = this.#parts
+    const leftOut = new Set<unknown>(this.#leavesOutEffects ? effects.pending.map(({ id }) => id) : [])
+    const session = packNotes(states.notes('world').filter(([kind, id]) => kind !== 'effect' || !leftOut.has(id)))
     const level = packedLevelOf(match.sim.world)?.bytes
     const keyframe = { tick, about, journal: yield* packing, session, ...(level && { level }) }
     const world = yield* withWayBack({ game: match.game, rules }, keyframe)

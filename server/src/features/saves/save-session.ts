@@ -51,6 +51,8 @@ export interface SaveSessionHost {
   drawId(): string
   /** False while this shard has no lease. */
   mayAct(): boolean
+  /** Whether a last save puts its room's effects into the outbox. */
+  carriesEffects?(): boolean
 }
 
 /** What a `SaveSession`, which holds and saves a room's rows in the database, needs of that room. */
@@ -79,7 +81,7 @@ export interface SaveSessionWorld {
   /** Undefined if the world equals its row. */
   readonly dueTick: number | undefined
   /** Packs the world as it is now. A large world calls `done` some ticks later. */
-  pack(done: (content: Content | 'unfit') => void): void
+  pack(done: (content: Content | 'unfit') => void, leavesOutEffects: boolean): void
 }
 
 /** Stands for the world in its row. Standbys have the world anyway. */
@@ -307,13 +309,18 @@ export class SaveSession implements SaveStatus {
       row.isChanged = false
       row.mayBeFree ||= isLeft
     }
-    const save = { ...(this.#last?.save ?? this.#draw()), rows }
+    const effects = this.#last?.effects?.forLastSave()
+    const save = {
+      ...(this.#last?.save ?? this.#draw()),
+      rows,
+      ...(effects !== undefined && effects.length > 0 && { effects }),
+    }
     const [waiters, unsavedAfter] = [this.#waiters.splice(0), this.#changedAfter]
     const pending = { save, tick, waiters, unsavedAfter, isPacked: world === undefined, isCommitted: false }
     this.#pending = pending
     this.#changedAfter = undefined
     this.#dueMs = NEVER
-    world?.pack((content) => this.#packed(pending, world.key, content))
+    world?.pack((content) => this.#packed(pending, world.key, content), effects !== undefined)
   }
 
   /** The copies must know a save's id before the database does. */
@@ -402,6 +409,7 @@ export class SaveSession implements SaveStatus {
     if (this.state === 'ending') {
       for (const { resolve } of this.#waiters.splice(0)) resolve()
       this.#dueMs = NEVER
+      this.#last?.effects?.saved()
       return this.#last?.endSession()
     }
     this.state = 'open'
@@ -418,7 +426,9 @@ export class SaveSession implements SaveStatus {
     if (this.id === undefined) return void this.stop('over')
     // No tick has looked at what the last hooks have done to the world.
     if (this.world !== undefined) this.#changedAfter ??= this.tick
-    else this.#acceptUpTo(earliest(this.acceptedTick, this.#unsavedAfter))
+    // Without an outbox, a world's effects run before its last save, which would otherwise keep them until it wakes.
+    if (this.world === undefined || this.#host.carriesEffects?.() === true)
+      this.#acceptUpTo(earliest(this.acceptedTick, this.#unsavedAfter))
     const parts = { session: this, host: this.#host, send: () => this.#sendLast(), runNote: () => this.#runNote() }
     const last = this.#end(new LastSave(this.#draw(), parts, waitsForCommit && this.acceptedTick !== undefined), how)
     return waitsForCommit ? last : void last.start()

@@ -8,6 +8,7 @@ import { NetError } from '@tickmesh/shared'
 import { messageOf } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
 import { isPersistent } from '../../room/api/check-rules.ts'
+import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
 import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
 import { RUN } from '../../room/state/save-session-state.ts'
@@ -17,6 +18,8 @@ import { LeaderboardCache } from '../../store/leaderboard-cache.ts'
 import type { Renewed, Silence, Store } from '../../store/store-api.ts'
 import { StoredBans } from '../../store/stored-bans.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
+import { Outbox } from '../outbox/outbox.ts'
+import { outboxServerOf } from '../outbox/outbox-server.ts'
 import type { Ranking } from '../ranked/ranking.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
 import { checkDefinition, type Definition, nameOf } from './character-data.ts'
@@ -46,6 +49,10 @@ export interface SavesOptions {
   readonly region?: string | undefined
   /** @internal */
   readonly onVisit?: IdentityParts['onVisit']
+  /** @internal Names this server in the outbox, also after its restarts. */
+  readonly origin?: string | undefined
+  /** @internal True if the store ends with this process, but journals may not. */
+  readonly isVolatile?: boolean
 }
 
 /** The fractions of its multiples are spread evenly, however many there are. */
@@ -57,6 +64,8 @@ export class Saves {
   readonly boards: LeaderboardCache
   /** @internal */
   readonly worlds: WorldTakeoverRequests
+  /** @internal */
+  readonly outbox: Outbox
   /** The host gets this from here, so that servers without a database do not load its code. */
   readonly ArrivingCharacters = ArrivingCharacters
   /** @deprecated Use `new saves.ArrivingCharacters(…)`. */
@@ -86,13 +95,26 @@ export class Saves {
     this.boards = new LeaderboardCache(this.database, timer)
     this.worlds = new WorldTakeoverRequests(options.passesWorlds === true, options.region)
     if (options.region !== undefined) this.#spare = new PrewarmedSaveSession(this.database)
+    const drawId = () => `${entropy().toString(36)}-${entropy().toString(36)}`
+    // A shard without a name is like no other.
+    const { origin = options.mayAct === undefined ? '' : undefined, isVolatile } = options
+    this.outbox = new Outbox({
+      store,
+      database: this.database,
+      timer,
+      log,
+      origin,
+      isDurable: isVolatile !== true,
+      drawId,
+    })
     this.#host = {
+      carriesEffects: () => this.outbox.carriesEffects,
       database: this.database,
       region: options.region,
       mayAct,
       nowMs: () => timer.nowMs(),
       after: (ms, run) => this.#after(ms, run),
-      drawId: () => `${entropy().toString(36)}-${entropy().toString(36)}`,
+      drawId,
       silence: () => this.silence,
       spareRun: () => this.#spare?.take(),
       wants: (key) => this.wants(key),
@@ -149,6 +171,12 @@ export class Saves {
     this.#definitions.set(name, definition)
   }
 
+  /** @internal Begins to deliver the effects of the games that `check` has got. */
+  openOutbox(keys: KeyedSideEffectQueues): void {
+    keys.outbox = this.outbox
+    this.outbox.start(outboxServerOf(this, keys))
+  }
+
   /** Returns undefined if the room's game saves nothing. */
   forRoom(parts: SavesParts): RoomSaves | undefined {
     let lasts: boolean
@@ -196,9 +224,13 @@ export class Saves {
     })
   }
 
-  /** Call this when all rooms have ended. Waits for their last saves, but at most `maxMs`. */
-  async close(maxMs: number): Promise<void> {
+  /**
+   * Call this when all rooms have ended. Waits for their last saves and effects, but at most `maxMs`. `roomsDone` resolves
+   * when no room adds effects any more.
+   */
+  async close(maxMs: number, roomsDone?: Promise<void>): Promise<void> {
     const untilMs = this.#host.nowMs() + maxMs
+    this.outbox.beginStop()
     const spare = this.#spare
     this.#spare = undefined
     spare?.end()
@@ -212,6 +244,8 @@ export class Saves {
     for (const run of this.#runs.keys()) run.stop('over')
     for (const cancel of this.#timers ?? []) cancel()
     this.#timers = undefined
+    if (roomsDone !== undefined) await roomsDone
+    await this.outbox.close(untilMs)
   }
 
   #after(ms: number, run: () => void): void {

@@ -5,7 +5,6 @@
 import type { Saves } from '../../features/saves/saves.ts'
 import { effectFunctionsOf } from '../../room/effects/packed-answer.ts'
 import { EFFECTS, type PendingEffect } from '../../room/effects/replicated-side-effects.ts'
-import { givenUpLine } from '../../room/effects/side-effect-errors.ts'
 import { type EffectsOptions, SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import { RoomEnding } from '../../room/lifecycle/room-ending.ts'
@@ -35,23 +34,26 @@ export function endWithoutWorld(unread: UnreadCopy, options: EndingOptions) {
     const message = `the match goes back to its last save, because ${problem?.replace(/\.$/, '')}.`
     log({ level: 'error', event: 'match-not-saved', message, room: id })
   }
-  const effects = new SideEffectQueue(rules, { ...options, publicSeed: head?.publicSeed ?? 0 })
+  const effects = new SideEffectQueue(rules, { ...options, game: head?.game, publicSeed: head?.publicSeed ?? 0 })
   const pending = stateTables.of(EFFECTS)
-  const giveUp = (effect: PendingEffect, why: string) => pending.delete(effect.id) && log(givenUpLine(id, effect, why))
+  // An operator decides about a parked effect, so no tick has to be saved for it.
+  function park(effect: PendingEffect, parkedBecause: string): void {
+    const parked = { ...effect, tick: 0, parkedBecause }
+    pending.set(effect.id, parked)
+  }
   for (const effect of pending.values()) {
     // A persistent world keeps the effects that answer, until it wakes.
     if (effect.answerTo !== undefined && head?.saves?.world !== undefined) pending.delete(effect.id)
-    else if (effect.tick > (keptTick ?? effect.tick)) giveUp(effect, 'its match cannot be saved')
-    else if (rules[effect.name] === undefined) giveUp(effect, 'this version lacks its function')
+    else if (effect.tick > (keptTick ?? effect.tick)) park(effect, 'its match cannot be saved')
     else if (!mayBeStale || effect.key === undefined) continue
     // This write must not overwrite a newer one of the resumed match. Only the last save can rule that out.
-    else if (savedTick === undefined) giveUp(effect, 'another shard may continue its match')
+    else if (savedTick === undefined) park(effect, 'another shard may continue its match')
     else pending.set(effect.id, { ...effect, tick: Number.MAX_SAFE_INTEGER })
   }
   effects.adopt({ stateTables })
   const hooks = { running: 0 }
   const copies = { record() {}, isCommitted: () => !mayBeStale, endOutput() {} }
-  const ending = new RoomEnding({ effects, hooks, save, lastSave, timer, released() {} }, copies, HEAD_START_MS)
+  const ending = new RoomEnding({ id, effects, hooks, save, lastSave, timer, released() {} }, copies, HEAD_START_MS)
   ending.start()
   return { id, hooks, effects, ending }
 }

@@ -116,6 +116,7 @@ export class RoomRecovery {
       copy instanceof RoomReplica
         ? this.#host.closeUnregistered(id, copy)
         : endWithoutWorld(copy, { id, games, effectKeys, saves, timer, caller, log: this.#log })
+    work.ending?.comesFromJournal()
     unfinished.add(work)
     return work.ending?.whenFinished
   }

@@ -122,8 +122,7 @@ export class EffectCalls {
     const call = this.#byId.get(id)
     if (call === undefined) return
     const { name, key, startedMs, site } = call
-    if (key !== undefined && nowMs - startedMs >= HANG_MS)
-      return this.#settle(call, { ok: false, error: new Error(`it has not finished within ${HANG_MS / 1000} s.`) })
+    if (key !== undefined && nowMs - startedMs >= HANG_MS) return this.timeOut(id, HANG_MS)
     if (call.isSlow || nowMs - startedMs < SLOW_MS) return
     call.isSlow = true
     const again =
@@ -132,6 +131,13 @@ export class EffectCalls {
         : `Newer effects with its key wait for it, until ${HANG_MS / 1000} s are over`
     const message = `rules.effects.${name} has been running for ${SLOW_MS / 1000} s. ${again}, so give what it waits for a time limit.`
     site.log({ level: 'warn', event: 'effect-slow', message, room: site.id })
+  }
+
+  /** Lets a running call count as failed. */
+  timeOut(id: string, limitMs: number): void {
+    const call = this.#byId.get(id)
+    if (call !== undefined)
+      this.#settle(call, { ok: false, error: new Error(`it has not finished within ${limitMs / 1000} s.`) })
   }
 
   nextWatchMs(id: string): number {

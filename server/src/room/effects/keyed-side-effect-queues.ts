@@ -7,10 +7,11 @@ import { NetError } from '@tickmesh/shared'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { Answering } from './answering-calls.ts'
 import { type CallOwner, EffectCalls } from './effect-calls.ts'
+import type { EffectOutbox, EndedEffect } from './effect-outbox.ts'
 import type { PendingEffect } from './replicated-side-effects.ts'
 import { type RankedEffect, WriteOrder } from './write-order.ts'
 
-export interface UnfinishedEffect extends PendingEffect, Pick<RankedEffect, 'rank'> {
+export interface UnfinishedEffect extends EndedEffect, Pick<RankedEffect, 'rank'> {
   /** The effects of the room that has started this effect. */
   readonly room: {
     /** A room that waits for a rollback runs no effect, so no one waits for its keys. */
@@ -19,8 +20,6 @@ export interface UnfinishedEffect extends PendingEffect, Pick<RankedEffect, 'ran
     finish(effect: UnfinishedEffect): void
     dropFromCopies(effect: UnfinishedEffect): void
   }
-  /** Whether the effect comes from the copy that its room has resumed from. */
-  readonly isInherited: boolean
   readonly bytes: number
   /** When this room has got the effect. */
   readonly queuedMs: number
@@ -28,9 +27,6 @@ export interface UnfinishedEffect extends PendingEffect, Pick<RankedEffect, 'ran
   readonly owner: CallOwner
   /** Set while another part waits for the effect's result, and copies the effect. */
   answering?: Answering | undefined
-  running: boolean
-  failures: number
-  dueMs: number
 }
 
 /** Less than an `async` `onJoin` may take, so that a player who waits in vain hears why. */
@@ -38,7 +34,12 @@ const MAX_WAIT_MS = 8_000
 
 export class KeyedSideEffectQueues {
   /** The running calls of all effects, also of those without a key. */
-  readonly calls = new EffectCalls((key) => this.tellIfDone(key))
+  readonly calls = new EffectCalls((key) => {
+    this.outbox?.keyFreed()
+    this.tellIfDone(key)
+  })
+  /** Set on a server with a database. It has the effects of ended rooms. */
+  outbox: EffectOutbox | undefined
   /** For metrics: all unfinished effects, also those without a key, oldest first. */
   readonly all = new Set<UnfinishedEffect>()
   private readonly order = new WriteOrder()
@@ -80,6 +81,16 @@ export class KeyedSideEffectQueues {
     for (const older of this.like(effect)) if (older.rank < effect.rank) older.room.finish(older)
   }
 
+  /** Whether an older effect with this name and key runs, or may still come from a stored match or the outbox. */
+  mustWait({ id, name, key }: UnfinishedEffect, nowMs: number): boolean {
+    if (key === undefined) return false
+    return (
+      this.isStored(key) ||
+      this.calls.isBlocked({ id, name, key }, nowMs) ||
+      this.outbox?.isKeyClear({ id, name, key }) === false
+    )
+  }
+
   isStored(key: string | undefined): boolean {
     return key !== undefined && (this.stored === 'any' || this.stored.has(key))
   }
@@ -87,6 +98,8 @@ export class KeyedSideEffectQueues {
   setStored(keys: ReadonlySet<string> | 'any'): void {
     if (keys === 'any') this.order.reserveForStored()
     this.stored = keys
+    // The previous server may have filled the outbox since this one started.
+    if (keys === 'any') this.outbox?.lookAgain(true)
     this.recheck()
   }
 
@@ -110,7 +123,7 @@ export class KeyedSideEffectQueues {
   }
 
   private isDone(key: string, nowMs: number): boolean {
-    if (this.isStored(key) || this.calls.hasKey(key, nowMs)) return false
+    if (this.isStored(key) || this.calls.hasKey(key, nowMs) || this.outbox?.hasKey(key)) return false
     return this.effects.get(key)?.every(({ room }) => room.isHeld()) ?? true
   }
 
@@ -126,6 +139,7 @@ export class KeyedSideEffectQueues {
   /** Resolves when no effect with this key is unfinished. Rejects with TIMED_OUT after 8 s. */
   done(key: string, timer: TickTimer): Promise<void> {
     for (const room of new Set(this.effects.get(key)?.map((effect) => effect.room))) room.hurry(key)
+    this.outbox?.hurry(key)
     if (this.isDone(key, timer.nowMs())) return Promise.resolve()
     const done = new Promise<void>((resolve, reject) => {
       const waiting = this.waiting.get(key) ?? new Set()

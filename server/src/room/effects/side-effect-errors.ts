@@ -9,13 +9,42 @@ export const GIVEN_UP = 'effects-given-up'
 export const STALE = 'effects-stale'
 export const ANSWER_FAILED = 'answer-failed'
 
-type LostEffect = Pick<PendingEffect, 'name' | 'data'> & { readonly id?: string }
+export const HAS_CRASHED = 'it has crashed the server'
+
+type LostEffect = Pick<PendingEffect, 'name' | 'data' | 'key'> & { readonly id?: string }
+
+const lostEffects = new WeakMap<LogLine, object>()
+
+/** The effect that this line reports, as a private file keeps it. Undefined for other lines. */
+export function lostEffectOf(line: LogLine): object | undefined {
+  return lostEffects.get(line)
+}
+
+/** `fate` is the sentence after the effect's name. */
+function lostLine(head: Omit<LogLine, 'message'>, { id, name, key, data = null }: LostEffect, fate: string): LogLine {
+  const which = id === undefined ? name : `${name} (${id})`
+  const line = { ...head, message: `rules.effects.${which} ${fate} Its data: ${JSON.stringify(data)}` }
+  lostEffects.set(line, { id, name, key, data, fate })
+  return line
+}
 
 /** This log line has everything that an operator needs to do the effect's work by hand. */
-export function givenUpLine(room: string, { id, name, data }: LostEffect, why: string): LogLine {
-  const which = id === undefined ? name : `${name} (${id})`
-  const message = `rules.effects.${which} was given up, because ${why}. See whether it was done, and if not, do it by hand. Its data: ${JSON.stringify(data ?? null)}`
-  return { level: 'error', event: GIVEN_UP, message, room }
+export function givenUpLine(room: string, effect: LostEffect, why: string): LogLine {
+  const fate = `was given up, because ${why}. See whether it was done, and if not, do it by hand.`
+  return lostLine({ level: 'error', event: GIVEN_UP, room }, effect, fate)
+}
+
+/** What a stopping server says of an effect that another process may still deliver. */
+export function leftLine(room: string, effect: PendingEffect, to: 'journal' | 'standbys' | 'save'): LogLine {
+  if (to === 'journal') {
+    const message = `rules.effects.${effect.name} (${effect.id}) is not done yet. The next server finds it in the journal, so do not apply it by hand.`
+    return { level: 'warn', event: 'effects-left', message, room }
+  }
+  const fate =
+    to === 'save'
+      ? 'belongs to a save that the database has not confirmed. If that save arrives, so does the effect. Otherwise its players go back to before it, so do not apply it by hand.'
+      : 'is not done yet, and this shard stops. A standby delivers it, unless all its standbys stop, too.'
+  return lostLine({ level: 'warn', event: STALE, room }, effect, fate)
 }
 
 export function droppedLine(room: string, effects: readonly LostEffect[]): LogLine {
@@ -24,9 +53,10 @@ export function droppedLine(room: string, effects: readonly LostEffect[]): LogLi
   return { level: 'warn', event: 'effects-dropped', message, room }
 }
 
-export function staleLine(room: string, { id, name, data }: PendingEffect): LogLine {
-  const message = `rules.effects.${name} (${id}) does not run here, because this shard's copy of its match is out of date. A standby has taken it over, unless the room was logged as lost. Its data: ${JSON.stringify(data ?? null)}`
-  return { level: 'warn', event: STALE, message, room }
+export function staleLine(room: string, effect: PendingEffect): LogLine {
+  const fate =
+    "does not run here, because this shard's copy of its match is out of date. A standby has taken it over, unless the room was logged as lost."
+  return lostLine({ level: 'warn', event: STALE, room }, effect, fate)
 }
 
 /** `oldest` is the effect that has been unfinished for the longest time, and `runningMs` the age of its call. */

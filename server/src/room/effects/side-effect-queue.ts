@@ -1,10 +1,12 @@
 /**
  * Runs a room's effects: things that happen outside of the match, such as saving a score. An effect waits until all
  * standbys have the tick that started it. If the game's function fails, it runs again after 1 s, 2 s, 4 s and so on,
- * with at most 30 s in between. After the room's end, the server tries for another 10 minutes.
+ * with at most 30 s in between. After the room's end, the database's outbox takes the effects. Without one, the server
+ * tries for another 10 minutes.
  */
 
 import { failureLine } from '../../log/game-error-log-line.ts'
+import type { LogLine } from '../../log/log-line.ts'
 import { type CheckedData, packedBytes } from '../api/check-timer-and-effect-data.ts'
 import type { Effect, EffectFunctions } from '../api/side-effect-api.ts'
 import type { Occasion } from '../match/match.ts'
@@ -14,26 +16,33 @@ import { ReplicatedTable } from '../state/replicated-table.ts'
 import type { Answering, AnsweringCalls } from './answering-calls.ts'
 import type { CallOutcome } from './effect-calls.ts'
 import { EffectIds } from './effect-ids.ts'
+import type { EffectHandover, EndedEffect } from './effect-outbox.ts'
 import { KeyedSideEffectQueues, type UnfinishedEffect } from './keyed-side-effect-queues.ts'
 import type { RepeatedEnd } from './older-editions/repeated-end.ts'
 import { EFFECTS, type PendingEffect } from './replicated-side-effects.ts'
-import { droppedLine, givenUpLine, tooManyEffects } from './side-effect-errors.ts'
+import { droppedLine, givenUpLine, HAS_CRASHED, tooManyEffects } from './side-effect-errors.ts'
 
 /** Standbys accept 4,096. */
 const MAX_PENDING = 4_000
 const MAX_PENDING_BYTES = 16_777_216
 const FIRST_RETRY_MS = 1_000
 const MAX_RETRY_MS = 30_000
-/** Effects that are still unfinished this long after the room's end are given up. */
+/** Without an outbox, effects that are still unfinished this long after the room's end are given up. */
 const AFTERLIFE_MS = 600_000
 const POLL_EVERY_MS = 250
 
+export function retryDelayMs(earlierFailures: number): number {
+  return Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** earlierFailures)
+}
+
 /** Stands in for the room after its end. */
 export interface Afterlife {
+  /** Whether the room's last save has yet to be answered. */
+  isSaving(): boolean
   /** The newest tick whose effects may run. */
   committedTick(): number
   /** An `async` function of the rules has gone on after the end, and has started an effect. */
-  added(): void
+  added(id: string): void
   /** The copies must drop an effect. */
   dropped?(): void
   /** No effect is left. */
@@ -41,6 +50,8 @@ export interface Afterlife {
 }
 
 export interface EffectsOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'log' | 'timer' | 'caller'> {
+  /** The id of the room's game, for the outbox. */
+  readonly game?: string | undefined
   /** The unfinished effects with a key of all rooms of the server. */
   readonly effectKeys?: KeyedSideEffectQueues | undefined
 }
@@ -89,15 +100,16 @@ export class SideEffectQueue implements StateOwner {
   /** The effects of later ticks are dropped, because their changes are not saved. */
   private revertedTick = Number.POSITIVE_INFINITY
   private afterlife: Afterlife | undefined
+  private handover: EffectHandover | undefined
   private untilMs = 0
   /** The time that `run` has got, until it returns. */
   private runMs: number | undefined
   private cancelLook: (() => void) | undefined
 
-  constructor(rules: EffectFunctions = {}, { effectKeys, id, publicSeed, log, timer, caller }: EffectsOptions) {
+  constructor(rules: EffectFunctions = {}, { effectKeys, id, game, publicSeed, log, timer, caller }: EffectsOptions) {
     this.rules = rules
     // Effects outlive their room. The other options would keep it in memory.
-    this.options = { id, publicSeed, log, timer, caller }
+    this.options = { id, game, publicSeed, log, timer, caller }
     this.ids = new EffectIds(id, publicSeed)
     this.keys = effectKeys ?? new KeyedSideEffectQueues()
   }
@@ -119,11 +131,11 @@ export class SideEffectQueue implements StateOwner {
     this.refuseIfFull(name, data, bytes, replaced)
     if (replaced !== undefined) this.finish(replaced)
     const effect = { ...this.draw(tick, name, data, occasion), key }
-    this.keep(effect, bytes)
+    this.keep(effect, bytes).account = occasion !== undefined && 'account' in occasion ? occasion.account : undefined
     if (this.afterlife === undefined) return effect.id
     this.dropAfter(this.revertedTick)
     if (this.size === 1) this.untilMs = this.nowMs + AFTERLIFE_MS
-    this.afterlife.added()
+    this.afterlife.added(effect.id)
     this.look()
     return effect.id
   }
@@ -261,14 +273,17 @@ export class SideEffectQueue implements StateOwner {
   }
 
   private runIfDue(effect: UnfinishedEffect, nowMs: number): void {
-    if (effect.dueMs > nowMs || this.keys.isStored(effect.key)) return
-    if (!this.keys.calls.isBlocked(effect, nowMs)) this.perform(effect, nowMs)
+    // It may be what has crashed the last process. Only the outbox counts that.
+    if (effect.isInherited && this.handover?.isPossible === true) return
+    if (effect.dueMs <= nowMs && !this.keys.mustWait(effect, nowMs)) this.perform(effect, nowMs)
   }
 
   private perform(effect: UnfinishedEffect, nowMs: number): void {
     const { name } = effect
-    const isBlamed = this.keys.calls.crashes?.isBlamed?.(effect.id) === true
-    const rule = isBlamed ? () => this.park(effect, 'it has crashed the server') : this.rules[name]
+    // An ended match that has no outbox cannot wait for another version.
+    const isUnknown = this.afterlife !== undefined && this.rules[name] === undefined
+    const why = this.whyParked(effect) ?? (isUnknown ? 'this version lacks its function' : undefined)
+    const rule = why === undefined ? this.rules[name] : () => this.park(effect, why)
     if (rule === undefined)
       return this.failed(
         effect,
@@ -283,9 +298,14 @@ export class SideEffectQueue implements StateOwner {
   }
 
   /** Stands in for the effect's function. If that rejects, it is tried again like any other. */
-  private park(effect: PendingEffect, why: string): unknown {
-    const { id: room, log } = this.options
-    return log(givenUpLine(room, effect, why))
+  private park(effect: UnfinishedEffect, why: string): unknown {
+    const { id: room, game = '', log } = this.options
+    const { outbox } = this.keys
+    return outbox?.takesEffects ? outbox.park({ game, room }, effect, why) : log(givenUpLine(room, effect, why))
+  }
+
+  private whyParked({ id, parkedBecause }: EndedEffect): string | undefined {
+    return parkedBecause ?? (this.keys.calls.crashes?.isBlamed?.(id) === true ? HAS_CRASHED : undefined)
   }
 
   /** Gets the outcome of a call, which an earlier room of this match may have started. */
@@ -299,6 +319,7 @@ export class SideEffectQueue implements StateOwner {
 
   /** Forgets an effect that is done, or that a newer one has replaced. */
   private finish(effect: UnfinishedEffect): void {
+    effect.isFinished = true
     if (effect.key !== undefined) this.dropFromCopies(effect)
     this.forget(effect)
     this.endIfDone()
@@ -306,6 +327,7 @@ export class SideEffectQueue implements StateOwner {
 
   /** Rooms resume in any order, so an outdated write in one room's copy could overwrite a newer one of another room. */
   private dropFromCopies(effect: UnfinishedEffect): void {
+    effect.isSuperseded = true
     if (!this.effects.keepLocal(effect)) return
     this.onHeldDrop?.(effect.id)
     if (this.afterlife === undefined) return
@@ -322,7 +344,7 @@ export class SideEffectQueue implements StateOwner {
 
   private failed(effect: UnfinishedEffect, error: unknown, nowMs: number): void {
     effect.running = false
-    effect.dueMs = nowMs + Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** effect.failures)
+    effect.dueMs = nowMs + retryDelayMs(effect.failures)
     effect.failures++
     const { log, id: room } = this.options
     log(failureLine('effect-failed', `rules.effects.${effect.name} failed and will run again`, error, { room }))
@@ -371,11 +393,29 @@ export class SideEffectQueue implements StateOwner {
     this.cancelLook?.()
   }
 
-  /** Call this when the room has ended, and then `look`. */
-  outlive(afterlife: Afterlife): void {
+  /** Call this when the room has ended, and then `look`. The result is undefined without a database. */
+  outlive(afterlife: Afterlife): EffectHandover | undefined {
     if (this.onHeldDrop !== undefined) this.hold()
     this.afterlife = afterlife
     this.untilMs = this.nowMs + AFTERLIFE_MS
+    this.handover = this.keys.outbox?.handoverOf({
+      ...afterlife,
+      game: this.options.game ?? '',
+      room: this.options.id,
+      whyParked: (effect) => this.whyParked(effect),
+      // An effect that answers has its own place.
+      pending: () => [...this.effects.values()].filter(({ answering }) => answering === undefined),
+      release: (id) => this.release(id),
+    })
+    return this.handover
+  }
+
+  private release(id: string): void {
+    const effect = this.effects.get(id)
+    if (effect === undefined) return
+    // The outbox orders writes by their arrival, so no older one may follow.
+    this.keys.begin(effect)
+    this.finish(effect)
   }
 
   /** After the room's end, runs the effects that are due, and sets the timer for the next ones. */
@@ -385,9 +425,10 @@ export class SideEffectQueue implements StateOwner {
     const { timer } = this.options
     const { nowMs } = this
     // The time for attempts does not pass while the end waits for a disk, or an effect for a stored match.
-    if (afterlife.committedTick() < 0 || this.pending.some(({ key }) => this.keys.isStored(key)))
-      this.untilMs = nowMs + AFTERLIFE_MS
+    const waits = afterlife.committedTick() < 0 || this.pending.some(({ key }) => this.keys.isStored(key))
+    if (waits || this.handover?.isPossible === true) this.untilMs = nowMs + AFTERLIFE_MS
     if (nowMs < this.untilMs) this.run(afterlife.committedTick(), nowMs)
+    this.handover?.advance()
     if (this.size === 0) return
     if (timer !== undefined && nowMs < this.untilMs) {
       this.cancelLook?.()
@@ -406,18 +447,15 @@ export class SideEffectQueue implements StateOwner {
     return next
   }
 
-  /** Gives up all effects, and logs what is lost. */
-  giveUp(why: string): void {
+  /** Gives up all effects, and logs what is lost. If the server stops, `lineOf` says what becomes of each. */
+  giveUp(why: string, lineOf?: (effect: PendingEffect) => LogLine): void {
     const { log, id: room } = this.options
-    for (const effect of this.effects.values()) log(givenUpLine(room, effect, why))
+    if (lineOf !== undefined) this.stopped = why
+    // A newer write with the same key stands for an older one.
+    for (const effect of this.effects.values())
+      if (effect.isSuperseded !== true) log(lineOf?.(effect) ?? givenUpLine(room, effect, why))
     this.clear()
     this.endIfDone()
-  }
-
-  /** Gives up all effects, because the server stops. Standbys on other shards may continue them. */
-  leaveToStandbys(): void {
-    this.stopped = 'the server has stopped'
-    this.giveUp(this.stopped)
   }
 
   private endIfDone(): void {

@@ -2,6 +2,7 @@
 import type { CloseReason, NetError } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Ranked } from '../api/rules-api.ts'
+import type { CarriedEffects } from '../effects/effect-outbox.ts'
 import type { PendingEffect } from '../effects/replicated-side-effects.ts'
 import type { BroadcastChange } from '../players/attribute-changes.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -107,6 +108,8 @@ export interface LastSaveControl {
   start(): void
   /** Call this when the room's copies are deleted, or kept for another process. */
   copiesLeft(how: 'deleted' | 'kept'): void
+  /** Lets the save put the room's effects into the outbox. Call this before `start`. */
+  carry(effects: CarriedEffects): void
 }
 
 /** The effects that answer to players with a character. They are saved with that character. */

@@ -66,7 +66,15 @@ export function closeRoom(
   copies?.record('end')
   // A closure over `options` would keep the room in memory.
   const released = () => onEffectsDone?.(id)
-  const remains = { effects, hooks: hooks.calls, save: saves?.run, lastSave: saves?.lastSave, timer, released }
+  const remains = {
+    id,
+    effects,
+    hooks: hooks.calls,
+    save: saves?.run,
+    lastSave: saves?.lastSave,
+    timer,
+    released,
+  }
   return new RoomEnding(remains, copies, isStopping ? STOP_COMMIT_MS : undefined)
 }
 
@@ -101,6 +109,7 @@ function copiesOf(
   let recordedTick = -1
   return {
     endOutput,
+    heir: () => standby?.heir,
     isCommitted: () => (standby?.heldTick ?? recordedTick) >= recordedTick && mayAct?.() !== false,
     record(what) {
       if (isDisposing && what === 'added') closePolicy.barsOlderReleases = true

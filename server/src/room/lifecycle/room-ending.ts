@@ -3,16 +3,21 @@
  * one more record. Their messages, their effects and the last save wait until that is committed. So a copy either knows
  * that the match has ended, or nothing of the end has left the server.
  *
- * The copies stay until that work is done, so that another process can finish it. This object outlives the room, and
+ * The copies stay until that work is done or in the database's outbox, so that another process can finish it.
+ * This object outlives the room, and
  * keeps it in memory only for as long as it has copies.
  */
 import type { CloseReason } from '@tickmesh/shared'
 import type { TickTimer } from '../../tick/tick-timer.ts'
+import type { EffectHandover } from '../effects/effect-outbox.ts'
+import { givenUpLine, leftLine } from '../effects/side-effect-errors.ts'
 import type { SideEffectQueue } from '../effects/side-effect-queue.ts'
 import type { LastSaveControl, SaveStatus } from '../extension/room-feature.ts'
 
 /** The room's standbys and journal. */
 export interface EndCopies {
+  /** Who finishes the work if this server stops now. A journal does so even after the copies are released. */
+  heir?(): 'journal' | 'standbys' | undefined
   /** Sends them what has changed since the last record. Nothing waits for a record that only drops an effect. */
   record(what: 'end' | 'added' | 'dropped'): void
   /** Whether they have all records. */
@@ -22,6 +27,7 @@ export interface EndCopies {
 }
 
 export interface EndingParts {
+  readonly id: string
   readonly effects: SideEffectQueue
   readonly hooks: { readonly running: number }
   readonly save: SaveStatus | undefined
@@ -35,7 +41,7 @@ export interface EndingParts {
 const KEEP_MS = 60_000
 /** The same, if players wait for a new room with this id. A cluster creates it only after the standbys let go. */
 const SHORT_KEEP_MS = 5_000
-/** Effects are given up after this time, too, and the log says so. */
+/** Without an outbox, effects are given up after this time, too, and the log says so. */
 const MAX_MS = 600_000
 const POLL = { firstMs: 20, forMs: 1_000, laterMs: 500 }
 
@@ -57,6 +63,10 @@ export class RoomEnding {
   readonly #commitWithinMs: number
   readonly #hadCopies: boolean
   #copies: EndCopies | undefined
+  #handover: EffectHandover | undefined
+  #isJournaled: boolean
+  /** The effects that `async` hooks have added since the copies were let go. */
+  readonly #unrecorded = new Set<string>()
   #committed = () => {}
   #finished = () => {}
   #cancelPoll: (() => void) | undefined
@@ -66,6 +76,7 @@ export class RoomEnding {
     this.#parts = parts
     this.#copies = copies
     this.#hadCopies = copies !== undefined
+    this.#isJournaled = copies?.heir?.() === 'journal'
     this.#commitWithinMs = commitWithinMs
     this.#sinceMs = parts.timer?.nowMs() ?? 0
     this.whenCommitted = new Promise((resolve) => {
@@ -77,14 +88,34 @@ export class RoomEnding {
   }
 
   start(): void {
-    const { effects, save } = this.#parts
-    effects.outlive({
+    const { effects, save, lastSave } = this.#parts
+    this.#handover = effects.outlive({
+      isSaving: () => save?.state === 'ending' && save.isUnsaved,
       committedTick: () => (this.#mayRunEffects ? (save?.acceptedTick ?? Number.POSITIVE_INFINITY) : -1),
-      added: () => this.#copies?.record('added'),
+      added: (id) => (this.#copies === undefined ? void this.#unrecorded.add(id) : this.#copies.record('added')),
       dropped: () => this.#copies?.record('dropped'),
       done: () => this.#settle(),
     })
+    const handover = this.#handover
+    if (handover !== undefined)
+      lastSave?.carry({
+        forLastSave() {
+          effects.dropAfter(save?.revertedTick)
+          return handover.forLastSave()
+        },
+        saved: () => handover.saved(),
+      })
     this.advance()
+  }
+
+  /** Call this if the room has ended from a stored journal, which stays until its work is done. */
+  comesFromJournal(): void {
+    this.#isJournaled = true
+  }
+
+  /** Whether the effects only wait for the database to take them. */
+  get awaitsOutbox(): boolean {
+    return this.#handover?.isPossible === true
   }
 
   /** Call this when the copies have got another record. */
@@ -132,6 +163,19 @@ export class RoomEnding {
     this.#committed()
   }
 
+  /** Call this when the server can wait no longer. The log says what becomes of each effect. */
+  stop(reason: CloseReason): void {
+    const { id, effects, save } = this.#parts
+    const heir = this.#isJournaled ? 'journal' : this.#copies?.heir?.()
+    const why = `the server has stopped${this.awaitsOutbox ? ' before the database confirmed that the outbox has it' : ''}`
+    this.abandon(reason)
+    effects.giveUp(why, (effect) => {
+      if (heir !== undefined && !this.#unrecorded.has(effect.id)) return leftLine(id, effect, heir)
+      const isAccepted = effect.tick <= (save?.acceptedTick ?? effect.tick)
+      return isAccepted ? givenUpLine(id, effect, why) : leftLine(id, effect, 'save')
+    })
+  }
+
   get #ageMs(): number {
     return (this.#parts.timer?.nowMs() ?? 0) - this.#sinceMs
   }
@@ -152,11 +196,12 @@ export class RoomEnding {
   }
 
   #settle(): void {
-    const { hooks, lastSave } = this.#parts
+    const { effects, hooks, lastSave } = this.#parts
     if (this.state === 'committing' || this.state === 'over') return
     const isBusy = this.hasDurableWork || (this.#hadCopies && hooks.running > 0)
     if (!isBusy || this.#ageMs >= KEEP_MS) this.release()
     if (isBusy && this.#ageMs < MAX_MS) return
+    if (effects.size > 0 && this.awaitsOutbox) return
     this.#leave()
     lastSave?.copiesLeft('deleted')
     this.#finished()

@@ -36,7 +36,12 @@ export interface Stepper {
 
 /** What happens only once: the end of a player's stay or of the match, or the answer of the effect with this id. */
 export type Occasion =
-  | { readonly player: string; readonly seat: number; readonly firstTick: number }
+  | {
+      readonly player: string
+      readonly seat: number
+      readonly firstTick: number
+      readonly account?: string | undefined
+    }
   | { readonly answer: string }
 
 /** How many ticks the room keeps for `player.watch`; 0 if the game is not `watchable`. */

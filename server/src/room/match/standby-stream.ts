@@ -52,6 +52,8 @@ export interface StandbyStream {
   readonly mayRest?: boolean
   /** @internal True if the room closes when its server stops, and yet resumes at the next start. */
   readonly returnsAfterStop?: boolean
+  /** @internal Who finishes the work of an ended match if this server stops first. */
+  readonly heir?: 'journal' | 'standbys' | undefined
   append(record: TickRecord): void
   /**
    * Takes an ordinary tick in place of `append`, so that it needs no record. Only the first `length` bytes of `journal`

@@ -8,6 +8,7 @@ import type { Link } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import { turnedAway } from '../../log/game-error-log-line.ts'
 import { zeroGameplayCounters } from '../../log/gameplay-counters.ts'
+import { accountOf } from '../../store/account.ts'
 import type { Player } from '../api/rules-api.ts'
 import type { OutputCommit } from '../connection/output-commit.ts'
 import { NO_LINK, packToClient, RECONNECTABLE_CODES } from '../connection/player-connection.ts'
@@ -391,7 +392,8 @@ export class Seats {
     // A player whose `async` `onJoin` has only just finished is not visible yet.
     this.seated.set(player.seat, player.forRules)
     player.stay.state = 'leaving'
-    match.occasion = { player: player.id, seat: player.seat, firstTick: player.snapshots.firstTick }
+    const { id, seat, snapshots, who } = player
+    match.occasion = { player: id, seat, firstTick: snapshots.firstTick, account: accountOf(who.identity) }
     hooks.call('onLeave', player, (rules, room) => rules.onLeave?.(room, player.forRules, reason))
     match.occasion = undefined
   }

@@ -1,0 +1,103 @@
+/**
+ * Knows which effects with a key this server has in the outbox, or on their way there. A room's effect with the same name
+ * and key is newer, so it waits until those rows are replaced. All other effects run without asking the database.
+ */
+import type { KeyedEffect } from '../../store/outbox-api.ts'
+
+/** Beyond this many keys, a room's effect no longer waits for an older one in the outbox. */
+export const MAX_KEYS = 50_000
+
+type Keyed = Omit<KeyedEffect, 'key'> & { readonly key?: string | undefined }
+
+interface Entry {
+  readonly name: string
+  readonly revision: number
+  /** False for a parked effect, which no one waits for. */
+  isActive: boolean
+}
+
+const slotOf = ({ name, key }: Keyed) => `${name.length} ${name}${key}`
+
+export class OutboxKeys {
+  /** Grows with each row. The answer to a request says nothing about the rows that were added after it was sent. */
+  revision = 0
+  /** By id, the rows for which a room has a newer effect. */
+  readonly toReplace = new Map<string, KeyedEffect>()
+  /** By key, and then by id. */
+  readonly #entries = new Map<string, Map<string, Entry>>()
+  /** By name and key, the ids in the request that is under way. */
+  readonly #sending = new Map<string, Set<string>>()
+  readonly #onFull: () => void
+
+  constructor(onFull: () => void) {
+    this.#onFull = onFull
+  }
+
+  get isEmpty(): boolean {
+    return this.#entries.size === 0
+  }
+
+  isSending(effect: Keyed): boolean {
+    return effect.key !== undefined && this.#sending.has(slotOf(effect))
+  }
+
+  beginSending(rows: readonly Keyed[]): void {
+    for (const row of rows.filter(({ key }) => key !== undefined))
+      this.#sending.set(slotOf(row), (this.#sending.get(slotOf(row)) ?? new Set<string>()).add(row.id))
+  }
+
+  endSending(rows: readonly Keyed[]): void {
+    for (const row of rows) if (row.key !== undefined) this.#sending.delete(slotOf(row))
+  }
+
+  add(rows: readonly Keyed[], revision = ++this.revision): void {
+    for (const { id, name, key } of rows) {
+      if (key === undefined) continue
+      const entries = this.#entries.get(key) ?? new Map<string, Entry>()
+      // The database replaces the older rows, too, but only when a server next claims.
+      if (!entries.has(id)) entries.set(id, { name, revision, isActive: true })
+      if (this.#entries.size < MAX_KEYS) this.#entries.set(key, entries)
+      else this.#onFull()
+    }
+  }
+
+  /** Call this when the database has finished the row. */
+  delete({ id, key = '' }: Keyed): void {
+    const entries = this.#entries.get(key)
+    entries?.delete(id)
+    if (entries?.size === 0) this.#entries.delete(key)
+    this.toReplace.delete(id)
+  }
+
+  /** Whether a room may run this effect. Puts the rows that it must wait for on the list `toReplace`. */
+  isClear(effect: KeyedEffect): boolean {
+    if (this.#sending.size + this.#entries.size === 0) return true
+    const { key } = effect
+    if (this.#sending.get(slotOf(effect))?.has(effect.id) === false) return false
+    const older = [...(this.#entries.get(key) ?? [])].filter(
+      ([id, { name }]) => name === effect.name && id !== effect.id,
+    )
+    for (const [id, { name }] of older) this.toReplace.set(id, { id, name, key })
+    return older.length === 0
+  }
+
+  isActive(key: string): boolean {
+    return [...(this.#entries.get(key)?.values() ?? [])].some(({ isActive }) => isActive)
+  }
+
+  /** `active` has the ids of the key's rows that wait or run. */
+  setActive(key: string, active: ReadonlySet<string>, revision: number): void {
+    for (const [id, entry] of this.#entries.get(key) ?? [])
+      if (entry.revision <= revision) entry.isActive = active.has(id)
+  }
+
+  /** `found` are all pending rows. */
+  read(found: readonly KeyedEffect[], revision: number): void {
+    const ids = new Set(found.map(({ id }) => id))
+    for (const [key, entries] of this.#entries)
+      for (const [id, entry] of entries)
+        if (entry.revision <= revision && !ids.has(id)) this.delete({ ...entry, id, key })
+    this.add(found, revision)
+    if (found.length >= MAX_KEYS) this.#onFull()
+  }
+}

@@ -1,0 +1,36 @@
+/** What the outbox needs to know of a server: its games, and the functions of their effects. */
+import { handlesAnswer } from '../../room/api/check-rules.ts'
+import type { EffectFunctions } from '../../room/api/side-effect-api.ts'
+import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
+import { effectFunctionsOf } from '../../room/effects/packed-answer.ts'
+import type { SavingGame } from '../saves/saved-fields.ts'
+import type { OutboxServer } from './outbox.ts'
+
+interface Games {
+  readonly games: readonly SavingGame[]
+  readonly ranking: { readonly effects: EffectFunctions } | undefined
+}
+
+export function outboxServerOf(server: Games, keys: KeyedSideEffectQueues): OutboxServer {
+  const { games } = server
+  return {
+    games: games.map(({ game }) => game.id),
+    hasEffects: server.ranking !== undefined || games.some(({ rules }) => rules.effects !== undefined),
+    calls: keys.calls,
+    onKeysChanged: () => keys.recheck(),
+    functionOf({ game, name, owner }) {
+      const rules = games.find((one) => one.game.id === game)?.rules ?? {}
+      const functions = new Map(Object.entries({ ...effectFunctionsOf(rules), ...server.ranking?.effects }))
+      const now = functions.has(name) ? name : renamed(rules, name)
+      // Without a handler, the function's result would be lost.
+      return owner === undefined || handlesAnswer(rules, now) ? functions.get(now) : undefined
+    },
+  }
+}
+
+/** An effect may wait in the outbox while a new version renames its function. */
+function renamed({ upgrade }: Pick<SavingGame['rules'], 'upgrade'>, name: string): string {
+  const renames = Object.entries((typeof upgrade === 'object' && upgrade.renamedFrom) || {})
+  const found = renames.find(([place, earlier]) => place.startsWith('effects.') && [earlier].flat().includes(name))
+  return found?.[0].slice('effects.'.length) ?? name
+}

@@ -1,0 +1,450 @@
+/**
+ * A server's part in the outbox: it claims the due effects of its games, and reports how their calls went. One request is
+ * under way at a time. docs/decisions/049-the-outbox.md gives the reasons.
+ *
+ * It looks for effects at its start, after another server has left, while any are pending, and while the server uses the
+ * database anyway. Otherwise it sends nothing, so that a serverless database can sleep.
+ */
+import type { Log } from '../../log/log-line.ts'
+import type { EffectHandover, EffectOutbox, EndedEffect, EndedEffects } from '../../room/effects/effect-outbox.ts'
+import { Database } from '../../store/database.ts'
+import { type Claimed, type KeyedEffect, MAX_CRASHES } from '../../store/outbox-api.ts'
+import type { Given, Operation, Result, Store } from '../../store/store-api.ts'
+import type { TickTimer } from '../../tick/tick-timer.ts'
+import { type AddedEffect, type HandoverHost, OutboxHandover, outboxRowOf } from './effect-handover.ts'
+import { type CallingParts, OutboxCalls, parkedLine } from './outbox-calls.ts'
+import { MAX_KEYS, OutboxKeys } from './outbox-keys.ts'
+
+export interface OutboxOptions {
+  readonly store: Store
+  /** The rooms' connection to the same store. */
+  readonly database: Pick<Database, 'problem' | 'counts'>
+  readonly timer: TickTimer
+  readonly log: Log
+  /** By default, this process is an origin of its own. */
+  readonly origin: string | undefined
+  /** False if the store ends with this process. */
+  readonly isDurable: boolean
+  drawId(): string
+}
+
+export interface OutboxServer extends CallingParts {
+  readonly games: readonly string[]
+  /** False if no game has any. The server then asks for none. */
+  readonly hasEffects: boolean
+  /** Called when `room.effectsDone` may have to wait no longer. */
+  onKeysChanged(): void
+}
+
+const LEASE_MS = 15_000
+/** Between two renewals of leases, and two looks for the effects of other servers. */
+const POLL_MS = 5_000
+const RETRY_MS = 1_000
+/** Between two looks for a row that is overdue, but waits for its key or its room. */
+const MIN_POLL_MS = 250
+const CLAIM_LIMIT = 64
+const MAX_RUNNING = 1_024
+/** The database has no outbox if this many first requests fail while others work. */
+const MAX_REFUSALS = 3
+const MISSING_POLL_MS = 60_000
+/** `room.effectsDone` gives up after this time. */
+const HURRY_MS = 8_000
+/** A new process claims no suspect for this long. So many bad effects cause single crashes, and no crash loop. */
+const WARM_UP_MS = 15_000
+/** A stop waits for this many of the server's newest effects. */
+const MAX_OWN = 16_384
+/** A server that could shut down for lack of players stays up this long for its own effects. */
+const STAY_MS = 600_000
+const LAST_REPORT_MS = 500
+const NEVER = Number.POSITIVE_INFINITY
+
+export class Outbox implements EffectOutbox {
+  #state: 'unknown' | 'available' | 'missing' | 'closed' = 'unknown'
+  readonly #options: OutboxOptions
+  /** A failure here must not look like an outage: an earlier release's tables or supervisor refuse each request. */
+  readonly #database: Database
+  readonly #keys = new OutboxKeys(() => this.#logTooManyKeys())
+  #server: OutboxServer | undefined
+  #calls: OutboxCalls | undefined
+  #claimer: string | undefined
+  /** The effects that this process has added, and that may be pending. The oldest comes first. */
+  readonly #own = new Set<string>()
+  /** Until when `room.effectsDone` waits for each key. */
+  readonly #hurried = new Map<string, number>()
+  /** When each request is due. */
+  readonly #dueMs = { keys: NEVER, hurry: NEVER, replace: 0, claim: NEVER, renew: NEVER, poll: NEVER }
+  /** Grows when another server may have added keys. They are known once a read has begun after that. */
+  #keysWanted = 0
+  #keysRead = 0
+  readonly #warmMs: number
+  #refusals = 0
+  #notBeforeMs = Number.NEGATIVE_INFINITY
+  #addedMs = Number.NEGATIVE_INFINITY
+  #seenRequests = 0
+  #hurriesAll = false
+  #isStopping = false
+  #isAsking = false
+  #isWorking = false
+  #cancelWake: (() => void) | undefined
+
+  constructor(options: OutboxOptions) {
+    this.#options = options
+    this.#warmMs = options.timer.nowMs() + WARM_UP_MS
+    this.#database = new Database(options.store, options.timer, () => {})
+  }
+
+  /** Call this once, before any room opens. */
+  start(server: OutboxServer): void {
+    this.#server = server
+    this.#calls = new OutboxCalls(server, this.#options.log, () => this.#work())
+    this.#planLook(true)
+    this.#wakeAt(this.#nowMs)
+  }
+
+  /** True once the database has shown that it has an outbox. An older one would ignore the effects of a save. */
+  get isAvailable(): boolean {
+    return this.#state === 'available'
+  }
+
+  /** Whether the last save of a room that ends now carries its effects. */
+  get carriesEffects(): boolean {
+    return this.isAvailable && this.takesEffects
+  }
+
+  get takesEffects(): boolean {
+    return (
+      this.#options.isDurable && this.#server !== undefined && this.#state !== 'missing' && this.#state !== 'closed'
+    )
+  }
+
+  /** Whether a server without players should stay up. */
+  get isBusy(): boolean {
+    return (this.#calls?.running ?? 0) > 0 || (this.#own.size > 0 && this.#nowMs - this.#addedMs < STAY_MS)
+  }
+
+  get #nowMs(): number {
+    return this.#options.timer.nowMs()
+  }
+
+  lookAgain(isSuccessor = false): void {
+    this.#planLook(isSuccessor)
+    this.#work()
+  }
+
+  #planLook(isSuccessor: boolean): void {
+    if (this.#server?.hasEffects !== true) return
+    const [nowMs, due] = [this.#nowMs, this.#dueMs]
+    due.claim = nowMs
+    due.poll = nowMs + POLL_MS
+    if (!isSuccessor) return
+    this.#keysWanted++
+    due.keys = nowMs
+    // This version may have fixed what made them fail.
+    this.#hurriesAll = true
+    due.hurry = nowMs
+  }
+
+  keyFreed(): void {
+    this.#whileWorking(() => this.#calls?.startBlocked(this.#nowMs))
+  }
+
+  handoverOf(effects: EndedEffects): EffectHandover {
+    // A version without effects may have to finish a match that has some.
+    if (this.#state === 'unknown' && this.#dueMs.keys === NEVER && effects.pending().length > 0) {
+      this.#dueMs.keys = this.#nowMs
+      this.#work()
+    }
+    return new OutboxHandover(effects, this.#handoverHost)
+  }
+
+  async park(place: Pick<EndedEffects, 'game' | 'room'>, effect: EndedEffect, parkedBecause: string): Promise<void> {
+    const row = outboxRowOf(place, effect, this.#origin)
+    await this.#database.request('addEffects', { effects: [{ ...row, parkedBecause }] })
+    this.#keys.add([row])
+    this.#options.log(parkedLine(row, parkedBecause))
+    this.lookAgain()
+  }
+
+  get #handoverHost(): HandoverHost {
+    const { timer, database } = this.#options
+    return {
+      database: this.#database,
+      timer,
+      keys: this.#keys,
+      origin: () => this.#origin,
+      readiness: () => {
+        if (!this.takesEffects) return 'never'
+        if (!this.isAvailable) return 'unknown'
+        return database.problem === undefined ? 'ready' : 'away'
+      },
+      claim: () => this.#lease,
+      added: (rows, sentMs) => this.#added(rows, sentMs),
+    }
+  }
+
+  get #origin(): string {
+    return this.#options.origin ?? this.#lease.claimer
+  }
+
+  get #lease() {
+    this.#claimer ??= this.#options.drawId()
+    return { claimer: this.#claimer, leaseMs: LEASE_MS }
+  }
+
+  #added(rows: readonly AddedEffect[], sentMs: number): void {
+    const nowMs = this.#nowMs
+    if (this.#state === 'closed') return
+    this.#addedMs = nowMs
+    this.#whileWorking(() => {
+      this.#renewBy(sentMs + POLL_MS)
+      for (const { row, isFinished, dueMs, failures } of rows) {
+        if (row.parkedBecause !== undefined) {
+          this.#options.log(parkedLine(row, row.parkedBecause))
+          this.#dueMs.claim = nowMs
+          continue
+        }
+        const effect = { ...row, attempts: failures + 1, crashes: 0 }
+        const [oldest = ''] = this.#own.add(row.id)
+        if (this.#own.size > MAX_OWN) this.#own.delete(oldest)
+        // After a late answer, another server may have the row by now.
+        const isOwn = row.claim !== undefined && nowMs - sentMs < LEASE_MS - POLL_MS
+        if (isFinished) this.#calls?.finish(effect)
+        else if (isOwn && dueMs > nowMs) this.#calls?.retry(effect, dueMs - nowMs, 'It has failed in its room.')
+        else if (isOwn || this.#server?.calls.startedMs(row.id) !== undefined) this.#calls?.start(effect, nowMs)
+        else this.#dueMs.claim = nowMs
+      }
+    })
+  }
+
+  /** Call this before new calls start. */
+  #renewBy(atMs: number): void {
+    this.#dueMs.renew = this.#calls?.running === 0 ? atMs : Math.min(this.#dueMs.renew, atMs)
+  }
+
+  isKeyClear(effect: KeyedEffect): boolean {
+    if (this.#areKeysUnknown) return false
+    const { size } = this.#keys.toReplace
+    if (this.#keys.isClear(effect)) return true
+    if (this.#keys.toReplace.size > size) this.#wakeAt(this.#nowMs)
+    return false
+  }
+
+  hasKey(key: string): boolean {
+    return this.#areKeysUnknown || (this.isAvailable && this.#keys.isActive(key))
+  }
+
+  get #areKeysUnknown(): boolean {
+    if (!this.takesEffects || this.#keysRead === this.#keysWanted) return false
+    return this.isAvailable || this.#refusals === 0 || this.#options.database.problem !== undefined
+  }
+
+  hurry(key: string): void {
+    if (!this.hasKey(key)) return
+    this.#hurried.set(key, this.#nowMs + HURRY_MS)
+    this.#dueMs.hurry = this.#nowMs
+    this.#work()
+  }
+
+  /** Call this when the server begins to stop. From now on, it claims only its own effects, and tries those each second. */
+  beginStop(): void {
+    this.#isStopping = true
+    this.#dueMs.hurry = this.#nowMs
+    this.#work()
+  }
+
+  /** Waits until the server's own effects are delivered, at most until `untilMs`. The others stay in the outbox. */
+  async close(untilMs: number): Promise<void> {
+    if (this.#state === 'closed') return
+    const { timer, log } = this.#options
+    const waitWhile = async (isBusy: () => boolean, endMs: number) => {
+      while (isBusy() && this.#nowMs < endMs) await new Promise<void>((go) => timer.wakeAt(this.#nowMs + 20, go))
+    }
+    const isReporting = () => this.#calls?.hasOutcomes === true
+    await waitWhile(() => this.#own.size + (this.#calls?.running ?? 0) > 0 || isReporting(), untilMs)
+    const left = this.#own.size
+    this.#own.clear()
+    this.#calls?.releaseAll()
+    this.#notBeforeMs = 0
+    this.#work()
+    await waitWhile(isReporting, this.#nowMs + LAST_REPORT_MS)
+    this.#state = 'closed'
+    this.#cancelWake?.()
+    const message = `the server stops, and leaves up to ${left} effects in the database's outbox. Any server with the game delivers them, so do not apply them by hand.`
+    if (left > 0) log({ level: 'warn', event: 'effects-left', message })
+  }
+
+  #whileWorking(run: () => void): void {
+    const wasWorking = this.#isWorking
+    this.#isWorking = true
+    try {
+      run()
+    } finally {
+      this.#isWorking = wasWorking
+    }
+    this.#work()
+  }
+
+  /** Sends the requests that are due. A store in memory answers each before it returns. */
+  #work(): void {
+    const [server, calls] = [this.#server, this.#calls]
+    if (server === undefined || calls === undefined || this.#isWorking) return
+    this.#isWorking = true
+    try {
+      while (!this.#isAsking && this.#state !== 'closed' && this.#askNext(server, calls));
+    } finally {
+      this.#isWorking = false
+    }
+  }
+
+  /** Returns false if nothing is due. It has then set the timer. */
+  #askNext(server: OutboxServer, calls: OutboxCalls): boolean {
+    const [nowMs, due] = [this.#nowMs, this.#dueMs]
+    if (nowMs >= due.poll) this.#poll(nowMs)
+    const steps: (readonly [atMs: number, ask: () => void])[] = [[due.keys, () => this.#readKeys(server)]]
+    if (this.isAvailable) {
+      // Outcomes come first, so that no claim gets an effect that is done.
+      steps.unshift([calls.hasOutcomes ? nowMs : calls.running > 0 ? due.renew : NEVER, () => this.#report(calls)])
+      steps.push(
+        [this.#keys.toReplace.size > 0 ? due.replace : NEVER, () => this.#replace()],
+        [due.hurry, () => this.#hurry(server)],
+        [
+          calls.running < MAX_RUNNING ? Math.max(due.claim, calls.aloneUntilMs) : NEVER,
+          () => this.#claim(server, calls),
+        ],
+      )
+    }
+    const step = nowMs < this.#notBeforeMs ? undefined : steps.find(([atMs]) => atMs <= nowMs)
+    if (step === undefined)
+      this.#wakeAt(Math.max(this.#notBeforeMs, Math.min(due.poll, ...steps.map(([atMs]) => atMs))))
+    step?.[1]()
+    return step !== undefined
+  }
+
+  #wakeAt(atMs: number): void {
+    this.#cancelWake?.()
+    this.#cancelWake = atMs === NEVER ? undefined : this.#options.timer.wakeAt(atMs, () => this.#work(), false, true)
+  }
+
+  #poll(nowMs: number): void {
+    const { requests } = this.#options.database.counts
+    const isAwake = requests > this.#seenRequests
+    this.#seenRequests = requests
+    this.#dueMs.poll = nowMs + (this.#state === 'missing' ? MISSING_POLL_MS : POLL_MS)
+    if (isAwake) this.#dueMs.claim = nowMs
+    if (isAwake && this.#state === 'missing') this.#dueMs.keys = nowMs
+  }
+
+  #ask<Name extends Operation>(name: Name, given: Given<Name>, use: (result: Result<Name>) => void): void {
+    this.#isAsking = true
+    this.#database.ask(name, given, (answer) =>
+      this.#whileWorking(() => {
+        this.#isAsking = false
+        if (this.#state === 'closed') return
+        if (answer.ok) use(answer.result)
+        else this.#failed(answer.problem)
+        this.#server?.onKeysChanged()
+      }),
+    )
+  }
+
+  #failed(problem: string): void {
+    this.#notBeforeMs = this.#nowMs + RETRY_MS
+    if (this.isAvailable) return
+    if (this.#state === 'missing') this.#dueMs.keys = NEVER
+    this.#refusals = this.#options.database.problem === undefined ? this.#refusals + 1 : 0
+    if (this.#state === 'missing' || this.#refusals < MAX_REFUSALS) return
+    this.#state = 'missing'
+    const message = `the database has no outbox for this server: ${problem}. So the effects of an ended match are given up after 10 minutes, or when the server stops.`
+    this.#options.log({ level: 'warn', event: 'outbox-missing', message })
+  }
+
+  #readKeys({ games }: OutboxServer): void {
+    const [{ revision }, wanted] = [this.#keys, this.#keysWanted]
+    this.#ask('keyedEffects', { games, origin: this.#origin, limit: MAX_KEYS }, (keys) => {
+      this.#state = 'available'
+      this.#keys.read(keys, revision)
+      this.#keysRead = wanted
+      if (wanted === this.#keysWanted) this.#dueMs.keys = NEVER
+    })
+  }
+
+  #report(calls: OutboxCalls): void {
+    const sentMs = this.#nowMs
+    calls.watch(sentMs)
+    const { confirm, ...report } = calls.report()
+    this.#ask('settleEffects', { ...this.#lease, ...report }, () => {
+      const due = this.#dueMs
+      due.renew = sentMs + POLL_MS
+      for (const { retryInMs } of report.failed) due.claim = Math.min(due.claim, this.#nowMs + retryInMs)
+      for (const effect of confirm()) {
+        this.#own.delete(effect.id)
+        this.#keys.delete(effect)
+        // A newer effect with its key may have waited.
+        if (effect.key !== undefined) due.claim = this.#nowMs
+        if (effect.key !== undefined) due.replace = 0
+      }
+    })
+  }
+
+  #replace(): void {
+    const rows = [...this.#keys.toReplace.values()]
+    this.#ask('replaceEffects', { ids: rows.map(({ id }) => id) }, (running) => {
+      for (const row of rows) if (!running.includes(row.id)) this.#keys.delete(row)
+      // The rooms that still wait ask again.
+      for (const id of running) this.#keys.toReplace.delete(id)
+      if (running.length > 0) this.#dueMs.replace = this.#nowMs + MIN_POLL_MS
+    })
+  }
+
+  #hurry({ games }: OutboxServer): void {
+    const nowMs = this.#nowMs
+    for (const [key, untilMs] of this.#hurried) if (nowMs > untilMs || !this.hasKey(key)) this.#hurried.delete(key)
+    const [ids, keys, { revision }] = [this.#isStopping ? [...this.#own] : [], [...this.#hurried.keys()], this.#keys]
+    this.#dueMs.hurry = this.#isStopping || keys.length > 0 ? nowMs + RETRY_MS : NEVER
+    const isAll = this.#hurriesAll
+    this.#hurriesAll = false
+    if (ids.length + keys.length === 0 && !isAll) return
+    this.#ask('hurryEffects', { games, ids, keys, isAll }, (left) => {
+      const leftIds = new Set(left.map(({ id }) => id))
+      for (const id of ids) if (!leftIds.has(id)) this.#own.delete(id)
+      for (const key of keys) this.#keys.setActive(key, leftIds, revision)
+      if (isAll || left.length > 0) this.#dueMs.claim = this.#nowMs
+    })
+  }
+
+  #claim(server: OutboxServer, calls: OutboxCalls): void {
+    const [sentMs, own] = [this.#nowMs, [...this.#own]]
+    const only = this.#isStopping ? own : undefined
+    const claim = {
+      games: server.games,
+      ...this.#lease,
+      limit: CLAIM_LIMIT,
+      takesSuspect: sentMs >= this.#warmMs,
+      only,
+    }
+    // A handover may ask for another claim while this one is under way. If this one fails, the timer repeats it.
+    this.#dueMs.claim = sentMs + RETRY_MS
+    if (only?.length === 0) return
+    this.#ask('claimEffects', claim, (claimed) => {
+      if (this.#dueMs.claim === sentMs + RETRY_MS) this.#dueMs.claim = this.#nowMs + nextClaimInMs(claimed)
+      if (claimed.nextInMs === null) for (const id of own) this.#own.delete(id)
+      // Other servers may have delivered this server's effects.
+      if (claimed.nextInMs === null && !this.#keys.isEmpty) this.#dueMs.keys = this.#nowMs
+      this.#renewBy(sentMs + POLL_MS)
+      for (const effect of claimed.parked)
+        this.#options.log(parkedLine(effect, `${MAX_CRASHES} processes in a row have died during its call`))
+      for (const effect of claimed.effects) calls.start(effect, this.#nowMs)
+    })
+  }
+
+  #logTooManyKeys(): void {
+    const message = `the outbox has effects with more than ${MAX_KEYS} keys. For further keys, room.effectsDone does not wait, and an older write may follow a newer one.`
+    this.#options.log({ level: 'warn', event: 'outbox-too-many-keys', message })
+  }
+}
+
+function nextClaimInMs({ effects, nextInMs }: Claimed): number {
+  if (nextInMs === null) return NEVER
+  if (nextInMs === 0) return effects.length > 0 ? 0 : RETRY_MS
+  return Math.min(POLL_MS, Math.max(MIN_POLL_MS, nextInMs))
+}
