@@ -3,6 +3,7 @@ import type { TickTimer } from '@tickmesh/server/advanced'
 import type { RoomCopies } from '../../../../server/src/host/restart-persistence-api.ts'
 import { CrashLoopGuard } from '../../../../server/src/journal/crash-loop-guard.ts'
 import { unpackHead } from '../../../../server/src/room/backup/keyframe-header.ts'
+import { hasEnded } from '../../../../server/src/room/lifecycle/closing-state.ts'
 import type { DiskFaults } from '../disk-faults.ts'
 import { replacing } from '../seeded-bug.ts'
 import { matchKey } from './excuses.ts'
@@ -25,7 +26,8 @@ export function watchRewinds(copies: RoomCopies | undefined, rewound: (room: Kep
 export function watchUnreadEnds({ runner: { recovery } }: PlayedHost, matches: Matches): void {
   if (recovery === undefined) return
   replacing(recovery, 'finishEnded', (real) => (id, copy) => {
-    const head = 'head' in copy ? undefined : unpackHead(copy.keyframe.about)
+    const source = 'source' in copy && hasEnded(copy.stateTables) ? copy.source : undefined
+    const head = source && ('head' in source ? source.head : unpackHead(source.keyframe.about))
     const key = head === undefined ? '' : matchKey(id, head.publicSeed)
     if (matches.of(id)?.key === key) matches.ended(id, 'ended')
     if (head?.saves?.world !== undefined) matches.excuses.add(key, 'end refused by the build')
