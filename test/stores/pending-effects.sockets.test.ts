@@ -83,7 +83,8 @@ it('an operator counts, lists, retries and drops the effects in the outbox', asy
   await expect(run('retry d')).rejects.toThrow('Its answer waits for its player')
   expect(await run('retry b')).toBe('1 effect is due now.')
   expect(await call('effects.retry', { id: 'c' })).toEqual(['c'])
-  expect(await metrics()).toMatchObject({ parked: 0 })
+  await expect.poll(metrics, { timeout: 10_000 }).toMatchObject({ 'pending outbox': 0, parked: 0 })
+  expect(paid.sort()).toEqual(['b', 'c'])
   const record = await server.accounts?.record()
   expect(record?.map(({ action, account }) => `${action} ${account}`).sort()).toEqual([
     'effects.drop a',
