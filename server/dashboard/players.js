@@ -79,6 +79,6 @@ async function exportAccount(account) {
 /** @param {string} account */
 async function erase(account) {
   const question = html`Erase the characters, earlier saves, names, scores and logins of ${text(account)}?
-    Not even a restored backup brings them back. A ban stays.`
+    Not even a restored backup brings them back. A ban stays, and pending effects are still delivered.`
   if (await ask(question, 'Erase')) await act('account.delete', { account }, 'Erased.')
 }

@@ -7,6 +7,7 @@ import { join as joinRoom } from 'tickmesh/client'
 import { serve } from 'tickmesh/server'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
+import { backUp } from '../../server/src/database/back-up.ts'
 import { openPostgresStore } from '../../server/src/database/postgres-store.ts'
 import { runAlone } from '../../server/src/database/sqlite-backup-file.ts'
 import { openSqliteFile } from '../../server/src/database/sqlite-file.ts'
@@ -175,6 +176,42 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
         openPostgresStore,
         await newDatabase(`update_${release}`),
       )
+    })
+
+    it("the outbox waits through a rollback to the last release, and through that release's backup and restore", async () => {
+      const folder = mkdtempSync(join(tmpdir(), 'tickmesh-update-'))
+      onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+      const older = (file: string) => import(join(folderOfRelease(LAST_RELEASE), 'server/src/database', file))
+      const [url, empty] = [await newDatabase('outbox'), await newDatabase('outbox_empty')]
+      const effect = { id: 'r/1', game: 'g', room: 'r', name: 'pay', data: '7' }
+      const idsIn = async (where: string) =>
+        (await (await kept(openPostgresStore, where)).ask('listEffects', { skip: 0, limit: 9 })).map(({ id }) => id)
+      await (await kept(openPostgresStore, url)).ask('addEffects', { effects: [effect] })
+      expect(await (await kept(await openOld(LAST_RELEASE), url)).play('ann', 0, {})).toBe('saved')
+      await (await older('back-up.ts')).backUp(url, join(folder, 'old.db'))
+      await backUp(url, join(folder, 'new.db'))
+      // A restore of PostgreSQL works in the current folder.
+      const cwd = process.cwd()
+      onTestFinished(() => process.chdir(cwd))
+      process.chdir(folder)
+      await (await older('restore.ts')).restore(join(folder, 'new.db'), empty, 'nothing')
+      expect([await idsIn(url), await idsIn(empty)]).toEqual([['r/1'], []])
+      const copy = await kept(openSqliteFile, join(folder, 'new.db'))
+      expect(await copy.ask('listEffects', { skip: 0, limit: 9 })).toMatchObject([effect])
+    })
+
+    it('a user that may not create the outbox still saves, and its requests for the outbox fail', async () => {
+      const url = await newDatabase('no_outbox')
+      await kept(await openOld(LAST_RELEASE), url)
+      await postgres.sql(
+        `GRANT ALL ON ALL TABLES IN SCHEMA public TO second; GRANT ALL ON ALL ROUTINES IN SCHEMA public TO second;
+         ALTER USER second BYPASSRLS`,
+        'no_outbox',
+      )
+      onTestFinished(async () => void (await postgres.sql('ALTER USER second NOBYPASSRLS')))
+      const store = await kept(openPostgresStore, urlOf('no_outbox', 'second'))
+      expect(await store.play('ann', 0, {})).toBe('saved')
+      await expect(store.ask('keyedEffects', { games: [], origin: '', limit: 1 })).rejects.toThrow('lacks the rights')
     })
 
     it.each(RELEASES)(

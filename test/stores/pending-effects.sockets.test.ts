@@ -1,11 +1,15 @@
 // @module-tag long
 /** What an operator sees of pending effects, and does with them, while a server runs. */
-import { rmSync } from 'node:fs'
+import { readFileSync, rmSync, statSync } from 'node:fs'
 import { defineGame } from 'tickmesh'
 import { join } from 'tickmesh/client'
 import { serve } from 'tickmesh/server'
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest'
 import { OutboxGauge } from '../../server/src/database/outbox-gauge.ts'
+import { keepingGivenUpEffects } from '../../server/src/operations/given-up-effects-file.ts'
+import { scrubbed } from '../../server/src/operations/log-scrub.ts'
+import { givenUpLine } from '../../server/src/room/effects/side-effect-errors.ts'
+import * as account from '../../tickmesh/src/cli/account.ts'
 import * as effects from '../../tickmesh/src/cli/effects.ts'
 import { folder, newPath, SQLITE, using } from './restore-suite.ts'
 
@@ -22,6 +26,7 @@ async function start(database: string | undefined, pay: (effect: { id: string })
     {
       host: '127.0.0.1',
       log() {},
+      matchesDir: folder,
       console: { readTokens: [{ name: 'bob', token: READ }], changeTokens: [{ name: 'ann', token: CHANGE }] },
       ...(database !== undefined && { database }),
     },
@@ -126,4 +131,29 @@ it('the metrics of an idle server let a serverless database sleep, and the oldes
     nowMs = ms
     expect([await gauge.read(), queries]).toEqual([{ pending: 0, parked: 0, oldestAgeMs: 0 }, 3])
   }
+})
+
+it('erasing an account leaves its pending effects, and names them', async () => {
+  const file = newPath()
+  const effect = { id: 'r/1', game: 'mint', room: 'r', name: 'pay', data: '7', account: 'ann' }
+  await using(SQLITE, file, ({ ask }) => ask('addEffects', { effects: [effect] }))
+  const [log] = (['log', 'error'] as const).map((name) => vi.spyOn(console, name).mockImplementation(() => {}))
+  onTestFinished(() => void vi.restoreAllMocks())
+  const run = (verb: string) => account.run([verb, 'ann', '--database', file]).then(() => log?.mock.lastCall?.[0])
+  expect(await run('delete')).toContain('npx tickmesh effects drop "r/1"')
+  expect(JSON.parse(await run('export')).pendingEffects).toEqual([{ id: 'r/1', name: 'pay', data: 7 }])
+})
+
+it('without a database, what is given up goes whole into a private file, which the log names', () => {
+  const [path, messages] = [`${folder}/new/given-up-effects.jsonl`, [] as string[]]
+  const line = givenUpLine('den', { id: 'den/1', name: 'pay', key: 'ann', data: { token: 'golden' } }, 'of a test')
+  const log = scrubbed(({ message }) => void messages.push(message))
+  keepingGivenUpEffects(log, path)(line)
+  keepingGivenUpEffects(log, `${path}/no-folder`)(line)
+  expect(JSON.parse(readFileSync(path, 'utf8'))).toMatchObject({ id: 'den/1', key: 'ann', data: { token: 'golden' } })
+  expect(messages).toEqual([
+    expect.stringContaining(`kept whole in ${path}.`),
+    expect.stringContaining('cannot be kept'),
+  ])
+  expect([messages.join().includes('golden'), statSync(path).mode & 0o777]).toEqual([false, 0o600])
 })

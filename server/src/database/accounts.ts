@@ -1,7 +1,7 @@
 /** `server.accounts`: what an operator can do with players. The console and `tickmesh account` use it, too. */
 
 import { NetError } from '@tickmesh/shared'
-import { checkOptions } from '@tickmesh/shared/internal'
+import { checkOptions, parseJson } from '@tickmesh/shared/internal'
 import { subjectOf } from '../connections/ip-range-set.ts'
 import { readStored } from '../features/saves/stored-character.ts'
 import { type AuditLogEntry, type FoundAccount, folded } from '../store/admin-api.ts'
@@ -19,6 +19,11 @@ export interface AccountExport extends Omit<AccountData, 'characters' | 'earlier
   readonly account: string
   /** `name` is that of `defineCharacter`. Damaged data is given as its text. */
   readonly characters: readonly { readonly name: string; readonly version: number; readonly data: unknown }[]
+  /**
+   * The player's effects that wait in the outbox, if there are any: those that answer to it, and those of its `onLeave`.
+   * At most the oldest 1,000.
+   */
+  readonly pendingEffects?: readonly { readonly id: string; readonly name: string; readonly data: unknown }[]
   /** The earlier saves of the characters, if any is kept. `cause` and `atMs` are as in `history`. */
   readonly earlier?: readonly (AccountExport['characters'][number] & {
     readonly cause: string
@@ -46,7 +51,8 @@ export interface Accounts extends Leaderboards, CharacterEdits {
   export(account: string): Promise<AccountExport>
   /**
    * Deletes the account's characters with their save history, its names, scores and logins. A ban stays. If its
-   * character is in a room, the player is removed first.
+   * character is in a room, the player is removed first. Its pending effects are still delivered, and `get` lists them
+   * until then. Their answers are deleted.
    */
   delete(account: string): Promise<void>
   /** As `server.ban` and `server.unban`. */
@@ -62,13 +68,20 @@ export interface Accounts extends Leaderboards, CharacterEdits {
 }
 
 const MAX_FOUND = 50
+const MAX_EFFECTS = 1_000
 const RETRY_MS = 100
 
 export function accountsFor(parts: AccountContext, by: string): Accounts {
   const { database, timer, record } = parts
   async function read(account: string, isBrief = false) {
     const { characters, ...rest } = await database.request('exportAccount', { account: checked(account), isBrief })
-    return { account, characters: characters.map(readable), ...rest }
+    const pendingEffects = await pendingEffectsOf(database, account)
+    return {
+      account,
+      characters: characters.map(readable),
+      ...rest,
+      ...(pendingEffects.length > 0 && { pendingEffects }),
+    }
   }
   async function changeBan(ban: Ban): Promise<void> {
     await parts.writeBan(ban)
@@ -118,6 +131,16 @@ export function accountsFor(parts: AccountContext, by: string): Accounts {
       )
     },
   }
+}
+
+async function pendingEffectsOf(database: Requests, account: string) {
+  // The tables or the supervisor of an earlier release have no outbox.
+  const unlessOlder = (error: unknown) =>
+    error instanceof NetError && error.code === 'BAD_STATE' ? [] : Promise.reject(error)
+  const entries = await database.request('listEffects', { account, skip: 0, limit: MAX_EFFECTS }).catch(unlessOlder)
+  return entries.flatMap(({ id, name, data, state }) =>
+    state === 'answered' ? [] : { id, name, data: parseJson(data) },
+  )
 }
 
 function readable<Saved extends { key: string; data: string }>({ key, data, ...rest }: Saved) {

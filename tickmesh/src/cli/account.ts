@@ -38,7 +38,10 @@ const VERBS: Readonly<Record<string, Verb>> = {
     async run({ accounts, id }) {
       const before = known(await accounts.get(id))
       await accounts.delete(id)
-      return isEmpty(before) ? 'Nothing was deleted.' : `Deleted the characters, scores and logins of "${id}".`
+      const deleted = isEmpty(before) ? 'Nothing was deleted.' : `Deleted the characters, scores and logins of "${id}".`
+      const ids = ((await accounts.get(id)).pendingEffects ?? []).map((effect) => JSON.stringify(effect.id))
+      if (ids.length === 0) return deleted
+      return `${deleted} The player's pending effects (${ids.length}) stay until they are delivered. To give them up, run: npx tickmesh effects drop ${ids.join(' ')}`
     },
   },
   'prune-guests': {
@@ -110,7 +113,7 @@ function isEmpty({ characters, scores, logins, names = [] }: Account): boolean {
 
 /** Warns of an unknown account, because operators easily give a player's name instead. */
 function known(data: Account): Account {
-  if (isEmpty(data) && !data.ban)
+  if (isEmpty(data) && !data.ban && !data.pendingEffects)
     console.warn(
       `Nothing is saved about "${data.account}". A player's name is no account: "account find NAME" finds it.`,
     )
