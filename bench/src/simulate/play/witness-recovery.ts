@@ -2,6 +2,7 @@
 import type { TickTimer } from '@tickmesh/server/advanced'
 import type { RoomCopies } from '../../../../server/src/host/restart-persistence-api.ts'
 import { CrashLoopGuard } from '../../../../server/src/journal/crash-loop-guard.ts'
+import { roomOf } from '../../../../server/src/journal/culprits.ts'
 import { unpackHead } from '../../../../server/src/room/backup/keyframe-header.ts'
 import { hasEnded } from '../../../../server/src/room/lifecycle/closing-state.ts'
 import type { DiskFaults } from '../disk-faults.ts'
@@ -48,7 +49,7 @@ export function openCrashGuard(disk: DiskFaults, process: GuardedProcess, failur
   const guard = new CrashLoopGuard(disk.crashNote, write, process.timer, undefined, codeHashOf(process.machine))
   replacing(guard, 'crashOf', (real) => (id) => {
     const crash = real.call(guard, id)
-    if (crash !== undefined) failures.crashed(id, crash)
+    if (crash !== undefined) failures.crashed(roomOf(id), crash)
     return crash
   })()
   return guard
