@@ -30,8 +30,33 @@ it.each([
   shop.bank.decide(decision)
   const outcome = decision === 'paid' ? BOUGHT : UNTOUCHED
   expect([await later(shop), await later(shop, 'cave')]).toEqual([outcome, outcome])
-  expect([shop.handled.length, shop.bank.ids().length]).toEqual([1, 1])
-  expect(shop.bank.calls.every(({ room }) => room === 'den')).toBe(true)
+  expect([shop.handled.length, shop.bank.calls.length]).toEqual([1, 1])
+})
+
+it('another server makes the call while she is away, and her next room needs none', async () => {
+  const shop = await shopRig()
+  const { rig, first, start, ann, bank } = shop
+  await shop.buy()
+  ann.client.leave()
+  await rig.run(500)
+  first.kill()
+  bank.decision = 'paid'
+  start()
+  await rig.run(6_000)
+  expect([bank.calls.length, shop.handled.length]).toEqual([2, 0])
+  bank.decision = undefined
+  expect([await later(shop), bank.calls]).toEqual([BOUGHT, [bank.calls[0], bank.calls[0]]])
+})
+
+it('a database without an outbox refuses the purchase before it costs anything', async () => {
+  const line = (store) => ({
+    ask: (name, given, done) =>
+      /effect/i.test(name) ? done({ ok: false, problem: 'old' }) : store.ask(name, given, done),
+  })
+  const { rig, ann } = await shopRig({ line })
+  await rig.run(5_000, () => rig.events().includes('outbox-missing'))
+  await expect(ann.ask('sell')).rejects.toThrow()
+  expect([await ann.ask('look'), rig.lines.at(-1).message]).toEqual([UNTOUCHED, expect.stringContaining('no outbox')])
 })
 
 it('the bank is called only once the price is saved', async () => {
@@ -129,6 +154,15 @@ describe('without a real database', () => {
     expect(swords).toEqual([0, 0, 1, 1])
     expect(warn.mock.calls.join()).toContain('there is no rules.answers.charge')
     warn.mockRestore()
+  })
+
+  it('a release that renames the effect gets its answer', async () => {
+    const first = await visit(rulesOf(never))
+    buy(first)
+    await first.stop()
+    const upgrade = { renamedFrom: { 'effects.pay': 'charge' } }
+    const renamed = rulesOf(never, grant, { effects: { pay: () => 'paid' }, answers: { pay: grant }, upgrade })
+    expect((await visit(renamed, first.database)).swords()).toBe(1)
   })
 
   it('onLeave can buy, and the next server gives its own purchases other ids', async () => {

@@ -49,8 +49,10 @@ export function outboxSuite(store: () => Store): void {
     expect([await saved('banker'), await states()]).toEqual([undefined, []])
     await ask('save', { run, id: 'a', known: [''], rows, effects: [effect('z'), effect('a')] })
     expect([await saved('banker'), await states()]).toEqual(['0', ['z waiting', 'a waiting']])
-    await ask('save', { run, id: 'c', known: ['b'], rows: [], removedEffects: [idOf('a')] })
-    await ask('save', { run, id: 'b', known: ['a'], rows: [], removedEffects: [idOf('z')] })
+    const removing = (name: string) =>
+      rows.map((row) => ({ ...row, content: { version: 0, data: '0', outbox: { added: [], removed: [idOf(name)] } } }))
+    await ask('save', { run, id: 'c', known: ['b'], rows: removing('a') })
+    await ask('save', { run, id: 'b', known: ['a'], rows: removing('z') })
     expect(await states()).toEqual(['a waiting'])
   })
 

@@ -113,13 +113,9 @@ const RECLAIM: Statements['steps'] = [
 
 const holdOf = ({ key, hold }: Hold): Hold => ({ key, hold })
 
-function outboxChanges(
-  rows: readonly RowChange[],
-  effects: readonly OutboxEffect[],
-  removedEffects: readonly string[],
-) {
+function outboxChanges(rows: readonly RowChange[], effects: readonly OutboxEffect[]) {
   const owned = rows.flatMap(({ hold, content }) => content?.outbox?.added.map((effect) => ({ ...effect, hold })) ?? [])
-  const removed = [...removedEffects, ...rows.flatMap(({ content }) => content?.outbox?.removed ?? [])]
+  const removed = rows.flatMap(({ content }) => content?.outbox?.removed ?? [])
   return {
     effects: effectRows([...effects, ...owned]),
     removed,
@@ -219,8 +215,8 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       hasEffects: 'number',
     },
     isDurable: true,
-    derive: ({ rows, reclaims, effects = [], removedEffects = [] }) => ({
-      ...outboxChanges(rows, effects, removedEffects),
+    derive: ({ rows, reclaims, effects = [] }) => ({
+      ...outboxChanges(rows, effects),
       reclaims: reclaims ?? [],
       mayReclaim: reclaims === undefined ? 0 : 1,
       holds: rows.filter(({ mayBeFree }) => !mayBeFree).map(holdOf),

@@ -171,7 +171,6 @@ export class MemoryStore implements Store {
         this.#outbox.remove(content?.outbox?.removed ?? [])
       }
       this.#outbox.operations.addEffects({ effects: save.effects ?? [] })
-      this.#outbox.remove(save.removedEffects ?? [])
       return 'saved'
     },
     endRun: ({ run, save }) => {

@@ -70,8 +70,6 @@ export interface Save {
   readonly reclaims?: readonly Hold[] | undefined
   /** Added to the outbox, as by `addEffects`. */
   readonly effects?: readonly OutboxEffect[] | undefined
-  /** The ids of effects that are deleted from the outbox, after `effects` are added. */
-  readonly removedEffects?: readonly string[] | undefined
 }
 
 /** Why an evicted run cannot save: others have taken or deleted the rows `gone`, as `lastSave` had left them. */

@@ -105,7 +105,10 @@ export class OutboxCalls {
   #settled(effect: ClaimedEffect, outcome: CallOutcome): void {
     this.#running.delete(effect.id)
     if (outcome.ok) {
-      this.finish(effect, outcome.result instanceof PackedAnswer ? outcome.result.json : undefined)
+      const answer = outcome.result instanceof PackedAnswer ? outcome.result.json : undefined
+      // The call may be that of a room which has only parked the effect. Without an answer, the row would be deleted.
+      if (effect.owner !== undefined && answer === undefined) this.retry(effect, 0, 'The call has given no answer.')
+      else this.finish(effect, answer)
     } else {
       const { name, room, attempts } = effect
       this.#log(

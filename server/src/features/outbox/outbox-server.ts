@@ -1,5 +1,5 @@
 /** What the outbox needs to know of a server: its games, and the functions of their effects. */
-import { handlesAnswer } from '../../room/api/check-rules.ts'
+import { handlesAnswer, renamedEffect } from '../../room/api/check-rules.ts'
 import type { EffectFunctions } from '../../room/api/side-effect-api.ts'
 import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
 import { effectFunctionsOf } from '../../room/effects/packed-answer.ts'
@@ -21,16 +21,9 @@ export function outboxServerOf(server: Games, keys: KeyedSideEffectQueues): Outb
     functionOf({ game, name, owner }) {
       const rules = games.find((one) => one.game.id === game)?.rules ?? {}
       const functions = new Map(Object.entries({ ...effectFunctionsOf(rules), ...server.ranking?.effects }))
-      const now = functions.has(name) ? name : renamed(rules, name)
+      const now = functions.has(name) ? name : renamedEffect(rules, name)
       // Without a handler, the function's result would be lost.
       return owner === undefined || handlesAnswer(rules, now) ? functions.get(now) : undefined
     },
   }
-}
-
-/** An effect may wait in the outbox while a new version renames its function. */
-function renamed({ upgrade }: Pick<SavingGame['rules'], 'upgrade'>, name: string): string {
-  const renames = Object.entries((typeof upgrade === 'object' && upgrade.renamedFrom) || {})
-  const found = renames.find(([place, earlier]) => place.startsWith('effects.') && [earlier].flat().includes(name))
-  return found?.[0].slice('effects.'.length) ?? name
 }

@@ -106,6 +106,10 @@ export class Outbox implements EffectOutbox {
     return this.#state === 'available'
   }
 
+  get isMissing(): boolean {
+    return this.#state === 'missing'
+  }
+
   /** Whether the last save of a room that ends now carries its effects. */
   get carriesEffects(): boolean {
     return this.isAvailable && this.takesEffects

@@ -3,7 +3,7 @@
  * before its first call, and until the save after its handler. So whatever becomes of this room, the next one that loads the
  * character finds either the effect or what the handler has done.
  */
-import { handlesAnswer, type UntypedRules } from '../../room/api/check-rules.ts'
+import { handlesAnswer, renamedEffect, type UntypedRules } from '../../room/api/check-rules.ts'
 import { packedBytes } from '../../room/api/check-timer-and-effect-data.ts'
 import { LateCallError } from '../../room/api/departed-player-guard.ts'
 import { LimitError } from '../../room/api/limit-error.ts'
@@ -32,6 +32,7 @@ export interface CharacterAnswersParts {
   readonly owned: OwnedEffects
   readonly run: SaveSession
   readonly database: Store
+  readonly outbox: { readonly isMissing: boolean }
 }
 
 const MAX_OF_CHARACTER = 32
@@ -69,14 +70,15 @@ export class CharacterAnswers implements OwnedAnswers, RoomFeature {
   }
 
   #add(slot: LoadedCharacter, owner: string, { id, name, data }: PendingEffect): void {
-    const { owned, match, options } = this.#parts
+    const { owned, match, options, outbox } = this.#parts
+    if (outbox.isMissing) throw cannotQueue(name, 'the database has no outbox: see "outbox-missing" in the log')
     const { all } = owned
     if (all.filter((effect) => effect.owner === owner && effect.stage !== 'handled').length >= MAX_OF_CHARACTER)
-      throw tooMany(name, `its player already waits for ${MAX_OF_CHARACTER} answers`)
+      throw cannotQueue(name, `its player already waits for ${MAX_OF_CHARACTER} answers`)
     const unsaved = all.filter(({ stage }) => stage === 'new')
     const bytes = unsaved.reduce((sum, effect) => sum + packedBytes(effect.data), 0)
     if (unsaved.length >= MAX_UNSAVED || bytes >= MAX_UNSAVED_BYTES)
-      throw tooMany(name, `${unsaved.length} effects of this room, with ${bytes} bytes, wait for the database`)
+      throw cannotQueue(name, `${unsaved.length} effects of this room, with ${bytes} bytes, wait for the database`)
     this.#save(slot, { id, owner, game: match.game.id, room: options.id, name, data, stage: 'new' })
   }
 
@@ -92,7 +94,7 @@ export class CharacterAnswers implements OwnedAnswers, RoomFeature {
 
   run(): void {
     if (!this.#isDue) return
-    const { owned, characters, run } = this.#parts
+    const { owned, characters, run, rules } = this.#parts
     this.#isDue = false
     // The database may have given the characters to another room. The save that settles this makes the effects due again.
     if (run.state !== 'open') return
@@ -100,9 +102,10 @@ export class CharacterAnswers implements OwnedAnswers, RoomFeature {
       const slot = characters.holderOf(effect.owner)
       if (effect.stage !== 'stored' || slot?.player.seated !== true || this.#skipped.has(effect.id)) continue
       const { answer } = effect
-      if (!handlesAnswer(this.#parts.rules, effect.name)) this.#skipUnknown(effect)
-      else if (answer !== undefined) this.#handle(slot, { ...effect, answer })
-      else if (effect.isParked !== true && !this.#called.has(effect.id)) this.#call(effect)
+      const name = handlesAnswer(rules, effect.name) ? effect.name : renamedEffect(rules, effect.name)
+      if (!handlesAnswer(rules, name)) this.#skipUnknown(effect)
+      else if (answer !== undefined) this.#handle(slot, { ...effect, name, answer })
+      else if (effect.isParked !== true && !this.#called.has(effect.id)) this.#call({ ...effect, name })
     }
   }
 
@@ -117,6 +120,7 @@ export class CharacterAnswers implements OwnedAnswers, RoomFeature {
     const { effects, owned } = this.#parts
     const { id, name, data, room } = effect
     const onResult = (result: unknown): void => {
+      // The effect was parked, or `tickmesh dev` skips it.
       if (!(result instanceof PackedAnswer)) return
       this.#called.delete(id)
       this.#lookNextTick()
@@ -137,14 +141,7 @@ export class CharacterAnswers implements OwnedAnswers, RoomFeature {
     undo()
     owned.set(effect)
     this.#skipped.add(effect.id)
-    this.#storeAnswer(effect)
-  }
-
-  /** Spares the backend another call, perhaps days later. If this request is lost, that call is made. */
-  #storeAnswer({ id, answer }: CharacterEffect): void {
-    if (answer === undefined) return
-    const settlement = { claimer: '', leaseMs: 0, done: [{ id, answer }], failed: [], running: [] }
-    this.#parts.database.ask('settleEffects', settlement, () => {})
+    storeAnswer(this.#parts.database, effect.id, effect.answer)
   }
 
   #lookNextTick(): void {
@@ -158,13 +155,13 @@ export class CharacterAnswers implements OwnedAnswers, RoomFeature {
 
   /** The effects of a player who has left belong to the outbox. */
   left(): void {
-    const { owned, characters, effects } = this.#parts
+    const { owned, characters, effects, database } = this.#parts
     for (const effect of owned.all) {
       if (characters.holderOf(effect.owner) !== undefined) continue
-      if (this.#called.delete(effect.id)) effects.answering.withdraw(effect.id)
+      if (this.#called.delete(effect.id)) effects.answering.withdraw(effect.id, storingResult(database, effect.id))
       this.#skipped.delete(effect.id)
       if (effect.stage !== 'stored') continue
-      this.#storeAnswer(effect)
+      if (effect.answer !== undefined) storeAnswer(database, effect.id, effect.answer)
       owned.delete(effect.id)
     }
   }
@@ -181,7 +178,20 @@ export class CharacterAnswers implements OwnedAnswers, RoomFeature {
   }
 }
 
-function tooMany(name: string, why: string): LimitError {
+/** Spares the backend another call, perhaps days later. If this request is lost, that call is made. */
+function storeAnswer(database: Store, id: string, answer: string): void {
+  const settlement = { claimer: '', leaseMs: 0, done: [{ id, answer }], failed: [], running: [] }
+  database.ask('settleEffects', settlement, () => {})
+}
+
+/** A running call keeps the returned function, which must not keep the room in memory. */
+function storingResult(database: Store, id: string): (result: unknown) => void {
+  return (result) => {
+    if (result instanceof PackedAnswer) storeAnswer(database, id, result.json)
+  }
+}
+
+function cannotQueue(name: string, why: string): LimitError {
   const remedy = 'Call room.effect before you take the price, so that the player can try again later.'
   return new LimitError('BAD_STATE', `the effect "${name}" cannot be queued, because ${why}.`, remedy)
 }

@@ -37,6 +37,7 @@ interface SessionParts {
   readonly loads: SaveRowLoader
   readonly owned: OwnedEffects
   readonly database: Store
+  readonly outbox: { readonly isMissing: boolean }
 }
 
 const LOST: CloseReason = {
@@ -73,7 +74,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   /** Only a persistent room gets `claims`. `home` is the region that the rules name for it. */
   constructor(
-    { run, loads, owned, database }: SessionParts,
+    { run, loads, owned, database, outbox }: SessionParts,
     parts: SavesParts,
     claims: WorldTakeoverRequests | undefined,
     home?: string,
@@ -100,7 +101,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
       })
     const [{ answers }, { characters }] = [parts, this]
     this.answers =
-      answers && characters && new CharacterAnswers({ ...parts, answers, characters, owned, run, database })
+      answers && characters && new CharacterAnswers({ ...parts, answers, characters, owned, run, database, outbox })
     run.room = {
       savedFields: rules.savedFields,
       beforeSave: () => this.characters?.belongings?.refreshAll(),

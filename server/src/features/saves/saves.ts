@@ -194,7 +194,8 @@ export class Saves {
     const run = new SaveSession(this.#host, 1 - ((this.#runs.size * GOLDEN_RATIO) % 1), owned)
     const loads = new SaveRowLoader(run, this.#host)
     this.#runs.set(run, loads)
-    return new RoomSaves({ run, loads, owned, database: this.database }, parts, lasts ? this.worlds : undefined, home)
+    const { database, outbox } = this
+    return new RoomSaves({ run, loads, owned, database, outbox }, parts, lasts ? this.worlds : undefined, home)
   }
 
   /** @internal Prepares a match's last save from its copy. With a `problem`, it reverts. Leaderboards stay as they are. */

@@ -93,6 +93,13 @@ export function handlesAnswer({ answers }: { readonly answers?: object | undefin
   return Object.hasOwn(handlers, name) && typeof handlers[name] === 'function'
 }
 
+/** An effect may wait in the outbox while a new version renames its function. */
+export function renamedEffect(rules: Pick<UntypedRules, 'upgrade'>, name: string): string {
+  const renames = Object.entries(functionsOf(rules).renamedFrom ?? {})
+  const found = renames.find(([place, earlier]) => place.startsWith('effects.') && [earlier].flat().includes(name))
+  return found?.[0].slice('effects.'.length) ?? name
+}
+
 function checkAnswers(rules: UntypedRules, refuse: (problem: string, remedy: string) => Error): void {
   const effects = Object.keys(rules.effects ?? {})
   for (const [name, handler] of Object.entries(rules.answers ?? {})) {

@@ -1,6 +1,7 @@
 /** What the queue offers for effects that answer. Another part keeps those and copies them, and the queue only makes their calls. */
 import type { CheckedData } from '../api/check-timer-and-effect-data.ts'
 import type { Occasion } from '../match/match.ts'
+import type { CallOwner } from './effect-calls.ts'
 import type { PendingEffect } from './replicated-side-effects.ts'
 
 export interface Answering {
@@ -15,8 +16,15 @@ export interface AnsweringCalls {
   draw(tick: number, name: string, checked: CheckedData, occasion: Occasion | undefined): PendingEffect
   /** Calls the effect's function once its tick is final, until a call succeeds. */
   start(effect: PendingEffect, answering: Answering): void
-  /** Removes an effect, even an ordinary one. A running call cannot be stopped. */
-  withdraw(id: string): void
+  /** Removes an effect, even an ordinary one. A running call cannot be stopped, and `onLateResult` gets its result. */
+  withdraw(id: string, onLateResult?: (result: unknown) => void): void
   /** From now on, the queue keeps the effect, and ignores its result. Returns false if it is not unfinished. */
   makeOrdinary(id: string): boolean
+}
+
+/** A closure in the queue would keep its room in memory for as long as the call runs. */
+export function resultOwner(onResult: (result: unknown) => void): CallOwner {
+  return (outcome) => {
+    if (outcome.ok) onResult(outcome.result)
+  }
 }

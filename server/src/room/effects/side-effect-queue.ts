@@ -13,7 +13,7 @@ import type { Occasion } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable } from '../state/replicated-table.ts'
-import type { Answering, AnsweringCalls } from './answering-calls.ts'
+import { type Answering, type AnsweringCalls, resultOwner } from './answering-calls.ts'
 import type { CallOutcome } from './effect-calls.ts'
 import { EffectIds } from './effect-ids.ts'
 import type { EffectHandover, EndedEffect } from './effect-outbox.ts'
@@ -80,8 +80,9 @@ export class SideEffectQueue implements StateOwner {
     start: (effect, answering) => {
       if (this.stopped === undefined) this.keep(effect, packedBytes(effect.data), answering)
     },
-    withdraw: (id) => {
+    withdraw: (id, onLateResult) => {
       const effect = this.effects.get(id)
+      if (onLateResult !== undefined) this.keys.calls.own(id, resultOwner(onLateResult))
       if (effect !== undefined) this.forget(effect)
     },
     makeOrdinary: (id) => {

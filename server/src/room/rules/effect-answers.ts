@@ -107,9 +107,9 @@ export class EffectAnswers implements StateOwner {
     if (answer !== undefined) return void this.#arrived.add({ ...effect, answer })
     const onResult = (result: unknown): void => {
       handle.wake()
-      // `tickmesh dev` skips the effects of a crash file.
-      if (result instanceof PackedAnswer) this.#await({ ...effect, answer: result.json })
-      else this.#awaited.delete(effect.id)
+      if (result instanceof PackedAnswer) return this.#await({ ...effect, answer: result.json })
+      this.#awaited.delete(effect.id)
+      this.#logUnhandled([effect], 'it was parked or skipped')
     }
     effects.answering.start(effect, { onResult })
   }
@@ -190,9 +190,13 @@ export class EffectAnswers implements StateOwner {
       else if (answering.makeOrdinary(id)) this.#awaited.forget(id)
       else this.#awaited.delete(id)
     }
-    if (sleeps || unanswered.length === 0) return
-    const which = unanswered.slice(0, MAX_NAMED).map(({ name, id }) => `${name} (${id})`)
-    const message = `the match has ended before ${unanswered.length} effects have answered, so rules.answers does not run for them: ${which.join(', ')}. An answer outlasts its match only if room.effect gets a player with a character.`
+    if (!sleeps && unanswered.length > 0) this.#logUnhandled(unanswered, 'the match has ended')
+  }
+
+  #logUnhandled(effects: readonly PendingEffect[], why: string): void {
+    const which = effects.slice(0, MAX_NAMED).map(({ name, id }) => `${name} (${id})`)
+    const more = effects.length > MAX_NAMED ? ` and ${effects.length - MAX_NAMED} more` : ''
+    const message = `rules.answers does not run for ${which.join(', ')}${more}, because ${why}. An answer outlasts its match only if room.effect gets a player with a character.`
     this.#options.log({ level: 'warn', event: 'answers-unhandled', message, room: this.#options.id })
   }
 
