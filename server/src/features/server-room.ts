@@ -54,7 +54,7 @@ export class ServerRoom extends CoreRoom {
     const watches = features.add(states.add(game.watch && new KillCams(this.core, codecs, interest)))
     const saves = features.add(states.add(options.saves?.forRoom(parts)))
     features.add(saves?.characters)
-    features.add(saves?.answers)
+    features.add(this.core.answers?.owned)
     states.add(saves?.characters?.truncations)
     const ranked = features.add(options.saves?.ranking?.forRoom(options, parts))
 

@@ -10,7 +10,7 @@ import { LimitError } from '../../room/api/limit-error.ts'
 import { PackedAnswer } from '../../room/effects/packed-answer.ts'
 import type { PendingEffect } from '../../room/effects/replicated-side-effects.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
-import type { OwnedAnswers, RoomFeature } from '../../room/extension/room-feature.ts'
+import type { OwnedAnswers } from '../../room/extension/room-feature.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { EffectAnswers } from '../../room/rules/effect-answers.ts'
@@ -24,6 +24,7 @@ import type { SaveSession } from './save-session.ts'
 export interface CharacterAnswersParts {
   readonly match: Match
   readonly rules: UntypedRules
+  readonly players: readonly { readonly forRules: object }[]
   readonly effects: SideEffectQueue
   readonly answers: EffectAnswers
   readonly handle: { wake(): void }
@@ -40,7 +41,7 @@ const MAX_OF_CHARACTER = 32
 const MAX_UNSAVED = 4_000
 const MAX_UNSAVED_BYTES = 16_777_216
 
-export class CharacterAnswers implements OwnedAnswers, RoomFeature {
+export class CharacterAnswers implements OwnedAnswers {
   readonly #parts: CharacterAnswersParts
   /** The effects whose calls the room makes. */
   readonly #called = new Set<string>()
@@ -132,8 +133,8 @@ export class CharacterAnswers implements OwnedAnswers, RoomFeature {
   }
 
   #handle(slot: LoadedCharacter, effect: CharacterEffect & { readonly answer: string }): void {
-    const { answers, characters, owned } = this.#parts
-    const undo = characters.checkpoint()
+    const { answers, owned } = this.#parts
+    const undo = this.#checkpoint()
     // The handler may queue another effect in its place, even if the player has as many as allowed.
     owned.set({ ...effect, stage: 'handled' })
     if (answers.handle(effect, slot.player, 'kept'))
@@ -142,6 +143,19 @@ export class CharacterAnswers implements OwnedAnswers, RoomFeature {
     owned.set(effect)
     this.#skipped.add(effect.id)
     storeAnswer(this.#parts.database, effect.id, effect.answer)
+  }
+
+  /** Returns a function that sets all characters, and their saved fields, back to how they are now. */
+  #checkpoint(): () => void {
+    const { characters, players } = this.#parts
+    const { belongings } = characters
+    belongings?.refreshAll()
+    const slots = players.flatMap(({ forRules }) => characters.slotOf(forRules) ?? [])
+    const before = slots.map((slot) => ({ slot, data: slot.data }))
+    return () => {
+      belongings?.refreshAll()
+      for (const { slot, data } of before) if (slot.set(data)) belongings?.write(slot.player.seat)
+    }
   }
 
   #lookNextTick(): void {

@@ -111,16 +111,6 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     return player && this.#slots.get(player.forRules)
   }
 
-  /** Returns a function that sets all characters, and their saved fields, back to how they are now. */
-  checkpoint(): () => void {
-    this.belongings?.refreshAll()
-    const before = this.#bySeat.flatMap((slot) => (slot === undefined ? [] : { slot, data: slot.data }))
-    return () => {
-      this.belongings?.refreshAll()
-      for (const { slot, data } of before) if (slot.set(data)) this.belongings?.write(slot.player.seat)
-    }
-  }
-
   /** Throws UNAUTHENTICATED if a person cannot have a character. */
   checkAccount(identity: unknown): void {
     if (this.keyOf(identity) === undefined) throw new NetError(NO_ACCOUNT.code, NO_ACCOUNT.message, '')

@@ -59,7 +59,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly state = RUN
   readonly run: SaveSession
   readonly characters: RoomCharacters | undefined
-  readonly answers: CharacterAnswers | undefined
   keepsOpen = false
   lastSave: LastSave | undefined
   /** Called when a row is wanted before the resumed room has saved. A room that does not tick cannot free it. */
@@ -100,8 +99,8 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         dismiss,
       })
     const [{ answers }, { characters }] = [parts, this]
-    this.answers =
-      answers && characters && new CharacterAnswers({ ...parts, answers, characters, owned, run, database, outbox })
+    if (answers !== undefined && characters !== undefined)
+      answers.owned = new CharacterAnswers({ ...parts, answers, characters, owned, run, database, outbox })
     run.room = {
       savedFields: rules.savedFields,
       beforeSave: () => this.characters?.belongings?.refreshAll(),

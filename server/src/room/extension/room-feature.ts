@@ -113,7 +113,7 @@ export interface LastSaveControl {
 }
 
 /** The effects that answer to players with a character. They are saved with that character. */
-export interface OwnedAnswers {
+export interface OwnedAnswers extends RoomFeature {
   /** Undefined if the player has no saved character. Throws if the character cannot take another effect. */
   of(player: object): { add(effect: PendingEffect): void } | undefined
   /** Forgets an effect of the running tick. */
@@ -123,8 +123,6 @@ export interface OwnedAnswers {
 }
 
 export interface SavesService {
-  /** Undefined unless the rules have a `character` and `answers`. */
-  readonly answers?: OwnedAnswers | undefined
   readonly head: SavesHead
   readonly run: SaveStatus
   /** Set when the room has closed, if it has a save to make. */

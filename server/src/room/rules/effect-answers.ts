@@ -14,7 +14,7 @@ import { PackedAnswer, unpackAnswer } from '../effects/packed-answer.ts'
 import { EFFECTS, type PendingEffect } from '../effects/replicated-side-effects.ts'
 import { ANSWER_FAILED } from '../effects/side-effect-errors.ts'
 import type { SideEffectQueue } from '../effects/side-effect-queue.ts'
-import type { FeatureRegistry } from '../extension/feature-registry.ts'
+import type { OwnedAnswers } from '../extension/room-feature.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -27,7 +27,6 @@ export interface AnswersParts {
   readonly match: Match
   readonly hooks: HookRunner
   readonly effects: SideEffectQueue
-  readonly features: FeatureRegistry
   readonly players: readonly ServerPlayer[]
   readonly handle: { wake(): void }
 }
@@ -46,6 +45,8 @@ const MAX_NAMED = 10
 
 export class EffectAnswers implements StateOwner {
   readonly state = EFFECTS
+  /** Set if the rules have a `character`. */
+  owned: OwnedAnswers | undefined
   /** What the newest tick has given to the rules, in case it fails. */
   readonly ofTick: HandledAnswer[] = []
   /** The answers of a crash file. The next tick gives them to the rules. */
@@ -74,10 +75,10 @@ export class EffectAnswers implements StateOwner {
 
   /** Queues an effect that answers. Throws before it changes anything. */
   add(name: string, checked: CheckedData, { key, player }: { key?: unknown; player?: unknown }): void {
-    const { match, effects, features } = this.#parts
+    const { match, effects } = this.#parts
     if (key !== undefined) throw hasKey(name)
     const asker = this.#askerOf(name, player)
-    const owned = asker && features.services.saves?.answers?.of(asker)
+    const owned = asker && this.owned?.of(asker)
     if (this.#hasEnded || this.#parts.hooks.isElsewhere) return void effects.add(match.openTick, name, checked)
     const effect = effects.answering.draw(match.openTick, name, checked, match.occasion)
     if (owned !== undefined) owned.add(effect)
@@ -119,7 +120,7 @@ export class EffectAnswers implements StateOwner {
     if (this.ofTick.length > 0) this.ofTick.length = 0
     if (this.repeated.length > 0) this.#repeat()
     if (this.#arrived.size > 0) for (const effect of this.#arrived) this.#deliver(effect)
-    this.#parts.features.services.saves?.answers?.run()
+    this.owned?.run()
   }
 
   #repeat(): void {
@@ -173,7 +174,7 @@ export class EffectAnswers implements StateOwner {
   #drop(id: string): void {
     this.#parts.effects.answering.withdraw(id)
     this.#awaited.delete(id)
-    this.#parts.features.services.saves?.answers?.drop(id)
+    this.owned?.drop(id)
   }
 
   /**
