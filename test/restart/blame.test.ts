@@ -49,7 +49,7 @@ it.each([3, 4])(
   },
 )
 
-it('two such effects of an ended match do not take turns, and it is saved and paid', async () => {
+it('two such effects of an ended match do not take turns, and it is saved and paid', { tags: ['long'] }, async () => {
   const { run, enter, room, rules, bagOf, banked, crashes } = crashing()
   rules.onDispose = (own) => own.id === 'den' && [1, 2].map((n) => own.effect('poison', n))
   await enter('ann')

@@ -17,7 +17,10 @@ export function goldRig({ host = {}, edition = 4, rules: more = {} } = {}) {
   const bugs = { onTick: false, drift: 1, bankIsDown: false }
   const calls = []
   const bank = new Map()
-  const clock = { fields: { time: gold }, step: (one) => void Object.assign(one, { time: (one.time + bugs.drift) % 1_000 }) }
+  const clock = {
+    fields: { time: gold },
+    step: (one) => void Object.assign(one, { time: (one.time + bugs.drift) % 1_000 }),
+  }
   const toServer = { sell: request({}), pay: request({}), stash: request({}), look: request({}, { gold }), win: {} }
   const definition = { id: 'gold', edition, tickRate: 10, input: {}, attributes: { room: { chest: 0 } } }
   const game = defineGame({ ...definition, entities: { clock, miner: { fields: { gold } } }, messages: { toServer } })

@@ -43,7 +43,7 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
     expect([await bagOf('ann'), banked()]).toEqual([0, 100])
   })
 
-  it.each(kind === 'a persistent world' ? ['runs'] : ['runs', 'has ended'])(
+  it.each(['runs', 'has ended'])(
     'a room that loses a character while it %s cleans up, and pays nothing',
     tags,
     async (how) => {
@@ -62,6 +62,20 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
       expect([gold, banked(), calls]).toEqual([100, 0, ['onCreate', 'onLeave', 'onDispose']])
     },
   )
+})
+
+it('a world that turns out too large in its last save reverts, and pays nothing', LONG, async () => {
+  const bell = 'bell'.repeat(12)
+  const rules = { ...KINDS['a persistent world'], timers: { [bell]() {} } }
+  const { rig, start, enter, bagOf, banked } = goldRig({ host: { keepsMatches: false }, rules })
+  const { host } = start()
+  await enter('ann')
+  await rig.run(1_000)
+  const room = host.rooms.get('den')
+  for (let n = 0; n < 4_000; n++) room.schedule(bell, 60_000, 'x'.repeat(1_020))
+  room.close()
+  await rig.run(3_000)
+  expect([await bagOf('ann'), banked(), rig.events().includes('world-not-saved')]).toEqual([100, 0, true])
 })
 
 it('a revert keeps the save that is under way, together with its effects', async () => {

@@ -17,7 +17,7 @@ async function crashed(rules, { drift = 1, strikes = 0, edition = 4 } = {}) {
   isCut = bugs.bankIsDown = true
   for (const what of ['sell', 'pay', 'stash']) await ann.ask(what)
   first.kill()
-  const { matchId } = first.host.runner.roomNamed('den')
+  const { matchId } = first.host.runner.roomNamed('den').parts.hooks.lateCalls
   if (strikes > 0) first.volume.note = { crashes: 2, room: 'den', culprits: Array(strikes).fill(matchId) }
   bugs.bankIsDown = false
   calls.length = 0

@@ -2,6 +2,7 @@
 import { defineCharacter, defineGame, int } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { purse } from '../../bench/src/saves/coins/coin-game.ts'
+import { readWorld } from '../../server/src/features/saves/stored-world.ts'
 import { CrashLoopGuard } from '../../server/src/journal/crash-loop-guard.ts'
 import { keepAsClosed } from '../../server/src/journal/keep-closed-room.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
@@ -198,6 +199,19 @@ describe('shards', () => {
     const { heir, lines, rig } = await failOver(version, { found: () => ({ crashes: 2, room: 'lake' }) })
     rig.run(4_000)
     expect([heir, givenUp(lines), version.drift.payments]).toEqual([undefined, [], 2])
+  })
+
+  it('a shard that refuses its copy of a persistent room saves the world', { tags: ['long'] }, async () => {
+    const { game, rules } = drifting()
+    const version = { game, rules: { ...rules, lasting: true } }
+    const store = new MemoryStore(() => 0)
+    const { rig } = await failOver(version, { store, found: () => ({ crashes: 2, room: 'lake' }) }, (before) => {
+      for (const { server } of before.shards) server.host.rooms.get('lake')?.setAttributes({ mayor: 'ann' })
+      before.run(300)
+    })
+    rig.run(4_000)
+    const { result } = await new Promise((resolve) => store.ask('history', { key: 'room:raft:lake' }, resolve))
+    expect(readWorld(version, result.now).match.book.attributes).toEqual({ mayor: 'ann' })
   })
 
   it('a shard takes no copy whose replay differs', async () => {

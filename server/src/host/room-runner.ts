@@ -129,7 +129,9 @@ export class RoomRunner {
       onFailure: (room, error) => {
         if (room instanceof ServerRoom) this.fail(room, error)
       },
-      onRunning: crashes && ((room) => crashes.running(room instanceof ServerRoom ? room.matchId : undefined)),
+      onRunning:
+        crashes &&
+        ((room) => crashes.running(room instanceof ServerRoom ? room.parts.hooks.lateCalls.matchId : undefined)),
       onLongTick: (room, ms) => {
         if (room instanceof ServerRoom) this.stalls.tickRan(room.id, ms)
       },
@@ -441,7 +443,7 @@ export class RoomRunner {
     if (this.recovery?.threw(room, error) === true) return
     const problem = `the room "${room.id}" was closed, because its code threw an error at tick ${room.match.tick}. Fix the code that the stack names. The cause`
     this.parts.log(failureLine('room-failed', problem, error, { room: room.id }))
-    room.closePolicy.hasThrown = true
+    room.time.hasThrown = true
     this.end(room, GAME_ERROR)
   }
 

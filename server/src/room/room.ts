@@ -59,8 +59,6 @@ export interface PendingRoomWork {
 
 export class CoreRoom implements TickedRoom {
   readonly id: string
-  /** Tells this match from all others in a room with the same id. */
-  readonly matchId: string
   readonly match: Match
   readonly time: RoomTickClock
   readonly seats: Seats
@@ -127,7 +125,6 @@ export class CoreRoom implements TickedRoom {
     this.idle = idle
 
     // What the host and the game's server code reach.
-    this.matchId = hooks.lateCalls.matchId
     this.match = match
     this.time = time
     this.closePolicy = closePolicy

@@ -27,6 +27,7 @@ import type { WorldTakeoverRequests } from './world-takeover-requests.ts'
 
 export interface SavesParts extends WorldParts, LoadingRoom {
   readonly handle: TickHandle
+  readonly time: { readonly hasThrown: boolean }
   readonly answers?: EffectAnswers | undefined
   readonly players: readonly ServerPlayer[]
   dismiss(player: ServerPlayer, reason: CloseReason): void
@@ -137,7 +138,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     if (this.#worldLoader?.look(this.#parts) === false) return false
     this.#worldLoader = undefined
     this.#world?.markSaved()
-    this.run.savedTick = this.run.tick
     return true
   }
 
@@ -163,14 +163,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   committed(tick: number): void {
     this.run.committed(tick)
-  }
-
-  continued(tick: number): void {
-    this.run.tick = tick
-  }
-
-  skipped(_from: number, to: number): void {
-    this.run.tick = to
   }
 
   /** Whether a save has a part of the world, where code that throws may leave half a change. */
@@ -260,9 +252,9 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   /** Keeps the room as it is for its last save. Returns false if it must go back to an earlier one. */
   #freeze(): boolean {
-    const { closePolicy, match } = this.#parts
+    const { closePolicy, match, time } = this.#parts
     if (closePolicy.stage === 'reverted') return false
-    if (closePolicy.hasThrown && this.savesFromWorld) return false
+    if (time.hasThrown && this.savesFromWorld) return false
     // Before the first tick, `onCreate` may not be done.
     return this.#world === undefined || (match.tick > 0 && this.#world.freeze())
   }

@@ -100,7 +100,7 @@ export class SaveRowLoader {
     const { key, account, name, region, movesHome } = load
     const room = load.room && inRegion(load.room, host.region)
     // A player who has just left gets its row from the database again, because another room may have had it since.
-    if (!this.#isCurrent(load) || load.isAsking || run.state !== 'open' || run.has(key)) return
+    if (!this.#isCurrent(load) || load.isAsking || run.state !== 'open' || run.rows.has(key)) return
     if (run.id === undefined) return this.#open()
     load.isAsking = true
     this.#taking++
@@ -115,7 +115,7 @@ export class SaveRowLoader {
         return load.elsewhere?.(taken.region)
       if (taken?.kind !== 'taken') return this.#askLater(load, taken !== undefined)
       if (this.#isCurrent(load) && this.#loads.delete(key)) load.taken(taken)
-      else if (!run.has(key)) this.wanted({ key, hold: taken.hold })
+      else if (!run.rows.has(key)) this.wanted({ key, hold: taken.hold })
     })
   }
 

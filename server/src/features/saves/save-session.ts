@@ -43,6 +43,7 @@ import { RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/save-ses
 import type { Content, Eviction, Hold, RowChange, Save, Store, Wanted } from '../../store/store-api.ts'
 import { LastSave } from './last-save.ts'
 import { OwnedEffects } from './owned-effects.ts'
+import { SessionTicks } from './session-ticks.ts'
 
 export interface SaveSessionHost {
   readonly database: Store
@@ -134,10 +135,7 @@ export class SaveSession implements SaveStatus {
   revertedTick: number | undefined
   room = NO_ROOM
   world: SaveSessionWorld | undefined
-  /** The room's newest complete tick. */
-  tick = 0
-  /** The tick of the last confirmed save, or at which the room began. */
-  savedTick: number | undefined = 0
+  readonly #ticks: SessionTicks
   /** The tick before the first change that no save has yet. */
   #changedAfter: number | undefined
   /** The save that was under way when the room ended. It may arrive or not, so even a dropped last save repeats it. */
@@ -164,7 +162,8 @@ export class SaveSession implements SaveStatus {
   /** Shortens the wait for the first save, so that rooms which begin together do not save together. */
   #waitShare: number
 
-  constructor(host: SaveSessionHost, firstWaitShare: number, owned = new OwnedEffects()) {
+  constructor(host: SaveSessionHost, firstWaitShare: number, owned = new OwnedEffects(), ticks = new SessionTicks()) {
+    this.#ticks = ticks
     this.#owned = owned
     this.#waitShare = firstWaitShare
     this.#host = host
@@ -180,26 +179,22 @@ export class SaveSession implements SaveStatus {
     return this.#replaced?.unsavedAfter ?? this.#pending?.unsavedAfter ?? this.#changedAfter
   }
 
-  get isEmpty(): boolean {
-    return this.#rows.size === 0 && !this.isUnsaved
+  /** By key. A row stays here until the database has confirmed that it is free. */
+  get rows(): ReadonlyMap<string, Hold> {
+    return this.#rows
   }
 
   /** Call this when the database does not find the save session. */
   doubt(): void {
     if (this.state !== 'open') return
     this.state = 'doubted'
-    this.#acceptUpTo(this.tick)
+    this.#acceptUpTo(this.#ticks.newest)
     this.#saveWithin(0)
   }
 
   #acceptUpTo(tick: number | undefined): void {
     this.#isRunNoted &&= tick === this.acceptedTick
     this.acceptedTick = tick
-  }
-
-  /** True until the database has confirmed that the row is free. */
-  has(key: string): boolean {
-    return this.#rows.has(key)
   }
 
   /** Adds a row that the database has given to this save session. Without content, it is freed again. */
@@ -221,7 +216,7 @@ export class SaveSession implements SaveStatus {
   write(key: string, content?: Content, withinMs = this.#usualWaitMs): void {
     const row = this.#rows.get(key)
     if (row === undefined) return
-    this.#changedAfter ??= this.tick
+    this.#changedAfter ??= this.#ticks.newest
     if (content === undefined && this.#dueMs !== NEVER) return
     // Ties in a leaderboard go by the order of a save's rows, so a new score moves its row to the end.
     if (content !== undefined && scoresOf(content) !== scoresOf(row.content) && this.#rows.delete(key))
@@ -274,8 +269,8 @@ export class SaveSession implements SaveStatus {
 
   /** Begins a save if a save is due. Call this before the tick goes to the standbys. */
   endTick(tick: number): void {
-    if (this.world?.dueTick !== undefined) this.#changedAfter ??= this.tick
-    this.tick = tick
+    if (this.world?.dueTick !== undefined) this.#changedAfter ??= this.#ticks.newest
+    this.#ticks.newest = tick
     if (this.#pending !== undefined || this.#dueMs === NEVER) return
     const nowMs = this.#host.nowMs()
     if (nowMs >= this.#dueMs && (this.world === undefined || nowMs >= this.world.notBeforeMs)) this.#begin(tick)
@@ -362,7 +357,7 @@ export class SaveSession implements SaveStatus {
     const reclaims = [...this.#rows.values()].flatMap(({ key, hold, content }) => (content ? { key, hold } : []))
     pending.save = { ...pending.save, reclaims }
     if (this.state === 'open') this.state = 'doubted'
-    if (this.state === 'doubted') this.#acceptUpTo(this.acceptedTick ?? this.tick)
+    if (this.state === 'doubted') this.#acceptUpTo(this.acceptedTick ?? this.#ticks.newest)
     this.#send(pending)
   }
 
@@ -397,7 +392,7 @@ export class SaveSession implements SaveStatus {
   }
 
   #confirmed({ save, tick, waiters }: Pending): void {
-    if (this.state !== 'ending') this.savedTick = tick
+    if (this.state !== 'ending') this.#ticks.saved = tick
     this.#isRunNoted = false
     this.#pending = undefined
     this.#replaced = undefined
@@ -425,7 +420,7 @@ export class SaveSession implements SaveStatus {
     if (this.state === 'ending' || this.state === 'lost' || this.state === 'over') return undefined
     if (this.id === undefined) return void this.stop('over')
     // No tick has looked at what the last hooks have done to the world.
-    if (this.world !== undefined) this.#changedAfter ??= this.tick
+    if (this.world !== undefined) this.#changedAfter ??= this.#ticks.newest
     // Without an outbox, a world's effects run before its last save, which would otherwise keep them until it wakes.
     if (this.world === undefined || this.#host.carriesEffects?.() === true)
       this.#acceptUpTo(earliest(this.acceptedTick, this.#unsavedAfter))
@@ -471,7 +466,7 @@ export class SaveSession implements SaveStatus {
   stop(state: 'lost' | 'over'): void {
     if (this.state === 'lost' || this.state === 'over') return
     // A refused room that has not ended yet can save nothing that it still does.
-    const openAfter = this.state === 'ending' ? undefined : this.tick
+    const openAfter = this.state === 'ending' ? undefined : this.#ticks.newest
     if (state === 'lost')
       this.revertedTick = earliest(this.revertedTick, this.#unsavedAfter, this.acceptedTick, openAfter)
     this.state = state
@@ -502,7 +497,7 @@ export class SaveSession implements SaveStatus {
     this.#owned.inherit(stateTables, (key) => this.#rows.has(key))
     this.id = run.id
     this.#known = run.known
-    this.savedTick = run.savedTick
+    this.#ticks.saved = run.savedTick
     this.acceptedTick = run.acceptedTick ?? doubtedAfter
     this.state = 'inherited'
     this.#dueMs = Number.NEGATIVE_INFINITY
@@ -519,7 +514,8 @@ export class SaveSession implements SaveStatus {
   }
 
   #runNote(): StateNote {
-    const { id = '', room, acceptedTick, savedTick } = this
+    const { id = '', room, acceptedTick } = this
+    const savedTick = this.#ticks.saved
     return RUN.noteOf({
       id,
       known: this.#known,

@@ -32,6 +32,7 @@ import { DatabaseClock, RENEW_MS, SaveLockTimeout, SILENT_MS } from './save-lock
 import { type LoadHost, SaveRowLoader } from './save-row-loader.ts'
 import { SaveSession, WORLD_ROW } from './save-session.ts'
 import { type SavingGame, savedFieldsOf } from './saved-fields.ts'
+import { SessionTicks } from './session-ticks.ts'
 import { verifyCopy } from './verify-copy.ts'
 import { WorldTakeoverRequests } from './world-takeover-requests.ts'
 
@@ -135,7 +136,7 @@ export class Saves {
   /** Call this when a row is busy. Its save session may have crashed, so this server stays in contact until it can tell. */
   wants(key: string): void {
     this.#watchUntilMs = this.#host.nowMs() + SILENT_MS
-    const holders = [...this.#runs.keys()].filter((run) => run.has(key))
+    const holders = [...this.#runs.keys()].filter((run) => run.rows.has(key))
     if (holders.length > 0) this.#renew(holders)
   }
 
@@ -191,7 +192,8 @@ export class Saves {
     }
     if (parts.rules.character === undefined && !lasts) return undefined
     const owned = new OwnedEffects()
-    const run = new SaveSession(this.#host, 1 - ((this.#runs.size * GOLDEN_RATIO) % 1), owned)
+    const ticks = parts.features.add(new SessionTicks())
+    const run = new SaveSession(this.#host, 1 - ((this.#runs.size * GOLDEN_RATIO) % 1), owned, ticks)
     const loads = new SaveRowLoader(run, this.#host)
     this.#runs.set(run, loads)
     const { database, outbox } = this
@@ -266,7 +268,7 @@ export class Saves {
     for (const run of this.#runs.keys()) if (run.state === 'over' || run.state === 'lost') this.#runs.delete(run)
     const [nowMs, mayAct, isAway] = [this.#host.nowMs(), this.#host.mayAct(), this.database.problem !== undefined]
     if (isAway || !mayAct) this.#saveLockTimeout.cutOff(nowMs)
-    const isIdle = [...this.#runs].every(([run, loads]) => run.isEmpty && loads.isIdle)
+    const isIdle = [...this.#runs].every(([run, loads]) => run.rows.size === 0 && !run.isUnsaved && loads.isIdle)
     if (isIdle || isAway || !mayAct) this.#spare?.end()
     else this.#spare?.keep()
     if (!mayAct) return
@@ -296,7 +298,7 @@ export class Saves {
     // The previous server may have crashed. So this server checks the silence of its save sessions now, and not at the first join.
     this.#watchUntilMs ??= nowMs + (othersHold === true ? SILENT_MS : 0)
     for (const id of missing) byId.get(id)?.doubt()
-    const strays = rows.filter(({ run, key }) => byId.get(run)?.has(key) === false)
+    const strays = rows.filter(({ run, key }) => byId.get(run)?.rows.has(key) === false)
     for (const row of [...wanted, ...strays]) {
       const run = byId.get(row.run)
       if (run !== undefined) this.#runs.get(run)?.wanted(row)

@@ -60,8 +60,6 @@ export class RoomClosePolicy {
   effectCalls = 0
   /** The tick of a persistent world's last save. An ended copy is past it, because each record of the end takes a tick. */
   savedTick: number | undefined
-  /** True if the room closes as a throw has left it, perhaps in the middle of a tick. */
-  hasThrown = false
   /** True if the room ends without `onRestore`. */
   skipsRestore = false
   /** True if the room runs an outdated version. It then ends as soon as it is empty, so that new clients can use its id. */

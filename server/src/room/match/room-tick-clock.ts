@@ -18,6 +18,8 @@ export class RoomTickClock {
   state: 'running' | 'paused' | 'stopped' | 'waiting' = 'running'
   /** True shortly before the room stops for an upgrade. Inputs that arrive are ignored, as if they were lost. */
   areInputsClosed = false
+  /** True if the room closes as a throw has left it, perhaps in the middle of a tick. */
+  hasThrown = false
   /** How many ticks the room runs at once, when the last of them is due. Usually 1: see `TickBatching`. */
   batchTicks = 1
   private readonly options: RoomOptions
