@@ -66,6 +66,8 @@ async function day({ game, rules }, saved, play = nothing) {
   const writes = []
   const tapDatabase = (store) => ({
     ask(name, given, done) {
+      // Without an outbox, the last save keeps the pending effect in the world, as earlier saves do.
+      if (name.endsWith('Effects')) return done({ ok: false, problem: 'it has no outbox' })
       if (name === 'save') writes.push(...given.rows.flatMap(({ content }) => content ?? []))
       store.ask(name, given, (answer) => {
         if (name === 'take' && saved) Object.assign(answer.result, { version: saved.version, data: saved.data })
@@ -73,7 +75,7 @@ async function day({ game, rules }, saved, play = nothing) {
       })
     },
   })
-  const log = ({ event, message }) => lines.push(`${event} ${message}`)
+  const log = ({ event, message }) => event === 'outbox-missing' || lines.push(`${event} ${message}`)
   const lab = new Lab({ seed: 1, game, rules: { onCreate: furnish, ...rules }, log, tapDatabase, development: false })
   await lab.join({ path: { rttMs: 20 }, displayHz: 0 })
   play(lab.host.rooms.get('main'), lab.host.runner.roomNamed('main'))

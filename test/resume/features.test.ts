@@ -66,6 +66,15 @@ const FEATURES = {
       closed: async (gold) => expect(await shown()).toBe(gold - 1),
     }
   },
+  outbox: ({ asked }) => {
+    const named = (name) => asked.filter((request) => request.name === name).map(({ text }) => JSON.parse(text))
+    const added = () => [...named('save'), ...named('addEffects')].flatMap(({ effects = [] }) => effects)
+    return {
+      works: () => expect(added()).toEqual([]),
+      // The ranked result is an effect.
+      closed: () => expect(named('settleEffects').flatMap(({ done }) => done)).toEqual([{ id: added()[0].id }]),
+    }
+  },
   ranked: ({ core, player, asked }) => ({
     works: () => expect([core().forRules.ranked.state, player(1).team, player(2).team]).toEqual(['playing', 1, 2]),
     closed: () => expect(asked.filter(({ name }) => name === 'rate')).toHaveLength(1),

@@ -62,6 +62,10 @@ export class OutboxHandover implements EffectHandover {
     return this.#host.readiness() !== 'never'
   }
 
+  get isUndecided(): boolean {
+    return this.#host.readiness() === 'unknown' && this.#effects.pending().length > 0
+  }
+
   forLastSave(): readonly OutboxEffect[] | undefined {
     const readiness = this.#host.readiness()
     if (readiness === 'unknown' || readiness === 'never') return undefined

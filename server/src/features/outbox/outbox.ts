@@ -46,7 +46,8 @@ const CLAIM_LIMIT = 64
 const MAX_RUNNING = 1_024
 /** The database has no outbox if this many first requests fail while others work. */
 const MAX_REFUSALS = 3
-const MISSING_POLL_MS = 60_000
+/** Between two looks for an outbox that is missing, and two reads of the keys. */
+const SLOW_POLL_MS = 60_000
 /** `room.effectsDone` gives up after this time. */
 const HURRY_MS = 8_000
 /** A new process claims no suspect for this long. So many bad effects cause single crashes, and no crash loop. */
@@ -76,6 +77,7 @@ export class Outbox implements EffectOutbox {
   /** Grows when another server may have added keys. They are known once a read has begun after that. */
   #keysWanted = 0
   #keysRead = 0
+  #keysReadMs = 0
   readonly #warmMs: number
   #refusals = 0
   #notBeforeMs = Number.NEGATIVE_INFINITY
@@ -333,9 +335,11 @@ export class Outbox implements EffectOutbox {
     const { requests } = this.#options.database.counts
     const isAwake = requests > this.#seenRequests
     this.#seenRequests = requests
-    this.#dueMs.poll = nowMs + (this.#state === 'missing' ? MISSING_POLL_MS : POLL_MS)
+    this.#dueMs.poll = nowMs + (this.#state === 'missing' ? SLOW_POLL_MS : POLL_MS)
     if (isAwake) this.#dueMs.claim = nowMs
     if (isAwake && this.#state === 'missing') this.#dueMs.keys = nowMs
+    // Other servers may have delivered the effects with these keys.
+    if (!this.#keys.isEmpty && nowMs - this.#keysReadMs >= SLOW_POLL_MS) this.#dueMs.keys = nowMs
   }
 
   #ask<Name extends Operation>(name: Name, given: Given<Name>, use: (result: Result<Name>) => void): void {
@@ -358,7 +362,7 @@ export class Outbox implements EffectOutbox {
     this.#refusals = this.#options.database.problem === undefined ? this.#refusals + 1 : 0
     if (this.#state === 'missing' || this.#refusals < MAX_REFUSALS) return
     this.#state = 'missing'
-    const message = `the database has no outbox for this server: ${problem}. So the effects of an ended match are given up after 10 minutes, or when the server stops.`
+    const message = `the database has no outbox for this server: ${problem}. So the effects of an ended match are given up after 10 minutes, or when the server stops, and answers do not wait for players who have left.`
     this.#options.log({ level: 'warn', event: 'outbox-missing', message })
   }
 
@@ -368,6 +372,7 @@ export class Outbox implements EffectOutbox {
       this.#state = 'available'
       this.#keys.read(keys, revision)
       this.#keysRead = wanted
+      this.#keysReadMs = this.#nowMs
       if (wanted === this.#keysWanted) this.#dueMs.keys = NEVER
     })
   }
@@ -432,7 +437,6 @@ export class Outbox implements EffectOutbox {
     this.#ask('claimEffects', claim, (claimed) => {
       if (this.#dueMs.claim === sentMs + RETRY_MS) this.#dueMs.claim = this.#nowMs + nextClaimInMs(claimed)
       if (claimed.nextInMs === null) for (const id of own) this.#own.delete(id)
-      // Other servers may have delivered this server's effects.
       if (claimed.nextInMs === null && !this.#keys.isEmpty) this.#dueMs.keys = this.#nowMs
       this.#renewBy(sentMs + POLL_MS)
       for (const effect of claimed.parked)

@@ -40,7 +40,9 @@ export class LastSave implements LastSaveControl {
     const { session, host, send } = this.#parts
     if (session.state !== 'ending') return
     // Until the room is accepted, its effects wait for this save instead.
-    const waits = session.world?.hasEffects === true && session.acceptedTick === undefined && host.nowMs() < byMs
+    const runsEffects = session.world?.hasEffects === true && session.acceptedTick === undefined
+    // A server that has just started does not know yet whether this save can carry effects.
+    const waits = (runsEffects || this.effects?.isUndecided() === true) && host.nowMs() < byMs
     if (waits) host.after(POLL_MS, () => this.start(byMs))
     else send()
   }

@@ -39,6 +39,8 @@ export interface EndedEffects {
 export interface EffectHandover {
   /** False if the database has no outbox, or ends with this process. The room then keeps its effects. */
   readonly isPossible: boolean
+  /** True while there are effects, and the database has yet to show that it has an outbox. */
+  readonly isUndecided: boolean
   /** Call this when the last save begins. Returns the rows that it must add, or undefined if it can add none. */
   forLastSave(): readonly OutboxEffect[] | undefined
   /** Call this when the database has confirmed that save. */
@@ -47,7 +49,7 @@ export interface EffectHandover {
   advance(): void
 }
 
-export type CarriedEffects = Pick<EffectHandover, 'forLastSave' | 'saved'>
+export type CarriedEffects = Pick<EffectHandover, 'forLastSave' | 'saved'> & { isUndecided(): boolean }
 
 export interface EffectOutbox {
   /** False if the database has no outbox, or ends with this process. */

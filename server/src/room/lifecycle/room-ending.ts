@@ -104,6 +104,7 @@ export class RoomEnding {
           return handover.forLastSave()
         },
         saved: () => handover.saved(),
+        isUndecided: () => handover.isUndecided,
       })
     this.advance()
   }
