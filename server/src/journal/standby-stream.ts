@@ -66,13 +66,10 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
     this.#syncQueued()
   }
 
-  get returnsAfterStop(): boolean {
-    return this.#store !== undefined && this.#sync === undefined
-  }
-
-  get heir(): StandbyStream['heir'] {
-    if (this.#store !== undefined && (this.#sync !== undefined || this.isJournalOnly)) return 'journal'
-    return this.standbys.length > 0 ? 'standbys' : undefined
+  get afterStop(): NonNullable<StandbyStream['afterStop']> {
+    const returns = this.#store !== undefined && this.#sync === undefined
+    if (this.#store !== undefined && (!returns || this.isJournalOnly)) return { returns, heir: 'journal' }
+    return { returns, heir: this.standbys.length > 0 ? 'standbys' : undefined }
   }
 
   continueWith(room: StreamedRoom): void {

@@ -52,7 +52,7 @@ export function closeRoom(
   match.inTick = false
   const endOutput = output.finish(hasCopies && !isStopping)
   effects.beginEnd(closePolicy.stage === 'unknown' || closePolicy.stage === 'unrecorded', closePolicy.repeatedEnd)
-  const returns = isStopping && standby?.returnsAfterStop === true
+  const returns = isStopping && standby?.afterStop?.returns === true
   const isDisposing = runLastHooks(parts, reason, returns)
   const isMatchOver = !returns || closePolicy.reason !== undefined || match.listing?.ranked !== undefined
   parts.answers?.end(saves?.head.world !== undefined || !isMatchOver)
@@ -109,7 +109,7 @@ function copiesOf(
   let recordedTick = -1
   return {
     endOutput,
-    heir: () => standby?.heir,
+    heir: () => standby?.afterStop?.heir,
     isCommitted: () => (standby?.heldTick ?? recordedTick) >= recordedTick && mayAct?.() !== false,
     record(what) {
       if (isDisposing && what === 'added') closePolicy.barsOlderReleases = true

@@ -8,6 +8,7 @@
  * keeps it in memory only for as long as it has copies.
  */
 import type { CloseReason } from '@tickmesh/shared'
+import { HAS_SHARDS } from '#shards'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { EffectHandover } from '../effects/effect-outbox.ts'
 import { givenUpLine, leftLine } from '../effects/side-effect-errors.ts'
@@ -43,6 +44,7 @@ const KEEP_MS = 60_000
 const SHORT_KEEP_MS = 5_000
 /** Without an outbox, effects are given up after this time, too, and the log says so. */
 const MAX_MS = 600_000
+const STOPPED = 'the server has stopped'
 const POLL = { firstMs: 20, forMs: 1_000, laterMs: 500 }
 
 export class RoomEnding {
@@ -167,8 +169,13 @@ export class RoomEnding {
   /** Call this when the server can wait no longer. The log says what becomes of each effect. */
   stop(reason: CloseReason): void {
     const { id, effects, save } = this.#parts
+    // A server in a page has no next process.
+    if (!HAS_SHARDS) {
+      this.abandon(reason)
+      return effects.giveUp(STOPPED, (effect) => givenUpLine(id, effect, STOPPED))
+    }
     const heir = this.#isJournaled ? 'journal' : this.#copies?.heir?.()
-    const why = `the server has stopped${this.awaitsOutbox ? ' before the database confirmed that the outbox has it' : ''}`
+    const why = `${STOPPED}${this.awaitsOutbox ? ' before the database confirmed that the outbox has it' : ''}`
     this.abandon(reason)
     effects.giveUp(why, (effect) => {
       if (heir !== undefined && !this.#unrecorded.has(effect.id)) return leftLine(id, effect, heir)

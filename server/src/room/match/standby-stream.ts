@@ -50,10 +50,13 @@ export interface StandbyStream {
   readonly urls: readonly string[]
   /** True if all standbys can follow a room that is idle. */
   readonly mayRest?: boolean
-  /** @internal True if the room closes when its server stops, and yet resumes at the next start. */
-  readonly returnsAfterStop?: boolean
-  /** @internal Who finishes the work of an ended match if this server stops first. */
-  readonly heir?: 'journal' | 'standbys' | undefined
+  /** @internal What happens if the server stops now. */
+  readonly afterStop?: {
+    /** True if the room closes, and yet resumes at the next start. */
+    readonly returns: boolean
+    /** Who finishes the work of an ended match. */
+    readonly heir: 'journal' | 'standbys' | undefined
+  }
   append(record: TickRecord): void
   /**
    * Takes an ordinary tick in place of `append`, so that it needs no record. Only the first `length` bytes of `journal`
