@@ -15,9 +15,9 @@ export function headlinesTable(read: ReadPage): string {
     const text = read(page, block)
     if (block) for (const [machine] of text.matchAll(/\d+ cores of .*?(?=, Node)/g)) machines.add(machine)
     const isIncomplete = block !== undefined && text.includes(LEFT_OUT)
-    return (row: string, column: string, unit: string, part: 'first' | 'in brackets' = 'first') => {
+    return (row: string, column: string, unit: string) => {
       const cell = findCell(text, row, column, table) ?? (isIncomplete ? NO_FIGURE : undefined)
-      const value = cell?.split(/ \(|\)/)[part === 'first' ? 0 : 1]
+      const value = cell?.split(' (')[0]
       if (value === undefined) throw new Error(`The README quotes "${column}" of "${row}", which ${page}.md lacks.`)
       return `${value === NO_FIGURE ? value : `${value} ${unit}`.trim()}${isIncomplete ? '†' : ''}`
     }
@@ -31,8 +31,22 @@ export function headlinesTable(read: ReadPage): string {
   const networks = figuresOf('networks')
   const size = (client: string) => figuresOf('servers')(client, 'kB, gzipped', 'kB')
   const latency = (row: string) => networks(row, 'key to other screen, mean, ms', 'ms')
-  const worst = '`lte-driving` | WebSocket'
+  const upload = (row: string) => networks(row, 'up', 'B/s')
+  const onLte = (who: string) => `${latency(`\`lte\` | ${who}`)}, ${networks(`\`lte\` | ${who}`, 'hits, %', '%')}`
+  const misplaced = networks('`lte` | Tickmesh', 'misplaced hits, %', '%')
   const rows = [
+    [
+      "[From a key to a rival's screen](docs/benchmarks/networks.md#against-colyseus) on a clean network",
+      latency('`clean` | Tickmesh'),
+      `Colyseus: ${latency('`clean` | Colyseus, 100')}, tuned ${latency('`clean` | Colyseus, 50')}`,
+      `${upload('`clean` | Tickmesh')} of upload against ${upload('`clean` | Colyseus, 100')}`,
+    ],
+    [
+      '[The same on LTE](docs/benchmarks/networks.md#against-colyseus), and the shots that hit',
+      onLte('Tickmesh'),
+      `Colyseus: ${onLte('Colyseus, 100')}; tuned ${onLte('Colyseus, 50')}`,
+      `${misplaced} of hits strike a guessed position. [Outages of seconds](docs/benchmarks/networks.md#where-tickmesh-loses) favour Colyseus`,
+    ],
     [
       '[Players on one core](docs/benchmarks/starters.md): the shooter `strike`, as deployed',
       held('`strike`', 'players', ''),
@@ -56,18 +70,6 @@ export function headlinesTable(read: ReadPage): string {
       kills('a shard is killed', 'pause, median, ms', 'ms'),
       `if its machine vanishes: ${failover('a shard stops responding', 'pause, median, ms', 'ms')}`,
       `${setups('as deployed, with `--shards 2`', 'memory, MB', 'MB')} for two shards, ${setups('as deployed |', 'memory, MB', '')} for one process`,
-    ],
-    [
-      "[From a key to a rival's screen](docs/benchmarks/networks.md#against-colyseus) on a clean network",
-      latency('`clean` | Tickmesh'),
-      `Colyseus: ${latency('`clean` | Colyseus, 100')}, tuned ${latency('`clean` | Colyseus, 50')}`,
-      `slower on LTE: ${latency('`lte` | Tickmesh')} against ${latency('`lte` | Colyseus, 100')}, tuned ${latency('`lte` | Colyseus, 50')}`,
-    ],
-    [
-      '[Hits on the worst mobile network](docs/benchmarks/networks.md); the others are about even',
-      networks(worst, 'hits, %', '%'),
-      `fixed buffers: ${networks(worst, 'hits, %', '%', 'in brackets')}`,
-      `${networks(worst, 'latency, ms', 'ms')} of latency against ${networks(worst, 'latency, ms', '', 'in brackets')}`,
     ],
     [
       '[A minimal client](docs/benchmarks/servers.md#the-size-of-the-client), gzipped',
