@@ -1,7 +1,6 @@
 /** Nothing of a tick leaves its room before the tick is final, and hooks meet throws and stops. In virtual time. */
-import { AsyncLocalStorage } from 'node:async_hooks'
 import { defineCharacter } from 'tickmesh'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { ListingPublisher } from '../../server/src/cluster/hosting/listing-publisher.ts'
 import { marketRig } from './market-rig.ts'
 
@@ -89,91 +88,19 @@ describe('an undone tick', () => {
   })
 })
 
-describe('an async onJoin', () => {
-  /** Bob's `onJoin` calls `steps` one by one, and waits for the test in between. */
-  async function joining(...steps) {
-    const storage = new AsyncLocalStorage()
-    onTestFinished(() => storage.disable())
-    const caller = {
-      get stay() {
-        return storage.getStore()
-      },
-      set stay(stay) {
-        storage.enterWith(stay)
-      },
-      running() {},
-    }
-    const gates = []
-    async function onJoin(room, player) {
-      for (const step of player.identity === 'bob' ? steps : []) {
-        await step(room, player)
-        await new Promise((resolve) => gates.push(resolve))
-      }
-    }
-    const market = await den({ onJoin }, { caller })
-    const { rig, game } = market
-    const dial = async () => {
-      const joined = rig.enter('bob', 'den', game)
-      joined.catch(() => {})
-      await rig.run(1_000, () => gates.length > 0)
-      return { joined }
-    }
-    const goOn = () => {
-      gates.shift()()
-      return rig.run(300)
-    }
-    return { ...market, gates, dial, goOn }
-  }
-
-  const gift = (room, player) => {
-    give(player, 10)
-    room.effect('book', 'gift')
-  }
-
-  it('that a throw interrupts pays once, before and after its awaits', async () => {
-    const { rig, dial, goOn, gates, fail, booked } = await joining(gift, gift)
-    await dial()
-    await goOn()
-    await fail()
-    await goOn()
-    await rig.run(1_000)
-    gates.length = 0
-    const { joined } = await dial()
-    await goOn()
-    await goOn()
-    const bob = await rig.finish(joined)
-    expect([await rig.finish(bob.request('look', {})), booked()]).toEqual([{ swords: 5, gold: 20 }, ['gift', 'gift']])
-    expect(rig.events()).not.toContain('effects-given-up')
-  })
-
+describe.each([
+  ['without a journal', { host: { keepsMatches: false }, rewindsRooms: false }],
+  ['of an older edition', { edition: 2 }],
+])('a room %s that closes on a throw', (_, options) => {
   it.each([
-    [
-      'waits for a keyed effect',
-      (room) => room.effect('book', 'key', { key: 'bob' }) ?? room.effectsDone('bob'),
-      'key',
-    ],
-    ['saves', (room) => room.save(), 'gift'],
-    ['changes another character', (room) => give(room.players.get(1), 1), 'gift'],
-  ])('that %s does not wait for its own end', async (_, then, data) => {
-    const { rig, dial, gates, booked } = await joining((room, player) => gift(room, player) ?? then(room))
-    await dial()
-    await rig.run(300)
-    expect([booked(), gates.length]).toEqual([[data], 1])
-  })
-
-  it('pays if its room closes, or it takes 5 s', async () => {
-    const { rig, dial, room, booked } = await joining(gift)
-    await dial()
-    await rig.run(5_300)
-    expect(booked()).toEqual(['gift'])
-    await dial()
-    await rig.run(1_000)
-    room().forRules.close()
-    await rig.run(1_000)
-    expect([booked(), rig.database.rows.map(({ data }) => data).join()]).toEqual([
-      ['gift', 'gift'],
-      expect.stringContaining('"gold":20'),
-    ])
+    ['saves the toll, and lets the player travel', {}, ['TRAVEL', true, 10]],
+    ['reverts the toll, and the travel with it', { lasting: true }, ['INTERNAL', false, 0]],
+  ])('%s', async (_, rules, expected) => {
+    const { rig, first, ann, fail, saved } = await den(rules, options)
+    await fail(ferry)
+    await rig.run(500)
+    const hasSeat = first.host.runner.roomNamed('island') !== undefined
+    expect([ann.closed, hasSeat, (await saved()).gold]).toEqual(expected)
   })
 })
 

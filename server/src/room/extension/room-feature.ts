@@ -129,6 +129,8 @@ export interface SavesService {
   readonly lastSave: LastSaveControl | undefined
   /** Closes the room if the database refuses it, and returns whether it does. */
   closeIfRefused(): boolean
+  /** Whether a save has a part of the world, so that a room that closes on a throw reverts. */
+  readonly savesFromWorld: boolean
   /** True until a persistent room has its world. */
   readonly isWaking: boolean
   /** Runs instead of a tick while `isWaking`. Returns true when the room can run. */

@@ -20,6 +20,7 @@ import { type EndCopies, RoomEnding } from './room-ending.ts'
 
 export interface ClosingParts {
   readonly match: Match
+  readonly time: { readonly hasThrown: boolean }
   readonly hooks: HookRunner
   readonly timers: TickTimers
   readonly effects: SideEffectQueue
@@ -50,6 +51,8 @@ export function closeRoom(
   const hasCopies = standby !== undefined && match.tick > 0
   match.isOver = true
   match.inTick = false
+  // The room will revert to its last save, which lacks their tolls.
+  if (parts.time.hasThrown && saves?.savesFromWorld === true) output.cancelTravels()
   const endOutput = output.finish(hasCopies && !isStopping)
   effects.beginEnd(closePolicy.stage === 'unknown' || closePolicy.stage === 'unrecorded', closePolicy.repeatedEnd)
   const returns = isStopping && standby?.afterStop?.returns === true

@@ -59,6 +59,8 @@ export class RoomOutput {
   /** Players who were removed in this tick, and why. */
   private readonly dismissed: { readonly player: ServerPlayer; readonly reason: CloseReason }[] = []
   private readonly actions = new FinalTickActions()
+  /** The travels of later ticks are cancelled. */
+  private lastTravelTick = Number.POSITIVE_INFINITY
   /** The room's listing after its newest tick, and after its newest final one. Undefined before its first tick here. */
   private listings: { newest: RoomListing | undefined; final: RoomListing | undefined } | undefined
 
@@ -90,8 +92,7 @@ export class RoomOutput {
   stop(): void {
     this.flush()
     // No copy has a travel that began after the last tick, nor its toll. So that player stays in the match.
-    const removed = this.dismissed.splice(0).filter(({ reason }) => reason.code !== 'TRAVEL')
-    this.dismissed.push(...removed)
+    this.takeTravellers()
     this.disconnectDismissed()
     this.parts.features.emit('stopped')
   }
@@ -138,21 +139,41 @@ export class RoomOutput {
   }
 
   /** Like `dismiss`, for a call of the rules. A client that reconnects before the tick is final has to try again. */
-  dismissOnceFinal(player: ServerPlayer, reason: CloseReason, onFinal?: () => void): void {
+  dismissOnceFinal(player: ServerPlayer, reason: CloseReason): void {
     const { pass } = player.who
     pass?.suspend(true)
-    this.whenFinal((isFinal) => {
-      if (isFinal) onFinal?.()
-      pass?.suspend(false)
-    })
+    this.whenFinal(() => pass?.suspend(false))
     this.dismiss(player, reason)
   }
 
-  /** Delays an action until the tick that runs now or comes next is final. Without copies, no tick is ever undone. */
+  /** Like `whenFinal`, but `cancelTravels` drops the action. */
+  whenTravelIsFinal(run: () => void): void {
+    const tick = this.openTick
+    this.whenFinal((isFinal) => isFinal && tick <= this.lastTravelTick && run())
+  }
+
+  /** Takes back the travels since the last complete tick. Call this before `finish`. */
+  cancelTravels(): void {
+    this.lastTravelTick = this.tick
+    for (const { player } of this.takeTravellers()) player.connection.endReason = undefined
+  }
+
+  private takeTravellers(): typeof this.dismissed {
+    const all = this.dismissed.splice(0)
+    this.dismissed.push(...all.filter(({ reason }) => reason.code !== 'TRAVEL'))
+    return all.filter(({ reason }) => reason.code === 'TRAVEL')
+  }
+
+  private get openTick(): number {
+    return this.parts.commit?.openTick ?? this.tick + 1
+  }
+
+  /** Delays an action until the tick that runs now or comes next is final. Without copies, only a revert undoes a tick. */
   whenFinal(action: FinalAction): void {
-    const { commit } = this.parts
-    if (commit === undefined || this.isOver) action(true)
-    else this.actions.add(commit.openTick, action)
+    const { commit, features } = this.parts
+    const mayBeUndone = commit !== undefined || features.services.saves?.savesFromWorld === true
+    if (mayBeUndone && !this.isOver) this.actions.add(this.openTick, action)
+    else action(true)
   }
 
   /** Call this when the room is dropped without an end. */
@@ -220,6 +241,7 @@ export class RoomOutput {
       this.sendShortLived(tick - 1)
       notifier.changes.tellAll()
       this.sendMessageAcks(tick % this.messageAckTicks === 0)
+      if (commit === undefined) this.releaseActions()
       if (this.dismissed.length > 0) this.disconnectDismissed()
     }
     const { listing } = this.parts.match

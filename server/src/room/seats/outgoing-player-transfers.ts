@@ -48,7 +48,7 @@ export interface TravelService {
   remember(departure: Departure, untilMs: number, isNew: boolean): void
 }
 
-type Output = Pick<RoomOutput, 'dismissOnceFinal' | 'whenFinal'>
+type Output = Pick<RoomOutput, 'dismissOnceFinal' | 'whenTravelIsFinal'>
 type Options = RoomOptions & { readonly travels?: TravelService }
 
 /** A client tries to resume for the grace time, and at most this much longer. */
@@ -85,7 +85,7 @@ export class OutgoingPlayerTransfers implements StateOwner {
     if (to === undefined) return false
     if (isArriving(player)) {
       this.#newlyDue.set(player.id, to)
-      this.#output.whenFinal((isFinal) => isFinal && travels?.reserve(to))
+      this.#output.whenTravelIsFinal(() => travels?.reserve(to))
     } else this.#depart(player, to)
     return true
   }
@@ -113,7 +113,8 @@ export class OutgoingPlayerTransfers implements StateOwner {
     const { known = null, newest = null } = player.who.pass?.secrets() ?? {}
     const departure = { player: player.id, known, newest, to, untilMs: this.#expiryMs }
     if (this.#options.standby !== undefined) this.#newDepartures.push(departure)
-    this.#output.dismissOnceFinal(player, travelReason(to), () => this.#announce(departure, true))
+    this.#output.whenTravelIsFinal(() => this.#announce(departure, true))
+    this.#output.dismissOnceFinal(player, travelReason(to))
   }
 
   #announce(departure: Departure, isNew: boolean): void {
@@ -149,8 +150,10 @@ export class OutgoingPlayerTransfers implements StateOwner {
       const announce = () => this.#announce(kept, leftMs > lastTickMs - ASKED_MS)
       if (standby !== undefined) this.#keep(kept)
       player?.connection.end(travelReason(departure.to))
-      if (player !== undefined && !isFinal) this.#output.dismissOnceFinal(player, travelReason(departure.to), announce)
-      else announce()
+      if (player !== undefined && !isFinal) {
+        this.#output.whenTravelIsFinal(announce)
+        this.#output.dismissOnceFinal(player, travelReason(departure.to))
+      } else announce()
     }
   }
 
