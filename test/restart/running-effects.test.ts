@@ -1,5 +1,6 @@
 /** Running calls of effects and their keys belong to the process, and outlive a room that throws. In virtual time. */
 import { expect, it } from 'vitest'
+import { DevMatches } from '../../server/src/dev/dev-matches.ts'
 import { marketRig } from './market-rig.ts'
 
 /** Each request writes the next version. The backend ignores ids, and answers when the test says so. */
@@ -58,6 +59,30 @@ it('after a throw, the new room waits for the running call, and takes its outcom
   calls[2].resolve()
   await rig.run(1_500)
   expect([begun(), isLoaded]).toEqual([[1, 1, 2], true])
+})
+
+it('after an edit under `dev`, the next server waits for the running call, and does not repeat it', async () => {
+  const { rig, start, enter, calls, begun } = await writing()
+  const dev = new DevMatches()
+  const timer = { nowMs: () => rig.time.now(), wakeAt: (ms, run) => rig.time.at(ms + 1e-6, run) }
+  function serve() {
+    const { hostOptions, close } = dev.keep({ host: () => server.host, database: undefined, timer, log() {} })
+    const server = start({ timer, ...hostOptions })
+    return { server, close }
+  }
+  const { server, close } = serve()
+  const bob = await enter('bob', 'workshop')
+  await bob.ask('look')
+  await rig.finish(close(1_000))
+  server.host.close()
+  server.kill()
+  serve()
+  await bob.ask('look')
+  await rig.run(1_500)
+  expect(begun()).toEqual([1])
+  calls[0].resolve()
+  await rig.run(1_500)
+  expect(begun()).toEqual([1, 2])
 })
 
 it('a throw brings back no write that another room has overwritten', async () => {
