@@ -74,7 +74,7 @@ export function assembleCore(
   const batchTicks = (rules.groupsTicks ?? options.groupsTicks) === true ? batchTicksOf(game) : 1
   const time = new RoomTickClock(schedule(batchTicks), options)
   const closePolicy = new RoomClosePolicy(options)
-  const hooks = new HookRunner(rules, new RulesDiagnostics(game, options), options)
+  const hooks = new HookRunner(rules, new RulesDiagnostics(game, options), options, match)
   const events = new CommandDispatcher(match, hooks)
   const waitMs = inputWaitMsOf(game, options)
   const lateTicks = waitMs > 0 ? new LateTickRunner(match, features, events, waitMs) : undefined

@@ -8,6 +8,7 @@ import {
   FULL_TEXTS,
   nameHabits,
   type PlainObject,
+  serverOnlyDefaults,
   type View,
 } from '@tickmesh/shared/internal'
 import type { EntityViewers } from '../interest/entity-viewers.ts'
@@ -102,6 +103,7 @@ export class RoomFacade {
   /** The parts, for a call that changes the room. It may come at any time, so the room may be idle. */
   get #awake(): RulesParts {
     this.#parts.handle.wake()
+    this.#parts.hooks.joins.changed()
     return this.#parts
   }
 
@@ -244,13 +246,15 @@ export class RoomFacade {
     options: { readonly key?: string | undefined; readonly player?: unknown } = {},
   ): void {
     if (this.#options.development) checkOptions('room.effect', options)
-    const { closePolicy, hooks, match } = this.#awake
+    const { closePolicy, hooks, match } = this.#parts
     const checked = checkedData('effects', hooks.rules.effects, name, data)
     const key = options.key === undefined ? undefined : checkedKey(options.key)
     const { player } = options
     closePolicy.effectCalls++
     const queue = () => this.#queueEffect(name, checked, key, player)
-    if (!hooks.joins.defer(hooks.joins.calling(match.inTick), queue, key !== undefined)) queue()
+    // The hook may wait for an effect with a key, which also has to keep its place among those of that key.
+    const mayWait = key === undefined && serverOnlyDefaults(match.game).defersJoinEffects
+    if (!mayWait || !hooks.joins.defer(queue)) queue()
   }
 
   #queueEffect(name: string, checked: CheckedData, key: string | undefined, player: unknown): void {
@@ -263,7 +267,6 @@ export class RoomFacade {
   }
 
   effectsDone(key: string): Promise<void> {
-    this.#parts.hooks.joins.runKeyed()
     return this.#parts.effects.whenDone(checkedKey(key))
   }
 
@@ -275,8 +278,7 @@ export class RoomFacade {
         'this room has nothing to save.',
         'Give the rules a `character`, or make it `lasting`.',
       )
-    const { hooks, match } = this.#parts
-    hooks.joins.commit(hooks.joins.calling(match.inTick))
+    this.#parts.hooks.joins.changed()
     const saved = saves.whenSaved()
     // Rules may call this without waiting. A failure must not end the process then.
     saved.catch(() => {})

@@ -199,6 +199,7 @@ export class CoreRoom implements TickedRoom {
     // The input messages that have arrived since the last tick are read now.
     prefetch(seats.players)
     inputQueue.close()
+    hooks.joins.beforeTick()
     output.beginTick(tick)
     match.begin(tick)
 

@@ -92,7 +92,7 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   const untyped = rules as unknown as UntypedRules
   const match = new Match(walkers, options, 0)
   const time = new RoomTickClock(handle, options)
-  const hooks = new HookRunner(untyped, new RulesDiagnostics(walkers, options), options)
+  const hooks = new HookRunner(untyped, new RulesDiagnostics(walkers, options), options, match)
   const features = new FeatureRegistry()
   const players: ServerPlayer[] = []
   const changes = new AttributeBroadcast(match, players, () => {})

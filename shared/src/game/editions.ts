@@ -209,10 +209,12 @@ export function serverDefaults(game: {
 export interface ServerOnlyDefaults {
   /** What only looks like a copy of a character, by its name or value, can refuse a match or fail a `change`. */
   readonly refusesSuspectedCopies: boolean
+  /** The effects of an `async` `onJoin` may wait for its end. An older game's hook may be waiting for one of them. */
+  readonly defersJoinEffects: boolean
 }
 
-const UP_TO_FOURTH: ServerOnlyDefaults = { refusesSuspectedCopies: true }
-const FROM_FIFTH: ServerOnlyDefaults = { refusesSuspectedCopies: false }
+const UP_TO_FOURTH: ServerOnlyDefaults = { refusesSuspectedCopies: true, defersJoinEffects: false }
+const FROM_FIFTH: ServerOnlyDefaults = { refusesSuspectedCopies: false, defersJoinEffects: true }
 
 export function serverOnlyDefaults({ edition }: { readonly edition: number }): ServerOnlyDefaults {
   return edition < 5 ? UP_TO_FOURTH : FROM_FIFTH

@@ -66,7 +66,7 @@ export class LoadedCharacter implements Owner, Copier {
   }
 
   readonly #write = (withinMs?: number): void => {
-    if (this.#parts.hooks.joins.defer(this.player.stay, this.#write)) return
+    if (this.#parts.hooks.joins.defer(this.#write, this.player.stay)) return
     this.loaded = undefined
     if (this.key !== undefined) this.#parts.run.write(this.key, this.data.content, withinMs)
   }

@@ -269,21 +269,11 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
         wrong('the function of change is async.', 'Wait first, and then call change.')
       }
       const changed = edits.map((one) => ({ slot: one.slot, data: this.#packEdit(one, edits.length > 1) }))
-      this.#commitSharedJoins(slots)
       for (const { slot, data } of changed) if (slot.set(data)) this.belongings?.write(slot.player.seat)
       return result
     } finally {
       this.#isEditing = false
     }
-  }
-
-  /** A change between a joining player and another may be half of a trade, so it must not wait for the join's end. */
-  #commitSharedJoins(slots: readonly LoadedCharacter[]): void {
-    const { hooks, match } = this.#parts
-    const calling = hooks.joins.calling(match.inTick)
-    if (slots.every(({ player }) => player.stay === calling)) return
-    hooks.joins.commit(calling)
-    for (const { player } of slots) hooks.joins.commit(player.stay)
   }
 
   #packEdit({ slot, before, copy, guard }: Edit, isTrade: boolean): CharacterData {

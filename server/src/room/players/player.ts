@@ -25,6 +25,8 @@ export interface PlayerOptions extends PlayerInputOptions, ConnectionOptions {
   readonly watches?: PlayerWatches | undefined
   /** Undefined for spectators. */
   readonly wakeRoom?: () => void
+  /** Undefined for spectators. */
+  readonly joins?: Stay['joins']
 }
 
 export class ServerPlayer {
@@ -70,6 +72,7 @@ export class ServerPlayer {
       seat,
       lateCalls: options.lateCalls,
       wakeRoom: options.wakeRoom,
+      joins: options.joins,
       state: 'here',
       isJoining: false,
       runningHooks: 0,

@@ -6,6 +6,7 @@ import { isThenable } from '../../log/catch-game-errors.ts'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import type { UntypedRules } from '../api/check-rules.ts'
 import { DepartedPlayerGuard, LateCallError, type Stay } from '../api/departed-player-guard.ts'
+import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { JoinTransactions } from './join-transactions.ts'
@@ -29,12 +30,12 @@ export class HookRunner {
   tap: ((way: 'from' | 'to', who: number | string, name: string, values: unknown) => void) | undefined = undefined
   private readonly options: RoomOptions
 
-  constructor(rules: UntypedRules, checks: RulesDiagnostics, options: RoomOptions) {
+  constructor(rules: UntypedRules, checks: RulesDiagnostics, options: RoomOptions, match: Match) {
     this.rules = rules
     this.checks = checks
     this.options = options
     this.lateCalls = new DepartedPlayerGuard(options)
-    this.joins = new JoinTransactions(options.caller, (error) => this.failed('onJoin', error, undefined))
+    this.joins = new JoinTransactions(match, (error) => this.failed('onJoin', error, undefined))
   }
 
   nextCall(): void {

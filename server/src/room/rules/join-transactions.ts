@@ -1,84 +1,97 @@
 /**
- * Makes an `async` `onJoin` atomic. A room's copies lack a player who is still joining, so after a throw or a crash the
- * client joins again, and `onJoin` runs a second time. Therefore its effects and the changes to its player's character
- * wait here until the join is over. One tick then records them together with the player.
+ * A room's copies lack a player who is still joining, so after a throw or a crash an `async` `onJoin` runs a second time.
+ * Therefore what it does to its character and by effects, before its first `await`, waits here until the join is over.
  *
- * Effects with a key do not wait: they overwrite, so a repeat does no harm, and they must keep their order.
+ * That is safe only while the hook has changed nothing else, which could be the other half of a trade. So any other change
+ * commits the join in the same tick. Code after an `await` runs between two ticks, and its caller is unknown, so a change
+ * there commits all joins.
  */
-import type { Caller, Stay } from '../api/departed-player-guard.ts'
+import { isSameWorld } from '@tickmesh/shared/internal'
+import type { Stay } from '../api/departed-player-guard.ts'
+import type { Match } from '../match/match.ts'
 
 /** Far more than a join needs. Beyond it, the join commits, so that the limits on effects apply. */
 const MAX_DEFERRED = 256
 
-interface Transaction {
-  /** In the order of the calls. The value says whether it is an effect with a key. */
-  readonly deferred: Map<() => void, boolean>
-}
-
 export class JoinTransactions {
-  readonly #open = new Map<Stay, Transaction>()
-  readonly #caller: Caller | undefined
+  /** What each join has deferred, in the order of its calls. */
+  readonly #open = new Map<Stay, Set<() => void>>()
+  readonly #match: Match
   readonly #onError: (error: unknown) => void
   /** The player whose `onJoin` runs now, before its first `await`. */
   #entered: Stay | undefined
 
-  constructor(caller: Caller | undefined, onError: (error: unknown) => void) {
-    this.#caller = caller
+  constructor(match: Match, onError: (error: unknown) => void) {
+    this.#match = match
     this.#onError = onError
   }
 
-  /** Call this before `onJoin`, and then `suspend` or `commit`. */
-  begin(stay: Stay): void {
-    this.#open.set(stay, { deferred: new Map() })
+  /** Call this with the rules' `onJoin`, and a function that calls it. */
+  run(stay: Stay, onJoin: unknown, call: () => unknown): unknown {
+    const { game, sim } = this.#match
+    // No snapshot shows a change of `opaque`.
+    if (!isAsync(onJoin) || game.opaque !== undefined) return call()
+    sim.world.seal()
+    const before = sim.world.ints.slice()
+    const deferred = new Set<() => void>()
+    this.#open.set(stay, deferred)
     this.#entered = stay
-  }
-
-  /** Call this when `onJoin` has returned a promise. */
-  suspend(): void {
-    this.runKeyed()
+    const result = call()
     this.#entered = undefined
-  }
-
-  /** Runs what the join has deferred. Its later calls act at once. */
-  commit(stay: Stay | undefined, onError = this.#onError): void {
-    const transaction = stay && this.#open.get(stay)
-    if (stay === undefined || transaction === undefined) return
-    this.#open.delete(stay)
-    if (this.#entered === stay) this.#entered = undefined
-    for (const run of transaction.deferred.keys()) attempt(run, onError)
+    if (deferred.size === 0 || !isSameWorld(game, before, sim.world.ints)) this.commit(stay)
+    return result
   }
 
   /**
-   * Returns the player whose `onJoin` has made the present call. Without a `Caller`, that is unknown after an `await`. All
-   * joins then commit, because holding back only half of a payment would be worse.
+   * Takes an effect, or a write of the character of `owner`. Returns false if the caller must act at once. Passing the same
+   * function again adds nothing.
    */
-  calling(isInTick: boolean): Stay | undefined {
-    if (this.#open.size === 0 || this.#entered !== undefined) return this.#entered
-    if (this.#caller === undefined && !isInTick) for (const stay of this.#open.keys()) this.commit(stay)
-    const stay = this.#caller?.stay
-    return stay !== undefined && this.#open.has(stay) ? stay : undefined
+  defer(action: () => void, owner = this.#entered): boolean {
+    const deferred = owner !== undefined && owner === this.#entered ? this.#open.get(owner) : undefined
+    if (deferred !== undefined && deferred.size < MAX_DEFERRED) {
+      deferred.add(action)
+      return true
+    }
+    this.changed()
+    this.commit(owner)
+    return false
   }
 
-  /** Returns false if the caller must act at once. Passing the same function again adds nothing. */
-  defer(stay: Stay | undefined, run: () => void, hasKey = false): boolean {
-    const deferred = stay && this.#open.get(stay)?.deferred
-    // An `onJoin` that turns out not to be `async` keeps the order of all its effects.
-    if (deferred === undefined || (hasKey && stay !== this.#entered)) return false
-    if (deferred.set(run, hasKey).size > MAX_DEFERRED) this.commit(stay)
-    return true
+  /** Call this before the rules change anything that cannot wait, other than a field or a grid. */
+  changed(): void {
+    if (this.#open.size === 0) return
+    if (this.#match.inTick) this.commit(this.#entered)
+    else this.#commitAll()
   }
 
-  /** Queues the keyed effects of the running `onJoin`, before it waits for them. */
-  runKeyed(): void {
-    const deferred = this.#entered && this.#open.get(this.#entered)?.deferred
-    for (const [run, hasKey] of deferred ?? []) if (hasKey && deferred?.delete(run)) attempt(run, this.#onError)
+  /** Call this before each tick. Finds the writes to fields and grids since the last one. */
+  beforeTick(): void {
+    if (this.#open.size === 0) return
+    const { game, sim, history } = this.#match
+    const stored = history.find(history.newestTick)
+    if (stored === undefined || !isSameWorld(game, stored, sim.world.ints)) this.#commitAll()
+  }
+
+  /** Runs what the join has deferred. Its later calls act at once. */
+  commit(stay: Stay | undefined): void {
+    const deferred = stay && this.#open.get(stay)
+    if (stay === undefined || deferred === undefined) return
+    this.#open.delete(stay)
+    for (const action of deferred) {
+      try {
+        action()
+      } catch (error) {
+        this.#onError(error)
+      }
+    }
+  }
+
+  #commitAll(): void {
+    for (const stay of this.#open.keys()) this.commit(stay)
   }
 }
 
-function attempt(run: () => void, onError: (error: unknown) => void): void {
-  try {
-    run()
-  } catch (error) {
-    onError(error)
-  }
+/** Such a function never throws, and always returns a promise. */
+function isAsync(hook: unknown): boolean {
+  return typeof hook === 'function' && Reflect.get(hook, Symbol.toStringTag) === 'AsyncFunction'
 }

@@ -210,6 +210,7 @@ export class TickTimers implements StateOwner {
     if (this.phase === 'kept') return this.cancelInNextRoom(timer)
     // Standbys learn of it with a tick.
     this.room.wake()
+    this.hookRunner.joins.changed()
     this.waiting.splice(at, 1)
     this.named.delete(timer.id)
     this.observer?.ended(timer)

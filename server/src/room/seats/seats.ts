@@ -122,6 +122,7 @@ export class Seats {
       teams: this.parts.teams,
       watches: this.parts.features.services.watches,
       wakeRoom,
+      joins: hooks.joins,
     }
     const player = new ServerPlayer(game, seat, who, link, options)
     this.players.push(player)
@@ -304,17 +305,13 @@ export class Seats {
     this.parts.features.emit('beforeJoin', player)
     this.showToRules(player)
     const before = hooks.enter(player)
-    hooks.joins.begin(player.stay)
     try {
-      const result = hooks.rules.onJoin?.(hooks.room, player.forRules)
+      const { rules, room, joins } = hooks
+      const result = joins.run(player.stay, rules.onJoin, () => rules.onJoin?.(room, player.forRules))
       if (isThenable(result)) {
-        hooks.joins.suspend()
         this.hideFromRules(player)
         return this.pendingJoins.add(player, result, this.ranMs)
       }
-      const errors: unknown[] = []
-      hooks.joins.commit(player.stay, (error) => errors.push(error))
-      if (errors.length > 0) throw errors[0]
     } catch (error) {
       return this.refuse(player, error)
     } finally {
@@ -330,7 +327,6 @@ export class Seats {
 
   private refuse(player: ServerPlayer, error: unknown): void {
     const { id, log } = this.options
-    this.parts.hooks.joins.commit(player.stay)
     this.emptySeat(player)
     player.stay.state = 'gone'
     const reason = turnedAway(log, error, { room: id, player: player.id })

@@ -129,6 +129,12 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     after:
       'If a deploy makes a character differ from a field with the same name or value, the match resumes, with a warning. Declare real copies in `savedFields`.',
   },
+  defersJoinEffects: {
+    matters: ({ rules }) => rules.onJoin !== undefined && rules.effects !== undefined,
+    before: 'The effects of an `async` `onJoin` start at once, and repeat if a throw or a crash interrupts the hook.',
+    after:
+      'The effects that an `async` `onJoin` queues before its first `await` may wait for its end, up to 5 s. Give a `key` to one that the hook waits for.',
+  },
   editsKeepMatches: {
     matters: () => true,
     before: 'Under `tickmesh dev`, each edit starts a new match.',

@@ -1,0 +1,174 @@
+/** An `async` `onJoin` that is interrupted runs again. That splits no trade, and doubles no gift. In virtual time. */
+import { defineCharacter, defineGame, grid, int, request } from 'tickmesh'
+import { describe, expect, it } from 'vitest'
+import { hostsRig } from './hosts-rig.ts'
+import { NoCoins } from './market-rig.ts'
+
+const purse = defineCharacter({ initial: { gold: 10 } })
+const give = (player, gold) => purse.change(player, (own) => Object.assign(own, { gold: own.gold + gold }))
+const annOf = (room) => room.players.get(1)
+
+/** Bob's first `onJoin` calls `steps` one by one, and waits for the test after each. His later ones call `again`. */
+async function joining(steps, { edition = 5, again = () => {}, onEffect = () => {} } = {}) {
+  const game = defineGame({
+    ...{ id: 'table', edition, tickRate: 10, input: {} },
+    entities: { pot: { fields: { gold: int(0, 99) } } },
+    grids: { floor: grid(2, 2, int(0, 9)) },
+    messages: { toServer: { look: request({}, { gold: int(0, 99) }) } },
+  })
+  const rig = hostsRig({ census: new NoCoins(1) })
+  const [gates, ledger, kept] = [[], new Map(), {}]
+  let [tries, throws] = [0, 0]
+  const rules = {
+    character: purse,
+    lasting: true,
+    onCreate(room) {
+      room.spawn('pot', {})
+      kept.debt = room.schedule('debt', 900_000)
+    },
+    async onJoin(room, player) {
+      if (player.identity !== 'bob') return
+      if (tries++ > 0) return again(room, player)
+      for (const step of steps) {
+        await step(room, player, kept)
+        await new Promise((resolve) => gates.push(resolve))
+      }
+    },
+    onTick() {
+      if (throws-- > 0) throw new Error('a mistake')
+    },
+    timers: { prize() {}, debt() {} },
+    effects: { book: ({ id, data }) => onEffect(ledger.set(id, data)) },
+    messages: { look: (_room, player) => ({ ...purse.of(player) }) },
+  }
+  const first = rig.start({ game, rules, rewindsRooms: true })
+  const room = () => rig.route().host.runner.roomNamed('den')
+  await rig.join('ann', 'den', game)
+  await rig.run(500)
+  rig.enter('bob', 'den', game).catch(() => {})
+  const waitedMs = await rig.run(8_000, () => gates.length > 0)
+  return {
+    ...{ rig, room, waitedMs },
+    booked: () => [...ledger.values()],
+    goOn() {
+      gates.shift()()
+      return rig.run(300)
+    },
+    async throw() {
+      const failing = room()
+      await rig.run(300)
+      throws = 1
+      await rig.run(1_000, () => room() !== failing)
+      await rig.run(500)
+    },
+    /** The next server has only the database, with a save that was made during the join. */
+    async kill() {
+      await rig.finish(room().saves.whenSaved())
+      first.kill()
+      first.files.clear()
+      rig.start({ game, rules })
+      await rig.run(16_000)
+    },
+    /** Lets Bob join again. */
+    async gold() {
+      const bob = await rig.join('bob', 'den', game)
+      return (await rig.finish(bob.request('look', {}))).gold
+    },
+  }
+}
+
+const hasTimer = (room, name) => Number(room.unschedule(name))
+/** How to put one coin into the room, and how to count it. */
+const STAKES = {
+  'a room attribute': [(room) => room.setAttributes({ pot: 1 }), (room) => room.attributes.pot ?? 0],
+  'a field': [(room) => void room.world.pot.at(0).gold++, (room) => room.world.pot.at(0).gold],
+  'a new item': [(room) => room.spawn('pot', { gold: 1 }), (room) => room.world.pot.count - 1],
+  'a grid': [(room) => room.world.floor.set(1, 1, 1), (room) => room.world.floor.get(1, 1)],
+  'a named timer': [(room) => room.schedule('prize', 900_000), (room) => hasTimer(room, 'prize')],
+  'a cancelled timer': [(_room, kept) => kept.debt.cancel(), (room) => 1 - hasTimer(room, 'debt')],
+  "another player's attribute": [
+    (room) => annOf(room).setAttributes({ tip: 1 }),
+    (room) => annOf(room).attributes.tip ?? 0,
+  ],
+}
+
+describe.each(Object.entries(STAKES))('a stake in %s', (kind, [put, count]) => {
+  const pay = (room, player) => give(player, -1) && room.effect('book', 'stake')
+  const stake = (room, _player, kept) => void put(room, kept)
+  const orders = {
+    'after its price': [(...given) => void [pay(...given), stake(...given)]],
+    'before its price': [(...given) => void [stake(...given), pay(...given)]],
+    'an await after its price': [pay, stake],
+  }
+  const cases = [
+    ['after its price', 'throw'],
+    // A player's attributes do not outlive its server.
+    ['before its price', kind.includes('player') ? 'throw' : 'kill'],
+    ['an await after its price', 'throw'],
+  ]
+
+  it.each(cases)('that is put %s is paid for across a %s', async (order, fault) => {
+    const table = await joining(orders[order])
+    if (orders[order].length > 1) await table.goOn()
+    await table[fault]()
+    expect([await table.gold(), count(table.room().forRules), table.booked()]).toEqual([9, 1, ['stake']])
+  })
+})
+
+describe('a gift before the first await', () => {
+  const gift = (room, player) => give(player, 10) && room.effect('book', 'gift')
+
+  it.each(['throw', 'kill'])('counts once across a %s', async (fault) => {
+    const table = await joining([gift, () => {}], { again: gift })
+    await table.goOn()
+    await table[fault]()
+    expect(await table.gold()).toBe(20)
+    await table.rig.run(300)
+    expect(table.booked()).toEqual(['gift'])
+  })
+
+  it('to the character counts once in older editions, too', async () => {
+    const again = (_room, player) => give(player, 10)
+    const table = await joining([again], { edition: 4, again })
+    await table.throw()
+    expect(await table.gold()).toBe(20)
+  })
+
+  it.each([
+    ['queues a keyed effect', (room) => room.effect('book', 'key', { key: 'bob' }) ?? room.effectsDone('bob')],
+    ['saves', (room) => room.save()],
+    ['changes another character', (room) => give(annOf(room), 1)],
+  ])('is paid at once if the hook also %s', async (_, then) => {
+    const { rig, booked, waitedMs } = await joining([(room, player) => gift(room, player) ?? then(room)])
+    await rig.run(300)
+    expect([booked()[0], waitedMs < 1_000]).toEqual(['gift', true])
+  })
+
+  it.each([
+    ['changes its character', (_room, player) => give(player, 1)],
+    ['queues an effect', (room) => room.effect('book', 'more')],
+    ['closes the room', (room) => room.close()],
+  ])('is paid when the hook %s after an await', async (_, then) => {
+    const { rig, booked, goOn } = await joining([gift, then])
+    await rig.run(300)
+    expect(booked()).toEqual([])
+    await goOn()
+    expect(booked()[0]).toBe('gift')
+  })
+})
+
+it.each([
+  [1, 0, 500],
+  [4, 0, 500],
+  [5, 5_000, 5_600],
+])('in edition %i, an onJoin that awaits its own effect takes %i to %i ms', async (edition, minMs, maxMs) => {
+  let onEffect = () => {}
+  const step = (room) =>
+    new Promise((resolve) => {
+      onEffect = resolve
+      room.effect('book', 'load')
+    })
+  const { waitedMs } = await joining([step], { edition, onEffect: () => onEffect() })
+  expect(waitedMs).toBeGreaterThan(minMs)
+  expect(waitedMs).toBeLessThan(maxMs)
+})
