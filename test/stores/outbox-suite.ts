@@ -85,7 +85,8 @@ export function outboxSuite(store: () => Store): void {
 
   it('effects with one name and key run one at a time, and no older write follows a newer one', async () => {
     const { effect, add, claim, fail, done, states, games, idOf } = outboxOf('keys')
-    const key = [...Array(1_024).keys()].map((at) => String.fromCharCode(0x4e00 + ((at * 7919) % 20_000))).join('')
+    const letters = [...Array(1_023).keys()].map((at) => String.fromCharCode(0x4e00 + ((at * 7919) % 20_000)))
+    const key = `\0${letters.join('')}`
     const write = (name: string) => effect(name, { key })
     await add(write('z'), effect('other', { key, name: 'log' }))
     expect(await claim()).toEqual(['z', 'other'])

@@ -92,7 +92,11 @@ export function effectRows(effects: readonly (OutboxEffect & { readonly hold?: n
       error: parkedBecause,
       lease_ms: claim?.leaseMs,
       place: at + 1,
-      ...(effect.key !== undefined && { slot: hash(effect.key), digest: hash(effect.data) }),
+      ...(effect.key !== undefined && {
+        key: JSON.stringify(effect.key),
+        slot: hash(effect.key),
+        digest: hash(effect.data),
+      }),
     }),
   )
 }
@@ -101,9 +105,10 @@ export function effectRows(effects: readonly (OutboxEffect & { readonly hold?: n
 export function effectsOf<Effect>(rows: readonly Row[] = []): readonly Effect[] {
   const sorted = rows.toSorted((a, b) => Number(a.added_ms) - Number(b.added_ms) || Number(a.serial) - Number(b.serial))
   return typed(
-    sorted.map(({ added_ms, serial, outcome = null, ...row }) =>
-      Object.fromEntries(Object.entries({ ...row, answer: outcome }).filter(([, value]) => value !== null)),
-    ),
+    sorted.map(({ added_ms, serial, outcome = null, key = null, ...row }) => {
+      const effect = { ...row, key: JSON.parse(String(key)), answer: outcome }
+      return Object.fromEntries(Object.entries(effect).filter(([, value]) => value !== null))
+    }),
   )
 }
 
@@ -194,11 +199,11 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
     steps: [
       {
         as: 'effects',
-        sql: `SELECT id, name, key FROM ${OUTBOX}
+        sql: `SELECT id, name, key, added_ms, serial FROM ${OUTBOX}
               WHERE ${IS_PENDING} AND key IS NOT NULL AND owner IS NULL AND origin = :origin AND ${OF_GAMES} LIMIT :limit`,
       },
     ],
-    result: ({ effects }) => typed(effects),
+    result: ({ effects }) => effectsOf(effects),
   },
   replaceEffects: {
     parameters: { ids: 'list' },

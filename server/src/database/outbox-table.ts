@@ -11,6 +11,7 @@ export const IS_PENDING = `state IN ('waiting', 'running', 'parked')`
 /**
  * - `state` is that of an `OutboxEntry`, or `finished`: only the id and the `digest` of the data are left.
  * - `due_ms` is when the next attempt is due, the lease expires, or the effect was finished.
+ * - `key` is JSON, because a text column cannot hold NUL.
  * - `slot` is a hash of `key`, which may be too long for an index. `serial` orders the effects of a slot.
  */
 export const CREATE_OUTBOX = `CREATE TABLE ${OUTBOX} (
