@@ -126,8 +126,12 @@ export class MemoryOutbox {
   }
 
   /** Call this when the process that has claimed effects is gone. That counts as no crash. */
-  releaseClaims(): void {
-    for (const row of this.#rows.values()) if (row.state === 'running') row.state = 'waiting'
+  restart(): void {
+    for (const [id, row] of this.#rows) {
+      if (row.state === 'running') row.state = 'waiting'
+      // A test's next server may have the same seed, and so give these ids to new effects.
+      if (row.state === 'finished') this.#rows.delete(id)
+    }
   }
 
   remove(ids: readonly string[]): void {

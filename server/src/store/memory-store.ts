@@ -96,7 +96,7 @@ export class MemoryStore implements Store {
     const aheadMs = this.#nowMs() - nowMs()
     this.#nowMs = () => nowMs() + aheadMs
     this.#evicted.clear()
-    this.#outbox.releaseClaims()
+    this.#outbox.restart()
     for (const run of this.#runs.keys()) this.#deleteRun(run)
   }
 
