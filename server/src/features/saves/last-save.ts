@@ -17,6 +17,7 @@ const POLL_MS = 20
 
 export class LastSave implements LastSaveControl {
   readonly save: Pick<Save, 'run' | 'id' | 'known'>
+  readonly isOfWorld: boolean
   isDropping = false
   effects: CarriedEffects | undefined
   readonly #parts: LastSaveParts
@@ -28,6 +29,7 @@ export class LastSave implements LastSaveControl {
 
   constructor(save: LastSave['save'], parts: LastSaveParts, awaitsCopies: boolean) {
     this.save = save
+    this.isOfWorld = parts.session.world !== undefined
     this.#parts = parts
     this.#fate = awaitsCopies ? 'awaits-copies' : 'ends'
   }

@@ -34,16 +34,24 @@ export function givenUpLine(room: string, effect: LostEffect, why: string): LogL
   return lostLine({ level: 'error', event: GIVEN_UP, room }, effect, fate)
 }
 
+/** A request without an answer may have put the effect into the outbox. */
+export function unconfirmedLine(room: string, effect: LostEffect): LogLine {
+  const fate =
+    'was given up, because the server has stopped before the database confirmed that the outbox has it. If "tickmesh effects list" shows it, a server delivers it. Otherwise see whether it was done, and if not, do it by hand.'
+  return lostLine({ level: 'error', event: GIVEN_UP, room }, effect, fate)
+}
+
 /** What a stopping server says of an effect that another process may still deliver. */
-export function leftLine(room: string, effect: PendingEffect, to: 'journal' | 'standbys' | 'save'): LogLine {
+export function leftLine(room: string, effect: PendingEffect, to: 'journal' | 'standbys' | 'save' | 'world'): LogLine {
   if (to === 'journal') {
     const message = `rules.effects.${effect.name} (${effect.id}) is not done yet. The next server finds it in the journal, so do not apply it by hand.`
     return { level: 'warn', event: 'effects-left', message, room }
   }
-  const fate =
-    to === 'save'
-      ? 'belongs to a save that the database has not confirmed. If that save arrives, so does the effect. Otherwise its players go back to before it, so do not apply it by hand.'
-      : 'is not done yet, and this shard stops. A standby delivers it, unless all its standbys stop, too.'
+  const fate = {
+    save: 'belongs to a save that the database has not confirmed. If that save arrives, so does the effect. Otherwise its players go back to before it, so do not apply it by hand.',
+    world: 'is saved with its persistent room. It runs at the latest when that wakes, so do not apply it by hand.',
+    standbys: 'is not done yet, and this shard stops. A standby delivers it, unless all its standbys stop, too.',
+  }[to]
   return lostLine({ level: 'warn', event: STALE, room }, effect, fate)
 }
 

@@ -104,6 +104,8 @@ export interface SaveStatus {
 export interface LastSaveControl {
   /** True if the save only frees the rows, so that the room goes back to an earlier one. */
   readonly isDropping: boolean
+  /** True for a persistent room, whose earlier saves contain its pending effects. */
+  readonly isOfWorld: boolean
   /** Call this when the end is committed. */
   start(): void
   /** Call this when the room's copies are deleted, or kept for another process. */

@@ -11,7 +11,7 @@ import type { CloseReason } from '@tickmesh/shared'
 import { HAS_SHARDS } from '#shards'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { EffectHandover } from '../effects/effect-outbox.ts'
-import { givenUpLine, leftLine } from '../effects/side-effect-errors.ts'
+import { givenUpLine, leftLine, unconfirmedLine } from '../effects/side-effect-errors.ts'
 import type { SideEffectQueue } from '../effects/side-effect-queue.ts'
 import type { LastSaveControl, SaveStatus } from '../extension/room-feature.ts'
 
@@ -168,19 +168,20 @@ export class RoomEnding {
 
   /** Call this when the server can wait no longer. The log says what becomes of each effect. */
   stop(reason: CloseReason): void {
-    const { id, effects, save } = this.#parts
+    const { id, effects, save, lastSave } = this.#parts
     // A server in a page has no next process.
     if (!HAS_SHARDS) {
       this.abandon(reason)
       return effects.giveUp(STOPPED, (effect) => givenUpLine(id, effect, STOPPED))
     }
     const heir = this.#isJournaled ? 'journal' : this.#copies?.heir?.()
-    const why = `${STOPPED}${this.awaitsOutbox ? ' before the database confirmed that the outbox has it' : ''}`
     this.abandon(reason)
-    effects.giveUp(why, (effect) => {
+    effects.giveUp(STOPPED, (effect) => {
       if (heir !== undefined && !this.#unrecorded.has(effect.id)) return leftLine(id, effect, heir)
-      const isAccepted = effect.tick <= (save?.acceptedTick ?? effect.tick)
-      return isAccepted ? givenUpLine(id, effect, why) : leftLine(id, effect, 'save')
+      const acceptedTick = save?.acceptedTick
+      if (acceptedTick !== undefined && effect.tick > acceptedTick) return leftLine(id, effect, 'save')
+      if (acceptedTick !== undefined && lastSave?.isOfWorld === true) return leftLine(id, effect, 'world')
+      return this.awaitsOutbox ? unconfirmedLine(id, effect) : givenUpLine(id, effect, STOPPED)
     })
   }
 
