@@ -1,4 +1,5 @@
 /** An ended match's effects wait in the database, for as long as it takes. In virtual time. */
+import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { goldRig, KINDS } from './gold-rig.ts'
 
@@ -90,19 +91,34 @@ it('an effect after an await in an ended room goes into the outbox, and is calle
   expect([calls, await rows()]).toEqual([['late'], []])
 })
 
+it('an idle server delivers what its predecessor leaves after its start', async () => {
+  const { rig, first, start, bugs, win, banked } = await playing()
+  start()
+  rig.time.runUntil(rig.time.now() + 25_000)
+  bugs.bankIsDown = true
+  await win()
+  await first.stop()
+  bugs.bankIsDown = false
+  rig.time.runUntil(rig.time.now() + 40_000)
+  expect(banked()).toBe(100)
+})
+
 describe('an effect with a key', () => {
-  async function writing() {
+  async function writing({ key = 'ann', overlaps = false } = {}) {
     const backend = { isDown: true, writes: [] }
     const write = ({ data }) => {
       if (backend.isDown && data === 'old') throw new Error('503')
       backend.writes.push(data)
     }
-    const onDispose = (room) => room.id === 'den' && room.effect('write', 'old', { key: 'ann' })
+    const onDispose = (room) => room.id === 'den' && room.effect('write', 'old', { key })
     const match = await playing({ rules: { onLeave() {}, onDispose, effects: { write } } })
+    const early = overlaps && match.start()
+    await match.rig.run(100)
     await match.win()
     await match.first.stop()
-    const { host } = match.start()
+    const { host } = early || match.start()
     await match.enter('bob', 'inn')
+    if (overlaps) await match.rig.run(6_000)
     return { ...match, backend, inn: host.rooms.get('inn') }
   }
 
@@ -114,12 +130,29 @@ describe('an effect with a key', () => {
     expect(await rig.finish(loaded)).toEqual(['old'])
   })
 
-  it('never lands after the newer write of a running room', async () => {
-    const { rig, inn, backend, rows } = await writing()
-    inn.effect('write', 'new', { key: 'ann' })
+  it.each([
+    ['after a restart', {}],
+    ['after a rolling deploy', { overlaps: true }],
+    ['if the key has a NUL', { key: 'ann\0bag' }],
+  ])('never lands after the newer write of a running room, %s', async (_, setting) => {
+    const { rig, inn, backend, rows } = await writing(setting)
+    inn.effect('write', 'new', { key: setting.key ?? 'ann' })
     await rig.run(1_000)
     backend.isDown = false
     expect([backend.writes, await rows()]).toEqual([['new'], []])
+  })
+
+  it("is not replaced by another server's write that may be older", async () => {
+    const [writes, state] = [[], { isDown: true }]
+    const write = ({ data }) => (state.isDown ? Promise.reject(new Error('503')) : void writes.push(data))
+    const { rig, first, ask } = await playing({ rules: { effects: { write } } })
+    first.host.rooms.get('den').effect('write', 'old', { key: 'ann' })
+    const row = { id: 'x', game: 'gold', room: 'inn', name: 'write', data: '"new"', key: 'ann' }
+    await ask('addEffects', { effects: [row] })
+    await rig.run(8_000)
+    state.isDown = false
+    await rig.run(10_000)
+    expect(writes.sort()).toEqual(['new', 'old'])
   })
 })
 
@@ -174,4 +207,49 @@ describe('a server that stops while the database is away', () => {
     await rig.run(1_000)
     expect(banked()).toBe(paid)
   })
+
+  it('asks for no payout by hand that its persistent world makes on waking', async () => {
+    const rules = { ...KINDS['a persistent world'], onLeave() {} }
+    const { rig, first, start, wire, ann, bugs, enter, banked } = await playing({ rules })
+    bugs.bankIsDown = true
+    await ann.ask('sell')
+    await rig.finish(first.host.rooms.get('den').save())
+    wire.fails = () => true
+    await first.stop()
+    wire.fails = () => false
+    bugs.bankIsDown = false
+    start()
+    await rig.run(16_000)
+    await enter('bob')
+    await rig.run(500)
+    expect([banked(), rig.events().filter((event) => event.startsWith('effects-'))]).toEqual([10, ['effects-stale']])
+  })
+
+  it('points to the outbox before it asks for a payout by hand', async () => {
+    const { rig, first, wire, ann, bugs } = await playing({ rules: { onLeave() {} } })
+    bugs.bankIsDown = true
+    await ann.ask('sell')
+    await rig.finish(first.host.rooms.get('den').save())
+    wire.fails = () => true
+    await first.stop()
+    expect(rig.lines.find(({ event }) => event === 'effects-given-up').message).toContain('tickmesh effects list')
+  })
+})
+
+it("a lab on an earlier lab's database runs its own effects, although they have the same ids", async () => {
+  const writes = []
+  const onLeave = (room) => room.effect('write', 'same', { key: 'ann' })
+  const gold = goldRig()
+  const rules = { ...gold.rules, onLeave, effects: { write: async ({ data }) => void writes.push(data) } }
+  const sellAndLeave = async (database) => {
+    const lab = new Lab({ seed: 1, game: gold.game, rules, database })
+    const { id } = await lab.join({ auth: 'ann', path: { rttMs: 20 }, displayHz: 0 })
+    await lab.run(100)
+    gold.rules.character.change([...lab.host.rooms.get(id).players.values()][0], (own) => void own.gold--)
+    lab.host.close()
+    await lab.run(500)
+    return lab.database
+  }
+  await sellAndLeave(await sellAndLeave())
+  expect(writes).toEqual(['same', 'same'])
 })

@@ -12,6 +12,8 @@ type Keyed = Omit<KeyedEffect, 'key'> & { readonly key?: string | undefined }
 interface Entry {
   readonly name: string
   readonly revision: number
+  /** Set for a row of a server that runs beside this one. A room's effect from before this time may be the older write. */
+  readonly foundMs: number | undefined
   /** False for a parked effect, which no one waits for. */
   isActive: boolean
 }
@@ -33,8 +35,8 @@ export class OutboxKeys {
     this.#onFull = onFull
   }
 
-  get isEmpty(): boolean {
-    return this.#entries.size === 0
+  get size(): number {
+    return this.#entries.size
   }
 
   isSending(effect: Keyed): boolean {
@@ -50,12 +52,14 @@ export class OutboxKeys {
     for (const row of rows) if (row.key !== undefined) this.#sending.delete(slotOf(row))
   }
 
-  add(rows: readonly Keyed[], revision = ++this.revision): void {
+  add(rows: readonly Keyed[], revision = ++this.revision, foundMs?: number): void {
     for (const { id, name, key } of rows) {
       if (key === undefined) continue
       const entries = this.#entries.get(key) ?? new Map<string, Entry>()
       // The database replaces the older rows, too, but only when a server next claims.
-      if (!entries.has(id)) entries.set(id, { name, revision, isActive: true })
+      const known = entries.get(id)
+      if (known === undefined) entries.set(id, { name, revision, foundMs, isActive: true })
+      else if (foundMs === undefined) entries.set(id, { ...known, foundMs })
       if (this.#entries.size < MAX_KEYS) this.#entries.set(key, entries)
       else this.#onFull()
     }
@@ -70,12 +74,12 @@ export class OutboxKeys {
   }
 
   /** Whether a room may run this effect. Puts the rows that it must wait for on the list `toReplace`. */
-  isClear(effect: KeyedEffect): boolean {
+  isClear(effect: KeyedEffect, queuedMs: number): boolean {
     if (this.#sending.size + this.#entries.size === 0) return true
     const { key } = effect
     if (this.#sending.get(slotOf(effect))?.has(effect.id) === false) return false
     const older = [...(this.#entries.get(key) ?? [])].filter(
-      ([id, { name }]) => name === effect.name && id !== effect.id,
+      ([id, { name, foundMs = queuedMs }]) => name === effect.name && id !== effect.id && foundMs <= queuedMs,
     )
     for (const [id, { name }] of older) this.toReplace.set(id, { id, name, key })
     return older.length === 0
@@ -91,13 +95,13 @@ export class OutboxKeys {
       if (entry.revision <= revision) entry.isActive = active.has(id)
   }
 
-  /** `found` are all pending rows. */
-  read(found: readonly KeyedEffect[], revision: number): void {
+  /** `found` are all pending rows. Without `foundMs`, they are older than the effects of all rooms. */
+  read(found: readonly KeyedEffect[], revision: number, foundMs: number | undefined): void {
     const ids = new Set(found.map(({ id }) => id))
     for (const [key, entries] of this.#entries)
       for (const [id, entry] of entries)
         if (entry.revision <= revision && !ids.has(id)) this.delete({ ...entry, id, key })
-    this.add(found, revision)
+    this.add(found, revision, foundMs)
     if (found.length >= MAX_KEYS) this.#onFull()
   }
 }

@@ -2,8 +2,8 @@
  * A server's part in the outbox: it claims the due effects of its games, and reports how their calls went. One request is
  * under way at a time. docs/decisions/049-the-outbox.md gives the reasons.
  *
- * It looks for effects at its start, after another server has left, while any are pending, and while the server uses the
- * database anyway. Otherwise it sends nothing, so that a serverless database can sleep.
+ * It looks for effects in the minutes after its start or a change of its cluster, while any are pending, and while the
+ * server uses the database anyway. Otherwise it sends nothing, so that a serverless database can sleep.
  */
 import type { Log } from '../../log/log-line.ts'
 import type { EffectHandover, EffectOutbox, EndedEffect, EndedEffects } from '../../room/effects/effect-outbox.ts'
@@ -46,8 +46,10 @@ const CLAIM_LIMIT = 64
 const MAX_RUNNING = 1_024
 /** The database has no outbox if this many first requests fail while others work. */
 const MAX_REFUSALS = 3
-/** Between two looks for an outbox that is missing, and two reads of the keys. */
+/** Between two looks for an outbox that is missing. */
 const SLOW_POLL_MS = 60_000
+/** In a rolling deploy, the old server stops after the new one has started. So that looks again, at doubling intervals. */
+const LATE_LOOKS_MS = 300_000
 /** `room.effectsDone` gives up after this time. */
 const HURRY_MS = 8_000
 /** A new process claims no suspect for this long. So many bad effects cause single crashes, and no crash loop. */
@@ -73,7 +75,8 @@ export class Outbox implements EffectOutbox {
   /** Until when `room.effectsDone` waits for each key. */
   readonly #hurried = new Map<string, number>()
   /** When each request is due. */
-  readonly #dueMs = { keys: NEVER, hurry: NEVER, replace: 0, claim: NEVER, renew: NEVER, poll: NEVER }
+  readonly #dueMs = { keys: NEVER, hurry: NEVER, replace: 0, claim: NEVER, renew: NEVER, poll: NEVER, lateLook: NEVER }
+  #lateLooksFromMs = 0
   /** Grows when another server may have added keys. They are known once a read has begun after that. */
   #keysWanted = 0
   #keysRead = 0
@@ -141,7 +144,8 @@ export class Outbox implements EffectOutbox {
     if (this.#server?.hasEffects !== true) return
     const [nowMs, due] = [this.#nowMs, this.#dueMs]
     due.claim = nowMs
-    due.poll = nowMs + POLL_MS
+    due.poll = due.lateLook = nowMs + POLL_MS
+    this.#lateLooksFromMs = nowMs
     if (!isSuccessor) return
     this.#keysWanted++
     due.keys = nowMs
@@ -227,10 +231,10 @@ export class Outbox implements EffectOutbox {
     this.#dueMs.renew = this.#calls?.running === 0 ? atMs : Math.min(this.#dueMs.renew, atMs)
   }
 
-  isKeyClear(effect: KeyedEffect): boolean {
+  isKeyClear(effect: KeyedEffect, queuedMs: number): boolean {
     if (this.#areKeysUnknown) return false
     const { size } = this.#keys.toReplace
-    if (this.#keys.isClear(effect)) return true
+    if (this.#keys.isClear(effect, queuedMs)) return true
     if (this.#keys.toReplace.size > size) this.#wakeAt(this.#nowMs)
     return false
   }
@@ -338,8 +342,10 @@ export class Outbox implements EffectOutbox {
     this.#dueMs.poll = nowMs + (this.#state === 'missing' ? SLOW_POLL_MS : POLL_MS)
     if (isAwake) this.#dueMs.claim = nowMs
     if (isAwake && this.#state === 'missing') this.#dueMs.keys = nowMs
-    // Other servers may have delivered the effects with these keys.
-    if (!this.#keys.isEmpty && nowMs - this.#keysReadMs >= SLOW_POLL_MS) this.#dueMs.keys = nowMs
+    if (nowMs < this.#dueMs.lateLook) return
+    const sinceMs = nowMs - this.#lateLooksFromMs
+    this.#dueMs.lateLook = sinceMs < LATE_LOOKS_MS ? nowMs + sinceMs : NEVER
+    this.#dueMs.claim = nowMs
   }
 
   #ask<Name extends Operation>(name: Name, given: Given<Name>, use: (result: Result<Name>) => void): void {
@@ -370,7 +376,7 @@ export class Outbox implements EffectOutbox {
     const [{ revision }, wanted] = [this.#keys, this.#keysWanted]
     this.#ask('keyedEffects', { games, origin: this.#origin, limit: MAX_KEYS }, (keys) => {
       this.#state = 'available'
-      this.#keys.read(keys, revision)
+      this.#keys.read(keys, revision, wanted === this.#keysRead ? this.#nowMs : undefined)
       this.#keysRead = wanted
       this.#keysReadMs = this.#nowMs
       if (wanted === this.#keysWanted) this.#dueMs.keys = NEVER
@@ -437,7 +443,9 @@ export class Outbox implements EffectOutbox {
     this.#ask('claimEffects', claim, (claimed) => {
       if (this.#dueMs.claim === sentMs + RETRY_MS) this.#dueMs.claim = this.#nowMs + nextClaimInMs(claimed)
       if (claimed.nextInMs === null) for (const id of own) this.#own.delete(id)
-      if (claimed.nextInMs === null && !this.#keys.isEmpty) this.#dueMs.keys = this.#nowMs
+      // Other servers add and deliver effects with keys, too. Each known key delays the next read by 1 ms.
+      const areKeysOld = this.#nowMs - this.#keysReadMs >= POLL_MS + this.#keys.size
+      if (claimed.nextInMs === null ? this.#keys.size > 0 : areKeysOld) this.#dueMs.keys = this.#nowMs
       this.#renewBy(sentMs + POLL_MS)
       for (const effect of claimed.parked)
         this.#options.log(parkedLine(effect, `${MAX_CRASHES} processes in a row have died during its call`))

@@ -58,7 +58,7 @@ export interface EffectOutbox {
   park(place: Pick<EndedEffects, 'game' | 'room'>, effect: EndedEffect, why: string): Promise<void>
   handoverOf(effects: EndedEffects): EffectHandover
   /** Whether no older effect with this name and key can still leave the outbox. If one can, this begins to replace it. */
-  isKeyClear(effect: KeyedEffect): boolean
+  isKeyClear(effect: KeyedEffect, queuedMs: number): boolean
   /** Whether `room.effectsDone` must wait for the outbox. */
   hasKey(key: string): boolean
   hurry(key: string): void

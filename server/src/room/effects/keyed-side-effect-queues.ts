@@ -82,12 +82,12 @@ export class KeyedSideEffectQueues {
   }
 
   /** Whether an older effect with this name and key runs, or may still come from a stored match or the outbox. */
-  mustWait({ id, name, key }: UnfinishedEffect, nowMs: number): boolean {
+  mustWait({ id, name, key, isInherited, queuedMs }: UnfinishedEffect, nowMs: number): boolean {
     if (key === undefined) return false
     return (
       this.isStored(key) ||
       this.calls.isBlocked({ id, name, key }, nowMs) ||
-      this.outbox?.isKeyClear({ id, name, key }) === false
+      this.outbox?.isKeyClear({ id, name, key }, isInherited ? Number.NEGATIVE_INFINITY : queuedMs) === false
     )
   }
 
