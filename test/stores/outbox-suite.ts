@@ -1,6 +1,6 @@
 /** The outbox of every store. The tests share one store, so each has a game of its own. Leases of 0 ms stand for time. */
 import { expect, it } from 'vitest'
-import type { Claim, OutboxEffect, Settlement } from '../../server/src/store/outbox-api.ts'
+import { type Claim, type OutboxEffect, type Settlement, UNSAVED_MATCH } from '../../server/src/store/outbox-api.ts'
 import type { Store } from '../../server/src/store/store-api.ts'
 import { askerOf, written } from './store-suite.ts'
 
@@ -158,6 +158,14 @@ export function outboxSuite(store: () => Store): void {
     expect(await ask('dropEffects', { ids: [idOf('bad'), 'none'] })).toEqual([idOf('bad')])
     await add(effect('bad'))
     expect(await states()).toEqual(['fresh running'])
+  })
+
+  it('a retry of all effects leaves those of a match that has reverted, which only their ids retry', async () => {
+    const { effect, add, states, idOf } = outboxOf('reverted')
+    await add(effect('unsaved', { parkedBecause: UNSAVED_MATCH }), effect('crashed', { parkedBecause: 'it crashes' }))
+    await ask('retryEffects', {})
+    expect((await states()).sort()).toEqual(['crashed waiting', 'unsaved parked'])
+    expect(await ask('retryEffects', { ids: [idOf('unsaved')] })).toEqual([idOf('unsaved')])
   })
 
   it('the room that holds a character runs its effects, and otherwise their answers wait for the next room', async () => {

@@ -8,6 +8,7 @@ import {
   type OutboxEntry,
   type OutboxOperations,
   PARKED_LOOK_MS,
+  UNSAVED_MATCH,
 } from '../store/outbox-api.ts'
 import { SILENT_MS } from '../store/store-api.ts'
 import { IS_ACTIVE, IS_PENDING, OUTBOX } from './outbox-table.ts'
@@ -262,7 +263,8 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
       {
         as: 'effects',
         sql: `UPDATE ${OUTBOX} SET state = 'waiting', due_ms = :now, crashes = 0
-              WHERE state IN ('waiting', 'parked') AND (:all = 1 OR id IN ${listed(':ids')}) RETURNING id`,
+              WHERE state IN ('waiting', 'parked')
+                AND (id IN ${listed(':ids')} OR (:all = 1 AND coalesce(error, '') <> '${UNSAVED_MATCH}')) RETURNING id`,
       },
     ],
     result: ({ effects }) => idsOf(effects),

@@ -8,6 +8,7 @@ import {
   type OutboxOperations,
   type OwnedEffect,
   PARKED_LOOK_MS,
+  UNSAVED_MATCH,
 } from './outbox-api.ts'
 
 interface Row {
@@ -113,7 +114,7 @@ export class MemoryOutbox {
       }),
     retryEffects: ({ ids }) => {
       const rows = this.#pending().filter(
-        ({ state, effect }) => state !== 'running' && (ids?.includes(effect.id) ?? true),
+        ({ state, effect, error }) => state !== 'running' && (ids?.includes(effect.id) ?? error !== UNSAVED_MATCH),
       )
       for (const row of rows) Object.assign(row, { state: 'waiting', dueMs: this.#nowMs(), crashes: 0 })
       return rows.map(({ effect }) => effect.id)

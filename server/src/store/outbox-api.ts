@@ -10,6 +10,9 @@ export const PARKED_LOOK_MS = 5_000
 /** For this many days, the outbox remembers the id of a finished effect with a key, and of a dropped one. */
 export const FINISHED_DAYS = 30
 
+/** Why an effect is parked whose tick the database lacks. To run it could pay twice, so only a retry by its id does. */
+export const UNSAVED_MATCH = 'its match cannot be saved'
+
 export interface OutboxEffect {
   readonly id: string
   readonly game: string
@@ -141,7 +144,7 @@ export interface OutboxOperations {
   }): readonly OutboxEntry[]
   /** Has an entry for each game with pending effects, by name. */
   countEffects(given: null): readonly OutboxCount[]
-  /** Makes waiting and parked effects due, and forgets their crashes. Without `ids`, all of them. Returns their ids. */
+  /** Makes waiting and parked effects due, and forgets their crashes. Without `ids`, all but `UNSAVED_MATCH`. Returns their ids. */
   retryEffects(given: { readonly ids?: readonly string[] | undefined }): readonly string[]
   /** Gives pending effects up, and returns their ids. Those with an owner get the `answer`, if there is one. */
   dropEffects(given: { readonly ids: readonly string[]; readonly answer?: string | undefined }): readonly string[]

@@ -10,6 +10,7 @@ import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import { RoomEnding } from '../../room/lifecycle/room-ending.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
 import { RUN } from '../../room/state/save-session-state.ts'
+import { UNSAVED_MATCH } from '../../store/outbox-api.ts'
 import type { HostedGames } from '../hosted-games.ts'
 import { openCopy, type UnreadCopy } from './unread-copy.ts'
 
@@ -44,7 +45,7 @@ export function endWithoutWorld(unread: UnreadCopy, options: EndingOptions) {
   for (const effect of pending.values()) {
     // A persistent world keeps the effects that answer, until it wakes.
     if (effect.answerTo !== undefined && head?.saves?.world !== undefined) pending.delete(effect.id)
-    else if (effect.tick > (keptTick ?? effect.tick)) park(effect, 'its match cannot be saved')
+    else if (effect.tick > (keptTick ?? effect.tick)) park(effect, UNSAVED_MATCH)
     else if (!mayBeStale || effect.key === undefined) continue
     // This write must not overwrite a newer one of the resumed match. Only the last save can rule that out.
     else if (savedTick === undefined) park(effect, 'another shard may continue its match')
