@@ -6,13 +6,16 @@ import { onTestFinished } from 'vitest'
 
 export async function startBackend() {
   const [ledger, answered] = [new Map(), new Set()]
+  let calls = 0
   const server = createServer(async (request, response) => {
     // The caller may be killed in the middle of its request.
     const { id, data } = await json(request).catch(() => ({}))
     if (id === undefined) return
+    if (backend.isAway) return void response.writeHead(503).end()
     if (!ledger.has(id)) ledger.set(id, data)
-    if (!backend.losesAnswers) answered.add(id)
-    response.writeHead(backend.losesAnswers ? 504 : 200).end()
+    const isLost = backend.losesAnswers || ++calls % backend.losesEvery === 0
+    if (!isLost) answered.add(id)
+    response.writeHead(isLost ? 504 : 200).end()
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => server.close().closeAllConnections())
@@ -20,6 +23,11 @@ export async function startBackend() {
     url: `http://127.0.0.1:${server.address().port}`,
     /** While this is set, it books a call, but the caller sees a failure. */
     losesAnswers: false,
+    /** The same happens to one call in this many. */
+    losesEvery: Number.POSITIVE_INFINITY,
+    /** While this is set, it books nothing. */
+    isAway: false,
+    ledger,
     booked: () => [...ledger.values()].sort(),
     unanswered: () => [...ledger].filter(([id]) => !answered.has(id)),
   }

@@ -12,18 +12,18 @@ export const soon = (read) => expect.poll(read, { timeout: 90_000 })
 const KEY = Buffer.alloc(32, 1).toString('base64')
 
 /** Puts the release with this mistake into `dist`. Each is built once. */
-export async function release(project, mistake) {
+export async function release(project, mistake, source = new URL('mine.ts', import.meta.url)) {
   const [dist, kept] = [`${project.folder}/dist/server`, `${project.folder}/releases/${mistake}`]
   if (existsSync(kept)) return cpSync(kept, dist, { recursive: true })
-  const source = readFileSync(new URL('mine.ts', import.meta.url), 'utf8')
-  project.write({ 'src/server.ts': source.replace("'none'", `'${mistake}'`) })
+  const code = readFileSync(source, 'utf8')
+  project.write({ 'src/server.ts': code.replace("'none'", `'${mistake}'`) })
   const build = project.run('build')
   expect(await build.exited, build.text()).toBe(0)
   cpSync(dist, kept, { recursive: true })
 }
 
-/** Without `postgres`, the game saves in SQLite. */
-export async function deploymentOf(project, postgres, drainMs = 100) {
+/** Without `postgres`, the game saves in SQLite. `source` is the URL of another game than mine.ts. */
+export async function deploymentOf(project, postgres, { drainMs = 100, source } = {}) {
   const backend = await startBackend()
   const volume = mkdtempSync(`${tmpdir()}/tickmesh-survival-`)
   const journals = `${volume}/journals`
@@ -33,6 +33,7 @@ export async function deploymentOf(project, postgres, drainMs = 100) {
   const FLAGS = {
     'one process': [[`--matches-dir=${journals}`]],
     'two shards': [[`--matches-dir=${journals}`, '--shards=2']],
+    'three shards': [[`--matches-dir=${journals}`, '--shards=3', `--drain-ms=${drainMs}`]],
     'a cluster': ['a', 'b', 'c'].map((name, at) => [
       ...['--cluster=mine', `--name=${name}`, '--found=a,b,c', `--join=${seeds}`, `--cluster-port=${ports[3 + at]}`],
       ...[`--matches-dir=${journals}/shard-${at + 1}`, `--data-dir=${volume}/${name}`, `--drain-ms=${drainMs}`],
@@ -57,9 +58,10 @@ export async function deploymentOf(project, postgres, drainMs = 100) {
 
   const deployment = {
     ...{ journals, text, commands, backend },
+    url: `ws://127.0.0.1:${ports[0]}`,
     readiness: () => Promise.all(commands.map((_, at) => get(at, '/readyz'))),
     async start(setUp = current, mistake = 'none') {
-      await release(project, mistake)
+      await release(project, mistake, source)
       current = setUp
       isUp = true
       for (const at of FLAGS[setUp].keys()) launch(at)
@@ -71,7 +73,7 @@ export async function deploymentOf(project, postgres, drainMs = 100) {
     },
     /** A rolling update: by SIGHUP, or in a cluster one shard at a time. */
     async roll(mistake) {
-      await release(project, mistake)
+      await release(project, mistake, source)
       for (const command of [...commands]) {
         command.process.kill(current === 'a cluster' ? 'SIGTERM' : 'SIGHUP')
         await (current === 'a cluster' ? command.exited : command.prints(/roll-done/))
@@ -103,7 +105,7 @@ export async function deploymentOf(project, postgres, drainMs = 100) {
       await Promise.all(stopping.map(({ exited }) => exited))
     },
     async enter(room) {
-      const player = await join(game, `ws://127.0.0.1:${ports[0]}`, { room, auth: room, retryMs: 60_000 })
+      const player = await join(game, deployment.url, { room, auth: room, retryMs: 60_000 })
       onTestFinished(() => void player.leave())
       return player
     },

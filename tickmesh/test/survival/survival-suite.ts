@@ -149,11 +149,9 @@ async function prepare(database) {
 async function playing(database, setUp, drainMs) {
   const name = database === 'PostgreSQL' ? `game${++databases}` : undefined
   if (name) await postgres.sql(`CREATE DATABASE ${name} OWNER game`)
-  const deployment = await deploymentOf(
-    project,
-    name && `postgres://game:secret@127.0.0.1:${postgres.port}/${name}`,
+  const deployment = await deploymentOf(project, name && `postgres://game:secret@127.0.0.1:${postgres.port}/${name}`, {
     drainMs,
-  )
+  })
   await deployment.start(setUp)
   const players = await Promise.all(ROOMS.map(deployment.enter))
   await deployment.whole()
