@@ -28,6 +28,12 @@ describe('the features of the simulated game', () => {
     expect(replayCommand(settingsOf(1, choice))).toMatch(/--features teams --versions --saves$/)
   })
 
+  it('are cut down by --bank to those that concern gold, and have the bank only with saves', () => {
+    expect(featuresOf(1, { hasBank: true })).toEqual(['saves', 'versions', 'operator', 'throws', 'bank'])
+    expect(featuresOf(1, { features: ['teams', 'bank'] })).toEqual(['teams'])
+    expect(replayCommand(settingsOf(1, { ...anything, hasBank: true }))).toMatch(/--bank$/)
+  })
+
   it('are reported with the faults and ways that a pair has never met', () => {
     const all = { features: ['teams', 'ranked', 'saves'], faults: FAULTS, ways: WAYS } as const
     const { played, neverMet } = pairsOf([{ ...all, rankedWays: ['move', 'failover', 'upgrade'] }])
@@ -38,7 +44,9 @@ describe('the features of the simulated game', () => {
   })
 
   it('keep all promises when one match has all of them, during faults', LONG, async () => {
-    const result = await runSimulation(settingsOf(4, { ...anything, minutes: rounds(0.4, 0.65), features: FEATURES }))
+    // The bank's trial takes long, and CI's own seeds play it.
+    const features = FEATURES.filter((name) => name !== 'bank' || rounds(0, 1) === 1)
+    const result = await runSimulation(settingsOf(4, { ...anything, minutes: rounds(0.4, 0.65), features }))
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
     expect(result.twins).toBe(2)
     expect(result.ticksHeld).toBeGreaterThan(20)

@@ -5,7 +5,7 @@
  * With `--authority`, the cluster has a simulated store as one more vote. The seed chooses the features of the game,
  * unless `--features` names them. `--versions` and `--saves` each add one. `--single` runs a single server with
  * `keepMatches`, which its host deploys and kills. `--machines 3` puts several shards on each machine, and lets whole
- * machines die. With `--memory`, shards run out of memory now and then.
+ * machines die. With `--memory`, shards run out of memory now and then. `--bank` plays only what concerns saved gold.
  */
 import { parseArgs, styleText } from 'node:util'
 import { round, sum, sumEach } from '../figures.ts'
@@ -72,6 +72,7 @@ async function playOne(settings: RunSettings, json: boolean): Promise<void> {
   console.log(`  features: ${counts.met.features.join(', ') || 'none'}`)
   showMatches(counts)
   if (counts.saves !== undefined) figuresTable({ count: counts.saves })
+  if (counts.bank !== undefined) figuresTable({ count: counts.bank })
   if (counts.memory !== undefined) figuresTable({ count: counts.memory })
   if (counts.single !== undefined) figuresTable({ count: counts.single })
   showVersions(counts.versions)
@@ -243,6 +244,7 @@ async function main(): Promise<void> {
       single: { type: 'boolean', default: false },
       versions: { type: 'boolean', default: false },
       saves: { type: 'boolean', default: false },
+      bank: { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
     },
   })
@@ -262,6 +264,7 @@ async function main(): Promise<void> {
     hasMemoryLimit: values.memory,
     hasVersions: values.versions,
     hasSaves: values.saves,
+    hasBank: values.bank,
   }
   const seed = numberOf('seed', values.seed, 0, 0xffff_ffff) ?? 1
   const runs = numberOf('runs', values.runs, 1, MAX_RUNS)

@@ -8,9 +8,9 @@ const STEP_MS = 5
  */
 const PROMISE_TURNS = 8
 
-export async function passUntil(time: VirtualScheduler, timeMs: number): Promise<void> {
+export async function passUntil(time: VirtualScheduler, timeMs: number, stepMs = STEP_MS): Promise<void> {
   while (time.now() < timeMs) {
-    time.runUntil(Math.min(timeMs, time.now() + STEP_MS))
+    time.runUntil(Math.min(timeMs, time.now() + stepMs))
     for (let turn = 0; turn < PROMISE_TURNS; turn++) await undefined
   }
 }

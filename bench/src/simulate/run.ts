@@ -3,7 +3,7 @@
  * and the cluster must recover. The same settings give exactly the same events.
  */
 
-import { compareMemberships, type Membership } from '@tickmesh/server/cluster'
+import { compareMemberships, type Membership, majorityOf } from '@tickmesh/server/cluster'
 import { hash32, SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import { loadSqlite } from '../../../server/src/database/sqlite-driver.ts'
@@ -35,7 +35,7 @@ import type { SimEnvironment } from './sim-environment.ts'
 import { type SimRules, TRUE_RULES } from './sim-rules.ts'
 import { SingleRun, type SingleSettings } from './single/single-run.ts'
 import { AUTHORITY_FAULTS, DATABASE_FAULTS, StoreFaults } from './store-faults.ts'
-import { type Hosting, LOOP_CRASHES, runThrowTrials } from './throw-trials.ts'
+import { type Hosting, hasThrowTrials, LOOP_CRASHES, runThrowTrials } from './throw-trials.ts'
 import { Trace } from './trace.ts'
 import { runZoneTrial, type Zone, zoneOf } from './zones.ts'
 
@@ -85,6 +85,7 @@ export interface RunResult extends PlayCounts {
   readonly operator?: Readonly<Record<string, number>>
   readonly payouts?: Readonly<Record<string, number>>
   readonly throws?: Readonly<Record<string, number>>
+  readonly bank?: Readonly<Record<string, number>>
   /** What the host of a single server did, and what became of the matches. */
   readonly single?: Readonly<Record<string, number>>
   readonly memory?: Readonly<Record<string, number>>
@@ -117,7 +118,7 @@ export interface AuthorityCounts {
 }
 
 /** The features that report figures. */
-export const COUNTED = ['saves', 'ranked', 'requests', 'operator', 'payouts', 'throws'] as const
+export const COUNTED = ['saves', 'ranked', 'requests', 'operator', 'payouts', 'throws', 'bank'] as const
 /** The number of machines that are not in the cluster at the start. They join and leave during the run. */
 const SPARE_MACHINES = 2
 /** With an authority or a database, most runs have no such machine, so that a small cluster stays small. */
@@ -145,6 +146,7 @@ const NOT_QUIET: ReadonlySet<FeatureName> = new Set([
   'payouts',
   'throws',
 ])
+const RESTART_MS = 300
 const CALM_MS = 2_500
 /** Physical machines start in turn within this time, so that the first ones get all the voters. */
 const MACHINES_START_MS = 5_000
@@ -289,6 +291,7 @@ class Run {
     await this.#tryThrows()
     await this.#tryAuthority()
     await this.#tryZones()
+    await this.#tryLast()
     this.play.finish()
   }
 
@@ -319,7 +322,7 @@ class Run {
 
   async #tryThrows(): Promise<void> {
     const { settings, invariants, play, healedMs } = this
-    if (!play.has('throws') || !play.has('retries') || invariants.violations.length > 0) return
+    if (!hasThrowTrials(play.stage, settings) || invariants.violations.length > 0) return
     await runThrowTrials(play.stage, settings.seed, this.#hosting)
     await this.#awaitHealth()
     if (this.healedMs !== undefined) this.healedMs = healedMs
@@ -339,6 +342,23 @@ class Run {
     if (settings.machines === undefined || invariants.violations.length > 0) return
     await runZoneTrial(this, settings.seed)
     await this.#awaitHealth()
+    if (this.healedMs !== undefined) this.healedMs = healedMs
+  }
+
+  async #tryLast(): Promise<void> {
+    const { time, machines, healedMs } = this
+    await this.play.tryLast({
+      crash(index) {
+        const machine = machines[index]
+        const voters = machine?.process?.node.view?.voters ?? []
+        const others = machines.filter((other) => other !== machine && voters.includes(other.process?.shardId ?? ''))
+        if (machine === undefined || others.length < majorityOf(voters.length)) return false
+        machine.crash('is crashed by an effect')
+        time.at(time.now() + RESTART_MS, () => machine.start())
+        return true
+      },
+      recover: () => this.#awaitHealth(),
+    })
     if (this.healedMs !== undefined) this.healedMs = healedMs
   }
 
@@ -484,7 +504,7 @@ function resultOfSingle(run: SingleRun): RunResult {
 function resultOf(run: Run | SingleRun) {
   const { settings, invariants, trace, time, network } = run
   const counts = countsOf(run.play)
-  const [saves, ranked, requests, operator, payouts, throws] = COUNTED.map(
+  const [saves, ranked, requests, operator, payouts, throws, bank] = COUNTED.map(
     (name) => merge(run.play.byName.get(name)?.map(({ counts }) => counts?.()) ?? []) as RunResult['saves'],
   )
   const { joins, failovers: takeovers, moves, matchesLost: roomsLost, setBacks } = counts
@@ -509,6 +529,7 @@ function resultOf(run: Run | SingleRun) {
     ...(operator && { operator }),
     ...(payouts && { payouts }),
     ...(throws && { throws }),
+    ...(bank && { bank }),
   }
 }
 

@@ -69,6 +69,7 @@ export function replayCommand(settings: RunSettings): string {
     hasAuthority && '--authority',
     hasVersions && '--versions',
     hasSaves && '--saves',
+    settings.hasBank && '--bank',
     settings.hasMemoryLimit && '--memory',
   ]
   const servers = settings.isSingle === true ? '--single' : `--shards ${shards}`

@@ -1,8 +1,10 @@
 /** The database of a simulated cluster: the real SQL on SQLite in memory. It counts the coins after each transaction. */
 import type { SeededRandom } from '@tickmesh/shared'
+import { OUTBOX } from '../../../server/src/database/outbox-table.ts'
 import type { loadSqlite } from '../../../server/src/database/sqlite-driver.ts'
 import { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
 import { SILENT_MS } from '../../../server/src/features/saves/save-lock-timeout.ts'
+import type { OutboxEntry } from '../../../server/src/store/outbox-api.ts'
 import type { Answer, Given, Operation, Store } from '../../../server/src/store/store-api.ts'
 import { type CoinCensus, READ_ROWS, type SavedRow } from '../saves/coins/coin-census.ts'
 import type { ServerHome } from './play/gameplay-api.ts'
@@ -17,6 +19,7 @@ interface Backup {
   readonly rows: readonly SavedRow[]
 }
 
+const FREQUENT_READS: ReadonlySet<Operation> = new Set(['readHandover', 'bans'])
 const BROKEN = { ok: false, problem: 'the connection broke' } as const
 
 export class SimDatabase {
@@ -31,6 +34,8 @@ export class SimDatabase {
   readonly deleted = new Set<string>()
   /** Runs of which a restored backup may lack saves. */
   readonly undone = new Set<string>()
+  /** When a backup was last restored. */
+  restoredMs = Number.NEGATIVE_INFINITY
   /** Runs whose newest save was refused. */
   readonly refused = new Set<string>()
   /** For each run: when it has last been sent a save. */
@@ -56,6 +61,17 @@ export class SimDatabase {
     return this.versions.at(-1)?.rows ?? []
   }
 
+  /** The effects that are not finished. */
+  get outbox(): readonly Pick<OutboxEntry, 'id' | 'name' | 'data' | 'state' | 'error'>[] {
+    const rows = this.#sqlite.query(`SELECT id, name, data, state, error FROM ${OUTBOX} WHERE state <> 'finished'`)
+    return rows as unknown as OutboxEntry[]
+  }
+
+  /** Does what `tickmesh effects retry` does. */
+  retryEffect(id: string): void {
+    this.#sqlite.ask('retryEffects', { ids: [id] }, () => {})
+  }
+
   /** Connects the process that starts on this machine now. */
   link(machine: ServerHome): Store {
     const { boot, index } = machine
@@ -78,10 +94,13 @@ export class SimDatabase {
   restore({ atMs, rows }: Backup): void {
     const sqlite = this.#sqlite
     this.counts.restores++
+    this.restoredMs = this.#around.time.now()
     for (const run of this.#runs()) this.undone.add(run)
     for (const [run, savedMs] of this.#savedMs) if (savedMs >= atMs) this.undone.add(run)
     sqlite.query('DELETE FROM tickmesh_saved')
     sqlite.query('DELETE FROM tickmesh_runs')
+    // These backups lack the outbox. An order must not outlive the payment of its price.
+    sqlite.query(`DELETE FROM ${OUTBOX} WHERE owner IS NOT NULL`)
     for (const row of rows) {
       const names = Object.keys(row)
       const insert = `INSERT INTO tickmesh_saved (${names.join()}) VALUES (${names.map(() => '?').join()})`
@@ -120,7 +139,7 @@ export class SimDatabase {
     const left = mayDelete ? this.#runs() : []
     for (const run of runs) if (!left.includes(run)) this.counts.runsDeleted = this.deleted.add(run).size
     trace.add(time.now(), `database, ${name}:`, machine, JSON.stringify([given, answer], withoutData))
-    this.#countCoins()
+    if (!FREQUENT_READS.has(name)) this.#countCoins()
     return answer
   }
 

@@ -5,6 +5,7 @@
  * 1. Each room throws once. Its players must be back soon.
  * 2. With `keepMatches`, a release keeps throwing, or crashes past the limit. All matches must play on after its rollback.
  */
+import type { FeatureChoice } from './game/feature-names.ts'
 import { comesTrue, passUntil } from './pass-time.ts'
 import { ownerOf } from './play/owners.ts'
 import type { RunFeatureContext } from './play/run-feature-context.ts'
@@ -35,6 +36,11 @@ const coreOf = ({ machines }: RunFeatureContext, id: string) =>
 export function needsFix(stage: RunFeatureContext): boolean {
   const isFirst = stage.machines[0]?.patch === 0 && stage.failures.counts.rollbackTrials === 0
   return isFirst && stage.rooms.some((id) => coreOf(stage, id)?.lifecycle.isHeld)
+}
+
+/** `--bank` leaves the trials out, because they take long, and move no gold. */
+export function hasThrowTrials(stage: RunFeatureContext, { hasBank }: FeatureChoice): boolean {
+  return stage.has('throws') && stage.has('retries') && hasBank !== true
 }
 
 export async function runThrowTrials(stage: RunFeatureContext, seed: number, hosting?: Hosting): Promise<void> {

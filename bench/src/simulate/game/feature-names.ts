@@ -27,12 +27,19 @@ const SHARES = {
   throws: 0.5,
   retries: 0.75,
   stalls: 0.5,
+  bank: 0.5,
 } as const
 
 export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'boxes' | 'kept-journals'
 export const FEATURES = Object.keys(SHARES) as readonly (keyof typeof SHARES)[]
 /** The last four run only if `--features` names them. */
 export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments', 'shots', 'boxes', 'kept-journals']
+
+/** With `--bank`, a seed has the first of these, and of its own features only the others. */
+const OF_BANK: Readonly<Record<'always' | 'bySeed', readonly FeatureName[]>> = {
+  always: ['saves', 'bank', 'throws'],
+  bySeed: ['retries', 'shared-disk', 'journals', 'versions', 'operator', 'payouts', 'rest'],
+}
 
 export interface FeatureChoice {
   /** If left out, the seed chooses. */
@@ -41,6 +48,8 @@ export interface FeatureChoice {
   readonly hasVersions?: boolean | undefined
   /** Adds the feature `saves`. */
   readonly hasSaves?: boolean | undefined
+  /** Adds the feature `bank` and what it needs, and drops the seed's features that do not concern gold. */
+  readonly hasBank?: boolean | undefined
   /** Runs a single server with `keepMatches` instead of a cluster. */
   readonly isSingle?: boolean
   /** The number of physical machines that share the shards, at least three (zones.ts). By default, each shard has its own. */
@@ -48,10 +57,14 @@ export interface FeatureChoice {
 }
 
 export function featuresOf(seed: number, choice: FeatureChoice): FeatureName[] {
-  const { features, hasVersions, hasSaves, isSingle, machines } = choice
+  const { features, hasVersions, hasSaves, hasBank = false, isSingle, machines } = choice
   const random = new SeededRandom(hash32(seed, 0xfea7, 0, 0))
-  const chosen: readonly FeatureName[] = features ?? FEATURES.filter((name) => random.next() < SHARES[name])
-  const isAdded = (name: FeatureName) => (name === 'versions' ? hasVersions : name === 'saves' && hasSaves)
-  const fits = (name: FeatureName) => name !== 'shared-disk' || (isSingle !== true && machines === undefined)
-  return ALL_FEATURES.filter((name) => fits(name) && (chosen.includes(name) || isAdded(name)))
+  const drawn = FEATURES.filter((name) => random.next() < SHARES[name])
+  const chosen = new Set(features ?? drawn.filter((name) => !hasBank || OF_BANK.bySeed.includes(name)))
+  if (hasVersions === true) chosen.add('versions')
+  if (hasSaves === true) chosen.add('saves')
+  if (hasBank) for (const name of OF_BANK.always) chosen.add(name)
+  if (isSingle === true || machines !== undefined) chosen.delete('shared-disk')
+  if (!chosen.has('saves')) chosen.delete('bank')
+  return ALL_FEATURES.filter((name) => chosen.has(name))
 }

@@ -2,6 +2,7 @@
 import type { Rules } from '@tickmesh/server'
 import type { StepContext, ViewOf } from '@tickmesh/shared'
 import type { InputView } from '../../../../shared/src/game/inferred-types.ts'
+import type { TrialServers } from '../bank-trials.ts'
 import type { ClientSession, Visitor } from '../play/client-session.ts'
 import type { HostGround, KeptRoom } from '../play/gameplay-api.ts'
 import type { FeatureContext } from './feature-context.ts'
@@ -30,6 +31,8 @@ export interface Feature {
   project?(row: Row, page: ClientSession, world: SimWorld): void
   /** Lists what is not well yet. It is asked after the faults, until the list stays empty. */
   whatIsWrong?(): string[]
+  /** A fixed scenario after all others, if no invariant is violated yet. It need not leave the players in their rooms. */
+  tryLast?(servers: TrialServers): Promise<void>
   /** Called once, at the end of the run. */
   finish?(): void
   /** Figures for the JSON, under the name of the feature. */
@@ -44,14 +47,14 @@ type Steps = {
   }
 }
 
-/** Merges objects at all depths. Functions with the same name are called one after the other. */
+/** Merges objects at all depths. Functions with the same name are called one after the other, and the last result counts. */
 export function merge(parts: readonly unknown[]): unknown {
   return parts.reduce((first, next) => {
     if (first === undefined || next === undefined) return first ?? next
     if (typeof first === 'function' && typeof next === 'function')
       return (...given: unknown[]) => {
-        first(...given)
-        return next(...given)
+        const result: unknown = first(...given)
+        return next(...given) ?? result
       }
     if (Array.isArray(first) && Array.isArray(next)) return first.concat(next)
     if (typeof first !== 'object' || typeof next !== 'object') return next

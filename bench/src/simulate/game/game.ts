@@ -6,6 +6,7 @@ import { type BuildName, buildOf } from './builds.ts'
 import { type Feature, type MakeFeature, merge } from './feature.ts'
 import type { FeatureName } from './feature-names.ts'
 import { attachments } from './features/attachments.ts'
+import { bank } from './features/bank.ts'
 import { bodies } from './features/bodies.ts'
 import { boxes } from './features/boxes.ts'
 import { core } from './features/core.ts'
@@ -72,6 +73,7 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   // The game then recovers from failures as in edition 4.
   retries: [],
   stalls: [stalls],
+  bank: [bank],
 }
 
 const RETRIES = { afterThrow: 'resume', waitsForDisk: true } as const

@@ -180,6 +180,7 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
       },
     },
     saves: savesOf(build),
+    bank: { messages: { toServer: { ferry: COIN_PARTS.messages.toServer.travel, buy: {} } } },
     // A hero may be replaced twice in a tick, and despawned entities keep their rows until it ends.
     deaths: { entities: { hero: { max: 3 * SEATS } } },
     watch: { watch: watchable({ maxMsAgo: WATCH_MS }) },

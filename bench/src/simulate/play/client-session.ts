@@ -35,6 +35,8 @@ export interface Visitor {
   goTo(room: string): void
   /** Joins in a second tab, while the first one stays open. */
   openTab(room: string): void
+  /** Leaves the room, and never comes back. */
+  quit(): void
   /** Holds up what it sends for so long. */
   stall(ms: number): void
 }

@@ -6,26 +6,27 @@
  * - `match`: a match with a journal does not resume.
  * - `saves`: an answered action is not in the database.
  * - `payouts`: a payout never reaches the backend.
+ * - `gold`: of a tick's save and its effect, only one happens.
  */
-type Loss = 'ticks' | 'match' | 'saves' | 'payouts'
+type Loss = 'ticks' | 'match' | 'saves' | 'payouts' | 'gold'
 
 const EXCUSES = {
   /** Journals are not synced, so the disk may have any earlier state of each file. */
-  'power cut': ['ticks', 'match', 'saves', 'payouts'],
+  'power cut': ['ticks', 'match', 'saves', 'payouts', 'gold'],
   /** Nothing on an older disk shows that a newer one has existed. */
-  'restored volume': ['ticks', 'payouts'],
+  'restored volume': ['ticks', 'payouts', 'gold'],
   /** The match's only other copy is its last handover. */
-  'lost volume': ['ticks', 'payouts'],
+  'lost volume': ['ticks', 'payouts', 'gold'],
   /** Shards without `keepMatches`: the room ran without a standby, or all its standbys died with it. */
-  'no current copy': ['ticks', 'payouts'],
+  'no current copy': ['ticks', 'payouts', 'gold'],
   /** Up to edition 3, or before a room's first tick, a throw closes the room, which goes back to its last save. */
   'throw without a retry': ['saves'],
   /** Up to edition 3, a crash loop ends all matches. In any edition, so do two crashes in a row in the room's own code. */
-  'refused after crashes': ['match', 'saves', 'payouts'],
+  'refused after crashes': ['match', 'payouts'],
   /** Up to edition 3, a match plays on without its journal, so a crash then loses it. */
-  'full disk': ['match', 'saves', 'payouts'],
-  /** An ended match whose world the new build refuses cannot make its last save, and pays nothing that waits for that. */
-  'end refused by the build': ['saves', 'payouts'],
+  'full disk': ['match', 'saves', 'payouts', 'gold'],
+  /** A killed match's saved fields are in a world that only the steps of its own build can compute. */
+  'ticks of another build': ['saves', 'payouts', 'gold'],
   /** No server can run the match's hooks. Other invariants say when a match may be lost. */
   'lost match': ['payouts'],
   /** The match's saves are undone, so it must not pay. The feature `saves` says when the database may refuse. */

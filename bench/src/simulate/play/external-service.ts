@@ -16,6 +16,8 @@ const MAX_MS = 150
 const FAILS = 0.08
 
 export class ExternalService {
+  /** While this is set, each request fails at once. */
+  isAway = false
   readonly #random: SeededRandom
   readonly #take: (effect: Effect) => void
   readonly #maxMs: number
@@ -34,7 +36,8 @@ export class ExternalService {
     const [wayMs, backMs] = [this.#maxMs * this.#random.next(), this.#maxMs * this.#random.next()]
     const fate = this.#random.next()
     return new Promise((resolve, reject) => {
-      if (fate < FAILS / 2) return reject(new Error('the simulated service is unreachable. The shard will try again.'))
+      if (this.isAway || fate < FAILS / 2)
+        return reject(new Error('the simulated service is unreachable. The shard will try again.'))
       timer.wakeAt(timer.nowMs() + wayMs, () => {
         this.#take(effect)
         timer.wakeAt(

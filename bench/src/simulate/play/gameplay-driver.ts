@@ -7,6 +7,7 @@ import { Ranking } from '../../../../server/src/features/ranked/ranking.ts'
 import { Saves } from '../../../../server/src/features/saves/saves.ts'
 import { CoinCensus } from '../../saves/coins/coin-census.ts'
 import { ROOMS, TOWN } from '../../saves/coins/coin-game.ts'
+import type { TrialServers } from '../bank-trials.ts'
 import { DiskTrouble } from '../disk-trouble.ts'
 import { type BuildName, FULL_BUILD } from '../game/builds.ts'
 import { type Feature, merge } from '../game/feature.ts'
@@ -19,6 +20,7 @@ import type { SimEnvironment } from '../sim-environment.ts'
 import { ClientConnections } from './client-connections.ts'
 import type { ClientSession, Visitor } from './client-session.ts'
 import type { GameplayApi, HostGround, RoomWitness } from './gameplay-api.ts'
+import type { Match } from './match.ts'
 import { matchWitness } from './match-observer.ts'
 import { isLeftBehind, ownerOf } from './owners.ts'
 import type { PlayedMachine } from './played-machine.ts'
@@ -111,8 +113,14 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
 
   expects(line: LogLine): boolean {
     const { features, failures, matches } = this.stage
-    if (line.event === 'effects-given-up')
-      return matches.all.some(({ key }) => line.message.includes(key) && matches.excuses.for(key, 'payouts'))
+    const isExcused = ({ key }: Match) => line.message.includes(key) && matches.excuses.for(key, 'payouts')
+    if ((line.event === 'effects-given-up' || line.event === 'effect-parked') && matches.all.some(isExcused))
+      return true
+    if (line.event === 'match-not-saved') {
+      if (this.has('versions') && line.message.includes('cannot be computed again'))
+        matches.excuses.add(failures.unread, 'ticks of another build')
+      return matches.excuses.for(failures.unread, 'gold') !== undefined
+    }
     // The external service and the database fail on purpose.
     const events = ['effect-failed', 'database-away', ...features.flatMap(({ expectedErrors = [] }) => expectedErrors)]
     return events.includes(line.event) || failures.explain(line)
@@ -142,7 +150,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     if (shard.keeperFor !== undefined) options.keeper = shard.keeperFor(options.saves)
     this.#rules = merge(this.stage.features.map((feature) => feature.rules?.(shard))) as Rules<Sim>
     const host = new RoomHost<Sim>(this.gameOf(machine.build), this.#rules, options)
-    if (this.has('versions')) watchUnreadEnds(host, this.stage.matches)
+    watchUnreadEnds(host, this.stage)
     return host
   }
 
@@ -180,6 +188,11 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     const seated = owner.process?.played.host.runner.roomNamed(id)?.seats.players.find((one) => one.id === player)
     if ((seated?.leaveReason ?? seated?.connection.endReason)?.code === 'ROOM_LOST') return
     accuse('player lost its seat', `${code}: ${message}`)
+  }
+
+  async tryLast(servers: TrialServers): Promise<void> {
+    for (const feature of this.stage.features)
+      if (this.options.invariants.violations.length === 0) await feature.tryLast?.(servers)
   }
 
   /** Simulates all matches once more from what was recorded, and compares the results. Call it once, at the end. */

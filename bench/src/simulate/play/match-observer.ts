@@ -56,14 +56,18 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
       if (excuses.for(key, 'ticks') !== undefined) record?.effects.undoAfter(tick)
       else if (record !== undefined && effects !== undefined && tick > 0) record.effects = effects
       record?.effects.resumedAfter(tick)
-      if (room.closePolicy.haveHooksRun) record?.versions.vacated.set(tick, beginning.base.journal)
+      if (room.closePolicy.haveHooksRun || record?.versions.ticksWithJoins.has(tick))
+        record?.versions.vacated.set(tick, beginning.base.journal)
       began(room)
       return room
     },
     returned: ({ id, match }, epoch) => matches.restored(id, epoch, match.game, match.tick, 'return'),
     rewound(room) {
       failures.counts.rewinds++
-      matches.rewound(room.id, beginningOf(room).base.tick)
+      const { tick, journal } = beginningOf(room).base
+      const versions = matches.of(room.id)?.versions
+      matches.rewound(room.id, tick)
+      if (versions?.ticksWithJoins.has(tick)) versions.vacated.set(tick, journal)
       began(room)
     },
     recorded(room, epoch, record) {
@@ -73,6 +77,7 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
       if (hasWoken) matches.beginAnew(id, epoch, beginningOf(room), 'wake')
       else match?.record(epoch, record)
       matches.of(id)?.versions.ticked(room.match.game, levelOf(room.match))
+      if (forRules.joining.length > 0) matches.of(id)?.versions.ticksWithJoins.add(record.tick)
       for (const { id: player, stats } of forRules.players.values())
         match?.refused.note(epoch, player, stats.refusedPresses)
       for (const feature of features) feature.ticked?.(room)

@@ -40,7 +40,12 @@ interface Stage extends Beginning {
 export class MatchVersions {
   /** How often an earlier version continued the match, because the shards of the new one had died. */
   undone = 0
-  /** The keyframes of a resumed, ended match, keyed by tick. Resuming removes its players' entities without a record. */
+  /** The ticks after which an `async` `onJoin` was running. */
+  readonly ticksWithJoins = new Set<number>()
+  /**
+   * Keyframes by tick. Resuming removes the entities of an ended match's players, and of players who are still joining,
+   * without a record.
+   */
   readonly vacated = new Map<number, Uint8Array>()
   readonly #room: string
   readonly #invariants: Invariants

@@ -51,10 +51,19 @@ export class Matches {
 
   /** Why the match with this key need not pay. Ask this after the faults. */
   excuseForPayouts(key: string, isOwned: (room: string) => boolean): Excuse | undefined {
+    return this.#hasLostAllCopies(key, isOwned) ? 'lost match' : this.excuses.for(key, 'payouts')
+  }
+
+  /** Why the saves and the effects of this match may disagree. A journal that is refused but not lost is no reason. */
+  excuseForGold(key: string, isOwned: (room: string) => boolean): Excuse | undefined {
+    return this.#hasLostAllCopies(key, isOwned) ? 'lost match' : this.excuses.for(key, 'gold')
+  }
+
+  #hasLostAllCopies(key: string, isOwned: (room: string) => boolean): boolean {
+    if (this.keepsMatches) return false
     const { room = '', over } = this.withKey(key) ?? {}
     // A cluster reports a lost room only if a shard remembers it.
-    const hasVanished = over === 'followed' || (over === undefined && !isOwned(room))
-    return hasVanished && !this.keepsMatches ? 'lost match' : this.excuses.for(key, 'payouts')
+    return over === 'lost' || over === 'followed' || (over === undefined && !isOwned(room))
   }
 
   opened(room: string, epoch: RoomEpoch, first: Beginning): void {

@@ -81,6 +81,7 @@ export class SimPlayer implements Visitor {
   /** The counts for each player id. A tab that returns from another room can resume its seat, and counts on. */
   readonly #counts = new Map<string | undefined, SeatCounts>()
   #isPaused = false
+  #hasQuit = false
   /** In a calm match: when the player acts next. */
   #actsMs = 0
   #steps = 0
@@ -122,6 +123,11 @@ export class SimPlayer implements Visitor {
     this.#join()
   }
 
+  quit(): void {
+    this.#hasQuit = true
+    this.goTo(this.roomId)
+  }
+
   stall(ms: number): void {
     this.#ground.lines.stall(this.place, ms)
   }
@@ -133,6 +139,7 @@ export class SimPlayer implements Visitor {
   }
 
   #join(): void {
+    if (this.#hasQuit) return
     const { lines, options } = this.#ground
     const { machines, database } = this.#stage
     const url = machines[this.random.int(0, options.shards - 1)]?.self.url ?? ''

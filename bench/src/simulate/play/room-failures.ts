@@ -7,6 +7,7 @@ import type { Matches } from './matches.ts'
 export const BUG = 'a simulated bug'
 /** After this many throws, the manual lets a server hold or end the room. */
 const KEEPS_FAILING = 3
+const FAILURE_EVENTS = ['room-failed', 'hook-failed', 'join-rule-failed']
 
 export class RoomFailures {
   readonly counts = { thrown: 0, rewinds: 0, holds: 0, crashLoops: 0, rollbackTrials: 0 }
@@ -14,6 +15,10 @@ export class RoomFailures {
   badPatch: number | undefined
   /** The next step in each of these rooms throws. */
   readonly doomed = new Set<string>()
+  /** The key of the match that a server has last finished without a room. */
+  unread = ''
+  /** By machine: lets the crash guard blame the code that runs now, as when that calls `process.exit`. */
+  readonly exits = new Map<number, () => void>()
   /** Called when a machine begins to pay, so that a crash can follow. */
   onPayout: (machine: number) => void = () => {}
   readonly #matches: Matches
@@ -56,7 +61,7 @@ export class RoomFailures {
     if (event === 'room-held') this.counts.holds++
     if (event === 'room-held' || (event === 'room-failed' && message.includes('the server crashed')))
       return this.keepsFailing(room)
-    return (event === 'room-failed' || event === 'hook-failed') && JSON.stringify(line).includes(BUG)
+    return FAILURE_EVENTS.includes(event) && JSON.stringify(line).includes(BUG)
   }
 
   #keyOf(room: string): string {

@@ -1,15 +1,15 @@
 /** Lets the simulation's checks see a server's recovery from throws and crashes. Shards and single servers share this. */
 import type { TickTimer } from '@tickmesh/server/advanced'
 import type { RoomCopies } from '../../../../server/src/host/restart-persistence-api.ts'
-import { CrashLoopGuard } from '../../../../server/src/journal/crash-loop-guard.ts'
+import { CrashLoopGuard, type CrashReporter } from '../../../../server/src/journal/crash-loop-guard.ts'
 import { roomOf } from '../../../../server/src/journal/culprits.ts'
 import { unpackHead } from '../../../../server/src/room/backup/keyframe-header.ts'
 import { hasEnded } from '../../../../server/src/room/lifecycle/closing-state.ts'
 import type { DiskFaults } from '../disk-faults.ts'
+import type { FeatureContext } from '../game/feature-context.ts'
 import { replacing } from '../seeded-bug.ts'
 import { matchKey } from './excuses.ts'
 import type { KeptRoom, PlayedHost, ServerHome } from './gameplay-api.ts'
-import type { Matches } from './matches.ts'
 import type { RoomFailures } from './room-failures.ts'
 
 export const codeHashOf = ({ build, patch }: ServerHome): string => `${build ?? 'only'}+${patch}`
@@ -23,15 +23,16 @@ export function watchRewinds(copies: RoomCopies | undefined, rewound: (room: Kep
   })()
 }
 
-/** Notes each ended match that the host finishes without its world. */
-export function watchUnreadEnds({ runner: { recovery } }: PlayedHost, matches: Matches): void {
+/** Notes each match that the host finishes without a room. */
+export function watchUnreadEnds({ runner: { recovery } }: PlayedHost, { matches, failures }: FeatureContext): void {
   if (recovery === undefined) return
   replacing(recovery, 'finishEnded', (real) => (id, copy) => {
-    const source = 'source' in copy && hasEnded(copy.stateTables) ? copy.source : undefined
-    const head = source && ('head' in source ? source.head : unpackHead(source.keyframe.about))
+    if (!('source' in copy)) return real.call(recovery, id, copy)
+    const { source, stateTables } = copy
+    const head = 'head' in source ? source.head : unpackHead(source.keyframe.about)
     const key = head === undefined ? '' : matchKey(id, head.publicSeed)
-    if (matches.of(id)?.key === key) matches.ended(id, 'ended')
-    if (head?.saves?.world !== undefined) matches.excuses.add(key, 'end refused by the build')
+    if (matches.of(id)?.key === key && hasEnded(stateTables)) matches.ended(id, 'ended')
+    failures.unread = key
     return real.call(recovery, id, copy)
   })()
 }
@@ -46,7 +47,16 @@ export function openCrashGuard(disk: DiskFaults, process: GuardedProcess, failur
   const write = (note: DiskFaults['crashNote']): void => {
     if (process.isAlive()) disk.crashNote = note
   }
-  const guard = new CrashLoopGuard(disk.crashNote, write, process.timer, undefined, codeHashOf(process.machine))
+  const running: string[] = []
+  const reporter: CrashReporter = {
+    running: (id) => void (id === undefined ? running.pop() : running.push(id)),
+    watch(blame) {
+      failures.exits.set(process.machine.index, () => blame(running.at(-1)))
+      return () => {}
+    },
+    trace() {},
+  }
+  const guard = new CrashLoopGuard(disk.crashNote, write, process.timer, reporter, codeHashOf(process.machine))
   replacing(guard, 'crashOf', (real) => (id) => {
     const crash = real.call(guard, id)
     if (crash !== undefined) failures.crashed(roomOf(id), crash)

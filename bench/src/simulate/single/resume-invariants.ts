@@ -188,7 +188,7 @@ export class ResumeInvariants {
     // A kill can cut the last record short. `resume` checks what the match has lost.
     if (event === 'journal-damaged') return message.includes('cannot be read after tick')
     if (DATABASE_EVENTS.includes(event)) return this.#hasDatabaseFaults
-    if ((event === 'effects-given-up' || event === 'match-not-saved') && mayRefuse) return true
+    if (event === 'effects-given-up' && mayRefuse) return true
     return event !== 'match-not-resumed' && (level !== 'error' || this.#play.expects(line))
   }
 

@@ -16,7 +16,7 @@ import { SecretLeakCheck } from '../secret-leak-check.ts'
 import type { OpenSqlite } from '../sim-database.ts'
 import { type SimRules, TRUE_RULES } from '../sim-rules.ts'
 import { DATABASE_FAULTS, StoreFaults } from '../store-faults.ts'
-import { type Hosting, LOOP_CRASHES, runThrowTrials } from '../throw-trials.ts'
+import { type Hosting, hasThrowTrials, LOOP_CRASHES, runThrowTrials } from '../throw-trials.ts'
 import { Trace } from '../trace.ts'
 import { Container, SKEW_MS } from './container.ts'
 import { ResumeInvariants } from './resume-invariants.ts'
@@ -156,10 +156,14 @@ export class SingleRun {
     if (history?.locksOut === true) await this.#deploy(FULL_BUILD)
     play.stage.isResting = true
     this.healedMs = await this.#awaitHealth()
-    if (play.has('throws') && play.has('retries') && this.invariants.violations.length === 0) {
+    if (hasThrowTrials(play.stage, this.settings) && this.invariants.violations.length === 0) {
       await runThrowTrials(play.stage, seed, this.#hosting)
       await this.#awaitHealth()
     }
+    await play.tryLast({
+      crash: this.#host.hasVolume ? () => this.#crashByEffect() : undefined,
+      recover: () => this.#awaitHealth(),
+    })
     this.kept.finish()
     play.finish()
   }
@@ -179,6 +183,14 @@ export class SingleRun {
       },
       crashLoop: this.#host.hasVolume ? () => this.#crashLoop() : undefined,
     }
+  }
+
+  #crashByEffect(): boolean {
+    if (!this.#current.listens) return false
+    this.counts.kills++
+    this.#current.end('is crashed by an effect')
+    this.time.at(this.time.now() + SKEW_MS, () => this.#start(this.#current))
+    return true
   }
 
   async #crashLoop(): Promise<void> {
@@ -291,7 +303,7 @@ export class SingleRun {
   async #stop(container: Container): Promise<void> {
     const { time, trace, invariants } = this
     const mayWait = !this.#host.hasVolume && this.counts.kills > 0
-    const payoutMs = this.play.has('payouts') ? STOP_MS.forPayouts : 0
+    const payoutMs = this.play.has('payouts') || this.play.has('bank') ? STOP_MS.forPayouts : 0
     const diskMs = this.play.diskTrouble.isRecent ? TROUBLE_MS.max : 0
     const limitMs =
       diskMs + payoutMs + STOP_MS[this.databaseFaults ? 'withDatabaseFaults' : mayWait ? 'afterLostVolume' : 'usual']

@@ -60,7 +60,7 @@ export const travel: MakeFeature = (stage) => {
       page.every(ROAM_MS, () => {
         const [choice, to] = [random.next(), random.int(0, ROOMS.length - 1)]
         if (player.page !== page) return
-        if (choice < SHARES.travel) room.send('travel', { to })
+        if (choice < SHARES.travel) room.send(stage.has('bank') ? 'ferry' : 'travel', { to })
         else if (choice < SHARES.travel + SHARES.secondTab) player.openTab(ROOMS[to] ?? TOWN)
         else player.goTo(ROOMS[to] ?? TOWN)
       })
