@@ -1,7 +1,15 @@
 import { expect, it } from 'vitest'
 import { type IdleServer, IdleShutdownMonitor } from '../../src/operations/idle-shutdown-monitor.ts'
 
-const UNUSED = { connections: 0, seatsOfPeople: 0, size: 0, running: 0, isEmpty: true, problem: undefined }
+const UNUSED = {
+  connections: 0,
+  seatsOfPeople: 0,
+  size: 0,
+  running: 0,
+  isEmpty: true,
+  isBusy: false,
+  problem: undefined,
+}
 
 function watching(use: object, keepsMatches = false) {
   const state = { ...UNUSED, edition: 4, seats: 0, afterMs: undefined, ...use }
@@ -14,7 +22,12 @@ function watching(use: object, keepsMatches = false) {
     runner: { rooms, unfinished: state },
   }
   const watch = new IdleShutdownMonitor(
-    { host, keepsMatches, parking: state, saves: { database: state, unsavedRooms: 0 } } as unknown as IdleServer,
+    {
+      host,
+      keepsMatches,
+      parking: state,
+      saves: { database: state, outbox: state, unsavedRooms: 0 },
+    } as unknown as IdleServer,
     100,
   )
   watch.maySleep(0)
@@ -27,6 +40,7 @@ it.each([
   ['an effect', 0, { size: 1 }],
   ['an async hook', 0, { running: 1 }],
   ['the work of an ended room', 0, { isEmpty: false }],
+  ['a call from the outbox', 0, { isBusy: true }],
   ['an outage of the database', 0, { problem: 'down' }],
 ])('%s keeps a server awake, and for %i ms more', (_name, ms, use) => {
   const { watch, state } = watching(use)
