@@ -127,6 +127,13 @@ it.each<[string, KnightRules['onLeave']]>([
     },
   ],
   ['is compared with the save first', (room, player) => character.of(player).gold && copyBack(character, room, player)],
+  [
+    'has spent some, and is then compared with the save',
+    (room, player) => {
+      for (const knight of room.world.knight) knight.gold -= 100
+      if (character.of(player).gold > 0) copyBack(character, room, player)
+    },
+  ],
 ])('up to edition 3, a clamped purse that %s does not replace the saved one', async (_, onLeave) => {
   const { join, stop, database, events } = knightsLab(
     { ...byHand(), onLeave } as KnightRules,

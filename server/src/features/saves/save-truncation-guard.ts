@@ -67,6 +67,7 @@ export class SaveTruncationGuard {
         initial: valueAt(this.#initial, path),
         isTrade,
         readBy,
+        isFromField: typeof next === 'number' && reads.heldBeforeRead(cut, next),
       }
       if (back !== undefined && restoreCutValue(back, this.#copy)) return []
       // Fields clamp numbers and shorten strings in working games, so from edition 4 on, neither is a reason to fail.

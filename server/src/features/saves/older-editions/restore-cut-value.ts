@@ -16,6 +16,8 @@ export interface CopyBack {
   readonly isTrade: boolean
   /** Who has read the saved value: the function of `change`, or else the hook around it. */
   readonly readBy: 'edit' | 'hook' | undefined
+  /** Whether the field had the new number before the hook read the saved one. */
+  readonly isFromField: boolean
 }
 
 /** Puts the saved value back into `copy`. Returns false if that could undo what the player has done. */
@@ -37,11 +39,11 @@ export function restoreCutValue(back: CopyBack, copy: Values): boolean {
 
 /** Whether a clamped number that was not put back fails the change. */
 export function losesNumber(back: CopyBack): boolean {
-  const { cut, saved, next, isTrade, readBy } = back
+  const { cut, saved, next, isTrade, readBy, isFromField } = back
   if (readBy === 'edit' || mayBeChance(back) || isCountdown(saved, next)) return false
   if (readBy === undefined) return true
   // The hook may have computed the number from the saved one, but that seldom ends exactly at the field's limit.
-  return !isTrade && cut.isGuess !== true && isTruncationOf(saved, next, cut.place.field)
+  return !isTrade && cut.isGuess !== true && (isFromField || isTruncationOf(saved, next, cut.place.field))
 }
 
 function mayBeChance({ cut: { place, path }, saved, next, initial }: CopyBack): boolean {
