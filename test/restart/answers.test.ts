@@ -1,9 +1,10 @@
 /** The handler of an effect's answer runs exactly once within a match. In virtual time. */
 import { defineGame } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { CrashReplay } from '../../server/src/dev/crash-replay.ts'
 import { packCrash, unpackCrash } from '../../server/src/journal/crash-file.ts'
+import { GameCoverage } from '../../tickmesh/src/testing/game-coverage.ts'
 import { ResumeRig, WAYS, yardGame } from '../resume/resume-rig.ts'
 import { shopRig } from './shop-rig.ts'
 
@@ -176,6 +177,23 @@ describe('without a database', () => {
       [2, undefined],
     ])
     await match.until(() => match.room.stats.isResting)
+  })
+
+  it('up to edition 4, rules may have an `answers` of their own', async () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+    const quiz = defineGame({ id: 'quiz', edition: 4, tickRate: 10, input: {}, entities: {} })
+    const called = []
+    const answers = { right: ['yes'], check: () => called.push('check'), post: async () => called.push('async') }
+    for (const own of [answers, 0]) {
+      const { rules } = new GameCoverage(quiz, { effects: { post: () => void called.push('post') }, answers: own })
+      expect(rules.answers).toBe(own)
+      const match = testMatch(quiz, rules)
+      await match.join()
+      match.room.effect('post', null, { key: 'score' })
+      await match.run(300)
+    }
+    expect([called, warn.mock.calls.join()]).toEqual([['post', 'post'], expect.stringContaining('answers.check')])
+    warn.mockRestore()
   })
 
   it('misuse gets an error, and queues nothing', async () => {

@@ -83,7 +83,7 @@ export function assembleCore(
   const ofRules = effectFunctionsOf(rules)
   const effects = states.add(new SideEffectQueue(serverEffects ? { ...ofRules, ...serverEffects } : ofRules, options))
   const answers = states.add(
-    rules.answers && new EffectAnswers({ match, hooks, effects, players, handle: time.handle }, options),
+    rules.answers ? new EffectAnswers({ match, hooks, effects, players, handle: time.handle }, options) : undefined,
   )
   states.add(new LobbyListingState(match))
   states.add(new RandomGeneratorState(match))

@@ -211,10 +211,16 @@ export interface ServerOnlyDefaults {
   readonly refusesSuspectedCopies: boolean
   /** The effects of an `async` `onJoin` may wait for its end. An older game's hook may be waiting for one of them. */
   readonly defersJoinEffects: boolean
+  /** A function in `rules.answers` that cannot be an effect's handler is an error. Older rules may use the name otherwise. */
+  readonly reservesAnswers: boolean
 }
 
-const UP_TO_FOURTH: ServerOnlyDefaults = { refusesSuspectedCopies: true, defersJoinEffects: false }
-const FROM_FIFTH: ServerOnlyDefaults = { refusesSuspectedCopies: false, defersJoinEffects: true }
+const UP_TO_FOURTH: ServerOnlyDefaults = {
+  refusesSuspectedCopies: true,
+  defersJoinEffects: false,
+  reservesAnswers: false,
+}
+const FROM_FIFTH: ServerOnlyDefaults = { refusesSuspectedCopies: false, defersJoinEffects: true, reservesAnswers: true }
 
 export function serverOnlyDefaults({ edition }: { readonly edition: number }): ServerOnlyDefaults {
   return edition < 5 ? UP_TO_FOURTH : FROM_FIFTH

@@ -5,11 +5,9 @@
 import type { Room } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server/host'
 import type { Game, Shape } from '@tickmesh/shared/authors'
+import { wrapRuleTables } from './wrap-rule-tables.ts'
 
 type AnyFunction = (...args: never[]) => unknown
-type Tables = Readonly<Record<string, Readonly<Record<string, AnyFunction>> | undefined>>
-
-const TABLES = ['commands', 'messages', 'timers', 'effects', 'answers']
 
 export class GameCoverage<S extends Shape> {
   /** The game's rules. Use these in the match. */
@@ -19,15 +17,7 @@ export class GameCoverage<S extends Shape> {
 
   constructor(game: Game<S>, rules: Rules<S>) {
     this.#game = game
-    const tables: Record<string, unknown> = {}
-    for (const table of TABLES) {
-      const functions = (rules as unknown as Tables)[table]
-      // Rules from before `answers` may use that name for data of their own.
-      if (functions === undefined || !Object.values(functions).some((run) => typeof run === 'function')) continue
-      tables[table] = Object.fromEntries(
-        Object.entries(functions).map(([name, run]) => [name, this.#noted(`rules.${table}.${name}`, functions, run)]),
-      )
-    }
+    const tables = wrapRuleTables(rules, (table, name, run) => this.#noted(`rules.${table}.${name}`, run))
     this.rules = Object.assign(Object.create(Object.getPrototypeOf(rules)), rules, tables)
     for (const { name } of game.events) this.#unreached.add(`events.${name}`)
     for (const { name } of game.toClient) this.#unreached.add(`messages.toClient.${name}`)
@@ -45,11 +35,11 @@ export class GameCoverage<S extends Shape> {
       room.onMessage(name, () => this.#unreached.delete(`messages.toClient.${name}`))
   }
 
-  #noted(place: string, functions: object, run: AnyFunction): AnyFunction {
+  #noted(place: string, run: AnyFunction): AnyFunction {
     this.#unreached.add(place)
     return (...args) => {
       this.#unreached.delete(place)
-      return run.apply(functions, args)
+      return run(...args)
     }
   }
 }

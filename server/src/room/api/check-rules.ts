@@ -2,6 +2,7 @@
 
 import type { CloseReason } from '@tickmesh/shared'
 import {
+  advise,
   type CharacterDefinition,
   type CompiledGame,
   describeGame,
@@ -10,6 +11,7 @@ import {
   namesOf,
   renamesProblem,
   requestOf,
+  serverOnlyDefaults,
   type UntypedUpgrade,
 } from '@tickmesh/shared/internal'
 import type { UntypedInterest } from '../../interest/interest-api.ts'
@@ -80,18 +82,23 @@ export function checkedRules(
       `rules.lasting is ${JSON.stringify(rules.lasting)}.`,
       "Use true, or a function: (id) => id === 'town'.",
     )
-  checkAnswers(rules, refuse)
+  checkAnswers(game, rules, refuse)
   checkUpgrade(game, rules, refuse)
   checkWatchedPast(game, refuse)
   return rules
 }
 
-/** Whether the effect of this name answers. */
-export function handlesAnswer({ answers }: { readonly answers?: object | undefined }, name: string): boolean {
-  // Rules from before `answers` may use that name for data of their own.
-  const handlers: Readonly<Record<string, unknown>> = Object(answers)
-  return Object.hasOwn(handlers, name) && typeof handlers[name] === 'function'
+/** Whether the effect of this name answers. Before edition 5, rules may keep other things of their own in `answers`. */
+export function handlesAnswer(
+  rules: Partial<Readonly<Record<'effects' | 'answers', object | undefined>>>,
+  name: string,
+): boolean {
+  const handlers: Readonly<Record<string, unknown>> = Object(rules.answers)
+  const handler = Object.hasOwn(handlers, name) ? handlers[name] : undefined
+  return typeof handler === 'function' && !isAsync(handler) && Object.hasOwn(rules.effects ?? {}, name)
 }
+
+const isAsync = (run: unknown): boolean => Object.prototype.toString.call(run) === '[object AsyncFunction]'
 
 /** An effect may wait in the outbox while a new version renames its function. */
 export function renamedEffect(rules: Pick<UntypedRules, 'upgrade'>, name: string): string {
@@ -100,20 +107,25 @@ export function renamedEffect(rules: Pick<UntypedRules, 'upgrade'>, name: string
   return found?.[0].slice('effects.'.length) ?? name
 }
 
-function checkAnswers(rules: UntypedRules, refuse: (problem: string, remedy: string) => Error): void {
+function checkAnswers(
+  game: CompiledGame,
+  rules: UntypedRules,
+  refuse: (problem: string, remedy: string) => Error,
+): void {
   const effects = Object.keys(rules.effects ?? {})
   for (const [name, handler] of Object.entries(rules.answers ?? {})) {
-    if (!handlesAnswer(rules, name)) continue
-    if (!effects.includes(name))
-      throw refuse(
-        `rules.answers.${name} has no effect that could answer.`,
-        `Add the function rules.effects.${name}, or rename the handler. The effects are: ${effects.join(', ') || 'none'}.`,
-      )
-    if (Object.prototype.toString.call(handler) === '[object AsyncFunction]')
-      throw refuse(
-        `rules.answers.${name} is async, but what follows an \`await\` would be lost in a restart.`,
-        `Remove \`async\`. Wait in rules.effects.${name}, or queue another effect.`,
-      )
+    if (typeof handler !== 'function' || handlesAnswer(rules, name)) continue
+    const [problem, remedy] = effects.includes(name)
+      ? [
+          `rules.answers.${name} is async, so it gets no answer: what follows an \`await\` would be lost in a restart.`,
+          `Remove \`async\`. Wait in rules.effects.${name}, or queue another effect.`,
+        ]
+      : [
+          `rules.answers.${name} has no effect that could answer.`,
+          `Add the function rules.effects.${name}, or rename the handler. The effects are: ${effects.join(', ') || 'none'}.`,
+        ]
+    if (serverOnlyDefaults(game).reservesAnswers) throw refuse(problem, remedy)
+    advise({ code: 'UNKNOWN_OPTION', where: `rules.answers.${name}`, problem, remedy })
   }
 }
 

@@ -135,6 +135,11 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     after:
       'The effects that an `async` `onJoin` queues before its first `await` may wait for its end, up to 5 s. Give a `key` to one that the hook waits for.',
   },
+  reservesAnswers: {
+    matters: ({ rules }) => rules.answers !== undefined,
+    before: 'A function in `rules.answers` that is `async`, or has no effect of its name, gets a warning.',
+    after: 'A function in `rules.answers` that is `async`, or has no effect of its name, is an error.',
+  },
   editsKeepMatches: {
     matters: () => true,
     before: 'Under `tickmesh dev`, each edit starts a new match.',

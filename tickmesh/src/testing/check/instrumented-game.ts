@@ -5,6 +5,7 @@
 import type { Room, Rules } from '@tickmesh/server/host'
 import { type Game, NetError, type NetErrorCode, type Shape } from '@tickmesh/shared/authors'
 import { RowView, requestOf, serverDefaults } from '@tickmesh/shared/internal'
+import { wrapRuleTables } from '../wrap-rule-tables.ts'
 import type { ProblemCollector, Verdict } from './problem.ts'
 
 type AnyFunction = (...args: never[]) => unknown
@@ -15,7 +16,6 @@ const HOOKS = [
   ...['onCreate', 'onRestore', 'onTick', 'onDrain', 'onDispose', 'onUnload', 'onRankedStart', 'onForfeit'],
   ...['onJoin', 'onLeave', 'onDisconnect', 'onReconnect', 'onSuspicion'],
 ]
-const TABLES = ['commands', 'messages', 'timers', 'effects', 'answers']
 const MEND: Verdict = { level: 'error', remedy: 'Fix the code that the stack trace points to.' }
 
 export class InstrumentedGame {
@@ -86,23 +86,11 @@ export class InstrumentedGame {
         this.afterOnTick?.(room)
         return result
       }
-    for (const table of TABLES) {
-      const functions = watched[table] as Readonly<Record<string, AnyFunction>> | undefined
-      // Rules from before `answers` may use that name for data of their own.
-      if (functions === undefined || !Object.values(functions).some((run) => typeof run === 'function')) continue
-      watched[table] = Object.fromEntries(
-        Object.entries(functions).map(([name, run]) => [
-          name,
-          table === 'effects'
-            ? run
-            : this.#instrumentedRule(
-                `rules.${table}.${name}`,
-                run.bind(functions),
-                table === 'messages' && this.#requests.has(name) ? 'REQUEST_REFUSED' : undefined,
-              ),
-        ]),
-      )
-    }
+    const tables = wrapRuleTables(rules, (table, name, run) => {
+      const refusal = table === 'messages' && this.#requests.has(name) ? 'REQUEST_REFUSED' : undefined
+      return table === 'effects' ? run : this.#instrumentedRule(`rules.${table}.${name}`, run, refusal)
+    })
+    Object.assign(watched, tables)
     return watched as Rules
   }
 
