@@ -228,7 +228,7 @@ describe('shards', () => {
     const game = defineGame({ id: 'chests', tickRate: 10, input: {}, entities })
 
     /** Ann takes two of the chest's three gems: one when she joins, and one when the server stops. */
-    async function restarted(more = {}, { isSaved = true, meanwhile = () => {} } = {}) {
+    async function restarted(more = {}, { isSaved = true, beforeStop = (_room) => {}, meanwhile = () => {} } = {}) {
       const calls = []
       const take = (room, player) => {
         const [chest] = room.world.chest
@@ -237,7 +237,7 @@ describe('shards', () => {
       }
       const rules = {
         ...{ character: bag, savedFields: { hero: ['gold'] }, ...more },
-        effects: { bye: () => void calls.push('bye') },
+        effects: { bye: () => void calls.push('bye'), ...more.effects },
         onCreate: (room) => void room.spawn('chest', { gems: 3 }),
         onJoin(room, player) {
           room.spawn('hero', { owner: player.seat })
@@ -255,6 +255,8 @@ describe('shards', () => {
       const store = { ask: (...asked) => later(() => memory.ask(...asked)) }
       const old = shards({ game, rules }, { keeps: false, store })
       const room = await old.enter()
+      beforeStop(room)
+      await old.rig.run(300)
       const { journals, rooms, server } = old.owner()
       const put = (keyframe) => journals.put('lake', { keyframe: structuredClone(keyframe), records: [] })
       put(room.backup.keyframe('for-restart'))
@@ -284,6 +286,21 @@ describe('shards', () => {
     ])('%s comes back as its hooks left it, and they run once', { tags: ['long'] }, async (_, more, gold) => {
       const calls = ['onLeave', 'onDispose', 'bye']
       expect(await restarted(more)).toEqual({ calls, own: [{ gems: 3, gold: 5 }], chest: 0, gold })
+    })
+
+    it('the answers of the match and of a character each arrive once', { tags: ['long'] }, async () => {
+      const heard = []
+      let isOpen = false
+      const rules = {
+        effects: { ask: () => (isOpen ? 'yes' : JSON.parse('')) },
+        answers: { ask: (_room, { data }) => void heard.push(data) },
+      }
+      const beforeStop = ({ forRules }) => {
+        forRules.effect('ask', 'match')
+        forRules.effect('ask', 'ann', { player: forRules.players.get(1) })
+      }
+      await restarted(rules, { beforeStop, meanwhile: () => (isOpen = true) })
+      expect(heard.sort()).toEqual(['ann', 'match'])
     })
 
     it('a closed room begins anew if the database does not know its last save', { tags: ['long'] }, async () => {
