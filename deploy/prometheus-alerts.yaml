@@ -239,7 +239,7 @@ groups:
         expr: max by (job) (tickmesh_effects_parked) > 0
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $value }} effects are parked, because their calls keep crashing the server."
+          summary: "{{ $value }} effects are parked, and wait for an operator."
           action: Find them with "tickmesh effects list". Deploy a fix and run "tickmesh effects retry", or drop them.
 
       - alert: TickmeshCertificate

@@ -54,9 +54,9 @@ function rowOf(effect) {
 }
 
 /** @param {Effect} effect */
-async function drop({ id, name, owner }) {
+async function drop({ id, name, owner, answer }) {
   const question = html`Drop ${text(name)} (${text(id)})? No server will call it again, but an earlier call may have reached
-    your backend. ${owner === undefined ? nothing : "The rules get a refusal as the effect's answer."} You get its data as a file.`
+    your backend. ${owner === undefined || answer !== undefined ? nothing : "The rules get a refusal as the effect's answer."} You get its data as a file.`
   if (!(await ask(question, 'Drop'))) return
   const dropped = await act('effects.drop', { id })
   save(dropped)

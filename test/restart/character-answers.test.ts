@@ -3,6 +3,7 @@ import { defineGame, int } from 'tickmesh'
 import { playLocally } from 'tickmesh/local'
 import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it, vi } from 'vitest'
+import { unpackNotes } from '../../server/src/room/backup/state-change-codec.ts'
 import { customer, shopRig } from './shop-rig.ts'
 
 const LONG = { tags: ['long'] }
@@ -96,17 +97,65 @@ it('a match that is lost without a journal, at any moment, leaves her the gold o
   expect(outcomes.size).toBe(2)
 })
 
-it('a handler that throws changes nothing, and runs again in her next room without another call', async () => {
+it('a handler that throws changes no character, and runs again only after a retry, without another call', async () => {
   const shop = await shopRig()
-  const { rig, ann, bank, mails } = shop
+  const { rig, first, start, ann, bank, mails, handled } = shop
   shop.afterGrant = () => JSON.parse('')
   bank.decide('paid')
   await shop.buy()
   await rig.run(1_500)
   expect([await ann.ask('look'), mails]).toEqual([{ swords: 0, gold: 20 }, []])
   expect(rig.lines.filter(({ level }) => level === 'error')).toMatchObject([{ event: 'answer-failed' }])
+  first.kill()
+  const { host } = start()
+  await rig.run(2_000)
   shop.afterGrant = () => {}
-  expect([await later(shop), bank.calls.length, mails.length]).toEqual([BOUGHT, 1, 1])
+  expect([await later(shop), handled.length]).toEqual([{ swords: 0, gold: 20 }, 1])
+  await rig.finish(host.options.saves.database.request('retryEffects', {}))
+  expect([await later(shop, 'cave'), bank.calls.length, mails.length]).toEqual([BOUGHT, 1, 1])
+})
+
+it('Tickmesh 0.7.0, which would save the price without its effect, knows no save of such a copy', async () => {
+  let isCut = true
+  const line = (store) => ({
+    ask: (name, given, done) =>
+      isCut && name === 'save' ? done({ ok: false, problem: 'away' }) : store.ask(name, given, done),
+  })
+  const { rig, first, start, ann, bank } = await shopRig({ line })
+  /** That release reads no `knownWithOutbox`. The database refuses a save that knows none. */
+  const knownToOlder = ({ host }) =>
+    unpackNotes(host.runner.roomNamed('den').backup.keyframe().session).findLast(([kind]) => kind === 'run')[2]
+  await ann.ask('sell')
+  expect(knownToOlder(first)).toEqual([])
+  first.kill()
+  isCut = false
+  bank.decide('paid')
+  const next = start()
+  await rig.run(2_500)
+  expect([await ann.ask('look'), knownToOlder(next).length]).toEqual([BOUGHT, 1])
+})
+
+it('a room that loses her character after an unsaved handler reverts, because her next room runs it again', async () => {
+  let isCut = false
+  const line = (store) => ({
+    ask: (name, given, done) => (isCut ? done({ ok: false, problem: 'away' }) : store.ask(name, given, done)),
+  })
+  const giveToBob = (room) => {
+    const bob = [...room.players.values()].find(({ identity }) => identity === 'bob')
+    if (bob) customer.change(bob, (own) => own.swords++)
+  }
+  const shop = await shopRig({ line, host: { keepsMatches: false }, rules: { answers: { charge: giveToBob } } })
+  const { rig, start, enter, bank } = shop
+  const bob = await enter('bob')
+  await shop.buy()
+  isCut = true
+  bank.decide('paid')
+  start({ line: (store) => store })
+  await rig.run(16_000)
+  await later(shop)
+  isCut = false
+  await rig.run(4_000)
+  expect(bob.closed).toBe('ROOM_LOST')
 })
 
 describe('without a real database', () => {

@@ -194,6 +194,24 @@ export function outboxSuite(store: () => Store): void {
     expect([await states(), await first.take('buyer')]).toEqual([[], expect.not.objectContaining({ effects })])
   })
 
+  it('an answer whose handler has thrown stays parked until an operator retries or drops it', async () => {
+    const { effect, done, list, states, idOf } = outboxOf('failed')
+    const { hold, save, run } = await room()
+    const row = await hold('unlucky')
+    const added = ['a', 'b', 'c'].map((name) => effect(name, { owner: row.key, account: 'unlucky' }))
+    const failed = added.map(({ id }) => ({ id, answer: 'paid', error: 'threw' }))
+    await save('a', [''], { ...row, content: { version: 0, data: '{}', outbox: { added, removed: [], failed } } })
+    await done('a', 'late')
+    expect(await list()).toMatchObject(failed.map((entry) => ({ ...entry, state: 'parked' })))
+    await ask('retryEffects', { ids: [idOf('a')] })
+    // The backend has accepted it, so the rules must get no refusal.
+    await ask('dropEffects', { ids: [idOf('b')], answer: 'refused' })
+    expect(await states()).toEqual(['a answered', 'c parked'])
+    await ask('endRun', { run, save: 'a' })
+    await ask('deleteAccount', { account: 'unlucky' })
+    expect(await states()).toEqual([])
+  })
+
   it("a character's effects change with its content, and a late copy brings none back that the next room has removed", async () => {
     const { effect, states, idOf } = outboxOf('late')
     const [first, second] = [await room(), await room()]

@@ -29,11 +29,13 @@ const ADDED = tableOf(':effects', {
 })
 const DONE = tableOf(':done', { id: 'text', outcome: 'text' })
 const FAILED = tableOf(':failed', { id: 'text', wait_ms: 'float', error: 'text', state: 'text' })
-const FINISH = `state = 'finished', due_ms = :now, room = '', data = '', key = NULL, slot = NULL, owner = NULL, account = NULL, error = NULL`
+const FINISH = `state = 'finished', due_ms = :now, room = '', data = '', key = NULL, slot = NULL, owner = NULL, account = NULL, error = NULL, outcome = NULL`
 const IS_OWN_CLAIM = `COALESCE(own.state, '') = 'running' AND claimer = :claimer`
 /** The other pending effects with the name and key of the row `own`. */
 const ALIKE = `SELECT 1 FROM ${OUTBOX} AS other WHERE other.slot = own.slot AND other.name = own.name AND other.id <> own.id
   AND other.owner IS NULL AND own.owner IS NULL AND ${isAny(IS_PENDING)} AND ${OF_GAMES}`
+/** Leaves out the answers that are parked because their handlers have thrown. */
+const IS_UNANSWERED = `${isAny(IS_PENDING)} AND own.outcome IS NULL`
 const IS_OLDER = '(other.serial, other.id) < (own.serial, own.id)'
 const IS_HELD = `EXISTS (SELECT 1 FROM tickmesh_saved AS saved CROSS JOIN tickmesh_runs AS runs
   WHERE saved.key = own.owner AND runs.id = saved.run AND runs.seen_ms > :now - ${SILENT_MS})`
@@ -60,12 +62,15 @@ export const ADD_EFFECTS = `INSERT INTO ${OUTBOX} AS own (${EFFECT}, origin, dig
     .map((column) => `${column} = excluded.${column}`)
     .join(', ')}
   WHERE own.digest <> excluded.digest AND own.state <> 'running'`
+export const PARK_ANSWERS = `UPDATE ${OUTBOX} AS own SET state = 'parked', outcome = given.answer, error = given.error
+  FROM ${tableOf(':unhandled', { id: 'text', answer: 'text', error: 'text' })} AS given
+  WHERE own.id = given.id AND own.owner IS NOT NULL`
 export const REMOVE_EFFECTS = `DELETE FROM ${OUTBOX} WHERE id IN ${listed(':removed')}`
 /** Follows a save whose procedure is that of an earlier release, and so knows no outbox. */
 export const EFFECTS_OF_SAVE: Statements = {
-  parameters: { effects: 'list', removed: 'list' },
+  parameters: { effects: 'list', removed: 'list', unhandled: 'list' },
   isDurable: true,
-  steps: [ADD_EFFECTS, REMOVE_EFFECTS],
+  steps: [ADD_EFFECTS, REMOVE_EFFECTS, PARK_ANSWERS],
 }
 export const OWNED_EFFECTS = `SELECT ${EFFECT}, outcome, CASE WHEN state = 'parked' THEN 1 END AS parked, added_ms, serial
   FROM ${OUTBOX} WHERE owner = :key`
@@ -73,7 +78,7 @@ export const OWNED_EFFECTS = `SELECT ${EFFECT}, outcome, CASE WHEN state = 'park
 /** For characters that are about to be deleted. Their pending effects are still delivered, but no answer is kept. */
 export function disownEffects(keys: string): string[] {
   return [
-    `DELETE FROM ${OUTBOX} WHERE owner IN (${keys}) AND COALESCE(state, '') = 'answered'`,
+    `DELETE FROM ${OUTBOX} WHERE owner IN (${keys}) AND outcome IS NOT NULL`,
     `UPDATE ${OUTBOX} SET owner = NULL WHERE owner IN (${keys})`,
   ]
 }
@@ -185,9 +190,9 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
     }),
     steps: [
       `UPDATE ${OUTBOX} AS own SET state = 'answered', outcome = given.outcome FROM ${DONE} AS given
-       WHERE own.id = given.id AND given.outcome IS NOT NULL AND COALESCE(owner, '') <> '' AND ${isAny(IS_PENDING)}`,
-      `DELETE FROM ${OUTBOX} WHERE id IN (SELECT id FROM ${DONE} AS given) AND key IS NULL AND ${isAny(IS_PENDING)}`,
-      `UPDATE ${OUTBOX} SET ${FINISH} WHERE id IN (SELECT id FROM ${DONE} AS given) AND ${isAny(IS_PENDING)}`,
+       WHERE own.id = given.id AND given.outcome IS NOT NULL AND COALESCE(owner, '') <> '' AND ${IS_UNANSWERED}`,
+      `DELETE FROM ${OUTBOX} AS own WHERE id IN (SELECT id FROM ${DONE} AS given) AND key IS NULL AND ${IS_UNANSWERED}`,
+      `UPDATE ${OUTBOX} AS own SET ${FINISH} WHERE id IN (SELECT id FROM ${DONE} AS given) AND ${IS_UNANSWERED}`,
       `UPDATE ${OUTBOX} AS own SET state = given.state, due_ms = :now + given.wait_ms, crashes = 0, error = given.error
        FROM ${FAILED} AS given WHERE own.id = given.id AND ${IS_OWN_CLAIM}`,
       `UPDATE ${OUTBOX} AS own SET due_ms = :now + :leaseMs WHERE id IN ${listed(':running')} AND ${IS_OWN_CLAIM}`,
@@ -236,7 +241,8 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
     steps: [
       {
         as: 'effects',
-        sql: `SELECT ${EFFECT}, state, attempts, crashes, error, :now - added_ms AS "ageMs", added_ms, serial FROM ${OUTBOX}
+        sql: `SELECT ${EFFECT}, state, attempts, crashes, error, :now - added_ms AS "ageMs", added_ms, serial,
+                CASE WHEN state = 'parked' THEN outcome END AS outcome FROM ${OUTBOX}
               WHERE state IN ('waiting', 'running', 'parked', 'answered') AND id = COALESCE(:id, id) AND game = COALESCE(:game, game)
               AND (:account IS NULL OR account = :account) ORDER BY added_ms, serial, id LIMIT :limit OFFSET :skip`,
       },
@@ -262,7 +268,7 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
     steps: [
       {
         as: 'effects',
-        sql: `UPDATE ${OUTBOX} SET state = 'waiting', due_ms = :now, crashes = 0
+        sql: `UPDATE ${OUTBOX} SET state = CASE WHEN outcome IS NULL THEN 'waiting' ELSE 'answered' END, due_ms = :now, crashes = 0
               WHERE state IN ('waiting', 'parked')
                 AND (id IN ${listed(':ids')} OR (:all = 1 AND coalesce(error, '') <> '${UNSAVED_MATCH}')) RETURNING id`,
       },
@@ -275,8 +281,8 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
     steps: [
       {
         as: 'answered',
-        sql: `UPDATE ${OUTBOX} SET state = 'answered', outcome = :answer WHERE id IN ${listed(':ids')}
-              AND :answer IS NOT NULL AND COALESCE(owner, '') <> '' AND ${isAny(IS_PENDING)} RETURNING id`,
+        sql: `UPDATE ${OUTBOX} AS own SET state = 'answered', outcome = :answer WHERE id IN ${listed(':ids')}
+              AND :answer IS NOT NULL AND COALESCE(owner, '') <> '' AND ${IS_UNANSWERED} RETURNING id`,
       },
       {
         as: 'dropped',

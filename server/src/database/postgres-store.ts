@@ -213,10 +213,12 @@ class PostgresStore implements Backend {
   /** While the migration waits for a backup, this takes a second transaction. If that fails, the room repeats both. */
   async #saveEffectsApart(save: Given<'save'>, stored: readonly StoredProcedure[]): Promise<void> {
     if (chooseProcedure('save', stored)?.inputs.includes('_effects')) return
-    const { effects: rows, removed, hasEffects } = valuesOf(TRANSACTIONS.save, save)
+    const { effects: rows, removed, unhandled, hasEffects } = valuesOf(TRANSACTIONS.save, save)
     const procedure = chooseProcedure('effectsOfSave', stored)
     if (!procedure?.usable || hasEffects === 0) return
-    await this.#call(callOf(procedure, { effects: rows ?? null, removed: removed ?? null }))
+    await this.#call(
+      callOf(procedure, { effects: rows ?? null, removed: removed ?? null, unhandled: unhandled ?? null }),
+    )
   }
 
   /** The loser of a deadlock runs again. */

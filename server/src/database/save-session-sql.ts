@@ -14,7 +14,7 @@ import {
   type Taken,
   type Wanted,
 } from '../store/store-api.ts'
-import { ADD_EFFECTS, effectRows, effectsOf, OWNED_EFFECTS, REMOVE_EFFECTS } from './outbox-sql.ts'
+import { ADD_EFFECTS, effectRows, effectsOf, OWNED_EFFECTS, PARK_ANSWERS, REMOVE_EFFECTS } from './outbox-sql.ts'
 import { dropStatesOf } from './save-history-sql.ts'
 import { type Statements, type Transactions, tableOf, typed } from './transaction.ts'
 
@@ -116,10 +116,12 @@ const holdOf = ({ key, hold }: Hold): Hold => ({ key, hold })
 function outboxChanges(rows: readonly RowChange[], effects: readonly OutboxEffect[]) {
   const owned = rows.flatMap(({ hold, content }) => content?.outbox?.added.map((effect) => ({ ...effect, hold })) ?? [])
   const removed = rows.flatMap(({ content }) => content?.outbox?.removed ?? [])
+  const unhandled = rows.flatMap(({ content }) => content?.outbox?.failed ?? [])
   return {
     effects: effectRows([...effects, ...owned]),
     removed,
-    hasEffects: effects.length + owned.length + removed.length,
+    unhandled,
+    hasEffects: effects.length + owned.length + removed.length + unhandled.length,
   }
 }
 
@@ -212,6 +214,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       mayReclaim: 'number',
       effects: 'list',
       removed: 'list',
+      unhandled: 'list',
       hasEffects: 'number',
     },
     isDurable: true,
@@ -287,6 +290,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       { as: 'outbox', sql: 'SELECT 1 AS changes WHERE :hasEffects > 0', endsIf: 'none' },
       ADD_EFFECTS,
       REMOVE_EFFECTS,
+      PARK_ANSWERS,
     ],
     result({ tombstones, gone = [], before, fenced }, { id }) {
       const lastSave = (tombstones?.[0] ?? before?.[0])?.save

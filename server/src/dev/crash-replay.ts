@@ -114,7 +114,7 @@ async function takeRows(database: Requests, stateTables: ReplicaStateTables): Pr
   if (old === undefined) return
   const run = await database.request('openRun', null)
   stateTables.of(RUN).clear()
-  stateTables.apply([RUN.noteOf({ ...old, id: run, known: [''] })])
+  stateTables.apply([RUN.noteOf({ ...old, id: run, known: [''], knownWithOutbox: undefined })])
   for (const row of stateTables.rowsOf(SAVED_ROWS)) {
     const taken = await database.request('take', { run, key: row.key })
     if (taken.kind === 'taken') stateTables.apply([SAVED_ROWS.noteOf({ ...row, hold: taken.hold })])

@@ -41,7 +41,7 @@ export async function effectMetrics({ runner, outbox }: EffectsSource): Promise<
     ],
     [
       'tickmesh_effects_parked',
-      'Effects in the outbox that keep crashing their process, and wait for an operator.',
+      'Effects in the outbox that are parked, and wait for an operator.',
       stored?.parked ?? 0,
     ],
   ]

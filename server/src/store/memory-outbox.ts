@@ -6,6 +6,7 @@ import {
   type OutboxEffect,
   type OutboxEntry,
   type OutboxOperations,
+  type OwnedChanges,
   type OwnedEffect,
   PARKED_LOOK_MS,
   UNSAVED_MATCH,
@@ -100,10 +101,16 @@ export class MemoryOutbox {
     listEffects: ({ skip, limit, ...wanted }) =>
       [...this.#rows.values()]
         .flatMap((row) => {
-          const { effect, state, addedMs, error } = row
+          const { effect, state, addedMs, error, answer } = row
           const differs = (name: keyof typeof wanted) => (wanted[name] ?? effect[name]) !== effect[name]
           if (state === 'finished' || differs('id') || differs('game') || differs('account')) return []
-          return { ...claimedOf(row), state, ageMs: this.#nowMs() - addedMs, ...(error !== undefined && { error }) }
+          return {
+            ...claimedOf(row),
+            state,
+            ageMs: this.#nowMs() - addedMs,
+            ...(error !== undefined && { error }),
+            ...(state === 'parked' && answer !== undefined && { answer }),
+          }
         })
         .slice(skip, skip + limit),
     countEffects: () =>
@@ -116,7 +123,12 @@ export class MemoryOutbox {
       const rows = this.#pending().filter(
         ({ state, effect, error }) => state !== 'running' && (ids?.includes(effect.id) ?? error !== UNSAVED_MATCH),
       )
-      for (const row of rows) Object.assign(row, { state: 'waiting', dueMs: this.#nowMs(), crashes: 0 })
+      for (const row of rows)
+        Object.assign(row, {
+          state: row.answer === undefined ? 'waiting' : 'answered',
+          dueMs: this.#nowMs(),
+          crashes: 0,
+        })
       return rows.map(({ effect }) => effect.id)
     },
     dropEffects: ({ ids, answer }) => {
@@ -135,8 +147,13 @@ export class MemoryOutbox {
     }
   }
 
-  remove(ids: readonly string[]): void {
-    for (const id of ids) this.#rows.delete(id)
+  change({ added, removed, failed = [] }: OwnedChanges): void {
+    for (const effect of added) this.#add(effect)
+    for (const id of removed) this.#rows.delete(id)
+    for (const { id, answer, error } of failed) {
+      const row = this.#rows.get(id)
+      if (row !== undefined && row.state !== 'finished') Object.assign(row, { state: 'parked', answer, error })
+    }
   }
 
   ownedBy(owner: string): OwnedEffect[] {
@@ -153,7 +170,7 @@ export class MemoryOutbox {
       const { owner: own, ...effect } = row.effect
       if (own !== owner) continue
       row.effect = effect
-      if (row.state === 'answered') this.#rows.delete(effect.id)
+      if (row.answer !== undefined) this.#rows.delete(effect.id)
     }
   }
 
@@ -214,7 +231,10 @@ export class MemoryOutbox {
   #finish(row: Row | undefined, answer?: string, isDropped = false): void {
     if (row === undefined || !isPending(row)) return
     const { id, key, owner } = row.effect
-    if (owner !== undefined && answer !== undefined) Object.assign(row, { state: 'answered', answer })
+    // A late report of its call must not release a parked answer.
+    if (row.answer !== undefined && !isDropped) return
+    if (owner !== undefined && answer !== undefined && row.answer === undefined)
+      Object.assign(row, { state: 'answered', answer })
     else if (key !== undefined || isDropped) row.state = 'finished'
     else this.#rows.delete(id)
   }

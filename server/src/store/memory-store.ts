@@ -167,8 +167,7 @@ export class MemoryStore implements Store {
         if (row === undefined) continue
         if (frees) row.run = undefined
         if (content !== undefined) this.#write(key, row, content)
-        this.#outbox.operations.addEffects({ effects: content?.outbox?.added ?? [] })
-        this.#outbox.remove(content?.outbox?.removed ?? [])
+        if (content?.outbox !== undefined) this.#outbox.change(content.outbox)
       }
       this.#outbox.operations.addEffects({ effects: save.effects ?? [] })
       return 'saved'

@@ -43,8 +43,21 @@ export interface OutboxEffect {
 /** `answer` is set if a server has delivered the effect while no room had its owner. */
 export interface OwnedEffect extends OutboxEffect {
   readonly answer?: string | undefined
-  /** Set if the effect is parked, so that no room calls it either. */
+  /** Set if the effect is parked, so that no room calls it or its handler either. */
   readonly parked?: 1 | undefined
+}
+
+export interface OwnedChanges {
+  readonly added: readonly OutboxEffect[]
+  readonly removed: readonly string[]
+  /** The answers whose handlers have thrown. Each is parked until an operator retries or drops it. */
+  readonly failed?: readonly FailedAnswer[] | undefined
+}
+
+export interface FailedAnswer {
+  readonly id: string
+  readonly answer: string
+  readonly error: string
 }
 
 export interface ClaimedEffect extends OutboxEffect {
@@ -60,6 +73,8 @@ export interface OutboxEntry extends ClaimedEffect {
   readonly ageMs: number
   /** Why the last attempt has failed. */
   readonly error?: string | undefined
+  /** Only if the effect is parked because its handler has thrown. */
+  readonly answer?: string | undefined
 }
 
 export interface Claim {
@@ -144,8 +159,11 @@ export interface OutboxOperations {
   }): readonly OutboxEntry[]
   /** Has an entry for each game with pending effects, by name. */
   countEffects(given: null): readonly OutboxCount[]
-  /** Makes waiting and parked effects due, and forgets their crashes. Without `ids`, all but `UNSAVED_MATCH`. Returns their ids. */
+  /**
+   * Makes waiting and parked effects due, and forgets their crashes. A parked answer goes to its owner's next room. Without
+   * `ids`, all but `UNSAVED_MATCH`. Returns their ids.
+   */
   retryEffects(given: { readonly ids?: readonly string[] | undefined }): readonly string[]
-  /** Gives pending effects up, and returns their ids. Those with an owner get the `answer`, if there is one. */
+  /** Gives pending effects up, and returns their ids. Those with an owner and no answer yet get the `answer`. */
   dropEffects(given: { readonly ids: readonly string[]; readonly answer?: string | undefined }): readonly string[]
 }

@@ -7,7 +7,7 @@
 import { NetError } from '@tickmesh/shared'
 import type { OperatorOperations } from './admin-api.ts'
 import type { GuestOperations } from './guest-api.ts'
-import type { OutboxEffect, OutboxOperations, OwnedEffect } from './outbox-api.ts'
+import type { OutboxEffect, OutboxOperations, OwnedChanges, OwnedEffect } from './outbox-api.ts'
 
 /** One time that a save session has held a row. `hold` grows whenever a free row is taken, so it never repeats for a key. */
 export interface Hold {
@@ -38,7 +38,7 @@ export interface Content {
    * Only for a character: changes to the effects in the outbox that it owns. Nothing is added if the row has been taken
    * again, because its next room may have handled and removed the effect.
    */
-  readonly outbox?: { readonly added: readonly OutboxEffect[]; readonly removed: readonly string[] } | undefined
+  readonly outbox?: OwnedChanges | undefined
 }
 
 export interface Score {

@@ -45,7 +45,7 @@ export class CharacterAnswers implements OwnedAnswers {
   readonly #parts: CharacterAnswersParts
   /** The effects whose calls the room makes. */
   readonly #called = new Set<string>()
-  /** The effects that this room does not handle while their player stays. */
+  /** The effects that the rules have no handler for. Each is logged once while its player stays. */
   readonly #skipped = new Set<string>()
   /** Whether the next tick must look at the effects. */
   #isDue = true
@@ -102,11 +102,12 @@ export class CharacterAnswers implements OwnedAnswers {
     for (const effect of owned.all) {
       const slot = characters.holderOf(effect.owner)
       if (effect.stage !== 'stored' || slot?.player.seated !== true || this.#skipped.has(effect.id)) continue
+      if (effect.isParked === true) continue
       const { answer } = effect
       const name = handlesAnswer(rules, effect.name) ? effect.name : renamedEffect(rules, effect.name)
       if (!handlesAnswer(rules, name)) this.#skipUnknown(effect)
       else if (answer !== undefined) this.#handle(slot, { ...effect, name, answer })
-      else if (effect.isParked !== true && !this.#called.has(effect.id)) this.#call({ ...effect, name })
+      else if (!this.#called.has(effect.id)) this.#call({ ...effect, name })
     }
   }
 
@@ -137,12 +138,11 @@ export class CharacterAnswers implements OwnedAnswers {
     const undo = this.#checkpoint()
     // The handler may queue another effect in its place, even if the player has as many as allowed.
     owned.set({ ...effect, stage: 'handled' })
-    if (answers.handle(effect, slot.player, 'kept'))
+    if (answers.handle(effect, slot.player, 'parked'))
       return this.#save(slot, { ...effect, stage: 'handled', data: null, answer: undefined })
     undo()
-    owned.set(effect)
-    this.#skipped.add(effect.id)
-    storeAnswer(this.#parts.database, effect.id, effect.answer)
+    // Its other changes stay, such as a spawned entity. Another run would repeat them, so an operator decides.
+    this.#save(slot, { ...effect, stage: 'failed', isParked: true })
   }
 
   /** Returns a function that sets all characters, and their saved fields, back to how they are now. */

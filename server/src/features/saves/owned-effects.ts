@@ -23,8 +23,12 @@ export class OwnedEffects {
     return [...this.#effects.values()]
   }
 
-  get(id: string): CharacterEffect | undefined {
-    return this.#effects.get(id)
+  /** Whether the database may lack a change to the effects of this character, or of any. */
+  isUnsaved(owner?: string): boolean {
+    if (this.#effects.size === 0) return false
+    for (const effect of this.#effects.values())
+      if (effect.stage !== 'stored' && effect.owner === (owner ?? effect.owner)) return true
+    return false
   }
 
   set(effect: CharacterEffect): void {
@@ -55,20 +59,26 @@ export class OwnedEffects {
       .filter(({ stage }) => stage === 'new')
       .map(({ id, game, room, name, data }) => ({ id, game, room, name, data: JSON.stringify(data), owner, account }))
     const removed = changed.filter(({ stage }) => stage === 'handled').map(({ id }) => id)
-    return { ...content, outbox: { added, removed } }
+    const failed = changed
+      .filter(({ stage }) => stage === 'failed')
+      .map(({ id, name, answer = '' }) => ({ id, answer, error: `rules.answers.${name} threw an error` }))
+    return { ...content, outbox: { added, removed, failed } }
   }
 
   confirmed(rows: readonly RowChange[]): void {
     if (this.#effects.size === 0) return
     for (const { key, content, frees } of rows) {
-      for (const { id } of content?.outbox?.added ?? []) {
-        const effect = this.#effects.get(id)
-        if (effect?.stage === 'new') this.set({ ...effect, stage: 'stored' })
-      }
+      for (const { id } of content?.outbox?.added ?? []) this.#stored(id, 'new')
+      for (const { id } of content?.outbox?.failed ?? []) this.#stored(id, 'failed')
       for (const id of content?.outbox?.removed ?? []) this.delete(id)
       if (frees) this.forget(key)
     }
     this.onSaved?.()
+  }
+
+  #stored(id: string, savedStage: CharacterEffect['stage']): void {
+    const effect = this.#effects.get(id)
+    if (effect?.stage === savedStage) this.set({ ...effect, stage: 'stored' })
   }
 
   inherit(stateTables: Rows, holds: (owner: string) => boolean): void {

@@ -39,7 +39,7 @@
 import { NetError } from '@tickmesh/shared'
 import type { SaveStatus } from '../../room/extension/room-feature.ts'
 import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
-import { RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/save-session-state.ts'
+import { knownSavesOf, RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/save-session-state.ts'
 import type { Content, Eviction, Hold, RowChange, Save, Store, Wanted } from '../../store/store-api.ts'
 import { LastSave } from './last-save.ts'
 import { OwnedEffects } from './owned-effects.ts'
@@ -383,6 +383,8 @@ export class SaveSession implements SaveStatus {
     for (const key of keys) {
       const row = this.#rows.get(key)
       if (row !== undefined && row.firstSave > lastSave) this.stop('lost')
+      // A handler may have changed only other rows, and the character's next room runs it again.
+      if (this.#owned.isUnsaved(key)) this.stop('lost')
       if (this.state === 'lost' || row?.isLeft === false) return false
     }
     for (const key of keys) if (this.#rows.delete(key)) this.#unnoted.add(key)
@@ -486,7 +488,7 @@ export class SaveSession implements SaveStatus {
   inherit(stateTables: Rows, contentOf: (key: string) => Content, doubtedAfter?: number): void {
     const [run] = stateTables.rowsOf(RUN)
     if (run === undefined) return
-    this.#saves = run.saves ?? run.known.length
+    this.#saves = run.saves ?? knownSavesOf(run).length
     for (const { key, hold, isLeft, ...noted } of stateTables.rowsOf(SAVED_ROWS)) {
       const content = contentOf(key)
       // Saved fields may be newer than the row.
@@ -496,7 +498,7 @@ export class SaveSession implements SaveStatus {
     }
     this.#owned.inherit(stateTables, (key) => this.#rows.has(key))
     this.id = run.id
-    this.#known = run.known
+    this.#known = knownSavesOf(run)
     this.#ticks.saved = run.savedTick
     this.acceptedTick = run.acceptedTick ?? doubtedAfter
     this.state = 'inherited'
@@ -518,7 +520,7 @@ export class SaveSession implements SaveStatus {
     const savedTick = this.#ticks.saved
     return RUN.noteOf({
       id,
-      known: this.#known,
+      ...(this.#owned.isUnsaved() ? { known: [], knownWithOutbox: this.#known } : { known: this.#known }),
       savedFields: room.savedFields,
       saves: this.#saves,
       acceptedTick,

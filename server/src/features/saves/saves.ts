@@ -11,7 +11,7 @@ import { isPersistent } from '../../room/api/check-rules.ts'
 import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
 import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
-import { RUN } from '../../room/state/save-session-state.ts'
+import { knownSavesOf, RUN } from '../../room/state/save-session-state.ts'
 import { AccountResolver, type IdentityParts } from '../../store/account-resolver.ts'
 import { Database } from '../../store/database.ts'
 import { LeaderboardCache } from '../../store/leaderboard-cache.ts'
@@ -221,7 +221,7 @@ export class Saves {
   verify(run: SaveSession, copy: Rows, done: () => void): void {
     const [noted] = copy.rowsOf(RUN)
     if (noted === undefined) return done()
-    verifyCopy(this.database, noted.id, noted.known, (isRefused) => {
+    verifyCopy(this.database, noted.id, knownSavesOf(noted), (isRefused) => {
       if (isRefused && run.state === 'inherited') run.stop('lost')
       done()
     })

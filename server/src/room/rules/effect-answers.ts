@@ -37,8 +37,8 @@ export type AnsweredEffect = Pick<PendingEffect, 'id' | 'name' | 'data'> & { rea
 /** A call of a handler, for crash files. It has no id, with which a reader could repeat the effect. Seat 0 is no player. */
 export type HandledAnswer = Omit<AnsweredEffect, 'id'> & { readonly seat: number }
 
-const KEPT =
-  'Its changes to characters are undone. The answer stays with the character, and the function runs again when the player joins or the match resumes.'
+const PARKED =
+  'Its changes to characters are undone, and the answer is parked. After "tickmesh effects retry", the function runs again when the player next joins.'
 /** How much of an answer, and how many effects, a log line has. */
 const MAX_LOGGED = 1_000
 const MAX_NAMED = 10
@@ -142,9 +142,9 @@ export class EffectAnswers implements StateOwner {
 
   /**
    * Calls a handler, and returns false if it throws. `fate` says what the caller then does with the answer. If it is
-   * `kept`, the handler will run again, so the effects that it has queued are dropped.
+   * `parked`, the handler may run again, so the effects that it has queued are dropped.
    */
-  handle(effect: AnsweredEffect, player: ServerPlayer | undefined, fate: 'kept' | 'dropped'): boolean {
+  handle(effect: AnsweredEffect, player: ServerPlayer | undefined, fate: 'parked' | 'dropped'): boolean {
     const { match, hooks } = this.#parts
     const { id, name, data, answer } = effect
     const queued: string[] = []
@@ -158,8 +158,9 @@ export class EffectAnswers implements StateOwner {
       if (isThenable(result)) hooks.watch(result, `answers.${name}`, player)
       return true
     } catch (error) {
-      if (fate === 'kept') for (const queuedId of queued) this.#drop(queuedId)
-      const outcome = fate === 'kept' ? KEPT : `It does not run again for this answer: ${cutText(answer, MAX_LOGGED)}.`
+      if (fate === 'parked') for (const queuedId of queued) this.#drop(queuedId)
+      const outcome =
+        fate === 'parked' ? PARKED : `It does not run again for this answer: ${cutText(answer, MAX_LOGGED)}.`
       const problem = `rules.answers.${name} threw an error for the effect ${id}. ${outcome} Fix the function. The cause`
       const where = { room: this.#options.id, ...(player && { player: player.id }) }
       this.#options.log(failureLine(ANSWER_FAILED, problem, error, where))

@@ -7,8 +7,9 @@ import { ANY_DATA, NAME, STRING } from './state-change-validators.ts'
  * - `new`: the database may lack the effect, so its function must not run yet.
  * - `stored`: the database has it.
  * - `handled`: its handler has run, and the database may still have it.
+ * - `failed`: its handler has thrown, and the database may not have parked it yet.
  */
-const STAGES = ['new', 'stored', 'handled'] as const
+const STAGES = ['new', 'stored', 'handled', 'failed'] as const
 
 export interface CharacterEffect {
   readonly id: string
@@ -22,7 +23,7 @@ export interface CharacterEffect {
   readonly stage: (typeof STAGES)[number]
   /** The JSON of its `PackedAnswer`. */
   readonly answer?: string | undefined
-  /** True if its function keeps crashing the process. */
+  /** True if it waits for an operator, because its function keeps crashing the process, or its handler has thrown. */
   readonly isParked?: boolean | undefined
 }
 

@@ -11,9 +11,9 @@ const FIELD_NAMES = is(
     isRecord(value) && Object.values(value).every((names) => names === undefined || Array.isArray(names)),
 )
 
-/** The save session, its last confirmed save, and all later ones. For `savedFields`, the world is newer than the rows. */
-export const RUN = table<{
+interface NotedRun {
   readonly id: string
+  /** Read this with `knownSavesOf`. */
   readonly known: readonly string[]
   readonly savedFields?: SavedFieldNames | undefined
   /** The number of the last save in `known`. Saves are numbered without gaps. */
@@ -22,7 +22,17 @@ export const RUN = table<{
   readonly acceptedTick?: number | undefined
   /** The tick of the last confirmed save, or at which the room began. Releases up to 0.7.0 leave it out. */
   readonly savedTick?: number | undefined
-}>({
+  /**
+   * Replaces `known` while a character has an unsaved change to the outbox. Releases up to 0.7.0 would save the character
+   * without it. They find no known save instead, so the database refuses them, and the room reverts.
+   */
+  readonly knownWithOutbox?: readonly string[] | undefined
+}
+
+export const knownSavesOf = (run: NotedRun): readonly string[] => run.knownWithOutbox ?? run.known
+
+/** The save session, its last confirmed save, and all later ones. For `savedFields`, the world is newer than the rows. */
+export const RUN = table<NotedRun>({
   kind: 'run',
   lasts: 'session',
   isEarly: true,
@@ -33,6 +43,7 @@ export const RUN = table<{
     saves: optional(COUNT),
     acceptedTick: optional(COUNT),
     savedTick: optional(COUNT),
+    knownWithOutbox: optional(listOf(STRING, Number.POSITIVE_INFINITY)),
   },
   max: 1,
 })
