@@ -260,9 +260,15 @@ describe('without a real database', () => {
     await room.leave()
   })
 
-  it('a character waits for at most 32 answers', async () => {
+  it('a character waits for at most 32 answers, and an async onJoin hears of that before it takes a price', async () => {
     const match = await visit(rulesOf(never))
     for (let n = 0; n < 32; n++) buy(match)
     expect(() => buy(match)).toThrow('already waits for 32 answers')
+    await match.stop()
+    const onJoin = vi.fn(async (room, player) => {
+      expect(() => room.effect('charge', null, { player })).toThrow('already waits for 32 answers')
+    })
+    await visit(rulesOf(never, grant, { onJoin: async (room, player) => onJoin(room, player) }), match.database)
+    expect(onJoin).toHaveResolved()
   })
 })

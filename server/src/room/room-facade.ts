@@ -250,6 +250,7 @@ export class RoomFacade {
     const checked = checkedData('effects', hooks.rules.effects, name, data)
     const key = options.key === undefined ? undefined : checkedKey(options.key)
     const { player } = options
+    if (handlesAnswer(hooks.rules, name)) this.#parts.answers?.check(name, options)
     closePolicy.effectCalls++
     const queue = () => this.#queueEffect(name, checked, key, player)
     // The hook may wait for an effect with a key, which also has to keep its place among those of that key.

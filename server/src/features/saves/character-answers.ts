@@ -61,17 +61,19 @@ export class CharacterAnswers implements OwnedAnswers {
     return this.#isDue ? 'an answer has arrived' : undefined
   }
 
-  of(player: object): { add(effect: PendingEffect): void } | undefined {
-    const { characters, run } = this.#parts
+  of(player: object, name: string): { add(effect: PendingEffect): void } | undefined {
+    const { characters, run, match, options } = this.#parts
     const slot = characters.slotOf(player)
     const owner = slot?.key
     if (slot === undefined || owner === undefined) return undefined
     if (slot.isLeft || run.state === 'ending' || run.state === 'over') throw new LateCallError('room.effect')
-    return { add: (effect) => this.#add(slot, owner, effect) }
+    this.#refuseIfFull(owner, name)
+    const place = { owner, game: match.game.id, room: options.id }
+    return { add: ({ id, data }) => this.#save(slot, { ...place, id, name, data, stage: 'new' }) }
   }
 
-  #add(slot: LoadedCharacter, owner: string, { id, name, data }: PendingEffect): void {
-    const { owned, match, options, outbox } = this.#parts
+  #refuseIfFull(owner: string, name: string): void {
+    const { owned, outbox } = this.#parts
     if (outbox.isMissing) throw cannotQueue(name, 'the database has no outbox: see "outbox-missing" in the log')
     const { all } = owned
     if (all.filter((effect) => effect.owner === owner && effect.stage !== 'handled').length >= MAX_OF_CHARACTER)
@@ -80,7 +82,6 @@ export class CharacterAnswers implements OwnedAnswers {
     const bytes = unsaved.reduce((sum, effect) => sum + packedBytes(effect.data), 0)
     if (unsaved.length >= MAX_UNSAVED || bytes >= MAX_UNSAVED_BYTES)
       throw cannotQueue(name, `${unsaved.length} effects of this room, with ${bytes} bytes, wait for the database`)
-    this.#save(slot, { id, owner, game: match.game.id, room: options.id, name, data, stage: 'new' })
   }
 
   #save(slot: LoadedCharacter, effect: CharacterEffect): void {

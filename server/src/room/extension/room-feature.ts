@@ -117,7 +117,7 @@ export interface LastSaveControl {
 /** The effects that answer to players with a character. They are saved with that character. */
 export interface OwnedAnswers extends RoomFeature {
   /** Undefined if the player has no saved character. Throws if the character cannot take another effect. */
-  of(player: object): { add(effect: PendingEffect): void } | undefined
+  of(player: object, name: string): { add(effect: PendingEffect): void } | undefined
   /** Forgets an effect of the running tick. */
   drop(id: string): void
   /** Runs the handlers that are due. */

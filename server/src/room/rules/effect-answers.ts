@@ -37,6 +37,8 @@ export type AnsweredEffect = Pick<PendingEffect, 'id' | 'name' | 'data'> & { rea
 /** A call of a handler, for crash files. It has no id, with which a reader could repeat the effect. Seat 0 is no player. */
 export type HandledAnswer = Omit<AnsweredEffect, 'id'> & { readonly seat: number }
 
+type AnswerOptions = { readonly key?: unknown; readonly player?: unknown }
+
 const PARKED =
   'Its changes to characters are undone, and the answer is parked. After "tickmesh effects retry", the function runs again when the player next joins.'
 /** How much of an answer, and how many effects, a log line has. */
@@ -73,12 +75,17 @@ export class EffectAnswers implements StateOwner {
     return this.#arrived.size > 0 ? 'an answer has arrived' : undefined
   }
 
-  /** Queues an effect that answers. Throws before it changes anything. */
-  add(name: string, checked: CheckedData, { key, player }: { key?: unknown; player?: unknown }): void {
-    const { match, effects } = this.#parts
+  /** Throws if `add` would. An `async` `onJoin` adds its effects later, but must hear of that before it takes a price. */
+  check(name: string, { key, player }: AnswerOptions) {
     if (key !== undefined) throw hasKey(name)
     const asker = this.#askerOf(name, player)
-    const owned = asker && this.owned?.of(asker)
+    return { asker, owned: asker && this.owned?.of(asker, name) }
+  }
+
+  /** Queues an effect that answers. Throws before it changes anything. */
+  add(name: string, checked: CheckedData, options: AnswerOptions): void {
+    const { match, effects } = this.#parts
+    const { asker, owned } = this.check(name, options)
     if (this.#hasEnded || this.#parts.hooks.isElsewhere) return void effects.add(match.openTick, name, checked)
     const effect = effects.answering.draw(match.openTick, name, checked, match.occasion)
     if (owned !== undefined) owned.add(effect)
