@@ -11,7 +11,7 @@ const FIELD_NAMES = is(
     isRecord(value) && Object.values(value).every((names) => names === undefined || Array.isArray(names)),
 )
 
-interface NotedRun {
+export interface NotedRun {
   readonly id: string
   /** Read this with `knownSavesOf`. */
   readonly known: readonly string[]
