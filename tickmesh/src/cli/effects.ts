@@ -42,7 +42,8 @@ const VERBS: Readonly<Record<string, (task: Task) => Promise<void>>> = {
         const effect = await outbox.drop(id)
         if (flags.json) dropped.push(effect)
         else print(effect)
-        if (effect.attempts > 0) console.error(printable(`A call of "${id}" may have reached your backend.`))
+        // `attempts` lacks the calls that a room has made.
+        console.error(printable(`A call of "${id}" may have reached your backend.`))
       }
     } finally {
       // This output is the only whole copy of what was dropped.

@@ -219,7 +219,12 @@ export class Outbox implements EffectOutbox {
         // After a late answer, another server may have the row by now.
         const isOwn = row.claim !== undefined && nowMs - sentMs < LEASE_MS - POLL_MS
         if (isFinished) this.#calls?.finish(effect)
-        else if (isOwn && dueMs > nowMs) this.#calls?.retry(effect, dueMs - nowMs, 'It has failed in its room.')
+        else if (isOwn && dueMs > nowMs)
+          this.#calls?.retry(
+            effect,
+            dueMs - nowMs,
+            'It has failed in its room. The log says why: look for "effect-failed".',
+          )
         else if (isOwn || this.#server?.calls.startedMs(row.id) !== undefined) this.#calls?.start(effect, nowMs)
         else this.#dueMs.claim = nowMs
       }
