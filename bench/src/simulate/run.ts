@@ -25,6 +25,7 @@ import { MemoryPressure } from './memory-pressure.ts'
 import type { Met } from './pairwise-coverage.ts'
 import { comesTrue, passUntil } from './pass-time.ts'
 import { GameplayDriver } from './play/gameplay-driver.ts'
+import { runLastTrials } from './play/last-trials.ts'
 import { countsOf, type PlayCounts, waysOf } from './play/play-counts.ts'
 import { awaitRecovery, CHECK_EVERY_MS } from './recovery.ts'
 import type { ReleaseHistory } from './release-history.ts'
@@ -347,7 +348,7 @@ class Run {
 
   async #tryLast(): Promise<void> {
     const { time, machines, healedMs } = this
-    await this.play.tryLast({
+    await runLastTrials(this.play, {
       crash(index) {
         const machine = machines[index]
         const voters = machine?.process?.node.view?.voters ?? []

@@ -7,7 +7,6 @@ import { Ranking } from '../../../../server/src/features/ranked/ranking.ts'
 import { Saves } from '../../../../server/src/features/saves/saves.ts'
 import { CoinCensus } from '../../saves/coins/coin-census.ts'
 import { ROOMS, TOWN } from '../../saves/coins/coin-game.ts'
-import type { TrialServers } from '../bank-trials.ts'
 import { DiskTrouble } from '../disk-trouble.ts'
 import { type BuildName, FULL_BUILD } from '../game/builds.ts'
 import { type Feature, merge } from '../game/feature.ts'
@@ -188,11 +187,6 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     const seated = owner.process?.played.host.runner.roomNamed(id)?.seats.players.find((one) => one.id === player)
     if ((seated?.leaveReason ?? seated?.connection.endReason)?.code === 'ROOM_LOST') return
     accuse('player lost its seat', `${code}: ${message}`)
-  }
-
-  async tryLast(servers: TrialServers): Promise<void> {
-    for (const feature of this.stage.features)
-      if (this.options.invariants.violations.length === 0) await feature.tryLast?.(servers)
   }
 
   /** Simulates all matches once more from what was recorded, and compares the results. Call it once, at the end. */

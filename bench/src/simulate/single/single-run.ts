@@ -1,4 +1,5 @@
 /** Runs one simulation of a single server with `keepMatches`, which its host deploys, rolls back and kills. */
+
 import { hash32, SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import { SimulatedNetwork } from '../../../../shared/test/network/simulated-network.ts'
@@ -10,6 +11,7 @@ import { type FeatureChoice, type FeatureName, featuresOf } from '../game/featur
 import { Invariants } from '../invariants.ts'
 import { comesTrue, passUntil } from '../pass-time.ts'
 import { GameplayDriver } from '../play/gameplay-driver.ts'
+import { runLastTrials } from '../play/last-trials.ts'
 import { awaitRecovery } from '../recovery.ts'
 import { ReleaseHistory } from '../release-history.ts'
 import { SecretLeakCheck } from '../secret-leak-check.ts'
@@ -160,7 +162,7 @@ export class SingleRun {
       await runThrowTrials(play.stage, seed, this.#hosting)
       await this.#awaitHealth()
     }
-    await play.tryLast({
+    await runLastTrials(play, {
       crash: this.#host.hasVolume ? () => this.#crashByEffect() : undefined,
       recover: () => this.#awaitHealth(),
     })
