@@ -125,7 +125,7 @@ it.each([0, 100, 600])('no wait is longer than a maxInputWaitMs of %i', async (m
   expect(reports).toEqual([])
 })
 
-describe.each(['lte', 'wifi-poor'])('on %s', { tags: ['long'], timeout: 120_000 }, (profile) => {
+describe.each(['lte', 'wifi-poor'])('on %s', { timeout: 120_000 }, (profile) => {
   it.each([true, false])('an honest player is seldom reported (ordered: %s)', async (ordered) => {
     // A profile repeats after ten minutes.
     const minutes = rounds(0.5, 10)
