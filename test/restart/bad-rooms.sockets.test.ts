@@ -8,7 +8,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { WebSocket } from 'ws'
-import { rotating } from '../../scripts/rigs/rounds.ts'
+import { rotating, rounds } from '../../scripts/rigs/rounds.ts'
 import { FOR_LIGHT_LOAD } from '../../scripts/rigs/source-flags.ts'
 import { parseServerFile } from '../../server/src/journal/crash-count-file.ts'
 

@@ -52,7 +52,8 @@ for (const { release, options } of rotatingReleasesSince('0.5.0', SET_UPS.length
       const folder = unpackStored(release, `kept-${name}`)
       const url =
         database === 'PostgreSQL' && (await restoreDump(postgres ?? skip(), readFileSync(`${folder}/dump.sql`)))
-      // A handover leaves ended matches to the old server.
-      await expectResumed(release, folder, url ? [...flags, `--database=${url}`] : flags, name !== 'handover')
+      // Before 0.7.0, a handover leaves ended matches to the old server.
+      const hasEndedMatch = name !== 'handover' || !['0.5.0', '0.6.0'].includes(release)
+      await expectResumed(release, folder, url ? [...flags, `--database=${url}`] : flags, hasEndedMatch)
     })
   })
