@@ -269,7 +269,13 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
         expect(await openToPublic(name)).toEqual([])
         const { run } = await stores[0].room()
         const effects = [{ id: 'wage', game: 'g', room: 'r', name: 'pay', data: '1' }]
+        // The database refuses a row without a name, and must then undo the whole save.
+        const refused = { run, id: 'x', known: [''], rows: [], effects: effects.map((one) => ({ ...one, name: null })) }
+        await expect(stores[0].ask('save', refused as never)).rejects.toThrow()
         expect(await stores[0].ask('save', { run, id: 'a', known: [''], rows: [], effects })).toBe('saved')
+        const stale = { run, id: 'b', known: [''], rows: [], effects: effects.map((one) => ({ ...one, id: 'stale' })) }
+        expect(await stores[0].ask('save', stale)).toBe('lost')
+        expect(await stores[0].ask('keyedEffects', { games: ['g'], origin: '', limit: 9 })).toEqual([])
         const claim = { games: ['g'], claimer: 'c', leaseMs: 9_000, limit: 9, takesSuspect: false }
         expect(await stores[1].ask('claimEffects', claim)).toMatchObject({ effects })
         const boards = () => Promise.all(stores.map(({ ask }) => ask('boards', { limit: 9 })))

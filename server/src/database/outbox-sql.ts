@@ -51,7 +51,7 @@ function claim(condition: string, limit: string): string {
 }
 
 /** Needs the parameter `effects`, from `effectRows`. A match that was set back may write other data under the same id. */
-export const ADD_EFFECTS = `INSERT INTO ${OUTBOX} AS own (${EFFECT}, origin, digest, slot, claimer, error, serial, state, attempts, added_ms, due_ms)
+const ADD_EFFECTS = `INSERT INTO ${OUTBOX} AS own (${EFFECT}, origin, digest, slot, claimer, error, serial, state, attempts, added_ms, due_ms)
   SELECT ${EFFECT}, origin, digest, slot, claimer, error, place + COALESCE((SELECT MAX(serial) FROM ${OUTBOX} WHERE slot = given.slot), 0),
     CASE WHEN error IS NOT NULL THEN 'parked' WHEN claimer IS NULL THEN 'waiting' ELSE 'running' END, CASE WHEN claimer IS NULL THEN 0 ELSE 1 END, :now, :now + COALESCE(lease_ms, 0)
   FROM ${ADDED} AS given
@@ -62,16 +62,20 @@ export const ADD_EFFECTS = `INSERT INTO ${OUTBOX} AS own (${EFFECT}, origin, dig
     .map((column) => `${column} = excluded.${column}`)
     .join(', ')}
   WHERE own.digest <> excluded.digest AND own.state <> 'running'`
-export const PARK_ANSWERS = `UPDATE ${OUTBOX} AS own SET state = 'parked', outcome = given.answer, error = given.error
+const PARK_ANSWERS = `UPDATE ${OUTBOX} AS own SET state = 'parked', outcome = given.answer, error = given.error
   FROM ${tableOf(':unhandled', { id: 'text', answer: 'text', error: 'text' })} AS given
   WHERE own.id = given.id AND own.owner IS NOT NULL`
-export const REMOVE_EFFECTS = `DELETE FROM ${OUTBOX} WHERE id IN ${listed(':removed')}`
-/** Follows a save whose procedure is that of an earlier release, and so knows no outbox. */
-export const EFFECTS_OF_SAVE: Statements = {
-  parameters: { effects: 'list', removed: 'list', unhandled: 'list' },
-  isDurable: true,
-  steps: [ADD_EFFECTS, REMOVE_EFFECTS, PARK_ANSWERS],
-}
+const REMOVE_EFFECTS = `DELETE FROM ${OUTBOX} WHERE id IN ${listed(':removed')}`
+/** The last steps of a save. */
+export const EFFECTS_OF_SAVE = {
+  parameters: { effects: 'list', removed: 'list', unhandled: 'list', hasEffects: 'number' },
+  steps: [
+    { as: 'outbox', sql: 'SELECT 1 AS changes WHERE :hasEffects > 0', endsIf: 'none' },
+    ADD_EFFECTS,
+    REMOVE_EFFECTS,
+    PARK_ANSWERS,
+  ],
+} as const satisfies Pick<Statements, 'parameters' | 'steps'>
 export const OWNED_EFFECTS = `SELECT ${EFFECT}, outcome, CASE WHEN state = 'parked' THEN 1 END AS parked, added_ms, serial
   FROM ${OUTBOX} WHERE owner = :key`
 

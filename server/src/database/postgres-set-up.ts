@@ -10,12 +10,12 @@ import { POSTGRES_GUEST_TRIGGERS } from './guest-triggers.ts'
 import { EFFECTS_OF_SAVE } from './outbox-sql.ts'
 import { CREATE_OUTBOX, OUTBOX } from './outbox-table.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
-import { batchOf, type Procedure, procedureOf, type StoredProcedure } from './stored-procedures.ts'
+import { batchOf, extendedCopyOf, type Procedure, procedureOf, type StoredProcedure } from './stored-procedures.ts'
 import { ADDITIONS, CREATE_META, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './table-schema.ts'
 
 export const SET_UP_MS = 10_000
 
-const STATEMENTS = { ...TRANSACTIONS, sweep: SWEEP, effectsOfSave: EFFECTS_OF_SAVE }
+const STATEMENTS = { ...TRANSACTIONS, sweep: SWEEP }
 
 export const BATCH_PROCEDURE = batchOf(BATCHED.map((name) => [name, STATEMENTS[name]]))
 export const PROCEDURES = new Map([
@@ -60,6 +60,11 @@ function procedure({ name, create }: Procedure): string {
   return `IF to_regproc('${name}') IS NULL ${hasTables} THEN ${create}; END IF;`
 }
 
+const IS_TRUSTED = `has_table_privilege(proowner, 'tickmesh_saved', 'UPDATE')`
+/** While an addition waits, saves use a copy of this procedure that also changes the outbox. */
+const NEWEST_SAVE = `SELECT oid, proname, proargnames, prosrc FROM pg_proc
+  WHERE proname ~ '^tickmesh_save_[0-9a-f]{8}$' AND pg_function_is_visible(oid) AND ${IS_TRUSTED} ORDER BY oid DESC LIMIT 1`
+
 /** Shards may start at once, so they take turns by a lock. Its number is "tick" in ASCII. */
 export const SET_UP = [
   'SET TRANSACTION ISOLATION LEVEL READ COMMITTED',
@@ -75,6 +80,7 @@ export const SET_UP = [
     IF to_regclass('${OUTBOX}') IS NULL THEN ${REQUIRE_OWNER}; ${CREATE_OUTBOX}; END IF;
     IF ${IS_COMPLETE} AND NOT EXISTS (${POSTGRES_GUEST_TRIGGERS.find}) THEN ${STOP_SAVES}; ${POSTGRES_GUEST_TRIGGERS.create}; END IF;
     ${[...PROCEDURES.values()].map(procedure).join('\n')}
+    IF NOT ${IS_COMPLETE} THEN ${extendedCopyOf(NEWEST_SAVE, EFFECTS_OF_SAVE)}; END IF;
   END $all$`,
   closeToPublic('tickmesh_'),
   closeToPublic(OUTBOX),
@@ -90,7 +96,7 @@ export const DENIED_TABLES = `SELECT relname::text FROM pg_class, unnest('{SELEC
 export const STORED_PROCEDURES = `SELECT proname::text AS name, array_remove(proargnames, 'answer') AS inputs,
     has_function_privilege(oid, 'EXECUTE') AND NOT prosrc ~ ANY (ARRAY(${DENIED_TABLES})) AS usable
   FROM pg_proc WHERE proname ~ '^tickmesh_[a-z]+_[0-9a-f]{8}$' AND pg_function_is_visible(oid)
-  AND (proname = ANY ('{${[...PROCEDURES.values()].map(({ name }) => name)}}') OR has_table_privilege(proowner, 'tickmesh_saved', 'UPDATE'))
+  AND (proname = ANY ('{${[...PROCEDURES.values()].map(({ name }) => name)}}') OR ${IS_TRUSTED})
   ORDER BY oid DESC`
 
 /** A user that cannot migrate the tables, or use the added ones, gets the procedure that an earlier release has left. */

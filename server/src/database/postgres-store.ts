@@ -194,6 +194,9 @@ class PostgresStore implements Backend {
     const calls = requests.map(({ name, given }) => {
       const procedure = chooseProcedure(name, stored)
       if (procedure === undefined) throw new Error(NOT_MIGRATED)
+      // A server finds the outbox by this request. It must find none if its saves would leave their effects out.
+      if (name === 'keyedEffects' && !chooseProcedure('save', stored)?.inputs.includes('_effects'))
+        throw new Error(NOT_MIGRATED)
       const values = name === 'sweep' ? {} : valuesOf(transactionOf(name), given as Given<Operation>)
       return callOf(procedure, { ...values, drawn: randomUUID() })
     })
@@ -202,23 +205,7 @@ class PostgresStore implements Backend {
       only !== undefined && calls.length === 1
         ? [await this.#call(only)]
         : await this.#call(batchCallOf(BATCH_PROCEDURE, calls))
-    const outcomes = requests.map((request, at) => outcomeOf(request, found[at] ?? {}))
-    // An earlier release's procedure is never batched.
-    const [first] = outcomes
-    if (requests[0]?.name === 'save' && first?.ok && first.result === 'saved')
-      await this.#saveEffectsApart(requests[0].given as Given<'save'>, stored)
-    return outcomes
-  }
-
-  /** While the migration waits for a backup, this takes a second transaction. If that fails, the room repeats both. */
-  async #saveEffectsApart(save: Given<'save'>, stored: readonly StoredProcedure[]): Promise<void> {
-    if (chooseProcedure('save', stored)?.inputs.includes('_effects')) return
-    const { effects: rows, removed, unhandled, hasEffects } = valuesOf(TRANSACTIONS.save, save)
-    const procedure = chooseProcedure('effectsOfSave', stored)
-    if (!procedure?.usable || hasEffects === 0) return
-    await this.#call(
-      callOf(procedure, { effects: rows ?? null, removed: removed ?? null, unhandled: unhandled ?? null }),
-    )
+    return requests.map((request, at) => outcomeOf(request, found[at] ?? {}))
   }
 
   /** The loser of a deadlock runs again. */

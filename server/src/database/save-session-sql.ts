@@ -14,7 +14,7 @@ import {
   type Taken,
   type Wanted,
 } from '../store/store-api.ts'
-import { ADD_EFFECTS, effectRows, effectsOf, OWNED_EFFECTS, PARK_ANSWERS, REMOVE_EFFECTS } from './outbox-sql.ts'
+import { EFFECTS_OF_SAVE, effectRows, effectsOf, OWNED_EFFECTS } from './outbox-sql.ts'
 import { dropStatesOf } from './save-history-sql.ts'
 import { type Statements, type Transactions, tableOf, typed } from './transaction.ts'
 
@@ -212,10 +212,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       freed: 'list',
       reclaims: 'list',
       mayReclaim: 'number',
-      effects: 'list',
-      removed: 'list',
-      unhandled: 'list',
-      hasEffects: 'number',
+      ...EFFECTS_OF_SAVE.parameters,
     },
     isDurable: true,
     derive: ({ rows, reclaims, effects = [] }) => ({
@@ -287,10 +284,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
          WHERE ${IS_OWN_LOCK} AND ${IS_OWN_SCORE} AND is_removed = 0 AND (board IN (SELECT value FROM jsonb_array_elements_text(given.deleted))
            OR given.boards IS NOT NULL AND board NOT IN (SELECT value FROM jsonb_array_elements_text(given.boards))))`,
       `UPDATE tickmesh_saved AS saved SET run = NULL FROM ${FREED} AS given WHERE ${IS_OWN_LOCK}`,
-      { as: 'outbox', sql: 'SELECT 1 AS changes WHERE :hasEffects > 0', endsIf: 'none' },
-      ADD_EFFECTS,
-      REMOVE_EFFECTS,
-      PARK_ANSWERS,
+      ...EFFECTS_OF_SAVE.steps,
     ],
     result({ tombstones, gone = [], before, fenced }, { id }) {
       const lastSave = (tombstones?.[0] ?? before?.[0])?.save

@@ -18,8 +18,12 @@ const TYPES = { text: 'text', number: 'double precision', list: 'jsonb' }
  */
 const PLANS = ['enable_seqscan', 'enable_bitmapscan', 'enable_hashjoin', 'enable_mergejoin', 'enable_material', 'jit']
 
+const inputsOf = (parameters: Statements['parameters']) =>
+  Object.entries(parameters).map(([name, kind]) => `_${name} ${TYPES[kind]}`)
+const stepsText = (steps: Statements['steps']) => steps.map(stepText).join('\n').replace(PARAMETER, '_$1')
+
 export function procedureOf(operation: string, { parameters, isDurable, steps }: Statements): Procedure {
-  const inputs = ['_drawn text', ...Object.entries(parameters).map(([name, kind]) => `_${name} ${TYPES[kind]}`)]
+  const inputs = ['_drawn text', ...inputsOf(parameters)]
   // The best order of a join with a list changes as the table grows, so such plans are not kept.
   const plan = Object.values(parameters).includes('list') ? 'custom' : 'generic'
   // The first COMMIT begins a transaction whose level can be set. At stricter levels, the loser of a race gets an error.
@@ -38,11 +42,28 @@ export function procedureOf(operation: string, { parameters, isDurable, steps }:
       SET LOCAL plan_cache_mode = force_${plan}_plan;
       ${PLANS.map((setting) => `SET LOCAL ${setting} = off;`).join(' ')}
       <<steps>> BEGIN
-        ${steps.map(stepText).join('\n').replace(PARAMETER, '_$1')}
+        ${stepsText(steps)}
       END;
       COMMIT;
     END $body$`
   return named(operation, definition)
+}
+
+/**
+ * A statement that copies an earlier release's procedure under a new name, with more steps before its commit. `source` is
+ * a query for that row of `pg_proc`. Nothing happens if it has their parameters already.
+ */
+export function extendedCopyOf(
+  source: string,
+  { parameters, steps }: Pick<Statements, 'parameters' | 'steps'>,
+): string {
+  const end = `'END;[[:space:]]+COMMIT;[[:space:]]+END[[:space:]]*$'`
+  const names = Object.keys(parameters).map((name) => `_${name.toLowerCase()}`)
+  return `EXECUTE COALESCE((SELECT format('CREATE PROCEDURE %I(%s) LANGUAGE plpgsql AS %L',
+      left(proname, -8) || left(md5(proname), 8),
+      replace(pg_get_function_arguments(oid), 'INOUT answer', '${inputsOf(parameters).join(', ')}, INOUT answer'),
+      regexp_replace(prosrc, ${end}, '') || $steps$${stepsText(steps)} END; COMMIT; END$steps$)
+    FROM (${source}) AS source WHERE prosrc ~ ${end} AND NOT proargnames && '{${names}}'), '')`
 }
 
 /**
