@@ -1,6 +1,7 @@
 /** An ended match's effects wait in the database, for as long as it takes. In virtual time. */
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import { goldRig, KINDS } from './gold-rig.ts'
 
 const LONG = { tags: ['long'] }
@@ -252,4 +253,102 @@ it("a lab on an earlier lab's database runs its own effects, although they have 
   }
   await sellAndLeave(await sellAndLeave())
   expect(writes).toEqual(['same', 'same'])
+})
+
+describe('a player who leaves a running match', () => {
+  const WORLD = KINDS['a persistent world']
+  const KIND = Object.keys(KINDS)
+  const kinds = KIND.slice(0, rounds(1, KIND.length))
+
+  /** Ann leaves, and Bob stays. `fails` picks the requests that never arrive from then on. */
+  async function leaving(fails, setting) {
+    const match = await playing(setting)
+    await match.enter('bob')
+    await match.rig.run(500)
+    match.wire.fails = fails
+    await match.rig.finish(match.ann.client.leave())
+    await match.rig.run(500)
+    return match
+  }
+
+  it.each(kinds)('is not paid if another server takes her character, with %s', async (kind) => {
+    const { rig, start, wire, banked, bagOf } = await leaving(() => true, { rules: KINDS[kind] })
+    start({ line: undefined })
+    const gold = await bagOf('ann')
+    wire.fails = () => false
+    await rig.run(2_000)
+    expect([gold, banked(), rig.events().includes('effects-dropped')]).toEqual([100, 0, true])
+  })
+
+  it.each(kinds)('is not paid by a journal that resumes after her character was taken, with %s', async (kind) => {
+    const setting = { host: { hasVolume: false }, rules: KINDS[kind] }
+    const { rig, first, start, enter, banked, bagOf } = await leaving(() => true, setting)
+    first.kill()
+    start({ line: undefined })
+    const gold = await bagOf('ann')
+    start({ line: undefined, volumeOf: first })
+    await enter('bob').catch(() => {})
+    await rig.run(2_000)
+    expect([gold, banked(), rig.events().includes('effects-dropped')]).toEqual([100, 0, true])
+  })
+
+  it('is paid once after a kill without a journal, and not again when the world wakes', async () => {
+    const state = { isDown: true, calls: [] }
+    const deposit = async ({ data }) => (state.isDown ? Promise.reject(new Error('503')) : state.calls.push(data))
+    const { rig, first, start, enter } = await leaving(() => false, { rules: { ...WORLD, effects: { deposit } } })
+    first.kill()
+    state.isDown = false
+    start()
+    await rig.run(16_000)
+    expect(state.calls).toEqual([100])
+    await enter('bob')
+    await rig.run(500)
+    expect(state.calls).toEqual([100])
+  })
+
+  it.each(['a throw', 'a kill'].slice(0, rounds(1, 2)))('is paid with the first save after %s', async (fault) => {
+    const { rig, first, start, wire, bugs, banked, bagOf } = await leaving((name) => name === 'save', { host: {} })
+    if (fault === 'a kill') first.kill()
+    if (fault === 'a kill') start()
+    bugs.onTick = fault === 'a throw'
+    await rig.run(100)
+    bugs.onTick = false
+    await rig.run(1_000)
+    expect(banked()).toBe(0)
+    wire.fails = () => false
+    await rig.run(1_000)
+    expect([banked(), await bagOf('ann')]).toEqual([100, 0])
+  })
+
+  it('is paid by her room after the save if the database has no outbox', async () => {
+    const fails = (name) => name.endsWith('Effects')
+    const { rig, wire, banked } = await leaving((name) => fails(name) || name === 'save', { fails })
+    expect(banked()).toBe(0)
+    wire.fails = fails
+    await rig.run(1_000)
+    expect(banked()).toBe(100)
+  })
+
+  it('finds her last write when she rejoins, and no older one follows it', async () => {
+    const backend = { isDown: true, writes: [] }
+    const write = async ({ data }) => (backend.isDown ? Promise.reject(new Error('503')) : backend.writes.push(data))
+    const writing = (data) => (room, player) => void room.effect('write', data, { key: player.identity })
+    const onJoin = (room, player) => void (player.identity === 'ann' && writing('old')(room, player))
+    const rules = { onJoin, onLeave: writing('last'), effects: { write } }
+    const { rig, first, wire, rows } = await leaving((name) => name === 'save', { rules })
+    backend.isDown = false
+    const loaded = first.host.rooms.get('den').effectsDone('ann')
+    await rig.run(1_000)
+    expect(backend.writes).toEqual([])
+    wire.fails = () => false
+    await rig.finish(loaded)
+    expect([backend.writes.at(-1), await rows()]).toEqual(['last', []])
+  })
+
+  it('holds up no effect of other hooks', async () => {
+    const { rig, first, banked } = await leaving(() => true)
+    first.host.rooms.get('den').effect('deposit', 7)
+    await rig.run(300)
+    expect(banked()).toBe(7)
+  })
 })

@@ -265,11 +265,9 @@ export class CoreRoom implements TickedRoom {
     if (this.core.effects.size === 0 || (mayAct !== undefined && !mayAct())) return
     if (this.lifecycle.isHeld) return
     // An effect that began after the last tick waits for the next one, also if the room needs no standby.
-    const acceptedTick = Math.min(
-      this.match.tick,
-      this.core.features.services.saves?.run.acceptedTick ?? this.match.tick,
-    )
-    this.core.effects.run(Math.min(standby?.heldTick ?? acceptedTick, acceptedTick), this.time.nowMs())
+    const save = this.core.features.services.saves?.run
+    const acceptedTick = Math.min(this.match.tick, save?.acceptedTick ?? this.match.tick)
+    this.core.effects.run(Math.min(standby?.heldTick ?? acceptedTick, acceptedTick), this.time.nowMs(), save?.savedTick)
   }
 
   /** Called by the tick loop when it stops all ticks, because this shard has lost its lease. The console calls it, too. */

@@ -50,16 +50,13 @@ export class GoldAudit {
     }
   }
 
-  #isExcused({ kind, atMs, player, match, run, isOfEnd }: Transfer): boolean {
+  #isExcused({ kind, atMs, match, run }: Transfer): boolean {
     const { restoredMs, undone, deleted } = this.#database
     const { matches, machines } = this.#stage
     // A restored backup undoes saves, but not the bank's books.
     if (atMs <= restoredMs || undone.has(run)) return true
-    // The database takes an order together with its price, and before its first call.
-    if (kind === 'order') return false
-    // The same holds for the deposits of an end, but a leave that was undone may have used up their id.
-    const isLeave = (other: Transfer) => other.kind === 'deposit' && other.player === player && !other.isOfEnd
-    if (isOfEnd && !this.#ledger.transfers.some(isLeave)) return false
+    // The database takes an order or a deposit together with its gold, and before its first call.
+    if (kind === 'order' || kind === 'deposit') return false
     // An evicted save session may be unable to save ticks whose effects have run.
     if (deleted.has(run)) return true
     return matches.excuseForGold(match, (room) => ownerOf(machines, room) !== undefined) !== undefined

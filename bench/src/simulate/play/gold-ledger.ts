@@ -26,8 +26,6 @@ export interface Transfer {
   readonly match: string
   /** The id of the match's save session. */
   readonly run: string
-  /** True if the match's last hooks have made it. */
-  readonly isOfEnd: boolean
 }
 
 /** Where the gold is, apart from the bank. */

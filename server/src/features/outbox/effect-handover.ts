@@ -1,6 +1,7 @@
 /**
  * Moves the effects of an ended room into the outbox: with its last save, or else by a request of their own. They stay in
- * the room's queue, and so in its copies, until the database has confirmed that.
+ * the room's queue, and so in its copies, until the database has confirmed that. A leaver's effects move in the same way,
+ * with the save that frees its character.
  */
 import type { EffectHandover, EndedEffect, EndedEffects } from '../../room/effects/effect-outbox.ts'
 import type { OutboxEffect } from '../../store/outbox-api.ts'
@@ -66,11 +67,11 @@ export class OutboxHandover implements EffectHandover {
     return this.#host.readiness() === 'unknown' && this.#effects.pending().length > 0
   }
 
-  forLastSave(): readonly OutboxEffect[] | undefined {
+  forSave(): readonly OutboxEffect[] | undefined {
     const readiness = this.#host.readiness()
     if (readiness === 'unknown' || readiness === 'never') return undefined
     // A world that cannot be packed begins its last save anew.
-    this.#cancel()
+    this.cancel()
     return this.#begin('save', this.#effects.pending())?.rows ?? []
   }
 
@@ -83,7 +84,7 @@ export class OutboxHandover implements EffectHandover {
     const effects = this.#effects
     if (effects.isSaving()) return
     // The database has refused the save.
-    if (this.#sending?.by === 'save') this.#cancel()
+    if (this.#sending?.by === 'save') this.cancel()
     if (this.#sending !== undefined || effects.pending().length === 0) return
     // During an outage, a request would only hold up newer effects with the same keys.
     const readiness = this.#host.readiness()
@@ -154,11 +155,11 @@ export class OutboxHandover implements EffectHandover {
       return row === undefined ? [] : { row, isFinished, dueMs, failures }
     })
     for (const { id } of rows) this.#effects.release(id)
-    this.#cancel()
+    this.cancel()
     this.#host.added(added, sentMs)
   }
 
-  #cancel(): void {
+  cancel(): void {
     this.#host.keys.endSending(this.#sending?.rows ?? [])
     this.#sending = undefined
   }

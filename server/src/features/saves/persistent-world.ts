@@ -73,8 +73,8 @@ export class PersistentWorld implements SaveSessionWorld {
   #hadPlayers = false
   #isAsked = false
   #hasWarned = false
-  /** True for a last save that puts the pending effects into the outbox. */
-  #leavesOutEffects = false
+  /** The ids of the pending effects that the save puts into the outbox. */
+  #leftOut: readonly string[] | 'all' = []
   #last: IncrementalWork<Content> | 'unfit' | undefined
   #packer: KeyframeEncoder | undefined
   #packing: TimeSlicedJob<Content> | undefined
@@ -151,8 +151,8 @@ export class PersistentWorld implements SaveSessionWorld {
     return this.#last !== 'unfit'
   }
 
-  pack(done: (content: Content | 'unfit') => void, leavesOutEffects: boolean): void {
-    this.#leavesOutEffects = leavesOutEffects
+  pack(done: (content: Content | 'unfit') => void, leftOut: readonly string[] | 'all'): void {
+    this.#leftOut = leftOut
     const work = this.#last ?? this.#tried(() => this.#capture())
     if (work === 'unfit') return done(work)
     this.markSaved()
@@ -175,7 +175,7 @@ export class PersistentWorld implements SaveSessionWorld {
   /** The first step takes the timers and effects. So the last save leaves out the effects that are done when it begins. */
   *#packed(tick: number, about: Uint8Array, packing: IncrementalWork<Uint8Array>): IncrementalWork<Content> {
     const { match, rules, states, effects, options } = this.#parts
-    const leftOut = new Set<unknown>(this.#leavesOutEffects ? effects.pending.map(({ id }) => id) : [])
+    const leftOut = new Set<unknown>(this.#leftOut === 'all' ? effects.pending.map(({ id }) => id) : this.#leftOut)
     const session = packNotes(states.notes('world').filter(([kind, id]) => kind !== 'effect' || !leftOut.has(id)))
     const level = packedLevelOf(match.sim.world)?.bytes
     const keyframe = { tick, about, journal: yield* packing, session, ...(level && { level }) }

@@ -105,6 +105,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     run.room = {
       savedFields: rules.savedFields,
       beforeSave: () => this.characters?.belongings?.refreshAll(),
+      leaverEffects: () => parts.effects.handoverOfLeavers(run.savedTick),
       onWanted: (key, isEdit) => {
         if (key === this.#world?.key && claims?.yields === true) {
           log({
@@ -159,6 +160,10 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   whenSaved(): Promise<void> {
     return this.run.whenSaved()
+  }
+
+  hasSavedCharacter({ forRules }: ServerPlayer): boolean {
+    return this.characters?.slotOf(forRules)?.key !== undefined
   }
 
   committed(tick: number): void {

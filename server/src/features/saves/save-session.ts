@@ -30,6 +30,8 @@
  * 13. When a room ends, the effects of its unsaved ticks and of its last hooks wait for the last save. If that is refused or
  *     dropped, so are they: `revertedTick` is the only place that says so.
  * 14. An effect that answers to a character is saved as a part of its content: see owned-effects.ts.
+ * 15. The effects of a leaver's `onLeave` wait for the save that frees its character, which puts them into the outbox. If the
+ *     room ends first, they are effects of unsaved ticks.
  *
  * A persistent room opens like any other, and stays at tick 0 until its row is here. So ownership, seats and tickets need
  * no state for a room that wakes. The room then draws new seeds, because ticks repeat after a crash, and the ids of
@@ -37,7 +39,10 @@
  */
 
 import { NetError } from '@tickmesh/shared'
+import type { EffectHandover } from '../../room/effects/effect-outbox.ts'
+import { EFFECTS, isUnsaved } from '../../room/effects/replicated-side-effects.ts'
 import type { SaveStatus } from '../../room/extension/room-feature.ts'
+import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
 import { knownSavesOf, RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/save-session-state.ts'
 import type { Content, Eviction, Hold, RowChange, Save, Store, Wanted } from '../../store/store-api.ts'
@@ -69,6 +74,8 @@ export interface SaveSessionRoom {
   onGone(key: string): void
   /** Must write the rows that were written without content. */
   beforeSave(): void
+  /** The effects of `onLeave` that wait for the next save, if there are any. */
+  leaverEffects?(): EffectHandover | undefined
 }
 
 export const NO_ROOM: SaveSessionRoom = { onNews() {}, onWanted() {}, onGone() {}, beforeSave() {} }
@@ -81,8 +88,8 @@ export interface SaveSessionWorld {
   readonly hasEffects: boolean
   /** Undefined if the world equals its row. */
   readonly dueTick: number | undefined
-  /** Packs the world as it is now. A large world calls `done` some ticks later. */
-  pack(done: (content: Content | 'unfit') => void, leavesOutEffects: boolean): void
+  /** Packs the world as it is now. A large world calls `done` some ticks later. `leftOut`: the effects that go into the outbox. */
+  pack(done: (content: Content | 'unfit') => void, leftOut: readonly string[] | 'all'): void
 }
 
 /** Stands for the world in its row. Standbys have the world anyway. */
@@ -110,6 +117,7 @@ interface Pending {
   readonly waiters: readonly Waiter[]
   /** The tick before the first change in this save. Undefined if it only frees rows. */
   readonly unsavedAfter: number | undefined
+  readonly leavers: EffectHandover | undefined
   /** The save is sent when both are true. */
   isPacked: boolean
   isCommitted: boolean
@@ -172,6 +180,10 @@ export class SaveSession implements SaveStatus {
   /** Whether the database lacks something. */
   get isUnsaved(): boolean {
     return this.#dueMs !== NEVER || this.#pending !== undefined
+  }
+
+  get savedTick(): number {
+    return this.#ticks.saved ?? -1
   }
 
   /** The database has all changes up to this tick. Undefined if it has all. */
@@ -304,18 +316,21 @@ export class SaveSession implements SaveStatus {
       row.isChanged = false
       row.mayBeFree ||= isLeft
     }
-    const effects = this.#last?.effects?.forLastSave()
+    const [ofEnd, leavers] = [this.#last?.effects?.forSave(), this.room.leaverEffects?.()]
+    // An abandoned room has no effects any more, but its last save repeats the rows of the replaced one.
+    const effects = ofEnd ?? leavers?.forSave() ?? this.#replaced?.save.effects ?? []
     const save = {
       ...(this.#last?.save ?? this.#draw()),
       rows,
-      ...(effects !== undefined && effects.length > 0 && { effects }),
+      ...(effects.length > 0 && { effects }),
     }
     const [waiters, unsavedAfter] = [this.#waiters.splice(0), this.#changedAfter]
-    const pending = { save, tick, waiters, unsavedAfter, isPacked: world === undefined, isCommitted: false }
+    const pending = { save, tick, waiters, unsavedAfter, leavers, isPacked: world === undefined, isCommitted: false }
     this.#pending = pending
     this.#changedAfter = undefined
     this.#dueMs = NEVER
-    world?.pack((content) => this.#packed(pending, world.key, content), effects !== undefined)
+    const leftOut = ofEnd === undefined ? effects.map(({ id }) => id) : 'all'
+    world?.pack((content) => this.#packed(pending, world.key, content), leftOut)
   }
 
   /** The copies must know a save's id before the database does. */
@@ -369,11 +384,16 @@ export class SaveSession implements SaveStatus {
     if (this.state === 'ending' || gone.includes(this.world?.key ?? '')) return this.stop('lost')
     this.#gone = { keys: gone, lastSave: this.#saves - this.#known.toReversed().indexOf(lastSave) }
     this.#changedAfter = this.#unsavedAfter
-    this.#pending = undefined
+    this.#dropPending()
     this.#waiters.unshift(...waiters)
     for (const row of this.#rows.values()) row.isChanged = true
     this.#saveWithin(0)
     for (const key of gone) if (this.#rows.get(key)?.isLeft === false) this.room.onGone(key)
+  }
+
+  #dropPending(): void {
+    this.#pending?.leavers?.cancel()
+    this.#pending = undefined
   }
 
   /** Returns whether a save may begin. It waits for `onLeave`, which may still move items. */
@@ -393,7 +413,7 @@ export class SaveSession implements SaveStatus {
     return true
   }
 
-  #confirmed({ save, tick, waiters }: Pending): void {
+  #confirmed({ save, tick, waiters, leavers }: Pending): void {
     if (this.state !== 'ending') this.#ticks.saved = tick
     this.#isRunNoted = false
     this.#pending = undefined
@@ -410,6 +430,7 @@ export class SaveSession implements SaveStatus {
       return this.#last?.endSession()
     }
     this.state = 'open'
+    leavers?.saved()
     this.room.onNews()
   }
 
@@ -439,7 +460,7 @@ export class SaveSession implements SaveStatus {
     else this.#changedAfter = pending?.unsavedAfter ?? this.#changedAfter
     // This save replaces the one that is under way, which may never arrive.
     this.#waiters.unshift(...(pending?.waiters ?? []))
-    this.#pending = undefined
+    this.#dropPending()
     this.#dueMs = this.#host.nowMs()
     last.isDropping = how === 'dropping'
     if (last.isDropping) {
@@ -473,7 +494,7 @@ export class SaveSession implements SaveStatus {
       this.revertedTick = earliest(this.revertedTick, this.#unsavedAfter, this.acceptedTick, openAfter)
     this.state = state
     for (const { reject } of [...(this.#pending?.waiters ?? []), ...this.#waiters.splice(0)]) reject(unconfirmed(state))
-    this.#pending = undefined
+    this.#dropPending()
     this.#dueMs = NEVER
     this.#rows.clear()
     this.world = undefined
@@ -501,6 +522,11 @@ export class SaveSession implements SaveStatus {
     this.#known = knownSavesOf(run)
     this.#ticks.saved = run.savedTick
     this.acceptedTick = run.acceptedTick ?? doubtedAfter
+    // If this copy is refused, its leavers' effects must not run. An ended match has `acceptedTick` for that.
+    const effects = hasEnded(stateTables) ? [] : stateTables.rowsOf(EFFECTS)
+    this.#changedAfter = earliest(
+      ...effects.filter((one) => isUnsaved(one, this.savedTick)).map(({ tick }) => tick - 1),
+    )
     this.state = 'inherited'
     this.#dueMs = Number.NEGATIVE_INFINITY
   }

@@ -19,7 +19,7 @@ export interface EndedEffect extends PendingEffect {
   isFinished?: boolean
 }
 
-/** The effects of a room that has ended. */
+/** The effects of a room that has ended, or of the players who have left a running one. */
 export interface EndedEffects {
   readonly game: string
   readonly room: string
@@ -35,21 +35,23 @@ export interface EndedEffects {
   release(id: string): void
 }
 
-/** Moves an ended room's effects into the outbox. */
+/** Moves `EndedEffects` into the outbox. */
 export interface EffectHandover {
   /** False if the database has no outbox, or ends with this process. The room then keeps its effects. */
   readonly isPossible: boolean
   /** True while there are effects, and the database has yet to show that it has an outbox. */
   readonly isUndecided: boolean
-  /** Call this when the last save begins. Returns the rows that it must add, or undefined if it can add none. */
-  forLastSave(): readonly OutboxEffect[] | undefined
+  /** Call this when their save begins. Returns the rows that it must add, or undefined if it can add none. */
+  forSave(): readonly OutboxEffect[] | undefined
   /** Call this when the database has confirmed that save. */
   saved(): void
+  /** Call this when no answer to that save will come. The effects stay in their room. */
+  cancel(): void
   /** Adds the effects that no save carries. */
   advance(): void
 }
 
-export type CarriedEffects = Pick<EffectHandover, 'forLastSave' | 'saved'> & { isUndecided(): boolean }
+export type CarriedEffects = Pick<EffectHandover, 'forSave' | 'saved'> & { isUndecided(): boolean }
 
 export interface EffectOutbox {
   /** False if the database has no outbox, or ends with this process. */

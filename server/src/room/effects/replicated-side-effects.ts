@@ -1,5 +1,5 @@
 /** What the copies of a room know of its effects. */
-import { optional } from '@tickmesh/shared/internal'
+import { flag, optional } from '@tickmesh/shared/internal'
 import { handlesAnswer } from '../api/check-rules.ts'
 import { RATE_EFFECT } from '../api/ranked-reserved-names.ts'
 import type { StateNote } from '../state/replicated-state-api.ts'
@@ -19,6 +19,13 @@ export interface PendingEffect {
   readonly answerTo?: string | undefined
   /** The JSON of its `PackedAnswer`, from its arrival until its handler runs. */
   readonly answer?: string | undefined
+  /** True if `onLeave` has queued the effect, and it must commit with the save that frees the player's character. */
+  readonly awaitsSave?: boolean | undefined
+}
+
+/** Whether the effect must wait for a save after the one of `savedTick`. */
+export function isUnsaved({ awaitsSave, tick }: PendingEffect, savedTick: number): boolean {
+  return awaitsSave === true && tick > savedTick
 }
 
 export const EFFECTS = table<PendingEffect>({
@@ -33,6 +40,7 @@ export const EFFECTS = table<PendingEffect>({
     key: optional(NAME),
     answerTo: optional(STRING),
     answer: optional(STRING),
+    awaitsSave: optional(flag),
   },
   max: 4_096,
   refusal(effects, { rules }) {

@@ -16,10 +16,10 @@ import { ReplicatedTable } from '../state/replicated-table.ts'
 import { type Answering, type AnsweringCalls, resultOwner } from './answering-calls.ts'
 import type { CallOutcome } from './effect-calls.ts'
 import { EffectIds } from './effect-ids.ts'
-import type { EffectHandover, EndedEffect } from './effect-outbox.ts'
+import type { EffectHandover, EndedEffect, EndedEffects } from './effect-outbox.ts'
 import { KeyedSideEffectQueues, type UnfinishedEffect } from './keyed-side-effect-queues.ts'
 import type { RepeatedEnd } from './older-editions/repeated-end.ts'
-import { EFFECTS, type PendingEffect } from './replicated-side-effects.ts'
+import { EFFECTS, isUnsaved, type PendingEffect } from './replicated-side-effects.ts'
 import { droppedLine, givenUpLine, HAS_CRASHED, tooManyEffects } from './side-effect-errors.ts'
 
 /** Standbys accept 4,096. */
@@ -143,7 +143,8 @@ export class SideEffectQueue implements StateOwner {
 
   private draw(tick: number, name: string, data: unknown, occasion: Occasion | undefined): PendingEffect {
     const id = occasion === undefined || this.end === 'repeated' ? this.ids.inTick(tick) : this.ids.on(occasion, name)
-    return { id, tick: this.end === 'new' ? tick + 1 : tick, name, data }
+    const awaitsSave = occasion !== undefined && 'awaitsSave' in occasion && occasion.awaitsSave
+    return { id, tick: this.end === 'new' ? tick + 1 : tick, name, data, ...(awaitsSave && { awaitsSave }) }
   }
 
   /** Call this before the room's last hooks. Their effects belong to the record that follows the last tick. */
@@ -247,14 +248,43 @@ export class SideEffectQueue implements StateOwner {
   }
 
   /** Runs the effects that are due, of all ticks up to the newest one that all standbys have. */
-  run(committedTick: number, nowMs: number): void {
+  run(committedTick: number, nowMs: number, savedTick = committedTick): void {
     if (this.stopped !== undefined) return
     this.runMs = nowMs
     for (const effect of this.effects.values()) {
       if (effect.running) this.keys.calls.watch(effect.id, nowMs)
-      else if (effect.tick <= committedTick && !this.isReplaced(effect, committedTick)) this.runIfDue(effect, nowMs)
+      else if (effect.tick > committedTick || this.goesWithSave(effect, savedTick)) continue
+      else if (!this.isReplaced(effect, committedTick)) this.runIfDue(effect, nowMs)
     }
     this.runMs = undefined
+  }
+
+  /** A leaver's effect takes the room's others with its name and key along, so that they keep their order. */
+  private goesWithSave(effect: UnfinishedEffect, savedTick: number): boolean {
+    if (effect.key === undefined) return isUnsaved(effect, savedTick)
+    return this.keys.like(effect).some((other) => other.room === this.forOthers && isUnsaved(other, savedTick))
+  }
+
+  /** For the next save of a running room. Undefined if no leaver's effect waits for it, or without a database. */
+  handoverOfLeavers(savedTick: number): EffectHandover | undefined {
+    const isMeant = (effect: UnfinishedEffect) => this.goesWithSave(effect, savedTick)
+    if (![...this.effects.values()].some(isMeant)) return undefined
+    return this.handoverOf({ isSaving: () => true, committedTick: () => savedTick }, isMeant)
+  }
+
+  private handoverOf(
+    save: Pick<EndedEffects, 'isSaving' | 'committedTick'>,
+    isMeant = (_effect: UnfinishedEffect) => true,
+  ): EffectHandover | undefined {
+    return this.keys.outbox?.handoverOf({
+      ...save,
+      game: this.options.game ?? '',
+      room: this.options.id,
+      whyParked: (effect) => this.whyParked(effect),
+      // An effect that answers has its own place.
+      pending: () => [...this.effects.values()].filter((effect) => effect.answering === undefined && isMeant(effect)),
+      release: (id) => this.release(id),
+    })
   }
 
   /** Drops an effect if a newer one with the same name and key can run instead. The next attempt is due as before. */
@@ -399,15 +429,7 @@ export class SideEffectQueue implements StateOwner {
     if (this.onHeldDrop !== undefined) this.hold()
     this.afterlife = afterlife
     this.untilMs = this.nowMs + AFTERLIFE_MS
-    this.handover = this.keys.outbox?.handoverOf({
-      ...afterlife,
-      game: this.options.game ?? '',
-      room: this.options.id,
-      whyParked: (effect) => this.whyParked(effect),
-      // An effect that answers has its own place.
-      pending: () => [...this.effects.values()].filter(({ answering }) => answering === undefined),
-      release: (id) => this.release(id),
-    })
+    this.handover = this.handoverOf(afterlife)
     return this.handover
   }
 

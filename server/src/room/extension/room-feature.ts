@@ -98,6 +98,8 @@ export interface SaveStatus {
   readonly acceptedTick: number | undefined
   /** Set once the changes of the ticks after this one are given up, the last hooks' too. Their effects must not run. */
   readonly revertedTick: number | undefined
+  /** The tick of the last confirmed save. The effects that `onLeave` has queued in later ticks wait. */
+  readonly savedTick: number
   stop(state: 'over'): void
 }
 
@@ -138,4 +140,5 @@ export interface SavesService {
   /** Runs instead of a tick while `isWaking`. Returns true when the room can run. */
   wake(): boolean
   whenSaved(): Promise<void>
+  hasSavedCharacter(player: ServerPlayer): boolean
 }

@@ -101,9 +101,9 @@ export class RoomEnding {
     const handover = this.#handover
     if (handover !== undefined)
       lastSave?.carry({
-        forLastSave() {
+        forSave() {
           effects.dropAfter(save?.revertedTick)
-          return handover.forLastSave()
+          return handover.forSave()
         },
         saved: () => handover.saved(),
         isUndecided: () => handover.isUndecided,

@@ -384,12 +384,13 @@ export class Seats {
   }
 
   private callOnLeave(player: ServerPlayer, reason: CloseReason): void {
-    const { match, hooks } = this.parts
+    const { match, hooks, features } = this.parts
     // A player whose `async` `onJoin` has only just finished is not visible yet.
     this.seated.set(player.seat, player.forRules)
     player.stay.state = 'leaving'
     const { id, seat, snapshots, who } = player
-    match.occasion = { player: id, seat, firstTick: snapshots.firstTick, account: accountOf(who.identity) }
+    const awaitsSave = !match.isOver && features.services.saves?.hasSavedCharacter(player) === true
+    match.occasion = { player: id, seat, firstTick: snapshots.firstTick, account: accountOf(who.identity), awaitsSave }
     hooks.call('onLeave', player, (rules, room) => rules.onLeave?.(room, player.forRules, reason))
     match.occasion = undefined
   }

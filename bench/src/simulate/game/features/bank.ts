@@ -127,7 +127,7 @@ function bankRules(stage: FeatureContext, bank: Bank, { machine, options: { time
     if (core === undefined) return
     const [account, gold] = [String(player.identity), GOLD[kind]]
     const match = matchKey(room.id, core.match.seeds.publicSeed)
-    const where = { match, run: core.saves?.run.id ?? '', isOfEnd: core.match.isOver, atMs: time.now() }
+    const where = { match, run: core.saves?.run.id ?? '', atMs: time.now() }
     const serial = ledger.add({ kind, gold, account, player: player.id, ...where })
     character.change(player, (own) => {
       const { bag = FIRST_GOLD, transfers = [] } = own as Wallet
