@@ -46,6 +46,8 @@ export function finishRefusedReplica({ host, keeping }: ResumeOptions, id: strin
   const copy = { source: replica, stateTables: replica.stateTables, strikes, mayResumeElsewhere: true }
   blaming(keeping?.crashes, matchId, () => {
     if (strikes <= MAX_STRIKES.replay) replica.replay(Number.POSITIVE_INFINITY)
+    // Their requests were answered, and their effects may have run.
+    replica.skipWaiting()
     void host.recovery?.finishEnded(id, copy)
   })
 }

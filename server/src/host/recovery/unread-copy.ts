@@ -8,7 +8,7 @@ import type { Keyframe, TickRecord } from '../../room/match/standby-stream.ts'
 import type { HostedGames } from '../hosted-games.ts'
 
 export interface UnreadCopy {
-  /** A journal, or a replica that has computed all the ticks that it may. */
+  /** A journal, or a replica without waiting ticks. */
   readonly source: { readonly keyframe: Keyframe; readonly records: readonly TickRecord[] } | RoomReplica
   readonly stateTables: ReplicaStateTables
   /** How many crashes count against the match. */

@@ -210,6 +210,14 @@ export class RoomReplica implements StandbyReplica {
     }
   }
 
+  /** Gives up the world if ticks still wait, and brings only `stateTables` up to the newest tick. */
+  skipWaiting(): void {
+    if (this.waiting === 0) return
+    for (const { notes } of this.queue.slice(this.next)) this.stateTables.apply(notes)
+    this.diverged ??= this.replayed + 1
+    this.close()
+  }
+
   explain(state: Uint8Array): string {
     try {
       return this.match.explain(state) ?? 'no entity, field or event differs'

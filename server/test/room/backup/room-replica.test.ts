@@ -87,6 +87,17 @@ describe('the replica of a room', () => {
     expect(typeof replica.explain(new Uint8Array(3))).toBe('string')
   })
 
+  it('gets the sessions of the ticks that it skips, and then has no world', () => {
+    const { keyframe, line: stream, core } = match()
+    const replica = new RoomReplica(game, keyframe, clock)
+    for (const record of stream.records) replica.append(record)
+    replica.skipWaiting()
+    expect([replica.replayed, replica.isDamaged]).toEqual([keyframe.tick, true])
+    expect(rowsOf(replica.stateTables)).toEqual(
+      rowsOf(new RoomReplica(game, core.backup.keyframe(), clock).stateTables),
+    )
+  })
+
   it('refuses keyframes of another game or schema, with the code for each', () => {
     const { keyframe } = match()
     const head = unpackHead(keyframe.about) as StandbyHead
