@@ -1,6 +1,7 @@
 /** What was answered is saved, even if no code of that match can run again. In virtual time. */
 import { defineGame, int } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import { goldRig, KINDS } from './gold-rig.ts'
 
 const LONG = { tags: ['long'] }
@@ -56,11 +57,11 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
     expect(await audit(game)).toEqual(SAVED)
   })
 
-  it('a replay that differs is saved only if the saves are not in the world', LONG, async () => {
+  it('a replay that differs is saved unless the world is persistent', LONG, async () => {
     const { start, audit, bugs, rig } = await crashed(rules)
     bugs.drift = 2
     start()
-    const isSaved = kind === 'characters'
+    const isSaved = kind !== 'a persistent world'
     expect([await audit(), rig.events().includes('match-not-saved')]).toEqual([
       isSaved ? SAVED : [100, 100, 0],
       !isSaved,
@@ -86,5 +87,84 @@ it('no step runs again once its replay has crashed the server', LONG, async () =
   let steps = 0
   Object.defineProperty(bugs, 'drift', { get: () => Math.sign(++steps) })
   await rig.finish(start().keeper.ready())
-  expect([steps, await audit()]).toEqual([0, [100, 100, 0]])
+  expect([steps, await audit()]).toEqual([0, SAVED])
+})
+
+describe('saved fields of a match whose ticks cannot be computed again', () => {
+  const miner = (room, seat) => room.world.miner.ownedBy(seat)
+  const read = ({ room, rules }, seat) => rules.character.of(room.players.get(seat))
+
+  /** What happens in the tick in which Ann, who has 90, gives Bob 5, and then what both have, and the bank. */
+  const CASES = [
+    ['one of the two characters is read', (gold) => read(gold, 1), [85, 115, 0]],
+    [
+      'an effect is queued',
+      ({ room }) => {
+        miner(room, 1).gold -= 10
+        room.effect('deposit', 10)
+      },
+      [75, 115, 10],
+    ],
+    ['nothing else happens', () => {}, [90, 110, 0]],
+    ['a player is kicked', ({ room }) => room.kick(room.players.get(2), 'Bye.'), [85, 115, 0]],
+    ['a player travels', ({ room }) => room.travel(room.players.get(1), { room: 'cave' }), [85, 115, 0]],
+    ['the room closes', ({ room }) => room.close(), [85, 115, 0]],
+  ]
+
+  async function played() {
+    const due = []
+    const rules = { ...KINDS['saved fields'], onLeave() {}, onTick: (room) => due.shift()?.(room) }
+    const gold = goldRig({ rules })
+    const { pay } = gold.rules.messages
+    gold.rules.messages.pay = async (room, player) => {
+      for (let tick = 0; tick < 2; tick++) await new Promise((resolve) => due.push(resolve))
+      pay(room, player)
+    }
+    let isCut = false
+    const first = gold.start({ line: (store) => ({ ask: (...asked) => isCut || store.ask(...asked) }) })
+    const ann = await gold.enter('ann')
+    await gold.enter('bob')
+    await gold.rig.run(1_500)
+    isCut = true
+    /** Moves gold from Ann to Bob in `onTick`, so that no request is involved. */
+    async function give(amount, also = (_gold) => {}) {
+      due.push((room) => {
+        miner(room, 1).gold -= amount
+        miner(room, 2).gold += amount
+        also({ ...gold, room })
+      })
+      await gold.rig.run(200)
+    }
+    // This save never arrives, so no other begins.
+    await give(10, ({ room }) => void room.save())
+    async function audit() {
+      first.kill()
+      gold.bugs.drift = 2
+      gold.start()
+      const amounts = [await gold.bagOf('ann'), await gold.bagOf('bob'), gold.banked()]
+      expect(gold.rig.events()).not.toContain('match-not-saved')
+      return amounts
+    }
+    return { ann, give, audit }
+  }
+
+  it.each(CASES.slice(0, rounds(2, CASES.length)))('split no trade if %s', LONG, async (_, also, expected) => {
+    const { give, audit } = await played()
+    await give(5, also)
+    expect(await audit()).toEqual(expected)
+  })
+
+  it('are saved as of the last answer, also of one that follows an await', LONG, async () => {
+    const { ann, give, audit } = await played()
+    await ann.ask('pay')
+    await give(20)
+    expect(await audit()).toEqual([85, 115, 0])
+  })
+
+  it('do not overwrite a row that is newer', LONG, async () => {
+    const { ann, give, audit } = await played()
+    await ann.ask('pay')
+    await give(1, (gold) => read(gold, 2))
+    expect(await audit()).toEqual([84, 116, 0])
+  })
 })

@@ -16,7 +16,10 @@ const LOST = { code: 'CONNECTION_LOST', message: '' } as const
 /** Longer than a room waits for pages that reload. */
 const SETTLED_MS = 11_000
 
-const CASES: Record<keyof typeof ROOM_STATES, Case> = {
+/** No room adopts `NEWER_FIELDS`: only a match that cannot resume reads it. */
+const { NEWER_FIELDS: _, ...ADOPTED_STATES } = ROOM_STATES
+
+const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
   async LISTING(yard) {
     yard.room.list({ attributes: { mode: 'tag' } })
     yard.room.setSeats(3)
@@ -177,14 +180,14 @@ async function goOn(way: keyof typeof WAYS, give: Case, game = WAYS[way].game, c
 const ALL_WAYS = Object.keys(WAYS) as (keyof typeof WAYS)[]
 
 it('each state of a room has a case here', () => {
-  expect(Object.keys(CASES)).toEqual(Object.keys(ROOM_STATES))
+  expect(Object.keys(CASES)).toEqual(Object.keys(ADOPTED_STATES))
 })
 
 /** An upgrade is a move, too, and a restart reads the same notes as a failover. So these ways need only some states. */
 const SAMPLED_WAYS: readonly string[] = ['move', 'restart']
 
 describe.each(ALL_WAYS)('by %s', (way) => {
-  const names = Object.keys(ROOM_STATES) as (keyof typeof ROOM_STATES)[]
+  const names = Object.keys(ADOPTED_STATES) as (keyof typeof ADOPTED_STATES)[]
   // A room that ends is what goes to sleep.
   it.each(names.filter((name) => name !== 'CLOSING' || way !== 'waking'))(
     '%s goes on as long as it lasts',

@@ -50,6 +50,7 @@ const UNCOPIED: { readonly standby: StandbyStream; readonly copies: RoomCopies }
     heldTick: Number.POSITIVE_INFINITY,
     urls: [],
     mayRest: true,
+    isUncopied: true,
     append() {},
     copy: () => true,
   },

@@ -25,8 +25,8 @@ const EXCUSES = {
   'refused after crashes': ['match', 'payouts'],
   /** Up to edition 3, a match plays on without its journal, so a crash then loses it. */
   'full disk': ['match', 'saves', 'payouts', 'gold'],
-  /** A killed match's saved fields are in a world that only the steps of its own build can compute. */
-  'ticks of another build': ['saves', 'payouts', 'gold'],
+  /** A killed persistent room is saved with its world, which only the steps of its own build can compute. */
+  'world of another build': ['saves', 'payouts', 'gold'],
   /** No server can run the match's hooks. Other invariants say when a match may be lost. */
   'lost match': ['payouts'],
   /** The match's saves are undone, so it must not pay. The feature `saves` says when the database may refuse. */

@@ -116,9 +116,10 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     if ((line.event === 'effects-given-up' || line.event === 'effect-parked') && matches.all.some(isExcused))
       return true
     if (line.event === 'match-not-saved') {
-      if (this.has('versions') && line.message.includes('cannot be computed again'))
-        matches.excuses.add(failures.unread, 'ticks of another build')
-      return matches.excuses.for(failures.unread, 'gold') !== undefined
+      const { key, isPersistent } = failures.unread
+      if (isPersistent && this.has('versions') && line.message.includes('cannot be computed again'))
+        matches.excuses.add(key, 'world of another build')
+      return matches.excuses.for(key, 'gold') !== undefined
     }
     // The external service and the database fail on purpose.
     const events = ['effect-failed', 'database-away', ...features.flatMap(({ expectedErrors = [] }) => expectedErrors)]

@@ -16,7 +16,7 @@ export class RoomFailures {
   /** The next step in each of these rooms throws. */
   readonly doomed = new Set<string>()
   /** The key of the match that a server has last finished without a room. */
-  unread = ''
+  unread = { key: '', isPersistent: false }
   /** By machine: lets the crash guard blame the code that runs now, as when that calls `process.exit`. */
   readonly exits = new Map<number, () => void>()
   /** Called when a machine begins to pay, so that a crash can follow. */

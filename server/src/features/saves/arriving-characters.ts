@@ -7,7 +7,7 @@ import { type SchemaConversion, serverOnlyDefaults, UpgradeRefusal } from '@tick
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import { SESSIONS } from '../../room/players/session-state.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
-import { RUN, SAVED_ROWS } from '../../room/state/save-session-state.ts'
+import { NEWER_FIELDS, RUN, SAVED_ROWS } from '../../room/state/save-session-state.ts'
 import { splitKey } from '../../store/row-key.ts'
 import {
   type CharacterData,
@@ -118,6 +118,7 @@ export class ArrivingCharacters {
       const next = { ...row, ...this.characters.get(row.key)?.content }
       replicaStateTables.apply([SAVED_ROWS.noteOf(next.data === row.data ? next : { ...next, firstSave: undefined })])
     }
+    replicaStateTables.of(NEWER_FIELDS).clear()
     for (const run of replicaStateTables.rowsOf(RUN))
       replicaStateTables.apply([RUN.noteOf({ ...run, savedFields: this.#next.rules.savedFields })])
   }

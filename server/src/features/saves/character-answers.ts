@@ -49,8 +49,6 @@ export class CharacterAnswers implements OwnedAnswers {
   readonly #skipped = new Set<string>()
   /** Whether the next tick must look at the effects. */
   #isDue = true
-  /** Whether the running tick has added or handled an effect. */
-  #hasChanged = false
 
   constructor(parts: CharacterAnswersParts) {
     this.#parts = parts
@@ -86,7 +84,6 @@ export class CharacterAnswers implements OwnedAnswers {
 
   #save(slot: LoadedCharacter, effect: CharacterEffect): void {
     this.#parts.owned.set(effect)
-    this.#hasChanged = true
     slot.saveNow()
   }
 
@@ -179,12 +176,6 @@ export class CharacterAnswers implements OwnedAnswers {
       if (effect.answer !== undefined) storeAnswer(database, effect.id, effect.answer)
       owned.delete(effect.id)
     }
-  }
-
-  /** A copy may be saved without its world, so its rows must have what the saved fields have got for an effect. */
-  beforeStore(): void {
-    if (this.#hasChanged) this.#parts.characters.belongings?.refreshAll()
-    this.#hasChanged = false
   }
 
   /** The save session may outlive the room, but must not keep it in memory. */

@@ -17,6 +17,8 @@ export interface SlotParts {
   readonly hooks: { readonly joins: JoinTransactions }
   readonly log: Log
   warn(event: string, message: string): void
+  /** Called when a row has got new content. */
+  onWritten(): void
   /** Removes a player for good. */
   dismiss(player: ServerPlayer, reason: CloseReason): void
 }
@@ -68,7 +70,9 @@ export class LoadedCharacter implements Owner, Copier {
   readonly #write = (withinMs?: number): void => {
     if (this.#parts.hooks.joins.defer(this.#write, this.player.stay)) return
     this.loaded = undefined
-    if (this.key !== undefined) this.#parts.run.write(this.key, this.data.content, withinMs)
+    if (this.key === undefined) return
+    this.#parts.run.write(this.key, this.data.content, withinMs)
+    this.#parts.onWritten()
   }
 
   /** `before` names the leaderboards in which the character had a score. */

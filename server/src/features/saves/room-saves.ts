@@ -18,6 +18,7 @@ import { nameOf } from './character-data.ts'
 import type { LastSave } from './last-save.ts'
 import type { OwnedEffects } from './owned-effects.ts'
 import { PersistentWorld, type WorldParts } from './persistent-world.ts'
+import { ReplicatedSavedFields } from './replicated-saved-fields.ts'
 import { RoomCharacters } from './room-characters.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
 import { NO_ROOM, type SaveSession } from './save-session.ts'
@@ -60,6 +61,8 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly state = RUN
   readonly run: SaveSession
   readonly characters: RoomCharacters | undefined
+  /** Undefined if the room has no saved fields, has no copies, or cannot be saved without its world anyway. */
+  readonly newerFields: ReplicatedSavedFields | undefined
   keepsOpen = false
   lastSave: LastSave | undefined
   /** Called when a row is wanted before the resumed room has saved. A room that does not tick cannot free it. */
@@ -98,13 +101,19 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         owned,
         log,
         dismiss,
+        onWritten: () => this.newerFields?.makeDue(),
       })
     const [{ answers }, { characters }] = [parts, this]
+    if (characters?.belongings !== undefined && claims === undefined && options.standby?.isUncopied !== true)
+      this.newerFields = new ReplicatedSavedFields(characters.belongings, match.game.seatRows)
     if (answers !== undefined && characters !== undefined)
       answers.owned = new CharacterAnswers({ ...parts, answers, characters, owned, run, database, outbox })
     run.room = {
       savedFields: rules.savedFields,
-      beforeSave: () => this.characters?.belongings?.refreshAll(),
+      beforeSave: () => {
+        this.characters?.belongings?.refreshAll()
+        this.newerFields?.makeDue()
+      },
       leaverEffects: () => parts.effects.handoverOfLeavers(run.savedTick),
       onWanted: (key, isEdit) => {
         if (key === this.#world?.key && claims?.yields === true) {

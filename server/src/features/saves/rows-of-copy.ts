@@ -9,7 +9,13 @@ import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
 import { CLOSING } from '../../room/lifecycle/closing-state.ts'
 import { SESSIONS } from '../../room/players/session-state.ts'
 import { ASIDE } from '../../room/state/orphaned-data-state.ts'
-import { RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/save-session-state.ts'
+import {
+  COMPLETE_FIELDS,
+  NEWER_FIELDS,
+  RUN,
+  SAVED_ROWS,
+  type SavedFieldNames,
+} from '../../room/state/save-session-state.ts'
 import { accountOf } from '../../store/account.ts'
 import { playerKey, worldKey } from '../../store/row-key.ts'
 import type { Content } from '../../store/store-api.ts'
@@ -46,15 +52,24 @@ export function rowsOfCopy({ head, stateTables, readWorld }: MatchCopy): Map<str
   })
   const hasFields = seated.length > 0 && Object.keys(savedFields).length > 0
   if (!hasFields && worldRow === undefined) return contents
-  const world = readWorld()
-  if (world.match.tick === 0) return undefined
+  const newerFields = stateTables.of(NEWER_FIELDS)
+  let world: CopiedWorld | undefined
+  try {
+    // The world comes first, because it also has what steps have done since the fields were last noted.
+    world = readWorld()
+  } catch (error) {
+    if (worldRow !== undefined || !newerFields.has(COMPLETE_FIELDS.seat)) throw error
+  }
+  if (world?.match.tick === 0) return undefined
   for (const { key, version, data, seat } of seated) {
     const stored = readStored(data)
     if (stored === undefined) throw new Error(`the row "${key}" is damaged`)
-    const values = { ...stored.data, ...savedValuesOf(world.match.sim, savedFields, seat) }
-    contents.set(key, { version, data: storedText(values, stored.removed) })
+    const newer: object = world
+      ? savedValuesOf(world.match.sim, savedFields, seat)
+      : JSON.parse(newerFields.get(seat)?.json ?? '{}')
+    contents.set(key, { version, data: storedText({ ...stored.data, ...newer }, stored.removed) })
   }
-  if (worldRow === undefined) return contents
+  if (world === undefined || worldRow === undefined) return contents
   const conversion = worldRow.data !== '' && { conversion: worldRow.data }
   return contents.set(worldRow.key, { ...packCopiedWorld(world, stateTables, savedFields), ...conversion })
 }

@@ -16,6 +16,8 @@ export class SavedFieldStorage {
   readonly #world: World
   /** The raw values at the last call of `hasChanged`. */
   readonly #raws: Int32Array
+  /** By field: 1 if it has changed since the last call of `markTaken`. */
+  readonly #isNewer: Uint8Array
 
   constructor(world: World, table: Table, seat: number, fields: readonly SavedField[]) {
     this.#world = world
@@ -23,6 +25,7 @@ export class SavedFieldStorage {
     this.seat = seat
     this.fields = fields.filter(({ type }) => type === table.type)
     this.#raws = new Int32Array(this.fields.length)
+    this.#isNewer = new Uint8Array(this.fields.length)
     this.vault = table.objects.makeDetached()
     this.holder = this.vault
   }
@@ -64,10 +67,22 @@ export class SavedFieldStorage {
       const { offset, field } = this.fields[at] as SavedField
       const raw = rawOf(this.holder, offset)
       if (field.block !== undefined) this.#world.blocks?.keep(raw)
-      hasChanged ||= raw !== this.#raws[at]
+      if (raw === this.#raws[at]) continue
+      hasChanged = true
       this.#raws[at] = raw
+      this.#isNewer[at] = 1
     }
     return hasChanged
+  }
+
+  /** Call this when the character has the values of all fields. */
+  markTaken(): void {
+    this.#isNewer.fill(0)
+  }
+
+  /** The fields whose values the character may lack. */
+  get newerFields(): SavedField[] {
+    return this.fields.filter((_, at) => this.#isNewer[at] === 1)
   }
 
   /** The world has gone back to a moment in which `holder` had the values. The vault goes back to the last `hasChanged`. */

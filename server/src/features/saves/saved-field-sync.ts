@@ -14,6 +14,8 @@ import type { SavedField } from './saved-fields.ts'
 
 /** A player's character. */
 export interface Owner {
+  /** Undefined if the character is not saved. */
+  readonly key: string | undefined
   readonly value: Values
   /** The fields have changed. Returns false if the character needs their values at once. */
   mayWait(): boolean
@@ -76,7 +78,21 @@ export class SavedFieldSync {
     const values: Record<string, unknown> = {}
     for (const { holder, fields } of this.#holdingsOf(seat))
       for (const { name } of fields) values[name] = toPlain(Reflect.get(holder, name))
+    for (const holding of this.#holdingsOf(seat)) holding.markTaken()
     this.#owners[seat]?.take(values)
+  }
+
+  /** The tick of the newest change that a saved character lacks, or 0. */
+  changedTickOf(seat: number): number {
+    return this.#owners[seat]?.key === undefined ? 0 : (this.#changedTicks[seat] ?? 0)
+  }
+
+  /** The values that the character lacks. Unlike `refresh`, this costs nothing for the rest of its data. */
+  newerValuesOf(seat: number): Values {
+    const values: Record<string, unknown> = {}
+    for (const { holder, newerFields } of this.#holdingsOf(seat))
+      for (const { name } of newerFields) values[name] = toPlain(Reflect.get(holder, name))
+    return values
   }
 
   /** The earliest change comes first, because equal scores go by the order of the writes. */
@@ -92,6 +108,7 @@ export class SavedFieldSync {
       for (const { name } of fields)
         if (!equalPlain(toPlain(Reflect.get(holder, name)), values[name])) Reflect.set(holder, name, values[name])
     this.#hasChanged(seat)
+    for (const holding of this.#holdingsOf(seat)) holding.markTaken()
   }
 
   beforeSteps(): void {

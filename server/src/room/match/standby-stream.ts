@@ -50,6 +50,8 @@ export interface StandbyStream {
   readonly urls: readonly string[]
   /** True if all standbys can follow a room that is idle. */
   readonly mayRest?: boolean
+  /** @internal True if no journal or standby gets the records. */
+  readonly isUncopied?: boolean
   /** @internal What happens if the server stops now. */
   readonly afterStop?: {
     /** True if the room closes, and yet resumes at the next start. */

@@ -74,6 +74,17 @@ export const SAVED_ROWS = table<SavedRow>({
   max: 16_384,
 })
 
+/** The JSON of a seat's saved fields that are newer than its row. See replicated-saved-fields.ts. */
+export const NEWER_FIELDS = table<{ readonly seat: number; readonly json: string }>({
+  kind: 'fields',
+  lasts: 'session',
+  fields: { seat: COUNT, json: STRING },
+  max: 1_001,
+})
+
+/** Says that a room keeps that table. It is one of its rows, so a release that drops the others drops it, too. */
+export const COMPLETE_FIELDS = { seat: 0, json: '' }
+
 /** What a room saves. Changed rules are no new version of the game, so a shard compares this before it takes a copy. */
 export interface SavesHead {
   readonly character?: { readonly name: string; readonly version: number }

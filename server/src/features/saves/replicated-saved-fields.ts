@@ -1,0 +1,57 @@
+/**
+ * Lets a copy be saved without its world, which only the game's steps can compute. In each tick that matters outside the
+ * world, the copies get the saved fields that the rows lack. Rows and fields together are then all characters at the end
+ * of that tick. No other tick changes either, so no trade is split.
+ */
+import type { StateNote, StateOwner } from '../../room/state/replicated-state-api.ts'
+import { ReplicatedTable } from '../../room/state/replicated-table.ts'
+import { COMPLETE_FIELDS, NEWER_FIELDS } from '../../room/state/save-session-state.ts'
+import type { SavedFieldSync } from './saved-field-sync.ts'
+
+/** The kinds of notes whose tick must not be undone: messages in both directions, leaves, effects, travels and the end. */
+const BINDING_KINDS = new Set(['heard', 'said', 'gone', 'effect', 'effect-done', 'travel', 'due-travel', 'closing'])
+
+export class ReplicatedSavedFields implements StateOwner {
+  readonly state = NEWER_FIELDS
+  readonly #table = new ReplicatedTable(NEWER_FIELDS)
+  readonly #sync: SavedFieldSync
+  /** By seat: the tick of the newest change that the table has. */
+  readonly #notedTicks: Int32Array
+  #isDue = false
+
+  constructor(sync: SavedFieldSync, seatRows: number) {
+    this.#sync = sync
+    this.#notedTicks = new Int32Array(seatRows)
+    this.#table.set(COMPLETE_FIELDS)
+  }
+
+  /** Call this when a row changes, or a save begins. */
+  makeDue(): void {
+    this.#isDue = true
+  }
+
+  /** `notes` has the tick's notes of all other states. */
+  note(notes: StateNote[], which: 'all' | 'changes'): void {
+    if (which === 'changes' && (this.#isDue || isBinding(notes))) this.#update()
+    this.#table.note(notes, which)
+  }
+
+  #update(): void {
+    this.#isDue = false
+    for (let seat = 1; seat < this.#notedTicks.length; seat++) {
+      const tick = this.#sync.changedTickOf(seat)
+      if (tick === this.#notedTicks[seat]) continue
+      this.#notedTicks[seat] = tick
+      if (tick === 0) this.#table.delete(seat)
+      else this.#table.set({ seat, json: JSON.stringify(this.#sync.newerValuesOf(seat)) })
+    }
+  }
+
+  /** A new room's rows have the values of its world, and its copies begin with a keyframe. */
+  adopt(): void {}
+}
+
+function isBinding(notes: readonly StateNote[]): boolean {
+  for (let i = 0; i < notes.length; i++) if (BINDING_KINDS.has(notes[i]?.[0] ?? '')) return true
+  return false
+}
