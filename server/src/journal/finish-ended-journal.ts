@@ -47,7 +47,7 @@ export function finishRefusedReplica({ host, keeping }: ResumeOptions, id: strin
   blaming(keeping?.crashes, matchId, () => {
     if (strikes <= MAX_STRIKES.replay) replica.replay(Number.POSITIVE_INFINITY)
     // Their requests were answered, and their effects may have run.
-    replica.skipWaiting()
+    if (replica.waiting > 0) replica.close('updating-tables')
     void host.recovery?.finishEnded(id, copy)
   })
 }

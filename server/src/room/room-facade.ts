@@ -22,7 +22,7 @@ import { withinLimits } from './api/limit-error.ts'
 import { checkedListing, type RoomListing, withSeats } from './api/room-listing.ts'
 import type { Destination, Player, Ranked, RoomStats, Timer } from './api/rules-api.ts'
 import { packToClient } from './connection/player-connection.ts'
-import type { SideEffectQueue } from './effects/side-effect-queue.ts'
+import type { EffectsOptions, SideEffectQueue } from './effects/side-effect-queue.ts'
 import type { FeatureRegistry } from './extension/feature-registry.ts'
 import type { RoomClosePolicy } from './lifecycle/room-close-policy.ts'
 import type { Match } from './match/match.ts'
@@ -83,10 +83,10 @@ export class RoomFacade {
   readonly players: ReadonlyMap<number, Player>
   readonly options: Values
   readonly #parts: RulesParts
-  readonly #options: RoomOptions
+  readonly #options: RoomOptions & EffectsOptions
   #warned = false
 
-  constructor(parts: RulesParts, options: RoomOptions) {
+  constructor(parts: RulesParts, options: RoomOptions & EffectsOptions) {
     this.#parts = parts
     this.#options = options
     this.id = options.id
@@ -268,7 +268,8 @@ export class RoomFacade {
   }
 
   effectsDone(key: string): Promise<void> {
-    return this.#parts.effects.whenDone(checkedKey(key))
+    const [{ effectKeys, timer }, checked] = [this.#options, checkedKey(key)]
+    return effectKeys === undefined || timer === undefined ? Promise.resolve() : effectKeys.done(checked, timer)
   }
 
   save(): Promise<void> {

@@ -267,7 +267,8 @@ export class CoreRoom implements TickedRoom {
     // An effect that began after the last tick waits for the next one, also if the room needs no standby.
     const save = this.core.features.services.saves?.run
     const acceptedTick = Math.min(this.match.tick, save?.acceptedTick ?? this.match.tick)
-    this.core.effects.run(Math.min(standby?.heldTick ?? acceptedTick, acceptedTick), this.time.nowMs(), save?.savedTick)
+    const savedTick = save === undefined ? undefined : (save.ticks.saved ?? -1)
+    this.core.effects.run(Math.min(standby?.heldTick ?? acceptedTick, acceptedTick), this.time.nowMs(), savedTick)
   }
 
   /** Called by the tick loop when it stops all ticks, because this shard has lost its lease. The console calls it, too. */

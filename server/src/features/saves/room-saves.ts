@@ -114,7 +114,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         this.characters?.belongings?.refreshAll()
         this.newerFields?.makeDue()
       },
-      leaverEffects: () => parts.effects.handoverOfLeavers(run.savedTick),
+      leaverEffects: () => parts.effects.handoverOfLeavers(run.ticks.saved ?? -1),
       onWanted: (key, isEdit) => {
         if (key === this.#world?.key && claims?.yields === true) {
           log({
@@ -169,10 +169,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   whenSaved(): Promise<void> {
     return this.run.whenSaved()
-  }
-
-  hasSavedCharacter({ forRules }: ServerPlayer): boolean {
-    return this.characters?.slotOf(forRules)?.key !== undefined
   }
 
   committed(tick: number): void {

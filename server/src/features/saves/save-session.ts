@@ -28,7 +28,7 @@
  * 12. While the database may refuse a room, because it has resumed from a copy or may be evicted, its new effects wait. A
  *     confirmed save lets them run.
  * 13. When a room ends, the effects of its unsaved ticks and of its last hooks wait for the last save. If that is refused or
- *     dropped, so are they: `revertedTick` is the only place that says so.
+ *     dropped, so are they: `ticks.reverted` is the only place that says so.
  * 14. An effect that answers to a character is saved as a part of its content: see owned-effects.ts.
  * 15. The effects of a leaver's `onLeave` wait for the save that frees its character, which puts them into the outbox. If the
  *     room ends first, they are effects of unsaved ticks.
@@ -140,10 +140,9 @@ export class SaveSession implements SaveStatus {
    */
   state: SaveStatus['state'] = 'open'
   acceptedTick: number | undefined
-  revertedTick: number | undefined
   room = NO_ROOM
   world: SaveSessionWorld | undefined
-  readonly #ticks: SessionTicks
+  readonly ticks: SessionTicks
   /** The tick before the first change that no save has yet. */
   #changedAfter: number | undefined
   /** The save that was under way when the room ended. It may arrive or not, so even a dropped last save repeats it. */
@@ -171,7 +170,7 @@ export class SaveSession implements SaveStatus {
   #waitShare: number
 
   constructor(host: SaveSessionHost, firstWaitShare: number, owned = new OwnedEffects(), ticks = new SessionTicks()) {
-    this.#ticks = ticks
+    this.ticks = ticks
     this.#owned = owned
     this.#waitShare = firstWaitShare
     this.#host = host
@@ -180,10 +179,6 @@ export class SaveSession implements SaveStatus {
   /** Whether the database lacks something. */
   get isUnsaved(): boolean {
     return this.#dueMs !== NEVER || this.#pending !== undefined
-  }
-
-  get savedTick(): number {
-    return this.#ticks.saved ?? -1
   }
 
   /** The database has all changes up to this tick. Undefined if it has all. */
@@ -200,7 +195,7 @@ export class SaveSession implements SaveStatus {
   doubt(): void {
     if (this.state !== 'open') return
     this.state = 'doubted'
-    this.#acceptUpTo(this.#ticks.newest)
+    this.#acceptUpTo(this.ticks.newest)
     this.#saveWithin(0)
   }
 
@@ -228,7 +223,7 @@ export class SaveSession implements SaveStatus {
   write(key: string, content?: Content, withinMs = this.#usualWaitMs): void {
     const row = this.#rows.get(key)
     if (row === undefined) return
-    this.#changedAfter ??= this.#ticks.newest
+    this.#changedAfter ??= this.ticks.newest
     if (content === undefined && this.#dueMs !== NEVER) return
     // Ties in a leaderboard go by the order of a save's rows, so a new score moves its row to the end.
     if (content !== undefined && scoresOf(content) !== scoresOf(row.content) && this.#rows.delete(key))
@@ -281,8 +276,8 @@ export class SaveSession implements SaveStatus {
 
   /** Begins a save if a save is due. Call this before the tick goes to the standbys. */
   endTick(tick: number): void {
-    if (this.world?.dueTick !== undefined) this.#changedAfter ??= this.#ticks.newest
-    this.#ticks.newest = tick
+    if (this.world?.dueTick !== undefined) this.#changedAfter ??= this.ticks.newest
+    this.ticks.newest = tick
     if (this.#pending !== undefined || this.#dueMs === NEVER) return
     const nowMs = this.#host.nowMs()
     if (nowMs >= this.#dueMs && (this.world === undefined || nowMs >= this.world.notBeforeMs)) this.#begin(tick)
@@ -372,7 +367,7 @@ export class SaveSession implements SaveStatus {
     const reclaims = [...this.#rows.values()].flatMap(({ key, hold, content }) => (content ? { key, hold } : []))
     pending.save = { ...pending.save, reclaims }
     if (this.state === 'open') this.state = 'doubted'
-    if (this.state === 'doubted') this.#acceptUpTo(this.acceptedTick ?? this.#ticks.newest)
+    if (this.state === 'doubted') this.#acceptUpTo(this.acceptedTick ?? this.ticks.newest)
     this.#send(pending)
   }
 
@@ -414,7 +409,7 @@ export class SaveSession implements SaveStatus {
   }
 
   #confirmed({ save, tick, waiters, leavers }: Pending): void {
-    if (this.state !== 'ending') this.#ticks.saved = tick
+    if (this.state !== 'ending') this.ticks.saved = tick
     this.#isRunNoted = false
     this.#pending = undefined
     this.#replaced = undefined
@@ -443,7 +438,7 @@ export class SaveSession implements SaveStatus {
     if (this.state === 'ending' || this.state === 'lost' || this.state === 'over') return undefined
     if (this.id === undefined) return void this.stop('over')
     // No tick has looked at what the last hooks have done to the world.
-    if (this.world !== undefined) this.#changedAfter ??= this.#ticks.newest
+    if (this.world !== undefined) this.#changedAfter ??= this.ticks.newest
     // Without an outbox, a world's effects run before its last save, which would otherwise keep them until it wakes.
     if (this.world === undefined || this.#host.carriesEffects?.() === true)
       this.#acceptUpTo(earliest(this.acceptedTick, this.#unsavedAfter))
@@ -464,7 +459,7 @@ export class SaveSession implements SaveStatus {
     this.#dueMs = this.#host.nowMs()
     last.isDropping = how === 'dropping'
     if (last.isDropping) {
-      this.revertedTick = this.#changedAfter
+      this.ticks.reverted = this.#changedAfter
       this.world = undefined
       for (const { reject } of this.#waiters.splice(0)) reject(unconfirmed('over'))
     }
@@ -489,9 +484,9 @@ export class SaveSession implements SaveStatus {
   stop(state: 'lost' | 'over'): void {
     if (this.state === 'lost' || this.state === 'over') return
     // A refused room that has not ended yet can save nothing that it still does.
-    const openAfter = this.state === 'ending' ? undefined : this.#ticks.newest
+    const openAfter = this.state === 'ending' ? undefined : this.ticks.newest
     if (state === 'lost')
-      this.revertedTick = earliest(this.revertedTick, this.#unsavedAfter, this.acceptedTick, openAfter)
+      this.ticks.reverted = earliest(this.ticks.reverted, this.#unsavedAfter, this.acceptedTick, openAfter)
     this.state = state
     for (const { reject } of [...(this.#pending?.waiters ?? []), ...this.#waiters.splice(0)]) reject(unconfirmed(state))
     this.#dropPending()
@@ -520,12 +515,12 @@ export class SaveSession implements SaveStatus {
     this.#owned.inherit(stateTables, (key) => this.#rows.has(key))
     this.id = run.id
     this.#known = knownSavesOf(run)
-    this.#ticks.saved = run.savedTick
+    this.ticks.saved = run.savedTick
     this.acceptedTick = run.acceptedTick ?? doubtedAfter
     // If this copy is refused, its leavers' effects must not run. An ended match has `acceptedTick` for that.
     const effects = hasEnded(stateTables) ? [] : stateTables.rowsOf(EFFECTS)
     this.#changedAfter = earliest(
-      ...effects.filter((one) => isUnsaved(one, this.savedTick)).map(({ tick }) => tick - 1),
+      ...effects.filter((one) => isUnsaved(one, this.ticks.saved ?? -1)).map(({ tick }) => tick - 1),
     )
     this.state = 'inherited'
     this.#dueMs = Number.NEGATIVE_INFINITY
@@ -543,7 +538,7 @@ export class SaveSession implements SaveStatus {
 
   #runNote(): StateNote {
     const { id = '', room, acceptedTick } = this
-    const savedTick = this.#ticks.saved
+    const savedTick = this.ticks.saved
     return RUN.noteOf({
       id,
       ...(this.#owned.isUnsaved() ? { known: [], knownWithOutbox: this.#known } : { known: this.#known }),

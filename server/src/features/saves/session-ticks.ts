@@ -6,6 +6,7 @@ export class SessionTicks implements RoomFeature {
   newest = 0
   /** The tick of the last confirmed save, or at which the room began. Undefined if a copy does not say. */
   saved: number | undefined = 0
+  reverted: number | undefined
 
   continued(tick: number): void {
     this.newest = tick

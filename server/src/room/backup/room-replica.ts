@@ -210,14 +210,6 @@ export class RoomReplica implements StandbyReplica {
     }
   }
 
-  /** Gives up the world if ticks still wait, and brings only `stateTables` up to the newest tick. */
-  skipWaiting(): void {
-    if (this.waiting === 0) return
-    for (const { notes } of this.queue.slice(this.next)) this.stateTables.apply(notes)
-    this.diverged ??= this.replayed + 1
-    this.close()
-  }
-
   explain(state: Uint8Array): string {
     try {
       return this.match.explain(state) ?? 'no entity, field or event differs'
@@ -230,7 +222,12 @@ export class RoomReplica implements StandbyReplica {
     return this.match.hash()
   }
 
-  close(): void {
+  /** Gives up the world. With `updating-tables`, `stateTables` still gets the changes of the ticks that wait. */
+  close(how?: 'updating-tables'): void {
+    if (how === 'updating-tables') {
+      for (const { notes } of this.queue.slice(this.next)) this.stateTables.apply(notes)
+      this.diverged ??= this.replayed + 1
+    }
     this.reading.return()
     this.isRead = true
     this.isDamaged = true

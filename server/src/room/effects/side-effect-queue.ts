@@ -405,12 +405,6 @@ export class SideEffectQueue implements StateOwner {
     this.look()
   }
 
-  /** Resolves when no effect with this key is unfinished in any room of this server. See `room.effectsDone`. */
-  whenDone(key: string): Promise<void> {
-    const { timer } = this.options
-    return timer === undefined ? Promise.resolve() : this.keys.done(key, timer)
-  }
-
   /** Drops all effects, because another room continues the match. Functions that already run cannot be stopped. */
   stop(): void {
     this.stopped =

@@ -96,10 +96,12 @@ export interface SaveStatus {
   readonly isUnsaved: boolean
   /** Set while the database may refuse the ticks after this one. Their effects wait. */
   readonly acceptedTick: number | undefined
-  /** Set once the changes of the ticks after this one are given up, the last hooks' too. Their effects must not run. */
-  readonly revertedTick: number | undefined
-  /** The tick of the last confirmed save. The effects that `onLeave` has queued in later ticks wait. */
-  readonly savedTick: number
+  readonly ticks: {
+    /** Set once the changes of the ticks after this one are given up, the last hooks' too. Their effects must not run. */
+    readonly reverted: number | undefined
+    /** The tick of the last confirmed save, if that is known. The effects that `onLeave` has queued in later ticks wait. */
+    readonly saved: number | undefined
+  }
   stop(state: 'over'): void
 }
 
@@ -140,5 +142,6 @@ export interface SavesService {
   /** Runs instead of a tick while `isWaking`. Returns true when the room can run. */
   wake(): boolean
   whenSaved(): Promise<void>
-  hasSavedCharacter(player: ServerPlayer): boolean
+  /** A character has a `key` if it is saved. */
+  readonly characters: { slotOf(player: object): { readonly key: string | undefined } | undefined } | undefined
 }

@@ -60,7 +60,7 @@ export function closeRoom(
   const isMatchOver = !returns || closePolicy.reason !== undefined || match.listing?.ranked !== undefined
   parts.answers?.end(saves?.head.world !== undefined || !isMatchOver)
   features.emit('ended', 'closed', reason)
-  effects.dropAfter(saves?.run.revertedTick)
+  effects.dropAfter(saves?.run.ticks.reverted)
   timers.stop(saves?.head.world !== undefined)
   closePolicy.reason = reason
   closePolicy.stage = saves?.lastSave?.isDropping === true || saves?.run.state === 'lost' ? 'reverted' : 'ended'

@@ -102,7 +102,7 @@ export class RoomEnding {
     if (handover !== undefined)
       lastSave?.carry({
         forSave() {
-          effects.dropAfter(save?.revertedTick)
+          effects.dropAfter(save?.ticks.reverted)
           return handover.forSave()
         },
         saved: () => handover.saved(),
@@ -133,7 +133,7 @@ export class RoomEnding {
       this.#committed()
       lastSave?.start()
     }
-    effects.dropAfter(save?.revertedTick)
+    effects.dropAfter(save?.ticks.reverted)
     effects.look()
     this.#cancelPoll?.()
     const waitMs = this.#ageMs < POLL.forMs ? POLL.firstMs : POLL.laterMs

@@ -389,7 +389,7 @@ export class Seats {
     this.seated.set(player.seat, player.forRules)
     player.stay.state = 'leaving'
     const { id, seat, snapshots, who } = player
-    const awaitsSave = !match.isOver && features.services.saves?.hasSavedCharacter(player) === true
+    const awaitsSave = !match.isOver && features.services.saves?.characters?.slotOf(player.forRules)?.key !== undefined
     match.occasion = { player: id, seat, firstTick: snapshots.firstTick, account: accountOf(who.identity), awaitsSave }
     hooks.call('onLeave', player, (rules, room) => rules.onLeave?.(room, player.forRules, reason))
     match.occasion = undefined

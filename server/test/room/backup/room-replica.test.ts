@@ -91,7 +91,7 @@ describe('the replica of a room', () => {
     const { keyframe, line: stream, core } = match()
     const replica = new RoomReplica(game, keyframe, clock)
     for (const record of stream.records) replica.append(record)
-    replica.skipWaiting()
+    replica.close('updating-tables')
     expect([replica.replayed, replica.isDamaged]).toEqual([keyframe.tick, true])
     expect(rowsOf(replica.stateTables)).toEqual(
       rowsOf(new RoomReplica(game, core.backup.keyframe(), clock).stateTables),
