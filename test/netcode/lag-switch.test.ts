@@ -1,7 +1,7 @@
 /** A player who holds its inputs back on purpose gains little, and is reported. */
 import { axis, button, circle, defineGame, entityRef, fixed, int, press } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../scripts/rigs/rounds.ts'
+import { rotating, rounds } from '../../scripts/rigs/rounds.ts'
 import { loadTrace } from '../../tickmesh/src/traces/load-trace.ts'
 import { START, scriptedMatch, TICK_MS } from './late-inputs-rig.ts'
 
@@ -125,7 +125,7 @@ it.each([0, 100, 600])('no wait is longer than a maxInputWaitMs of %i', async (m
   expect(reports).toEqual([])
 })
 
-describe.each(['lte', 'wifi-poor'])('on %s', { timeout: 120_000 }, (profile) => {
+describe.each(['lte', 'wifi-poor'])('on %s', { timeout: 120_000, meta: rotating(2) }, (profile) => {
   it.each([true, false])('an honest player is seldom reported (ordered: %s)', async (ordered) => {
     // A profile repeats after ten minutes.
     const minutes = rounds(0.5, 10)

@@ -10,7 +10,7 @@ import { PlayerTeams } from '../../server/src/room/players/player-team.ts'
 import { purse, ResumeRig, WAYS, yardGame } from './resume-rig.ts'
 
 /** Gives the room the state, and returns the check for afterwards. `isKept`: the state must have gone on. */
-type Case = (resumeRig: ResumeRig) => Promise<(isKept: boolean) => void | Promise<void>>
+type Case = (resumeRig: ResumeRig) => Promise<(isKept: boolean, way: string) => void | Promise<void>>
 
 const LOST = { code: 'CONNECTION_LOST', message: '' } as const
 /** Longer than a room waits for pages that reload. */
@@ -42,10 +42,11 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
   },
   async EFFECTS(yard) {
     yard.room.effect('post', 'a')
-    return () => {
-      expect(yard.core.core.effects.pending).toMatchObject([{ name: 'post', data: 'a' }])
+    return (_isKept, way) => {
+      // A world that sleeps leaves its effects to the outbox.
+      expect(yard.core.core.effects.pending).toMatchObject(way === 'waking' ? [] : [{ name: 'post', data: 'a' }])
       yard.isOutsideAway = false
-      yard.rig.run(SETTLED_MS + 3_000)
+      yard.rig.run(way === 'waking' ? 35_000 : SETTLED_MS + 3_000)
       expect([yard.calls[0], yard.core.core.effects.size]).toEqual(['post a', 0])
     }
   },
@@ -195,7 +196,7 @@ describe.each(ALL_WAYS)('by %s', (way) => {
     async (name) => {
       const { yard, check, before } = await goOn(way, CASES[name])
       expect(yard.core).not.toBe(before)
-      await check(way !== 'waking' || ROOM_STATES[name].lasts === 'world')
+      await check(way !== 'waking' || ROOM_STATES[name].lasts === 'world', way)
     },
   )
 
@@ -207,6 +208,11 @@ describe.each(ALL_WAYS)('by %s', (way) => {
     { tags: ['long'] },
     async (_, name, changes, why) => {
       const { yard, before } = await goOn(way, CASES[name], WAYS[way].game, changes)
+      if (way === 'waking' && name === 'EFFECTS') {
+        yard.rig.run(20_000)
+        const waiting = await new Promise((resolve) => yard.store.ask('listEffects', { limit: 9, skip: 0 }, resolve))
+        return expect(waiting).toMatchObject({ result: [{ name: 'post', data: '"a"' }] })
+      }
       if (way === 'upgrade' || way === 'waking')
         return expect(yard.log).toMatch(/set aside.*1 × (timers.ring|effects.post)|3 × timers.ring/)
       const core = yard.owner?.server.host.runner.roomNamed('main')
