@@ -120,6 +120,7 @@ export class RandomMatch {
     second?.path.cut()
     await this.#run(this.#game.tickRate, record)
     second?.path.mend()
+    if (second !== undefined) this.#screens?.outageEnded()
     await this.#run(part, record)
     this.#keepMoment()
     await third?.room.leave()

@@ -24,6 +24,8 @@ const CLIP_FRAMES = 30
 const FADE_SECONDS = 0.1
 /** Of each type, a clip follows this many of the player's entities, of those nearest to them, and of the others. */
 const SAMPLE = 12
+/** A client is back, and its late inputs have run, this long after its network has returned. */
+const CATCH_UP_SECONDS = 2
 
 interface DrawnEntity {
   readonly id: number
@@ -60,12 +62,15 @@ export class RenderVsServerComparer {
   )[]
   /** A client draws its own entities ahead of the server, so a finished clip waits for the server's ticks. */
   #waiting: Clip[] = []
+  readonly #catchUpTicks: number
+  #reconnectTick: number | undefined
 
   constructor(game: Game, rules: Rules, serverWorld: () => World | undefined) {
     this.#types = placedTypes(game)
     this.#fadeTicks = Math.ceil(FADE_SECONDS * game.tickRate)
     this.#server = new ServerPositionHistory(this.#types, game.tickRate)
     this.#serverWorld = serverWorld
+    this.#catchUpTicks = game.edition < 5 ? 0 : CATCH_UP_SECONDS * game.tickRate
     this.#tests = [
       new RenderTimeMismatchDetector(game),
       new StutterDetector(game, rules, DISPLAY_HZ),
@@ -108,9 +113,20 @@ export class RenderVsServerComparer {
     if (due.length === 0) return
     this.#waiting = this.#waiting.filter((clip) => !due.includes(clip))
     for (const clip of due) {
-      const tracks = clip.followed.map((followed) => this.#trackOf(followed, clip))
+      const judged = clip.followed.filter(({ hasOwner }) => !hasOwner || !this.#showsCatchUp(clip))
+      const tracks = judged.map((followed) => this.#trackOf(followed, clip))
       for (const test of this.#tests) test.look(tracks)
     }
+  }
+
+  /** Call this when an outage ends. The late inputs then move that player in one tick, which is no fault of the game. */
+  outageEnded(): void {
+    if (this.#catchUpTicks > 0) this.#reconnectTick = this.#serverWorld()?.tick
+  }
+
+  #showsCatchUp({ firstTick, lastTick }: Clip): boolean {
+    const tick = this.#reconnectTick
+    return tick !== undefined && lastTick >= tick && firstTick <= tick + this.#catchUpTicks
   }
 
   advise(problemCollector: ProblemCollector): void {
