@@ -35,11 +35,13 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
   })
 
   it('a throw in edition 3 undoes no answered sale if the room has a journal', tags, async () => {
-    const { rig, bugs, start, enter, bagOf, banked } = goldRig({ edition: 3, rules })
+    const { rig, bugs, calls, start, enter, bagOf, banked } = goldRig({ edition: 3, rules })
     start()
     await (await enter('ann')).ask('sell')
     bugs.onTick = true
     await rig.run(3_000)
+    // The last hooks of a new `room` object may need what `onRestore` sets up.
+    expect(calls).toEqual(['onCreate', ...(reverts ? ['onRestore'] : []), 'onLeave', 'onDispose'])
     expect([await bagOf('ann'), banked()]).toEqual([0, 100])
   })
 

@@ -1,7 +1,8 @@
 /**
- * Lets a copy be saved without its world, which only the game's steps can compute. In each tick that matters outside the
- * world, the copies get the saved fields that the rows lack. Rows and fields together are then all characters at the end
- * of that tick. No other tick changes either, so no trade is split.
+ * Replicates the saved fields that are newer than their characters' rows, so that a server can save a match from its
+ * journal or standby without replaying the game's steps. The fields of all players are written together, in each tick
+ * that changes a row, begins a save or has a result outside the room. So the copy always has every character as of one
+ * tick, and never half of a trade.
  */
 import type { StateNote, StateOwner } from '../../room/state/replicated-state-api.ts'
 import { ReplicatedTable } from '../../room/state/replicated-table.ts'
@@ -15,7 +16,7 @@ export class ReplicatedSavedFields implements StateOwner {
   readonly state = NEWER_FIELDS
   readonly #table = new ReplicatedTable(NEWER_FIELDS)
   readonly #sync: SavedFieldSync
-  /** By seat: the tick of the newest change that the table has. */
+  /** By seat: the tick in which the saved fields last changed, as of the last update of `#table`. 0 if it has no entry. */
   readonly #notedTicks: Int32Array
   #isDue = false
 

@@ -9,14 +9,14 @@ export class SavedFieldStorage {
   /** Holds the values while the player has no entity. It is not in the world. */
   readonly vault: View
   holder: View
-  /** True if sorting the table may change what `ownedBy` returns. */
+  /** True if the holder must be checked again after the table is sorted, because `ownedBy` may then return another entity. */
   isUnsettled = false
   /** True if the vault may have values that the character lacks. */
   isNewInVault = false
   readonly #world: World
-  /** The raw values at the last call of `hasChanged`. */
+  /** For each of `fields`: its encoded value when `hasChanged` last ran, which the next call compares with. */
   readonly #raws: Int32Array
-  /** By field: 1 if it has changed since the last call of `markTaken`. */
+  /** For each of `fields`: 1 if its value has changed since it was last copied into the character (`markTaken`). */
   readonly #isNewer: Uint8Array
 
   constructor(world: World, table: Table, seat: number, fields: readonly SavedField[]) {
