@@ -14,6 +14,8 @@ const SETTLING_MS = 100
 /** A round trip that is this much longer than the shortest one has met a stall, unless all are for `OUTAGE_MS`. */
 const STALL_MS = 250
 const OUTAGE_MS = 30_000
+/** An idle client's exchanges are further apart than this. If the clocks drift, no two of them agree. */
+const LONE_MS = 3_000
 
 export class ClockSync {
   /** Set while the client reads its clock seldom on purpose. Only a longer gap then means that the page was suspended. */
@@ -41,7 +43,8 @@ export class ClockSync {
   #aheadMs = 0
   #driftPpm = 0
   /** Both clocks at the last `takeSlewMs`. The server's is NaN if a clock has jumped since. */
-  readonly #lastSlewReading = { localMs: 0, serverMs: Number.NaN }
+  #takenLocalMs = 0
+  #takenServerMs = Number.NaN
 
   /** Takes the four timestamps of a request and its answer, in the order in which they were made. */
   onSample(sentMs: number, serverReceivedMs: number, serverSentMs: number, receivedMs: number): void {
@@ -51,8 +54,9 @@ export class ClockSync {
     this.driftDetector?.onSample(sentMs, serverReceivedMs, serverSentMs, receivedMs)
     const isStalled = receivedMs - sentMs - (serverSentMs - serverReceivedMs) > this.delayMs + STALL_MS
     if (this.ignoresStalls && isStalled && this.isSettled(sentMs) && receivedMs < this.#sampledMs + OUTAGE_MS) return
+    const isLone = receivedMs > this.#sampledMs + LONE_MS
     this.#sampledMs = receivedMs
-    if (!this.#filter.addSample(sentMs, serverReceivedMs, serverSentMs, receivedMs)) return
+    if (!this.#filter.addSample(sentMs, serverReceivedMs, serverSentMs, receivedMs, isLone)) return
     const estimate = this.#filter.estimate(receivedMs)
     if (estimate === undefined) return
     this.delayMs = estimate.delayMs
@@ -63,7 +67,7 @@ export class ClockSync {
     const stepped = this.#discipline.update(receivedMs, estimate.offsetMs, estimate.driftPpm) === 'stepped'
     if (stepped) {
       this.steps++
-      this.#lastSlewReading.serverMs = Number.NaN
+      this.#takenServerMs = Number.NaN
     }
     if (stepped || this.#unsettledUntilMs === Number.POSITIVE_INFINITY)
       this.#unsettledUntilMs = receivedMs + SETTLING_MS
@@ -99,7 +103,7 @@ export class ClockSync {
   /** The page runs again. The clock is uncertain until the server's next answer has corrected it. */
   #onWake(nowMs: number): void {
     this.#wokeAtMs = nowMs
-    this.#lastSlewReading.serverMs = Number.NaN
+    this.#takenServerMs = Number.NaN
     this.#wokeAtServerMs = this.serverNow(nowMs)
     this.#unsettledUntilMs = Number.POSITIVE_INFINITY
   }
@@ -116,16 +120,11 @@ export class ClockSync {
 
   /** Returns how far the clock was slewed forward since the last call. */
   takeSlewMs(nowMs: number): number {
-    const taken = this.#lastSlewReading
     const serverMs = this.serverNow(nowMs)
-    const slewMs = serverMs - taken.serverMs - (nowMs - taken.localMs) * (1 + this.#driftPpm * 1e-6)
-    taken.localMs = nowMs
-    taken.serverMs = serverMs
+    const slewMs = serverMs - this.#takenServerMs - (nowMs - this.#takenLocalMs) * (1 + this.#driftPpm * 1e-6)
+    this.#takenLocalMs = nowMs
+    this.#takenServerMs = serverMs
     return Number.isNaN(slewMs) ? 0 : slewMs
-  }
-
-  get ready(): boolean {
-    return this.#discipline.ready
   }
 
   serverNow(nowMs: number): number {

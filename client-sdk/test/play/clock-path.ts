@@ -129,7 +129,7 @@ export class ClockPath {
   }
 
   #compare(): void {
-    if (!this.clock.ready) return
+    if (this.clock.steps === 0) return
     const serverMs = this.clock.serverNow(this.#localMs)
     if (serverMs < this.#lastServerMs && this.clock.steps === this.#lastSteps) this.backwards++
     this.#lastServerMs = serverMs

@@ -18,6 +18,17 @@ function running(path: Path, seed = 1, driftPpm = 0, seconds = WARM_UP_S): Clock
   return lab
 }
 
+it.each([-0.08, -0.01, 0.01, 0.08])('an idle client follows a drift of %f with each of its rare exchanges', (drift) => {
+  const clock = new ClockSync()
+  clock.gapMs = 10_000
+  for (let sentMs = 0; sentMs < 60_000; sentMs += 8_500) {
+    const serverMs = (sentMs + 5) * (1 + drift)
+    clock.onSample(sentMs, serverMs, serverMs, sentMs + 10)
+    // A small error is slewed away, which takes a few seconds.
+    expect(Math.abs(clock.serverNow(sentMs + 8_000) - (serverMs + 7_995))).toBeLessThan(1)
+  }
+})
+
 describe('the server time on a client, after ten seconds', () => {
   it.each([
     { shape: 'uniform', meanMs: 10, p99: 0.7 },

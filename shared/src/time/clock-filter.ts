@@ -104,16 +104,23 @@ export class ClockFilter {
 
   /**
    * Adds an exchange of timestamps. `sentMs` and `receivedMs` are from our clock, the other two from the other
-   * machine's clock. Returns false if the exchange is impossible, or contradicts the earlier ones.
+   * machine's clock. Returns false if the exchange is impossible, or contradicts the earlier ones. A `lone`
+   * exchange has no others near it that could confirm it, so it replaces those that it contradicts.
    */
-  addSample(sentMs: number, remoteReceivedMs: number, remoteSentMs: number, receivedMs: number): boolean {
+  addSample(
+    sentMs: number,
+    remoteReceivedMs: number,
+    remoteSentMs: number,
+    receivedMs: number,
+    lone?: boolean,
+  ): boolean {
     const thereMs = remoteReceivedMs - sentMs
     const backMs = receivedMs - remoteSentMs
     const delayMs = thereMs + backMs
     if (
       !(delayMs >= NEGATIVE_DELAY_MS && receivedMs >= sentMs && remoteSentMs >= remoteReceivedMs) ||
       !Number.isFinite(delayMs) ||
-      this.#isDoubted(thereMs, backMs, receivedMs)
+      this.#isDoubted(thereMs, backMs, receivedMs, lone)
     ) {
       this.#refused++
       return false
@@ -174,7 +181,7 @@ export class ClockFilter {
    * Returns whether to ignore an exchange because it contradicts the earlier ones. But if BELIEVED of them in a row
    * agree with each other, they replace the earlier ones.
    */
-  #isDoubted(thereMs: number, backMs: number, receivedMs: number): boolean {
+  #isDoubted(thereMs: number, backMs: number, receivedMs: number, lone?: boolean): boolean {
     if (
       !this.#ready ||
       (thereMs - this.#minAt(receivedMs) >= -TOLERANCE_MS && backMs + this.#maxAt(receivedMs) >= -TOLERANCE_MS)
@@ -187,7 +194,7 @@ export class ClockFilter {
     this.#doubts = agrees ? this.#doubts + 1 : 1
     this.#doubtThereMs = agrees ? Math.min(thereMs, this.#doubtThereMs) : thereMs
     this.#doubtBackMs = agrees ? Math.min(backMs, this.#doubtBackMs) : backMs
-    if (this.#doubts < BELIEVED) return true
+    if (this.#doubts < BELIEVED && !lone) return true
     this.reset()
     this.#keep(this.#doubtThereMs, this.#doubtBackMs, receivedMs)
     return false
