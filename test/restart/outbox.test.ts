@@ -55,6 +55,25 @@ describe.each(Object.entries(KINDS))('with %s', (_, rules) => {
   })
 })
 
+it.each([
+  ['the end of a match', (match) => match.win()],
+  ['a leave', ({ rig, ann }) => rig.finish(ann.client.leave())],
+])('the save after %s waits until a new server knows that it can carry the payout', async (_, end) => {
+  const match = await playing({ fails: (name) => name === 'keyedEffects' })
+  const { rig, first, start, wire, bugs, banked, bagOf } = match
+  wire.fails = () => true
+  bugs.bankIsDown = true
+  await end(match)
+  await rig.run(4_000)
+  wire.fails = (name) => name === 'keyedEffects'
+  await rig.run(600)
+  first.kill()
+  bugs.bankIsDown = false
+  start({ line: undefined })
+  const gold = await bagOf('ann')
+  expect(gold + banked()).toBe(100)
+})
+
 it('a world that wakes does not run the effects of its last save again', async () => {
   let calls = 0
   const rules = { ...KINDS['a persistent world'], effects: { deposit: async () => void calls++ } }

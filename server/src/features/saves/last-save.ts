@@ -43,8 +43,8 @@ export class LastSave implements LastSaveControl {
     if (session.state !== 'ending') return
     // Until the room is accepted, its effects wait for this save instead.
     const runsEffects = session.world?.hasEffects === true && session.acceptedTick === undefined
-    // A server that has just started does not know yet whether this save can carry effects.
-    const waits = (runsEffects || this.effects?.isUndecided() === true) && host.nowMs() < byMs
+    // A new server knows whether this save can carry effects only once the database has answered it.
+    const waits = this.effects?.isUndecided() === true || (runsEffects && host.nowMs() < byMs)
     if (waits) host.after(POLL_MS, () => this.start(byMs))
     else send()
   }
