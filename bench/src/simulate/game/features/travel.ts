@@ -42,8 +42,9 @@ export const travel: MakeFeature = (stage) => {
         if (room.id === NARROW) room.setSeats(1)
       },
     }),
-    ticked({ id, forRules: { players, joining } }) {
-      if (id === NARROW && players.size + joining.length > 0) wantedMs = time.now()
+    ticked({ id, seats }) {
+      // A player who waits for its character has the seat already, but the rules do not see it yet.
+      if (id === NARROW && seats.players.length > 0) wantedMs = time.now()
     },
     refused(player, code) {
       if (player === promised && code === 'ROOM_FULL') stage.accuse('traveller lost its seat', player.account)
