@@ -222,6 +222,21 @@ describe.each(ALL_WAYS)('by %s', (way) => {
   )
 })
 
+it.each(['INTERNAL', 'ROOM_CLOSED'] as const)(
+  'a match that moves before its last tick still ends with %s',
+  async (code) => {
+    const codes: string[] = []
+    const onLeave = (_room: unknown, _player: unknown, reason: { code: string }) => void codes.push(reason.code)
+    const yard = new ResumeRig(WAYS.move.game, { onLeave })
+    await yard.join('ann')
+    Object.assign(yard.core.closePolicy, { endTick() {}, reason: { code, message: 'Over.' } })
+    yard.rig.run(100)
+    await WAYS.move.go(yard)
+    yard.rig.run(2_000)
+    expect(codes).toEqual([code])
+  },
+)
+
 describe.each(['upgrade', 'restart'] as const)('a release that adds the first teamOnly field, by %s', (way) => {
   const game = yardGame({ build: 'two', hasTeams: true })
 

@@ -16,6 +16,8 @@ export const CLOSING = table<{
   stage?: EndStage | undefined
   barsOlderReleases?: boolean | undefined
   savedTick?: number | undefined
+  /** The match ends with `INTERNAL`. Releases up to 0.7.0 ignore this. */
+  hasFailed?: boolean | undefined
 }>({
   kind: 'closing',
   lasts: 'session',
@@ -25,6 +27,7 @@ export const CLOSING = table<{
     stage: optional(is((value): value is EndStage => STAGES.includes(value))),
     barsOlderReleases: optional(flag),
     savedTick: optional(COUNT),
+    hasFailed: optional(flag),
   },
   max: 1,
 })
@@ -52,13 +55,14 @@ export function closingState(closePolicy: RoomClosePolicy): StateOwner {
       if (closePolicy.reason === undefined) return
       const stage = closePolicy.stage === 'unknown' ? undefined : closePolicy.stage
       const { barsOlderReleases, savedTick } = closePolicy
-      notes.push(
-        CLOSING.noteOf({ message: closePolicy.reason.message.slice(0, 1000), stage, barsOlderReleases, savedTick }),
-      )
+      const { code, message } = closePolicy.reason
+      const hasFailed = code === 'INTERNAL' || undefined
+      notes.push(CLOSING.noteOf({ message: message.slice(0, 1000), stage, barsOlderReleases, savedTick, hasFailed }))
       if (barsOlderReleases) notes.push(REFUSED_BY_OLDER)
     },
     adopt({ stateTables, match }) {
-      for (const { message, stage = 'unknown', barsOlderReleases = false, savedTick } of stateTables.rowsOf(CLOSING)) {
+      for (const row of stateTables.rowsOf(CLOSING)) {
+        const { message, stage = 'unknown', barsOlderReleases = false, savedTick, hasFailed } = row
         closePolicy.stage = stage
         closePolicy.savedTick = savedTick
         closePolicy.barsOlderReleases = barsOlderReleases
@@ -66,7 +70,8 @@ export function closingState(closePolicy: RoomClosePolicy): StateOwner {
           closePolicy.repeatedEnd = new RepeatedEnd(
             stateTables.rowsOf(EFFECTS).filter(({ tick }) => tick === match.tick),
           )
-        closePolicy.endAt(match.tick, { code: 'ROOM_CLOSED', message }, closePolicy.haveHooksRun)
+        const code = hasFailed === true ? 'INTERNAL' : 'ROOM_CLOSED'
+        closePolicy.endAt(match.tick, { code, message }, closePolicy.haveHooksRun)
       }
     },
   }

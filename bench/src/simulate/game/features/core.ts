@@ -43,9 +43,7 @@ export const core: MakeFeature = (stage) => ({
     onLeave(room, { id }, { code }) {
       if (code === 'REPLACED' || code === 'ROOM_LOST' || (code === 'ROOM_CLOSED' && room.ranked !== undefined))
         stage.dismissed.add(id)
-      // A failing match that moves before its last tick ends with ROOM_CLOSED.
-      if ((code === 'INTERNAL' || code === 'ROOM_CLOSED') && stage.failures.keepsFailing(room.id))
-        stage.dismissed.add(id)
+      if (code === 'INTERNAL' && stage.failures.keepsFailing(room.id)) stage.dismissed.add(id)
       else if (code === 'INTERNAL') stage.accuse('match ended without failing', room.id)
       if (code === 'TRAVEL') stage.sentOn.add(id)
     },
