@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { defineCharacter, defineGame } from 'tickmesh'
 import { join as joinRoom } from 'tickmesh/client'
-import { serve } from 'tickmesh/server'
+import { type Rules, serve } from 'tickmesh/server'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { backUp } from '../../server/src/database/back-up.ts'
@@ -49,13 +49,13 @@ async function connect(open: Open, where: string) {
 
 const game = defineGame({ id: 'upgraded', input: {}, entities: {} })
 
-async function serveOn(database: string) {
+async function serveOn(database: string, rules: Rules = {}) {
   const events: string[] = []
   const character = defineCharacter({ initial: { gold: 7 }, boards: (scores) => ({ name: 'new', scores }) })
   const logins = { issuer: 'i', audience: 'a', secret: 's'.repeat(40) }
   const server = await serve(
     game,
-    { character },
+    { character, ...rules },
     { host: '127.0.0.1', port: 0, database, logins, log: ({ event }) => void events.push(event) },
   )
   onTestFinished(() => server.close())
@@ -213,6 +213,43 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
       expect(await store.play('ann', 0, {})).toBe('saved')
       await expect(store.ask('keyedEffects', { games: [], origin: '', limit: 1 })).rejects.toThrow('lacks the rights')
     })
+
+    it.each([
+      ['granted', 'game', 'second'],
+      ['owner', 'admin', 'game'],
+      ['limited', undefined, 'second'],
+    ])(
+      'a user of the last release keeps its saves and effects without a new grant: %s',
+      async (name, migrates, user) => {
+        const url = await newDatabase(name)
+        await postgres.sql('ALTER DEFAULT PRIVILEGES FOR ROLE game GRANT ALL ON TABLES TO second', name)
+        await kept(await openOld(LAST_RELEASE), url)
+        await postgres.sql(
+          `ALTER DEFAULT PRIVILEGES FOR ROLE game REVOKE ALL ON TABLES FROM second;
+         REVOKE CREATE ON SCHEMA public FROM second; CREATE ROLE ${name}_analyst; GRANT SELECT ON tickmesh_saved TO ${name}_analyst`,
+          name,
+        )
+        if (migrates !== undefined) await kept(openPostgresStore, urlOf(name, migrates))
+        const delivered: unknown[] = []
+        const { events, server } = await serveOn(urlOf(name, user), {
+          onJoin: (room) => room.effect('post', 'joined', { key: 'ann' }),
+          onLeave: (room) => room.effect('post', 'left'),
+          effects: { post: ({ data }) => void delivered.push(data) },
+        })
+        const client = await joinRoom(game, server.url)
+        await vi.waitFor(() => expect(delivered).toEqual(['joined']), 10_000)
+        await client.leave()
+        await vi.waitFor(() => expect(delivered).toEqual(['joined', 'left']), 10_000)
+        expect(await postgres.sql('SELECT score FROM tickmesh_scores', name)).toEqual([{ score: 7 }])
+        const warnings = () => events.filter((event) => /^(database|outbox)-/.test(event))
+        await expect
+          .poll(warnings, { timeout: 10_000 })
+          .toEqual(migrates === undefined ? ['database-not-migrated', 'outbox-missing'] : [])
+        expect(await openToPublic(name)).toEqual([])
+        const reads = `SELECT 1 FROM pg_class WHERE relname = 'tickmesh2_outbox' AND has_table_privilege('${name}_analyst', oid, 'SELECT')`
+        expect(await postgres.sql(reads, name)).toEqual([])
+      },
+    )
 
     it.each(RELEASES)(
       'records the visits of guests under %s, and 0.6.0 and the last release can still back it up',

@@ -29,6 +29,16 @@ const STOP_SAVES = 'LOCK TABLE tickmesh_runs IN EXCLUSIVE MODE'
 const REQUIRE_OWNER = `IF NOT pg_has_role((SELECT relowner FROM pg_class WHERE oid = 'tickmesh_runs'::regclass), 'USAGE') THEN
   RAISE insufficient_privilege USING MESSAGE = 'must be owner of table tickmesh_runs'; END IF`
 
+const grantsOn = (table: string) => `SELECT grantee, privilege_type FROM pg_class,
+  aclexplode(COALESCE(relacl, acldefault('r', relowner))) WHERE oid = '${table}'::regclass`
+/**
+ * Gives the new outbox to the users of the older tables, including their owner, so an upgrade needs no GRANT. A role that
+ * may only read the saves gets nothing. The role 0 is PUBLIC.
+ */
+const COPY_GRANTS = `EXECUTE COALESCE((SELECT string_agg(format('GRANT %s ON ${OUTBOX} TO %s', privilege_type,
+    CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END), '; ')
+  FROM (${grantsOn('tickmesh_saved')} INTERSECT ${grantsOn('tickmesh_runs')}) AS grants), '')`
+
 const tablesOf = (sql: string, verbs: string) => [
   ...new Set(Array.from(sql.matchAll(new RegExp(`(?:${verbs}) TABLE (\\w+)`, 'g')), ([, table = '']) => table)),
 ]
@@ -77,7 +87,7 @@ export const SET_UP = [
     IF (${READ_FORMAT}) > ${MIGRATIONS.length} THEN RETURN; END IF;
     ${MIGRATIONS.map((sql, at) => `IF (${READ_FORMAT}) = ${at} THEN ${sql}; END IF;`).join('\n')}
     ${ADDITIONS.map(addition).join('\n')}
-    IF to_regclass('${OUTBOX}') IS NULL THEN ${REQUIRE_OWNER}; ${CREATE_OUTBOX}; END IF;
+    IF to_regclass('${OUTBOX}') IS NULL THEN ${REQUIRE_OWNER}; ${CREATE_OUTBOX}; ${COPY_GRANTS}; END IF;
     IF ${IS_COMPLETE} AND NOT EXISTS (${POSTGRES_GUEST_TRIGGERS.find}) THEN ${STOP_SAVES}; ${POSTGRES_GUEST_TRIGGERS.create}; END IF;
     ${[...PROCEDURES.values()].map(procedure).join('\n')}
     IF NOT ${IS_COMPLETE} THEN ${extendedCopyOf(NEWEST_SAVE, EFFECTS_OF_SAVE)}; END IF;
