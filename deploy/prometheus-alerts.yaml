@@ -240,7 +240,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $value }} effects are parked, and wait for an operator."
-          action: Find them with "tickmesh effects list". Deploy a fix and run "tickmesh effects retry", or drop them.
+          action: Find them with "tickmesh effects list". Deploy a fix and run "tickmesh effects retry ID", or drop them.
 
       - alert: TickmeshCertificate
         # Lower this for certificates that last only days.

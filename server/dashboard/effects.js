@@ -26,7 +26,12 @@ function outboxPanel(skip) {
   const { effects, totals } = page
   const turn = (/** @type {string} */ label, /** @type {number} */ to, /** @type {boolean} */ disabled) =>
     button(label, () => location.assign(href('effects', Math.max(0, to))), { disabled })
-  const retryAll = () => act('effects.retry', { all: true }, 'All effects are due now.')
+  const retryAll = () =>
+    act(
+      'effects.retry',
+      { all: true },
+      'All effects are due now, except those that are parked for another reason than a crash.',
+    )
   const heads = ['Effect', 'State', 'Age', 'Attempts', '', 'Data and last error']
   const content = html`${table(heads, effects.map(rowOf), { id: 'outbox', empty: 'No effect waits in the database.' })}
     <p class="row">${turn('Older', skip - PAGE_EFFECTS, skip === 0)}${turn('Newer', skip + PAGE_EFFECTS, effects.length < PAGE_EFFECTS)}

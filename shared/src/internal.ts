@@ -92,7 +92,6 @@ export {
   type ServerDefaults,
   type ServerOnlyDefaults,
   serverDefaults,
-  serverOnlyDefaults,
 } from './game/editions.ts'
 export { codeFingerprint } from './game/fingerprint.ts'
 export type {
@@ -379,7 +378,15 @@ export {
   parseLobbyHello,
   roomOrder,
 } from './wire/messages/lobby-messages.ts'
-export { isCount, isRecord, isText, isWhole, type Parsed, parseJson } from './wire/messages/message-checks.ts'
+export {
+  isAsyncFunction,
+  isCount,
+  isRecord,
+  isText,
+  isWhole,
+  type Parsed,
+  parseJson,
+} from './wire/messages/message-checks.ts'
 export { decodeMessage, encodeMessage } from './wire/messages/message-codec.ts'
 export {
   BEAT,

@@ -183,8 +183,8 @@ describe('without a database', () => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
     const quiz = defineGame({ id: 'quiz', edition: 4, tickRate: 10, input: {}, entities: {} })
     const called = []
-    const answers = { right: ['yes'], check: () => called.push('check'), post: async () => called.push('async') }
-    for (const own of [answers, 0]) {
+    const answers = { right: ['yes'], check: () => called.push('check'), post: () => called.push('own') }
+    for (const own of [answers, { post: async () => called.push('async') }, 0]) {
       const { rules } = new GameCoverage(quiz, { effects: { post: () => void called.push('post') }, answers: own })
       expect(rules.answers).toBe(own)
       const match = testMatch(quiz, rules)
@@ -192,7 +192,7 @@ describe('without a database', () => {
       match.room.effect('post', null, { key: 'score' })
       await match.run(300)
     }
-    expect([called, warn.mock.calls.join()]).toEqual([['post', 'post'], expect.stringContaining('answers.check')])
+    expect([called, warn.mock.calls.join()]).toEqual([Array(3).fill('post'), expect.stringContaining('answers.post')])
     warn.mockRestore()
   })
 

@@ -111,7 +111,8 @@ it('a handler that throws changes no character, and runs again only after a retr
   await rig.run(2_000)
   shop.afterGrant = () => {}
   expect([await later(shop), handled.length]).toEqual([{ swords: 0, gold: 20 }, 1])
-  await rig.finish(host.options.saves.database.request('retryEffects', {}))
+  const retry = (ids) => rig.finish(host.options.saves.database.request('retryEffects', { ids }))
+  expect([await retry(), await retry(bank.ids())]).toEqual([[], bank.ids()])
   expect([await later(shop, 'cave'), bank.calls.length, mails.length]).toEqual([BOUGHT, 1, 1])
 })
 

@@ -225,10 +225,13 @@ describe('shards', () => {
   describe('after a clean stop without keepMatches', () => {
     const bag = defineCharacter({ initial: { gems: 0, gold: 5 } })
     const entities = { chest: { fields: { gems: int(0, 9) } }, hero: { fields: { gold: int(0, 9) } } }
-    const game = defineGame({ id: 'chests', tickRate: 10, input: {}, entities })
 
     /** Ann takes two of the chest's three gems: one when she joins, and one when the server stops. */
-    async function restarted(more = {}, { isSaved = true, beforeStop = (_room) => {}, meanwhile = () => {} } = {}) {
+    async function restarted(
+      more = {},
+      { isSaved = true, beforeStop = (_room) => {}, meanwhile = () => {}, edition = 2 } = {},
+    ) {
+      const game = defineGame({ id: 'chests', edition, tickRate: 10, input: {}, entities })
       const calls = []
       const take = (room, player) => {
         const [chest] = room.world.chest
@@ -299,7 +302,7 @@ describe('shards', () => {
         forRules.effect('ask', 'match')
         forRules.effect('ask', 'ann', { player: forRules.players.get(1) })
       }
-      await restarted(rules, { beforeStop, meanwhile: () => (isOpen = true) })
+      await restarted(rules, { edition: 5, beforeStop, meanwhile: () => (isOpen = true) })
       expect(heard.sort()).toEqual(['ann', 'match'])
     })
 

@@ -1,4 +1,5 @@
 /** The five ways in which a match goes on, on three shards in virtual time. The first shard begins it. */
+import { serverDefaults } from '@tickmesh/shared/internal'
 import { defineCharacter, defineGame, int, teamOnly, watchable } from 'tickmesh'
 import type { Rules as AnyRules } from 'tickmesh/server'
 import type { ServerRoom } from '../../server/src/features/server-room.ts'
@@ -7,7 +8,7 @@ import { type RestartedShard, RestartRig } from '../../server/test/cluster/hosti
 
 export function yardGame({ build = 'one', hasTeams = false, edition = 2 as 1 | 2 | 3 | 4 } = {}) {
   const fields = { size: hasTeams ? teamOnly(int(0, 9)) : int(0, 9) }
-  return defineGame({
+  const game = defineGame({
     id: 'yard',
     build,
     edition,
@@ -17,6 +18,8 @@ export function yardGame({ build = 'one', hasTeams = false, edition = 2 as 1 | 2
     watch: watchable(),
     entities: { box: { fields } },
   })
+  // Each edition's ways to continue a match are tested with pending answers.
+  return { ...game, serverDefaults: { ...serverDefaults(game), reservesAnswers: true } }
 }
 
 export const purse = defineCharacter({ initial: { gold: 0 } })

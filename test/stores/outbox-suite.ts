@@ -1,6 +1,6 @@
 /** The outbox of every store. The tests share one store, so each has a game of its own. Leases of 0 ms stand for time. */
 import { expect, it } from 'vitest'
-import { type Claim, type OutboxEffect, type Settlement, UNSAVED_MATCH } from '../../server/src/store/outbox-api.ts'
+import { type Claim, type OutboxEffect, PARK_REASONS, type Settlement } from '../../server/src/store/outbox-api.ts'
 import type { Store } from '../../server/src/store/store-api.ts'
 import { askerOf, written } from './store-suite.ts'
 
@@ -125,8 +125,8 @@ export function outboxSuite(store: () => Store): void {
     expect(await claim()).toEqual(['a'])
     await settle({ failed: [{ id: idOf('a'), retryInMs: 0, error: 'crashed', parks: true }] })
     await add(effect('c'))
-    await add(effect('c', { parkedBecause: 'later' }))
-    const parked = ['crashed', 'stale', 'later'].map((error) => ({ state: 'parked', error }))
+    await add(effect('c', { parkedBecause: 'unsaved' }))
+    const parked = ['crashed', PARK_REASONS.stale, PARK_REASONS.unsaved].map((error) => ({ state: 'parked', error }))
     expect([await claim(), await list()]).toMatchObject([[], parked])
   })
 
@@ -160,12 +160,27 @@ export function outboxSuite(store: () => Store): void {
     expect(await states()).toEqual(['fresh running'])
   })
 
-  it('a retry of all effects leaves those of a match that has reverted, which only their ids retry', async () => {
-    const { effect, add, states, idOf } = outboxOf('reverted')
-    await add(effect('unsaved', { parkedBecause: UNSAVED_MATCH }), effect('crashed', { parkedBecause: 'it crashes' }))
-    await ask('retryEffects', {})
-    expect((await states()).sort()).toEqual(['crashed waiting', 'unsaved parked'])
-    expect(await ask('retryEffects', { ids: [idOf('unsaved')] })).toEqual([idOf('unsaved')])
+  it('a retry of all effects releases only those that are parked for crashes. The others need their ids', async () => {
+    const { effect, add, claim, settle, list, idOf } = outboxOf('reverted')
+    await add(effect('blamed'), effect('killer'), effect('failing'))
+    await claim({ only: [idOf('blamed'), idOf('failing')] })
+    // An error's text decides nothing.
+    const failure = { retryInMs: 60_000, error: PARK_REASONS.unsaved }
+    await settle({
+      failed: [
+        { ...failure, id: idOf('blamed'), parks: true },
+        { ...failure, id: idOf('failing') },
+      ],
+    })
+    for (const claimer of ['one', 'two', 'three', 'four']) await claim({ claimer, leaseMs: 0 })
+    await add(effect('crash', { parkedBecause: 'crash' }), effect('unsaved', { parkedBecause: 'crash' }))
+    const others = ['stale', 'unknown', 'unsaved'] as const
+    await add(...others.map((parkedBecause) => effect(parkedBecause, { parkedBecause })))
+    const reasons = async () => (await list()).flatMap(({ parkedBecause }) => parkedBecause ?? []).sort()
+    expect(await reasons()).toEqual(['crash', 'crash', 'crash', ...others])
+    const retried = (await ask('retryEffects', {})).filter((id) => id.startsWith(idOf('')))
+    expect([retried.sort(), await reasons()]).toEqual([['blamed', 'crash', 'failing', 'killer'].map(idOf), others])
+    expect(await ask('retryEffects', { ids: others.map(idOf) })).toHaveLength(3)
   })
 
   it('the room that holds a character runs its effects, and otherwise their answers wait for the next room', async () => {

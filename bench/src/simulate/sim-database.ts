@@ -62,8 +62,10 @@ export class SimDatabase {
   }
 
   /** The effects that are not finished. */
-  get outbox(): readonly Pick<OutboxEntry, 'id' | 'name' | 'data' | 'state' | 'error'>[] {
-    const rows = this.#sqlite.query(`SELECT id, name, data, state, error FROM ${OUTBOX} WHERE state <> 'finished'`)
+  get outbox(): readonly Pick<OutboxEntry, 'id' | 'name' | 'data' | 'state' | 'error' | 'parkedBecause'>[] {
+    const rows =
+      this.#sqlite.query(`SELECT id, name, data, state, error, CASE WHEN state = 'parked' THEN parked_because END AS parkedBecause
+      FROM ${OUTBOX} WHERE state <> 'finished'`)
     return rows as unknown as OutboxEntry[]
   }
 

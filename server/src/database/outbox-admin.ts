@@ -46,7 +46,7 @@ export function outboxAdmin({ database, record }: Pick<AccountContext, 'database
       return entries.map(listed)
     },
 
-    /** Without an id, it retries all. Returns the ids of those that are due now, which leaves out running calls. */
+    /** Without an id, it retries all that wait or are parked for a crash. Returns the ids of those that are due now, which leaves out running calls. */
     async retry(id?: unknown): Promise<readonly string[]> {
       const effect = id === undefined ? undefined : await pending(id)
       const ids = await database.request('retryEffects', { ids: effect && [effect.id] })

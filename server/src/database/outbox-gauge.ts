@@ -5,7 +5,7 @@
 import type { Requests } from '../store/database.ts'
 import type { OutboxCount } from '../store/outbox-api.ts'
 
-/** Of the whole database, so all its servers report the same. */
+/** The sums over all games in the database. Every server that uses this database reports the same figures. */
 export type OutboxTotals = Omit<OutboxCount, 'game'>
 
 interface GaugeParts {

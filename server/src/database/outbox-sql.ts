@@ -7,8 +7,8 @@ import {
   type OutboxEffect,
   type OutboxEntry,
   type OutboxOperations,
+  PARK_REASONS,
   PARKED_LOOK_MS,
-  UNSAVED_MATCH,
 } from '../store/outbox-api.ts'
 import { SILENT_MS } from '../store/store-api.ts'
 import { IS_ACTIVE, IS_PENDING, OUTBOX } from './outbox-table.ts'
@@ -21,7 +21,7 @@ const OF_GAMES = `game IN ${listed(':games')}`
 const EFFECT = 'id, game, room, name, data, key, owner, account'
 const ADDED = tableOf(':effects', {
   ...Object.fromEntries(
-    `${EFFECT}, origin, digest, slot, claimer, error`.split(', ').map((column) => [column, 'text']),
+    `${EFFECT}, origin, digest, slot, claimer, parked_because, error`.split(', ').map((column) => [column, 'text']),
   ),
   place: 'integer',
   lease_ms: 'float',
@@ -36,6 +36,7 @@ const ALIKE = `SELECT 1 FROM ${OUTBOX} AS other WHERE other.slot = own.slot AND 
   AND other.owner IS NULL AND own.owner IS NULL AND ${isAny(IS_PENDING)} AND ${OF_GAMES}`
 /** Leaves out the answers that are parked because their handlers have thrown. */
 const IS_UNANSWERED = `${isAny(IS_PENDING)} AND own.outcome IS NULL`
+const IS_RETRIED_WITH_ALL = `(COALESCE(own.state, '') = 'waiting' OR COALESCE(own.state, '') = 'parked' AND own.parked_because = 'crash')`
 const IS_OLDER = '(other.serial, other.id) < (own.serial, own.id)'
 const IS_HELD = `EXISTS (SELECT 1 FROM tickmesh_saved AS saved CROSS JOIN tickmesh_runs AS runs
   WHERE saved.key = own.owner AND runs.id = saved.run AND runs.seen_ms > :now - ${SILENT_MS})`
@@ -51,18 +52,18 @@ function claim(condition: string, limit: string): string {
 }
 
 /** Needs the parameter `effects`, from `effectRows`. A match that was set back may write other data under the same id. */
-const ADD_EFFECTS = `INSERT INTO ${OUTBOX} AS own (${EFFECT}, origin, digest, slot, claimer, error, serial, state, attempts, added_ms, due_ms)
-  SELECT ${EFFECT}, origin, digest, slot, claimer, error, place + COALESCE((SELECT MAX(serial) FROM ${OUTBOX} WHERE slot = given.slot), 0),
+const ADD_EFFECTS = `INSERT INTO ${OUTBOX} AS own (${EFFECT}, origin, digest, slot, claimer, parked_because, error, serial, state, attempts, added_ms, due_ms)
+  SELECT ${EFFECT}, origin, digest, slot, claimer, parked_because, error, place + COALESCE((SELECT MAX(serial) FROM ${OUTBOX} WHERE slot = given.slot), 0),
     CASE WHEN error IS NOT NULL THEN 'parked' WHEN claimer IS NULL THEN 'waiting' ELSE 'running' END, CASE WHEN claimer IS NULL THEN 0 ELSE 1 END, :now, :now + COALESCE(lease_ms, 0)
   FROM ${ADDED} AS given
   WHERE given.hold IS NULL OR EXISTS (SELECT 1 FROM tickmesh_saved AS saved WHERE saved.key = given.owner AND saved.hold = given.hold)
   ORDER BY id
-  ON CONFLICT (id) DO UPDATE SET ${'room data key owner account origin digest slot claimer serial state added_ms due_ms attempts crashes error'
+  ON CONFLICT (id) DO UPDATE SET ${'room data key owner account origin digest slot claimer serial state added_ms due_ms attempts crashes parked_because error'
     .split(' ')
     .map((column) => `${column} = excluded.${column}`)
     .join(', ')}
   WHERE own.digest <> excluded.digest AND own.state <> 'running'`
-const PARK_ANSWERS = `UPDATE ${OUTBOX} AS own SET state = 'parked', outcome = given.answer, error = given.error
+const PARK_ANSWERS = `UPDATE ${OUTBOX} AS own SET state = 'parked', parked_because = 'answer', outcome = given.answer, error = given.error
   FROM ${tableOf(':unhandled', { id: 'text', answer: 'text', error: 'text' })} AS given
   WHERE own.id = given.id AND own.owner IS NOT NULL`
 const REMOVE_EFFECTS = `DELETE FROM ${OUTBOX} WHERE id IN ${listed(':removed')}`
@@ -99,7 +100,8 @@ export function effectRows(effects: readonly (OutboxEffect & { readonly hold?: n
       ...effect,
       origin: effect.origin ?? '',
       claimer: claim?.claimer,
-      error: parkedBecause,
+      parked_because: parkedBecause,
+      error: parkedBecause && PARK_REASONS[parkedBecause],
       lease_ms: claim?.leaseMs,
       place: at + 1,
       ...(effect.key !== undefined && {
@@ -131,8 +133,8 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
     derive: ({ effects }) => ({ effects: effectRows(effects) }),
     steps: [
       ADD_EFFECTS,
-      `UPDATE ${OUTBOX} AS own SET state = 'parked', error = given.error FROM ${ADDED} AS given
-       WHERE own.id = given.id AND given.error IS NOT NULL AND COALESCE(own.state, '') = 'waiting'`,
+      `UPDATE ${OUTBOX} AS own SET state = 'parked', parked_because = given.parked_because, error = given.error
+       FROM ${ADDED} AS given WHERE own.id = given.id AND given.error IS NOT NULL AND ${IS_RETRIED_WITH_ALL}`,
     ],
     result: () => null,
   },
@@ -156,7 +158,8 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
       { as: 'active', sql: `SELECT id FROM ${OUTBOX} WHERE ${IS_PENDING} AND ${OF_GAMES} LIMIT 1`, endsIf: 'none' },
       {
         as: 'expired',
-        sql: `UPDATE ${OUTBOX} SET crashes = ${CRASHES}, state = CASE WHEN ${CRASHES} >= ${MAX_CRASHES} THEN 'parked' ELSE 'waiting' END
+        sql: `UPDATE ${OUTBOX} SET crashes = ${CRASHES}, parked_because = 'crash',
+                state = CASE WHEN ${CRASHES} >= ${MAX_CRASHES} THEN 'parked' ELSE 'waiting' END
               WHERE state = 'running' AND due_ms <= :now AND ${OF_GAMES} RETURNING id, room, name, state`,
       },
       `UPDATE ${OUTBOX} SET ${FINISH} WHERE id IN (SELECT id FROM ${OUTBOX} AS own WHERE state IN ('waiting', 'parked')
@@ -197,7 +200,7 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
        WHERE own.id = given.id AND given.outcome IS NOT NULL AND COALESCE(owner, '') <> '' AND ${IS_UNANSWERED}`,
       `DELETE FROM ${OUTBOX} AS own WHERE id IN (SELECT id FROM ${DONE} AS given) AND key IS NULL AND ${IS_UNANSWERED}`,
       `UPDATE ${OUTBOX} AS own SET ${FINISH} WHERE id IN (SELECT id FROM ${DONE} AS given) AND ${IS_UNANSWERED}`,
-      `UPDATE ${OUTBOX} AS own SET state = given.state, due_ms = :now + given.wait_ms, crashes = 0, error = given.error
+      `UPDATE ${OUTBOX} AS own SET state = given.state, parked_because = 'crash', due_ms = :now + given.wait_ms, crashes = 0, error = given.error
        FROM ${FAILED} AS given WHERE own.id = given.id AND ${IS_OWN_CLAIM}`,
       `UPDATE ${OUTBOX} AS own SET due_ms = :now + :leaseMs WHERE id IN ${listed(':running')} AND ${IS_OWN_CLAIM}`,
     ],
@@ -246,6 +249,7 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
       {
         as: 'effects',
         sql: `SELECT ${EFFECT}, state, attempts, crashes, error, :now - added_ms AS "ageMs", added_ms, serial,
+                CASE WHEN state = 'parked' THEN parked_because END AS "parkedBecause",
                 CASE WHEN state = 'parked' THEN outcome END AS outcome FROM ${OUTBOX}
               WHERE state IN ('waiting', 'running', 'parked', 'answered') AND id = COALESCE(:id, id) AND game = COALESCE(:game, game)
               AND (:account IS NULL OR account = :account) ORDER BY added_ms, serial, id LIMIT :limit OFFSET :skip`,
@@ -272,9 +276,9 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
     steps: [
       {
         as: 'effects',
-        sql: `UPDATE ${OUTBOX} SET state = CASE WHEN outcome IS NULL THEN 'waiting' ELSE 'answered' END, due_ms = :now, crashes = 0
+        sql: `UPDATE ${OUTBOX} AS own SET state = CASE WHEN outcome IS NULL THEN 'waiting' ELSE 'answered' END, due_ms = :now, crashes = 0
               WHERE state IN ('waiting', 'parked')
-                AND (id IN ${listed(':ids')} OR (:all = 1 AND coalesce(error, '') <> '${UNSAVED_MATCH}')) RETURNING id`,
+                AND (id IN ${listed(':ids')} OR (:all = 1 AND ${IS_RETRIED_WITH_ALL})) RETURNING id`,
       },
     ],
     result: ({ effects }) => idsOf(effects),

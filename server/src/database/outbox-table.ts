@@ -11,6 +11,7 @@ export const IS_PENDING = `state IN ('waiting', 'running', 'parked')`
 /**
  * - `state` is that of an `OutboxEntry`, or `finished`: only the id and the `digest` of the data are left.
  * - `due_ms` is when the next attempt is due, the lease expires, or the effect was finished.
+ * - `parked_because` is that of an `OutboxEntry`. It counts only while the row is parked.
  * - `key` is JSON, because a text column cannot hold NUL.
  * - `slot` is a hash of `key`, which may be too long for an index. `serial` orders the effects of a slot.
  */
@@ -34,6 +35,7 @@ export const CREATE_OUTBOX = `CREATE TABLE ${OUTBOX} (
     claimer text,
     attempts integer NOT NULL DEFAULT 0,
     crashes integer NOT NULL DEFAULT 0,
+    parked_because text,
     error text
   );
   CREATE INDEX ${OUTBOX}_due ON ${OUTBOX} (state, due_ms);

@@ -19,7 +19,7 @@ export type Vacate = (reason: CloseReason) => void
 export interface RoomCopies {
   /** Another room continues the match, from the last tick that the copies have. */
   continueWith(room: ServerRoom): void
-  /** Replaces the journal's ticks by this state. By default, the journal from which the room has resumed stays. */
+  /** Replaces the journal with this state. If it is still the journal that the room resumed from, that needs `evenInherited`. */
   rewrite(state: () => MovingRoom, evenInherited?: boolean): void
 }
 

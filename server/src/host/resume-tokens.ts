@@ -99,7 +99,7 @@ export class ResumeTokens {
   private readonly bars = new Map<string, { hashes: SecretHashes; reason: CloseReason; untilMs: number }>()
   /** Players whose match has continued without them. */
   private readonly unseated = new Set<string>()
-  /** Players whom a tick has removed that is not final yet. Each leaves this set with that tick, or with its room. */
+  /** Players who were removed in a tick that is not final yet. An entry ends when that tick is final, or the room ends. */
   private readonly suspended = new Set<string>()
   private readonly entropy: () => number
 

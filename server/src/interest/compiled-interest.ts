@@ -11,6 +11,7 @@ import {
   type FieldPlan,
   goesOnByItself,
   groundAxisOf,
+  isAsyncFunction,
   maxSnapshots,
   predictsAll,
   type SnapshotLayout,
@@ -127,7 +128,7 @@ function extentOf(plan: TypePlan, { game, rule, ground }: Declared): Extent | un
   const given = Object.hasOwn(extents, name) ? extents[name] : undefined
   if (given === undefined) return undefined
   if (ground === undefined) throw refuse('.extents needs a grid.', 'Set `grid`, whose radius says what is near.')
-  if (given?.constructor.name === 'AsyncFunction') throw refuse(`.extents.${name} is async.`, 'It must answer at once.')
+  if (isAsyncFunction(given)) throw refuse(`.extents.${name} is async.`, 'It must answer at once.')
   if (typeof given === 'function') return given
   if (fieldOf(plan, ground.x) === undefined || fieldOf(plan, ground.y) === undefined) {
     throw refuse(
@@ -217,7 +218,7 @@ function checkRule({ game, rule, ground }: Declared, tables: readonly InterestTa
     throw refuse(' does not say what a player can see.', 'Set `grid`, `visible`, or both.')
   }
   for (const name of ['center', 'visible', 'priority', 'hears'] as const)
-    if (rule[name]?.constructor.name === 'AsyncFunction')
+    if (isAsyncFunction(rule[name]))
       throw refuse(`.${name} is async.`, 'It must answer at once. Load what it needs before, for example in `onJoin`.')
   for (const name of [...always, ...Object.keys(extents)]) {
     if (tables.some(({ plan }) => plan.type.name === name)) continue

@@ -80,10 +80,12 @@ export function assembleCore(
   const lateTicks = waitMs > 0 ? new LateTickRunner(match, features, events, waitMs) : undefined
   const timers = states.add(new TickTimers(game.tickRate, hooks, time.handle, options))
   const { serverEffects } = options
-  const ofRules = effectFunctionsOf(rules)
+  const ofRules = effectFunctionsOf({ game, rules })
   const effects = states.add(new SideEffectQueue(serverEffects ? { ...ofRules, ...serverEffects } : ofRules, options))
   const answers = states.add(
-    rules.answers ? new EffectAnswers({ match, hooks, effects, players, handle: time.handle }, options) : undefined,
+    rules.answers && serverDefaults(game).reservesAnswers
+      ? new EffectAnswers({ match, hooks, effects, players, handle: time.handle }, options)
+      : undefined,
   )
   states.add(new LobbyListingState(match))
   states.add(new RandomGeneratorState(match))

@@ -8,7 +8,7 @@ import {
   FULL_TEXTS,
   nameHabits,
   type PlainObject,
-  serverOnlyDefaults,
+  serverDefaults,
   type View,
 } from '@tickmesh/shared/internal'
 import type { EntityViewers } from '../interest/entity-viewers.ts'
@@ -54,7 +54,7 @@ const noHandler = (name: string) =>
     code: 'UNKNOWN_OPTION',
     where: 'room.effect.player',
     problem: `the effect "${name}" got a player, but it does not answer.`,
-    remedy: `Add the function rules.answers.${name}, or leave out \`player\`.`,
+    remedy: `Add the function rules.answers.${name}, which needs edition 5, or leave out \`player\`.`,
   }) as const
 
 export interface RulesParts {
@@ -250,17 +250,18 @@ export class RoomFacade {
     const checked = checkedData('effects', hooks.rules.effects, name, data)
     const key = options.key === undefined ? undefined : checkedKey(options.key)
     const { player } = options
-    if (handlesAnswer(hooks.rules, name)) this.#parts.answers?.check(name, options)
+    if (handlesAnswer({ game: match.game, rules: hooks.rules }, name)) this.#parts.answers?.check(name, options)
     closePolicy.effectCalls++
     const queue = () => this.#queueEffect(name, checked, key, player)
     // The hook may wait for an effect with a key, which also has to keep its place among those of that key.
-    const mayWait = key === undefined && serverOnlyDefaults(match.game).defersJoinEffects
+    const mayWait = key === undefined && serverDefaults(match.game).defersJoinEffects
     if (!mayWait || !hooks.joins.defer(queue)) queue()
   }
 
   #queueEffect(name: string, checked: CheckedData, key: string | undefined, player: unknown): void {
     const { effects, answers, hooks, match } = this.#awake
-    if (answers !== undefined && handlesAnswer(hooks.rules, name)) return answers.add(name, checked, { key, player })
+    if (answers !== undefined && handlesAnswer({ game: match.game, rules: hooks.rules }, name))
+      return answers.add(name, checked, { key, player })
     if (player !== undefined && this.#options.development) advise(noHandler(name))
     const id = effects.add(match.openTick, name, checked, key, match.occasion)
     // An effect with a key may have replaced an earlier one.

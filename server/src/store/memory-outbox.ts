@@ -8,8 +8,8 @@ import {
   type OutboxOperations,
   type OwnedChanges,
   type OwnedEffect,
+  PARK_REASONS,
   PARKED_LOOK_MS,
-  UNSAVED_MATCH,
 } from './outbox-api.ts'
 
 interface Row {
@@ -22,12 +22,16 @@ interface Row {
   claimer?: string
   attempts: number
   crashes: number
+  /** Counts only while the row is parked. */
+  parkedBecause?: OutboxEntry['parkedBecause']
   error?: string
   answer?: string
 }
 
 const isActive = ({ state }: Row) => state === 'waiting' || state === 'running'
 const isPending = (row: Row) => isActive(row) || row.state === 'parked'
+const isRetriedWithAll = ({ state, parkedBecause }: Row) =>
+  state === 'waiting' || (state === 'parked' && parkedBecause === 'crash')
 const isOrdered = ({ effect }: Row) => effect.key !== undefined && effect.owner === undefined
 const claimedOf = ({ effect, attempts, crashes }: Row): ClaimedEffect => ({ ...effect, attempts, crashes })
 
@@ -74,6 +78,7 @@ export class MemoryOutbox {
       for (const { id, retryInMs, error, parks } of failed)
         Object.assign(own(id) ?? {}, {
           state: parks ? 'parked' : 'waiting',
+          parkedBecause: 'crash',
           dueMs: this.#nowMs() + retryInMs,
           crashes: 0,
           error,
@@ -101,7 +106,7 @@ export class MemoryOutbox {
     listEffects: ({ skip, limit, ...wanted }) =>
       [...this.#rows.values()]
         .flatMap((row) => {
-          const { effect, state, addedMs, error, answer } = row
+          const { effect, state, addedMs, parkedBecause, error, answer } = row
           const differs = (name: keyof typeof wanted) => (wanted[name] ?? effect[name]) !== effect[name]
           if (state === 'finished' || differs('id') || differs('game') || differs('account')) return []
           return {
@@ -109,6 +114,7 @@ export class MemoryOutbox {
             state,
             ageMs: this.#nowMs() - addedMs,
             ...(error !== undefined && { error }),
+            ...(state === 'parked' && { parkedBecause }),
             ...(state === 'parked' && answer !== undefined && { answer }),
           }
         })
@@ -121,7 +127,7 @@ export class MemoryOutbox {
       }),
     retryEffects: ({ ids }) => {
       const rows = this.#pending().filter(
-        ({ state, effect, error }) => state !== 'running' && (ids?.includes(effect.id) ?? error !== UNSAVED_MATCH),
+        (row) => row.state !== 'running' && (ids?.includes(row.effect.id) ?? isRetriedWithAll(row)),
       )
       for (const row of rows)
         Object.assign(row, {
@@ -152,7 +158,8 @@ export class MemoryOutbox {
     for (const id of removed) this.#rows.delete(id)
     for (const { id, answer, error } of failed) {
       const row = this.#rows.get(id)
-      if (row !== undefined && row.state !== 'finished') Object.assign(row, { state: 'parked', answer, error })
+      if (row !== undefined && row.state !== 'finished')
+        Object.assign(row, { state: 'parked', parkedBecause: 'answer', answer, error })
     }
   }
 
@@ -176,8 +183,12 @@ export class MemoryOutbox {
 
   #add({ origin = '', claim, parkedBecause, ...effect }: OutboxEffect): void {
     const before = this.#rows.get(effect.id)
-    const parked = parkedBecause !== undefined && { state: 'parked' as const, error: parkedBecause }
-    if (before?.state === 'waiting') Object.assign(before, parked)
+    const parked = parkedBecause !== undefined && {
+      state: 'parked' as const,
+      parkedBecause,
+      error: PARK_REASONS[parkedBecause],
+    }
+    if (before !== undefined && isRetriedWithAll(before)) Object.assign(before, parked)
     // A match that was set back ends again under the same id, and its write is then the newer one.
     const isRewritten = effect.key !== undefined && before?.effect.data !== effect.data && before?.state !== 'running'
     if (before !== undefined && !isRewritten) return
@@ -203,6 +214,7 @@ export class MemoryOutbox {
     for (const row of expired) {
       if (row.claimer !== claimer) row.crashes++
       row.state = row.crashes >= MAX_CRASHES ? 'parked' : 'waiting'
+      row.parkedBecause = 'crash'
     }
     return expired.filter(({ state }) => state === 'parked')
   }

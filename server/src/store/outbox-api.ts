@@ -10,8 +10,16 @@ export const PARKED_LOOK_MS = 5_000
 /** For this many days, the outbox remembers the id of a finished effect with a key, and of a dropped one. */
 export const FINISHED_DAYS = 30
 
-/** Why an effect is parked whose tick the database lacks. To run it could pay twice, so only a retry by its id does. */
-export const UNSAVED_MATCH = 'its match cannot be saved'
+/** Why an effect is parked before its call, and the `error` that says so. */
+export const PARK_REASONS = {
+  crash: 'it has crashed the server',
+  /** The database lacks its tick, so it could pay twice. */
+  unsaved: 'its match cannot be saved',
+  /** It could overwrite a newer write. */
+  stale: 'another shard may continue its match',
+  unknown: 'this version lacks its function',
+} as const
+export type ParkReason = keyof typeof PARK_REASONS
 
 export interface OutboxEffect {
   readonly id: string
@@ -34,8 +42,8 @@ export interface OutboxEffect {
   readonly owner?: string | undefined
   /** The account of the owner, or of the player whose `onLeave` has queued the effect. */
   readonly account?: string | undefined
-  /** Only for adding: the row is parked, with this `error`. `addEffects` also parks a row that waits already. */
-  readonly parkedBecause?: string | undefined
+  /** Only for adding: the row is parked. `addEffects` also applies this to a row that waits, or is parked for a crash. */
+  readonly parkedBecause?: ParkReason | undefined
   /** Only for adding: the row begins as claimed, so that its first call needs no other request. */
   readonly claim?: Pick<Claim, 'claimer' | 'leaseMs'> | undefined
 }
@@ -67,9 +75,11 @@ export interface ClaimedEffect extends OutboxEffect {
   readonly crashes: number
 }
 
-export interface OutboxEntry extends ClaimedEffect {
+export interface OutboxEntry extends Omit<ClaimedEffect, 'parkedBecause'> {
   /** An `answered` effect is delivered, and waits only for its owner to join a room. */
   readonly state: 'waiting' | 'running' | 'parked' | 'answered'
+  /** Only if it is parked. `answer`: its handler has thrown. */
+  readonly parkedBecause?: ParkReason | 'answer' | undefined
   readonly ageMs: number
   /** Why the last attempt has failed. */
   readonly error?: string | undefined
@@ -103,7 +113,7 @@ export interface Claimed {
 export interface Settlement extends Pick<Claim, 'claimer' | 'leaseMs'> {
   /** Counts for any claimer. The `answer` stays in the row of an effect with an owner. */
   readonly done: readonly { readonly id: string; readonly answer?: string | undefined }[]
-  /** Counts only while the claim is still this claimer's. An effect that `parks` is not tried again. */
+  /** Counts only while the claim is still this claimer's. An effect that `parks` is parked for a crash. */
   readonly failed: readonly {
     readonly id: string
     readonly retryInMs: number
@@ -161,7 +171,7 @@ export interface OutboxOperations {
   countEffects(given: null): readonly OutboxCount[]
   /**
    * Makes waiting and parked effects due, and forgets their crashes. A parked answer goes to its owner's next room. Without
-   * `ids`, all but `UNSAVED_MATCH`. Returns their ids.
+   * `ids`, it takes those that wait or are parked for a crash. Returns their ids.
    */
   retryEffects(given: { readonly ids?: readonly string[] | undefined }): readonly string[]
   /** Gives pending effects up, and returns their ids. Those with an owner and no answer yet get the `answer`. */

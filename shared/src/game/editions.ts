@@ -197,31 +197,45 @@ export const SERVER_EDITIONS: Readonly<Record<number, ServerDefaults>> = EDITION
 /** The edition of a game that names none. */
 export const IMPLIED_EDITION = 2
 
-/** Only the simulation gives a game `serverDefaults` of its own, to mix editions. */
-export function serverDefaults(game: {
-  readonly edition: number
-  readonly serverDefaults?: ServerDefaults
-}): ServerDefaults {
-  return game.serverDefaults ?? (SERVER_EDITIONS[game.edition] as ServerDefaults)
-}
-
 /** The server's columns since 0.7.0. They are not in `game.defaults`, so clients do not ship them. */
 export interface ServerOnlyDefaults {
   /** What only looks like a copy of a character, by its name or value, can refuse a match or fail a `change`. */
   readonly refusesSuspectedCopies: boolean
   /** The effects of an `async` `onJoin` may wait for its end. An older game's hook may be waiting for one of them. */
   readonly defersJoinEffects: boolean
-  /** A function in `rules.answers` that cannot be an effect's handler is an error. Older rules may use the name otherwise. */
+  /** `rules.answers` has the handlers of effects. Older rules may use the name otherwise. */
   readonly reservesAnswers: boolean
+  /** After a start, effects with a key wait for the outbox's keys, however long the database is away. */
+  readonly waitsForOutboxKeys: boolean
 }
 
 const UP_TO_FOURTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: true,
   defersJoinEffects: false,
   reservesAnswers: false,
+  waitsForOutboxKeys: false,
 }
-const FROM_FIFTH: ServerOnlyDefaults = { refusesSuspectedCopies: false, defersJoinEffects: true, reservesAnswers: true }
+const FROM_FIFTH: ServerOnlyDefaults = {
+  refusesSuspectedCopies: false,
+  defersJoinEffects: true,
+  reservesAnswers: true,
+  waitsForOutboxKeys: true,
+}
 
-export function serverOnlyDefaults({ edition }: { readonly edition: number }): ServerOnlyDefaults {
-  return edition < 5 ? UP_TO_FOURTH : FROM_FIFTH
+type ServerColumns = ServerDefaults & ServerOnlyDefaults
+
+/** Filled on demand, so that bundlers leave the server's columns out of clients. */
+const serverRows: ServerColumns[] = []
+
+/** Only tests and the simulation give a game `serverDefaults` of its own, to mix editions. */
+export function serverDefaults(game: {
+  readonly edition: number
+  readonly serverDefaults?: ServerColumns
+}): ServerColumns {
+  const { edition } = game
+  serverRows[edition] ??= {
+    ...(SERVER_EDITIONS[edition] as ServerDefaults),
+    ...(edition < 5 ? UP_TO_FOURTH : FROM_FIFTH),
+  }
+  return game.serverDefaults ?? serverRows[edition]
 }

@@ -31,6 +31,8 @@ const VERBS: Readonly<Record<string, (task: Task) => Promise<void>>> = {
     const due = ids.length === 0 ? [...(await outbox.retry())] : []
     for (const id of ids) due.push(...(await outbox.retry(id)))
     for (const id of ids) if (!due.includes(id)) console.error(printable(`A server is calling "${id}" already.`))
+    if (ids.length === 0)
+      console.error('An effect that is parked for another reason than a crash needs a retry by its id.')
     if (flags.json) print(due)
     else console.log(`${due.length === 1 ? '1 effect is' : `${due.length} effects are`} due now.`)
   },

@@ -50,7 +50,7 @@ ${CONFIG_FLAG}
   tickmesh account record [ID] [--skip 100] prints the audit log
   tickmesh effects list [--json]            lists the effects that wait in the database's outbox, oldest first
       [--game ID] [--account ID] [--skip 100]
-  tickmesh effects retry [ID...] [--json]   makes these waiting or parked effects due now, or all
+  tickmesh effects retry [ID...] [--json]   makes these effects due now, or all that wait or have crashed
   tickmesh effects drop ID... [--json]      gives these effects up, and prints them
   tickmesh undo [NAME] [--yes]              lists the conversions of saves, or previews undoing one; --yes undoes it
       [--account ID] [--world ROOM] [--before 2030-01-31T18:00Z] [--reset]

@@ -93,7 +93,8 @@ export function makeGame(
   const definition = merge([{ id: 'simulated', build: name, tickRate: TICK_RATE, snapshotRate }, ...parts])
   const usual = defineGame(definition as never) as unknown as Game<Sim>
   const rewindsPredicted = features.has('shots')
-  const server = features.has('retries') && { serverDefaults: { ...serverDefaults(usual), ...RETRIES } }
+  const columns = { ...(features.has('retries') && RETRIES), reservesAnswers: features.has('bank') }
+  const server = { serverDefaults: { ...serverDefaults(usual), ...columns } }
   const runsLateInputs = features.has('stalls')
   const game = { ...usual, defaults: { ...usual.defaults, rewindsPredicted, runsLateInputs }, ...server }
   if (!features.has('attachments')) return game

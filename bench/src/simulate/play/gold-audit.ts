@@ -1,5 +1,4 @@
 /** Holds the database of a run with the feature `bank` against its ledger, and knows which differences are excused. */
-import { UNSAVED_MATCH } from '../../../../server/src/store/outbox-api.ts'
 import { purseIn } from '../../saves/coins/coin-census.ts'
 import type { FeatureContext } from '../game/feature-context.ts'
 import type { SimDatabase } from '../sim-database.ts'
@@ -42,7 +41,7 @@ export class GoldAudit {
     const { census, rows, outbox } = this.#database
     // No server delivers the effects of a match that has gone back to its last save, so they carry no gold.
     const transfers = outbox.filter(
-      ({ name, error }) => ['transfer', 'order'].includes(name) && error !== UNSAVED_MATCH,
+      ({ name, parkedBecause }) => ['transfer', 'order'].includes(name) && parkedBecause !== 'unsaved',
     )
     return {
       wallets: census.accounts.map((account) => purseIn(rows, account) as Wallet),

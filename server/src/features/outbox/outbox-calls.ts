@@ -5,9 +5,8 @@ import type { Log, LogLine } from '../../log/log-line.ts'
 import type { Effect } from '../../room/api/side-effect-api.ts'
 import type { CallOutcome, EffectCalls } from '../../room/effects/effect-calls.ts'
 import { PackedAnswer } from '../../room/effects/packed-answer.ts'
-import { HAS_CRASHED } from '../../room/effects/side-effect-errors.ts'
 import { retryDelayMs } from '../../room/effects/side-effect-queue.ts'
-import type { ClaimedEffect, OutboxEffect, Settlement } from '../../store/outbox-api.ts'
+import { type ClaimedEffect, type OutboxEffect, PARK_REASONS, type Settlement } from '../../store/outbox-api.ts'
 
 export interface CallingParts {
   readonly calls: EffectCalls
@@ -89,8 +88,8 @@ export class OutboxCalls {
   }
 
   #park(effect: ClaimedEffect): void {
-    this.#log(parkedLine(effect, HAS_CRASHED))
-    this.#outcomes.set(effect.id, { effect, isDone: false, retryInMs: 0, error: HAS_CRASHED, parks: true })
+    this.#log(parkedLine(effect, PARK_REASONS.crash))
+    this.#outcomes.set(effect.id, { effect, isDone: false, retryInMs: 0, error: PARK_REASONS.crash, parks: true })
   }
 
   /** Another server, or the next version, may have the function. */

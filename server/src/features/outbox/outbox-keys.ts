@@ -2,6 +2,7 @@
  * Knows which effects with a key this server has in the outbox, or on their way there. A room's effect with the same name
  * and key is newer, so it waits until those rows are replaced. All other effects run without asking the database.
  */
+import { slotOf } from '../../room/effects/write-order.ts'
 import type { KeyedEffect } from '../../store/outbox-api.ts'
 
 /** Beyond this many keys, a room's effect no longer waits for an older one in the outbox. */
@@ -18,10 +19,8 @@ interface Entry {
   isActive: boolean
 }
 
-const slotOf = ({ name, key }: Keyed) => `${name.length} ${name}${key}`
-
 export class OutboxKeys {
-  /** Grows with each row. The answer to a request says nothing about the rows that were added after it was sent. */
+  /** Counts the calls of `add`. A request notes it when it is sent, so that its answer does not change rows added later. */
   revision = 0
   /** By id, the rows for which a room has a newer effect. */
   readonly toReplace = new Map<string, KeyedEffect>()
@@ -29,6 +28,10 @@ export class OutboxKeys {
   readonly #entries = new Map<string, Map<string, Entry>>()
   /** By name and key, the ids in the request that is under way. */
   readonly #sending = new Map<string, Set<string>>()
+  /** By name and key, the id of the newest effect that a room has called before the outbox's keys were read. */
+  readonly #calledEarly = new Map<string, string>()
+  /** The ids of the rows that such a call has overtaken. They must never run. */
+  readonly #overtaken = new Set<string>()
   readonly #onFull: () => void
 
   constructor(onFull: () => void) {
@@ -71,6 +74,17 @@ export class OutboxKeys {
     entries?.delete(id)
     if (entries?.size === 0) this.#entries.delete(key)
     this.toReplace.delete(id)
+    this.#overtaken.delete(id)
+  }
+
+  /** Call this if a room calls the effect while the keys are unknown. The next `read` replaces the older rows. */
+  callEarly(effect: KeyedEffect): void {
+    if (this.#calledEarly.size < MAX_KEYS) this.#calledEarly.set(slotOf(effect), effect.id)
+    else this.#onFull()
+  }
+
+  isOvertaken(id: string): boolean {
+    return this.#overtaken.has(id)
   }
 
   /** Whether a room may run this effect. Puts the rows that it must wait for on the list `toReplace`. */
@@ -95,13 +109,27 @@ export class OutboxKeys {
       if (entry.revision <= revision) entry.isActive = active.has(id)
   }
 
-  /** `found` are all pending rows. Without `foundMs`, they are older than the effects of all rooms. */
-  read(found: readonly KeyedEffect[], revision: number, foundMs: number | undefined): void {
+  /**
+   * `found` are all pending rows. Without `foundMs`, they are older than the effects of all rooms.
+   * `isComplete`: no earlier process has added rows since this request was sent.
+   */
+  read(found: readonly KeyedEffect[], revision: number, foundMs: number | undefined, isComplete: boolean): void {
     const ids = new Set(found.map(({ id }) => id))
     for (const [key, entries] of this.#entries)
       for (const [id, entry] of entries)
         if (entry.revision <= revision && !ids.has(id)) this.delete({ ...entry, id, key })
+    for (const row of found.filter((one) => this.#isBehindEarlyCall(one))) {
+      this.#overtaken.add(row.id)
+      this.toReplace.set(row.id, row)
+    }
+    if (isComplete) this.#calledEarly.clear()
     this.add(found, revision, foundMs)
     if (found.length >= MAX_KEYS) this.#onFull()
+  }
+
+  #isBehindEarlyCall(row: KeyedEffect): boolean {
+    if ((this.#calledEarly.get(slotOf(row)) ?? row.id) === row.id) return false
+    // This process may have added the row after that call.
+    return this.#entries.get(row.key)?.has(row.id) !== true && this.#sending.get(slotOf(row))?.has(row.id) !== true
   }
 }

@@ -1,4 +1,5 @@
 /** What the outbox needs to know of a server: its games, and the functions of their effects. */
+import { serverDefaults } from '@tickmesh/shared/internal'
 import { handlesAnswer, renamedEffect } from '../../room/api/check-rules.ts'
 import type { EffectFunctions } from '../../room/api/side-effect-api.ts'
 import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
@@ -16,14 +17,16 @@ export function outboxServerOf(server: Games, keys: KeyedSideEffectQueues): Outb
   return {
     games: games.map(({ game }) => game.id),
     hasEffects: server.ranking !== undefined || games.some(({ rules }) => rules.effects !== undefined),
+    waitsForKeys: games.every(({ game }) => serverDefaults(game).waitsForOutboxKeys),
     calls: keys.calls,
     onKeysChanged: () => keys.recheck(),
     functionOf({ game, name, owner }) {
-      const rules = games.find((one) => one.game.id === game)?.rules ?? {}
-      const functions = new Map(Object.entries({ ...effectFunctionsOf(rules), ...server.ranking?.effects }))
-      const now = functions.has(name) ? name : renamedEffect(rules, name)
+      const version = games.find((one) => one.game.id === game)
+      if (version === undefined) return undefined
+      const functions = new Map(Object.entries({ ...effectFunctionsOf(version), ...server.ranking?.effects }))
+      const now = functions.has(name) ? name : renamedEffect(version.rules, name)
       // Without a handler, the function's result would be lost.
-      return owner === undefined || handlesAnswer(rules, now) ? functions.get(now) : undefined
+      return owner === undefined || handlesAnswer(version, now) ? functions.get(now) : undefined
     },
   }
 }

@@ -8,7 +8,7 @@
 import type { Log } from '../../log/log-line.ts'
 import type { EffectHandover, EffectOutbox, EndedEffect, EndedEffects } from '../../room/effects/effect-outbox.ts'
 import { Database } from '../../store/database.ts'
-import { type Claimed, type KeyedEffect, MAX_CRASHES } from '../../store/outbox-api.ts'
+import { type Claimed, type KeyedEffect, MAX_CRASHES, PARK_REASONS, type ParkReason } from '../../store/outbox-api.ts'
 import type { Given, Operation, Result, Store } from '../../store/store-api.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import { type AddedEffect, type HandoverHost, OutboxHandover, outboxRowOf } from './effect-handover.ts'
@@ -21,7 +21,7 @@ export interface OutboxOptions {
   readonly database: Pick<Database, 'problem' | 'counts'>
   readonly timer: TickTimer
   readonly log: Log
-  /** By default, this process is an origin of its own. */
+  /** Marks this server's effects with a key, also across restarts. Undefined: each process draws its own. */
   readonly origin: string | undefined
   /** False if the store ends with this process. */
   readonly isDurable: boolean
@@ -32,6 +32,8 @@ export interface OutboxServer extends CallingParts {
   readonly games: readonly string[]
   /** False if no game has any. The server then asks for none. */
   readonly hasEffects: boolean
+  /** If false, effects with a key wait at most `KEYS_WAIT_MS` for the outbox's keys. */
+  readonly waitsForKeys: boolean
   /** Called when `room.effectsDone` may have to wait no longer. */
   onKeysChanged(): void
 }
@@ -42,6 +44,8 @@ const POLL_MS = 5_000
 const RETRY_MS = 1_000
 /** Between two looks for a row that is overdue, but waits for its key or its room. */
 const MIN_POLL_MS = 250
+/** Less than `room.effectsDone` waits, so that it does not time out just because the database is away. */
+const KEYS_WAIT_MS = 5_000
 const CLAIM_LIMIT = 64
 const MAX_RUNNING = 1_024
 /** The database has no outbox if this many first requests fail while others work. */
@@ -81,6 +85,8 @@ export class Outbox implements EffectOutbox {
   #keysWanted = 0
   #keysRead = 0
   #keysReadMs = 0
+  /** Until then, effects with a key wait for that read. */
+  #keysAwaitedUntilMs = NEVER
   readonly #warmMs: number
   #refusals = 0
   #notBeforeMs = Number.NEGATIVE_INFINITY
@@ -149,6 +155,10 @@ export class Outbox implements EffectOutbox {
     if (!isSuccessor) return
     this.#keysWanted++
     due.keys = nowMs
+    if (!this.#server.waitsForKeys) {
+      this.#keysAwaitedUntilMs = nowMs + KEYS_WAIT_MS
+      this.#options.timer.wakeAt(this.#keysAwaitedUntilMs, () => this.#server?.onKeysChanged(), false, true)
+    }
     // This version may have fixed what made them fail.
     this.#hurriesAll = true
     due.hurry = nowMs
@@ -167,11 +177,15 @@ export class Outbox implements EffectOutbox {
     return new OutboxHandover(effects, this.#handoverHost)
   }
 
-  async park(place: Pick<EndedEffects, 'game' | 'room'>, effect: EndedEffect, parkedBecause: string): Promise<void> {
+  async park(
+    place: Pick<EndedEffects, 'game' | 'room'>,
+    effect: EndedEffect,
+    parkedBecause: ParkReason,
+  ): Promise<void> {
     const row = outboxRowOf(place, effect, this.#origin)
     await this.#database.request('addEffects', { effects: [{ ...row, parkedBecause }] })
     this.#keys.add([row])
-    this.#options.log(parkedLine(row, parkedBecause))
+    this.#options.log(parkedLine(row, PARK_REASONS[parkedBecause]))
     this.lookAgain()
   }
 
@@ -209,7 +223,7 @@ export class Outbox implements EffectOutbox {
       this.#renewBy(sentMs + POLL_MS)
       for (const { row, isFinished, dueMs, failures } of rows) {
         if (row.parkedBecause !== undefined) {
-          this.#options.log(parkedLine(row, row.parkedBecause))
+          this.#options.log(parkedLine(row, PARK_REASONS[row.parkedBecause]))
           this.#dueMs.claim = nowMs
           continue
         }
@@ -237,19 +251,25 @@ export class Outbox implements EffectOutbox {
   }
 
   isKeyClear(effect: KeyedEffect, queuedMs: number): boolean {
-    if (this.#areKeysUnknown) return false
+    if (this.#awaitsKeys) return false
     const { size } = this.#keys.toReplace
-    if (this.#keys.isClear(effect, queuedMs)) return true
+    const isClear = this.#keys.isClear(effect, queuedMs)
+    if (isClear && this.#areKeysUnknown) this.#keys.callEarly(effect)
     if (this.#keys.toReplace.size > size) this.#wakeAt(this.#nowMs)
-    return false
+    return isClear
   }
 
   hasKey(key: string): boolean {
-    return this.#areKeysUnknown || (this.isAvailable && this.#keys.isActive(key))
+    return this.#awaitsKeys || (this.isAvailable && this.#keys.isActive(key))
   }
 
   get #areKeysUnknown(): boolean {
-    if (!this.takesEffects || this.#keysRead === this.#keysWanted) return false
+    return this.takesEffects && this.#keysRead !== this.#keysWanted
+  }
+
+  get #awaitsKeys(): boolean {
+    if (!this.#areKeysUnknown || this.#nowMs >= this.#keysAwaitedUntilMs) return false
+    // A working database that refuses the request probably has no outbox.
     return this.isAvailable || this.#refusals === 0 || this.#options.database.problem !== undefined
   }
 
@@ -381,7 +401,7 @@ export class Outbox implements EffectOutbox {
     const [{ revision }, wanted] = [this.#keys, this.#keysWanted]
     this.#ask('keyedEffects', { games, origin: this.#origin, limit: MAX_KEYS }, (keys) => {
       this.#state = 'available'
-      this.#keys.read(keys, revision, wanted === this.#keysRead ? this.#nowMs : undefined)
+      this.#keys.read(keys, revision, wanted === this.#keysRead ? this.#nowMs : undefined, wanted === this.#keysWanted)
       this.#keysRead = wanted
       this.#keysReadMs = this.#nowMs
       if (wanted === this.#keysWanted) this.#dueMs.keys = NEVER
@@ -454,7 +474,10 @@ export class Outbox implements EffectOutbox {
       this.#renewBy(sentMs + POLL_MS)
       for (const effect of claimed.parked)
         this.#options.log(parkedLine(effect, `${MAX_CRASHES} processes in a row have died during its call`))
-      for (const effect of claimed.effects) calls.start(effect, this.#nowMs)
+      for (const effect of claimed.effects) {
+        if (this.#keys.isOvertaken(effect.id)) calls.finish(effect)
+        else calls.start(effect, this.#nowMs)
+      }
     })
   }
 

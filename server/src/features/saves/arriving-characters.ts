@@ -3,7 +3,7 @@
  * player who was offline: from the fields that the match saved into its data, through the migrations, into the new fields.
  */
 import { toPlain } from '@tickmesh/shared'
-import { type SchemaConversion, serverOnlyDefaults, UpgradeRefusal } from '@tickmesh/shared/internal'
+import { type SchemaConversion, serverDefaults, UpgradeRefusal } from '@tickmesh/shared/internal'
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import { SESSIONS } from '../../room/players/session-state.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
@@ -101,7 +101,7 @@ export class ArrivingCharacters {
     if (place === undefined) return undefined
     const { type, name } = place
     const suspicion = `${type}.${name} looks like a copy of a player's character, and the two`
-    if (serverOnlyDefaults(game).refusesSuspectedCopies)
+    if (serverDefaults(game).refusesSuspectedCopies)
       throw new UpgradeRefusal(
         `${suspicion} would differ under the new rules. The character is converted when the match has ended. To let such matches move, use rules.savedFields in place of copies`,
       )

@@ -4,7 +4,7 @@
  */
 
 import { toPlain } from '@tickmesh/shared'
-import { type AnyField, equalPlain, isRecord, serverOnlyDefaults, type World } from '@tickmesh/shared/internal'
+import { type AnyField, equalPlain, isRecord, serverDefaults, type World } from '@tickmesh/shared/internal'
 import type { Values } from './character-data.ts'
 import { isTruncationOf, listTypeOf, type Misfit, misfitOf, misfitOfItem } from './check-field-value.ts'
 import type { LoadedCharacter } from './loaded-character.ts'
@@ -72,7 +72,7 @@ export class SaveTruncationGuard {
       const remedy = `Use savedFields, let the field hold that, or convert it in a migration${advice}`
       const isLoss = losesName || (losesItems && !wasRead) || (back !== undefined && !isText && losesNumber(back))
       return {
-        failsChange: isLoss && (cut.isGuess !== true || serverOnlyDefaults(world.game).refusesSuspectedCopies),
+        failsChange: isLoss && (cut.isGuess !== true || serverDefaults(world.game).refusesSuspectedCopies),
         cause: `the rules copy its ${path.join('.')} into ${place.id}, which ${misfit.problem}, and back. ${remedy}`,
       }
     })

@@ -10,7 +10,7 @@ import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import { RoomEnding } from '../../room/lifecycle/room-ending.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
 import { RUN } from '../../room/state/save-session-state.ts'
-import { UNSAVED_MATCH } from '../../store/outbox-api.ts'
+import type { ParkReason } from '../../store/outbox-api.ts'
 import type { HostedGames } from '../hosted-games.ts'
 import { openCopy, type UnreadCopy } from './unread-copy.ts'
 
@@ -26,7 +26,8 @@ export function endWithoutWorld(unread: UnreadCopy, options: EndingOptions) {
   const { id, games, saves, timer, log } = options
   const copy = openCopy(unread, games)
   const { head, stateTables } = copy
-  const rules = { ...effectFunctionsOf(games.named(head?.game ?? '')?.rules ?? {}), ...saves?.ranking?.effects }
+  const version = games.named(head?.game ?? '')
+  const rules = { ...(version && effectFunctionsOf(version)), ...saves?.ranking?.effects }
   const { save, lastSave, problem } = saves?.finishCopy(copy) ?? { problem: 'this server has no database' }
   const savedTick = savedTickOf(stateTables)
   const keptTick = problem === undefined ? undefined : savedTick
@@ -38,17 +39,17 @@ export function endWithoutWorld(unread: UnreadCopy, options: EndingOptions) {
   const effects = new SideEffectQueue(rules, { ...options, game: head?.game, publicSeed: head?.publicSeed ?? 0 })
   const pending = stateTables.of(EFFECTS)
   // An operator decides about a parked effect, so no tick has to be saved for it.
-  function park(effect: PendingEffect, parkedBecause: string): void {
+  function park(effect: PendingEffect, parkedBecause: ParkReason): void {
     const parked = { ...effect, tick: 0, parkedBecause }
     pending.set(effect.id, parked)
   }
   for (const effect of pending.values()) {
     // A persistent world keeps the effects that answer, until it wakes.
     if (effect.answerTo !== undefined && head?.saves?.world !== undefined) pending.delete(effect.id)
-    else if (effect.tick > (keptTick ?? effect.tick)) park(effect, UNSAVED_MATCH)
+    else if (effect.tick > (keptTick ?? effect.tick)) park(effect, 'unsaved')
     else if (!mayBeStale || effect.key === undefined) continue
     // This write must not overwrite a newer one of the resumed match. Only the last save can rule that out.
-    else if (savedTick === undefined) park(effect, 'another shard may continue its match')
+    else if (savedTick === undefined) park(effect, 'stale')
     else pending.set(effect.id, { ...effect, tick: Number.MAX_SAFE_INTEGER })
   }
   effects.adopt({ stateTables })

@@ -6,12 +6,13 @@ import {
   type CharacterDefinition,
   type CompiledGame,
   describeGame,
+  isAsyncFunction,
   isText,
   MAX_BUILD_NAME,
   namesOf,
   renamesProblem,
   requestOf,
-  serverOnlyDefaults,
+  serverDefaults,
   type UntypedUpgrade,
 } from '@tickmesh/shared/internal'
 import type { UntypedInterest } from '../../interest/interest-api.ts'
@@ -88,17 +89,15 @@ export function checkedRules(
   return rules
 }
 
-/** Whether the effect of this name answers. Before edition 5, rules may keep other things of their own in `answers`. */
+/** Whether the effect of this name answers. Before edition 5, `rules.answers` is the game's own property. */
 export function handlesAnswer(
-  rules: Partial<Readonly<Record<'effects' | 'answers', object | undefined>>>,
+  { game, rules }: { readonly game: CompiledGame; readonly rules: { readonly answers?: object | undefined } },
   name: string,
 ): boolean {
+  if (!serverDefaults(game).reservesAnswers) return false
   const handlers: Readonly<Record<string, unknown>> = Object(rules.answers)
-  const handler = Object.hasOwn(handlers, name) ? handlers[name] : undefined
-  return typeof handler === 'function' && !isAsync(handler) && Object.hasOwn(rules.effects ?? {}, name)
+  return Object.hasOwn(handlers, name) && typeof handlers[name] === 'function'
 }
-
-const isAsync = (run: unknown): boolean => Object.prototype.toString.call(run) === '[object AsyncFunction]'
 
 /** An effect may wait in the outbox while a new version renames its function. */
 export function renamedEffect(rules: Pick<UntypedRules, 'upgrade'>, name: string): string {
@@ -114,18 +113,22 @@ function checkAnswers(
 ): void {
   const effects = Object.keys(rules.effects ?? {})
   for (const [name, handler] of Object.entries(rules.answers ?? {})) {
-    if (typeof handler !== 'function' || handlesAnswer(rules, name)) continue
-    const [problem, remedy] = effects.includes(name)
-      ? [
-          `rules.answers.${name} is async, so it gets no answer: what follows an \`await\` would be lost in a restart.`,
-          `Remove \`async\`. Wait in rules.effects.${name}, or queue another effect.`,
-        ]
-      : [
-          `rules.answers.${name} has no effect that could answer.`,
-          `Add the function rules.effects.${name}, or rename the handler. The effects are: ${effects.join(', ') || 'none'}.`,
-        ]
-    if (serverOnlyDefaults(game).reservesAnswers) throw refuse(problem, remedy)
-    advise({ code: 'UNKNOWN_OPTION', where: `rules.answers.${name}`, problem, remedy })
+    if (typeof handler !== 'function') continue
+    if (!serverDefaults(game).reservesAnswers) {
+      if (!effects.includes(name)) continue
+      const problem = `rules.answers.${name} gets no answer from the effect ${name}, because answers need edition 5.`
+      const remedy = 'If it should get one, set `edition: 5` in defineGame. Otherwise rename it before you do that.'
+      advise({ code: 'UNKNOWN_OPTION', where: `rules.answers.${name}`, problem, remedy })
+    } else if (!effects.includes(name))
+      throw refuse(
+        `rules.answers.${name} has no effect that could answer.`,
+        `Add the function rules.effects.${name}, or rename the handler. The effects are: ${effects.join(', ') || 'none'}.`,
+      )
+    else if (isAsyncFunction(handler))
+      throw refuse(
+        `rules.answers.${name} is async, so it gets no answer: what follows an \`await\` would be lost in a restart.`,
+        `Remove \`async\`. Wait in rules.effects.${name}, or queue another effect.`,
+      )
   }
 }
 

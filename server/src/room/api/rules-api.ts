@@ -622,7 +622,7 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    */
   readonly effects?: Effects
   /**
-   * Functions that get the answers of the effects with the same names: what the effect's function has returned, or the
+   * From edition 5. Functions that get the answers of the effects with the same names: what the effect's function has returned, or the
    * `new NetError('REQUEST_REFUSED', why)` that it has thrown. Each runs exactly once for an effect, in a tick, and must
    * not be `async`. Write them below `effects`, from which `defineRules` infers their types.
    *

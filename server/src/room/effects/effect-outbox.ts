@@ -1,5 +1,5 @@
 /** What rooms need of the database's outbox. `features/outbox` implements it, so only a server with a database loads that. */
-import type { KeyedEffect, OutboxEffect } from '../../store/outbox-api.ts'
+import type { KeyedEffect, OutboxEffect, ParkReason } from '../../store/outbox-api.ts'
 import type { PendingEffect } from './replicated-side-effects.ts'
 
 export interface EndedEffect extends PendingEffect {
@@ -8,7 +8,7 @@ export interface EndedEffect extends PendingEffect {
   /** The account of the player whose `onLeave` has queued the effect. */
   account?: string | undefined
   /** Set if the effect must not run until an operator says so. Copies do not keep this. */
-  readonly parkedBecause?: string | undefined
+  readonly parkedBecause?: ParkReason | undefined
   running: boolean
   failures: number
   /** When the next attempt is due. */
@@ -26,7 +26,7 @@ export interface EndedEffects {
   /** Those that the queue keeps, oldest first. */
   pending(): readonly EndedEffect[]
   /** Undefined for an effect that may run. */
-  whyParked(effect: EndedEffect): string | undefined
+  whyParked(effect: EndedEffect): ParkReason | undefined
   /** The newest tick whose effects may run. */
   committedTick(): number
   /** Whether the room's last save has yet to be answered. */
@@ -57,9 +57,12 @@ export interface EffectOutbox {
   /** False if the database has no outbox, or ends with this process. */
   readonly takesEffects: boolean
   /** Keeps an effect of a running room for an operator. Rejects if the database does not confirm that. */
-  park(place: Pick<EndedEffects, 'game' | 'room'>, effect: EndedEffect, why: string): Promise<void>
+  park(place: Pick<EndedEffects, 'game' | 'room'>, effect: EndedEffect, why: ParkReason): Promise<void>
   handoverOf(effects: EndedEffects): EffectHandover
-  /** Whether no older effect with this name and key can still leave the outbox. If one can, this begins to replace it. */
+  /**
+   * Whether no older effect with this name and key can still leave the outbox. If one can, this begins to replace it.
+   * Otherwise the caller must call the effect now.
+   */
   isKeyClear(effect: KeyedEffect, queuedMs: number): boolean
   /** Whether `room.effectsDone` must wait for the outbox. */
   hasKey(key: string): boolean

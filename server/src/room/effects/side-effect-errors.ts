@@ -9,8 +9,6 @@ export const GIVEN_UP = 'effects-given-up'
 export const STALE = 'effects-stale'
 export const ANSWER_FAILED = 'answer-failed'
 
-export const HAS_CRASHED = 'it has crashed the server'
-
 type LostEffect = Pick<PendingEffect, 'name' | 'data' | 'key'> & { readonly id?: string }
 
 const lostEffects = new WeakMap<LogLine, object>()

@@ -7,6 +7,7 @@
 
 import { failureLine } from '../../log/game-error-log-line.ts'
 import type { LogLine } from '../../log/log-line.ts'
+import { PARK_REASONS, type ParkReason } from '../../store/outbox-api.ts'
 import { type CheckedData, packedBytes } from '../api/check-timer-and-effect-data.ts'
 import type { Effect, EffectFunctions } from '../api/side-effect-api.ts'
 import type { Occasion } from '../match/match.ts'
@@ -20,7 +21,7 @@ import type { EffectHandover, EndedEffect, EndedEffects } from './effect-outbox.
 import { KeyedSideEffectQueues, type UnfinishedEffect } from './keyed-side-effect-queues.ts'
 import type { RepeatedEnd } from './older-editions/repeated-end.ts'
 import { EFFECTS, isUnsaved, type PendingEffect } from './replicated-side-effects.ts'
-import { droppedLine, givenUpLine, HAS_CRASHED, tooManyEffects } from './side-effect-errors.ts'
+import { droppedLine, givenUpLine, tooManyEffects } from './side-effect-errors.ts'
 
 /** Standbys accept 4,096. */
 const MAX_PENDING = 4_000
@@ -313,7 +314,7 @@ export class SideEffectQueue implements StateOwner {
     const { name } = effect
     // An ended match that has no outbox cannot wait for another version.
     const isUnknown = this.afterlife !== undefined && this.rules[name] === undefined
-    const why = this.whyParked(effect) ?? (isUnknown ? 'this version lacks its function' : undefined)
+    const why = this.whyParked(effect) ?? (isUnknown ? 'unknown' : undefined)
     const rule = why === undefined ? this.rules[name] : () => this.park(effect, why)
     if (rule === undefined)
       return this.failed(
@@ -329,14 +330,16 @@ export class SideEffectQueue implements StateOwner {
   }
 
   /** Stands in for the effect's function. If that rejects, it is tried again like any other. */
-  private park(effect: UnfinishedEffect, why: string): unknown {
+  private park(effect: UnfinishedEffect, why: ParkReason): unknown {
     const { id: room, game = '', log } = this.options
     const { outbox } = this.keys
-    return outbox?.takesEffects ? outbox.park({ game, room }, effect, why) : log(givenUpLine(room, effect, why))
+    return outbox?.takesEffects
+      ? outbox.park({ game, room }, effect, why)
+      : log(givenUpLine(room, effect, PARK_REASONS[why]))
   }
 
-  private whyParked({ id, parkedBecause }: EndedEffect): string | undefined {
-    return parkedBecause ?? (this.keys.calls.crashes?.isBlamed?.(id) === true ? HAS_CRASHED : undefined)
+  private whyParked({ id, parkedBecause }: EndedEffect): ParkReason | undefined {
+    return parkedBecause ?? (this.keys.calls.crashes?.isBlamed?.(id) === true ? 'crash' : undefined)
   }
 
   /** Gets the outcome of a call, which an earlier room of this match may have started. */

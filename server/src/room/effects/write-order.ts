@@ -52,7 +52,8 @@ export class WriteOrder {
   }
 }
 
-function slotOf({ name, key }: RankedEffect): string {
+/** Equal for effects with the same name and key. */
+export function slotOf({ name, key }: Pick<PendingEffect, 'name' | 'key'>): string {
   return `${name.length} ${name}${key}`
 }
 

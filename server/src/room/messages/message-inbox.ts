@@ -4,7 +4,7 @@
  * messages, so that a client with a new connection knows which messages to send again.
  */
 import type { CloseReason } from '@tickmesh/shared'
-import { requestOf } from '@tickmesh/shared/internal'
+import { isAsyncFunction, requestOf } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import { LimitError } from '../api/limit-error.ts'
@@ -156,7 +156,7 @@ export class MessageInbox {
   private mayBeAsync(index: number): boolean {
     const { calls, rules } = this.hookRunner
     const handle = rules.messages?.[this.match.game.toServer[index]?.name ?? '']
-    return this.isAsync[index] ?? (calls.running > 0 || calls.hasEnded || handle?.constructor.name === 'AsyncFunction')
+    return this.isAsync[index] ?? (calls.running > 0 || calls.hasEnded || isAsyncFunction(handle))
   }
 
   /** Applies everything that a player has sent. Call this before the player leaves. */

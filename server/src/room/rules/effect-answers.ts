@@ -40,7 +40,7 @@ export type HandledAnswer = Omit<AnsweredEffect, 'id'> & { readonly seat: number
 type AnswerOptions = { readonly key?: unknown; readonly player?: unknown }
 
 const PARKED =
-  'Its changes to characters are undone, and the answer is parked. After "tickmesh effects retry", the function runs again when the player next joins.'
+  'Its changes to characters are undone, and the answer is parked. After "tickmesh effects retry" with that id, the function runs again when the player next joins.'
 /** How much of an answer, and how many effects, a log line has. */
 const MAX_LOGGED = 1_000
 const MAX_NAMED = 10

@@ -6,7 +6,7 @@
  * commits the join in the same tick. Code after an `await` runs between two ticks, and its caller is unknown, so a change
  * there commits all joins.
  */
-import { isSameWorld } from '@tickmesh/shared/internal'
+import { isAsyncFunction, isSameWorld } from '@tickmesh/shared/internal'
 import type { Stay } from '../api/departed-player-guard.ts'
 import type { Match } from '../match/match.ts'
 
@@ -30,7 +30,7 @@ export class JoinTransactions {
   run(stay: Stay, onJoin: unknown, call: () => unknown): unknown {
     const { game, sim } = this.#match
     // No snapshot shows a change of `opaque`.
-    if (!isAsync(onJoin) || game.opaque !== undefined) return call()
+    if (!isAsyncFunction(onJoin) || game.opaque !== undefined) return call()
     sim.world.seal()
     const before = sim.world.ints.slice()
     const deferred = new Set<() => void>()
@@ -89,9 +89,4 @@ export class JoinTransactions {
   #commitAll(): void {
     for (const stay of this.#open.keys()) this.commit(stay)
   }
-}
-
-/** Such a function never throws, and always returns a promise. */
-function isAsync(hook: unknown): boolean {
-  return typeof hook === 'function' && Reflect.get(hook, Symbol.toStringTag) === 'AsyncFunction'
 }

@@ -89,3 +89,8 @@ export function take<Message extends { readonly t: string }>(
   }
   return accept(message as unknown as Message)
 }
+
+/** Such a function never throws, and always returns a promise. */
+export function isAsyncFunction(value: unknown): boolean {
+  return typeof value === 'function' && Reflect.get(value, Symbol.toStringTag) === 'AsyncFunction'
+}

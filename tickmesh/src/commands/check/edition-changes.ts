@@ -7,7 +7,7 @@ import {
   lateInputObstacle,
   predictsAll,
   type ServerOnlyDefaults,
-  serverOnlyDefaults,
+  serverDefaults,
 } from '@tickmesh/shared/internal'
 import type { ProjectGame } from '../../project/game-module.ts'
 import { isUndeclaredRider } from '../../testing/check/lint-definition.ts'
@@ -24,7 +24,7 @@ type Defaults = EditionDefaults & ServerOnlyDefaults
 
 const defaultsOf = (edition: number): Partial<Defaults> => ({
   ...EDITIONS[edition],
-  ...serverOnlyDefaults({ edition }),
+  ...serverDefaults({ edition }),
 })
 
 interface Column {
@@ -137,8 +137,15 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
   },
   reservesAnswers: {
     matters: ({ rules }) => rules.answers !== undefined,
-    before: 'A function in `rules.answers` that is `async`, or has no effect of its name, gets a warning.',
-    after: 'A function in `rules.answers` that is `async`, or has no effect of its name, is an error.',
+    before: 'The server calls nothing in `rules.answers`.',
+    after:
+      'A function in `rules.answers` gets the result of the effect with its name. One that is `async`, or has no such effect, is an error.',
+  },
+  waitsForOutboxKeys: {
+    matters: ({ rules }) => rules.effects !== undefined,
+    before: 'If the database is away when the server starts, effects with a `key` run after 5 s.',
+    after:
+      'If the database is away when the server starts, effects with a `key` wait for it, so they keep their order.',
   },
   editsKeepMatches: {
     matters: () => true,

@@ -86,7 +86,7 @@ export class InstrumentedGame {
         this.afterOnTick?.(room)
         return result
       }
-    const tables = wrapRuleTables(rules, (table, name, run) => {
+    const tables = wrapRuleTables(this.game, rules, (table, name, run) => {
       const refusal = table === 'messages' && this.#requests.has(name) ? 'REQUEST_REFUSED' : undefined
       return table === 'effects' ? run : this.#instrumentedRule(`rules.${table}.${name}`, run, refusal)
     })
