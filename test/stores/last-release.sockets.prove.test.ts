@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { defineCharacter, defineGame } from 'tickmesh'
+import { defineCharacter, defineGame, type ShapeOf } from 'tickmesh'
 import { join as joinRoom } from 'tickmesh/client'
 import { type Rules, serve } from 'tickmesh/server'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -49,7 +49,7 @@ async function connect(open: Open, where: string) {
 
 const game = defineGame({ id: 'upgraded', input: {}, entities: {} })
 
-async function serveOn(database: string, rules: Rules = {}) {
+async function serveOn(database: string, rules: Rules<ShapeOf<typeof game>> = {}) {
   const events: string[] = []
   const character = defineCharacter({ initial: { gold: 7 }, boards: (scores) => ({ name: 'new', scores }) })
   const logins = { issuer: 'i', audience: 'a', secret: 's'.repeat(40) }
