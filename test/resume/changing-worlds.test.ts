@@ -81,7 +81,8 @@ async function day({ game, rules }, saved, play = nothing) {
   play(lab.host.rooms.get('main'), lab.host.runner.roomNamed('main'))
   await lab.run(100)
   lab.host.close()
-  await lab.run(1_100)
+  // The last save waits until the server has found out that there is no outbox.
+  await lab.run(2_500)
   return { saved: writes.at(-1), writes, log: lines.join('\n') }
 }
 const { saved: SAVED } = await day(FIRST)
