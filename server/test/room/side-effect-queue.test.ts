@@ -1,8 +1,10 @@
 /** Tests effects, named timers, and messages that are sent again after a player has reconnected. */
 import { describe, expect, it } from 'vitest'
 import type { LogLine } from '../../src/log/log-line.ts'
+import { ReplicaStateTables } from '../../src/room/backup/replica-state-tables.ts'
 import { unpackNotes } from '../../src/room/backup/state-change-codec.ts'
 import { SideEffectQueue } from '../../src/room/effects/side-effect-queue.ts'
+import type { ResumeContext } from '../../src/room/state/replicated-state-api.ts'
 import { later, settled } from '../later.ts'
 import { TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'
@@ -48,6 +50,15 @@ describe('an effect', () => {
     hold()
     expect(done).toHaveLength(1)
     expect(unpackNotes(core.backup.keyframe().session)?.filter(([kind]) => kind === 'effect')).toEqual([])
+  })
+
+  it('of a room that ends in the tick where it has resumed gets no id that this tick has used', () => {
+    const queue = () => new SideEffectQueue({}, { id: 'main', publicSeed: 1, log() {} })
+    const done = queue().add(81, 'score', NO_DATA)
+    const resumed = queue()
+    resumed.adopt({ stateTables: new ReplicaStateTables(), match: { tick: 81 } as ResumeContext['match'] })
+    resumed.beginEnd(false)
+    expect([done, resumed.add(81, 'score', NO_DATA)]).toEqual(['main/00000001/81/0', 'main/00000001/81/e0'])
   })
 
   it('that fails is tried again after 1 s, 2 s and 4 s, with the same id', async () => {

@@ -33,11 +33,14 @@ export class EffectIds {
     return this.#inherited.has(id)
   }
 
-  inTick(tick: number): string {
+  /** `isOfCopy`: the room has resumed at this tick, and ends before it has run another. */
+  inTick(tick: number, isOfCopy = false): string {
     if (tick !== this.#tick) this.#count = 0
     this.#tick = tick
+    // The copy lacks the effects of its tick that are done, so their numbers are unknown.
+    const mark = isOfCopy ? 'e' : ''
     for (;;) {
-      const id = `${this.#prefix}/${tick}/${this.#count++}`
+      const id = `${this.#prefix}/${tick}/${mark}${this.#count++}`
       if (!this.#inherited.has(id)) return id
     }
   }

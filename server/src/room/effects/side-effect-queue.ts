@@ -95,6 +95,7 @@ export class SideEffectQueue implements StateOwner {
   /** `repeated`: a release up to 0.6.0 may have run the last hooks already, so their effects get that release's ids. */
   private end: 'none' | 'new' | 'repeated' = 'none'
   private repeatedEnd: RepeatedEnd | undefined
+  private resumedTick: number | undefined
   /** Why this server runs no effects of the room any more. */
   private stopped: string | undefined
   /** Set while the room waits for a rollback. */
@@ -143,7 +144,9 @@ export class SideEffectQueue implements StateOwner {
   }
 
   private draw(tick: number, name: string, data: unknown, occasion: Occasion | undefined): PendingEffect {
-    const id = occasion === undefined || this.end === 'repeated' ? this.ids.inTick(tick) : this.ids.on(occasion, name)
+    const isOfCopy = this.end === 'new' && tick === this.resumedTick
+    const id =
+      occasion === undefined || this.end === 'repeated' ? this.ids.inTick(tick, isOfCopy) : this.ids.on(occasion, name)
     const awaitsSave = occasion !== undefined && 'awaitsSave' in occasion && occasion.awaitsSave
     return { id, tick: this.end === 'new' ? tick + 1 : tick, name, data, ...(awaitsSave && { awaitsSave }) }
   }
@@ -185,7 +188,8 @@ export class SideEffectQueue implements StateOwner {
     this.effects.note(notes, which)
   }
 
-  adopt({ stateTables }: Pick<ResumeContext, 'stateTables'>): void {
+  adopt({ stateTables, match }: Pick<ResumeContext, 'stateTables'> & Partial<ResumeContext>): void {
+    this.resumedTick = match?.tick
     for (const effect of stateTables.rowsOf(EFFECTS)) {
       this.ids.inherit(effect.id)
       const kept = this.keep(effect, packedBytes(effect.data))
