@@ -119,7 +119,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
       const { key, isPersistent } = failures.unread
       if (isPersistent && this.has('versions') && line.message.includes('cannot be computed again'))
         matches.excuses.add(key, 'world of another build')
-      return matches.excuses.for(key, 'gold') !== undefined
+      return (matches.excuses.for(key, 'gold') ?? matches.excuses.for(key, 'prices')) !== undefined
     }
     // The external service and the database fail on purpose.
     const events = ['effect-failed', 'database-away', ...features.flatMap(({ expectedErrors = [] }) => expectedErrors)]

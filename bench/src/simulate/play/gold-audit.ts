@@ -49,7 +49,7 @@ export class GoldAudit {
     }
   }
 
-  #isExcused({ kind, atMs, match, run }: Transfer): boolean {
+  #isExcused({ serial, kind, atMs, match, run }: Transfer): boolean {
     const { restoredMs, undone, deleted } = this.#database
     const { matches, machines } = this.#stage
     // A restored backup undoes saves, but not the bank's books.
@@ -58,7 +58,15 @@ export class GoldAudit {
     if (kind === 'order' || kind === 'deposit') return false
     // An evicted save session may be unable to save ticks whose effects have run.
     if (deleted.has(run)) return true
-    return matches.excuseForGold(match, (room) => ownerOf(machines, room) !== undefined) !== undefined
+    if (matches.excuseForGold(match, (room) => ownerOf(machines, room) !== undefined) !== undefined) return true
+    return matches.excuses.for(match, 'prices') !== undefined && this.#isReverted(serial)
+  }
+
+  /** A save that the copy takes for unconfirmed may have arrived. Its pending effects are then parked, and not lost. */
+  #isReverted(serial: number): boolean {
+    const isSaved = this.#holdings.wallets.some(({ transfers = [] }) => transfers.includes(serial))
+    const parked = this.#database.outbox.filter(({ name, error }) => name === 'transfer' && error === UNSAVED_MATCH)
+    return !isSaved || parked.some(({ data }) => Number(data) === serial)
   }
 
   #wrongTravels({ wallets }: Holdings): string[] {
