@@ -65,7 +65,9 @@ export class GoldAudit {
   /** A save that the copy takes for unconfirmed may have arrived. Its pending effects are then parked, and not lost. */
   #isReverted(serial: number): boolean {
     const isSaved = this.#holdings.wallets.some(({ transfers = [] }) => transfers.includes(serial))
-    const parked = this.#database.outbox.filter(({ name, error }) => name === 'transfer' && error === UNSAVED_MATCH)
+    const parked = this.#database.outbox.filter(
+      ({ name, parkedBecause }) => name === 'transfer' && parkedBecause === 'unsaved',
+    )
     return !isSaved || parked.some(({ data }) => Number(data) === serial)
   }
 
