@@ -57,15 +57,51 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
     expect(await audit(game)).toEqual(SAVED)
   })
 
-  it('a replay that differs is saved unless the world is persistent', LONG, async () => {
+  it('a match whose steps have changed keeps its trades', LONG, async () => {
     const { start, audit, bugs, rig } = await crashed(rules)
     bugs.drift = 2
     start()
-    const isSaved = kind !== 'a persistent world'
-    expect([await audit(), rig.events().includes('match-not-saved')]).toEqual([
-      isSaved ? SAVED : [100, 100, 0],
-      !isSaved,
-    ])
+    // A persistent world needs no steps to resume, so its `onLeave` runs, and banks both bags.
+    const expected = kind === 'a persistent world' ? [0, 0, 199] : SAVED
+    expect([await audit(), rig.events().includes('match-not-saved')]).toEqual([expected, false])
+  })
+})
+
+describe('a chest of a persistent world pays once', () => {
+  it.each([
+    ['steps that differ', { drift: 2 }],
+    ['another schema', { drift: 2, hasNewField: true }],
+    ['a replay that has crashed the server', { drift: 1, strikes: 3 }],
+  ])('after a crash and %s', LONG, async (_, { drift, strikes = 0, hasNewField = false }) => {
+    const gold = goldRig({ rules: { ...KINDS['a persistent world'], onLeave() {} } })
+    const { rig, start, enter, bugs, banked, definition, toServer } = gold
+    gold.rules.messages.sell = (room) => {
+      if (room.attributes.chest === 0) room.effect('deposit', 10)
+      room.setAttributes({ chest: 1 })
+    }
+    const first = start()
+    const ann = await enter('ann')
+    await rig.run(1_500)
+    await ann.ask('sell')
+    await rig.run(300)
+    expect(banked()).toBe(10)
+    first.kill()
+    void ann.client.leave()
+    const { matchId } = first.host.runner.roomNamed('den').parts.hooks.lateCalls
+    if (strikes > 0) first.volume.note = { crashes: 2, room: 'den', culprits: Array(strikes).fill(matchId) }
+    bugs.drift = drift
+    const entities = {
+      clock: { fields: { time: int(0, 999), day: int(0, 9) } },
+      miner: { fields: { gold: int(0, 999) } },
+    }
+    const game = hasNewField ? defineGame({ ...definition, entities, messages: { toServer } }) : gold.game
+    start({ game })
+    await rig.run(16_000)
+    // A resumed room first waits for its own players.
+    const bob = await enter('bob', 'den', game).catch(() => enter('bob', 'den', game))
+    await bob.ask('sell')
+    await rig.run(300)
+    expect([banked(), rig.events().includes('match-not-saved')]).toEqual([10, false])
   })
 })
 

@@ -156,8 +156,12 @@ export class StandbyRecorder implements Stepper {
   }
 
   private get mode(): StandbyMode {
+    const { hooks, features, match } = this.parts
     // Shots are judged by what each client was sent, which standbys do not know with interest management.
-    return this.parts.hooks.rules.interest === undefined ? this.standbyStream.mode : 'states'
+    if (hooks.rules.interest !== undefined) return 'states'
+    // A persistent world must be saved even if its steps cannot run again. But states have `opaque` only once a second.
+    if (features.services.saves?.run.world !== undefined && match.game.opaque === undefined) return 'states'
+    return this.standbyStream.mode
   }
 
   /** Returns everything that a new standby needs to continue after the newest tick. Call this between two ticks. */

@@ -94,6 +94,8 @@ export interface SaveStatus {
   /** `lost`: the database refuses the room. */
   readonly state: 'open' | 'inherited' | 'doubted' | 'ending' | 'lost' | 'over'
   readonly isUnsaved: boolean
+  /** Set while the session saves the world of a persistent room. */
+  readonly world: object | undefined
   /** Set while the database may refuse the ticks after this one. Their effects wait. */
   readonly acceptedTick: number | undefined
   readonly ticks: {
@@ -122,7 +124,7 @@ export interface LastSaveControl {
 export interface OwnedAnswers extends RoomFeature {
   /** Undefined if the player has no saved character. Throws if the character cannot take another effect. */
   of(player: object, name: string): { add(effect: PendingEffect): void } | undefined
-  /** Forgets an effect of the running tick. */
+  /** Withdraws an effect that has not started. */
   drop(id: string): void
   /** Runs the handlers that are due. */
   run(): void
