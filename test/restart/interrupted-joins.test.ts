@@ -69,6 +69,13 @@ async function joining(steps, { edition = 5, again = () => {}, onEffect = () => 
       rig.start({ game, rules })
       await rig.run(16_000)
     },
+    /** The next server has the journal. */
+    async restart() {
+      await rig.run(300)
+      first.kill()
+      rig.start({ game, rules })
+      await rig.run(1_000)
+    },
     /** Lets Bob join again. */
     async gold() {
       const bob = await rig.join('bob', 'den', game)
@@ -127,11 +134,17 @@ describe('a gift before the first await', () => {
     expect(table.booked()).toEqual(['gift'])
   })
 
-  it('to the character counts once in older editions, too', async () => {
-    const again = (_room, player) => give(player, 10)
-    const table = await joining([again], { edition: 4, again })
+  it('is saved at once before edition 5, because the hook may not give it again', async () => {
+    const table = await joining([(_room, player) => give(player, 10)], { edition: 4 })
     await table.throw()
     expect(await table.gold()).toBe(20)
+  })
+
+  it('is dropped with its effect if the hook throws', async () => {
+    const fail = () => Promise.reject(new Error('a mistake'))
+    const table = await joining([gift, fail])
+    await table.goOn()
+    expect([await table.gold(), table.booked()]).toEqual([10, []])
   })
 
   it.each([
@@ -154,6 +167,38 @@ describe('a gift before the first await', () => {
     expect(booked()).toEqual([])
     await goOn()
     expect(booked()[0]).toBe('gift')
+  })
+})
+
+describe('the effect of an interrupted onJoin', () => {
+  const fee = (room) => room.effect('book', 'fee')
+  const spawn = (room, { seat }) => void room.spawn('pot', { owner: seat }).gold++
+  const stake = (room) => void room.world.pot.at(0).gold++
+  const pay = (_room, player) => void give(player, -1)
+
+  it.each([
+    ['keeps its id', 4, [fee], 1, 1],
+    ["keeps its id beside the player's own entity", 4, [spawn, fee], 1, 2],
+    ["keeps its id beside the player's own entity", 5, [fee, spawn], 1, 2],
+    ['is a second trade beside a stake in the room', 4, [fee, stake], 2, 1],
+    ['is a second trade beside a price', 4, [pay, fee], 2, 1],
+  ])('%s, in edition %i', async (_, edition, calls, fees, pots) => {
+    const hook = (...given) => calls.map((call) => call(...given))
+    const table = await joining([hook], { edition, again: hook })
+    await table.throw()
+    await table.gold()
+    await table.rig.run(300)
+    expect([table.booked().length, table.room().forRules.world.pot.count]).toEqual([fees, pots])
+  })
+
+  it.each(['throw', 'restart'])('keeps its id across a %s, but not for the next stay', async (fault) => {
+    const table = await joining([fee], { edition: 4, again: fee })
+    await table[fault]()
+    for (const fees of [1, 2]) {
+      await table.gold()
+      await table.rig.run(300)
+      expect(table.booked()).toHaveLength(fees)
+    }
   })
 })
 

@@ -50,6 +50,18 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
       expect([yard.calls[0], yard.core.core.effects.size]).toEqual(['post a', 0])
     }
   },
+  async JOIN_EFFECTS(yard) {
+    /** Returns the id of the effect of a join that never ends. */
+    function queue(newId: string) {
+      const { effectIds } = yard.core.core.hooks.changes.joins
+      const stay = { seat: 2 }
+      effectIds.begin(stay, 'bob')
+      return effectIds.queue(stay, 'post', (id = newId) => id)
+    }
+    yard.core.time.handle.wake()
+    queue('first')
+    return (isKept) => expect(queue('second')).toBe(isKept ? 'first' : 'second')
+  },
   async ASIDE(yard) {
     // A version with the timer `chime` has left this.
     const others = [{ list: 'timers', name: 'chime', value: { id: 1, dueTick: 9, everyTicks: 0, data: null } }]

@@ -87,6 +87,7 @@ export function assembleCore(
       ? new EffectAnswers({ match, hooks, effects, players, handle: time.handle }, options)
       : undefined,
   )
+  states.add(hooks.changes.joins.effectIds)
   states.add(new LobbyListingState(match))
   states.add(new RandomGeneratorState(match))
   states.add(closingState(closePolicy))

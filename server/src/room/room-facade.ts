@@ -8,7 +8,6 @@ import {
   FULL_TEXTS,
   nameHabits,
   type PlainObject,
-  serverDefaults,
   type View,
 } from '@tickmesh/shared/internal'
 import type { EntityViewers } from '../interest/entity-viewers.ts'
@@ -18,6 +17,7 @@ import type { TickHandle } from '../tick/tick-loop.ts'
 import { handlesAnswer } from './api/check-rules.ts'
 import { type CheckedData, checkedData, checkedKey } from './api/check-timer-and-effect-data.ts'
 import { optionsForRules } from './api/creation-options.ts'
+import type { Stay } from './api/departed-player-guard.ts'
 import { withinLimits } from './api/limit-error.ts'
 import { checkedListing, type RoomListing, withSeats } from './api/room-listing.ts'
 import type { Destination, Player, Ranked, RoomStats, Timer } from './api/rules-api.ts'
@@ -103,7 +103,7 @@ export class RoomFacade {
   /** The parts, for a call that changes the room. It may come at any time, so the room may be idle. */
   get #awake(): RulesParts {
     this.#parts.handle.wake()
-    this.#parts.hooks.joins.changed()
+    this.#parts.hooks.changes.joins.changed()
     return this.#parts
   }
 
@@ -126,16 +126,19 @@ export class RoomFacade {
 
   setLevel(data: unknown): void {
     setLevel(this.#awake.match, data)
+    this.#parts.hooks.changes.changed()
   }
 
   setAttributes(patch: Values): void {
     this.#awake.match.attributes.merge(patch)
+    this.#parts.hooks.changes.changed()
   }
 
   list(listing: RoomListing): void {
     if (this.#options.development) checkOptions('room.list', listing)
     const { match } = this.#awake
     match.listing = checkedListing(match.listing, listing)
+    this.#parts.hooks.changes.changed()
   }
 
   get seats(): number {
@@ -145,6 +148,7 @@ export class RoomFacade {
   setSeats(count: number): void {
     const { match, seats } = this.#awake
     match.listing = withSeats(match.listing, count, match.game.maxPlayers)
+    this.#parts.hooks.changes.changed()
     // These seats were reserved while a slow `onCreate` ran. The room has never had them.
     if (match.tick === 0) seats.free.releaseAbove(count)
   }
@@ -163,12 +167,14 @@ export class RoomFacade {
     }
     const owner = (fields.owner ?? 0) as number
     if (owner > 0 && !match.inTick && !match.isOver) seats.free.refuseLateOwner(owner)
+    this.#parts.hooks.changes.changed(owner)
     return world.initialize(world.spawnByRules(table.type.index, world.takeId(), owner), fields)
   }
 
   despawn(entity: View): void {
     const { world } = this.#awake.match.sim
     checkOwnEntity(world, entity, 'room.despawn')
+    this.#parts.hooks.changes.changed(entity.owner)
     world.despawn(entity)
   }
 
@@ -252,20 +258,32 @@ export class RoomFacade {
     const { player } = options
     if (handlesAnswer({ game: match.game, rules: hooks.rules }, name)) this.#parts.answers?.check(name, options)
     closePolicy.effectCalls++
-    const queue = () => this.#queueEffect(name, checked, key, player)
+    const caller = match.inTick ? hooks.changes.joins.entered : hooks.lateCalls.callingStay
+    const queue = () => this.#queueEffect(name, checked, key, player, caller)
     // The hook may wait for an effect with a key, which also has to keep its place among those of that key.
-    const mayWait = key === undefined && serverDefaults(match.game).defersJoinEffects
-    if (!mayWait || !hooks.joins.defer(queue)) queue()
-  }
-
-  #queueEffect(name: string, checked: CheckedData, key: string | undefined, player: unknown): void {
-    const { effects, answers, hooks, match } = this.#awake
-    if (answers !== undefined && handlesAnswer({ game: match.game, rules: hooks.rules }, name))
-      return answers.add(name, checked, { key, player })
-    if (player !== undefined && this.#options.development) advise(noHandler(name))
-    const id = effects.add(match.openTick, name, checked, key, match.occasion)
+    if (key === undefined && hooks.changes.joins.defer(queue)) return
+    const id = queue()
+    if (id === undefined) return
+    const { answers, effects } = this.#parts
+    hooks.changes.transactions.add({ undo: () => (answers ? answers.drop(id) : effects.answering.withdraw(id)) })
     // An effect with a key may have replaced an earlier one.
     if (key === undefined) answers?.queued(id)
+    else hooks.changes.transactions.bind()
+  }
+
+  #queueEffect(name: string, checked: CheckedData, key: string | undefined, player: unknown, caller: Stay | undefined) {
+    const { effects, answers, hooks, match } = this.#awake
+    if (answers !== undefined && handlesAnswer({ game: match.game, rules: hooks.rules }, name)) {
+      // Each run of a join gets its own answer.
+      hooks.changes.joins.effectIds.changed(caller, 0)
+      return answers.add(name, checked, { key, player })
+    }
+    if (player !== undefined && this.#options.development) advise(noHandler(name))
+    const add = (repeats?: string) =>
+      effects.add(match.openTick, name, checked, key, repeats ? { repeats } : match.occasion)
+    return key === undefined && match.occasion === undefined
+      ? hooks.changes.joins.effectIds.queue(caller, name, add)
+      : add()
   }
 
   effectsDone(key: string): Promise<void> {
@@ -281,7 +299,7 @@ export class RoomFacade {
         'this room has nothing to save.',
         'Give the rules a `character`, or make it `lasting`.',
       )
-    this.#parts.hooks.joins.changed()
+    this.#parts.hooks.changes.joins.changed()
     const saved = saves.whenSaved()
     // Rules may call this without waiting. A failure must not end the process then.
     saved.catch(() => {})
@@ -301,7 +319,9 @@ export class RoomFacade {
   }
 
   rate(places: readonly number[]): boolean {
-    return this.#awake.features.services.ranked?.rate(places) ?? false
+    const isRated = this.#awake.features.services.ranked?.rate(places) ?? false
+    if (isRated) this.#parts.hooks.changes.changed()
+    return isRated
   }
 
   random(): number {
@@ -318,6 +338,7 @@ export class RoomFacade {
     // Between two ticks, what the player has sent arrived before the kick, so it still counts.
     if (kicked !== undefined && match.inTick) kicked.messages.areIgnored = true
     if (kicked !== undefined) output.dismissOnceFinal(kicked, { code: 'KICKED', message })
+    this.#parts.hooks.changes.changed()
     handle.markActive()
   }
 
@@ -326,6 +347,7 @@ export class RoomFacade {
     const leaving = this.#addressed(player, 'room.travel')
     const { match, transfers, handle } = this.#awake
     if (leaving === undefined || match.isOver || !transfers.begin(leaving, destination)) return false
+    this.#parts.hooks.changes.changed()
     if (match.inTick) leaving.messages.areIgnored = true
     handle.markActive()
     return true
@@ -333,6 +355,7 @@ export class RoomFacade {
 
   close(message = 'The game closed the room.'): void {
     this.#awake.closePolicy.reason = { code: 'ROOM_CLOSED', message }
+    this.#parts.hooks.changes.changed()
     this.#awake.handle.markActive()
   }
 

@@ -199,7 +199,6 @@ export class CoreRoom implements TickedRoom {
     // The input messages that have arrived since the last tick are read now.
     prefetch(seats.players)
     inputQueue.close()
-    hooks.joins.beforeTick()
     output.beginTick(tick)
     match.begin(tick)
 
@@ -210,6 +209,7 @@ export class CoreRoom implements TickedRoom {
     seats.enterAndLeave()
     timers.run(tick)
     this.reportDrain()
+    hooks.changes.writes.stop()
     hooks.onTick()
     features.emit('afterRules')
     match.sim.settle()
@@ -237,6 +237,7 @@ export class CoreRoom implements TickedRoom {
     idle.endTick(tick)
     backup.endTick(tick)
     match.inTick = false
+    if (hooks.changes.joins.needsWatch) hooks.changes.writes.start()
     output.endTick(tick)
     this.runEffects()
     // Bots think after the snapshots have left, so that people do not wait for them.
@@ -266,7 +267,8 @@ export class CoreRoom implements TickedRoom {
     if (this.lifecycle.isHeld) return
     // An effect that began after the last tick waits for the next one, also if the room needs no standby.
     const save = this.core.features.services.saves?.run
-    const acceptedTick = Math.min(this.match.tick, save?.acceptedTick ?? this.match.tick)
+    const decidedTick = (this.core.hooks.changes.transactions.undecidedTick ?? this.match.tick + 1) - 1
+    const acceptedTick = Math.min(decidedTick, save?.acceptedTick ?? decidedTick)
     const savedTick = save === undefined ? undefined : (save.ticks.saved ?? -1)
     this.core.effects.run(Math.min(standby?.heldTick ?? acceptedTick, acceptedTick), this.time.nowMs(), savedTick)
   }

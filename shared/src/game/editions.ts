@@ -201,8 +201,10 @@ export const IMPLIED_EDITION = 2
 export interface ServerOnlyDefaults {
   /** What only looks like a copy of a character, by its name or value, can refuse a match or fail a `change`. */
   readonly refusesSuspectedCopies: boolean
-  /** The effects of an `async` `onJoin` may wait for its end. An older game's hook may be waiting for one of them. */
+  /** The effects and the save of an `async` `onJoin` may wait for its end. An older game's hook may rely on either. */
   readonly defersJoinEffects: boolean
+  /** A message handler or `onJoin` that throws loses its effects and character changes. An older one may queue an effect, and then refuse. */
+  readonly undoesThrowingHooks: boolean
   /** `rules.answers` has the handlers of effects. Older rules may use the name otherwise. */
   readonly reservesAnswers: boolean
   /** After a start, effects with a key wait for the outbox's keys, however long the database is away. */
@@ -212,12 +214,14 @@ export interface ServerOnlyDefaults {
 const UP_TO_FOURTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: true,
   defersJoinEffects: false,
+  undoesThrowingHooks: false,
   reservesAnswers: false,
   waitsForOutboxKeys: false,
 }
 const FROM_FIFTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: false,
   defersJoinEffects: true,
+  undoesThrowingHooks: true,
   reservesAnswers: true,
   waitsForOutboxKeys: true,
 }

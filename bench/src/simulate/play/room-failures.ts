@@ -17,7 +17,7 @@ export class RoomFailures {
   readonly doomed = new Set<string>()
   /** The key of the match that a server has last finished without a room. */
   unread = { key: '', isPersistent: false }
-  /** By machine: lets the crash guard blame the code that runs now, as when that calls `process.exit`. */
+  /** For each machine, a function that simulates `process.exit`: its crash guard records the running match or effect as the cause. */
   readonly exits = new Map<number, () => void>()
   /** Called when a machine begins to pay, so that a crash can follow. */
   onPayout: (machine: number) => void = () => {}

@@ -88,7 +88,12 @@ export class CharacterAnswers implements OwnedAnswers {
   }
 
   drop(id: string): void {
-    this.#parts.owned.delete(id)
+    const { owned, characters, match } = this.#parts
+    const effect = owned.all.find((one) => one.id === id)
+    const slot = effect && characters.holderOf(effect.owner)
+    // Once its tick is over, a save may have the effect.
+    if (effect === undefined || slot === undefined || match.inTick) owned.delete(id)
+    else this.#save(slot, { ...effect, stage: 'handled', data: null })
   }
 
   run(): void {

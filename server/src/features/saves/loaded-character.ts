@@ -3,7 +3,7 @@
 import type { CloseReason, NetError } from '@tickmesh/shared'
 import type { Log, LogLine } from '../../log/log-line.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
-import type { JoinTransactions } from '../../room/rules/join-transactions.ts'
+import type { HookChanges } from '../../room/rules/hook-changes.ts'
 import type { Hold } from '../../store/store-api.ts'
 import { type CharacterData, CharacterRefusal, type Definition, packCharacter, type Values } from './character-data.ts'
 import type { CharacterReads } from './older-editions/character-reads.ts'
@@ -14,7 +14,7 @@ import { type Copier, TruncatedValueTracker } from './truncated-value-tracker.ts
 export interface SlotParts {
   readonly definition: Definition
   readonly run: SaveSession
-  readonly hooks: { readonly joins: JoinTransactions }
+  readonly hooks: { readonly changes: HookChanges }
   readonly log: Log
   warn(event: string, message: string): void
   /** Called when a row has got new content. */
@@ -63,14 +63,16 @@ export class LoadedCharacter implements Owner, Copier {
 
   /** Makes a save of the character due at once, even if its data is the same. */
   saveNow(): void {
-    this.#parts.hooks.joins.commit(this.player.stay)
+    this.#parts.hooks.changes.joins.commit(this.player.stay)
     this.#write(0)
   }
 
   readonly #write = (withinMs?: number): void => {
-    if (this.#parts.hooks.joins.defer(this.#write, this.player.stay)) return
+    if (this.#parts.hooks.changes.joins.defer(this.#write, this.player.stay)) return
     this.loaded = undefined
     if (this.key === undefined) return
+    // The write outlasts an interrupted join, even if it is the joining player's own.
+    this.#parts.hooks.changes.joins.effectIds.changed(this.player.stay, 0)
     this.#parts.run.write(this.key, this.data.content, withinMs)
     this.#parts.onWritten()
   }

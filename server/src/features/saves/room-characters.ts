@@ -269,11 +269,33 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
         wrong('the function of change is async.', 'Wait first, and then call change.')
       }
       const changed = edits.map((one) => ({ slot: one.slot, data: this.#packEdit(one, edits.length > 1) }))
-      for (const { slot, data } of changed) if (slot.set(data)) this.belongings?.write(slot.player.seat)
+      for (const { slot, data } of changed) this.#commitEdit(slot, data)
       return result
     } finally {
       this.#isEditing = false
     }
+  }
+
+  #commitEdit(slot: LoadedCharacter, data: CharacterData): void {
+    const { transactions, joins } = this.#parts.hooks.changes
+    const before = slot.data
+    if (!this.#set(slot, data)) return
+    if (slot.player.stay !== joins.entered) joins.changedState(0)
+    transactions.add({
+      target: slot,
+      isLatest: () => !slot.isLeft && this.#refreshed(slot.player.forRules).data === data,
+      undo: () => void this.#set(slot, before),
+    })
+  }
+
+  /** Returns false if the data is the same. */
+  #set(slot: LoadedCharacter, data: CharacterData): boolean {
+    const { transactions } = this.#parts.hooks.changes
+    if (!slot.set(data)) return false
+    transactions.isWritingCharacter = true
+    this.belongings?.write(slot.player.seat)
+    transactions.isWritingCharacter = false
+    return true
   }
 
   #packEdit({ slot, before, copy, guard }: Edit, isTrade: boolean): CharacterData {

@@ -186,7 +186,7 @@ export class SaveSession implements SaveStatus {
     return this.#replaced?.unsavedAfter ?? this.#pending?.unsavedAfter ?? this.#changedAfter
   }
 
-  /** By key. A row stays here until the database has confirmed that it is free. */
+  /** The rows that this session has locked, by key. A released row is listed until the database confirms the save that unlocks it. */
   get rows(): ReadonlyMap<string, Hold> {
     return this.#rows
   }

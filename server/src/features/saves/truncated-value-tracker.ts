@@ -9,6 +9,7 @@ import {
   equalPlain,
   isRecord,
   type View,
+  WATCHED,
   type World,
   type WriteObserver,
 } from '@tickmesh/shared/internal'
@@ -125,6 +126,8 @@ export function trackCopies(game: CompiledGame, copierOf: (seat: number) => Copi
     const list = listTypeOf(field)
     const sought = how === 'full' ? FULL : value
     if (typeof value !== 'object' && !values.has(value)) return
+    // A watched entity also reports the numbers that fit.
+    if (row.locked === WATCHED && typeof value === 'number' && !how && !misfitOf(field, '', value, true)) return
     copier.cuts.entities.set(place.type, row as View)
     // Rules may clamp, or push into a full list, in each tick. That must not allocate.
     if (typeof sought !== 'object' && !copier.cuts.isNewSearch(copier.value, id, sought)) return

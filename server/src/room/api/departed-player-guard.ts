@@ -10,8 +10,8 @@ export interface Stay {
   readonly lateCalls: DepartedPlayerGuard | undefined
   /** Wakes the player's room. Undefined for spectators. */
   readonly wakeRoom?: (() => void) | undefined
-  /** The room's `JoinTransactions`. Undefined for spectators. */
-  readonly joins?: { changed(): void } | undefined
+  /** The room's `HookChanges`. Undefined for spectators. */
+  readonly changes?: { readonly joins: { changed(): void }; changed(seat: number): void } | undefined
   /**
    * - here: the player is in the room, is joining, or may still come back.
    * - leaving: the player has left for good, but `onLeave` is not over yet.

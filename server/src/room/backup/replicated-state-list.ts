@@ -10,6 +10,7 @@ import { TIMERS } from '../rules/tick-timers.ts'
 import { DEPARTURES, DUE_TRAVELS } from '../seats/outgoing-player-transfers.ts'
 import { RESERVATIONS } from '../seats/replicated-reservations.ts'
 import { MISSED_EVENTS } from '../snapshots/missed-events.ts'
+import { JOIN_EFFECTS } from '../state/join-effects-state.ts'
 import { WATCHES } from '../state/kill-cam-state.ts'
 import { ASIDE } from '../state/orphaned-data-state.ts'
 import { OWNED_EFFECTS } from '../state/owned-effects-state.ts'
@@ -22,6 +23,7 @@ export const ROOM_STATES = {
   RANDOM,
   TIMERS,
   EFFECTS,
+  JOIN_EFFECTS,
   ASIDE,
   SESSIONS,
   TEAMS,

@@ -239,10 +239,13 @@ export class MessageInbox {
     const handle = rules.messages?.[name]
     if (!handle) return this.warnOfUnhandled(name)
     const before = hookRunner.enter(player)
+    hookRunner.changes.transactions.begin()
     try {
       const result = handle.call(rules.messages, room, player.forRules, values)
+      hookRunner.changes.transactions.returned(result, 'messages.', name, player.stay)
       if (isThenable(result)) hookRunner.watch(result, `messages.${name}`, player)
     } catch (error) {
+      hookRunner.changes.transactions.threw('messages.', name)
       if (error instanceof LimitError) return checks.caught(`messages.${name}`, error, player.id)
       // If the game's function throws, only the sender loses its seat. The match continues for all others.
       const where = { room: options.id, player: player.id }

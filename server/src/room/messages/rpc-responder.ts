@@ -56,11 +56,14 @@ export class RpcResponder {
     // A client's own limit does not count the requests that have timed out, and other clients may have no limit.
     if (player.messages.unanswered >= MAX_WAITING_REQUESTS) return this.send(asked, TOO_MANY)
     const before = hookRunner.enter(player)
+    hookRunner.changes.transactions.begin()
     try {
       const result = hookRunner.rules.messages?.[name]?.(hookRunner.room, player.forRules, values)
+      hookRunner.changes.transactions.returned(result, 'messages.', name, player.stay)
       if (isThenable(result)) hookRunner.watch(this.answerLater(asked, result), `messages.${name}`, player)
       else this.answer(asked, result)
     } catch (error) {
+      hookRunner.changes.transactions.threw('messages.', name)
       this.fail(asked, error)
     } finally {
       hookRunner.exit(before)

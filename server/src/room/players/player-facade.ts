@@ -75,7 +75,7 @@ export class PlayerFacade implements Player {
     const { who, stay } = player.#parts
     stay.wakeRoom?.()
     stay.lateCalls?.check(who.id, stay, call)
-    stay.joins?.changed()
+    stay.changes?.joins.changed()
   }
 
   /** Each room has one guard, so it also tells whose player this is, even after the player has left. */
@@ -98,6 +98,7 @@ export class PlayerFacade implements Player {
   set team(team: number) {
     PlayerFacade.checkPresence(this, 'player.team')
     this.#teams?.set(this.#parts, team)
+    this.#parts.stay.changes?.changed(this.seat)
   }
 
   get watching(): number | undefined {
@@ -138,6 +139,7 @@ export class PlayerFacade implements Player {
   setAttributes(patch: Readonly<Record<string, unknown>>): void {
     PlayerFacade.checkPresence(this, 'player.setAttributes')
     this.#parts.attributes.merge(patch)
+    this.#parts.stay.changes?.changed(this.seat)
   }
 
   get stats(): PlayerStats {

@@ -26,7 +26,7 @@ export interface PlayerOptions extends PlayerInputOptions, ConnectionOptions {
   /** Undefined for spectators. */
   readonly wakeRoom?: () => void
   /** Undefined for spectators. */
-  readonly joins?: Stay['joins']
+  readonly changes?: Stay['changes']
 }
 
 export class ServerPlayer {
@@ -72,7 +72,7 @@ export class ServerPlayer {
       seat,
       lateCalls: options.lateCalls,
       wakeRoom: options.wakeRoom,
-      joins: options.joins,
+      changes: options.changes,
       state: 'here',
       isJoining: false,
       runningHooks: 0,

@@ -48,11 +48,14 @@ export class CommandDispatcher {
       if (command === undefined) continue
       const { name } = game.commands[command.index] ?? { name: '' }
       hookRunner.nextCall()
+      hookRunner.changes.transactions.beginFinal()
       try {
         const result = rules.commands?.[name]?.(room, command.values)
+        hookRunner.changes.transactions.returned(result, 'commands.', name)
         if (isThenable(result)) hookRunner.watch(result, `commands.${name}`)
       } catch (error) {
         checks.caught(`commands.${name}`, error)
+        hookRunner.changes.transactions.threw('commands.', name)
       }
     }
     this.inCommands = false

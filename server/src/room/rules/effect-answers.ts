@@ -82,15 +82,15 @@ export class EffectAnswers implements StateOwner {
     return { asker, owned: asker && this.owned?.of(asker, name) }
   }
 
-  /** Queues an effect that answers. Throws before it changes anything. */
-  add(name: string, checked: CheckedData, options: AnswerOptions): void {
+  /** Queues an effect that answers, and returns its id. Throws before it changes anything. */
+  add(name: string, checked: CheckedData, options: AnswerOptions): string | undefined {
     const { match, effects } = this.#parts
     const { asker, owned } = this.check(name, options)
-    if (this.#hasEnded || this.#parts.hooks.isElsewhere) return void effects.add(match.openTick, name, checked)
+    if (this.#hasEnded || this.#parts.hooks.isElsewhere) return effects.add(match.openTick, name, checked)
     const effect = effects.answering.draw(match.openTick, name, checked, match.occasion)
     if (owned !== undefined) owned.add(effect)
     else this.#await({ ...effect, answerTo: asker?.id ?? '' })
-    this.queued(effect.id)
+    return effect.id
   }
 
   #askerOf(name: string, player: unknown): PlayerFacade | undefined {
@@ -104,8 +104,8 @@ export class EffectAnswers implements StateOwner {
   }
 
   /** Call this with each new effect that may be dropped if the running handler throws. */
-  queued(id: string | undefined): void {
-    if (id !== undefined) this.#queuedByHandler?.push(id)
+  queued(id: string): void {
+    this.#queuedByHandler?.push(id)
   }
 
   #await(effect: PendingEffect): void {
@@ -159,13 +159,17 @@ export class EffectAnswers implements StateOwner {
     this.#queuedByHandler = queued
     match.occasion = { answer: id }
     const before = hooks.enter(player)
+    // The caller of a handler that is parked undoes its changes.
+    if (fate === 'dropped') hooks.changes.transactions.beginFinal()
     try {
       const given = { id, data: copyPlain(data), player: player?.forRules, ...unpackAnswer(answer) }
       const result = hooks.rules.answers?.[name]?.(hooks.room, given)
+      hooks.changes.transactions.returned(result, 'answers.', name, player?.stay)
       if (isThenable(result)) hooks.watch(result, `answers.${name}`, player)
       return true
     } catch (error) {
-      if (fate === 'parked') for (const queuedId of queued) this.#drop(queuedId)
+      hooks.changes.transactions.threw('answers.', name)
+      if (fate === 'parked') for (const queuedId of queued) this.drop(queuedId)
       const outcome =
         fate === 'parked' ? PARKED : `It does not run again for this answer: ${cutText(answer, MAX_LOGGED)}.`
       const problem = `rules.answers.${name} threw an error for the effect ${id}. ${outcome} Fix the function. The cause`
@@ -179,7 +183,8 @@ export class EffectAnswers implements StateOwner {
     }
   }
 
-  #drop(id: string): void {
+  /** Withdraws an effect that has not started. */
+  drop(id: string): void {
     this.#parts.effects.answering.withdraw(id)
     this.#awaited.delete(id)
     this.owned?.drop(id)

@@ -9,7 +9,7 @@ import { DepartedPlayerGuard, LateCallError, type Stay } from '../api/departed-p
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
-import { JoinTransactions } from './join-transactions.ts'
+import { HookChanges } from './hook-changes.ts'
 import { PendingAsyncHooks } from './pending-async-hooks.ts'
 import type { RulesDiagnostics } from './rules-diagnostics.ts'
 
@@ -18,7 +18,7 @@ export class HookRunner {
   room: object = {}
   readonly checks: RulesDiagnostics
   readonly lateCalls: DepartedPlayerGuard
-  readonly joins: JoinTransactions
+  readonly changes: HookChanges
   /** True once another `room` object runs the match, here or in another process. */
   isElsewhere = false
   /** True once this process has called `onCreate` or `onRestore` for the match. It then owes the last hooks. */
@@ -35,7 +35,7 @@ export class HookRunner {
     this.checks = checks
     this.options = options
     this.lateCalls = new DepartedPlayerGuard(options)
-    this.joins = new JoinTransactions(match, (error) => this.failed('onJoin', error, undefined))
+    this.changes = new HookChanges(match, rules, options, (error) => this.failed('onJoin', error, undefined))
   }
 
   nextCall(): void {
@@ -78,10 +78,13 @@ export class HookRunner {
   /** Calls a function such as `onLeave`, without which the match can go on. If it throws, that is only logged. */
   call(name: string, player: ServerPlayer | undefined, run: (rules: UntypedRules, room: object) => unknown): void {
     const before = this.enter(player)
+    this.changes.transactions.beginFinal()
     try {
       const result = run(this.rules, this.room)
+      this.changes.transactions.returned(result, '', name, player?.stay)
       if (isThenable(result)) this.watch(result, name, player)
     } catch (error) {
+      this.changes.transactions.threw('', name)
       this.failed(name, error, player)
     } finally {
       this.exit(before)

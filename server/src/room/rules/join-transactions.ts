@@ -1,44 +1,56 @@
 /**
  * A room's copies lack a player who is still joining, so after a throw or a crash an `async` `onJoin` runs a second time.
- * Therefore what it does to its character and by effects, before its first `await`, waits here until the join is over.
+ * From edition 5, what it does to its character and by effects, before its first `await`, waits here until the join is over.
  *
  * That is safe only while the hook has changed nothing else, which could be the other half of a trade. So any other change
  * commits the join in the same tick. Code after an `await` runs between two ticks, and its caller is unknown, so a change
  * there commits all joins.
  */
-import { isAsyncFunction, isSameWorld } from '@tickmesh/shared/internal'
+import { serverDefaults } from '@tickmesh/shared/internal'
+import { accountOf } from '../../store/account.ts'
 import type { Stay } from '../api/departed-player-guard.ts'
 import type { Match } from '../match/match.ts'
+import type { ServerPlayer } from '../players/player.ts'
+import { JoinEffectIds } from './join-effect-ids.ts'
+import type { WorldWriteWatch } from './world-write-watch.ts'
 
 /** Far more than a join needs. Beyond it, the join commits, so that the limits on effects apply. */
 const MAX_DEFERRED = 256
 
 export class JoinTransactions {
+  readonly effectIds = new JoinEffectIds()
+  /** The player whose `async` `onJoin` runs now, before its first `await`. */
+  entered: Stay | undefined = undefined
   /** What each join has deferred, in the order of its calls. */
   readonly #open = new Map<Stay, Set<() => void>>()
   readonly #match: Match
+  readonly #watch: WorldWriteWatch
   readonly #onError: (error: unknown) => void
-  /** The player whose `onJoin` runs now, before its first `await`. */
-  #entered: Stay | undefined
 
-  constructor(match: Match, onError: (error: unknown) => void) {
+  constructor(match: Match, watch: WorldWriteWatch, onError: (error: unknown) => void) {
     this.#match = match
+    this.#watch = watch
     this.#onError = onError
   }
 
-  /** Call this with the rules' `onJoin`, and a function that calls it. */
-  run(stay: Stay, onJoin: unknown, call: () => unknown): unknown {
-    const { game, sim } = this.#match
-    // No snapshot shows a change of `opaque`.
-    if (!isAsyncFunction(onJoin) || game.opaque !== undefined) return call()
-    sim.world.seal()
-    const before = sim.world.ints.slice()
+  /** Whether the next ticks must leave the world watched, because a write after an `await` matters to a join. */
+  get needsWatch(): boolean {
+    return this.#open.size > 0 || this.effectIds.size > 0
+  }
+
+  /** `call` calls an `onJoin` that is declared `async`. Call `end` when the join is over. */
+  run({ stay, who, id }: ServerPlayer, hasEffects: boolean, call: () => unknown): unknown {
+    const { game } = this.#match
+    // Nothing reports a change of `opaque`.
+    if (game.opaque !== undefined) return call()
     const deferred = new Set<() => void>()
-    this.#open.set(stay, deferred)
-    this.#entered = stay
+    if (serverDefaults(game).defersJoinEffects) this.#open.set(stay, deferred)
+    if (hasEffects) this.effectIds.begin(stay, accountOf(who.identity) ?? id)
+    if (this.needsWatch) this.#watch.start()
+    this.entered = stay
     const result = call()
-    this.#entered = undefined
-    if (deferred.size === 0 || !isSameWorld(game, before, sim.world.ints)) this.commit(stay)
+    this.entered = undefined
+    if (deferred.size === 0) this.commit(stay)
     return result
   }
 
@@ -46,8 +58,8 @@ export class JoinTransactions {
    * Takes an effect, or a write of the character of `owner`. Returns false if the caller must act at once. Passing the same
    * function again adds nothing.
    */
-  defer(action: () => void, owner = this.#entered): boolean {
-    const deferred = owner !== undefined && owner === this.#entered ? this.#open.get(owner) : undefined
+  defer(action: () => void, owner = this.entered): boolean {
+    const deferred = owner !== undefined && owner === this.entered ? this.#open.get(owner) : undefined
     if (deferred !== undefined && deferred.size < MAX_DEFERRED) {
       deferred.add(action)
       return true
@@ -57,19 +69,29 @@ export class JoinTransactions {
     return false
   }
 
-  /** Call this before the rules change anything that cannot wait, other than a field or a grid. */
+  /** Call this before the rules do anything that cannot wait. */
   changed(): void {
     if (this.#open.size === 0) return
-    if (this.#match.inTick) this.commit(this.#entered)
-    else this.#commitAll()
+    if (this.#match.inTick) this.commit(this.entered)
+    else for (const stay of this.#open.keys()) this.commit(stay)
   }
 
-  /** Call this before each tick. Finds the writes to fields and grids since the last one. */
-  beforeTick(): void {
-    if (this.#open.size === 0) return
-    const { game, sim, history } = this.#match
-    const stored = history.find(history.newestTick)
-    if (stored === undefined || !isSameWorld(game, stored, sim.world.ints)) this.#commitAll()
+  /** Call this when the rules change something that a copy of the room keeps. It belongs to `seat`, or to the room if that is 0. */
+  changedState(seat: number): void {
+    if (!this.needsWatch) return
+    if (this.#match.inTick) this.effectIds.changed(this.entered, seat)
+    else this.effectIds.anyChanged(seat)
+    this.changed()
+  }
+
+  /** Drops what the join has deferred, because its hook has failed. Returns whether there was anything. */
+  abort(stay: Stay): boolean {
+    return this.#open.delete(stay)
+  }
+
+  end(stay: Stay): void {
+    this.commit(stay)
+    this.effectIds.end(stay)
   }
 
   /** Runs what the join has deferred. Its later calls act at once. */
@@ -84,9 +106,5 @@ export class JoinTransactions {
         this.#onError(error)
       }
     }
-  }
-
-  #commitAll(): void {
-    for (const stay of this.#open.keys()) this.commit(stay)
   }
 }

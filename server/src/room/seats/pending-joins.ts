@@ -63,6 +63,8 @@ export class PendingJoins {
     this.hookRunner.count(result).then(
       () => done(),
       (error: unknown) => {
+        if (this.hookRunner.changes.joins.abort(player.stay))
+          this.hookRunner.changes.transactions.report('onJoin', 'undone')
         done(error ?? new Error('rules.onJoin was rejected without a reason'))
         // The player has left, so there is no refusal that could log the error.
         if (!player.connection.isOpen) this.hookRunner.failed('onJoin', error, player)
@@ -78,7 +80,7 @@ export class PendingJoins {
   /** Call this when a player leaves. Returns whether its `onJoin` was not over yet. */
   remove(player: ServerPlayer): boolean {
     const count = this.joins.length
-    this.hookRunner.joins.commit(player.stay)
+    this.hookRunner.changes.joins.end(player.stay)
     this.joins = this.joins.filter((join) => join.player !== player)
     return this.joins.length < count
   }
@@ -88,7 +90,7 @@ export class PendingJoins {
     const { outcome } = this
     // `remove` makes a new list, so this loop still sees everybody, in the order in which they came.
     for (const join of this.joins) {
-      if (nowMs >= join.untilMs - MAX_JOIN_MS + MAX_ATOMIC_MS) this.hookRunner.joins.commit(join.player.stay)
+      if (nowMs >= join.untilMs - MAX_JOIN_MS + MAX_ATOMIC_MS) this.hookRunner.changes.joins.commit(join.player.stay)
       // If the connection has ended, the player leaves as soon as that is reported.
       if (!join.player.connection.isOpen || (!join.isDone && nowMs < join.untilMs)) continue
       const { player, isDone, error } = join

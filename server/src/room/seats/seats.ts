@@ -5,6 +5,7 @@
 
 import type { CloseReason } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
+import { isAsyncFunction } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import { turnedAway } from '../../log/game-error-log-line.ts'
 import { zeroGameplayCounters } from '../../log/gameplay-counters.ts'
@@ -122,7 +123,7 @@ export class Seats {
       teams: this.parts.teams,
       watches: this.parts.features.services.watches,
       wakeRoom,
-      joins: hooks.joins,
+      changes: hooks.changes,
     }
     const player = new ServerPlayer(game, seat, who, link, options)
     this.players.push(player)
@@ -305,14 +306,20 @@ export class Seats {
     this.parts.features.emit('beforeJoin', player)
     this.showToRules(player)
     const before = hooks.enter(player)
+    const { rules, room } = hooks
+    const { joins, transactions } = hooks.changes
+    const call = () => rules.onJoin?.(room, player.forRules)
+    const isHeld = isAsyncFunction(rules.onJoin)
+    if (!isHeld && rules.onJoin !== undefined) transactions.begin()
     try {
-      const { rules, room, joins } = hooks
-      const result = joins.run(player.stay, rules.onJoin, () => rules.onJoin?.(room, player.forRules))
+      const result = isHeld ? joins.run(player, rules.effects !== undefined, call) : call()
+      transactions.returned(result, '', 'onJoin', player.stay)
       if (isThenable(result)) {
         this.hideFromRules(player)
         return this.pendingJoins.add(player, result, this.ranMs)
       }
     } catch (error) {
+      transactions.threw('', 'onJoin')
       return this.refuse(player, error)
     } finally {
       hooks.exit(before)
@@ -422,7 +429,7 @@ export class Seats {
   end(reason: CloseReason, callsRules = true): void {
     const { changes } = this.parts.notifier
     for (const player of this.players) {
-      this.parts.hooks.joins.commit(player.stay)
+      this.parts.hooks.changes.joins.commit(player.stay)
       player.stay.state = 'leaving'
       const owesLeave = player.seated || this.pendingJoins.owesLeave(player)
       if (owesLeave && callsRules) this.callOnLeave(player, player.leaveReason ?? reason)

@@ -130,10 +130,17 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
       'If a deploy makes a character differ from a field with the same name or value, the match resumes, with a warning. Declare real copies in `savedFields`.',
   },
   defersJoinEffects: {
-    matters: ({ rules }) => rules.onJoin !== undefined && rules.effects !== undefined,
-    before: 'The effects of an `async` `onJoin` start at once, and repeat if a throw or a crash interrupts the hook.',
+    matters: ({ rules }) => rules.onJoin !== undefined && (rules.effects ?? rules.character) !== undefined,
+    before:
+      'The effects and character changes of an `async` `onJoin` commit at once, and repeat if a throw or a crash interrupts the hook.',
     after:
-      'The effects that an `async` `onJoin` queues before its first `await` may wait for its end, up to 5 s. Give a `key` to one that the hook waits for.',
+      'The effects and character changes of an `async` `onJoin` before its first `await` may wait for its end, up to 5 s. Give a `key` to an effect that the hook waits for.',
+  },
+  undoesThrowingHooks: {
+    matters: ({ rules }) => (rules.effects ?? rules.character) !== undefined,
+    before: 'A message handler or `onJoin` that throws keeps its effects and character changes.',
+    after:
+      'A message handler or `onJoin` that throws, also a refusal, loses its effects and character changes, unless it has changed the room. To keep an audit entry, return instead.',
   },
   reservesAnswers: {
     matters: ({ rules }) => rules.answers !== undefined,

@@ -1,0 +1,18 @@
+/** What the copies of a room know of the effects that unfinished `async` `onJoin` hooks have queued. */
+import { table } from './replicated-table.ts'
+import { NAME, STRING } from './state-change-validators.ts'
+
+export interface JoinEffect {
+  readonly id: string
+  readonly name: string
+  /** The joining player's account, or else its id. */
+  readonly joiner: string
+}
+
+export const JOIN_EFFECTS = table<JoinEffect>({
+  kind: 'join-effect',
+  lasts: 'session',
+  fields: { id: NAME, name: NAME, joiner: STRING },
+  max: 4_096,
+  forgetsOldest: true,
+})

@@ -1,0 +1,117 @@
+/** What a hook that throws leaves of its effects, and of its changes to characters. In virtual time. */
+import { NetError } from 'tickmesh'
+import { describe, expect, it } from 'vitest'
+import { goldRig, KINDS } from './gold-rig.ts'
+
+const deposit = (room) => room.effect('deposit', 10)
+const pay = (_room, player, bag) => bag.change(player, (own) => void Object.assign(own, { gold: own.gold - 10 }))
+const stash = (room) => room.setAttributes({ chest: 10 })
+const overflow = (room) => room.setAttributes({ chest: 'x'.repeat(20_000) })
+function fail() {
+  throw new Error('a mistake')
+}
+const refuse = (_room, player, bag) =>
+  bag.change(player, () => {
+    throw new NetError('REQUEST_REFUSED', 'Too dear.')
+  })
+
+/** Ann makes `calls` run in the hook that `install` sets. Returns her gold, the bank's, and what the log says of the hook. */
+async function outcome(calls, install, { edition = 5, kind = 'characters' } = {}) {
+  const { rig, rules, start, enter, bagOf, banked } = goldRig({ edition, rules: { ...KINDS[kind], onLeave() {} } })
+  const act = install(rules, (room, player) => {
+    for (const call of calls) call(room, player, rules.character)
+  })
+  start()
+  const ann = await enter('ann')
+  await (act ?? (() => ann.ask('sell').catch(() => {})))(ann.client, enter)
+  await rig.run(500)
+  void ann.client.leave()
+  await rig.run(500)
+  return [await bagOf('ann'), banked(), rig.events().find((event) => /^hook-(undone|half)/.test(event))]
+}
+
+const inRequest = ({ messages }, hook) => void Object.assign(messages, { sell: hook })
+const inAsyncRequest = (rules, hook) => inRequest(rules, async (...given) => hook(...given))
+const inTimer = (rules, hook) => inRequest(rules, (room, player) => void room.after(0, () => hook(room, player)))
+function inMessage({ messages }, hook) {
+  messages.win = hook
+  return (client) => client.send('win', {})
+}
+function inOnLeave(rules, hook) {
+  rules.onLeave = (room, player) => room.id === 'den' && hook(room, player)
+  return () => {}
+}
+function inAnswer(rules, hook) {
+  rules.effects.ask = () => 1
+  rules.answers = { ask: (room) => hook(room, room.players.get(1)) }
+  inRequest(rules, (room) => room.effect('ask', null))
+}
+const UNDONE = [100, 0, 'hook-undone']
+
+describe('in edition 5, a handler that throws loses its effects and character changes', () => {
+  it.each([
+    ['a request, before its price', [deposit, fail, pay], inRequest],
+    ['a request whose change refuses', [deposit, refuse], inRequest],
+    ['a request, between two prices', [pay, (room) => room.random(), pay, fail, deposit], inRequest],
+    ['a message', [deposit, fail, pay], inMessage],
+    ['an async request, before its price', [deposit, fail, pay], inAsyncRequest],
+    ['an async request, before its effect', [pay, pay, fail, deposit], inAsyncRequest],
+    ['a request that reaches a limit', [deposit, overflow, pay], inRequest],
+  ])('%s', async (_, calls, install) => {
+    expect(await outcome(calls, install)).toEqual(UNDONE)
+  })
+
+  it('an onJoin that refuses', async () => {
+    function install(rules, hook) {
+      rules.onJoin = (room, player) => player.identity === 'bob' && hook(room, player)
+      return (_client, enter) => enter('bob').catch(() => {})
+    }
+    expect(await outcome([deposit, refuse], install)).toEqual(UNDONE)
+  })
+
+  it('a change of a saved field', async () => {
+    expect(await outcome([pay, deposit, fail], inRequest, { kind: 'saved fields' })).toEqual(UNDONE)
+  })
+
+  it("an async request, with an effect that answers to the player's character", async () => {
+    function install(rules, hook) {
+      rules.answers = { deposit() {} }
+      inAsyncRequest(rules, hook)
+    }
+    const order = (room, player) => room.effect('deposit', 10, { player })
+    expect(await outcome([order, fail, pay], install)).toEqual(UNDONE)
+  })
+})
+
+describe('a hook keeps everything', () => {
+  it.each([
+    ['an attribute', stash],
+    ['a field', (room) => void room.world.clock.at(0).time++],
+    ['a new entity', (room) => room.spawn('clock', {})],
+    ["a player's attribute", (_room, player) => player.setAttributes({ sword: true })],
+  ])('if it may have bought %s', async (_, buy) => {
+    expect(await outcome([pay, buy, fail], inRequest)).toEqual([90, 0, 'hook-half-done'])
+  })
+
+  it.each([
+    ['a timer that reaches a limit', inTimer],
+    ['onLeave', inOnLeave],
+    ["the handler of a match's answer", inAnswer],
+  ])('if it would not run again: %s', async (_, install) => {
+    expect(await outcome([deposit, overflow], install)).toEqual([100, 10, 'hook-half-done'])
+  })
+
+  it('if it throws after an await', async () => {
+    const install = (rules, hook) =>
+      inRequest(rules, async (...given) => {
+        hook(...given)
+        await null
+        fail()
+      })
+    expect(await outcome([deposit, pay], install)).toEqual([90, 10, undefined])
+  })
+
+  it('before edition 5, where it may queue an audit entry and then refuse', async () => {
+    expect(await outcome([deposit, refuse], inRequest, { edition: 4 })).toEqual([100, 10, 'hook-half-done'])
+  })
+})
