@@ -7,7 +7,7 @@ import { randomInt } from 'node:crypto'
 import type { Server as HttpServer, ServerResponse } from 'node:http'
 import { Server as TlsServer } from 'node:tls'
 import type { Game, Shape } from '@tickmesh/shared'
-import { checkOptions } from '@tickmesh/shared/internal'
+import { checkOptions, serverDefaults } from '@tickmesh/shared/internal'
 import { asyncCallContext } from './async-call-context.ts'
 import { uselessOrigins } from './connections/allowed-origins.ts'
 import { ConnectionGuard, type ConnectionGuardOptions, type RequestSource } from './connections/connection-guard.ts'
@@ -41,7 +41,7 @@ import { MatchRecordingFiles } from './operations/match-recording-files.ts'
 import { RefusalLog } from './operations/refusal-log.ts'
 import { LOG_CLOCK, serverLog } from './operations/server-log.ts'
 import { checkRuntime } from './platform/detect-js-runtime.ts'
-import { announceHangLimit, checkHangMs } from './platform/hang-limit.ts'
+import { announceHangLimit, checkHangMs, DEFAULT_HANG_MS } from './platform/hang-limit.ts'
 import { VERSION } from './platform/version.ts'
 import { limitHangs } from './platform/watchdog.ts'
 import { RealTickTimer } from './real-timer.ts'
@@ -208,7 +208,10 @@ async function openRooms<S extends Shape>(
   const loginCheck = database && (await loginsWith?.(database.issuers))
   const ranks = database && (await ranksOf(options, games, database))
   const ofLobby = { log, ranks, onBan: record.addLobbyBan, region: options.region }
-  const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, ofLobby, database, game.id))
+  const alwaysRecovers = games.every((one) => serverDefaults(one).alwaysRecovers)
+  const cluster =
+    clusterOptions &&
+    (await shardOf(clusterOptions, options, limits, { ...ofLobby, alwaysRecovers }, database, game.id))
   shardMayAct = cluster?.hostOptions.mayAct
   const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, ofLobby, options) : undefined
   const files = recording === undefined ? undefined : new MatchRecordingFiles(recording.dir, log, options.retention)
@@ -240,7 +243,12 @@ async function openRooms<S extends Shape>(
   const bans = await ServerBans.start(host.bans, options, log, record)
   opened.push(bans)
   const accounts = database?.openAccounts(host, record, kept?.hostOptions.keeper)
-  const hangLimit = limitHangs(options.ops?.hangMs, () => host.bots.seatsOfPeople === 0 && host.stats.connections === 0)
+  // Only a built game has a code hash. An app that calls `serve` itself keeps control of its process.
+  const defaultHangMs = alwaysRecovers && options.codeHash !== undefined ? DEFAULT_HANG_MS : undefined
+  const hangLimit = limitHangs(
+    options.ops?.hangMs ?? defaultHangMs,
+    () => host.bots.seatsOfPeople === 0 && host.stats.connections === 0,
+  )
   opened.push(hangLimit)
   const accept: RoomHost['accept'] = (link, info) => {
     host.accept(options.wrapLink?.(link) ?? link, info)
@@ -444,7 +452,7 @@ async function shardOf(
   options: ServeClusterOptions,
   server: InnerOptions,
   limits: Limits,
-  parts: LobbyParts,
+  parts: LobbyParts & { readonly alwaysRecovers: boolean },
   database: ServerDatabase | undefined,
   gameId: string,
 ): Promise<ClusterServer> {
@@ -467,6 +475,7 @@ async function shardOf(
     journalDir,
     keepMatches,
     codeHash: server.codeHash,
+    hangMs: server.ops?.hangMs,
     database: database?.saves.database,
     chat: chatOf(lobby),
     ...parts,

@@ -6,12 +6,13 @@
  * A kill or a native crash leaves no time for a note. So after a crash, the server is on probation: it notes in advance
  * whose code runs. A kill from outside can hit any code, so that is only a suspect until it is hit twice in a row.
  * A shard is also on probation when it takes over a room, because that room may have crashed its last shard.
+ * It inherits that shard's note, from their common disk or through cluster/standby/crash-notices.ts.
  */
 
 import type { Crash } from '../host/recovery/recovery-states.ts'
 import { RESTART_MS } from '../host/restart-persistence-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
-import { isEffect, isSameCulprit, roomOf, strikesOf } from './culprits.ts'
+import { isEffect, isSameCulprit, mergeCulprits, roomOf, strikesOf } from './culprits.ts'
 import type { CrashMonitor } from './resume-journal.ts'
 
 /** What the next process reads. `crashes` counts this process, as if it had crashed already. */
@@ -28,10 +29,20 @@ export interface CrashNote {
   readonly code?: string | undefined
 }
 
+export type ProcessState = 'running' | 'blocked' | 'exiting'
+
+/** Passes the notes on to other shards. */
+export interface NoteObserver {
+  /** The note, or the state of the process, has changed. While the process is blocked, this repeats. */
+  changed(note: CrashNote, state: ProcessState): void
+  /** On probation: the code of this match or effect runs next, or no code of the game. */
+  runs(note: CrashNote, id: string | undefined): void
+}
+
 /** Sees from inside how the process ends. */
 export interface CrashReporter extends Pick<CrashMonitor, 'running'> {
   /** `blame` gets the culprit that ends the process, and undefined if it recovers. Returns a function that ends the watch. */
-  watch(blame: (culprit: string | undefined) => void): () => void
+  watch(blame: (culprit: string | undefined, state?: ProcessState) => void): () => void
   /** Also follows rooms into their promises and callbacks, for some minutes. */
   trace(): void
 }
@@ -40,8 +51,6 @@ const PROBATION_MS = 10_000
 const BLAMED = 'the server crashed or hung while this room ran'
 /** Beyond this, the oldest is forgotten. */
 const MAX_CULPRITS = 32
-/** The supervisor restarts a hung sibling within this time. The new process then deals with the room. */
-export const SIBLING_MS = 60_000
 /** A shard that runs this long after a takeover is in no crash loop. Otherwise a series of kills would end all matches. */
 const TAKEOVER_MS = 2_000
 const MAX_CRASHES = 5
@@ -59,6 +68,7 @@ function culpritsIn({ culprits, room, suspect }: CrashNote): readonly string[] {
 }
 
 export class CrashLoopGuard implements CrashMonitor {
+  observer: NoteObserver | undefined
   readonly #write: (note: CrashNote) => void
   readonly #timer: TickTimer
   readonly #reporter: CrashReporter | undefined
@@ -73,7 +83,11 @@ export class CrashLoopGuard implements CrashMonitor {
   #state: 'stopped' | 'running' | 'probation' = 'stopped'
   /** The crashes in a row, if this process crashed now. */
   #crashes = 0
-  #inherited: { readonly culprits: readonly string[]; readonly untilMs: number } | undefined
+  /** The culprits of other shards, by shard. */
+  readonly #inherited = new Map<string, { readonly culprits: readonly string[]; readonly untilMs: number }>()
+  /** The crashes in a row without a culprit that have led to the last shard's removal. */
+  #inheritedCrashes = 0
+  #processState: ProcessState = 'running'
   #blamed: string | undefined
   #cancel = () => {}
   #unwatch: (() => void) | undefined
@@ -100,7 +114,7 @@ export class CrashLoopGuard implements CrashMonitor {
 
   start(): void {
     if (this.#state !== 'stopped') return
-    this.#unwatch = this.#reporter?.watch((culprit) => this.#blame(culprit))
+    this.#unwatch = this.#reporter?.watch((culprit, state) => this.#blame(culprit, state))
     const { crashes, room } = this.#previousNote
     this.#setCrashCount((room === undefined && crashes < MAX_CRASHES ? crashes : 1) + 1)
   }
@@ -108,7 +122,8 @@ export class CrashLoopGuard implements CrashMonitor {
   /** The probation lasts from the last room that resumes. */
   resumes(hasCrashed = false): void {
     this.start()
-    this.#setCrashCount(Math.max(this.#crashes, hasCrashed ? 2 : 1))
+    const inherited = this.#inheritedCrashes < MAX_CRASHES ? Math.max(this.#inheritedCrashes, 1) : 1
+    this.#setCrashCount(Math.max(this.#crashes, hasCrashed ? inherited + 1 : 1))
     if (hasCrashed && this.#crashes > 2) {
       this.#cancel()
       this.#cancel = this.#timer.wakeAt(this.#timer.nowMs() + TAKEOVER_MS, () => this.#setCrashCount(2))
@@ -118,10 +133,11 @@ export class CrashLoopGuard implements CrashMonitor {
   crashOf(matchId: string): Crash | undefined {
     const strikes = this.#strikesOf(matchId)
     if (strikes > 0) return { kind: strikes > 1 ? 'blamed-again' : 'blamed', strikes, why: BLAMED }
-    if (this.#timer.nowMs() > this.#blameUntilMs) return undefined
-    const { crashes, room } = this.#previousNote
-    const isLoop = room === undefined && crashes >= MAX_CRASHES
-    return isLoop ? { kind: 'loop', strikes, why: `the server crashed ${crashes} times in a row` } : undefined
+    const { crashes: own, room } = this.#previousNote
+    const isOwnValid = room === undefined && this.#timer.nowMs() <= this.#blameUntilMs
+    const crashes = Math.max(isOwnValid ? own : 0, this.#inheritedCrashes)
+    if (crashes < MAX_CRASHES) return undefined
+    return { kind: 'loop', strikes, why: `the server crashed ${crashes} times in a row` }
   }
 
   isBlamed(effectId: string): boolean {
@@ -129,22 +145,36 @@ export class CrashLoopGuard implements CrashMonitor {
   }
 
   #strikesOf(id: string): number {
-    const { culprits = [], untilMs = 0 } = this.#inherited ?? {}
-    return Math.max(strikesOf(this.#culprits, id), this.#timer.nowMs() < untilMs ? strikesOf(culprits, id) : 0)
+    return strikesOf(this.#allCulprits, id)
+  }
+
+  get #allCulprits(): readonly string[] {
+    let all = this.#culprits
+    for (const [shard, { culprits, untilMs }] of this.#inherited) {
+      if (this.#timer.nowMs() < untilMs) all = mergeCulprits(all, culprits)
+      else this.#inherited.delete(shard)
+    }
+    return all
   }
 
   get #culprits(): readonly string[] {
     return this.#timer.nowMs() > this.#blameUntilMs ? [] : culpritsIn(this.#previousNote)
   }
 
-  /** Takes over the note of a sibling that has died or hangs, because this shard may get its rooms. */
-  inherit(note: CrashNote): void {
+  /** Takes over the note of a shard that has died or hangs, because this one may get its rooms. It replaces that shard's last. */
+  inherit(note: CrashNote, shard = ''): void {
     const { suspect, suspectId, code } = note
     if (code !== this.#code) return
     const culprits = culpritsIn(note)
-    if (culprits.length > 0) this.#inherited = { culprits, untilMs: this.#timer.nowMs() + SIBLING_MS }
+    if (culprits.length > 0) this.#inherited.set(shard, { culprits, untilMs: this.#timer.nowMs() + BLAME_MS })
+    else this.#inherited.delete(shard)
     this.#previousNote = { ...this.#previousNote, culprits: culpritsIn(this.#previousNote), suspect, suspectId }
     this.#notes.clear()
+  }
+
+  /** A crash loop moves from shard to shard with its room. So each continues the count of the last that was removed. */
+  continueCount({ crashes, room, code }: CrashNote): void {
+    this.#inheritedCrashes = room === undefined && code === this.#code ? crashes : 0
   }
 
   running(id?: string): void {
@@ -158,6 +188,7 @@ export class CrashLoopGuard implements CrashMonitor {
     const note = known ?? this.#noteFor(current)
     if (known === undefined && !isEffect(current ?? '')) this.#notes.set(current, note)
     this.#write(note)
+    this.observer?.runs(note, current)
   }
 
   stop(): void {
@@ -175,12 +206,12 @@ export class CrashLoopGuard implements CrashMonitor {
     if (id === undefined) return this.#plainNote()
     const { suspect, suspectId = suspect } = this.#previousNote
     // To end one match on a suspicion is better than to end all.
-    const isBlamed = isSameCulprit(suspectId, id) || strikesOf(this.#culprits, id) > 0 || this.#crashes >= MAX_CRASHES
+    const isBlamed = isSameCulprit(suspectId, id) || this.#strikesOf(id) > 0 || this.#crashes >= MAX_CRASHES
     return isBlamed ? this.#noteAgainst(id) : { ...this.#plainNote(), suspect: roomOf(id), suspectId: id }
   }
 
   #noteAgainst(id: string): CrashNote {
-    const [room, earlier] = [roomOf(id), this.#culprits]
+    const [room, earlier] = [roomOf(id), this.#allCulprits]
     const suspect = strikesOf(earlier, id) > 0 ? room : undefined
     return { ...this.#plainNote(), room, suspect, culprits: [...earlier, id].slice(-MAX_CULPRITS) }
   }
@@ -190,9 +221,13 @@ export class CrashLoopGuard implements CrashMonitor {
     return { crashes: this.#crashes, code: this.#code, ...(culprits.length > 0 && { culprits }) }
   }
 
-  #blame(id: string | undefined): void {
-    if (id !== this.#blamed) this.#write(id === undefined ? this.#plainNote() : this.#noteAgainst(id))
+  #blame(id: string | undefined, state: ProcessState = 'running'): void {
+    if (id === this.#blamed && state === 'running' && this.#processState === 'running') return
+    const note = id === undefined ? this.#plainNote() : this.#noteAgainst(id)
+    if (id !== this.#blamed) this.#write(note)
     this.#blamed = id
+    this.#processState = state
+    this.observer?.changed(note, state)
   }
 
   #setCrashCount(crashes: number): void {
@@ -204,6 +239,8 @@ export class CrashLoopGuard implements CrashMonitor {
     if (this.#state === 'probation') this.#reporter?.trace()
     this.#crashes = crashes
     this.#notes.clear()
-    this.#write(this.#plainNote())
+    const note = this.#plainNote()
+    this.#write(note)
+    this.observer?.changed(note, 'running')
   }
 }

@@ -35,7 +35,7 @@ export interface ResumeOptions {
   readonly log?: Log
   /** True on a shard, where a match that it refuses may still resume from another shard's copy. */
   readonly isShard?: boolean
-  /** `crashes` is set only with `keepMatches`. */
+  /** `crashes` is set with `keepMatches`, and on any shard from edition 5 on. */
   readonly keeping?: { readonly crashes?: CrashMonitor | undefined; readonly database?: Store | undefined } | undefined
 }
 

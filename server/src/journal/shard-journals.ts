@@ -9,7 +9,8 @@ import type { Log } from '../log/log-line.ts'
 import type { StandbyMode } from '../room/match/standby-stream.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { CrashCountFile, crashNoteIn } from './crash-count-file.ts'
-import { type CrashLoopGuard, SIBLING_MS } from './crash-loop-guard.ts'
+import { CrashLoopGuard } from './crash-loop-guard.ts'
+import { crashReporter } from './crashing-room-reporter.ts'
 import { type Disk, REAL_DISK } from './file-system.ts'
 import { freezeRoom } from './freeze-room-for-shutdown.ts'
 import type { NoteJournal } from './journal-store.ts'
@@ -25,11 +26,18 @@ export interface ShardJournalOptions {
   readonly keepMatches?: boolean | undefined
   /** Whether all shards run on this machine. Their folders then lie side by side, and have their names. */
   readonly isOneMachine?: boolean
+  /** Whether the shard finds the culprit of a crash even without `keepMatches`. Only other shards then keep its notes. */
+  readonly alwaysBlames?: boolean
+  /** How long a room that blocks a sibling waits for it. */
+  readonly returnMs?: number | undefined
   /** A simulated disk. It has no file `server`, so nothing guards against crash loops. */
   readonly disk?: Disk
   readonly timer: TickTimer
   readonly log: Log
 }
+
+/** The wait for a blocked sibling up to edition 4. */
+const SIBLING_MS = 60_000
 
 type Members = readonly { readonly name: string; readonly life?: string }[]
 
@@ -56,12 +64,16 @@ export class ShardJournals {
     this.#options = options
     this.#host = host
     this.#note = note
+    if (options.alwaysBlames === true && !keepMatches) {
+      this.crashes = new CrashLoopGuard({ crashes: 0 }, () => {}, timer, crashReporter, options.codeHash)
+      this.crashes.start()
+    }
     if (journalDir === undefined) return
     const syncsAll = isShared && !hasStandbys
     const shard = isShared ? { id: () => this.#shardId, hasLease: host.runner.lease.mayAct } : undefined
     this.store = new RestartJournals(journalDir, note, keepMatches, { disk, shard, syncsAll, rejoins: !isShared })
     if (keepMatches && disk === REAL_DISK) this.#crashCountFile = new CrashCountFile(journalDir)
-    this.crashes = this.#crashCountFile?.read(timer, options.codeHash).crashes
+    this.crashes ??= this.#crashCountFile?.read(timer, options.codeHash).crashes
     host.runner.recovery?.deploys.deployed(this.#crashCountFile?.deployedMs)
     // After a crash of all shards, the first members also offer the rooms of a late sibling. Otherwise new rooms take
     // their names. After a clean stop, the supervisor admits no player until all shards are back.
@@ -94,12 +106,14 @@ export class ShardJournals {
     this.#siblings = members.filter(({ name }) => name !== basename(journalDir))
     for (const { name } of this.#siblings) {
       this.store?.files.siblingJoined(this.#folderOf(name))
+      // A sibling that was only blocked for a while has taken its blame back.
+      if (this.#blamed.get(name)?.room !== undefined) this.crashes?.inherit(crashNoteIn(this.#folderOf(name)), name)
       this.#blamed.delete(name)
     }
     for (const { name } of gone) {
       this.store?.files.siblingLeft(this.#folderOf(name))
       const note = crashNoteIn(this.#folderOf(name))
-      this.crashes?.inherit(note)
+      this.crashes?.inherit(note, name)
       this.#blame(name, note.room)
     }
   }
@@ -124,7 +138,8 @@ export class ShardJournals {
   }
 
   #blame(sibling: string, room: string | undefined): void {
-    this.#blamed.set(sibling, { room, untilMs: this.#options.timer.nowMs() + SIBLING_MS })
+    const { timer, returnMs = SIBLING_MS } = this.#options
+    this.#blamed.set(sibling, { room, untilMs: timer.nowMs() + returnMs })
   }
 
   /** A room that blocks its shard waits for that shard, which resumes it if it recovers, and refuses it after a restart. */

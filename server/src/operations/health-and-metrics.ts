@@ -39,7 +39,7 @@ export interface OpsOptions {
   /**
    * The process is killed if its event loop is blocked for this long, in ms: at least 3,000, or 0 for never. An empty
    * server gets at least five minutes, and one with an open inspector is never killed. The default is 17,000 with
-   * `keepMatches` or `--shards`, and otherwise never.
+   * `keepMatches` or `--shards`, and from edition 5 on for any built game or shard. Otherwise it is never.
    */
   readonly hangMs?: number
 }

@@ -98,7 +98,7 @@ export function endProcessIfHung(observer: HangObserver, lookMs = POLL_MS): () =
   }
 }
 
-/** Applies a server's `ops.hangMs` until `close`. Without that option, only its journals start the watchdog. */
+/** Applies a server's `ops.hangMs` until `close`. Without a limit, only its crash guard starts the watchdog. */
 export function limitHangs(hangMs: number | undefined, isEmpty: () => boolean): { close(): Promise<void> } {
   const remove = addHangLimit({ hangMs: hangMs ?? DEFAULT_HANG_MS, isEmpty })
   const stop = hangMs ? endProcessIfHung({}) : undefined

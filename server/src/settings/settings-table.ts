@@ -313,7 +313,7 @@ const operations = {
   'ops.hangMs': setting(
     'hang-ms',
     ms(MAX_HANG_MS),
-    `kills a process that is blocked for this long; 0 is never; ${DEFAULT_HANG_MS} with kept matches or shards`,
+    `kills a process that is blocked for this long; 0 is never; ${DEFAULT_HANG_MS} by default`,
   ),
   agones: setting('agones', onOrOff, 'tells the Agones sidecar when the server is ready, healthy, allocated and done'),
   'agones.port': setting(

@@ -49,6 +49,8 @@ export interface RuntimeParts {
   readonly earlier: PreviousGenerationShards
   /** Receives connections of players that another shard passes on to this shard, and the calls of its console. */
   readonly player?: (socket: TLSSocket) => void
+  /** Receives the crash notices of other shards. */
+  readonly noticed?: (notice: string) => void
   readonly node: Pick<
     ClusterNodeOptions,
     | 'schema'
@@ -178,6 +180,7 @@ export class ClusterRuntime {
       cluster,
       keyring: this.#parts.keyring,
       sendDatagram: (to, bytes) => opened.sendDatagram(to, bytes),
+      noticed: this.#parts.noticed,
       received: (envelope, from) =>
         this.call((node, nowMs) => {
           node.network.message(envelope, nowMs, from)
@@ -250,6 +253,11 @@ export class ClusterRuntime {
       this.#onNodeEnded(node.life, 'the cluster node failed. The shard joins again with a new id')
       return undefined
     }
+  }
+
+  /** Needs neither the node nor the event loop. */
+  sendNotice(to: ClusterAddress, notice: string): void {
+    this.#transport?.sendNotice(to, notice)
   }
 
   /** Sets the timer again. Call this after a callback of the node has used one of its protocols. */

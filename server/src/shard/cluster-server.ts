@@ -20,6 +20,7 @@ import { CONSOLE_STREAM, ProxyDialer } from '../cluster/net/proxy-dialer.ts'
 import { ProxyListener } from '../cluster/net/proxy-listener.ts'
 import { LEFT } from '../cluster/node/cluster-node-api.ts'
 import { shardVersion } from '../cluster/ownership/game-versions.ts'
+import { CrashNotices } from '../cluster/standby/crash-notices.ts'
 import type { ConnectionAttempt, ConnectionGuardOptions, RequestSource } from '../connections/connection-guard.ts'
 import type { Limits } from '../connections/limits.ts'
 import { directUrl, type Listening } from '../connections/listen-url.ts'
@@ -46,11 +47,15 @@ import { ConsoleRpc } from './console-rpc.ts'
 import { Ingress } from './ingress.ts'
 import type { ClusterFigures, ServeClusterOptions, ServerCluster } from './options.ts'
 import { publicUrl } from './public-url.ts'
+import { REJOIN_MS, returnMsOf } from './return-deadline.ts'
 import { RoomFinder } from './room-finder.ts'
 import { standbyBuildOfAll } from './standby-build-id.ts'
 import { WebPageServer } from './web-page-server.ts'
 
-export interface ClusterServerParts extends ShardJournalOptions {
+export interface ClusterServerParts extends Omit<ShardJournalOptions, 'alwaysBlames' | 'returnMs'> {
+  /** The edition's column of that name. */
+  readonly alwaysRecovers?: boolean
+  readonly hangMs?: number | undefined
   readonly chat?: LobbyOptions['chat']
   readonly ranks?: LobbyRanks | undefined
   readonly region?: string | undefined
@@ -84,8 +89,6 @@ export interface PlayersPort extends Listening {
   readonly handleRequest: PageHandler
 }
 
-/** With `keepMatches`, a room waits this long for a shard that has stalled or restarts. */
-const RETURN_MS = 20_000
 const LIST_EVERY_MS = 250
 const POLL_EVERY_MS = 20
 /** How long a seat is reserved for a player who has found the room in the lobby. */
@@ -213,16 +216,16 @@ export class ClusterServer {
         return keyring.ticketKeys()
       },
     }
+    const recovers = this.#parts.keepMatches === true || this.#parts.alwaysRecovers === true
     return {
       directory: this.#gate,
-      restartMs: this.#parts.keepMatches === true ? RESTART_MS : undefined,
-      crashes:
-        this.#parts.keepMatches === true
-          ? {
-              running: (id) => this.#journals?.crashes?.running(id),
-              isBlamed: (id) => this.#journals?.crashes?.isBlamed(id) === true,
-            }
-          : undefined,
+      restartMs: recovers ? RESTART_MS : undefined,
+      crashes: recovers
+        ? {
+            running: (id) => this.#journals?.crashes?.running(id),
+            isBlamed: (id) => this.#journals?.crashes?.isBlamed(id) === true,
+          }
+        : undefined,
       holdSeats: (...asked) => this.#lobbyService.holdSeats(...asked),
       ...(this.#parts.hasLobby !== false && { lobby: this.#lobby }),
       banned: () => this.operator.lobby?.banned(),
@@ -265,12 +268,16 @@ export class ClusterServer {
     const { log } = this.#parts
     const note = clusterLog(log)
     const { standby = {}, rebalance = true } = this.#options
-    const journals = new ShardJournals(this.#parts, host, note, standby.holders !== 0)
+    const { alwaysRecovers = false, hangMs, keepMatches } = this.#parts
+    const returnMs = alwaysRecovers ? returnMsOf(hangMs) : undefined
+    const journalOptions = { ...this.#parts, alwaysBlames: alwaysRecovers, returnMs }
+    const journals = new ShardJournals(journalOptions, host, note, standby.holders !== 0)
+    const crashNotices = this.#crashNoticesOf(journals, returnMs)
     const { store } = journals
     this.#journals = journals
     if (store !== undefined) await this.#parts.collect?.(store)
     const games = host.games.all
-    const rooms = this.#hostRooms(host, journals, note)
+    const rooms = this.#hostRooms(host, journals, note, crashNotices)
     const { game } = host
     this.#host = host
     this.#rooms = rooms
@@ -280,10 +287,13 @@ export class ClusterServer {
       callbacks: {
         ...rooms.callbacks,
         holds: () => {
-          journals.membersChanged(this.#runtime?.node?.view?.members ?? [])
+          const node = this.#runtime?.node
+          journals.membersChanged(node?.view?.members ?? [])
+          if (node?.view !== undefined) crashNotices?.membersChanged(node.life, node.view.members)
           return rooms.callbacks.holds().filter(({ id }) => !journals.isBlamed(id))
         },
       },
+      noticed: (notice) => crashNotices?.receive(notice),
       keyring: this.#keyring,
       earlier: this.#earlier,
       node: {
@@ -300,7 +310,7 @@ export class ClusterServer {
         rebalance,
         samplePresence: this.#options.samplePresence,
         region: this.#parts.region,
-        returnMs: this.#parts.keepMatches === true ? RETURN_MS : 0,
+        returnMs: keepMatches === true ? (returnMs ?? REJOIN_MS) : 0,
       },
       events: {
         leaseChanged: (hasLease) => {
@@ -333,7 +343,19 @@ export class ClusterServer {
     }, LIST_EVERY_MS)
   }
 
-  #hostRooms(host: RoomHost, journals: ShardJournals, note: NoteEvent): HostedRooms {
+  /** Shards with a common disk read each other's notes there. */
+  #crashNoticesOf({ crashes, isShared }: ShardJournals, returnMs: number | undefined): CrashNotices | undefined {
+    if (crashes === undefined || isShared || returnMs === undefined) return undefined
+    return new CrashNotices({
+      guard: crashes,
+      timer: this.#parts.timer,
+      returnMs,
+      send: (to, notice) => this.#runtime?.sendNotice(to, notice),
+      standbysOf: (room) => this.#rooms?.standbysOf(room) ?? [],
+    })
+  }
+
+  #hostRooms(host: RoomHost, journals: ShardJournals, note: NoteEvent, crashNotices?: CrashNotices): HostedRooms {
     const { store, crashes } = journals
     const { standby = {}, onRoomLost } = this.#options
     const { log } = this.#parts
@@ -357,6 +379,7 @@ export class ClusterServer {
       onOpened: (room) => this.#gate.opened(room),
       note,
       log,
+      crashNotices,
       keeping: { crashes, database: this.#parts.database },
       ...(store && { store }),
       ...(onRoomLost === undefined ? {} : { onLost: (room: string) => this.#reportLostRoom(room, onRoomLost) }),

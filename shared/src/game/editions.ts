@@ -209,6 +209,8 @@ export interface ServerOnlyDefaults {
   readonly reservesAnswers: boolean
   /** After a start, effects with a key wait for the outbox's keys, however long the database is away. */
   readonly waitsForOutboxKeys: boolean
+  /** Without `keepMatches`, a built game still has the watchdog, and shards hold rooms for a rollback. Blame travels between shards. */
+  readonly alwaysRecovers: boolean
 }
 
 const UP_TO_FOURTH: ServerOnlyDefaults = {
@@ -217,6 +219,7 @@ const UP_TO_FOURTH: ServerOnlyDefaults = {
   undoesThrowingHooks: false,
   reservesAnswers: false,
   waitsForOutboxKeys: false,
+  alwaysRecovers: false,
 }
 const FROM_FIFTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: false,
@@ -224,6 +227,7 @@ const FROM_FIFTH: ServerOnlyDefaults = {
   undoesThrowingHooks: true,
   reservesAnswers: true,
   waitsForOutboxKeys: true,
+  alwaysRecovers: true,
 }
 
 type ServerColumns = ServerDefaults & ServerOnlyDefaults

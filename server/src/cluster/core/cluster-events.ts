@@ -40,6 +40,7 @@ export const CLUSTER_EVENTS = {
   'room-moved': 'info',
   'room-goes-on': 'info',
   'room-upgraded': 'info',
+  'room-waits': 'warn',
   'room-not-upgraded': 'warn',
   'room-not-kept': 'warn',
   'room-not-moved': 'warn',

@@ -15,6 +15,7 @@ import type { LobbyApi } from '../lobby/lobby-api.ts'
 import type { Membership } from '../membership/membership.ts'
 import type { MigrationCallbacks } from '../migration/migration-api.ts'
 import type { OwnershipCallbacks } from '../ownership/api.ts'
+import type { CrashNotices } from '../standby/crash-notices.ts'
 import type { StandbyApi } from '../standby/standby.ts'
 import type { StandbyCallbacks } from '../standby/standby-api.ts'
 
@@ -74,6 +75,8 @@ export interface HostingOptions extends ResumeOptions {
   readonly host: KeptHost
   /** @internal */
   readonly headroom?: Headroom
+  /** @internal */
+  readonly crashNotices?: Pick<CrashNotices, 'mustWait'> | undefined
   /** Returns this shard's node in the cluster, or undefined while the shard is not in the cluster. */
   readonly life: () => HostingNode | undefined
   /** Must be the clock that the cluster node uses. */

@@ -124,6 +124,11 @@ export class HostedRooms {
     return this.#rooms.get(id)?.stoppedAfter !== undefined || this.#node?.standby.held.has(id) === true
   }
 
+  /** @internal */
+  standbysOf(id: string): readonly ShardId[] {
+    return this.#rooms.get(id)?.stream.standbys ?? []
+  }
+
   /** Whether rooms run here, and each has no shard to go to, or another version has said that it cannot take it. */
   get areAllDeclined(): boolean {
     const { hasTarget = () => true } = this.#options
@@ -173,7 +178,7 @@ export class HostedRooms {
   hasHeir(id: string, sharesDisk: boolean): boolean {
     if (this.#options.hasTarget?.(this.callbacks.versionOfRoom(id)) !== true || this.#upgrades.isDeclined(id))
       return false
-    return sharesDisk || (this.#rooms.get(id)?.stream.standbys.length ?? 0) > 0
+    return sharesDisk || this.standbysOf(id).length > 0
   }
 
   /** Takes no new rooms from now on. The lobby lists its rooms as closed, unless their matches play on here. */
@@ -210,6 +215,7 @@ export class HostedRooms {
       return this.#startRoom(id, epoch, (about) => this.#host.openRoom(id, { ...about, created, version }))
     },
     mayResume: (id) => {
+      if (this.#waiting.holdsBack(id)) return false
       const hasWaited = this.#memory?.isWaiting(id)
       if (this.#isClosing || this.#bestCopy(id) === 'stopped' || this.#memory?.mayResume(id) !== false) return true
       if (!hasWaited) this.#beginWait(id)
@@ -445,7 +451,7 @@ export class HostedRooms {
     const standby = this.#node?.standby
     if (this.#rejectsReplica(id, replica, from !== 'own')) return false
     if (from === 'own' ? standby?.held.has(id) === true : from !== 'standby') standby?.succeed(id, epoch, nowMs())
-    const isStored = from === 'own' || from === 'sibling' || this.#memory?.isWaiting(id) === true
+    const isStored = from === 'own' || from === 'sibling' || this.#waiting.has(id)
     const matchId = matchIdIn(id, replica)
     const how = {
       isStored,

@@ -68,6 +68,15 @@ export class DatagramCipher {
     return Buffer.concat([head, cipher.update(plain), cipher.final(), cipher.getAuthTag()])
   }
 
+  /** Like `seal`, for code that may have interrupted `seal` or `open`. That call must not continue with this one's nonce. */
+  sealInInterrupt(plain: Uint8Array): Uint8Array {
+    const [headBefore, nonceBefore] = [Buffer.from(head), Buffer.from(nonce)]
+    const sealed = this.seal(plain)
+    head.set(headBefore)
+    nonce.set(nonceBefore)
+    return sealed
+  }
+
   open(bytes: Uint8Array): Uint8Array | 'undecryptable' | 'replayed' {
     if (bytes.length < SEAL_BYTES || bytes[0] !== PEER_DATAGRAM || bytes[1] !== VERSION) return 'undecryptable'
     this.#followKeyring()

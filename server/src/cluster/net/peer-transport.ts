@@ -19,6 +19,8 @@ import { CONSOLE_STREAM, PLAYER_STREAM } from './proxy-dialer.ts'
 
 /** The most bytes in a datagram after encryption. Larger messages go over TLS. */
 const MAX_DATAGRAM_BYTES = 1_200
+/** A crash notice is a JSON object. No other datagram begins with this byte. */
+const NOTICE = 0x7b
 const MAX_PEERS = 1_024
 /** For connections that have proved the cluster's key. `cluster-port.ts` has lower limits for others. */
 const MAX_INBOUND = 1_024
@@ -48,6 +50,7 @@ export interface PeerTransportOptions {
   readonly cluster: string
   readonly keyring: Keyring
   readonly sendDatagram: (to: ClusterAddress, bytes: Uint8Array) => void
+  readonly noticed?: ((notice: string) => void) | undefined
   /** Gets each message from a sender with the cluster's key. It may be meant for another shard id. */
   readonly received: (envelope: PeerEnvelope, from: ClusterAddress | undefined) => void
   /** Called when a connection is refused, because no shard runs at that address, but not when a connection breaks. */
@@ -113,6 +116,11 @@ export class PeerTransport {
     else this.#peer(address)?.send(bytes)
   }
 
+  /** Sends a crash notice before it returns. It may be called in the middle of any other code. */
+  sendNotice(address: ClusterAddress, notice: string): void {
+    if (!this.#closed) this.#options.sendDatagram(address, this.#seal.sealInInterrupt(Buffer.from(notice)))
+  }
+
   /** Keeps connections to these addresses open, so that the end of a process is noticed immediately. */
   keepOpen(addresses: readonly ClusterAddress[]): void {
     if (this.#closed) return
@@ -136,7 +144,8 @@ export class PeerTransport {
       return
     }
     if (this.#kept.has(from)) this.#kept.set(from, performance.now())
-    this.#take(opened, from)
+    if (opened[0] === NOTICE) this.#options.noticed?.(Buffer.from(opened).toString())
+    else this.#take(opened, from)
   }
 
   accept(socket: Socket, from: ClusterAddress, proved: () => void): void {

@@ -45,7 +45,7 @@ interface CrashBlame {
 }
 
 export class EffectCalls {
-  /** Set on a server that keeps its matches. */
+  /** Set if another process can resume this one's matches, and learn of its blame. */
   crashes: CrashBlame | undefined
   readonly #byId = new Map<string, Call>()
   /** By key. Each has at most one call for each name. */

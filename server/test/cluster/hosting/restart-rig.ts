@@ -6,7 +6,7 @@ import type { Game, Shape } from '@tickmesh/shared'
 import { versionText } from '@tickmesh/shared/internal'
 import type { HostingOptions } from '../../../src/cluster/hosting/api.ts'
 import { HostedRooms } from '../../../src/cluster/hosting/hosted-rooms.ts'
-import type { RoomEpoch } from '../../../src/cluster/membership/membership.ts'
+import type { Member, RoomEpoch } from '../../../src/cluster/membership/membership.ts'
 import type { CopyClaim, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
 import { Ranking } from '../../../src/features/ranked/ranking.ts'
 import { Saves } from '../../../src/features/saves/saves.ts'
@@ -91,6 +91,8 @@ export interface Version {
   readonly returnMs?: number
   readonly options?: (shard: RestartedShard) => Partial<HostOptions>
   readonly hosting?: (shard: RestartedShard) => Partial<HostingOptions>
+  /** Runs with each membership, before the shard claims its copies. */
+  readonly membersChanged?: (shard: RestartedShard, members: readonly Member[]) => void
 }
 
 export class RestartedShard extends RigNode {
@@ -168,6 +170,10 @@ export class RestartedShard extends RigNode {
       {
         ...this.rooms.callbacks,
         open: (...room) => !this.isFull && this.rooms.callbacks.open(...room),
+        holds: () => {
+          version.membersChanged?.(this, this.node.view?.members ?? [])
+          return this.rooms.callbacks.holds()
+        },
         leaseChanged: (hasLease) => (hasLease ? runner.lease.thaw() : runner.lease.freeze()),
       },
     )

@@ -154,6 +154,13 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     after:
       'If the database is away when the server starts, effects with a `key` wait for it, so they keep their order.',
   },
+  alwaysRecovers: {
+    matters: () => true,
+    before:
+      'Without `keepMatches`, a blocked process stays blocked, and a cluster neither finds a bad room nor waits for a rollback.',
+    after:
+      'The watchdog kills a process that is blocked for 17 s, unless you raise `--hang-ms`. A cluster stops a room that hangs or crashes its shard, and waits for a rollback.',
+  },
   editsKeepMatches: {
     matters: () => true,
     before: 'Under `tickmesh dev`, each edit starts a new match.',

@@ -1,0 +1,77 @@
+/** Three real shards without journals, which a supervisor restarts. One room's code hangs or exits its shard. */
+import { fork } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'tickmesh/client'
+import { expect, it, onTestFinished } from 'vitest'
+import { FOR_LIGHT_LOAD } from '../../scripts/rigs/source-flags.ts'
+import { game } from './bad-shard-process.ts'
+
+const soon = (read) => expect.poll(read, { timeout: 60_000, interval: 100 })
+const KEYS = [Buffer.alloc(32, 7).toString('base64')]
+
+async function cluster(place, fault) {
+  const running = new Set()
+  let [text, started, isOver] = ['', 0, false]
+  onTestFinished(() => {
+    isOver = true
+    for (const { child } of running) child.kill('SIGKILL')
+  })
+  async function start() {
+    const seeds = [...running].flatMap(({ address }) => address ?? [])
+    const bootstrap = started === 0 ? { found: 'alone' } : { join: seeds }
+    const network = { host: '127.0.0.1', port: 0 }
+    const cluster = { cluster: 'test', name: `s${started++}`, keys: KEYS, rebalance: false, ...network, ...bootstrap }
+    const env = { ...process.env, BAD_SHARD: JSON.stringify({ place, fault, cluster, ops: { hangMs: 10_000 } }) }
+    const child = fork(new URL('./bad-shard-process.ts', import.meta.url), {
+      execArgv: FOR_LIGHT_LOAD,
+      env,
+      silent: true,
+    })
+    const shard = { child }
+    running.add(shard)
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (text += data))
+    const [listening] = await Promise.race([once(child, 'message'), once(child, 'close')])
+    if (!isOver) expect(listening?.url, text).toBeDefined()
+    child.on('exit', () => running.delete(shard) && !isOver && start())
+    return Object.assign(shard, listening)
+  }
+  const sizeSeenBy = ({ child }) => child.send('size') && once(child, 'message').then(([size]) => size)
+  const first = await start()
+  const enter = (room) => join(game, first.url, { room, link: 'websocket', retryMs: 30_000, development: false })
+  // Both rooms begin on the first shard.
+  const [good, bad] = [await enter('good'), await enter('bad')]
+  onTestFinished(() => void Promise.allSettled([good.leave(), bad.leave()]))
+  for (const shard of await Promise.all([start(), start()])) await soon(() => sizeSeenBy(shard)).toBe(3)
+  for (const client of [good, bad]) await client.request('ping', {})
+  return { first, good, bad, text: () => text, faults: () => text.match(/^fault$/gm)?.length ?? 0 }
+}
+
+const ping = (client) => client.request('ping', {}, { timeoutMs: 60_000 })
+
+it('a loop in one room pauses the other only for a failover, and no second shard runs it', async () => {
+  const { first, good, bad, text, faults } = await cluster('a timer', 'hangs')
+  const closed = new Promise((resolve) => bad.onClose(resolve))
+  await bad.request('sabotage', {})
+  await soon(faults).toBe(1)
+  await ping(good)
+  expect(first.child.signalCode).toBeNull()
+  await soon(text).toContain('disposed bad')
+  await closed
+  await ping(good)
+  expect([first.child.signalCode, faults(), text().includes('disposed good')]).toEqual(['SIGKILL', 1, false])
+}, 90_000)
+
+it.each([
+  { place: 'an effect', fault: 'exits', crashes: 1 },
+  { place: 'an async effect', fault: 'hangs', crashes: 2 },
+])(
+  '$place that $fault is given up after crash $crashes, and its match continues',
+  async ({ place, fault, crashes }) => {
+    const { good, bad, text, faults } = await cluster(place, fault)
+    bad.request('sabotage', {}).catch(() => {})
+    await soon(text).toMatch(/effects-given-up .*crashed the server/)
+    await Promise.all([ping(good), ping(bad)])
+    expect([faults(), text().includes('disposed')]).toEqual([crashes, false])
+  },
+  90_000,
+)

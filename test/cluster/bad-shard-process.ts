@@ -1,0 +1,59 @@
+/** A shard without journals. The request `sabotage` starts a fault in one place of its room's rules. */
+import { defineGame, request } from 'tickmesh'
+import { serve } from 'tickmesh/server'
+
+export const game = defineGame({
+  id: 'faults',
+  edition: 5,
+  tickRate: 10,
+  snapshotRate: 10,
+  input: {},
+  entities: {},
+  messages: { toServer: { sabotage: request({}), ping: request({}) } },
+})
+
+const faults: Record<string, () => unknown> = {
+  exits: () => process.exit(1),
+  hangs() {
+    for (;;) Math.random()
+  },
+}
+
+if (process.send !== undefined && process.env.BAD_SHARD !== undefined) {
+  const { place, fault, ...options } = JSON.parse(process.env.BAD_SHARD)
+  function at(here: string): void {
+    if (here !== place) return
+    process.stdout.write('fault\n')
+    faults[fault]?.()
+  }
+  const server = await serve(
+    game,
+    {
+      messages: {
+        sabotage(room) {
+          room.schedule('timer', 500)
+          room.effect('poison')
+        },
+        ping() {},
+      },
+      timers: { timer: () => at('a timer') },
+      effects: {
+        async poison() {
+          at('an effect')
+          await new Promise((resolve) => setTimeout(resolve, 200))
+          at('an async effect')
+        },
+      },
+      onDispose: ({ id }) => void process.stdout.write(`disposed ${id}\n`),
+    },
+    {
+      host: '127.0.0.1',
+      development: false,
+      limits: { maxBusyShare: 1 },
+      log: ({ event, message }) => void process.stdout.write(`${event} ${message}\n`),
+      ...options,
+    },
+  )
+  process.on('message', () => process.send?.(server.cluster?.status()?.views.view?.members.length ?? 0))
+  process.send({ url: server.url, address: server.cluster?.address })
+}
