@@ -45,9 +45,7 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
       if (((isUpgraded || undoesUpgrade) && how === 'restart') || lacksBuild || isBeyondRecord) {
         matches.beginAnew(id, epoch, beginning, way)
       } else {
-        matches.restored(id, epoch, isUpgraded ? undefined : match.game, tick, way)
-        const stillTicks = match.tick - tick
-        if (stillTicks > 0) matches.of(id)?.record(epoch, { tick: match.tick, stillTicks })
+        matches.restored(id, epoch, isUpgraded ? undefined : match.game, tick, way, match.tick)
         if (converted !== undefined) matches.of(id)?.versions.upgraded(beginning, converted)
       }
       if (matches.setBacks > setBacks) matches.runsSetBack.add(saves?.run.id ?? '')

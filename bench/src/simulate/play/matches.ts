@@ -112,12 +112,21 @@ export class Matches {
   }
 
   /** `game` is undefined if the copy was converted from another version. */
-  restored(room: string, epoch: RoomEpoch, game: CompiledGame | undefined, tick: number, how: Continued): void {
+  restored(
+    room: string,
+    epoch: RoomEpoch,
+    game: CompiledGame | undefined,
+    tick: number,
+    how: Continued,
+    skippedTo = tick,
+  ): void {
     const match = this.of(room)
     if (match === undefined) return this.#invariants.accuse('restored a match that never began', room)
     if (match.over === 'lost') this.#invariants.accuse('continues after its end', `${room}: lost`)
     if (game !== undefined) match.versions.continued(game, tick)
-    match.restored(epoch, tick, how)
+    match.restored(epoch, tick, how, skippedTo)
+    const stillTicks = skippedTo - match.newestTick
+    if (stillTicks > 0) match.record(epoch, { tick: skippedTo, stillTicks })
   }
 
   /** Call this when the room has thrown, and continues after `tick`. */
