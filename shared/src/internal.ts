@@ -275,7 +275,7 @@ export {
 } from './sim/near-prediction.ts'
 export { type UnpredictableEntities, unpredictableEntitiesOf } from './sim/older-editions/unpredictable-entities.ts'
 export { Simulation, type SimulationOptions } from './sim/simulation.ts'
-export { MAX_COMMANDS, type QueuedCommand, type SimulationContext } from './sim/step-context.ts'
+export { GAME_STEP, MAX_COMMANDS, type QueuedCommand, type SimulationContext } from './sim/step-context.ts'
 export type { StepGate } from './sim/step-gate.ts'
 export type { StepObserver } from './sim/step-observer.ts'
 export { STAMP_WIDTH, type TickInputs } from './sim/tick-inputs.ts'

@@ -238,6 +238,8 @@ export interface HostCounts {
   readonly turnedAway?: number
   /** How often a room's code has thrown, or was blamed for a crash. */
   readonly roomFailures?: number
+  /** @internal How often a room has resumed without the timer, press, step or `onTick` that threw. */
+  readonly droppedCulprits?: number
 }
 
 const MAX_REWIND_MS = 1000

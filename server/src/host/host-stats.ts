@@ -79,5 +79,6 @@ export function countsOfHost(
     busyShare: loop.headroom.cpu.busyShare,
     turnedAway: joinQueue.refused,
     roomFailures: recovery?.failures ?? 0,
+    droppedCulprits: recovery?.drops ?? 0,
   }
 }

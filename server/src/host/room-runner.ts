@@ -150,6 +150,7 @@ export class RoomRunner {
   private recoveryHost(): RecoveryHost {
     return {
       games: this.parts.games,
+      rooms: this.rooms,
       unfinished: this.unfinished,
       effectKeys: this.keyedSideEffectQueues,
       copiesOf: (room) => (this.rooms.get(room.id) === room ? this.places.get(room)?.copies : undefined),

@@ -32,6 +32,7 @@ import { PlayerTeams } from './players/player-team.ts'
 import { idleTimeState } from './players/replicated-afk-time.ts'
 import { RoomFacade } from './room-facade.ts'
 import { CommandDispatcher } from './rules/command-dispatcher.ts'
+import { CulpritFilter } from './rules/culprit-filter.ts'
 import { EffectAnswers } from './rules/effect-answers.ts'
 import { EntityIdReuseGuard } from './rules/entity-id-reuse-guard.ts'
 import { HookRunner } from './rules/hook-runner.ts'
@@ -79,6 +80,7 @@ export function assembleCore(
   const waitMs = inputWaitMsOf(game, options)
   const lateTicks = waitMs > 0 ? new LateTickRunner(match, features, events, waitMs) : undefined
   const timers = states.add(new TickTimers(game.tickRate, hooks, time.handle, options))
+  const culprits = new CulpritFilter({ match, players, hooks, timers, events })
   const { serverEffects } = options
   const ofRules = effectFunctionsOf({ game, rules })
   const effects = states.add(new SideEffectQueue(serverEffects ? { ...ofRules, ...serverEffects } : ofRules, options))
@@ -104,6 +106,7 @@ export function assembleCore(
     events,
     lateTicks,
     timers,
+    culprits,
     effects,
     answers,
   }

@@ -72,7 +72,7 @@ export class CoreRoom implements TickedRoom {
   readonly forRules: Room
   /** What the connections of players and the console reach. */
   readonly parts: SeatParts &
-    Pick<CoreParts, 'hooks' | 'timers' | 'effects' | 'answers' | 'lateTicks'> &
+    Pick<CoreParts, 'hooks' | 'timers' | 'effects' | 'answers' | 'lateTicks' | 'culprits'> &
     Pick<TrafficParts, 'interest' | 'output'>
   protected readonly core: CoreParts
   protected readonly traffic: TrafficParts
@@ -143,6 +143,7 @@ export class CoreRoom implements TickedRoom {
       effects,
       answers,
       lateTicks,
+      culprits: this.core.culprits,
       interest,
       output,
     }
@@ -187,7 +188,7 @@ export class CoreRoom implements TickedRoom {
 
   /** Everything that happens in a tick, in this order. */
   private run(tick: number, lateMs: number): void {
-    const { match, time, hooks, timers, answers, events, lateTicks, closePolicy, features } = this.core
+    const { match, time, hooks, timers, answers, events, lateTicks, culprits, closePolicy, features } = this.core
     const { inputQueue, inbox, readMonitor, batching, output } = this.traffic
     const { seats, transfers } = this.seating
     const { idle, backup } = this
@@ -201,6 +202,7 @@ export class CoreRoom implements TickedRoom {
     inputQueue.close()
     output.beginTick(tick)
     match.begin(tick)
+    culprits.beginTick(tick, output)
 
     // What has happened since the last tick, and what the game's server code does about it.
     seats.reportConnections()
@@ -210,13 +212,13 @@ export class CoreRoom implements TickedRoom {
     timers.run(tick)
     this.reportDrain()
     hooks.changes.writes.stop()
-    hooks.onTick()
+    culprits.onTick()
     features.emit('afterRules')
     match.sim.settle()
 
     // The game itself. Browsers run the same steps ahead of this.
-    lateTicks?.run(seats.players)
-    resolveInputs(seats.players, match, hooks)
+    lateTicks?.run(seats.players, culprits)
+    resolveInputs(seats.players, match, hooks, culprits)
     lateTicks?.inputsResolved()
     features.emit('beforeSteps')
     readMonitor?.beforeSteps(seats.players)

@@ -211,6 +211,8 @@ export interface ServerOnlyDefaults {
   readonly waitsForOutboxKeys: boolean
   /** Without `keepMatches`, a built game still has the watchdog, and shards hold rooms for a rollback. Blame travels between shards. */
   readonly alwaysRecovers: boolean
+  /** In production, the retry after a throw leaves out the timer, press, step or `onTick` that was running. */
+  readonly dropsCulprits: boolean
 }
 
 const UP_TO_FOURTH: ServerOnlyDefaults = {
@@ -220,6 +222,7 @@ const UP_TO_FOURTH: ServerOnlyDefaults = {
   reservesAnswers: false,
   waitsForOutboxKeys: false,
   alwaysRecovers: false,
+  dropsCulprits: false,
 }
 const FROM_FIFTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: false,
@@ -228,6 +231,7 @@ const FROM_FIFTH: ServerOnlyDefaults = {
   reservesAnswers: true,
   waitsForOutboxKeys: true,
   alwaysRecovers: true,
+  dropsCulprits: true,
 }
 
 type ServerColumns = ServerDefaults & ServerOnlyDefaults

@@ -26,7 +26,7 @@ import type { Table } from '../world/table.ts'
 import { World } from '../world/world.ts'
 import type { DeterminismGuard } from './determinism-guard.ts'
 import type { SnapshotSource } from './lag-compensation/rewound-world.ts'
-import { type QueuedCommand, SimulationContext } from './step-context.ts'
+import { GAME_STEP, type QueuedCommand, SimulationContext } from './step-context.ts'
 import type { StepGate } from './step-gate.ts'
 import { TickInputs } from './tick-inputs.ts'
 
@@ -72,6 +72,8 @@ export class Simulation {
   seat = 0
   /** @internal */
   gate: StepGate | undefined
+  /** @internal Set while a server leaves out steps that have thrown. */
+  skips: ((entity: number, owner: number) => boolean) | undefined
   readonly #predicting: boolean
   readonly #guard: DeterminismGuard | undefined
   readonly #bodies: BodyStepper | undefined
@@ -222,9 +224,11 @@ export class Simulation {
       this.gate?.end()
       this.#bodies?.step()
     }
-    if ((!this.#predicting || predictsAll(this.game)) && this.game.step) {
+    if ((!this.#predicting || predictsAll(this.game)) && this.game.step && !this.skips?.(GAME_STEP, 0)) {
       this.context.actFor(0, 0)
+      this.context.stepping = GAME_STEP
       this.game.step(this.context.world, this.context)
+      this.context.stepping = 0
     }
   }
 
@@ -251,7 +255,7 @@ export class Simulation {
   #stepTable(index: number, from: number, to: number): void {
     const table = this.world.tables[index] as Table
     const { type, views } = table
-    const { world, context, gate } = this
+    const { world, context, gate, skips } = this
     const predicting = this.#predicting
     const isBody = this.game.physics?.bodies[index] !== undefined
     if (type.step === undefined && (type.motion === undefined || isBody)) return
@@ -264,18 +268,22 @@ export class Simulation {
       if (((ints[flags + row] ?? 0) & (FLAG_ASLEEP | FLAG_DEAD)) !== 0) continue
       const owner = ints[owners + row] ?? 0
       if (context.skipsOthers && owner !== this.seat) continue
+      const id = ints[ids + row] ?? 0
+      if (skips?.(id, owner)) continue
+      context.stepping = id
       const view = views[row] ?? table.viewAt(row)
-      if (gate?.takes(owner, ints[ids + row] ?? 0)) gate.step(type, view)
+      if (gate?.takes(owner, id)) gate.step(type, view)
       else if (type.step === undefined || (predicting && view.locked !== UNLOCKED)) {
         if (!isBody) moveEntity(world, type, view, context.dt)
       } else {
         const seat = attachments === undefined ? owner : attachments.seatOf(view)
-        context.actFor(seat, ints[ids + row] ?? 0)
+        context.actFor(seat, id)
         type.step(view, world.inputView(seat), context)
         // An entity that its step has given away must go on moving.
         if (ints[owners + row] !== owner) context.hasLooked = true
       }
     }
+    context.stepping = 0
   }
 }
 

@@ -39,6 +39,9 @@ const NO_VALUES: Values = Object.freeze({})
 /** Maximum number of commands in one tick. Further ones are dropped. */
 export const MAX_COMMANDS = 4096
 
+/** Stands for the game's own `step` in place of an entity's id. */
+export const GAME_STEP = -1
+
 export interface ContextOptions {
   readonly predicting: boolean
   readonly strict: boolean
@@ -65,6 +68,10 @@ export class SimulationContext {
   /** @internal */
   gate: StepGate | undefined
   readonly commands: QueuedCommand[] = []
+  /** @internal Two numbers for each command: `stepping` and `seat` of the step that has sent it. */
+  readonly senders: number[] = []
+  /** @internal The id of the entity whose `step` or `motion` runs, `GAME_STEP`, or 0. It stays if that function throws. */
+  stepping = 0
   droppedCommands = 0
   /** @internal */
   readonly observers: StepObserver[] = []
@@ -248,6 +255,9 @@ export class SimulationContext {
     for (const declared of command.fields) {
       rounded[declared.name] = fromRaw(declared.field, this.#rawOf(declared, values))
     }
+    const at = 2 * this.commands.length
+    this.senders[at] = this.stepping
+    this.senders[at + 1] = this.seat
     this.commands.push({ index: command.index, values: rounded })
   }
 

@@ -4,6 +4,8 @@
  *
  *     stored ─arrived→ running ─threw→ retrying ─keeps failing──────────→ ending → over
  *                         ↑──────10 s─────┘ └─after a deploy→ suspended ─┘
+ *
+ * A retry that leaves out the culprit does not count as a failure, unless drop-policy.ts calls it futile.
  */
 import { decideWithoutRetries } from './older-editions/without-retries.ts'
 import {
@@ -37,7 +39,7 @@ export function decide(state: RecoveryState, event: RecoveryEvent, facts: Facts)
       return state.name === 'held' ? { state: ending(state.mayRestore), action: 'enter' } : unchanged
     case 'time':
       if (state.name === 'held' && facts.nowMs >= state.untilMs)
-        return { state: ending(state.mayRestore), action: 'enter' }
+        return { state: state.mayResume ? retrying(0, facts) : ending(state.mayRestore), action: 'enter' }
       return state.name === 'retrying' && hasRecovered(state, facts)
         ? { state: { name: 'running' }, action: 'none' }
         : unchanged
@@ -58,17 +60,25 @@ function arrived({ crash }: Event<'arrived'>, facts: Facts): Decision {
   }
 }
 
-function threw(state: RecoveryState, { hasLastGood }: Event<'threw'>, facts: Facts): Decision | undefined {
+function threw(state: RecoveryState, { hasLastGood, drop }: Event<'threw'>, facts: Facts): Decision | undefined {
   // No code of the game runs in these states.
   if (state.name === 'stored' || state.name === 'held' || state.name === 'over') return undefined
   if (!hasLastGood || (state.name === 'ending' && !state.mayRestore)) return { state: OVER, action: 'close' }
   if (state.name === 'ending') return { state: ending(false), action: 'rewind' }
   if (facts.release === 'edited' && facts.maySuspend) return { state: suspended(facts, true), action: 'rewind' }
-  const failures = state.name === 'retrying' && !hasRecovered(state, facts) ? state.failures + 1 : 1
-  if (failures < MAX_FAILURES)
-    return { state: { name: 'retrying', failures, failedTick: facts.tick }, action: 'rewind' }
-  const mayRollBack = facts.release === 'new' || facts.release === 'maybe-new'
-  return { state: mayRollBack && facts.maySuspend ? suspended(facts, true) : ending(true), action: 'rewind' }
+  const failures = state.name === 'retrying' && !hasRecovered(state, facts) ? state.failures : 0
+  const mayRollBack = facts.maySuspend && (facts.release === 'new' || facts.release === 'maybe-new')
+  // Drops must not hide a bad release.
+  if (drop === 'widespread' && mayRollBack)
+    return { state: { ...suspended(facts, true), mayResume: true }, action: 'rewind' }
+  if (drop === 'contained' || drop === 'widespread') return { state: retrying(failures, facts), action: 'rewind' }
+  if (drop === undefined && failures + 1 < MAX_FAILURES)
+    return { state: retrying(failures + 1, facts), action: 'rewind' }
+  return { state: mayRollBack ? suspended(facts, true) : ending(true), action: 'rewind' }
+}
+
+function retrying(failures: number, { tick }: Facts): RecoveryState {
+  return { name: 'retrying', failures, failedTick: tick }
 }
 
 function hasRecovered({ failedTick }: { readonly failedTick: number }, { tick, tickRate }: Facts): boolean {

@@ -11,13 +11,14 @@ export type RecoveryState =
   | { readonly name: 'stored' }
   /** `resumedTick` is set if the match has come from another process. */
   | { readonly name: 'running'; readonly resumedTick?: number }
-  /** It has thrown, and runs again from its last good tick. */
+  /** It has thrown, and runs again from its last good tick. `failures` counts the throws for which nothing was dropped. */
   | { readonly name: 'retrying'; readonly failures: number; readonly failedTick: number }
   /**
    * It is suspended: it waits at its last good tick for a rollback, and runs no code of the game. Its clients keep
-   * reconnecting. `held` is the released name, which the console, logs and metrics show.
+   * reconnecting. `held` is the released name, which the console, logs and metrics show. If it `mayResume`, it
+   * could run without its culprit, and does so if no rollback comes.
    */
-  | { readonly name: 'held'; readonly untilMs: number; readonly mayRestore: boolean }
+  | { readonly name: 'held'; readonly untilMs: number; readonly mayRestore: boolean; readonly mayResume?: true }
   /** It ends from its last good tick, with its saves and payouts. If it `mayRestore`, `onRestore` runs first. */
   | { readonly name: 'ending'; readonly mayRestore: boolean }
   | { readonly name: 'over' }
@@ -31,10 +32,18 @@ export interface Crash {
   readonly why: string
 }
 
+/**
+ * What dropping the culprit of a throw would achieve.
+ * - `contained`: the match can go on without it.
+ * - `widespread`: so it can, but many rooms or most of this room's players have such throws.
+ * - `futile`: the room has dropped too much, or cannot do without this culprit.
+ */
+export type DropVerdict = 'contained' | 'widespread' | 'futile'
+
 export type RecoveryEvent =
   | { readonly name: 'arrived'; readonly crash: Crash['kind'] | undefined }
   /** A room has no last good tick before it has completed one, or if nothing records its ticks. */
-  | { readonly name: 'threw'; readonly hasLastGood: boolean }
+  | { readonly name: 'threw'; readonly hasLastGood: boolean; readonly drop?: DropVerdict | undefined }
   /** A new player needs this very room. */
   | { readonly name: 'newcomer' }
   /** Another room, or an operator, needs a character that this room has locked. */
@@ -76,7 +85,7 @@ export interface Decision {
 
 export const OVER: RecoveryState = { name: 'over' }
 
-export function suspended({ nowMs, release }: Facts, mayRestore: boolean): RecoveryState {
+export function suspended({ nowMs, release }: Facts, mayRestore: boolean): Extract<RecoveryState, { name: 'held' }> {
   return { name: 'held', untilMs: nowMs + (release === 'edited' ? EDIT_MS : ROLLBACK_MS), mayRestore }
 }
 

@@ -15,6 +15,7 @@ import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
 import type { PendingRoomWork } from '../../room/room.ts'
+import type { Drop } from '../../room/rules/culprit-filter.ts'
 import { RESTART_WAIT_MS } from '../../room/seats/reconnecting-players.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { ClosingRooms } from '../closing-rooms.ts'
@@ -22,14 +23,17 @@ import type { HostedGames } from '../hosted-games.ts'
 import type { RoomCopies } from '../restart-persistence-api.ts'
 import { type CrashKeeper, crashReportOf } from './crash-report.ts'
 import { DeployTracker } from './deploy-tracker.ts'
+import { describeDrop, judgeDrop, nextDrop, playerOf } from './drop-policy.ts'
+import { DroppingRooms } from './dropping-rooms.ts'
 import { endWithoutWorld } from './ending-without-world.ts'
 import { decide, RECOVERED_SECONDS } from './recovery-machine.ts'
-import type { Crash, Decision, Facts, RecoveryEvent, RecoveryState } from './recovery-states.ts'
+import type { Crash, Decision, DropVerdict, Facts, RecoveryEvent, RecoveryState } from './recovery-states.ts'
 import type { UnreadCopy } from './unread-copy.ts'
 
 /** What recovery asks of the rooms of the process. */
 export interface RecoveryHost {
   readonly games: HostedGames
+  readonly rooms: { readonly size: number }
   readonly unfinished: ClosingRooms
   readonly effectKeys: KeyedSideEffectQueues
   /** Undefined if the room cannot be replaced. */
@@ -49,6 +53,7 @@ interface RecoveryOptions extends Pick<RoomOptions, 'caller' | 'restartMs'> {
   readonly clusterMs?: (() => number) | undefined
   readonly wallMs?: (() => number) | undefined
   readonly isEdited?: boolean
+  readonly development?: boolean
   readonly crashFolder?: CrashKeeper | undefined
 }
 
@@ -75,6 +80,9 @@ export class RoomRecovery {
   readonly deploys: DeployTracker
   /** How often a room's code has thrown, or has been blamed for a crash. */
   failures = 0
+  /** How often a retry has left out a culprit. */
+  drops = 0
+  readonly #dropping = new DroppingRooms()
   readonly #host: RecoveryHost
   readonly #options: RecoveryOptions
   readonly #log: Log
@@ -148,7 +156,8 @@ export class RoomRecovery {
   threw(room: ServerRoom, error: unknown): boolean {
     const { id, match, backup } = room
     const hasLastGood = this.#host.copiesOf(room) !== undefined && backup.hasLastGood
-    const { state, action } = this.#decide(room, { name: 'threw', hasLastGood })
+    const { drop, verdict } = (hasLastGood && this.#planDrop(room)) || {}
+    const { state, action } = this.#decide(room, { name: 'threw', hasLastGood, drop: verdict })
     this.failures++
     if (hasLastGood) this.#report(room, String((error instanceof Error && error.stack) || error))
     const replica = action === 'rewind' ? this.#lastGoodOf(room) : undefined
@@ -156,9 +165,37 @@ export class RoomRecovery {
     const outcome = state.name === 'held' && this.#options.isEdited ? 'waits for your next edit' : OUTCOMES[state.name]
     const problem = `the room "${id}" ${outcome}, because its code threw an error at tick ${match.tick}. Fix the code that the stack names. The cause`
     this.#log(failureLine('room-failed', problem, error, { room: id }))
+    const random = match.random.state()
     const next = this.#host.replace(room, replica)
-    if (next !== undefined) this.#enter(next, state)
+    if (next === undefined) return true
+    const { drops } = room.parts.culprits
+    const isDropped = drop !== undefined && (state.name === 'retrying' || (state.name === 'held' && state.mayResume))
+    if (isDropped || drops.length > 0) next.parts.culprits.leaveOut(isDropped ? [...drops, drop] : drops, random)
+    if (state.name === 'retrying' && isDropped) this.#logDrop(room, drop)
+    this.#enter(next, state)
     return true
+  }
+
+  #planDrop({ id, match, seats, parts }: ServerRoom): { drop: Drop; verdict: DropVerdict } | undefined {
+    const { isEdited, development, timer } = this.#options
+    // While the author develops or tests, a bug must not go unnoticed.
+    if (!serverDefaults(match.game).dropsCulprits || isEdited === true || development === true) return undefined
+    const culprit = parts.culprits.find()
+    if (culprit === undefined) return undefined
+    const { drops } = parts.culprits
+    const moment = { tick: match.tick, tickRate: match.game.tickRate }
+    const drop = nextDrop(culprit, drops, moment)
+    const verdict = judgeDrop(drop, drops, moment, seats.players.filter(({ who }) => who.isBot !== true).length)
+    this.#dropping.add(id, timer.nowMs())
+    const isWidespread = verdict === 'contained' && this.#dropping.areMany(this.#host.rooms.size)
+    return { drop, verdict: isWidespread ? 'widespread' : verdict }
+  }
+
+  #logDrop({ id, match }: ServerRoom, drop: Drop): void {
+    const player = playerOf(drop.culprit)?.id
+    const message = `the room "${id}" ${describeDrop(drop, match.game.tickRate)}, because it threw an error at tick ${drop.failedTick}. The line "room-failed" has the stack.`
+    this.drops++
+    this.#log({ level: 'error', event: 'culprit-dropped', message, room: id, ...(player !== undefined && { player }) })
   }
 
   /** Throws if the room is suspended. A new player who can take no other room ends its match, and soon gets a new one. */
@@ -195,6 +232,8 @@ export class RoomRecovery {
     if (action === 'none') return this.#keep(room, state)
     const message = `the held room "${room.id}" ${OUTCOMES[state.name]}, because ${SUSPENSION_ENDS[event.name]}.`
     this.#log({ level: 'warn', event: 'hold-ended', message, room: room.id })
+    const drop = room.parts.culprits.drops.at(-1)
+    if (state.name === 'retrying' && drop !== undefined) this.#logDrop(room, drop)
     this.#enter(room, state)
     // The players learn why their match ends, if they are back in time.
     if (room.time.state === 'waiting') room.lifecycle.waitForPlayers(RESTART_WAIT_MS)

@@ -8,6 +8,8 @@ import type { Match } from '../match/match.ts'
 import type { HookRunner } from './hook-runner.ts'
 
 export class CommandDispatcher {
+  /** The index in `sim.commands` of the command that runs, or -1. It stays if the command throws. */
+  running = -1
   private readonly match: Match
   private readonly hookRunner: HookRunner
   private events: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> }[] = []
@@ -49,6 +51,7 @@ export class CommandDispatcher {
       const { name } = game.commands[command.index] ?? { name: '' }
       hookRunner.nextCall()
       hookRunner.changes.transactions.beginFinal()
+      this.running = i
       try {
         const result = rules.commands?.[name]?.(room, command.values)
         hookRunner.changes.transactions.returned(result, 'commands.', name)
@@ -58,6 +61,7 @@ export class CommandDispatcher {
         hookRunner.changes.transactions.threw('commands.', name)
       }
     }
+    this.running = -1
     this.inCommands = false
   }
 }

@@ -12,6 +12,7 @@ import type { SavedEntity } from '../late-inputs/saved-entity.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { CommandDispatcher } from './command-dispatcher.ts'
+import type { CulpritFilter } from './culprit-filter.ts'
 
 /** What a crash file needs to repeat a tick in which late inputs have run. */
 export interface LateFailure {
@@ -59,7 +60,7 @@ export class LateTickRunner {
   }
 
   /** Call this when the world has settled, before the inputs of the present tick are resolved. */
-  run(players: readonly ServerPlayer[]): void {
+  run(players: readonly ServerPlayer[], culprits: CulpritFilter): void {
     const { gate, match } = this
     const { sim, tick } = match
     gate.presentTick = tick
@@ -78,7 +79,7 @@ export class LateTickRunner {
       const player = players[i] as ServerPlayer
       const { wait } = player.input
       const fromTick = wait?.begin(tick) ?? tick
-      if (wait !== undefined && fromTick < tick) this.catchUp(player, wait.open, fromTick)
+      if (wait !== undefined && fromTick < tick) this.catchUp(player, wait.open, fromTick, culprits)
       if (tick - fromTick > SMOOTH_TICKS) mayJump = true
     }
     for (let i = 0; mayJump && i < players.length; i++) (players[i] as ServerPlayer).input.takenBackTick = tick
@@ -93,7 +94,8 @@ export class LateTickRunner {
     }
   }
 
-  private catchUp({ seat, input }: ServerPlayer, open: OpenTicks, fromTick: number): void {
+  private catchUp(player: ServerPlayer, open: OpenTicks, fromTick: number, culprits: CulpritFilter): void {
+    const { seat, input } = player
     const { gate, match } = this
     const { sim, origins, tick: presentTick } = match
     const worldTick = sim.world.tick
@@ -104,6 +106,7 @@ export class LateTickRunner {
     for (let tick = fromTick; tick < presentTick && !match.isOver; tick++) {
       sim.inputs.clear()
       origins.claim(seat, input.buffer.ring, input.resolveTick(tick, seat, sim))
+      culprits.filterPresses(player)
       gate.showPresses(open)
       this.runTick(open, tick)
       origins.forget()
@@ -178,13 +181,16 @@ export class LateTickRunner {
   }
 
   private stepEntities(open: OpenTicks): void {
-    const { world } = this.match.sim
+    const { world, context, skips } = this.match.sim
     sortForSteps(open)
     for (let i = 0, { count } = open; i < count; i++) {
       const entity = open.entities[i] as SavedEntity
-      if (entity.fromTick <= world.tick && entity.belongsTo(open.seat) && !entity.view.asleep)
-        this.gate.step(entity.type, entity.view)
+      if (entity.fromTick > world.tick || !entity.belongsTo(open.seat) || entity.view.asleep) continue
+      if (skips?.(entity.view.id, open.seat)) continue
+      context.stepping = entity.view.id
+      this.gate.step(entity.type, entity.view)
     }
+    context.stepping = 0
   }
 
   /** The seat's bullets have not waited, and may have emitted events in this tick. Two events must not get the same key. */

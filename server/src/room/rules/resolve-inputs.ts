@@ -8,12 +8,14 @@ import type { Suspicion } from '../api/rules-api.ts'
 import type { Match } from '../match/match.ts'
 import { ReleaseLog } from '../match/release-log.ts'
 import type { ServerPlayer } from '../players/player.ts'
+import type { CulpritFilter } from './culprit-filter.ts'
 import type { HookRunner } from './hook-runner.ts'
 
 export function resolveInputs(
   players: readonly ServerPlayer[],
   { sim, tick, origins }: Match,
   hookRunner: HookRunner,
+  culprits: CulpritFilter,
 ): void {
   sim.inputs.clear()
   const { releases } = sim.world
@@ -27,6 +29,7 @@ export function resolveInputs(
       drawsLifetimes[player.seat] = player.connection.client.takesLifetimes === true ? 1 : 0
     if (releases instanceof ReleaseLog) releases.isDirect[player.seat] = player.input.direct === undefined ? 0 : 1
     const inputTick = player.input.resolve(tick, player.seat, sim)
+    culprits.filterPresses(player)
     origins.claim(player.seat, player.input.buffer.ring, inputTick, player.input.direct)
     if (player.input.suspicion.raised !== 0) raiseSuspicions(hookRunner, player, tick)
   }

@@ -68,6 +68,10 @@ export const TIMERS = table<NamedTimer>({
 export class TickTimers implements StateOwner {
   readonly state = TIMERS
   observer: CallbackObserver | undefined = undefined
+  /** It stays if the timer throws. */
+  running: Waiting | undefined = undefined
+  /** The ids of named timers that have thrown. When due, they count as run. */
+  readonly skipped = new Set<number>()
   /** All timers, sorted by when they are due. The next timer is at the end. */
   private readonly waiting: Waiting[] = []
   private readonly named = new ReplicatedTable<NamedTimer, Waiting>(TIMERS)
@@ -76,7 +80,6 @@ export class TickTimers implements StateOwner {
   private readonly room: { wake(): void }
   private readonly options: TimersOptions
   private draws = 0
-  private running: Waiting | undefined = undefined
   /** `kept`: the room has stopped here, but its named timers go on in its copy or its saved world. */
   private phase: 'running' | 'kept' | 'ended' = 'running'
 
@@ -149,7 +152,7 @@ export class TickTimers implements StateOwner {
         if (next.id !== 0) this.named.touch(next.id)
       } else this.named.delete(next.id)
       this.running = next
-      this.perform(next)
+      if (!this.skipped.has(next.id)) this.perform(next)
       this.running = undefined
       if (next.everyTicks > 0) this.observer?.repeated(next)
       else this.observer?.ended(next)

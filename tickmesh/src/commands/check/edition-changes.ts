@@ -161,6 +161,11 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     after:
       'The watchdog kills a process that is blocked for 17 s, unless you raise `--hang-ms`. A cluster stops a room that hangs or crashes its shard, and waits for a rollback.',
   },
+  dropsCulprits: {
+    matters: () => true,
+    before: 'A tick that throws is retried as it was, so a bug that repeats ends the match.',
+    after: 'In production, the retry leaves out the timer, press, step or `onTick` that has thrown, and logs that.',
+  },
   editsKeepMatches: {
     matters: () => true,
     before: 'Under `tickmesh dev`, each edit starts a new match.',

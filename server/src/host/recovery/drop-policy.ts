@@ -1,0 +1,114 @@
+/**
+ * Decides what the retry leaves out of a culprit, and for how long. Each throw costs all players a reconnect, so a culprit
+ * that keeps throwing stays out for longer each time. recovery-machine.ts decides whether there is a retry at all.
+ */
+import { cutText } from '@tickmesh/shared/internal'
+import type { Culprit } from '../../room/rules/culprit.ts'
+import type { Drop } from '../../room/rules/culprit-filter.ts'
+import type { DropVerdict } from './recovery-states.ts'
+
+/** How long a culprit stays out after its first, second, third and each later strike. */
+const OUT_SECONDS = [0, 2, 30, 300]
+/** A culprit's strikes are forgotten when it has been back for this long. */
+const MEMORY_SECONDS = 60
+/** A room that needs more drops than this within `MEMORY_SECONDS` keeps failing. */
+const MAX_DROPS = 20
+/** A step that throws this soon after it is back fails because of its state, and not by chance. */
+const AT_ONCE_SECONDS = 1
+/** With this many strikes, a step's owner is removed, and a hook of the whole room is given up. */
+const LAST_STRIKE = 3
+const MAX_LOGGED = 1_000
+
+interface Moment {
+  /** The tick that has thrown. */
+  readonly tick: number
+  readonly tickRate: number
+}
+
+export function nextDrop(culprit: Culprit, earlier: readonly Drop[], moment: Moment): Drop {
+  const { tick, tickRate } = moment
+  const strikes = strikesOf(culprit, earlier, moment)
+  const level = Math.min(Math.floor(strikes), OUT_SECONDS.length)
+  const untilTick = tick + (OUT_SECONDS[level - 1] ?? 0) * tickRate
+  const lastTick = untilTick + MEMORY_SECONDS * tickRate
+  return { culprit, measure: measureOf(culprit, level), failedTick: tick, untilTick, lastTick, strikes }
+}
+
+function measureOf(culprit: Culprit, level: number): Drop['measure'] {
+  if (level === 1) return 'once'
+  // A player cannot play with a frozen entity, but gets a new one by joining again.
+  if (culprit.kind !== 'step' || culprit.player === undefined || level < LAST_STRIKE) return 'paused'
+  return level === LAST_STRIKE ? 'removed' : 'barred'
+}
+
+function strikesOf(culprit: Culprit, earlier: readonly Drop[], { tick, tickRate }: Moment): number {
+  const last = earlier.findLast((drop) => keyOf(drop.culprit) === keyOf(culprit))
+  if (last === undefined) return earlier.some((drop) => provesType(drop, culprit)) ? LAST_STRIKE : 1
+  if (culprit.kind === 'timer' || culprit.kind === 'press') return last.strikes + 1
+  if (tick - last.untilTick <= AT_ONCE_SECONDS * tickRate) return last.strikes + 1
+  // An unlucky roll now and then must neither remove a player soon, nor end the match.
+  return culprit.kind === 'step' ? last.strikes + 0.5 : 1
+}
+
+/** If one monster has kept throwing, the next of its type does not cost as many retries. */
+function provesType({ culprit: other, strikes }: Drop, culprit: Culprit): boolean {
+  if (other.kind !== 'step' || culprit.kind !== 'step' || strikes < LAST_STRIKE) return false
+  return other.type === culprit.type && other.player === undefined && culprit.player === undefined
+}
+
+function keyOf(culprit: Culprit): string {
+  if (culprit.kind === 'timer') return `timer ${culprit.timer.id}`
+  if (culprit.kind === 'press') return `press ${culprit.player.key}`
+  if (culprit.kind === 'step') return `step ${culprit.player?.key ?? culprit.entity}`
+  return culprit.kind
+}
+
+export function playerOf(culprit: Culprit) {
+  return culprit.kind === 'press' || culprit.kind === 'step' ? culprit.player : undefined
+}
+
+/** `people` is the number of players in the room who are no bots. */
+export function judgeDrop(
+  drop: Drop,
+  earlier: readonly Drop[],
+  { tick, tickRate }: Moment,
+  people: number,
+): DropVerdict {
+  const { culprit, strikes } = drop
+  if (earlier.filter(({ failedTick }) => tick - failedTick < MEMORY_SECONDS * tickRate).length >= MAX_DROPS)
+    return 'futile'
+  if (strikes < LAST_STRIKE) return 'contained'
+  // A match without its rules is no match.
+  if (culprit.kind === 'onTick' || culprit.kind === 'game-step') return 'futile'
+  if (playerOf(culprit) === undefined) return 'contained'
+  const blamed = new Set([drop, ...earlier].flatMap((each) => playerOf(each.culprit)?.key ?? []))
+  return 2 * blamed.size > people ? 'widespread' : 'contained'
+}
+
+/** Completes "the retry …". A timer's data is logged, because it may be all that is left of a purchase. */
+export function describeDrop({ culprit, measure, failedTick, untilTick }: Drop, tickRate: number): string {
+  const seconds = `${(untilTick - failedTick) / tickRate} s`
+  const howLong = measure === 'once' ? 'for one tick' : `for ${seconds}`
+  const command = culprit.command === undefined ? '' : `, with its command "${culprit.command}"`
+  switch (culprit.kind) {
+    case 'timer': {
+      const { name, data, everyTicks } = culprit.timer
+      const timer = `timer "${name}" with the data ${cutText(JSON.stringify(data) ?? 'null', MAX_LOGGED)}`
+      if (everyTicks === 0) return `drops the ${timer}`
+      return `skips the repeating ${timer} ${measure === 'once' ? 'once' : howLong}`
+    }
+    case 'press': {
+      const press = `drops a player's press of ${culprit.presses.map(({ name }) => `"${name}"`).join(' and ')}${command}`
+      return measure === 'once' ? press : `${press}, and ignores that player's next ones ${howLong}`
+    }
+    case 'step': {
+      const step = `the step of the ${culprit.type} ${culprit.entity}${command}`
+      if (measure === 'removed') return `skips ${step}, and removes its player`
+      return measure === 'barred' ? `skips ${step}, and keeps its player out ${howLong}` : `skips ${step} ${howLong}`
+    }
+    case 'onTick':
+      return `skips rules.onTick ${howLong}`
+    case 'game-step':
+      return `skips the game's step${command} ${howLong}`
+  }
+}
