@@ -9,14 +9,14 @@ import { game } from './bad-shard-process.ts'
 const soon = (read) => expect.poll(read, { timeout: 60_000, interval: 100 })
 const KEYS = [Buffer.alloc(32, 7).toString('base64')]
 
-async function cluster(place, fault) {
+function supervisor() {
   const running = new Set()
   let [text, started, isOver] = ['', 0, false]
   onTestFinished(() => {
     isOver = true
     for (const { child } of running) child.kill('SIGKILL')
   })
-  async function start() {
+  async function start(place, fault) {
     const seeds = [...running].flatMap(({ address }) => address ?? [])
     const bootstrap = started === 0 ? { found: 'alone' } : { join: seeds }
     const network = { host: '127.0.0.1', port: 0 }
@@ -32,18 +32,25 @@ async function cluster(place, fault) {
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (text += data))
     const [listening] = await Promise.race([once(child, 'message'), once(child, 'close')])
     if (!isOver) expect(listening?.url, text).toBeDefined()
-    child.on('exit', () => running.delete(shard) && !isOver && start())
+    child.on('exit', (code) => running.delete(shard) && !isOver && code !== 0 && start(place, fault))
     return Object.assign(shard, listening)
   }
-  const sizeSeenBy = ({ child }) => child.send('size') && once(child, 'message').then(([size]) => size)
-  const first = await start()
-  const enter = (room) => join(game, first.url, { room, link: 'websocket', retryMs: 30_000, development: false })
+  return { start, text: () => text }
+}
+
+const sizeSeenBy = ({ child }) => child.send('size') && once(child, 'message').then(([size]) => size)
+const enter = ({ url }, room) => join(game, url, { room, link: 'websocket', retryMs: 30_000, development: false })
+
+async function cluster(place, fault) {
+  const { start, text } = supervisor()
+  const first = await start(place, fault)
   // Both rooms begin on the first shard.
-  const [good, bad] = [await enter('good'), await enter('bad')]
+  const [good, bad] = [await enter(first, 'good'), await enter(first, 'bad')]
   onTestFinished(() => void Promise.allSettled([good.leave(), bad.leave()]))
-  for (const shard of await Promise.all([start(), start()])) await soon(() => sizeSeenBy(shard)).toBe(3)
+  for (const shard of await Promise.all([start(place, fault), start(place, fault)]))
+    await soon(() => sizeSeenBy(shard)).toBe(3)
   for (const client of [good, bad]) await client.request('ping', {})
-  return { first, good, bad, text: () => text, faults: () => text.match(/^fault$/gm)?.length ?? 0 }
+  return { first, good, bad, text, faults: () => text().match(/^fault$/gm)?.length ?? 0 }
 }
 
 const ping = (client) => client.request('ping', {}, { timeoutMs: 60_000 })
@@ -75,3 +82,24 @@ it.each([
   },
   90_000,
 )
+
+it('a player who is slow to retry follows a held room to the shard of the rollback', async () => {
+  const { start, text } = supervisor()
+  const first = await start()
+  const ann = await enter(first, 'main')
+  onTestFinished(() => void ann.leave().catch(() => {}))
+  const bad = await start('onTick', 'throws')
+  await soon(() => sizeSeenBy(bad)).toBe(2)
+  first.child.kill('SIGTERM')
+  await once(first.child, 'exit')
+  await soon(text).toContain('room-held')
+  const rollback = await start()
+  await soon(() => sizeSeenBy(rollback)).toBe(2)
+  bad.child.kill('SIGTERM')
+  // The client stands still for longer than the migration and the stop alone take.
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_500)
+  await expect(ann.request('ping', {}, { timeoutMs: 15_000 })).resolves.toEqual({})
+  await soon(() => bad.child.exitCode).toBe(0)
+  // A shard that left while it waited would join again.
+  expect(text().match(/^cluster-life-began/gm)).toHaveLength(3)
+}, 90_000)

@@ -14,6 +14,7 @@ export const game = defineGame({
 
 const faults: Record<string, () => unknown> = {
   exits: () => process.exit(1),
+  throws: () => JSON.parse('a bad release'),
   hangs() {
     for (;;) Math.random()
   },
@@ -36,6 +37,7 @@ if (process.send !== undefined && process.env.BAD_SHARD !== undefined) {
         },
         ping() {},
       },
+      onTick: () => at('onTick'),
       timers: { timer: () => at('a timer') },
       effects: {
         async poison() {
@@ -55,5 +57,6 @@ if (process.send !== undefined && process.env.BAD_SHARD !== undefined) {
     },
   )
   process.on('message', () => process.send?.(server.cluster?.status()?.views.view?.members.length ?? 0))
+  process.on('SIGTERM', () => server.drain().then(() => process.exit()))
   process.send({ url: server.url, address: server.cluster?.address })
 }

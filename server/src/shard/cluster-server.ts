@@ -89,6 +89,8 @@ export interface PlayersPort extends Listening {
   readonly handleRequest: PageHandler
 }
 
+/** A client that reconnects dials up to six addresses in turn, at most 800 ms apart. */
+const REDIAL_ROUND_MS = 5_000
 const LIST_EVERY_MS = 250
 const POLL_EVERY_MS = 20
 /** How long a seat is reserved for a player who has found the room in the lobby. */
@@ -113,6 +115,8 @@ export class ClusterServer {
   readonly #gate: RoomGate
   readonly #lobby: LobbyServer
   readonly #lobbyService: LobbyService
+  /** The players of a held room are not connected. They learn its new address only if this shard stays to redirect them. */
+  readonly #heldInDrain = new Set<string>()
   #host: RoomHost | undefined
   #rooms: HostedRooms | undefined
   #journals: ShardJournals | undefined
@@ -286,6 +290,7 @@ export class ClusterServer {
       player: (socket) => (socket.alpnProtocol === CONSOLE_STREAM ? this.calls.take(socket) : passed.take(socket)),
       callbacks: {
         ...rooms.callbacks,
+        isWatched: () => this.#heldInDrain.size > 0 || rooms.callbacks.isWatched(),
         holds: () => {
           const node = this.#runtime?.node
           journals.membersChanged(node?.view?.members ?? [])
@@ -453,10 +458,16 @@ export class ClusterServer {
   async moveAway(withinMs: number): Promise<void> {
     const untilMs = performance.now() + withinMs
     this.drain(false, withinMs)
-    while (performance.now() < untilMs && (this.#host?.runner.rooms.size ?? 0) > 0 && this.#hasOthers) {
-      if (this.#rooms?.areAllDeclined === true) return
-      await new Promise((resolve) => setTimeout(resolve, POLL_EVERY_MS))
+    const rooms = this.#host?.runner.rooms
+    const hasOwnUrl = !this.#ingress.sharesUrl && this.#parts.query === undefined
+    const held = this.#heldInDrain
+    while (performance.now() < untilMs && rooms !== undefined && rooms.size > 0 && this.#hasOthers) {
+      if (this.#rooms?.areAllDeclined === true) break
+      for (const { id, lifecycle } of rooms.values()) if (hasOwnUrl && lifecycle.isHeld) held.add(id)
+      await wait(POLL_EVERY_MS)
     }
+    if ([...held].some((id) => !rooms?.has(id))) await wait(Math.min(REDIAL_ROUND_MS, untilMs - performance.now()))
+    held.clear()
   }
 
   /** Takes no new rooms from now on, and moves all rooms to other shards. `playsOn`: the lobby still fills the rooms. */
@@ -497,6 +508,10 @@ export class ClusterServer {
     this.#finder.left()
     return isStored !== false
   }
+}
+
+function wait(ms: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, Math.max(0, ms)))
 }
 
 function clusterLog(log: Log): NoteEvent {

@@ -97,7 +97,7 @@ export interface MigrationCallbacks {
    * that fails, for example because the state of the copy does not have the expected hash.
    */
   openAt(room: string, epoch: RoomEpoch, stopped: StoppedAt): boolean
-  /** Whether spectators still watch here a room that has moved. If the shard left, others would stop proxying them. */
+  /** Whether clients of a room that has moved still need this shard, as spectators or for a redirect. It then does not leave. */
   isWatched?(): boolean
   /** Without this, the shard neither upgrades rooms nor lets its own be upgraded. */
   upgrades?(): UpgradeCallbacks
