@@ -36,6 +36,7 @@ import { LobbyService } from '../lobby/lobby-service.ts'
 import { callGuarded } from '../log/catch-game-errors.ts'
 import { failureLine } from '../log/game-error-log-line.ts'
 import type { Log } from '../log/log-line.ts'
+import { announceHangLimit } from '../platform/hang-limit.ts'
 import type { Store } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { guardedHandler } from '../transport/catch-http-errors.ts'
@@ -381,7 +382,11 @@ export class ClusterServer {
         return ingress.sharesUrl
       },
       wake: () => this.#runtime?.wake(),
-      onOpened: (room) => this.#gate.opened(room),
+      onOpened: (room) => {
+        this.#gate.opened(room)
+        // An empty shard has a longer limit, and a room that it has taken over may hang before any client connects.
+        announceHangLimit()
+      },
       note,
       log,
       crashNotices,
