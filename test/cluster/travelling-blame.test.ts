@@ -240,3 +240,7 @@ it.each([
   notices.membersChanged('self', [{ life: 'self', address: 'b:1' }])
   expect(notices.mustWait({ owner, matchId: 'bad/00000001', mayHaveEffects: true })).toBe(false)
 })
+
+it('a room waits 20 s beyond the hang limit, but no longer than its clients', () => {
+  expect([undefined, 0, 60_000, 600_000].map(returnMsOf)).toEqual([37_000, 37_000, 80_000, 180_000])
+})
