@@ -16,7 +16,7 @@ export function matchOf(culprit: string): string {
 }
 
 export function isEffect(culprit: string): boolean {
-  return culprit.split('/').length > 2
+  return culprit.indexOf('/') !== culprit.lastIndexOf('/')
 }
 
 export function isSameCulprit(noted: string | undefined, id: string): boolean {

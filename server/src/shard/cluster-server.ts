@@ -357,7 +357,7 @@ export class ClusterServer {
       timer: this.#parts.timer,
       returnMs,
       send: (to, notice) => this.#runtime?.sendNotice(to, notice),
-      standbysOf: (room) => this.#rooms?.standbysOf(room) ?? [],
+      isStandby: (room, shardId) => this.#runtime?.node?.standby.isHolding(room, shardId) === true,
     })
   }
 

@@ -124,11 +124,6 @@ export class HostedRooms {
     return this.#rooms.get(id)?.stoppedAfter !== undefined || this.#node?.standby.held.has(id) === true
   }
 
-  /** @internal */
-  standbysOf(id: string): readonly ShardId[] {
-    return this.#rooms.get(id)?.stream.standbys ?? []
-  }
-
   /** Whether rooms run here, and each has no shard to go to, or another version has said that it cannot take it. */
   get areAllDeclined(): boolean {
     const { hasTarget = () => true } = this.#options
@@ -178,7 +173,7 @@ export class HostedRooms {
   hasHeir(id: string, sharesDisk: boolean): boolean {
     if (this.#options.hasTarget?.(this.callbacks.versionOfRoom(id)) !== true || this.#upgrades.isDeclined(id))
       return false
-    return sharesDisk || this.standbysOf(id).length > 0
+    return sharesDisk || (this.#rooms.get(id)?.stream.standbys.length ?? 0) > 0
   }
 
   /** Takes no new rooms from now on. The lobby lists its rooms as closed, unless their matches play on here. */

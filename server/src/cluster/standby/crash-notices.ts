@@ -64,7 +64,7 @@ export interface CrashNoticeOptions {
   readonly returnMs: number
   /** Must send before it returns, because the event loop may never run again. */
   send(to: ClusterAddress, notice: string): void
-  standbysOf(room: string): readonly ShardId[]
+  isStandby(room: string, shardId: ShardId): boolean
 }
 
 /** A standby's copy, whose owner was removed. */
@@ -166,8 +166,12 @@ export class CrashNotices {
 
   #tellStandbys(note: CrashNote, id: string | undefined): void {
     const isNamed = id !== undefined && (this.#followsSeries || note.room !== undefined || isEffect(id))
-    if (!isNamed && this.#warned.length === 0) return
-    const standbys = isNamed ? this.#options.standbysOf(roomOf(id)) : []
+    if (isNamed || this.#warned.length > 0) this.#warn(note, isNamed ? roomOf(id) : undefined)
+  }
+
+  /** This is apart from `#tellStandbys`, whose ticks would otherwise allocate for the closures. */
+  #warn(note: CrashNote, room: string | undefined): void {
+    const standbys = [...this.#peers.keys()].filter((peer) => room !== undefined && this.#options.isStandby(room, peer))
     const others = this.#warned.filter((shardId) => !standbys.includes(shardId))
     if (others.length > 0) this.#tell(others, this.#general, 'running')
     if (standbys.length > 0) this.#tell(standbys, note, 'running')

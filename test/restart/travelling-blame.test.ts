@@ -85,7 +85,7 @@ function cluster(fault, places, { restarts = true } = {}) {
       guard: process.guard,
       timer,
       returnMs: RETURN_MS,
-      standbysOf: (room) => shard.rooms.standbysOf(room),
+      isStandby: (room, shardId) => shard.node.standby.isHolding(room, shardId),
       send(address, notice) {
         // The rest of a simulated tick still runs after its process has ended.
         if (process.isInFault && !isBlaming) return
@@ -230,7 +230,7 @@ it.each([
 ])('the malformed notice %j is ignored', (notice) => {
   const timer = { nowMs: () => 0, wakeAt: () => () => {} }
   const guard = new CrashLoopGuard({ crashes: 0 }, () => {}, timer)
-  const notices = new CrashNotices({ guard, timer, returnMs: RETURN_MS, send() {}, standbysOf: () => [] })
+  const notices = new CrashNotices({ guard, timer, returnMs: RETURN_MS, send() {}, isStandby: () => false })
   const owner = '0123456789abcdef'
   notices.membersChanged('self', [
     { life: owner, address: 'a:1' },
