@@ -6,6 +6,8 @@ import type { WallFigures } from '../src/world/walls-process.ts'
 
 // Node 24 exceeds these limits, partly in code from its Maglev compiler.
 const onNode20 = test.runIf(process.version.startsWith('v20.'))
+/** The plain room is always measured. The other workloads take turns. */
+const inTurn = { meta: rotating(2) }
 
 // If this fails, a sampling heap profile shows the function: `HeapProfiler.startSampling` of `node:inspector`, with
 // `includeObjectsCollectedByMinorGC`. The usual causes are listed in CONTRIBUTING.md, under "Hot and cold".
@@ -18,7 +20,7 @@ test('a room of 16 players allocates next to nothing for its ticks and input mes
   expect(allocated.bytesAllocatedPerInput).toBeLessThan(16)
 })
 
-onNode20('held, guessed and late ticks allocate next to nothing', () => {
+onNode20('held, guessed and late ticks allocate next to nothing', inTurn, () => {
   const script = new URL('../src/rollback/open-ticks-garbage-process.ts', import.meta.url)
   const { bytesPerTick, frames, held, guessed } = measureScript<Record<string, number>>(script)
   expect(frames).toBeGreaterThan(3_000)
@@ -28,11 +30,11 @@ onNode20('held, guessed and late ticks allocate next to nothing', () => {
   expect(bytesPerTick).toBeLessThanOrEqual(BYTES_GOAL + 24)
 })
 
-onNode20('entities that move and ask for their neighbours allocate nothing', () => {
+onNode20('entities that move and ask for their neighbours allocate nothing', inTurn, () => {
   expect(measureScript<number>(new URL('../src/world/neighbours-garbage-process.ts', import.meta.url))).toBeLessThan(64)
 })
 
-test('circles and rays among thousands of walls allocate nothing, and neither does reading a tile', () => {
+test('circles and rays among thousands of walls allocate nothing, and neither does reading a tile', inTurn, () => {
   const { walls, queries } = measureScript<WallFigures>(new URL('../src/world/walls-process.ts', import.meta.url))
   expect(walls).toBeGreaterThan(5000)
   // One boxed number takes 16 bytes.
@@ -40,12 +42,12 @@ test('circles and rays among thousands of walls allocate nothing, and neither do
     expect(queries[name].bytes, name).toBeLessThan(8)
 })
 
-onNode20('boxes that run, jump and bounce among walls, cells and each other allocate nothing', () => {
+onNode20('boxes that run, jump and bounce among walls, cells and each other allocate nothing', inTurn, () => {
   // One boxed number takes 16 bytes, and each type makes a third of the calls.
   expect(measureScript<number>(new URL('../src/world/boxes-garbage-process.ts', import.meta.url))).toBeLessThan(5)
 })
 
-onNode20('walks and rays in a mesh allocate nothing', () => {
+onNode20('walks and rays in a mesh allocate nothing', inTurn, () => {
   // One boxed number takes 16 bytes.
   expect(measureScript<number>(new URL('../src/fights/walk-garbage-process.ts', import.meta.url))).toBeLessThan(8)
 })
@@ -65,14 +67,14 @@ onNode20.each([
   },
 )
 
-onNode20('interest allocates next to nothing for armies and hordes', () => {
+onNode20('interest allocates next to nothing for armies and hordes', inTurn, () => {
   const script = new URL('../src/world/horde-garbage-process.ts', import.meta.url)
   const { bytesPerTick, frames } = measureScript<{ bytesPerTick: number; frames: number }>(script)
   expect(frames).toBeGreaterThan(150)
   expect(bytesPerTick).toBeLessThanOrEqual(2 * BYTES_GOAL)
 })
 
-onNode20('the packed history of a room with kill cams and spectators allocates next to nothing', () => {
+onNode20('the packed history of a room with kill cams and spectators allocates next to nothing', inTurn, () => {
   const script = new URL('../src/memory/history-garbage-process.ts', import.meta.url)
   const { bytesPerTick, arrayBytes, frames } = measureScript<Record<string, number>>(script)
   expect(frames).toBeGreaterThan(2_000)
@@ -81,7 +83,7 @@ onNode20('the packed history of a room with kill cams and spectators allocates n
   expect(bytesPerTick).toBeLessThanOrEqual(1.5 * BYTES_GOAL)
 })
 
-test('characters and a lasting world allocate nothing in the ticks between their saves', () => {
+test('characters and a lasting world allocate nothing in the ticks between their saves', inTurn, () => {
   const script = new URL('../src/world/saves-garbage-process.ts', import.meta.url)
   const measure = (mode: string) => measureScript<{ bytesPerTick: number; players: number }>(script, [mode])
   const [plain, saving] = [measure('plain'), measure('saves')]

@@ -67,32 +67,36 @@ async function play(options = {}) {
   }
 }
 
-describe.each(['ordered', 'delayed'])('on a link that is %s, a player with a lag switch', (link) => {
-  it('is never farther, and has never fired more often, than without it', async () => {
-    const { flip, ticks } = await play({ link })
-    await flip(3, 90)
-    const honest = await play({ link })
-    await honest.until(ticks.length)
-    for (const [n, { x, shots }] of ticks.entries()) {
-      expect(x).toBeLessThanOrEqual(honest.ticks[n].x)
-      expect(shots).toBeLessThanOrEqual(honest.ticks[n].shots)
-    }
-    // The server has caught up with the first wait.
-    expect(ticks[170]).toEqual(honest.ticks[170])
-  })
+describe.each(['ordered', 'delayed'])(
+  'on a link that is %s, a player with a lag switch',
+  { meta: rotating(2) },
+  (link) => {
+    it('is never farther, and has never fired more often, than without it', async () => {
+      const { flip, ticks } = await play({ link })
+      await flip(3, 90)
+      const honest = await play({ link })
+      await honest.until(ticks.length)
+      for (const [n, { x, shots }] of ticks.entries()) {
+        expect(x).toBeLessThanOrEqual(honest.ticks[n].x)
+        expect(shots).toBeLessThanOrEqual(honest.ticks[n].shots)
+      }
+      // The server has caught up with the first wait.
+      expect(ticks[170]).toEqual(honest.ticks[170])
+    })
 
-  it('spends its credit, then gets only short waits, and is reported', async () => {
-    const { flip, waitsMs, reports } = await play({ link })
-    await flip(4, 90)
-    const [first, second, ...later] = waitsMs()
-    expect(first).toBeGreaterThan(1_400)
-    expect(second).toBeLessThan(1_000)
-    // 300 ms are free, and two seconds return 100 ms of credit.
-    expect(Math.max(...later)).toBeGreaterThanOrEqual(300)
-    expect(Math.max(...later)).toBeLessThan(450)
-    expect(reports.map(({ count }) => count)).toEqual([1, 2, 3])
-  })
-})
+    it('spends its credit, then gets only short waits, and is reported', async () => {
+      const { flip, waitsMs, reports } = await play({ link })
+      await flip(4, 90)
+      const [first, second, ...later] = waitsMs()
+      expect(first).toBeGreaterThan(1_400)
+      expect(second).toBeLessThan(1_000)
+      // 300 ms are free, and two seconds return 100 ms of credit.
+      expect(Math.max(...later)).toBeGreaterThanOrEqual(300)
+      expect(Math.max(...later)).toBeLessThan(450)
+      expect(reports.map(({ count }) => count)).toEqual([1, 2, 3])
+    })
+  },
+)
 
 it('a player is hit while the server waits for its inputs, and keeps the wound', async () => {
   const { lab, until, uplink, ticks, waitsMs } = await play()

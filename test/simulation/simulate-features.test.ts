@@ -6,7 +6,7 @@ import { pairsOf, WAYS } from '../../bench/src/simulate/pairwise-coverage.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { FEATURE_MISTAKES } from '../../bench/src/simulate/seeded-feature-bugs.ts'
 import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
-import { rounds } from '../../scripts/rigs/rounds.ts'
+import { rotating, rounds } from '../../scripts/rigs/rounds.ts'
 import { bugsToFind, expectFound, takingTurns } from './finding-bugs.ts'
 
 const anything = { shards: undefined, minutes: undefined, faults: FAULTS }
@@ -43,7 +43,10 @@ describe('the features of the simulated game', () => {
     expect(neverMet['teams+lists']).toHaveLength(FAULTS.length + WAYS.length)
   })
 
-  it('keep all promises when one match has all of them, during faults', LONG, async () => {
+  // These seeds check the same invariants, with other features.
+  const seedInTurn = { ...LONG, meta: rotating(3) }
+
+  it('keep all promises when one match has all of them, during faults', seedInTurn, async () => {
     // The bank's trial takes long, and CI's own seeds play it.
     const features = FEATURES.filter((name) => name !== 'bank' || rounds(0, 1) === 1)
     const result = await runSimulation(settingsOf(4, { ...anything, minutes: rounds(0.4, 0.65), features }))
@@ -52,13 +55,13 @@ describe('the features of the simulated game', () => {
     expect(result.ticksHeld).toBeGreaterThan(20)
   })
 
-  it('keep a load on its cart, and judge darts as drawn, through faults, upgrades and saves', LONG, async () => {
+  it('keep a load on its cart, and judge darts as drawn, through faults, upgrades and saves', seedInTurn, async () => {
     const features = ['attachments', 'shots', 'interest', 'spectators', 'rest', 'saves', 'versions', 'watch'] as const
     const result = await runSimulation(settingsOf(4, { ...anything, features }))
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
   })
 
-  it('keep boxes out of a changing grid, through faults, stalls and upgrades', LONG, async () => {
+  it('keep boxes out of a changing grid, through faults, stalls and upgrades', seedInTurn, async () => {
     const features = ['boxes', 'interest', 'spectators', 'versions', 'watch', 'stalls'] as const
     const result = await runSimulation(settingsOf(4, { ...anything, features }))
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])

@@ -6,7 +6,7 @@ import { TOWN } from '../../bench/src/saves/coins/coin-game.ts'
 import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
 import { type RunSettings, runSimulation } from '../../bench/src/simulate/run.ts'
 import { settingsOf } from '../../bench/src/simulate/seeds.ts'
-import { rounds } from '../../scripts/rigs/rounds.ts'
+import { rotating, rounds } from '../../scripts/rigs/rounds.ts'
 import { SILENT_MS } from '../../server/src/features/saves/save-lock-timeout.ts'
 
 const ROOM = 'match-1'
@@ -16,40 +16,44 @@ const LONG_MS = 70_000
 it.each([
   ['its standby', [], rounds(6_000, LONG_MS)],
   ['a shared disk', ['shared-disk'], LONG_MS],
-] as const)('a failover from %s waits for memory, and loses nothing', async (_from, features, fullMs) => {
-  const seen: boolean[] = []
-  const script: RunSettings['script'] = ({ network, machines, memory, play: { stage } }) => {
-    const owner = () => machines.find(({ process }) => process?.played.running.has(ROOM))
-    network.after(2_000, () => {
-      const [first, match] = [owner(), stage.matches.of(ROOM)]
-      const look = () => seen.push(owner() !== undefined && stage.matches.of(ROOM) === match)
-      look()
-      for (const { index } of machines) memory?.press(index, 'full', fullMs)
-      network.after(600, () => first?.crash('crashes'))
-      network.after(fullMs - 100, look)
-      network.after(fullMs + 2_500, look)
+] as const)(
+  'a failover from %s waits for memory, and loses nothing',
+  { meta: rotating(2) },
+  async (_from, features, fullMs) => {
+    const seen: boolean[] = []
+    const script: RunSettings['script'] = ({ network, machines, memory, play: { stage } }) => {
+      const owner = () => machines.find(({ process }) => process?.played.running.has(ROOM))
+      network.after(2_000, () => {
+        const [first, match] = [owner(), stage.matches.of(ROOM)]
+        const look = () => seen.push(owner() !== undefined && stage.matches.of(ROOM) === match)
+        look()
+        for (const { index } of machines) memory?.press(index, 'full', fullMs)
+        network.after(600, () => first?.crash('crashes'))
+        network.after(fullMs - 100, look)
+        network.after(fullMs + 2_500, look)
+      })
+    }
+    const minutes = (fullMs + 18_000) / 60_000
+    const result = await runSimulation({
+      seed: 1,
+      shards: 3,
+      minutes,
+      faults: [],
+      features,
+      hasMemoryLimit: true,
+      script,
     })
-  }
-  const minutes = (fullMs + 18_000) / 60_000
-  const result = await runSimulation({
-    seed: 1,
-    shards: 3,
-    minutes,
-    faults: [],
-    features,
-    hasMemoryLimit: true,
-    script,
-  })
-  expect(result.violations).toEqual([])
-  expect(seen).toEqual([true, false, true])
-  expect(result.memory?.matchesWaited).toBeGreaterThan(0)
-  expect(result.matchesLost).toBe(0)
-})
+    expect(result.violations).toEqual([])
+    expect(seen).toEqual([true, false, true])
+    expect(result.memory?.matchesWaited).toBeGreaterThan(0)
+    expect(result.matchesLost).toBe(0)
+  },
+)
 
 it.each([
   ['a standby', ['saves']],
   ['a shared disk', ['saves', 'shared-disk']],
-] as const)('a match that waits on %s keeps its rows in the database', async (_on, features) => {
+] as const)('a match that waits on %s keeps its rows in the database', { meta: rotating(2) }, async (_on, features) => {
   const answers = new Set<string>()
   const script: RunSettings['script'] = ({ network, machines, memory, play: { stage } }) => {
     network.after(3_000, () => {

@@ -8,7 +8,7 @@ import { ownerOf } from '../../bench/src/simulate/play/owners.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { PLANTED } from '../../bench/src/simulate/seeded-bugs.ts'
 import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
-import { rounds } from '../../scripts/rigs/rounds.ts'
+import { rotating, rounds } from '../../scripts/rigs/rounds.ts'
 import { bugsToFind, expectFound, takingTurns } from './finding-bugs.ts'
 
 const anything = {
@@ -53,7 +53,7 @@ describe('a simulated cluster', () => {
     ['one of seven shards is', 7, false, { slow: 1, turnMs: 1_000 }],
   ])(
     'removes no shard, and loses no seat or press, while %s slow',
-    { tags: ['long'] },
+    { tags: ['long'], meta: rotating(3) },
     async (_, shards, hasAuthority, how) => {
       const result = await runSimulation({
         ...settingsOf(1, { shards, hasAuthority, minutes: 0.55, faults: [], features: [] }),

@@ -25,7 +25,7 @@ import {
 } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { rounds } from '../../../scripts/rigs/rounds.ts'
+import { rotating, rounds } from '../../../scripts/rigs/rounds.ts'
 import { compileInterest } from '../../src/interest/compiled-interest.ts'
 import { CulledHitTargets } from '../../src/interest/culled-hit-targets.ts'
 
@@ -156,7 +156,7 @@ it.each(
   [plain, attached, ...predicting].flatMap((game) =>
     ['none', 'shown', 'hidden'].map((interest) => [game.id, interest, game] as const),
   ),
-)('a lazy rewind has the results of a whole one: %s game, interest %s', (_, interest, game) => {
+)('a lazy rewind has the results of a whole one: %s game, interest %s', { meta: rotating(3) }, (_, interest, game) => {
   const property = fc.property(fc.noShrink(fc.nat()), (seed) => {
     const open = roomOf(game, interest, seed)
     expect(play(open(true), seed)).toEqual(play(open(false), seed))
