@@ -110,6 +110,16 @@ export function limitHangs(hangMs: number | undefined, isEmpty: () => boolean): 
   }
 }
 
+/** Tells the observer of each hang, and lets no server of this process end it for one. Returns a function that stops both. */
+export function watchForHangs(observer: HangObserver): () => void {
+  const remove = addHangLimit({ hangMs: 0, isEmpty: () => true })
+  const stop = endProcessIfHung(observer)
+  return () => {
+    stop()
+    remove()
+  }
+}
+
 function watchEventLoop(lookMs: number): () => void {
   const missed = new Int32Array(new SharedArrayBuffer(4))
   const limit = new Int32Array(new SharedArrayBuffer(4))

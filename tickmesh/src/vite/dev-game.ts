@@ -9,6 +9,7 @@ import { devOptions } from './env-and-settings.ts'
 import { type ExplainedError, explainError } from './explain-error.ts'
 import { FileReadTracker } from './file-read-tracker.ts'
 import { GameReloader } from './game-reloader.ts'
+import { LoopBreaker } from './loop-breaker.ts'
 import { networkOptions } from './network-conditioner.ts'
 import { type Edit, type EditPlan, keepsMatches, planEdit } from './plan-edit.ts'
 import { projectFolder } from './project-folder.ts'
@@ -43,6 +44,7 @@ export class DevGame {
   readonly #inner: { port: number }
   readonly #command: DevCommand | undefined
   readonly #print: Log
+  readonly #loops: LoopBreaker
   #matches: DevMatches | undefined
   /** Set while one server replaces another. */
   #plan: EditPlan | undefined
@@ -65,12 +67,23 @@ export class DevGame {
     if (project !== root) vite.watcher.add(`${project}/src`)
     this.#print = serverLog(logger, project)
     this.dataFiles = new FileReadTracker(root, (file) => vite.watcher.add(file))
+    this.#loops = new LoopBreaker({
+      root: project,
+      hasEdit: () => this.dataFiles.hasStaleFile(),
+      warn: (line) => logger.warn(line, { timestamp: true }),
+      // A page may have given up on its connection.
+      onStop: () => Object.assign(this.edit, { reachesPages: true }),
+    })
     this.reloader = new GameReloader({
       load: () => this.#loadSaved(),
       start: (module) => this.#start(module),
       onReplace: (next, old) => this.#replace(old, next),
       onFailure: (error) => this.#failed(error),
     })
+  }
+
+  async close(): Promise<void> {
+    await this.reloader.close().finally(() => this.#loops.close())
   }
 
   /** Ends all matches, or opens the crash file again. */
@@ -128,6 +141,7 @@ export class DevGame {
     if (isKept) this.#command?.needsKeys()
     // The old server has stopped, and may have logged errors on the way.
     this.pages.forget()
+    this.#loops.codeReplaced()
     if (plan?.matches === 'upgrade') matches?.outdate()
     const game = await this.#listen(module, matches).catch((error: unknown) => {
       // The old code starts again, and the pages have the new one.

@@ -69,6 +69,12 @@ export class FileReadTracker {
     return this.#versions.has(file) && this.#versions.get(file) !== versionOf(file)
   }
 
+  /** True if a file has changed for which the newest code will be loaded again. */
+  hasStaleFile(): boolean {
+    const { written } = this.#paths
+    return [...this.#versions.keys()].some((file) => !written.has(file) && !GROWING.test(file) && this.isStale(file))
+  }
+
   /** True if the newest code has already read this version. A listing of the file's folder could still be older. */
   isCurrent(file: string): boolean {
     return this.#versions.get(file) === versionOf(file) && !this.#paths.listed.has(posix.dirname(file))

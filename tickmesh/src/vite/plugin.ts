@@ -20,6 +20,7 @@ import { extractRapier } from './extract-rapier.ts'
 import { hideSecrets } from './hide-secrets.ts'
 import { withHookFilters } from './hook-filters.ts'
 import { buildName } from './inject-build-name.ts'
+import { markLoops } from './mark-loops.ts'
 import { copyToDist, pageOutput } from './out-dir.ts'
 import { loadPhaserMath } from './phaser-server-shim.ts'
 import { precompress } from './precompress.ts'
@@ -47,7 +48,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
   let game: DevGame | undefined
   let math: DeterministicMathHoister | undefined
   /** When Vite restarts, it makes the new server before it closes the old one. */
-  const reloaders = new WeakMap<object, { close(): Promise<void> }>()
+  const devGames = new WeakMap<object, DevGame>()
   /** False if the project's configuration has this plugin already, and a command has added it once more. */
   let isFirst = true
   /** The configuration as the author wrote it. */
@@ -105,7 +106,8 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
       const code = withMath?.code ?? given
       if (this.environment.name !== GAME_ENVIRONMENT) return prepareFirstUse(this, code, id) ?? withMath
       game?.dataFiles.noteNamedFiles(this, code, id)
-      return filesInDev(this, code, id) ?? withMath
+      const withFiles = filesInDev(this, code, id) ?? withMath
+      return (game && markLoops(this, withFiles?.code ?? code, id)) ?? withFiles
     },
     configureServer(vite) {
       if (isFirst) keepEnvLoaded(vite)
@@ -113,7 +115,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
       if (!isFirst || vite.httpServer === null) return undefined
       game = new DevGame(vite, inner)
       const games = game.reloader
-      reloaders.set(gameEnvironmentOf(vite), games)
+      devGames.set(gameEnvironmentOf(vite), game)
       proxyConnections(vite, () => games.running())
       sendPageHeaders(vite, async () => (await games.running())?.page)
       vite.httpServer.once('listening', () => void games.reload())
@@ -131,7 +133,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
       return game && fileChanged(game, update, this.environment.name)
     },
     async closeBundle() {
-      await reloaders.get(this.environment)?.close()
+      await devGames.get(this.environment)?.close()
     },
   }
   return plugin

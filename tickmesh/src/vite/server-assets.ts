@@ -87,7 +87,7 @@ function copyFiles(config: ResolvedConfig): Plugin {
 }
 
 /** Applies the edits, except those within an earlier one. All lines keep their numbers, so source maps stay usable. */
-function edited(code: string, edits: readonly Edit[]): string {
+export function edited(code: string, edits: readonly Edit[]): string {
   let result = ''
   let at = 0
   for (const { start, end, text } of edits.toSorted((a, b) => a.start - b.start || b.end - a.end)) {

@@ -9,6 +9,8 @@ export interface SyntaxNode {
   readonly value?: unknown
   readonly computed?: boolean
   readonly key?: SyntaxNode
+  /** Read it only from a loop: other nodes may have a list here. */
+  readonly body?: SyntaxNode
   readonly property?: SyntaxNode
 }
 

@@ -63,6 +63,17 @@ it.each(['data/tickmesh.db', 'memory'])(
   },
 )
 
+it('an endless loop is named, and the match continues after its fix', async () => {
+  const { project, dev, enter } = await develop({ TICKMESH_DATABASE: 'memory' })
+  const ann = await enter()
+  await ann.earn()
+  project.change(RULES, 'onTick(room) {', 'onTick(room) {\nwhile (WAGE);')
+  await dev.prints(new RegExp(`server.ts:${project.lineOf(RULES, 'while')}:\\d+: this loop has blocked`))
+  project.change(RULES, 'while (WAGE);', '')
+  await dev.prints(/the match continues/)
+  expect(await ann.earn()).toEqual({ gold: 2, shifts: 2 })
+})
+
 it('--no-keep-matches starts a new match at each edit, and private files are not served', async () => {
   const { project, dev, address, enter } = await develop({}, '--no-keep-matches')
   await (await enter()).earn()
