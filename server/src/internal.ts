@@ -32,7 +32,7 @@ export type { SharedPort } from './transport/shared-port.ts'
 /** Only `tickmesh dev` needs this code. */
 export const loadDevMatches = async () => (await import('./dev/dev-matches.ts')).DevMatches
 export const loadCrashReader = async () => (await import('./journal/crash-file.ts')).unpackCrash
-export { type ContainerMemory, memoryReader } from './platform/container-limits.ts'
+export { memoryReader } from './platform/container-limits.ts'
 export { watchForHangs } from './platform/watchdog.ts'
-export { bytesForRooms } from './tick/memory-headroom.ts'
+export { bytesForRooms, type MemoryLimit, tightestOf } from './tick/memory-headroom.ts'
 export { acceptsEncoding } from './transport/accepts-encoding.ts'

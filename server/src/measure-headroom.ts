@@ -9,6 +9,7 @@ import type { HostOptions } from './host/host-options.ts'
 import type { Log } from './log/log-line.ts'
 import { cpuLimit, memoryReader, readText } from './platform/container-limits.ts'
 import { otherRuntime } from './platform/detect-js-runtime.ts'
+import { heapGauge } from './platform/heap-limit.ts'
 import { journalDirOf } from './settings/journal-dir.ts'
 import type { InnerOptions } from './settings/serve-options.ts'
 import { DEFAULT_MEMORY_SHARE, MemoryHeadroom, type MemoryOptions } from './tick/memory-headroom.ts'
@@ -36,7 +37,8 @@ export function measureHeadroom(
     processes,
     log,
     nowMs: () => performance.now(),
-    read: () => ({ residentBytes: process.memoryUsage.rss(), ...container() }),
+    read: () => ({ residentBytes: process.memoryUsage.rss(), limits: container() }),
+    heap: heapGauge(),
     collect,
     sizeNote: dir === undefined ? undefined : sizeNote(join(dir, NOTE_FILE)),
   })

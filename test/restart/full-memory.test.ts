@@ -9,7 +9,10 @@ const ROOM_BYTES = 100 * 2 ** 20
 function startFor(rig, rooms) {
   const read = () => {
     const bytes = server.host.runner.rooms.size * ROOM_BYTES
-    return { limitBytes: (rooms + 0.9) * ROOM_BYTES, usedBytes: bytes, residentBytes: bytes }
+    return {
+      limits: [{ name: 'the container', limitBytes: (rooms + 0.9) * ROOM_BYTES, usedBytes: bytes }] as const,
+      residentBytes: bytes,
+    }
   }
   const log = (line) => rig.lines.push(line)
   const memory = new MemoryHeadroom({ share: 0.85, processes: 1, log, nowMs: () => rig.time.now(), read })

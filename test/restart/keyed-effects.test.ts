@@ -84,7 +84,10 @@ it('a match that waits for memory holds back only the writes with its own keys',
   store.isDown = false
   const fits = vi.spyOn(MemoryHeadroom.prototype, 'mayResume').mockImplementation((id) => id !== 'den')
   onTestFinished(() => fits.mockRestore())
-  const read = () => ({ limitBytes: 2 ** 30, usedBytes: 0, residentBytes: 0 })
+  const read = () => ({
+    limits: [{ name: 'the container', limitBytes: 2 ** 30, usedBytes: 0 }] as const,
+    residentBytes: 0,
+  })
   const { host } = start({
     memory: new MemoryHeadroom({ share: 0.85, processes: 1, log() {}, nowMs: () => rig.time.now(), read }),
   })

@@ -61,7 +61,7 @@ export class MemoryPressure {
     const read = () => {
       const [residentBytes, pressure] = [BYTES.idle + rooms() * BYTES.room, this.#pressureOn(index)]
       const usedBytes = pressure === undefined ? residentBytes : BYTES.limit - FREE_BYTES[pressure.level]
-      return { limitBytes: BYTES.limit, usedBytes, residentBytes }
+      return { limits: [{ name: 'the container', limitBytes: BYTES.limit, usedBytes }] as const, residentBytes }
     }
     return new MemoryHeadroom({ share: 0.85, processes: 1, log, nowMs, read })
   }

@@ -3,7 +3,9 @@
 import { DEFAULT_LIMITS } from '../connections/limits.ts'
 import { processVariable } from '../env/normalize-setting.ts'
 import { cpuLimit, memoryReader, type ReadText, readText } from '../platform/container-limits.ts'
+import { heapGauge } from '../platform/heap-limit.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
+import { type MemoryLimits, tightestOf } from '../tick/memory-headroom.ts'
 import { findUws } from '../transport/uws-module.ts'
 import { type Finding, type Findings, ok, problem, warning } from './finding.ts'
 
@@ -33,7 +35,7 @@ export async function* checkMachine(options: ServeOptions, isRunning: boolean): 
   if (openFiles !== undefined) yield openFiles
   const cpu = checkCpu(readText)
   if (cpu !== undefined) yield cpu
-  yield checkMemory(seeMemory(), isRunning)
+  yield checkMemory(memoryReader()(), heapGauge()?.limitBytes, isRunning)
   if (transport !== 'uWebSockets.js') return
   const uws = await findUws()
   yield checkWebSocketLibrary(uws.found ? undefined : uws.problem)
@@ -81,30 +83,25 @@ export function checkOpenFiles(limits: string | undefined, maxConnections: numbe
   )
 }
 
-export interface MemoryInfo {
-  /** What the machine has, or its container may use. */
-  readonly totalBytes: number
-  readonly freeBytes: number
-}
-
 const LITTLE_MEMORY = 512 * MB
 const NEEDED_MEMORY = 192 * MB
 
-function seeMemory(): MemoryInfo {
-  const { limitBytes, usedBytes } = memoryReader()()
-  return { totalBytes: limitBytes, freeBytes: limitBytes - usedBytes }
-}
-
-export function checkMemory({ totalBytes, freeBytes }: MemoryInfo, isRunning: boolean): Finding {
-  const total = Math.round(totalBytes / MB)
-  const free = Math.round(freeBytes / MB)
+export function checkMemory(limits: MemoryLimits, heapBytes: number | undefined, isRunning: boolean): Finding {
+  const mb = (bytes: number) => Math.round(bytes / MB)
+  const [smallest] = limits
+  const { name, limitBytes, usedBytes } = smallest.limitBytes < NEEDED_MEMORY ? smallest : tightestOf(limits)
+  const freeBytes = limitBytes - usedBytes
+  const free = `${mb(freeBytes)} of ${mb(limitBytes)} MB of memory are free in ${name}`
   const remedy = 'Give the machine or container at least 512 MB, or end other programs.'
   const effect = 'The system may end the server in the middle of matches.'
-  if (totalBytes < NEEDED_MEMORY || (!isRunning && freeBytes < NEEDED_MEMORY))
-    return problem('MEMORY', `Only ${free} of ${total} MB of memory are free, too little for a server.`, effect, remedy)
-  if (totalBytes < LITTLE_MEMORY)
-    return warning('MEMORY', `There are only ${total} MB of memory, enough for a few matches.`, effect, remedy)
-  return ok('MEMORY', `${free} of ${total} MB of memory are free.`)
+  if (limitBytes < NEEDED_MEMORY || (!isRunning && freeBytes < NEEDED_MEMORY))
+    return problem('MEMORY', `Only ${free}, too little for a server.`, effect, remedy)
+  if (smallest.limitBytes < LITTLE_MEMORY) {
+    const message = `There are only ${mb(smallest.limitBytes)} MB of memory in ${smallest.name}, enough for a few matches.`
+    return warning('MEMORY', message, effect, remedy)
+  }
+  const isHeapTighter = heapBytes !== undefined && heapBytes < freeBytes
+  return ok('MEMORY', isHeapTighter ? `${free}. V8's heap may take ${mb(heapBytes)} MB of that.` : `${free}.`)
 }
 
 /** Looks for a CPU limit of this process's control group, or of one around it. */

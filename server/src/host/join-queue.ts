@@ -152,7 +152,9 @@ export class JoinQueue {
     const waitMs = Math.min(RETRY_MS.max, Math.max(RETRY_MS.min, this.#retryAtMs + RETRY_GAP_MS - nowMs))
     this.#retryAtMs = nowMs + waitMs
     this.refused++
-    return new ServerBusyError(Math.round(waitMs), cause)
+    const limit =
+      cause === 'cpu' ? undefined : this.#parts.headroom.memory?.limitAgainst(cause === 'memory' ? 'player' : cause)
+    return new ServerBusyError(Math.round(waitMs), cause, limit)
   }
 
   /** Returns whether most played rooms leave out snapshots. Tells them if the process has time again. */

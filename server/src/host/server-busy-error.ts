@@ -13,9 +13,11 @@ export type BusyCause = keyof typeof PROBLEMS
 export class ServerBusyError extends NetError {
   override readonly retryAfterMs: number
 
-  constructor(retryAfterMs: number, cause: BusyCause = 'cpu') {
+  /** `limit` names the memory limit that is reached. */
+  constructor(retryAfterMs: number, cause: BusyCause = 'cpu', limit?: string) {
+    const problem = limit === undefined ? PROBLEMS[cause] : `${PROBLEMS[cause]} The limit of ${limit} is near.`
     const remedy = `Try again in ${Math.ceil(retryAfterMs / 1000)} s.`
-    super(cause === 'match' ? 'NOT_READY' : 'TOO_MANY_CONNECTIONS', PROBLEMS[cause], remedy)
+    super(cause === 'match' ? 'NOT_READY' : 'TOO_MANY_CONNECTIONS', problem, remedy)
     this.retryAfterMs = retryAfterMs
   }
 }

@@ -23,7 +23,7 @@ export class MachineMetrics {
     })
     await Promise.race([this.#measuring, wait(DISK_MS, undefined, { ref: false })])
     this.#memory ??= memoryReader()
-    const { limitBytes, usedBytes } = this.#memory()
+    const [{ limitBytes, usedBytes }] = this.#memory()
     return [
       ['tickmesh_memory_limit_bytes', 'Memory of the container, or else of the machine.', limitBytes],
       ['tickmesh_memory_used_bytes', 'What all processes use of that memory, without the page cache.', usedBytes],

@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs'
 import { freemem, totalmem } from 'node:os'
+import type { MemoryLimit, MemoryLimits } from '../tick/memory-headroom.ts'
 import { otherRuntime } from './detect-js-runtime.ts'
 
 /** Returns the text of a file, or undefined if it cannot be read. */
@@ -16,11 +17,20 @@ export const readText: ReadText = (path) => {
 }
 
 const ROOT = '/sys/fs/cgroup'
-const VERSION_2 = { root: ROOT, line: /^0::(\/.*)$/m, limit: 'max', usage: 'current', mapped: 'file_mapped', sum: '' }
+const VERSION_2 = {
+  root: ROOT,
+  line: /^0::(\/.*)$/m,
+  limit: 'max',
+  soft: 'high',
+  usage: 'current',
+  mapped: 'file_mapped',
+  sum: '',
+}
 const VERSION_1 = {
   root: `${ROOT}/memory`,
   line: /^\d+:(?:[^:]*,)?memory(?:,[^:]*)?:(\/.*)$/m,
   limit: 'limit_in_bytes',
+  soft: 'soft_limit_in_bytes',
   usage: 'usage_in_bytes',
   mapped: 'mapped_file',
   sum: 'total_',
@@ -50,56 +60,71 @@ function coresOf(quota: string, period: string): number {
   return cores > 0 ? cores : Number.POSITIVE_INFINITY
 }
 
-export interface ContainerMemory {
-  readonly limitBytes: number
-  /** What all its processes use, without the caches that the kernel drops before it kills one. */
-  readonly usedBytes: number
+interface Group {
+  readonly folder: string
+  readonly names: typeof VERSION_2
 }
 
-/** Finds the tightest limit, and returns a function that reads the memory within it. */
-export function memoryReader(read = readText): () => ContainerMemory {
-  const [tightest] = [VERSION_2, VERSION_1]
-    .flatMap((names) =>
-      [...groupsOf(read, names)].map((group) => ({
-        group,
-        names,
-        bytes: Number(read(`${group}/memory.${names.limit}`)),
-      })),
+/**
+ * Returns a function that reads each limit with its own usage: a parent group also holds other containers. Soft limits
+ * are left out, because the kernel kills no process at them. The machine counts if no other limit does.
+ */
+export function memoryReader(read = readText): () => MemoryLimits {
+  const groups = [VERSION_2, VERSION_1]
+    .flatMap((names) => Array.from(groupsOf(read, names), (folder) => ({ folder, names })))
+    .filter(({ folder, names }) => read(`${folder}/memory.${names.limit}`) !== undefined)
+  const setting = ({ folder, names }: Group, kind: 'limit' | 'soft') => Number(read(`${folder}/memory.${names[kind]}`))
+  const [own] = groups
+  // Version 1 also tells the smallest limit of all parents, even of those that a container cannot see.
+  const inheritedBytes = () => statsOf(read, own?.folder)('hierarchical_memory_limit')
+  const inherits = own?.names === VERSION_1 && isLimit(inheritedBytes())
+  return () => {
+    const limits = groups.flatMap((group) =>
+      limitOfGroup(read, group, group === own ? 'the container' : 'a parent cgroup', setting(group, 'limit')),
     )
-    .filter(({ bytes }) => bytes > 0 && bytes < totalmem())
-    .sort((a, b) => a.bytes - b.bytes)
-  const reported = reportedMemory()
-  // Node may report a group's soft limit, at which no process is killed. Any other lower limit counts.
-  const isSoftLimit = (name: string) => Number(read(`${tightest?.group}/memory.${name}`)) === reported.limitBytes
-  if (tightest === undefined) return reportedMemory
-  if (reported.limitBytes < tightest.bytes && !['high', 'soft_limit_in_bytes'].some(isSoftLimit)) return reportedMemory
-  return () => memoryOfGroup(read, tightest.group, tightest.names) ?? reportedMemory()
+    const isTighter = (bytes: number) => isLimit(bytes) && limits.every(({ limitBytes }) => bytes < limitBytes)
+    // A hidden parent's usage is unknown, and at least that of the process's own group.
+    const inherited = inherits ? inheritedBytes() : 0
+    if (own && isTighter(inherited)) limits.push(...limitOfGroup(read, own, 'a parent cgroup', inherited))
+    // Node reports the lower of a group's hard and soft limit, or a limit that has no files here.
+    const reported = process.constrainedMemory?.() ?? 0
+    if (isTighter(reported) && groups.every((group) => setting(group, 'soft') !== reported))
+      limits.push(reportedLimit('the container', reported, () => process.availableMemory?.() ?? freemem()))
+    const [smallest = reportedLimit('the machine', totalmem(), freemem), ...others] = limits.sort(
+      (a, b) => a.limitBytes - b.limitBytes,
+    )
+    return [smallest, ...others]
+  }
+}
+
+/** No limit reads as `max`, as 0, or as a number that is larger than any memory. */
+function isLimit(bytes: number): boolean {
+  return bytes > 0 && bytes < totalmem()
 }
 
 /** Node's `availableMemory` counts a group's page cache as used, and journals soon fill that. */
-function memoryOfGroup(read: ReadText, group: string, names: typeof VERSION_2): ContainerMemory | undefined {
-  const limitBytes = Number(read(`${group}/memory.${names.limit}`))
-  const usage = Number(read(`${group}/memory.${names.usage}`))
-  if (!(limitBytes > 0 && usage > 0)) return undefined
-  const stat = `\n${read(`${group}/memory.stat`) ?? ''}`
-  const bytesOf = (name: string): number => {
-    const start = `\n${names.sum}${name} `
-    const at = stat.indexOf(start)
-    return at < 0 ? 0 : Number.parseInt(stat.slice(at + start.length), 10)
-  }
+function limitOfGroup(read: ReadText, { folder, names }: Group, name: string, limitBytes: number): MemoryLimit[] {
+  if (!isLimit(limitBytes)) return []
+  const usage = Number(read(`${folder}/memory.${names.usage}`))
+  if (!(usage > 0)) return []
+  const stats = statsOf(read, folder)
+  const bytesOf = (counter: string) => stats(names.sum + counter)
   // Mapped files are the running code. The kernel could drop them, but the ticks would then wait for the disk.
   const cache = Math.max(0, bytesOf('active_file') + bytesOf('inactive_file') - bytesOf(names.mapped))
-  return { limitBytes, usedBytes: Math.max(0, usage - cache - bytesOf('slab_reclaimable')) }
+  return [{ name, limitBytes, usedBytes: Math.max(0, usage - cache - bytesOf('slab_reclaimable')) }]
 }
 
-function reportedMemory(): ContainerMemory {
-  const [limit, total] = [process.constrainedMemory?.() ?? 0, totalmem()]
-  // Without a limit, Node reports 0 or a number that is larger than any memory.
-  const isLimited = limit > 0 && limit < total
-  const limitBytes = isLimited ? limit : total
+/** A counter that the group lacks reads as 0. */
+function statsOf(read: ReadText, folder: string | undefined): (counter: string) => number {
+  const stat = `\n${read(`${folder}/memory.stat`) ?? ''}`
+  return (counter) => {
+    const at = stat.indexOf(`\n${counter} `)
+    return at < 0 ? 0 : Number.parseInt(stat.slice(at + counter.length + 2), 10)
+  }
+}
+
+function reportedLimit(name: string, limitBytes: number, freeBytes: () => number): MemoryLimit {
   // Other systems swap instead of killing, and they or other runtimes may count caches as used.
-  if (process.platform !== 'linux' || otherRuntime() !== undefined)
-    return { limitBytes, usedBytes: process.memoryUsage.rss() }
-  const free = (isLimited ? process.availableMemory?.() : undefined) ?? freemem()
-  return { limitBytes, usedBytes: Math.max(0, limitBytes - free) }
+  const isExact = process.platform === 'linux' && otherRuntime() === undefined
+  return { name, limitBytes, usedBytes: isExact ? Math.max(0, limitBytes - freeBytes()) : process.memoryUsage.rss() }
 }

@@ -64,10 +64,23 @@ test('compares the open files that a process may have with the players that are 
 })
 
 test('says if there is too little memory', () => {
-  expect(checkMemory({ totalBytes: 128 * MB, freeBytes: 100 * MB }, false).level).toBe('problem')
-  expect(checkMemory({ totalBytes: 2_048 * MB, freeBytes: 60 * MB }, false).level).toBe('problem')
-  expect(checkMemory({ totalBytes: 2_048 * MB, freeBytes: 60 * MB }, true).level).toBe('ok')
-  expect(checkMemory({ totalBytes: 400 * MB, freeBytes: 300 * MB }, false).level).toBe('warning')
+  const limit = (name: string, mb: number, freeMb: number) => ({
+    name,
+    limitBytes: mb * MB,
+    usedBytes: (mb - freeMb) * MB,
+  })
+  const level = (mb: number, freeMb: number, isRunning: boolean) =>
+    checkMemory([limit('the machine', mb, freeMb)], undefined, isRunning).level
+  expect(level(128, 100, false)).toBe('problem')
+  expect(level(2_048, 60, false)).toBe('problem')
+  expect(level(2_048, 60, true)).toBe('ok')
+  expect(level(400, 300, false)).toBe('warning')
+  const { message } = checkMemory(
+    [limit('the container', 1_024, 900), limit('a parent cgroup', 2_048, 300)],
+    150 * MB,
+    false,
+  )
+  expect(message).toBe("300 of 2048 MB of memory are free in a parent cgroup. V8's heap may take 150 MB of that.")
 })
 
 test('says why a server is in development', () => {

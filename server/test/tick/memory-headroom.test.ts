@@ -1,5 +1,6 @@
 /** Tests the measure against a model of a container, whose processes get no memory back when a room ends. */
 import { describe, expect, it } from 'vitest'
+import type { Log } from '../../src/log/log-line.ts'
 import { CpuHeadroom } from '../../src/tick/cpu-headroom.ts'
 import { MemoryHeadroom, type Need } from '../../src/tick/memory-headroom.ts'
 
@@ -27,7 +28,10 @@ function container({ limitMb = 512, processes = 1, openMb = 1, growsMb = 0, grow
       processes,
       log: ({ event }) => void box.events.push(event),
       nowMs: () => box.nowMs,
-      read: () => ({ limitBytes: limitMb * MB, usedBytes: usedMb() * MB, residentBytes: residentMb() * MB }),
+      read: () => ({
+        limits: [{ name: 'the container', limitBytes: limitMb * MB, usedBytes: usedMb() * MB }],
+        residentBytes: residentMb() * MB,
+      }),
       collect: () => void box.collections++,
       sizeNote: { bytes: noteMb * MB, write: (bytes) => void Object.assign(box, { noteMb: bytes / MB }) },
     })
@@ -146,7 +150,10 @@ it('a full server logs that once, and collects its ended rooms', () => {
 
 it('a server that is full for a year asks for few collections, because each leaks', { tags: ['long'] }, () => {
   const year = { nowMs: 0, collections: 0 }
-  const reading = { limitBytes: 512 * MB, usedBytes: 510 * MB, residentBytes: 510 * MB }
+  const reading = {
+    limits: [{ name: 'the container', limitBytes: 512 * MB, usedBytes: 510 * MB }] as const,
+    residentBytes: 510 * MB,
+  }
   const collect = () => void year.collections++
   const memory = new MemoryHeadroom({
     share: 0.85,
@@ -159,6 +166,90 @@ it('a server that is full for a year asks for few collections, because each leak
   for (; year.nowMs < 365 * 86_400_000; year.nowMs += 60_000) memory.look(0)
   expect(year.collections).toBeGreaterThan(100_000)
   expect(year.collections).toBeLessThan(252_000)
+})
+
+it('each limit counts with its own usage, and the log names the one that is reached', () => {
+  const lines: string[] = []
+  const limits = [
+    { name: 'the container', limitBytes: 512 * MB, usedBytes: 100 * MB },
+    { name: 'a parent cgroup', limitBytes: 2_048 * MB, usedBytes: 2_040 * MB },
+  ] as const
+  const read = () => ({ limits, residentBytes: 100 * MB })
+  const log: Log = ({ message }) => void lines.push(message)
+  const memory = new MemoryHeadroom({ share: 0.85, processes: 1, log, nowMs: () => 0, read })
+  memory.look(0)
+  expect(memory.limitAgainst('player')).toBe('a parent cgroup')
+  expect(lines.join()).toContain('2040 of 2048 MB are in use in a parent cgroup')
+})
+
+describe('a heap of 150 MB in a large container', () => {
+  function heap() {
+    const box = { nowMs: 0, rooms: 0, liveMb: 20, garbageMb: 0, lines: [] as string[] }
+    const usedBytes = () => (box.liveMb + box.garbageMb) * MB
+    const gauge = { limitBytes: 150 * MB, collections: 0, survivingBytes: usedBytes(), usedBytes }
+    const collect = (): void => {
+      box.garbageMb = 0
+      Object.assign(gauge, { collections: gauge.collections + 1, survivingBytes: usedBytes() })
+    }
+    const read = () => ({
+      limits: [{ name: 'the container', limitBytes: 2 ** 33, usedBytes: 0 }] as const,
+      residentBytes: 0,
+    })
+    const log: Log = ({ message }) => void box.lines.push(message)
+    const memory = new MemoryHeadroom({
+      share: 0.85,
+      processes: 1,
+      log,
+      nowMs: () => box.nowMs,
+      read,
+      heap: gauge,
+      collect,
+    })
+    function open(roomMb: number, max = 100): void {
+      while (box.rooms < max && memory.fits('room')) {
+        memory.opening()
+        memory.opened(`${++box.rooms}`)
+        box.liveMb += roomMb
+        memory.built()
+      }
+    }
+    function wait(ms: number): void {
+      for (const endMs = box.nowMs + ms; box.nowMs < endMs; memory.look(1)) box.nowMs += 250
+    }
+    return { box, memory, collect, open, wait }
+  }
+
+  it.each([true, false])('takes the rooms that fit, and their players (measured by a collection: %s)', (isMeasured) => {
+    const { box, memory, collect, open, wait } = heap()
+    open(12, 2)
+    if (isMeasured) collect()
+    open(12)
+    wait(250)
+    expect([box.liveMb, memory.limitAgainst('room'), memory.fits('player')]).toEqual([116, "V8's heap", true])
+    expect(box.lines.join()).toMatch(/116 of 150 MB are in use in V8's heap.*--max-old-space-size/)
+    memory.closed('1')
+    expect(memory.fits('room')).toBe(true)
+  })
+
+  it('refuses no one for its garbage', () => {
+    const { box, memory, open, wait } = heap()
+    open(1, 5)
+    box.garbageMb = 124
+    wait(1_000)
+    expect([memory.fits('room'), memory.fits('player'), box.lines]).toEqual([true, true, []])
+  })
+
+  it('collects again if the last collection has found it full', () => {
+    const { box, memory, collect, open, wait } = heap()
+    open(1, 5)
+    for (let round = 0; round < 2; round++) {
+      box.liveMb += 120
+      collect()
+      Object.assign(box, { liveMb: 25, garbageMb: 120 })
+      wait(2_500)
+      expect(memory.fits('room')).toBe(true)
+    }
+  })
 })
 
 it('other threads make a process full, although its event loop has time', () => {

@@ -1,7 +1,7 @@
 /** The ways in which a supervisor replaces its shards by those of another build, while people play. */
 
 import type { LogLine } from '@tickmesh/server/authors'
-import type { ContainerMemory } from '@tickmesh/server/internal'
+import type { MemoryLimit } from '@tickmesh/server/internal'
 import { ProjectError } from '../project/project-error.ts'
 import type { Build } from './build-copies.ts'
 import type { ShardProcess } from './shard-process.ts'
@@ -96,13 +96,16 @@ export const rollSideBySide: RollingUpdate = async (fleet, build) => {
  * Throws if the new shards of `rollSideBySide` would get the container killed. A server that does not limit its memory
  * may rely on swap, so it always rolls.
  */
-export function checkMemoryForRoll(shards: readonly ShardProcess[], { limitBytes, usedBytes }: ContainerMemory): void {
+export function checkMemoryForRoll(
+  shards: readonly ShardProcess[],
+  { name, limitBytes, usedBytes }: MemoryLimit,
+): void {
   if (!shards.some(({ pulse }) => pulse?.limitsMemory)) return
   const neededMb = shards.length * EMPTY_SHARD_MB
   const freeMb = Math.floor((limitBytes - usedBytes) / 2 ** 20)
   if (freeMb >= neededMb) return
   throw new ProjectError(
-    `The new shards need at least ${neededMb} MB beside the old ones, but only ${freeMb} MB are free. Restart the server instead, or add memory.`,
+    `The new shards need at least ${neededMb} MB beside the old ones, but only ${freeMb} MB are free in ${name}. Restart the server instead, or add memory.`,
   )
 }
 

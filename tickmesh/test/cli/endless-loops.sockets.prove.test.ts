@@ -1,9 +1,10 @@
 /** What "An endless loop" of docs/manual/commands.md says, wherever the loop is. */
-import { spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import { setTimeout as pass } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { join } from 'tickmesh/client'
 import { expect, it, onTestFailed, onTestFinished, vi } from 'vitest'
+import { WebSocket } from 'ws'
 import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 import { type Running, SampleProject } from './sample-project.ts'
 import { game } from './vault-game/src/game.ts'
@@ -16,7 +17,6 @@ const VITE = fileURLToPath(new URL('../../../node_modules/vite/bin/vite.js', imp
 const FLAGS = ['--port', '0', '--host', '127.0.0.1']
 const TICK = 'onTick(room) {'
 const LOOP = '\nfor (;;) {} // here\n'
-const hasScript = process.platform === 'linux' && spawnSync('script', ['--version']).status === 0
 
 async function develop(start = (project: SampleProject): Running => project.runWithInput('dev', ...FLAGS)) {
   const project = SampleProject.light(new URL('vault-game', import.meta.url))
@@ -41,11 +41,11 @@ async function develop(start = (project: SampleProject): Running => project.runW
   }
   const names = (words: string, file = RULES) =>
     dev.prints(new RegExp(`${file}:${project.lineOf(file, '// here')}:\\d+: ${words}`))
-  return { project, dev, room, earn, save, names }
+  return { address, dev, room, earn, save, names }
 }
 
 it('one match outlives a loop in each kind of place', async () => {
-  const { dev, room, earn, save, names } = await develop()
+  const { dev, earn, save, names } = await develop()
   const places = [
     ['step(miner, { move, dig }) {', LOOP, GAME],
     [TICK, LOOP],
@@ -65,19 +65,42 @@ it('one match outlives a loop in each kind of place', async () => {
     await dev.prints(/the match continues/)
     expect((await earn()).gold, code).toBe(++gold)
   }
+})
+
+it('a loop in a message handler disconnects the sender, whose page then reloads', async () => {
+  const { dev, address, room, earn, save, names } = await develop()
   const fix = save('curse: (room, { seat }, { by }) =>', ` (() => {${LOOP}})() ??`)
   await dev.prints(/the match continues/)
+  await earn()
+  const page = new WebSocket(`ws${address}`, 'vite-hmr')
+  onTestFinished(() => page.terminate())
+  const updates: string[] = []
+  await once(
+    page.on('message', (data) => updates.push(JSON.parse(String(data)).type)),
+    'open',
+  )
   room.send('curse', { by: 1 })
   await names('this loop has blocked')
   fix()
+  await dev.prints(/the sender was disconnected[\s\S]*The game has changed/)
+  await expect.poll(() => updates).toContain('full-reload')
+})
+
+it('a loop in a bot is stopped', async () => {
+  const { dev, earn, save, names } = await develop()
+  const bots = `\nimport { defineBots } from 'tickmesh'\nexport const bots = defineBots(game, { fill: 2, play() {${LOOP}} })`
+  const fix = save('const WAGE = 1', bots)
+  await names('this loop has blocked')
+  fix()
   await dev.prints(/the match continues/)
-  expect((await earn()).gold).toBe(++gold)
+  expect((await earn()).gold).toBe(2)
 })
 
 it('a loop in an effect is stopped, and the effect runs after the fix', async () => {
-  const { dev, room, save, names } = await develop()
+  const { dev, room, earn, save, names } = await develop()
   const fix = save('pay: () =>', ` (() => {${LOOP}})() ??`)
   await dev.prints(/the match continues/)
+  await earn()
   void room.leave()
   await names('this loop has blocked')
   fix()
@@ -97,7 +120,7 @@ it.each(['{ x: all.length }', '1', 'new Array(1000).fill(0)'])(
   },
 )
 
-it('a long job runs to its end, even beyond --hang-ms, and SIGTERM then still ends the match in order', async () => {
+it('a long job runs to its end, even beyond --hang-ms, and Ctrl+C then still ends the match in order', async () => {
   const { dev, earn, save, names } = await develop((project) => {
     project.variables.TICKMESH_HANG_MS = '3000'
     return project.run('dev', ...FLAGS)
@@ -107,7 +130,7 @@ it('a long job runs to its end, even beyond --hang-ms, and SIGTERM then still en
   await dev.prints(/the match continues/)
   expect((await earn()).gold).toBe(2)
   await pass(1_000)
-  dev.process.kill('SIGTERM')
+  dev.process.kill('SIGINT')
   expect(await dev.exited).toBe(0)
   expect(dev.text()).toContain('paid')
 })
@@ -139,7 +162,7 @@ it('code that cannot be stopped is named, and Ctrl+C ends it', async () => {
   expect(dev.process.signalCode).toBe('SIGINT')
 })
 
-it.runIf(hasScript).each(['as the loop begins', 'later'])('a terminal in raw mode obeys Ctrl+C %s', async (when) => {
+it.each(['as the loop begins', 'later'])('a terminal in raw mode obeys Ctrl+C %s', async (when) => {
   const command = [process.execPath, ...SOURCE_FLAGS, MAIN, 'dev', ...FLAGS].map((part) => `'${part}'`).join(' ')
   const { dev, save, names } = await develop((project) =>
     project.runScript(`exec script -qec "exec ${command}" /dev/null`),

@@ -9,7 +9,7 @@ function shardOf(number: number, state: ShardState, build: Build): ShardProcess 
   return { number, name: `shard-${number}`, state, build, isReady: state === 'running' } as ShardProcess
 }
 
-const MEMORY = { limitBytes: 512 * 2 ** 20, usedBytes: 362 * 2 ** 20 }
+const MEMORY = { name: 'the container', limitBytes: 512 * 2 ** 20, usedBytes: 362 * 2 ** 20 }
 const LIMITED = { pulse: { limitsMemory: true } } as ShardProcess
 const STARTING = shardOf(1, 'starting', OLD)
 
