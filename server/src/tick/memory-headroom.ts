@@ -89,8 +89,8 @@ export class MemoryHeadroom {
   readonly #players = { now: 0, peak: 0 }
   #reading: MemoryReading = { limits: [{ name: '', limitBytes: 0, usedBytes: 0 }], residentBytes: 0 }
   #liveHeapBytes = 0
-  /** What has survived the last collection may be garbage by now, so a heap that becomes full is collected once more. */
-  #heapState: 'free' | 'seems-full' | 'full' = 'free'
+  /** Since when no room has fitted into the heap. */
+  #heapFullMs: number | undefined
   #readMs = Number.NEGATIVE_INFINITY
   #collectedMs = Number.NEGATIVE_INFINITY
   #minCollectMs = 0
@@ -209,8 +209,7 @@ export class MemoryHeadroom {
     this.#writeNote()
     this.#report(!this.fits('room'), nowMs)
     const isNearLimit = this.#reading.limits.some((limit) => freeBytesOf(limit) < 2 * this.#reserveBytes(limit))
-    if (this.#fitsHeap('room')) this.#heapState = 'free'
-    else if (this.#heapState === 'free') this.#heapState = 'seems-full'
+    this.#heapFullMs = this.#fitsHeap('room') ? undefined : (this.#heapFullMs ?? nowMs)
     if (this.#fullMs === undefined && !isNearLimit) return false
     this.#collect(nowMs)
     return this.#fullMs !== undefined || this.#estimate.rooms + this.#uncollectedRooms > 0
@@ -227,13 +226,14 @@ export class MemoryHeadroom {
 
   #collect(nowMs: number): void {
     const endedBytes = this.#uncollectedRooms * this.roomBytes * this.#options.processes
-    const isMuch = this.#heapState === 'seems-full' || endedBytes >= this.#reserveBytes(this.#reading.limits[0]) / 6
-    if (nowMs - this.#collectedMs < Math.max(this.#minCollectMs, COLLECT_MS[isMuch ? 'muchGarbage' : 'otherwise']))
-      return
+    const isMuch = endedBytes >= this.#reserveBytes(this.#reading.limits[0]) / 6
+    // What filled the heap may be garbage by now. That gets less likely the longer the heap stays full.
+    const heapGapMs = this.#heapFullMs === undefined ? COLLECT_MS.otherwise : (nowMs - this.#heapFullMs) / 4
+    const gapMs = isMuch ? 0 : Math.min(COLLECT_MS.otherwise, heapGapMs)
+    if (nowMs - this.#collectedMs < Math.max(this.#minCollectMs, COLLECT_MS.muchGarbage, gapMs)) return
     this.#minCollectMs += COLLECT_BACKOFF_MS
     this.#collectedMs = nowMs
     this.#uncollectedRooms = 0
-    if (this.#heapState === 'seems-full') this.#heapState = 'full'
     this.#options.collect?.()
   }
 

@@ -242,13 +242,13 @@ describe('a heap of 150 MB in a large container', () => {
   it('collects again if the last collection has found it full', () => {
     const { box, memory, collect, open, wait } = heap()
     open(1, 5)
-    for (let round = 0; round < 2; round++) {
-      box.liveMb += 120
-      collect()
-      Object.assign(box, { liveMb: 25, garbageMb: 120 })
-      wait(2_500)
-      expect(memory.fits('room')).toBe(true)
-    }
+    box.liveMb += 120
+    collect()
+    wait(3_000)
+    expect(memory.fits('room')).toBe(false)
+    Object.assign(box, { liveMb: 25, garbageMb: 120 })
+    wait(2_500)
+    expect(memory.fits('room')).toBe(true)
   })
 })
 
