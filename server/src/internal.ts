@@ -33,6 +33,7 @@ export type { SharedPort } from './transport/shared-port.ts'
 export const loadDevMatches = async () => (await import('./dev/dev-matches.ts')).DevMatches
 export const loadCrashReader = async () => (await import('./journal/crash-file.ts')).unpackCrash
 export { memoryReader } from './platform/container-limits.ts'
+export { type MemoryLimit, tightestOf } from './platform/memory-limits.ts'
 export { watchForHangs } from './platform/watchdog.ts'
-export { bytesForRooms, type MemoryLimit, tightestOf } from './tick/memory-headroom.ts'
+export { bytesForRooms } from './tick/memory-headroom.ts'
 export { acceptsEncoding } from './transport/accepts-encoding.ts'

@@ -2,8 +2,8 @@
 
 import { readFileSync } from 'node:fs'
 import { freemem, totalmem } from 'node:os'
-import type { MemoryLimit, MemoryLimits } from '../tick/memory-headroom.ts'
 import { otherRuntime } from './detect-js-runtime.ts'
+import type { MemoryLimit, MemoryLimits } from './memory-limits.ts'
 
 /** Returns the text of a file, or undefined if it cannot be read. */
 export type ReadText = (path: string) => string | undefined

@@ -3,8 +3,8 @@
 import { totalmem } from 'node:os'
 import { constants, PerformanceObserver } from 'node:perf_hooks'
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8'
-import type { HeapGauge } from '../tick/heap-headroom.ts'
 import { otherRuntime } from './detect-js-runtime.ts'
+import type { HeapGauge } from './memory-limits.ts'
 
 const MB = 2 ** 20
 /** By default, the young generation has up to 3/32 of the old one's size. */

@@ -2,19 +2,10 @@
  * Estimates how much of V8's heap is live. V8 lets garbage fill most of the heap, so only a full collection shows that.
  * The rooms that have opened or closed since the last one count by their average size.
  */
+import type { HeapGauge } from '../platform/memory-limits.ts'
 
 /** If a room seems to take more than this share of the heap, other code in the process has probably grown. */
 const MAX_ROOM_SHARE = 1 / 8
-
-export interface HeapGauge {
-  readonly limitBytes: number
-  /** The number of full collections so far. */
-  readonly collections: number
-  /** What the last of them has left. */
-  readonly survivingBytes: number
-  /** What the heap holds now, with its garbage. */
-  usedBytes(): number
-}
 
 export class HeapHeadroom {
   readonly #gauge: HeapGauge

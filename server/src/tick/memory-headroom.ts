@@ -3,7 +3,14 @@
  * reserve: a third for existing matches, a third for memory that is only believed to be free, and a third for garbage.
  */
 import type { Log } from '../log/log-line.ts'
-import { type HeapGauge, HeapHeadroom } from './heap-headroom.ts'
+import {
+  freeBytesOf,
+  type HeapGauge,
+  type MemoryLimit,
+  type MemoryLimits,
+  tightestOf,
+} from '../platform/memory-limits.ts'
+import { HeapHeadroom } from './heap-headroom.ts'
 import { COPY_SHARE, RoomMemoryEstimate } from './room-memory-estimate.ts'
 
 const MB = 2 ** 20
@@ -34,17 +41,6 @@ const CALM_MS = 30_000
 /** `match` is a room that exists already: it resumes, migrates here or fails over. `copy` is a standby's. */
 export type Need = 'player' | 'room' | 'match' | 'copy'
 
-export interface MemoryLimit {
-  /** For messages, as in "the container". */
-  readonly name: string
-  readonly limitBytes: number
-  /** What all processes within the limit use, without the page cache. */
-  readonly usedBytes: number
-}
-
-/** The system's hard limits, smallest first. */
-export type MemoryLimits = readonly [MemoryLimit, ...MemoryLimit[]]
-
 export interface MemoryReading {
   readonly limits: MemoryLimits
   /** This process's own memory. */
@@ -71,13 +67,6 @@ export interface MemoryOptions {
 /** The memory that new rooms may fill. */
 export function bytesForRooms(limitBytes: number, share = DEFAULT_MEMORY_SHARE): number {
   return limitBytes - Math.min(MAX_RESERVE_BYTES, (1 - share) * limitBytes)
-}
-
-const freeBytesOf = ({ limitBytes, usedBytes }: MemoryLimit): number => limitBytes - usedBytes
-
-/** The limit with the least free memory. */
-export function tightestOf(limits: MemoryLimits): MemoryLimit {
-  return limits.reduce((tightest, limit) => (freeBytesOf(limit) < freeBytesOf(tightest) ? limit : tightest))
 }
 
 export class MemoryHeadroom {
