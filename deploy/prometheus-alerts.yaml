@@ -46,7 +46,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "The game's code failed {{ $value | humanize }} times on {{ $labels.instance }} in 5 minutes."
-          action: The lines "room-failed" of its log have the stack, and say whether each match resumed or ended.
+          action: The lines "room-failed" of its log have the stack, and say whether each match resumed or ended. The lines "culprit-dropped" say which timers, presses or steps were left out.
 
       - alert: TickmeshMemoryFull
         # A full server opens a room whenever one has ended, so the gauge flaps.

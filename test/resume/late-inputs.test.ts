@@ -42,6 +42,10 @@ function minerGame({ inStep = () => {}, ...more } = {}) {
   })
 }
 
+function throwsAtSecondDig({ bag }) {
+  if ([...bag].includes(2)) throw new Error('a mistake')
+}
+
 const miner = minerGame()
 const rules = {
   upgrade: true,
@@ -86,6 +90,12 @@ class Miner {
 
   thaw() {
     for (const link of this.links) link.thaw()
+  }
+
+  expectFirstOnly(world) {
+    const { x, bag } = world.hero.at(0)
+    expect([[...bag], world.bank.at(0).gold, this.heard]).toEqual([[1], 1, [1]])
+    expect(this.drawnX).toBeCloseTo(x, 1)
   }
 
   expectOnce(world, maxCorrections = 1) {
@@ -138,6 +148,18 @@ describe('in a cluster', LONG, () => {
     expect(player.room.client.lead.uplink.slotsAJitterPeak > 0).toBe(next !== neverWaits)
   })
 
+  it.each(['fails over', 'migrates'])('a late press that always throws stays dropped when the room %s', async (how) => {
+    const game = minerGame({ inStep: throwsAtSecondDig })
+    const { cluster, player, core, desyncs } = await stalled({ game, ...inMode('inputs') })
+    player.thaw()
+    await cluster.run(1_500)
+    if (how === 'migrates') expect(await cluster.move()).toBe('moved')
+    else cluster.kill(cluster.owner)
+    await cluster.run(5_000)
+    player.expectFirstOnly(core().forRules.world)
+    expect([cluster.owner.server.host.runner.recovery.failures, desyncs()]).toEqual([0, []])
+  })
+
   it('an upgrade waits for the late inputs, and runs them in their own ticks', async () => {
     const { cluster, player, core } = await stalled({}, { game: minerGame({ build: 'two' }) })
     const moving = cluster.begin()
@@ -151,9 +173,9 @@ describe('in a cluster', LONG, () => {
 })
 
 describe('on a single server', () => {
-  async function stalled(game) {
+  async function stalled(game, more) {
     const rig = hostsRig()
-    const server = rig.start({ game, rules })
+    const server = rig.start({ game, rules, ...more })
     const player = new Miner()
     const redial = async () => player.tap(await rig.dial())
     const options = { ...player.options, auth: 'ann', room: 'main', redial }
@@ -170,16 +192,24 @@ describe('on a single server', () => {
     player.expectOnce(world())
   })
 
-  it('a throw in the second late tick with a press', LONG, async () => {
+  it('a throw in the second late tick with a press, which development does not drop', LONG, async () => {
     let throws = 1
     const inStep = (hero) => {
       if (hero.bag.length === 2 && throws-- > 0) throw new Error('a mistake')
     }
-    const { rig, player, world } = await stalled(minerGame({ inStep }))
+    const { rig, player, world } = await stalled(minerGame({ inStep }), { development: true })
     player.thaw()
     await rig.run(2_000)
     expect(rig.events()).toContain('room-failed')
     player.expectOnce(world())
+  })
+
+  it('a late press that always throws, which is dropped alone', LONG, async () => {
+    const { rig, player, world } = await stalled(minerGame({ inStep: throwsAtSecondDig }))
+    player.thaw()
+    await rig.run(3_000)
+    expect(rig.events().filter((event) => event === 'culprit-dropped')).toHaveLength(1)
+    player.expectFirstOnly(world())
   })
 })
 

@@ -120,6 +120,20 @@ it.each<Row>([
   })
 })
 
+it.each([
+  ['contained', 'new', 'rewind retrying 2'],
+  ['widespread', 'old', 'rewind retrying 2'],
+  ['widespread', 'new', 'rewind held, and then enter retrying'],
+  ['futile', 'new', 'rewind held, and then enter ending'],
+  ['futile', 'old', 'rewind ending'],
+] as const)('after two failures, a drop that is %s in a release that is %s leads to: %s', (drop, release, outcome) => {
+  const before = { name: 'retrying', failures: 2, failedTick: 401 } as const
+  const { state, action } = decide(before, { name: 'threw', hasLastGood: true, drop }, { ...FACTS, release })
+  const later = decide(state, { name: 'time' }, { ...FACTS, nowMs: 200_000 })
+  const then = later.action === 'none' ? '' : `, and then ${later.action} ${later.state.name}`
+  expect(`${action} ${state.name}${'failures' in state ? ` ${state.failures}` : ''}${then}`).toBe(outcome)
+})
+
 describe('a process', () => {
   it.each([
     ['other code', 'b', { code: 'a' }, 'new', 'old'],

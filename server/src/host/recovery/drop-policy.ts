@@ -11,8 +11,9 @@ import type { DropVerdict } from './recovery-states.ts'
 const OUT_SECONDS = [0, 2, 30, 300]
 /** A culprit's strikes are forgotten when it has been back for this long. */
 const MEMORY_SECONDS = 60
-/** A room that needs more drops than this within `MEMORY_SECONDS` keeps failing. */
-const MAX_DROPS = 20
+/** This many drops within `MEMORY_SECONDS` point to the release. Beyond `MAX_DROPS`, the room is no longer playable. */
+const MANY_DROPS = 20
+const MAX_DROPS = 60
 /** A step that throws this soon after it is back fails because of its state, and not by chance. */
 const AT_ONCE_SECONDS = 1
 /** With this many strikes, a step's owner is removed, and a hook of the whole room is given up. */
@@ -27,11 +28,35 @@ interface Moment {
 
 export function nextDrop(culprit: Culprit, earlier: readonly Drop[], moment: Moment): Drop {
   const { tick, tickRate } = moment
-  const strikes = strikesOf(culprit, earlier, moment)
+  const newcomersFromTick = suspectsNewcomers(culprit, earlier)
+  const strikes = Math.max(strikesOf(culprit, earlier, moment), newcomersFromTick === undefined ? 1 : LAST_STRIKE)
   const level = Math.min(Math.floor(strikes), OUT_SECONDS.length)
   const untilTick = tick + (OUT_SECONDS[level - 1] ?? 0) * tickRate
   const lastTick = untilTick + MEMORY_SECONDS * tickRate
-  return { culprit, measure: measureOf(culprit, level), failedTick: tick, untilTick, lastTick, strikes }
+  return {
+    culprit,
+    measure: measureOf(culprit, level),
+    failedTick: tick,
+    untilTick,
+    lastTick,
+    strikes,
+    newcomersFromTick,
+  }
+}
+
+/** A player may shed its strikes by joining under new names. Returns the tick in which this button first threw, if so. */
+function suspectsNewcomers(culprit: Culprit, earlier: readonly Drop[]): number | undefined {
+  if (culprit.kind !== 'press') return undefined
+  const ofOthers = earlier.filter(
+    ({ culprit: other }) =>
+      other.kind === 'press' &&
+      other.player.key !== culprit.player.key &&
+      other.presses.some(({ index }) => culprit.presses.some((press) => press.index === index)),
+  )
+  const [first] = ofOthers
+  if (first === undefined || new Set(ofOthers.map((drop) => keyOf(drop.culprit))).size < 2) return undefined
+  const sinceTick = first.newcomersFromTick ?? first.failedTick
+  return culprit.player.firstTick >= sinceTick ? sinceTick : undefined
 }
 
 function measureOf(culprit: Culprit, level: number): Drop['measure'] {
@@ -47,7 +72,7 @@ function strikesOf(culprit: Culprit, earlier: readonly Drop[], { tick, tickRate 
   if (culprit.kind === 'timer' || culprit.kind === 'press') return last.strikes + 1
   if (tick - last.untilTick <= AT_ONCE_SECONDS * tickRate) return last.strikes + 1
   // An unlucky roll now and then must neither remove a player soon, nor end the match.
-  return culprit.kind === 'step' ? last.strikes + 0.5 : 1
+  return culprit.kind === 'step' ? last.strikes + 0.25 : 1
 }
 
 /** If one monster has kept throwing, the next of its type does not cost as many retries. */
@@ -75,18 +100,21 @@ export function judgeDrop(
   people: number,
 ): DropVerdict {
   const { culprit, strikes } = drop
-  if (earlier.filter(({ failedTick }) => tick - failedTick < MEMORY_SECONDS * tickRate).length >= MAX_DROPS)
-    return 'futile'
-  if (strikes < LAST_STRIKE) return 'contained'
+  const recent = earlier.filter(({ failedTick }) => tick - failedTick < MEMORY_SECONDS * tickRate).length
+  if (recent >= MAX_DROPS) return 'futile'
   // A match without its rules is no match.
-  if (culprit.kind === 'onTick' || culprit.kind === 'game-step') return 'futile'
-  if (playerOf(culprit) === undefined) return 'contained'
+  if (strikes >= LAST_STRIKE && (culprit.kind === 'onTick' || culprit.kind === 'game-step')) return 'futile'
+  if (recent >= MANY_DROPS) return 'widespread'
+  if (strikes < LAST_STRIKE || playerOf(culprit) === undefined) return 'contained'
   const blamed = new Set([drop, ...earlier].flatMap((each) => playerOf(each.culprit)?.key ?? []))
   return 2 * blamed.size > people ? 'widespread' : 'contained'
 }
 
 /** Completes "the retry …". A timer's data is logged, because it may be all that is left of a purchase. */
-export function describeDrop({ culprit, measure, failedTick, untilTick }: Drop, tickRate: number): string {
+export function describeDrop(
+  { culprit, measure, failedTick, untilTick, newcomersFromTick }: Drop,
+  tickRate: number,
+): string {
   const seconds = `${(untilTick - failedTick) / tickRate} s`
   const howLong = measure === 'once' ? 'for one tick' : `for ${seconds}`
   const command = culprit.command === undefined ? '' : `, with its command "${culprit.command}"`
@@ -99,7 +127,9 @@ export function describeDrop({ culprit, measure, failedTick, untilTick }: Drop, 
     }
     case 'press': {
       const press = `drops a player's press of ${culprit.presses.map(({ name }) => `"${name}"`).join(' and ')}${command}`
-      return measure === 'once' ? press : `${press}, and ignores that player's next ones ${howLong}`
+      const whose =
+        newcomersFromTick === undefined ? 'that player' : `all who have joined since tick ${newcomersFromTick}`
+      return measure === 'once' ? press : `${press}, and ignores such presses of ${whose} ${howLong}`
     }
     case 'step': {
       const step = `the step of the ${culprit.type} ${culprit.entity}${command}`

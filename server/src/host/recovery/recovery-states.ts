@@ -35,7 +35,7 @@ export interface Crash {
 /**
  * What dropping the culprit of a throw would achieve.
  * - `contained`: the match can go on without it.
- * - `widespread`: so it can, but many rooms or most of this room's players have such throws.
+ * - `widespread`: so it can, but such throws are frequent, or hit many rooms or most of this room's players.
  * - `futile`: the room has dropped too much, or cannot do without this culprit.
  */
 export type DropVerdict = 'contained' | 'widespread' | 'futile'

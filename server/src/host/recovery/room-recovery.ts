@@ -155,8 +155,10 @@ export class RoomRecovery {
   /** Returns false if the caller must close the room. */
   threw(room: ServerRoom, error: unknown): boolean {
     const { id, match, backup } = room
-    const hasLastGood = this.#host.copiesOf(room) !== undefined && backup.hasLastGood
-    const { drop, verdict } = (hasLastGood && this.#planDrop(room)) || {}
+    const canGoBack = this.#host.copiesOf(room) !== undefined && backup.canGoBack
+    const { drop, verdict } = (canGoBack && this.#planDrop(room)) || {}
+    // A culprit in a saved world would close the room each time that it wakes.
+    const hasLastGood = canGoBack && (backup.hasLastGood || drop !== undefined)
     const { state, action } = this.#decide(room, { name: 'threw', hasLastGood, drop: verdict })
     this.failures++
     if (hasLastGood) this.#report(room, String((error instanceof Error && error.stack) || error))

@@ -19,6 +19,7 @@ export class StandbyBackup {
   private tick = 0
   /** Set if the room is idle after the running tick. */
   private restsUntil: number | undefined
+  private hasWoken = false
 
   constructor(parts: CopiedParts) {
     this.parts = parts
@@ -29,6 +30,7 @@ export class StandbyBackup {
   woke(): void {
     const { match } = this.parts
     if (match.tick === 0) return
+    this.hasWoken = true
     match.stepper = this.stepper
     this.record()
   }
@@ -71,6 +73,11 @@ export class StandbyBackup {
 
   get hasLastGood(): boolean {
     return this.tick > 0 && this.standby?.isWhole === true
+  }
+
+  /** Like `hasLastGood`, but the world with which a persistent room has woken counts, too. */
+  get canGoBack(): boolean {
+    return (this.tick > 0 || this.hasWoken) && this.standby?.isWhole === true
   }
 
   /** The room as it was before the tick that has thrown. */

@@ -25,6 +25,8 @@ export interface Drop {
   readonly lastTick: number
   /** Grows each time that the same culprit throws. */
   readonly strikes: number
+  /** If set, the button is also paused for all players who have joined in this tick or later. */
+  readonly newcomersFromTick: number | undefined
 }
 
 interface FilterParts extends RunningParts {
@@ -137,8 +139,10 @@ export class CulpritFilter {
     const { game, sim, tick } = this.#parts.match
     const { seat } = player
     if (!sim.inputs.hasPress(seat)) return
-    for (const { culprit, measure, untilTick } of this.#drops) {
-      if (culprit.kind !== 'press' || culprit.player.key !== playerKeyOf(player)) continue
+    for (const { culprit, measure, untilTick, newcomersFromTick } of this.#drops) {
+      if (culprit.kind !== 'press') continue
+      const isNewcomer = newcomersFromTick !== undefined && player.snapshots.firstTick >= newcomersFromTick
+      if (!isNewcomer && culprit.player.key !== playerKeyOf(player)) continue
       for (const { index, from, to } of culprit.presses) {
         const at = seat * game.presses.length + index
         const count = sim.inputs.pressed[at] ?? 0

@@ -14,6 +14,7 @@ import type { NamedTimer, TickTimers } from './tick-timers.ts'
 export interface BlamedPlayer {
   readonly id: string
   readonly key: string
+  readonly firstTick: number
 }
 
 /** The presses of one button whose numbers are above `from`, up to `to`. */
@@ -84,7 +85,7 @@ function onlyPressRead({ match: { sim }, players }: RunningParts): number {
 
 function blamedPlayer(players: readonly ServerPlayer[], seat: number): BlamedPlayer | undefined {
   const player = players.find((other) => other.seat === seat && other.seated)
-  return player && { id: player.id, key: playerKeyOf(player) }
+  return player && { id: player.id, key: playerKeyOf(player), firstTick: player.snapshots.firstTick }
 }
 
 function pressesOf({ game, sim }: Match, seat: number): PressRange[] {

@@ -1,0 +1,271 @@
+/** In edition 5, the retry after a throw leaves out what has thrown. In virtual time. */
+import { button, defineGame, entityRef, int, press } from 'tickmesh'
+import { describe, expect, it } from 'vitest'
+import { hostsRig } from './hosts-rig.ts'
+import { NoCoins } from './market-rig.ts'
+
+const LONG = { tags: ['long'] }
+const [BAD_STEP, BAD_COMMAND] = [8, 9]
+const mistake = () => {
+  throw new Error('a mistake')
+}
+
+/** A hero pays in its step for what a command delivers. Clients predict the payment, and do not throw. */
+function shopGame(edition, bugs) {
+  const hero = {
+    fields: { gold: int(0, 99), items: int(0, 99), age: int(0, 9_999) },
+    step(one, { buy, dig }, ctx) {
+      one.age++
+      if (buy) one.gold--
+      if (!ctx.predicting && !bugs.isFixed && (dig || buy?.item === BAD_STEP)) mistake()
+      if (buy) ctx.command('deliver', { to: one.id, item: buy.item })
+    },
+  }
+  const monster = {
+    max: 64,
+    fields: { age: int(0, 9_999), breaksAt: int(0, 9_999), after: int(0, 9_999) },
+    step(one) {
+      if (++one.age === one.breaksAt) mistake()
+      one.after++
+    },
+  }
+  return defineGame({
+    ...{ id: 'shop', edition, tickRate: 10, entities: { hero, monster } },
+    input: { buy: press({ item: int(0, 9) }), dig: button() },
+    commands: { deliver: { to: entityRef(), item: int(0, 9) } },
+    step: () => bugs.gameStep?.(),
+  })
+}
+
+async function shop({ edition = 5, lasting = false, isDeployed = false, ...options } = {}) {
+  const rig = hostsRig({ census: new NoCoins(1) })
+  const bugs = {}
+  const rung = []
+  const game = shopGame(edition, bugs)
+  const rules = {
+    lasting,
+    onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat, gold: 50 }),
+    onTick: (room) => bugs.onTick?.(room),
+    timers: { ring: (_room, { bell }) => (bell === 'broken' ? mistake() : rung.push(bell)) },
+    commands: { deliver: (room, { to, item }) => (item === BAD_COMMAND ? mistake() : room.find(to).items++) },
+  }
+  const start = (more) => rig.start({ game, rules, rewindsRooms: true, codeHash: 'good', ...options, ...more })
+  async function enter(name, room = 'main') {
+    const player = { held: { dig: false } }
+    player.client = await rig.join(name, room, game, { sample: () => player.held })
+    player.client.onClose(({ code }) => Object.assign(player, { closed: code }))
+    player.client.onFrame((view) => {
+      const { gold, items } = view.hero.ownedBy(player.client.seat) ?? {}
+      player.shown = { gold, items }
+    })
+    player.buy = (item, ms = 1_000) => {
+      player.client.press('buy', { item })
+      return rig.run(ms)
+    }
+    return player
+  }
+  start()
+  const [ann, bob] = [await enter('ann'), await enter('bob')]
+  await rig.run(500)
+  if (isDeployed) {
+    await rig.route().stop()
+    start({ codeHash: 'bad' })
+    await rig.run(2_000)
+  }
+  const room = () => rig.route().host.rooms.get('main')
+  const drops = () => rig.lines.filter(({ event }) => event === 'culprit-dropped').map(({ message }) => message)
+  const throws = () => rig.events().filter((event) => event === 'room-failed').length
+  async function crash() {
+    rig.route().kill()
+    start()
+    await rig.run(3_000)
+  }
+  return { rig, rules, start, enter, ann, bob, bugs, rung, room, drops, throws, crash }
+}
+
+describe('a press', () => {
+  it.each([
+    ['step', BAD_STEP, '"buy", because'],
+    ['command', BAD_COMMAND, '"buy", with its command "deliver"'],
+  ])('whose %s throws is dropped with its price, also in the journal and on its screen', async (_, item, text) => {
+    const { rig, ann, bob, drops, throws, crash } = await shop()
+    bob.client.press('buy', { item: 1 })
+    await ann.buy(item)
+    expect([ann.shown, drops()]).toEqual([{ gold: 50, items: 0 }, [expect.stringContaining(text)]])
+    expect(rig.route().host.stats.failing).toBe(1)
+    await ann.buy(1)
+    await crash()
+    expect([ann.shown, bob.shown, throws()]).toEqual([{ gold: 49, items: 1 }, { gold: 49, items: 1 }, 1])
+  })
+
+  it('that one player repeats is ignored for longer each time, also after joining again', LONG, async () => {
+    const { ann, bob, enter, throws } = await shop()
+    for (let n = 0; n < 50; n++) await ann.buy(BAD_STEP, 200)
+    ann.client.leave()
+    const again = await enter('ann')
+    for (let n = 0; n < 20; n++) await again.buy(BAD_STEP, 200)
+    await bob.buy(1)
+    expect([throws(), again.closed, bob.shown]).toEqual([3, undefined, { gold: 49, items: 1 }])
+  })
+
+  it('that a player repeats under new names is ignored for newcomers, but not for the others', LONG, async () => {
+    const { rig, bob, enter, throws } = await shop()
+    for (let n = 0; n < 8; n++) {
+      const guest = await enter(`guest ${n}`)
+      await rig.run(500)
+      await guest.buy(BAD_STEP)
+      guest.client.leave()
+    }
+    await bob.buy(1)
+    expect([throws(), bob.shown]).toEqual([3, { gold: 49, items: 1 }])
+  })
+
+  it('is dropped again if the server dies before the retry', LONG, async () => {
+    const { rig, ann, bob, throws, crash } = await shop()
+    ann.client.press('buy', { item: BAD_STEP })
+    await rig.run(1_000, () => throws() > 0)
+    await crash()
+    await ann.buy(1)
+    expect([ann.shown, bob.closed]).toEqual([{ gold: 49, items: 1 }, undefined])
+  })
+})
+
+describe('a timer', () => {
+  it('is dropped and logged with its data, and the others of its tick run', async () => {
+    const { rig, room, rung, drops, throws, crash } = await shop()
+    for (const bell of ['broken', 'sound']) room().schedule('ring', 500, { bell })
+    await rig.run(1_500)
+    await crash()
+    expect([rung, throws(), drops()]).toEqual([['sound'], 1, [expect.stringContaining('{"bell":"broken"}')]])
+  })
+
+  it('that repeats is skipped for longer each time, and runs again once it is fixed', LONG, async () => {
+    const { rig, room, bob, throws, rung, rules, start } = await shop()
+    room().scheduleEvery('ring', 500, { bell: 'broken' })
+    await rig.run(60_000)
+    expect([throws(), bob.closed]).toEqual([4, undefined])
+    await rig.route().stop()
+    start({ rules: { ...rules, timers: { ring: () => rung.push('fixed') } } })
+    await rig.run(3_000)
+    expect(rung).toContain('fixed')
+  })
+})
+
+describe('a step', () => {
+  it('that always throws freezes its entity, and a replay of the journal agrees', async () => {
+    const { rig, room, bob, throws, crash } = await shop()
+    for (const breaksAt of [5, 0]) room().spawn('monster', { breaksAt })
+    await rig.run(5_000)
+    expect(throws()).toBe(3)
+    await crash()
+    const [frozen, other] = [...room().world.monster]
+    expect([frozen.age, frozen.after, other.age > 50, bob.closed]).toEqual([4, 4, true, undefined])
+  })
+
+  it('that throws for a held button removes only its player, and then keeps the account out', LONG, async () => {
+    const { rig, ann, bob, enter, throws } = await shop()
+    ann.held = { dig: true }
+    await rig.run(5_000)
+    expect([ann.closed, throws()]).toEqual(['INTERNAL', 3])
+    for (let n = 0; n < 5; n++) {
+      Object.assign(await enter('ann').catch(() => ({})), { held: { dig: true } })
+      await rig.run(1_500)
+    }
+    expect([bob.closed, throws()]).toEqual([undefined, 4])
+  })
+
+  it('ends the match if too many entities throw', LONG, async () => {
+    const { rig, room, bob, throws } = await shop()
+    for (let n = 0; n < 64; n++) room().spawn('monster', { breaksAt: 5 })
+    await rig.run(30_000, () => bob.closed)
+    expect([bob.closed, throws()]).toEqual(['INTERNAL', 61])
+  })
+
+  it('does not close a persistent room in its first tick after waking', LONG, async () => {
+    const { rig, room, ann, bob, enter } = await shop({ lasting: true })
+    room().spawn('monster', { breaksAt: 5 })
+    await rig.run(1_000)
+    for (const { client } of [ann, bob]) client.leave()
+    await rig.run(120_000, () => room() === undefined)
+    await rig.run(2_000)
+    expect(room()).toBeUndefined()
+    // `join` tries again after this code, but the rig dials only once.
+    await expect(enter('cid')).rejects.toMatchObject({ code: 'STALE_EPOCH' })
+    const cid = await enter('cid')
+    await rig.run(5_000)
+    await cid.buy(1)
+    expect([cid.shown, room().world.monster.at(0).age]).toEqual([{ gold: 49, items: 1 }, 4])
+  })
+})
+
+describe('code of the whole room', () => {
+  it('does not draw its unlucky number again', async () => {
+    const { rig, bugs, throws } = await shop()
+    let unlucky: number | undefined
+    bugs.onTick = (room) => {
+      const roll = room.random()
+      unlucky ??= roll
+      if (roll === unlucky) mistake()
+    }
+    await rig.run(2_000)
+    expect(throws()).toBe(1)
+  })
+
+  it.each(['onTick', 'gameStep'])('ends the match if it always throws: %s', LONG, async (place) => {
+    const { rig, bob, bugs, drops } = await shop()
+    bugs[place] = () => rig.route().host.runner.roomNamed('main')?.match.inTick && mistake()
+    await rig.run(10_000, () => bob.closed)
+    expect([bob.closed, drops().length]).toEqual(['INTERNAL', 2])
+  })
+})
+
+it.each([{ edition: 4 }, { development: true }, { isEdited: true }])(
+  'nothing is dropped with %o',
+  LONG,
+  async (setting) => {
+    const { rig, room, drops, throws } = await shop(setting)
+    room().schedule('ring', 500, { bell: 'broken' })
+    await rig.run(5_000)
+    expect([drops(), throws()]).toEqual([[], setting.isEdited ? 1 : 3])
+  },
+)
+
+describe('after a deploy', () => {
+  async function throwInRooms(setting, ids) {
+    const scene = await shop(setting)
+    const players = []
+    for (const id of ids) players.push(await scene.enter(id, id))
+    await scene.rig.run(500)
+    for (const player of players) await player.buy(BAD_STEP)
+    return { ...scene, last: players.at(-1), held: () => scene.rig.route().host.stats.held }
+  }
+
+  it.each([
+    [true, ['a', 'b'], 0],
+    [true, ['a', 'b', 'c', 'd'], 2],
+    [false, ['a', 'b', 'c', 'd'], 0],
+  ])('(%s), of the rooms %j that throw, %i wait for a rollback', LONG, async (isDeployed, ids, count) => {
+    expect((await throwInRooms({ isDeployed }, ids)).held()).toBe(count)
+  })
+
+  it('a room that has waited in vain goes on without its culprit', LONG, async () => {
+    const { rig, last, held, drops } = await throwInRooms({ isDeployed: true }, ['a', 'b', 'c'])
+    await rig.run(200_000, () => drops().length === 3)
+    await rig.run(15_000)
+    await last.buy(1)
+    expect([held(), last.closed, last.shown]).toEqual([0, undefined, { gold: 49, items: 1 }])
+  })
+
+  it('a bug that most players hit removes none of them, and waits for a rollback', LONG, async () => {
+    const { rig, ann, bob, bugs, start } = await shop({ isDeployed: true })
+    ann.held = bob.held = { dig: true }
+    await rig.run(8_000)
+    expect(rig.route().host.stats.held).toBe(1)
+    bugs.isFixed = true
+    await rig.route().stop()
+    start()
+    await rig.run(15_000)
+    await ann.buy(1)
+    expect([ann.shown, bob.closed]).toEqual([{ gold: 49, items: 1 }, undefined])
+  })
+})
