@@ -7,9 +7,8 @@
  * - `saves`: an answered action is not in the database.
  * - `payouts`: a payout never reaches the backend.
  * - `gold`: of a tick's save and its effect, only one happens.
- * - `prices`: an effect has run, but its tick is never saved. No saved tick loses its effect.
  */
-type Loss = 'ticks' | 'match' | 'saves' | 'payouts' | 'gold' | 'prices'
+type Loss = 'ticks' | 'match' | 'saves' | 'payouts' | 'gold'
 
 const EXCUSES = {
   /** Journals are not synced, so the disk may have any earlier state of each file. */
@@ -26,11 +25,6 @@ const EXCUSES = {
   'refused after crashes': ['match', 'payouts'],
   /** Up to edition 3, a match plays on without its journal, so a crash then loses it. */
   'full disk': ['match', 'saves', 'payouts', 'gold'],
-  /**
-   * A killed persistent room is saved with its world, which only the steps of its own build can compute. Its characters
-   * alone would split each trade with the world. So it reverts, and keeps the effects that have run, as the manual says.
-   */
-  'world of another build': ['saves', 'payouts', 'prices'],
   /** No server can run the match's hooks. Other invariants say when a match may be lost. */
   'lost match': ['payouts'],
   /** The match's saves are undone, so it must not pay. The feature `saves` says when the database may refuse. */

@@ -115,12 +115,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     const isExcused = ({ key }: Match) => line.message.includes(key) && matches.excuses.for(key, 'payouts')
     if ((line.event === 'effects-given-up' || line.event === 'effect-parked') && matches.all.some(isExcused))
       return true
-    if (line.event === 'match-not-saved') {
-      const { key, isPersistent } = failures.unread
-      if (isPersistent && this.has('versions') && line.message.includes('cannot be computed again'))
-        matches.excuses.add(key, 'world of another build')
-      return (matches.excuses.for(key, 'gold') ?? matches.excuses.for(key, 'prices')) !== undefined
-    }
+    if (line.event === 'match-not-saved') return matches.excuses.for(failures.unread, 'gold') !== undefined
     // The external service and the database fail on purpose.
     const events = ['effect-failed', 'database-away', ...features.flatMap(({ expectedErrors = [] }) => expectedErrors)]
     return events.includes(line.event) || failures.explain(line)

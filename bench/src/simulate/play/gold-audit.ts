@@ -49,7 +49,7 @@ export class GoldAudit {
     }
   }
 
-  #isExcused({ serial, kind, atMs, match, run }: Transfer): boolean {
+  #isExcused({ kind, atMs, match, run }: Transfer): boolean {
     const { restoredMs, undone, deleted } = this.#database
     const { matches, machines } = this.#stage
     // A restored backup undoes saves, but not the bank's books.
@@ -58,17 +58,7 @@ export class GoldAudit {
     if (kind === 'order' || kind === 'deposit') return false
     // An evicted save session may be unable to save ticks whose effects have run.
     if (deleted.has(run)) return true
-    if (matches.excuseForGold(match, (room) => ownerOf(machines, room) !== undefined) !== undefined) return true
-    return matches.excuses.for(match, 'prices') !== undefined && this.#isReverted(serial)
-  }
-
-  /** A save that the copy takes for unconfirmed may have arrived. Its pending effects are then parked, and not lost. */
-  #isReverted(serial: number): boolean {
-    const isSaved = this.#holdings.wallets.some(({ transfers = [] }) => transfers.includes(serial))
-    const parked = this.#database.outbox.filter(
-      ({ name, parkedBecause }) => name === 'transfer' && parkedBecause === 'unsaved',
-    )
-    return !isSaved || parked.some(({ data }) => Number(data) === serial)
+    return matches.excuseForGold(match, (room) => ownerOf(machines, room) !== undefined) !== undefined
   }
 
   #wrongTravels({ wallets }: Holdings): string[] {

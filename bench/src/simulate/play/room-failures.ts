@@ -16,7 +16,7 @@ export class RoomFailures {
   /** The next step in each of these rooms throws. */
   readonly doomed = new Set<string>()
   /** The key of the match that a server has last finished without a room. */
-  unread = { key: '', isPersistent: false }
+  unread = ''
   /** For each machine, a function that simulates `process.exit`: its crash guard records the running match or effect as the cause. */
   readonly exits = new Map<number, () => void>()
   /** Called when a machine begins to pay, so that a crash can follow. */
