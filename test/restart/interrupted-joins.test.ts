@@ -172,12 +172,15 @@ describe('a gift before the first await', () => {
 
 describe('the effect of an interrupted onJoin', () => {
   const fee = (room) => room.effect('book', 'fee')
+  const keyedFee = (room) => room.effect('book', 'fee', { key: 'bob' })
   const spawn = (room, { seat }) => void room.spawn('pot', { owner: seat }).gold++
   const stake = (room) => void room.world.pot.at(0).gold++
   const pay = (_room, player) => void give(player, -1)
 
   it.each([
     ['keeps its id', 4, [fee], 1, 1],
+    ['keeps its id if it has a key', 4, [keyedFee], 1, 1],
+    ['keeps its id if it has a key', 5, [fee, keyedFee], 2, 1],
     ["keeps its id beside the player's own entity", 4, [spawn, fee], 1, 2],
     ["keeps its id beside the player's own entity", 5, [fee, spawn], 1, 2],
     ['is a second trade beside a stake in the room', 4, [fee, stake], 2, 1],

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { goldRig, KINDS } from './gold-rig.ts'
 
 const deposit = (room) => room.effect('deposit', 10)
+const keyed = (room) => room.effect('deposit', 10, { key: 'ann' })
 const pay = (_room, player, bag) => bag.change(player, (own) => void Object.assign(own, { gold: own.gold - 10 }))
 const stash = (room) => room.setAttributes({ chest: 10 })
 const overflow = (room) => room.setAttributes({ chest: 'x'.repeat(20_000) })
@@ -53,6 +54,7 @@ describe('in edition 5, a handler that throws loses its effects and character ch
     ['a request, before its price', [deposit, fail, pay], inRequest],
     ['a request whose change refuses', [deposit, refuse], inRequest],
     ['a request, between two prices', [pay, (room) => room.random(), pay, fail, deposit], inRequest],
+    ['a request with a keyed effect', [keyed, refuse], inRequest],
     ['a message', [deposit, fail, pay], inMessage],
     ['an async request, before its price', [deposit, fail, pay], inAsyncRequest],
     ['an async request, before its effect', [pay, pay, fail, deposit], inAsyncRequest],
@@ -99,6 +101,10 @@ describe('a hook keeps everything', () => {
     ["the handler of a match's answer", inAnswer],
   ])('if it would not run again: %s', async (_, install) => {
     expect(await outcome([deposit, overflow], install)).toEqual([100, 10, 'hook-half-done'])
+  })
+
+  it('if its effect has replaced another', async () => {
+    expect(await outcome([keyed, keyed, keyed, pay, fail], inRequest)).toEqual([90, 10, 'hook-half-done'])
   })
 
   it('if it throws after an await', async () => {

@@ -262,13 +262,14 @@ export class RoomFacade {
     const queue = () => this.#queueEffect(name, checked, key, player, caller)
     // The hook may wait for an effect with a key, which also has to keep its place among those of that key.
     if (key === undefined && hooks.changes.joins.defer(queue)) return
+    const { answers, effects } = this.#parts
+    const sizeBefore = effects.size
     const id = queue()
     if (id === undefined) return
-    const { answers, effects } = this.#parts
     hooks.changes.transactions.add({ undo: () => (answers ? answers.drop(id) : effects.answering.withdraw(id)) })
-    // An effect with a key may have replaced an earlier one.
     if (key === undefined) answers?.queued(id)
-    else hooks.changes.transactions.bind()
+    // The effect has replaced an earlier one with its key.
+    else if (effects.size === sizeBefore) hooks.changes.transactions.bind()
   }
 
   #queueEffect(name: string, checked: CheckedData, key: string | undefined, player: unknown, caller: Stay | undefined) {
@@ -281,9 +282,7 @@ export class RoomFacade {
     if (player !== undefined && this.#options.development) advise(noHandler(name))
     const add = (repeats?: string) =>
       effects.add(match.openTick, name, checked, key, repeats ? { repeats } : match.occasion)
-    return key === undefined && match.occasion === undefined
-      ? hooks.changes.joins.effectIds.queue(caller, name, add)
-      : add()
+    return match.occasion === undefined ? hooks.changes.joins.effectIds.queue(caller, name, add) : add()
   }
 
   effectsDone(key: string): Promise<void> {
