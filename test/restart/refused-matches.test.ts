@@ -105,6 +105,99 @@ describe('a chest of a persistent world pays once', () => {
   })
 })
 
+describe('a chest in the `opaque` state of a persistent world pays once', () => {
+  it.each([
+    ['steps that differ', { drift: 2 }],
+    ['steps that differ, during an outage of the database', { drift: 2, isCut: true }],
+    ['a resume from states', { drift: 1, interest: { visible: () => true } }],
+  ])('after a crash and %s', LONG, async (_, { drift, isCut = false, interest }) => {
+    const { rig, bugs, definition, banked, rules: all, start } = goldRig()
+    let isOpening = false
+    const clock = {
+      fields: { time: int(0, 999) },
+      step(one, _input, ctx) {
+        one.time = (one.time + bugs.drift) % 1_000
+        if (!isOpening || ctx.opaque[0] === 0) return
+        ctx.command('pay', {})
+        ctx.opaque[0] = 0
+      },
+    }
+    const opaque = { create: () => Uint8Array.of(1), save: (own) => own.slice(), load: (own, bytes) => own.set(bytes) }
+    const game = defineGame({ ...definition, opaque, entities: { clock }, commands: { pay: {} } })
+    const commands = { pay: (room) => room.effect('deposit', 10) }
+    const rules = { lasting: true, onCreate: all.onCreate, effects: all.effects, commands, interest }
+    const first = start({
+      game,
+      rules,
+      line: (store) => ({ ask: (...asked) => (isCut && isOpening) || store.ask(...asked) }),
+    })
+    const ann = await rig.join('ann', 'den', game)
+    const { match } = first.host.runner.roomNamed('den')
+    await rig.run(5_000, () => match.tick === 21)
+    isOpening = true
+    await rig.run(600)
+    expect(banked()).toBe(isCut ? 0 : 10)
+    first.kill()
+    void ann.leave()
+    bugs.drift = drift
+    await rig.finish(start({ game, rules }).keeper.ready())
+    await rig.run(16_000)
+    await rig.join('bob', 'den', game).catch(() => rig.join('bob', 'den', game))
+    await rig.run(3_000)
+    expect(banked()).toBe(10)
+  })
+})
+
+describe('a persistent world with `upgrade.back`', () => {
+  async function crashedAfterSale(strikes) {
+    const back = { to: 'one', roomAttributes: (now, earlier) => Object.assign(earlier, { chest: now.chest / 5 }) }
+    const gold = goldRig({ rules: { ...KINDS['a persistent world'], onLeave() {} } })
+    const { rig, definition, toServer, rules, start, enter } = gold
+    const entities = { clock: { fields: { time: int(0, 999) } }, miner: { fields: { gold: int(0, 999) } } }
+    const [one, two] = ['one', 'two'].map((build) =>
+      defineGame({ ...definition, build, entities, messages: { toServer } }),
+    )
+    const later = { game: two, rules: { ...rules, upgrade: { back } } }
+    const first = start(later)
+    const ann = await enter('ann', 'den', two)
+    await rig.run(1_500)
+    for (const what of ['sell', ...Array(5).fill('stash')]) await ann.ask(what)
+    first.kill()
+    void ann.client.leave()
+    const { matchId } = first.host.runner.roomNamed('den').parts.hooks.lateCalls
+    if (strikes > 0) first.volume.note = { crashes: 2, room: 'den', culprits: Array(strikes).fill(matchId) }
+    async function afterRollback() {
+      const { host } = start({ game: one })
+      const bag = await gold.bagOf('ann', one)
+      await enter('cid', 'den', one)
+      return [bag, host.rooms.get('den').attributes.chest, gold.banked()]
+    }
+    return { ...gold, one, two, later, afterRollback }
+  }
+
+  it('that is refused is saved with its way back', LONG, async () => {
+    const { rig, start, later, afterRollback } = await crashedAfterSale(2)
+    const second = start(later)
+    await rig.finish(second.keeper.ready())
+    await rig.run(16_000)
+    await second.stop(5_000)
+    expect(await afterRollback()).toEqual([85, 1, 10])
+  })
+
+  it('that is rolled back after a crash is saved, and opens once its own build has saved it', LONG, async () => {
+    const { rig, start, enter, one, two, later, afterRollback } = await crashedAfterSale(0)
+    const second = start({ game: one })
+    await rig.run(16_000)
+    await expect(enter('cid', 'den', one)).rejects.toThrow('rules.upgrade.back')
+    await second.stop(5_000)
+    const third = start(later)
+    await rig.run(3_000)
+    await enter('cid', 'den', two)
+    await third.stop(5_000)
+    expect(await afterRollback()).toEqual([85, 1, 10])
+  })
+})
+
 it('a refused match is saved by the next process if its own dies first', async () => {
   const { rig, start, audit, first, banked } = await crashed({}, { strikes: 2 })
   const second = start({ line: () => ({ ask() {} }) })

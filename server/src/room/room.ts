@@ -270,8 +270,9 @@ export class CoreRoom implements TickedRoom {
     // An effect that began after the last tick waits for the next one, also if the room needs no standby.
     const save = this.core.features.services.saves?.run
     const decidedTick = (this.core.hooks.changes.transactions.undecidedTick ?? this.match.tick + 1) - 1
-    const acceptedTick = Math.min(decidedTick, save?.acceptedTick ?? decidedTick)
     const savedTick = save === undefined ? undefined : (save.ticks.saved ?? -1)
+    const safeTick = save?.world?.holdsEffects === true ? savedTick : undefined
+    const acceptedTick = Math.min(decidedTick, save?.acceptedTick ?? decidedTick, safeTick ?? decidedTick)
     this.core.effects.run(Math.min(standby?.heldTick ?? acceptedTick, acceptedTick), this.time.nowMs(), savedTick)
   }
 

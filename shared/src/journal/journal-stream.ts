@@ -104,13 +104,17 @@ export class JournalStream {
     return this.bytes.slice(0, length)
   }
 
-  /** Like `tick`, but leaves the record in `bytes`, and returns its length. An ordinary tick allocates nothing. @internal */
-  writeTick(notes: readonly JournalNote[], wanted: StreamMode): number {
+  /**
+   * Like `tick`, but leaves the record in `bytes`, and returns its length. An ordinary tick allocates nothing. With
+   * `needsOpaque`, the copy gets this tick's `opaque` state in any mode. @internal
+   */
+  writeTick(notes: readonly JournalNote[], wanted: StreamMode, needsOpaque = false): number {
     const { game, sim, ended, before, after, writer } = this
     const { tick, ints } = sim.world
     const mode = sim.inputs.isRepeatable && this.watchesSteps ? wanted : 'states'
     const hasInputs = mode === 'inputs' && !this.opaqueIsOld
-    const hasOpaque = !hasInputs && game.opaque !== undefined && (mode === 'inputs' || tick % game.tickRate === 0)
+    const isOpaqueDue = needsOpaque || mode === 'inputs' || tick % game.tickRate === 0
+    const hasOpaque = !hasInputs && game.opaque !== undefined && isOpaqueDue
     if (!hasInputs) this.opaqueIsOld = game.opaque !== undefined && !hasOpaque
     const opaque = hasOpaque ? [this.saveOpaque()] : NO_BLOBS
     const packed = notes.length === 0 ? NO_BLOBS : notes.map(packNote)

@@ -73,6 +73,10 @@ export class PersistentWorld implements SaveSessionWorld {
   #hadPlayers = false
   #isAsked = false
   #hasWarned = false
+  #isNearLimit = false
+  /** The tick of the newest save that has begun. */
+  #packedTick = Number.NEGATIVE_INFINITY
+  #effectsRevision = 0
   /** The ids of the pending effects that the save puts into the outbox. */
   #leftOut: readonly string[] | 'all' = []
   #last: IncrementalWork<Content> | 'unfit' | undefined
@@ -103,18 +107,34 @@ export class PersistentWorld implements SaveSessionWorld {
     return this.#parts.effects.size > 0
   }
 
+  /** True if the room may have to revert: only its steps can compute `opaque`, and a world near its limit may outgrow it. */
+  get holdsEffects(): boolean {
+    return this.#parts.match.game.opaque !== undefined || this.#isNearLimit
+  }
+
   /** Call this when the tick's snapshot is stored. Returns true once when a save becomes due. */
   endTick(tick: number): boolean {
     const { match, players } = this.#parts
     // At the last tick, even an unchanged world is saved, so that it wakes with a new count.
     if (this.dueTick === undefined && (tick >= LAST_TICK || this.#hasChanged(tick)))
       this.dueTick = tick + Math.round((WORLD_SAVE_AFTER_MS * match.game.tickRate) / 1000)
+    if (this.holdsEffects) this.#hurryForEffects(tick)
     // An empty room ends soon, and then has no standbys. A new world shows at once whether it is too large.
     const isUrgent = (this.#hadPlayers && players.length === 0 && this.dueTick !== undefined) || tick === 1
     this.#hadPlayers = players.length > 0
     if (this.#isAsked || !(isUrgent || (this.dueTick !== undefined && tick >= this.dueTick))) return false
     this.#isAsked = true
     return true
+  }
+
+  /** Effects cause at most one save a second. */
+  #hurryForEffects(tick: number): void {
+    const { match, effects } = this.#parts
+    if (effects.revision === this.#effectsRevision) return
+    this.#effectsRevision = effects.revision
+    if (!effects.pending.some((effect) => effect.tick > this.#packedTick)) return
+    const dueTick = Math.max(tick, this.#packedTick + match.game.tickRate)
+    this.dueTick = Math.min(dueTick, this.dueTick ?? dueTick)
   }
 
   #hasChanged(tick: number): boolean {
@@ -156,6 +176,7 @@ export class PersistentWorld implements SaveSessionWorld {
     const work = this.#last ?? this.#tried(() => this.#capture())
     if (work === 'unfit') return done(work)
     this.markSaved()
+    this.#packedTick = this.#parts.match.tick
     this.#packing = this.#parts.options.slicedJobs.start(work, ({ result }) => done(this.#tried(result)))
   }
 
@@ -200,7 +221,8 @@ export class PersistentWorld implements SaveSessionWorld {
   }
 
   #warn(bytes: number, tick: number): void {
-    if (this.#hasWarned || (bytes < MAX_WORLD_BYTES * 0.75 && tick < LAST_TICK / 2)) return
+    this.#isNearLimit = bytes >= MAX_WORLD_BYTES * 0.75
+    if (this.#hasWarned || (!this.#isNearLimit && tick < LAST_TICK / 2)) return
     this.#hasWarned = true
     const { log, id } = this.#parts.options
     const message = `the world has ${bytes} of at most ${MAX_WORLD_BYTES} bytes, beyond which it cannot be saved. It has run ${tick} of ${LAST_TICK} ticks, after which its room closes once, and room.tick begins anew.`

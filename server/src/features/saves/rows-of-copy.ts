@@ -4,6 +4,7 @@ import { packHead, type StandbyHead } from '../../room/backup/keyframe-header.ts
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
 import { packNotes } from '../../room/backup/state-change-codec.ts'
+import type { NextVersion } from '../../room/backup/upgrade-room.ts'
 import { worldNotesOf } from '../../room/backup/upgrade-timers-and-effects.ts'
 import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
 import { CLOSING } from '../../room/lifecycle/closing-state.ts'
@@ -21,11 +22,13 @@ import { playerKey, worldKey } from '../../store/row-key.ts'
 import type { Content } from '../../store/store-api.ts'
 import { removeInventory, savedValuesOf } from './saved-field-sync.ts'
 import { readStored, storedText } from './stored-character.ts'
-import { packWorld } from './stored-world.ts'
+import { packWorld, withWayBack } from './stored-world.ts'
 
 /** A copy's world at its last tick. `head` has the description of its game. */
 export interface CopiedWorld extends Pick<RoomReplica, 'head' | 'match'> {
   readonly level: Uint8Array | undefined
+  /** Set if this server has the world's own version, and may run its `upgrade.back`. */
+  readonly version?: NextVersion | undefined
 }
 
 export interface MatchCopy {
@@ -74,9 +77,8 @@ export function rowsOfCopy({ head, stateTables, readWorld }: MatchCopy): Map<str
   return contents.set(worldRow.key, { ...packCopiedWorld(world, stateTables, savedFields), ...conversion })
 }
 
-function packCopiedWorld({ head, match, level }: CopiedWorld, tables: ReplicaStateTables, names: SavedFieldNames) {
-  // Without the values of those functions, the earlier build could never load the world again.
-  if (head.backTo !== undefined) throw new Error('its world needs `rules.upgrade.back`')
+function packCopiedWorld(world: CopiedWorld, tables: ReplicaStateTables, names: SavedFieldNames) {
+  const { head, match, level, version } = world
   const { sim, book } = match
   const fields = sim.game.entities.flatMap((type) =>
     type.fields.flatMap((field) => (names[type.name]?.includes(field.name) === true ? { ...field, type } : [])),
@@ -98,5 +100,7 @@ function packCopiedWorld({ head, match, level }: CopiedWorld, tables: ReplicaSta
   const others = worldNotesOf(tables).filter(([kind]) => kind !== 'effect')
   const session = packNotes([...others, ...awaited.map(EFFECTS.noteOf)])
   const keyframe = { tick, about, journal: runToCompletion(packing), session, ...(level && { level }) }
-  return runToCompletion(packWorld(keyframe, tables.rowsOf(ASIDE).length > 0))
+  // Without those values, the earlier build refuses the world until a later one has saved it. A revert would lose trades.
+  const saved = version === undefined ? keyframe : runToCompletion(withWayBack(version, keyframe))
+  return runToCompletion(packWorld(saved, tables.rowsOf(ASIDE).length > 0))
 }

@@ -86,6 +86,7 @@ export interface SaveSessionWorld {
   /** No save begins before this time. */
   readonly notBeforeMs: number
   readonly hasEffects: boolean
+  readonly holdsEffects: boolean
   /** Undefined if the world equals its row. */
   readonly dueTick: number | undefined
   /** Packs the world as it is now. A large world calls `done` some ticks later. `leftOut`: the effects that go into the outbox. */

@@ -17,7 +17,7 @@ export interface UnreadCopy {
   readonly mayResumeElsewhere?: boolean
 }
 
-/** Each crash takes something away: first the ticks, then the hooks, then the steps' replay, and at last the world. */
+/** Each crash takes something away: first the ticks, then the hooks, then the steps and `upgrade.back`, and at last the world. */
 export const MAX_STRIKES = { replay: 2, read: 3 }
 const NO_CLOCK = { nowMs: () => 0 }
 
@@ -54,7 +54,9 @@ export function openCopy({ source, stateTables, strikes = 0 }: UnreadCopy, games
     if (isDamaged || diverged !== undefined) throw new Error(`its ticks from ${diverged} on cannot be computed again`)
     // A standby gets no description, because it runs the same version.
     const described = head.definition === undefined && hosted !== undefined && forOtherVersions(game, hosted.rules)
-    return { head: { ...head, ...described }, match, level }
+    const isOwn = hosted?.game.schemaHash === head.schema && hosted.game.build === head.buildName
+    const version = isOwn && strikes <= MAX_STRIKES.replay ? hosted : undefined
+    return { head: { ...head, ...described }, match, level, version }
   }
 
   return { head, stateTables, readWorld }

@@ -98,7 +98,7 @@ export class StandbyRecorder implements Stepper {
     this.parts.states.noteChanges(this.notes)
     const { stream, standbyStream } = this
     if (!this.isCopied) stream.begin()
-    const length = this.isCopied ? stream.writeTick(this.taker.notes, mode) : 0
+    const length = this.isCopied ? stream.writeTick(this.taker.notes, mode, this.needsOpaque) : 0
     const session = packNotes(this.notes)
     this.sessionLog.add(session)
     this.isWhole = true
@@ -155,11 +155,20 @@ export class StandbyRecorder implements Stepper {
     })
   }
 
+  /** A persistent world must not keep an older `opaque` state than the effects that it has caused. */
+  private get needsOpaque(): boolean {
+    const { features, match } = this.parts
+    if (match.game.opaque === undefined || features.services.saves?.run.world === undefined) return false
+    for (let i = 0; i < this.notes.length; i++) if (this.notes[i]?.[0] === 'effect') return true
+    return false
+  }
+
   private get mode(): StandbyMode {
     const { hooks, features, match } = this.parts
     // Shots are judged by what each client was sent, which standbys do not know with interest management.
     if (hooks.rules.interest !== undefined) return 'states'
-    // A persistent world must be saved even if its steps cannot run again. But states have `opaque` only once a second.
+    // A persistent world must be saved even if its steps cannot run again. But states have `opaque` only once a second,
+    // so the effects of such a game wait for a save instead.
     if (features.services.saves?.run.world !== undefined && match.game.opaque === undefined) return 'states'
     return this.standbyStream.mode
   }

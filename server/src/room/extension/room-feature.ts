@@ -94,8 +94,8 @@ export interface SaveStatus {
   /** `lost`: the database refuses the room. */
   readonly state: 'open' | 'inherited' | 'doubted' | 'ending' | 'lost' | 'over'
   readonly isUnsaved: boolean
-  /** Set while the session saves the world of a persistent room. */
-  readonly world: object | undefined
+  /** Set while the session saves the world of a persistent room. With `holdsEffects`, each effect waits for a save of its tick. */
+  readonly world: { readonly holdsEffects: boolean } | undefined
   /** Set while the database may refuse the ticks after this one. Their effects wait. */
   readonly acceptedTick: number | undefined
   readonly ticks: {
