@@ -251,11 +251,21 @@ async function openRooms<S extends Shape>(
   )
   opened.push(hangLimit)
   const accept: RoomHost['accept'] = (link, info) => {
-    host.accept(options.wrapLink?.(link) ?? link, info)
+    host.accept(wrappedLink(link, options.wrapLink, log), info)
     // The first client's join may already hang.
     announceHangLimit()
   }
   return { host, parking, cluster, kept, ownLobby, database, bans, files, accounts, record, hangLimit, accept }
+}
+
+/** If the option `wrapLink` throws, the client keeps its own link. */
+function wrappedLink(link: Link, wrapLink: InnerOptions['wrapLink'], log: Log): Link {
+  try {
+    return wrapLink?.(link) ?? link
+  } catch (error) {
+    log(failureLine('hook-failed', 'the option wrapLink failed, so a connection is not wrapped. The cause', error, {}))
+    return link
+  }
 }
 
 /** What health checks and metrics read of the rooms. */

@@ -18,6 +18,7 @@ import {
   serverDefaults,
   type TypePlan,
 } from '@tickmesh/shared/internal'
+import { guarded, guardInterest, type InterestErrors, UNGUARDED } from './guard-interest.ts'
 import type { ExtentBox, UntypedInterest } from './interest-api.ts'
 
 /** The checked extent of an entity type: a function, or a width and a height, each a field or a number. */
@@ -72,6 +73,7 @@ export interface CompiledInterest {
   readonly game: CompiledGame
   readonly layout: SnapshotLayout
   readonly rule: UntypedInterest
+  readonly errors: InterestErrors
   /** The names of the two fields that give a place on the ground. Undefined if the rule has no `grid`. */
   readonly ground: Ground | undefined
   /** The room's lists, texts and grids. */
@@ -100,7 +102,7 @@ export const DEFAULT_STALENESS_MS = 200
 /** A room keeps fewer snapshots than this for other reasons than `maxStalenessMs`. */
 const OTHER_SNAPSHOTS = 512
 
-type Declared = Pick<CompiledInterest, 'game' | 'rule' | 'ground'>
+type Declared = Pick<CompiledInterest, 'game' | 'rule' | 'ground' | 'errors'>
 
 function refuse(problem: string, remedy: string): NetError {
   return new NetError('BAD_ARGUMENT', `rules.interest${problem}`, remedy)
@@ -122,14 +124,14 @@ function sideOf(plan: TypePlan, side: string, given: string | number | undefined
   )
 }
 
-function extentOf(plan: TypePlan, { game, rule, ground }: Declared): Extent | undefined {
+function extentOf(plan: TypePlan, { game, rule, ground, errors }: Declared): Extent | undefined {
   const { extents = {} } = rule
   const { name } = plan.type
   const given = Object.hasOwn(extents, name) ? extents[name] : undefined
   if (given === undefined) return undefined
   if (ground === undefined) throw refuse('.extents needs a grid.', 'Set `grid`, whose radius says what is near.')
   if (isAsyncFunction(given)) throw refuse(`.extents.${name} is async.`, 'It must answer at once.')
-  if (typeof given === 'function') return given
+  if (typeof given === 'function') return guarded(errors, 'extents', given, undefined)
   if (fieldOf(plan, ground.x) === undefined || fieldOf(plan, ground.y) === undefined) {
     throw refuse(
       `.extents.${name} is a size, but ${name} has no position in the fields "${ground.x}" and "${ground.y}".`,
@@ -251,10 +253,11 @@ export function compileInterest(
   layout: SnapshotLayout,
   rule: UntypedInterest,
   store?: CollectionBlockStore,
+  errors = UNGUARDED,
 ): CompiledInterest {
   const { game } = layout
   const ground = rule.grid && { x: rule.grid.x ?? 'x', y: rule.grid.y ?? groundAxisOf(game.up) }
-  const declared = { game, rule, ground }
+  const declared = { game, rule, ground, errors }
   let total = 0
   const tables = layout.types.map((plan) => {
     const table = tableOf(plan, total, declared)
@@ -277,7 +280,8 @@ export function compileInterest(
   return {
     game,
     layout,
-    rule,
+    rule: guardInterest(rule, errors),
+    errors,
     ground,
     store,
     tables,
@@ -289,6 +293,8 @@ export function compileInterest(
     maxStaleTicks: Math.max(game.ticksPerSnapshot, Math.floor((maxStalenessMs * game.tickRate) / 1000 + 1e-6)),
     budgetBitsPerMs: (Math.min(budget, ENDLESS_BUDGET_BYTES) * 8) / 1000,
     neverWaits:
-      rule.budgetBytesPerSecond === undefined && typeof game.predict === 'function' ? game.predict : undefined,
+      rule.budgetBytesPerSecond === undefined && typeof game.predict === 'function'
+        ? guarded(errors, 'predict', game.predict, false)
+        : undefined,
   }
 }

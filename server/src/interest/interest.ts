@@ -22,6 +22,7 @@ import { DeadReckoningCache } from './dead-reckoning-cache.ts'
 import { EntityViewers } from './entity-viewers.ts'
 import { EventFilter } from './event-filter.ts'
 import { FilteredWorld } from './filtered-world.ts'
+import type { InterestErrors } from './guard-interest.ts'
 import type { UntypedInterest } from './interest-api.ts'
 import { GlobalEntityRelevancy } from './reads/global-entity-relevancy.ts'
 import { RewindCache } from './rewind-cache.ts'
@@ -38,6 +39,7 @@ interface InterestSources {
   room(): object
   /** Called if the game's `center` function returns something that cannot be used. */
   readonly warn?: (problem: string) => void
+  readonly errors?: InterestErrors
   /** Only in development. Called once if several types see, and the rule has not said so. */
   readonly warnOfEyes?: ((message: string) => void) | undefined
   /** For how many ticks the room keeps what players saw, to show it to others. */
@@ -79,7 +81,7 @@ export class Interest implements SeatViews {
   constructor(layout: SnapshotLayout, rule: UntypedInterest, sources: InterestSources) {
     const { history, events, world, warn = () => {}, watchedTicks = 0 } = sources
     const { capacity } = history
-    const setup = compileInterest(layout, rule, world.blocks)
+    const setup = compileInterest(layout, rule, world.blocks, sources.errors)
     const extrapolator = new Extrapolator(layout, world)
     this.setup = setup
     this.extrapolator = extrapolator

@@ -3,12 +3,12 @@
  * shots by what that player was sent.
  */
 import type { CompiledGame, Simulation, SnapshotEncoder, SnapshotRing } from '@tickmesh/shared/internal'
-import type { Log } from '../log/log-line.ts'
 import { DEFAULT_STALENESS_MS } from './compiled-interest.ts'
 import { CulledHitTargets } from './culled-hit-targets.ts'
 import { hiddenHitWarning } from './culled-hit-warning.ts'
 import { Interest } from './interest.ts'
 import type { UntypedInterest } from './interest-api.ts'
+import { InterestErrorLog, type InterestErrorOptions } from './interest-error-log.ts'
 
 /**
  * With interest management, some entities on a client may be older than its newest snapshot. Returns for how many more
@@ -25,9 +25,10 @@ export function makeInterest(
   history: SnapshotRing,
   sim: Simulation,
   room: () => object,
-  { id, log, development }: { readonly id: string; readonly log: Log; readonly development: boolean },
+  options: InterestErrorOptions,
   watchedTicks = 0,
 ): Interest {
+  const { id, log, development } = options
   const { events, world } = sim
   let hasWarned = false
   const warn = (problem: string): void => {
@@ -44,6 +45,7 @@ export function makeInterest(
     world,
     room,
     warn,
+    errors: new InterestErrorLog(world, options),
     warnOfEyes,
     watchedTicks,
   })

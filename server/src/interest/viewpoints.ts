@@ -1,6 +1,7 @@
 /** The points around which one player sees, each with its radius, and how far other things are from them. */
 
 import type { CompiledInterest } from './compiled-interest.ts'
+import { catchRejection } from './guard-interest.ts'
 import { ViewpointBvh } from './viewpoint-bvh.ts'
 
 /** `center` may return this many points: one for each entity of the largest world. */
@@ -59,9 +60,18 @@ export class Viewpoints {
     this.count++
   }
 
-  /** Replaces the viewpoints by those that the game's `center` function returns. */
+  /** Replaces the viewpoints by those that the game's `center` function returns. If it throws, there are none. */
   ask(room: object, player: object): void {
-    const given = this.setup.rule.center?.(room, player) as Given | readonly Given[]
+    try {
+      this.take(this.setup.rule.center?.(room, player) as Given | readonly Given[])
+    } catch (error) {
+      this.clear()
+      this.setup.errors.threw('center', error)
+    }
+  }
+
+  private take(given: Given | readonly Given[]): void {
+    catchRejection(this.setup.errors, 'center', given)
     this.clear()
     if (!isList(given)) return this.add(given)
     if (given.length > MAX_CENTRES)

@@ -5,6 +5,12 @@ export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function'
 }
 
+/** For a function that must answer at once, but may be `async` by mistake. Its caller deals with the wrong result. */
+export function ignoreRejection<Result>(result: Result): Result {
+  if (isThenable(result)) Promise.resolve(result).catch(() => {})
+  return result
+}
+
 /** `onFailure` gets the error if `run` throws or rejects. */
 export function callGuarded(run: () => unknown, onFailure: (error: unknown) => void): void {
   try {

@@ -2,13 +2,24 @@
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { type Log, type LogLine, withError } from './log-line.ts'
 
+/** Game code can throw anything, even an object that has no text. */
+export function errorOf(thrown: unknown): Error {
+  try {
+    if (!(thrown instanceof Error)) return new Error(String(thrown))
+    const { message, stack = '' } = thrown
+    return typeof message === 'string' && typeof stack === 'string' ? thrown : new Error(String(message))
+  } catch {
+    return new Error('the thrown value cannot be converted to a string')
+  }
+}
+
 export function failureLine(
   event: string,
   problem: string,
   thrown: unknown,
   where: { room?: string; player?: string },
 ): LogLine {
-  const error = thrown instanceof Error ? thrown : new Error(String(thrown))
+  const error = errorOf(thrown)
   const message = `${problem}: ${error.message}`
   return withError({ level: 'error', event, message, ...where, stack: error.stack ?? '' }, error)
 }

@@ -20,6 +20,7 @@ import { closingState } from './lifecycle/closing-state.ts'
 import { RoomClosePolicy } from './lifecycle/room-close-policy.ts'
 import { Match, watchedTicksOf } from './match/match.ts'
 import { LobbyListingState, RandomGeneratorState } from './match/replicated-match-state.ts'
+import { RoomGuard } from './match/room-guard.ts'
 import { inputWaitMsOf, type RoomOptions } from './match/room-options.ts'
 import { RoomTickClock } from './match/room-tick-clock.ts'
 import { MessageInbox } from './messages/message-inbox.ts'
@@ -69,11 +70,12 @@ export function assembleCore(
   schedule: (batchTicks: number) => TickHandle,
 ) {
   const states = new ReplicatedStateRegistry(ALL_STATES)
-  const features = new FeatureRegistry()
   const players: ServerPlayer[] = []
   const match = new Match(game, options, rules.interest === undefined ? 0 : staleTicksOf(game, rules.interest))
   const batchTicks = (rules.groupsTicks ?? options.groupsTicks) === true ? batchTicksOf(game) : 1
   const time = new RoomTickClock(schedule(batchTicks), options)
+  const guard = new RoomGuard(match, time.handle, options)
+  const features = new FeatureRegistry(guard)
   const closePolicy = new RoomClosePolicy(options)
   const hooks = new HookRunner(rules, new RulesDiagnostics(game, options), options, match)
   const events = new CommandDispatcher(match, hooks)
@@ -101,6 +103,7 @@ export function assembleCore(
     match,
     batchTicks,
     time,
+    guard,
     closePolicy,
     hooks,
     events,
@@ -114,7 +117,7 @@ export function assembleCore(
 
 /** What clients send, and what they get. */
 export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: RoomOptions) {
-  const { features, players, match, batchTicks, time, closePolicy, hooks } = core
+  const { features, players, match, batchTicks, time, guard, closePolicy, hooks } = core
   const { game, history, sim } = match
   const { rules } = hooks
   const { id: room, log, standby } = options
@@ -144,7 +147,10 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
   const notifier = new RoomNotifier({ match, time, players, changes, features, batching }, options)
   core.states.add(notifier.announcement.kept)
   const commit = standby && new OutputCommit(standby, players, serverDefaults(game).afterThrow === 'resume')
-  const output = new RoomOutput({ match, time, players, notifier, replication, features, commit, closePolicy }, options)
+  const output = new RoomOutput(
+    { match, time, players, notifier, replication, features, commit, closePolicy, guard },
+    options,
+  )
   return {
     interest,
     readMonitor,

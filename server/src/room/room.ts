@@ -97,12 +97,12 @@ export class CoreRoom implements TickedRoom {
     this.core = assembleCore(game, rules, options, (batchTicks) => schedule(this, batchTicks))
     this.traffic = assembleTraffic(this.core, codecs, options)
     this.seating = assemblePlayers(this.core, this.traffic, options)
-    const { states, features, match, time, closePolicy, hooks, timers, effects, answers, lateTicks } = this.core
+    const { states, features, match, time, guard, closePolicy, hooks, timers, effects, answers, lateTicks } = this.core
     const { inputQueue, inbox, replication, interest, notifier, output } = this.traffic
     const { seats } = this.seating
 
     // What copies the room, lets it go idle, and decides whether its ticks run.
-    const backup = new StandbyBackup({ match, time, seats, states, features, hooks, options })
+    const backup = new StandbyBackup({ match, time, seats, states, features, guard, hooks, options })
     const idle = new IdleController({
       match,
       time,
@@ -154,6 +154,7 @@ export class CoreRoom implements TickedRoom {
   /** Called by the tick loop when a tick is due. `lateMs` is how long ago that was. */
   tick(tick: number, lateMs: number): void {
     if (this.match.isOver) return
+    this.core.guard.throwIfFailed()
     const { saves } = this.core.features.services
     if (saves?.isWaking === true) return this.wake(saves, lateMs)
     this.idle.end(tick - 1)
@@ -201,6 +202,7 @@ export class CoreRoom implements TickedRoom {
     prefetch(seats.players)
     inputQueue.close()
     output.beginTick(tick)
+    this.core.guard.throwIfFailed()
     match.begin(tick)
     culprits.beginTick(tick, output)
 
@@ -241,6 +243,7 @@ export class CoreRoom implements TickedRoom {
     match.inTick = false
     if (hooks.changes.joins.needsWatch) hooks.changes.writes.start()
     output.endTick(tick)
+    this.core.guard.throwIfFailed()
     this.runEffects()
     // Bots think after the snapshots have left, so that people do not wait for them.
     for (let i = 0; i < seats.players.length; i++) seats.players[i]?.input.direct?.decide()
@@ -326,6 +329,7 @@ export class CoreRoom implements TickedRoom {
     features.emit('closing', reason)
     time.handle.remove()
     if (!match.isOver) {
+      core.guard.end()
       this.ending = closeRoom({ ...core, ...traffic, seats, backup }, options, reason, isStopping)
       this.ending.start()
       this.lifecycleHooks.onUnload()
@@ -336,6 +340,7 @@ export class CoreRoom implements TickedRoom {
   /** Drops the room without calling the rules, because another shard runs it now, or because it is lost. */
   abandon(reason: CloseReason): void {
     this.idle.end(this.match.tick)
+    this.core.guard.end()
     this.match.isOver = true
     this.match.sim.world.end()
     this.core.hooks.isElsewhere = true

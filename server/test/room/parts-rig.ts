@@ -10,6 +10,7 @@ import { FeatureRegistry } from '../../src/room/extension/feature-registry.ts'
 import { InputPacketQueue } from '../../src/room/inputs/input-packet-queue.ts'
 import { RoomClosePolicy } from '../../src/room/lifecycle/room-close-policy.ts'
 import { Match } from '../../src/room/match/match.ts'
+import { RoomGuard } from '../../src/room/match/room-guard.ts'
 import type { RoomOptions } from '../../src/room/match/room-options.ts'
 import { RoomTickClock } from '../../src/room/match/room-tick-clock.ts'
 import { MessageInbox } from '../../src/room/messages/message-inbox.ts'
@@ -93,7 +94,8 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   const match = new Match(walkers, options, 0)
   const time = new RoomTickClock(handle, options)
   const hooks = new HookRunner(untyped, new RulesDiagnostics(walkers, options), options, match)
-  const features = new FeatureRegistry()
+  const guard = new RoomGuard(match, handle, options)
+  const features = new FeatureRegistry(guard)
   const players: ServerPlayer[] = []
   const changes = new AttributeBroadcast(match, players, () => {})
   const inbox = new MessageInbox(match, hooks, time, changes, options)
@@ -109,6 +111,6 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   const effects = states.add(new SideEffectQueue({}, options))
   const timers = states.add(new TickTimers(60, hooks, handle, options))
   const closePolicy = new RoomClosePolicy(options)
-  const copied = { match, time, seats, states, features, timers, effects, hooks, closePolicy, options }
+  const copied = { match, time, seats, states, features, guard, timers, effects, hooks, closePolicy, options }
   return { ...copied, inbox, notifier, scheduler, timer, calls, copied }
 }

@@ -53,6 +53,7 @@ export class JournalStream {
    * only once a second.
    */
   private opaqueIsOld = false
+  private savedOpaque: Uint8Array = new Uint8Array(0)
   private readonly writer = new ByteWriter()
   /** Has the record that `writeTick` wrote, until the next call of any method. @internal */
   bytes = new Uint8Array(FIRST_BYTES)
@@ -159,10 +160,17 @@ export class JournalStream {
    * Returns everything that is needed to continue after the newest tick: the world, and past snapshots and events. Call
    * this between two ticks. `notes` must describe all current players and attributes. Only the snapshots of the
    * newest `historyTicks` ticks are included, and only as many as fit into `maxBytes` together with the world.
+   *
+   * With `onOpaqueError`, a throw in `opaque.save` goes there, and the keyframe has what the game has saved last.
    */
-  keyframe(notes: readonly JournalNote[], historyTicks = this.history.capacity, maxBytes = MAX_BYTES): Uint8Array {
+  keyframe(
+    notes: readonly JournalNote[],
+    historyTicks = this.history.capacity,
+    maxBytes = MAX_BYTES,
+    onOpaqueError?: (error: unknown) => void,
+  ): Uint8Array {
     const { history, endedTick, ended } = this
-    const rest = this.afterWorld(notes)
+    const rest = this.afterWorld(notes, onOpaqueError)
     return this.pack((writer) => {
       writer.varint(endedTick)
       this.writeWorld(writer, this.nothing, ended)
@@ -184,8 +192,8 @@ export class JournalStream {
   }
 
   /** Returns the part of a keyframe that follows the world and its past snapshots. */
-  afterWorld(notes: readonly JournalNote[]): Uint8Array {
-    const opaque = this.saveOpaque()
+  afterWorld(notes: readonly JournalNote[], onOpaqueError?: (error: unknown) => void): Uint8Array {
+    const opaque = this.saveOpaque(onOpaqueError)
     const packed = notes.map(packNote)
     return this.pack((writer) => {
       writer.u8(0)
@@ -232,8 +240,15 @@ export class JournalStream {
     return true
   }
 
-  private saveOpaque(): Uint8Array {
-    return this.game.opaque?.save(this.sim.context.opaque) ?? new Uint8Array(0)
+  private saveOpaque(onError?: (error: unknown) => void): Uint8Array {
+    try {
+      this.savedOpaque = this.game.opaque?.save(this.sim.context.opaque) ?? new Uint8Array(0)
+    } catch (error) {
+      if (onError === undefined) throw error
+      onError(error)
+      this.opaqueIsOld = true
+    }
+    return this.savedOpaque
   }
 
   /**

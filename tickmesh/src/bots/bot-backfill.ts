@@ -7,6 +7,7 @@
 import type { BotGateway, Room } from '@tickmesh/server/host'
 import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
 import { serverDefaults } from '@tickmesh/shared/internal'
+import { atOnce } from './bot-controller.ts'
 import type { BotEnvironment } from './bot-environment.ts'
 import { ClientBot } from './client-bot.ts'
 import type { Bots } from './define-bots.ts'
@@ -125,7 +126,7 @@ class BotBackfill<S extends Shape> implements InspectableBackfill<S> {
     const room = this.door.find(id) as Room<S> | undefined
     if (room === undefined) return false
     try {
-      return this.bots.mayChange?.(room) ?? true
+      return atOnce('mayChange', this.bots.mayChange?.(room)) ?? true
     } catch (error) {
       this.setting.report(error)
       return true

@@ -25,7 +25,7 @@ export class BotController<S extends Shape> {
 
   /** What the bot passes to `join` as its options. */
   get options(): Readonly<Record<string, unknown>> {
-    return this.#bots.options?.(this.index) ?? { name: `Bot ${this.index + 1}`, bot: true }
+    return atOnce('options', this.#bots.options?.(this.index)) ?? { name: `Bot ${this.index + 1}`, bot: true }
   }
 
   /** Undefined until the bot sees the match. */
@@ -62,7 +62,7 @@ export class BotController<S extends Shape> {
   decide(player: BotPlayerFacade<S>): InputSample<S['inputs']> {
     this.#player = player
     try {
-      this.#played = atOnce(this.#bots.play(player)) ?? {}
+      this.#played = atOnce('play', this.#bots.play(player)) ?? {}
     } catch (error) {
       this.#played = settingsOf(this.#game, this.#played)
       this.#setting.report(error)
@@ -82,13 +82,13 @@ export class BotController<S extends Shape> {
   }
 }
 
-/** In JavaScript, `play` may be `async` by mistake. An error that it rejects with must not end the server's process. */
-function atOnce<T>(input: T): T {
+/** In JavaScript, a function of the bots may be `async` by mistake. An error that it rejects with must not end the server's process. */
+export function atOnce<T>(name: 'play' | 'options' | 'mayChange', input: T): T {
   if (!(input instanceof Promise)) return input
   input.catch(() => {})
   throw new NetError(
     'BAD_ARGUMENT',
-    '`play` of the bots is async, so its inputs would come too late.',
+    `\`${name}\` of the bots is async, so its ${name === 'play' ? 'inputs' : 'results'} would come too late.`,
     'Return them at once, and load what it needs before.',
   )
 }

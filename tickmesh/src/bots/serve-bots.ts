@@ -26,7 +26,7 @@ const MAX_REPORTED = 10
 function reportOnce(): (error: unknown) => void {
   const reported = new Set<string>()
   return (error) => {
-    const text = String(error)
+    const text = typeof error === 'object' && !(error instanceof Error) ? 'an object' : String(error)
     if (reported.has(text) || reported.size === MAX_REPORTED) return
     reported.add(text)
     console.error('[tickmesh] a bot cannot play as it should. This error is shown only once.', error)

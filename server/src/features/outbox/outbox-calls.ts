@@ -1,6 +1,6 @@
 /** Calls the functions of the effects that this process has claimed, and keeps the outcomes until the database has them. */
-import { cutText, messageOf } from '@tickmesh/shared/internal'
-import { failureLine } from '../../log/game-error-log-line.ts'
+import { cutText } from '@tickmesh/shared/internal'
+import { errorOf, failureLine } from '../../log/game-error-log-line.ts'
 import type { Log, LogLine } from '../../log/log-line.ts'
 import type { Effect } from '../../room/api/side-effect-api.ts'
 import type { CallOutcome, EffectCalls } from '../../room/effects/effect-calls.ts'
@@ -113,7 +113,7 @@ export class OutboxCalls {
       this.#log(
         failureLine('effect-failed', `rules.effects.${name} failed and will run again`, outcome.error, { room }),
       )
-      this.retry(effect, retryDelayMs(attempts - 1), messageOf(outcome.error))
+      this.retry(effect, retryDelayMs(attempts - 1), errorOf(outcome.error).message)
     }
     this.#onOutcome()
   }

@@ -5,9 +5,10 @@ import {
   type CompiledGame,
   equalPlain,
   isRecord,
-  messageOf,
   serverDefaults,
 } from '@tickmesh/shared/internal'
+import { ignoreRejection } from '../../log/catch-game-errors.ts'
+import { errorOf } from '../../log/game-error-log-line.ts'
 import { LimitError } from '../../room/api/limit-error.ts'
 import { accountOf, isStorableName } from '../../store/account.ts'
 import { playerKey } from '../../store/row-key.ts'
@@ -121,7 +122,7 @@ export function unpackCharacter(
     // A migration may change what it gets.
     let data: unknown = readStored(text)?.data
     for (const migrate of migrations.slice(version)) {
-      data = migrate(data as never)
+      data = ignoreRejection(migrate(data as never))
       if (!isPlain(data)) throw new Error('a migration returned no plain object')
     }
     refuseRenamed(fields, data as object, initial)
@@ -133,7 +134,7 @@ export function unpackCharacter(
     const rounded = fields.filter(({ field, name }) => misfitOf(field, name, whole[name], false))
     return { ...loaded, rounded: rounded.map(({ type, name }) => `${type.name}.${name}`) }
   } catch (error) {
-    const cause = error instanceof NetError ? error.text : messageOf(error)
+    const cause = error instanceof NetError ? error.text : errorOf(error).message
     throw new CharacterRefusal(`its version ${version} does not fit this server (${cause})`)
   }
 }
@@ -224,7 +225,7 @@ export function nameAtJoin({ boards, initial }: Definition, who: { identity?: un
 
 function boardsOf(definition: Definition, value: object): { boards?: Content['boards']; boardProblem?: string } {
   try {
-    const { name, scores: given } = definition.boards?.(value) ?? {
+    const { name, scores: given } = ignoreRejection(definition.boards?.(value)) ?? {
       name: storedName(Reflect.get(value, 'name')),
       scores: {},
     }
@@ -245,6 +246,6 @@ function boardsOf(definition: Definition, value: object): { boards?: Content['bo
     }
   } catch (error) {
     // Without `boards`, a save keeps the stored scores.
-    return { boardProblem: `the character's \`boards\` threw ${messageOf(error)}` }
+    return { boardProblem: `the character's \`boards\` threw ${errorOf(error).message}` }
   }
 }

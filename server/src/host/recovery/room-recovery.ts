@@ -8,7 +8,7 @@ import { type CloseReason, NetError } from '@tickmesh/shared'
 import { type CompiledGame, type HelloMessage, serverDefaults } from '@tickmesh/shared/internal'
 import type { Saves } from '../../features/saves/saves.ts'
 import type { ServerRoom } from '../../features/server-room.ts'
-import { failureLine } from '../../log/game-error-log-line.ts'
+import { errorOf, failureLine } from '../../log/game-error-log-line.ts'
 import type { Log } from '../../log/log-line.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
@@ -161,7 +161,7 @@ export class RoomRecovery {
     const hasLastGood = canGoBack && (backup.hasLastGood || drop !== undefined)
     const { state, action } = this.#decide(room, { name: 'threw', hasLastGood, drop: verdict })
     this.failures++
-    if (hasLastGood) this.#report(room, String((error instanceof Error && error.stack) || error))
+    if (hasLastGood) this.#report(room, (error instanceof Error && errorOf(error).stack) || errorOf(error).message)
     const replica = action === 'rewind' ? this.#lastGoodOf(room) : undefined
     if (replica === undefined) return false
     const outcome = state.name === 'held' && this.#options.isEdited ? 'waits for your next edit' : OUTCOMES[state.name]

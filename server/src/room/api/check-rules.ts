@@ -16,6 +16,7 @@ import {
   type UntypedUpgrade,
 } from '@tickmesh/shared/internal'
 import type { UntypedInterest } from '../../interest/interest-api.ts'
+import { ignoreRejection } from '../../log/catch-game-errors.ts'
 import type { SavedFieldNames, SavesHead } from '../state/save-session-state.ts'
 import { MATCH_ID } from './ranked-reserved-names.ts'
 import type { Rules, Suspicion } from './rules-api.ts'
@@ -179,7 +180,7 @@ export function needsDatabase(
 export function isPersistent({ lasting }: Pick<UntypedRules, 'lasting'>, room: string): boolean {
   // No player can enter a ranked room after its match, so its world would only fill the database.
   if (MATCH_ID.test(room)) return false
-  return Boolean(typeof lasting === 'function' ? lasting(room) : lasting)
+  return Boolean(typeof lasting === 'function' ? ignoreRejection(lasting(room)) : lasting)
 }
 
 /** Returns why these rules cannot continue the saves of another shard's room, or undefined. */

@@ -5,6 +5,7 @@ import type { UntypedRules } from '../api/check-rules.ts'
 import { isEffectAfter } from '../effects/replicated-side-effects.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { Stepper } from '../match/match.ts'
+import type { RoomGuard } from '../match/room-guard.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { Keyframe, KeyframeUse, StandbyMode, StandbyStream } from '../match/standby-stream.ts'
 import { batchTicksOf } from '../output/tick-batching.ts'
@@ -21,6 +22,7 @@ export interface CopiedParts extends TrackedParts {
   readonly hooks: { readonly rules: Pick<UntypedRules, 'interest' | 'upgrade'> }
   readonly states: ReplicatedStateRegistry
   readonly features: FeatureRegistry
+  readonly guard: RoomGuard
 }
 
 interface PackedHead {
@@ -176,7 +178,10 @@ export class StandbyRecorder implements Stepper {
   /** Returns everything that a new standby needs to continue after the newest tick. Call this between two ticks. */
   keyframe(use: KeyframeUse): Keyframe {
     this.isCopied = true
-    return this.keyframeWith(use, this.sessionLog.restart())
+    // A journal or a standby cannot wait for its keyframe. An upgrade can, and a stop ends the match with its saves.
+    const { time, guard } = this.parts
+    const mayFail = use === 'for-upgrade' || (use === 'for-restart' && time.state === 'stopped')
+    return this.keyframeWith(use, this.sessionLog.restart(), mayFail ? undefined : (error) => guard.caught(error))
   }
 
   /** Like `keyframe`, after a tick has thrown. Only a game's `opaque` keeps what that tick's steps have done. */
@@ -186,12 +191,17 @@ export class StandbyRecorder implements Stepper {
     return this.keyframeWith(use, this.sessionLog.pack())
   }
 
-  private keyframeWith(use: KeyframeUse, session: Uint8Array): Keyframe {
+  private keyframeWith(use: KeyframeUse, session: Uint8Array, onOpaqueError?: (error: unknown) => void): Keyframe {
     const { match } = this.parts
     const { about, historyTicks } = this.headFor(use)
     // Before the first tick, the level may not be packed yet. That tick leads to a new keyframe.
     const level = match.tick > 0 ? packedLevelOf(match.sim.world)?.bytes : undefined
-    const journal = this.stream.keyframe(this.taker.state(), historyTicks, MAX_WORLDS_BYTES - (level?.length ?? 0))
+    const journal = this.stream.keyframe(
+      this.taker.state(),
+      historyTicks,
+      MAX_WORLDS_BYTES - (level?.length ?? 0),
+      onOpaqueError,
+    )
     return { tick: this.tick, about, journal, session, ...(level && { level }) }
   }
 

@@ -1,5 +1,6 @@
 /** The features that are plugged into one room. They get each event in the order in which they were added. */
 import type { NetError } from '@tickmesh/shared'
+import type { RoomGuard } from '../match/room-guard.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { RoomEvents, RoomFeature, Services } from './room-feature.ts'
 
@@ -8,6 +9,11 @@ type Handlers = Partial<Record<keyof RoomEvents, (a: unknown, b: unknown, c: unk
 export class FeatureRegistry {
   readonly all: RoomFeature[] = []
   services: Services = {}
+  readonly #guard: RoomGuard
+
+  constructor(guard: RoomGuard) {
+    this.#guard = guard
+  }
 
   /** Returns the feature. Undefined stands for one that this room does not use. */
   add<Feature extends RoomFeature | undefined>(feature: Feature): Feature {
@@ -18,7 +24,14 @@ export class FeatureRegistry {
   emit<Name extends keyof RoomEvents>(name: Name, ...args: Parameters<RoomEvents[Name]>): void
   // A rest parameter would allocate an array in each call.
   emit(name: keyof RoomEvents, a?: unknown, b?: unknown, c?: unknown): void {
-    for (let i = 0; i < this.all.length; i++) (this.all[i] as Handlers)[name]?.(a, b, c)
+    for (let i = 0; i < this.all.length; i++) {
+      const feature = this.all[i] as Handlers
+      try {
+        feature[name]?.(a, b, c)
+      } catch (error) {
+        this.#guard.caught(error)
+      }
+    }
   }
 
   /** Why the room must not go idle now; '' if it may. */

@@ -6,13 +6,13 @@ import {
   cutText,
   FAILED,
   MAX_WAITING_REQUESTS,
-  messageOf,
   REFUSED,
   REQUEST_NUMBER,
   type RequestField,
   TOO_MANY,
 } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
+import { errorOf } from '../../log/game-error-log-line.ts'
 import { LimitError } from '../api/limit-error.ts'
 import { packToClient } from '../connection/player-connection.ts'
 import type { Match } from '../match/match.ts'
@@ -101,7 +101,7 @@ export class RpcResponder {
   /** Only a refusal reaches the client with its text. Any other error may contain secrets, and goes to the log. */
   private fail(asked: Asked, error: unknown): void {
     const { player, name } = asked
-    this.hookRunner.tap?.('to', player.seat, `${name} (error)`, messageOf(error))
+    this.hookRunner.tap?.('to', player.seat, `${name} (error)`, errorOf(error).message)
     if (error instanceof NetError && error.code === 'REQUEST_REFUSED')
       return this.send(asked, REFUSED, cutText(String(error.text), MAX_REFUSAL_LENGTH))
     if (error instanceof LimitError) this.hookRunner.checks.caught(`messages.${name}`, error, player.id)

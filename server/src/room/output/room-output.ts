@@ -12,6 +12,7 @@ import type { OutputCommit } from '../connection/output-commit.ts'
 import { packToClient } from '../connection/player-connection.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { Match } from '../match/match.ts'
+import type { RoomGuard } from '../match/room-guard.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -26,6 +27,7 @@ export interface OutputParts {
   readonly notifier: RoomNotifier
   readonly replication: Replication
   readonly features: FeatureRegistry
+  readonly guard: RoomGuard
   /** Undefined in a room without standbys. */
   readonly commit: OutputCommit | undefined
   /** `reason` is set if the room ends after this tick. */
@@ -206,10 +208,15 @@ export class RoomOutput {
   }
 
   private sendLast(players: readonly ServerPlayer[]): void {
-    const { replication, time } = this.parts
+    const { replication, time, guard } = this.parts
     const { tick } = this
+    if (guard.hasFailed) return
     replication.uncommittedTicks = Math.max(0, tick - this.committedTick)
-    replication.sendLast(players, tick, time.nowMs(), time.dueMs(tick))
+    try {
+      replication.sendLast(players, tick, time.nowMs(), time.dueMs(tick))
+    } catch (error) {
+      guard.caught(error)
+    }
   }
 
   /**
@@ -296,9 +303,9 @@ export class RoomOutput {
 
   private sendSnapshots(tick: number, behind: number): void {
     // `finish` sends the last one.
-    const { match, replication, players, time, closePolicy } = this.parts
+    const { match, replication, players, time, closePolicy, guard } = this.parts
     const { governor } = time.pace
-    if (closePolicy.reason !== undefined) return
+    if (closePolicy.reason !== undefined || guard.hasFailed) return
     const { ticksPerSnapshot } = match.game
     // Overload makes snapshots rarer. But after more than MAX_WINDOW_TICKS, a packet would have to contain the whole world.
     const divisor = Math.min(governor.snapshotDivisor, Math.floor(MAX_WINDOW_TICKS / ticksPerSnapshot))
@@ -308,7 +315,11 @@ export class RoomOutput {
     replication.allowsExtras = time.allowsExtras
     if (replication.isDue(tick, everyTicks, level)) {
       replication.uncommittedTicks = behind
-      replication.send(players, tick, time.nowMs(), time.dueMs(tick), level, everyTicks)
+      try {
+        replication.send(players, tick, time.nowMs(), time.dueMs(tick), level, everyTicks)
+      } catch (error) {
+        return guard.caught(error)
+      }
     }
     this.parts.features.emit('sent', tick, level > 0 ? everyTicks : 1)
   }

@@ -1,0 +1,55 @@
+/** Logs the errors of one room's interest functions, and decides whether its match can go on with them. */
+import { failureLine } from '../log/game-error-log-line.ts'
+import type { Log } from '../log/log-line.ts'
+import type { InterestErrors, InterestFunction } from './guard-interest.ts'
+
+/** Each error takes some µs. More than these in one tick would slow down the other rooms, so they fail this one. */
+const MAX_PER_TICK = 1_000
+const REPEAT_SECONDS = 60
+
+const OUTCOMES: Record<InterestFunction, string> = {
+  visible: 'the entity is hidden from that player',
+  center: 'that player has no viewpoint',
+  priority: 'the entity has the priority 1',
+  hears: 'that player misses the event',
+  extents: 'the entity covers only its position, and the points that were added',
+  predict: "the entity's updates may wait for the budget",
+}
+
+export interface InterestErrorOptions {
+  readonly id: string
+  readonly log: Log
+  readonly development: boolean
+}
+
+export class InterestErrorLog implements InterestErrors {
+  readonly #world: { readonly tick: number; readonly game: { readonly tickRate: number } }
+  readonly #options: InterestErrorOptions
+  readonly #loggedTicks = new Map<InterestFunction, number>()
+  #tick = -1
+  #countInTick = 0
+
+  constructor(world: { readonly tick: number; readonly game: { tickRate: number } }, options: InterestErrorOptions) {
+    this.#world = world
+    this.#options = options
+  }
+
+  threw(name: InterestFunction, error: unknown): void {
+    if (this.#tick !== this.#world.tick) this.#countInTick = 0
+    this.#tick = this.#world.tick
+    // An author must not overlook the error.
+    if (this.#options.development || ++this.#countInTick > MAX_PER_TICK) throw error
+    this.rejected(name, error)
+  }
+
+  rejected(name: InterestFunction, error: unknown): void {
+    const { tick, game } = this.#world
+    const loggedTick = this.#loggedTicks.get(name)
+    if (loggedTick !== undefined && tick - loggedTick < REPEAT_SECONDS * game.tickRate) return
+    this.#loggedTicks.set(name, tick)
+    const { id, log } = this.#options
+    const place = name === 'predict' ? "the game's predict" : `rules.interest.${name}`
+    const problem = `${place} failed, so ${OUTCOMES[name]}. The match continues, but fix the function. A room logs this once a minute. The cause`
+    log(failureLine('interest-failed', problem, error, { room: id }))
+  }
+}

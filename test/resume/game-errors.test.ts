@@ -1,0 +1,315 @@
+/** Each function of a game throws, with a journal and with standbys. The process and the other rooms go on. In virtual time. */
+import { axis, defineBots, defineCharacter, defineGame, fixed, int, press, request, watchable } from 'tickmesh'
+import { describe, expect, it } from 'vitest'
+import { rotating } from '../../scripts/rigs/rounds.ts'
+import { MemoryStore } from '../../server/src/store/memory-store.ts'
+import { keepBots } from '../../tickmesh/src/bots/bot-backfill.ts'
+import { SpectatedCluster } from '../cluster/spectated-cluster.ts'
+import { hostsRig } from '../restart/hosts-rig.ts'
+import { NoCoins } from '../restart/market-rig.ts'
+
+const ALWAYS = Number.POSITIVE_INFINITY
+const MISTAKES = {
+  throws(place) {
+    throw new Error(`a mistake in ${place}`)
+  },
+  'throws an object without a text'() {
+    throw Object.create(null)
+  },
+  rejects: (place) => Promise.reject(new Error(`a mistake in ${place}`)),
+}
+
+/** `at(place, result)` stands in each function. The room `other` has no trap and no walkers, and its rules never throw. */
+function gameWith(at, { edition = 5, hasInterest = true, hasOpaque = false, walkers = 3, isInTick = () => true } = {}) {
+  const place = fixed(-999, 999, 1 / 4)
+  const walker = {
+    fields: { x: place, y: place, noise: int(0, 999_999) },
+    motion(one) {
+      one.x = one.x < 50 ? one.x + 1 : 0
+      at(isInTick() ? 'motion' : 'motion in a snapshot')
+    },
+  }
+  const opaque = {
+    create: () => at('opaque.create', Uint8Array.of(0)),
+    save(hasTrap) {
+      if (hasTrap[0]) at(isInTick() ? 'opaque.save' : 'opaque.save in a keyframe')
+      return hasTrap.slice()
+    },
+    load(hasTrap, bytes) {
+      hasTrap.set(bytes)
+      if (hasTrap[0]) at('opaque.load')
+    },
+  }
+  const game = defineGame({
+    id: 'faulty',
+    edition,
+    tickRate: 10,
+    snapshotRate: 10,
+    maxPlayers: 4,
+    input: { run: axis(), poke: press() },
+    events: { rang: {} },
+    commands: { poked: {} },
+    watch: watchable(),
+    ...(hasOpaque && { opaque }),
+    predict: (entity, seat) => at('predict', entity.owner === seat),
+    entities: {
+      hero: {
+        fields: { x: place, y: place },
+        step(_hero, { poke }, ctx) {
+          if (poke) ctx.command('poked', {})
+        },
+      },
+      walker,
+      trap: {
+        fields: {},
+        step(_trap, _input, ctx) {
+          ctx.opaque?.fill(1)
+          at('step')
+        },
+      },
+    },
+    messages: { toServer: { say: {}, ask: request({}, { tick: int(0, 999_999) }), ping: request({}) } },
+  })
+  const inMain = (room, name, result) => (room.id === 'other' ? result : at(name, result))
+  const hook = (name) => (room) => inMain(room, name)
+  const hooks = ['onLeave', 'onDisconnect', 'onReconnect', 'onDispose', 'onUnload', 'onRestore']
+  const interest = {
+    grid: { radius: 500 },
+    center(room) {
+      const point = Object.defineProperty({ y: 0 }, 'x', { get: () => inMain(room, 'a getter of a center', 0) })
+      return inMain(room, 'center', point)
+    },
+    visible: (room) => inMain(room, 'visible', true),
+    priority: (room) => inMain(room, 'priority', 1),
+    hears: (room) => inMain(room, 'hears', true),
+    extents: { walker: () => at('extents') },
+  }
+  const rules = {
+    ...Object.fromEntries(hooks.map((name) => [name, hook(name)])),
+    ...(hasInterest && { interest }),
+    character: defineCharacter({ initial: { gold: 0 }, boards: () => at('boards', { name: '', scores: {} }) }),
+    lasting: (id) => inMain({ id }, 'lasting', false),
+    onCreate(room) {
+      for (let n = 0; room.id === 'main' && n < walkers; n++) room.spawn('walker', { x: n % 50, y: n })
+      if (room.id !== 'other') room.spawn('trap', {})
+      room.scheduleEvery('bell', 300)
+      return inMain(room, 'onCreate')
+    },
+    onJoin(room, player) {
+      room.spawn('hero', { owner: player.seat })
+      if (player.seat > 1) player.watch(room.players.get(1))
+      return inMain(room, 'onJoin')
+    },
+    onTick(room) {
+      for (const one of room.world.walker) one.noise = (one.noise * 31 + room.tick + one.id) % 999_983
+      return inMain(room, 'onTick')
+    },
+    timers: {
+      bell(room) {
+        room.emit('rang', {})
+        room.effect('post', { id: room.id })
+        return inMain(room, 'timers')
+      },
+    },
+    effects: { post: ({ data }) => inMain(data, 'effects') },
+    ...(edition === 5 && { answers: { post: hook('answers') } }),
+    commands: { poked: hook('commands') },
+    messages: {
+      ping() {},
+      say: hook('messages'),
+      ask: (room) =>
+        inMain(
+          room,
+          'a request',
+          Object.defineProperty({}, 'tick', { enumerable: true, get: () => inMain(room, 'a getter of an answer', 1) }),
+        ),
+    },
+  }
+  const bots = defineBots(game, {
+    fill: 3,
+    options: () => at('bots.options', {}),
+    mayChange: () => at('bots.mayChange', true),
+    play: () => at('bots.play', { poke: true }),
+  })
+  return { game, rules, bots }
+}
+
+const SET_UPS = {
+  'a journal'({ game, rules }, clientGame, options) {
+    const rig = hostsRig({ census: new NoCoins(1) })
+    const start = () => rig.start({ game, rules, ...options })
+    const servers = [start()]
+    return {
+      time: rig.time,
+      hosts: () => servers.map(({ host }) => host),
+      run: (ms) => rig.run(ms),
+      until: (promise) => rig.finish(promise),
+      join: (auth, room) => rig.join(auth, room, clientGame),
+      lines: () => rig.lines,
+      cut: () => servers[0].links.at(-1).close({ code: 'CONNECTION_LOST', message: '' }),
+      async move() {
+        await servers[0].stop()
+        servers.push(start())
+      },
+    }
+  },
+  standbys({ game, rules }, clientGame, options) {
+    const store = new MemoryStore(() => cluster.nowMs)
+    const version = { game, rules, store, rebalance: false, options: () => options }
+    let cluster = { nowMs: 0 }
+    cluster = new SpectatedCluster(clientGame, Array(3).fill(version))
+    const { rig } = cluster
+    return {
+      time: rig.time,
+      hosts: () => rig.shards.map(({ server }) => server.host),
+      run: (ms) => cluster.run(ms),
+      until: (promise) => cluster.until(promise),
+      async join(auth, id) {
+        if (id !== 'main')
+          cluster.shard(0).call((node, nowMs) => node.rooms.create({ id, version: node.versions.own }, nowMs, () => {}))
+        await cluster.run(200)
+        return cluster.join({ auth, room: id, retryMs: 1_000 })
+      },
+      watch: () => cluster.watch(200),
+      lines: () => rig.shards.flatMap(({ server }) => server.lines),
+      cut: () => cluster.cut(),
+      async move() {
+        if (rig.shards.some(({ rooms }) => rooms.epochOf('main'))) await cluster.move()
+      },
+    }
+  },
+}
+
+async function faultyMatch(setUpName, place, mistake, times, { development = false, ...traits } = {}) {
+  const bug = { left: 0, count: 0 }
+  const at = (name, result) => {
+    if (name !== place || bug.left-- <= 0) return result
+    bug.count++
+    return MISTAKES[mistake](name)
+  }
+  const main = () => setUp.hosts().flatMap(({ runner }) => runner.roomNamed('main') ?? [])[0]
+  const isInTick = () => bug.left <= 0 || main()?.match.inTick === true
+  const made = gameWith(at, { ...traits, isInTick })
+  const options = { development, rewindsRooms: true, authenticate: ({ auth }) => at('authenticate', auth) }
+  const setUp = SET_UPS[setUpName](made, gameWith((_name, result) => result, traits).game, options)
+  const setting = { scheduler: setUp.time, random: () => 0.5, report() {} }
+  if (place.startsWith('bots')) for (const { bots } of setUp.hosts()) keepBots(made.game, bots, made.bots, setting)
+  return { ...setUp, main, bug, begin: () => Object.assign(bug, { left: times }) }
+}
+
+/** Place, whether its function may return a promise, and what the game needs for it. */
+const PLACES = [
+  ...['visible', 'center', 'hears', 'extents', 'onCreate', 'lasting'].map((place) => [place, true]),
+  // So many change that the budget is too small.
+  ['priority', true, { walkers: 150 }],
+  ['predict', false, { walkers: 150 }],
+  ...['onJoin', 'onLeave', 'onDisconnect', 'onReconnect', 'onDispose', 'onUnload', 'onRestore'].map((place) => [
+    place,
+    true,
+  ]),
+  ...['onTick', 'timers', 'effects', 'answers', 'commands', 'messages', 'a request'].map((place) => [place, true]),
+  ...['authenticate', 'boards', 'bots.play', 'bots.options', 'bots.mayChange'].map((place) => [place, true]),
+  ...['a getter of a center', 'a getter of an answer', 'step', 'motion'].map((place) => [place, false]),
+  ['motion in a snapshot', false],
+  ['motion in a snapshot', false, { hasInterest: false }],
+  ...['opaque.create', 'opaque.save', 'opaque.save in a keyframe', 'opaque.load'].map((place) => [
+    place,
+    false,
+    { hasOpaque: true },
+  ]),
+]
+
+describe.each(Object.keys(SET_UPS))('with %s', (setUpName) => {
+  const rows = PLACES.flatMap(([place, mayReject, traits]) => [
+    [place, 'throws', ALWAYS, traits],
+    [place, 'throws', 1, traits],
+    [place, 'throws an object without a text', 1, traits],
+    ...(mayReject ? [[place, 'rejects', ALWAYS, traits]] : []),
+  ])
+  it.each(rows)(
+    'other rooms go on if %s %s, %d times (%o)',
+    { tags: ['long'], meta: rotating(16) },
+    async (place, mistake, times, traits = {}) => {
+      const match = await faultyMatch(setUpName, place, mistake, times, traits)
+      const tryTo = (promise) => promise?.catch(() => {})
+      const join = async (name, room = 'main') => tryTo((async () => match.join(name, room))())
+      const bob = await match.join('bob', 'other')
+      const ann = await join('ann')
+      await match.run(500)
+      match.begin()
+      await tryTo((async () => match.watch?.())())
+      await join('dan', 'new')
+      const cid = await join('cid')
+      for (const act of [
+        () => ann.press('poke'),
+        () => tryTo(ann.request('ask', {})),
+        () => cid.send('say', {}),
+        match.cut,
+      ]) {
+        if (ann?.open && cid?.open) act()
+        await match.run(500)
+      }
+      // These are not about one room, and would keep the next server from starting, or from restoring any room.
+      if (['boards', 'opaque.create'].includes(place)) match.bug.left = 0
+      await match.move()
+      await match.run(1_000)
+      for (const { runner } of match.hosts()) runner.closeRoom('main', { code: 'ROOM_CLOSED', message: '' })
+      await match.run(500)
+      expect(match.bug.count).toBeGreaterThan(0)
+      match.bug.left = 0
+      if (bob.open) await match.until(bob.request('ping', {}))
+      expect(bob.open).toBe(true)
+    },
+  )
+})
+
+describe.each(Object.keys(SET_UPS))('with %s, an interest function that keeps throwing', (setUpName) => {
+  const eventsOf = (match) => match.lines().flatMap(({ level, event }) => (level === 'error' ? [event] : []))
+
+  async function seenAfter(place, traits) {
+    const match = await faultyMatch(setUpName, place, 'throws', ALWAYS, traits)
+    const ann = await match.join('ann', 'main')
+    await match.run(500)
+    const before = match.main()
+    expect(ann.debug.server.walker.count).toBeGreaterThan(0)
+    match.begin()
+    await match.run(700)
+    const { hero, walker } = ann.debug.server
+    return { isSameRoom: match.main() === before, seen: [hero.count, walker.count], events: eventsOf(match) }
+  }
+
+  it.each([
+    ['visible', 1],
+    ['visible', 5],
+    ['center', 4],
+  ])('hides what it decides, and is logged once: %s in edition %d', { tags: ['long'] }, async (place, edition) => {
+    const expected = { isSameRoom: true, seen: [1, 0], events: ['interest-failed'] }
+    expect(await seenAfter(place, { edition })).toEqual(expected)
+  })
+
+  it('fails its room in development', { tags: ['long'] }, async () => {
+    const { isSameRoom, events } = await seenAfter('visible', { development: true })
+    expect([isSameRoom, events[0]]).toEqual([false, 'room-failed'])
+  })
+})
+
+it('a throw in `visible` for one entity hides only that one', async () => {
+  const { game, rules } = gameWith((_name, result) => result)
+  const visible = (room, _player, { id }) => id !== room.world.walker.at(1).id || MISTAKES.throws('visible')
+  const match = SET_UPS['a journal']({ game, rules: { ...rules, interest: { visible } } }, game, { development: false })
+  const ann = await match.join('ann', 'main')
+  await match.run(500)
+  expect([...ann.debug.server.walker].map(({ y }) => y)).toEqual([0, 2])
+})
+
+it('a throw in `motion` after a standby has answered costs its room one retry', { tags: ['long'] }, async () => {
+  const match = await faultyMatch('standbys', 'motion in a snapshot', 'throws', 1)
+  const ann = await match.join('ann', 'main')
+  await match.run(500)
+  match.begin()
+  await match.run(1_000)
+  await match.until(ann.request('ping', {}))
+  expect(match.lines().filter(({ level }) => level === 'error')).toMatchObject([
+    { event: 'room-failed', message: expect.stringContaining('resumes from its last good tick') },
+  ])
+})
