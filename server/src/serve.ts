@@ -6,7 +6,7 @@
 import { randomInt } from 'node:crypto'
 import type { Server as HttpServer, ServerResponse } from 'node:http'
 import { Server as TlsServer } from 'node:tls'
-import type { Game, Shape } from '@tickmesh/shared'
+import type { Game, Link, Shape } from '@tickmesh/shared'
 import { checkOptions, serverDefaults } from '@tickmesh/shared/internal'
 import { asyncCallContext } from './async-call-context.ts'
 import { uselessOrigins } from './connections/allowed-origins.ts'
@@ -20,6 +20,7 @@ import { processVariable } from './env/normalize-setting.ts'
 import { betweenTickWorkOf } from './host/between-tick-work.ts'
 import { ClientParking } from './host/client-parking.ts'
 import { awaitHooks } from './host/quiesce-rooms.ts'
+import { checkCrashIdentity } from './host/recovery/crash-identities.ts'
 import { RoomHost } from './host/room-host.ts'
 import { CrashFolder } from './journal/crash-folder.ts'
 import type { KeptMatches } from './keep-matches-across-restarts.ts'
@@ -78,6 +79,7 @@ export async function serve<S extends Shape>(
   checkRegion(options.region)
   checkHangMs(options.ops?.hangMs)
   checkRetention(options.retention)
+  checkCrashIdentity(options.crashIdentity)
   const opened: Opened = []
   return assemble(game, rules, options, opened).catch(async (error: unknown) => {
     for (const part of opened.reverse()) await part?.close()
@@ -173,6 +175,7 @@ async function assemble<S extends Shape>(
   carrier = front.name
   certificate?.start(front)
   rooms.files?.startSweeping()
+  rooms.crashFolder?.startSweeping(options.retention)
   const players = { path, limits, onDefect, knock, handleRequest, tls: app ? app instanceof TlsServer : Boolean(tls) }
   const url = (): string => directUrl(nameOf(options.host), { ...players, port: front.port })
   const parts = { accounts, bans, url, front, rtc, host, ownLobby, operations, hasUnstoredMatches: () => !isStored }
@@ -218,6 +221,7 @@ async function openRooms<S extends Shape>(
   const kept = await keptOf(options, game, { database, log, host: () => host as unknown as RoomHost })
   opened.push(kept)
   const crashDir = crashDirOf(options)
+  const crashFolder = crashDir === undefined ? undefined : new CrashFolder(crashDir, log)
   const parking = new ClientParking(options.parkAfterMs, log)
   const host: RoomHost<S> = new RoomHost<S>(game, rules, {
     ...kept?.hostOptions,
@@ -230,7 +234,7 @@ async function openRooms<S extends Shape>(
     timer: new RealTickTimer(),
     saves: database?.saves,
     rewindsRooms: true,
-    crashFolder: crashDir === undefined ? undefined : new CrashFolder(crashDir, log),
+    crashFolder,
     lacksWebRtc: options.webrtc === undefined,
     loginCheck,
     parking,
@@ -255,7 +259,21 @@ async function openRooms<S extends Shape>(
     // The first client's join may already hang.
     announceHangLimit()
   }
-  return { host, parking, cluster, kept, ownLobby, database, bans, files, accounts, record, hangLimit, accept }
+  return {
+    host,
+    parking,
+    cluster,
+    kept,
+    ownLobby,
+    database,
+    bans,
+    files,
+    crashFolder,
+    accounts,
+    record,
+    hangLimit,
+    accept,
+  }
 }
 
 /** If the option `wrapLink` throws, the client keeps its own link. */
@@ -291,7 +309,7 @@ function watchedOf<S extends Shape>(
 
 /** Both times count from now. Returns whether all kept matches are stored. */
 async function closeRooms<S extends Shape>(
-  { host, cluster, kept, ownLobby, files, hangLimit }: Awaited<ReturnType<typeof openRooms<S>>>,
+  { host, cluster, kept, ownLobby, files, crashFolder, hangLimit }: Awaited<ReturnType<typeof openRooms<S>>>,
   effectsMs: number,
   storeMs: number,
 ): Promise<boolean> {
@@ -300,6 +318,7 @@ async function closeRooms<S extends Shape>(
   const storing = kept?.close(storeMs) ?? cluster?.stopping(storeMs)
   // Await only if there are rooms to store: otherwise `server.close()` must end all rooms synchronously.
   const isStored = storing === undefined || (await storing) !== false
+  crashFolder?.stopSweeping()
   ownLobby?.close()
   host.close()
   await host.finished(leftOf(effectsMs))

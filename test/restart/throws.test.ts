@@ -90,6 +90,27 @@ it('a crash file has no ticket of a player who has travelled on', async () => {
   expect(files.map((file) => file.includes(ticket) || file.includes(back))).toEqual([false])
 })
 
+it.each([
+  [undefined, ['ann']],
+  [
+    ['role', 'claims.name'],
+    ['ann', 'healer', 'Annie'],
+  ],
+])(
+  'with crashIdentity %j, a crash file has only %j of what `authenticate` has returned',
+  async (crashIdentity, kept) => {
+    const files = []
+    const { rig, bugs } = await marketRig({
+      crashIdentity,
+      authenticate: ({ auth }) => ({ id: auth, role: 'healer', k: 'bearer', claims: { name: 'Annie', mail: 'a@b.c' } }),
+      crashFolder: { keep: (_room, _cause, report) => files.push(gunzipSync(packCrash(report()))) },
+    })
+    bugs.step = 1
+    await rig.run(1_000, () => files.length > 0)
+    expect(['ann', 'healer', 'Annie', 'bearer', 'a@b.c'].filter((text) => files[0].includes(text))).toEqual(kept)
+  },
+)
+
 /** Deploys a release whose ticks begin to throw after `afterMs`. */
 async function failing({ afterMs = 5_000, codeHash = 'bad', ...setting } = {}) {
   const market = await marketRig({ codeHash: 'good', ...setting })

@@ -1,7 +1,11 @@
 /** Each function of a game throws, with a journal and with standbys. The process and the other rooms go on. In virtual time. */
-import { axis, defineBots, defineCharacter, defineGame, fixed, int, press, request, watchable } from 'tickmesh'
+import { VirtualScheduler } from '@tickmesh/shared/internal'
+import { axis, circle, defineBots, defineCharacter, defineGame, fixed, int, press, request, watchable } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { rotating } from '../../scripts/rigs/rounds.ts'
+import { DevMatches } from '../../server/src/dev/dev-matches.ts'
+import { RoomHost } from '../../server/src/host/room-host.ts'
+import { packCrash, unpackCrash } from '../../server/src/journal/crash-file.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { keepBots } from '../../tickmesh/src/bots/bot-backfill.ts'
 import { SpectatedCluster } from '../cluster/spectated-cluster.ts'
@@ -90,7 +94,7 @@ function gameWith(at, { edition = 5, hasInterest = true, hasOpaque = false, walk
     character: defineCharacter({ initial: { gold: 0 }, boards: () => at('boards', { name: '', scores: {} }) }),
     lasting: (id) => inMain({ id }, 'lasting', false),
     onCreate(room) {
-      for (let n = 0; room.id === 'main' && n < walkers; n++) room.spawn('walker', { x: n % 50, y: n })
+      for (let n = 0; room.id !== 'other' && n < walkers; n++) room.spawn('walker', { x: n % 50, y: n })
       if (room.id !== 'other') room.spawn('trap', {})
       room.scheduleEvery('bell', 300)
       return inMain(room, 'onCreate')
@@ -210,7 +214,7 @@ const PLACES = [
   ...['onTick', 'timers', 'effects', 'answers', 'commands', 'messages', 'a request'].map((place) => [place, true]),
   ...['authenticate', 'boards', 'bots.play', 'bots.options', 'bots.mayChange'].map((place) => [place, true]),
   ...['a getter of a center', 'a getter of an answer', 'step', 'motion'].map((place) => [place, false]),
-  ['motion in a snapshot', false],
+  ['motion in a snapshot', false, { walkers: 150 }],
   ['motion in a snapshot', false, { hasInterest: false }],
   ...['opaque.create', 'opaque.save', 'opaque.save in a keyframe', 'opaque.load'].map((place) => [
     place,
@@ -302,14 +306,91 @@ it('a throw in `visible` for one entity hides only that one', async () => {
   expect([...ann.debug.server.walker].map(({ y }) => y)).toEqual([0, 2])
 })
 
-it('a throw in `motion` after a standby has answered costs its room one retry', { tags: ['long'] }, async () => {
-  const match = await faultyMatch('standbys', 'motion in a snapshot', 'throws', 1)
+it('a throw in a snapshot that a standby has released costs its room one retry', { tags: ['long'] }, async () => {
+  const match = await faultyMatch('standbys', 'visible', 'throws', ALWAYS, { development: true })
   const ann = await match.join('ann', 'main')
   await match.run(500)
+  const { match: failing } = match.main()
   match.begin()
-  await match.run(1_000)
+  for (let n = 0; n < 100 && !failing.isOver; n++) await match.run(5)
+  match.bug.left = 0
   await match.until(ann.request('ping', {}))
   expect(match.lines().filter(({ level }) => level === 'error')).toMatchObject([
     { event: 'room-failed', message: expect.stringContaining('resumes from its last good tick') },
   ])
 })
+
+it('a release whose `visible` throws in many rooms is held for its rollback', { tags: ['long'] }, async () => {
+  let isBroken = false
+  const { game, rules } = gameWith((name, result) => (name === 'visible' && isBroken ? MISTAKES.throws(name) : result))
+  const rig = hostsRig({ census: new NoCoins(1) })
+  const start = (codeHash) => rig.start({ game, rules, codeHash, development: false, rewindsRooms: true })
+  const good = start('good')
+  const clients = []
+  for (const name of ['ann', 'bob', 'cid']) clients.push(await rig.join(name, name, game))
+  await rig.run(500)
+  await good.stop()
+  const bad = start('bad')
+  await rig.run(2_000)
+  isBroken = true
+  await rig.run(3_000)
+  expect(rig.events()).toContain('room-held')
+  isBroken = false
+  await bad.stop()
+  start('good')
+  await rig.run(4_000)
+  expect(clients.map(({ debug }) => debug.server.walker.count)).toEqual([3, 3, 3])
+})
+
+it.each([
+  ['that is sent with each snapshot', 1, { hitsHidden: false }],
+  ['whose update waits for the budget', 150, { budgetBytesPerSecond: 300, maxStalenessMs: 600 }],
+])(
+  'with interest, a crash file repeats what the shooter saw of a target %s',
+  { tags: ['long'] },
+  async (_, count, more) => {
+    const place = fixed(-9_000, 9_000, 1 / 4)
+    const step = (hero, { fire }, ctx) => {
+      if (!fire || ctx.predicting) return
+      const seen = [...ctx.seenBy(hero).world.bird].map(({ x }) => x)
+      throw new Error(`saw ${seen.length} birds, at ${seen.join()}.`)
+    }
+    const bird = { fields: { x: place, y: place }, hitbox: circle(8), motion: (one) => void one.x++ }
+    const entities = { hero: { fields: { x: place, y: place }, step }, bird }
+    const game = defineGame({ id: 'birds', edition: 4, tickRate: 20, input: { fire: press() }, entities })
+    const rules = {
+      interest: { grid: { radius: 900, around: ['hero'] }, ...more },
+      onJoin(room, { seat }) {
+        room.spawn('hero', { owner: seat })
+        for (let n = 0; n <= count; n++) room.spawn('bird', { y: n === 0 ? 5_000 : n })
+      },
+      onTick(room) {
+        for (const one of room.world.bird) one.x += (room.tick * one.id) % 7
+      },
+    }
+    const files = []
+    const crashFolder = { keep: (_room, _cause, report) => files.push(packCrash(report())) }
+    const rig = hostsRig()
+    rig.start({ game, rules, crashFolder, development: false })
+    const ann = await rig.join('ann', 'main', game)
+    await rig.run(2_000)
+    ann.press('fire')
+    await rig.run(1_000, () => files.length > 0)
+    const report = unpackCrash(files[0], 'match.crash')
+    expect(report.cause).toMatch(/saw .*/)
+    const [seen] = report.cause.match(/saw .*/)
+    expect(seen).toContain(`saw ${more.hitsHidden === false ? count : count + 1} birds`)
+
+    const lines = []
+    const log = (line) => lines.push(line.message)
+    const dev = new DevMatches(report)
+    const time = new VirtualScheduler()
+    const timer = { nowMs: () => time.now(), wakeAt: (ms, run) => time.at(ms, run) }
+    const { hostOptions } = dev.keep({ host: () => host, database: undefined, timer, log })
+    const host = new RoomHost(game, rules, { timer, log, seed: 2, ...hostOptions })
+    await dev.replay.open()
+    void dev.replay.play()
+    time.runUntil(300)
+    expect(lines.join()).toContain(seen)
+  },
+)

@@ -10,6 +10,7 @@ import type { ServerRoom } from '../features/server-room.ts'
 import { pause } from '../host/quiesce-rooms.ts'
 import { type CrashReport, type FailedTick, INPUT_ARRAYS } from '../host/recovery/crash-report.ts'
 import type { ReplayedMatch, RoomKeeper } from '../host/restart-persistence-api.ts'
+import { restoreSentViews } from '../interest/sent-views.ts'
 import type { KeepingHost } from '../journal/journaled-rooms.ts'
 import { replayJournal } from '../journal/resume-journal.ts'
 import type { Log } from '../log/log-line.ts'
@@ -52,7 +53,7 @@ export class CrashReplay implements ReplayedMatch {
   /** Returns the seats that a client can take. Throws if this game cannot resume the match. */
   async open(firstSeat?: number): Promise<number[]> {
     const { host, database, log } = this.#server
-    const { room: id, keyframe, failedTick } = this.#report
+    const { room: id, keyframe, failedTick, leftOutOfIdentities = [] } = this.#report
     const { runner, games } = host()
     const options = { host: runner, upgrader: games.upgrader }
     const replica = runToCompletion(replayJournal(options, id, { keyframe, records: [] }))
@@ -68,6 +69,10 @@ export class CrashReplay implements ReplayedMatch {
         "the game's version has changed since the crash, so the players' inputs and messages are not repeated. Check out the deployed version to repeat them."
       log({ level: 'warn', event: 'crash-upgraded', message, room: id })
     } else if (failedTick !== undefined) repeat(room, failedTick)
+    if (leftOutOfIdentities.length > 0) {
+      const message = `the crash file lacks these properties of player.identity: ${leftOutOfIdentities.join(', ')}. If the failed tick or onRestore reads one, add it to the server's option crashIdentity.`
+      log({ level: 'warn', event: 'crash-identity-cut', message, room: id })
+    }
     hideClients(room)
     DebugPause.of(room, log)
     const seats = players.map(({ seat }) => seat)
@@ -140,7 +145,7 @@ function hideClients({ match, seats }: ServerRoom): void {
 /** Lets the room's next tick get the same messages, answers, joins, leaves and inputs. */
 function repeat(
   { match, seats, parts }: ServerRoom,
-  { players, messages, answers = [], inputs, late }: FailedTick,
+  { players, messages, answers = [], inputs, late, views = [] }: FailedTick,
 ): void {
   const before = [...seats.players]
   parts.inbox.repeated = messages.flatMap((message) =>
@@ -161,6 +166,7 @@ function repeat(
         sim.applyPresses(seat, Int32Array.from(row), 0, true)
       }
       for (const [at, name] of INPUT_ARRAYS.entries()) sim.inputs[name]?.set(inputs[at] ?? [])
+      if (parts.interest !== undefined) restoreSentViews(parts.interest, seats.players, views)
       if (late !== undefined) parts.lateTicks?.repeatFailure(late)
       stepper.step(tick)
     },

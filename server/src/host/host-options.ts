@@ -185,6 +185,8 @@ export interface HostOptions {
   readonly crashReplay?: ReplayedMatch | undefined
   /** @internal Keeps the last good state of rooms that fail. */
   readonly crashFolder?: CrashKeeper | undefined
+  /** @internal */
+  readonly crashIdentity?: readonly string[]
   /** @internal On a single server with `keepMatches`. */
   readonly keeper?: RoomKeeper | undefined
   /** @internal On a shard with `keepMatches`. */

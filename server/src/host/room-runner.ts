@@ -284,6 +284,7 @@ export class RoomRunner {
       ...cluster,
       serverEffects: this.options.crashReplay?.skip({ ...rules.effects, ...ranking }) ?? ranking,
       boards: this.options.saves?.boards,
+      mayContainError: () => this.recovery?.mayContainError(room) !== false,
       release: this.recovery?.deploys.recorded,
       travels,
       slicedJobs: this.parts.slicedJobs,

@@ -20,6 +20,7 @@ export interface InterestErrorOptions {
   readonly id: string
   readonly log: Log
   readonly development: boolean
+  readonly mayContainError?: (() => boolean) | undefined
 }
 
 export class InterestErrorLog implements InterestErrors {
@@ -39,14 +40,23 @@ export class InterestErrorLog implements InterestErrors {
     this.#tick = this.#world.tick
     // An author must not overlook the error.
     if (this.#options.development || ++this.#countInTick > MAX_PER_TICK) throw error
-    this.rejected(name, error)
+    if (!this.#isDue(name)) return
+    if (this.#options.mayContainError?.() === false) throw error
+    this.#log(name, error)
   }
 
   rejected(name: InterestFunction, error: unknown): void {
+    if (this.#isDue(name)) this.#log(name, error)
+  }
+
+  #isDue(name: InterestFunction): boolean {
     const { tick, game } = this.#world
     const loggedTick = this.#loggedTicks.get(name)
-    if (loggedTick !== undefined && tick - loggedTick < REPEAT_SECONDS * game.tickRate) return
-    this.#loggedTicks.set(name, tick)
+    return loggedTick === undefined || tick - loggedTick >= REPEAT_SECONDS * game.tickRate
+  }
+
+  #log(name: InterestFunction, error: unknown): void {
+    this.#loggedTicks.set(name, this.#world.tick)
     const { id, log } = this.#options
     const place = name === 'predict' ? "the game's predict" : `rules.interest.${name}`
     const problem = `${place} failed, so ${OUTCOMES[name]}. The match continues, but fix the function. A room logs this once a minute. The cause`

@@ -12,6 +12,7 @@ import { hashText } from '@tickmesh/shared/internal'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { CrashLoopGuard, type CrashNote, noteUnder } from './crash-loop-guard.ts'
 import { crashReporter } from './crashing-room-reporter.ts'
+import { CRASH_COUNTS } from './file-names.ts'
 
 interface ServerFile extends CrashNote {
   readonly volume: string | undefined
@@ -44,7 +45,7 @@ function serverFileText({
 /** The note in another server's folder. */
 export function crashNoteIn(dir: string): CrashNote {
   try {
-    return parseServerFile(readFileSync(join(dir, 'server'), 'utf8'))
+    return parseServerFile(readFileSync(join(dir, CRASH_COUNTS), 'utf8'))
   } catch {
     // Its journals cannot be read either, which is logged.
     return { crashes: 0 }
@@ -62,7 +63,7 @@ export class CrashCountFile {
   /** Throws if the file cannot be opened. */
   constructor(dir: string) {
     mkdirSync(dir, { recursive: true, mode: 0o700 })
-    this.path = join(dir, 'server')
+    this.path = join(dir, CRASH_COUNTS)
     this.#file = openSync(this.path, constants.O_RDWR | constants.O_CREAT, 0o600)
   }
 

@@ -12,6 +12,7 @@ import {
   record,
 } from '@tickmesh/shared/internal'
 import type { CrashReport, FailedTick } from '../host/recovery/crash-report.ts'
+import type { SentView } from '../interest/sent-views.ts'
 import type { LateEntityCopy } from '../room/late-inputs/late-entity-copy.ts'
 import type { Keyframe } from '../room/match/standby-stream.ts'
 import { isWho } from '../room/players/session-state.ts'
@@ -44,6 +45,9 @@ const FAILED_TICK = record<FailedTick>({
   ),
   inputs: listOf(INTS, MAX_ITEMS),
   late: optional(LATE_FAILURE),
+  views: optional(
+    listOf(record<SentView>({ seat: COUNT, tick: COUNT, rows: INTS, lags: INTS, origins: INTS }), MAX_ITEMS),
+  ),
 })
 const readReport = readerOf(
   record<CrashReport>({
@@ -51,6 +55,12 @@ const readReport = readerOf(
     cause: is((value): value is string => typeof value === 'string'),
     keyframe: record<Keyframe>({ tick: COUNT, about: BYTES, journal: BYTES, session: BYTES, level: optional(BYTES) }),
     failedTick: optional(FAILED_TICK),
+    leftOutOfIdentities: optional(
+      listOf(
+        is((value): value is string => typeof value === 'string'),
+        MAX_ITEMS,
+      ),
+    ),
   }),
 )
 

@@ -1,16 +1,21 @@
 /** Keeps the last good state of failed rooms in files, for `tickmesh dev --crash`. The shards of a machine may share the folder. */
 import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { messageOf } from '@tickmesh/shared/internal'
 import type { CrashReport } from '../host/recovery/crash-report.ts'
 import type { Log } from '../log/log-line.ts'
+import type { RetentionOptions } from '../store/retention-options.ts'
+import { CRASH } from './file-names.ts'
 
 /** Beyond either, the oldest files are deleted. */
 const MAX_FILES = 20
 const MAX_BYTES = 32 * 1024 * 1024
 /** A bad release fails in every room, and must not push out the files of rarer errors. */
 const REPEAT_MS = 600_000
+const SWEEP_EVERY_MS = 3_600_000
+const DAY_MS = 86_400_000
 /** Names sort by their time. */
 const OWN_NAME = /^\d{8}T\d{6}Z-[\da-f]{8}\.crash$/
 
@@ -20,6 +25,7 @@ export class CrashFolder {
   /** When each place in the code has last got a file. */
   readonly #keptMs = new Map<string, number>()
   #writing = Promise.resolve()
+  #sweeps: NodeJS.Timeout | undefined
 
   constructor(dir: string, log: Log) {
     this.#dir = dir
@@ -44,13 +50,45 @@ export class CrashFolder {
     return this.#writing
   }
 
+  startSweeping(retention: RetentionOptions = {}): void {
+    if (retention.crashDays === undefined) return
+    const sweep = () => void this.sweep(retention, Date.now())
+    this.#sweeps = setInterval(sweep, retention.dryRun === true ? DAY_MS : SWEEP_EVERY_MS).unref()
+    sweep()
+  }
+
+  stopSweeping(): void {
+    clearInterval(this.#sweeps)
+  }
+
+  /** Applies the retention, by the time in each file's name. So renaming a file keeps it. Never rejects. */
+  async sweep({ crashDays = Number.POSITIVE_INFINITY, dryRun }: RetentionOptions, nowMs: number): Promise<void> {
+    // The folder is made with the first file.
+    if (!existsSync(this.#dir)) return
+    try {
+      const names = await this.#ownNames()
+      const oldest = timeInName(Math.max(0, nowMs - crashDays * DAY_MS))
+      const due = names.filter((name) => name < oldest)
+      if (due.length === 0) return
+      if (dryRun !== true) for (const name of due) await rm(join(this.#dir, name), { force: true })
+      const message = `${dryRun ? 'Would delete' : 'Deleted'} ${due.length} of ${names.length} crash files in "${this.#dir}".`
+      this.#log({ level: 'info', event: 'retention', message })
+    } catch (error) {
+      const message = `old crash files in "${this.#dir}" cannot be deleted: ${messageOf(error)}`
+      this.#log({ level: 'warn', event: 'retention-failed', message })
+    }
+  }
+
+  async #ownNames(): Promise<string[]> {
+    return (await readdir(this.#dir)).filter((name) => OWN_NAME.test(name))
+  }
+
   async #write(reportOf: () => CrashReport, nowMs: number): Promise<void> {
     const report = reportOf()
     await this.#writing
     const bytes = (await import('./crash-file.ts')).packCrash(report)
     if (bytes.length > MAX_BYTES) throw new Error(`it has ${bytes.length} bytes, and the limit is ${MAX_BYTES}`)
-    const time = new Date(nowMs).toISOString().replace(/[-:]|\.\d+/g, '')
-    const path = join(this.#dir, `${time}-${randomBytes(4).toString('hex')}.crash`)
+    const path = join(this.#dir, `${timeInName(nowMs)}-${randomBytes(4).toString('hex')}${CRASH}`)
     await mkdir(this.#dir, { recursive: true, mode: 0o700 })
     await this.#makeSpace(bytes.length)
     await writeFile(path, bytes, { mode: 0o600, flag: 'wx' }).catch(async (error: unknown) => {
@@ -62,7 +100,7 @@ export class CrashFolder {
   }
 
   async #makeSpace(needed: number): Promise<void> {
-    const names = (await readdir(this.#dir)).filter((name) => OWN_NAME.test(name))
+    const names = await this.#ownNames()
     let bytes = needed
     for (const [newer, name] of names.sort().reverse().entries()) {
       const path = join(this.#dir, name)
@@ -71,4 +109,8 @@ export class CrashFolder {
       if (newer + 1 >= MAX_FILES || bytes > MAX_BYTES) await rm(path, { force: true })
     }
   }
+}
+
+function timeInName(ms: number): string {
+  return new Date(ms).toISOString().replace(/[-:]|\.\d+/g, '')
 }

@@ -1,4 +1,5 @@
 /** Orders the owners of a room. */
+import { ENDED } from './file-names.ts'
 
 /** Each owner of a room has an epoch. A new owner always has a greater epoch than the owner before. */
 export interface RoomEpoch {
@@ -28,5 +29,5 @@ export function compareEpochs(a: RoomEpoch, b: RoomEpoch): number {
 
 /** Tells an ended match from later ones in its room. Its journal has this file name. */
 export function endedName(id: string, { generation, view, k }: RoomEpoch): string {
-  return `${id}.${generation}-${view}-${k}.ended`
+  return `${id}.${generation}-${view}-${k}${ENDED}`
 }

@@ -9,16 +9,8 @@
  */
 import { constants } from 'node:fs'
 import { ByteWriter, RECORD_FRAME_BYTES, RECORD_SESSION, RECORD_TICK, writeRecord } from '@tickmesh/shared/internal'
+import { BESIDE, ENDING, LEVEL, NEXT_LEVEL } from './file-names.ts'
 import { type Disk, type OpenFile, REAL_DISK } from './file-system.ts'
-
-export const ENDING = '.journal'
-/** A new file has this ending until it is complete. Then it replaces the old file. */
-export const BESIDE = '.journal.new'
-export const LEVEL = '.level'
-/** An upgrade may change the level. The new one has this ending for as long as the old journal needs the old one. */
-export const NEXT_LEVEL = '.level.new'
-/** Added to the files of a match that did not resume. */
-export const ASIDE = '.lost'
 
 const { O_APPEND, O_CREAT, O_TRUNC, O_WRONLY } = constants
 const FIRST_BYTES = 4_096

@@ -8,12 +8,13 @@
  */
 import { hashLevel, JOURNAL_VERSION } from '@tickmesh/shared/internal'
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
+import { ENDING } from './file-names.ts'
 import type { Disk } from './file-system.ts'
 import type { JournalProgress } from './journal-store.ts'
 import { emptyJournal } from './older-editions/empty-journal.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
 import { packRestartFile } from './restart-file.ts'
-import { ENDING, NoLeaseError, type Pace, RestartJournalWriter } from './restart-journal-writer.ts'
+import { NoLeaseError, type Pace, RestartJournalWriter } from './restart-journal-writer.ts'
 
 export const FLUSH_MS = 250
 /** After this much, a file starts anew. That bounds the replay after a restart, and the ticks in memory on a hung disk. */

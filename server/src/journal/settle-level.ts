@@ -1,7 +1,8 @@
 /** Cleans up after a process that has died while it replaced a journal and its level. */
+
+import { ENDING, LEVEL, NEXT_LEVEL } from './file-names.ts'
 import type { Disk } from './file-system.ts'
 import { readRestartFile } from './restart-file.ts'
-import { ENDING, LEVEL, NEXT_LEVEL } from './restart-journal-writer.ts'
 
 /** Puts the next level in place if it fits the journal. `base` is the journal's path without its ending. */
 export function settleLevel(disk: Disk, base: string): void {

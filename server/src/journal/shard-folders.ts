@@ -1,12 +1,12 @@
 /** With `--shards`, each shard has a folder of its own in the journal folder. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { ENDED_LEVEL, ENDED_NAME } from './ended-journal-files.ts'
+import { ENDED_NAME } from './ended-journal-files.ts'
+import { ASIDE, BESIDE, ENDED_LEVEL, ENDING, LEVEL } from './file-names.ts'
 import { type Disk, REAL_DISK } from './file-system.ts'
 import { chooseJournal, type StoppedRoom } from './journal-store.ts'
 import { reclaimJournals } from './older-editions/lent-journals.ts'
 import { readRestartFile } from './restart-file.ts'
-import { ASIDE, BESIDE, ENDING, LEVEL } from './restart-journal-writer.ts'
 import { settleLevel } from './settle-level.ts'
 
 interface JournalPaths {

@@ -10,15 +10,15 @@ import { NetError } from '@tickmesh/shared'
 import { hashLevel, isRoomId } from '@tickmesh/shared/internal'
 import { describeDiskError } from '../log/disk-error.ts'
 import { hasEnded } from '../room/lifecycle/closing-state.ts'
-import { ENDED_LEVEL, EndedJournalFiles } from './ended-journal-files.ts'
+import { EndedJournalFiles } from './ended-journal-files.ts'
+import { ASIDE, BESIDE, ENDED, ENDED_LEVEL, ENDING, FINISHED, LEVEL, NEXT_LEVEL } from './file-names.ts'
 import type { Disk } from './file-system.ts'
 import { chooseJournal, claimOf, type EndedFile, type NoteJournal, type StoppedRoom } from './journal-store.ts'
 import { moveJournal } from './move-journal.ts'
 import { lendJournal, reclaimJournals } from './older-editions/lent-journals.ts'
-import { FINISHED, takeBackRefusedEnd } from './older-editions/refused-ends.ts'
+import { takeBackRefusedEnd } from './older-editions/refused-ends.ts'
 import { type CopyClaim, compareEpochs, endedName, type RoomEpoch } from './owner-epoch.ts'
 import { packStopped, readRestartFile } from './restart-file.ts'
-import { ASIDE, BESIDE, ENDING, LEVEL, NEXT_LEVEL } from './restart-journal-writer.ts'
 import { replicaStatesOf } from './resume-journal.ts'
 import { settleLevel } from './settle-level.ts'
 
@@ -68,7 +68,7 @@ export class StoredJournalFiles {
       // The process died before it had completed a file, or between a level and its journal.
       const isStray = name.endsWith(LEVEL)
         ? !names.has(name.slice(0, -LEVEL.length) + ENDING)
-        : name.endsWith(`.ended${ENDED_LEVEL}`) && !names.has(name.slice(0, -ENDED_LEVEL.length))
+        : name.endsWith(ENDED + ENDED_LEVEL) && !names.has(name.slice(0, -ENDED_LEVEL.length))
       if (name.endsWith(BESIDE) || isStray) this.#delete(join(dir, name))
       else if (name.endsWith(ENDING)) this.read(name.slice(0, -ENDING.length))
       else if (name.endsWith(ENDING + ASIDE)) this.#takeBack(name)

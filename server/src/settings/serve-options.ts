@@ -230,7 +230,9 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
    * secrets, such as hidden fields and random seeds, so only the owner may read the files. Off by default.
    */
   readonly record?: { readonly dir: string }
-  /** Deletes absent guests and old recordings. Off by default. */
+  /** The properties of `player.identity` that crash files keep, besides `id`: `['role', 'claims.name']`. By default none. */
+  readonly crashIdentity?: readonly string[]
+  /** Deletes absent guests, old recordings and old crash files. Off by default. */
   readonly retention?: RetentionOptions
   /**
    * Opens the lobby: a list of all rooms, quick match, parties and chat, for `lobby(game, url)`. Everyone who may connect

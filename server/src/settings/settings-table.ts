@@ -178,6 +178,11 @@ const rooms = {
     },
   ),
   'record.dir': setting('record', folder, 'records each match to a file in this directory, for replays'),
+  crashIdentity: setting(
+    'crash-identity',
+    list('NAME,...'),
+    'properties of player.identity that crash files keep, besides id',
+  ),
   'retention.guestDays': setting(
     'retention-guest-days',
     days,
@@ -188,6 +193,11 @@ const rooms = {
     'retention-recording-megabytes',
     wholeNumber(1, 1_000_000_000),
     'deletes the oldest recordings above this total; by default never',
+  ),
+  'retention.crashDays': setting(
+    'retention-crash-days',
+    days,
+    'deletes older crash files; by default the newest 20 stay',
   ),
   'retention.dryRun': setting('retention-dry-run', onOrOff, 'only logs what the retention would delete'),
   development: setting(

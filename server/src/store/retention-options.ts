@@ -1,6 +1,6 @@
 import { NetError } from '@tickmesh/shared'
 
-/** What the server deletes as it ages. Without these options, it deletes no guest and no recording. */
+/** What the server deletes as it ages. Without these options, it deletes no guest and no recording, and keeps the newest 20 crash files. */
 export interface RetentionOptions {
   /** Deletes the saved data of guests who were not seen for this many days. */
   readonly guestDays?: number
@@ -8,11 +8,13 @@ export interface RetentionOptions {
   readonly recordingDays?: number
   /** Deletes the oldest recordings while their folder has more than this. */
   readonly recordingMegabytes?: number
+  /** Deletes crash files this many days after the crash. */
+  readonly crashDays?: number
   /** Only logs what the other options would delete. */
   readonly dryRun?: boolean
 }
 
-const LIMITS = ['guestDays', 'recordingDays', 'recordingMegabytes']
+const LIMITS = ['guestDays', 'recordingDays', 'recordingMegabytes', 'crashDays']
 
 /** Throws BAD_ARGUMENT, even for an unknown name, because a misspelt `dryRun` would delete data. */
 export function checkRetention({ dryRun = false, ...limits }: RetentionOptions = {}): void {

@@ -23,6 +23,7 @@ function folderRig(below = '') {
   const folder = new CrashFolder(join(dir, below), ({ event }) => void events.push(event))
   return {
     events,
+    folder,
     fail: (room: string, line: number, minute: number, journal?: Uint8Array) =>
       folder.keep(room, `Error: ${room}\n    at game.ts:${line}`, () => reportOf(room, journal), minute * 60_000),
     rooms: () =>
@@ -45,6 +46,22 @@ it('the newest 20 files stay, and those that the operator has renamed', { tags: 
   expect(rooms()).toEqual([...all.slice(3), 'mine'])
   for (const n of [30, 31]) await fail(`large-${n}`, n, n, randomBytes(17 * 2 ** 20))
   expect(rooms()).toEqual(['large-31', 'mine'])
+})
+
+it('a retention deletes the files that are older, except in a dry run, and none that the operator has renamed', async () => {
+  const { fail, rooms, folder, events } = folderRig()
+  const day = 1_440
+  await folderRig('none').folder.sweep({ crashDays: 1 }, 0)
+  await Promise.all([fail('old', 1, day), fail('young', 2, 3 * day)])
+  const nowMs = (4 * day + 1) * 60_000
+  for (const retention of [{}, { recordingDays: 1 }, { crashDays: 2, dryRun: true }])
+    await folder.sweep(retention, nowMs)
+  expect(rooms()).toEqual(['old', 'young', 'mine'])
+  await folder.sweep({ crashDays: 2 }, nowMs)
+  expect([rooms(), events.slice(2)]).toEqual([
+    ['young', 'mine'],
+    ['retention', 'retention'],
+  ])
 })
 
 it('a folder that cannot be written is logged', async () => {

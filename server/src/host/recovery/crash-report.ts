@@ -1,14 +1,16 @@
 /** What an author needs to repeat a room's failure: its last good state, and what its players did in the next tick. */
 
 import type { ServerRoom } from '../../features/server-room.ts'
+import { type SentView, sentViewsOf } from '../../interest/sent-views.ts'
 import { packNotes, unpackNotes } from '../../room/backup/state-change-codec.ts'
 import { readSeatRow } from '../../room/match/seat-presence.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
 import type { AppliedMessage } from '../../room/messages/message-inbox.ts'
-import type { IdentityNote } from '../../room/players/session-state.ts'
+import { type IdentityNote, isWho } from '../../room/players/session-state.ts'
 import type { HandledAnswer } from '../../room/rules/effect-answers.ts'
 import type { LateFailure } from '../../room/rules/late-tick-runner.ts'
 import { whoIs } from '../../room/seats/replicated-player-sessions.ts'
+import { CrashIdentities } from './crash-identities.ts'
 
 export interface CrashReport {
   readonly room: string
@@ -17,6 +19,8 @@ export interface CrashReport {
   readonly keyframe: Keyframe
   /** Undefined if the process has crashed, or the room has failed outside a tick. */
   readonly failedTick?: FailedTick | undefined
+  /** The properties that the players' identities lack. */
+  readonly leftOutOfIdentities?: readonly string[] | undefined
 }
 
 export interface CrashKeeper {
@@ -45,27 +49,43 @@ export interface FailedTick {
   readonly inputs: readonly (readonly number[])[]
   /** Set if late inputs have run in the tick. If a late tick has thrown, `inputs` and the rows are its own. */
   readonly late?: LateFailure | undefined
+  /** Only with interest management. */
+  readonly views?: readonly SentView[] | undefined
 }
 
 /** With these notes, a reader could take a seat or repeat a payout. Messages to clients may have tickets. */
 const LEFT_OUT = new Set(['secrets', 'said', 'effect', 'owned-effect', 'reserve', 'travel', 'due-travel'])
 
 /** Call this before anything else reads the room's last good tick, which clears the inputs. */
-export function crashReportOf(room: ServerRoom, cause: string): CrashReport {
-  const failedTick = failedTickOf(room)
+export function crashReportOf(room: ServerRoom, cause: string, keptOfIdentity?: readonly string[]): CrashReport {
+  const identities = new CrashIdentities(keptOfIdentity)
+  const failedTick = failedTickOf(room, identities)
   const keyframe = room.backup.lastGood('for-restart')
-  const session = packNotes((unpackNotes(keyframe.session) ?? []).filter(([kind]) => !LEFT_OUT.has(kind)))
+  const notes = (unpackNotes(keyframe.session) ?? []).filter(([kind]) => !LEFT_OUT.has(kind))
+  const session = packNotes(
+    notes.map((note) => (note[0] === 'who' && isWho(note[2]) ? ['who', note[1], identities.cut(note[2])] : note)),
+  )
+  const leftOutOfIdentities = [...identities.leftOut]
   const isInTick = room.match.tick > keyframe.tick
-  return { room: room.id, cause, keyframe: { ...keyframe, session }, ...(isInTick && { failedTick }) }
+  return {
+    room: room.id,
+    cause,
+    keyframe: { ...keyframe, session },
+    leftOutOfIdentities,
+    ...(isInTick && { failedTick }),
+  }
 }
 
-function failedTickOf({ match: { game, sim, tick }, seats, parts, backup }: ServerRoom): FailedTick {
+function failedTickOf(
+  { match: { game, sim, tick }, seats, parts, backup }: ServerRoom,
+  identities: CrashIdentities,
+): FailedTick {
   const players = seats.players
     .filter(({ seated }) => seated)
     .map((player) => {
       const row = new Int32Array(game.inputWidth)
       readSeatRow(game, sim.world.ints, player.seat, row)
-      return { seat: player.seat, who: whoIs(player, backup.parts.options.log), row: [...row] }
+      return { seat: player.seat, who: identities.cut(whoIs(player, backup.parts.options.log)), row: [...row] }
     })
   const late = parts.lateTicks?.describeFailure()
   const hasInputs = sim.world.tick === tick || late?.failed !== undefined
@@ -75,5 +95,6 @@ function failedTickOf({ match: { game, sim, tick }, seats, parts, backup }: Serv
     ...(parts.answers && { answers: [...parts.answers.ofTick] }),
     inputs: hasInputs ? INPUT_ARRAYS.map((name) => [...(sim.inputs[name] ?? [])]) : [],
     ...(late && { late }),
+    ...(hasInputs && parts.interest && { views: sentViewsOf(parts.interest, seats.players, sim.inputs.stamps) }),
   }
 }

@@ -55,6 +55,7 @@ interface RecoveryOptions extends Pick<RoomOptions, 'caller' | 'restartMs'> {
   readonly isEdited?: boolean
   readonly development?: boolean
   readonly crashFolder?: CrashKeeper | undefined
+  readonly crashIdentity?: readonly string[]
 }
 
 export const GAME_ERROR: CloseReason = {
@@ -83,6 +84,8 @@ export class RoomRecovery {
   /** How often a retry has left out a culprit. */
   drops = 0
   readonly #dropping = new DroppingRooms()
+  /** The rooms that `mayContainError` has made fail. */
+  readonly #widespread = new WeakSet<ServerRoom>()
   readonly #host: RecoveryHost
   readonly #options: RecoveryOptions
   readonly #log: Log
@@ -159,7 +162,8 @@ export class RoomRecovery {
     const { drop, verdict } = (canGoBack && this.#planDrop(room)) || {}
     // A culprit in a saved world would close the room each time that it wakes.
     const hasLastGood = canGoBack && (backup.hasLastGood || drop !== undefined)
-    const { state, action } = this.#decide(room, { name: 'threw', hasLastGood, drop: verdict })
+    const reach = this.#widespread.has(room) ? 'widespread' : verdict
+    const { state, action } = this.#decide(room, { name: 'threw', hasLastGood, drop: reach })
     this.failures++
     if (hasLastGood) this.#report(room, (error instanceof Error && errorOf(error).stack) || errorOf(error).message)
     const replica = action === 'rewind' ? this.#lastGoodOf(room) : undefined
@@ -176,6 +180,15 @@ export class RoomRecovery {
     if (state.name === 'retrying' && isDropped) this.#logDrop(room, drop)
     this.#enter(next, state)
     return true
+  }
+
+  /** Call this when a room could go on after an error, without a retry. False if it should wait for a rollback instead. */
+  mayContainError(room: ServerRoom): boolean {
+    this.#dropping.add(room.id, this.#options.timer.nowMs())
+    if (!this.#dropping.areMany(this.#host.rooms.size) || !room.backup.hasLastGood) return true
+    if (this.#decide(room, { name: 'threw', hasLastGood: true, drop: 'widespread' }).state.name !== 'held') return true
+    this.#widespread.add(room)
+    return false
   }
 
   #planDrop({ id, match, seats, parts }: ServerRoom): { drop: Drop; verdict: DropVerdict } | undefined {
@@ -217,7 +230,7 @@ export class RoomRecovery {
   }
 
   #report(room: ServerRoom, cause: string): void {
-    this.#options.crashFolder?.keep(room.id, cause, () => crashReportOf(room, cause))
+    this.#options.crashFolder?.keep(room.id, cause, () => crashReportOf(room, cause, this.#options.crashIdentity))
   }
 
   #lastGoodOf({ id, backup }: ServerRoom): RoomReplica | undefined {

@@ -4,13 +4,11 @@
  */
 
 import { join } from 'node:path'
-import { ENDED_LEVEL } from '../ended-journal-files.ts'
+import { ASIDE, ENDED_LEVEL, ENDING, LENT, LEVEL } from '../file-names.ts'
 import type { Disk } from '../file-system.ts'
 import { endedName } from '../owner-epoch.ts'
 import { readRestartFile } from '../restart-file.ts'
-import { ASIDE, ENDING, LEVEL } from '../restart-journal-writer.ts'
 
-const LENT = '-lent'
 const MARKER = /^((.+)\.\d+-\d+-\d+\.ended)-lent$/
 
 /** `base` is the room's path without an ending. If the disk fails, the file waits for a later release. */

@@ -2,17 +2,13 @@
 
 import { join } from 'node:path'
 import { CLOSING } from '../../room/lifecycle/closing-state.ts'
-import { ENDED_LEVEL } from '../ended-journal-files.ts'
+import { ASIDE, ENDED_LEVEL, ENDING, FINISHED, LEVEL } from '../file-names.ts'
 import type { Disk } from '../file-system.ts'
 import type { StoppedRoom } from '../journal-store.ts'
 import { moveJournal } from '../move-journal.ts'
 import { endedName } from '../owner-epoch.ts'
 import { readRestartFile } from '../restart-file.ts'
-import { ASIDE, ENDING, LEVEL } from '../restart-journal-writer.ts'
 import { replicaStatesOf } from '../resume-journal.ts'
-
-/** This file has the name of the ended journal that a later release has set aside, after it has done what it could. */
-export const FINISHED = `.finished${ASIDE}`
 
 export function isRefusedByOlderReleases({ journal }: Pick<StoppedRoom, 'journal'>): boolean {
   return replicaStatesOf(journal).rowsOf(CLOSING)[0]?.barsOlderReleases === true

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { packRecords, RECORD_SESSION, RECORD_TICK } from '@tickmesh/shared/internal'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { ENDING, LEVEL, RestartJournalWriter } from '../../../src/journal/restart-journal-writer.ts'
+import { ENDING, LEVEL } from '../../../src/journal/file-names.ts'
+import { RestartJournalWriter } from '../../../src/journal/restart-journal-writer.ts'
 
 const bytesOf = (length: number, first: number) => Uint8Array.from({ length }, (_, at) => first + at)
 

@@ -10,6 +10,7 @@ import {
   symlinkSync,
 } from 'node:fs'
 import { dirname, join, posix, relative, sep } from 'node:path'
+import { privateInPackage } from '../../project/private-files.ts'
 import { contains, isMember, pathFrom } from './workspace.ts'
 
 /** Folders with a dot are no packages: pnpm and Bun have their stores there, and Prisma its generated code. */
@@ -24,9 +25,6 @@ const NEVER_LOADED = [
   // TypeScript's compiler reads its own declarations.
   /\.d\.[cm]?ts$(?<!\/lib\/lib\.[^/]+)/,
 ]
-
-/** A workspace's own packages are working folders, which may have secrets and saves. */
-const PRIVATE = /(?:^|\/)(?:\.env[^/]*|\.git|\.npmrc|[^/]*\.(?:key|crash|journal)|data\/(?:journals|[^/]*\.db[^/]*))$/
 
 /** Writes `target/node_modules`. `root` and `packages` are real paths. */
 export function copyPackages(root: string, packages: ReadonlySet<string>, target: string): void {
@@ -98,12 +96,15 @@ function copyFolders(
   function copy(folder: string): void {
     if (visited.has(folder)) return
     visited.add(folder)
-    for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
+    const entries = readdirSync(join(root, folder), { withFileTypes: true })
+    const isPrivate = privateInPackage(entries)
+    for (const entry of entries) {
       const path = posix.join(folder, entry.name)
       const [from, to] = [join(root, path), join(target, path)]
       if (NEVER_LOADED.some((pattern) => pattern.test(path))) continue
       if ((entry.isSymbolicLink() || PACKAGE.test(path)) && !isKept(from)) continue
-      if (!path.includes('node_modules/') && PRIVATE.test(path)) privateFiles.push(path)
+      // A workspace's own packages are working folders, which may have secrets and saves.
+      if (!path.includes('node_modules/') && isPrivate(path)) privateFiles.push(path)
       // A link to a `file:` package would lead nowhere in the copy.
       else if (entry.isDirectory() || (PACKAGE.test(path) && isLocal(from))) copy(path)
       else copyEntry(entry, from, to)
