@@ -41,6 +41,13 @@ groups:
           summary: "{{ $value }} rooms of {{ $labels.instance }} keep failing since a deploy, and their matches end within 3 minutes."
           action: Roll back now, and the matches continue. The lines "room-failed" of its log have the error.
 
+      - alert: TickmeshReleaseFailing
+        expr: tickmesh_release_failing == 1
+        labels: { severity: page }
+        annotations:
+          summary: "Most rooms of {{ $labels.instance }} have kept failing since a deploy."
+          action: Stop the rollout, and roll back. The lines "room-failed" of its log have the error.
+
       - alert: TickmeshRoomsFailing
         expr: increase(tickmesh_room_failures_total[5m]) > 0
         labels: { severity: ticket }

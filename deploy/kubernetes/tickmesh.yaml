@@ -63,8 +63,9 @@ spec:
   persistentVolumeClaimRetentionPolicy: { whenScaled: Delete, whenDeleted: Retain }
   # Start all pods at once: a new cluster needs a majority, so the first pod would wait for the second for ever.
   podManagementPolicy: Parallel
-  # After a shard was replaced, its matches get new standbys before the next one stops.
-  minReadySeconds: 10
+  # Before the next shard stops, all matches get new standbys, and some move to the new shard. If they keep failing
+  # there, that shard is no longer ready, and the rollout stops.
+  minReadySeconds: 45
   selector: { matchLabels: { app: tickmesh } }
   template:
     metadata:

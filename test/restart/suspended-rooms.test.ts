@@ -7,6 +7,8 @@ import { StandaloneLobby } from '../../server/src/lobby/standalone-lobby.ts'
 import { ROOM_VIEW_ACTIONS } from '../../server/src/operations/dashboard/inspect-room-actions.ts'
 import { OPERATOR_ACTIONS } from '../../server/src/operations/dashboard/operator-actions.ts'
 import { OVERVIEW_ACTIONS, overviewOf } from '../../server/src/operations/dashboard/overview-actions.ts'
+import { HealthAndMetrics } from '../../server/src/operations/health-and-metrics.ts'
+import { notReady, readyText } from '../../server/src/operations/health-route.ts'
 import { IdleShutdownMonitor } from '../../server/src/operations/idle-shutdown-monitor.ts'
 import { ServerMetrics } from '../../server/src/operations/server-metrics.ts'
 import { testHash } from '../../server/test/cluster/lobby/lobby-net.ts'
@@ -65,6 +67,30 @@ it('metrics and the console show a room as failing, healthy again, and suspended
   await hold()
   expect(await shown()).toEqual([4, 0, 1, 'bad', 'held'])
   expect(host.stats.roomsMade).toBe(1)
+})
+
+it('a single server whose release is failing says so, and stays ready for the players who wait', async () => {
+  const { rig, host, act, bugs, enter } = await deployed()
+  await enter('bob', 'pit')
+  await rig.run(1_000)
+  const ops = new HealthAndMetrics({ host, guard: { counts: { refused: {} } }, maxConnections: 99 }, {}, () => {})
+  onTestFinished(() => ops.metrics.stop())
+  ops.started()
+  const shown = async () => [
+    notReady(ops.readiness()) ?? readyText(ops.readiness(), false),
+    readPrometheus(await ops.metrics.render()).get('tickmesh_release_failing').samples[0].value,
+    act('overview.shard').faults[0],
+  ]
+  expect(await shown()).toEqual(['ready', 0, undefined])
+  bugs.onTick = Number.POSITIVE_INFINITY
+  await rig.run(10_000, () => host.stats.held === 2)
+  const why = '2 of 2 rooms have kept failing since the deploy'
+  expect(await shown()).toEqual([
+    `ready, but 2 rooms are held for a rollback; the release is failing: ${why}`,
+    1,
+    expect.stringContaining(why),
+  ])
+  expect(rig.events().filter((event) => event === 'release-failing')).toHaveLength(1)
 })
 
 describe('a suspended room', { tags: ['long'] }, () => {

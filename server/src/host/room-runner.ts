@@ -169,13 +169,13 @@ export class RoomRunner {
     return this.rooms.get(id)
   }
 
-  /** How full and how busy the server is, 0 to 1. At least `STRAINED_LOAD` if it is overloaded. */
+  /** How full and how busy the server is, 0 to 1. At least `STRAINED_LOAD` if it is overloaded, or its release fails. */
   get load(): number {
     if (this.loop.headroom.shortage('match') !== undefined) return 1
     let used = 0
     for (const { closePolicy, seats } of this.rooms.values()) if (!closePolicy.isOnlyAwaited(seats)) used++
     const health = tickHealthOf(this)
-    const isStrained = isOverloaded(health) || health.stalls > 0
+    const isStrained = isOverloaded(health) || health.stalls > 0 || this.recovery?.release.failure !== undefined
     const full = Math.max(used / this.maxRooms, this.parts.connectionLoad())
     return Math.min(
       1,

@@ -9,7 +9,7 @@ import type { Log } from '../log/log-line.ts'
 import type { StandbyMode } from '../room/match/standby-stream.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { CrashCountFile, crashNoteIn } from './crash-count-file.ts'
-import { CrashLoopGuard } from './crash-loop-guard.ts'
+import { CrashLoopGuard, type CrashNote, noteUnder } from './crash-loop-guard.ts'
 import { crashReporter } from './crashing-room-reporter.ts'
 import { type Disk, REAL_DISK } from './file-system.ts'
 import { freezeRoom } from './freeze-room-for-shutdown.ts'
@@ -114,7 +114,7 @@ export class ShardJournals {
       this.store?.files.siblingLeft(this.#folderOf(name))
       const note = crashNoteIn(this.#folderOf(name))
       this.crashes?.inherit(note, name)
-      this.#blame(name, note.room)
+      this.#blame(name, note)
     }
   }
 
@@ -125,7 +125,7 @@ export class ShardJournals {
       for (const name of siblingsOf(journalDir, disk).filter(isAbsent)) {
         const folder = this.#folderOf(name)
         this.store?.files.siblingAbsent(folder)
-        if (hasJournals(folder, disk)) this.#blame(name, crashNoteIn(folder).room)
+        if (hasJournals(folder, disk)) this.#blame(name, crashNoteIn(folder))
       }
     } catch (error) {
       const { cause, remedy } = describeDiskError(error)
@@ -137,8 +137,10 @@ export class ShardJournals {
     return join(dirname(this.#options.journalDir ?? ''), name)
   }
 
-  #blame(sibling: string, room: string | undefined): void {
-    const { timer, returnMs = SIBLING_MS } = this.#options
+  #blame(sibling: string, note: CrashNote): void {
+    const { timer, codeHash, returnMs = SIBLING_MS } = this.#options
+    // A room that has crashed another release resumes here at once. After a rollback, its shard would never return.
+    const { room } = noteUnder(codeHash, note)
     this.#blamed.set(sibling, { room, untilMs: timer.nowMs() + returnMs })
   }
 

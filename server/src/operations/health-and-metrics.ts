@@ -256,6 +256,9 @@ export class HealthAndMetrics {
     const own = { ...tickHealthOf(host.runner), phase: this.phase, connections, maxConnections, held }
     return {
       ...own,
+      releaseFailure: host.runner.recovery?.release.failure,
+      // On a shared port, this shard answers for its siblings, and their supervisor stops the rollout.
+      hasFallback: figures?.hasCalmOtherRelease === true && this.server.sharedPort === undefined,
       hasCalmOthers,
       leaseLeftMs,
       waitsFor,
@@ -284,6 +287,7 @@ export class HealthAndMetrics {
       effects: { runner: host.runner, outbox: this.server.outbox },
       unsavedRooms,
       isReady,
+      isReleaseFailing: host.runner.recovery?.release.failure !== undefined,
     }
   }
 }

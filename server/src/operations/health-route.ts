@@ -24,6 +24,10 @@ export interface ReadinessSource extends TickHealth {
   readonly database?: Pick<Database, 'awayMs' | 'problem'> | undefined
   /** Rooms that wait for a rollback. They keep no player out, so the server stays ready. */
   readonly held?: number | undefined
+  /** Why the release counts as failing, if it does. */
+  readonly releaseFailure?: string | undefined
+  /** Whether a load balancer can send this server's players to a shard that runs another release, and has time for them. */
+  readonly hasFallback?: boolean | undefined
   /** On a port that shards share: which of them are not ready or have suspended rooms, in words. */
   readonly otherShards?: string | undefined
 }
@@ -34,6 +38,8 @@ export function notReady(source: ReadinessSource): string | undefined {
   if (phase !== 'serving') return phase
   if (leaseLeftMs <= 0) return `not in the cluster: no lease${waitsFor === undefined ? '' : ` (${waitsFor})`}`
   if (connections >= maxConnections) return `full: ${connections} connections`
+  // Without a fallback, the players of suspended rooms could not come back, and nobody could play.
+  if (source.releaseFailure !== undefined && source.hasFallback === true) return failingText(source.releaseFailure)
   // If all shards are busy, a load balancer must still have a shard to send players to.
   if (hasCalmOthers === false) return undefined
   if (isOverloaded(source)) return overloadText(source)
@@ -51,9 +57,10 @@ function overloadText({ isFull, lacksMemory, lostShare, overloadedRooms, playedR
 
 /** The answer of a server that is ready. Only operators get the details, which name addresses inside the cluster. */
 export function readyText(source: ReadinessSource, withDetails: boolean): string {
-  const { authority, held: suspended = 0, otherShards = '' } = source
+  const { authority, held: suspended = 0, releaseFailure, otherShards = '' } = source
   const troubles = [
     suspended > 0 ? suspendedText(suspended) : '',
+    releaseFailure === undefined ? '' : failingText(releaseFailure),
     tickTrouble(source),
     authorityTrouble(authority, withDetails),
     databaseTrouble(source, withDetails),
@@ -64,6 +71,10 @@ export function readyText(source: ReadinessSource, withDetails: boolean): string
 
 export function suspendedText(rooms: number): string {
   return `${rooms === 1 ? '1 room is' : `${rooms} rooms are`} held for a rollback`
+}
+
+function failingText(why: string): string {
+  return `the release is failing: ${why}`
 }
 
 function tickTrouble(health: TickHealth): string {

@@ -32,6 +32,7 @@ export interface MetricsSource {
   readonly lines?: LineCounts | undefined
   /** Whether new players may be sent to this server. */
   readonly isReady: boolean
+  readonly isReleaseFailing?: boolean
   /** Undefined on a server that is not part of a cluster. */
   readonly cluster?: ClusterFigures | undefined
   /** Undefined on a server without a database. */
@@ -101,7 +102,10 @@ const PLAY_METRICS: Readonly<Record<keyof GameplayCounters, Described>> = {
   overflows: ['tickmesh_entities_overflowed_total', 'Entities that did not fit into the table of their type.'],
 }
 
-type ClusterNumber = Exclude<keyof ClusterFigures, 'hasCalmOthers' | 'waitsFor' | 'authority' | 'versions' | 'version'>
+type ClusterNumber = Exclude<
+  keyof ClusterFigures,
+  'hasCalmOthers' | 'hasCalmOtherRelease' | 'waitsFor' | 'authority' | 'versions' | 'version'
+>
 
 /** Figures whose names end with `Ms` are shown in seconds. */
 const CLUSTER_METRICS: Readonly<Record<ClusterNumber, Described>> = {
@@ -175,6 +179,7 @@ function hostMetrics({
   refused,
   memory,
   isReady,
+  isReleaseFailing,
   unsavedRooms = 0,
   lines = { error: 0, warn: 0, info: 0 },
 }: MetricsSource): Metric[] {
@@ -183,6 +188,7 @@ function hostMetrics({
   return [
     ['tickmesh_build_info', 'The version of Tickmesh; always 1.', [[VERSION, 1]], 'version'],
     ['tickmesh_ready', '1 if the server takes new players.', isReady ? 1 : 0],
+    ['tickmesh_release_failing', '1 if most rooms have kept failing since a deploy.', isReleaseFailing ? 1 : 0],
     ['tickmesh_rooms', 'Rooms.', stats.rooms],
     ['tickmesh_rooms_resting', 'Rooms that run no ticks, because nothing changes.', stats.resting ?? 0],
     ['tickmesh_rooms_unsaved', 'Rooms whose journals are behind, because the disk is slow or fails.', unsavedRooms],

@@ -10,6 +10,7 @@ import type { ClusterNode } from '../cluster/node/cluster-node.ts'
 import type { ClusterStatus } from '../cluster/node/cluster-node-api.ts'
 import type { CreateRequest, LocateAnswer } from '../cluster/ownership/api.ts'
 import type { RingSample } from '../cluster/ownership/hash-ring-sample.ts'
+import type { ReleaseTally } from '../host/recovery/release-health.ts'
 import type { ClusterRuntime } from './cluster-runtime.ts'
 import type { ServerCluster } from './options.ts'
 import type { RoomFinder } from './room-finder.ts'
@@ -17,6 +18,7 @@ import type { RoomFinder } from './room-finder.ts'
 const RING_SAMPLES = 720
 
 export interface ClusterAdminParts {
+  release?(): ReleaseTally | undefined
   /** Undefined until this server has opened its cluster port. */
   readonly runtime: () => ClusterRuntime | undefined
   readonly finder: RoomFinder
@@ -31,6 +33,8 @@ export interface ShardSummary {
   readonly hasLease: boolean
   /** Of how many members this shard knows the version. */
   readonly knownMembers: number
+  readonly version: string | undefined
+  readonly release: ReleaseTally | undefined
 }
 
 /** Much cheaper than `cluster.status()`. `cluster` is that of a server. */
@@ -38,7 +42,9 @@ export function shardSummaryOf(cluster: ServerCluster): ShardSummary {
   const node = cluster instanceof ClusterAdmin ? cluster.node : undefined
   const known = node?.view?.members.filter((member) => node.versions.of(member.life)) ?? []
   const hasLease = node !== undefined && node.leaseEndMs > performance.now()
-  return { shardId: node?.life, membership: node?.view, hasLease, knownMembers: known.length }
+  const release = cluster instanceof ClusterAdmin ? cluster.releaseTally : undefined
+  const version = node?.versions.own
+  return { shardId: node?.life, membership: node?.view, hasLease, knownMembers: known.length, version, release }
 }
 
 export class ClusterAdmin implements ServerCluster {
@@ -48,6 +54,10 @@ export class ClusterAdmin implements ServerCluster {
   constructor(parts: ClusterAdminParts) {
     this.keyring = parts.keyring
     this.#parts = parts
+  }
+
+  get releaseTally(): ReleaseTally | undefined {
+    return this.#parts.release?.()
   }
 
   get node(): ClusterNode | undefined {

@@ -36,6 +36,7 @@ export function clusterMetricsOf(node: ClusterNode | undefined, nowMs: number): 
     versions,
     version: versions.find(({ shards }) => shards.includes(name))?.name,
     hasCalmOthers: hasCalmOthers(node),
+    hasCalmOtherRelease: node?.versions.ofOtherCode.some((shard) => node.lobby.loadOf(shard) < STRAINED_LOAD) === true,
     waitsFor: views?.waitsFor,
     authority: views?.authority,
   }

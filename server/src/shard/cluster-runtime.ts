@@ -56,6 +56,7 @@ export interface RuntimeParts {
     | 'schema'
     | 'version'
     | 'buildName'
+    | 'code'
     | 'upgrades'
     | 'maxPlayers'
     | 'build'

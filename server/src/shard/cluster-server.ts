@@ -94,6 +94,8 @@ export interface PlayersPort extends Listening {
 const REDIAL_ROUND_MS = 5_000
 const LIST_EVERY_MS = 250
 const POLL_EVERY_MS = 20
+/** Gossip has little space for tags. */
+const CODE_DIGITS = 12
 /** How long a seat is reserved for a player who has found the room in the lobby. */
 const SEAT_MS = 30_000
 /** The search for a client's room may take this share of the handshake's time limit. The rest is for the answer. */
@@ -162,7 +164,9 @@ export class ClusterServer {
     })
     const finder = new RoomFinder(runtime, this.#earlier, parts.areAllHere)
     this.#finder = finder
-    this.operator = new ClusterAdmin({ runtime, finder, keyring, hosting: () => this.#rooms?.counts ?? NO_HOSTING })
+    const hosting = () => this.#rooms?.counts ?? NO_HOSTING
+    const release = () => this.#host?.runner.recovery?.release.tally
+    this.operator = new ClusterAdmin({ runtime, finder, keyring, hosting, release })
     this.#lobbyService = new LobbyService(
       () =>
         this.#runtime && {
@@ -307,6 +311,7 @@ export class ClusterServer {
         schema: versionText(game.schemaHash),
         version: shardVersion(games),
         buildName: [...new Set(games.flatMap(({ game }) => game.build ?? []))].join('+'),
+        code: this.#parts.codeHash?.slice(0, CODE_DIGITS),
         onBan: this.#parts.onBan,
         upgrades: host.games.upgrader.isAllowed,
         build: standbyBuildOfAll(games, standby.build),
@@ -366,6 +371,8 @@ export class ClusterServer {
     const { standby = {}, onRoomLost } = this.#options
     const { log } = this.#parts
     const ingress = this.#ingress
+    const release = host.runner.recovery?.release
+    if (release !== undefined) release.isRollingOut = () => (this.#runtime?.node?.versions.ofOtherCode.length ?? 0) > 0
     return new HostedRooms({
       hasSeveralGames: host.games.all.length > 1,
       hasTarget: (version) => {

@@ -149,6 +149,8 @@ export interface ClusterFigures {
   readonly version?: string | undefined
   /** Whether another shard of the cluster has time for new players. */
   readonly hasCalmOthers?: boolean
+  /** @internal Whether such a shard runs another release of the game. */
+  readonly hasCalmOtherRelease?: boolean
   /** Why this shard has no membership or no lease yet, in words. Undefined if it has a lease. */
   readonly waitsFor?: string | undefined
   /** Undefined if this shard has no authority, or does not try to join a cluster at the moment. */

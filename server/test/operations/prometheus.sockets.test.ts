@@ -69,6 +69,7 @@ const HEALTHY = {
   tickmesh_cluster_rooms_unsafe: '0x30',
   tickmesh_cluster_standby_lag_seconds: '0.1x30',
   tickmesh_cluster_unsaved_seconds: '0x30',
+  tickmesh_release_failing: '0x30',
   tickmesh_rooms_unsaved: '0x30',
   tickmesh_cluster_rooms_unsaved: '0x30',
 }
@@ -80,6 +81,7 @@ const CAUSES: Readonly<Record<string, Partial<Record<keyof typeof HEALTHY, strin
   TickmeshNotReady: { tickmesh_ready: '1x10 0x19' },
   TickmeshErrors: { 'tickmesh_log_lines_total{level="error"}': '0x28 1x1' },
   TickmeshRoomsHeld: { tickmesh_rooms_held: '0x28 1x1' },
+  TickmeshReleaseFailing: { tickmesh_release_failing: '0x28 1x1' },
   TickmeshRoomsFailing: { tickmesh_room_failures_total: '0x28 1x1' },
   TickmeshMemoryFull: { tickmesh_memory_full: '0x10 1x16 0 1x1' },
   TickmeshMemoryLow: { tickmesh_memory_used_bytes: '440x10 490x19' },

@@ -1,28 +1,11 @@
 /** The ways in which a supervisor replaces its shards by those of another build, while people play. */
 
-import type { LogLine } from '@tickmesh/server/authors'
 import type { MemoryLimit } from '@tickmesh/server/internal'
 import { ProjectError } from '../project/project-error.ts'
 import type { Build } from './build-copies.ts'
+import type { Fleet } from './fleet.ts'
+import { ReleaseTrial } from './release-trial.ts'
 import type { ShardProcess } from './shard-process.ts'
-
-/** What a roll can do with the supervisor's shards. */
-export interface Fleet {
-  shards(): ShardProcess[]
-  isStopping(): boolean
-  /** Starts a shard, by default with a free number. It is not restarted after a crash, until `keep` is called. */
-  tryOut(build: Build, number?: number): ShardProcess
-  keep(shard: ShardProcess): void
-  /** Whether the shard will run again if it ends. A user may have killed or drained it. */
-  isKept(shard: ShardProcess): boolean
-  /** Resolves when the process has ended. */
-  drain(shard: ShardProcess): Promise<void>
-  /** Frees the number of a shard that has ended. */
-  forget(shard: ShardProcess): void
-  /** Also resolves after `maxMs`, and when the supervisor stops. */
-  until(isSo: () => boolean, maxMs: number): Promise<void>
-  say(line: string, about: Pick<LogLine, 'level' | 'event'>): void
-}
 
 /** Resolves with whether all shards were replaced. */
 export type RollingUpdate = (fleet: Fleet, build: Build) => Promise<boolean>
@@ -53,18 +36,35 @@ async function replaceEach(fleet: Fleet, build: Build, giveUp: (former: ShardPro
   const isNew = fleet.shards().some((shard) => shard.build !== build)
   const replace = async (number: number, by: Build): Promise<boolean> =>
     !fleet.isStopping() && (await becomeReady(fleet, [fleet.tryOut(by, number)]))
+  const restore = async (former: ShardProcess): Promise<boolean> => {
+    const isBack = await replace(former.number, former.build)
+    const outcome = isBack ? 'is back, and the cluster is whole.' : `has not come back. ${giveUp(former)}`
+    fleet.say(`${former.name} ${outcome}`, FAILED)
+    return isBack
+  }
+  const trial = new ReleaseTrial(fleet, build)
+  const replaced: ShardProcess[] = []
   for (const { number, name } of fleet.shards()) {
     const shard = fleet.shards().find((each) => each.number === number)
     // A shard that is starting, or waits for its restart, would come back with the old build.
     if (shard === undefined || shard.state === 'frozen' || !fleet.isKept(shard)) continue
     await fleet.drain(shard)
-    if (await replace(number, build)) continue
-    if (fleet.isStopping()) return false
-    const problem = `${name} did not become ready with ${build.folder}, so the roll was cancelled.`
-    fleet.say(`${problem} It gets its former build again.`, FAILED)
-    const isBack = await replace(number, shard.build)
-    const outcome = isBack ? 'is back, and the cluster is whole.' : `has not come back. ${giveUp(shard)}`
-    fleet.say(`${name} ${outcome}`, FAILED)
+    if (!(await replace(number, build))) {
+      if (fleet.isStopping()) return false
+      const problem = `${name} did not become ready with ${build.folder}, so the roll was cancelled.`
+      fleet.say(`${problem} It gets its former build again.`, FAILED)
+      await restore(shard)
+      return false
+    }
+    replaced.push(shard)
+    const failure = await trial.watch()
+    if (failure === undefined) continue
+    if (!reportFailure(fleet, trial, failure)) return false
+    for (const former of replaced) {
+      const failing = fleet.shards().find((each) => each.number === former.number)
+      if (failing !== undefined) await fleet.drain(failing)
+      if (fleet.isStopping() || !(await restore(former))) break
+    }
     return false
   }
   fleet.say(isNew ? `All running shards now run ${build.folder}.` : 'All shards were restarted.', DONE)
@@ -72,10 +72,11 @@ async function replaceEach(fleet: Fleet, build: Build, giveUp: (former: ShardPro
 }
 
 /**
- * For shards that share a port: as many new shards start, and then all old shards drain. So a broken build disturbs no match,
- * and the matches of the old version do not pile up on its last shard.
+ * For shards that share a port: as many new shards start, so a build that cannot start disturbs no match. One old shard
+ * drains as a canary, and then all others at once, so that the matches of the old version do not pile up on its last shard.
  */
 export const rollSideBySide: RollingUpdate = async (fleet, build) => {
+  const trial = new ReleaseTrial(fleet, build)
   const fresh = fleet.shards().map(() => fleet.tryOut(build))
   if (!(await becomeReady(fleet, fresh))) {
     for (const shard of fresh) fleet.forget(shard)
@@ -87,9 +88,54 @@ export const rollSideBySide: RollingUpdate = async (fleet, build) => {
     return false
   }
   const old = fleet.shards().filter((shard) => shard.build !== build)
-  await Promise.all(old.map((shard) => fleet.drain(shard).then(() => fleet.forget(shard))))
+  const oldBuilds = old.map((shard) => shard.build)
+  const oldShards = () => fleet.shards().filter((shard) => shard.build !== build)
+  // Matches move to another version only from the last shards of their own, so a canary would show nothing.
+  for (const count of trial.isNeeded && trial.isReversible ? [1, old.length] : [old.length]) {
+    const leaving = oldShards()
+      .sort((a, b) => (b.pulse?.players ?? 0) - (a.pulse?.players ?? 0))
+      .slice(0, count)
+    if (leaving.length === 0) break
+    await remove(fleet, leaving)
+    const failure = await trial.watch()
+    if (failure === undefined) continue
+    const isBack = reportFailure(fleet, trial, failure) && (await goBack(fleet, build, oldBuilds))
+    return !isBack && oldShards().length === 0
+  }
   if (!fleet.isStopping()) fleet.say('All shards now run the new build.', DONE)
   return true
+}
+
+/** Returns whether the roll is to be undone. */
+function reportFailure(fleet: Fleet, { isReversible }: ReleaseTrial, failure: string): boolean {
+  if (fleet.isStopping()) return false
+  const next = isReversible
+    ? 'Its matches go back to the former build.'
+    : 'It is another version of the game, so roll back yourself. Held matches continue if you do within three minutes.'
+  fleet.say(`The new build is failing, so no further shard is replaced: ${failure}. ${next}`, FAILED)
+  return isReversible
+}
+
+/** Undoes `rollSideBySide`. The failing shards leave only once the former ones are ready. */
+async function goBack(fleet: Fleet, failing: Build, oldBuilds: readonly Build[]): Promise<boolean> {
+  const left = fleet.shards().filter((shard) => shard.build !== failing).length
+  const restarted = oldBuilds.slice(left).map((build) => fleet.tryOut(build))
+  const isBack = await becomeReady(fleet, restarted)
+  if (isBack)
+    await remove(
+      fleet,
+      fleet.shards().filter((shard) => shard.build === failing),
+    )
+  else for (const shard of restarted) fleet.forget(shard)
+  const outcome = isBack
+    ? 'All shards run the former build again. Fix the new build, and send SIGHUP again.'
+    : 'The former build did not become ready, so the new one keeps running. Deploy a build that works.'
+  if (!fleet.isStopping()) fleet.say(outcome, FAILED)
+  return isBack
+}
+
+async function remove(fleet: Fleet, shards: readonly ShardProcess[]): Promise<void> {
+  await Promise.all(shards.map((shard) => fleet.drain(shard).then(() => fleet.forget(shard))))
 }
 
 /**

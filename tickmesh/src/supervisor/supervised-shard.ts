@@ -108,7 +108,7 @@ function obey(server: Server, { build, sharing }: ShardRole, control: ControlCha
       void say({ t: 'report', ...both, url, cluster, rooms, tickLatenessP99Ms })
       server.resetLateness()
     }
-    const { shardId, hasLease, knownMembers } = shardSummaryOf(shard)
+    const { shardId, hasLease, knownMembers, version, release } = shardSummaryOf(shard)
     const maySleep = server.maySleep?.() === true
     void say({
       t: 'pulse',
@@ -122,6 +122,8 @@ function obey(server: Server, { build, sharing }: ShardRole, control: ControlCha
       limitsMemory: server.limitsMemory === true,
       activeChecks: server.parking?.activeChecks ?? 0,
       held,
+      version,
+      release,
       hangMs,
     })
   }

@@ -6,9 +6,10 @@ import { randomBytes } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { LogLine } from '@tickmesh/server/authors'
 import { type Build, dropBuild } from './build-copies.ts'
+import type { Fleet } from './fleet.ts'
 import { InMemoryTieBreaker } from './in-memory-tie-breaker.ts'
 import type { MachineCalls } from './ipc-messages.ts'
-import { type Fleet, type RollingUpdate, rollInTurn } from './rolling-updates.ts'
+import { type RollingUpdate, rollInTurn } from './rolling-updates.ts'
 import { type Launch, ShardProcess, type ShardRow } from './shard-process.ts'
 import { SharedDatabase } from './shared-database.ts'
 
@@ -42,6 +43,7 @@ export class Supervisor {
   readonly #shards = new Map<number, ShardProcess>()
   /** These shards are not restarted when they end, because a user or a roll decides what follows. */
   readonly #retired = new WeakSet<ShardProcess>()
+  readonly #crashes = new WeakMap<Build, number>()
   #build: Build
   #rolling: Promise<void> | undefined
   #isStopping = false
@@ -135,6 +137,7 @@ export class Supervisor {
       },
       keep: (shard) => void this.#retired.delete(shard),
       isKept: (shard) => !this.#retired.has(shard),
+      crashesOf: (build) => this.#crashes.get(build) ?? 0,
       drain: (shard) => this.drain(shard),
       forget: ({ number }) => void this.#shards.delete(number),
       until: async (isSo, maxMs) => {
@@ -178,6 +181,7 @@ export class Supervisor {
     if (this.shards.every(({ isGone }) => isGone)) this.#authority.clear()
     const isRetired = this.#retired.has(shard)
     if (pulse === undefined && attempt === 'first' && !isRetired) return this.#options.failed(problem)
+    if (!isRetired) this.#crashes.set(shard.build, (this.#crashes.get(shard.build) ?? 0) + 1)
     const failures = pulse !== undefined || attempt === 'first' ? 0 : attempt + 1
     const waitMs = Math.min(MAX_RESTART_MS, RESTART_MS * 2 ** failures)
     const hasLeft = shard.state === 'left'

@@ -59,7 +59,7 @@ export async function deploymentOf(project, postgres, { drainMs = 100, source } 
   const deployment = {
     ...{ journals, text, commands, backend },
     url: `ws://127.0.0.1:${ports[0]}`,
-    readiness: () => Promise.all(commands.map((_, at) => get(at, '/readyz'))),
+    readiness: () => Promise.all(commands.map((_, at) => get(at, '/readyz').then((answer) => answer.trim()))),
     async start(setUp = current, mistake = 'none') {
       await release(project, mistake, source)
       current = setUp
@@ -71,18 +71,18 @@ export async function deploymentOf(project, postgres, { drainMs = 100, source } 
       await deployment.stop()
       await deployment.start(current, mistake)
     },
-    /** A rolling update: by SIGHUP, or in a cluster one shard at a time. */
+    /** A rolling update: by SIGHUP, or in a cluster one shard at a time, even if its release is failing. */
     async roll(mistake) {
       await release(project, mistake, source)
       for (const command of [...commands]) {
         command.process.kill(current === 'a cluster' ? 'SIGTERM' : 'SIGHUP')
-        await (current === 'a cluster' ? command.exited : command.prints(/roll-done/))
+        await (current === 'a cluster' ? command.exited : command.prints(/roll-done|All shards run the former build/))
         await deployment.whole()
       }
     },
     async whole() {
       for (const at of commands.keys()) {
-        await soon(() => get(at, '/readyz')).toMatch(/^ready/)
+        await soon(() => get(at, '/readyz')).toMatch(/^ready|^the release is failing/)
         await soon(() => get(at, '/metrics')).not.toMatch(/^\w+rooms_unsafe\S* [1-9]/m)
       }
     },

@@ -68,6 +68,7 @@ export const rules = defineRules(game, {
   },
   onRestore(room) {
     if (mistake === 'onRestore') fail(room.id)
+    if (mistake === 'exit') process.exit(1)
   },
   onLeave: (room, player) => void room.effect('book', `${room.id}: wage for ${bag.of(player).gems}`),
   onDispose: (room) => void room.effect('book', `${room.id}: result`),

@@ -35,6 +35,14 @@ const withBadRelease =
     await deployment[deploy]('none')
   }
 
+/** No operator rolls back. */
+const withStoppedRoll = (mistake, why) => async (deployment) => {
+  await deployment.roll(mistake)
+  expect(deployment.text()).toMatch(why)
+  expect(deployment.text()).not.toContain('roll-done')
+  await soon(deployment.readiness).toEqual(['ready'])
+}
+
 /** Three more matches end. The backend has booked their wages, but the server does not know that when `kill` runs. */
 const withPayoutsInFlight =
   (kill) =>
@@ -87,9 +95,28 @@ const EVENTS = [
   { name: 'a release that throws later, and its rollback', run: withBadRelease('later', 'restart') },
   {
     name: 'a rolling release that throws in onRestore, and its rollback',
-    only: SHARDED,
+    only: ['a cluster'],
     drainMs: 30_000,
-    run: withBadRelease('onRestore', 'roll'),
+    async run(deployment, play) {
+      const answers = new Set()
+      const probe = setInterval(async () => answers.add(String(await deployment.readiness())), 200)
+      onTestFinished(() => clearInterval(probe))
+      await withBadRelease('onRestore', 'roll')(deployment, play)
+      expect([...answers]).toContainEqual(expect.stringMatching(/^the release is failing: .*,ready/))
+      await soon(deployment.readiness).toEqual(['ready', 'ready', 'ready'])
+    },
+  },
+  {
+    name: 'a rolling release that throws, and stops itself',
+    only: ['two shards', 'three shards'],
+    drainMs: 30_000,
+    run: withStoppedRoll('onRestore', /no further shard is replaced: \d of \d rooms have kept failing/),
+  },
+  {
+    name: 'a rolling release that crashes, and stops itself',
+    only: ['three shards'],
+    drainMs: 30_000,
+    run: withStoppedRoll('exit', /no further shard is replaced: its shards have crashed/),
   },
   {
     name: 'a rolling release that throws later, and its rollback',

@@ -14,7 +14,7 @@ import type { MoveOutcome } from './migration-api.ts'
 
 export interface PlanFacts {
   readonly view: Membership
-  /** The shards that can run this shard's matches, which depends on their version. By default all can. */
+  /** The shards that can run this shard's matches, which depends on their version. By default all can. The first wins a tie. */
   readonly targets?: readonly ShardId[]
   /** With several games, a target may take only the rooms of some. */
   readonly takes?: (shardId: ShardId, room: string) => boolean
@@ -213,10 +213,9 @@ export class MovePlanner {
   }
 
   #others({ view: membership, targets }: PlanFacts): ShardId[] {
-    const allowed = targets && new Set(targets)
-    return membership.members
-      .filter((member) => !member.draining && member.life !== this.#options.life && allowed?.has(member.life) !== false)
-      .map((member) => member.life)
+    const staying = membership.members.filter(({ life, draining }) => !draining && life !== this.#options.life)
+    const shardIds = new Set(staying.map(({ life }) => life))
+    return targets?.filter((shardId) => shardIds.has(shardId)) ?? [...shardIds]
   }
 
   #every(): number {

@@ -23,9 +23,10 @@ export function tagsOf(options: ClusterNodeOptions, status: TagStatus): Record<s
   const game = { schema, ...(version !== schema && { version }), ...(options.upgrades === true && { upgrades: '1' }) }
   const tags = { role: 'tickmesh', cluster, life: shardId, url, zone, ...game, capacity, status }
   const named = { ...tags, ...(buildName !== '' && { buildName }) }
-  const shown = { ...named, build: (options.build ?? '').slice(0, MAX_BUILD_LENGTH) }
+  const coded = { ...named, ...(options.code !== undefined && { code: options.code }) }
+  const shown = { ...coded, build: (options.build ?? '').slice(0, MAX_BUILD_LENGTH) }
   // Only operators read the build and the zone in the tags, so a long URL is no reason to refuse the start.
-  return [shown, named, tags].find((more) => tagsFit({ ...more, status: 'draining' })) ?? { ...tags, zone: '' }
+  return [shown, coded, named, tags].find((more) => tagsFit({ ...more, status: 'draining' })) ?? { ...tags, zone: '' }
 }
 
 export function makeSwim(

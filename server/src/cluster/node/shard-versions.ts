@@ -24,6 +24,7 @@ export class ShardVersions {
   readonly own: string
   readonly #self: ShardId
   readonly #buildName: string | undefined
+  readonly #code: string | undefined
   readonly #tags = new Map<ShardId, GossipMember['tags']>()
   #members: readonly Member[] = []
   #shardIds: ReadonlySet<ShardId> = new Set()
@@ -33,7 +34,9 @@ export class ShardVersions {
     schema,
     version,
     buildName,
-  }: Pick<ClusterNodeOptions, 'life' | 'schema' | 'version' | 'buildName'>) {
+    code,
+  }: Pick<ClusterNodeOptions, 'life' | 'schema' | 'version' | 'buildName' | 'code'>) {
+    this.#code = code
     this.#buildName = buildName
     this.#self = shardId
     this.own = version ?? schema
@@ -44,6 +47,16 @@ export class ShardVersions {
   /** Whether a shard runs the same version as this shard. */
   isSame(shard: ShardId): boolean {
     return runsVersion(shard, this.own, this.of)
+  }
+
+  /** The shards that take new rooms, and run another release of the game than this shard. */
+  get ofOtherCode(): ShardId[] {
+    return this.#others.filter(({ life, draining }) => !draining && this.#runsOtherCode(life)).map(({ life }) => life)
+  }
+
+  #runsOtherCode(shard: ShardId): boolean {
+    const tags = this.#tags.get(shard)
+    return tags !== undefined && (tags.code !== this.#code || !this.isSame(shard))
   }
 
   /** Whether another shard runs this version, even if it drains. */
@@ -68,10 +81,12 @@ export class ShardVersions {
 
   /**
    * The shards to which this shard can move its rooms: those of its version that take new rooms. If there is none, and this
-   * shard drains, those that have one of its games unchanged, or whose rules can upgrade a match.
+   * shard drains, those that have one of its games unchanged, or whose rules can upgrade a match. Those with other code come
+   * first, because a rolling update is about to drain the rest.
    */
   moveTargets(isDraining: boolean): ShardId[] {
     const staying = this.#others.filter(({ draining }) => !draining).map((member) => member.life)
+    staying.sort((a, b) => Number(this.#runsOtherCode(b)) - Number(this.#runsOtherCode(a)))
     const same = staying.filter((shard) => this.isSame(shard))
     if (same.length > 0 || !isDraining) return same
     return staying.filter((shard) => gamesIn(this.own).some((game) => this.kindOfMove(shard, game) !== undefined))

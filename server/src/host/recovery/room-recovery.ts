@@ -28,12 +28,13 @@ import { DroppingRooms } from './dropping-rooms.ts'
 import { endWithoutWorld } from './ending-without-world.ts'
 import { decide, RECOVERED_SECONDS } from './recovery-machine.ts'
 import type { Crash, Decision, DropVerdict, Facts, RecoveryEvent, RecoveryState } from './recovery-states.ts'
+import { ReleaseHealth } from './release-health.ts'
 import type { UnreadCopy } from './unread-copy.ts'
 
 /** What recovery asks of the rooms of the process. */
 export interface RecoveryHost {
   readonly games: HostedGames
-  readonly rooms: { readonly size: number }
+  readonly rooms: ReadonlyMap<string, ServerRoom>
   readonly unfinished: ClosingRooms
   readonly effectKeys: KeyedSideEffectQueues
   /** Undefined if the room cannot be replaced. */
@@ -79,6 +80,7 @@ const SUSPENSION_ENDS: Partial<Record<RecoveryEvent['name'], string>> = {
 
 export class RoomRecovery {
   readonly deploys: DeployTracker
+  readonly release: ReleaseHealth
   /** How often a room's code has thrown, or has been blamed for a crash. */
   failures = 0
   /** How often a retry has left out a culprit. */
@@ -99,6 +101,11 @@ export class RoomRecovery {
     this.#log = log
     this.#startedMs = options.timer.nowMs()
     this.deploys = new DeployTracker(options.codeHash)
+    const isHealthy = (room: ServerRoom) => hasPeople(room) && this.troubleOf(room) === undefined
+    this.release = new ReleaseHealth(
+      () => [...host.rooms.values()].filter(isHealthy).length,
+      () => options.timer.nowMs(),
+    )
   }
 
   stateOf(room: ServerRoom): RecoveryState {
@@ -272,6 +279,9 @@ export class RoomRecovery {
     this.#storeHeld(room)
     const message = `the match in the room "${id}" continues if you roll back or fix the release within three minutes.`
     this.#log({ level: 'error', event: 'room-held', message, room: id })
+    if (!this.release.suspended(id)) return
+    const verdict = `this release is failing: ${this.release.failure}. Stop its rollout, and roll back.`
+    this.#log({ level: 'error', event: 'release-failing', message: verdict })
   }
 
   /** Stores a keyframe, because the rollback may be unable to replay this version's ticks. */
@@ -296,9 +306,8 @@ export class RoomRecovery {
   }
 
   #decide(room: ServerRoom, event: RecoveryEvent, state = this.stateOf(room)): Decision {
-    const { match, seats, closePolicy, forRules } = room
-    const hasPeople = seats.players.some(({ who }) => who.isBot !== true)
-    const maySuspend = hasPeople && this.#options.restartMs !== undefined && !closePolicy.endsAtOnce
+    const { match, closePolicy, forRules } = room
+    const maySuspend = hasPeople(room) && this.#options.restartMs !== undefined && !closePolicy.endsAtOnce
     const facts = this.#factsOf(match.game, forRules.tick, maySuspend)
     return decide(state, event, { ...facts, savesFromWorld: room.saves?.savesFromWorld })
   }
@@ -315,4 +324,8 @@ export class RoomRecovery {
     const { clusterMs, wallMs = clusterMs, timer } = this.#options
     return wallMs?.() ?? timer.nowMs()
   }
+}
+
+function hasPeople({ seats }: ServerRoom): boolean {
+  return seats.players.some(({ who }) => who.isBot !== true)
 }

@@ -40,7 +40,9 @@ function figuresHere({ host, database, health }: ActionContext) {
     inputs += people * match.game.tickRate * seconds
   }
   const problem = database?.saves.database.problem
+  const releaseFailure = host.runner.recovery?.release.failure
   const faults = [
+    releaseFailure !== undefined && `The release is failing: ${releaseFailure}. Stop its rollout, and roll back.`,
     held > 0 && `${suspendedText(held)}. Roll back or fix the release: a hold ends its match after three minutes.`,
     problem !== undefined && `The database is away: ${problem}.`,
     outsideCluster && 'It has no lease of the cluster, so its rooms stand still.',

@@ -85,6 +85,8 @@ export interface Version {
   readonly store?: Store
   /** With `store`: the shard can run ranked matches. */
   readonly isRanked?: boolean
+  /** Names the release. Such a shard also reports its real load. */
+  readonly code?: string
   /** With false, only the test moves rooms. */
   readonly rebalance?: boolean
   /** How long a room waits for a shard that may return with its journal. */
@@ -145,7 +147,9 @@ export class RestartedShard extends RigNode {
         roomNamed: (id) => runner.roomNamed(id),
         formerFeeds: runner.formerFeeds,
         ...{ recovery: runner.recovery },
-        load: 0,
+        get load() {
+          return version.code === undefined ? 0 : runner.load
+        },
       },
       upgrader,
       life: () => this.node,
@@ -163,6 +167,7 @@ export class RestartedShard extends RigNode {
       {
         ...FOUNDED_BY_THREE,
         ...versions,
+        code: version.code,
         upgrades: upgrader.isAllowed,
         rebalance: version.rebalance ?? true,
         returnMs: version.returnMs ?? 0,

@@ -1,0 +1,4 @@
+import { survivalSuite } from './survival-suite.ts'
+
+for (const fault of ['throws', 'crashes'])
+  survivalSuite('three shards', 'SQLite', `a rolling release that ${fault}, and stops itself`)
