@@ -16,7 +16,7 @@ import type {
 import type { RoomEpoch } from '../membership/membership.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN, type RoomPlace } from '../ownership/api.ts'
 import { versionFields } from '../ownership/game-versions.ts'
-import { epochTriple } from './hosted-rooms.ts'
+import { epochTriple } from './running-rooms.ts'
 
 /** Finds and creates rooms in the cluster. */
 export interface RoomSource {

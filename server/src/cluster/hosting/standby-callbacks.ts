@@ -1,0 +1,54 @@
+/** What the standby protocol asks of this shard, as the owner of rooms and as the standby of others. */
+
+import { keepEndFromOlderStandbys } from '../../journal/older-editions/older-standbys.ts'
+import type { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
+import { memberOf } from '../membership/membership.ts'
+import type { StandbyCallbacks } from '../standby/standby-api.ts'
+import type { HostingOptions } from './api.ts'
+import type { RunningRooms } from './running-rooms.ts'
+
+export function standbyCallbacks(
+  options: HostingOptions,
+  running: Pick<RunningRooms, 'entries'>,
+  recovery: Pick<StoredRoomRecovery, 'putReplica'>,
+) {
+  return {
+    heldTo: (id, tick) => {
+      const hosted = running.entries.get(id)
+      hosted?.stream.heldTo(tick)
+      if (hosted?.hasOlderStandby === true && hosted.stream.room?.ending !== undefined)
+        void keepEndFromOlderStandbys(options.store, id, hosted.stream.room)
+    },
+    holdersChanged: (id, standbys, mode, hasOlder = false) => {
+      const membership = options.carries === true ? undefined : options.life()?.view
+      const urls =
+        membership === undefined ? [] : standbys.flatMap((shardId) => memberOf(membership, shardId)?.url ?? [])
+      const hosted = running.entries.get(id)
+      if (hosted === undefined) return
+      hosted.hasOlderStandby = hasOlder
+      hosted.stream.standbysChanged(standbys, urls, mode)
+    },
+    mayRestChanged: (id, mayRest) => running.entries.get(id)?.stream.mayRestChanged(mayRest),
+    mayCopy: () => options.headroom?.shortage('copy') === undefined,
+    awaitsMemory: (id) => options.headroom?.memory?.isWaiting(id) === true,
+    openReplica: (id, _epoch, keyframe) => {
+      try {
+        return options.host.openReplica(keyframe)
+      } catch (error) {
+        options.note(
+          'cannot-stand-by',
+          `this shard cannot keep a copy of the room "${id}". The room's owner chooses another standby if there is one. The cause: ${String(error)}`,
+        )
+        return undefined
+      }
+    },
+    diverged: (id, tick, what) => {
+      const problem = `the room "${id}" and the copy on its standby differ in tick ${tick}: ${what}`
+      options.note(
+        'not-deterministic',
+        `${problem}. The game is not deterministic, so standbys get states instead of inputs from now on. Fix its step function, or set standby.mode to "states"`,
+      )
+    },
+    orphaned: (copy, replica) => recovery.putReplica(copy, replica),
+  } satisfies StandbyCallbacks
+}
