@@ -56,7 +56,7 @@ export interface ClusterNodeOptions {
   readonly version?: string
   /** The game's build name, for operators. */
   readonly buildName?: string
-  /** A short hash of a built game's code. Unlike the version, it changes with every release. */
+  /** @internal A short hash of a built game's code. Unlike the version, it changes with every release. */
   readonly code?: string | undefined
   /** Whether the rules can resume matches of other versions. The last shard of such a version then moves its rooms here. */
   readonly upgrades?: boolean
