@@ -211,6 +211,20 @@ describe('on a single server', () => {
     expect(rig.events().filter((event) => event === 'culprit-dropped')).toHaveLength(1)
     player.expectFirstOnly(world())
   })
+
+  it('a paused button does nothing in a late tick either', LONG, async () => {
+    const { rig, player } = await stalled(minerGame({ inStep: throwsAtSecondDig }))
+    for (let n = 0; n < 2; n++) {
+      player.thaw()
+      await rig.run(1_200)
+      if (n === 1) for (const link of player.links) link.freeze()
+      player.room.press('dig', { gold: 2 })
+      await rig.run(200)
+    }
+    player.thaw()
+    await rig.run(1_000)
+    expect(rig.events().filter((event) => event === 'room-failed')).toHaveLength(2)
+  })
 })
 
 describe('a crash file throws again', () => {

@@ -59,6 +59,7 @@ export const BUGS = [
   },
   {
     name: 'a held stick points in a direction that a table lacks',
+    sparesEditionFour: true,
     edits: [
       [
         'game.ts',
@@ -144,6 +145,7 @@ export const BUGS = [
   },
   {
     name: '`onLeave` tells a party that the player does not have',
+    sparesEditionFour: true,
     edits: [
       [
         'server.ts',
