@@ -72,8 +72,6 @@ export class Simulation {
   seat = 0
   /** @internal */
   gate: StepGate | undefined
-  /** @internal Set while a server leaves out steps that have thrown. */
-  skips: ((entity: number, owner: number) => boolean) | undefined
   readonly #predicting: boolean
   readonly #guard: DeterminismGuard | undefined
   readonly #bodies: BodyStepper | undefined
@@ -224,7 +222,7 @@ export class Simulation {
       this.gate?.end()
       this.#bodies?.step()
     }
-    if ((!this.#predicting || predictsAll(this.game)) && this.game.step && !this.skips?.(GAME_STEP, 0)) {
+    if ((!this.#predicting || predictsAll(this.game)) && this.game.step && !this.context.skips?.(GAME_STEP, 0)) {
       this.context.actFor(0, 0)
       this.context.stepping = GAME_STEP
       this.game.step(this.context.world, this.context)
@@ -255,7 +253,8 @@ export class Simulation {
   #stepTable(index: number, from: number, to: number): void {
     const table = this.world.tables[index] as Table
     const { type, views } = table
-    const { world, context, gate, skips } = this
+    const { world, context, gate } = this
+    const { skips } = context
     const predicting = this.#predicting
     const isBody = this.game.physics?.bodies[index] !== undefined
     if (type.step === undefined && (type.motion === undefined || isBody)) return

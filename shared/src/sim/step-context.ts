@@ -72,6 +72,8 @@ export class SimulationContext {
   readonly senders: number[] = []
   /** @internal The id of the entity whose `step` or `motion` runs, `GAME_STEP`, or 0. It stays if that function throws. */
   stepping = 0
+  /** @internal Set while a server leaves out steps that have thrown. */
+  skips: ((entity: number, owner: number) => boolean) | undefined
   droppedCommands = 0
   /** @internal */
   readonly observers: StepObserver[] = []

@@ -95,7 +95,7 @@ async function play(bug, edition) {
   }
 }
 
-it.each(BUGS)('a bystander, if $name', { meta: rotating(5) }, async (bug) => {
+it.each(BUGS)('a bystander, if $name', { meta: rotating(10) }, async (bug) => {
   const [fourth, fifth] = [await play(bug, 4), await play(bug, 5)]
   process.stdout.write(`${bug.name}\n  4: ${JSON.stringify(fourth)}\n  5: ${JSON.stringify(fifth)}\n`)
   expect(fourth.isThrownOut).toBe(!bug.sparesEditionFour)

@@ -99,7 +99,7 @@ export class CulpritFilter {
       else if (culprit.kind === 'game-step') this.#entities.add(GAME_STEP)
       else if (culprit.kind === 'step' && !this.#remove(drop, output)) this.#entities.add(culprit.entity)
     }
-    match.sim.skips = this.#entities.size + this.#seats.size > 0 ? this.#skips : undefined
+    match.sim.context.skips = this.#entities.size + this.#seats.size > 0 ? this.#skips : undefined
   }
 
   /** Returns false if the drop removes no player. */

@@ -181,12 +181,12 @@ export class LateTickRunner {
   }
 
   private stepEntities(open: OpenTicks): void {
-    const { world, context, skips } = this.match.sim
+    const { world, context } = this.match.sim
     sortForSteps(open)
     for (let i = 0, { count } = open; i < count; i++) {
       const entity = open.entities[i] as SavedEntity
       if (entity.fromTick > world.tick || !entity.belongsTo(open.seat) || entity.view.asleep) continue
-      if (skips?.(entity.view.id, open.seat)) continue
+      if (context.skips?.(entity.view.id, open.seat)) continue
       context.stepping = entity.view.id
       this.gate.step(entity.type, entity.view)
     }
