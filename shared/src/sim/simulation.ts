@@ -26,7 +26,7 @@ import type { Table } from '../world/table.ts'
 import { World } from '../world/world.ts'
 import type { DeterminismGuard } from './determinism-guard.ts'
 import type { SnapshotSource } from './lag-compensation/rewound-world.ts'
-import { GAME_STEP, type QueuedCommand, SimulationContext } from './step-context.ts'
+import { type QueuedCommand, SimulationContext } from './step-context.ts'
 import type { StepGate } from './step-gate.ts'
 import { TickInputs } from './tick-inputs.ts'
 
@@ -222,11 +222,10 @@ export class Simulation {
       this.gate?.end()
       this.#bodies?.step()
     }
-    if ((!this.#predicting || predictsAll(this.game)) && this.game.step && !this.context.skips?.(GAME_STEP, 0)) {
+    if ((!this.#predicting || predictsAll(this.game)) && this.game.step) {
       this.context.actFor(0, 0)
-      this.context.stepping = GAME_STEP
-      this.game.step(this.context.world, this.context)
-      this.context.stepping = 0
+      const stepper = this.context.stepper ?? this.game
+      stepper.step?.(this.context.world, this.context)
     }
   }
 
@@ -254,28 +253,25 @@ export class Simulation {
     const table = this.world.tables[index] as Table
     const { type, views } = table
     const { world, context, gate } = this
-    const { skips } = context
-    const predicting = this.#predicting
     const isBody = this.game.physics?.bodies[index] !== undefined
     if (type.step === undefined && (type.motion === undefined || isBody)) return
     const { ints } = world
     const ids = type.base + COLUMN_ID * type.rows
     const owners = type.base + COLUMN_OWNER * type.rows
     const flags = type.base + COLUMN_FLAGS * type.rows
-    const { attachments } = this.game
     for (let row = from; row < to; row++) {
       if (((ints[flags + row] ?? 0) & (FLAG_ASLEEP | FLAG_DEAD)) !== 0) continue
       const owner = ints[owners + row] ?? 0
       if (context.skipsOthers && owner !== this.seat) continue
       const id = ints[ids + row] ?? 0
-      if (skips?.(id, owner)) continue
+      if (context.skips?.(id, owner)) continue
       context.stepping = id
       const view = views[row] ?? table.viewAt(row)
       if (gate?.takes(owner, id)) gate.step(type, view)
-      else if (type.step === undefined || (predicting && view.locked !== UNLOCKED)) {
+      else if (type.step === undefined || (this.#predicting && view.locked !== UNLOCKED)) {
         if (!isBody) moveEntity(world, type, view, context.dt)
       } else {
-        const seat = attachments === undefined ? owner : attachments.seatOf(view)
+        const seat = this.game.attachments?.seatOf(view) ?? owner
         context.actFor(seat, id)
         type.step(view, world.inputView(seat), context)
         // An entity that its step has given away must go on moving.

@@ -68,12 +68,13 @@ export class SimulationContext {
   /** @internal */
   gate: StepGate | undefined
   readonly commands: QueuedCommand[] = []
-  /** @internal Two numbers for each command: `stepping` and `seat` of the step that has sent it. */
-  readonly senders: number[] = []
+  // The server sets up the next three, so that they add little to the client's size.
+  /** @internal Runs the game's own `step`, or leaves it out. */
+  declare stepper: Pick<CompiledGame, 'step'> | undefined
   /** @internal The id of the entity whose `step` or `motion` runs, `GAME_STEP`, or 0. It stays if that function throws. */
-  stepping = 0
+  declare stepping: number
   /** @internal Set while a server leaves out steps that have thrown. */
-  skips: ((entity: number, owner: number) => boolean) | undefined
+  declare skips: ((entity: number, owner: number) => boolean) | undefined
   droppedCommands = 0
   /** @internal */
   readonly observers: StepObserver[] = []
@@ -257,9 +258,6 @@ export class SimulationContext {
     for (const declared of command.fields) {
       rounded[declared.name] = fromRaw(declared.field, this.#rawOf(declared, values))
     }
-    const at = 2 * this.commands.length
-    this.senders[at] = this.stepping
-    this.senders[at + 1] = this.seat
     this.commands.push({ index: command.index, values: rounded })
   }
 

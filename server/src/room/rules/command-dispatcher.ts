@@ -3,6 +3,7 @@
  * class passes the commands to the game's server code, and adds the events that this code emits to the tick.
  */
 import { NetError } from '@tickmesh/shared'
+import { serverDefaults } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import type { Match } from '../match/match.ts'
 import type { HookRunner } from './hook-runner.ts'
@@ -10,6 +11,8 @@ import type { HookRunner } from './hook-runner.ts'
 export class CommandDispatcher {
   /** The index in `sim.commands` of the command that runs, or -1. It stays if the command throws. */
   running = -1
+  /** Two numbers for each command: `stepping` and `seat` of the step that has sent it. */
+  readonly senders: number[] = []
   private readonly match: Match
   private readonly hookRunner: HookRunner
   private events: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> }[] = []
@@ -18,6 +21,14 @@ export class CommandDispatcher {
   constructor(match: Match, hookRunner: HookRunner) {
     this.match = match
     this.hookRunner = hookRunner
+    const { context, game } = match.sim
+    if (game.commands.length === 0 || !serverDefaults(game).dropsCulprits) return
+    const commanded = () => {
+      const at = 2 * context.commands.length
+      this.senders[at] = context.stepping
+      this.senders[at + 1] = context.seat
+    }
+    context.observers.push({ commanded })
   }
 
   /** Adds an event to the current tick. Between two ticks, the event is added to the next one. */

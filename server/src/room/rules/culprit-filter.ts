@@ -56,6 +56,17 @@ export class CulpritFilter {
 
   constructor(parts: FilterParts) {
     this.#parts = parts
+    const { context, game } = parts.match.sim
+    context.stepping = 0
+    context.skips = undefined
+    context.stepper = {
+      step(world, ctx) {
+        if (context.skips?.(GAME_STEP, 0)) return
+        context.stepping = GAME_STEP
+        game.step?.(world, ctx)
+        context.stepping = 0
+      },
+    }
   }
 
   /** The recent drops of this match, oldest first. */

@@ -37,7 +37,7 @@ export interface RunningParts {
   readonly match: Match
   readonly players: readonly ServerPlayer[]
   readonly timers: Pick<TickTimers, 'running'>
-  readonly events: Pick<CommandDispatcher, 'running'>
+  readonly events: Pick<CommandDispatcher, 'running' | 'senders'>
 }
 
 export function playerKeyOf({ id, who }: ServerPlayer): string {
@@ -57,7 +57,7 @@ export function findCulprit(parts: RunningParts): Culprit | undefined {
     const seat = context.entityId === context.stepping ? context.seat : 0
     return stepCulprit(parts, context.stepping, seat || onlyPressRead(parts), seat)
   }
-  const [sender = 0, seat = 0] = context.senders.slice(2 * events.running)
+  const [sender = 0, seat = 0] = events.senders.slice(2 * events.running)
   const culprit = stepCulprit(parts, sender, seat, seat)
   return culprit && { ...culprit, command: game.commands[command.index]?.name }
 }
