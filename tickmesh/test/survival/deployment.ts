@@ -6,7 +6,8 @@ import { expect, onTestFailed, onTestFinished } from 'vitest'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { isRunning } from '../../src/processes/is-process-running.ts'
 import { startBackend } from './backend.ts'
-import { game } from './mine.ts'
+import { documentedFlags } from './documented-set-ups.ts'
+import { gameIn } from './mine.ts'
 
 export const soon = (read) => expect.poll(read, { timeout: 90_000 })
 const KEY = Buffer.alloc(32, 1).toString('base64')
@@ -22,10 +23,13 @@ export async function release(project, mistake, source = new URL('mine.ts', impo
   cpSync(dist, kept, { recursive: true })
 }
 
-/** Without `postgres`, the game saves in SQLite. `source` is the URL of another game than mine.ts. */
-export async function deploymentOf(project, postgres, { drainMs = 100, source } = {}) {
+/**
+ * Without `postgres`, the game saves in SQLite. `source` is the URL of another game than mine.ts. With `added`, the set-ups
+ * are those of documented-set-ups.ts, plus these flags.
+ */
+export async function deploymentOf(project, postgres, { drainMs = 100, source, added } = {}) {
   const backend = await startBackend()
-  const volume = mkdtempSync(`${tmpdir()}/tickmesh-survival-`)
+  const volume = added ? `${project.folder}/data` : mkdtempSync(`${tmpdir()}/tickmesh-survival-`)
   const journals = `${volume}/journals`
   const ports = []
   while (ports.length < 6) ports.push(await freePort())
@@ -39,7 +43,16 @@ export async function deploymentOf(project, postgres, { drainMs = 100, source } 
       ...[`--matches-dir=${journals}/shard-${at + 1}`, `--data-dir=${volume}/${name}`, `--drain-ms=${drainMs}`],
     ]),
   }
+  function flagsOf(setUp) {
+    if (!added) return FLAGS[setUp].map((flags) => ['--keep-matches', ...flags])
+    // Shards on three machines would each have a `data/journals` of their own.
+    const hasOwnFolder = setUp === 'a cluster' && added.includes('--keep-matches')
+    const folderOf = (at) => (hasOwnFolder ? [`--matches-dir=data/journals/shard-${at + 1}`] : [])
+    return documentedFlags(setUp, seeds).map((flags, at) => [...flags, ...added, ...folderOf(at)])
+  }
+  if (added) project.write({ 'cluster.key': KEY })
   const [commands, all] = [[], []]
+  const staysDown = new Set()
   let [current, isUp] = ['', false]
   const text = () => all.map((command) => command.text()).join('\n')
   const get = (at, path) => fetch(`http://127.0.0.1:${ports[at]}${path}`).then((answer) => answer.text(), String)
@@ -47,24 +60,25 @@ export async function deploymentOf(project, postgres, { drainMs = 100, source } 
   /** Like a hosting platform, this restarts a process that exits. */
   function launch(at) {
     project.variables.BACKEND = backend.url
-    project.variables.TICKMESH_DATABASE = postgres ?? `${volume}/saves.db`
-    if (current === 'a cluster') project.variables.TICKMESH_CLUSTER_KEY = KEY
+    if (added && !postgres) delete project.variables.TICKMESH_DATABASE
+    else project.variables.TICKMESH_DATABASE = postgres ?? `${volume}/saves.db`
+    if (current === 'a cluster' && !added) project.variables.TICKMESH_CLUSTER_KEY = KEY
     else delete project.variables.TICKMESH_CLUSTER_KEY
-    const common = ['--keep-matches', '--host=127.0.0.1', `--port=${ports[at]}`, '--log-level=info']
-    commands[at] = project.run('start', ...common, ...FLAGS[current][at])
+    const common = ['--host=127.0.0.1', `--port=${ports[at]}`, '--log-level=info']
+    commands[at] = project.run('start', ...common, ...flagsOf(current)[at])
     all.push(commands[at])
-    void commands[at].exited.then(() => isUp && launch(at))
+    void commands[at].exited.then(() => isUp && !staysDown.has(at) && launch(at))
   }
 
   const deployment = {
-    ...{ journals, text, commands, backend },
+    ...{ volume, journals, text, commands, backend, staysDown },
     url: `ws://127.0.0.1:${ports[0]}`,
     readiness: () => Promise.all(commands.map((_, at) => get(at, '/readyz').then((answer) => answer.trim()))),
     async start(setUp = current, mistake = 'none') {
       await release(project, mistake, source)
       current = setUp
       isUp = true
-      for (const at of FLAGS[setUp].keys()) launch(at)
+      for (const at of flagsOf(setUp).keys()) launch(at)
       await deployment.whole()
     },
     async restart(mistake) {
@@ -83,6 +97,7 @@ export async function deploymentOf(project, postgres, { drainMs = 100, source } 
     async whole() {
       for (const at of commands.keys()) {
         await soon(() => get(at, '/readyz')).toMatch(/^ready|^the release is failing/)
+        if (added?.includes('--standby=0')) continue
         await soon(() => get(at, '/metrics')).not.toMatch(/^\w+rooms_unsafe\S* [1-9]/m)
       }
     },
@@ -105,6 +120,7 @@ export async function deploymentOf(project, postgres, { drainMs = 100, source } 
       await Promise.all(stopping.map(({ exited }) => exited))
     },
     async enter(room) {
+      const game = gameIn(Number(project.variables.EDITION ?? 4))
       const player = await join(game, deployment.url, { room, auth: room, retryMs: 60_000 })
       onTestFinished(() => void player.leave())
       return player
@@ -113,7 +129,7 @@ export async function deploymentOf(project, postgres, { drainMs = 100, source } 
   onTestFailed(() => void process.stderr.write(text()))
   onTestFinished(async () => {
     await deployment.stop('SIGKILL')
-    rmSync(volume, { recursive: true, maxRetries: 5 })
+    rmSync(volume, { recursive: true, force: true, maxRetries: 5 })
   })
   return deployment
 }

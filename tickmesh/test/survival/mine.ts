@@ -11,25 +11,31 @@ const mistake = process.env.MISTAKE ?? 'none'
 const thrown = new Set<string>()
 const bag = defineCharacter({ initial: { gems: 0 } })
 
-export const game = defineGame({
-  id: 'mine',
-  edition: 4,
-  build: 'one',
-  tickRate: 20,
-  input: {},
-  entities: {},
-  attributes: { room: { dug: 0 } },
-  messages: {
-    toServer: {
-      dig: request({}, { dug: int(0, 999), gems: int(0, 999), pid: int(0, 2 ** 23) }),
+export const gameIn = (edition: number) =>
+  defineGame({
+    id: 'mine',
+    edition,
+    build: 'one',
+    tickRate: 20,
+    input: {},
+    entities: {},
+    attributes: { room: { dug: 0, marks: 0, isDoomed: false } },
+    messages: {
+      toServer: {
+        dig: request({}, { dug: int(0, 999), gems: int(0, 999), pid: int(0, 2 ** 23) }),
+        mark: request({}, { marks: int(0, 999) }),
+        save: request({}, {}),
       finish: {},
-      slip: {},
-      hang: {},
-      stall: {},
-      reject: {},
+        slip: {},
+        hang: {},
+        stall: {},
+        reject: {},
+        exit: {},
+        doom: {},
+      },
     },
-  },
-})
+  })
+export const game = gameIn(Number(process.env.EDITION ?? 4))
 
 function fail(room: string): never {
   thrown.add(room)
@@ -45,6 +51,12 @@ export const rules = defineRules(game, {
       if (mistake === 'later') room.schedule('collapse', 3_000)
       return { dug: room.attributes.dug, gems: bag.change(player, (own) => ++own.gems), pid: process.pid }
     },
+    /** Changes the match, but saves nothing. */
+    mark(room) {
+      room.setAttributes({ marks: room.attributes.marks + 1 })
+      return { marks: room.attributes.marks }
+    },
+    save: (room) => room.save(),
     finish: (room) => room.close(),
     slip: (room) => void room.schedule('slip', 0),
     stall() {
@@ -54,8 +66,14 @@ export const rules = defineRules(game, {
     },
     hang: (room) => void room.schedule('hang', 500),
     reject: (room) => void room.schedule('reject', 500),
+    exit: (room) => void room.schedule('exit', 500),
+    doom: (room) => void room.schedule('doom', 500),
   },
+  // A retry can drop a timer, but no match goes on without its `onTick`.
+  ...(mistake === 'doomThrows' && { onTick: (room) => void (room.attributes.isDoomed && fail(room.id)) }),
   timers: {
+    exit: () => process.exit(1),
+    doom: (room) => (mistake === 'doomExits' ? process.exit(1) : room.setAttributes({ isDoomed: true })),
     collapse: (room) => void (mistake === 'later' && fail(room.id)),
     slip: (room) => void (thrown.has(room.id) || fail(room.id)),
     hang() {

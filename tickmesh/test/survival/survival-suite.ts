@@ -1,16 +1,15 @@
-/** The table of docs/operations/keeping-matches.md: each set-up meets each event, with real processes, files and databases. */
+/** A game of edition 4 with `--keep-matches` meets each event in each set-up, with real processes, files and databases. */
 import { cpSync, rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { startPostgres } from '../../../test/stores/postgres-process.ts'
 import { SampleProject } from '../cli/sample-project.ts'
 import { deploymentOf, release, soon } from './deployment.ts'
+import { dig, ROOMS, startMatches } from './running-matches.ts'
 
 const SET_UPS = {
   SQLite: ['one process', 'two shards'],
   PostgreSQL: ['one process', 'two shards', 'a cluster'],
 }
-const ROOMS = ['a', 'b', 'c', 'd', 'e', 'f']
-const dig = (player) => player.request('dig', {}, { timeoutMs: 90_000 })
 const SHARDED = ['two shards', 'a cluster']
 
 /** There was no deploy, so the room must end and pay without being suspended. */
@@ -180,29 +179,7 @@ async function playing(database, setUp, drainMs) {
     drainMs,
   })
   await deployment.start(setUp)
-  const players = await Promise.all(ROOMS.map(deployment.enter))
-  await deployment.whole()
-  const owed = []
-  let digs = 0
-  async function allDig() {
-    const answers = await Promise.all(players.map(dig))
-    digs++
-    expect(answers).toMatchObject(ROOMS.map(() => ({ dug: digs, gems: digs })))
-    owed.push(...ROOMS.map((room) => `${room}: dig ${digs}`))
-    return answers[0].pid
-  }
-  async function expectAllPaid() {
-    const { backend, metric } = deployment
-    owed.push(...ROOMS.flatMap((room) => [`${room}: wage for ${digs}`, `${room}: result`]))
-    await soon(() => metric('rooms')).toBe(0)
-    await soon(() => [backend.booked(), backend.unanswered()]).toEqual([owed.toSorted(), []])
-  }
-  async function playToEnd() {
-    await allDig()
-    for (const player of players) player.send('finish', {})
-    await expectAllPaid()
-  }
-  return { deployment, players, owed, allDig, expectAllPaid, playToEnd, pid: await allDig() }
+  return startMatches(deployment)
 }
 
 /** Each set-up has a file of its own, so that CI's tenths share them. With `event`, only that one runs. */

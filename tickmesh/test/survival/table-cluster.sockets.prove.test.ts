@@ -1,0 +1,4 @@
+import { CLUSTER } from './documented-set-ups.ts'
+import { tableSuite } from './table-suite.ts'
+
+tableSuite(CLUSTER)

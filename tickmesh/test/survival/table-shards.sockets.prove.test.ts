@@ -1,0 +1,4 @@
+import { SHARDS } from './documented-set-ups.ts'
+import { tableSuite } from './table-suite.ts'
+
+tableSuite(SHARDS)
