@@ -265,3 +265,33 @@ describe.each([25_000, HOUR_MS, -25_000, -HOUR_MS])(
     })
   },
 )
+
+it.each([0, 2, 9])(
+  'a match that is set back loses no new message, if it sends %i before its player is back',
+  async (early) => {
+    const news = defineGame({
+      ...{ id: 'news', tickRate: 10, input: {}, entities: {} },
+      messages: { toServer: { ask: request({}, {}) }, toClient: { news: { number: int(0, 9) } } },
+    })
+    const numbers = Array.from({ length: early }, (_, number) => number)
+    const onRestore = (room) => numbers.forEach((number) => void room.broadcast('news', { number }))
+    const rig = hostsRig()
+    const start = () => rig.start({ game: news, rules: { messages: { ask() {} }, onRestore } })
+    const first = start()
+    const ann = await rig.join('ann', 'main', news)
+    const heard = []
+    ann.onMessage('news', ({ number }) => heard.push(number))
+    await rig.finish(ann.request('ask', {}))
+    const backup = structuredClone(first.files)
+    for (let asked = 0; asked < 4; asked++) await rig.finish(ann.request('ask', {}))
+    await rig.run(1_000)
+    first.kill()
+    for (const [name, file] of backup) first.files.set(name, file)
+    const second = start()
+    await rig.finish(ann.request('ask', {}))
+    second.kill()
+    start()
+    await rig.finish(ann.request('ask', {}))
+    expect(heard).toEqual([...numbers, ...numbers])
+  },
+)

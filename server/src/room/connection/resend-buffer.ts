@@ -15,6 +15,9 @@ const SPARE_MS = 1_000
  */
 const MAX_AGING_MS = 1_000
 
+/** No client has received so many messages, and counting on from a larger number could overflow. */
+const MAX_HEARD = 2 ** 32
+
 interface Kept {
   readonly message: Uint8Array
   /** When the message last left the server, or else when it was added, by the log's own time. */
@@ -88,6 +91,20 @@ export class ResendBuffer {
   /** Call this if the client has kept reading its old connection since it counted its messages, as in a migration. */
   assumeSentArrived(): void {
     this.accounted = Math.max(this.accounted, Math.min(this.sent, this.forgotten))
+  }
+
+  /**
+   * A match that was set back has forgotten messages that its client has. The client would skip as many new ones as
+   * duplicates, so those that it lacks get numbers after `heard`.
+   */
+  continueAfter(heard = this.sent): void {
+    if (heard <= this.sent || heard > MAX_HEARD) return
+    while (this.forgotten < this.sent) this.forget()
+    const skipped = heard - this.sent
+    this.count += skipped
+    this.forgotten += skipped
+    this.departed += skipped
+    this.sent = heard
   }
 
   takeMissed(heard = this.sent): readonly Uint8Array[] {

@@ -194,6 +194,7 @@ export class Seats {
       this.disconnected.lostLink(player, connection.endReason ?? REPLACED)
       connection.end(REPLACED)
     }
+    connection.messages.continueAfter(heard)
     if (goesOn) connection.messages.assumeSentArrived()
     player.reconnect(link, match.tick, time.nowMs(), goesOn)
     notifier.sendWelcome(player, match.tick + 1, { heard, keepsToken: wasMissing })
