@@ -3,10 +3,10 @@
 export const SET_UPS = ['one process', '`--shards` on one machine', 'a cluster']
 export const [ONE_PROCESS, SHARDS, CLUSTER] = SET_UPS
 
-/** These only say where a server or its database is. */
+/** These only say where a server, its database or its volume is. */
 export const ADDRESS_SETTINGS = [
   ...['host', 'port', 'cluster-host', 'cluster-port', 'advertise', 'public-url', 'zone'],
-  ...['trusted-proxies', 'metrics-token', 'database'],
+  ...['trusted-proxies', 'metrics-token', 'database', 'matches-dir'],
 ]
 
 /** The flags of each process. `seeds` are the cluster's addresses. The game's folder `data` stands for all volumes. */

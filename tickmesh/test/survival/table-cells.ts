@@ -160,9 +160,7 @@ const restoredBackup = (options) => ({
     await Promise.all([first, ...others].map(save))
     // The journals then know that the saves are done.
     await Promise.all([first, ...others].map(save))
-    await deployment.stop('SIGKILL')
     cpSync(journals, `${journals}-backup`, { recursive: true, filter: (path) => !path.endsWith('.sock') })
-    await deployment.start()
     expect(await Promise.all(others.map(mark))).toEqual(others.map(() => ({ marks: 1 })))
     await dig(first)
     await save(first)

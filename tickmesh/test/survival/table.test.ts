@@ -15,7 +15,7 @@ function blockOf(page, text) {
 
 /** The names of the flags and variables in a text, apart from addresses. */
 function settingsIn(text) {
-  const names = [...text.matchAll(/\bTICKMESH_([A-Z_]+)|\s--([a-z-]+)/g)].map(
+  const names = [...text.matchAll(/\bTICKMESH_([A-Z_]+)|\s--([a-z][a-z-]*)/g)].map(
     ([, variable, flag]) => flag ?? variable.toLowerCase().replaceAll('_', '-'),
   )
   return [...new Set(names)].filter((name) => !ADDRESS_SETTINGS.includes(name)).sort()
