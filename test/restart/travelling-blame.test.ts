@@ -15,7 +15,7 @@ const game = defineGame({ id: 'faults', edition: 5, tickRate: 5, snapshotRate: 5
  * Three shards. The room `bad` runs `fault` in each of `places`, once it is armed. The room `good` begins on the same shard.
  * A supervisor starts a new shard a second after each exit.
  */
-function cluster(fault, places, { restarts = true } = {}) {
+function cluster(fault, places, { restarts = true, restartMs } = {}) {
   const processes = new Map()
   const seen = { lines: [], crashes: 0, ticks: { good: 0, bad: 0 }, disposed: [], paid: 0, fewestUp: 3 }
   let [isArmed, current] = [false, undefined]
@@ -116,7 +116,7 @@ function cluster(fault, places, { restarts = true } = {}) {
   const version = {
     ...{ game, rules, rebalance: false },
     options: (shard) => ({
-      ...{ crashes: processOf(shard).guard, log },
+      ...{ crashes: processOf(shard).guard, log, restartMs },
       onEffectsDone: (id) => shard.rooms.over(id) && shard.call((node, nowMs) => node.roomEnded(id, nowMs)),
     }),
     hosting(shard) {
@@ -172,6 +172,21 @@ it.each([
   const { rig, seen, ticking } = cluster(fault, ['onTick'])
   rig.run(25_000)
   expect([ticking(), seen.crashes, seen.disposed, seen.fewestUp]).toEqual([['good'], crashes, ['bad'], 2])
+})
+
+it('a match that is held for a crash stays held when it migrates to a shard of the same code', LONG, () => {
+  const { rig, seen, ownerOf } = cluster('exits', ['onTick'], { restartMs: 180_000 })
+  const others = rig.shards.slice(1, 3)
+  for (const shard of others) {
+    shard.isFull = false
+    shard.server.host.runner.recovery.deploys.release = () => 'new'
+  }
+  rig.run(8_000)
+  const to = others.find((shard) => shard !== ownerOf('bad'))
+  ownerOf('bad').call((node, nowMs) => node.moves.move('bad', to.node.life, nowMs, () => {}))
+  rig.run(4_000)
+  const holds = seen.lines.filter(({ event }) => event === 'room-held')
+  expect([ownerOf('bad') === to, seen.crashes, holds.length]).toEqual([true, 1, 2])
 })
 
 it('the other rooms of a shard that hangs do not wait for its watchdog', LONG, () => {

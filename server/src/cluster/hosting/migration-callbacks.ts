@@ -1,5 +1,6 @@
 /** What a live migration asks of this shard: to stop a room that leaves, and to resume one that arrives. */
 
+import { matchIdIn } from '../../journal/resume-journal.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import type { MigrationCallbacks, StoppedAt } from '../migration/migration-api.ts'
@@ -100,7 +101,9 @@ function resumeMigrated(
     return false
   }
   if (standby.takeOver(id, epoch, nowMs()) !== replica) return false
-  return running.restore(id, epoch, replica, { late: stopped.late })
+  // A match that is held for a crash would crash this shard, too, unless that has other code.
+  const crash = options.keeping?.crashes?.crashOf(matchIdIn(id, replica))
+  return running.restore(id, epoch, replica, { late: stopped.late, ...(crash?.kind === 'blamed' && { crash }) })
 }
 
 /** Resumes a room that a shard of another version has stopped. */
