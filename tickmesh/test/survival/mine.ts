@@ -25,7 +25,7 @@ export const gameIn = (edition: number) =>
         dig: request({}, { dug: int(0, 999), gems: int(0, 999), pid: int(0, 2 ** 23) }),
         mark: request({}, { marks: int(0, 999) }),
         save: request({}, {}),
-      finish: {},
+        finish: {},
         slip: {},
         hang: {},
         stall: {},
