@@ -162,6 +162,7 @@ export class CulpritFilter {
         const isSame = culprit.player.id === player.id && number > from && number - count < to
         if (!isSame && (measure === 'once' || tick > untilTick)) continue
         sim.inputs.pressed[at] = 0
+        player.input.buffer.refusedPresses += count
         player.input.buffer.sinceSnapshot.refused += count
       }
     }
