@@ -86,6 +86,7 @@ export interface RunResult extends PlayCounts {
   readonly operator?: Readonly<Record<string, number>>
   readonly payouts?: Readonly<Record<string, number>>
   readonly throws?: Readonly<Record<string, number>>
+  readonly culprits?: Readonly<Record<string, number>>
   readonly bank?: Readonly<Record<string, number>>
   /** What the host of a single server did, and what became of the matches. */
   readonly single?: Readonly<Record<string, number>>
@@ -119,7 +120,7 @@ export interface AuthorityCounts {
 }
 
 /** The features that report figures. */
-export const COUNTED = ['saves', 'ranked', 'requests', 'operator', 'payouts', 'throws', 'bank'] as const
+export const COUNTED = ['saves', 'ranked', 'requests', 'operator', 'payouts', 'throws', 'bank', 'culprits'] as const
 /** The number of machines that are not in the cluster at the start. They join and leave during the run. */
 const SPARE_MACHINES = 2
 /** With an authority or a database, most runs have no such machine, so that a small cluster stays small. */
@@ -146,6 +147,7 @@ const NOT_QUIET: ReadonlySet<FeatureName> = new Set([
   'shared-disk',
   'payouts',
   'throws',
+  'culprits',
 ])
 const RESTART_MS = 300
 const CALM_MS = 2_500
@@ -505,7 +507,7 @@ function resultOfSingle(run: SingleRun): RunResult {
 function resultOf(run: Run | SingleRun) {
   const { settings, invariants, trace, time, network } = run
   const counts = countsOf(run.play)
-  const [saves, ranked, requests, operator, payouts, throws, bank] = COUNTED.map(
+  const [saves, ranked, requests, operator, payouts, throws, bank, culprits] = COUNTED.map(
     (name) => merge(run.play.byName.get(name)?.map(({ counts }) => counts?.()) ?? []) as RunResult['saves'],
   )
   const { joins, failovers: takeovers, moves, matchesLost: roomsLost, setBacks } = counts
@@ -531,6 +533,7 @@ function resultOf(run: Run | SingleRun) {
     ...(payouts && { payouts }),
     ...(throws && { throws }),
     ...(bank && { bank }),
+    ...(culprits && { culprits }),
   }
 }
 

@@ -28,6 +28,7 @@ const SHARES = {
   retries: 0.75,
   stalls: 0.5,
   bank: 0.5,
+  culprits: 0.5,
 } as const
 
 export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'boxes' | 'kept-journals'
@@ -38,7 +39,7 @@ export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments',
 /** With `--bank`, a seed has the first of these, and of its own features only the others. */
 const OF_BANK: Readonly<Record<'always' | 'bySeed', readonly FeatureName[]>> = {
   always: ['saves', 'bank', 'throws'],
-  bySeed: ['retries', 'shared-disk', 'journals', 'versions', 'operator', 'payouts', 'rest'],
+  bySeed: ['retries', 'shared-disk', 'journals', 'versions', 'operator', 'payouts', 'rest', 'culprits'],
 }
 
 export interface FeatureChoice {
@@ -66,5 +67,6 @@ export function featuresOf(seed: number, choice: FeatureChoice): FeatureName[] {
   if (hasBank) for (const name of OF_BANK.always) chosen.add(name)
   if (isSingle === true || machines !== undefined) chosen.delete('shared-disk')
   if (!chosen.has('saves')) chosen.delete('bank')
+  if (!chosen.has('retries')) chosen.delete('culprits')
   return ALL_FEATURES.filter((name) => chosen.has(name))
 }

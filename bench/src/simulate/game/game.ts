@@ -10,6 +10,7 @@ import { bank } from './features/bank.ts'
 import { bodies } from './features/bodies.ts'
 import { boxes } from './features/boxes.ts'
 import { core } from './features/core.ts'
+import { culprits } from './features/culprits.ts'
 import { deaths } from './features/deaths.ts'
 import { effects } from './features/effects.ts'
 import { interest } from './features/interest.ts'
@@ -74,6 +75,8 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   retries: [],
   stalls: [stalls],
   bank: [bank],
+  // The game then also drops culprits, as in edition 5.
+  culprits: [culprits],
 }
 
 const RETRIES = { afterThrow: 'resume', waitsForDisk: true } as const
@@ -93,7 +96,11 @@ export function makeGame(
   const definition = merge([{ id: 'simulated', build: name, tickRate: TICK_RATE, snapshotRate }, ...parts])
   const usual = defineGame(definition as never) as unknown as Game<Sim>
   const rewindsPredicted = features.has('shots')
-  const columns = { ...(features.has('retries') && RETRIES), reservesAnswers: features.has('bank') }
+  const columns = {
+    ...(features.has('retries') && RETRIES),
+    reservesAnswers: features.has('bank'),
+    dropsCulprits: features.has('culprits'),
+  }
   const server = { serverDefaults: { ...serverDefaults(usual), ...columns } }
   const runsLateInputs = features.has('stalls')
   const game = { ...usual, defaults: { ...usual.defaults, rewindsPredicted, runsLateInputs }, ...server }

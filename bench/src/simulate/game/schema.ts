@@ -39,6 +39,7 @@ export const TICK_RATE = 20
 const SEATS = 6
 export const SIZE = 600
 export const FUSE = 14
+export const TOTEMS = 2
 export const WATCH_MS = 600
 /** The lists keep this many of the newest presses. */
 export const KEPT = 5
@@ -183,6 +184,14 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
     bank: { messages: { toServer: { ferry: COIN_PARTS.messages.toServer.travel, buy: {} } } },
     // A hero may be replaced twice in a tick, and despawned entities keep their rows until it ends.
     deaths: { entities: { hero: { max: 3 * SEATS } } },
+    culprits: {
+      commands: { reward: { seat: int(0, SEATS) } },
+      entities: {
+        hero: { fields: { emptyUntil: count() } },
+        table: { fields: { bugTick: count(), leftSeat: int(0, SEATS) } },
+        totem: { max: 2 * TOTEMS, fields: { fuse: int(0, FUSE), friend: int(0, SEATS) } },
+      },
+    },
     watch: { watch: watchable({ maxMsAgo: WATCH_MS }) },
     shots: {
       entities: {

@@ -133,7 +133,8 @@ export class Matches {
   rewound(room: string, tick: number): void {
     const match = this.of(room)
     match?.refused.rewound()
-    if (tick !== match?.newestTick)
+    // A persistent room that throws in its first tick goes back to the world with which it woke, which `lasting` checks.
+    if (tick !== match?.newestTick && !this.isWaking(room))
       this.#invariants.accuse('not the last good tick', `${room}: ${tick} instead of ${match?.newestTick}`)
   }
 

@@ -7,7 +7,7 @@ import type { Matches } from './matches.ts'
 export const BUG = 'a simulated bug'
 /** After this many throws, the manual lets a server hold or end the room. */
 const KEEPS_FAILING = 3
-const FAILURE_EVENTS = ['room-failed', 'hook-failed', 'join-rule-failed']
+const FAILURE_EVENTS = ['room-failed', 'hook-failed', 'join-rule-failed', 'interest-failed']
 
 export class RoomFailures {
   readonly counts = { thrown: 0, rewinds: 0, holds: 0, crashLoops: 0, rollbackTrials: 0 }
@@ -15,6 +15,8 @@ export class RoomFailures {
   badPatch: number | undefined
   /** The next step in each of these rooms throws. */
   readonly doomed = new Set<string>()
+  /** Clients and standbys run steps, too. This is set only during the tick of an owner. */
+  inStep: (() => void) | undefined
   /** The key of the match that a server has last finished without a room. */
   unread = ''
   /** For each machine, a function that simulates `process.exit`: its crash guard records the running match or effect as the cause. */
@@ -26,6 +28,7 @@ export class RoomFailures {
   readonly #throws = new Map<string, number>()
   /** The matches that a server may hold or end. */
   readonly #failing = new Set<string>()
+  readonly #dropping = new Set<string>()
 
   constructor(matches: Matches, hasRetries: boolean) {
     this.#matches = matches
@@ -51,6 +54,11 @@ export class RoomFailures {
     if (!this.#hasRetries || kind === 'blamed-again') this.#matches.excuses.add(key, 'refused after crashes')
   }
 
+  /** Call this when so many drops point to the release that a server may hold the room. It may not end it. */
+  dropsMuch(room: string): void {
+    this.#dropping.add(this.#keyOf(room))
+  }
+
   keepsFailing(room: string): boolean {
     return this.#failing.has(this.#keyOf(room))
   }
@@ -59,6 +67,7 @@ export class RoomFailures {
   explain(line: LogLine): boolean {
     const { event, room = '', message } = line
     if (event === 'room-held') this.counts.holds++
+    if (event === 'room-held' && this.#dropping.has(this.#keyOf(room))) return true
     if (event === 'room-held' || (event === 'room-failed' && message.includes('the server crashed')))
       return this.keepsFailing(room)
     return FAILURE_EVENTS.includes(event) && JSON.stringify(line).includes(BUG)

@@ -30,8 +30,6 @@ export const throws: MakeFeature = (stage) => {
   const armed = new Set<Place>()
   const lasting = new Map<string | undefined, Place>()
   const withGoodTick = new WeakSet<object>()
-  /** Clients and standbys run steps, too. This is set only during the tick of an owner. */
-  let inStep: (() => void) | undefined
 
   function armLater(): void {
     time.at(time.now() + BUG_MS * (0.2 + 1.6 * random.next()), () => {
@@ -42,10 +40,10 @@ export const throws: MakeFeature = (stage) => {
   armLater()
 
   return {
-    steps: { hero: { step: () => inStep?.() } },
+    steps: { hero: { step: () => failures.inStep?.() } },
     began: ({ match, forRules }) => void (match.tick > 0 && withGoodTick.add(forRules)),
     ticked({ forRules }) {
-      inStep = undefined
+      failures.inStep = undefined
       withGoodTick.add(forRules)
     },
     rules({ machine: { build, patch } }) {
@@ -59,7 +57,7 @@ export const throws: MakeFeature = (stage) => {
       const at = (place: Place) => (room: Room<Sim>) => {
         if (!hasBug(place, room)) return
         if (armed.delete(place) && random.next() < LASTING_SHARE) lasting.set(matches.of(room.id)?.key, place)
-        inStep = undefined
+        failures.inStep = undefined
         failures.doomed.delete(room.id)
         if (place !== 'onLeave' && place !== 'onDispose') failures.threw(room.id, withGoodTick.has(room))
         throw new Error(`${BUG} in ${place}`)
@@ -68,7 +66,7 @@ export const throws: MakeFeature = (stage) => {
         onTick(room) {
           at('onTick')(room)
           if (hasBug('timer', room)) room.schedule('bug', TIMER_MS, room.tick)
-          if (room.world.hero.count > 0 && hasBug('step', room)) inStep = () => at('step')(room)
+          if (room.world.hero.count > 0 && hasBug('step', room)) failures.inStep = () => at('step')(room)
         },
         onRestore: at('onRestore'),
         onLeave: at('onLeave'),
