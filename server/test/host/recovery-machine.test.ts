@@ -134,6 +134,11 @@ it.each([
   expect(`${action} ${state.name}${'failures' in state ? ` ${state.failures}` : ''}${then}`).toBe(outcome)
 })
 
+it('a new player does not end a held match that can go on without its culprit', () => {
+  const held = { name: 'held', untilMs: 9_000, mayRestore: true, mayResume: true } as const
+  expect(decide(held, { name: 'newcomer' }, FACTS)).toMatchObject({ state: { name: 'retrying' }, action: 'enter' })
+})
+
 describe('a process', () => {
   it.each([
     ['other code', 'b', { code: 'a' }, 'new', 'old'],

@@ -34,6 +34,8 @@ export function decide(state: RecoveryState, event: RecoveryEvent, facts: Facts)
     case 'threw':
       return threw(state, event, facts) ?? unchanged
     case 'newcomer':
+      if (state.name !== 'held') return unchanged
+      return { state: state.mayResume ? retrying(0, facts) : ending(state.mayRestore), action: 'enter' }
     case 'row-wanted':
     case 'closed':
       return state.name === 'held' ? { state: ending(state.mayRestore), action: 'enter' } : unchanged
