@@ -70,7 +70,7 @@ const BUGS: readonly SeededBug[] = [
 
 const REPEATING = {
   features: ['retries', 'culprits', 'interest', 'secrets', 'saves'],
-  faults: [],
+  faults: ['cut-client'],
   shards: 3,
   withinSeeds: 5,
 } as const

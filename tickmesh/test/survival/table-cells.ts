@@ -164,6 +164,8 @@ const restoredBackup = (options) => ({
     expect(await Promise.all(others.map(mark))).toEqual(others.map(() => ({ marks: 1 })))
     await dig(first)
     await save(first)
+    // Until the server acknowledges a message, its client would send it again.
+    await pause(2_000)
     await deployment.stop('SIGKILL')
     wipe(journals)
     cpSync(`${journals}-backup`, journals, { recursive: true })
