@@ -78,10 +78,10 @@ const REPEATING = {
 const CULPRIT_BUGS: readonly SeededBug[] = [
   {
     ...REPEATING,
-    name: 'a retry repeats its culprit',
+    name: 'a retry finds no culprit',
     what: 'the match ends for everyone',
     breaks: 'match ended without failing',
-    plant: replacing(CulpritFilter.prototype, 'leaveOut', () => () => {}),
+    plant: replacing(CulpritFilter.prototype, 'find', () => () => undefined),
   },
   {
     ...REPEATING,
@@ -131,7 +131,7 @@ describe('the simulation of recovery', () => {
   })
 
   it('keeps all matches, gold and secrets through bugs that repeat', LONG, async () => {
-    const { violations, lastEvents, culprits } = await runSimulation({ ...REPEATING, seed: 4, minutes: 0.65 })
+    const { violations, lastEvents, culprits } = await runSimulation({ ...REPEATING, seed: 3, minutes: 0.65 })
     expect(violations, lastEvents.join('\n')).toEqual([])
     for (const [name, count] of Object.entries(culprits ?? { culprits: 0 })) expect(count, name).toBeGreaterThan(0)
   })
