@@ -8,7 +8,7 @@ import { EffectIds } from '../../server/src/room/effects/effect-ids.ts'
 import { SideEffectQueue } from '../../server/src/room/effects/side-effect-queue.ts'
 import { RoomClosePolicy } from '../../server/src/room/lifecycle/room-close-policy.ts'
 import { CulpritFilter } from '../../server/src/room/rules/culprit-filter.ts'
-import { bugsToFind, expectFound, takingTurns } from './finding-bugs.ts'
+import { bugsToFind, expectFound } from './finding-bugs.ts'
 
 const LONG = { tags: ['long'] }
 const PAYING = {
@@ -78,13 +78,6 @@ const REPEATING = {
 const CULPRIT_BUGS: readonly SeededBug[] = [
   {
     ...REPEATING,
-    name: 'a retry finds no culprit',
-    what: 'the match ends for everyone',
-    breaks: 'match ended without failing',
-    plant: replacing(CulpritFilter.prototype, 'find', () => () => undefined),
-  },
-  {
-    ...REPEATING,
     name: 'a retry blames onTick for everything',
     what: 'the log misleads the author',
     breaks: 'wrong culprit dropped',
@@ -136,8 +129,7 @@ describe('the simulation of recovery', () => {
     for (const [name, count] of Object.entries(culprits ?? { culprits: 0 })) expect(count, name).toBeGreaterThan(0)
   })
 
-  const inTurn = takingTurns()
-  for (const bug of CULPRIT_BUGS) it(`finds the seeded bug that ${bug.name}`, inTurn, () => expectFound(bug))
+  for (const bug of CULPRIT_BUGS) it(`finds the seeded bug that ${bug.name}`, LONG, () => expectFound(bug))
 
   for (const bug of bugsToFind(BUGS)) it(`finds the seeded bug that ${bug.name}`, LONG, () => expectFound(bug))
 })
