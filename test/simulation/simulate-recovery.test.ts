@@ -7,7 +7,6 @@ import { DeployTracker } from '../../server/src/host/recovery/deploy-tracker.ts'
 import { EffectIds } from '../../server/src/room/effects/effect-ids.ts'
 import { SideEffectQueue } from '../../server/src/room/effects/side-effect-queue.ts'
 import { RoomClosePolicy } from '../../server/src/room/lifecycle/room-close-policy.ts'
-import { CulpritFilter } from '../../server/src/room/rules/culprit-filter.ts'
 import { bugsToFind, expectFound } from './finding-bugs.ts'
 
 const LONG = { tags: ['long'] }
@@ -68,23 +67,6 @@ const BUGS: readonly SeededBug[] = [
   },
 ]
 
-const REPEATING = {
-  features: ['retries', 'culprits', 'interest', 'secrets', 'saves'],
-  faults: ['cut-client'],
-  shards: 3,
-  withinSeeds: 5,
-} as const
-
-const CULPRIT_BUGS: readonly SeededBug[] = [
-  {
-    ...REPEATING,
-    name: 'a retry blames onTick for everything',
-    what: 'the log misleads the author',
-    breaks: 'wrong culprit dropped',
-    plant: replacing(CulpritFilter.prototype, 'find', () => () => ({ kind: 'onTick' })),
-  },
-]
-
 describe('the simulation of recovery', () => {
   it('pays once for each id, and reports a payout with two ids, and an id with two payouts', () => {
     const rules: string[] = []
@@ -122,14 +104,6 @@ describe('the simulation of recovery', () => {
     expect([violations, payouts?.excused]).toEqual([[], 0])
     expect(payouts?.paid).toBeGreaterThan(2)
   })
-
-  it('keeps all matches, gold and secrets through bugs that repeat', LONG, async () => {
-    const { violations, lastEvents, culprits } = await runSimulation({ ...REPEATING, seed: 3, minutes: 0.65 })
-    expect(violations, lastEvents.join('\n')).toEqual([])
-    for (const [name, count] of Object.entries(culprits ?? { culprits: 0 })) expect(count, name).toBeGreaterThan(0)
-  })
-
-  for (const bug of CULPRIT_BUGS) it(`finds the seeded bug that ${bug.name}`, LONG, () => expectFound(bug))
 
   for (const bug of bugsToFind(BUGS)) it(`finds the seeded bug that ${bug.name}`, LONG, () => expectFound(bug))
 })

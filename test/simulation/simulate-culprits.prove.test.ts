@@ -1,0 +1,30 @@
+/** Tests the simulation of bugs that repeat. */
+import { expect, it } from 'vitest'
+import { runSimulation } from '../../bench/src/simulate/run.ts'
+import { replacing } from '../../bench/src/simulate/seeded-bug.ts'
+import { CulpritFilter } from '../../server/src/room/rules/culprit-filter.ts'
+import { expectFound } from './finding-bugs.ts'
+
+const SLOW = { timeout: 300_000 }
+const REPEATING = {
+  features: ['retries', 'culprits', 'interest', 'secrets', 'saves'],
+  faults: ['cut-client'],
+  shards: 3,
+} as const
+
+it('keeps all matches, gold and secrets through bugs that repeat', SLOW, async () => {
+  const { violations, lastEvents, culprits } = await runSimulation({ ...REPEATING, seed: 3, minutes: 0.65 })
+  expect(violations, lastEvents.join('\n')).toEqual([])
+  for (const [name, count] of Object.entries(culprits ?? { culprits: 0 })) expect(count, name).toBeGreaterThan(0)
+})
+
+it('finds the seeded bug that a retry blames onTick for everything', SLOW, () =>
+  expectFound({
+    ...REPEATING,
+    name: 'a retry blames onTick for everything',
+    what: 'the log misleads the author',
+    breaks: 'wrong culprit dropped',
+    withinSeeds: 5,
+    plant: replacing(CulpritFilter.prototype, 'find', () => () => ({ kind: 'onTick' })),
+  }),
+)
