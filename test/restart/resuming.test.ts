@@ -5,6 +5,7 @@ import { purse } from '../../bench/src/saves/coins/coin-game.ts'
 import { readWorld } from '../../server/src/features/saves/stored-world.ts'
 import { CrashLoopGuard } from '../../server/src/journal/crash-loop-guard.ts'
 import { keepAsClosed } from '../../server/src/journal/keep-closed-room.ts'
+import { ResumingRooms } from '../../server/src/journal/resuming-rooms.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'
 import { hostsRig } from './hosts-rig.ts'
@@ -53,6 +54,34 @@ describe('a single server', () => {
       expect([ann.open, givenUp(rig.lines), drift.payments]).toEqual([resumes, [], 2])
     },
   )
+
+  it('retries the rooms that wait for memory each second, wanted ones first, and renews only their rows', () => {
+    const [tried, renewed, wakes] = [[], [], []]
+    let nowMs = 0
+    // Like a real timer, this one can be early.
+    const wakeAt = (ms, run) => {
+      wakes.push({ ms: ms - 0.5, run })
+      return () => {}
+    }
+    const parts = {
+      timer: { nowMs: () => nowMs, wakeAt },
+      database: { ask: (_name, { runs }) => renewed.push(runs.join('')) },
+      runsOf: (id) => [id.toUpperCase()],
+      *resume(id) {
+        yield tried.push(id)
+        return id === 'a' ? undefined : 'waits'
+      },
+      finishEnded: [],
+    }
+    const rooms = new ResumingRooms(parts, [...'abcd'])
+    void rooms.want('c')
+    for (const { ms, run } of wakes) {
+      if (ms > 2_000) break
+      nowMs = ms
+      run()
+    }
+    expect([tried.join(''), renewed]).toEqual(['abcdcbdcbd', ['ABCD', 'BCD', 'BCD']])
+  })
 
   it('resumes many rooms in slices, and each waits for its players only from the last slice on', {
     tags: ['long'],

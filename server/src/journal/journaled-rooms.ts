@@ -8,17 +8,16 @@ import type { RoomHost } from '../host/room-host.ts'
 import type { Log } from '../log/log-line.ts'
 import { EFFECTS } from '../room/effects/replicated-side-effects.ts'
 import { RELOAD_WAIT_MS, RESTART_WAIT_MS } from '../room/seats/reconnecting-players.ts'
-import type { RoomState } from '../room/state/replicated-state-api.ts'
-import { RUN } from '../room/state/save-session-state.ts'
 import type { Store } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import type { CrashLoopGuard } from './crash-loop-guard.ts'
 import type { DeployHandover } from './deploy-handover.ts'
 import { freezeEnded, freezeRoom, stateOfEnded } from './freeze-room-for-shutdown.ts'
+import { runsIn } from './held-rows.ts'
 import type { JournalStore, StoppedRoom } from './journal-store.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
-import { blaming, matchIdIn, replicaStatesOf } from './resume-journal.ts'
-import { type Resumed, ResumeQueue } from './resume-queue.ts'
+import { blaming, matchIdIn } from './resume-journal.ts'
+import { type Resumed, ResumingRooms } from './resuming-rooms.ts'
 import { isOfOtherVersion, RoomsAwaitingResume } from './rooms-awaiting-resume.ts'
 import { RoomStandbyStream } from './standby-stream.ts'
 
@@ -148,7 +147,7 @@ export class JournaledRooms {
   }
 
   /** Begins to resume the stored rooms. Calls `done` whenever each has resumed, is given up, or waits for memory. */
-  resumeAll(done: () => void): ResumeQueue {
+  resumeAll(done: () => void): ResumingRooms {
     const { host, crashes, database, timer, log } = this.#parts
     const keys = host().runner.recovery?.effectKeys
     const rooms = new Map(this.stored.claims.map(({ id, epoch }) => [id, epoch]))
@@ -161,20 +160,16 @@ export class JournaledRooms {
       if (rooms.size > 0) log({ level: 'info', event: 'matches-resumed', message })
       rooms.clear()
     }
-    const runsOf = (id: string) => this.#storedRows(id, RUN).map((run) => run.id)
-    const keysOf = (id: string) => this.#storedRows(id, EFFECTS).flatMap(({ key }) => key ?? [])
+    const runsOf = (id: string) => runsIn(this.stored.statesOf(id))
+    const effectsOf = (id: string) => this.stored.statesOf(id)?.rowsOf(EFFECTS) ?? []
     const deferred = (ids: readonly string[]) => {
-      keys?.setStored(new Set(ids.flatMap(keysOf)))
+      keys?.setStored(new Set(ids.flatMap(effectsOf).flatMap(({ key }) => key ?? [])))
       done()
     }
     const resume = (id: string) => this.#resume(id, rooms.get(id))
     const finishEnded = this.stored.finishEnded()
-    return new ResumeQueue({ timer, database, runsOf, resume, finishEnded, deferred, done: report }, [...rooms.keys()])
-  }
-
-  #storedRows<Row>(id: string, state: RoomState<Row>): Row[] {
-    const journal = this.stored.load(id)
-    return journal === undefined ? [] : replicaStatesOf(journal).rowsOf(state)
+    const parts = { timer, database, runsOf, resume, finishEnded, deferred, done: report }
+    return new ResumingRooms(parts, [...rooms.keys()])
   }
 
   *#resume(id: string, epoch: RoomEpoch | undefined): IncrementalWork<Resumed | 'waits' | undefined> {

@@ -15,7 +15,7 @@ import type { Persists } from './handover-rows.ts'
 import type { StoppedRoom } from './journal-store.ts'
 import { JournaledRooms, type JournalParts } from './journaled-rooms.ts'
 import { isRefusedByOlderReleases } from './older-editions/refused-ends.ts'
-import type { ResumeQueue } from './resume-queue.ts'
+import type { ResumingRooms } from './resuming-rooms.ts'
 import { packRooms, type UnpackedRooms, unpackRooms } from './room-archive-codec.ts'
 import { countUnwritten, DISK_MS, STOP_MS, within } from './timeouts.ts'
 
@@ -50,7 +50,7 @@ export class RestartCoordinator implements RoomKeeper {
   #term = 0
   /** Resolves when the journals of released rooms are written, or the disk has had its time. */
   #written: Promise<unknown> = Promise.resolve()
-  #queue: ResumeQueue | undefined
+  #resuming: ResumingRooms | undefined
   #provedMs = Number.POSITIVE_INFINITY
   /** Set once the server stops: when the host's time is over. */
   #stopByMs: number | undefined
@@ -75,7 +75,7 @@ export class RestartCoordinator implements RoomKeeper {
   }
 
   ready(room?: string): Promise<void> | undefined {
-    const want = () => (room === undefined ? this.#queue?.wantAll() : this.#whenFree(room))
+    const want = () => (room === undefined ? this.#resuming?.wantAll() : this.#whenFree(room))
     if (this.#state !== 'running' && this.#isStopped) return Promise.reject(notRunning())
     const work = this.#state === 'running' ? want() : this.#arriveWhenIdle(true).then(want)
     if (work === undefined) return void this.#refuseUnlessRunning(room)
@@ -85,9 +85,9 @@ export class RestartCoordinator implements RoomKeeper {
   async resumeStored(room?: string): Promise<void> {
     if (this.#isStopped) return
     if (this.#state !== 'running') await this.#wait(this.#arriveWhenIdle(false))
-    const work = this.#queue?.wantAll()
+    const work = this.#resuming?.wantAll()
     if (work !== undefined) await this.#wait(work)
-    if (this.#queue?.isDeferred(room) === true) throw waitsForMemory()
+    if (this.#resuming?.isDeferred(room) === true) throw waitsForMemory()
   }
 
   async #wait(work: Promise<void>): Promise<void> {
@@ -135,12 +135,12 @@ export class RestartCoordinator implements RoomKeeper {
 
   #refuseUnlessRunning(room?: string): void {
     if (this.#state !== 'running') throw notRunning()
-    if (room !== undefined && this.#queue?.isDeferred(room) === true) throw waitsForMemory()
+    if (room !== undefined && this.#resuming?.isDeferred(room) === true) throw waitsForMemory()
   }
 
   /** Set while an earlier match with this id resumes, or commits its end. */
   #whenFree(id: string): Promise<void> | undefined {
-    return this.#queue?.want(id) ?? this.#rooms.whenEnded(id)
+    return this.#resuming?.want(id) ?? this.#rooms.whenEnded(id)
   }
 
   async #arriveWhenIdle(mayAsk: boolean): Promise<void> {
@@ -159,7 +159,7 @@ export class RestartCoordinator implements RoomKeeper {
       for (const ms of [deployedMs, handover?.deployedMs]) host().runner.recovery?.deploys.deployed(ms)
       const lost = unreadable.filter(({ id }) => this.#rooms.stored.load(id) === undefined)
       this.#provedMs = Number.POSITIVE_INFINITY
-      this.#queue = this.#rooms.resumeAll(() => {
+      this.#resuming = this.#rooms.resumeAll(() => {
         this.#provedMs = Math.min(this.#provedMs, timer.nowMs() + PROOF_MS)
       })
       this.#reportUnreadable(lost)
@@ -250,7 +250,7 @@ export class RestartCoordinator implements RoomKeeper {
   async #leave(): Promise<void> {
     const { host, handover, timer } = this.#parts
     this.#state = 'leaving'
-    this.#queue?.stop()
+    this.#resuming?.stop()
     this.#rooms.letCrashedRoomsSave()
     const leftMs = this.#stopByMs === undefined ? STOP_MS : this.#stopByMs - timer.nowMs()
     const hooks = awaitHooks(host().runner.rooms.values(), timer, leftMs)
@@ -293,7 +293,7 @@ export class RestartCoordinator implements RoomKeeper {
   #abandon(): void {
     this.#state = 'leaving'
     this.#reportSeized()
-    this.#queue?.stop()
+    this.#resuming?.stop()
     this.#rooms.stopAll(this.#vacate)
     this.#becomeIdle()
   }

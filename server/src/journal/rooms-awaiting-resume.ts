@@ -10,6 +10,7 @@
 
 import { NetError } from '@tickmesh/shared'
 import { type IncrementalWork, UpgradeRefusal } from '@tickmesh/shared/internal'
+import type { ReplicaStateTables } from '../room/backup/replica-state-tables.ts'
 import type { Upgraded } from '../room/backup/upgrade-room.ts'
 import { hasEnded } from '../room/lifecycle/closing-state.ts'
 import { chooseCopy } from './choose-copy.ts'
@@ -62,6 +63,11 @@ export class RoomsAwaitingResume {
 
   load(id: string): StoredJournal | undefined {
     return this.#inMemory.get(id)?.journal ?? this.#options.store?.load(id)
+  }
+
+  statesOf(id: string): ReplicaStateTables | undefined {
+    const journal = this.load(id)
+    return journal && replicaStatesOf(journal)
   }
 
   /** Whether the room's newest copy is on disk, so that the resumed room can inherit the file. */

@@ -142,8 +142,7 @@ export class StoredRoomRecovery {
   reserve(id: string): ReplicaStateTables | undefined {
     // A sibling of an earlier release would set a dead shard's journal aside after a minute.
     this.#options.store?.adopt?.(id)
-    const [kept, journal] = [this.#replicas.get(id)?.replica, this.stored.load(id)]
-    return kept?.stateTables ?? (journal && replicaStatesOf(journal))
+    return this.#replicas.get(id)?.replica.stateTables ?? this.stored.statesOf(id)
   }
 
   /** Another shard resumes this room. A journal of this shard stays for now, in case that one dies at once. */
@@ -170,9 +169,8 @@ export class StoredRoomRecovery {
   /** This shard cannot know whether a standby has run the copy's effects, or the match was lost. So it logs them. */
   #dropStale(id: string): void {
     const { store, log } = this.#options
-    const journal = store?.syncsAll === true ? undefined : this.stored.load(id)
-    if (journal !== undefined)
-      for (const effect of replicaStatesOf(journal).rowsOf(EFFECTS)) log?.(staleLine(id, effect))
+    const states = store?.syncsAll === true ? undefined : this.stored.statesOf(id)
+    for (const effect of states?.rowsOf(EFFECTS) ?? []) log?.(staleLine(id, effect))
     this.#drop(id)
   }
 

@@ -2,15 +2,16 @@
 
 import { chooseCopy, type RecordedCopy } from '../../journal/choose-copy.ts'
 import { finishRefusedReplica } from '../../journal/finish-ended-journal.ts'
+import { HeldRows, runsIn } from '../../journal/held-rows.ts'
 import { blaming, crashRefusal, matchIdIn, replayRefusal } from '../../journal/resume-journal.ts'
 import type { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
+import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import type { CopyClaim } from '../ownership/api.ts'
 import { type HostingCounts, type HostingNode, type HostingOptions, NO_HOSTING } from './api.ts'
 import type { RunningRooms } from './running-rooms.ts'
-import { WaitingMatches } from './waiting-matches.ts'
 
 /** A copy that a takeover resumes. */
 interface TakenCopy {
@@ -32,7 +33,9 @@ export class RoomTakeovers {
   readonly #options: HostingOptions
   readonly #running: Running
   readonly #recovery: StoredRoomRecovery
-  readonly #waiting: WaitingMatches
+  readonly #rows = new HeldRows((id) => this.#waits(id))
+  /** The rooms that wait because they may have taken their shard down. */
+  readonly #suspects = new Set<string>()
   /** The room that is being taken over, with the time and the tick at which that began. */
   #currentTakeover: { readonly id: string; readonly ms: number; readonly tick: number | undefined } | undefined
 
@@ -40,7 +43,6 @@ export class RoomTakeovers {
     this.#options = options
     this.#running = running
     this.#recovery = recovery
-    this.#waiting = new WaitingMatches(options)
   }
 
   get #node(): HostingNode | undefined {
@@ -55,7 +57,8 @@ export class RoomTakeovers {
   maintain(): void {
     // Giving up an older copy would end the save session of a match that waits on another shard.
     if (this.#node?.view?.members.some(({ life }) => this.isFull(life)) === true) this.#recovery.keepOffers()
-    this.#waiting.renew()
+    for (const id of this.#suspects) if (this.#node?.standby.held.has(id) !== true) this.#suspects.delete(id)
+    this.#rows.renew(this.#options.nowMs(), this.#options.keeping?.database)
     this.#recovery.expire()
     this.#recovery.finishEnded()
   }
@@ -67,7 +70,7 @@ export class RoomTakeovers {
   }
 
   mayResume(id: string): boolean {
-    if (this.#waiting.holdsBack(id)) return false
+    if (this.#holdsBack(id)) return false
     const hasWaited = this.#options.headroom?.memory?.isWaiting(id)
     if (
       this.#running.isClosing ||
@@ -139,7 +142,27 @@ export class RoomTakeovers {
 
   #beginWait(id: string): void {
     const copy = this.#bestCopy(id) === 'stored' ? undefined : this.#node?.standby.replicaOf(id)
-    this.#waiting.add(id, copy instanceof RoomReplica ? copy.stateTables : this.#recovery.reserve(id))
+    const states = copy instanceof RoomReplica ? copy.stateTables : this.#recovery.reserve(id)
+    this.#rows.hold(id, () => runsIn(states))
+  }
+
+  #waits(id: string): boolean {
+    return this.#suspects.has(id) || this.#options.headroom?.memory?.isWaiting(id) === true
+  }
+
+  /** Whether the standby's copy of this room must not resume yet, because of its owner's crash notice. */
+  #holdsBack(id: string): boolean {
+    const { crashNotices, note } = this.#options
+    const [copy, replica] = [this.#node?.standby.held.get(id), this.#node?.standby.replicaOf(id)]
+    if (crashNotices === undefined || copy === undefined || !(replica instanceof RoomReplica)) return false
+    const { stateTables } = replica
+    const mayHaveEffects = replica.waiting > 0 || stateTables.rowsOf(EFFECTS).length > 0
+    if (!crashNotices.mustWait({ owner: copy.owner, matchId: matchIdIn(id, replica), mayHaveEffects })) return false
+    if (!this.#suspects.has(id))
+      note('room-waits', `the room "${id}" may have blocked or crashed its shard, so it waits for that shard to return`)
+    this.#suspects.add(id)
+    this.#rows.hold(id, () => runsIn(stateTables))
+    return true
   }
 
   /** Remembers when the takeover of a room began, and after which tick. */
@@ -197,7 +220,7 @@ export class RoomTakeovers {
     const standby = this.#node?.standby
     if (this.#rejectsReplica(id, replica, from !== 'own')) return false
     if (from === 'own' ? standby?.held.has(id) === true : from !== 'standby') standby?.succeed(id, epoch, nowMs())
-    const isStored = from === 'own' || from === 'sibling' || this.#waiting.has(id)
+    const isStored = from === 'own' || from === 'sibling' || this.#waits(id)
     const matchId = matchIdIn(id, replica)
     const how = {
       isStored,

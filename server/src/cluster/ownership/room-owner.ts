@@ -4,20 +4,26 @@
  * does not start the room again.
  */
 
+import { ResumeQueue } from '../../journal/resume-queue.ts'
 import { backOff, firstDue } from '../core/retry.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { isSameEpoch, memberOf, type RoomEpoch } from '../membership/membership.ts'
 import { MAX_RETRY_MS, type OwnershipContext, RETRY_MS } from './context.ts'
 import { runsVersion } from './game-versions.ts'
-import type { Attributes, RoomClaim } from './messages.ts'
+import type { Attributes, RoomClaim, RoomMessageBody } from './messages.ts'
 import { type ResponseCache, responseCacheFor, settle } from './request-dedup-cache.ts'
-import { type Assignment, TakeoverQueue } from './takeover-queue.ts'
 
 /** Caps the cached answers per coordinator, the epochs of migrated rooms, and repeated reports of closed rooms. */
 const MAX_KEPT = 20_000
 /** How many shards besides its coordinator learn that an inherited room has ended. One of them may be out of reach. */
 const END_WITNESSES = 2
 const NO_EPOCH = { generation: 0, view: 0, k: 0 }
+/** A copy may lack seconds of ticks. They are computed in slices with pauses, so that the shard keeps its lease. */
+const SLICE_MS = 4
+const PAUSE_MS = 1
+
+/** A coordinator asks this shard to run a room. */
+type Assignment = Extract<RoomMessageBody, { readonly t: 'open' }>
 
 /**
  * What this shard repeats to a room's coordinator until the coordinator confirms it: the room does not run here any
@@ -42,11 +48,11 @@ export class RoomOwner {
   readonly #migratedEpochs = new Map<string, RoomEpoch>()
   /** The owned rooms that another shard has run before. Either end of an unfinished migration may still have a copy. */
   readonly #inherited = new Set<string>()
-  readonly #takeoverQueue: TakeoverQueue
+  readonly #takeovers = new ResumeQueue<{ readonly coordinator: ShardId; readonly assignment: Assignment }>()
+  #nextSliceMs = 0
 
   constructor(context: OwnershipContext) {
     this.#context = context
-    this.#takeoverQueue = new TakeoverQueue((id, maxMs) => context.callbacks.prepare?.(id, maxMs) !== false)
   }
 
   /** Forgets what concerns the coordinators of the earlier membership: all shards now report their rooms anyway. */
@@ -54,11 +60,11 @@ export class RoomOwner {
     this.#assignmentAnswers.clear()
     this.#reports.clear()
     this.#migratedEpochs.clear()
-    this.#takeoverQueue.clear()
+    this.#takeovers.clear()
   }
 
   get nextMs(): number {
-    return Math.min(firstDue(this.#reports), this.#takeoverQueue.nextMs)
+    return Math.min(firstDue(this.#reports), this.#takeovers.size > 0 ? this.#nextSliceMs : Number.POSITIVE_INFINITY)
   }
 
   /** Number of reports that the coordinators have not confirmed yet. */
@@ -74,7 +80,7 @@ export class RoomOwner {
 
   tick(nowMs: number): void {
     for (const report of [...this.#reports.values()]) if (nowMs >= report.dueMs) this.#send(report, nowMs)
-    const next = this.#takeoverQueue.next(nowMs)
+    const next = nowMs < this.#nextSliceMs ? undefined : this.#takeovers.take()
     if (next !== undefined) this.onAssigned(next.coordinator, next.assignment, nowMs)
   }
 
@@ -111,7 +117,7 @@ export class RoomOwner {
     if (!mayOpen && before === undefined && epoch.k < settled) return
     // Until the room fits and its copy is ready, the coordinator gets no answer, and lets no other shard run the room.
     if (takeOver && mayOpen && this.#context.callbacks.mayResume?.(id) === false) return
-    if (takeOver && mayOpen && !this.#takeoverQueue.tryCatchUp({ coordinator, assignment }, nowMs)) return
+    if (takeOver && mayOpen && !this.#catchUp(coordinator, assignment, nowMs)) return
     const fits = runsVersion(this.#context.shardId, assignment.version, this.#context.versionOf)
     const open = () =>
       takeOver ? this.#takeOver(id, epoch) : fits && this.openNewRoom(id, epoch, attributes, assignment.version)
@@ -205,6 +211,18 @@ export class RoomOwner {
     this.#stopped.clear()
     this.onMembershipChange()
     for (const id of ids) this.#context.callbacks.close(id, 'removed')
+  }
+
+  /** Computes a slice of ticks if it is the room's turn. Returns whether the room can resume now, and queues it if not. */
+  #catchUp(coordinator: ShardId, assignment: Assignment, nowMs: number): boolean {
+    const { id, isWanted } = assignment
+    if (this.#context.callbacks.prepare?.(id, this.#takeovers.claimTurn(id) ? SLICE_MS : 0) !== false) {
+      this.#takeovers.delete(id)
+      return true
+    }
+    this.#takeovers.add(id, { coordinator, assignment }, isWanted)
+    this.#nextSliceMs = nowMs + PAUSE_MS
+    return false
   }
 
   #takeOver(id: string, epoch: RoomEpoch): boolean {

@@ -27,6 +27,7 @@ export class Shard extends SimulatedProcess {
   /** Lost rooms that were reported to this shard, because it is their coordinator. */
   readonly lost: string[] = []
   refusesTakeover = false
+  prepare = (_id: string, _maxMs: number) => true
   load = 0
   leaseEndMs = Number.POSITIVE_INFINITY
 
@@ -62,6 +63,7 @@ export class Shard extends SimulatedProcess {
           rig.opened(this, id, epoch)
           return true
         },
+        prepare: (id, maxMs) => this.prepare(id, maxMs),
         holds: () => this.copies.values(),
         lost: (id, epoch) => {
           this.lost.push(id)

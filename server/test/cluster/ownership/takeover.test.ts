@@ -55,6 +55,30 @@ describe('a room whose owner was removed', () => {
     expect(equal.runners(ID)).toEqual([lifeOf(2)])
   })
 
+  it('catches up in slices after the current room, but before others if a client asks for it', () => {
+    const rig = started()
+    const ids = [ID, 'b', 'c', 'd']
+    for (const [i, shard] of rig.shards.entries()) shard.load = i === 4 ? 0 : 1
+    for (const id of ids.slice(1)) rig.create(0, { id })
+    rig.run(100)
+    const slices: string[] = []
+    rig.shard(3).prepare = (id, maxMs) => {
+      if (maxMs > 0) slices.push(id)
+      return slices.filter((other) => other === id).length >= 100
+    }
+    for (const id of ids) rig.hold(3, id, 90)
+    rig.kill(4)
+    rig.install(REST)
+    rig.run(20)
+    const [current = ''] = slices
+    const wanted = ids.findLast((id) => id !== current) ?? ''
+    rig.locate(1, wanted)
+    rig.run(1_000)
+    const turns = slices.filter((id, at) => id !== slices[at - 1])
+    expect([turns.length, ...turns.slice(0, 2)]).toEqual([ids.length, current, wanted])
+    expect(ids.flatMap((id) => rig.runners(id))).toEqual(ids.map(() => lifeOf(3)))
+  })
+
   it('goes to the next best copy if a shard refuses it, and is lost for good if all refuse', () => {
     const rig = started()
     for (const [tick, at] of [3, 2, 0].entries()) rig.hold(at, ID, 90 - tick)
