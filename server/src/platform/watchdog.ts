@@ -110,9 +110,14 @@ export function limitHangs(hangMs: number | undefined, isEmpty: () => boolean): 
   }
 }
 
-/** Tells the observer of each hang, and lets no server of this process end it for one. Returns a function that stops both. */
-export function watchForHangs(observer: HangObserver): () => void {
-  const remove = addHangLimit({ hangMs: 0, isEmpty: () => true })
+/** Tells the observer of each hang. While `hangMs` returns 0, no hang ends the process. Returns a function that stops both. */
+export function watchForHangs(observer: HangObserver, hangMs: () => number): () => void {
+  const remove = addHangLimit({
+    get hangMs() {
+      return hangMs()
+    },
+    isEmpty: () => true,
+  })
   const stop = endProcessIfHung(observer)
   return () => {
     stop()

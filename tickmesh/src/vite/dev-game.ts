@@ -45,6 +45,7 @@ export class DevGame {
   readonly #command: DevCommand | undefined
   readonly #print: Log
   readonly #loops: LoopBreaker
+  #hangMs = 0
   #matches: DevMatches | undefined
   /** Set while one server replaces another. */
   #plan: EditPlan | undefined
@@ -70,6 +71,7 @@ export class DevGame {
     this.#loops = new LoopBreaker({
       root: project,
       hasEdit: () => this.dataFiles.hasStaleFile(),
+      hangMs: () => this.#hangMs,
       warn: (line) => logger.warn(line, { timestamp: true }),
       // A page may have given up on its connection.
       onStop: () => Object.assign(this.edit, { reachesPages: true }),
@@ -142,6 +144,7 @@ export class DevGame {
     // The old server has stopped, and may have logged errors on the way.
     this.pages.forget()
     this.#loops.codeReplaced()
+    this.#hangMs = module.options.ops?.hangMs ?? 0
     if (plan?.matches === 'upgrade') matches?.outdate()
     const game = await this.#listen(module, matches).catch((error: unknown) => {
       // The old code starts again, and the pages have the new one.

@@ -23,6 +23,8 @@ export interface LoopBreakerOptions {
   readonly root: string
   /** Whether a file has been saved since the game loaded it. */
   hasEdit(): boolean
+  /** The `ops.hangMs` that the author has set, or 0. */
+  hangMs(): number
   warn(line: string): void
   onStop(): void
 }
@@ -55,7 +57,7 @@ export class LoopBreaker {
 
   constructor(options: LoopBreakerOptions) {
     this.#options = options
-    this.#stopWatching = watchForHangs({ blocked: () => this.#blocked(), alive: () => this.#alive() })
+    this.#stopWatching = watchForHangs({ blocked: () => this.#blocked(), alive: () => this.#alive() }, options.hangMs)
     this.#setHook()
   }
 

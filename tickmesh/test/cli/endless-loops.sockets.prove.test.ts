@@ -120,11 +120,8 @@ it.each(['{ x: all.length }', '1', 'new Array(1000).fill(0)'])(
   },
 )
 
-it('a long job runs to its end, even beyond --hang-ms, and Ctrl+C then still ends the match in order', async () => {
-  const { dev, earn, save, names } = await develop((project) => {
-    project.variables.TICKMESH_HANG_MS = '3000'
-    return project.run('dev', ...FLAGS)
-  })
+it('a long job runs to its end, and Ctrl+C then still ends the match in order', async () => {
+  const { dev, earn, save, names } = await develop((project) => project.run('dev', ...FLAGS))
   save('const WAGE = 1', '\nfor (const end = Date.now() + 5000; Date.now() < end; ) {} // here\n')
   await names('this loop has blocked')
   await dev.prints(/the match continues/)
@@ -133,6 +130,15 @@ it('a long job runs to its end, even beyond --hang-ms, and Ctrl+C then still end
   dev.process.kill('SIGINT')
   expect(await dev.exited).toBe(0)
   expect(dev.text()).toContain('paid')
+})
+
+it('a hang limit that the author has set still kills the dev server', async () => {
+  const { dev, save } = await develop((project) => {
+    project.variables.TICKMESH_HANG_MS = '3000'
+    return project.run('dev', ...FLAGS)
+  })
+  save(TICK, `if (room.tick % 20 === 0 && room.players.size > 0) {${LOOP}}`)
+  await dev.prints(/blocked for 3 s, so the process is killed/)
 })
 
 it("the author's own Vite outlives a loop, and obeys Ctrl+C in the next", async () => {
