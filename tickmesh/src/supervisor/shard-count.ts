@@ -1,9 +1,9 @@
 /** Reads `--shards` and `TICKMESH_SHARDS`, for `tickmesh start` and `tickmesh doctor`. */
-import { availableParallelism, totalmem } from 'node:os'
+import { availableParallelism } from 'node:os'
 import { setImmediate } from 'node:timers/promises'
 import { takeFlags } from '@tickmesh/server/advanced'
 import { loadEnvFiles, type ServeOptions } from '@tickmesh/server/authors'
-import { examineSettings, otherRuntime, requireNode } from '@tickmesh/server/internal'
+import { examineSettings, memoryReader, otherRuntime, requireNode } from '@tickmesh/server/internal'
 import { builtVariable } from '../project/env-files.ts'
 import type { GameModule } from '../project/game-module.ts'
 import { builtFolders, loadToServe } from '../project/load-built-game.ts'
@@ -42,8 +42,8 @@ export function whyOneProcess({ onServer }: Pick<GameModule, 'onServer'>, option
 }
 
 async function fittingShards(args: readonly string[]): Promise<number | undefined> {
-  const bytes = Math.min(totalmem(), process.constrainedMemory?.() || totalmem())
-  const count = shardsForMachine(availableParallelism(), bytes)
+  const [smallest] = memoryReader()()
+  const count = shardsForMachine(availableParallelism(), smallest.limitBytes)
   if (count === undefined || process.platform === 'win32' || otherRuntime() !== undefined) return undefined
   // A single server goes on with this copy of the game.
   const module = await loadToServe()
