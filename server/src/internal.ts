@@ -9,7 +9,7 @@ export { namesInEnvFiles } from './env/env-files.ts'
 export { processVariable } from './env/normalize-setting.ts'
 export { pastOf } from './features/console/replay-buffer-controller.ts'
 export type { CrashReport } from './host/recovery/crash-report.ts'
-export { failedRoomsText, isReleaseFailing, type ReleaseTally } from './host/recovery/release-health.ts'
+export { releaseFailureOf } from './host/recovery/release-health.ts'
 export { CRASH, DEFAULT_JOURNAL_DIR, FILES_BESIDE_JOURNALS, JOURNAL_FILES } from './journal/file-names.ts'
 export { gatherJournals, journalFolder } from './journal/shard-folders.ts'
 export { otherRuntime, requireNode } from './platform/detect-js-runtime.ts'
@@ -23,6 +23,7 @@ export { examineSettings, readFlags } from './settings/read-settings.ts'
 export type { InnerOptions } from './settings/serve-options.ts'
 export { SETTINGS } from './settings/settings-table.ts'
 export {
+  type ReleaseReport,
   shardSummaryOf,
   /** @deprecated Use `shardSummaryOf`. */
   shardSummaryOf as glanceAt,

@@ -12,6 +12,9 @@ export const game = defineGame({
   messages: { toServer: { sabotage: request({}), ping: request({}) } },
 })
 
+/** A closed room has handed its effects to the outbox by this time. */
+const ROOM_LIFE_MS = 4_000
+
 const faults: Record<string, () => unknown> = {
   exits: () => process.exit(1),
   throws: () => JSON.parse('a bad release'),
@@ -33,17 +36,20 @@ if (process.send !== undefined && process.env.BAD_SHARD !== undefined) {
       messages: {
         sabotage(room) {
           room.schedule('timer', 500)
-          room.effect('poison')
+          room.effect('poison', Date.now() + ROOM_LIFE_MS)
+          if (place === 'the outbox') room.close()
         },
         ping() {},
       },
       onTick: () => at('onTick'),
       timers: { timer: () => at('a timer') },
       effects: {
-        async poison() {
+        async poison({ data: outboxAtMs }) {
+          if (place === 'the outbox' && Date.now() < Number(outboxAtMs)) throw new Error('the backend is down')
           at('an effect')
           await new Promise((resolve) => setTimeout(resolve, 200))
           at('an async effect')
+          at('the outbox')
         },
       },
       onDispose: ({ id }) => void process.stdout.write(`disposed ${id}\n`),

@@ -2,26 +2,33 @@
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'tickmesh/client'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFailed, onTestFinished } from 'vitest'
 import { FOR_LIGHT_LOAD } from '../../scripts/rigs/source-flags.ts'
+import { startPostgres } from '../stores/postgres-process.ts'
 import { game } from './bad-shard-process.ts'
 
 const soon = (read) => expect.poll(read, { timeout: 60_000, interval: 100 })
+/** Before Node 24, only the tracing after a crash follows an effect past an `await`. */
+const ASYNC_CRASHES = Number.parseInt(process.versions.node, 10) >= 24 ? 1 : 2
 const KEYS = [Buffer.alloc(32, 7).toString('base64')]
 
-function supervisor() {
+function supervisor(options = {}) {
   const running = new Set()
   let [text, started, isOver] = ['', 0, false]
   onTestFinished(() => {
     isOver = true
     for (const { child } of running) child.kill('SIGKILL')
   })
+  onTestFailed(() => void process.stderr.write(text))
   async function start(place, fault) {
     const seeds = [...running].flatMap(({ address }) => address ?? [])
     const bootstrap = started === 0 ? { found: 'alone' } : { join: seeds }
     const network = { host: '127.0.0.1', port: 0 }
     const cluster = { cluster: 'test', name: `s${started++}`, keys: KEYS, rebalance: false, ...network, ...bootstrap }
-    const env = { ...process.env, BAD_SHARD: JSON.stringify({ place, fault, cluster, ops: { hangMs: 10_000 } }) }
+    const env = {
+      ...process.env,
+      BAD_SHARD: JSON.stringify({ ...options, place, fault, cluster, ops: { hangMs: 10_000 } }),
+    }
     const child = fork(new URL('./bad-shard-process.ts', import.meta.url), {
       execArgv: FOR_LIGHT_LOAD,
       env,
@@ -41,8 +48,8 @@ function supervisor() {
 const sizeSeenBy = ({ child }) => child.send('size') && once(child, 'message').then(([size]) => size)
 const enter = ({ url }, room) => join(game, url, { room, link: 'websocket', retryMs: 30_000, development: false })
 
-async function cluster(place, fault) {
-  const { start, text } = supervisor()
+async function cluster(place, fault, options = {}) {
+  const { start, text } = supervisor(options)
   const first = await start(place, fault)
   // Both rooms begin on the first shard.
   const [good, bad] = [await enter(first, 'good'), await enter(first, 'bad')]
@@ -70,7 +77,7 @@ it('a loop in one room pauses the other only for a failover, and no second shard
 
 it.each([
   { place: 'an effect', fault: 'exits', crashes: 1 },
-  { place: 'an async effect', fault: 'hangs', crashes: 2 },
+  { place: 'an async effect', fault: 'hangs', crashes: ASYNC_CRASHES },
 ])(
   '$place that $fault is given up after crash $crashes, and its match continues',
   async ({ place, fault, crashes }) => {
@@ -81,6 +88,26 @@ it.each([
     expect([faults(), text().includes('disposed')]).toEqual([crashes, false])
   },
   90_000,
+)
+
+it.each([
+  { place: 'an effect', fault: 'exits', crashes: 1 },
+  { place: 'the outbox', fault: 'hangs', crashes: ASYNC_CRASHES },
+])(
+  'with a database, $place that $fault parks the effect after crash $crashes',
+  async ({ place, fault, crashes }) => {
+    const postgres = await startPostgres([])
+    onTestFinished(() => postgres.end())
+    await postgres.sql(`CREATE USER game PASSWORD 'secret'`)
+    await postgres.sql('CREATE DATABASE game OWNER game')
+    const database = `postgres://game:secret@127.0.0.1:${postgres.port}/game`
+    const { good, bad, text, faults } = await cluster(place, fault, { database })
+    bad.request('sabotage', {}).catch(() => {})
+    await soon(text).toMatch(/effect-parked .*crashed/)
+    await Promise.all([ping(good), place === 'the outbox' || ping(bad)])
+    expect([faults(), text().includes('effects-given-up')]).toEqual([crashes, false])
+  },
+  120_000,
 )
 
 it('a player who is slow to retry follows a held room to the shard of the rollback', async () => {

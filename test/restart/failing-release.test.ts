@@ -8,18 +8,22 @@ import { notReady } from '../../server/src/operations/health-route.ts'
 import { clusterMetricsOf } from '../../server/src/shard/cluster-metrics.ts'
 import { RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'
 
-const game = defineGame({ id: 'rollout', edition: 5, tickRate: 5, snapshotRate: 5, input: {}, entities: {} })
+const gameOf = (edition) =>
+  defineGame({ id: 'rollout', edition, tickRate: 5, snapshotRate: 5, input: {}, entities: {} })
 const FAILING = 'the release is failing: 2 of 2 rooms have kept failing since the deploy'
 
 /** The first shards have suspended `rooms`. */
-function cluster(codes, failing, rooms = ['a', 'b']) {
+function cluster(codes, failing, rooms = ['a', 'b'], { edition = 5, rules = {} } = {}) {
+  const game = gameOf(edition)
   const rig = new RestartRig(
     0,
-    codes.map((code) => ({ game, rules: {}, code })),
+    codes.map((code) => ({ game, rules, code })),
   )
   rig.run(3_000)
+  for (const { server, node } of rig.shards)
+    server.host.runner.recovery.release.isRollingOut = () => node.versions.ofOtherCode.length > 0
   for (const { server } of rig.shards.slice(0, failing))
-    for (const id of rooms) server.host.runner.recovery.release.suspended(id)
+    for (const id of rooms) server.host.runner.recovery.release.failed(id, 'match')
   rig.run(2_000)
   const readiness = (sharedPort) =>
     rig.shards.map(({ server, node, nowMs }) => {
@@ -36,6 +40,18 @@ it('a failing shard is not ready while the former release runs, unless it answer
   const { readiness } = cluster(['new', 'old', 'old'], 1)
   expect(readiness()).toEqual([FAILING, 'ready', 'ready'])
   expect(readiness({ trouble: () => '' })).toEqual(['ready', 'ready', 'ready'])
+})
+
+it('a failing shard of edition 4 stays ready, and gets rooms', () => {
+  const { rig, readiness } = cluster(['new', 'old', 'old'], 1, undefined, { edition: 4 })
+  expect(readiness()).toEqual(['ready', 'ready', 'ready'])
+  expect(rig.shards[0].server.host.runner.load).toBeLessThan(0.5)
+})
+
+it('a new shard to which no match has come is not ready if its onCreate throws', () => {
+  const { rig, readiness } = cluster(['new', 'old', 'old'], 0, [], { rules: { onCreate: () => JSON.parse('bad') } })
+  for (const id of 'ab') expect(() => rig.shards[0].server.host.runner.openRoom(id)).toThrow('could not create')
+  expect(readiness()).toEqual([expect.stringContaining('onCreate or onJoin has thrown in 2 rooms'), 'ready', 'ready'])
 })
 
 it.each([
@@ -63,10 +79,11 @@ it('the verdict outlasts the holds only during a rollout, and ends once most roo
   const release = new ReleaseHealth(
     () => now.healthy,
     () => now.ms,
+    true,
   )
   release.isRollingOut = () => now.isRollingOut
   const failsAfter = (changes) => Object.assign(now, changes) && release.failure !== undefined
-  expect(['a', 'b', 'c'].map((id) => release.suspended(id))).toEqual([false, true, false])
+  expect(['a', 'b', 'c'].map((id) => release.failed(id, 'match'))).toEqual([false, true, false])
   expect([{ healthy: 4 }, { healthy: 3 }, { ms: 9 * ROLLBACK_MS }].map(failsAfter)).toEqual([false, true, true])
   expect([{ isRollingOut: false }, { isRollingOut: true }].map(failsAfter)).toEqual([false, false])
 })

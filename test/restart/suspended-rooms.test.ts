@@ -1,6 +1,6 @@
 /** Suspended and failing rooms meet the rest of a server: its metrics, console, lobby, bots, spectators and sleep. */
 import { spectateOver } from '@tickmesh/client'
-import { defineBots } from 'tickmesh'
+import { defineBots, NetError } from 'tickmesh'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { lobbyOver } from '../../client-sdk/src/lobby/lobby.ts'
 import { StandaloneLobby } from '../../server/src/lobby/standalone-lobby.ts'
@@ -91,6 +91,50 @@ it('a single server whose release is failing says so, and stays ready for the pl
     expect.stringContaining(why),
   ])
   expect(rig.events().filter((event) => event === 'release-failing')).toHaveLength(1)
+})
+
+describe('rooms that fail before their first tick', () => {
+  async function failingStarts(hook, error = new Error('a mistake')) {
+    const fault = { isOn: false }
+    const rules = {
+      [hook](room) {
+        if (fault.isOn) throw error
+        if (hook === 'onCreate') room.spawn('clock', {})
+      },
+    }
+    const { host, enter } = await deployed({ rules })
+    async function failureAfter(rooms) {
+      fault.isOn = true
+      for (const room of rooms) await expect(enter('bob', room)).rejects.toThrow()
+      return host.runner.recovery.release.failure
+    }
+    return { enter, failureAfter }
+  }
+
+  it.each(['onCreate', 'onJoin'])('make a release fail by their %s, although a resumed match runs', async (hook) => {
+    const { failureAfter } = await failingStarts(hook)
+    expect(await failureAfter(['pit', 'pit'])).toBeUndefined()
+    expect(await failureAfter(['cave'])).toMatch(/has thrown in 2 rooms/)
+  })
+
+  it('do not count once a new match has begun', async () => {
+    const { enter, failureAfter } = await failingStarts('onJoin')
+    await enter('cat', 'hall')
+    expect(await failureAfter(['pit', 'cave'])).toBeUndefined()
+  })
+
+  it('do not count if onJoin refuses on purpose', async () => {
+    const { failureAfter } = await failingStarts('onJoin', new NetError('JOIN_REFUSED', 'no entry.', 'Go away.'))
+    expect(await failureAfter(['pit', 'cave'])).toBeUndefined()
+  })
+
+  it('make a release fail by their first onTick', async () => {
+    const onTick = ({ id }) => void (id === 'den' || JSON.parse('a mistake'))
+    const { rig, host, enter } = await deployed({ rules: { onTick } })
+    for (const room of ['pit', 'cave']) await enter('bob', room).catch(() => {})
+    await rig.run(500)
+    expect(host.runner.recovery.release.failure).toBeDefined()
+  })
 })
 
 describe('a suspended room', { tags: ['long'] }, () => {

@@ -13,6 +13,7 @@ import type { GameplayCounters } from '../log/gameplay-counters.ts'
 import type { Log } from '../log/log-line.ts'
 import type { Caller } from '../room/api/departed-player-guard.ts'
 import type { StandbyBackup } from '../room/backup/standby-backup.ts'
+import type { CrashBlame } from '../room/effects/effect-calls.ts'
 import type { StandbyStream } from '../room/match/standby-stream.ts'
 import type { LoginCheck } from '../store/account-resolver.ts'
 import type { LogHistogram } from '../tick/log-histogram.ts'
@@ -190,7 +191,7 @@ export interface HostOptions {
   /** @internal On a single server with `keepMatches`. */
   readonly keeper?: RoomKeeper | undefined
   /** @internal On a shard with `keepMatches`. */
-  readonly crashes?: Pick<RoomKeeper, 'running' | 'isBlamed'> | undefined
+  readonly crashes?: CrashBlame | undefined
   /** @internal With `keepMatches`: how long clients wait for the next server. */
   readonly restartMs?: number | undefined
 }

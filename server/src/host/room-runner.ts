@@ -175,7 +175,7 @@ export class RoomRunner {
     let used = 0
     for (const { closePolicy, seats } of this.rooms.values()) if (!closePolicy.isOnlyAwaited(seats)) used++
     const health = tickHealthOf(this)
-    const isStrained = isOverloaded(health) || health.stalls > 0 || this.recovery?.release.failure !== undefined
+    const isStrained = isOverloaded(health) || health.stalls > 0 || this.recovery?.release.isAvoided === true
     const full = Math.max(used / this.maxRooms, this.parts.connectionLoad())
     return Math.min(
       1,
@@ -285,6 +285,7 @@ export class RoomRunner {
       serverEffects: this.options.crashReplay?.skip({ ...rules.effects, ...ranking }) ?? ranking,
       boards: this.options.saves?.boards,
       mayContainError: () => this.recovery?.mayContainError(room) !== false,
+      onJoinSettled: (hasThrown: boolean) => this.recovery?.joinSettled(room, hasThrown),
       release: this.recovery?.deploys.recorded,
       travels,
       slicedJobs: this.parts.slicedJobs,

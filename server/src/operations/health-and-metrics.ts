@@ -253,12 +253,14 @@ export class HealthAndMetrics {
     const { host, maxConnections } = this.server
     const { leaseLeftMs, waitsFor, hasCalmOthers, authority } = figures ?? {}
     const { connections, held } = host.stats
+    const release = host.runner.recovery?.release
     const own = { ...tickHealthOf(host.runner), phase: this.phase, connections, maxConnections, held }
     return {
       ...own,
-      releaseFailure: host.runner.recovery?.release.failure,
+      releaseFailure: release?.failure,
       // On a shared port, this shard answers for its siblings, and their supervisor stops the rollout.
-      hasFallback: figures?.hasCalmOtherRelease === true && this.server.sharedPort === undefined,
+      hasFallback:
+        release?.stopsRollouts && figures?.hasCalmOtherRelease === true && this.server.sharedPort === undefined,
       hasCalmOthers,
       leaseLeftMs,
       waitsFor,

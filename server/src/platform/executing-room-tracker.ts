@@ -1,5 +1,9 @@
 /** Knows which match's or effect's code runs now, so that a hang or a crash of the process can be blamed on it. */
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { otherRuntime } from './detect-js-runtime.ts'
+
+/** From Node 24 on, an async context costs other promises nothing. */
+const HAS_CHEAP_CONTEXTS = Number.parseInt(process.versions.node, 10) >= 24 && otherRuntime() === undefined
 
 class ExecutingRoomTracker {
   /** Returns the room of a hook that continues after an `await`, if that is known without tracing. */
@@ -8,10 +12,11 @@ class ExecutingRoomTracker {
   readonly #stack: (string | undefined)[] = [undefined]
   #depth = 0
   readonly #storage = new AsyncLocalStorage<string | undefined>()
+  readonly #effect = new AsyncLocalStorage<() => string | undefined>()
   #isTracing = false
 
   get id(): string | undefined {
-    return this.#stack[this.#depth] ?? this.#storage.getStore()
+    return this.#stack[this.#depth] ?? this.#storage.getStore() ?? this.#effect.getStore()?.()
   }
 
   /** Call this with a room before its code, and without one after it. */
@@ -19,6 +24,14 @@ class ExecutingRoomTracker {
     if (id !== undefined) this.#stack[++this.#depth] = id
     else if (this.#depth > 0) this.#depth--
     if (this.#isTracing) this.#storage.enterWith(this.#stack[this.#depth])
+  }
+
+  /**
+   * Follows an effect's call past its `await`s, even without tracing. `idWhileRunning` must return undefined once the call
+   * has finished, because a connection that it has opened keeps its context.
+   */
+  follow<Result>(idWhileRunning: () => string | undefined, call: () => Result): Result {
+    return HAS_CHEAP_CONTEXTS ? this.#effect.run(idWhileRunning, call) : call()
   }
 
   /** Tracing follows a room into its promises and callbacks. It slows all of them down, so it is usually off. */

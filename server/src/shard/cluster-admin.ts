@@ -11,14 +11,29 @@ import type { ClusterStatus } from '../cluster/node/cluster-node-api.ts'
 import type { CreateRequest, LocateAnswer } from '../cluster/ownership/api.ts'
 import type { RingSample } from '../cluster/ownership/hash-ring-sample.ts'
 import type { ReleaseTally } from '../host/recovery/release-health.ts'
+import type { RoomHost } from '../host/room-host.ts'
 import type { ClusterRuntime } from './cluster-runtime.ts'
 import type { ServerCluster } from './options.ts'
 import type { RoomFinder } from './room-finder.ts'
 
 const RING_SAMPLES = 720
 
+/** What a supervisor needs to judge a new build, and to undo its roll. */
+export interface ReleaseReport extends ReleaseTally {
+  /** Changes with the characters' migrations. A build refuses characters that a build with more of them has saved. */
+  readonly saveFormat: string
+}
+
+/** Undefined up to edition 4, whose rolls are not watched. */
+export function releaseReportOf({ runner, games }: Pick<RoomHost, 'runner' | 'games'>): ReleaseReport | undefined {
+  const health = runner.recovery?.release
+  if (health?.stopsRollouts !== true) return undefined
+  const saveFormat = games.all.map(({ rules }) => rules.character?.definition.migrations?.length ?? 0).join()
+  return { ...health.tally, saveFormat }
+}
+
 export interface ClusterAdminParts {
-  release?(): ReleaseTally | undefined
+  release?(): ReleaseReport | undefined
   /** Undefined until this server has opened its cluster port. */
   readonly runtime: () => ClusterRuntime | undefined
   readonly finder: RoomFinder
@@ -34,7 +49,7 @@ export interface ShardSummary {
   /** Of how many members this shard knows the version. */
   readonly knownMembers: number
   readonly version: string | undefined
-  readonly release: ReleaseTally | undefined
+  readonly release: ReleaseReport | undefined
 }
 
 /** Much cheaper than `cluster.status()`. `cluster` is that of a server. */
@@ -42,7 +57,7 @@ export function shardSummaryOf(cluster: ServerCluster): ShardSummary {
   const node = cluster instanceof ClusterAdmin ? cluster.node : undefined
   const known = node?.view?.members.filter((member) => node.versions.of(member.life)) ?? []
   const hasLease = node !== undefined && node.leaseEndMs > performance.now()
-  const release = cluster instanceof ClusterAdmin ? cluster.releaseTally : undefined
+  const release = cluster instanceof ClusterAdmin ? cluster.releaseReport : undefined
   const version = node?.versions.own
   return { shardId: node?.life, membership: node?.view, hasLease, knownMembers: known.length, version, release }
 }
@@ -56,7 +71,7 @@ export class ClusterAdmin implements ServerCluster {
     this.#parts = parts
   }
 
-  get releaseTally(): ReleaseTally | undefined {
+  get releaseReport(): ReleaseReport | undefined {
     return this.#parts.release?.()
   }
 

@@ -36,12 +36,13 @@ import { LobbyService } from '../lobby/lobby-service.ts'
 import { callGuarded } from '../log/catch-game-errors.ts'
 import { failureLine } from '../log/game-error-log-line.ts'
 import type { Log } from '../log/log-line.ts'
+import { executingRoomTracker } from '../platform/executing-room-tracker.ts'
 import { announceHangLimit } from '../platform/hang-limit.ts'
 import type { Store } from '../store/store-api.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { guardedHandler } from '../transport/catch-http-errors.ts'
 import type { PageHandler } from '../transport/listener.ts'
-import { ClusterAdmin } from './cluster-admin.ts'
+import { ClusterAdmin, releaseReportOf } from './cluster-admin.ts'
 import { clusterMetricsOf, hasCalmOthers } from './cluster-metrics.ts'
 import { ClusterRuntime } from './cluster-runtime.ts'
 import { ConsoleRpc } from './console-rpc.ts'
@@ -165,7 +166,7 @@ export class ClusterServer {
     const finder = new RoomFinder(runtime, this.#earlier, parts.areAllHere)
     this.#finder = finder
     const hosting = () => this.#rooms?.counts ?? NO_HOSTING
-    const release = () => this.#host?.runner.recovery?.release.tally
+    const release = () => this.#host && releaseReportOf(this.#host)
     this.operator = new ClusterAdmin({ runtime, finder, keyring, hosting, release })
     this.#lobbyService = new LobbyService(
       () =>
@@ -233,6 +234,9 @@ export class ClusterServer {
         ? {
             running: (id) => this.#journals?.crashes?.running(id),
             isBlamed: (id) => this.#journals?.crashes?.isBlamed(id) === true,
+            // A second crash would hit another shard, and could cost the quorum.
+            follow:
+              this.#parts.alwaysRecovers === true ? (id, call) => executingRoomTracker.follow(id, call) : undefined,
           }
         : undefined,
       holdSeats: (...asked) => this.#lobbyService.holdSeats(...asked),

@@ -1,7 +1,7 @@
 /** What a shard's process and the supervisor that started it say to each other. */
 
 import type { ClusterStatus, LogLevel, Stored } from '@tickmesh/server/authors'
-import type { ReleaseTally } from '@tickmesh/server/internal'
+import type { ReleaseReport } from '@tickmesh/server/internal'
 import type { BuiltFolders } from '../project/load-built-game.ts'
 import type { PageOptions } from '../static-page/page-headers.ts'
 import type { Trial } from './simulated-regions.ts'
@@ -48,9 +48,10 @@ export interface ShardHeartbeat {
   readonly activeChecks?: number
   /** Rooms that wait for a rollback. */
   readonly held?: number
-  /** The game's version, and how its rooms fare since the deploy. Shards up to 0.7.0 omit both. */
+  /** The game's version. Shards up to 0.7.0 omit it. */
   readonly version?: string | undefined
-  readonly release?: ReleaseTally | undefined
+  /** How its rooms fare since the deploy. Games up to edition 4 omit it. */
+  readonly release?: ReleaseReport | undefined
   /** How long the shard may be blocked from now on, or 0 for ever. Shards up to 0.6.0 omit it. */
   readonly hangMs?: number
 }

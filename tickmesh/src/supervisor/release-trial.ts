@@ -1,7 +1,8 @@
 /** Watches the shards of a new build during a roll, and says whether their rooms keep failing. */
-import { failedRoomsText, isReleaseFailing } from '@tickmesh/server/internal'
+import { releaseFailureOf } from '@tickmesh/server/internal'
 import type { Build } from './build-copies.ts'
 import type { Fleet } from './fleet.ts'
+import type { ShardHeartbeat } from './ipc-messages.ts'
 import type { ShardProcess } from './shard-process.ts'
 
 /** How long rooms run on the new build before the roll continues. */
@@ -14,11 +15,13 @@ const MIN_CRASHES = 2
 
 export class ReleaseTrial {
   /** False if the build is not new, or replaces a failing one. Nothing may delay or undo a rollback. */
-  readonly isNeeded: boolean
+  readonly #replacesHealthy: boolean
   readonly #fleet: Pick<Fleet, 'shards' | 'crashesOf' | 'until'>
   readonly #build: Build
   readonly #crashesBefore: number
-  readonly #formerVersions: ReadonlySet<string | undefined>
+  readonly #formerPulses: readonly ShardHeartbeat[]
+  /** The first heartbeat of the new build. */
+  #pulse: ShardHeartbeat | undefined
 
   /** Call this before the roll starts any shard. */
   constructor(fleet: Pick<Fleet, 'shards' | 'crashesOf' | 'until'>, build: Build) {
@@ -26,13 +29,33 @@ export class ReleaseTrial {
     this.#fleet = fleet
     this.#build = build
     this.#crashesBefore = fleet.crashesOf(build)
-    this.#formerVersions = new Set(former.flatMap(({ pulse }) => (pulse === undefined ? [] : [pulse.version])))
-    this.isNeeded = former.length > 0 && failedRoomsOf(former) === undefined
+    this.#formerPulses = former.flatMap(({ pulse }) => pulse ?? [])
+    this.#replacesHealthy = former.length > 0 && failedRoomsOf(former) === undefined
   }
 
-  /** Whether matches move between the two builds as they are. Going back from another version could end healthy ones. */
-  get isReversible(): boolean {
-    return this.#shards.every(({ pulse }) => pulse === undefined || this.#formerVersions.has(pulse.version))
+  /** Call this when a new shard is ready. It may have crashed, and have no heartbeat, by the time of the verdict. */
+  begin(): void {
+    this.#pulse ??= this.#shards.find(({ pulse }) => pulse !== undefined)?.pulse
+  }
+
+  /** A game up to edition 4 does not report on its release, and is never watched. */
+  get isNeeded(): boolean {
+    return this.#replacesHealthy && this.#pulse?.release !== undefined
+  }
+
+  /** Whether matches move between the two builds as they are. */
+  get isSameVersion(): boolean {
+    return this.#formerPulses.some(({ version }) => version === this.#pulse?.version)
+  }
+
+  /** Why the supervisor must not go back to the former build by itself. Undefined if it may. */
+  get whyIrreversible(): string | undefined {
+    // Going back could end healthy matches.
+    if (!this.isSameVersion) return 'It is another version of the game'
+    const isSameFormat = this.#formerPulses.every(
+      ({ release }) => release?.saveFormat === this.#pulse?.release?.saveFormat,
+    )
+    return isSameFormat ? undefined : 'The former build may refuse the characters that it has migrated'
   }
 
   /** Resolves with why the build has failed, or with undefined if the roll may continue. */
@@ -62,8 +85,13 @@ export class ReleaseTrial {
 }
 
 function failedRoomsOf(shards: readonly ShardProcess[]): string | undefined {
-  const sum = (name: 'failedRooms' | 'healthyRooms') =>
-    shards.reduce((total, { pulse }) => total + (pulse?.release?.[name] ?? 0), 0)
-  const tally = { failedRooms: sum('failedRooms'), healthyRooms: sum('healthyRooms') }
-  return isReleaseFailing(tally) ? failedRoomsText(tally) : undefined
+  const tallies = shards.flatMap(({ pulse }) => pulse?.release ?? [])
+  const sum = (name: 'failedRooms' | 'healthyRooms' | 'failedStarts') =>
+    tallies.reduce((total, tally) => total + tally[name], 0)
+  return releaseFailureOf({
+    failedRooms: sum('failedRooms'),
+    healthyRooms: sum('healthyRooms'),
+    failedStarts: sum('failedStarts'),
+    hasStarted: tallies.some(({ hasStarted }) => hasStarted),
+  })
 }

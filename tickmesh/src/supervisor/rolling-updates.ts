@@ -57,6 +57,7 @@ async function replaceEach(fleet: Fleet, build: Build, giveUp: (former: ShardPro
       return false
     }
     replaced.push(shard)
+    trial.begin()
     const failure = await trial.watch()
     if (failure === undefined) continue
     if (!reportFailure(fleet, trial, failure)) return false
@@ -77,7 +78,7 @@ async function replaceEach(fleet: Fleet, build: Build, giveUp: (former: ShardPro
  */
 export const rollSideBySide: RollingUpdate = async (fleet, build) => {
   const trial = new ReleaseTrial(fleet, build)
-  const fresh = fleet.shards().map(() => fleet.tryOut(build))
+  const fresh = Array.from({ length: sizeOf(fleet) }, () => fleet.tryOut(build))
   if (!(await becomeReady(fleet, fresh))) {
     for (const shard of fresh) fleet.forget(shard)
     if (!fleet.isStopping())
@@ -87,11 +88,12 @@ export const rollSideBySide: RollingUpdate = async (fleet, build) => {
       )
     return false
   }
+  trial.begin()
   const old = fleet.shards().filter((shard) => shard.build !== build)
   const oldBuilds = old.map((shard) => shard.build)
   const oldShards = () => fleet.shards().filter((shard) => shard.build !== build)
   // Matches move to another version only from the last shards of their own, so a canary would show nothing.
-  for (const count of trial.isNeeded && trial.isReversible ? [1, old.length] : [old.length]) {
+  for (const count of trial.isNeeded && trial.isSameVersion ? [1, old.length] : [old.length]) {
     const leaving = oldShards()
       .sort((a, b) => (b.pulse?.players ?? 0) - (a.pulse?.players ?? 0))
       .slice(0, count)
@@ -106,12 +108,19 @@ export const rollSideBySide: RollingUpdate = async (fleet, build) => {
   return true
 }
 
+/** After a roll has stopped, some shards of one build run beside all those of another. */
+function sizeOf(fleet: Fleet): number {
+  const shards = fleet.shards()
+  return Math.max(0, ...shards.map(({ build }) => shards.filter((shard) => shard.build === build).length))
+}
+
 /** Returns whether the roll is to be undone. */
-function reportFailure(fleet: Fleet, { isReversible }: ReleaseTrial, failure: string): boolean {
+function reportFailure(fleet: Fleet, { whyIrreversible }: ReleaseTrial, failure: string): boolean {
   if (fleet.isStopping()) return false
+  const isReversible = whyIrreversible === undefined
   const next = isReversible
     ? 'Its matches go back to the former build.'
-    : 'It is another version of the game, so roll back yourself. Held matches continue if you do within three minutes.'
+    : `${whyIrreversible}, so roll back yourself. Held matches continue if you do within three minutes.`
   fleet.say(`The new build is failing, so no further shard is replaced: ${failure}. ${next}`, FAILED)
   return isReversible
 }

@@ -7,7 +7,14 @@ const [OLD, NEW] = ['old', 'new'].map((folder) => ({ folder }))
  * Three shards with four rooms each. A drain deals a shard's rooms to the others, those of another build first.
  * `fails` says whether a room keeps failing on a build, and each room that arrives on `crashing` crashes its shard.
  */
-function playedFleet({ fails = () => false, crashing, newVersion = 'v1', players = 1 } = {}) {
+function playedFleet({
+  fails = () => false,
+  crashing,
+  newVersion = 'v1',
+  players = 1,
+  newReport = {},
+  edition = 5,
+} = {}) {
   const shards = new Map()
   const seen = { said: [], waitedMs: 0, crashes: 0, drainedOld: 0 }
   const start = (build, number = Math.max(0, ...shards.keys()) + 1, rooms = []) => {
@@ -17,7 +24,8 @@ function playedFleet({ fails = () => false, crashing, newVersion = 'v1', players
       silentMs: 0,
       get pulse() {
         const failedRooms = rooms.filter((room) => fails(room, build)).length
-        const release = { failedRooms, healthyRooms: rooms.length - failedRooms }
+        const tally = { failedRooms, healthyRooms: rooms.length - failedRooms, failedStarts: 0, hasStarted: false }
+        const release = edition < 5 ? undefined : { ...tally, saveFormat: '0', ...(build === NEW && newReport) }
         const version = build === NEW ? newVersion : 'v1'
         return { knownMembers: 9, players: rooms.length * players, version, release }
       },
@@ -84,6 +92,7 @@ it.each([rollSideBySide, rollInTurn])('one room that a player breaks does not st
 
 it.each([
   ['a rollback, even if its rooms fail again', { fails: () => true }],
+  ['a roll of edition 4, even if it crashes', { edition: 4, crashing: NEW }],
   ['a roll without players', { players: 0 }],
 ])('nothing delays or undoes %s', async (_, setting) => {
   const { fleet, seen, builds } = playedFleet(setting)
@@ -97,4 +106,16 @@ it.each([
   const { fleet, seen, builds } = playedFleet({ fails: onNew, newVersion: 'v2' })
   expect([await roll(fleet, NEW), builds()]).toEqual([isReplaced, left])
   expect(seen.said).toEqual([expect.stringContaining('roll back yourself')])
+})
+
+it('a build in which no new match can begin is undone, although each shard has seen only one fail', async () => {
+  const { fleet, builds } = playedFleet({ newReport: { failedStarts: 1 } })
+  expect([await rollSideBySide(fleet, NEW), builds()]).toEqual([false, ALL_OLD])
+})
+
+it('a failing build with a new character migration is not undone, and the next roll restores the size', async () => {
+  const { fleet, seen, builds } = playedFleet({ fails: onNew, newReport: { saveFormat: '1' } })
+  expect([await rollSideBySide(fleet, NEW), builds()]).toEqual([false, ['old', 'old', ...ALL_NEW]])
+  expect(seen.said).toEqual([expect.stringMatching(/characters .* roll back yourself/)])
+  expect([await rollSideBySide(fleet, { folder: 'fixed' }), builds()]).toEqual([true, ['fixed', 'fixed', 'fixed']])
 })

@@ -87,6 +87,7 @@ export const rules = defineRules(game, {
   onRestore(room) {
     if (mistake === 'onRestore') fail(room.id)
     if (mistake === 'exit') process.exit(1)
+    while (mistake === 'hang') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50)
   },
   onLeave: (room, player) => void room.effect('book', `${room.id}: wage for ${bag.of(player).gems}`),
   onDispose: (room) => void room.effect('book', `${room.id}: result`),

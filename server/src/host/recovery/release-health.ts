@@ -1,11 +1,15 @@
-/** Judges a new release by the rooms that it has suspended for a rollback. */
+/** Judges a new release by the rooms that have failed under it. */
 import { ROLLBACK_MS } from './recovery-states.ts'
 
 export interface ReleaseTally {
-  /** Rooms that were suspended, even if their matches have ended since. */
+  /** Rooms with people that were suspended, or ended by an error. */
   readonly failedRooms: number
   /** Rooms with people that run without trouble. */
   readonly healthyRooms: number
+  /** Rooms whose `onCreate` or `onJoin` has thrown. */
+  readonly failedStarts: number
+  /** Whether a person has joined a room that this release has created. Those two hooks then work in general. */
+  readonly hasStarted: boolean
 }
 
 /** One room says nothing about a release, because one player can break it. */
@@ -13,49 +17,69 @@ const MIN_FAILED_ROOMS = 2
 /** Further rooms are not counted. */
 const MAX_FAILED_ROOMS = 100_000
 
-export function isReleaseFailing({ failedRooms, healthyRooms }: ReleaseTally): boolean {
-  return failedRooms >= MIN_FAILED_ROOMS && failedRooms >= healthyRooms
-}
-
-export function failedRoomsText({ failedRooms, healthyRooms }: ReleaseTally): string {
-  return `${failedRooms} of ${failedRooms + healthyRooms} rooms have kept failing since the deploy`
+/** Why the release counts as failing, in words. Undefined if it does not. */
+export function releaseFailureOf(tally: ReleaseTally): string | undefined {
+  const { failedRooms, healthyRooms, failedStarts, hasStarted } = tally
+  if (failedRooms >= MIN_FAILED_ROOMS && failedRooms >= healthyRooms)
+    return `${failedRooms} of ${failedRooms + healthyRooms} rooms have kept failing since the deploy`
+  // Matches that have migrated here do not count against this, because they began under the former release.
+  if (failedStarts >= MIN_FAILED_ROOMS && !hasStarted)
+    return `onCreate or onJoin has thrown in ${failedStarts} rooms since the deploy, and no new match has begun`
+  return undefined
 }
 
 export class ReleaseHealth {
   /** Whether the cluster still has shards with other code, so that a rollout is under way. */
   isRollingOut = (): boolean => false
+  /** Up to edition 4, a failure is only reported. */
+  readonly stopsRollouts: boolean
   readonly #countHealthy: () => number
   readonly #nowMs: () => number
   /** By id, so that a room which fails again in its next match counts once. */
-  readonly #failed = new Set<string>()
+  readonly #failed = { match: new Set<string>(), start: new Set<string>() }
+  #hasStarted = false
   #lastFailureMs = 0
 
-  constructor(countHealthy: () => number, nowMs: () => number) {
+  constructor(countHealthy: () => number, nowMs: () => number, stopsRollouts: boolean) {
     this.#countHealthy = countHealthy
     this.#nowMs = nowMs
+    this.stopsRollouts = stopsRollouts
   }
 
   /** Returns whether the release is failing because of this room, and was not before. */
-  suspended(id: string): boolean {
+  failed(id: string, stage: 'match' | 'start'): boolean {
+    if (stage === 'start' && this.#hasStarted) return false
     const wasFailing = this.failure !== undefined
-    if (this.#failed.size < MAX_FAILED_ROOMS) this.#failed.add(id)
+    if (this.#failed[stage].size < MAX_FAILED_ROOMS) this.#failed[stage].add(id)
     this.#lastFailureMs = this.#nowMs()
     return !wasFailing && this.failure !== undefined
   }
 
+  /** Call this when a person has joined a room that this process has created. */
+  started(): void {
+    this.#hasStarted = true
+    this.#failed.start.clear()
+  }
+
   get tally(): ReleaseTally {
-    const tally = { failedRooms: this.#failed.size, healthyRooms: this.#countHealthy() }
+    const { match, start } = this.#failed
+    const healthy = { healthyRooms: this.#countHealthy(), hasStarted: this.#hasStarted }
+    const tally = { ...healthy, failedRooms: match.size, failedStarts: start.size }
     if (this.#nowMs() < this.#lastFailureMs + ROLLBACK_MS) return tally
     // The holds have run out. A rollout that they have stopped must not continue because of that.
-    if (isReleaseFailing(tally) && this.isRollingOut()) return tally
-    this.#failed.clear()
-    return { ...tally, failedRooms: 0 }
+    if (releaseFailureOf(tally) !== undefined && this.isRollingOut()) return tally
+    match.clear()
+    start.clear()
+    return { ...healthy, failedRooms: 0, failedStarts: 0 }
   }
 
   /** Why the release counts as failing, in words. Undefined if it does not. */
   get failure(): string | undefined {
-    if (this.#failed.size === 0) return undefined
-    const { tally } = this
-    return isReleaseFailing(tally) ? failedRoomsText(tally) : undefined
+    return this.#failed.match.size + this.#failed.start.size === 0 ? undefined : releaseFailureOf(this.tally)
+  }
+
+  /** Whether new rooms and players should go to other shards. */
+  get isAvoided(): boolean {
+    return this.stopsRollouts && this.failure !== undefined
   }
 }

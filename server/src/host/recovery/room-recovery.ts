@@ -27,7 +27,15 @@ import { describeDrop, judgeDrop, nextDrop, playerOf } from './drop-policy.ts'
 import { DroppingRooms } from './dropping-rooms.ts'
 import { endWithoutWorld } from './ending-without-world.ts'
 import { decide, RECOVERED_SECONDS } from './recovery-machine.ts'
-import type { Crash, Decision, DropVerdict, Facts, RecoveryEvent, RecoveryState } from './recovery-states.ts'
+import {
+  type Crash,
+  type Decision,
+  type DropVerdict,
+  type Facts,
+  type RecoveryEvent,
+  type RecoveryState,
+  ROLLBACK_MS,
+} from './recovery-states.ts'
 import { ReleaseHealth } from './release-health.ts'
 import type { UnreadCopy } from './unread-copy.ts'
 
@@ -105,6 +113,7 @@ export class RoomRecovery {
     this.release = new ReleaseHealth(
       () => [...host.rooms.values()].filter(isHealthy).length,
       () => options.timer.nowMs(),
+      host.games.all.every(({ game }) => serverDefaults(game).alwaysRecovers),
     )
   }
 
@@ -155,6 +164,7 @@ export class RoomRecovery {
     const { state, action } = this.#decide(room, { name: 'arrived', crash: crash?.kind }, STORED)
     if (action === 'enter') {
       this.failures++
+      if (state.name === 'ending') this.#endedByError(room)
       if (room.backup.hasLastGood) this.#report(room, `The process has crashed: ${crash?.why}`)
       const message = `the room "${room.id}" ${OUTCOMES[state.name]}, because ${crash?.why}.`
       this.#log({ level: 'error', event: 'room-failed', message, room: room.id })
@@ -172,6 +182,7 @@ export class RoomRecovery {
     const reach = this.#widespread.has(room) ? 'widespread' : verdict
     const { state, action } = this.#decide(room, { name: 'threw', hasLastGood, drop: reach })
     this.failures++
+    if (state.name === 'ending' || state.name === 'over') this.#endedByError(room)
     if (hasLastGood) this.#report(room, (error instanceof Error && errorOf(error).stack) || errorOf(error).message)
     const replica = action === 'rewind' ? this.#lastGoodOf(room) : undefined
     if (replica === undefined) return false
@@ -187,6 +198,33 @@ export class RoomRecovery {
     if (state.name === 'retrying' && isDropped) this.#logDrop(room, drop)
     this.#enter(next, state)
     return true
+  }
+
+  /** Call this when a person has joined the room, or was refused because `onJoin` has thrown. */
+  joinSettled(room: ServerRoom, hasThrown: boolean): void {
+    if (hasThrown && this.#isReleaseNew) this.#countFailure(room.id, 'start')
+    // A room from another process says nothing about `onCreate`.
+    if (!hasThrown && this.stateOf(room) === RUNNING) this.release.started()
+  }
+
+  #endedByError(room: ServerRoom): void {
+    if (!this.#isReleaseNew) return
+    if (hasPeople(room)) this.#countFailure(room.id, 'match')
+    else if (room.match.tick === 0) this.#countFailure(room.id, 'start')
+  }
+
+  #countFailure(id: string, stage: 'match' | 'start'): void {
+    if (!this.release.failed(id, stage)) return
+    const message = `this release is failing: ${this.release.failure}. Stop its rollout, and roll back.`
+    this.#log({ level: 'error', event: 'release-failing', message })
+  }
+
+  get #isReleaseNew(): boolean {
+    if (this.#options.isEdited) return false
+    const uptimeMs = this.#options.timer.nowMs() - this.#startedMs
+    // A shard without a journal learns of its deploy only when the first match arrives.
+    if (uptimeMs < ROLLBACK_MS && this.release.isRollingOut()) return true
+    return this.deploys.release(this.#wallMs, uptimeMs) === 'new'
   }
 
   /** Call this when a room could go on after an error, without a retry. False if it should wait for a rollback instead. */
@@ -279,9 +317,7 @@ export class RoomRecovery {
     this.#storeHeld(room)
     const message = `the match in the room "${id}" continues if you roll back or fix the release within three minutes.`
     this.#log({ level: 'error', event: 'room-held', message, room: id })
-    if (!this.release.suspended(id)) return
-    const verdict = `this release is failing: ${this.release.failure}. Stop its rollout, and roll back.`
-    this.#log({ level: 'error', event: 'release-failing', message: verdict })
+    this.#countFailure(id, 'match')
   }
 
   /** Stores a keyframe, because the rollback may be unable to replay this version's ticks. */

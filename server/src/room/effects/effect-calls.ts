@@ -39,9 +39,11 @@ interface Call extends CalledEffect {
 }
 
 /** Finds the effect that crashes the process. */
-interface CrashBlame {
+export interface CrashBlame {
   running(id?: string): void
   isBlamed?(id: string): boolean
+  /** Runs `call`, and blames its effect for a crash after an `await`, too. */
+  follow?: ((idWhileRunning: () => string | undefined, call: () => unknown) => unknown) | undefined
 }
 
 export class EffectCalls {
@@ -91,7 +93,7 @@ export class EffectCalls {
     const call: Call = { id, name, key, site, startedMs: nowMs, owners: new Set([owner]), isSlow: false }
     this.#byId.set(id, call)
     if (key !== undefined) this.#byKey.set(key, (this.#byKey.get(key) ?? new Set<Call>()).add(call))
-    const outcome = invoke(run, { id, room: site.id, data }, this.crashes)
+    const outcome = this.#invoke(call, () => run({ id, room: site.id, data }))
     if (!outcome.ok || !isThenable(outcome.result)) return this.#settle(call, outcome)
     Promise.resolve(outcome.result).then(
       (result) => this.#settle(call, { ok: true, result }),
@@ -146,6 +148,19 @@ export class EffectCalls {
     return call.startedMs + (call.isSlow ? HANG_MS : SLOW_MS)
   }
 
+  #invoke(call: Call, run: () => unknown): CallOutcome {
+    const { crashes } = this
+    const idWhileRunning = () => (this.#byId.get(call.id) === call ? call.id : undefined)
+    crashes?.running(call.id)
+    try {
+      return { ok: true, result: crashes?.follow === undefined ? run() : crashes.follow(idWhileRunning, run) }
+    } catch (error) {
+      return { ok: false, error }
+    } finally {
+      crashes?.running()
+    }
+  }
+
   #settle(call: Call, outcome: CallOutcome): void {
     const { id, name, key, site, owners } = call
     const isRunning = this.#byId.get(id) === call
@@ -167,16 +182,5 @@ export class EffectCalls {
     const calls = this.#byKey.get(call.key)
     calls?.delete(call)
     if (calls?.size === 0) this.#byKey.delete(call.key)
-  }
-}
-
-function invoke(run: (effect: Effect) => unknown, effect: Effect, crashes: CrashBlame | undefined): CallOutcome {
-  crashes?.running(effect.id)
-  try {
-    return { ok: true, result: run(effect) }
-  } catch (error) {
-    return { ok: false, error }
-  } finally {
-    crashes?.running()
   }
 }

@@ -62,6 +62,8 @@ export interface RoomOptions {
   readonly isRewound?: boolean
   /** Asked when an interest function has thrown. False if the room must fail instead of going on without its answer. */
   readonly mayContainError?: (() => boolean) | undefined
+  /** Called when a person has joined, or was refused because `onJoin` has thrown. */
+  readonly onJoinSettled?: ((hasThrown: boolean) => void) | undefined
   /** What the room's copies record of the release that runs it. */
   readonly release?: { readonly code: string | undefined; readonly deployedMs: number | undefined } | undefined
   /** Identifies the game's code. Standbys with another build get the result of each tick, not its inputs. */

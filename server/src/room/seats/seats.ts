@@ -338,6 +338,7 @@ export class Seats {
     this.emptySeat(player)
     player.stay.state = 'gone'
     const reason = turnedAway(log, error, { room: id, player: player.id })
+    if (reason.code === 'INTERNAL' && player.who.isBot !== true) this.options.onJoinSettled?.(true)
     // A player whose `onJoin` took too long is asked to try again, so its seat stays reserved.
     if (reason.code !== 'TIMED_OUT') this.free.releaseFor(player)
     player.connection.end(reason)
@@ -354,6 +355,7 @@ export class Seats {
     this.parts.notifier.changes.joined(player)
     this.parts.notifier.sendWelcome(player, this.parts.match.tick)
     this.parts.features.emit('joined', player)
+    if (player.who.isBot !== true) this.options.onJoinSettled?.(false)
   }
 
   /** From now on, the game's server code finds the player in `room.players`. */

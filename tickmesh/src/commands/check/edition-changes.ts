@@ -159,7 +159,7 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     before:
       'Without `keepMatches`, a blocked process stays blocked, and a cluster neither finds a bad room nor waits for a rollback.',
     after:
-      'The watchdog kills a process that is blocked for 17 s, unless you raise `--hang-ms`. A cluster stops a room that hangs or crashes its shard, and waits for a rollback.',
+      'The watchdog kills a process that is blocked for 17 s, unless you raise `--hang-ms`. A cluster stops a room that hangs or crashes its shard, and waits for a rollback. A failing release stops its rolling update, so SIGHUP takes about 10 s longer.',
   },
   dropsCulprits: {
     matters: () => true,
