@@ -102,7 +102,9 @@ const EVENTS = [
       const probe = setInterval(async () => answers.add(String(await deployment.readiness())), 200)
       onTestFinished(() => clearInterval(probe))
       await withBadRelease('onRestore', 'roll')(deployment, play)
-      expect([...answers]).toContainEqual(expect.stringMatching(/^the release is failing: .*,ready/))
+      // The loads decide whether rooms reach the bad release during its rollout, or only at its end.
+      const besideFallback = /^the release is failing: .*,ready|^ready,the release is failing: /
+      expect([...answers]).toContainEqual(expect.stringMatching(besideFallback))
       await soon(deployment.readiness).toEqual(['ready', 'ready', 'ready'])
     },
   },
