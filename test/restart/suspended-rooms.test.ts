@@ -93,7 +93,7 @@ it('a single server whose release is failing says so, and stays ready for the pl
   expect(rig.events().filter((event) => event === 'release-failing')).toHaveLength(1)
 })
 
-describe('rooms that fail before their first tick', () => {
+describe('rooms that fail before their first tick', { tags: ['long'] }, () => {
   async function failingStarts(hook, error = new Error('a mistake')) {
     const fault = { isOn: false }
     const rules = {
