@@ -148,7 +148,7 @@ export {
 } from './journal/format.ts'
 export type { JournalProblem } from './journal/journal-error.ts'
 export type { JournalNote } from './journal/journal-metadata.ts'
-export { JournalStream, type StreamMode } from './journal/journal-stream.ts'
+export { JournalStream, STREAM_INPUTS, type StreamMode } from './journal/journal-stream.ts'
 export { JournalVerifier } from './journal/journal-verifier.ts'
 export {
   endRecord,

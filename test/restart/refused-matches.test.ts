@@ -1,7 +1,8 @@
 /** What was answered is saved, even if no code of that match can run again. In virtual time. */
 import { defineGame, int } from 'tickmesh'
-import { describe, expect, it } from 'vitest'
+import { assert, describe, expect, it } from 'vitest'
 import { rounds } from '../../scripts/rigs/rounds.ts'
+import { RoomReplica } from '../../server/src/room/backup/room-replica.ts'
 import { goldRig, KINDS } from './gold-rig.ts'
 
 const LONG = { tags: ['long'] }
@@ -136,7 +137,7 @@ describe('a chest in the `opaque` state of a persistent world pays once', () => 
     await rig.run(5_000, () => match.tick === 21)
     isOpening = true
     await rig.run(600)
-    expect(banked()).toBe(isCut ? 0 : 10)
+    expect(banked()).toBe(10)
     first.kill()
     void ann.leave()
     bugs.drift = drift
@@ -149,9 +150,9 @@ describe('a chest in the `opaque` state of a persistent world pays once', () => 
 })
 
 describe('a persistent world with `upgrade.back`', () => {
-  async function crashedAfterSale(strikes) {
+  async function crashedAfterSale(strikes, kind = {}) {
     const back = { to: 'one', roomAttributes: (now, earlier) => Object.assign(earlier, { chest: now.chest / 5 }) }
-    const gold = goldRig({ rules: { ...KINDS['a persistent world'], onLeave() {} } })
+    const gold = goldRig({ rules: { ...KINDS['a persistent world'], ...kind, onLeave() {} } })
     const { rig, definition, toServer, rules, start, enter } = gold
     const entities = { clock: { fields: { time: int(0, 999) } }, miner: { fields: { gold: int(0, 999) } } }
     const [one, two] = ['one', 'two'].map((build) =>
@@ -172,7 +173,7 @@ describe('a persistent world with `upgrade.back`', () => {
       await enter('cid', 'den', one)
       return [bag, host.rooms.get('den').attributes.chest, gold.banked()]
     }
-    return { ...gold, one, two, later, afterRollback }
+    return { ...gold, later, afterRollback }
   }
 
   it('that is refused is saved with its way back', LONG, async () => {
@@ -184,17 +185,116 @@ describe('a persistent world with `upgrade.back`', () => {
     expect(await afterRollback()).toEqual([85, 1, 10])
   })
 
-  it('that is rolled back after a crash is saved, and opens once its own build has saved it', LONG, async () => {
-    const { rig, start, enter, one, two, later, afterRollback } = await crashedAfterSale(0)
-    const second = start({ game: one })
+  it.each(['characters', 'saved fields'])(
+    'that is rolled back after a crash opens with its answers, and %s',
+    LONG,
+    async (kind) => {
+      const { afterRollback } = await crashedAfterSale(0, KINDS[kind])
+      expect(await afterRollback()).toEqual([85, 1, 10])
+    },
+  )
+
+  it('whose replay has crashed its own build keeps its way back', LONG, async () => {
+    const { rig, start, later, afterRollback } = await crashedAfterSale(4)
+    const second = start(later)
+    await rig.finish(second.keeper.ready())
     await rig.run(16_000)
-    await expect(enter('cid', 'den', one)).rejects.toThrow('rules.upgrade.back')
     await second.stop(5_000)
-    const third = start(later)
-    await rig.run(3_000)
-    await enter('cid', 'den', two)
-    await third.stop(5_000)
     expect(await afterRollback()).toEqual([85, 1, 10])
+  })
+})
+
+describe('the checkpoints of a persistent world with `opaque`', () => {
+  /** `opaque` counts the ticks, and has `bytes` bytes. The database is cut off once Ann is in. */
+  async function playing({ edition = 4, bytes = 1 } = {}) {
+    const gold = goldRig({ edition, rules: { ...KINDS['a persistent world'], ...KINDS['saved fields'], onLeave() {} } })
+    const { rig, bugs, definition, toServer, rules, start, enter } = gold
+    const faults = { isCut: false, failsToSave: false }
+    const clock = {
+      fields: { time: int(0, 999) },
+      step(one, _input, ctx) {
+        one.time = (one.time + bugs.drift) % 1_000
+        ctx.opaque[0]++
+      },
+    }
+    const opaque = {
+      create: () => new Uint8Array(bytes),
+      save: (own) => (faults.failsToSave ? assert.fail('a mistake') : own.slice()),
+      load: (own, saved) => own.set(saved),
+    }
+    const entities = { clock, miner: { fields: { gold: int(0, 999) } } }
+    const game = defineGame({ ...definition, opaque, entities, messages: { toServer } })
+    rules.messages.win = (room) => room.setAttributes({ chest: room.attributes.chest + 1 })
+    const first = start({ game, line: (store) => ({ ask: (...asked) => faults.isCut || store.ask(...asked) }) })
+    const ann = await enter('ann', 'den', game)
+    await rig.run(1_500)
+    faults.isCut = true
+    const room = first.host.runner.roomNamed('den')
+    async function restart(drift) {
+      first.kill()
+      void ann.client.leave()
+      bugs.drift = drift
+      const { host, keeper } = start({ game })
+      await rig.finish(keeper.ready())
+      return host
+    }
+    /** Ann's gold, the chest, and the bank, after a replay that differs. */
+    async function audit() {
+      const host = await restart(2)
+      const bag = await gold.bagOf('ann', game)
+      await enter('cid', 'den', game)
+      return [bag, host.rooms.get('den').attributes.chest, gold.banked()]
+    }
+    return { ...gold, faults, ann, room, restart, audit }
+  }
+
+  it('keep what was answered, and its effects do not wait for the database', LONG, async () => {
+    const { rig, ann, banked, audit } = await playing()
+    for (const what of ['sell', 'stash', 'stash']) await ann.ask(what)
+    await rig.run(500)
+    expect(banked()).toBe(10)
+    expect([await audit(), rig.events().includes('match-not-saved')]).toEqual([[88, 2, 10], false])
+  })
+
+  it('leave an ordinary restart its exact state', LONG, async () => {
+    const { rig, ann, restart } = await playing()
+    await ann.ask('sell')
+    await rig.run(700)
+    const { world, context } = (await restart(1)).runner.roomNamed('den').match.sim
+    expect(context.opaque[0]).toBe(world.byName.clock.at(0).time)
+  })
+
+  it('of a chatty room are fewer than its messages, and catch up', LONG, async () => {
+    const { rig, ann, room, audit } = await playing({ bytes: 100_000 })
+    const ticks = new Set()
+    for (let i = 0; i < 40; i++) {
+      ann.client.send('win', {})
+      await rig.run(100)
+      const notes = []
+      room.saves.checkpoints.note(notes, 'all')
+      ticks.add(notes[0][1])
+    }
+    await rig.run(700)
+    expect(ticks.size).toBeLessThan(17)
+    expect(await audit()).toEqual([100, 40, 0])
+  })
+
+  it.each([
+    [4, 10],
+    [5, 0],
+  ])('stop if it is too large, and in edition %i, %i gold are paid before a save', LONG, async (edition, paid) => {
+    const { rig, ann, banked } = await playing({ edition, bytes: 300_000 })
+    await ann.ask('sell')
+    await rig.run(500)
+    expect([banked(), rig.events().includes('checkpoints-stopped')]).toEqual([paid, true])
+  })
+
+  it('a keyframe for which `opaque.save` has thrown counts as a replay that differs', LONG, async () => {
+    const { faults, room } = await playing()
+    const copy = () => new RoomReplica(room.match.game, room.backup.keyframe('for-restart'), { nowMs: () => 0 })
+    expect(copy().diverged).toBeUndefined()
+    faults.failsToSave = true
+    expect(copy().diverged).toBe(room.match.tick)
   })
 })
 

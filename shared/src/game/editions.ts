@@ -203,6 +203,8 @@ export interface ServerOnlyDefaults {
   readonly refusesSuspectedCopies: boolean
   /** The effects and the save of an `async` `onJoin` may wait for its end. An older game's hook may rely on either. */
   readonly defersJoinEffects: boolean
+  /** In a persistent room whose checkpoints have stopped, each effect waits until its tick is saved. */
+  readonly holdsRevertibleEffects: boolean
   /** A message handler or `onJoin` that throws loses its effects and character changes. An older one may queue an effect, and then refuse. */
   readonly undoesThrowingHooks: boolean
   /** `rules.answers` has the handlers of effects. Older rules may use the name otherwise. */
@@ -218,6 +220,7 @@ export interface ServerOnlyDefaults {
 const UP_TO_FOURTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: true,
   defersJoinEffects: false,
+  holdsRevertibleEffects: false,
   undoesThrowingHooks: false,
   reservesAnswers: false,
   waitsForOutboxKeys: false,
@@ -227,6 +230,7 @@ const UP_TO_FOURTH: ServerOnlyDefaults = {
 const FROM_FIFTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: false,
   defersJoinEffects: true,
+  holdsRevertibleEffects: true,
   undoesThrowingHooks: true,
   reservesAnswers: true,
   waitsForOutboxKeys: true,

@@ -8,10 +8,13 @@ import {
   KeyframeEncoder,
   messageOf,
   packedLevelOf,
+  runToCompletion,
+  serverDefaults,
 } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../../room/api/check-rules.ts'
 import { headOf, packHead } from '../../room/backup/keyframe-header.ts'
 import { packNotes } from '../../room/backup/state-change-codec.ts'
+import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
 import { MAX_WORLD_BYTES } from '../../room/backup/upgrade-timers-and-effects.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import { LAST_TICK, type RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
@@ -74,6 +77,7 @@ export class PersistentWorld implements SaveSessionWorld {
   #isAsked = false
   #hasWarned = false
   #isNearLimit = false
+  #lacksCheckpoints = false
   /** The tick of the newest save that has begun. */
   #packedTick = Number.NEGATIVE_INFINITY
   #effectsRevision = 0
@@ -81,6 +85,8 @@ export class PersistentWorld implements SaveSessionWorld {
   #leftOut: readonly string[] | 'all' = []
   #last: IncrementalWork<Content> | 'unfit' | undefined
   #packer: KeyframeEncoder | undefined
+  /** A save may still be using `#packer`. */
+  #checkpointPacker: KeyframeEncoder | undefined
   #packing: TimeSlicedJob<Content> | undefined
 
   constructor(key: string, parts: WorldParts, savedFields: readonly SavedField[]) {
@@ -107,9 +113,35 @@ export class PersistentWorld implements SaveSessionWorld {
     return this.#parts.effects.size > 0
   }
 
-  /** True if the room may have to revert: only its steps can compute `opaque`, and a world near its limit may outgrow it. */
+  /** True if the room may have to revert: it lacks the checkpoints that it needs, or may outgrow its limit. */
   get holdsEffects(): boolean {
-    return this.#parts.match.game.opaque !== undefined || this.#isNearLimit
+    return (
+      this.#isNearLimit || (this.#lacksCheckpoints && serverDefaults(this.#parts.match.game).holdsRevertibleEffects)
+    )
+  }
+
+  /** Packs the world at once, as the last save from a copy needs it. Only an effect that answers waits for the world to wake. */
+  checkpoint(): MovingRoom {
+    const { match, effects, closePolicy } = this.#parts
+    const { world } = match.sim
+    const { tick } = world
+    const leftOut = effects.pending.flatMap(({ id, answerTo }) => (answerTo === undefined ? id : []))
+    this.#checkpointPacker ??= new KeyframeEncoder(match.sim)
+    world.tick = closePolicy.savedTick ?? tick
+    try {
+      return runToCompletion(this.#copy(this.#checkpointPacker, () => leftOut))
+    } finally {
+      world.tick = tick
+    }
+  }
+
+  /** Saves at once, because effects have run on the strength of the last checkpoint. */
+  checkpointsStopped(cause: string): void {
+    const { match, options } = this.#parts
+    this.#lacksCheckpoints = true
+    this.dueTick = match.tick
+    const message = `the room makes no more checkpoints, because ${cause}. If it cannot resume after a crash, it may revert to its last save.`
+    options.log({ level: 'warn', event: 'checkpoints-stopped', message, room: options.id })
   }
 
   /** Call this when the tick's snapshot is stored. Returns true once when a save becomes due. */
@@ -182,28 +214,43 @@ export class PersistentWorld implements SaveSessionWorld {
 
   /** Copies the world now, and returns the work that packs the copy. */
   #capture(): IncrementalWork<Content> {
-    const { match, rules, options } = this.#parts
-    const { sim, attributes } = match
+    const { match, effects } = this.#parts
     // The last save replaces the one before it.
     this.#packing?.cancel()
-    this.#packer ??= new KeyframeEncoder(sim)
+    this.#packer ??= new KeyframeEncoder(match.sim)
+    const leftOut = () => (this.#leftOut === 'all' ? effects.pending.map(({ id }) => id) : this.#leftOut)
+    return this.#packed(this.#copy(this.#packer, leftOut))
+  }
+
+  #copy(packer: KeyframeEncoder, leftOut: () => readonly string[]): IncrementalWork<MovingRoom> {
+    const { match, rules, options } = this.#parts
+    const { sim, attributes } = match
     // A woken room draws new seeds, so the database need not know the secret seed.
     const about = packHead({ ...headOf(match, rules, options, 'for-upgrade'), secretSeed: 0 })
-    const journal = this.#packer.capture(attributes.now, (ints) => removeInventory(sim, this.#savedFields, ints))
-    return this.#packed(sim.world.tick, about, journal)
+    const journal = packer.capture(attributes.now, (ints) => removeInventory(sim, this.#savedFields, ints))
+    return this.#completed({ tick: sim.world.tick, about }, journal, leftOut)
   }
 
   /** The first step takes the timers and effects. So the last save leaves out the effects that are done when it begins. */
-  *#packed(tick: number, about: Uint8Array, packing: IncrementalWork<Uint8Array>): IncrementalWork<Content> {
-    const { match, rules, states, effects, options } = this.#parts
-    const leftOut = new Set<unknown>(this.#leftOut === 'all' ? effects.pending.map(({ id }) => id) : this.#leftOut)
+  *#completed(
+    head: Pick<MovingRoom, 'tick' | 'about'>,
+    packing: IncrementalWork<Uint8Array>,
+    leftOutIds: () => readonly string[],
+  ): IncrementalWork<MovingRoom> {
+    const { match, rules, states } = this.#parts
+    const leftOut = new Set<unknown>(leftOutIds())
     const session = packNotes(states.notes('world').filter(([kind, id]) => kind !== 'effect' || !leftOut.has(id)))
     const level = packedLevelOf(match.sim.world)?.bytes
-    const keyframe = { tick, about, journal: yield* packing, session, ...(level && { level }) }
-    const world = yield* withWayBack({ game: match.game, rules }, keyframe)
+    const keyframe = { ...head, journal: yield* packing, session, ...(level && { level }) }
+    return yield* withWayBack({ game: match.game, rules }, keyframe)
+  }
+
+  *#packed(copying: IncrementalWork<MovingRoom>): IncrementalWork<Content> {
+    const { options } = this.#parts
+    const world = yield* copying
     const content = yield* packWorld(world, this.#aside.size > 0)
     this.notBeforeMs = options.clock.nowMs() + Math.min(MAX_PAUSE_MS, bytesOfWorld(world) / BYTES_PER_MS)
-    this.#warn(bytesOfWorld(world), tick)
+    this.#warn(bytesOfWorld(world), world.tick)
     return { ...content, ...(this.row.data !== '' && { conversion: this.row.data }) }
   }
 

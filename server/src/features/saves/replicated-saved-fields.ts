@@ -10,7 +10,17 @@ import { COMPLETE_FIELDS, NEWER_FIELDS } from '../../room/state/save-session-sta
 import type { SavedFieldSync } from './saved-field-sync.ts'
 
 /** The kinds of notes whose tick must not be undone: messages in both directions, leaves, effects, travels and the end. */
-const BINDING_KINDS = new Set(['heard', 'said', 'gone', 'effect', 'effect-done', 'travel', 'due-travel', 'closing'])
+export const BINDING_KINDS = new Set([
+  'heard',
+  'said',
+  'gone',
+  'effect',
+  'effect-done',
+  'travel',
+  'due-travel',
+  'closing',
+])
+const CHECKPOINT_KINDS = new Set(['checkpoint'])
 
 export class ReplicatedSavedFields implements StateOwner {
   readonly state = NEWER_FIELDS
@@ -18,9 +28,12 @@ export class ReplicatedSavedFields implements StateOwner {
   readonly #sync: SavedFieldSync
   /** By seat: the tick in which the saved fields last changed, as of the last update of `#table`. 0 if it has no entry. */
   readonly #notedTicks: Int32Array
+  readonly #followsCheckpoints: boolean
   #isDue = false
 
-  constructor(sync: SavedFieldSync, seatRows: number) {
+  /** In a persistent room, the fields must be of the same tick as the world's checkpoint. */
+  constructor(sync: SavedFieldSync, seatRows: number, followsCheckpoints: boolean) {
+    this.#followsCheckpoints = followsCheckpoints
     this.#sync = sync
     this.#notedTicks = new Int32Array(seatRows)
     this.#table.set(COMPLETE_FIELDS)
@@ -33,8 +46,12 @@ export class ReplicatedSavedFields implements StateOwner {
 
   /** `notes` has the tick's notes of all other states. */
   note(notes: StateNote[], which: 'all' | 'changes'): void {
-    if (which === 'changes' && (this.#isDue || isBinding(notes))) this.#update()
+    if (which === 'changes' && this.#needsUpdate(notes)) this.#update()
     this.#table.note(notes, which)
+  }
+
+  #needsUpdate(notes: readonly StateNote[]): boolean {
+    return this.#followsCheckpoints ? hasKind(notes, CHECKPOINT_KINDS) : this.#isDue || hasKind(notes, BINDING_KINDS)
   }
 
   #update(): void {
@@ -52,7 +69,7 @@ export class ReplicatedSavedFields implements StateOwner {
   adopt(): void {}
 }
 
-function isBinding(notes: readonly StateNote[]): boolean {
-  for (let i = 0; i < notes.length; i++) if (BINDING_KINDS.has(notes[i]?.[0] ?? '')) return true
+export function hasKind(notes: readonly StateNote[], kinds: ReadonlySet<string>): boolean {
+  for (let i = 0; i < notes.length; i++) if (kinds.has(notes[i]?.[0] ?? '')) return true
   return false
 }

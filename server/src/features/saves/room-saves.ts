@@ -2,6 +2,7 @@
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { withError } from '../../log/log-line.ts'
+import { functionsOf } from '../../room/api/check-rules.ts'
 import type { RoomFeature, SavesService } from '../../room/extension/room-feature.ts'
 import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
@@ -23,6 +24,7 @@ import { RoomCharacters } from './room-characters.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
 import { NO_ROOM, type SaveSession } from './save-session.ts'
 import { savedFieldsOf } from './saved-fields.ts'
+import { WorldCheckpoints } from './world-checkpoints.ts'
 import { type LoadingRoom, WorldLoader } from './world-loader.ts'
 import type { WorldTakeoverRequests } from './world-takeover-requests.ts'
 
@@ -63,6 +65,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly characters: RoomCharacters | undefined
   /** Undefined if the room has no saved fields, has no copies, or cannot be saved without its world anyway. */
   readonly newerFields: ReplicatedSavedFields | undefined
+  readonly checkpoints: WorldCheckpoints | undefined
   keepsOpen = false
   lastSave: LastSave | undefined
   /** Called when a row is wanted before the resumed room has saved. A room that does not tick cannot free it. */
@@ -104,8 +107,15 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         onWritten: () => this.newerFields?.makeDue(),
       })
     const [{ answers }, { characters }] = [parts, this]
-    if (characters?.belongings !== undefined && claims === undefined && options.standby?.isUncopied !== true)
-      this.newerFields = new ReplicatedSavedFields(characters.belongings, match.game.seatRows)
+    const [isCopied, lasts] = [options.standby?.isUncopied !== true, claims !== undefined]
+    if (isCopied && lasts && (match.game.opaque !== undefined || functionsOf(rules).back))
+      this.checkpoints = new WorldCheckpoints({
+        match,
+        capture: () => (this.isWaking || match.tick === 0 ? undefined : this.#world?.checkpoint()),
+        onStopped: (cause) => this.#world?.checkpointsStopped(cause),
+      })
+    if (characters?.belongings !== undefined && isCopied && (!lasts || this.checkpoints !== undefined))
+      this.newerFields = new ReplicatedSavedFields(characters.belongings, match.game.seatRows, lasts)
     if (answers !== undefined && characters !== undefined)
       answers.owned = new CharacterAnswers({ ...parts, answers, characters, owned, run, database, outbox })
     run.room = {
@@ -113,6 +123,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
       beforeSave: () => {
         this.characters?.belongings?.refreshAll()
         this.newerFields?.makeDue()
+        this.checkpoints?.makeDue()
       },
       leaverEffects: () => parts.effects.handoverOfLeavers(run.ticks.saved ?? -1),
       onWanted: (key, isEdit) => {

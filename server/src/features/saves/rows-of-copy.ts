@@ -16,6 +16,7 @@ import {
   RUN,
   SAVED_ROWS,
   type SavedFieldNames,
+  WORLD_CHECKPOINT,
 } from '../../room/state/save-session-state.ts'
 import { accountOf } from '../../store/account.ts'
 import { playerKey, worldKey } from '../../store/row-key.ts'
@@ -26,7 +27,6 @@ import { packWorld, withWayBack } from './stored-world.ts'
 
 /** A copy's world at its last tick. `head` has the description of its game. */
 export interface CopiedWorld extends Pick<RoomReplica, 'head' | 'match'> {
-  readonly level: Uint8Array | undefined
   /** Set if this server has the world's own version, and may run its `upgrade.back`. */
   readonly version?: NextVersion | undefined
 }
@@ -34,12 +34,13 @@ export interface CopiedWorld extends Pick<RoomReplica, 'head' | 'match'> {
 export interface MatchCopy {
   readonly head: StandbyHead | undefined
   readonly stateTables: ReplicaStateTables
+  readonly level: Uint8Array | undefined
   /** Throws an error that says why the world cannot be read. */
   readWorld(): CopiedWorld
 }
 
 /** Returns the content of each row, or undefined if the match has nothing to save. Throws if it cannot be saved whole. */
-export function rowsOfCopy({ head, stateTables, readWorld }: MatchCopy): Map<string, Content> | undefined {
+export function rowsOfCopy({ head, stateTables, level, readWorld }: MatchCopy): Map<string, Content> | undefined {
   const [{ stage } = {}] = stateTables.rowsOf(CLOSING)
   const [{ savedFields = {} } = {}] = stateTables.rowsOf(RUN)
   const rows = stateTables.rowsOf(SAVED_ROWS)
@@ -56,12 +57,17 @@ export function rowsOfCopy({ head, stateTables, readWorld }: MatchCopy): Map<str
   const hasFields = seated.length > 0 && Object.keys(savedFields).length > 0
   if (!hasFields && worldRow === undefined) return contents
   const newerFields = stateTables.of(NEWER_FIELDS)
+  const [checkpoint] = stateTables.rowsOf(WORLD_CHECKPOINT)
   let world: CopiedWorld | undefined
   try {
     // The world comes first, because it also has what steps have done since the fields were last noted.
-    world = readWorld()
+    const read = readWorld()
+    // Without the values of those functions, the earlier build would refuse the world after a rollback.
+    if (worldRow !== undefined && head.backTo !== undefined && read.version === undefined)
+      throw new Error('its world needs `rules.upgrade.back`')
+    world = read
   } catch (error) {
-    if (worldRow !== undefined || !newerFields.has(COMPLETE_FIELDS.seat)) throw error
+    if (worldRow === undefined ? !newerFields.has(COMPLETE_FIELDS.seat) : checkpoint === undefined) throw error
   }
   if (world?.match.tick === 0) return undefined
   for (const { key, version, data, seat } of seated) {
@@ -72,13 +78,23 @@ export function rowsOfCopy({ head, stateTables, readWorld }: MatchCopy): Map<str
       : JSON.parse(newerFields.get(seat)?.json ?? '{}')
     contents.set(key, { version, data: storedText({ ...stored.data, ...newer }, stored.removed) })
   }
-  if (world === undefined || worldRow === undefined) return contents
+  if (worldRow === undefined) return contents
+  const saved = world ? savedWorldOf(world, level, stateTables, savedFields) : checkpoint
+  if (saved === undefined) return contents
+  const content = runToCompletion(
+    packWorld({ ...saved, ...(level && { level }) }, stateTables.rowsOf(ASIDE).length > 0),
+  )
   const conversion = worldRow.data !== '' && { conversion: worldRow.data }
-  return contents.set(worldRow.key, { ...packCopiedWorld(world, stateTables, savedFields), ...conversion })
+  return contents.set(worldRow.key, { ...content, ...conversion })
 }
 
-function packCopiedWorld(world: CopiedWorld, tables: ReplicaStateTables, names: SavedFieldNames) {
-  const { head, match, level, version } = world
+function savedWorldOf(
+  world: CopiedWorld,
+  level: Uint8Array | undefined,
+  tables: ReplicaStateTables,
+  names: SavedFieldNames,
+) {
+  const { head, match, version } = world
   const { sim, book } = match
   const fields = sim.game.entities.flatMap((type) =>
     type.fields.flatMap((field) => (names[type.name]?.includes(field.name) === true ? { ...field, type } : [])),
@@ -100,7 +116,5 @@ function packCopiedWorld(world: CopiedWorld, tables: ReplicaStateTables, names: 
   const others = worldNotesOf(tables).filter(([kind]) => kind !== 'effect')
   const session = packNotes([...others, ...awaited.map(EFFECTS.noteOf)])
   const keyframe = { tick, about, journal: runToCompletion(packing), session, ...(level && { level }) }
-  // Without those values, the earlier build refuses the world until a later one has saved it. A revert would lose trades.
-  const saved = version === undefined ? keyframe : runToCompletion(withWayBack(version, keyframe))
-  return runToCompletion(packWorld(saved, tables.rowsOf(ASIDE).length > 0))
+  return version === undefined ? keyframe : runToCompletion(withWayBack(version, keyframe))
 }

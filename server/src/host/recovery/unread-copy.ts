@@ -1,5 +1,5 @@
 /** Reads the world of a copy that cannot resume, with as little of the game's code as possible. */
-import { type CompiledGame, gameFromDescription, packedLevelOf } from '@tickmesh/shared/internal'
+import { type CompiledGame, gameFromDescription, packedLevelOf, STREAM_INPUTS } from '@tickmesh/shared/internal'
 import type { CopiedWorld, MatchCopy } from '../../features/saves/rows-of-copy.ts'
 import { forOtherVersions, unpackHead } from '../../room/backup/keyframe-header.ts'
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
@@ -24,10 +24,11 @@ const NO_CLOCK = { nowMs: () => 0 }
 export function openCopy({ source, stateTables, strikes = 0 }: UnreadCopy, games: HostedGames): MatchCopy {
   const head = source instanceof RoomReplica ? source.head : unpackHead(source.keyframe.about)
   const hosted = games.named(head?.game ?? '')
+  const level = source instanceof RoomReplica ? packedLevelOf(source.match.sim.world)?.bytes : source.keyframe.level
 
   function readWorld(): CopiedWorld {
     if (strikes > MAX_STRIKES.read) throw new Error('reading its world has crashed the server')
-    if (source instanceof RoomReplica) return worldOf(source, packedLevelOf(source.match.sim.world)?.bytes)
+    if (source instanceof RoomReplica) return worldOf(source)
     const replay = (game: CompiledGame) => {
       const replica = new RoomReplica(game, source.keyframe, NO_CLOCK)
       for (const record of source.records) {
@@ -35,11 +36,15 @@ export function openCopy({ source, stateTables, strikes = 0 }: UnreadCopy, games
         replica.replay(Number.POSITIVE_INFINITY)
         if (replica.diverged !== undefined) break
       }
-      return worldOf(replica, source.keyframe.level)
+      return worldOf(replica)
     }
     try {
       // A description has no steps. It is enough for a keyframe, for records of states, and where steps change nothing.
       if (head?.definition === undefined) throw new Error('it has no description of its version')
+      // No hash shows what the steps have done to `opaque`, which only a persistent world keeps.
+      const keepsOpaque = head.definition.hasOpaque && head.saves?.world !== undefined
+      if (keepsOpaque && source.records.some(({ journal }) => journal[0] === STREAM_INPUTS))
+        throw new Error('only the steps of its version can compute its `opaque` state')
       return replay(gameFromDescription(head.definition))
     } catch (error) {
       if (hosted === undefined || hosted.game.schemaHash !== head?.schema || strikes > MAX_STRIKES.replay) throw error
@@ -47,17 +52,14 @@ export function openCopy({ source, stateTables, strikes = 0 }: UnreadCopy, games
     }
   }
 
-  function worldOf(
-    { head, game, match, diverged, isDamaged }: RoomReplica,
-    level: Uint8Array | undefined,
-  ): CopiedWorld {
+  function worldOf({ head, game, match, diverged, isDamaged }: RoomReplica): CopiedWorld {
     if (isDamaged || diverged !== undefined) throw new Error(`its ticks from ${diverged} on cannot be computed again`)
     // A standby gets no description, because it runs the same version.
     const described = head.definition === undefined && hosted !== undefined && forOtherVersions(game, hosted.rules)
     const isOwn = hosted?.game.schemaHash === head.schema && hosted.game.build === head.buildName
     const version = isOwn && strikes <= MAX_STRIKES.replay ? hosted : undefined
-    return { head: { ...head, ...described }, match, level, version }
+    return { head: { ...head, ...described }, match, version }
   }
 
-  return { head, stateTables, readWorld }
+  return { head, stateTables, level, readWorld }
 }

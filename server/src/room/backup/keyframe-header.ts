@@ -58,6 +58,8 @@ export interface StandbyHead {
   readonly isVacated?: boolean
   /** True if its server has stopped the room here. A journal without this ends wherever its process died. */
   readonly isStopped?: boolean
+  /** True if `opaque.save` has thrown for this keyframe, which has an earlier state instead. */
+  readonly hasOldOpaque?: boolean
   /** Only in a built game: identifies all of the server's code, including the rules. */
   readonly code?: string
   /** When that code replaced another, in ms since 1970. */
@@ -123,6 +125,7 @@ const readHead = readerOf(
     saves: optional(SAVES_HEAD),
     isVacated: optional(flag),
     isStopped: optional(flag),
+    hasOldOpaque: optional(flag),
     code: optional(NAME),
     deployedMs: optional(is(isTime)),
   }),

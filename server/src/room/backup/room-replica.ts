@@ -98,6 +98,7 @@ export class RoomReplica implements StandbyReplica {
     if (notes === undefined || !this.stateTables.apply(notes)) throw malformed('the list of players in a keyframe')
     this.newest = keyframe.tick
     this.restsUntil = head.restsUntil
+    if (head.hasOldOpaque === true) this.diverged = keyframe.tick
   }
 
   private *read({ tick, journal, level: bytes }: Keyframe): IncrementalWork {

@@ -11,7 +11,7 @@ import type { Keyframe, KeyframeUse, StandbyMode, StandbyStream } from '../match
 import { batchTicksOf } from '../output/tick-batching.ts'
 import type { StateNote } from '../state/replicated-state-api.ts'
 import type { ReplicatedStateRegistry } from '../state/replicated-state-registry.ts'
-import { headOf, packHead } from './keyframe-header.ts'
+import { headOf, packHead, unpackHead } from './keyframe-header.ts'
 import { MetadataChangeTracker, type TrackedParts } from './metadata-change-tracker.ts'
 import { STATE_OF_KIND } from './replicated-state-list.ts'
 import { SessionLog } from './session-log.ts'
@@ -157,11 +157,14 @@ export class StandbyRecorder implements Stepper {
     })
   }
 
-  /** A persistent world must not keep an older `opaque` state than the effects that it has caused. */
+  /** A persistent world must not keep an older `opaque` state than its effects and answers. */
   private get needsOpaque(): boolean {
     const { features, match } = this.parts
     if (match.game.opaque === undefined || features.services.saves?.run.world === undefined) return false
-    for (let i = 0; i < this.notes.length; i++) if (this.notes[i]?.[0] === 'effect') return true
+    for (let i = 0; i < this.notes.length; i++) {
+      const kind = this.notes[i]?.[0]
+      if (kind === 'effect' || kind === 'checkpoint') return true
+    }
     return false
   }
 
@@ -170,7 +173,7 @@ export class StandbyRecorder implements Stepper {
     // Shots are judged by what each client was sent, which standbys do not know with interest management.
     if (hooks.rules.interest !== undefined) return 'states'
     // A persistent world must be saved even if its steps cannot run again. But states have `opaque` only once a second,
-    // so the effects of such a game wait for a save instead.
+    // so such a game has checkpoints instead.
     if (features.services.saves?.run.world !== undefined && match.game.opaque === undefined) return 'states'
     return this.standbyStream.mode
   }
@@ -181,7 +184,14 @@ export class StandbyRecorder implements Stepper {
     // A journal or a standby cannot wait for its keyframe. An upgrade can, and a stop ends the match with its saves.
     const { time, guard } = this.parts
     const mayFail = use === 'for-upgrade' || (use === 'for-restart' && time.state === 'stopped')
-    return this.keyframeWith(use, this.sessionLog.restart(), mayFail ? undefined : (error) => guard.caught(error))
+    let hasOldOpaque = false
+    const onOpaqueError = (error: unknown): void => {
+      guard.caught(error)
+      hasOldOpaque = true
+    }
+    const keyframe = this.keyframeWith(use, this.sessionLog.restart(), mayFail ? undefined : onOpaqueError)
+    const head = hasOldOpaque ? unpackHead(keyframe.about) : undefined
+    return head === undefined ? keyframe : { ...keyframe, about: packHead({ ...head, hasOldOpaque }) }
   }
 
   /** Like `keyframe`, after a tick has thrown. Only a game's `opaque` keeps what that tick's steps have done. */

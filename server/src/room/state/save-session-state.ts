@@ -85,6 +85,23 @@ export const NEWER_FIELDS = table<{ readonly seat: number; readonly json: string
 /** Says that a room keeps that table. It is one of its rows, so a release that drops the others drops it, too. */
 export const COMPLETE_FIELDS = { seat: 0, json: '' }
 
+const BYTES = is((value): value is Uint8Array => value instanceof Uint8Array)
+
+/** A persistent world as a save has it, without its level. See world-checkpoints.ts. */
+export const WORLD_CHECKPOINT = table<{
+  readonly tick: number
+  readonly about: Uint8Array
+  readonly journal: Uint8Array
+  readonly session: Uint8Array
+  readonly back?: Uint8Array
+}>({
+  kind: 'checkpoint',
+  lasts: 'session',
+  fields: { tick: COUNT, about: BYTES, journal: BYTES, session: BYTES, back: optional(BYTES) },
+  keyOf: () => 0,
+  max: 1,
+})
+
 /** What a room saves. Changed rules are no new version of the game, so a shard compares this before it takes a copy. */
 export interface SavesHead {
   readonly character?: { readonly name: string; readonly version: number }
