@@ -47,7 +47,7 @@ export function* replayJournal(options: ResumeOptions, id: string, journal: Stor
   const crashes = options.keeping?.crashes
   const refusal = crashRefusal(options, id, journal.keyframe)
   if (refusal !== undefined) throw new UnsafeResumeError(refusal)
-  const steps = replay(options, journal)
+  const steps = replay(options, id, journal)
   const matchId = matchIdIn(id, journal.keyframe)
   for (;;) {
     // Other rooms tick between two steps.
@@ -69,7 +69,7 @@ export function crashRefusal(
   return crash === undefined || host.recovery?.refuses(copy, crash) === false ? undefined : crash.why
 }
 
-function* replay(options: ResumeOptions, { keyframe, records }: StoredJournal): IncrementalWork<Upgraded> {
+function* replay(options: ResumeOptions, id: string, { keyframe, records }: StoredJournal): IncrementalWork<Upgraded> {
   const { host, upgrader } = options
   const isUpgrade = upgrader?.isNeeded(keyframe) === true
   const replica = isUpgrade ? upgrader.upgrade(keyframe, records) : host.openReplica(keyframe)
@@ -81,6 +81,10 @@ function* replay(options: ResumeOptions, { keyframe, records }: StoredJournal): 
   }
   const refusal = replayRefusal(replica)
   if (refusal !== undefined) throw new UnsafeResumeError(refusal)
+  if (replica.head.hasOldOpaque === true) {
+    const message = 'the match resumes with an earlier `opaque` state, because `opaque.save` threw for its last copy.'
+    options.log?.({ level: 'warn', event: 'replay-differs', message, room: id })
+  }
   return replica
 }
 
