@@ -9,7 +9,7 @@ const give = (player, gold) => purse.change(player, (own) => Object.assign(own, 
 const annOf = (room) => room.players.get(1)
 
 /** Bob's first `onJoin` calls `steps` one by one, and waits for the test after each. His later ones call `again`. */
-async function joining(steps, { edition = 5, again = () => {}, onEffect = () => {} } = {}) {
+async function joining(steps, { edition = 5, again = () => {}, onEffect = () => {}, more = {} } = {}) {
   const game = defineGame({
     ...{ id: 'table', edition, tickRate: 10, input: {} },
     entities: { pot: { fields: { gold: int(0, 99) } } },
@@ -40,6 +40,7 @@ async function joining(steps, { edition = 5, again = () => {}, onEffect = () => 
     timers: { prize() {}, debt() {} },
     effects: { book: ({ id, data }) => onEffect(ledger.set(id, data)) },
     messages: { look: (_room, player) => ({ ...purse.of(player) }) },
+    ...more,
   }
   const first = rig.start({ game, rules, rewindsRooms: true })
   const room = () => rig.route().host.runner.roomNamed('den')
@@ -73,6 +74,11 @@ async function joining(steps, { edition = 5, again = () => {}, onEffect = () => 
     async restart() {
       await rig.run(300)
       first.kill()
+      rig.start({ game, rules })
+      await rig.run(1_000)
+    },
+    async deploy() {
+      await first.stop(5_000)
       rig.start({ game, rules })
       await rig.run(1_000)
     },
@@ -119,6 +125,33 @@ describe.each(Object.entries(STAKES))('a stake in %s', (kind, [put, count]) => {
     if (orders[order].length > 1) await table.goOn()
     await table[fault]()
     expect([await table.gold(), count(table.room().forRules), table.booked()]).toEqual([9, 1, ['stake']])
+  })
+})
+
+describe('an entry fee that `onLeave` refunds', () => {
+  const pay = (_room, player) => void [give(player, -3), player.setAttributes({ fee: 3 })]
+  const order = (room, player) => void [pay(room, player), room.effect('order', null, { player })]
+  const wait = () => {}
+
+  it.each([
+    ['before an await', 'throw', [pay], 5, 7],
+    ['between two awaits', 'restart', [wait, pay], 5, 7],
+    ['before an await', 'deploy', [pay], 5, 7],
+    ['beside an effect that answers', 'throw', [order], 5, 7],
+    ['not yet', 'throw', [wait], 5, 7],
+    ['before an await', 'throw', [pay], 4, 4],
+  ])('is paid %s, and a %s follows (%#)', { tags: ['long'] }, async (_, fault, steps, edition, gold) => {
+    const left = []
+    function onLeave(_room, player) {
+      left.push(player.identity)
+      give(player, player.attributes.fee ?? 0)
+    }
+    const more = { onLeave, effects: { order() {} }, answers: { order() {} } }
+    const table = await joining(steps, { edition, again: pay, more: edition === 5 ? more : { onLeave } })
+    if (steps.length > 1) await table.goOn()
+    await table[fault]()
+    expect(left).toEqual(edition === 5 && steps.at(-1) !== wait ? ['bob'] : [])
+    expect(await table.gold()).toBe(gold)
   })
 })
 

@@ -16,8 +16,8 @@ const LOST = { code: 'CONNECTION_LOST', message: '' } as const
 /** Longer than a room waits for pages that reload. */
 const SETTLED_MS = 11_000
 
-/** No room adopts these two: only a match that cannot resume reads them. */
-const { NEWER_FIELDS: _, WORLD_CHECKPOINT: _checkpoint, ...ADOPTED_STATES } = ROOM_STATES
+/** No room adopts the first two: only a match that cannot resume reads them. interrupted-joins.test.ts covers `PAID_JOINS`. */
+const { NEWER_FIELDS: _, WORLD_CHECKPOINT: _checkpoint, PAID_JOINS: _joins, ...ADOPTED_STATES } = ROOM_STATES
 
 const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
   async LISTING(yard) {

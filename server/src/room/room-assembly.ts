@@ -41,6 +41,7 @@ import { LateTickRunner } from './rules/late-tick-runner.ts'
 import { RulesDiagnostics } from './rules/rules-diagnostics.ts'
 import { TickTimers, type TimersOptions } from './rules/tick-timers.ts'
 import { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
+import { PaidJoins } from './seats/paid-joins.ts'
 import { type PlayersOptions, ReplicatedPlayerSessions } from './seats/replicated-player-sessions.ts'
 import { ReplicatedReservations } from './seats/replicated-reservations.ts'
 import { Seats } from './seats/seats.ts'
@@ -179,6 +180,8 @@ export function assemblePlayers(core: CoreParts, traffic: TrafficParts, options:
   )
   const transfers = states.add(new OutgoingPlayerTransfers(match.game.id, players, output, options))
   states.add(transfers.due)
+  if (hooks.rules.onLeave !== undefined && serverDefaults(match.game).endsInterruptedJoins)
+    states.add(new PaidJoins({ match, seats, features, log: options.log }))
   states.add(new ReplicatedPlayerSessions({ match, time, hooks, seats }, options))
   states.add(idleTimeState(match, players))
   states.add(new ReplicatedReservations(seats.free.reservations, time))

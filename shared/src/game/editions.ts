@@ -203,6 +203,8 @@ export interface ServerOnlyDefaults {
   readonly refusesSuspectedCopies: boolean
   /** The effects and the save of an `async` `onJoin` may wait for its end. An older game's hook may rely on either. */
   readonly defersJoinEffects: boolean
+  /** An interrupted `async` `onJoin` that has changed its character gets `onLeave`. An older `onLeave` may need a whole `onJoin`. */
+  readonly endsInterruptedJoins: boolean
   /** In a persistent room whose checkpoints have stopped, each effect waits until its tick is saved. */
   readonly holdsRevertibleEffects: boolean
   /** A message handler or `onJoin` that throws loses its effects and character changes. An older one may queue an effect, and then refuse. */
@@ -220,6 +222,7 @@ export interface ServerOnlyDefaults {
 const UP_TO_FOURTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: true,
   defersJoinEffects: false,
+  endsInterruptedJoins: false,
   holdsRevertibleEffects: false,
   undoesThrowingHooks: false,
   reservesAnswers: false,
@@ -230,6 +233,7 @@ const UP_TO_FOURTH: ServerOnlyDefaults = {
 const FROM_FIFTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: false,
   defersJoinEffects: true,
+  endsInterruptedJoins: true,
   holdsRevertibleEffects: true,
   undoesThrowingHooks: true,
   reservesAnswers: true,

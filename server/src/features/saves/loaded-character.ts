@@ -33,6 +33,7 @@ export class LoadedCharacter implements Owner, Copier {
   reads: CharacterReads | undefined
   data: CharacterData
   isLeft = false
+  isWritten = false
   /** Set until the player is in, or the character changes. Before that, even a migrated row is not written. */
   loaded: (Hold & { readonly isChanged: boolean }) | undefined
   /** Undefined for a bot, whose character is not saved. */
@@ -74,6 +75,7 @@ export class LoadedCharacter implements Owner, Copier {
     // The write outlasts an interrupted join, even if it is the joining player's own.
     this.#parts.hooks.changes.joins.effectIds.changed(this.player.stay, 0)
     this.#parts.run.write(this.key, this.data.content, withinMs)
+    this.isWritten = true
     this.#parts.onWritten()
   }
 

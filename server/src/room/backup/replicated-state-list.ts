@@ -14,6 +14,7 @@ import { JOIN_EFFECTS } from '../state/join-effects-state.ts'
 import { WATCHES } from '../state/kill-cam-state.ts'
 import { ASIDE } from '../state/orphaned-data-state.ts'
 import { OWNED_EFFECTS } from '../state/owned-effects-state.ts'
+import { PAID_JOINS } from '../state/paid-joins-state.ts'
 import type { RoomState } from '../state/replicated-state-api.ts'
 import { NEWER_FIELDS, RUN, SAVED_ROWS, WORLD_CHECKPOINT } from '../state/save-session-state.ts'
 import { TRUNCATED_COPIES } from '../state/truncated-copies-state.ts'
@@ -25,6 +26,7 @@ export const ROOM_STATES = {
   EFFECTS,
   JOIN_EFFECTS,
   ASIDE,
+  PAID_JOINS,
   SESSIONS,
   TEAMS,
   IDLE_TIMES,

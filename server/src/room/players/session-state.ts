@@ -98,14 +98,16 @@ export function forgetSaid(session: ReplicatedSession): void {
   session.saidCount = 0
 }
 
+export function newSession(seat: number, who: IdentityNote): ReplicatedSession {
+  const none = { away: null, played: false, heard: 0, saidCount: 0, said: [], saidBytes: 0 }
+  return { seat, who, secrets: { known: null, newest: null }, ...none }
+}
+
 /** Notes about a player who has already left are ignored. */
 function apply(sessions: Map<unknown, ReplicatedSession>, note: SessionNote): void {
   const seat = note[1]
   const session = sessions.get(seat)
-  if (note[0] === 'who' && session?.who.id !== note[2].id) {
-    const none = { away: null, played: false, heard: 0, saidCount: 0, said: [], saidBytes: 0 }
-    sessions.set(seat, { seat, who: note[2], secrets: { known: null, newest: null }, ...none })
-  }
+  if (note[0] === 'who' && session?.who.id !== note[2].id) sessions.set(seat, newSession(seat, note[2]))
   if (session === undefined) return
   if (note[0] === 'who' && session.who.id === note[2].id)
     for (const flag of ['drawsCarried', 'slides'] as const)

@@ -1,0 +1,18 @@
+/** What the copies of a room know of the players whose unfinished `async` `onJoin` has changed their character. */
+import { is, isRecord } from '@tickmesh/shared/internal'
+import { type IdentityNote, isWho } from '../players/session-state.ts'
+import { table } from './replicated-table.ts'
+import { isSeat } from './state-change-validators.ts'
+
+export interface PaidJoin {
+  readonly seat: number
+  readonly who: IdentityNote
+  readonly attributes: Readonly<Record<string, unknown>>
+}
+
+export const PAID_JOINS = table<PaidJoin>({
+  kind: 'paid-join',
+  lasts: 'session',
+  fields: { seat: is(isSeat), who: is(isWho), attributes: is(isRecord) },
+  max: 1_000,
+})
