@@ -57,7 +57,7 @@ export function rowsOfCopy({ head, stateTables, level, readWorld }: MatchCopy): 
   const hasFields = seated.length > 0 && Object.keys(savedFields).length > 0
   if (!hasFields && worldRow === undefined) return contents
   const newerFields = stateTables.of(NEWER_FIELDS)
-  const [checkpoint] = stateTables.rowsOf(WORLD_CHECKPOINT)
+  const checkpoint = checkpointOf(stateTables, level)
   let world: CopiedWorld | undefined
   try {
     // The world comes first, because it also has what steps have done since the fields were last noted.
@@ -86,6 +86,14 @@ export function rowsOfCopy({ head, stateTables, level, readWorld }: MatchCopy): 
   )
   const conversion = worldRow.data !== '' && { conversion: worldRow.data }
   return contents.set(worldRow.key, { ...content, ...conversion })
+}
+
+/** A standby may not have read its level yet, and a world that is saved without it would never open. */
+function checkpointOf(tables: ReplicaStateTables, level: Uint8Array | undefined) {
+  const [row] = tables.rowsOf(WORLD_CHECKPOINT)
+  if (row === undefined) return undefined
+  const { levelBytes, ...world } = row
+  return levelBytes === (level?.length ?? 0) ? world : undefined
 }
 
 function savedWorldOf(

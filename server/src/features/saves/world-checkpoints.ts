@@ -80,7 +80,7 @@ export class WorldCheckpoints implements StateOwner {
     this.#stage = 'current'
     const captured = capture()
     if (captured === undefined) return
-    const { level: _level, ...world } = captured
+    const { level, ...world } = captured
     const bytes = bytesOfWorld(world)
     if (bytes > MAX_BYTES) throw new Error(`its world has ${bytes} bytes, but a checkpoint takes at most ${MAX_BYTES}`)
     if (excessBytes > STOP_ABOVE_BYTES)
@@ -88,7 +88,7 @@ export class WorldCheckpoints implements StateOwner {
     this.#excessBytes = excessBytes + bytes
     this.#tick = match.tick
     this.#level = match.sim.world.level
-    this.#table.set(world)
+    this.#table.set({ ...world, levelBytes: level?.length ?? 0 })
   }
 
   /** The first keyframe of a resumed room needs a checkpoint that fits its rows. */

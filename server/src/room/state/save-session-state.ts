@@ -90,6 +90,8 @@ const BYTES = is((value): value is Uint8Array => value instanceof Uint8Array)
 /** A persistent world as a save has it, without its level. See world-checkpoints.ts. */
 export const WORLD_CHECKPOINT = table<{
   readonly tick: number
+  /** The size of the level that belongs to it, or 0. */
+  readonly levelBytes: number
   readonly about: Uint8Array
   readonly journal: Uint8Array
   readonly session: Uint8Array
@@ -97,7 +99,7 @@ export const WORLD_CHECKPOINT = table<{
 }>({
   kind: 'checkpoint',
   lasts: 'session',
-  fields: { tick: COUNT, about: BYTES, journal: BYTES, session: BYTES, back: optional(BYTES) },
+  fields: { tick: COUNT, levelBytes: COUNT, about: BYTES, journal: BYTES, session: BYTES, back: optional(BYTES) },
   keyOf: () => 0,
   max: 1,
 })
