@@ -271,7 +271,7 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
       ann.client.send('win', {})
       await rig.run(100)
       const notes = []
-      room.saves.checkpoints.note(notes, 'all')
+      room.saves.fallbackStates[0].note(notes, 'all')
       ticks.add(notes[0][1])
     }
     await rig.run(700)

@@ -56,8 +56,7 @@ export class ServerRoom extends CoreRoom {
     features.add(saves?.characters)
     features.add(this.core.answers?.owned)
     states.add(saves?.characters?.truncations)
-    states.add(saves?.checkpoints)
-    states.add(saves?.newerFields)
+    for (const part of saves?.fallbackStates ?? []) states.add(part)
     const ranked = features.add(options.saves?.ranking?.forRoom(options, parts))
 
     features.services = { saves, ranked, watches, spectators: feed }

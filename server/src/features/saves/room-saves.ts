@@ -64,8 +64,8 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly run: SaveSession
   readonly characters: RoomCharacters | undefined
   /** Undefined if the room has no saved fields, has no copies, or cannot be saved without its world anyway. */
-  readonly newerFields: ReplicatedSavedFields | undefined
-  readonly checkpoints: WorldCheckpoints | undefined
+  readonly #newerFields: ReplicatedSavedFields | undefined
+  readonly #checkpoints: WorldCheckpoints | undefined
   keepsOpen = false
   lastSave: LastSave | undefined
   /** Called when a row is wanted before the resumed room has saved. A room that does not tick cannot free it. */
@@ -104,26 +104,26 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         owned,
         log,
         dismiss,
-        onWritten: () => this.newerFields?.makeDue(),
+        onWritten: () => this.#newerFields?.makeDue(),
       })
     const [{ answers }, { characters }] = [parts, this]
     const [isCopied, lasts] = [options.standby?.isUncopied !== true, claims !== undefined]
     if (isCopied && lasts && (match.game.opaque !== undefined || functionsOf(rules).back))
-      this.checkpoints = new WorldCheckpoints({
+      this.#checkpoints = new WorldCheckpoints({
         match,
         capture: () => (this.isWaking || match.tick === 0 ? undefined : this.#world?.checkpoint()),
         onStopped: (cause) => this.#world?.checkpointsStopped(cause),
       })
-    if (characters?.belongings !== undefined && isCopied && (!lasts || this.checkpoints !== undefined))
-      this.newerFields = new ReplicatedSavedFields(characters.belongings, match.game.seatRows, lasts)
+    if (characters?.belongings !== undefined && isCopied && (!lasts || this.#checkpoints !== undefined))
+      this.#newerFields = new ReplicatedSavedFields(characters.belongings, match.game.seatRows, lasts)
     if (answers !== undefined && characters !== undefined)
       answers.owned = new CharacterAnswers({ ...parts, answers, characters, owned, run, database, outbox })
     run.room = {
       savedFields: rules.savedFields,
       beforeSave: () => {
         this.characters?.belongings?.refreshAll()
-        this.newerFields?.makeDue()
-        this.checkpoints?.makeDue()
+        this.#newerFields?.makeDue()
+        this.#checkpoints?.makeDue()
       },
       leaverEffects: () => parts.effects.handoverOfLeavers(run.ticks.saved ?? -1),
       onWanted: (key, isEdit) => {
@@ -149,6 +149,11 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     this.#world = new PersistentWorld(worldKey(match.game.id, options.id), parts, fields)
     this.#worldLoader = new WorldLoader(this.#world, run, loads, { region: claims.region, home })
     run.world = this.#world
+  }
+
+  /** The states from which a match that cannot resume is saved. */
+  get fallbackStates(): readonly (StateOwner | undefined)[] {
+    return [this.#checkpoints, this.#newerFields]
   }
 
   get isWaking(): boolean {

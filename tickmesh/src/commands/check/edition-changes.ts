@@ -136,6 +136,17 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     after:
       'The effects and character changes of an `async` `onJoin` before its first `await` may wait for its end, up to 5 s. Give a `key` to an effect that the hook waits for.',
   },
+  endsInterruptedJoins: {
+    matters: ({ rules }) => rules.onJoin !== undefined && rules.onLeave !== undefined && rules.character !== undefined,
+    before: 'An `async` `onJoin` that a throw, a crash or a deploy interrupts gets no `onLeave`.',
+    after:
+      'An interrupted `async` `onJoin` that has changed its character gets `onLeave`, which must cope with a half-done join.',
+  },
+  holdsRevertibleEffects: {
+    matters: ({ game, rules }) => Boolean(rules.lasting) && (game.opaque ?? rules.upgrade) !== undefined,
+    before: 'The effects of a persistent room run at once, even if its checkpoints have stopped.',
+    after: 'If the checkpoints of a persistent room have stopped, each effect waits until its tick is saved.',
+  },
   undoesThrowingHooks: {
     matters: ({ rules }) => (rules.effects ?? rules.character) !== undefined,
     before: 'A message handler or `onJoin` that throws keeps its effects and character changes.',

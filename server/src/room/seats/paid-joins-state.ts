@@ -1,8 +1,8 @@
 /** What the copies of a room know of the players whose unfinished `async` `onJoin` has changed their character. */
 import { is, isRecord } from '@tickmesh/shared/internal'
 import { type IdentityNote, isWho } from '../players/session-state.ts'
-import { table } from './replicated-table.ts'
-import { isSeat } from './state-change-validators.ts'
+import { table } from '../state/replicated-table.ts'
+import { isSeat } from '../state/state-change-validators.ts'
 
 export interface PaidJoin {
   readonly seat: number
