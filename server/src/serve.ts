@@ -28,6 +28,7 @@ import { chatOf, queuesOf } from './lobby/lobby-options.ts'
 import type { LobbyRanks } from './lobby/lobby-server.ts'
 import type { QueueGames } from './lobby/ranked/queue-options.ts'
 import type { StandaloneLobby, StandaloneLobbyOptions } from './lobby/standalone-lobby.ts'
+import { ignoreRejection, isThenable } from './log/catch-game-errors.ts'
 import { failureLine } from './log/game-error-log-line.ts'
 import { countedLog } from './log/log-level-counters.ts'
 import type { Log } from './log/log-line.ts'
@@ -276,10 +277,12 @@ async function openRooms<S extends Shape>(
   }
 }
 
-/** If the option `wrapLink` throws, the client keeps its own link. */
+/** If the option `wrapLink` throws or is `async`, the client keeps its own link. */
 function wrappedLink(link: Link, wrapLink: InnerOptions['wrapLink'], log: Log): Link {
   try {
-    return wrapLink?.(link) ?? link
+    const wrapped = ignoreRejection(wrapLink?.(link)) ?? link
+    if (isThenable(wrapped)) throw new Error('it is async, but must return the link at once.')
+    return wrapped
   } catch (error) {
     log(failureLine('hook-failed', 'the option wrapLink failed, so a connection is not wrapped. The cause', error, {}))
     return link

@@ -105,3 +105,25 @@ it("in a cluster the hook runs once, a hook that hangs refuses, and the lobby's 
   one.server.lobby?.ban('bob')
   expect(await endOf(bob)).toMatchObject({ code: 'KICKED' })
 })
+
+it.each([
+  ['throw an object without a text', () => throwIt(Object.create(null))],
+  ['reject', async () => throwIt(new Error('a mistake'))],
+])('the server goes on if the chat hook, logins.verify and wrapLink %s', LONG, async (_, mistake) => {
+  const { identity, visit, logged } = await served({
+    database: 'memory',
+    lobby: { chat: (line) => (line.text === 'bad' ? mistake() : line.text) },
+    logins: { issuer: 'own', verify: (token) => (token === 'bad' ? mistake() : { subject: token }) },
+    wrapLink: mistake as () => never,
+  })
+  const once = { auth: 'bad', retryMs: 0 }
+  await expect(identity(once)).rejects.toMatchObject({ code: 'NOT_READY' })
+  const ann = await visit({ auth: 'ann' })
+  for (const text of ['bad', 'good']) ann.say('all', text)
+  await expect.poll(() => textsOf(ann), SOON).toEqual(['good'])
+  for (const part of ['chat-hook-failed', 'login-verify-failed', 'wrapLink failed']) expect(logged()).toContain(part)
+})
+
+function throwIt(error: unknown): never {
+  throw error
+}

@@ -51,6 +51,23 @@ it('a match begins when its roster is there, and has one result', async () => {
   ])
 })
 
+it.each([
+  ['throw', () => JSON.parse('a mistake')],
+  ['reject', async () => JSON.parse('a mistake')],
+])('a match is rated even if onRankedStart and onForfeit %s', async (_, mistake) => {
+  const { join, match, trends } = start(DUEL, {}, { onRankedStart: mistake, onForfeit: mistake })
+  const failures: string[] = []
+  // A test match reports each error of the rules to the call that has met it.
+  const note = ({ message }: Error) => void failures.push(message)
+  await join('ann')
+  await join('bob').catch(note)
+  await match.run(200).catch(note)
+  for (const player of match.room.players.values()) if (player.team === 2) match.room.kick(player, 'Go.')
+  for (const _ of [1, 2]) await match.run(200).catch(note)
+  expect(failures).toEqual([expect.stringContaining('onRankedStart'), expect.stringContaining('onForfeit')])
+  expect(await trends()).toEqual([1, -1])
+})
+
 it('a second win against the same player brings less', async () => {
   async function win({ match, join, skills }: ReturnType<typeof start>): Promise<number> {
     for (const name of DUEL.flat()) await join(name)
