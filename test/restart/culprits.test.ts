@@ -1,6 +1,7 @@
 /** In edition 5, the retry after a throw leaves out what has thrown. In virtual time. */
 import { button, defineGame, entityRef, int, press } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
+import { lostEffectOf } from '../../server/src/room/effects/side-effect-errors.ts'
 import { hostsRig } from './hosts-rig.ts'
 import { NoCoins } from './market-rig.ts'
 
@@ -46,7 +47,15 @@ async function shop({ edition = 5, lasting = false, isDeployed = false, ...optio
     lasting,
     onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat, gold: 50 }),
     onTick: (room) => bugs.onTick?.(room),
-    timers: { ring: (_room, { bell }) => (bell === 'broken' ? mistake() : rung.push(bell)) },
+    onRestore: (room) => bugs.onRestore?.(room),
+    timers: {
+      ring: (_room, { bell }) => (bell === 'broken' ? mistake() : rung.push(bell)),
+      knock: mistake,
+      hatch: (room, { n, isSound }) => {
+        room.spawn('monster', { after: n })
+        if (!isSound) mistake()
+      },
+    },
     commands: { deliver: (room, { to, item }) => (item === BAD_COMMAND ? mistake() : room.find(to).items++) },
   }
   const start = (more) => rig.start({ game, rules, rewindsRooms: true, codeHash: 'good', ...options, ...more })
@@ -149,6 +158,69 @@ describe('a timer', () => {
     await rig.run(3_000)
     expect(rung).toContain('fixed')
   })
+
+  it('is kept whole, beyond what its log line shows', async () => {
+    const { rig, room } = await shop()
+    const data = { bell: 'broken', items: 'sword '.repeat(165) }
+    room().schedule('ring', 500, data)
+    await rig.run(1_500)
+    expect(rig.lines.flatMap((line) => lostEffectOf(line) ?? [])).toMatchObject([{ timer: 'ring', data }])
+  })
+
+  it('is not reported as dropped if a rollback runs it', LONG, async () => {
+    const { rig, room, rules, rung, drops, start } = await shop({ isDeployed: true })
+    for (let n = 0; n < 25; n++) room().schedule('ring', 500, { bell: 'broken' })
+    await rig.run(30_000, () => rig.route().host.stats.held === 1)
+    await rig.route().stop()
+    start({ rules: { ...rules, timers: { ...rules.timers, ring: () => rung.push('fixed') } } })
+    await rig.run(15_000)
+    expect([rung.length, drops()]).toEqual([25, []])
+  })
+
+  it.each([false, true])('among 70 that throw in one tick is reported once (persistent: %s)', LONG, async (lasting) => {
+    const { rig, room, bob, crash } = await shop({ lasting })
+    const numbers = Array.from({ length: 72 }, (_, n) => n)
+    const isSound = (n) => n % 36 === 20
+    for (const n of numbers) room().schedule('hatch', 500, { n, isSound: isSound(n) })
+    const kept = () => rig.lines.flatMap((line) => lostEffectOf(line)?.data.n ?? [])
+    await rig.run(20_000)
+    await crash()
+    // A sound timer does not wait for the broken ones behind it.
+    await rig.run(300_000, () => kept().length >= 30)
+    expect(room().world.monster.count).toBe(1)
+    await rig.run(300_000, () => kept().length >= 70)
+    expect([bob.closed, [...room().world.monster].map(({ after, age }) => after - age)]).toEqual([undefined, [20, 56]])
+    expect(kept()).toEqual(numbers.filter((n) => !isSound(n)))
+  })
+
+  it('ends the match if too many throw, with different names', LONG, async () => {
+    const { rig, bob, bugs, throws } = await shop()
+    bugs.onTick = (room) => {
+      if (room.tick % 7 === 0) room.schedule(room.tick % 14 === 0 ? 'ring' : 'knock', 100, { bell: 'broken' })
+    }
+    await rig.run(120_000, () => bob.closed)
+    expect([bob.closed, throws()]).toEqual(['INTERNAL', 61])
+  })
+
+  it('of `room.after` costs one retry, however many throw in a row', LONG, async () => {
+    const { rig, room, bob, drops } = await shop()
+    for (let n = 0; n < 4; n++) {
+      room().after(100, mistake)
+      await rig.run(1_500)
+    }
+    expect([bob.closed, drops()]).toEqual([undefined, Array(4).fill(expect.stringContaining('room.after'))])
+  })
+
+  it('of `room.every` that `onRestore` restarts is skipped, but not one with another interval', LONG, async () => {
+    const { rig, room, bob, bugs, rung, throws } = await shop()
+    bugs.onRestore = (room) => {
+      room.every(500, mistake)
+      room.every(1_000, () => rung.push('sound'))
+    }
+    bugs.onRestore(room())
+    await rig.run(25_000)
+    expect([bob.closed, throws(), rung.length > 15]).toEqual([undefined, 3, true])
+  })
 })
 
 describe('a step', () => {
@@ -174,28 +246,55 @@ describe('a step', () => {
     expect([bob.closed, throws()]).toEqual([undefined, 4])
   })
 
-  it('ends the match if too many entities throw', LONG, async () => {
-    const { rig, room, bob, throws } = await shop()
-    for (let n = 0; n < 64; n++) room().spawn('monster', { breaksAt: 5 })
-    await rig.run(30_000, () => bob.closed)
-    expect([bob.closed, throws()]).toEqual(['INTERNAL', 61])
+  it('that a player makes throw under new names keeps newcomers out for a while', LONG, async () => {
+    const { rig, bob, enter, throws } = await shop()
+    for (let n = 0; n < 80; n++) {
+      const before = throws()
+      const guest = Object.assign(await enter(`guest ${n}`).catch(() => ({})), { held: { dig: true } })
+      await rig.run(1_000, () => throws() > before || guest.closed)
+      guest.held = { dig: false }
+      await rig.run(500)
+      guest.client?.leave()
+    }
+    await bob.buy(1)
+    expect([bob.closed, bob.shown]).toEqual([undefined, { gold: 49, items: 1 }])
+    expect(throws()).toBeLessThan(20)
+    await rig.run(31_000)
+    const cid = await enter('cid')
+    await cid.buy(1)
+    expect([cid.closed, cid.shown]).toEqual([undefined, { gold: 49, items: 1 }])
   })
 
-  it('does not close a persistent room in its first tick after waking', LONG, async () => {
-    const { rig, room, ann, bob, enter } = await shop({ lasting: true })
-    room().spawn('monster', { breaksAt: 5 })
-    await rig.run(1_000)
-    for (const { client } of [ann, bob]) client.leave()
-    await rig.run(120_000, () => room() === undefined)
-    await rig.run(2_000)
-    expect(room()).toBeUndefined()
-    // `join` tries again after this code, but the rig dials only once.
-    await expect(enter('cid')).rejects.toMatchObject({ code: 'STALE_EPOCH' })
-    const cid = await enter('cid')
-    await rig.run(5_000)
-    await cid.buy(1)
-    expect([cid.shown, room().world.monster.at(0).age]).toEqual([{ gold: 49, items: 1 }, 4])
+  it('that throws in many entities freezes their type, and a replay of the journal agrees', LONG, async () => {
+    const { rig, room, bob, throws, crash } = await shop()
+    for (let n = 0; n < 64; n++) room().spawn('monster', { breaksAt: 5 })
+    await rig.run(20_000)
+    await bob.buy(1)
+    expect([bob.shown, throws()]).toEqual([{ gold: 49, items: 1 }, 10])
+    await crash()
+    expect([bob.closed, new Set([...room().world.monster].map(({ age }) => age))]).toEqual([undefined, new Set([4])])
   })
+
+  it.each([1, 64])(
+    'of %i entities does not close a persistent room in its first tick after waking',
+    LONG,
+    async (count) => {
+      const { rig, room, ann, bob, enter } = await shop({ lasting: true })
+      for (let n = 0; n < count; n++) room().spawn('monster', { breaksAt: 5 })
+      await rig.run(count === 1 ? 1_000 : 15_000)
+      for (const { client } of [ann, bob]) client.leave()
+      await rig.run(120_000, () => room() === undefined)
+      await rig.run(2_000)
+      expect(room()).toBeUndefined()
+      // `join` tries again after this code, but the rig dials only once.
+      await expect(enter('cid')).rejects.toMatchObject({ code: 'STALE_EPOCH' })
+      const retry = (left) => enter('cid').catch((error) => (left > 0 ? retry(left - 1) : Promise.reject(error)))
+      const cid = await retry(count === 1 ? 0 : 10)
+      await rig.run(5_000)
+      await cid.buy(1)
+      expect([cid.shown, room().world.monster.at(0).age]).toEqual([{ gold: 49, items: 1 }, 4])
+    },
+  )
 })
 
 describe('code of the whole room', () => {

@@ -24,7 +24,10 @@ const MISTAKES = {
 }
 
 /** `at(place, result)` stands in each function. The room `other` has no trap and no walkers, and its rules never throw. */
-function gameWith(at, { edition = 5, hasInterest = true, hasOpaque = false, walkers = 3, isInTick = () => true } = {}) {
+function gameWith(
+  at,
+  { edition = 5, hasInterest = true, hasOpaque = false, isPersistent = false, walkers = 3, isInTick = () => true } = {},
+) {
   const place = fixed(-999, 999, 1 / 4)
   const walker = {
     fields: { x: place, y: place, noise: int(0, 999_999) },
@@ -92,7 +95,8 @@ function gameWith(at, { edition = 5, hasInterest = true, hasOpaque = false, walk
     ...Object.fromEntries(hooks.map((name) => [name, hook(name)])),
     ...(hasInterest && { interest }),
     character: defineCharacter({ initial: { gold: 0 }, boards: () => at('boards', { name: '', scores: {} }) }),
-    lasting: (id) => inMain({ id }, 'lasting', false),
+    lasting: (id) => inMain({ id }, 'lasting', isPersistent && id !== 'other'),
+    ...(isPersistent && { homeRegion: (id) => inMain({ id }, 'homeRegion') }),
     onCreate(room) {
       for (let n = 0; room.id !== 'other' && n < walkers; n++) room.spawn('walker', { x: n % 50, y: n })
       if (room.id !== 'other') room.spawn('trap', {})
@@ -204,6 +208,7 @@ async function faultyMatch(setUpName, place, mistake, times, { development = fal
 /** Place, whether its function may return a promise, and what the game needs for it. */
 const PLACES = [
   ...['visible', 'center', 'hears', 'extents', 'onCreate', 'lasting'].map((place) => [place, true]),
+  ['homeRegion', true, { isPersistent: true }],
   // So many change that the budget is too small.
   ['priority', true, { walkers: 150 }],
   ['predict', false, { walkers: 150 }],
@@ -297,6 +302,47 @@ describe.each(Object.keys(SET_UPS))('with %s, an interest function that keeps th
   })
 })
 
+it.each(
+  ['a migration', 'upgrade.entities', 'upgrade.back'].flatMap((place) =>
+    Object.keys(MISTAKES).map((how) => [place, how]),
+  ),
+)('the server goes on through a deploy and its rollback if %s %s', { tags: ['long'] }, async (place, mistake) => {
+  let count = 0
+  const at = (name, result) => (name === place && ++count ? MISTAKES[mistake](name) : result)
+  const rig = hostsRig({ census: new NoCoins(1) })
+  const gameOf = (build, max) =>
+    defineGame({
+      id: 'deploy',
+      build,
+      edition: 5,
+      tickRate: 10,
+      input: {},
+      entities: { hero: { fields: { hp: int(0, max) } } },
+    })
+  const onJoin = (room, { seat }) => void room.spawn('hero', { owner: seat })
+  const character = (migrations) => defineCharacter({ initial: { gold: 0 }, migrations })
+  const earlier = { game: gameOf('earlier', 9), rules: { onJoin, character: character([]) } }
+  const upgrade = {
+    entities: { hero: () => at('upgrade.entities') },
+    back: { to: 'earlier', entities: { hero: () => at('upgrade.back') } },
+  }
+  const migrations = place === 'a migration' ? [(old) => at(place, old)] : []
+  const later = { game: gameOf('later', 99), rules: { onJoin, upgrade, character: character(migrations) } }
+  for (const [n, version] of [earlier, later, earlier].entries()) {
+    const server = rig.start(version)
+    await rig.run(1_000)
+    await rig.join('ann', `ann-${n}`, version.game).catch(() => {})
+    const guest = await rig.join(`guest ${n}`, `room-${n}`, version.game)
+    for (const { players } of server.host.rooms.values())
+      for (const player of players.values()) version.rules.character.change(player, (saved) => void saved.gold++)
+    await rig.run(3_000)
+    expect(guest.open).toBe(true)
+    if (n === 0) server.host.runner.closeRoom('ann-0', { code: 'ROOM_CLOSED', message: '' })
+    await server.stop()
+  }
+  expect(count).toBeGreaterThan(0)
+})
+
 it('a throw in `visible` for one entity hides only that one', async () => {
   const { game, rules } = gameWith((_name, result) => result)
   const visible = (room, _player, { id }) => id !== room.world.walker.at(1).id || MISTAKES.throws('visible')
@@ -305,6 +351,29 @@ it('a throw in `visible` for one entity hides only that one', async () => {
   await match.run(500)
   expect([...ann.debug.server.walker].map(({ y }) => y)).toEqual([0, 2])
 })
+
+it.each(Object.keys(SET_UPS))(
+  'with %s, an error in `visible` is counted, and has a crash file that leaves the copies intact',
+  { tags: ['long'] },
+  async (setUpName) => {
+    let isBroken = true
+    const { game, rules } = gameWith((name, result) =>
+      name === 'visible' && isBroken ? MISTAKES.throws(name) : result,
+    )
+    const files = []
+    const crashFolder = { keep: (_room, _cause, report) => files.push(packCrash(report())) }
+    const match = SET_UPS[setUpName]({ game, rules }, game, { development: false, rewindsRooms: true, crashFolder })
+    const ann = await match.join('ann', 'main')
+    await match.run(700)
+    expect(files.map((file) => unpackCrash(file, 'match.crash').cause)).toEqual([expect.stringContaining('in visible')])
+    expect(match.hosts().reduce((sum, { counts }) => sum + counts.interestErrors, 0)).toBeGreaterThan(3)
+    isBroken = false
+    await match.move()
+    await match.run(2_000)
+    const errors = match.lines().flatMap(({ level, event }) => (level === 'error' ? [event] : []))
+    expect([ann.debug.server.walker.count, errors]).toEqual([3, ['interest-failed']])
+  },
+)
 
 it('a throw in a snapshot that a standby has released costs its room one retry', { tags: ['long'] }, async () => {
   const match = await faultyMatch('standbys', 'visible', 'throws', ALWAYS, { development: true })

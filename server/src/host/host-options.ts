@@ -243,6 +243,8 @@ export interface HostCounts {
   readonly roomFailures?: number
   /** @internal How often a room has resumed without the timer, press, step or `onTick` that threw. */
   readonly droppedCulprits?: number
+  /** @internal How often an interest function has thrown in production. */
+  readonly interestErrors?: number
 }
 
 const MAX_REWIND_MS = 1000

@@ -80,5 +80,6 @@ export function countsOfHost(
     turnedAway: joinQueue.refused,
     roomFailures: recovery?.failures ?? 0,
     droppedCulprits: recovery?.drops ?? 0,
+    interestErrors: recovery?.interestErrors ?? 0,
   }
 }

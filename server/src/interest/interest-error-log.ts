@@ -20,7 +20,8 @@ export interface InterestErrorOptions {
   readonly id: string
   readonly log: Log
   readonly development: boolean
-  readonly mayContainError?: (() => boolean) | undefined
+  readonly mayContainError?: ((error: unknown) => boolean) | undefined
+  readonly countInterestError?: (() => void) | undefined
 }
 
 export class InterestErrorLog implements InterestErrors {
@@ -40,12 +41,14 @@ export class InterestErrorLog implements InterestErrors {
     this.#tick = this.#world.tick
     // An author must not overlook the error.
     if (this.#options.development || ++this.#countInTick > MAX_PER_TICK) throw error
+    this.#options.countInterestError?.()
     if (!this.#isDue(name)) return
-    if (this.#options.mayContainError?.() === false) throw error
+    if (this.#options.mayContainError?.(error) === false) throw error
     this.#log(name, error)
   }
 
   rejected(name: InterestFunction, error: unknown): void {
+    this.#options.countInterestError?.()
     if (this.#isDue(name)) this.#log(name, error)
   }
 

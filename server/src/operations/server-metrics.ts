@@ -211,6 +211,7 @@ function hostMetrics({
       'How often a room resumed without the timer, press, step or onTick that threw.',
       counts.droppedCulprits ?? 0,
     ],
+    ['tickmesh_interest_errors_total', 'How often an interest function threw.', counts.interestErrors ?? 0],
     ['tickmesh_players', 'Players with a seat, including those who are away.', stats.players],
     ['tickmesh_seats', 'Seats of all rooms, taken or free.', stats.seats],
     ['tickmesh_players_away', 'Players who lost their connection and whose seat is kept.', stats.away],

@@ -204,13 +204,14 @@ export class CoreRoom implements TickedRoom {
     output.beginTick(tick)
     this.core.guard.throwIfFailed()
     match.begin(tick)
-    culprits.beginTick(tick, output)
+    culprits.beginTick(tick)
 
     // What has happened since the last tick, and what the game's server code does about it.
     seats.reportConnections()
     inbox.run(tick)
     answers?.run()
     seats.enterAndLeave()
+    culprits.removePlayers(output)
     timers.run(tick)
     this.reportDrain()
     hooks.changes.writes.stop()
@@ -239,6 +240,7 @@ export class CoreRoom implements TickedRoom {
     features.emit('stored', tick)
     closePolicy.endTick(tick, seats, time.handle, features)
     idle.endTick(tick)
+    culprits.endTick()
     backup.endTick(tick)
     match.inTick = false
     if (hooks.changes.joins.needsWatch) hooks.changes.writes.start()

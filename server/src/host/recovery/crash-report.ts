@@ -61,19 +61,21 @@ export function crashReportOf(room: ServerRoom, cause: string, keptOfIdentity?: 
   const identities = new CrashIdentities(keptOfIdentity)
   const failedTick = failedTickOf(room, identities)
   const keyframe = room.backup.lastGood('for-restart')
+  const isInTick = room.match.tick > keyframe.tick
+  return { ...reportOf(room.id, cause, keyframe, identities), ...(isInTick && { failedTick }) }
+}
+
+/** For an error after which the room goes on. Call this between two ticks. */
+export function liveReportOf(room: ServerRoom, cause: string, keptOfIdentity?: readonly string[]): CrashReport {
+  return reportOf(room.id, cause, room.backup.keyframe('for-restart'), new CrashIdentities(keptOfIdentity))
+}
+
+function reportOf(room: string, cause: string, keyframe: Keyframe, identities: CrashIdentities): CrashReport {
   const notes = (unpackNotes(keyframe.session) ?? []).filter(([kind]) => !LEFT_OUT.has(kind))
   const session = packNotes(
     notes.map((note) => (note[0] === 'who' && isWho(note[2]) ? ['who', note[1], identities.cut(note[2])] : note)),
   )
-  const leftOutOfIdentities = [...identities.leftOut]
-  const isInTick = room.match.tick > keyframe.tick
-  return {
-    room: room.id,
-    cause,
-    keyframe: { ...keyframe, session },
-    leftOutOfIdentities,
-    ...(isInTick && { failedTick }),
-  }
+  return { room, cause, keyframe: { ...keyframe, session }, leftOutOfIdentities: [...identities.leftOut] }
 }
 
 function failedTickOf(

@@ -2,8 +2,7 @@
  * Decides what the retry leaves out of a culprit, and for how long. Each throw costs all players a reconnect, so a culprit
  * that keeps throwing stays out for longer each time. recovery-machine.ts decides whether there is a retry at all.
  */
-import { cutText } from '@tickmesh/shared/internal'
-import type { Culprit } from '../../room/rules/culprit.ts'
+import { type Culprit, timerKeyOf } from '../../room/rules/culprit.ts'
 import type { Drop } from '../../room/rules/culprit-filter.ts'
 import type { DropVerdict } from './recovery-states.ts'
 
@@ -18,7 +17,10 @@ const MAX_DROPS = 60
 const AT_ONCE_SECONDS = 1
 /** With this many strikes, a step's owner is removed, and a hook of the whole room is given up. */
 const LAST_STRIKE = 3
-const MAX_LOGGED = 1_000
+/** This many drops of one group within `GROUP_SECONDS` would soon reach `MAX_DROPS`, so the whole group stays out. */
+const GROUP_DROPS = 10
+const GROUP_SECONDS = 10
+const GROUP_OUT_SECONDS = 30
 
 interface Moment {
   /** The tick that has thrown. */
@@ -29,7 +31,10 @@ interface Moment {
 export function nextDrop(culprit: Culprit, earlier: readonly Drop[], moment: Moment): Drop {
   const { tick, tickRate } = moment
   const newcomersFromTick = suspectsNewcomers(culprit, earlier)
-  const strikes = Math.max(strikesOf(culprit, earlier, moment), newcomersFromTick === undefined ? 1 : LAST_STRIKE)
+  const keepsNewcomersOut = isRejoining(culprit, earlier)
+  const minStrikes = newcomersFromTick !== undefined || keepsNewcomersOut ? LAST_STRIKE : 1
+  const strikes = Math.max(strikesOf(culprit, earlier, moment), minStrikes)
+  const isGroupOut = keepsNewcomersOut || isGroupFailing(culprit, earlier, moment)
   const level = Math.min(Math.floor(strikes), OUT_SECONDS.length)
   const untilTick = tick + (OUT_SECONDS[level - 1] ?? 0) * tickRate
   const lastTick = untilTick + MEMORY_SECONDS * tickRate
@@ -41,10 +46,38 @@ export function nextDrop(culprit: Culprit, earlier: readonly Drop[], moment: Mom
     lastTick,
     strikes,
     newcomersFromTick,
+    groupUntilTick: isGroupOut ? tick + GROUP_OUT_SECONDS * tickRate : undefined,
   }
 }
 
-/** A player may shed its strikes by joining under new names. Returns the tick in which this button first threw, if so. */
+/** Timers with one name are a group, and so are the entities of one type that have no player. */
+function groupOf(culprit: Culprit): string | undefined {
+  if (culprit.kind === 'timer') return `timer ${culprit.timer.name}`
+  return culprit.kind === 'step' && culprit.player === undefined ? `step ${culprit.type}` : undefined
+}
+
+function isGroupFailing(culprit: Culprit, earlier: readonly Drop[], { tick, tickRate }: Moment): boolean {
+  const group = groupOf(culprit)
+  const recent = earlier.filter(({ failedTick }) => tick - failedTick < GROUP_SECONDS * tickRate)
+  return group !== undefined && recent.filter((drop) => groupOf(drop.culprit) === group).length + 1 >= GROUP_DROPS
+}
+
+/** Whether players who keep joining make their steps throw, as one player can under new names. */
+function isRejoining(culprit: Culprit, earlier: readonly Drop[]): boolean {
+  if (culprit.kind !== 'step' || culprit.player === undefined) return false
+  const { key, isBot, firstTick } = culprit.player
+  const ofOthers = earlier.filter(
+    ({ culprit: other }) => other.kind === 'step' && other.player?.isBot === isBot && other.player.key !== key,
+  )
+  const before = ofOthers.filter(({ failedTick }) => failedTick <= firstTick)
+  if (before.length === 0) return false
+  return ofOthers.length + 1 >= GROUP_DROPS || before.some(({ groupUntilTick }) => groupUntilTick !== undefined)
+}
+
+/**
+ * A player can shed its strikes by joining under new names. If that may be the case, returns the tick in which this
+ * button first threw.
+ */
 function suspectsNewcomers(culprit: Culprit, earlier: readonly Drop[]): number | undefined {
   if (culprit.kind !== 'press') return undefined
   const ofOthers = earlier.filter(
@@ -67,6 +100,7 @@ function measureOf(culprit: Culprit, level: number): Drop['measure'] {
 }
 
 function strikesOf(culprit: Culprit, earlier: readonly Drop[], { tick, tickRate }: Moment): number {
+  if (culprit.kind === 'timer' && timerKeyOf(culprit.timer) === 0) return 1
   const last = earlier.findLast((drop) => keyOf(drop.culprit) === keyOf(culprit))
   if (last === undefined) return earlier.some((drop) => provesType(drop, culprit)) ? LAST_STRIKE : 1
   if (culprit.kind === 'timer' || culprit.kind === 'press') return last.strikes + 1
@@ -82,7 +116,7 @@ function provesType({ culprit: other, strikes }: Drop, culprit: Culprit): boolea
 }
 
 function keyOf(culprit: Culprit): string {
-  if (culprit.kind === 'timer') return `timer ${culprit.timer.id}`
+  if (culprit.kind === 'timer') return `timer ${timerKeyOf(culprit.timer)}`
   if (culprit.kind === 'press') return `press ${culprit.player.key}`
   if (culprit.kind === 'step') return `step ${culprit.player?.key ?? culprit.entity}`
   return culprit.kind
@@ -104,41 +138,8 @@ export function judgeDrop(
   if (recent >= MAX_DROPS) return 'futile'
   // A match without its rules is no match.
   if (strikes >= LAST_STRIKE && (culprit.kind === 'onTick' || culprit.kind === 'game-step')) return 'futile'
-  if (recent >= MANY_DROPS) return 'widespread'
+  if (recent >= MANY_DROPS || drop.groupUntilTick !== undefined) return 'widespread'
   if (strikes < LAST_STRIKE || playerOf(culprit) === undefined) return 'contained'
   const blamed = new Set([drop, ...earlier].flatMap((each) => playerOf(each.culprit)?.key ?? []))
   return 2 * blamed.size > people ? 'widespread' : 'contained'
-}
-
-/** Completes "the retry …". A timer's data is logged, because it may be all that is left of a purchase. */
-export function describeDrop(
-  { culprit, measure, failedTick, untilTick, newcomersFromTick }: Drop,
-  tickRate: number,
-): string {
-  const seconds = `${(untilTick - failedTick) / tickRate} s`
-  const howLong = measure === 'once' ? 'for one tick' : `for ${seconds}`
-  const command = culprit.command === undefined ? '' : `, with its command "${culprit.command}"`
-  switch (culprit.kind) {
-    case 'timer': {
-      const { name, data, everyTicks } = culprit.timer
-      const timer = `timer "${name}" with the data ${cutText(JSON.stringify(data) ?? 'null', MAX_LOGGED)}`
-      if (everyTicks === 0) return `drops the ${timer}`
-      return `skips the repeating ${timer} ${measure === 'once' ? 'once' : howLong}`
-    }
-    case 'press': {
-      const press = `drops a player's press of ${culprit.presses.map(({ name }) => `"${name}"`).join(' and ')}${command}`
-      const whose =
-        newcomersFromTick === undefined ? 'that player' : `all who have joined since tick ${newcomersFromTick}`
-      return measure === 'once' ? press : `${press}, and ignores such presses of ${whose} ${howLong}`
-    }
-    case 'step': {
-      const step = `the step of the ${culprit.type} ${culprit.entity}${command}`
-      if (measure === 'removed') return `skips ${step}, and removes its player`
-      return measure === 'barred' ? `skips ${step}, and keeps its player out ${howLong}` : `skips ${step} ${howLong}`
-    }
-    case 'onTick':
-      return `skips rules.onTick ${howLong}`
-    case 'game-step':
-      return `skips the game's step${command} ${howLong}`
-  }
 }

@@ -15,15 +15,17 @@ import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
 import type { PendingRoomWork } from '../../room/room.ts'
+import { oneOffTimerOf } from '../../room/rules/culprit.ts'
 import type { Drop } from '../../room/rules/culprit-filter.ts'
 import { RESTART_WAIT_MS } from '../../room/seats/reconnecting-players.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { ClosingRooms } from '../closing-rooms.ts'
 import type { HostedGames } from '../hosted-games.ts'
 import type { RoomCopies } from '../restart-persistence-api.ts'
-import { type CrashKeeper, crashReportOf } from './crash-report.ts'
+import { type CrashKeeper, crashReportOf, liveReportOf } from './crash-report.ts'
 import { DeployTracker } from './deploy-tracker.ts'
-import { describeDrop, judgeDrop, nextDrop, playerOf } from './drop-policy.ts'
+import { dropLine } from './drop-log-line.ts'
+import { judgeDrop, nextDrop } from './drop-policy.ts'
 import { DroppingRooms } from './dropping-rooms.ts'
 import { endWithoutWorld } from './ending-without-world.ts'
 import { decide, RECOVERED_SECONDS } from './recovery-machine.ts'
@@ -93,6 +95,8 @@ export class RoomRecovery {
   failures = 0
   /** How often a retry has left out a culprit. */
   drops = 0
+  /** How often an interest function has thrown in production. */
+  interestErrors = 0
   readonly #dropping = new DroppingRooms()
   /** The rooms that `mayContainError` has made fail. */
   readonly #widespread = new WeakSet<ServerRoom>()
@@ -183,7 +187,7 @@ export class RoomRecovery {
     const { state, action } = this.#decide(room, { name: 'threw', hasLastGood, drop: reach })
     this.failures++
     if (state.name === 'ending' || state.name === 'over') this.#endedByError(room)
-    if (hasLastGood) this.#report(room, (error instanceof Error && errorOf(error).stack) || errorOf(error).message)
+    if (hasLastGood) this.#report(room, causeOf(error))
     const replica = action === 'rewind' ? this.#lastGoodOf(room) : undefined
     if (replica === undefined) return false
     const outcome = state.name === 'held' && this.#options.isEdited ? 'waits for your next edit' : OUTCOMES[state.name]
@@ -194,8 +198,9 @@ export class RoomRecovery {
     if (next === undefined) return true
     const { drops } = room.parts.culprits
     const isDropped = drop !== undefined && (state.name === 'retrying' || (state.name === 'held' && state.mayResume))
-    if (isDropped || drops.length > 0) next.parts.culprits.leaveOut(isDropped ? [...drops, drop] : drops, random)
-    if (state.name === 'retrying' && isDropped) this.#logDrop(room, drop)
+    if (isDropped || drops.length > 0)
+      next.parts.culprits.leaveOut(isDropped ? [...drops, drop] : drops, random, this.#logDrop.bind(this, next))
+    if (state.name === 'retrying' && isDropped) this.#logRetry(room, drop)
     this.#enter(next, state)
     return true
   }
@@ -228,12 +233,25 @@ export class RoomRecovery {
   }
 
   /** Call this when a room could go on after an error, without a retry. False if it should wait for a rollback instead. */
-  mayContainError(room: ServerRoom): boolean {
+  mayContainError(room: ServerRoom, error: unknown): boolean {
+    if (this.#holdsForError(room)) return false
+    const { crashFolder, crashIdentity, timer } = this.#options
+    if (crashFolder === undefined) return true
+    // The room is in the middle of a snapshot.
+    timer.wakeAt(timer.nowMs(), () => {
+      if (room.match.isOver || !room.backup.hasLastGood) return
+      const cause = causeOf(error)
+      crashFolder.keep(room.id, cause, () => liveReportOf(room, cause, crashIdentity))
+    })
+    return true
+  }
+
+  #holdsForError(room: ServerRoom): boolean {
     this.#dropping.add(room.id, this.#options.timer.nowMs())
-    if (!this.#dropping.areMany(this.#host.rooms.size) || !room.backup.hasLastGood) return true
-    if (this.#decide(room, { name: 'threw', hasLastGood: true, drop: 'widespread' }).state.name !== 'held') return true
+    if (!this.#dropping.areMany(this.#host.rooms.size) || !room.backup.hasLastGood) return false
+    if (this.#decide(room, { name: 'threw', hasLastGood: true, drop: 'widespread' }).state.name !== 'held') return false
     this.#widespread.add(room)
-    return false
+    return true
   }
 
   #planDrop({ id, match, seats, parts }: ServerRoom): { drop: Drop; verdict: DropVerdict } | undefined {
@@ -251,11 +269,14 @@ export class RoomRecovery {
     return { drop, verdict: isWidespread ? 'widespread' : verdict }
   }
 
+  /** A timer of `room.schedule` is logged when it is really deleted, so that the author does not deliver it twice. */
+  #logRetry(room: ServerRoom, drop: Drop): void {
+    if (oneOffTimerOf(drop.culprit) === undefined) this.#logDrop(room, drop)
+  }
+
   #logDrop({ id, match }: ServerRoom, drop: Drop): void {
-    const player = playerOf(drop.culprit)?.id
-    const message = `the room "${id}" ${describeDrop(drop, match.game.tickRate)}, because it threw an error at tick ${drop.failedTick}. The line "room-failed" has the stack.`
     this.drops++
-    this.#log({ level: 'error', event: 'culprit-dropped', message, room: id, ...(player !== undefined && { player }) })
+    this.#log(dropLine(id, drop, match.game.tickRate))
   }
 
   /** Throws if the room is suspended. A new player who can take no other room ends its match, and soon gets a new one. */
@@ -293,7 +314,7 @@ export class RoomRecovery {
     const message = `the held room "${room.id}" ${OUTCOMES[state.name]}, because ${SUSPENSION_ENDS[event.name]}.`
     this.#log({ level: 'warn', event: 'hold-ended', message, room: room.id })
     const drop = room.parts.culprits.drops.at(-1)
-    if (state.name === 'retrying' && drop !== undefined) this.#logDrop(room, drop)
+    if (state.name === 'retrying' && drop !== undefined) this.#logRetry(room, drop)
     this.#enter(room, state)
     // The players learn why their match ends, if they are back in time.
     if (room.time.state === 'waiting') room.lifecycle.waitForPlayers(RESTART_WAIT_MS)
@@ -360,6 +381,10 @@ export class RoomRecovery {
     const { clusterMs, wallMs = clusterMs, timer } = this.#options
     return wallMs?.() ?? timer.nowMs()
   }
+}
+
+function causeOf(error: unknown): string {
+  return (error instanceof Error && errorOf(error).stack) || errorOf(error).message
 }
 
 function hasPeople({ seats }: ServerRoom): boolean {

@@ -61,7 +61,8 @@ export interface RoomOptions {
   /** True if the room replaces one that has thrown, and has its standbys and journal. */
   readonly isRewound?: boolean
   /** Asked when an interest function has thrown. False if the room must fail instead of going on without its answer. */
-  readonly mayContainError?: (() => boolean) | undefined
+  readonly mayContainError?: ((error: unknown) => boolean) | undefined
+  readonly countInterestError?: (() => void) | undefined
   /** Called when a person has joined, or was refused because `onJoin` has thrown. */
   readonly onJoinSettled?: ((hasThrown: boolean) => void) | undefined
   /** What the room's copies record of the release that runs it. */

@@ -4,11 +4,11 @@
  * has not moved. If the match resumes in another process, a culprit that still throws is dropped there again.
  */
 import type { CloseReason, RandomState } from '@tickmesh/shared'
-import { GAME_STEP, pressOffset } from '@tickmesh/shared/internal'
+import { GAME_STEP, pressOffset, type Table } from '@tickmesh/shared/internal'
 import type { ServerPlayer } from '../players/player.ts'
-import { type Culprit, findCulprit, playerKeyOf, type RunningParts } from './culprit.ts'
+import { type Culprit, findCulprit, oneOffTimerOf, playerKeyOf, type RunningParts, timerKeyOf } from './culprit.ts'
 import type { HookRunner } from './hook-runner.ts'
-import type { TickTimers } from './tick-timers.ts'
+import type { TickTimers, TimerFilter } from './tick-timers.ts'
 
 export interface Drop {
   readonly culprit: Culprit
@@ -27,6 +27,11 @@ export interface Drop {
   readonly strikes: number
   /** If set, the button is also paused for all players who have joined in this tick or later. */
   readonly newcomersFromTick: number | undefined
+  /**
+   * Set if many culprits like this one have thrown. Up to this tick, the timers with its name are postponed, the entities
+   * of its type that have no player freeze, or, for a player's step, new players are removed.
+   */
+  readonly groupUntilTick: number | undefined
 }
 
 interface FilterParts extends RunningParts {
@@ -43,13 +48,32 @@ const REMOVED: CloseReason = {
   message: "The game's code keeps failing for this player. Join again in a moment.",
 }
 
+const KEPT_OUT: CloseReason = {
+  code: 'INTERNAL',
+  message: "The game's code keeps failing for new players in this room. Join again in half a minute.",
+}
+
 export class CulpritFilter {
   readonly #parts: FilterParts
   #drops: readonly Drop[] = []
-  /** What the running tick leaves out: ids of entities or `GAME_STEP`, and seats. */
+  /** The lists below are valid until this tick begins. */
+  #nextChangeTick = Number.POSITIVE_INFINITY
+  /** Ids of entities, or `GAME_STEP`. */
   readonly #entities = new Set<number>()
-  readonly #seats = new Set<number>()
+  /** The types whose entities without a player are frozen. */
+  #frozenTypes: readonly Table[] = []
+  /** By `timerKeyOf`. */
+  readonly #timers = new Map<number, Drop>()
+  /** By name, the first tick in which such timers run again. */
+  readonly #postponed = new Map<string, number>()
+  #removals: readonly Drop[] = []
+  /** Whether each player is removed. Its steps are skipped until it has left. */
+  #isRemoved = new WeakMap<ServerPlayer, boolean>()
+  readonly #skippedSeats: Uint8Array
+  /** The drops whose timers the running tick has deleted. */
+  readonly #deleted: Drop[] = []
   readonly #dismissed = new WeakSet<ServerPlayer>()
+  #onDeleted: ((drop: Drop) => void) | undefined
   #random: RandomState | undefined
   #skipsOnTick = false
   #isInOnTick = false
@@ -57,6 +81,7 @@ export class CulpritFilter {
   constructor(parts: FilterParts) {
     this.#parts = parts
     const { context, game } = parts.match.sim
+    this.#skippedSeats = new Uint8Array(game.seatRows)
     context.stepping = 0
     context.skips = undefined
     context.stepper = {
@@ -81,60 +106,114 @@ export class CulpritFilter {
 
   /**
    * Call this before the first tick of a retry. `random` is the state of `room.random` at the throw. With that of the last
-   * good tick, the next caller would draw the same unlucky number.
+   * good tick, the next caller would draw the same unlucky number. `onDeleted` is called when a tick that has deleted a
+   * timer of `room.schedule` is complete. Until then, a rollback or the room's end may still keep the timer.
    */
-  leaveOut(drops: readonly Drop[], random: RandomState): void {
+  leaveOut(drops: readonly Drop[], random: RandomState, onDeleted: (drop: Drop) => void): void {
     this.#drops = drops
     this.#random = random
+    this.#onDeleted = onDeleted
+    this.#nextChangeTick = 0
   }
 
-  beginTick(tick: number, output: Dismisser): void {
-    if (this.#drops.length > 0) this.#prepare(tick, output)
+  beginTick(tick: number): void {
+    if (tick >= this.#nextChangeTick) this.#prepare(tick)
   }
 
-  #prepare(tick: number, output: Dismisser): void {
+  /** Call this before the tick is copied, so that no crash can lose a timer without a report. */
+  endTick(): void {
+    while (this.#deleted.length > 0) this.#onDeleted?.(this.#deleted.shift() as Drop)
+  }
+
+  #prepare(tick: number): void {
     const { match, timers } = this.#parts
     if (this.#random !== undefined) match.random.restore(this.#random)
     this.#random = undefined
-    this.#entities.clear()
-    this.#seats.clear()
-    timers.skipped.clear()
+    this.#drops = this.#drops.filter(({ lastTick }) => lastTick >= tick)
+    const ends = this.#drops.flatMap((drop) => [drop.failedTick, drop.untilTick, drop.groupUntilTick ?? -1, drop.lastTick])
+    this.#nextChangeTick = Math.min(...ends.filter((end) => end >= tick)) + 1
+    for (const list of [this.#entities, this.#timers, this.#postponed]) list.clear()
+    this.#skippedSeats.fill(0)
+    this.#frozenTypes = []
+    this.#removals = []
+    this.#isRemoved = new WeakMap()
     this.#skipsOnTick = false
-    if (this.#drops.some(({ lastTick }) => lastTick < tick))
-      this.#drops = this.#drops.filter(({ lastTick }) => lastTick >= tick)
     for (const drop of this.#drops) {
-      const { culprit, untilTick } = drop
-      if (tick > untilTick) continue
-      if (culprit.kind === 'timer') timers.skipped.add(culprit.timer.id)
-      else if (culprit.kind === 'onTick') this.#skipsOnTick = true
-      else if (culprit.kind === 'game-step') this.#entities.add(GAME_STEP)
-      else if (culprit.kind === 'step' && !this.#remove(drop, output)) this.#entities.add(culprit.entity)
+      if (tick <= drop.untilTick) this.#leaveOutCulprit(drop)
+      if (tick <= (drop.groupUntilTick ?? -1)) this.#leaveOutGroup(drop, tick)
     }
-    match.sim.context.skips = this.#entities.size + this.#seats.size > 0 ? this.#skips : undefined
+    timers.filter = this.#timers.size + this.#postponed.size > 0 ? this.#timerFilter : undefined
+    const skipsSteps = this.#entities.size + this.#frozenTypes.length + this.#removals.length > 0
+    match.sim.context.skips = skipsSteps ? this.#skips : undefined
   }
 
-  /** Returns false if the drop removes no player. */
-  #remove({ culprit, measure }: Drop, output: Dismisser): boolean {
-    if (culprit.kind !== 'step' || (measure !== 'removed' && measure !== 'barred')) return false
-    for (const player of this.#parts.players) {
-      const isMeant =
-        measure === 'barred' ? playerKeyOf(player) === culprit.player?.key : player.id === culprit.player?.id
-      if (!isMeant) continue
-      this.#seats.add(player.seat)
-      if (!player.seated || this.#dismissed.has(player)) continue
-      this.#dismissed.add(player)
-      output.dismissOnceFinal(player, REMOVED)
+  #leaveOutCulprit(drop: Drop): void {
+    const { culprit, measure } = drop
+    if (culprit.kind === 'onTick') this.#skipsOnTick = true
+    else if (culprit.kind === 'game-step') this.#entities.add(GAME_STEP)
+    else if (measure === 'removed' || measure === 'barred') this.#removals = [...this.#removals, drop]
+    else if (culprit.kind === 'step') this.#entities.add(culprit.entity)
+    // The retry has lost the function of `room.after` that threw.
+    else if (culprit.kind === 'timer' && timerKeyOf(culprit.timer) !== 0)
+      this.#timers.set(timerKeyOf(culprit.timer), drop)
+  }
+
+  #leaveOutGroup({ culprit, failedTick, groupUntilTick = 0 }: Drop, tick: number): void {
+    // The timers before the culprit still run in its tick. Otherwise those behind them could postpone them for ever.
+    if (culprit.kind === 'timer' && tick > failedTick) this.#postponed.set(culprit.timer.name, groupUntilTick + 1)
+    if (culprit.kind !== 'step' || culprit.player !== undefined) return
+    const { tables } = this.#parts.match.sim.world
+    this.#frozenTypes = [...this.#frozenTypes, ...tables.filter(({ type }) => type.name === culprit.type)]
+  }
+
+  /** Call this when the players of the tick have joined. */
+  removePlayers(output: Dismisser): void {
+    if (this.#removals.length === 0) return
+    const { players } = this.#parts
+    this.#skippedSeats.fill(0)
+    for (let i = 0; i < players.length; i++) {
+      const player = players[i]
+      if (player === undefined || !player.seated) continue
+      if (this.#isRemoved.get(player) ?? this.#judge(player, output)) this.#skippedSeats[player.seat] = 1
     }
+  }
+
+  /** Returns true if the player is removed. */
+  #judge(player: ServerPlayer, output: Dismisser): boolean {
+    const { tick } = this.#parts.match
+    const reason = this.#removals.map((drop) => reasonToRemove(player, drop, tick)).find((one) => one !== undefined)
+    this.#isRemoved.set(player, reason !== undefined)
+    if (reason === undefined) return false
+    if (!this.#dismissed.has(player)) output.dismissOnceFinal(player, reason)
+    this.#dismissed.add(player)
     return true
   }
 
+  readonly #timerFilter: TimerFilter = {
+    skips: (timer) => {
+      const drop = this.#timers.get(timerKeyOf(timer))
+      if (drop === undefined) return false
+      if (oneOffTimerOf(drop.culprit) !== undefined) this.#deleted.push(drop)
+      if (drop.groupUntilTick !== undefined && drop.failedTick === this.#parts.match.tick)
+        this.#postponed.set(timer.name, drop.groupUntilTick + 1)
+      return true
+    },
+    earliestTick: ({ name }) => this.#postponed.get(name) ?? 0,
+  }
+
   readonly #skips = (entity: number, owner: number): boolean => {
-    if (!this.#entities.has(entity) && !this.#seats.has(owner)) return false
+    const isSkipped = owner === 0 ? this.#hasFrozenType(entity) : this.#skippedSeats[owner] === 1
+    if (!isSkipped && !this.#entities.has(entity)) return false
     const { inputs, context } = this.#parts.match.sim
     // A replay would run the step, so it needs the result of this tick.
     inputs.isRepeatable = false
     context.unsteady = 'a step is left out after a throw'
     return true
+  }
+
+  #hasFrozenType(entity: number): boolean {
+    for (let i = 0; i < this.#frozenTypes.length; i++) if ((this.#frozenTypes[i]?.rowOf(entity) ?? -1) >= 0) return true
+    return false
   }
 
   onTick(): void {
@@ -167,4 +246,13 @@ export class CulpritFilter {
       }
     }
   }
+}
+
+function reasonToRemove(player: ServerPlayer, drop: Drop, tick: number): CloseReason | undefined {
+  const { culprit, measure, failedTick, groupUntilTick = -1 } = drop
+  const blamed = culprit.kind === 'step' ? culprit.player : undefined
+  if (measure === 'barred' ? playerKeyOf(player) === blamed?.key : player.id === blamed?.id) return REMOVED
+  // A bot that keeps failing must not keep people out.
+  if (tick > groupUntilTick || (player.who.isBot === true) !== blamed?.isBot) return undefined
+  return player.snapshots.firstTick >= failedTick ? KEPT_OUT : undefined
 }

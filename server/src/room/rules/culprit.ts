@@ -15,6 +15,7 @@ export interface BlamedPlayer {
   readonly id: string
   readonly key: string
   readonly firstTick: number
+  readonly isBot: boolean
 }
 
 /** The presses of one button whose numbers are above `from`, up to `to`. */
@@ -45,12 +46,26 @@ export function playerKeyOf({ id, who }: ServerPlayer): string {
   return account === undefined ? `player ${id}` : `account ${account}`
 }
 
+/**
+ * Identifies a timer across retries. The functions of `room.every` have no id, and `onRestore` starts them anew, so those
+ * with one interval count as one. It is 0 for `room.after`.
+ */
+export function timerKeyOf({ id, everyTicks }: NamedTimer): number {
+  return id !== 0 || everyTicks === 0 ? id : -everyTicks
+}
+
+/** The culprit's timer, if it is one of `room.schedule`. Dropping it deletes it. */
+export function oneOffTimerOf(culprit: Culprit): NamedTimer | undefined {
+  return culprit.kind === 'timer' && culprit.timer.id !== 0 && culprit.timer.everyTicks === 0
+    ? culprit.timer
+    : undefined
+}
+
 /** Call this before anything clears the inputs of the tick that has thrown. */
 export function findCulprit(parts: RunningParts): Culprit | undefined {
   const { match, timers, events } = parts
   const { context, commands, game } = match.sim
-  // The retry has no function of `room.after` or `room.every` anyway.
-  if (timers.running !== undefined) return timers.running.id === 0 ? undefined : timerCulprit(timers.running)
+  if (timers.running !== undefined) return timerCulprit(timers.running)
   const command = commands[events.running]
   if (command === undefined) {
     // The `motion` of a type without a step acts for no seat.
@@ -85,7 +100,9 @@ function onlyPressRead({ match: { sim }, players }: RunningParts): number {
 
 function blamedPlayer(players: readonly ServerPlayer[], seat: number): BlamedPlayer | undefined {
   const player = players.find((other) => other.seat === seat && other.seated)
-  return player && { id: player.id, key: playerKeyOf(player), firstTick: player.snapshots.firstTick }
+  if (player === undefined) return undefined
+  const { id, snapshots, who } = player
+  return { id, key: playerKeyOf(player), firstTick: snapshots.firstTick, isBot: who.isBot === true }
 }
 
 function pressesOf({ game, sim }: Match, seat: number): PressRange[] {

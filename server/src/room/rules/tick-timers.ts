@@ -43,6 +43,14 @@ export interface CallbackObserver {
   ended(callback: Callback): void
 }
 
+/** Asked about each timer that is due. */
+export interface TimerFilter {
+  /** True if the timer counts as run, without running. */
+  skips(timer: NamedTimer): boolean
+  /** The first tick in which the timer may run. */
+  earliestTick(timer: NamedTimer): number
+}
+
 export interface TimersOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'log'> {
   /** By room: the timers that rooms of this process have taken over, and still run. */
   readonly adoptedTimers?: Map<string, TickTimers>
@@ -70,8 +78,8 @@ export class TickTimers implements StateOwner {
   observer: CallbackObserver | undefined = undefined
   /** It stays if the timer throws. */
   running: Waiting | undefined = undefined
-  /** The ids of named timers that have thrown. When due, they count as run. */
-  readonly skipped = new Set<number>()
+  /** Set while the room leaves out timers that have thrown. */
+  filter: TimerFilter | undefined = undefined
   /** All timers, sorted by when they are due. The next timer is at the end. */
   private readonly waiting: Waiting[] = []
   private readonly named = new ReplicatedTable<NamedTimer, Waiting>(TIMERS)
@@ -146,17 +154,26 @@ export class TickTimers implements StateOwner {
       const next = this.waiting.at(-1)
       if (next === undefined || next.dueTick > tick) return
       this.waiting.pop()
-      if (next.everyTicks > 0) {
-        next.dueTick += next.everyTicks
-        this.insert(next)
-        if (next.id !== 0) this.named.touch(next.id)
-      } else this.named.delete(next.id)
+      const isSkipped = this.filter?.skips(next) === true
+      const earliestTick = this.filter?.earliestTick(next) ?? tick
+      if (!isSkipped && earliestTick > tick) {
+        this.requeue(next, earliestTick)
+        continue
+      }
+      if (next.everyTicks > 0) this.requeue(next, next.dueTick + next.everyTicks)
+      else this.named.delete(next.id)
       this.running = next
-      if (!this.skipped.has(next.id)) this.perform(next)
+      if (!isSkipped) this.perform(next)
       this.running = undefined
       if (next.everyTicks > 0) this.observer?.repeated(next)
       else this.observer?.ended(next)
     }
+  }
+
+  private requeue(timer: Waiting, dueTick: number): void {
+    timer.dueTick = dueTick
+    this.insert(timer)
+    if (timer.id !== 0) this.named.touch(timer.id)
   }
 
   private perform(timer: Waiting): void {
