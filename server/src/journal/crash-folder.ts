@@ -2,12 +2,12 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { messageOf } from '@tickmesh/shared/internal'
 import type { CrashReport } from '../host/recovery/crash-report.ts'
 import type { Log } from '../log/log-line.ts'
 import type { RetentionOptions } from '../store/retention-options.ts'
-import { CRASH } from './file-names.ts'
+import { CRASH, SHARD_FOLDER } from './file-names.ts'
 
 /** Beyond either, the oldest files are deleted. */
 const MAX_FILES = 20
@@ -62,25 +62,36 @@ export class CrashFolder {
   }
 
   /** Applies the retention, by the time in each file's name. So renaming a file keeps it. Never rejects. */
-  async sweep({ crashDays = Number.POSITIVE_INFINITY, dryRun }: RetentionOptions, nowMs: number): Promise<void> {
-    // The folder is made with the first file.
-    if (!existsSync(this.#dir)) return
+  async sweep(retention: RetentionOptions, nowMs: number): Promise<void> {
+    for (const dir of await this.#foldersOfAllShards()) await this.#sweepFolder(dir, retention, nowMs)
+  }
+
+  /** With `--shards`, each shard has its own folder. After a change of their number, some belong to no process. */
+  async #foldersOfAllShards(): Promise<string[]> {
+    const own = dirname(this.#dir)
+    const journalDir = SHARD_FOLDER.test(basename(own)) ? dirname(own) : own
+    const shards = (await readdir(journalDir).catch(() => [])).filter((name) => SHARD_FOLDER.test(name))
+    // A folder is made with its first file.
+    return ['', ...shards].map((shard) => join(journalDir, shard, basename(this.#dir))).filter((dir) => existsSync(dir))
+  }
+
+  async #sweepFolder(
+    dir: string,
+    { crashDays = Number.POSITIVE_INFINITY, dryRun }: RetentionOptions,
+    nowMs: number,
+  ): Promise<void> {
     try {
-      const names = await this.#ownNames()
+      const names = await ownNamesIn(dir)
       const oldest = timeInName(Math.max(0, nowMs - crashDays * DAY_MS))
       const due = names.filter((name) => name < oldest)
       if (due.length === 0) return
-      if (dryRun !== true) for (const name of due) await rm(join(this.#dir, name), { force: true })
-      const message = `${dryRun ? 'Would delete' : 'Deleted'} ${due.length} of ${names.length} crash files in "${this.#dir}".`
+      if (dryRun !== true) for (const name of due) await rm(join(dir, name), { force: true })
+      const message = `${dryRun ? 'Would delete' : 'Deleted'} ${due.length} of ${names.length} crash files in "${dir}".`
       this.#log({ level: 'info', event: 'retention', message })
     } catch (error) {
-      const message = `old crash files in "${this.#dir}" cannot be deleted: ${messageOf(error)}`
+      const message = `old crash files in "${dir}" cannot be deleted: ${messageOf(error)}`
       this.#log({ level: 'warn', event: 'retention-failed', message })
     }
-  }
-
-  async #ownNames(): Promise<string[]> {
-    return (await readdir(this.#dir)).filter((name) => OWN_NAME.test(name))
   }
 
   async #write(reportOf: () => CrashReport, nowMs: number): Promise<void> {
@@ -100,7 +111,7 @@ export class CrashFolder {
   }
 
   async #makeSpace(needed: number): Promise<void> {
-    const names = await this.#ownNames()
+    const names = await ownNamesIn(this.#dir)
     let bytes = needed
     for (const [newer, name] of names.sort().reverse().entries()) {
       const path = join(this.#dir, name)
@@ -109,6 +120,10 @@ export class CrashFolder {
       if (newer + 1 >= MAX_FILES || bytes > MAX_BYTES) await rm(path, { force: true })
     }
   }
+}
+
+async function ownNamesIn(dir: string): Promise<string[]> {
+  return (await readdir(dir)).filter((name) => OWN_NAME.test(name))
 }
 
 function timeInName(ms: number): string {

@@ -18,6 +18,8 @@ export const ENDED_LEVEL = '-level'
 export const LENT = '-lent'
 export const CRASH = '.crash'
 export const GIVEN_UP_EFFECTS = 'given-up-effects.jsonl'
+/** With `--shards`, each shard has such a folder in the journal folder. */
+export const SHARD_FOLDER = /^shard-\d+$/
 export const CRASH_COUNTS = 'server'
 
 /** Patterns as in `.gitignore`. These names are private wherever they are. */

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { ENDED_NAME } from './ended-journal-files.ts'
-import { ASIDE, BESIDE, ENDED_LEVEL, ENDING, LEVEL } from './file-names.ts'
+import { ASIDE, BESIDE, ENDED_LEVEL, ENDING, LEVEL, SHARD_FOLDER } from './file-names.ts'
 import { type Disk, REAL_DISK } from './file-system.ts'
 import { chooseJournal, type StoppedRoom } from './journal-store.ts'
 import { reclaimJournals } from './older-editions/lent-journals.ts'
@@ -20,7 +20,7 @@ export function journalFolder(dir: string, number: number): string {
 
 /** The names of the other shards' folders. */
 export function siblingsOf(folder: string, disk: Disk): string[] {
-  return disk.readdirSync(dirname(folder)).filter((name) => /^shard-\d+$/.test(name) && name !== basename(folder))
+  return disk.readdirSync(dirname(folder)).filter((name) => SHARD_FOLDER.test(name) && name !== basename(folder))
 }
 
 export function hasJournals(folder: string, disk: Disk): boolean {
