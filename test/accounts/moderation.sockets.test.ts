@@ -116,8 +116,9 @@ it.each([
     logins: { issuer: 'own', verify: (token) => (token === 'bad' ? mistake() : { subject: token }) },
     wrapLink: mistake as () => never,
   })
-  const once = { auth: 'bad', retryMs: 0 }
-  await expect(identity(once)).rejects.toMatchObject({ code: 'NOT_READY' })
+  // `join` tries again until its time is up.
+  const briefly = { auth: 'bad', timeoutMs: 700 }
+  await expect(identity(briefly)).rejects.toThrow(/NOT_READY|TIMED_OUT/)
   const ann = await visit({ auth: 'ann' })
   for (const text of ['bad', 'good']) ann.say('all', text)
   await expect.poll(() => textsOf(ann), SOON).toEqual(['good'])

@@ -65,13 +65,16 @@ it('a retention deletes the files that are older, except in a dry run, and none 
   ])
 })
 
-it.each(['crashes', 'shard-1/crashes'])('a retention in %s covers the folders of shards that no longer run', async (own) => {
-  const { dir, folder } = folderRig(own)
-  const others = ['crashes', 'shard-7/crashes', 'backup/crashes'].map((below) => join(dir, below))
-  for (const other of others) await new CrashFolder(other, () => {}).keep('old', '', () => reportOf('old'), 0)
-  await folder.sweep({ crashDays: 1 }, 2 * 86_400_000)
-  expect(others.map((other) => readdirSync(other).length)).toEqual([0, 0, 1])
-})
+it.each(['crashes', 'shard-1/crashes'])(
+  'a retention in %s covers the folders of shards that no longer run',
+  async (own) => {
+    const { dir, folder } = folderRig(own)
+    const others = ['crashes', 'shard-7/crashes', 'backup/crashes'].map((below) => join(dir, below))
+    for (const other of others) await new CrashFolder(other, () => {}).keep('old', '', () => reportOf('old'), 0)
+    await folder.sweep({ crashDays: 1 }, 2 * 86_400_000)
+    expect(others.map((other) => readdirSync(other).length)).toEqual([0, 0, 1])
+  },
+)
 
 it('a folder that cannot be written is logged', async () => {
   const { fail, events } = folderRig('mine.crash/below')

@@ -130,7 +130,12 @@ export class CulpritFilter {
     if (this.#random !== undefined) match.random.restore(this.#random)
     this.#random = undefined
     this.#drops = this.#drops.filter(({ lastTick }) => lastTick >= tick)
-    const ends = this.#drops.flatMap((drop) => [drop.failedTick, drop.untilTick, drop.groupUntilTick ?? -1, drop.lastTick])
+    const ends = this.#drops.flatMap((drop) => [
+      drop.failedTick,
+      drop.untilTick,
+      drop.groupUntilTick ?? -1,
+      drop.lastTick,
+    ])
     this.#nextChangeTick = Math.min(...ends.filter((end) => end >= tick)) + 1
     for (const list of [this.#entities, this.#timers, this.#postponed]) list.clear()
     this.#skippedSeats.fill(0)
