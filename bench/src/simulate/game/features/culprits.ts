@@ -29,24 +29,26 @@ const DROPS = {
 }
 type Bug = keyof typeof DROPS
 
+function setUpBug(room: Room<Sim>): void {
+  const table = room.world.table.at(0)
+  if (table === undefined || room.world.hero.count === 0 || Math.abs(room.tick - table.bugTick) < GAP_TICKS) return
+  table.bugTick = room.tick
+  const kind = Math.floor(3 * room.random())
+  const hero = room.world.hero.at(Math.floor(room.world.hero.count * room.random()))
+  const hasSpace = room.world.totem.count < TOTEMS
+  if (kind === 0 && hasSpace) {
+    const { id } = room.spawn('totem', {})
+    for (const name of ['sweep', 'burn'] as const) room.schedule(name, TIMER_MS[name], id)
+  } else if (kind === 1 && hasSpace) room.spawn('totem', { fuse: FUSE, friend: table.leftSeat })
+  else if (hero !== undefined) hero.emptyUntil = room.tick + EMPTY_TICKS
+}
+
 export const culprits: MakeFeature = (stage) => {
   const counts = { timers: 0, commands: 0, presses: 0, drops: 0, interestThrows: 0 }
   /** For each machine and room, the bug that has thrown, and that the log has yet to explain. */
   const unlogged = new Map<string, Bug>()
-
-  function setUpBug(room: Room<Sim>): void {
-    const table = room.world.table.at(0)
-    if (table === undefined || room.world.hero.count === 0 || Math.abs(room.tick - table.bugTick) < GAP_TICKS) return
-    table.bugTick = room.tick
-    const kind = Math.floor(3 * room.random())
-    const hero = room.world.hero.at(Math.floor(room.world.hero.count * room.random()))
-    const hasSpace = room.world.totem.count < TOTEMS
-    if (kind === 0 && hasSpace) {
-      const { id } = room.spawn('totem', {})
-      for (const name of ['sweep', 'burn'] as const) room.schedule(name, TIMER_MS[name], id)
-    } else if (kind === 1 && hasSpace) room.spawn('totem', { fuse: FUSE, friend: table.leftSeat })
-    else if (hero !== undefined) hero.emptyUntil = room.tick + EMPTY_TICKS
-  }
+  /** Likewise, the tick in which a timer has thrown. The log reports a timer only when the retry has completed that tick. */
+  const unloggedTimers = new Map<string, number>()
 
   function inInterest(isBuggy: boolean): undefined {
     if (!isBuggy) return
@@ -83,25 +85,29 @@ export const culprits: MakeFeature = (stage) => {
           unlogged.delete(`${machine.index} ${room}`)
           if (event === 'room-held') return
           counts.drops++
+          if (message.includes(DROPS.timers) && unloggedTimers.delete(`${machine.index} ${room}`)) return
           if (bug === undefined ? !stage.has('throws') : !message.includes(DROPS[bug]))
             stage.accuse('wrong culprit dropped', `${message} The bug was in: ${bug}`)
         },
       }
     },
     rules({ machine }) {
-      for (const key of unlogged.keys()) if (key.startsWith(`${machine.index} `)) unlogged.delete(key)
+      for (const bugs of [unlogged, unloggedTimers])
+        for (const key of bugs.keys()) if (key.startsWith(`${machine.index} `)) bugs.delete(key)
       function fail(room: Room<Sim>, bug: Bug): never {
         if (stage.has('saves')) for (const hero of room.world.hero) hero.gold += 1
         counts[bug]++
         stage.failures.inStep = undefined
-        unlogged.set(`${machine.index} ${room.id}`, bug)
+        if (bug === 'timers') unloggedTimers.set(`${machine.index} ${room.id}`, room.tick)
+        else unlogged.set(`${machine.index} ${room.id}`, bug)
         throw new Error(`${BUG} in ${bug}`)
       }
       const totemOf = (room: Room<Sim>, id: unknown) => [...room.world.totem].find((totem) => totem.id === id)
       return {
         onTick(room) {
           const { id } = room
-          const bug = unlogged.get(`${machine.index} ${id}`)
+          const isTimerDue = unloggedTimers.get(`${machine.index} ${id}`) === room.tick - 1
+          const bug = unlogged.get(`${machine.index} ${id}`) ?? (isTimerDue ? 'timers' : undefined)
           unlogged.delete(`${machine.index} ${id}`)
           if (bug !== undefined && !stage.failures.keepsFailing(id)) stage.accuse('drop not logged', `${id}: ${bug}`)
           if (!stage.isGentle && !stage.isResting) setUpBug(room)
