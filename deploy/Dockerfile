@@ -18,7 +18,7 @@ WORKDIR /opt/tickmesh
 COPY --from=packages /packages ./
 COPY --from=build /build/lib lib
 COPY --from=build /build/examples/arena/dist examples/arena/dist
-# The newest membership and votes. Give each shard a volume of its own.
+# The newest membership and votes, and the journals of running matches. Give each shard a volume of its own.
 RUN install -d -o node -g node /var/lib/tickmesh
 VOLUME /var/lib/tickmesh
 # Little memory for new objects (docs/operations/sizing.md). On a machine with much memory and many players, set 16.

@@ -62,7 +62,7 @@ services:
     ports: ["127.0.0.1:8083:8081"]
     volumes: ["shard-3:/var/lib/tickmesh"]
 
-# What each shard remembers of the cluster. Never give a shard the volume of another.
+# Each shard's membership, and the journals of its matches. Never give a shard the volume of another.
 volumes:
   shard-1:
   shard-2:

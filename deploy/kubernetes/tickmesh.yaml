@@ -152,4 +152,5 @@ spec:
     - metadata: { name: data }
       spec:
         accessModes: [ReadWriteOnce]
-        resources: { requests: { storage: 64Mi } }
+        # For the membership, the journals of running matches, and crash files. On a full disk, matches wait.
+        resources: { requests: { storage: 2Gi } }

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { pinoLog } from '@tickmesh/server'
 import { builtFolders } from '../../../tickmesh/src/project/load-built-game.ts'
 import { pageUrl } from '../../../tickmesh/src/project/page-url.ts'
+import { withKeptMatches } from '../../../tickmesh/src/project/restart-persistence-default.ts'
 import { startBuilt } from '../../../tickmesh/src/project/start-built-game.ts'
 import { builtExample } from '../../build-example.ts'
 import { startBots } from './bots/start-bots.ts'
@@ -15,7 +16,10 @@ async function start(args: readonly string[]): Promise<void> {
   const arena = fileURLToPath(new URL('..', import.meta.url))
   process.env.NODE_ENV ??= 'development'
   const build = builtFolders(await builtExample(arena))
-  const server = await startBuilt(build, () => options)
+  const server = await startBuilt(build, (module) =>
+    // A shard without a data folder is only a trial, and needs no warning.
+    options.cluster.dataDir === undefined ? options : withKeptMatches(module, options),
+  )
   const page = pageUrl(server.url, build.page)
   const cluster = `Cluster "${options.cluster.cluster}": ${server.cluster?.address}; dashboard at ${page}/dashboard`
   if (process.stdout.isTTY) console.log(`\n  Arena: ${page}\n  ${cluster}\n  Ctrl-C stops the shard.\n`)

@@ -213,7 +213,7 @@ export interface ServerOnlyDefaults {
   readonly reservesAnswers: boolean
   /** After a start, effects with a key wait for the outbox's keys, however long the database is away. */
   readonly waitsForOutboxKeys: boolean
-  /** Without `keepMatches`, a built game still has the watchdog, and shards hold rooms for a rollback. Blame travels between shards, and a failing release stops its rollout. */
+  /** Without `keepMatches`, a built game still has the watchdog, and shards hold rooms for a rollback. Blame travels between shards, and a failing release stops its rollout. `tickmesh start` keeps a cluster's matches on disk. */
   readonly alwaysRecovers: boolean
   /** In production, the retry after a throw leaves out the timer, press, step or `onTick` that was running. */
   readonly dropsCulprits: boolean

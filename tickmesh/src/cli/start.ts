@@ -3,7 +3,7 @@ import { settingsHelp } from '@tickmesh/server/authors'
 import { installedVersion } from '../project/installed-package.ts'
 import { builtFolders, startOptions } from '../project/load-built-game.ts'
 import { pageUrl } from '../project/page-url.ts'
-import { keepByDefault } from '../project/restart-persistence-default.ts'
+import { withKeptMatches } from '../project/restart-persistence-default.ts'
 import { startBuilt } from '../project/start-built-game.ts'
 import { behindTunnel, SHARE, startSharing } from '../share/share-by-tunnel.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
@@ -48,13 +48,13 @@ export async function run(given: readonly string[]): Promise<number> {
   let host: string | undefined
   let pageOptions: PageOptions = {}
   const build = builtFolders()
-  const server = await startBuilt(build, (module) => {
+  const server = await startBuilt(build, async (module) => {
     const read = startOptions(
       module.options,
       args.filter((arg) => arg !== SHARE),
       process.env,
     )
-    const options = { ...read, ...keepByDefault(module, read) }
+    const options = await withKeptMatches(module, read)
     host = options.host
     pageOptions = framedBy(module.page, options.frameAncestors)
     return share === undefined ? options : behindTunnel(options, options.cluster && '--cluster')

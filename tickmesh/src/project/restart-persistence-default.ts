@@ -1,11 +1,13 @@
-/** Decides whether `tickmesh start` keeps matches although no option says so. */
-import type { ServeOptions } from '@tickmesh/server/authors'
+/** Decides whether `tickmesh start` keeps matches although no option says so, and in which folder. */
+import { join } from 'node:path'
+import { pinoLog, type ServeOptions } from '@tickmesh/server/authors'
 import type { InnerOptions } from '@tickmesh/server/internal'
-import { type ServerDefaults, serverDefaults } from '@tickmesh/shared/internal'
+import { messageOf, serverDefaults } from '@tickmesh/shared/internal'
+import { lockJournals } from '../supervisor/journal-lock.ts'
 import { type GameModule, gamesOf } from './game-module.ts'
 
 /** A default of the whole server must not change a game of an earlier edition. */
-export function isServerDefault(module: GameModule, name: keyof ServerDefaults): boolean {
+export function isServerDefault(module: GameModule, name: keyof ReturnType<typeof serverDefaults>): boolean {
   return gamesOf(module).every(({ game }) => serverDefaults(game)[name] === true)
 }
 
@@ -15,11 +17,39 @@ export function keepByDefault(
   options: ServeOptions,
   isOneMachine = false,
 ): InnerOptions | undefined {
-  const { keepMatches, cluster, agones, database, deployment } = options
+  const { keepMatches, matchesDir, cluster, agones, database, deployment } = options
   if (keepMatches !== undefined || !isServerDefault(module, 'keepMatches')) return undefined
   // No process follows on a fleet's disk, and a match cannot resume without its saves.
   if (agones || database === 'memory') return undefined
-  // A cluster moves its matches to other shards, and --journal-dir runs other hooks at a stop.
-  if (cluster !== undefined && (!isOneMachine || cluster.standby?.journalDir !== undefined)) return undefined
-  return { keepMatches: true, keepsOnDiskOnly: deployment === undefined }
+  // With --journal-dir, a stop runs other hooks.
+  if (cluster?.standby?.journalDir !== undefined) return undefined
+  const kept = { keepMatches: true, keepsOnDiskOnly: deployment === undefined }
+  if (cluster === undefined || isOneMachine) return kept
+  if (!isServerDefault(module, 'alwaysRecovers')) return undefined
+  // Shards may share the working directory, but each has its own data folder, which outlives its process.
+  const { dataDir } = cluster
+  return matchesDir !== undefined || dataDir === undefined ? kept : { ...kept, matchesDir: join(dataDir, 'journals') }
+}
+
+/** For a process without a supervisor. A shard that has no folder to itself warns, and runs without journals. */
+export async function withKeptMatches(module: GameModule, given: ServeOptions): Promise<InnerOptions> {
+  const kept = keepByDefault(module, given)
+  const options = { ...given, ...kept }
+  // A single server locks its folder itself.
+  if (kept === undefined || options.cluster === undefined) return options
+  const problem = await claimFolder(options.matchesDir)
+  if (problem === undefined) return options
+  const { logLevel, log = pinoLog(logLevel === undefined ? {} : { level: logLevel }) } = given
+  const message = `this shard keeps no matches on disk, so they end if all shards stop at once: ${problem}. Give each shard a writable --data-dir of its own, or add --no-keep-matches.`
+  log({ level: 'warn', event: 'journal-failed', message })
+  return given
+}
+
+/** Returns why the folder cannot be used, if so. */
+async function claimFolder(dir: string | undefined): Promise<string | undefined> {
+  if (dir === undefined) return 'it has no data folder'
+  return await lockJournals(dir).then(
+    () => undefined,
+    (error: unknown) => `it cannot use ${dir} (${messageOf(error)})`,
+  )
 }

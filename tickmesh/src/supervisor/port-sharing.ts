@@ -51,14 +51,16 @@ export async function withEditionDefaults(
   module: GameModule,
   supervisor: ProcessRpc<SupervisorCalls>,
 ): Promise<SharingOptions> {
-  if (joinsMachines(given)) return given
-  const kept = { ...given, ...keepByDefault(module, given, true) }
+  const isOneMachine = !joinsMachines(given)
+  const added = keepByDefault(module, given, isOneMachine)
+  if (!isOneMachine && added === undefined) return given
+  const kept = { ...given, ...added }
   const dir = kept.keepMatches === true ? journalDirOf(kept) : undefined
   // The supervisor of an earlier release does not know this call.
   const isLocked = dir && (await supervisor.ask('lockJournals', dir, ANSWER_MS).catch(() => undefined))
   if (!isLocked) return isLocked === false ? { ...given, keepMatches: false } : given
   const { cluster } = kept
-  if (cluster === undefined || !isServerDefault(module, 'failsOverByDisk')) return kept
+  if (cluster === undefined || !isOneMachine || !isServerDefault(module, 'failsOverByDisk')) return kept
   return { ...kept, cluster: { ...cluster, standby: { ...cluster.standby, holders: cluster.standby?.holders ?? 0 } } }
 }
 

@@ -45,10 +45,7 @@ export async function deploymentOf(project, postgres, { drainMs = 100, source, a
   }
   function flagsOf(setUp) {
     if (!added) return FLAGS[setUp].map((flags) => ['--keep-matches', ...flags])
-    // Shards on three machines would each have a `data/journals` of their own.
-    const hasOwnFolder = setUp === 'a cluster' && added.includes('--keep-matches')
-    const folderOf = (at) => (hasOwnFolder ? [`--matches-dir=data/journals/shard-${at + 1}`] : [])
-    return documentedFlags(setUp, seeds).map((flags, at) => [...flags, ...added, ...folderOf(at)])
+    return documentedFlags(setUp, seeds).map((flags) => [...flags, ...added])
   }
   if (added) project.write({ 'cluster.key': KEY })
   const [commands, all] = [[], []]
@@ -72,6 +69,8 @@ export async function deploymentOf(project, postgres, { drainMs = 100, source, a
 
   const deployment = {
     ...{ volume, journals, text, commands, backend, staysDown },
+    journalFolders: () =>
+      added && current === 'a cluster' ? ['a', 'b', 'c'].map((name) => `${volume}/${name}/journals`) : [journals],
     url: `ws://127.0.0.1:${ports[0]}`,
     readiness: () => Promise.all(commands.map((_, at) => get(at, '/readyz').then((answer) => answer.trim()))),
     async start(setUp = current, mistake = 'none') {

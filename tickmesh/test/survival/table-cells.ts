@@ -138,8 +138,15 @@ const badRooms = ['hang', 'exit'].map((message) =>
   }),
 )
 
-const changeTo = (next, options) =>
-  goesOn(`a change to ${next}`, (deployment) => deployment.stop().then(() => deployment.start(next)), options)
+const copy = (from, to) => cpSync(from, to, { recursive: true, filter: (path) => !path.endsWith('.sock') })
+
+/** `copies` are the folders that the manual has the operator copy between machines. */
+const changeTo = (next, ...copies) =>
+  goesOn(`a change to ${next}`, async (deployment) => {
+    await deployment.stop()
+    for (const [from, to] of copies) copy(`${deployment.volume}/${from}`, `${deployment.volume}/${to}`)
+    await deployment.start(next)
+  })
 
 async function machineDies(deployment, matches) {
   await takenOverAfter('SIGKILL')(deployment, matches)
@@ -152,47 +159,43 @@ const journalsIn = (folder) =>
     .map((file) => `${folder}/${file}`)
 
 /** The disk goes back to before a mark in each room, and to before a dig in the first, which the database has. */
-const restoredBackup = (options) => ({
+const restoredBackup = {
   name: 'a backup is restored',
-  ...options,
   async run(deployment, { players: [first, ...others] }) {
-    const { journals } = deployment
+    const folders = deployment.journalFolders()
     await Promise.all([first, ...others].map(save))
     // The journals then know that the saves are done.
     await Promise.all([first, ...others].map(save))
-    cpSync(journals, `${journals}-backup`, { recursive: true, filter: (path) => !path.endsWith('.sock') })
+    for (const folder of folders) copy(folder, `${folder}-backup`)
     expect(await Promise.all(others.map(mark))).toEqual(others.map(() => ({ marks: 1 })))
     await dig(first)
     await save(first)
     // Until the server acknowledges a message, its client would send it again.
     await pause(2_000)
     await deployment.stop('SIGKILL')
-    wipe(journals)
-    cpSync(`${journals}-backup`, journals, { recursive: true })
+    for (const folder of folders) {
+      wipe(folder)
+      copy(`${folder}-backup`, folder)
+    }
     await deployment.start()
     await soon(() => first.open).toBe(false)
     expect(await dig(await deployment.enter('a'))).toMatchObject({ dug: 1, gems: 3 })
     expect(await Promise.all(others.map(mark))).toEqual(others.map(() => ({ marks: 1 })))
     expect(await Promise.all(others.map(dig))).toMatchObject(others.map(() => ({ dug: 2, gems: 2 })))
   },
-})
+}
 
 /** Each journal loses its end, in the middle of a record. */
-const powerCut = (options) =>
-  goesOn(
-    'the power is cut',
-    async (deployment, { players, owed }) => {
-      await Promise.all(players.map(save))
-      await soon(deployment.backend.booked).toEqual(owed.toSorted())
-      await Promise.all(players.map(mark))
-      await deployment.stop('SIGKILL')
-      const files = journalsIn(deployment.journals)
-      expect(files.length).toBeGreaterThanOrEqual(ROOMS.length)
-      for (const file of files) truncateSync(file, statSync(file).size - 3)
-      await deployment.start()
-    },
-    options,
-  )
+const powerCut = goesOn('the power is cut', async (deployment, { players, owed }) => {
+  await Promise.all(players.map(save))
+  await soon(deployment.backend.booked).toEqual(owed.toSorted())
+  await Promise.all(players.map(mark))
+  await deployment.stop('SIGKILL')
+  const files = deployment.journalFolders().flatMap(journalsIn)
+  expect(files.length).toBeGreaterThanOrEqual(ROOMS.length)
+  for (const file of files) truncateSync(file, statSync(file).size - 3)
+  await deployment.start()
+})
 
 /** Each row has the event, and then for each set-up the cell's text and its trials. */
 export const TABLE = [
@@ -201,16 +204,16 @@ export const TABLE = [
     ['resumes', deploys('restart'), goesOn('a restart', restartAll)],
     ['resumes', deploys('roll'), goesOn('a restart', restartAll)],
     [
-      'migrates. A restart of all at once needs `--keep-matches`',
+      'resumes',
       deploys('roll'),
       goesOn('a deploy behind one address', (deployment) => deployment.roll('harmless'), PROXY),
-      goesOn('a restart of all', restartAll, KEEP),
+      goesOn('a restart of all', restartAll),
     ],
   ],
   [
     'a deploy without a volume',
     [
-      'resumes through PostgreSQL, with `--keep-matches`',
+      'resumes through PostgreSQL, with the `--keep-matches` that `tickmesh deploy` sets',
       goesOn('a deploy', withoutVolume('SIGTERM'), { ...KEEP, ...POSTGRES }),
     ],
     ['ends', ends('a deploy', withoutVolume('SIGTERM'), POSTGRES)],
@@ -230,7 +233,7 @@ export const TABLE = [
     'all are killed, even while rooms resume',
     ['resumes', goesOn('two kills', killAllTwice)],
     ['resumes', goesOn('two kills', killAllTwice)],
-    ['resumes with `--keep-matches`', goesOn('two kills', killAllTwice, KEEP)],
+    ['resumes', goesOn('two kills', killAllTwice)],
   ],
   [
     'a process stalls',
@@ -267,9 +270,9 @@ export const TABLE = [
     ['resumes', changeTo(SHARDS)],
     ['resumes', changeTo(ONE_PROCESS)],
     [
-      'resumes with `--keep-matches`',
-      changeTo(SHARDS, KEEP),
-      { ...changeTo(CLUSTER, KEEP), name: 'a change to it', from: ONE_PROCESS },
+      'resumes',
+      changeTo(SHARDS, ...['a', 'b', 'c'].map((name, at) => [`${name}/journals`, `journals/shard-${at + 1}`])),
+      { ...changeTo(CLUSTER, ['journals', 'a/journals']), name: 'a change to it', from: ONE_PROCESS },
     ],
   ],
   [
@@ -280,13 +283,8 @@ export const TABLE = [
   ],
   [
     'a power cut, or a restored backup',
-    ['is set back, or ends if it no longer fits the saves', powerCut(), restoredBackup()],
-    ['the same', powerCut(), restoredBackup()],
-    [
-      'the same with `--keep-matches`, or else ends',
-      powerCut(KEEP),
-      restoredBackup(KEEP),
-      ends('all lose power', killAll),
-    ],
+    ['is set back, or ends if it no longer fits the saves', powerCut, restoredBackup],
+    ['the same', powerCut, restoredBackup],
+    ['the same', powerCut, restoredBackup],
   ],
 ]

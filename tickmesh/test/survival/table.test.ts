@@ -33,12 +33,7 @@ const SOURCES = [
   ["the guide's unit", ONE_PROCESS, () => blockOf('docs/guide/deploying.md', 'ExecStart')],
   ['the page about all cores', SHARDS, () => blockOf('docs/operations/all-cores.md', '--shards')],
   ['the page about clusters', CLUSTER, () => blockOf(CLUSTER_PAGE, 'export TICKMESH_')],
-  // The file turns off what `tickmesh deploy` has turned on.
-  [
-    'its override file',
-    CLUSTER,
-    () => blockOf(CLUSTER_PAGE, 'services:').replace('TICKMESH_KEEP_MATCHES: "false"', ''),
-  ],
+  ['its override file', CLUSTER, () => blockOf(CLUSTER_PAGE, 'services:')],
   ['the systemd unit', CLUSTER, systemdUnit],
   [
     'the Kubernetes manifest',

@@ -168,9 +168,9 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
   alwaysRecovers: {
     matters: () => true,
     before:
-      'Without `keepMatches`, a blocked process stays blocked, and a cluster neither finds a bad room nor waits for a rollback.',
+      'Without `keepMatches`, a blocked process stays blocked, and a cluster neither finds a bad room, waits for a rollback, nor survives a restart of all shards.',
     after:
-      'The watchdog kills a process that is blocked for 17 s, unless you raise `--hang-ms`. A cluster stops a room that hangs or crashes its shard, and waits for a rollback. A failing release stops its rolling update, so SIGHUP takes about 10 s longer.',
+      'The watchdog kills a process that is blocked for 17 s, unless you raise `--hang-ms`. A cluster stops a room that hangs or crashes its shard, and waits for a rollback. A failing release stops its rolling update, so SIGHUP takes about 10 s longer. Shards keep matches in their `--data-dir`, which needs space for that, unless you add `--no-keep-matches`.',
   },
   dropsCulprits: {
     matters: () => true,
