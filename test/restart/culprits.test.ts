@@ -347,6 +347,25 @@ describe('after a deploy', () => {
     expect((await throwInRooms({ isDeployed }, ids)).held()).toBe(count)
   })
 
+  it.each([
+    ['that the last release had holds no room', false, ['next']],
+    ['that a rollback still has holds no room', true, ['good']],
+    ['that was old holds no room after a rollback', false, ['next', 'good']],
+    ['that only this release has had still holds rooms after a restart', true, ['bad'], 2],
+  ])('a bug %s', LONG, async (_, isDeployed, codes, count = 0) => {
+    const { rig, start, enter, held } = await throwInRooms({ isDeployed }, ['a', 'b', 'c'])
+    for (const codeHash of codes) {
+      await rig.route().stop()
+      start({ codeHash })
+      await rig.run(5_000)
+    }
+    const players = []
+    for (const id of ['d', 'e', 'f']) players.push(await enter(id, id))
+    await rig.run(500)
+    for (const player of players) await player.buy(BAD_STEP)
+    expect(held()).toBe(count)
+  })
+
   it('a room that has waited in vain goes on without its culprit', LONG, async () => {
     const { rig, last, held, drops } = await throwInRooms({ isDeployed: true }, ['a', 'b', 'c'])
     await rig.run(200_000, () => drops().length === 3)

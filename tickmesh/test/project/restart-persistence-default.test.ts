@@ -60,7 +60,7 @@ it.each([
   expect(keepByDefault(of(edition), { cluster: { cluster: 'c', dataDir: 'a' }, ...options })).toEqual(added)
 })
 
-it('a shard whose folder is in use, unusable or not named warns, and keeps no matches', async () => {
+it('a shard whose folder is in use, unusable or not named warns, and keeps no matches', { tags: ['long'] }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'tickmesh-kept-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   writeFileSync(join(folder, 'file'), '')

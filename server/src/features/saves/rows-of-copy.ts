@@ -116,6 +116,7 @@ function savedWorldOf(
     isStopped: _isStopped,
     code: _code,
     deployedMs: _ms,
+    bugs: _bugs,
     ...lasting
   } = head
   const about = packHead({ ...lasting, historyTicks: 1, secretSeed: 0 })

@@ -28,6 +28,7 @@ import { dropLine } from './drop-log-line.ts'
 import { judgeDrop, nextDrop } from './drop-policy.ts'
 import { DroppingRooms } from './dropping-rooms.ts'
 import { endWithoutWorld } from './ending-without-world.ts'
+import { bugOf } from './known-bugs.ts'
 import { decide, RECOVERED_SECONDS } from './recovery-machine.ts'
 import {
   type Crash,
@@ -180,7 +181,7 @@ export class RoomRecovery {
   threw(room: ServerRoom, error: unknown): boolean {
     const { id, match, backup } = room
     const canGoBack = this.#host.copiesOf(room) !== undefined && backup.canGoBack
-    const { drop, verdict } = (canGoBack && this.#planDrop(room)) || {}
+    const { drop, verdict } = (canGoBack && this.#planDrop(room, error)) || {}
     // A culprit in a saved world would close the room each time that it wakes.
     const hasLastGood = canGoBack && (backup.hasLastGood || drop !== undefined)
     const reach = this.#widespread.has(room) ? 'widespread' : verdict
@@ -234,7 +235,7 @@ export class RoomRecovery {
 
   /** Call this when a room could go on after an error, without a retry. False if it should wait for a rollback instead. */
   mayContainError(room: ServerRoom, error: unknown): boolean {
-    if (this.#holdsForError(room)) return false
+    if (this.deploys.threw(bugOf('interest', error), this.#wallMs) && this.#holdsForError(room)) return false
     const { crashFolder, crashIdentity, timer } = this.#options
     if (crashFolder === undefined) return true
     // The room is in the middle of a snapshot.
@@ -254,7 +255,7 @@ export class RoomRecovery {
     return true
   }
 
-  #planDrop({ id, match, seats, parts }: ServerRoom): { drop: Drop; verdict: DropVerdict } | undefined {
+  #planDrop({ id, match, seats, parts }: ServerRoom, error: unknown): { drop: Drop; verdict: DropVerdict } | undefined {
     const { isEdited, development, timer } = this.#options
     // While the author develops or tests, a bug must not go unnoticed.
     if (!serverDefaults(match.game).dropsCulprits || isEdited === true || development === true) return undefined
@@ -264,6 +265,8 @@ export class RoomRecovery {
     const moment = { tick: match.tick, tickRate: match.game.tickRate }
     const drop = nextDrop(culprit, drops, moment)
     const verdict = judgeDrop(drop, drops, moment, seats.players.filter(({ who }) => who.isBot !== true).length)
+    if (!this.deploys.threw(bugOf(culprit, error), this.#wallMs))
+      return { drop, verdict: verdict === 'futile' ? verdict : 'contained' }
     this.#dropping.add(id, timer.nowMs())
     const isWidespread = verdict === 'contained' && this.#dropping.areMany(this.#host.rooms.size)
     return { drop, verdict: isWidespread ? 'widespread' : verdict }

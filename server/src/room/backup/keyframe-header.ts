@@ -25,6 +25,9 @@ import type { KeyframeUse } from '../match/standby-stream.ts'
 import { SAVES_HEAD, type SavesHead } from '../state/save-session-state.ts'
 import { COUNT, isTime, NAME, WORD } from '../state/state-change-validators.ts'
 
+/** A hash of a bug, and a hash of the code under which it has thrown. */
+export type BugRecord = readonly [bug: number, code: number]
+
 /** The part of a room's complete copy (keyframe) that describes the room. */
 export interface StandbyHead {
   readonly game: string
@@ -64,6 +67,8 @@ export interface StandbyHead {
   readonly code?: string
   /** When that code replaced another, in ms since 1970. */
   readonly deployedMs?: number
+  /** The bugs that its server knows to have thrown in production. */
+  readonly bugs?: readonly BugRecord[]
 }
 
 export function headOf(
@@ -103,6 +108,10 @@ export function unpackHead(bytes: Uint8Array): StandbyHead | undefined {
   return decoded.ok ? readHead(decoded.value) : undefined
 }
 
+function isBugRecord(value: unknown): boolean {
+  return Array.isArray(value) && value.length === 2 && value.every(Number.isInteger)
+}
+
 const readHead = readerOf(
   record<StandbyHead>({
     game: NAME,
@@ -128,5 +137,6 @@ const readHead = readerOf(
     hasOldOpaque: optional(flag),
     code: optional(NAME),
     deployedMs: optional(is(isTime)),
+    bugs: optional(is((value): value is BugRecord[] => Array.isArray(value) && value.every(isBugRecord))),
   }),
 )

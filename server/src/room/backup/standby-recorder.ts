@@ -218,7 +218,7 @@ export class StandbyRecorder implements Stepper {
   /** The head describes the whole game, and a journal asks for it every few seconds. So it is packed only when it changes. */
   private headFor(use: KeyframeUse): PackedHead {
     const { options, match, time, hooks, features } = this.parts
-    const { code, deployedMs } = options.release ?? {}
+    const { code, deployedMs, bugs = [] } = options.release ?? {}
     const { saves } = features.services
     const changing = {
       ...(this.restsUntil !== undefined && { restsUntil: this.restsUntil }),
@@ -226,6 +226,7 @@ export class StandbyRecorder implements Stepper {
       ...(use === 'for-restart' && time.state === 'stopped' && { isStopped: true }),
       ...(code !== undefined && { code }),
       ...(deployedMs !== undefined && { deployedMs }),
+      ...(bugs.length > 0 && { bugs }),
     }
     const key = JSON.stringify([use, changing, options.created, revisionNote(match.sim.world)])
     if (this.head?.key === key) return this.head

@@ -66,7 +66,7 @@ export interface RoomOptions {
   /** Called when a person has joined, or was refused because `onJoin` has thrown. */
   readonly onJoinSettled?: ((hasThrown: boolean) => void) | undefined
   /** What the room's copies record of the release that runs it. */
-  readonly release?: { readonly code: string | undefined; readonly deployedMs: number | undefined } | undefined
+  readonly release?: RecordedRelease | undefined
   /** Identifies the game's code. Standbys with another build get the result of each tick, not its inputs. */
   readonly build?: string | undefined
   /** Tries failed effects again after the room's end. Without it, they get one last attempt. */
@@ -80,4 +80,10 @@ export interface RoomOptions {
 /** How long a room of this game waits for a late input. 0: it guesses the input for good. */
 export function inputWaitMsOf(game: CompiledGame, options: { readonly maxInputWaitMs?: number }): number {
   return runsLateInputs(game) ? (options.maxInputWaitMs ?? 0) : 0
+}
+
+export interface RecordedRelease {
+  readonly code: string | undefined
+  deployedMs: number | undefined
+  bugs: readonly (readonly [bug: number, code: number])[]
 }
