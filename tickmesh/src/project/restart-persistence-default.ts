@@ -1,7 +1,7 @@
 /** Decides whether `tickmesh start` keeps matches although no option says so, and in which folder. */
 import { join } from 'node:path'
 import { pinoLog, type ServeOptions } from '@tickmesh/server/authors'
-import type { InnerOptions } from '@tickmesh/server/internal'
+import { DEFAULT_JOURNAL_DIR, type InnerOptions } from '@tickmesh/server/internal'
 import { messageOf, serverDefaults } from '@tickmesh/shared/internal'
 import { lockJournals } from '../supervisor/journal-lock.ts'
 import { type GameModule, gamesOf } from './game-module.ts'
@@ -17,18 +17,24 @@ export function keepByDefault(
   options: ServeOptions,
   isOneMachine = false,
 ): InnerOptions | undefined {
-  const { keepMatches, matchesDir, cluster, agones, database, deployment } = options
+  const { keepMatches, matchesDir, cluster } = options
+  // With --journal-dir, a stop runs other hooks.
+  if (cluster?.standby?.journalDir !== undefined) return undefined
+  const kept = turnOnByDefault(module, options)
+  if (cluster === undefined || isOneMachine) return kept
+  if (!isServerDefault(module, 'alwaysRecovers') || (kept === undefined && keepMatches !== true)) return undefined
+  // Shards may share the working directory, but each has its own data folder, which outlives its process.
+  const dir = matchesDir ?? (cluster.dataDir && join(cluster.dataDir, 'journals'))
+  if (dir) return { ...kept, matchesDir: dir }
+  return kept ?? { matchesDir: DEFAULT_JOURNAL_DIR }
+}
+
+function turnOnByDefault(module: GameModule, options: ServeOptions): InnerOptions | undefined {
+  const { keepMatches, agones, database, deployment } = options
   if (keepMatches !== undefined || !isServerDefault(module, 'keepMatches')) return undefined
   // No process follows on a fleet's disk, and a match cannot resume without its saves.
   if (agones || database === 'memory') return undefined
-  // With --journal-dir, a stop runs other hooks.
-  if (cluster?.standby?.journalDir !== undefined) return undefined
-  const kept = { keepMatches: true, keepsOnDiskOnly: deployment === undefined }
-  if (cluster === undefined || isOneMachine) return kept
-  if (!isServerDefault(module, 'alwaysRecovers')) return undefined
-  // Shards may share the working directory, but each has its own data folder, which outlives its process.
-  const { dataDir } = cluster
-  return matchesDir !== undefined || dataDir === undefined ? kept : { ...kept, matchesDir: join(dataDir, 'journals') }
+  return { keepMatches: true, keepsOnDiskOnly: deployment === undefined }
 }
 
 /** For a process without a supervisor. A shard that has no folder to itself warns, and runs without journals. */
@@ -42,7 +48,7 @@ export async function withKeptMatches(module: GameModule, given: ServeOptions): 
   const { logLevel, log = pinoLog(logLevel === undefined ? {} : { level: logLevel }) } = given
   const message = `this shard keeps no matches on disk, so they end if all shards stop at once: ${problem}. Give each shard a writable --data-dir of its own, or add --no-keep-matches.`
   log({ level: 'warn', event: 'journal-failed', message })
-  return given
+  return { ...given, keepMatches: false }
 }
 
 /** Returns why the folder cannot be used, if so. */

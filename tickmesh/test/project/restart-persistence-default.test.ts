@@ -53,14 +53,18 @@ it('a server with a game of an earlier edition keeps no matches by default', () 
 it.each([
   [4, {}, undefined],
   [5, {}, { ...ON_DISK, matchesDir: join('a', 'journals') }],
-  [5, { matchesDir: 'mine' }, ON_DISK],
+  [5, { matchesDir: 'mine' }, { ...ON_DISK, matchesDir: 'mine' }],
+  [5, { keepMatches: true }, { matchesDir: join('a', 'journals') }],
+  [4, { keepMatches: true }, undefined],
   [5, { keepMatches: false }, undefined],
   [5, { agones: true }, undefined],
 ])('in edition %i, a shard with a data folder and %j gets %j', (edition, options, added) => {
   expect(keepByDefault(of(edition), { cluster: { cluster: 'c', dataDir: 'a' }, ...options })).toEqual(added)
 })
 
-it('a shard whose folder is in use, unusable or not named warns, and keeps no matches', { tags: ['long'] }, async () => {
+it('a shard whose folder is in use, unusable or not named warns, and keeps no matches', {
+  tags: ['long'],
+}, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'tickmesh-kept-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   writeFileSync(join(folder, 'file'), '')
