@@ -104,8 +104,10 @@ async function stallUntilTakenOver(deployment, matches) {
 }
 
 async function stallUntilRemoved(deployment, { pid, allDig }) {
+  const viewsOfTwo = () => deployment.text().split(': 2 members').length
+  const before = viewsOfTwo()
   process.kill(pid, 'SIGSTOP')
-  await soon(deployment.text).toContain('room-lost')
+  await soon(viewsOfTwo).toBeGreaterThan(before)
   process.kill(pid, 'SIGCONT')
   await soon(deployment.text).toContain('life-ended')
   expect(await allDig()).toBe(pid)
