@@ -265,8 +265,8 @@ export class RoomRecovery {
     const moment = { tick: match.tick, tickRate: match.game.tickRate }
     const drop = nextDrop(culprit, drops, moment)
     const verdict = judgeDrop(drop, drops, moment, seats.players.filter(({ who }) => who.isBot !== true).length)
-    if (!this.deploys.threw(bugOf(culprit, error), this.#wallMs))
-      return { drop, verdict: verdict === 'futile' ? verdict : 'contained' }
+    // The room's own verdict stands, because a release can make a rare old bug constant.
+    if (!this.deploys.threw(bugOf(culprit, error), this.#wallMs)) return { drop, verdict }
     this.#dropping.add(id, timer.nowMs())
     const isWidespread = verdict === 'contained' && this.#dropping.areMany(this.#host.rooms.size)
     return { drop, verdict: isWidespread ? 'widespread' : verdict }
