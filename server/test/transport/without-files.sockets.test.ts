@@ -4,10 +4,11 @@ import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
+import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 
 it('a process that has too many open files refuses WebRTC until it can open sockets again', async () => {
   const script = fileURLToPath(new URL('without-files.ts', import.meta.url))
-  const command = `ulimit -n 256 && exec "${process.execPath}" --conditions=source --import tsx "${script}"`
-  const { stdout } = await promisify(execFile)('sh', ['-c', command])
+  const command = ['-c', 'ulimit -n 256 && exec "$0" "$@"', process.execPath, ...SOURCE_FLAGS, script]
+  const { stdout } = await promisify(execFile)('sh', command)
   expect(JSON.parse(stdout)).toEqual({ before: [true, true], during: [false, false], after: [true, true] })
 })
