@@ -67,8 +67,8 @@ export class RoomFailures {
   explain(line: LogLine): boolean {
     const { event, room = '', message } = line
     if (event === 'room-held') this.counts.holds++
-    // Each hold is judged by itself.
-    if (event === 'release-failing') return this.counts.holds >= 2
+    // It takes two matches that were held, or ended by an error. Each of those is judged by itself.
+    if (event === 'release-failing') return new Set([...this.#failing, ...this.#dropping]).size >= 2
     if (event === 'room-held' && this.#dropping.has(this.#keyOf(room))) return true
     if (event === 'room-held' || (event === 'room-failed' && message.includes('the server crashed')))
       return this.keepsFailing(room)
