@@ -234,6 +234,20 @@ describe('a step', () => {
     expect([frozen.age, frozen.after, other.age > 50, bob.closed]).toEqual([4, 4, true, undefined])
   })
 
+  it("that is left out counts its player's presses as refused, once each", async () => {
+    const { rig, room, ann, bob, throws } = await shop()
+    ann.held = { dig: true }
+    await rig.run(2_000, () => throws() === 2)
+    ann.held = { dig: false }
+    await rig.run(500)
+    bob.client.press('buy', { item: 1 })
+    await ann.buy(1, 2_500)
+    await ann.buy(1)
+    const refused = ({ client }) => [client.stats.refusedPresses, room().players.get(client.seat).stats.refusedPresses]
+    expect([throws(), ann.shown, bob.shown]).toEqual([2, { gold: 49, items: 1 }, { gold: 49, items: 1 }])
+    expect([...refused(ann), ...refused(bob)]).toEqual([1, 1, 0, 0])
+  })
+
   it('that throws for a held button removes only its player, and then keeps the account out', LONG, async () => {
     const { rig, ann, bob, enter, throws } = await shop()
     ann.held = { dig: true }

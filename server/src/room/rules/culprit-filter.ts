@@ -70,6 +70,8 @@ export class CulpritFilter {
   /** Whether each player is removed. Its steps are skipped until it has left. */
   #isRemoved = new WeakMap<ServerPlayer, boolean>()
   readonly #skippedSeats: Uint8Array
+  /** 1 for each seat whose latest presses no skipped step has counted yet. */
+  readonly #uncountedSeats: Uint8Array
   /** The drops whose timers the running tick has deleted. */
   readonly #deleted: Drop[] = []
   readonly #dismissed = new WeakSet<ServerPlayer>()
@@ -82,6 +84,7 @@ export class CulpritFilter {
     this.#parts = parts
     const { context, game } = parts.match.sim
     this.#skippedSeats = new Uint8Array(game.seatRows)
+    this.#uncountedSeats = new Uint8Array(game.seatRows)
     context.stepping = 0
     context.skips = undefined
     context.stepper = {
@@ -213,7 +216,21 @@ export class CulpritFilter {
     // A replay would run the step, so it needs the result of this tick.
     inputs.isRepeatable = false
     context.unsteady = 'a step is left out after a throw'
+    if (this.#uncountedSeats[owner] === 1) this.#countMissedPresses(owner)
     return true
+  }
+
+  /** The presses stay in the tick, because a frozen bullet must not disarm its player's other entities. */
+  #countMissedPresses(seat: number): void {
+    const { players, match } = this.#parts
+    const buttons = match.game.presses.length
+    this.#uncountedSeats[seat] = 0
+    let count = 0
+    for (let i = 0; i < buttons; i++) count += match.sim.inputs.pressed[seat * buttons + i] ?? 0
+    for (let i = 0; i < players.length; i++) {
+      const player = players[i]
+      if (player?.seat === seat && player.seated) countRefused(player, count)
+    }
   }
 
   #hasFrozenType(entity: number): boolean {
@@ -234,6 +251,7 @@ export class CulpritFilter {
     const { game, sim, tick } = this.#parts.match
     const { seat } = player
     if (!sim.inputs.hasPress(seat)) return
+    this.#uncountedSeats[seat] = 1
     for (const { culprit, measure, untilTick, newcomersFromTick } of this.#drops) {
       if (culprit.kind !== 'press') continue
       const isNewcomer = newcomersFromTick !== undefined && player.snapshots.firstTick >= newcomersFromTick
@@ -246,11 +264,15 @@ export class CulpritFilter {
         const isSame = culprit.player.id === player.id && number > from && number - count < to
         if (!isSame && (measure === 'once' || tick > untilTick)) continue
         sim.inputs.pressed[at] = 0
-        player.input.buffer.refusedPresses += count
-        player.input.buffer.sinceSnapshot.refused += count
+        countRefused(player, count)
       }
     }
   }
+}
+
+function countRefused({ input: { buffer } }: ServerPlayer, presses: number): void {
+  buffer.refusedPresses += presses
+  buffer.sinceSnapshot.refused += presses
 }
 
 function reasonToRemove(player: ServerPlayer, drop: Drop, tick: number): CloseReason | undefined {
