@@ -283,7 +283,7 @@ export class AntiEntropy {
     return [...shardIds].map((shardId) => {
       const counter = log.counterOf(shardId)
       if (this.#options.isMember(shardId)) return { life: shardId, counter, waiting: [], used: true }
-      authors ??= this.#state.authors()
+      authors ??= this.#shardsInUse()
       return { life: shardId, counter, waiting: log.waitingOf(shardId, MAX_WAITING), used: authors.has(shardId) }
     })
   }
@@ -364,12 +364,26 @@ export class AntiEntropy {
     }
   }
 
+  /**
+   * The shards that must not be forgotten. Chat lines outlast the counters of their authors, so one removed shard stays for
+   * all lines: a new member lacks its operations, and therefore gets the whole state.
+   */
+  #shardsInUse(): Set<ShardId> {
+    const { log, lines } = this.#state
+    const used = this.#state.authors()
+    if (lines.isEmpty) return used
+    // Another member may have forgotten an idle shard already.
+    const removed = [...log.delivered.keys()].filter((id) => !this.#options.isMember(id) && !this.#idleSince.has(id))
+    const kept = removed.sort().at(-1)
+    return kept === undefined ? used : used.add(kept)
+  }
+
   /** Forgets removed shards of which no member has used anything for a while. */
   #forgetIdle(): void {
     const { isMember, limits } = this.#options
     const { log } = this.#state
     const removed = [...log.delivered.keys()].filter((shardId) => !isMember(shardId))
-    const authors = removed.length === 0 ? undefined : this.#state.authors()
+    const authors = removed.length === 0 ? undefined : this.#shardsInUse()
     const idleSince = new Map<ShardId, number>()
     for (const shardId of removed) {
       if (authors?.has(shardId) || !this.#peers.allDoneWith(shardId, log.counterOf(shardId))) continue

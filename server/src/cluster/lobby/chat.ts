@@ -25,6 +25,10 @@ export class ChatLines {
     this.#limits = limits
   }
 
+  get isEmpty(): boolean {
+    return this.#count === 0
+  }
+
   of(channel: string): readonly StampedLine[] {
     return this.#channels.get(channel) ?? []
   }

@@ -185,6 +185,23 @@ describe('a lobby', () => {
     expectEqual(net)
   })
 
+  it('gives new members the chat lines of shards that were removed long ago, and keeps one counter for them', () => {
+    const net = started(5, 1, { forgetAfterMs: 500 })
+    for (const index of [3, 4, 5]) net.lobby(index).say('talk', 'x', `by ${index}`)
+    net.run(100)
+    for (const index of [1, 3, 4, 5]) net.remove(index)
+    net.install(membershipOf(2, [lifeOf(2)]))
+    net.run(6_000)
+    for (const index of [0, 9]) net.add(index)
+    net.install(membershipOf(3, [0, 2, 9].map(lifeOf)))
+    net.run(2_000)
+    for (const lobby of net.lobbies.values()) {
+      expect(lobby.lines('talk').map(({ text }) => text)).toEqual(['by 5', 'by 3', 'by 4'])
+      expect(lobby.status().counters).toBe(1)
+    }
+    expectEqual(net)
+  })
+
   it('shows the same party on all shards, and the earliest member becomes the next leader', () => {
     const net = started(3)
     const { id } = net.lobby(1).parties.create('ada')
