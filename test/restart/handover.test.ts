@@ -1,5 +1,6 @@
 /** The handover through the database, when the database is slow, a disk hangs, or a server is dead. In virtual time. */
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib'
+import { defineGame, int } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import { hostsRig } from './hosts-rig.ts'
 
@@ -236,6 +237,26 @@ it('an older server does not take the rooms from a newer one that stalls', async
   await expect(rig.join('trader-1', 'town')).rejects.toMatchObject({ code: 'NOT_READY' })
   await rig.run(10_000)
   expect([next.host.rooms.has('town'), isBack(ann), rig.violations]).toEqual([true, true, []])
+})
+
+it('the old server gets upgraded rooms back only after their players have had time to reload', async () => {
+  const versionOf = (raft) => ({
+    game: defineGame({ id: 'rafts', tickRate: 10, snapshotRate: 10, input: {}, entities: { raft: { fields: raft } } }),
+    rules: { upgrade: true },
+  })
+  const [before, after] = [versionOf({ logs: int(0, 9) }), versionOf({ logs: int(0, 9), sails: int(0, 9) })]
+  const rig = hostsRig(RENDER)
+  const old = rig.start(before)
+  await rig.join('ann', 'den', before.game)
+  const next = rig.start(after)
+  await rig.finish(next.keeper.ready())
+  rig.route = () => old
+  await rig.run(3_000, () => old.host.rooms.size > 0)
+  await rig.finish(old.keeper.ready()?.catch(() => {}) ?? Promise.resolve())
+  expect([old.host.rooms.size, next.host.rooms.size]).toEqual([0, 1])
+  await rig.run(1_500)
+  await rig.join('bob', 'den', before.game)
+  expect([next.host.rooms.size, rig.violations]).toEqual([0, []])
 })
 
 describe('a hung disk', () => {

@@ -40,6 +40,8 @@ export class JournaledRooms {
   /** Why matches did not resume, in words for their players. */
   readonly ended = new Map<string, string>()
   readonly stored: RoomsAwaitingResume
+  /** Until then, the players of upgraded rooms may be away to load the new version. */
+  reloadedByMs = Number.NEGATIVE_INFINITY
   readonly #parts: JournalParts
   /** How many rooms have left `#rooms`, and still need their journals. */
   #finishing = 0
@@ -193,6 +195,7 @@ export class JournaledRooms {
       )
       this.stored.resumed(id)
       if (hasCrashed) this.#crashed.add(room)
+      if (replica.isUpgraded) this.reloadedByMs = this.#parts.timer.nowMs() + RELOAD_WAIT_MS
       return { room, waitMs: replica.isUpgraded ? RELOAD_WAIT_MS : RESTART_WAIT_MS }
     } catch (error) {
       return void this.stored.giveUp(id, error)

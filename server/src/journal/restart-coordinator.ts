@@ -233,7 +233,9 @@ export class RestartCoordinator implements RoomKeeper {
   async #look(handover: DeployHandover): Promise<void> {
     const { host, timer } = this.#parts
     const term = this.#term
-    const hasClients = () => this.#state === 'arriving' || host().stats.connections > 0
+    // Players who reload count as clients. Otherwise the older server could get back rooms that it cannot continue.
+    const hasClients = () =>
+      this.#state === 'arriving' || host().stats.connections > 0 || timer.nowMs() < this.#rooms.reloadedByMs
     const isProved = () => this.#state === 'running' && timer.nowMs() >= this.#provedMs
     this.#lookIn(POLL_AGAIN_MS, handover)
     // Matches continue while the database is away, which the database logs.
