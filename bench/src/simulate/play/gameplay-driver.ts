@@ -181,7 +181,8 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     if (owner === undefined || isLeftBehind(machines, owner)) return this.stage.matches.lost(id, match.epoch)
     // `dismissed` learns of a removal only from `onLeave`, which waits while the room is paused.
     const seated = owner.process?.played.host.runner.roomNamed(id)?.seats.players.find((one) => one.id === player)
-    if ((seated?.leaveReason ?? seated?.connection.endReason)?.code === 'ROOM_LOST') return
+    const removal = (seated?.leaveReason ?? seated?.connection.endReason)?.code
+    if (removal === 'ROOM_LOST' || (removal === 'INTERNAL' && this.stage.failures.keepsFailing(id))) return
     accuse('player lost its seat', `${code}: ${message}`)
   }
 

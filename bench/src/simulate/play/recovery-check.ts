@@ -31,6 +31,14 @@ export function waitingForSeats(play: GameplayDriver): number {
   }).length
 }
 
+/** Returns how many players a room keeps out because their steps have thrown again and again. */
+export function keptOut({ stage }: GameplayDriver): number {
+  return stage.players.filter(
+    ({ page, roomId, joinError }) =>
+      page === undefined && joinError.includes('keeps failing for this player') && stage.failures.keepsFailing(roomId),
+  ).length
+}
+
 function wrongWithPlayer(play: GameplayDriver, { page, pages, roomId, account, joinError }: SimPlayer): string[] {
   if (page === undefined) return [`${roomId} ${account} has not joined: ${joinError}`]
   const { state, reason } = page.room.connection
