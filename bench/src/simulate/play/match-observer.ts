@@ -59,7 +59,11 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
       began(room)
       return room
     },
-    returned: ({ id, match }, epoch) => matches.restored(id, epoch, match.game, match.tick, 'return'),
+    returned({ id, match, saves }, epoch) {
+      // A woken world is at its saved tick, but its record stays at 0 until it has completed a tick.
+      const isWaking = saves?.run.world !== undefined && matches.isWaking(id)
+      matches.restored(id, epoch, match.game, isWaking ? 0 : match.tick, 'return')
+    },
     rewound(room) {
       failures.counts.rewinds++
       const { tick, journal } = beginningOf(room).base
