@@ -109,6 +109,22 @@ describe('without a volume', () => {
     expect([await saved(), booked(), backend.answered.size]).toEqual([SAVED, ALL_PAID, 3])
   })
 
+  it('a refused match that returns from the handover pays no gold that its last save has kept', async () => {
+    const { rig, first, ann, rules, start, booked, saved } = await marketRig({ host })
+    await ann.ask('sell')
+    await first.stop()
+    const { character, effects, messages: own } = rules
+    const refusing = start({ game: other, rules: { character, effects, upgrade: false, messages: { look: own.look } } })
+    await rig.finish(refusing.keeper.ready())
+    await rig.run(500)
+    refusing.kill()
+    await rig.finish(start().keeper.ready())
+    await rig.run(5_000)
+    const ends = rig.events().filter((event) => event === 'match-not-resumed' || event === 'run-lost')
+    expect(ends).toEqual(['match-not-resumed', 'run-lost'])
+    expect([await saved(), booked()]).toEqual([{ swords: 4, gold: 10 }, ['sword']])
+  })
+
   it('a shard collects the running and the ended match before it has a lease', async () => {
     const { rig, first, enter } = await unfinished({ host })
     await enter('bob')

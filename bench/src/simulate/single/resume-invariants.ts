@@ -128,7 +128,9 @@ export class ResumeInvariants {
       this.counts.lostWithVolume++
       this.#lose(id, true)
     }
-    for (const [id, { isStopped }] of this.#rooms) if (!isStopped) this.#olderCopies.set(id, 'handover')
+    // Only this volume has recorded that a stopped match was refused, so the handover may still have that one, too.
+    for (const [id, { isStopped }] of this.#rooms)
+      if (!isStopped || this.#play.stage.matches.of(id)?.over === 'lost') this.#olderCopies.set(id, 'handover')
   }
 
   /** A new room may die before its first write, as long as it has welcomed no player. */
