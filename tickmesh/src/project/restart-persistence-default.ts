@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { pinoLog, type ServeOptions } from '@tickmesh/server/authors'
 import { DEFAULT_JOURNAL_DIR, type InnerOptions } from '@tickmesh/server/internal'
 import { messageOf, serverDefaults } from '@tickmesh/shared/internal'
-import { lockJournals } from '../supervisor/journal-lock.ts'
 import { type GameModule, gamesOf } from './game-module.ts'
+import { lockJournals } from './journal-lock.ts'
 
 /** A default of the whole server must not change a game of an earlier edition. */
 export function isServerDefault(module: GameModule, name: keyof ReturnType<typeof serverDefaults>): boolean {

@@ -1,4 +1,4 @@
-/** The supervisor takes the same lock on the journal folder as a single server, so that two servers never share it. */
+/** A supervisor or a shard takes the same lock on the journal folder as a single server, so that two servers never share it. */
 import { appendFileSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { ownFile } from '@tickmesh/server/internal'
