@@ -35,7 +35,7 @@ export type { SharedPort } from './transport/shared-port.ts'
 /** Only `tickmesh dev` needs this code. */
 export const loadDevMatches = async () => (await import('./dev/dev-matches.ts')).DevMatches
 export const loadCrashReader = async () => (await import('./journal/crash-file.ts')).unpackCrash
-export { memoryReader } from './platform/container-limits.ts'
+export { type ContainerMemory, memoryLimitsReader, memoryReader } from './platform/container-limits.ts'
 export { type MemoryLimit, tightestOf } from './platform/memory-limits.ts'
 export { watchForHangs } from './platform/watchdog.ts'
 export { bytesForRooms } from './tick/memory-headroom.ts'

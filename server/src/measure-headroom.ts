@@ -7,7 +7,7 @@ import { type Game, NetError } from '@tickmesh/shared'
 import { serverDefaults } from '@tickmesh/shared/internal'
 import type { HostOptions } from './host/host-options.ts'
 import type { Log } from './log/log-line.ts'
-import { cpuLimit, memoryReader, readText } from './platform/container-limits.ts'
+import { cpuLimit, memoryLimitsReader, readText } from './platform/container-limits.ts'
 import { otherRuntime } from './platform/detect-js-runtime.ts'
 import { heapGauge } from './platform/heap-limit.ts'
 import { journalDirOf } from './settings/journal-dir.ts'
@@ -30,7 +30,7 @@ export function measureHeadroom(
   const processes = options.sharedPort?.shards ?? 1
   const cpu = measuresContainer ? { cpuMsPerCore: cpuReader(processes) } : {}
   if (share === 1) return cpu
-  const [container, dir] = [memoryReader(), journalDirOf(options)]
+  const [container, dir] = [memoryLimitsReader(), journalDirOf(options)]
   const memory = new MemoryHeadroom({
     share,
     historyMs: options.spectators?.maxDelayMs,

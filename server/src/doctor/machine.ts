@@ -2,7 +2,7 @@
 
 import { DEFAULT_LIMITS } from '../connections/limits.ts'
 import { processVariable } from '../env/normalize-setting.ts'
-import { cpuLimit, memoryReader, type ReadText, readText } from '../platform/container-limits.ts'
+import { cpuLimit, memoryLimitsReader, type ReadText, readText } from '../platform/container-limits.ts'
 import { heapGauge } from '../platform/heap-limit.ts'
 import { type MemoryLimits, tightestOf } from '../platform/memory-limits.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
@@ -35,7 +35,7 @@ export async function* checkMachine(options: ServeOptions, isRunning: boolean): 
   if (openFiles !== undefined) yield openFiles
   const cpu = checkCpu(readText)
   if (cpu !== undefined) yield cpu
-  yield checkMemory(memoryReader()(), heapGauge()?.limitBytes, isRunning)
+  yield checkMemory(memoryLimitsReader()(), heapGauge()?.limitBytes, isRunning)
   if (transport !== 'uWebSockets.js') return
   const uws = await findUws()
   yield checkWebSocketLibrary(uws.found ? undefined : uws.problem)

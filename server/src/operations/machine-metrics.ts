@@ -2,7 +2,7 @@
 import fs from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import { memoryReader } from '../platform/container-limits.ts'
+import { memoryLimitsReader } from '../platform/container-limits.ts'
 import type { Metric } from './prometheus-format.ts'
 
 /** The paths that the server writes to, by what they store. */
@@ -12,7 +12,7 @@ export type StoragePaths = Readonly<Record<string, string | undefined>>
 const DISK_MS = 500
 
 export class MachineMetrics {
-  #memory: ReturnType<typeof memoryReader> | undefined
+  #memory: ReturnType<typeof memoryLimitsReader> | undefined
   readonly #free = new Map<string, number>()
   readonly #size = new Map<string, number>()
   #measuring: Promise<void> | undefined
@@ -22,7 +22,7 @@ export class MachineMetrics {
       this.#measuring = undefined
     })
     await Promise.race([this.#measuring, wait(DISK_MS, undefined, { ref: false })])
-    this.#memory ??= memoryReader()
+    this.#memory ??= memoryLimitsReader()
     const [{ limitBytes, usedBytes }] = this.#memory()
     return [
       ['tickmesh_memory_limit_bytes', 'Memory of the container, or else of the machine.', limitBytes],

@@ -69,7 +69,7 @@ interface Group {
  * Returns a function that reads each limit with its own usage: a parent group also holds other containers. Soft limits
  * are left out, because the kernel kills no process at them. The machine counts if no other limit does.
  */
-export function memoryReader(read = readText): () => MemoryLimits {
+export function memoryLimitsReader(read = readText): () => MemoryLimits {
   const groups = [VERSION_2, VERSION_1]
     .flatMap((names) => Array.from(groupsOf(read, names), (folder) => ({ folder, names })))
     .filter(({ folder, names }) => read(`${folder}/memory.${names.limit}`) !== undefined)
@@ -127,4 +127,13 @@ function reportedLimit(name: string, limitBytes: number, freeBytes: () => number
   // Other systems swap instead of killing, and they or other runtimes may count caches as used.
   const isExact = process.platform === 'linux' && otherRuntime() === undefined
   return { name, limitBytes, usedBytes: isExact ? Math.max(0, limitBytes - freeBytes()) : process.memoryUsage.rss() }
+}
+
+/** @deprecated Use `MemoryLimit`. */
+export type ContainerMemory = Pick<MemoryLimit, 'limitBytes' | 'usedBytes'>
+
+/** @deprecated Use `memoryLimitsReader`. This reads only the smallest limit. */
+export function memoryReader(read = readText): () => ContainerMemory {
+  const readLimits = memoryLimitsReader(read)
+  return () => readLimits()[0]
 }

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { memoryReader } from '../../src/platform/container-limits.ts'
+import { memoryLimitsReader } from '../../src/platform/container-limits.ts'
 import { oldGenerationBytes } from '../../src/platform/heap-limit.ts'
 
 const MB = 2 ** 20
 const NO_LIMIT = '9223372036854771712\n'
 const ROOT = '/sys/fs/cgroup'
-const memoryIn = (files: Readonly<Record<string, string>>) => memoryReader((path) => files[path])()
+const memoryIn = (files: Readonly<Record<string, string>>) => memoryLimitsReader((path) => files[path])()
 
 const nodeReports = (bytes: number) => vi.spyOn(process, 'constrainedMemory').mockReturnValue(bytes)
 beforeEach(() => void nodeReports(0))

@@ -2,7 +2,7 @@
 
 import { existsSync, realpathSync } from 'node:fs'
 import { isatty } from 'node:tty'
-import { memoryReader, tightestOf } from '@tickmesh/server/internal'
+import { memoryLimitsReader, tightestOf } from '@tickmesh/server/internal'
 import { messageOf } from '@tickmesh/shared/internal'
 import { ProjectError } from '../project/project-error.ts'
 import { stoppingText } from '../project/start-built-game.ts'
@@ -79,7 +79,7 @@ function releaser(machine: ShardedServer, folder: string): () => void {
   const release = async (): Promise<void> => {
     isWaiting = false
     try {
-      if (!machine.hasOtherMachines) checkMemoryForRoll(machine.supervisor.shards, tightestOf(memoryReader()()))
+      if (!machine.hasOtherMachines) checkMemoryForRoll(machine.supervisor.shards, tightestOf(memoryLimitsReader()()))
       const build = await takeBuild(folder)
       if (!machine.supervisor.roll(build, machine.hasOtherMachines ? rollInCluster : rollSideBySide)) return
       machine.log({ level: 'info', event: 'roll-started', message: `Shards with the build in ${build.folder} start.` })

@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os'
 import { setImmediate } from 'node:timers/promises'
 import { takeFlags } from '@tickmesh/server/advanced'
 import { loadEnvFiles, type ServeOptions } from '@tickmesh/server/authors'
-import { examineSettings, memoryReader, otherRuntime, requireNode } from '@tickmesh/server/internal'
+import { examineSettings, memoryLimitsReader, otherRuntime, requireNode } from '@tickmesh/server/internal'
 import { builtVariable } from '../project/env-files.ts'
 import type { GameModule } from '../project/game-module.ts'
 import { builtFolders, loadToServe } from '../project/load-built-game.ts'
@@ -42,7 +42,7 @@ export function whyOneProcess({ onServer }: Pick<GameModule, 'onServer'>, option
 }
 
 async function fittingShards(args: readonly string[]): Promise<number | undefined> {
-  const [smallest] = memoryReader()()
+  const [smallest] = memoryLimitsReader()()
   const count = shardsForMachine(availableParallelism(), smallest.limitBytes)
   if (count === undefined || process.platform === 'win32' || otherRuntime() !== undefined) return undefined
   // A single server goes on with this copy of the game.
