@@ -68,26 +68,14 @@ it.each([
   expect(events()).toContain('character-may-be-cut')
 })
 
-it.each([
-  [1, 'hook', 'rules'],
-  [2, 'change', 'field'],
-  [3, 'hook', 'rules'],
-  [3, 'change', 'field'],
-  [4, 'hook', 'field'],
-] as const)(
-  'in edition %d, a player spends the coin that a field does not show, if the %s computes it and the %s clamps it',
-  async (edition, computer, clamper) => {
-    const limits: KnightRules = {
-      character,
-      onJoin: (room, player) =>
-        room.spawn('knight', { owner: player.seat, gold: Math.min(999, character.of(player).gold) }),
-    }
-    const game = knights(CUTS['a smaller range'], 'one', edition)
-    const { join } = knightsLab(clamper === 'rules' ? limits : showsOnly, withAnn(RICH), game)
+it.each([1, 2, 3, 4] as const)(
+  'in edition %d, a player spends the coin that a field does not show',
+  async (edition) => {
+    const { join } = knightsLab(showsOnly, withAnn(RICH), knights(CUTS['a smaller range'], 'one', edition))
     const [ann, bob] = [await join('ann'), await join('bob')]
     const gold = character.of(ann.player).gold - 1
     character.change([ann.player, bob.player], (from, to) => {
-      from.gold = computer === 'hook' ? gold : from.gold - 1
+      from.gold = gold
       to.gold++
     })
     expect([ann, bob].map(({ player }) => character.of(player).gold)).toEqual([999, NEW.gold + 1])
@@ -104,7 +92,8 @@ it.each(Object.entries(CUTS))('a trade of what %s has cut changes both sides or 
       Object.assign(from, rest)
       to.isNoble = true
     })
-  const counts = kind === 'a shorter text'
+  // The numbers of these fields are one below the saved ones.
+  const counts = /(range|text| x)$/.test(kind)
   if (counts) trade()
   else expect(trade).toThrow('the character stays as it is')
   expect([character.of(ann.player), character.of(bob.player).isNoble]).toEqual([
@@ -156,35 +145,16 @@ it.each<[string, KnightRules['onLeave']]>([
   expect([stored(database, 'ann'), events().includes('character-refused')]).toEqual([WEALTHY, true])
 })
 
-it.each<[string, typeof RICH, object, (knight: Knight) => unknown]>([
-  ['is 1 over its limit', RICH, CUTS['a smaller range'], () => {}],
-  ['is spent from', WEALTHY, CUTS['a smaller range'], (knight) => knight.gold--],
-  ['is in a fixed field', { ...RICH, luck: 2.75 }, {}, (knight) => Object.assign(knight, { luck: knight.luck - 0.25 })],
-  ['is in a record', { ...RICH, home: { x: 50, y: 4 } }, {}, (knight) => knight.home.x--],
-  ['is in a list', RICH, CUTS['a smaller range in a list'], (knight) => knight.bag.update(0, { count: 8 })],
-])(
-  'up to edition 3, a hook that has read the save cannot copy back a clamped number that %s',
-  async (_, data, changed, play) => {
-    const { join, room } = knightsLab(showsOnly, withAnn(data), knights(changed, 'one', 3))
-    const { player, knight } = await join('ann')
-    expect(character.of(player)).toEqual(data)
-    play(knight())
-    expect(() => copyBack(character, room(), player)).toThrow('read that in the function of change')
-    expect(character.of(player)).toEqual(data)
-  },
-)
-
-it.each([0, 100])('up to edition 3, a trade that pays %d from a clamped purse changes neither side', async (price) => {
-  const { join } = knightsLab(showsOnly, withAnn(WEALTHY), SMALL_PURSE)
-  const [ann, bob] = [await join('ann'), await join('bob')]
-  if (character.of(ann.player).gold >= price) ann.knight().gold -= price
-  const trade = () =>
-    character.change([ann.player, bob.player], (from, to) => {
-      from.gold = ann.knight().gold
-      to.gold += price
-    })
-  expect(trade).toThrow('the character stays as it is')
-  expect([ann, bob].map(({ player }) => character.of(player).gold)).toEqual([WEALTHY.gold, NEW.gold])
+it.each([
+  ['uses one up', RICH, 1],
+  ['pays a price', WEALTHY, 4_500],
+])('up to edition 3, a player who %s of a saved number that a field only shows has less', async (_, data, price) => {
+  const { join } = knightsLab(showsOnly, withAnn(data), SMALL_PURSE)
+  const { player, knight } = await join('ann')
+  const gold = character.of(player).gold - price
+  knight().gold = gold
+  character.change(player, (own) => Object.assign(own, { gold }))
+  expect(character.of(player).gold).toBe(data.gold - price)
 })
 
 it.each([...NAMES, ...DROPPED])('a sale of what %s has cut pays nothing if the item stays', async (_, changed) => {

@@ -60,16 +60,21 @@ export class SaveTruncationGuard {
       const wasRead = this.#reads.get(path.join(' '))?.wasRead === true
       const { reads } = this.#copier
       const readBy = wasRead ? 'edit' : reads?.has(path[0] ?? '') ? 'hook' : undefined
-      const initial = valueAt(this.#initial, path)
-      const back: CopyBack | undefined = reads && { cut, saved, next, initial, isTrade, readBy }
+      const back: CopyBack | undefined = reads && {
+        cut,
+        saved,
+        next,
+        initial: valueAt(this.#initial, path),
+        isTrade,
+        readBy,
+        isFromField: typeof next === 'number' && reads.heldBeforeRead(cut, next),
+      }
       if (back !== undefined && restoreCutValue(back, this.#copy)) return []
       // Fields clamp numbers and shorten strings in working games, so from edition 4 on, neither is a reason to fail.
       const misfits = isText ? [] : [misfit, ...misfitsOfItems(place.field, saved)]
       const losesName = hasUnknownName || misfits.some((one) => isValueOfType(one, 'string'))
       const losesItems = misfits.some((one) => !isValueOfType(one, 'number'))
-      const advice =
-        readBy === 'hook' ? '. To compute it from the saved value, read that in the function of change' : ''
-      const remedy = `Use savedFields, let the field hold that, or convert it in a migration${advice}`
+      const remedy = 'Use savedFields, let the field hold that, or convert it in a migration'
       const isLoss = losesName || (losesItems && !wasRead) || (back !== undefined && !isText && losesNumber(back))
       return {
         failsChange: isLoss && (cut.isGuess !== true || serverDefaults(world.game).refusesSuspectedCopies),

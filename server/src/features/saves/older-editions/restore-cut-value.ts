@@ -2,7 +2,7 @@
 import { isRecord } from '@tickmesh/shared/internal'
 import type { Values } from '../character-data.ts'
 import { isTruncationOf } from '../check-field-value.ts'
-import { valueAt } from '../traverse-character-data.ts'
+import { partsOf, valueAt } from '../traverse-character-data.ts'
 import { hasNameOf, type TruncatedCopy } from '../truncated-value-tracker.ts'
 
 /** A `change` that has replaced a saved value with that of the field which has cut it. */
@@ -14,15 +14,17 @@ export interface CopyBack {
   readonly initial: unknown
   /** Whether the change has several characters. */
   readonly isTrade: boolean
-  /** `edit`: the function passed to `change` has read the saved value. `hook`: only the calling hook has, through `of`. */
+  /** Who has read the saved value: the function of `change`, or else the hook around it. */
   readonly readBy: 'edit' | 'hook' | undefined
+  /** Whether the field had the new number before the hook read the saved one. */
+  readonly isFromField: boolean
 }
 
 /** Puts the saved value back into `copy`. Returns false if that could undo what the player has done. */
 export function restoreCutValue(back: CopyBack, copy: Values): boolean {
   const { cut, next, isTrade, readBy } = back
   const { field } = cut.place
-  if (isTrade || isExemptNumber(back)) return false
+  if (isTrade || mayBeChance(back)) return false
   if (readBy !== undefined && field.kind !== 'textField') return false
   // A character's data is frozen JSON.
   const saved: unknown = JSON.parse(JSON.stringify(back.saved))
@@ -35,24 +37,25 @@ export function restoreCutValue(back: CopyBack, copy: Values): boolean {
   return Reflect.set(Object(valueAt(copy, cut.path.slice(0, -1))), cut.path.at(-1) ?? '', saved)
 }
 
-/**
- * Whether a clamped number that was not put back fails the change. A hook that has read the saved number may have computed
- * the new one from it, or copied it from the field. Nothing records which. Saving it could lose the rest of the number,
- * and putting it back could undo a payment, so the change fails.
- */
+/** Whether a clamped number that was not put back fails the change. */
 export function losesNumber(back: CopyBack): boolean {
-  if (back.readBy === 'edit' || isExemptNumber(back)) return false
-  // No room has seen the field clamp this number. The rules may have limited it themselves, only to show it.
-  if (back.cut.isGuess === true) return back.readBy === undefined
-  return true
+  const { cut, saved, next, isTrade, readBy, isFromField } = back
+  if (readBy === 'edit' || mayBeChance(back) || isCountdown(saved, next)) return false
+  if (readBy === undefined) return true
+  // The hook may have computed the number from the saved one, but that seldom ends exactly at the field's limit.
+  return !isTrade && cut.isGuess !== true && (isFromField || isTruncationOf(saved, next, cut.place.field))
 }
 
-/**
- * Both 0.6.0 and 0.7.0 save these numbers as the rules have set them: one whose field has another name, and one that is reset
- * to 0 or to its initial value. Keeping the saved number would undo a payment or a penalty.
- */
-function isExemptNumber({ cut: { place, path }, saved, next, initial }: CopyBack): boolean {
+function mayBeChance({ cut: { place, path }, saved, next, initial }: CopyBack): boolean {
   if (typeof saved !== 'number') return false
+  // Rules that reset a number, as for a new season, set the field and the character alike.
   const isReset = (next === 0 || next === initial) && !isTruncationOf(saved, next, place.field)
   return isReset || !hasNameOf(place, path)
+}
+
+/** A player who uses up potions one by one passes the limit of the badge that shows them. */
+function isCountdown(saved: unknown, next: unknown): boolean {
+  return partsOf([saved], []).every(
+    ({ path, value }) => typeof value !== 'number' || Math.abs(value - Number(valueAt([next], path))) <= 1,
+  )
 }
