@@ -11,7 +11,7 @@ import { shopGame } from './shop-game.ts'
 
 const PATIENCE = { timeout: 45_000, interval: 250 }
 const GAME = 'test/restart/shop-game.ts'
-/** By the edition that each release runs. */
+/** The checkout of each release, under the edition that it runs. */
 const roots = { 4: '', 5: resolve(import.meta.dirname, '../..') }
 
 async function shopRig(database) {

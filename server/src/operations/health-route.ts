@@ -38,7 +38,7 @@ export function notReady(source: ReadinessSource): string | undefined {
   if (phase !== 'serving') return phase
   if (leaseLeftMs <= 0) return `not in the cluster: no lease${waitsFor === undefined ? '' : ` (${waitsFor})`}`
   if (connections >= maxConnections) return `full: ${connections} connections`
-  // Without a fallback, the players of suspended rooms could not come back, and nobody could play.
+  // A failing server stays ready unless another release can take its players, who could not reconnect otherwise.
   if (source.releaseFailure !== undefined && source.hasFallback === true) return failingText(source.releaseFailure)
   // If all shards are busy, a load balancer must still have a shard to send players to.
   if (hasCalmOthers === false) return undefined

@@ -7,7 +7,7 @@ import { otherRuntime } from './detect-js-runtime.ts'
 import type { HeapGauge } from './memory-limits.ts'
 
 const MB = 2 ** 20
-/** By default, the young generation has up to 3/32 of the old one's size. */
+/** The old generation's share of V8's default heap limit. The young generation adds up to 3/32 to it. */
 const DEFAULT_OLD_SHARE = 32 / 35
 const SEMI_SPACES = 3
 

@@ -230,7 +230,7 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
    * secrets, such as hidden fields and random seeds, so only the owner may read the files. Off by default.
    */
   readonly record?: { readonly dir: string }
-  /** The properties of `player.identity` that crash files keep, besides `id`: `['role', 'claims.name']`. By default none. */
+  /** Crash files keep the `id` of `player.identity`. List further properties here, such as `['role', 'claims.name']`. */
   readonly crashIdentity?: readonly string[]
   /** Deletes absent guests, old recordings and old crash files. Off by default. */
   readonly retention?: RetentionOptions

@@ -14,7 +14,7 @@ import type { MoveOutcome } from './migration-api.ts'
 
 export interface PlanFacts {
   readonly view: Membership
-  /** The shards that can run this shard's matches, which depends on their version. By default all can. The first wins a tie. */
+  /** The shards whose version can run this shard's matches; all by default. If two are equally good, the planner picks the earlier. */
   readonly targets?: readonly ShardId[]
   /** With several games, a target may take only the rooms of some. */
   readonly takes?: (shardId: ShardId, room: string) => boolean

@@ -80,7 +80,7 @@ export class CrashNotices {
   #self: ShardId | undefined
   #size = 0
   #seq = 0
-  /** What all members were told last. */
+  /** The last notice that this shard has sent to all members. */
   #general: CrashNote = NO_CRASH
   /** The standbys whose newest notice names code in advance. */
   #warned: readonly ShardId[] = []

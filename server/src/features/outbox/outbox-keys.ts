@@ -28,7 +28,7 @@ export class OutboxKeys {
   readonly #entries = new Map<string, Map<string, Entry>>()
   /** By name and key, the ids in the request that is under way. */
   readonly #sending = new Map<string, Set<string>>()
-  /** By name and key, the id of the newest effect that a room has called before the outbox's keys were read. */
+  /** Effects that rooms ran before the outbox's keys were loaded. Maps each name and key to the newest effect's id. */
   readonly #calledEarly = new Map<string, string>()
   /** The ids of the rows that such a call has overtaken. They must never run. */
   readonly #overtaken = new Set<string>()

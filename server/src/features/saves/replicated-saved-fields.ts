@@ -26,7 +26,7 @@ export class ReplicatedSavedFields implements StateOwner {
   readonly state = NEWER_FIELDS
   readonly #table = new ReplicatedTable(NEWER_FIELDS)
   readonly #sync: SavedFieldSync
-  /** By seat: the tick in which the saved fields last changed, as of the last update of `#table`. 0 if it has no entry. */
+  /** For each seat, the tick of the last change that `#table` has, or 0 if the seat has no entry. */
   readonly #notedTicks: Int32Array
   readonly #followsCheckpoints: boolean
   #isDue = false

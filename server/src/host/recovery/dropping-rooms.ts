@@ -8,7 +8,7 @@ const MIN_SHARE = 0.2
 const MAX_KEPT = 10_000
 
 export class DroppingRooms {
-  /** By room id, oldest first. */
+  /** Maps each room id to the time of its last drop, oldest first. */
   readonly #lastMs = new Map<string, number>()
 
   add(id: string, nowMs: number): void {

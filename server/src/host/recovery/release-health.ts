@@ -35,7 +35,7 @@ export class ReleaseHealth {
   readonly stopsRollouts: boolean
   readonly #countHealthy: () => number
   readonly #nowMs: () => number
-  /** By id, so that a room which fails again in its next match counts once. */
+  /** The ids of the rooms that have failed. A room that fails in several matches counts once. */
   readonly #failed = { match: new Set<string>(), start: new Set<string>() }
   #hasStarted = false
   #lastFailureMs = 0

@@ -62,9 +62,9 @@ export class CulpritFilter {
   readonly #entities = new Set<number>()
   /** The types whose entities without a player are frozen. */
   #frozenTypes: readonly Table[] = []
-  /** By `timerKeyOf`. */
+  /** The drop of each skipped timer, under its `timerKeyOf`. */
   readonly #timers = new Map<number, Drop>()
-  /** By name, the first tick in which such timers run again. */
+  /** Maps a postponed timer name to the tick in which its timers run again. */
   readonly #postponed = new Map<string, number>()
   #removals: readonly Drop[] = []
   /** Whether each player is removed. Its steps are skipped until it has left. */
