@@ -253,12 +253,13 @@ export class Simulation {
     const table = this.world.tables[index] as Table
     const { type, views } = table
     const { world, context, gate } = this
-    const isBody = this.game.physics?.bodies[index] !== undefined
-    if (type.step === undefined && (type.motion === undefined || isBody)) return
+    const body = this.game.physics?.bodies[index]
+    if (!type.step && (!type.motion || body)) return
     const { ints } = world
     const ids = type.base + COLUMN_ID * type.rows
     const owners = type.base + COLUMN_OWNER * type.rows
     const flags = type.base + COLUMN_FLAGS * type.rows
+    const { attachments } = this.game
     for (let row = from; row < to; row++) {
       if (((ints[flags + row] ?? 0) & (FLAG_ASLEEP | FLAG_DEAD)) !== 0) continue
       const owner = ints[owners + row] ?? 0
@@ -268,10 +269,10 @@ export class Simulation {
       context.stepping = id
       const view = views[row] ?? table.viewAt(row)
       if (gate?.takes(owner, id)) gate.step(type, view)
-      else if (type.step === undefined || (this.#predicting && view.locked !== UNLOCKED)) {
-        if (!isBody) moveEntity(world, type, view, context.dt)
+      else if (!type.step || (this.#predicting && view.locked !== UNLOCKED)) {
+        if (!body) moveEntity(world, type, view, context.dt)
       } else {
-        const seat = this.game.attachments?.seatOf(view) ?? owner
+        const seat = attachments ? attachments.seatOf(view) : owner
         context.actFor(seat, id)
         type.step(view, world.inputView(seat), context)
         // An entity that its step has given away must go on moving.
