@@ -206,7 +206,7 @@ describe('a persistent world with `upgrade.back`', () => {
 
 describe('the checkpoints of a persistent world with `opaque`', () => {
   /** `opaque` counts the ticks, and has `bytes` bytes. The database is cut off once Ann is in. */
-  async function playing({ edition = 4, bytes = 1 } = {}) {
+  async function playing({ edition = 4, bytes = 1, isCut = true } = {}) {
     const gold = goldRig({ edition, rules: { ...KINDS['a persistent world'], ...KINDS['saved fields'], onLeave() {} } })
     const { rig, bugs, definition, toServer, rules, start, enter } = gold
     const faults = { isCut: false, failsToSave: false }
@@ -228,7 +228,7 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     const first = start({ game, line: (store) => ({ ask: (...asked) => faults.isCut || store.ask(...asked) }) })
     const ann = await enter('ann', 'den', game)
     await rig.run(1_500)
-    faults.isCut = true
+    faults.isCut = isCut
     const room = first.host.runner.roomNamed('den')
     async function restart(drift) {
       first.kill()
@@ -279,14 +279,43 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     expect(await audit()).toEqual([100, 40, 0])
   })
 
+  /** Sends a request, and returns a list that gets its name once it is answered. */
+  function asking({ client }, what, answered = []) {
+    client.request(what, {}).then(
+      () => answered.push(what),
+      () => {},
+    )
+    return answered
+  }
+
   it.each([
-    [4, 10],
-    [5, 0],
-  ])('stop if it is too large, and in edition %i, %i gold are paid before a save', LONG, async (edition, paid) => {
-    const { rig, ann, banked } = await playing({ edition, bytes: 300_000 })
-    await ann.ask('sell')
-    await rig.run(500)
-    expect([banked(), rig.events().includes('checkpoints-stopped')]).toEqual([paid, true])
+    [4, ['sell']],
+    [5, []],
+  ])('stop if it is too large, and in edition %i, only %j is answered before a save', LONG, async (edition, early) => {
+    const { rig, ann, banked, audit } = await playing({ edition, bytes: 300_000 })
+    const answered = asking(ann, 'sell')
+    await rig.run(1_500)
+    expect([answered, rig.events().includes('checkpoints-stopped'), banked()]).toEqual([early, true, 0])
+    expect(await audit()).toEqual([100, 0, 0])
+  })
+
+  it('that have stopped leave an answer to a save, which follows within a second', LONG, async () => {
+    const { rig, ann, audit } = await playing({ edition: 5, bytes: 300_000, isCut: false })
+    const answered = asking(ann, 'stash')
+    await rig.run(1_500, () => answered.length > 0)
+    expect([answered, await audit()]).toEqual([['stash'], [99, 1, 0]])
+  })
+
+  it('that are delayed have every answer of edition 5', LONG, async () => {
+    const { rig, ann, audit } = await playing({ edition: 5, bytes: 100_000 })
+    const answered = []
+    for (let i = 0; i < 20; i++) {
+      asking(ann, 'stash', answered)
+      await rig.run(100)
+    }
+    const { length } = answered
+    expect(length).toBeGreaterThan(14)
+    expect((await audit())[1]).toBeGreaterThanOrEqual(length)
   })
 
   it('a keyframe for which `opaque.save` has thrown counts as a replay that differs', LONG, async () => {

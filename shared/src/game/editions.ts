@@ -205,8 +205,8 @@ export interface ServerOnlyDefaults {
   readonly defersJoinEffects: boolean
   /** An interrupted `async` `onJoin` that has changed its character gets `onLeave`. An older `onLeave` may need a whole `onJoin`. */
   readonly endsInterruptedJoins: boolean
-  /** In a persistent room whose checkpoints have stopped, each effect waits until its tick is saved. */
-  readonly holdsRevertibleEffects: boolean
+  /** In a persistent room with checkpoints, an answer waits for one, or for a save if they have stopped. */
+  readonly holdsRevertibleAnswers: boolean
   /** A message handler or `onJoin` that throws loses its effects and character changes. An older one may queue an effect, and then refuse. */
   readonly undoesThrowingHooks: boolean
   /** `rules.answers` has the handlers of effects. Older rules may use the name otherwise. */
@@ -223,7 +223,7 @@ const UP_TO_FOURTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: true,
   defersJoinEffects: false,
   endsInterruptedJoins: false,
-  holdsRevertibleEffects: false,
+  holdsRevertibleAnswers: false,
   undoesThrowingHooks: false,
   reservesAnswers: false,
   waitsForOutboxKeys: false,
@@ -234,7 +234,7 @@ const FROM_FIFTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: false,
   defersJoinEffects: true,
   endsInterruptedJoins: true,
-  holdsRevertibleEffects: true,
+  holdsRevertibleAnswers: true,
   undoesThrowingHooks: true,
   reservesAnswers: true,
   waitsForOutboxKeys: true,

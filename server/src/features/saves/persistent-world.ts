@@ -16,6 +16,7 @@ import { headOf, packHead } from '../../room/backup/keyframe-header.ts'
 import { packNotes } from '../../room/backup/state-change-codec.ts'
 import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
 import { MAX_WORLD_BYTES } from '../../room/backup/upgrade-timers-and-effects.ts'
+import type { OutputCommit } from '../../room/connection/output-commit.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import { LAST_TICK, type RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
 import type { Match } from '../../room/match/match.ts'
@@ -30,6 +31,7 @@ import { type SaveSessionWorld, WORLD_ROW, WORLD_SAVE_AFTER_MS } from './save-se
 import { removeInventory } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
 import { bytesOfWorld, packWorld, withWayBack } from './stored-world.ts'
+import type { WorldCheckpoints } from './world-checkpoints.ts'
 
 export interface WorldParts {
   readonly match: Match
@@ -70,6 +72,7 @@ export class PersistentWorld implements SaveSessionWorld {
   row = WORLD_ROW
   readonly #parts: WorldParts
   readonly #savedFields: readonly SavedField[]
+  readonly #checkpoints: WorldCheckpoints | undefined
   readonly #aside = new ReplicatedTable(ASIDE)
   #attributes: object | undefined
   #revision = 0
@@ -77,7 +80,6 @@ export class PersistentWorld implements SaveSessionWorld {
   #isAsked = false
   #hasWarned = false
   #isNearLimit = false
-  #lacksCheckpoints = false
   /** The tick of the newest save that has begun. */
   #packedTick = Number.NEGATIVE_INFINITY
   #effectsRevision = 0
@@ -89,10 +91,11 @@ export class PersistentWorld implements SaveSessionWorld {
   #checkpointPacker: KeyframeEncoder | undefined
   #packing: TimeSlicedJob<Content> | undefined
 
-  constructor(key: string, parts: WorldParts, savedFields: readonly SavedField[]) {
+  constructor(key: string, parts: WorldParts, savedFields: readonly SavedField[], checkpoints?: WorldCheckpoints) {
     this.key = key
     this.#parts = parts
     this.#savedFields = savedFields
+    this.#checkpoints = checkpoints
     parts.states.add(this.#aside)
   }
 
@@ -115,9 +118,14 @@ export class PersistentWorld implements SaveSessionWorld {
 
   /** True if the room may have to revert: it lacks the checkpoints that it needs, or may outgrow its limit. */
   get holdsEffects(): boolean {
-    return (
-      this.#isNearLimit || (this.#lacksCheckpoints && serverDefaults(this.#parts.match.game).holdsRevertibleEffects)
-    )
+    return this.#isNearLimit || this.#checkpoints?.hasStopped === true
+  }
+
+  holdAnswers(commit: OutputCommit, savedTick: number | undefined): void {
+    const checkpoints = this.#checkpoints
+    if (checkpoints === undefined || !serverDefaults(this.#parts.match.game).holdsRevertibleAnswers) return
+    commit.durableTick = checkpoints.durableTick(commit.committedTick) ?? savedTick ?? -1
+    if (checkpoints.hasStopped) this.#saveSoon(commit.answerTick)
   }
 
   /** Packs the world at once, as the last save from a copy needs it. Only an effect that answers waits for the world to wake. */
@@ -138,7 +146,6 @@ export class PersistentWorld implements SaveSessionWorld {
   /** Saves at once, because effects have run on the strength of the last checkpoint. */
   checkpointsStopped(cause: string): void {
     const { match, options } = this.#parts
-    this.#lacksCheckpoints = true
     this.dueTick = match.tick
     const message = `the room makes no more checkpoints, because ${cause}. If it cannot resume after a crash, it may revert to its last save.`
     options.log({ level: 'warn', event: 'checkpoints-stopped', message, room: options.id })
@@ -150,7 +157,7 @@ export class PersistentWorld implements SaveSessionWorld {
     // At the last tick, even an unchanged world is saved, so that it wakes with a new count.
     if (this.dueTick === undefined && (tick >= LAST_TICK || this.#hasChanged(tick)))
       this.dueTick = tick + Math.round((WORLD_SAVE_AFTER_MS * match.game.tickRate) / 1000)
-    if (this.holdsEffects) this.#hurryForEffects(tick)
+    if (this.holdsEffects) this.#hurryForEffects()
     // An empty room ends soon, and then has no standbys. A new world shows at once whether it is too large.
     const isUrgent = (this.#hadPlayers && players.length === 0 && this.dueTick !== undefined) || tick === 1
     this.#hadPlayers = players.length > 0
@@ -159,13 +166,18 @@ export class PersistentWorld implements SaveSessionWorld {
     return true
   }
 
-  /** Effects cause at most one save a second. */
-  #hurryForEffects(tick: number): void {
-    const { match, effects } = this.#parts
+  #hurryForEffects(): void {
+    const { effects } = this.#parts
     if (effects.revision === this.#effectsRevision) return
     this.#effectsRevision = effects.revision
-    if (!effects.pending.some((effect) => effect.tick > this.#packedTick)) return
-    const dueTick = Math.max(tick, this.#packedTick + match.game.tickRate)
+    for (const effect of effects.pending) this.#saveSoon(effect.tick)
+  }
+
+  /** Call this when an effect or an answer waits for a save of `tick`. They cause at most one save a second. */
+  #saveSoon(tick: number): void {
+    if (tick <= this.#packedTick) return
+    const { match } = this.#parts
+    const dueTick = Math.max(match.tick, this.#packedTick + match.game.tickRate)
     this.dueTick = Math.min(dueTick, this.dueTick ?? dueTick)
   }
 

@@ -41,7 +41,7 @@
 import { NetError } from '@tickmesh/shared'
 import type { EffectHandover } from '../../room/effects/effect-outbox.ts'
 import { EFFECTS, isUnsaved } from '../../room/effects/replicated-side-effects.ts'
-import type { SaveStatus } from '../../room/extension/room-feature.ts'
+import type { RevertibleWorld, SaveStatus } from '../../room/extension/room-feature.ts'
 import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
 import { knownSavesOf, RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/save-session-state.ts'
@@ -81,12 +81,11 @@ export interface SaveSessionRoom {
 export const NO_ROOM: SaveSessionRoom = { onNews() {}, onWanted() {}, onGone() {}, beforeSave() {} }
 
 /** The world of a persistent room. It is copied only when a save begins, so it is of the same tick as the characters. */
-export interface SaveSessionWorld {
+export interface SaveSessionWorld extends RevertibleWorld {
   readonly key: string
   /** No save begins before this time. */
   readonly notBeforeMs: number
   readonly hasEffects: boolean
-  readonly holdsEffects: boolean
   /** Undefined if the world equals its row. */
   readonly dueTick: number | undefined
   /** Packs the world as it is now. A large world calls `done` some ticks later. `leftOut`: the effects that go into the outbox. */

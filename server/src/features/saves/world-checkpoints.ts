@@ -37,6 +37,9 @@ export class WorldCheckpoints implements StateOwner {
   #excessBytes = 0
   #tick = 0
   #level: object | undefined
+  /** The newest checkpoint that all copies have, and the oldest one that they may lack. */
+  #committedTick = 0
+  #awaitedTick = 0
 
   constructor(parts: CheckpointParts) {
     this.#parts = parts
@@ -44,6 +47,20 @@ export class WorldCheckpoints implements StateOwner {
 
   get busyBecause(): string | undefined {
     return this.#stage === 'owed' ? 'a checkpoint is due' : undefined
+  }
+
+  get hasStopped(): boolean {
+    return this.#stage === 'stopped'
+  }
+
+  /** Up to which tick all answers have a checkpoint in the copies, which have `committedTick`. Undefined after a stop. */
+  durableTick(committedTick: number): number | undefined {
+    if (this.hasStopped) return undefined
+    if (committedTick >= this.#awaitedTick) {
+      this.#committedTick = committedTick >= this.#tick ? this.#tick : this.#awaitedTick
+      this.#awaitedTick = this.#tick
+    }
+    return this.#stage !== 'owed' && committedTick >= this.#tick ? committedTick : this.#committedTick
   }
 
   /** Call this when a save begins. A checkpoint must not be older than the database. */

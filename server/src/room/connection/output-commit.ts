@@ -38,6 +38,10 @@ export class OutputCommit {
   openTick = 1
   inTick = false
   waitingBytes = 0
+  /** The answers of later ticks wait longer than other output, because a persistent room could still revert those ticks. */
+  durableTick = Number.POSITIVE_INFINITY
+  /** The newest tick with an answer to a request. */
+  answerTick = 0
   private readonly stream: StandbyStream
   private readonly receivers: readonly Receiver[]
   private readonly mayRewind: boolean
@@ -122,7 +126,7 @@ export class OutputCommit {
 interface Waiting {
   readonly tick: number
   readonly bytes: Uint8Array | undefined
-  readonly isWelcome: boolean
+  readonly kind: 'welcome' | 'answer' | 'other'
   /** If this is set, the connection is closed with this reason. No message can follow. */
   readonly end: CloseReason | undefined
 }
@@ -151,12 +155,14 @@ export class Outbox {
     return this.commit.inTick && this.commit.waits
   }
 
-  add(bytes: Uint8Array, isWelcome = false): void {
-    this.push({ tick: this.commit.openTick, bytes, isWelcome, end: undefined })
+  add(bytes: Uint8Array, kind: Waiting['kind'] = 'other'): void {
+    const tick = this.commit.openTick
+    if (kind === 'answer') this.commit.answerTick = tick
+    this.push({ tick, bytes, kind, end: undefined })
   }
 
   addEnd(end: CloseReason): void {
-    this.push({ tick: this.commit.openTick, bytes: undefined, isWelcome: false, end })
+    this.push({ tick: this.commit.openTick, bytes: undefined, kind: 'other', end })
   }
 
   private push(item: Waiting): void {
@@ -169,8 +175,15 @@ export class Outbox {
   /** Sends the waiting output of all ticks up to `committedTick`, in order. */
   release(committedTick: number): void {
     const { waiting, target } = this
+    if (waiting.length === 0) return
+    // A connection that ends cannot wait for a save, because the room forgets its player.
+    const isEnding = committedTick === Number.POSITIVE_INFINITY || waiting.at(-1)?.end !== undefined
     let count = 0
-    while (count < waiting.length && (waiting[count]?.tick ?? 0) <= committedTick) count++
+    for (; count < waiting.length; count++) {
+      const item = waiting[count]
+      if (item === undefined || item.tick > committedTick) break
+      if (item.kind === 'answer' && item.tick > this.commit.durableTick && !isEnding) break
+    }
     if (count === 0) return
     const items = waiting.splice(0, count)
     for (const item of items) {
@@ -183,7 +196,7 @@ export class Outbox {
       // Sending a message can end the connection. In that case, drop the remaining messages.
       if (this.links !== links) return
       if (item.bytes !== undefined) target.transmit(item.bytes)
-      if (item.isWelcome) target.welcomeSent()
+      if (item.kind === 'welcome') target.welcomeSent()
       if (item.end !== undefined) target.depart(item.end)
     }
   }

@@ -173,10 +173,10 @@ export class PlayerConnection {
   }
 
   /** Sends a packed control message, but not before the welcome, nor before the standbys have the current tick. */
-  send(bytes: Uint8Array): void {
+  send(bytes: Uint8Array, kind?: 'answer'): void {
     if (!this.isOpen) return
     if (this.welcome === 'missing') return this.queued.add(bytes)
-    if (this.outbox?.isWaiting === true) return this.outbox.add(bytes)
+    if (this.outbox?.isWaiting === true) return this.outbox.add(bytes, kind)
     this.transmit(bytes)
   }
 
@@ -195,9 +195,9 @@ export class PlayerConnection {
   }
 
   /** Sends a message that the game defines. If it does not arrive, it is sent again over the next connection. */
-  sendMessage(bytes: Uint8Array): void {
+  sendMessage(bytes: Uint8Array, kind?: 'answer'): void {
     this.messages.add(bytes, this.clock.nowMs(), this.isOpen)
-    this.send(bytes)
+    this.send(bytes, kind)
   }
 
   /** Sends a warning of the game. If it is lost with its connection, it is sent again, like the game's messages. */
@@ -213,13 +213,14 @@ export class PlayerConnection {
    */
   sendWelcome(welcome: Uint8Array, more: readonly Uint8Array[], heard?: number, isAtOnce = false): void {
     this.welcome = 'queued'
-    if (this.outbox?.isWaiting === true && !isAtOnce) this.outbox.add(welcome, true)
+    if (this.outbox?.isWaiting === true && !isAtOnce) this.outbox.add(welcome, 'welcome')
     else {
       this.transmit(welcome)
       this.welcome = 'sent'
     }
     for (const bytes of more) this.send(bytes)
-    for (const bytes of this.messages.takeMissed(heard)) this.send(bytes)
+    // Any of these may be an answer.
+    for (const bytes of this.messages.takeMissed(heard)) this.send(bytes, 'answer')
     for (const bytes of this.queued.take()) this.send(bytes)
   }
 

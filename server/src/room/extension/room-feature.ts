@@ -2,6 +2,7 @@
 import type { CloseReason, NetError } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Ranked } from '../api/rules-api.ts'
+import type { OutputCommit } from '../connection/output-commit.ts'
 import type { CarriedEffects } from '../effects/effect-outbox.ts'
 import type { PendingEffect } from '../effects/replicated-side-effects.ts'
 import type { BroadcastChange } from '../players/attribute-changes.ts'
@@ -89,13 +90,21 @@ export interface Services {
   readonly spectators?: { readonly count: number; readonly ignoredMessages: number } | undefined
 }
 
+/** A persistent room's world, whose output must not outlast a revert. */
+export interface RevertibleWorld {
+  /** Each effect waits for a save of its tick. */
+  readonly holdsEffects: boolean
+  /** Sets `commit.durableTick` to the newest tick that the room would keep if its replay failed. */
+  holdAnswers(commit: OutputCommit, savedTick: number | undefined): void
+}
+
 /** A room's save session, which outlives the room. */
 export interface SaveStatus {
   /** `lost`: the database refuses the room. */
   readonly state: 'open' | 'inherited' | 'doubted' | 'ending' | 'lost' | 'over'
   readonly isUnsaved: boolean
-  /** Set while the session saves the world of a persistent room. With `holdsEffects`, each effect waits for a save of its tick. */
-  readonly world: { readonly holdsEffects: boolean } | undefined
+  /** Set while the session saves the world of a persistent room. */
+  readonly world: RevertibleWorld | undefined
   /** Set while the database may refuse the ticks after this one. Their effects wait. */
   readonly acceptedTick: number | undefined
   readonly ticks: {

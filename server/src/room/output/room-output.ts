@@ -283,14 +283,17 @@ export class RoomOutput {
   }
 
   private release(): void {
+    const { commit, features } = this.parts
     this.releaseActions()
-    this.parts.commit?.release()
+    const save = features.services.saves?.run
+    if (commit !== undefined) save?.world?.holdAnswers(commit, save.ticks.saved)
+    commit?.release()
     const { committedTick } = this
     if (this.pendingSnapshotTick !== NO_TICK && this.pendingSnapshotTick <= committedTick) {
       this.sendSnapshots(this.pendingSnapshotTick, 0)
       this.clearPendingSnapshot()
     }
-    this.parts.features.emit('published', committedTick < this.tick ? committedTick : this.tick)
+    features.emit('published', committedTick < this.tick ? committedTick : this.tick)
   }
 
   /** Sends an extra snapshot for entities that live only between two usual ones. An overloaded room sends none. */

@@ -142,10 +142,10 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     after:
       'An interrupted `async` `onJoin` that has changed its character gets `onLeave`, which must cope with a half-done join.',
   },
-  holdsRevertibleEffects: {
+  holdsRevertibleAnswers: {
     matters: ({ game, rules }) => Boolean(rules.lasting) && (game.opaque ?? rules.upgrade) !== undefined,
-    before: 'The effects of a persistent room run at once, even if its checkpoints have stopped.',
-    after: 'If the checkpoints of a persistent room have stopped, each effect waits until its tick is saved.',
+    before: 'A persistent room answers requests at once, even if its checkpoints are delayed or have stopped.',
+    after: 'A persistent room answers a request once a checkpoint or a save has its tick.',
   },
   undoesThrowingHooks: {
     matters: ({ rules }) => (rules.effects ?? rules.character) !== undefined,
