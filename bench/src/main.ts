@@ -29,6 +29,7 @@ const commands: Readonly<Record<string, () => Promise<{ run(args: readonly strin
   overload: () => import('./overload/overload.ts'),
   peers: () => import('./peers/peers.ts'),
   physics: () => import('./physics/physics.ts'),
+  proxy: () => import('./proxy/proxy.ts'),
   quality: () => import('./quality/quality.ts'),
   release: () => import('./release/release.ts'),
   report: () => import('./report-page/command.ts'),

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { maxHeld, nextRooms, rampEnd, refusal } from '../../tickmesh/src/commands/bench/load-ramp.ts'
+import { roundTripMsOf } from '../../tickmesh/src/commands/bench/round-trips.ts'
 import { FrameScanner } from '../src/load/frame-scanner.ts'
 import type { ServerFigures } from '../src/load/measured-process.ts'
 import { type Step, stepOf } from '../src/load/step.ts'
 import { RoomPhase, TickMeter } from '../src/load/tick-meter.ts'
+import { DelayedAcks } from '../src/players/delayed-acks.ts'
 
 const HZ = 20
 
@@ -18,6 +20,7 @@ function step(rooms: number, changes: Partial<Step> = {}): Step {
     statesShare: 1,
     inputsShare: 1,
     loadCpuShare: 0.4,
+    clientsBusyShare: 0.4,
     rssMb: 100,
     bytesPerClientPerSecond: 600,
     ...changes,
@@ -32,6 +35,10 @@ describe('the ramp of rooms', () => {
     expect(refusal(step(10, { ticksShare: 0.9 }), HZ)).toBe('ticks missing')
     expect(refusal(step(10, { statesShare: 0.5 }), HZ)).toBe('states missing')
     expect(refusal(step(10, { inputsShare: 0.8 }), HZ)).toBe('load process full')
+  })
+
+  it('blames saturated clients before the server', () => {
+    expect(refusal(step(10, { clientsBusyShare: 0.96, tickLatenessP99Ms: 99 }), HZ)).toBe('load process full')
   })
 
   it("finds a server's limit from below and from above, in a few steps", () => {
@@ -79,6 +86,7 @@ describe('the ramp of rooms', () => {
       figures,
       states: 3200,
       bytesIn: 320_000,
+      clientsBusyShare: 0.4,
       inputs: 6400,
       loadCpuMicros: 500_000,
       loadWallMs: 2000,
@@ -92,6 +100,29 @@ describe('the ramp of rooms', () => {
       loadCpuShare: 0.25,
     })
     expect(result.bytesPerClientPerSecond).toBe(1000)
+  })
+})
+
+describe('the round trips of simulated players', () => {
+  it('make three neighbours acknowledge three different snapshots', () => {
+    const acked = [3, 4, 5].map((index) => {
+      const acks = new DelayedAcks(roundTripMsOf(index))
+      for (let tick = 0; tick <= 300; tick += 3) acks.add(tick, tick + 1, (tick * 50) / 3)
+      acks.advance(5_030)
+      return [acks.tick, acks.confirmedTick, acks.arrivedAtMs]
+    })
+    expect(acked).toEqual([
+      [300, 301, 5_020],
+      [297, 298, 5_020],
+      [294, 295, 5_020],
+    ])
+  })
+
+  it('acknowledge nothing before the first snapshot has arrived', () => {
+    const acks = new DelayedAcks(70)
+    acks.add(9, -1, 0)
+    acks.advance(69)
+    expect(acks.tick).toBe(-1)
   })
 })
 

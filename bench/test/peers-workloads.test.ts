@@ -8,9 +8,9 @@ import { DEFAULT_RATES } from '../src/peers/driving/rates.ts'
 import { writeInput } from '../src/peers/hand-written-format.ts'
 import { run } from '../src/peers/peers.ts'
 import { ActionMonitor } from '../src/peers/workloads/action-monitor.ts'
-import { costOf } from '../src/peers/workloads/cost.ts'
+import { combinedCost, costOf } from '../src/peers/workloads/cost.ts'
 import { costRowOf, costTable } from '../src/peers/workloads/cost-table.ts'
-import type { PlayersFigures } from '../src/peers/workloads/players.ts'
+import type { Pass, PlayersFigures } from '../src/peers/workloads/players.ts'
 
 describe('the check of acts', () => {
   it('measures the time until each other player has a state that counts the act', () => {
@@ -77,14 +77,30 @@ it('a hand-written room with fewer states than ticks sends only changed players,
 
 const DICE = { playersPerRoom: 4, acts: 'rolls' }
 const DRIVING = { playersPerRoom: 4, acts: 'dashes', rates: DEFAULT_RATES }
-const LOAD = { rooms: 25, rollMs: 2500 }
+const LOAD = { rooms: 25, rollMs: 2500, link: undefined }
 
 /** Ten seconds of 100 players in which nothing is missing. */
-function cost(changes: Partial<PlayersFigures> = {}, workload = DICE, cpuMicros = 100_000, clientTicks = 60_000) {
+function cost(
+  changes: Partial<PlayersFigures> = {},
+  workload = DICE,
+  cpuMicros = 100_000,
+  clientTicks = 60_000,
+  pass: Pass = 'both',
+) {
   const wallMs = 10_000
   const counts = { cpuMicros: 50_000, bytesDown: 7000, bytesUp: 2000, states: 20_000, acts: 100, unseen: 0 }
-  const played = { wallMs, ...counts, agesMs: [10, 20, 40], lateInputs: 0, timings: [], failure: undefined, ...changes }
-  return costOf(workload, LOAD, { wallMs, cpuMicros, clientTicks, rssMb: 80 }, played)
+  const played = {
+    wallMs,
+    ...counts,
+    busyShare: 0.2,
+    onWebRtc: 0,
+    agesMs: [10, 20, 40],
+    lateInputs: 0,
+    timings: [],
+    failure: undefined,
+    ...changes,
+  }
+  return costOf(workload, { ...LOAD, pass }, { wallMs, cpuMicros, clientTicks, rssMb: 80 }, played)
 }
 
 describe('the verdict on a workload', () => {
@@ -102,6 +118,25 @@ describe('the verdict on a workload', () => {
     expect(cost({ acts: 94 }).problem).toBe('rolls missing')
     expect(cost({}, DRIVING, 100_000, 56_000).problem).toBe('ticks missing')
     expect(cost({ states: 18_000 }, DRIVING).problem).toBe('states missing')
+    expect(cost({ onWebRtc: 2 }, DRIVING).problem).toBe('2 players switched to WebRTC')
+  })
+
+  const passOf = (pass: Pass, changes: Partial<PlayersFigures>, cpuMicros = 100_000) =>
+    cost(changes, DRIVING, cpuMicros, 60_000, pass)
+
+  it('blames its own clients if they are saturated, and sooner while they measure latency', () => {
+    expect(passOf('server', { busyShare: 0.9 }).problem).toBeUndefined()
+    expect(passOf('server', { busyShare: 0.99, agesMs: [900] }).problem).toMatch(/clients are the bottleneck.* 99 %/)
+    expect(passOf('clients', { busyShare: 0.6 }).problem).toMatch(/clients are the bottleneck/)
+  })
+
+  it("takes the server's figures from the full load, and latency from the clients' own pass", () => {
+    const full = passOf('server', { agesMs: [300], cpuMicros: 90_000 })
+    const few = passOf('clients', { bytesDown: 1 }, 900_000)
+    const expected = { serverMicros: 100, bytesDown: 7, clientMicros: 50, ageP50Ms: 20, problem: undefined }
+    expect(combinedCost(full, few)).toMatchObject(expected)
+    expect(combinedCost(passOf('server', { unseen: 1 }), few).problem).toBe('dashes not seen')
+    expect(combinedCost(full, passOf('clients', { unseen: 1 })).problem).toBe('dashes not seen')
   })
 })
 

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
+import { findServer } from '../../scripts/install/servers.mjs'
 import { ownCheckout } from '../../scripts/rigs/own-checkout.ts'
 import { whyNot } from '../../server/test/transport/native-uws.ts'
 import type { DuelResult } from '../src/latency/duel/duel-table.ts'
@@ -13,18 +14,18 @@ import { WAITING } from '../src/peers/dice/waiting-workload.ts'
 import { DEFAULTS, KEYBOARD } from '../src/peers/driving/driving-workloads.ts'
 import type { Standing } from '../src/peers/standings.ts'
 import type { CostRow } from '../src/peers/workloads/cost-table.ts'
+import type { ProxyResult } from '../src/proxy/proxy.ts'
 
 const TIMEOUT_MS = 240_000
 const INSTALL = "import('./bench/src/peers/peers-folder.ts').then((peers)=>peers.installPeers())"
+const BENCH = '--conditions=source --import ./scripts/load-sources.mjs bench/src/main.ts'
 const root = ownCheckout()
 const node = (args: string) => promisify(execFile)(process.execPath, args.split(' '), { cwd: root })
 
 const canRun = (id: string) => !id.endsWith('-uws') || whyNot('uWebSockets.js') === undefined
 
 async function jsonOf(command: string) {
-  const { stdout } = await node(
-    `--conditions=source --import ./scripts/load-sources.mjs bench/src/main.ts ${command} --json`,
-  )
+  const { stdout } = await node(`${BENCH} ${command} --json`)
   return JSON.parse(stdout.trim().split('\n').at(-1) ?? '{}')
 }
 
@@ -71,10 +72,21 @@ it.for([
     expect(server.actsSeen, about).toBeGreaterThan(0)
     expect(server.actsUnseen, about).toBe(0)
     const round = firstRound(server)
-    const bytes = server.id === 'tickmesh-deployed' ? [] : [round.bytesDown, round.bytesUp]
+    const bytes = server.id === 'tickmesh-webrtc' ? [] : [round.bytesDown, round.bytesUp]
     for (const figure of [round.serverMicros, round.clientMicros, ...bytes]) expect(figure, about).toBeGreaterThan(0)
     expect(round.idleMicros !== null, about).toBe(server.id === 'tickmesh-standbys')
   }
+})
+
+it('the proxy bench plays through Caddy, and reads its CPU time', { timeout: TIMEOUT_MS }, async ({ skip }) => {
+  skip(findServer('caddy') === undefined, 'there is no caddy')
+  // The exit code is 1 if a busy machine makes the round invalid.
+  const { stdout } = await node(`${BENCH} proxy --players 16 --warm-up 1 --seconds 2 --rounds 1 --json`).catch(
+    (failed) => failed,
+  )
+  const { rounds }: ProxyResult = JSON.parse(stdout.trim().split('\n').at(-1))
+  expect(rounds[0]?.proxyMicros).toBeGreaterThan(0)
+  expect(rounds[0]?.proxyMb).toBeGreaterThan(0)
 })
 
 it('the code for the peers fits the types of their packages', { timeout: TIMEOUT_MS }, async () => {

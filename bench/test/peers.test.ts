@@ -73,6 +73,7 @@ function turn(changes: Partial<Played> = {}, cpuMicros = 120_000, clientTicks = 
       players: 100,
       wallMs: 2000,
       cpuMicros: 0,
+      clientsBusyShare: 0.4,
       states: 4000,
       inputs: 4000,
       bytesPerClient: 2400,

@@ -25,7 +25,7 @@ const block = (name: string, outputs: Outputs) =>
 function copyOfDocs() {
   const root = pathToFileURL(`${mkdtempSync(`${tmpdir()}/tickmesh-figures-`)}/`)
   onTestFinished(() => rmSync(root, { recursive: true }))
-  for (const path of ['README.md', 'docs/benchmarks', CHART])
+  for (const path of ['README.md', 'docs/benchmarks', 'docs/operations/sizing.md', CHART])
     cpSync(new URL(`../../${path}`, import.meta.url), new URL(path, root), { recursive: true })
   return { root, read: (path: string) => readFileSync(new URL(path, root), 'utf8') }
 }
@@ -103,10 +103,32 @@ it('a server that the bench could not fill has a lower bound, and an overloaded 
     ...{ handWrittenPlayers: 1600, handWrittenRampEnd: 'load process full', handWrittenMemory: { loadedMb: 70 } },
   }
   const { root, read } = copyOfDocs()
-  writeDocs(root, resultsOf({ 'load-ws': [run], 'load-uws': [{ ...run, problem: 'busy' }] }, ['load-ws', 'load-uws']))
-  expect(read(SERVERS)).toMatch(/Tickmesh on uWebSockets.js \| no figure.*uWebSockets.js \(busy\)/s)
-  expect(read('README.md')).toContain(
-    '**800†** | hand-written: at least 1,600†, on uWebSockets.js no figure† | 130 MB† against 70†',
+  writeDocs(root, resultsOf({ 'load-ws': [run] }, ['load-ws']))
+  expect(read('README.md')).toMatch(/\*\*800\*\* \| hand-written: at least 1,600,.*\| 130 MB against 70/)
+  writeDocs(root, resultsOf({ 'load-ws': [{ ...run, problem: 'busy' }] }, ['load-ws']))
+  expect(read(SERVERS)).toMatch(/Tickmesh on ws \| no figure.*the run \(busy\)/s)
+  expect(read('README.md')).toContain('**no figure†** | hand-written: no figure†')
+})
+
+it('what uWebSockets.js saves is taken within each valid round', () => {
+  const turn = (microsPerClientTick: number, clientsBusyShare = 0) => ({ microsPerClientTick, clientsBusyShare })
+  const about = { title: 'a', rounds: 3, problems: [] }
+  const servers = [
+    { ...about, id: 'tickmesh-ws', measurements: [turn(40), turn(80), turn(90)] },
+    { ...about, id: 'tickmesh-uws', measurements: [turn(36), turn(64), turn(1, 1)], problems: ['full'] },
+  ]
+  expect(block('libraries', { libraries: [{ players: 400, servers }] })).toMatch(
+    /Tickmesh \| 80.0 .* \| 50.0 \(36.0–64.0\) \| 15 \(10–20\) .*1 of 3 rounds of a \(full\)/s,
+  )
+})
+
+it("the proxy's cost leaves out invalid rounds", () => {
+  const rounds = [
+    { proxyMicros: 2000, proxyMb: 60 },
+    { proxyMicros: 1, problem: 'busy' },
+  ]
+  expect(block('proxy', { proxy: [{ caddyVersion: '2', players: 16, seconds: 1, rounds }] })).toMatch(
+    /Caddy 2 \| 2,000 \| 20 \| 60 .*1 of 2 rounds \(busy\)/s,
   )
 })
 

@@ -40,7 +40,7 @@ const SKIPS: readonly AllowedSkip[] = [
   without('turnserver', /coturn/),
   without('nginx', /test\/proxies\//),
   without('haproxy', /test\/proxies\//),
-  without('caddy', /test\/proxies\/|\/deploy(ing\.|ed-)/),
+  without('caddy', /test\/proxies\/|bench\/test\/peers\.|\/deploy(ing\.|ed-)/),
   [/\/last-release[.-]|\/rehearsal\..* last release/, 'This clone has no history.', !hasHistory()],
 ]
 

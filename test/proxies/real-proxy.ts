@@ -107,6 +107,10 @@ export class RealProxy {
     process.once('exit', this.#kill)
   }
 
+  get pid(): number | undefined {
+    return this.#process.pid
+  }
+
   readonly #kill = (): void => void this.#process.kill('SIGTERM')
 
   /** Waits until `isUp` is true. Throws what the program printed if it ends before. */

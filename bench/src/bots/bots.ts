@@ -13,6 +13,7 @@ import { BotController } from '../../../tickmesh/src/bots/bot-controller.ts'
 import type { Bots } from '../../../tickmesh/src/bots/define-bots.ts'
 import { LinkSniffer } from '../../../tickmesh/src/commands/bench/link-sniffer.ts'
 import { CpuTimeAccounting } from '../../../tickmesh/src/commands/bench/network-grid/cpu-time-accounting.ts'
+import { roundTripMsOf } from '../../../tickmesh/src/commands/bench/round-trips.ts'
 import { type GameModule, gameModule } from '../../../tickmesh/src/project/game-module.ts'
 import { Lab } from '../../../tickmesh/src/testing/lab.ts'
 import { round, sum } from '../../../tickmesh/src/testing/statistics.ts'
@@ -41,7 +42,7 @@ async function open({ game, rules }: GameModule, bots: Bots<Shape>, kind: (typeo
   for (let index = 0; index < (kind === 'people' ? bots.fill : 1); index++) {
     const hands = new BotController(game, bots, index, settingOf(lab.scheduler))
     const { sample, options } = hands
-    hands.play(await lab.join({ path: { rttMs: 0 }, displayHz: 0, sample, options, tapServer }))
+    hands.play(await lab.join({ path: { rttMs: roundTripMsOf(index) }, displayHz: 0, sample, options, tapServer }))
   }
   if (kind === 'bots') keepBots(game, lab.host.botDoor, timed, settingOf(host))
   for (let index = 1; kind === 'bots as clients' && index < bots.fill; index++) {

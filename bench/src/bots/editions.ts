@@ -3,7 +3,7 @@
  *   --starter dots   --seconds 60   --rooms 2 (of each edition)   --seed 1   --json
  *
  * The rooms run in virtual time and take turns every 100 ms, so a busy machine slows them alike. Their players are clients
- * that the game's bots play, on ordered links with a round trip of 40 ms. Only the server's timers and its handling of messages
+ * that the game's bots play, on ordered links with different round trips. Only the server's timers and its handling of messages
  * count, and no sockets. A call in which the process seems to have waited for a core counts as an average one.
  * Bots play differently in each room, so the rooms of one edition show how far the figures can be trusted.
  */
@@ -11,6 +11,7 @@ import { type Game, SeededRandom } from '@tickmesh/shared'
 import { EDITIONS, type EditionDefaults, type Link } from '@tickmesh/shared/internal'
 import { BotController } from '../../../tickmesh/src/bots/bot-controller.ts'
 import { LinkSniffer } from '../../../tickmesh/src/commands/bench/link-sniffer.ts'
+import { roundTripMsOf } from '../../../tickmesh/src/commands/bench/round-trips.ts'
 import { type GameModule, gameModule } from '../../../tickmesh/src/project/game-module.ts'
 import { Lab } from '../../../tickmesh/src/testing/lab.ts'
 import { round, sum } from '../../../tickmesh/src/testing/statistics.ts'
@@ -74,7 +75,7 @@ async function open({ game: newest, rules, bots }: GameModule, edition: number, 
       report,
     })
     const { sample, options } = hands
-    hands.play(await lab.join({ path: { rttMs: 40 }, displayHz: 0, sample, options, tapServer }))
+    hands.play(await lab.join({ path: { rttMs: roundTripMsOf(index) }, displayHz: 0, sample, options, tapServer }))
   }
   return { edition, seed, lab, timers, messages }
 }

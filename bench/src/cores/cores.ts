@@ -3,8 +3,8 @@
  * kills and a release.
  *
  *   --starters football,land (all by default)   --only cpu,faults (cpu by default)
- *   cpu:    --node PATH   --setups plain,deployed,lossless,shards,standbys (deployed by default)   --usual-only
- *           --players 24   --warm-up 20   --seconds 5
+ *   cpu:    --node PATH   --setups plain,deployed,lossless,all-webrtc,shards,standbys (deployed by default)
+ *           --usual-only   --players 24   --warm-up 20   --seconds 5
  *   faults: --matches 4   --kills 10   --shard-flags="--standby 0" (none by default)
  *
  * The bench packs Tickmesh, and makes the games with `tickmesh new`. Players share the cores with the server.

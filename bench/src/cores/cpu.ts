@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import { freePortsInARow } from '../../../scripts/rigs/free-ports.ts'
+import { busyMeter, clientsProblem } from '../../../tickmesh/src/commands/bench/client-load.ts'
 import { readMetrics } from '../../../tickmesh/src/commands/bench/load/server-metrics.ts'
 import { IMAGE_NODE_FLAGS } from '../../../tickmesh/src/commands/deploy/dockerfile.ts'
 import { MAX_SHARDS, shardsForMachine } from '../../../tickmesh/src/supervisor/shard-count.ts'
@@ -23,6 +24,8 @@ export const SETUPS = {
   deployed: {},
   // In all others, one WebRTC player of each room loses datagrams.
   lossless: {},
+  // In all others, only a share of the players uses WebRTC.
+  'all-webrtc': {},
   shards: { TICKMESH_SHARDS: '2' },
   standbys: { TICKMESH_SHARDS: '2', TICKMESH_STANDBY: '1' },
 } as const
@@ -43,12 +46,15 @@ export interface CpuPlan {
 export interface CpuRow extends Load {
   readonly starter: string
   readonly setup: Setup
-  readonly link: 'WebRTC' | 'WebSocket'
+  /** The players' transports, in words. */
+  readonly link: string
   readonly shards: number
   readonly roomSize: number
   readonly load: 'usual' | 'near a full core'
 }
 
+/** About this share of the time on recorded wireless networks, `link: 'auto'` uses WebRTC. */
+const WEBRTC_SHARE = 1 / 3
 /** After a change of the load, empty rooms end, and new ones begin to group their ticks. */
 const SETTLE_MS = 3_000
 /** A direct WebRTC connection gets extra snapshots for 5 s, until the server knows its loss. */
@@ -74,8 +80,9 @@ export async function measureCpu(game: StarterGame, setup: Setup, plan: CpuPlan)
   const play = async (server: StartedGame): Promise<CpuRow[]> => {
     const shards = [...(await server.metric('tickmesh_rooms')).keys()].map((shard) => shard.replace('-', '='))
     const urls = shards.length === 0 ? [server.url] : shards.map((query) => `${server.url}?${query}`)
-    const crowd = new LightweightClients(module.game, urls, roomSize, hasWebRtc, setup !== 'lossless')
-    const link = hasWebRtc ? 'WebRTC' : 'WebSocket'
+    const onWebRtc = hasWebRtc ? Math.max(1, Math.round(roomSize * (setup === 'all-webrtc' ? 1 : WEBRTC_SHARE))) : 0
+    const crowd = new LightweightClients(module.game, urls, roomSize, { onWebRtc, hasLoss: setup !== 'lossless' })
+    const link = hasWebRtc ? `${onWebRtc} on WebRTC` : 'WebSocket'
     const about = { starter: game.name, setup, link, shards: urls.length, roomSize } as const
     const measure = async (players: number, settleMs = hasWebRtc ? WEBRTC_SETTLE_MS : SETTLE_MS): Promise<Load> => {
       // New WebRTC players cost more at first, so all at once would overload a core that holds them later.
@@ -115,6 +122,7 @@ async function loadOf(url: string, crowd: LightweightClients, game: CompiledGame
     return { ...metrics, ...crowd.counts }
   }
   const before = await totals()
+  const busyShare = busyMeter()
   const cpuShares: number[] = []
   let after = before
   while (cpuShares.length < 3) {
@@ -134,12 +142,14 @@ async function loadOf(url: string, crowd: LightweightClients, game: CompiledGame
     memoryMb: after.memoryBytes / 1e6,
     snapshotsPerSecond: states / playerSeconds,
     hasExtras: (1000 * statesPerLossyPlayer) / atMs > 1.2 * game.snapshotRate,
-    problem: overloadOf({
-      ticks: ticks / (ticks + lostTicks),
-      snapshots: states / playerSeconds / game.snapshotRate,
-      inputsSent: inputs / playerSeconds / game.tickRate,
-      inputsInTime: 1 - lateStates / states,
-    }),
+    problem:
+      clientsProblem(busyShare()) ??
+      overloadOf({
+        ticks: ticks / (ticks + lostTicks),
+        snapshots: states / playerSeconds / game.snapshotRate,
+        inputsSent: inputs / playerSeconds / game.tickRate,
+        inputsInTime: 1 - lateStates / states,
+      }),
   }
 }
 

@@ -17,24 +17,31 @@ const LEAD_SECONDS = 0.1
 const JOINS_AT_ONCE = 3
 const JOIN_TIMEOUT_MS = 30_000
 
+/** How many players of each room use WebRTC, and whether the first of them loses datagrams. */
+export interface Transports {
+  readonly onWebRtc: number
+  readonly hasLoss: boolean
+}
+
 export class LightweightClients extends Swarm<WirePlayer> {
   readonly #wire: Wire
   readonly #urls: readonly URL[]
   readonly #roomSize: number
+  readonly #onWebRtc: number
   readonly #hasLoss: boolean
   #ids = 0
 
-  /** `urls` has one address for each process that runs rooms. With `hasLoss`, each room's first WebRTC player loses datagrams. */
-  constructor(game: CompiledGame, urls: readonly string[], roomSize: number, hasWebRtc: boolean, hasLoss = false) {
+  /** `urls` has one address for each process that runs rooms. */
+  constructor(game: CompiledGame, urls: readonly string[], roomSize: number, { onWebRtc, hasLoss }: Transports) {
     super(game.tickRate)
-    this.#hasLoss = hasWebRtc && hasLoss
+    this.#onWebRtc = onWebRtc
+    this.#hasLoss = onWebRtc > 0 && hasLoss
     this.#wire = {
       ...wireOf(game),
       hello: { ...AS_A_PAGE, create: true, guest: '' },
       leadTicks: Math.ceil(LEAD_SECONDS * game.tickRate),
       // `randomHands` writes them.
       hasViewStamps: false,
-      datagramSocket: hasWebRtc ? RtcSocket : undefined,
     }
     this.#urls = urls.map((url) => new URL(url))
     this.#roomSize = roomSize
@@ -64,7 +71,8 @@ export class LightweightClients extends Swarm<WirePlayer> {
     const place = { port: Number(url.port), path: url.pathname + url.search, room }
     const make = (seed: number) => {
       const wire = { ...this.#wire, steer: randomHands(this.#wire.game, seed) }
-      if (this.#hasLoss && seed % this.#roomSize === 0) wire.datagramSocket = LossySocket
+      const seat = seed % this.#roomSize
+      if (seat < this.#onWebRtc) wire.datagramSocket = this.#hasLoss && seat === 0 ? LossySocket : RtcSocket
       return new WirePlayer(wire, { ...place, seed, options: { name: `Player ${seed}` } })
     }
     const first = make(this.players.length)

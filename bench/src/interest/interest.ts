@@ -23,6 +23,7 @@ import { randomUUID } from 'node:crypto'
 import { cpus } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
 import { SnapshotDecoder } from '@tickmesh/shared/internal'
+import { busyMeter, clientsProblem } from '../../../tickmesh/src/commands/bench/client-load.ts'
 import { type ServerChild, startServerChild } from '../child.ts'
 import { type Spent, stopwatch } from '../cpu-time.ts'
 import { mean, percentile, round } from '../figures.ts'
@@ -97,6 +98,7 @@ interface Measured {
   readonly framesPerSecond: readonly number[]
   readonly inputsShare: number
   readonly loadCpu: number
+  readonly clientsBusyShare: number
   readonly othersCpu: number
   readonly samples: readonly SnapshotSampler[]
   readonly truth: Truth
@@ -121,8 +123,10 @@ async function measure(server: ServerChild<InterestServer>, plan: Plan): Promise
     for (const sample of samples) sample.keep = true
     const busyBefore = busyMs()
     const spent = stopwatch()
+    const busyShare = busyMeter()
     await Promise.all([wait(plan.seconds * 1000), look({ port: server.port, room }, plan)])
     const load = spent()
+    const clientsBusyShare = busyShare()
     const seconds = load.wallMs / 1000
     const busyCores = (busyMs() - busyBefore) / 1000 / seconds
     const figures = await server.ask('figures')
@@ -136,6 +140,7 @@ async function measure(server: ServerChild<InterestServer>, plan: Plan): Promise
       framesPerSecond: since('states'),
       inputsShare: mean(since('inputs')) / TICK_RATE,
       loadCpu: cores(load),
+      clientsBusyShare,
       othersCpu: Math.max(0, busyCores - cores(load) - cores(figures)),
       samples,
       truth: await server.ask('truth'),
@@ -168,6 +173,8 @@ function cores({ cpuMicros, wallMs }: Spent): number {
 /** Returns why the result is unreliable, or null if it is reliable. */
 function disturbance(measured: Measured): string | null {
   const { figures, inputsShare, framesPerSecond } = measured
+  const ofClients = clientsProblem(measured.clientsBusyShare)
+  if (ofClients !== undefined) return ofClients
   const ticksShare = (figures.ticks * 1000) / figures.wallMs / TICK_RATE
   if (ticksShare < MIN_SHARE) return `only ${round(ticksShare * 100)} % of the ticks ran`
   if (inputsShare < MIN_SHARE) return `only ${round(inputsShare * 100)} % of the inputs were sent`

@@ -5,10 +5,12 @@
  *   --hz 20 | 60   --rooms auto | N   --seconds N (per measurement, except while searching for the most rooms)   --pairs N   --quick   --only tickmesh | hand-written   --transport ws | uWebSockets.js (for both servers)   --cpu-prof   --json
  *
  * The defaults are 20 Hz, 4 seconds and 4 pairs. A load is too high if, in both of two tries, 1 % of the ticks are more
- * than half a tick late, 3 % of the ticks or states are missing, or the core is 97 % full.
+ * than half a tick late, 3 % of the ticks or states are missing, or the core is 97 % full. If this process is busy
+ * for 95 % of the time, the search ends with "load process full", and its result is a lower bound.
  */
 
 import { setTimeout as wait } from 'node:timers/promises'
+import { busyMeter } from '../../../tickmesh/src/commands/bench/client-load.ts'
 import { maxHeld, nextRooms, rampEnd, refusal } from '../../../tickmesh/src/commands/bench/load-ramp.ts'
 import { type ServerChild, startServerChild } from '../child.ts'
 import { stopwatch } from '../cpu-time.ts'
@@ -84,8 +86,10 @@ async function measure(server: ServerUnderLoad, crowd: Crowd, plan: Plan, length
   await wait(100)
   const before = crowd.counts
   const spent = stopwatch()
+  const busyShare = busyMeter()
   await wait(lengthMs)
   const { cpuMicros: loadCpuMicros, wallMs: loadWallMs } = spent()
+  const clientsBusyShare = busyShare()
   const figures = await server.ask('figures')
   const after = crowd.counts
   crowd.throwFailure()
@@ -99,6 +103,7 @@ async function measure(server: ServerUnderLoad, crowd: Crowd, plan: Plan, length
     inputs: after.inputs - before.inputs,
     loadCpuMicros,
     loadWallMs,
+    clientsBusyShare,
   })
 }
 

@@ -3,17 +3,14 @@ import { type Room, type Rules, serve } from '@tickmesh/server'
 import type { Game, Shape } from '@tickmesh/shared'
 import { FIELD_SIZE } from './drive.ts'
 import { makeLoadGame, PLAYERS_PER_ROOM } from './load-game.ts'
-import type { ServerSetup, StartedServer, Transport } from './messages.ts'
+import type { ServerSetup, StartedServer } from './messages.ts'
 import { RoomPhase, type TickMeter } from './tick-meter.ts'
 
 type LoadShape = ReturnType<typeof makeLoadGame> extends Game<infer S extends Shape> ? S : never
 
 export async function startOurs(
-  hz: number,
+  { hz, statesHz = hz, transport, edition, deployed }: ServerSetup,
   meter: TickMeter,
-  transport: Transport,
-  statesHz = hz,
-  deployed?: ServerSetup['deployed'],
 ): Promise<StartedServer> {
   const phases = new Map<string, RoomPhase>()
   const rules: Rules<LoadShape> = {
@@ -32,13 +29,13 @@ export async function startOurs(
       if (phase !== undefined) meter.tick(phase, room.tick, room.players.size, performance.now())
     },
   }
-  const server = await serve(makeLoadGame(hz, PLAYERS_PER_ROOM, statesHz), rules, {
+  const server = await serve(makeLoadGame(hz, PLAYERS_PER_ROOM, statesHz, edition), rules, {
     port: 0,
     host: '127.0.0.1',
     transport,
+    keepMatches: deployed !== undefined,
     ...(deployed && {
       webrtc: { portRange: { begin: deployed.udpPort, end: deployed.udpPort } },
-      keepMatches: true,
       matchesDir: deployed.matchesDir,
     }),
     development: false,

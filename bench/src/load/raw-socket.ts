@@ -4,6 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { connect, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
 import { FrameScanner, type ScannerHost } from './frame-scanner.ts'
 
 /** All sockets read into this buffer. Received bytes must be handled before the next read overwrites them. */
@@ -21,8 +22,8 @@ export class RawSocket {
   private readonly host: ScannerHost
   private ended = false
 
-  /** `onOpen` is called once, before the first message. */
-  constructor(port: number, path: string, host: ScannerHost, onOpen: () => void) {
+  /** `onOpen` is called once, before the first message. With the `certificate` of `localhost`, the socket uses TLS. */
+  constructor(port: number, path: string, host: ScannerHost, onOpen: () => void, certificate?: string) {
     this.host = host
     this.onOpen = onOpen
     this.scanner = new FrameScanner(host)
@@ -33,12 +34,16 @@ export class RawSocket {
         return true
       },
     }
-    this.socket = connect({ port, host: '127.0.0.1', noDelay: true, onread })
+    const address = { port, host: '127.0.0.1', onread }
+    const name = certificate === undefined ? address.host : 'localhost'
+    this.socket =
+      certificate === undefined ? connect(address) : connectTls({ ...address, servername: name, ca: certificate })
+    this.socket.setNoDelay()
     this.socket.on('error', (error) => this.end(error.message))
     this.socket.on('close', () => this.end('the connection closed without a reason. Look at the output of the server.'))
     const key = randomBytes(16).toString('base64')
     this.socket.write(
-      `GET ${path} HTTP/1.1\r\nHost: 127.0.0.1:${port}\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Key: ${key}\r\nSec-WebSocket-Version: 13${HEADERS_END}`,
+      `GET ${path} HTTP/1.1\r\nHost: ${name}:${port}\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Key: ${key}\r\nSec-WebSocket-Version: 13${HEADERS_END}`,
     )
   }
 

@@ -4,11 +4,12 @@ import { answerOrders } from './measured-process.ts'
 import type { ServerSetup, StartedServer } from './messages.ts'
 import { TickMeter } from './tick-meter.ts'
 
-const { kind, hz, statesHz = hz, transport, deployed } = setupFromParent<ServerSetup>()
+const setup = setupFromParent<ServerSetup>()
+const { kind, hz, statesHz = hz, transport } = setup
 const meter = new TickMeter(1000 / hz, hz / statesHz)
 
 async function start(): Promise<StartedServer> {
-  if (kind === 'tickmesh') return (await import('./our-server.ts')).startOurs(hz, meter, transport, statesHz, deployed)
+  if (kind === 'tickmesh') return (await import('./our-server.ts')).startOurs(setup, meter)
   if (transport === 'ws') return (await import('./hand-written-server.ts')).startHandWritten(hz, meter, statesHz)
   return (await import('./hand-written-uws-server.ts')).startHandWrittenUws(hz, meter, statesHz)
 }

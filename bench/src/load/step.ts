@@ -21,6 +21,7 @@ export interface Measured {
   readonly inputs: number
   readonly loadCpuMicros: number
   readonly loadWallMs: number
+  readonly clientsBusyShare: number
 }
 
 export function stepOf(measured: Measured): Step {
@@ -36,6 +37,7 @@ export function stepOf(measured: Measured): Step {
     ticksShare: round(figures.roomTicks / ticksDue, 3),
     statesShare: round(measured.states / (figures.clientTicks * (loadWallMs / figures.wallMs)), 3),
     inputsShare: round(measured.inputs / inputsDue, 3),
+    clientsBusyShare: round(measured.clientsBusyShare, 3),
     loadCpuShare: round(measured.loadCpuMicros / 1000 / loadWallMs, 3),
     rssMb: figures.rssMb,
     bytesPerClientPerSecond: Math.round(measured.bytesIn / players / (loadWallMs / 1000)),

@@ -1,4 +1,5 @@
 /** What the bench needs from the client of a framework. Each compared framework has one function `Connect`. */
+import type { Edition } from '../load/load-game.ts'
 
 /** What a player holds and presses in one tick. */
 export interface Input {
@@ -42,6 +43,7 @@ export interface Client {
   /** True if the server keeps using the last input, so that a client may send only those that differ. */
   readonly serverHoldsInput?: boolean
   timing?(): Timing
+  isOnWebRtc?(): boolean
   leave(): void
 }
 
@@ -51,8 +53,11 @@ export interface Place {
   readonly hz: number
   /** The states in a second, if not each tick has one. */
   readonly statesHz?: number
-  /** Only Tickmesh has this choice. */
+  /** Only Tickmesh has these choices. By default, the edition picks the transport. */
   readonly link?: 'webrtc' | undefined
+  readonly edition?: Edition
+  /** Only Tickmesh's client adds it, because the other servers do the same work for any round trip. */
+  readonly roundTripMs?: number | undefined
 }
 
 export type Connect = (place: Place, user: ClientUser) => Promise<Client>

@@ -1,4 +1,5 @@
 /** The figures of one measurement of one server, and the check that is the same for all servers. */
+import { MAX_BUSY_SHARE } from '../../../tickmesh/src/commands/bench/client-load.ts'
 import { percentile } from '../figures.ts'
 import type { ServerFigures } from '../load/measured-process.ts'
 import type { SeenMoves } from './movement-monitor.ts'
@@ -13,6 +14,7 @@ export interface Played {
   readonly players: number
   readonly wallMs: number
   readonly cpuMicros: number
+  readonly clientsBusyShare: number
   readonly states: number
   readonly inputs: number
   /** The mean of the real clients. */
@@ -45,13 +47,14 @@ export function turnOf(hz: number, server: ServerFigures, played: Played) {
     inputsShare: played.inputs / due,
     /** CPU time of the process with the simulated players, as a share of one core. */
     loadCpuShare: played.cpuMicros / 1000 / wallMs,
+    clientsBusyShare: played.clientsBusyShare,
   }
 }
 
 /** Returns why a measurement fails the check, or undefined if it passes. */
 export function problemOf(turn: Turn): string | undefined {
   // This comes first, because simulated players who are too slow also cause most of the other problems.
-  if (turn.inputsShare < MIN_SHARE) return 'load process full'
+  if (turn.inputsShare < MIN_SHARE || turn.clientsBusyShare > MAX_BUSY_SHARE) return 'load process full'
   if (turn.movesUnseen > 0 || turn.movesSeen === 0) return 'moves not seen'
   if (turn.sawNoMotion > 0) return 'no motion seen'
   if (turn.moveAgeP99Ms > IN_TIME_MS) return 'moves late'

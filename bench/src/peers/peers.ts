@@ -10,14 +10,15 @@
  * Each server is compiled, and has a process of its own. In each round, the players join over loopback, play for 3 s,
  * are measured, and leave. Figures are medians of the valid rounds, and ratios are taken within each round. The first and
  * the last room have the framework's real client. The other players decode no states, so that this process is not
- * the limit.
+ * the limit. On Tickmesh, they have different round trips. The other servers do the same work for any round trip.
  *
  * - CPU is the user and system time of the server process, and memory its resident set.
  * - Bytes are the WebSocket payload that a real client receives.
  * - Tick lateness is how long after its place in a fixed grid a tick begins.
  * - The age of a move is the time from sending an input until another player's client has decoded a state with it.
  * - The check: each real client must see each move of the other players, 99 % of them within 250 ms. 95 % of the ticks
- *   must run, and as many of the states must arrive. On a busy machine, any server can fail.
+ *   must run, and as many of the states must arrive. This process may be busy for at most 95 % of the time. On a busy
+ *   machine, any server can fail.
  * - `--per-core` finds the largest load that passes the check with at most 97 % of a core, in one of two tries.
  *
  * How each server is set up:

@@ -1,5 +1,6 @@
 /** A compared server in its own process, and the measurement of it under load. */
 import { setTimeout as wait } from 'node:timers/promises'
+import { busyMeter } from '../../../tickmesh/src/commands/bench/client-load.ts'
 import { type ServerChild, startServerChild } from '../child.ts'
 import { stopwatch } from '../cpu-time.ts'
 import { sum } from '../figures.ts'
@@ -104,10 +105,12 @@ export class RunningServer {
     await wait(SERVER_BEGINS_MS)
     const before = counts()
     const spent = stopwatch()
+    const busyShare = busyMeter()
     const fromMs = performance.now()
     await wait(load.measureMs)
     const toMs = performance.now()
     const { cpuMicros } = spent()
+    const clientsBusyShare = busyShare()
     const after = counts()
     const figures = await this.child.ask('figures')
     const seenMoves = () => watched.map(({ watch }) => watch.between(fromMs, toMs))
@@ -118,6 +121,7 @@ export class RunningServer {
       players: load.rooms * PLAYERS_PER_ROOM,
       wallMs: toMs - fromMs,
       cpuMicros,
+      clientsBusyShare,
       states: after.states - before.states,
       inputs: after.inputs - before.inputs,
       bytesPerClient: (after.bytes - before.bytes) / (WATCHED_ROOMS * PLAYERS_PER_ROOM),

@@ -1,6 +1,7 @@
 /** The real client of Tickmesh, with its clock, lead and prediction. It sends inputs by its own timer. */
 import { join } from '@tickmesh/client'
 import type { Link } from '@tickmesh/shared/internal'
+import { withRoundTrip } from '../../../tickmesh/src/commands/bench/round-trips.ts'
 import { makeLoadGame, PLAYERS_PER_ROOM } from '../load/load-game.ts'
 import type { Connect } from './client.ts'
 
@@ -13,14 +14,14 @@ interface Tap {
 /** The clients of this process share one definition, as those of Colyseus share one schema. */
 let game: ReturnType<typeof makeLoadGame> | undefined
 
-export const connect: Connect = async ({ port, room: id, hz, statesHz, link }, user) => {
-  game ??= makeLoadGame(hz, PLAYERS_PER_ROOM, statesHz)
+export const connect: Connect = async ({ port, room: id, hz, statesHz, link, edition, roundTripMs }, user) => {
+  game ??= makeLoadGame(hz, PLAYERS_PER_ROOM, statesHz, edition)
   const tap: Tap = { received() {}, sent() {} }
   let dashed = user.input
   const room = await join(game, `ws://127.0.0.1:${port}/tickmesh`, {
     room: id,
-    link: link ?? 'websocket',
-    wrapLink: (link) => tapped(link, tap),
+    ...(link && { link }),
+    wrapLink: (link, scheduler) => tapped(roundTripMs ? withRoundTrip(link, scheduler, roundTripMs) : link, tap),
     sample: () => {
       const { input } = user
       // The client may read the same input several times, but a press counts once.
@@ -48,7 +49,11 @@ export const connect: Connect = async ({ port, room: id, hz, statesHz, link }, u
     tick = room.tick
   }
   room.onClose(({ message }) => user.onEnd(message))
-  return { timing: () => ({ ...room.stats }), leave: () => void room.leave() }
+  return {
+    timing: () => ({ ...room.stats }),
+    isOnWebRtc: () => room.stats.link === 'webrtc',
+    leave: () => void room.leave(),
+  }
 }
 
 function tapped(link: Link, tap: Tap): Link {

@@ -1,7 +1,7 @@
 /**
  * A player that speaks the protocol of Tickmesh without the client SDK, so that hundreds can share a core. It
  * acknowledges each snapshot after reading only its head. Its input changes in each tick, so the real client would leave
- * out none either. Keep this code fast.
+ * out none either. Its seed picks its round trip. Keep this code fast.
  */
 import {
   ByteWriter,
@@ -19,8 +19,10 @@ import {
   MAX_BATCH_TICKS,
   packControl,
 } from '@tickmesh/shared/internal'
+import { roundTripMsOf } from '../../../tickmesh/src/commands/bench/round-trips.ts'
 import type { SnapshotSampler } from '../interest/snapshot-sampler.ts'
 import { helloOf, InputGenerator, RawPlayer, type SocketClass } from '../load/player.ts'
+import { DelayedAcks } from './delayed-acks.ts'
 import { isSnapshot, readHead } from './snapshot-head.ts'
 
 /** A player that is this far beyond its lead waits for the server. */
@@ -42,6 +44,8 @@ export function wireOf(game: CompiledGame) {
     viewDelayMs: (VIEW_TICKS * 1000) / game.tickRate,
     /** Whether inputs say which snapshots are on the screen, for lag compensation. */
     hasViewStamps: true,
+    /** Replaces the WebSocket by another ordered connection. */
+    orderedSocket: undefined as SocketClass | undefined,
     /** Replaces the WebSocket. Each message then repeats the inputs that the server has not confirmed. */
     datagramSocket: undefined as SocketClass | undefined,
     steer: (inputGenerator: InputGenerator, ring: InputRing, tick: number, _ackTick: number) =>
@@ -72,6 +76,7 @@ export class WirePlayer extends RawPlayer {
   readonly #ring: InputRing
   readonly #sample: SnapshotSampler | undefined
   readonly #snapshot = createFrameHead()
+  readonly #acks: DelayedAcks
   #snapshotMs = 0
   #seat = 0
   #groupTicks = 1
@@ -80,10 +85,11 @@ export class WirePlayer extends RawPlayer {
   constructor(wire: Wire, { port, seed, path = '/tickmesh', sample, ...own }: Place) {
     const { game } = wire
     const hello = helloOf(game, { holdsInputs: true, ...wire.hello, ...own })
-    super(port, path, new InputGenerator(seed, game.tickRate), hello, wire.datagramSocket)
+    super(port, path, new InputGenerator(seed, game.tickRate), hello, wire.datagramSocket ?? wire.orderedSocket)
     this.#wire = wire
     this.#sample = sample
-    this.#ring = new InputRing(game, 16)
+    this.#ring = new InputRing(game, 32)
+    this.#acks = new DelayedAcks(roundTripMsOf(seed))
   }
 
   onMessage(bytes: Uint8Array, from: number, to: number): void {
@@ -98,6 +104,7 @@ export class WirePlayer extends RawPlayer {
     if (problem !== undefined) return this.onEnd(problem)
     if (head.usedMask >>> 0 !== 2 ** head.usedCount - 1) this.lateStates++
     this.#snapshotMs = performance.now()
+    this.#acks.add(head.tick, head.newestInputTick, this.#snapshotMs)
     this.states++
     this.playing = true
   }
@@ -123,12 +130,13 @@ export class WirePlayer extends RawPlayer {
 
   /** Makes the next input. Like the real client, it sends the inputs of a group together if the server asks for that. */
   sendInput(nowMs: number): void {
-    if (!this.playing) return
+    this.#acks.advance(nowMs)
+    const { tick: ackTick, confirmedTick } = this.#acks
+    if (!this.playing || ackTick < 0) return
     const { game, leadTicks, hasViewStamps, steer } = this.#wire
     const isOrdered = this.#wire.datagramSocket === undefined
     const ring = this.#ring
-    const ackTick = this.#snapshot.tick
-    const due = ackTick + leadTicks + Math.floor(((nowMs - this.#snapshotMs) * game.tickRate) / 1000)
+    const due = this.#snapshot.tick + leadTicks + Math.floor(((nowMs - this.#snapshotMs) * game.tickRate) / 1000)
     const newest = Math.max(due, ring.newestTick + 1)
     if (newest > due + SLACK_TICKS) return
     const maxCount = isOrdered ? MAX_BATCH_TICKS : MAX_INPUTS_A_DATAGRAM
@@ -139,10 +147,8 @@ export class WirePlayer extends RawPlayer {
       // There is no screen here, so the stamp names the two newest ticks.
       if (hasViewStamps) ring.setStamp(ring.find(tick), 0, ackTick - 1, ackTick, 0)
       // The server would take a skipped datagram for packet loss.
-      if (!isOrdered && tick % this.#groupTicks === 0) {
-        const { newestInputTick } = this.#snapshot
-        this.#sendUpTo(tick, newestInputTick < 0 ? 1 : Math.min(maxCount, tick - newestInputTick), nowMs)
-      }
+      if (!isOrdered && tick % this.#groupTicks === 0)
+        this.#sendUpTo(tick, confirmedTick < 0 ? 1 : Math.min(maxCount, tick - confirmedTick), nowMs)
     }
     this.inputs++
     if (isOrdered && Math.floor(newest / this.#groupTicks) !== Math.floor(this.#sentTick / this.#groupTicks))
@@ -153,10 +159,10 @@ export class WirePlayer extends RawPlayer {
     const { head, codec, viewDelayMs } = this.#wire
     this.#sentTick = newest
     head.count = Math.max(1, count)
-    head.confirmedTick = this.#snapshot.newestInputTick
+    head.confirmedTick = this.#acks.confirmedTick
     head.newestTick = newest
-    head.ackTick = this.#snapshot.tick
-    head.ackHoldMs = nowMs - this.#snapshotMs
+    head.ackTick = this.#acks.tick
+    head.ackHoldMs = nowMs - this.#acks.arrivedAtMs
     head.interpolationDelayMs = viewDelayMs
     writer.start(packet).u8(INPUT)
     codec.encode(writer, this.#ring, head)

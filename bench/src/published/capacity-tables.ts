@@ -84,24 +84,19 @@ export function largeRoomTable(sources: Sources): string {
 }
 
 export function loadTable(sources: Sources): string {
-  const loads: string[] = []
-  const rows = (['load-ws', 'load-uws'] as const).flatMap((part) => {
-    const library = part === 'load-ws' ? 'ws' : 'uWebSockets.js'
-    const [output] = sources.outputs(part)
-    if (output?.problem) sources.leaveOut(part, `the run on ${library}`, [output.problem])
-    const run = output?.problem ? undefined : output
-    if (run)
-      loads.push(
-        `On ${library}, CPU time is for ${numberText(run.comparedPlayers)} players, and memory for ${numberText(run.memory.players)}.`,
-      )
-    const row = (server: string, players?: number, micros?: number, memoryMb?: number, end?: string | null) => [
-      `${server} on ${library}`,
-      // The server may hold more if the simulated players gave out first, or the search ran out of steps.
-      `${/^(load process|no step)/.test(end ?? '') ? 'at least ' : ''}${numberText(players)}`,
-      numberText(micros, 1),
-      numberText(memoryMb),
-    ]
-    return [
+  const [output] = sources.outputs('load-ws')
+  if (output?.problem) sources.leaveOut('load-ws', 'the run', [output.problem])
+  const run = output?.problem ? undefined : output
+  const row = (server: string, players?: number, micros?: number, memoryMb?: number, end?: string | null) => [
+    `${server} on ws`,
+    // The server may hold more if the simulated players gave out first, or the search ran out of steps.
+    `${/^(load process|no step)/.test(end ?? '') ? 'at least ' : ''}${numberText(players)}`,
+    numberText(micros, 1),
+    numberText(memoryMb),
+  ]
+  const table = tableText(
+    ['server', 'players on one core', 'CPU per player and tick, µs', 'memory, MB'],
+    [
       row('Tickmesh', run?.players, run?.microsPerClientTick, run?.memory.loadedMb, run?.rampEnd),
       row(
         'hand-written',
@@ -110,8 +105,8 @@ export function loadTable(sources: Sources): string {
         run?.handWrittenMemory.loadedMb,
         run?.handWrittenRampEnd,
       ),
-    ]
-  })
-  const headings = ['server', 'players on one core', 'CPU per player and tick, µs', 'memory, MB']
-  return `${tableText(headings, rows)}\n\n${loads.join(' ')}`
+    ],
+  )
+  if (run === undefined) return table
+  return `${table}\n\nCPU time is for ${numberText(run.comparedPlayers)} players, and memory for ${numberText(run.memory.players)}.`
 }

@@ -56,7 +56,7 @@ export function headlinesTable(read: ReadPage): string {
     [
       '[Players on one core](docs/benchmarks/servers.md#against-a-server-written-by-hand): a bare game, a snapshot every tick',
       load('Tickmesh on ws', 'players on one core', ''),
-      `hand-written: ${load('hand-written on ws', 'players on one core', '')}, on uWebSockets.js ${load('hand-written on uWebSockets.js', 'players on one core', '')}`,
+      `hand-written: ${load('hand-written on ws', 'players on one core', '')}, and more [on uWebSockets.js](docs/benchmarks/servers.md#ws-or-uwebsocketsjs)`,
       `${load('Tickmesh on ws', 'memory, MB', 'MB')} against ${load('hand-written on ws', 'memory, MB', '')}`,
     ],
     [
@@ -83,5 +83,5 @@ export function headlinesTable(read: ReadPage): string {
     rows.map(([what = '', figure, ...rest]) => [what, `**${figure}**`, ...rest]),
   )
   const incomplete = table.includes('†') ? ' † Some runs were invalid: see the page.' : ''
-  return `${table}\n\nThe networks are simulated, and Tickmesh's buffers were tuned on them. Servers ran on loopback without a TLS proxy, on ${[...machines].join(' or ')}.${incomplete}`
+  return `${table}\n\nThe networks are simulated, and Tickmesh's buffers were tuned on them. Servers ran without [a TLS proxy](docs/operations/sizing.md#the-tls-proxy), on ${[...machines].join(' or ')}.${incomplete}`
 }

@@ -18,14 +18,11 @@ function cores(options: string): Part {
   return { command: `cores --starters ${options}`, full: '--seconds 6', quick: '--usual-only --warm-up 2 --seconds 1' }
 }
 
-function load(transport: string): Part {
-  return { command: `load --hz 20 --transport ${transport}`, full: '--pairs 4', quick: '--quick --rooms 1 --pairs 1' }
-}
-
 const PARTS = {
   peers: {
-    command: 'peers --workload defaults --only hand-written-ws,tickmesh-ws,tickmesh-deployed,colyseus,socket-io,nengi',
-    full: '--rounds 3 --seconds 5',
+    command:
+      'peers --workload defaults --only hand-written-ws,tickmesh-ws,tickmesh-deployed,tickmesh-webrtc,colyseus,socket-io,nengi',
+    full: '--rounds 2 --warm-up 8 --seconds 4',
     quick: '--warm-up 1 --seconds 2',
   },
   waiting: {
@@ -50,9 +47,15 @@ const PARTS = {
   restart: { command: 'restart --seconds 0', full: '--restarts 3', quick: '--restarts 1' },
   resume: { command: 'resume', full: '--rooms 500', quick: '--rooms 3' },
   handover: { command: 'handover --game idle --played 2', full: '--rooms 2000', quick: '--rooms 5' },
-  'load-ws': load('ws'),
-  // The repository's copy of uWebSockets.js has no native code for later versions.
-  'load-uws': { ...load('uWebSockets.js'), node: '20' },
+  'load-ws': { command: 'load --hz 20', full: '--pairs 4', quick: '--quick --rooms 1 --pairs 1' },
+  libraries: {
+    command: 'peers --only hand-written-ws,tickmesh-ws,hand-written-uws,tickmesh-uws',
+    full: '--rounds 3',
+    quick: '--quick --rooms 3 --seconds 1',
+    // The repository's copy of uWebSockets.js has no native code for later versions.
+    node: '20',
+  },
+  proxy: { command: 'proxy', full: '--rounds 3', quick: '--players 16 --warm-up 1 --seconds 1 --rounds 1' },
   'large-room': { command: 'interest', full: '--seconds 5', quick: '--seconds 2', rounds: 3 },
 } satisfies Record<string, Part>
 

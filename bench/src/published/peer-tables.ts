@@ -27,6 +27,8 @@ export function peersTables(sources: Sources, part: Part): string {
     ...cells(server, name),
     ratioText(costSpread(server, name), costSpread(colyseus, name)),
   ]
+  const timed =
+    result.timedPlayers < result.players ? ` for the servers, and ${result.timedPlayers} for the clients` : ''
   return [
     tableText(
       ['server', 'CPU, µs', 'Colyseus = 1', 'memory, MB', 'bytes down', 'bytes up'],
@@ -36,6 +38,6 @@ export function peersTables(sources: Sources, part: Part): string {
       ['client', 'CPU, µs', 'Colyseus = 1', 'latency, median, ms', '99th percentile, ms'],
       servers.map((server) => [...cpu(server, 'clientMicros'), ...cells(server, 'ageP50Ms', 'ageP99Ms')]),
     ),
-    `CPU time and bytes are per player and second, with ${result.players} players. Each cell has the median and range of ${servers[0]?.rounds} rounds of ${result.measureMs / 1000} s, after ${result.warmUpMs / 1000} s of warm-up.`,
+    `CPU time and bytes are per player and second, with ${result.players} players${timed}. Each cell has the median and range of ${servers[0]?.rounds} rounds of ${result.measureMs / 1000} s, after ${result.warmUpMs / 1000} s of warm-up.`,
   ].join('\n\n')
 }

@@ -3,7 +3,9 @@ import type { FailoverResult } from '../failover/failover.ts'
 import type { RoomCost } from '../interest/interest.ts'
 import type { DuelResult } from '../latency/duel/duel-table.ts'
 import type { LoadResult } from '../load/load.ts'
+import type { Standing } from '../peers/standings.ts'
 import type { WorkloadResult } from '../peers/workloads/run-workload.ts'
+import type { ProxyResult } from '../proxy/proxy.ts'
 import type { HandoverResult } from '../restart/handover.ts'
 import type { RestartPauses } from '../restart/restart.ts'
 import type { ResumeResult } from '../restart/resume.ts'
@@ -20,7 +22,8 @@ interface Outputs extends Record<Starter | 'setups' | 'shard-kills', Partial<Rec
   resume: ResumeResult
   handover: HandoverResult
   'load-ws': LoadResult
-  'load-uws': LoadResult
+  libraries: { players: number; servers: readonly Standing[] }
+  proxy: ProxyResult
   'large-room': RoomCost & { withoutInterest: RoomCost | { failed: string } }
 }
 

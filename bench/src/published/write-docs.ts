@@ -9,6 +9,7 @@ import { peersTables } from './peer-tables.ts'
 import { peersChart } from './peers-chart.ts'
 import type { Results } from './results.ts'
 import { Sources } from './sources.ts'
+import { librariesTable, proxyTable } from './transport-tables.ts'
 
 const BLOCKS: readonly (readonly [file: string, name: string, render: (sources: Sources) => string])[] = [
   ['docs/benchmarks/servers.md', 'peers', (sources) => peersTables(sources, 'peers')],
@@ -16,6 +17,8 @@ const BLOCKS: readonly (readonly [file: string, name: string, render: (sources: 
   ['docs/benchmarks/servers.md', 'restart', restartTable],
   ['docs/benchmarks/servers.md', 'full-restart', fullRestartTable],
   ['docs/benchmarks/servers.md', 'load', loadTable],
+  ['docs/benchmarks/servers.md', 'libraries', librariesTable],
+  ['docs/operations/sizing.md', 'proxy', proxyTable],
   ['docs/benchmarks/workloads.md', 'waiting', (sources) => peersTables(sources, 'waiting')],
   ['docs/benchmarks/networks.md', 'duel', duelSummary],
   ['docs/benchmarks/starters.md', 'starters', startersTables],

@@ -5,18 +5,26 @@ import { AIM_STEPS } from '../movement-monitor.ts'
 
 /** As fast as in the load bench. The aim then differs in any two inputs that are 4 ms or more apart. */
 const AIM_STEPS_PER_TICK = 4.5
+/** No multiple of the ticks between two states, so that dashes meet each phase of them. */
+const OFTEN_TICKS = 91
 
 export class Driver {
   private readonly inputGenerator: InputGenerator
   private readonly hz: number
   private readonly hasMouse: boolean
   private readonly startMs: number
+  /** Undefined if the player dashes only by chance. */
+  private readonly dashPhase: number | undefined
   private ticks = 0
   private dashes = 0
   private hasJustDashed = false
 
-  /** With a mouse, the aim turns all the time. Without one, the player aims where it drives. */
-  constructor(seed: number, hz: number, hasMouse: boolean, nowMs: number) {
+  /**
+   * With a mouse, the aim turns all the time. Without one, the player aims where it drives. `dashesOften` gives a few
+   * players enough dashes to measure latency.
+   */
+  constructor(seed: number, hz: number, hasMouse: boolean, nowMs: number, dashesOften = false) {
+    this.dashPhase = dashesOften ? (seed * 37) % OFTEN_TICKS : undefined
     this.inputGenerator = new InputGenerator(seed, hz)
     this.hz = hz
     this.hasMouse = hasMouse
@@ -27,7 +35,10 @@ export class Driver {
   read(nowMs: number): Input {
     const { inputGenerator } = this
     const ticks = ((nowMs - this.startMs) * this.hz) / 1000
-    for (; this.ticks < ticks; this.ticks++) inputGenerator.move()
+    for (; this.ticks < ticks; this.ticks++) {
+      inputGenerator.move()
+      if (this.ticks % OFTEN_TICKS === this.dashPhase) inputGenerator.dashes++
+    }
     const dash = inputGenerator.dashes > this.dashes && !this.hasJustDashed
     if (dash) this.dashes++
     this.hasJustDashed = dash

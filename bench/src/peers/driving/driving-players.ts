@@ -1,7 +1,8 @@
 /** The players of the workloads 'defaults' and 'keyboard'. Each has a real client, and a timer of its own. */
 import { setTimeout as wait } from 'node:timers/promises'
-import { PLAYERS_PER_ROOM } from '../../load/load-game.ts'
-import type { Client, ClientUser, Connect, Input } from '../client.ts'
+import { roundTripMsOf } from '../../../../tickmesh/src/commands/bench/round-trips.ts'
+import { NEW_GAME_EDITION, PLAYERS_PER_ROOM } from '../../load/load-game.ts'
+import type { Client, ClientUser, Connect, Input, Place } from '../client.ts'
 import { ActionMonitor } from '../workloads/action-monitor.ts'
 import { inBatches, type Players, type PlayersSetup, roomId } from '../workloads/players.ts'
 import { Driver, isNews } from './driver.ts'
@@ -18,6 +19,7 @@ class DrivingPlayer implements ClientUser {
   private readonly dashesById = new Map<string | number, number>()
   private dashes = 0
   private hasState = false
+  private timer: NodeJS.Timeout | undefined
   private next: () => Input = () => STILL
 
   constructor(watch: ActionMonitor, index: number, onEnd: (why: string) => void) {
@@ -52,9 +54,13 @@ class DrivingPlayer implements ClientUser {
       input = read()
       if (!client.serverHoldsInput || isNews(input, last)) client.sendInput?.()
       dueMs = Math.max(dueMs + TICK_MS, performance.now() - 4 * TICK_MS)
-      setTimeout(run, Math.max(0, dueMs - performance.now()))
+      this.timer = setTimeout(run, Math.max(0, dueMs - performance.now()))
     }
-    setTimeout(run, phase * TICK_MS)
+    this.timer = setTimeout(run, phase * TICK_MS)
+  }
+
+  stop(): void {
+    clearTimeout(this.timer)
   }
 
   onInputSent(): void {}
@@ -83,17 +89,35 @@ export async function startDrivingPlayers(setup: PlayersSetup, onEnd: (why: stri
     const seats: { player: DrivingPlayer; client: Client }[] = []
     for (let index = 0; index < PLAYERS_PER_ROOM; index++) {
       const player = new DrivingPlayer(watch, index, onEnd)
-      const place = { port: setup.ports[0] ?? 0, room: roomId(number), hz, statesHz, link: setup.link }
+      const place: Place = {
+        port: setup.ports[0] ?? 0,
+        room: roomId(number, setup.pass),
+        hz,
+        statesHz,
+        link: setup.link,
+        edition: NEW_GAME_EDITION,
+        roundTripMs: setup.pass === 'server' ? roundTripMsOf(index) : undefined,
+      }
       const client = await connect(place, player)
       await player.firstState()
       seats.push({ player, client })
     }
     return { watch, seats }
   })
-  for (const [seed, { player, client }] of rooms.flatMap(({ seats }) => seats).entries()) {
-    const driver = new Driver(seed, hz, setup.workload === 'defaults', performance.now())
+  const seats = rooms.flatMap((room) => room.seats)
+  for (const [seed, { player, client }] of seats.entries()) {
+    const driver = new Driver(seed, hz, setup.workload === 'defaults', performance.now(), setup.pass === 'clients')
     player.begin(client, driver, (seed * 0.618_034) % 1)
   }
-  const timings = () => rooms.flatMap(({ seats }) => seats.flatMap(({ client }) => client.timing?.() ?? []))
-  return { watches: rooms.map(({ watch }) => watch), timings }
+  return {
+    watches: rooms.map(({ watch }) => watch),
+    timings: () => seats.flatMap(({ client }) => client.timing?.() ?? []),
+    onWebRtc: () => seats.filter(({ client }) => client.isOnWebRtc?.()).length,
+    leave() {
+      for (const { player, client } of seats) {
+        player.stop()
+        client.leave()
+      }
+    },
+  }
 }

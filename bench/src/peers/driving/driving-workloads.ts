@@ -5,20 +5,18 @@
  * every tick. The clients of the hand-written servers and of socket.io send an input only if it has changed, and get
  * only the players who have changed. Those of Colyseus and nengi send an input in each tick.
  */
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { freePort } from '../../../../scripts/rigs/free-ports.ts'
-import { PLAYERS_PER_ROOM } from '../../load/load-game.ts'
+import { NEW_GAME_EDITION, PLAYERS_PER_ROOM } from '../../load/load-game.ts'
 import type { ServerKind, ServerSetup } from '../../load/messages.ts'
 import { type PeerId, type PeerSetup, titleOf } from '../contenders.ts'
 import { type Entry, singleServer, type Workload } from '../workloads/workload.ts'
+import { deployedSetup } from './deployed-setup.ts'
 import { DEFAULT_RATES } from './rates.ts'
 
 const { ticks: hz, states: statesHz } = DEFAULT_RATES
 
 function ours(kind: ServerKind, library: 'ws' | 'uws'): Entry {
-  const setup: ServerSetup = { kind, hz, statesHz, transport: library === 'ws' ? 'ws' : 'uWebSockets.js' }
+  const transport = library === 'ws' ? 'ws' : 'uWebSockets.js'
+  const setup: ServerSetup = { kind, hz, statesHz, transport, edition: NEW_GAME_EDITION }
   const id = `${kind}-${library}` as const
   return { id, title: titleOf(id), hz, against: `hand-written-${library}`, start: singleServer('ours', '', setup) }
 }
@@ -28,19 +26,25 @@ function peer(id: PeerId): Entry {
   return { id, title: titleOf(id), hz, against: 'hand-written-ws', start: singleServer('peers', '', setup) }
 }
 
+const startDeployed: Entry['start'] = async (builds) => singleServer('ours', '', await deployedSetup())(builds)
+
+/** Its clients have the edition's default, `link: 'auto'`, on a clean network. */
 const DEPLOYED: Entry = {
   id: 'tickmesh-deployed',
-  title: 'Tickmesh on WebRTC, with kept matches',
+  title: 'Tickmesh as deployed',
+  hz,
+  against: 'colyseus',
+  serverGoal: 0.7,
+  start: startDeployed,
+}
+
+const ON_WEBRTC: Entry = {
+  id: 'tickmesh-webrtc',
+  title: 'Tickmesh as deployed, all on WebRTC',
   hz,
   link: 'webrtc',
   against: 'colyseus',
-  serverGoal: 1,
-  async start(builds) {
-    const deployed = { udpPort: await freePort(), matchesDir: mkdtempSync(join(tmpdir(), 'tickmesh-peers-')) }
-    process.once('exit', () => rmSync(deployed.matchesDir, { recursive: true, force: true }))
-    const setup: ServerSetup = { kind: 'tickmesh', hz, statesHz, transport: 'ws', deployed }
-    return singleServer('ours', '', setup)(builds)
-  },
+  start: startDeployed,
 }
 
 export const DEFAULTS: Workload = {
@@ -49,6 +53,7 @@ export const DEFAULTS: Workload = {
   playersPerRoom: PLAYERS_PER_ROOM,
   acts: 'dashes',
   rooms: 8,
+  clientRooms: 2,
   warmUpSeconds: 10,
   seconds: 10,
   rates: DEFAULT_RATES,
@@ -58,6 +63,7 @@ export const DEFAULTS: Workload = {
     ours('hand-written', 'uws'),
     { ...ours('tickmesh', 'uws'), serverGoal: 1 },
     DEPLOYED,
+    ON_WEBRTC,
     peer('colyseus'),
     peer('socket-io'),
     peer('nengi'),

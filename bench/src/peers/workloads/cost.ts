@@ -1,14 +1,19 @@
 /** The figures of one measurement under a workload, and the check that is the same for all servers. */
 
+import { clientsProblem, MAX_BUSY_SHARE } from '../../../../tickmesh/src/commands/bench/client-load.ts'
+import { ROUND_TRIPS_MS } from '../../../../tickmesh/src/commands/bench/round-trips.ts'
 import { percentile, sum } from '../../figures.ts'
 import type { Timing } from '../client.ts'
 import { IN_TIME_MS, MIN_SHARE } from '../measurement.ts'
-import type { PlayersFigures } from './players.ts'
+import type { PlayersFigures, PlayersSetup } from './players.ts'
 import type { Served } from './servers.ts'
 import type { Workload } from './workload.ts'
 
 type Rules = Pick<Workload, 'playersPerRoom' | 'acts' | 'rates'>
-type Load = { readonly rooms: number; readonly rollMs: number }
+type Load = Pick<PlayersSetup, 'rooms' | 'rollMs' | 'pass' | 'link'>
+
+/** In a busier process, messages wait for other clients' work, and that counts as latency. */
+const MAX_BUSY_SHARE_FOR_LATENCY = 0.5
 
 /** CPU times and bytes are for one player and one second. */
 export type Cost = ReturnType<typeof costOf>
@@ -22,8 +27,12 @@ export function costOf(workload: Rules, load: Load, served: Served, played: Play
   function problem(): string | undefined {
     const { acts, rates } = workload
     if (played.failure !== undefined) return `a connection ended: ${played.failure}`
+    const isTimed = load.pass !== 'server'
+    const ofClients = clientsProblem(played.busyShare, isTimed ? MAX_BUSY_SHARE_FOR_LATENCY : MAX_BUSY_SHARE)
+    if (ofClients !== undefined) return ofClients
+    if (load.link === undefined && played.onWebRtc > 0) return `${played.onWebRtc} players switched to WebRTC`
     if (played.unseen > 0 || played.acts === 0) return `${acts} not seen`
-    if (ageP99Ms > IN_TIME_MS) return `${acts} late`
+    if (ageP99Ms > IN_TIME_MS + (isTimed ? 0 : Math.max(...ROUND_TRIPS_MS))) return `${acts} late`
     if (rates === undefined) {
       const due = Math.floor((load.rooms * played.wallMs) / load.rollMs)
       return played.acts < MIN_SHARE * due ? `${acts} missing` : undefined
@@ -38,6 +47,7 @@ export function costOf(workload: Rules, load: Load, served: Served, played: Play
     idleMicros: idle === undefined ? Number.NaN : each(idle.cpuMicros, idle),
     rssMb: served.rssMb,
     clientMicros: each(played.cpuMicros, played),
+    clientsBusyPct: 100 * played.busyShare,
     bytesDown: each(played.bytesDown, played),
     bytesUp: each(played.bytesUp, played),
     ageP50Ms: percentile(played.agesMs, 0.5),
@@ -51,5 +61,17 @@ export function costOf(workload: Rules, load: Load, served: Served, played: Play
     actsUnseen: played.unseen,
     /** Why the measurement fails the check. */
     problem: problem(),
+  }
+}
+
+/** Takes the server's figures from the pass at full load, and the clients' from their own pass. Both must be valid. */
+export function combinedCost(ofServer: Cost, ofClients: Cost): Cost {
+  const { serverMicros, idleMicros, rssMb, bytesDown, bytesUp } = ofServer
+  return {
+    ...ofClients,
+    ...{ serverMicros, idleMicros, rssMb, bytesDown, bytesUp },
+    actsSeen: ofServer.actsSeen + ofClients.actsSeen,
+    actsUnseen: ofServer.actsUnseen + ofClients.actsUnseen,
+    problem: ofServer.problem ?? ofClients.problem,
   }
 }

@@ -2,8 +2,8 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { Child } from '../../child.ts'
 import { grown } from '../../figures.ts'
-import { type Cost, costOf } from './cost.ts'
-import { type PlayersSetup, roomId } from './players.ts'
+import { type Cost, combinedCost, costOf } from './cost.ts'
+import { type Pass, type PlayersSetup, roomId } from './players.ts'
 import type { PlayersProcess } from './players-process.ts'
 import type { Served, Servers } from './servers.ts'
 import type { Builds, Entry, Workload } from './workload.ts'
@@ -21,16 +21,28 @@ const JOIN_TIMEOUT_MS = 120_000
 export async function measureEntry(workload: Workload, entry: Entry, pace: Pace, builds: Builds): Promise<Cost> {
   const script = new URL('players-process.js', await builds.ours())
   const { servers, client } = await entry.start(builds)
-  let players: Child<PlayersProcess> | undefined
+  const { hz, link } = entry
+  const common = { workload: workload.id, client: client.href, ports: servers.ports, hz, link, rollMs: pace.rollMs }
   try {
     const idle = servers.isCluster ? await withoutPlayers(servers, pace) : undefined
-    const { rooms, rollMs } = pace
-    const { ports } = servers
-    const { hz, link } = entry
-    const setup: PlayersSetup = { workload: workload.id, client: client.href, ports, rooms, hz, link, rollMs }
-    players = new Child('players', script, setup)
+    const measure = async (pass: Pass, rooms: number) => {
+      const setup: PlayersSetup = { ...common, pass, rooms }
+      const { served, played } = await play(script, setup, servers, pace)
+      return costOf(workload, setup, served, played, idle)
+    }
+    if (workload.clientRooms === undefined) return await measure('both', pace.rooms)
+    const ofServer = await measure('server', pace.rooms)
+    return combinedCost(ofServer, await measure('clients', Math.min(pace.rooms, workload.clientRooms)))
+  } finally {
+    await servers.stop()
+  }
+}
+
+async function play(script: URL, setup: PlayersSetup, servers: Servers, pace: Pace) {
+  const players = new Child<PlayersProcess>('players', script, setup)
+  try {
     await players.ask('joined', undefined, JOIN_TIMEOUT_MS)
-    const ids = Array.from({ length: rooms }, (_, number) => roomId(number))
+    const ids = Array.from({ length: setup.rooms }, (_, number) => roomId(number, setup.pass))
     await servers.settled(ids)
     await wait(pace.warmUpMs / 3)
     await players.ask('calmDown')
@@ -39,12 +51,13 @@ export async function measureEntry(workload: Workload, entry: Entry, pace: Pace,
     const before = await servers.spent()
     await players.ask('start')
     await wait(pace.measureMs)
-    const [after, figures] = await Promise.all([servers.spent(), players.ask('figures')])
+    const [after, played] = await Promise.all([servers.spent(), players.ask('figures')])
     await servers.settled(ids)
-    return costOf(workload, pace, { ...grown(before, after), rssMb: after.rssMb }, figures, idle)
+    // A server would notice only after seconds that the players on WebRTC have gone.
+    await players.ask('leave')
+    return { served: { ...grown(before, after), rssMb: after.rssMb }, played }
   } finally {
-    await players?.stop()
-    await servers.stop()
+    await players.stop()
   }
 }
 

@@ -3,6 +3,7 @@
 import { subscribe } from 'node:diagnostics_channel'
 import type { Socket } from 'node:net'
 import { setTimeout as wait } from 'node:timers/promises'
+import { busyMeter } from '../../../../tickmesh/src/commands/bench/client-load.ts'
 import { cpuMicros } from '../../cpu-time.ts'
 import { grown, sum } from '../../figures.ts'
 import { answerParent, setupFromParent } from '../../parent.ts'
@@ -12,6 +13,8 @@ import type { PlayersFigures, PlayersSetup } from './players.ts'
 
 /** An act that a player has not seen this long after the measurement counts as lost. */
 const LAST_ACTS_MS = 5000
+/** Long enough for a goodbye to pass the longest round trip's delay. */
+const LEAVE_MS = 150
 
 const setup = setupFromParent<PlayersSetup>()
 
@@ -26,6 +29,7 @@ const players = await start(setup, (why) => {
 })
 
 const timings = () => players.timings?.() ?? []
+const onWebRtc = () => players.onWebRtc?.() ?? 0
 
 const tcpBytes = (name: 'bytesRead' | 'bytesWritten') =>
   setup.link === 'webrtc' ? Number.NaN : sum(sockets.map((socket) => socket[name]))
@@ -43,12 +47,14 @@ function totals() {
 
 async function figuresSince(before: ReturnType<typeof totals>): Promise<PlayersFigures> {
   const after = totals()
+  const atEnd = { busyShare: busyShare(), onWebRtc: Math.max(onWebRtcAtStart, onWebRtc()) }
   const timingsAtEnd = timings()
   const seen = () => players.watches.map((watch) => watch.between(before.wallMs, after.wallMs))
   while (seen().some(({ unseen }) => unseen > 0) && performance.now() < after.wallMs + LAST_ACTS_MS) await wait(100)
   const rooms = seen()
   return {
     ...grown(before, after),
+    ...atEnd,
     acts: sum(rooms.map(({ acts }) => acts)),
     agesMs: rooms.flatMap(({ agesMs }) => agesMs),
     unseen: sum(rooms.map(({ unseen }) => unseen)),
@@ -59,12 +65,20 @@ async function figuresSince(before: ReturnType<typeof totals>): Promise<PlayersF
 
 let atStart = totals()
 let timingsAtStart = timings()
+let onWebRtcAtStart = 0
+let busyShare = busyMeter()
 const calls = answerParent({
   joined: () => {},
   calmDown: () => players.calmDown?.(),
   start() {
     timingsAtStart = timings()
+    onWebRtcAtStart = onWebRtc()
+    busyShare = busyMeter()
     atStart = totals()
+  },
+  async leave() {
+    players.leave?.()
+    await wait(LEAVE_MS)
   },
   figures: () => figuresSince(atStart),
 })

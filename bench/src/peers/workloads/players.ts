@@ -4,9 +4,16 @@ import type { ActionMonitor, SeenActs } from './action-monitor.ts'
 
 export type WorkloadId = 'waiting' | 'defaults' | 'keyboard'
 
+/**
+ * What a group of players measures. `server`: the full load, with different round trips. `clients`: their own CPU time and
+ * latency, on loopback, with so few that they do not delay each other. `both`: all of that, at the full load on loopback.
+ */
+export type Pass = 'server' | 'clients' | 'both'
+
 /** Passed to the process as JSON. */
 export interface PlayersSetup {
   readonly workload: WorkloadId
+  readonly pass: Pass
   /** The URL of the compiled module with the framework's client. */
   readonly client: string
   /** A cluster has one port for each shard. */
@@ -24,12 +31,18 @@ export interface Players {
   /** Ends the hurry of the warm-up, if the workload has one. */
   calmDown?(): void
   timings?(): readonly Timing[]
+  onWebRtc?(): number
+  leave?(): void
 }
 
 /** What all players did since `start`. Bytes are those of TCP's payload, and NaN on WebRTC. */
 export interface PlayersFigures extends SeenActs {
   readonly wallMs: number
   readonly cpuMicros: number
+  /** The share of the time in which the process was busy. */
+  readonly busyShare: number
+  /** The most players who used WebRTC, at the start or at the end. */
+  readonly onWebRtc: number
   readonly bytesDown: number
   readonly bytesUp: number
   readonly states: number
@@ -42,8 +55,8 @@ export interface PlayersFigures extends SeenActs {
 
 const ROOMS_AT_ONCE = 4
 
-export function roomId(number: number): string {
-  return `room-${number}`
+export function roomId(number: number, pass: Pass = 'both'): string {
+  return `${pass === 'clients' ? 'probe' : 'room'}-${number}`
 }
 
 /** Fills a few rooms at a time, so that no server refuses the players as too many at once. */

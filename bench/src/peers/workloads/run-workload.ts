@@ -6,6 +6,9 @@
  *   all                  --rounds 1   --only a,b
  *
  * Each measurement starts a new server and a new process with all clients. Both are compiled, and talk over loopback.
+ * `defaults` and `keyboard` make two passes on each server. The first measures the server and the bytes, with all rooms.
+ * Tickmesh's clients have different round trips there. The second measures the clients and the age of dashes, with two
+ * rooms on loopback, whose players dash five times as often.
  * Figures are medians of the rounds that pass the check, and ratios are taken within each round.
  *
  * - CPU is the user and system time of whole processes. That of the clients includes the bench's own timers.
@@ -13,7 +16,8 @@
  * - The age of a roll or a dash is the time from `send`, or from reading the key, until another player's client has it.
  * - Lead, lateness of snapshots and interpolation delay are means of `room.stats`, read at the start and at the end.
  * - The check: no connection ends, and each player sees each roll or dash of the others, 99 % of them within 250 ms.
- *   95 % of the due rolls, ticks and states must happen.
+ *   95 % of the due rolls, ticks and states must happen. No player may switch to WebRTC by itself. The clients' process
+ *   may be busy for 95 % of the time, or for half of it while it measures ages.
  */
 
 import { buildBench } from '../../load/build-servers.ts'
@@ -29,6 +33,8 @@ import type { Builds, Workload } from './workload.ts'
 export interface WorkloadResult extends Pace {
   readonly workload: string
   readonly players: number
+  /** The players of the pass that measures the clients. */
+  readonly timedPlayers: number
   readonly machine: string
   readonly servers: readonly CostRow[]
 }
@@ -71,6 +77,7 @@ export async function runWorkload(workload: Workload, args: readonly string[]): 
     .filter(({ id }) => only.includes(id))
     .map((entry) => ({ entry, rounds: [] as Measured['rounds'] }))
   const players = pace.rooms * workload.playersPerRoom
+  const timedPlayers = Math.min(pace.rooms, workload.clientRooms ?? pace.rooms) * workload.playersPerRoom
   heading(`Peers: ${players} ${workload.title}, in rooms of ${workload.playersPerRoom}`)
   const builds = buildsOnFirstUse()
   for (let round = 0; round < rounds; round++) {
@@ -81,7 +88,7 @@ export async function runWorkload(workload: Workload, args: readonly string[]): 
       const line =
         typeof cost === 'string'
           ? cost
-          : `server ${cost.serverMicros.toFixed(0)} µs  client ${cost.clientMicros.toFixed(0)} µs  age ${cost.ageP50Ms.toFixed(0)} and ${cost.ageP99Ms.toFixed(0)} ms  ${cost.problem ?? ''}`
+          : `server ${cost.serverMicros.toFixed(0)} µs  client ${cost.clientMicros.toFixed(0)} µs  age ${cost.ageP50Ms.toFixed(0)} and ${cost.ageP99Ms.toFixed(0)} ms  clients busy ${cost.clientsBusyPct.toFixed(0)} %  ${cost.problem ?? ''}`
       progress(`${entry.id.padEnd(18)} ${line}`)
     }
   }
@@ -90,7 +97,7 @@ export async function runWorkload(workload: Workload, args: readonly string[]): 
   console.log(`\n${timingTable(servers)}${costTable(servers, workload.acts)}\n`)
   const rolls = workload.rates === undefined ? ` Each room rolls every ${pace.rollMs / 1000} s.` : ''
   console.log(
-    `CPU and bytes for each player and second.${rolls} Medians of ${rounds} × ${pace.measureMs / 1000} s, on ${machine}.`,
+    `CPU and bytes for each player and second. Client CPU and ages are for ${timedPlayers} players.${rolls} Medians of ${rounds} × ${pace.measureMs / 1000} s, on ${machine}.`,
   )
-  finish(args, { workload: workload.id, players, ...pace, machine, servers } satisfies WorkloadResult)
+  finish(args, { workload: workload.id, players, timedPlayers, ...pace, machine, servers } satisfies WorkloadResult)
 }

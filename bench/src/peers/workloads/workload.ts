@@ -18,7 +18,7 @@ export interface Entry {
   readonly against: string
   /** The same for the client, if that is another entry. */
   readonly clientAgainst?: string
-  /** By default, clients use a WebSocket. */
+  /** By default, clients must stay on their WebSocket. */
   readonly link?: 'webrtc'
   /** The largest ratios that meet Tickmesh's goals. */
   readonly serverGoal?: number
@@ -49,6 +49,8 @@ export interface Workload {
   readonly acts: string
   /** The defaults of the options. */
   readonly rooms: number
+  /** If set, a second pass with at most this many rooms measures the clients. */
+  readonly clientRooms?: number
   readonly warmUpSeconds: number
   readonly seconds: number
   /** The ticks that a server must run, and the states that a client must get, in a second. Absent if players wait. */

@@ -2,6 +2,7 @@
  * Searches for the largest number of rooms that a server can run without falling behind. It judges each measurement and
  * picks the number of rooms for the next one.
  */
+import { MAX_BUSY_SHARE } from './client-load.ts'
 
 export interface RampStep {
   readonly rooms: number
@@ -18,6 +19,8 @@ export interface RampStep {
    * the simulated players is too slow.
    */
   readonly inputsShare: number
+  /** The share of the time in which that process was busy. */
+  readonly clientsBusyShare: number
 }
 
 /** If the server uses more than this share of a core, the core counts as full. */
@@ -32,6 +35,8 @@ const MAX_GROWTH = 2.5
  * both could.
  */
 export function refusal(step: RampStep, hz: number): string | undefined {
+  // This comes first, because saturated clients also disturb the server, with which they share the machine.
+  if (step.clientsBusyShare > MAX_BUSY_SHARE) return 'load process full'
   if (step.tickLatenessP99Ms > 500 / hz) return 'ticks late'
   if (step.cpuShare > FULL_CORE) return 'core full'
   if (step.ticksShare < MIN_SHARE) return 'ticks missing'

@@ -1,6 +1,7 @@
 /** Decides how many rooms a load test tries next, and says what ended it. */
 
 import { round } from '../../../testing/statistics.ts'
+import { MAX_BUSY_SHARE } from '../client-load.ts'
 import { firstRefused, maxHeld, nextRooms, type RampStep, refusal } from '../load-ramp.ts'
 import type { LoadResult, LoadStep } from './load-result.ts'
 import type { PlayerFigures } from './players-process.ts'
@@ -27,8 +28,6 @@ export interface SearchSettings {
 
 type Step = RampStep & { readonly shown: LoadStep }
 
-/** Players in a busier process send their inputs late, so the server gets less load than it seems. */
-const MAX_BUSY = 0.95
 const AIMED_BUSY = 0.85
 /** An estimate leaves this share of a core to the players, as the search does. */
 const USABLE_CORE_PCT = 93
@@ -112,7 +111,8 @@ function stepOf({ rooms, players, figures, before, after }: Measurement, setting
     tickLatenessP99Ms,
     ticksShare: 1 - grown('lostTicks') / Math.max(1, grown('ticks') + grown('lostTicks')),
     statesShare: dropped > 0 ? 0 : 1 - figures.overloadShare,
-    inputsShare: busyShare > MAX_BUSY ? 0 : 1,
+    inputsShare: 1,
+    clientsBusyShare: busyShare,
   }
   const shown = {
     rooms,
@@ -130,7 +130,7 @@ function stepOf({ rooms, players, figures, before, after }: Measurement, setting
 }
 
 function problemOf(step: RampStep, dropped: number, snapshotRate: number): string | null {
-  if (step.inputsShare === 0) return BENCH_FULL
+  if (step.clientsBusyShare > MAX_BUSY_SHARE) return BENCH_FULL
   if (dropped > 0) return `${dropped} lost their connection`
   const problem = refusal(step, snapshotRate)
   return problem === 'states missing' ? 'rooms overloaded' : (problem ?? null)

@@ -1,4 +1,4 @@
-/** A worker with players of a load test. They are real clients, on real sockets. */
+/** A worker with players of a load test. They are real clients, on real sockets, with different round trips. */
 import { performance } from 'node:perf_hooks'
 import { setTimeout as wait } from 'node:timers/promises'
 import { join, type Room } from '@tickmesh/client'
@@ -6,8 +6,10 @@ import { type CloseReason, type Game, NetError, type Shape } from '@tickmesh/sha
 import { realTime } from '../../../platform/real-time.ts'
 import { percentile, sum } from '../../../testing/statistics.ts'
 import { benchPlayer, factsOf, type GameFacts, type PlayChoices } from '../bench-player.ts'
+import { busyMeter } from '../client-load.ts'
 import { answerTasks } from '../game-worker.ts'
 import { gameCopy } from '../load-game-in-worker.ts'
+import { roundTripMsOf, withRoundTrip } from '../round-trips.ts'
 import { shareOut } from '../workers.ts'
 
 export interface WantedRoom {
@@ -87,6 +89,7 @@ async function joinRoom({ choices, url, link }: Fill, id: string, index: number)
   const module = await gameCopy(choices.file, 'page')
   // To predict costs each client as much as the whole match costs the server, so few would fit on this machine.
   unpredicted ??= { ...module.game, predict: () => false }
+  const roundTripMs = roundTripMsOf(index)
   const place = { index, seed: choices.seed * 1000 + seeds++, scheduler: realTime }
   const player = benchPlayer({ ...module, game: unpredicted }, choices, place)
   const room = await join(unpredicted, url, {
@@ -94,6 +97,7 @@ async function joinRoom({ choices, url, link }: Fill, id: string, index: number)
     link,
     room: id,
     timeoutMs: JOIN_TIMEOUT_MS,
+    wrapLink: (dialled, scheduler) => withRoundTrip(dialled, scheduler, roundTripMs),
   })
   room.onClose(({ code }) => {
     if (!BY_THE_RULES.has(code)) dropped++
@@ -105,7 +109,7 @@ async function joinRoom({ choices, url, link }: Fill, id: string, index: number)
 async function measure(ms: number): Promise<PlayerFigures> {
   const rooms = [...played.values()].flat()
   const before = rooms.map(({ stats }) => stats)
-  const loop = performance.eventLoopUtilization()
+  const busyShare = busyMeter()
   const lateMs: number[] = []
   let overloaded = 0
   let playerMs = 0
@@ -129,7 +133,7 @@ async function measure(ms: number): Promise<PlayerFigures> {
     lateInputs: grown('lateInputs'),
     tickLatenessP99Ms: lateMs.length === 0 ? 0 : percentile(lateMs, 0.99),
     overloadShare: overloaded / Math.max(1, lateMs.length),
-    busyShare: performance.eventLoopUtilization(loop).utilization,
+    busyShare: busyShare(),
     onWebRtc: rooms.filter(({ open, stats }) => open && stats.link === 'webrtc').length,
     dropped: dropped + rooms.filter(({ open, connection }) => open && connection.state !== 'connected').length,
   }

@@ -9,6 +9,7 @@ import { type Condition, pathOf } from '../../../traces/network-conditions.ts'
 import { benchPlayer, factsOf, type PlayChoices } from '../bench-player.ts'
 import { gameErrorCollector } from '../game-worker.ts'
 import { gameCopy } from '../load-game-in-worker.ts'
+import { roundTripMsOf } from '../round-trips.ts'
 import { CpuTimeAccounting } from './cpu-time-accounting.ts'
 
 /** Settings that a trial plays with, in place of the game's own. */
@@ -29,7 +30,6 @@ type Taps = Partial<Record<'tapClient' | 'tapServer', (link: Link) => Link>>
 const JOIN_STAGGER_MS = 37
 /** This many players have the bad network and a display, and are measured. The others only fill the room, cheaply. */
 export const MEASURED_PLAYERS = 2
-const FILLER = { path: { rttMs: 0 }, displayHz: 0 }
 
 export class VirtualTimeMatch {
   readonly cpu = new CpuTimeAccounting()
@@ -92,7 +92,8 @@ export class VirtualTimeMatch {
         scheduler: this.lab.scheduler,
         think: (run) => this.cpu.as('bench', run),
       })
-      const options = { ...player.joinOptions, ...(isMeasured ? measured : FILLER), ...tapsOf(index) }
+      const filler = { path: { rttMs: roundTripMsOf(index) }, displayHz: 0 }
+      const options = { ...player.joinOptions, ...(isMeasured ? measured : filler), ...tapsOf(index) }
       const room = await this.lab.join(options, game).catch(explainRefusal)
       this.rooms.push(room)
       player.play(room)
