@@ -411,3 +411,28 @@ describe('a room whose players aim all the time', () => {
     expect([(await usual.second()).wakes, (await asking.second()).wakes]).toEqual([60, 20])
   })
 })
+
+it.each([
+  { edition: 2, share: 0.9, sheds: false },
+  { edition: 5, share: 0.9, sheds: false },
+  { edition: 5, share: 1.3, sheds: true },
+] as const)(
+  'five rooms of edition $edition that need $share of a core shed snapshots: $sheds',
+  { tags: ['long'] },
+  async ({ edition, share, sheds }) => {
+    let busyUntilMs = 0
+    const onTick = (): void => {
+      busyUntilMs = scheduler.now() + (share * TICK_MS) / 5
+    }
+    const { lab } = new Match({ onTick }, { game: makeTurrets(60, 20, edition), groupsTicks: true })
+    const { scheduler } = lab
+    const now = scheduler.now.bind(scheduler)
+    scheduler.now = () => Math.max(now(), busyUntilMs)
+    const sample = () => ({ aim: (now() % 1000) / 500 })
+    for (let seat = 0; seat < 10; seat++) await lab.join({ room: `match-${seat >> 1}`, path, displayHz: 0, sample })
+    await lab.run(4_000)
+    const rooms = [...lab.host.runner.rooms.values()]
+    expect(rooms.map(({ stats }) => stats.overload > 0)).toEqual(Array(5).fill(sheds))
+    if (!sheds) expect(rooms.map(({ time }) => time.batchTicks)).toEqual(Array(5).fill(3))
+  },
+)

@@ -40,7 +40,7 @@ interface Waiter extends JoinQueueRequest {
 }
 
 interface JoinQueueParts {
-  readonly loop: Pick<TickLoop, 'played' | 'extras'>
+  readonly loop: Pick<TickLoop, 'played' | 'extras' | 'backlog'>
   readonly headroom: Headroom
   readonly cpuMsPerCore?: (() => number) | undefined
   readonly sessions: { readonly playing: number; checkSoon(): void }
@@ -111,7 +111,7 @@ export class JoinQueue {
     const { playing } = sessions
     const isDegraded = this.#checkRooms()
     const times = { nowMs: timer.nowMs(), idleMs: timer.idleMs(), cpuMsPerCore: cpuMsPerCore?.() }
-    cpu.look({ ...times, limit, isDegraded, isCrowded: playing >= FEW })
+    cpu.look({ ...times, starvedMs: loop.backlog.starvedMs, limit, isDegraded, isCrowded: playing >= FEW })
     loop.extras.look(times.nowMs, cpu.busyShare, limit, isDegraded)
     if (cpu.isFull !== wasFull) this.#report(playing, isDegraded)
     this.#turns = Math.max(FEW - playing, Math.ceil(Math.max(FEW, playing) * cpu.growth))

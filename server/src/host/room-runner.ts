@@ -373,8 +373,8 @@ export class RoomRunner {
     const { tick, book } = replica.match
     const timeline = { tickZeroMs: book.epochMs - clusterOffsetMs, nextTick: tick + 1 }
     const hosted = this.parts.games.need(replica.match.sim.game.id)
-    const room = this.makeRoom(id, hosted, { secretSeed, publicSeed, clusterOffsetMs }, cluster, (made) =>
-      this.loop.addPaused(made, hosted.game.tickRate, timeline),
+    const room = this.makeRoom(id, hosted, { secretSeed, publicSeed, clusterOffsetMs }, cluster, (made, batchTicks) =>
+      this.loop.addPaused(made, hosted.game.tickRate, timeline, batchTicks),
     )
     room.restore(replica, pendingInputs)
     room.closePolicy.isAwaited ||= replica.head.isVacated === true

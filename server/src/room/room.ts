@@ -152,7 +152,7 @@ export class CoreRoom implements TickedRoom {
   }
 
   /** Called by the tick loop when a tick is due. `lateMs` is how long ago that was. */
-  tick(tick: number, lateMs: number): void {
+  tick(tick: number, lateMs: number, isShortOfTime = false): void {
     if (this.match.isOver) return
     this.core.guard.throwIfFailed()
     const { saves } = this.core.features.services
@@ -165,7 +165,7 @@ export class CoreRoom implements TickedRoom {
     if (first <= tick && this.closePolicy.endAgain(this.match)) return
     if (first <= tick && this.match.tick === 0 && !this.isPacked()) return this.time.handle.renumber(0)
     for (let earlier = first; earlier < tick; earlier++) this.tick(earlier, 0)
-    if (first <= tick && !this.match.isOver && !this.closePolicy.isDue) this.run(tick, lateMs)
+    if (first <= tick && !this.match.isOver && !this.closePolicy.isDue) this.run(tick, lateMs, isShortOfTime)
   }
 
   /** The first tick waits until what `onCreate` has made is packed. Throws if that has set no level. */
@@ -188,7 +188,7 @@ export class CoreRoom implements TickedRoom {
   }
 
   /** Everything that happens in a tick, in this order. */
-  private run(tick: number, lateMs: number): void {
+  private run(tick: number, lateMs: number, isShortOfTime: boolean): void {
     const { match, time, hooks, timers, answers, events, lateTicks, culprits, closePolicy, features } = this.core
     const { inputQueue, inbox, readMonitor, batching, output } = this.traffic
     const { seats, transfers } = this.seating
@@ -252,7 +252,7 @@ export class CoreRoom implements TickedRoom {
     batching.endTick(tick, wasSlow)
     idle.beginIfStill()
     if (!idle.isOn) inputQueue.open()
-    time.pace.measure(time.nowMs() - startMs, lateMs)
+    time.pace.measure(time.nowMs() - startMs, lateMs, isShortOfTime)
     this.lifecycle.pause?.endTick()
     closePolicy.endOnceCommitted()
   }

@@ -1,7 +1,8 @@
 /**
  * Says how many more players a process has time for. It measures the share of the time in which the event loop did not
  * wait for work. That share also rises when another program takes the core, because the same work then takes longer.
- * If all threads, such as WebRTC's, use a larger share of the process's cores, that counts instead.
+ * If all threads, such as WebRTC's, use a larger share of the process's cores, that counts instead. So does the
+ * time in which ticks waited for a throttled process, which the event loop takes for idle time.
  */
 
 /** The process is full after it was too busy at this many looks in a row. A stall of any length is only one look. */
@@ -20,6 +21,8 @@ export interface Look {
   readonly idleMs: number
   /** The CPU time of all threads since the start, divided by the cores that the process may use. */
   readonly cpuMsPerCore?: number | undefined
+  /** `TickBacklog.starvedMs` */
+  readonly starvedMs?: number
   /** `limits.maxBusyShare` */
   readonly limit: number
   /** True if most played rooms leave out snapshots. */
@@ -49,7 +52,11 @@ export class CpuHeadroom {
     if (before === undefined || nowMs <= before.nowMs) return
     const spanMs = nowMs - before.nowMs
     const threadsMs = (look.cpuMsPerCore ?? 0) - (before.cpuMsPerCore ?? 0)
-    const share = Math.min(1, Math.max(0, 1 - (idleMs - before.idleMs) / spanMs, threadsMs / spanMs))
+    const starvedMs = (look.starvedMs ?? 0) - (before.starvedMs ?? 0)
+    const share = Math.min(
+      1,
+      Math.max(0, 1 - (idleMs - before.idleMs) / spanMs, threadsMs / spanMs, starvedMs / spanMs),
+    )
     this.busyShare = spanMs >= LONG_GAP_MS ? share : Math.max(share, (this.busyShare + share) / 2)
     const used = (this.busyShare * (isDegraded ? SAVED_BY_FEWER_SNAPSHOTS : 1)) / limit
     this.#busyChecks = used >= 1 ? this.#busyChecks + 1 : 0

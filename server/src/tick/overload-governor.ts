@@ -64,8 +64,8 @@ export class OverloadGovernor {
   }
 
   /**
-   * Call this after each tick. `durationMs` is how long the tick took, `latenessMs` how late it started, and
-   * `intervalMs` the time between two ticks. Returns the new level.
+   * Call this after each tick. `durationMs` is how long the tick took, `latenessMs` how late it started for
+   * lack of time (see `TickBacklog`), and `intervalMs` the time between two ticks. Returns the new level.
    */
   update(durationMs: number, latenessMs: number, intervalMs: number): GovernorLevel {
     const weight = Math.min(1, intervalMs / AVERAGE_MS)

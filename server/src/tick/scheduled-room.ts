@@ -2,8 +2,11 @@
 import type { TickSchedule } from './tick-schedule.ts'
 
 export interface TickedRoom {
-  /** Runs one tick, which starts `lateMs` after it was due. */
-  tick(tick: number, lateMs: number): void
+  /**
+   * Runs one tick, which starts `lateMs` after it was due. Unless the process `isShortOfTime`, the tick has only waited
+   * for other ticks.
+   */
+  tick(tick: number, lateMs: number, isShortOfTime: boolean): void
   /**
    * Called when the room was too far behind to catch up, so that its schedule was postponed. The next tick and all
    * later ones are due `skippedTicks` intervals later than planned. An empty room is not told.
@@ -23,6 +26,8 @@ export interface RoomScheduler {
   nowMs(): number
   /** Call this when the wake-up or the state has changed. Returns false if the ticks of all rooms are stopped. */
   place(entry: ScheduledRoom): boolean
+  /** Returns by how many ticks to postpone a room, so that its batches meet the fewest others. */
+  ticksUntilFreeSlot(schedule: TickSchedule, batchTicks: number): number
   skippedWhileEmpty(ticks: number): void
 }
 
@@ -33,12 +38,15 @@ export class ScheduledRoom {
   /** The schedule's `wakeMs`, as it was when the entry got its place in a queue. */
   wakeMs = 0
   queueIndex = 0
+  /** How many ticks the room runs at once, whenever it batches them. */
+  readonly #batchSize: number
   readonly #loop: RoomScheduler
   #onWoken: ((tick: number) => void) | undefined
 
-  constructor(room: TickedRoom, schedule: TickSchedule, loop: RoomScheduler) {
+  constructor(room: TickedRoom, schedule: TickSchedule, batchSize: number, loop: RoomScheduler) {
     this.room = room
     this.schedule = schedule
+    this.#batchSize = batchSize
     this.#loop = loop
   }
 
@@ -130,7 +138,7 @@ export class ScheduledRoom {
   }
 
   /**
-   * Postpones the schedule of a paused room, so that its next tick is due within one interval from now. The room stays
+   * Postpones the schedule of a paused room, so that its next tick or batch is the first after now. The room stays
    * paused.
    */
   shift(): void {
@@ -138,16 +146,27 @@ export class ScheduledRoom {
   }
 
   /**
-   * Continues the ticks of a paused room. If `shift` is true, the next tick is due within one interval from now.
-   * Otherwise it is due at its planned time. Returns by how many ticks the schedule was postponed.
+   * Continues the ticks of a paused room. If `shift` is true, an overdue room takes a free slot within its next batch
+   * period. Otherwise its next tick is due at its planned time. Returns by how many ticks the schedule was postponed.
    */
   open(shift: boolean): number {
     if (this.state !== 'paused') return 0
     this.state = 'running'
-    const skipped = shift ? this.schedule.shiftTo(this.#loop.nowMs()) : 0
+    const skipped = shift ? this.#shiftToFreeSlot() : 0
     this.schedule.replan()
     if (!this.#loop.place(this)) this.room.ticksPaused?.()
     return skipped
+  }
+
+  /** Rooms that resume together would otherwise all run their batches within one tick. */
+  #shiftToFreeSlot(): number {
+    const { schedule } = this
+    const overdue = schedule.shiftTo(this.#loop.nowMs())
+    // A room that batches its ticks already has kept its slot.
+    if (overdue === 0 || schedule.batchTicks === this.#batchSize) return overdue
+    const firstTick = schedule.nextTick + this.#loop.ticksUntilFreeSlot(schedule, this.#batchSize)
+    // Half a tick earlier, so that rounding cannot add a tick.
+    return overdue + schedule.shiftTo(schedule.dueMs(firstTick - 0.5))
   }
 
   /** Call this inside `tick`. The running tick gets the number `tick`, and later ones count on from it. */

@@ -15,7 +15,9 @@ import { priorityRoom } from './overload-priority-room.ts'
 import { RoomDeadlineHeap } from './room-deadline-heap.ts'
 import { type RoomScheduler, ScheduledRoom, type TickedRoom, type TickHandle } from './scheduled-room.ts'
 import { SnapshotExtras } from './snapshot-extras.ts'
-import { firstTickInMs, TickPhasePicker } from './tick-phase-picker.ts'
+import { TickBacklog } from './tick-backlog.ts'
+import { batchEndOf } from './tick-batch-end.ts'
+import { firstTickInMs, TickPhasePicker, ticksUntilFreeSlot } from './tick-phase-picker.ts'
 import { EMPTY_PATIENCE_MS, TickSchedule, type Timeline } from './tick-schedule.ts'
 import type { TickTimer } from './tick-timer.ts'
 
@@ -74,6 +76,7 @@ export class TickLoop {
   readonly durations = new LogHistogram()
   readonly headroom: Headroom
   readonly lostPlayed = new DroppedTickMonitor()
+  readonly backlog = new TickBacklog()
   readonly extras = new SnapshotExtras()
   readonly lostEmpty = new DroppedTickMonitor((share) => this.#options.onEmptyLosing?.(share))
   readonly #timer: TickTimer
@@ -99,6 +102,7 @@ export class TickLoop {
   readonly #keeper: RoomScheduler = {
     nowMs: () => this.#timer.nowMs(),
     place: (entry) => this.#place(entry),
+    ticksUntilFreeSlot: (schedule, batchTicks) => this.#ticksUntilFreeSlot(schedule, batchTicks),
     skippedWhileEmpty: (ticks) => this.lostEmpty.lose(ticks),
   }
 
@@ -189,17 +193,25 @@ export class TickLoop {
     const neighbours = this.#tickPhasePicker.neighbours(this.#played.entries, nowMs)
     const firstDueMs = nowMs + firstTickInMs({ rate, batchTicks }, neighbours, nowMs, this.#main?.schedule)
     const timeline = { tickZeroMs: firstDueMs - (firstTick * 1000) / rate, nextTick: firstTick }
-    const entry = new ScheduledRoom(room, new TickSchedule(rate, timeline), this.#keeper)
+    const entry = new ScheduledRoom(room, new TickSchedule(rate, timeline), batchTicks, this.#keeper)
     this.#tickPhasePicker.opened(entry.schedule, nowMs)
     this.#place(entry)
     return entry
   }
 
   /** Adds a room that already has a schedule. The room is paused until `open` is called. */
-  addPaused(room: TickedRoom, rate: number, timeline: Timeline): TickHandle {
-    const entry = new ScheduledRoom(room, new TickSchedule(rate, timeline), this.#keeper)
+  addPaused(room: TickedRoom, rate: number, timeline: Timeline, batchTicks = 1): TickHandle {
+    const entry = new ScheduledRoom(room, new TickSchedule(rate, timeline), batchTicks, this.#keeper)
     entry.state = 'paused'
     return entry
+  }
+
+  #ticksUntilFreeSlot(schedule: TickSchedule, batchTicks: number): number {
+    const nowMs = this.#timer.nowMs()
+    const others = this.#tickPhasePicker.neighbours(this.#played.entries, nowMs).filter((room) => room !== schedule)
+    this.#tickPhasePicker.opened(schedule, nowMs)
+    const inMs = schedule.dueMs(batchEndOf(schedule.nextTick, batchTicks) + 1) - nowMs
+    return ticksUntilFreeSlot({ rate: schedule.rate, batchTicks }, inMs, others, nowMs)
   }
 
   #run(): void {
@@ -223,7 +235,11 @@ export class TickLoop {
     const untilMs = nowMs + MAX_RUN_MS
     for (let hasRun = false; ; hasRun = true) {
       const entry = this.#nextPlayed()
-      if (entry === undefined || entry.wakeMs > nowMs || nowMs > untilMs || !this.#mayRun()) return hasRun
+      if (entry === undefined || entry.wakeMs > nowMs) {
+        this.backlog.caughtUp()
+        return hasRun
+      }
+      if (nowMs > untilMs || !this.#mayRun()) return hasRun
       nowMs = this.#runTick(entry, nowMs)
     }
   }
@@ -265,6 +281,7 @@ export class TickLoop {
   #runTick(entry: ScheduledRoom, nowMs: number): number {
     const { room, schedule } = entry
     const { isEmpty, nextTick: tick } = schedule
+    const isShortOfTime = !isEmpty && this.backlog.startTick(schedule, nowMs)
     const skipped = schedule.skipOverdue(nowMs)
     // Lateness would raise an empty room's overload level, and its next player would get fewer snapshots.
     const lateMs = isEmpty ? 0 : schedule.lateMs(nowMs)
@@ -288,7 +305,7 @@ export class TickLoop {
     this.#options.onRunning?.(room)
     try {
       if (skipped > 0 && !isEmpty) room.timelineShifted(skipped)
-      if (entry.state !== 'removed') room.tick(tick, lateMs)
+      if (entry.state !== 'removed') room.tick(tick, lateMs, isShortOfTime)
     } catch (error) {
       entry.remove()
       this.#options.onFailure(room, error)

@@ -1,6 +1,7 @@
 /**
  * Chooses when the ticks of a new room run. At a moment of its own, a room waits for no other room. At a shared moment, it
- * needs no wake-up of the process, which costs as much as a tick of a small room.
+ * needs no wake-up of the process, which costs as much as a tick of a small room. A room that can batch its ticks also
+ * gets a slot: the tick of the batch period in which it does its work.
  */
 import { batchEndOf } from './tick-batch-end.ts'
 import type { TickSchedule } from './tick-schedule.ts'
@@ -22,6 +23,11 @@ const PAIRS_UNTIL = 16
 const LIGHT_MS = 2
 /** The second room of a pair is due this much later, so that it never delays the first. */
 const BEHIND_MS = 0.001
+
+/** A neighbour that is this far from a slot crowds it half as much as one at the same moment. */
+const NEAR_MS = 1
+
+type Pace = Pick<TickSchedule, 'rate' | 'batchTicks'>
 
 interface Moment {
   /** In how many ms the moment comes next. */
@@ -60,7 +66,7 @@ export class TickPhasePicker {
  * in the middle of the widest gap, or at the moment with the fewest rooms. It avoids the moment of `main`.
  */
 export function firstTickInMs(
-  { rate, batchTicks }: Pick<TickSchedule, 'rate' | 'batchTicks'>,
+  { rate, batchTicks }: Pace,
   neighbours: readonly TickSchedule[],
   nowMs: number,
   main: TickSchedule | undefined,
@@ -72,7 +78,32 @@ export function firstTickInMs(
     if (free !== undefined) return free.inMs + BEHIND_MS
   }
   const moments = momentsOf(neighbours, nowMs, intervalMs, 1)
-  return middleOfWidestGap(moments, intervalMs) ?? leastCrowded(moments, main).inMs
+  const inMs = middleOfWidestGap(moments, intervalMs) ?? leastCrowded(moments, main).inMs
+  return inMs + ticksUntilFreeSlot({ rate, batchTicks }, inMs, neighbours, nowMs) * intervalMs
+}
+
+/**
+ * A room could begin a batch in `inMs`. Returns how many ticks later its batches are farthest from those of its
+ * neighbours. Rooms with another tick rate do not count, because their batches drift through all slots.
+ */
+export function ticksUntilFreeSlot(
+  { rate, batchTicks }: Pace,
+  inMs: number,
+  neighbours: readonly TickSchedule[],
+  nowMs: number,
+): number {
+  if (batchTicks === 1) return 0
+  const intervalMs = 1000 / rate
+  const periodMs = batchTicks * intervalMs
+  const alike = neighbours.filter((room) => room.rate === rate)
+  const moments = momentsOf(alike, nowMs, intervalMs, batchTicks)
+  const crowds = Array.from({ length: batchTicks }, (_, slot) =>
+    moments.reduce((crowd, moment) => {
+      const apartMs = Math.abs(inMs + slot * intervalMs - moment.inMs) % periodMs
+      return crowd + moment.rooms.length / (NEAR_MS + Math.min(apartMs, periodMs - apartMs))
+    }, 0),
+  )
+  return crowds.indexOf(Math.min(...crowds))
 }
 
 /** Returns when the rooms begin their next group of `ticks` ticks, soonest first. A faster room has several moments. */

@@ -90,26 +90,28 @@ export class TickSchedule {
     if (isEmpty && this.nextTick <= this.#turnEndTick) return 0
     const waitedMs = isEmpty ? nowMs - this.wakeMs - EMPTY_PATIENCE_MS : this.lateMs(nowMs)
     const max = Math.max(CATCH_UP_TICKS, Math.ceil((rate * CATCH_UP_MS) / 1000))
-    const skipped = Math.max(0, Math.floor(waitedMs / this.#intervalMs) + 1 - max)
-    if (skipped > 0) this.#postpone(skipped)
+    const overdue = Math.floor(waitedMs / this.#intervalMs) + 1 - max
+    const skipped = overdue > 0 ? this.#postpone(overdue) : 0
     // Ticks in a row find the room in the CPU's cache. The turn ends, so that a slow room cannot keep the others out.
     if (isEmpty) this.#turnEndTick = this.newestDueTick(nowMs)
     return skipped
   }
 
-  #postpone(ticks: number): void {
+  /**
+   * Postpones by at least `minTicks`, and returns by how many. A room that batches its ticks moves by whole batches, and
+   * so keeps its slot. Otherwise one stall would push the batches of all rooms together.
+   */
+  #postpone(minTicks: number): number {
+    const ticks = batchEndOf(minTicks, this.batchTicks)
     this.skippedTicks += ticks
     this.tickZeroMs += ticks * this.#intervalMs
     this.#nextDueMs = this.dueMs(batchEndOf(this.nextTick, this.batchTicks))
+    return ticks
   }
 
-  /**
-   * Postpones the schedule by whole ticks, so that the next tick is due within one interval from now. Returns the
-   * number of ticks.
-   */
+  /** Postpones the schedule just enough that the next tick or batch is due after now. Returns by how many ticks. */
   shiftTo(nowMs: number): number {
-    const skipped = Math.max(0, Math.floor((nowMs - this.#nextDueMs) / this.#intervalMs) + 1)
-    this.#postpone(skipped)
+    const skipped = this.#postpone(Math.max(0, Math.floor((nowMs - this.#nextDueMs) / this.#intervalMs) + 1))
     this.#excusedMs = Number.NEGATIVE_INFINITY
     this.replan()
     return skipped

@@ -11,6 +11,8 @@ export class BusyServer {
   taken = 0
   /** By how much the clock has jumped while the process stood still. */
   stoodMs = 0
+  /** After each 50 ms, the waiting process is throttled for this long, which its event loop takes for idle time. */
+  throttledMs = 0
   readonly #holds: number
   #idleMs = 0
   #joined = 0
@@ -41,6 +43,8 @@ export class BusyServer {
   async run(ms: number): Promise<void> {
     for (let left = ms; left > 0; left -= 50) {
       this.#idleMs += 50 * Math.max(0, 1 - this.taken - this.server.host.stats.players / this.#holds)
+      this.#idleMs += this.throttledMs
+      this.stoodMs += this.throttledMs
       this.server.run(50)
       await new Promise((resolve) => setImmediate(resolve))
     }

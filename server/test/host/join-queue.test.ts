@@ -151,6 +151,17 @@ describe('a full server', () => {
   })
 })
 
+it('a throttled process refuses players, although its event loop seems idle', { tags: ['long'] }, async () => {
+  const busy = new BusyServer(2_000)
+  busy.rush(16)
+  await busy.run(300)
+  busy.throttledMs = 450
+  await busy.run(1_250)
+  const [late] = busy.rush(1)
+  await busy.run(50)
+  expect(late?.closed?.code).toBe('TOO_MANY_CONNECTIONS')
+})
+
 it('a handful of players get in at once, however busy the machine is', async () => {
   const busy = new BusyServer(100)
   busy.taken = 1

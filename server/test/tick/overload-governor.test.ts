@@ -1,6 +1,7 @@
-/** Tests the overload governor with artificial loads, in a model of one room on one processor core. */
+/** Tests the overload governor with artificial loads, in models of one room, and of many, on one processor core. */
 import { describe, expect, it } from 'vitest'
 import { type GovernorLevel, OverloadGovernor } from '../../src/tick/overload-governor.ts'
+import { LoadedProcess, LoadedRoom } from './loaded-process.ts'
 
 const INTERVAL_MS = 1000 / 60
 const MAX_LATE_MS = 4 * INTERVAL_MS
@@ -131,5 +132,123 @@ describe('the overload governor', () => {
     const lastTenMinutes = core.levels.slice(-36_000)
     expect(lastTenMinutes.filter((level, n) => n > 0 && level !== lastTenMinutes[n - 1]).length).toBeLessThan(24)
     expect(lastTenMinutes.filter((level) => level === 0).length).toBeLessThan(36_000 * 0.1)
+  })
+})
+
+describe('a process with time left sheds nothing', () => {
+  const WELL = { highestLevel: 0, lostShare: 0 }
+
+  it.each([
+    [3, 0.5],
+    [3, 0.9],
+    [7, 0.75],
+    [7, 0.95],
+    [20, 0.95],
+  ])('with %i rooms at a load of %f, and refuses players from 0.8', (count, share) => {
+    const process = new LoadedProcess()
+    process.open(count, { share })
+    expect(process.watch(3_000)).toMatchObject({ ...WELL, isFull: share > 0.8 })
+  })
+
+  it('with mixed tick rates and batch sizes', () => {
+    const process = new LoadedProcess()
+    process.open(4, { share: 0.225 })
+    process.open(3, { share: 0.225, rate: 30, batchTicks: 2 })
+    process.open(3, { share: 0.225, rate: 128, batchTicks: 4 })
+    process.open(3, { share: 0.225, rate: 10, batchTicks: 1 })
+    expect(process.watch(3_000)).toMatchObject(WELL)
+  })
+
+  it('with one very heavy room among light ones', () => {
+    const process = new LoadedProcess()
+    for (const { handle } of process.open(1, { share: 0.7 })) handle.batch(1)
+    process.open(10, { share: 0.2 })
+    expect(process.watch(3_000)).toMatchObject(WELL)
+  })
+
+  it('while rooms turn batching off and on', () => {
+    const process = new LoadedProcess()
+    const rooms = process.open(12, { share: 0.9 })
+    for (const every of [1, 2, 3, 13]) {
+      for (const [n, { handle }] of rooms.entries()) handle.batch((n + 1) % every === 0 ? 1 : 3)
+      expect(process.watch(1_000)).toMatchObject(WELL)
+    }
+  })
+
+  it('when idle rooms wake at once', () => {
+    const process = new LoadedProcess()
+    const rooms = process.open(12, { share: 0.9 })
+    for (const room of rooms) room.idlesAt = 30
+    process.watch(1_000)
+    expect(process.watch(1_000).snapshotsPerSecond).toBe(0)
+    for (const { handle } of rooms) handle.wake()
+    expect(process.watch(3_000)).toMatchObject({ ...WELL, snapshotsPerSecond: expect.closeTo(20, 0) })
+  })
+
+  it('when migrations have brought rooms whose batches are all due at the same moment', () => {
+    const process = new LoadedProcess()
+    process.rooms = Array.from(
+      { length: 12 },
+      () => new LoadedRoom(process, { share: 0.075 }, { tickZeroMs: 0, nextTick: 1 }),
+    )
+    for (const { handle } of process.rooms) {
+      handle.open(false)
+      handle.batch(3)
+    }
+    const seen = process.watch(3_000)
+    expect(seen).toMatchObject(WELL)
+    expect(seen.lateMs).toBeGreaterThan(INTERVAL_MS)
+  })
+
+  it('and does not count as starved, if migrating rooms arrive with overdue ticks', () => {
+    const process = new LoadedProcess()
+    for (let n = 0; n < 10; n++) {
+      const timeline = { tickZeroMs: process.machine.nowMs() - 100, nextTick: 1 }
+      new LoadedRoom(process, { share: 0.01 }, timeline).handle.open(false)
+      process.machine.pass(100)
+    }
+    expect(process.loop.backlog.starvedMs).toBe(0)
+  })
+
+  it('just below its CPU quota', () => {
+    const process = new LoadedProcess()
+    process.machine.quotaMs = 50
+    process.open(10, { share: 0.48 })
+    expect(process.watch(3_000)).toMatchObject(WELL)
+  })
+})
+
+describe('a full process', () => {
+  it.each([
+    { share: 1.1, maxBusyShare: 0.8, least: 8, most: 14 },
+    { share: 1.5, maxBusyShare: 0.8, least: 4.9, most: 8 },
+    { share: 1.5, maxBusyShare: 1, least: 4.9, most: 8 },
+  ])('sheds at a load of $share, keeps its ticks, and recovers (maxBusyShare $maxBusyShare)', (row) => {
+    const process = new LoadedProcess(row.maxBusyShare)
+    const rooms = process.open(7, row)
+    expect(process.watch(1_500).isFull).toBe(row.maxBusyShare < 1)
+    process.watch(2_500)
+    const seen = process.watch(8_000)
+    expect(seen.isFull).toBe(row.maxBusyShare < 1)
+    expect(seen.snapshotsPerSecond).toBeGreaterThan(row.least)
+    expect(seen.snapshotsPerSecond).toBeLessThan(row.most)
+    expect(seen.lostShare).toBeLessThan(0.03)
+    for (const room of rooms) room.share = 0.6 / rooms.length
+    process.watch(15_000)
+    expect(process.watch(1_000)).toMatchObject({ highestLevel: 0, lostShare: 0, isFull: false })
+  })
+
+  it.each([
+    ['its own work exceeds half a core', { quotaMs: 50 }, 0.55],
+    ['its own work exceeds a tenth of a core', { quotaMs: 10 }, 0.12],
+    ['other threads take half of the time', { throttledFromMs: 50 }, 0.45],
+    ['other threads take most of the time', { throttledFromMs: 20 }, 0.15],
+  ])('refuses players and sheds under a CPU quota, without knowing of it, if %s', (_name, quota, share) => {
+    const process = new LoadedProcess()
+    Object.assign(process.machine, quota)
+    process.open(10, { share })
+    const looks = Array.from({ length: 8 }, () => process.watch(250))
+    expect(looks.some(({ isFull }) => isFull)).toBe(true)
+    expect(process.watch(1_000).highestLevel).toBeGreaterThan(0)
   })
 })

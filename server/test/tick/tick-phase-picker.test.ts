@@ -1,6 +1,7 @@
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { TickLoop } from '../../src/tick/tick-loop.ts'
 import { BusyMachine } from './busy-machine.ts'
+import { LoadedProcess, LoadedRoom } from './loaded-process.ts'
 
 /** Opens rooms one after another, and watches them for a second. */
 function play(count: number, tickMs: number, batchTicks = 3) {
@@ -90,4 +91,65 @@ it.each(['is closed', 'stays empty'])('a new room that %s gives up its moment', 
   else machine.pass(11_000)
   const ticksApart = ((open().dueMs(1) - unused.dueMs(1)) * 60) / 1000
   expect(ticksApart).toBeCloseTo(Math.round(ticksApart))
+})
+
+describe('batches are spread over their period', () => {
+  /** The most rooms whose batches are due within the same tick of the period. */
+  function largestCrowd({ rooms }: LoadedProcess): number {
+    const slots = rooms.map(({ handle }) => Math.floor(((handle.dueMs(0) + 1_000.01) % 50) / (50 / 3)))
+    return Math.max(...[0, 1, 2].map((slot) => slots.filter((other) => other === slot).length))
+  }
+
+  function server(count: number, apartMs = 0): LoadedProcess {
+    const process = new LoadedProcess()
+    process.open(count, { share: 0.7 }, apartMs)
+    return process
+  }
+
+  it.each([
+    [3, 0, 2],
+    [24, 0, 9],
+    [24, 50, 9],
+    [60, 0, 22],
+  ])('when %i rooms open %i ms apart', (count, apartMs, most) => {
+    expect(largestCrowd(server(count, apartMs))).toBeLessThanOrEqual(most)
+  })
+
+  it('when new rooms replace those that have closed', () => {
+    const process = server(48)
+    const closed = process.rooms.filter(({ handle }) => handle.dueMs(1) % 50 < 25)
+    for (const { handle } of closed) handle.remove()
+    process.rooms = process.rooms.filter((room) => !closed.includes(room))
+    process.open(closed.length, { share: 0.3 }, 50)
+    expect(largestCrowd(process)).toBeLessThanOrEqual(18)
+  })
+
+  it('after a stall, and after a pause of all rooms', () => {
+    const process = server(24)
+    const { machine, loop, rooms } = process
+    const slots = () => rooms.map(({ handle }) => ((handle.dueMs(0) + 1_000.01) % 50).toFixed(1))
+    const before = slots()
+    machine.pass(200)
+    machine.work(310)
+    machine.pass(500)
+    expect(loop.lostPlayed.total).toBeGreaterThan(24 * 12)
+    expect(slots()).toEqual(before)
+    loop.pause()
+    machine.pass(777)
+    loop.release()
+    expect(slots()).toEqual(before)
+  })
+
+  it('when rooms resume at once, each within one period', () => {
+    const process = new LoadedProcess()
+    process.machine.pass(5_000)
+    for (let n = 0; n < 24; n++) {
+      const room = new LoadedRoom(process, { share: 0.03 }, { tickZeroMs: 0.7 * n, nextTick: 1 })
+      process.rooms.push(room)
+      const skipped = room.handle.open(true)
+      expect(room.handle.dueMs(1)).toBeCloseTo(0.7 * n + ((skipped + 1) * 50) / 3)
+      expect(room.handle.dueMs(1) - process.machine.nowMs()).toBeLessThan(50.01)
+    }
+    expect(largestCrowd(process)).toBeLessThanOrEqual(9)
+  })
 })

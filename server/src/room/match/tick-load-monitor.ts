@@ -19,9 +19,10 @@ export class TickLoadMonitor {
     this.tickMs = tickMs
   }
 
-  measure(durationMs: number, lateMs: number): void {
+  /** A late tick is a sign of overload only if the process `isShortOfTime`. */
+  measure(durationMs: number, lateMs: number, isShortOfTime: boolean): void {
     const before = this.governor.level
-    const level = this.governor.update(durationMs, lateMs, this.tickMs)
+    const level = this.governor.update(durationMs, lateMs * Number(isShortOfTime), this.tickMs)
     this.durationMeanMs += (durationMs - this.durationMeanMs) * DURATION_WEIGHT
     this.lateness.record(lateMs)
     if (level !== before) this.log.levelChanged(level, this.governor.pressure)
