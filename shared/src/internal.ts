@@ -219,7 +219,7 @@ export {
 export { adviceForTimer } from './options/set-timeout-warning.ts'
 export type { Advice } from './options/usage-warning.ts'
 export { hasOwn } from './platform/has-own.ts'
-export type { PressLog, PressQueues } from './presses/compiled-press.ts'
+export type { PressLog, PressPreview, PressQueues } from './presses/compiled-press.ts'
 export {
   ANSWER_INDEX,
   ANSWERED,
@@ -251,11 +251,11 @@ export { PlaybackBlender, sameRow } from './sim/lag-compensation/playback-blende
 export {
   MAX_EXTRAPOLATED_TICKS,
   makePastWorld,
-  RewoundWorld as PastView,
   type SeatViews,
   type SnapshotSource,
   worldAtStamp,
 } from './sim/lag-compensation/rewound-world.ts'
+export { PastView } from './sim/lag-compensation/searchable-world.ts'
 export {
   FRAME_LAG_KEY,
   frameLagOf,

@@ -3,11 +3,10 @@ import {
   COLUMN_ID,
   COLUMN_OWNER,
   FIRST_KEYED_ID,
-  findRow,
-  HEADER_COUNTS,
   isOriginField,
   MAX_ORIGIN_INTS,
   originKey,
+  rowById,
   type ShotOrigin,
   type World,
 } from '@tickmesh/shared/internal'
@@ -23,8 +22,8 @@ export function drawnOrigin(drawn: World, seat: number, before: Int32Array, afte
     for (let row = 0; row < count && type.step && (!origin || type.hitbox); row++) {
       const id = ints[type.base + COLUMN_ID * type.rows + row] ?? 0
       if (ints[type.base + COLUMN_OWNER * type.rows + row] !== seat || id >= FIRST_KEYED_ID) continue
-      const rowBefore = findRow(type, before, before[HEADER_COUNTS + type.index] ?? 0, id)
-      const rowAfter = findRow(type, after, after[HEADER_COUNTS + type.index] ?? 0, id)
+      const rowBefore = rowById(type, before, id)
+      const rowAfter = rowById(type, after, id)
       if (rowBefore < 0 || rowAfter < 0) continue
       type.fields.forEach(({ field, offset }, index) => {
         const from = before[offset + rowBefore] ?? 0

@@ -7,8 +7,8 @@ import {
   COLUMN_ID,
   type CompiledEntity,
   type CompiledGame,
-  findRow,
   HEADER_COUNTS,
+  rowById,
   shiftRaw,
   teleportsOf,
   type World,
@@ -79,11 +79,11 @@ export class CorrectionSmoothing {
         // drawn. So all entities get an offset here, and `onPast` removes those that are not needed.
         if (!counts && typeof this.#game.predict !== 'function') continue
         const id = after[type.base + COLUMN_ID * type.rows + row] ?? 0
-        const old = findRow(type, before, before[HEADER_COUNTS + type.index] ?? 0, id)
+        const old = rowById(type, before, id)
         const greatest = this.#maxCorrection
         if (old < 0 || this.#offsets.get(id)?.past === true || !this.#addOffsets(type, id, before, old, after, row))
           continue
-        const known = findRow(type, confirmed, confirmed[HEADER_COUNTS + type.index] ?? 0, id)
+        const known = rowById(type, confirmed, id)
         if (known >= 0 && teleportsOf(type, confirmed, known) !== teleportsOf(type, after, row))
           this.#offsets.delete(id)
         if (!counts) {

@@ -14,15 +14,18 @@ import {
   type CompiledField,
   type CompiledGame,
   FIRST_KEYED_ID,
+  FRACTION_ONE,
   firstDifference,
   HEADER_COUNTS,
   HEADER_TICK,
   type HitboxRewind,
   hitboxRewindOf,
   InputRing,
+  interpolate,
   isBlendKey,
   type PartialPrediction,
   PREDICTED,
+  type PressPreview,
   predictsAll,
   pressOffset,
   releaseEfforts,
@@ -46,7 +49,6 @@ import { LateInputTracker } from '../input/late-input-tracker.ts'
 import type { CorrectionSmoothing } from '../interpolation/correction-smoothing.ts'
 import type { ViewStamp } from '../interpolation/interpolation-clock.ts'
 import type { ClientSyncTest } from './client-sync-test.ts'
-import { PendingPressPreview } from './pending-press-preview.ts'
 import { PressTickPredictor } from './press-tick-predictor.ts'
 
 const HISTORY_TICKS = 128
@@ -115,7 +117,7 @@ export class RollbackPrediction {
   /** The client predicts at most this far ahead of the newest snapshot. Then it waits for the next one. */
   readonly maxAheadTicks: number
   readonly inputDelayTicks: number
-  readonly preview: PendingPressPreview | undefined
+  readonly preview: PressPreview | undefined
   #partial: PartialPrediction | undefined
   readonly #game: CompiledGame
   readonly #sim: Simulation
@@ -198,9 +200,14 @@ export class RollbackPrediction {
     this.#beforeRollback = new Int32Array(game.worldInts)
     this.#nextInput = new Int32Array(game.inputWidth)
     this.#pressTickPredictor = new PressTickPredictor(game, this.inputs, seat)
+    const drawn = this.#tentativeSim
     // A tick with bodies costs too much to run many in each display frame.
-    if (game.pressValues && !game.physics)
-      this.preview = new PendingPressPreview(this.#tentativeSim, this.inputs, this.#pressTickPredictor)
+    if (!game.physics)
+      this.preview = game.pressValues?.preview(drawn, this.inputs, {
+        applyPresses: (tick, row, at) => this.#pressTickPredictor.apply(drawn, tick, row, at),
+        save: (out) => saveWorld(drawn.world, out),
+        blend: (after, before) => interpolate(game, after, before, FRACTION_ONE, drawn.world),
+      })
     this.#events = options.events
     this.#smoothing = options.smoothing
     const syncTestTicks = options.syncTestTicks ?? (development ? 1 : 0)

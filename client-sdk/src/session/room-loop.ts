@@ -125,7 +125,7 @@ export class RoomLoop {
     const client = this.#client
     if (this.frameListeners.size === 0) return void client.update(nowMs)
     if (!client.draw(nowMs)) return
-    if (drawWatched(client, this.frameListeners, this.#host, this.#seed)) return
+    if (client.display.watched?.drawFor(this.frameListeners, this.#host, this.#seed)) return
     this.frameListeners.call(this.#view, {
       // Drawing has reported events, and may take long. Pages compute how old the events are.
       nowMs: this.#host.now(),
@@ -135,18 +135,4 @@ export class RoomLoop {
       seed: this.#seed,
     })
   }
-}
-
-/** Gives the listeners the screen that the player watches, in place of its own. Returns false if it watches none. */
-function drawWatched(
-  { display: { watched } }: RoomClient,
-  listeners: RoomLoop['frameListeners'],
-  host: ClientHost,
-  seed: number,
-): boolean {
-  const frame = watched?.draw()
-  if (watched === undefined || frame === undefined) return false
-  // With another seed, `entityObjects` makes its objects anew. They may look different for their own player.
-  listeners.call(watched.view, { ...frame, nowMs: host.now(), seed: seed + frame.own })
-  return true
 }

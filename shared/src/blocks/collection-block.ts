@@ -6,6 +6,18 @@ import type { ModelTable } from '../bytes/bit-model.ts'
 import { hashFinishSigned, hashSteps } from '../bytes/hash.ts'
 import type { RangeDecoder } from '../bytes/range-coder.ts'
 
+/** The part of a compiled entity type that says where its blocks are. */
+export interface BlockTable {
+  readonly index: number
+  /** A table begins with its ids. */
+  readonly base: number
+  readonly rows: number
+  readonly fields: readonly {
+    readonly field: { readonly block?: BlockType | undefined; readonly visibility: string }
+    readonly offset: number
+  }[]
+}
+
 /** Where the handles of one field are in a world's memory. */
 export interface BlockColumn {
   readonly type: BlockType

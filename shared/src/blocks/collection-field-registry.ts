@@ -4,7 +4,7 @@ import { hashStep } from '../bytes/hash.ts'
 import type { RangeDecoder } from '../bytes/range-coder.ts'
 import { decodeResidual } from '../bytes/residual-coder.ts'
 import { BLOCK_MODELS } from './block-entropy-models.ts'
-import type { BlockColumn, BlockType, CollectionBlock } from './collection-block.ts'
+import type { BlockColumn, BlockTable, BlockType, CollectionBlock } from './collection-block.ts'
 import { CollectionBlockStore } from './collection-block-store.ts'
 
 /** A decoder reads up to this many bytes ahead. If it needs more, the data ended too early. */
@@ -17,8 +17,14 @@ export class CollectionFieldRegistry {
   /** The start values of the bit models for blocks. */
   readonly models = BLOCK_MODELS.words
 
-  constructor(columns: readonly BlockColumn[]) {
-    this.columns = columns
+  /** The tables' numbers of entities start at `countsAt` in a world's memory. */
+  constructor(tables: readonly BlockTable[], countsAt: number) {
+    this.columns = tables.flatMap(({ index: table, base: ids, rows, fields }) =>
+      fields.flatMap(({ field: { block: type, visibility }, offset }) => {
+        const isPublic = visibility === 'public'
+        return type ? [{ type, table, rows, countAt: countsAt + table, ids, offset, isPublic }] : []
+      }),
+    )
   }
 
   createStore(): CollectionBlockStore {

@@ -1,9 +1,8 @@
 /** Gives each field of an entity type a place in a world's memory. */
 
-import type { AnyField } from '../fields/field.ts'
 import { isGroundedFlag } from '../fields/grounded-flag.ts'
 import type { Up } from '../fields/up-axis.ts'
-import { BUILT_IN_COLUMNS, type CompiledEntity, type CompiledGame, HEADER_COUNTS } from '../game/compiled-game.ts'
+import { BUILT_IN_COLUMNS, type CompiledEntity, type CompiledGame } from '../game/compiled-game.ts'
 import type { UntypedEntity } from '../game/untyped-definition.ts'
 import { linearMotion, linearPairs } from './linear-motion.ts'
 
@@ -42,15 +41,9 @@ export function compileEntity(
   }
 }
 
-/** The first field with blocks brings the code for all of them. A table begins with its ids. */
+/** The first field with blocks brings the code for all of them. */
 export function compileBlocks(entities: readonly CompiledEntity[]): CompiledGame['blocks'] {
-  let first: AnyField['block']
-  const columns = entities.flatMap(({ index: table, base: ids, rows, fields }) =>
-    fields.flatMap(({ field: { block: type, visibility }, offset }) => {
-      first ??= type
-      const isPublic = visibility === 'public'
-      return type ? [{ type, table, rows, countAt: HEADER_COUNTS + table, ids, offset, isPublic }] : []
-    }),
-  )
-  return first?.compile(columns)
+  for (const { fields } of entities)
+    for (const { field } of fields) if (field.block) return field.block.compile(entities)
+  return undefined
 }

@@ -1,28 +1,16 @@
 /**
  * Runs `linear(...)` motions directly on a world's memory. The result equals `entity.x += entity.vx * dt`, with x kept
- * within its range. The snapshot codec predicts positions with the same formula (wire/snapshots/field-residuals.ts), so
- * change both together.
+ * within its range.
  */
 
-import { angleShift, ROUNDING } from '../fields/quantize.ts'
 import type { CompiledEntity, CompiledField } from '../game/compiled-game.ts'
 import type { LinearMotion } from '../game/motion.ts'
+import { linearTick } from '../wire/snapshots/field-residuals.ts'
+import { fieldPlan } from '../wire/snapshots/snapshot-layout.ts'
 
 interface Row {
   readonly ints: Int32Array
   readonly row: number
-}
-
-function moveColumn({ ints, row }: Row, position: CompiledField, velocity: CompiledField, dt: number): void {
-  const { field } = position
-  const at = position.offset + row
-  const speed = (ints[velocity.offset + row] ?? 0) * velocity.field.step
-  const raw = ((ints[at] ?? 0) * field.step + speed * dt) / field.step + ROUNDING - ROUNDING
-  if (field.kind === 'angle') {
-    const shift = angleShift(field)
-    ints[at] = (raw << shift) >> shift
-  } else if (raw < field.rawMin) ints[at] = field.rawMin
-  else ints[at] = raw > field.rawMax ? field.rawMax : raw
 }
 
 export function linearPairs(fields: readonly CompiledField[], { pairs }: LinearMotion): CompiledEntity['linear'] {
@@ -38,14 +26,19 @@ export function linearMotion(
   fields: readonly CompiledField[],
   pairs: CompiledEntity['linear'],
 ): NonNullable<CompiledEntity['motion']> {
-  const columns = pairs.map((pair) => ({
-    position: fields[pair.position] as CompiledField,
-    velocity: fields[pair.velocity] as CompiledField,
-  }))
+  const planOf = (index: number) => {
+    const { field, offset } = fields[index] as CompiledField
+    return fieldPlan(field, offset, { fresh: 0, moved: 0 })
+  }
+  const columns = pairs.map(({ position, velocity }) => ({ position: planOf(position), velocity: planOf(velocity) }))
   return (entity, _held, dt) => {
+    const { ints, row } = entity as Row
     for (let i = 0; i < columns.length; i++) {
       const pair = columns[i]
-      if (pair !== undefined) moveColumn(entity as Row, pair.position, pair.velocity, dt)
+      if (pair === undefined) continue
+      const { position, velocity } = pair
+      const at = position.offset + row
+      ints[at] = linearTick(position, velocity, ints[at] ?? 0, ints[velocity.offset + row] ?? 0, dt)
     }
   }
 }

@@ -1,6 +1,6 @@
 /** The engine reaches all code for blocks through the fields that need it, so the clients of other games do not load it. */
 
-import type { BlockColumn, BlockType } from '../blocks/collection-block.ts'
+import type { BlockTable, BlockType } from '../blocks/collection-block.ts'
 import type { CollectionFieldRegistry } from '../blocks/collection-field-registry.ts'
 import type { PartMaker } from './row-view.ts'
 
@@ -18,6 +18,6 @@ export interface BlockFieldHooks extends BlockType {
   schema(textOf: (field: never) => unknown): unknown[]
   /** Defines the property through which game code reaches the field. */
   define(proto: object, name: string, where: BlockPlace, makers: PartMaker[]): void
-  /** `columns` are those of all such fields of the game. */
-  compile(columns: readonly BlockColumn[]): CollectionFieldRegistry
+  /** `tables` are all entity types of the game. */
+  compile(tables: readonly BlockTable[]): CollectionFieldRegistry
 }

@@ -37,6 +37,10 @@ export interface WatchedFrame {
   readonly watching: Watching
 }
 
+export interface WatchedFrameListeners {
+  call(view: object, frame: WatchedFrame & { readonly nowMs: number; readonly seed: number }): void
+}
+
 /** Plays the screen of another player on a client. */
 export interface WatchedScreen extends ScreenListener {
   /** What `onFrame` gets in place of the client's own view. */
@@ -49,6 +53,8 @@ export interface WatchedScreen extends ScreenListener {
   advance(viewTick: number): void
   /** Composes the display frame in `view`, and describes it. Returns undefined if the client shows its own view. */
   draw(): WatchedFrame | undefined
+  /** Draws, and gives the frame to the listeners. Returns false if the client shows its own view. */
+  drawFor(listeners: WatchedFrameListeners, clock: { now(): number }, seed: number): boolean
   /** Call this when the link or the room ends. If the watch goes on, the server begins it again on the next link. */
   clear(): void
 }

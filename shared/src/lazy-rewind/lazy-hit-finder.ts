@@ -1,8 +1,8 @@
 /** Runs each ray or circle of `ctx.seenBy` on only the entities that it may touch. */
 import type { Hit, RayQuery, World } from '../collision/hit-finder.ts'
 import { cos, sin } from '../math/trig.ts'
-import { hitboxTargetsOf } from '../sim/lag-compensation/hitbox-rewind.ts'
 import type { Finder, Shooter, Visit } from '../sim/lag-compensation/rewound-world.ts'
+import { hitboxTargetsOf } from '../sim/lag-compensation/searchable-world.ts'
 import type { LazyRewoundTables } from './lazy-rewound-tables.ts'
 import { PartiallyRewoundWorld } from './partially-rewound-world.ts'
 import type { TargetType } from './query-volume.ts'

@@ -7,10 +7,11 @@ import type { Attachments } from '../game/attachments.ts'
 import { entityAtShotOrigin } from '../sim/lag-compensation/entity-at-shot-origin.ts'
 import {
   makePastWorld,
-  RewoundWorld,
+  type RewoundWorld,
   type SeatViews,
   type SnapshotSource,
 } from '../sim/lag-compensation/rewound-world.ts'
+import { SearchableWorld } from '../sim/lag-compensation/searchable-world.ts'
 import type { Simulation } from '../sim/simulation.ts'
 import type { View } from '../world/entity-view.ts'
 import { LazyHitFinder } from './lazy-hit-finder.ts'
@@ -41,7 +42,7 @@ export class LazyLagCompensation {
     this.#sim = sim
     this.#tables = new LazyRewoundTables(past, history, new ServerSeenFrame(sim, history))
     this.#readers = new Int32Array(game.entities.length).fill(NO_STEP)
-    this.#seen = new RewoundWorld(past, context, drawnOf, context.observers, inputs, live)
+    this.#seen = new SearchableWorld(past, context, drawnOf, context.observers, inputs, live)
     this.#finder = this.#seen.finder && new LazyHitFinder(this.#seen.finder, this.#tables)
     this.#seen.finder = this.#finder
     this.#seen.frame = this.#tables.frame

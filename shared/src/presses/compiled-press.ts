@@ -58,6 +58,29 @@ export interface PressQueues {
   offer(inputs: PressCounters, row: Int32Array): void
 }
 
+/** The part of a `Simulation` that a preview runs. */
+export interface PreviewSimulation {
+  readonly game: { readonly worldInts: number }
+  readonly world: { readonly tick: number; readonly ints: Int32Array; load(ints: Int32Array): void }
+  step(tick: number): void
+  settle(): void
+}
+
+/** What else a preview does with that simulation. */
+export interface PreviewSteps {
+  /** Applies the new presses of the input at `row[at]` for `tick`. Returns their number. */
+  applyPresses(tick: number, row: Int32Array, at: number): number
+  save(out: Int32Array): void
+  /** Loads `after`, but with the smooth fields of `before`. */
+  blend(after: Int32Array, before: Int32Array): void
+}
+
+/** Draws the presses that wait for their ticks. pending-press-preview.ts explains its members. */
+export interface PressPreview {
+  shown(present: Int32Array, tick: number): Int32Array
+  add(row: Int32Array, at: number): void
+}
+
 export interface PressValuesCode {
   /** Gives each value of a press its place in `TickInputs.pressed`, after the counts of all presses. */
   place(presses: readonly DeclaredPress[], seatRows: number): CompiledPress[]
@@ -69,4 +92,5 @@ export interface PressValuesCode {
   read(press: CompiledPress, pressed: Int32Array, seat: number, count: number, lists: object | undefined): unknown
   log(presses: readonly CompiledPress[], capacity: number): PressLog
   queues(presses: readonly CompiledPress[], strict: boolean): PressQueues
+  preview(sim: PreviewSimulation, inputs: PressCounters, steps: PreviewSteps): PressPreview
 }

@@ -3,6 +3,7 @@
 import type { AnyField } from '../fields/field.ts'
 import { fromRaw } from '../fields/quantize.ts'
 import type { PressValuesCode } from './compiled-press.ts'
+import { PendingPressPreview } from './pending-press-preview.ts'
 import { PressPayloadHistory } from './press-payload-history.ts'
 import { PressPayloadQueues } from './press-payload-queues.ts'
 
@@ -34,4 +35,5 @@ export const PRESS_VALUES: PressValuesCode = {
   },
   log: (presses, capacity) => new PressPayloadHistory(presses, capacity),
   queues: (presses, strict) => new PressPayloadQueues(presses, strict),
+  preview: (sim, inputs, steps) => new PendingPressPreview(sim, inputs, steps),
 }

@@ -13,6 +13,7 @@ import type {
   ScreenListener,
   Values,
   WatchedFrame,
+  WatchedFrameListeners,
   WatchedScreen,
   Watching,
 } from '../game/kill-cam-declaration.ts'
@@ -189,6 +190,14 @@ export class KillCamPlayback implements WatchedScreen {
       for (const event of next.events) this.#listener.onEvent(...event)
     }
     if (this.#acting === wasActing) this.#acting = undefined
+  }
+
+  drawFor(listeners: WatchedFrameListeners, clock: { now(): number }, seed: number): boolean {
+    const frame = this.draw()
+    if (frame === undefined) return false
+    // With another seed, `entityObjects` makes its objects anew. They may look different for their own player.
+    listeners.call(this.view, { ...frame, nowMs: clock.now(), seed: seed + frame.own })
+    return true
   }
 
   draw(): WatchedFrame | undefined {

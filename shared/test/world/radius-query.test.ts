@@ -9,7 +9,7 @@ import { angle, fixed, float32, int } from '../../src/fields/field.ts'
 import type { PlaceIndex } from '../../src/game/compiled-game.ts'
 import type { Fields } from '../../src/game/inferred-types.ts'
 import { linear } from '../../src/game/motion.ts'
-import { RewoundWorld } from '../../src/sim/lag-compensation/rewound-world.ts'
+import { SearchableWorld } from '../../src/sim/lag-compensation/searchable-world.ts'
 import { placeIndex } from '../../src/world/define-spatial-index.ts'
 import { moveEntity } from '../../src/world/extrapolation.ts'
 import { type View, World, type WorldOptions } from '../../src/world/world.ts'
@@ -47,7 +47,7 @@ function byTable(world: World): Ask {
 }
 
 function byHitboxes(world: World): Ask {
-  const seen = new RewoundWorld(world)
+  const seen = new SearchableWorld(world)
   return (x, y, radius, visit) => seen.within(x, y, radius, (id) => visit((world.find(id) ?? { id }) as Dot), x - y)
 }
 

@@ -1,7 +1,6 @@
 /** The parts of lag compensation that only a game with a hitbox needs. */
-import { HitFinder, type Present, type Target, type TeleportCheck } from '../../collision/hit-finder.ts'
 import { floatOfBits } from '../../fields/quantize.ts'
-import { LOCKED_PAST, RowView } from '../../fields/row-view.ts'
+import { LOCKED_PAST } from '../../fields/row-view.ts'
 import {
   COLUMN_ID,
   type CompiledEntity,
@@ -11,61 +10,17 @@ import {
 } from '../../game/compiled-game.ts'
 import { teleportsOf } from '../../world/entity-rows.ts'
 import { lerpRaw } from '../../world/interpolation.ts'
-import { type View, World } from '../../world/world.ts'
-import type { TickInputs } from '../tick-inputs.ts'
+import { World } from '../../world/world.ts'
 import { PREDICTED, rowById, timelineOf } from '../timeline.ts'
+import { SearchableWorld } from './searchable-world.ts'
 import { frameLagOf, timedOrigin } from './shot-origin.ts'
 
-export const hitboxRewind = () => ({ finder, shooterOf, extrapolate, timedOrigin, frameLagOf, lastHeldTick })
+export const hitboxRewind = () => ({ SearchableWorld, extrapolate, timedOrigin, frameLagOf, lastHeldTick })
 export type HitboxRewind = ReturnType<typeof hitboxRewind>
 
 /** Undefined if the game has no hitbox. */
 export function hitboxRewindOf({ entities }: CompiledGame): HitboxRewind | undefined {
   return entities.find(({ hitbox }) => hitbox)?.hitbox?.rewind() as HitboxRewind | undefined
-}
-
-function finder(game: CompiledGame, present: Present | undefined, hasTeleported: TeleportCheck): HitFinder {
-  return new HitFinder(hitboxTargetsOf(game), present, hasTeleported)
-}
-
-export function hitboxTargetsOf(game: CompiledGame): Target[] {
-  const targets: Target[] = []
-  for (const type of game.entities) {
-    const { hitbox } = type
-    if (hitbox === undefined) continue
-    const fieldOf = (name: string | undefined) => type.fields.find((field) => field.name === name)
-    const z = hitbox.dimensions === 3 ? fieldOf(hitbox.z) : undefined
-    const [x, y, angle] = [fieldOf(hitbox.x), fieldOf(hitbox.y), fieldOf(hitbox.angle)]
-    const isZUp = game.up === 'z'
-    const queries = hitbox.kind === 'parts' ? hitbox.queriesFor(fieldOf, isZUp) : hitbox
-    const ids = type.base + COLUMN_ID * type.rows
-    targets.push({ type, ids, hitbox: queries, isZUp, radius: queries.reach(), x, y, z, angle })
-  }
-  return targets
-}
-
-const shooter = { id: 0, x: 0, y: 0, z: 0 }
-
-/** Reads the position from the fields that the entity's hitbox names. The next ray changes the result. */
-function shooterOf(
-  drawn: View,
-  moment: World,
-  dimensions: 2 | 3,
-  inputs: TickInputs | undefined,
-): { readonly id: number } {
-  const hitbox = drawn instanceof RowView ? moment.byName[drawn.type]?.type.hitbox : undefined
-  const hasXY = 'x' in drawn && 'y' in drawn
-  const prefersXY = !moment.game.defaults.raysStartAtHitbox || hitbox?.dimensions !== dimensions
-  if (hitbox === undefined || (hasXY && prefersXY)) return drawn
-  const z = hitbox.dimensions === 3 ? hitbox.z : 'z'
-  // Earlier releases always read x, y and z, so replays do. New journals have the result of a tick that reads others.
-  if ((hitbox.x === 'x' && hitbox.y === 'y' && z === 'z') || inputs?.isReplayed) return drawn
-  if (inputs) inputs.isRepeatable = false
-  shooter.id = drawn.id
-  shooter.x = Reflect.get(drawn, hitbox.x)
-  shooter.y = Reflect.get(drawn, hitbox.y)
-  shooter.z = Reflect.get(drawn, z) ?? 0
-  return shooter
 }
 
 /**

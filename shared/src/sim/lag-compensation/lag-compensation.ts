@@ -6,6 +6,7 @@ import type { World } from '../../world/world.ts'
 import type { StepObserver } from '../step-observer.ts'
 import type { TickInputs } from '../tick-inputs.ts'
 import { entityAtShotOrigin } from './entity-at-shot-origin.ts'
+import { hitboxRewindOf } from './hitbox-rewind.ts'
 import { PlaybackBlender } from './playback-blender.ts'
 import {
   makePastWorld,
@@ -47,7 +48,10 @@ export class LagCompensation {
       drawn ??= makePastWorld(live.game, options.strict, options.predicting, live.blocks)
       return entityAtShotOrigin(entity, live, inputs, drawn)
     }
-    this.#seen = new RewoundWorld(this.#rewound, present, drawnOf, observers, inputs, live)
+    const Searchable = hitboxRewindOf(live.game)?.SearchableWorld
+    this.#seen = Searchable
+      ? new Searchable(this.#rewound, present, drawnOf, observers, inputs, live)
+      : new RewoundWorld(this.#rewound, live, drawnOf)
     this.#seen.frame = this.#frame
   }
 

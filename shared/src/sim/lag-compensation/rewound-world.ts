@@ -1,4 +1,4 @@
-/** Lag compensation: the world as a player's screen showed it, and what a ray or a circle hits in it. */
+/** Lag compensation: the world as a player's screen showed it. */
 
 import { checkStepOptions } from '#check-options'
 import { FULL_TEXTS } from '#texts'
@@ -14,8 +14,6 @@ import { advanceByMotion } from '../../world/extrapolation.ts'
 import { interpolate } from '../../world/interpolation.ts'
 import type { Lifetimes } from '../../world/lifetimes.ts'
 import { World } from '../../world/world.ts'
-import type { TickInputs } from '../tick-inputs.ts'
-import { type HitboxRewind, hitboxRewindOf } from './hitbox-rewind.ts'
 
 export type { Hit, Present, RayQuery }
 
@@ -60,7 +58,7 @@ export interface SeatViews {
 /** If no new snapshot arrives, a client extrapolates the entities for at most this many ticks. */
 export const MAX_EXTRAPOLATED_TICKS = 64
 
-const ANY_RAY: RayQuery = /* @__PURE__ */ Object.freeze({})
+export const ANY_RAY: RayQuery = /* @__PURE__ */ Object.freeze({})
 
 /**
  * Fills `out` with the world that a player's screen showed. STAMP_INTS in input-ring.ts explains `older`, `newer` and
@@ -102,6 +100,8 @@ export function makePastWorld(
 /**
  * What `ctx.seenBy` returns: the world as a player saw it. Do not keep it: the next call of `seenBy` changes this
  * object, and the next ray changes the returned hit.
+ *
+ * Rays and circles find nothing in this class, which serves clients of games without hitboxes. See `SearchableWorld`.
  */
 export class RewoundWorld {
   world: Readonly<Record<string, unknown>>
@@ -113,32 +113,15 @@ export class RewoundWorld {
   frame: object | undefined
   /** @internal Returns one of the viewer's entities as its screen drew it. */
   drawn: (entity: View) => View
-  /** @internal Undefined if the game has no hitbox. Its clients then do not load that code. */
+  /** @internal Undefined if the game has no hitbox. */
   finder: Finder | undefined
-  readonly #observers: readonly QueryObserver[]
-  /** The callback of the innermost running `within`. */
-  #visit: Visit | undefined
-  readonly #inputs: TickInputs | undefined
   readonly #live: World
-  readonly #hitboxes: HitboxRewind | undefined
 
-  constructor(
-    moment: World,
-    present?: Present,
-    drawn = (entity: View) => entity,
-    observers: readonly QueryObserver[] = [],
-    inputs?: TickInputs,
-    live = moment,
-  ) {
-    const { game } = moment
+  constructor(moment: World, live: World, drawn: (entity: View) => View) {
     this.drawn = drawn
-    this.#observers = observers
-    this.#inputs = inputs
     this.#live = live
     this.moment = moment
     this.world = moment.byName
-    this.#hitboxes = hitboxRewindOf(game)
-    this.finder = this.#hitboxes?.finder(game, present, this.#teleportedSince)
   }
 
   show(moment: World): void {
@@ -156,10 +139,10 @@ export class RewoundWorld {
     if (table === undefined) return false
     this.moment.rewindTable?.(table.type.index)
     const row = table.rowOf(id)
-    return row >= 0 && this.#teleportedSince(table.type.index, id, this.moment.ints, row)
+    return row >= 0 && this.teleportedSince(table.type.index, id, this.moment.ints, row)
   }
 
-  readonly #teleportedSince: TeleportCheck = (typeIndex, id, ints, row) => {
+  protected readonly teleportedSince: TeleportCheck = (typeIndex, id, ints, row) => {
     const table = this.#live.table(typeIndex)
     const now = table.rowOf(id)
     return now >= 0 && teleportsOf(table.type, this.#live.ints, now) !== teleportsOf(table.type, ints, row)
@@ -170,44 +153,20 @@ export class RewoundWorld {
     return from.owner === this.viewer?.owner ? this.drawn(from) : from
   }
 
-  #shooterOf(from: View, query: RayQuery, dimensions: 2 | 3): Shooter {
-    if (query.origin) return from
-    const drawn = this.originOf(from)
-    return this.#hitboxes?.shooterOf(drawn, this.moment, dimensions, this.#inputs) ?? drawn
+  raycast(_from: View, _angle: number, query: RayQuery = ANY_RAY): Hit | undefined {
+    if (FULL_TEXTS) checkRay(this.moment, query, 2, false)
+    return undefined
   }
 
-  raycast(from: View, angle: number, query: RayQuery = ANY_RAY): Hit | undefined {
-    if (FULL_TEXTS && this.moment.strict) checkStepOptions('ctx.raycast', query)
-    if (FULL_TEXTS) checkRayStop(query.stopAt, 2, this.finder !== undefined)
-    const hit = this.finder?.raycast(this.moment, this.#shooterOf(from, query, 2), angle, query)
-    for (let i = 0; i < this.#observers.length; i++)
-      this.#observers[i]?.cast?.(this.#shooterOf(from, query, 2), angle, query, hit)
-    return hit
+  raycast3(_from: View, _dx: number, _dy: number, _dz: number, query: RayQuery = ANY_RAY): Hit | undefined {
+    if (FULL_TEXTS) checkRay(this.moment, query, 3, false)
+    return undefined
   }
 
-  raycast3(from: View, dx: number, dy: number, dz: number, query: RayQuery = ANY_RAY): Hit | undefined {
-    if (FULL_TEXTS && this.moment.strict) checkStepOptions('ctx.raycast', query)
-    if (FULL_TEXTS) checkRayStop(query.stopAt, 3, this.finder !== undefined)
-    const hit = this.finder?.raycast3(this.moment, this.#shooterOf(from, query, 3), dx, dy, dz, query)
-    for (let i = 0; i < this.#observers.length; i++)
-      this.#observers[i]?.cast3?.(this.#shooterOf(from, query, 3), dx, dy, dz, query, hit)
-    return hit
-  }
+  within(_x: number, _y: number, _radius: number, _visit: Visit, _z?: number): void {}
+}
 
-  within(x: number, y: number, radius: number, visit: Visit, z = 0): void {
-    for (let i = 0; i < this.#observers.length; i++) this.#observers[i]?.searched?.(x, y, z, radius)
-    const outer = this.#visit
-    this.#visit = visit
-    try {
-      this.finder?.within(this.moment, x, y, radius, this.#observers.length === 0 ? visit : this.#observe, z)
-    } finally {
-      this.#visit = outer
-    }
-  }
-
-  readonly #observe: Visit = (id, type, part, teleported) => {
-    for (let i = 0; i < this.#observers.length; i++) this.#observers[i]?.found?.(id, part)
-    if (teleported) this.#visit?.(id, type, part, teleported)
-    else this.#visit?.(id, type, part)
-  }
+export function checkRay(moment: World, query: RayQuery, dimensions: 2 | 3, hasHitboxes: boolean): void {
+  if (moment.strict) checkStepOptions('ctx.raycast', query)
+  checkRayStop(query.stopAt, dimensions, hasHitboxes)
 }

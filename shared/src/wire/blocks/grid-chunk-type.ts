@@ -4,13 +4,14 @@
  */
 
 import { BLOCK_MODELS } from '../../blocks/block-entropy-models.ts'
-import { type BlockColumn, blankBlock, type CollectionBlock } from '../../blocks/collection-block.ts'
+import { type BlockTable, blankBlock, type CollectionBlock } from '../../blocks/collection-block.ts'
 import { CollectionFieldRegistry, READ_AHEAD } from '../../blocks/collection-field-registry.ts'
 import type { ModelTable } from '../../bytes/bit-model.ts'
 import { RangeDecoder } from '../../bytes/range-coder.ts'
 import { decodeResidual } from '../../bytes/residual-coder.ts'
 import type { BlockFieldHooks } from '../../fields/block-field-hooks.ts'
 import type { AnyField } from '../../fields/field.ts'
+import { HEADER_COUNTS } from '../../game/compiled-game.ts'
 import { bitsFor } from '../snapshots/snapshot-layout.ts'
 import { GridCellPredictor, UNCHANGED } from './grid-cell-predictor.ts'
 
@@ -73,8 +74,8 @@ export class GridChunkType implements BlockFieldHooks {
   /** Game code never sees a chunk as an entity. */
   define(): void {}
 
-  compile(columns: readonly BlockColumn[]): CollectionFieldRegistry {
-    return new CollectionFieldRegistry(columns)
+  compile(tables: readonly BlockTable[]): CollectionFieldRegistry {
+    return new CollectionFieldRegistry(tables, HEADER_COUNTS)
   }
 
   decodeLength(): number {

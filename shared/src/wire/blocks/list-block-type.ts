@@ -1,13 +1,14 @@
 /** Blocks that are a row of items: lists, records (one item), and texts (an item for each UTF-16 code unit). */
 
 import { BLOCK_MODELS, PART_MODELS } from '../../blocks/block-entropy-models.ts'
-import { type BlockColumn, blankBlock, type CollectionBlock, NO_WORDS } from '../../blocks/collection-block.ts'
+import { type BlockTable, blankBlock, type CollectionBlock, NO_WORDS } from '../../blocks/collection-block.ts'
 import { CollectionFieldRegistry, READ_AHEAD } from '../../blocks/collection-field-registry.ts'
 import type { ModelTable } from '../../bytes/bit-model.ts'
 import type { RangeDecoder } from '../../bytes/range-coder.ts'
 import { decodeNonZero, decodeResidual } from '../../bytes/residual-coder.ts'
 import type { BlockFieldHooks, BlockPlace } from '../../fields/block-field-hooks.ts'
 import type { PartMaker } from '../../fields/row-view.ts'
+import { HEADER_COUNTS } from '../../game/compiled-game.ts'
 import { decodeValue, inRange } from '../snapshots/field-residuals.ts'
 import { bitsFor, type ValuePlan, valuePlan } from '../snapshots/snapshot-layout.ts'
 import { type ItemPart, ListItemCodec } from './list-item-codec.ts'
@@ -61,8 +62,8 @@ export class ListBlockType implements BlockFieldHooks {
     this.#define(proto, name, { place, offset, type: this }, makers)
   }
 
-  compile(columns: readonly BlockColumn[]): CollectionFieldRegistry {
-    return new CollectionFieldRegistry(columns)
+  compile(tables: readonly BlockTable[]): CollectionFieldRegistry {
+    return new CollectionFieldRegistry(tables, HEADER_COUNTS)
   }
 
   decodeLength(decoder: RangeDecoder, models: ModelTable, base: number, old: CollectionBlock): number {

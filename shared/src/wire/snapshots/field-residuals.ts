@@ -77,10 +77,7 @@ export function decodeValue(
   return applyResidual(plan, expected, decodeDifference(decoder, models, plan, base))
 }
 
-/**
- * Returns the position after one tick, in multiples of the field's step. It must give the same result as
- * definition/linear-motion.ts.
- */
+/** Returns the position after one tick of a `linear` motion, in multiples of the field's step. */
 export function linearTick(position: FieldPlan, velocity: FieldPlan, at: number, speed: number, dt: number): number {
   const raw = (at * position.step + speed * velocity.step * dt) / position.step + ROUNDING - ROUNDING
   if (position.coding !== CODING_PLAIN) return (raw << position.shift) >> position.shift

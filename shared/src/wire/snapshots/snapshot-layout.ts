@@ -189,7 +189,7 @@ function codingOf(field: AnyField): number {
 type FieldModels = Pick<FieldPlan, 'fresh' | 'moved'> & Partial<Pick<FieldPlan, 'velocity' | 'trend' | 'zero'>>
 
 /** All plans of fields are created here, so that they have the same shape and V8 can optimise code that reads them. */
-function fieldPlan(
+export function fieldPlan(
   field: AnyField,
   offset: number,
   { fresh, moved, velocity = -1, trend = -1, zero = 0 }: FieldModels,

@@ -4,25 +4,24 @@
  * After a stall, the server applies the presses of one input in each tick. If the player presses in each tick, as with a
  * pen, the prediction stays behind by the length of the stall, and the newest points would vanish for that long.
  */
-import { FRACTION_ONE, type InputRing, interpolate, type Simulation, saveWorld } from '@tickmesh/shared/internal'
-import type { PressTickPredictor } from './press-tick-predictor.ts'
+import type { PressCounters, PressPreview, PreviewSimulation, PreviewSteps } from './compiled-press.ts'
 
 /** A display frame simulates at most this many more ticks. The presses after them show later. */
 const MAX_TICKS = 64
 
-export class PendingPressPreview {
-  readonly #sim: Simulation
-  readonly #inputs: InputRing
-  readonly #order: PressTickPredictor
+export class PendingPressPreview implements PressPreview {
+  readonly #sim: PreviewSimulation
+  readonly #inputs: PressCounters
+  readonly #steps: PreviewSteps
   /** The world before and after the waiting presses. Made when they are first needed. */
   #before: Int32Array | undefined
   #after: Int32Array | undefined
 
   /** `sim` is a simulation whose results are only drawn. */
-  constructor(sim: Simulation, inputs: InputRing, order: PressTickPredictor) {
+  constructor(sim: PreviewSimulation, inputs: PressCounters, steps: PreviewSteps) {
     this.#sim = sim
     this.#inputs = inputs
-    this.#order = order
+    this.#steps = steps
   }
 
   /** Returns `present`, the world after `tick`, with all presses up to that tick. */
@@ -40,16 +39,16 @@ export class PendingPressPreview {
   add(row: Int32Array, at: number): void {
     const sim = this.#sim
     const { game, world } = sim
-    if (at < 0 || this.#order.apply(sim, world.tick + 1, row, at) === 0) return
+    if (at < 0 || this.#steps.applyPresses(world.tick + 1, row, at) === 0) return
     this.#before ??= new Int32Array(game.worldInts)
     this.#after ??= new Int32Array(game.worldInts)
-    saveWorld(world, this.#before)
+    this.#steps.save(this.#before)
     for (let ticks = 0; ticks < MAX_TICKS; ticks++) {
       sim.step(world.tick + 1)
       sim.settle()
-      if (this.#order.apply(sim, world.tick + 1, row, at) === 0) break
+      if (this.#steps.applyPresses(world.tick + 1, row, at) === 0) break
     }
-    saveWorld(world, this.#after)
-    interpolate(game, this.#after, this.#before, FRACTION_ONE, world)
+    this.#steps.save(this.#after)
+    this.#steps.blend(this.#after, this.#before)
   }
 }
