@@ -7,8 +7,11 @@ import type { TickSchedule } from './tick-schedule.ts'
 
 /** A cycle is the time between two usual snapshots, or a room's own period if that is longer. */
 const MIN_CYCLE_MS = 50
-/** Timers are never this late by themselves. Sockets, other code or the system have kept the loop from running. */
-const LATE_WAKE_MS = 8
+/**
+ * After a later wake-up than this, sockets, other code or the system have kept the loop from running. A coarse timer, as
+ * on Windows, is up to 16 ms late by itself.
+ */
+const LATE_WAKE_MS = 20
 
 export class TickBacklog {
   /** For how long ticks have waited after late wake-ups, since the start. */

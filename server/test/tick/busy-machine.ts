@@ -13,6 +13,8 @@ export class BusyMachine implements TickTimer {
   throttledFromMs = QUOTA_PERIOD_MS
   /** The CPU time that the process gets in each period. Work beyond it waits for the next period. */
   quotaMs = Number.POSITIVE_INFINITY
+  /** Timers fire only at multiples of this time, unless it is 0. */
+  timerStepMs = 0
   #usedMs = 0
   #usedPeriod = 0
   #idleMs = 0
@@ -53,7 +55,8 @@ export class BusyMachine implements TickTimer {
   }
 
   wakeAt(timeMs: number, run: () => void): () => void {
-    const timer = { timeMs: Math.max(timeMs, this.#nowMs), run }
+    const stepMs = timeMs > this.#nowMs ? this.timerStepMs : 0
+    const timer = { timeMs: stepMs > 0 ? Math.ceil(timeMs / stepMs) * stepMs : Math.max(timeMs, this.#nowMs), run }
     this.#timers.add(timer)
     return () => void this.#timers.delete(timer)
   }

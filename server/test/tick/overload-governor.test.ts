@@ -210,6 +210,13 @@ describe('a process with time left sheds nothing', () => {
     expect(process.loop.backlog.starvedMs).toBe(0)
   })
 
+  it('and admits players, with a timer as coarse as that of Windows', () => {
+    const process = new LoadedProcess()
+    process.machine.timerStepMs = 15.625
+    process.open(24, { share: 0.2 })
+    expect(process.watch(3_000)).toMatchObject({ ...WELL, isFull: false })
+  })
+
   it('just below its CPU quota', () => {
     const process = new LoadedProcess()
     process.machine.quotaMs = 50
