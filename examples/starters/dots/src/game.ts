@@ -20,6 +20,8 @@ const DOT_COUNT = 60
 const CRUMB_SIZE = 6
 const START_SIZE = 20
 const BURST_SIZE = 100
+/** A dot bursts before it gets this big. */
+const MAX_SIZE = 1.4 * BURST_SIZE
 
 /** In units a second. Bigger dots are slower. */
 function speedOf(size: number): number {
@@ -68,9 +70,10 @@ export const rules = defineRules(game, {
 
     for (const eater of room.world.dot) {
       if (isCrumb(eater)) continue
-      for (const food of room.world.dot) {
+      // `within` visits only the dots near a point. The eater may grow meanwhile, so use the largest possible size.
+      room.world.dot.within(eater.x, eater.y, MAX_SIZE, (food) => {
         if (canEat(eater, food)) eat(room, eater, food)
-      }
+      })
     }
   },
 })

@@ -112,12 +112,12 @@ function playCoins(room: Room): void {
     const [angle, distance] = [room.random() * 2 * Math.PI, Math.sqrt(room.random()) * (MEADOW - 8)]
     room.spawn('coin', { x: Math.cos(angle) * distance, y: Math.sin(angle) * distance })
   }
-  for (const coin of [...room.world.coin]) {
-    const finder = [...room.world.animal].find((animal) => isNear(animal, coin, SIZE + 3))
-    if (finder === undefined) continue
-    score(room, finder, 1)
-    room.emit('coin', { x: coin.x, y: coin.y })
-    room.despawn(coin)
+  for (const animal of room.world.animal) {
+    room.world.coin.within(animal.x, animal.y, SIZE + 3, (coin) => {
+      score(room, animal, 1)
+      room.emit('coin', { x: coin.x, y: coin.y })
+      room.despawn(coin)
+    })
   }
 }
 
