@@ -7,6 +7,7 @@ import { distance, type Point, TILE, terrainOf, tileUnder } from './terrain.ts'
 
 const NAMES = ['Bramble', 'Fern', 'Osric', 'Wren', 'Tansy', 'Hob']
 const GEAR = ['sword', 'shield', 'blade'] as const
+const SIGHT = 5 * TILE
 
 export const bots = defineBots(game, {
   fill: 6,
@@ -17,8 +18,6 @@ export const bots = defineBots(game, {
     if (!me || (room.tick + 5 * index) % SECOND !== 0) return
     const { shop, isAtShop, isInVillage, lairs } = terrainOf(room.level)
     const goTo = (place: Point, target = NO_ENTITY) => ({ go: { ...tileUnder(place), target } })
-    const nearest = <Thing extends Point>(things: Thing[]) =>
-      things.sort((a, b) => distance(me, a) - distance(me, b))[0]
 
     if (me.invitedBy !== NO_ENTITY) {
       request('answer', { accepts: true })
@@ -43,12 +42,18 @@ export const bots = defineBots(game, {
 
     // Only a person leads a bot against the golem.
     const dared = Math.min(me.level, MONSTERS.skeleton.level)
-    const isNear = (thing: Point) => distance(leader ?? me, thing) < 5 * TILE
-    const loot = nearest([...view.loot].filter((one) => isNear(one) && one.item !== 'crown'))
+    const centre = leader ?? me
+    const isBetter = (thing: Point, best?: Point) =>
+      distance(centre, thing) < SIGHT && (!best || distance(me, thing) < distance(me, best))
+    let loot: Point | undefined
+    view.loot.within(centre.x, centre.y, SIGHT, (one) => {
+      if (one.item !== 'crown' && isBetter(one, loot)) loot = one
+    })
     if (loot && me.bag.length < me.bag.max) return goTo(loot)
-    const prey = nearest(
-      [...view.monster].filter((one) => isNear(one) && (leader || MONSTERS[one.kind].level <= dared)),
-    )
+    let prey: (Point & { id: number }) | undefined
+    view.monster.within(centre.x, centre.y, SIGHT, (one) => {
+      if ((leader || MONSTERS[one.kind].level <= dared) && isBetter(one, prey)) prey = one
+    })
     if (prey) return goTo(prey, prey.id)
     if (leader || me.path.length > 0) return
 

@@ -109,7 +109,7 @@ export const game = defineGame({
         const here = tileUnder(hero)
         const step = { x: Math.round(move.x), y: Math.round(move.y) }
         if (go) {
-          hero.path.assign(findPath(terrain, here, go))
+          hero.path.assign(findPath(ctx.level, here, go))
           hero.target = go.target
         } else if ((step.x !== 0 || step.y !== 0) && canStep(terrain, here, step)) {
           hero.path.assign([{ x: here.x + step.x, y: here.y + step.y }])
@@ -125,6 +125,8 @@ export const game = defineGame({
 
         // A hero strikes by itself, at monsters that are in reach on its player's screen. Its target comes first.
         if (hero.rest > 0) hero.rest -= 1
+        // Lag compensation is not free, so skip the query if nothing depends on it.
+        if (hero.rest > 0 && hero.target === NO_ENTITY) return
         let monster = NO_ENTITY
         ctx.seenBy(hero).within(hero.x, hero.y, REACH, (id) => {
           if (monster === NO_ENTITY || id === hero.target) monster = id
@@ -158,16 +160,16 @@ export const game = defineGame({
       motion: linear(['x', 'vx'], ['y', 'vy']),
       step(monster, _input, ctx) {
         const { isFree, isInVillage } = terrainOf(ctx.level)
-        const { sight, speed } = MONSTERS[monster.kind]
-        const head = (goal: Point, pace: number) => {
-          const length = Math.max(1, distance(monster, goal))
-          monster.vx = ((goal.x - monster.x) / length) * pace
-          monster.vy = ((goal.y - monster.y) / length) * pace
-        }
         if (monster.rest > 0) monster.rest -= 1
 
         // A monster thinks five times a second. In between, its straight line costs no bytes.
         if ((ctx.tick + monster.id) % 6 === 0) {
+          const { sight, speed } = MONSTERS[monster.kind]
+          const head = (goal: Point, pace: number) => {
+            const length = Math.max(1, distance(monster, goal))
+            monster.vx = ((goal.x - monster.x) / length) * pace
+            monster.vy = ((goal.y - monster.y) / length) * pace
+          }
           let prey: (Point & { id: number }) | undefined
           ctx.world.hero.within(monster.x, monster.y, sight, (hero) => {
             if (isInVillage(hero) || distance(hero, monster.home) > LEASH) return
@@ -184,6 +186,8 @@ export const game = defineGame({
             head(spot, ctx.random() < 0.5 ? 0 : speed / 2)
           }
         }
+
+        if (monster.vx === 0 && monster.vy === 0) return
 
         // It slides along walls, and stays out of the village.
         const mayEnter = (x: number, y: number) =>

@@ -1,6 +1,7 @@
 /** Finds paths from tile to tile, and walks along them. Server and page run this, so a click shows at once. */
-import type { List } from 'tickmesh'
-import { distance, middleOf, type Point, type Terrain } from './terrain.ts'
+import { type List, perLevel } from 'tickmesh'
+import type { TiledMap } from 'tickmesh/tiled'
+import { distance, middleOf, type Point, type Terrain, terrainOf } from './terrain.ts'
 
 /** This bounds the time for a search, too. */
 export const LONGEST_PATH = 48
@@ -21,26 +22,43 @@ const STEPS = [
 export const canStep = ({ isFree }: Terrain, { x, y }: Point, step: Point) =>
   isFree(x + step.x, y + step.y) && isFree(x + step.x, y) && isFree(x, y + step.y)
 
+/** Bit `n` of the result says whether `STEPS[n]` is possible. */
+const exitsAt = (terrain: Terrain, here: Point) =>
+  STEPS.reduce((bits, step, n) => (canStep(terrain, here, step) ? bits | (1 << n) : bits), 0)
+
+/** Caches `exitsAt` by tile number, because looking at the map would take most of a search's time. */
+const exitsOf = perLevel((map: TiledMap) => new Uint8Array(map.width * map.height))
+
 /** Searches breadth first. If the goal is solid or too far, the path ends as near to it as possible. */
-export function findPath(terrain: Terrain, from: Point, goal: Point): Point[] {
+export function findPath(map: TiledMap, from: Point, goal: Point): Point[] {
+  const terrain = terrainOf(map)
   const { width, height } = terrain
+  const exits = exitsOf(map)
   // A search visits thousands of tiles. It keeps their numbers, because so many objects would bloat the server's heap.
   const pointOf = (tile: number) => ({ x: tile % width, y: Math.floor(tile / width) })
-  const gap = ({ x, y }: Point) => (x - goal.x) * (x - goal.x) + (y - goal.y) * (y - goal.y)
+  const offsets = STEPS.map(({ x, y }) => y * width + x)
   const nearEnough = terrain.isFree(goal.x, goal.y) ? 0 : 1
   const stepsTo = new Uint8Array(width * height)
   const lastStepTo = new Int16Array(width * height)
   const start = from.y * width + from.x
   const queue = [start]
   let best = start
+  let bestGap = Infinity
   for (const tile of queue) {
-    const here = pointOf(tile)
+    const { x, y } = pointOf(tile)
+    const gap = (x - goal.x) * (x - goal.x) + (y - goal.y) * (y - goal.y)
+    if (gap < bestGap) {
+      best = tile
+      bestGap = gap
+    }
+    if (gap <= nearEnough) break
     const steps = stepsTo[tile] ?? 0
-    if (gap(here) < gap(pointOf(best))) best = tile
-    if (gap(here) <= nearEnough) break
-    for (const step of STEPS) {
-      const next = tile + step.y * width + step.x
-      if (next === start || stepsTo[next] || steps === LONGEST_PATH || !canStep(terrain, here, step)) continue
+    if (steps === LONGEST_PATH) continue
+    exits[tile] ||= exitsAt(terrain, { x, y })
+    const bits = exits[tile] ?? 0
+    for (let n = 0; n < offsets.length; n++) {
+      const next = tile + (offsets[n] ?? 0)
+      if ((bits & (1 << n)) === 0 || stepsTo[next] !== 0 || next === start) continue
       stepsTo[next] = steps + 1
       lastStepTo[next] = next - tile
       queue.push(next)

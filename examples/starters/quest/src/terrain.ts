@@ -21,7 +21,9 @@ export const terrainOf = perLevel((map: TiledMap) => {
   const { width, height } = map
   const layers = map.layers.filter((layer) => layer.kind === 'tiles')
   const isSolid = (x: number, y: number) => layers.some((layer) => tileOf(map, tileAt(layer, x, y))?.properties.solid)
-  const free = Array.from({ length: height }, (_, y) => Array.from({ length: width }, (_, x) => !isSolid(x, y)))
+  const free = new Uint8Array(width * height).map((_, tile) =>
+    isSolid(tile % width, Math.floor(tile / width)) ? 0 : 1,
+  )
   const village = only(map, 'village')
   const shop = only(map, 'shop').centre
   const stairs = only(map, 'stairs').centre
@@ -34,7 +36,7 @@ export const terrainOf = perLevel((map: TiledMap) => {
     start: only(map, 'start').centre,
     lairs: objectsOf(map, { class: 'lair' }),
     /** Takes the column and the row of a tile. */
-    isFree: (x: number, y: number) => free[y]?.[x] === true,
+    isFree: (x: number, y: number) => x >= 0 && x < width && free[y * width + x] === 1,
     isAtShop: (place: Point) => distance(place, shop) < 2.5 * TILE,
     isAtStairs: (place: Point) => distance(place, stairs) < 2 * TILE,
     isInVillage: ({ x, y }: Point) =>
