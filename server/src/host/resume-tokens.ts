@@ -142,9 +142,8 @@ export class ResumeTokens {
       },
       secretArrived: () => secrets.arrived(),
       keepSecret: () => secrets.keep(),
-      get secretChanges() {
-        return secrets.changes
-      },
+      // Each tick reads this. With a getter, V8 would store the whole object as a slow dictionary.
+      secretChanges: () => secrets.changes,
       secrets: () => secrets.hashes,
       away: (isAway) => claim.away(isAway),
       bar: (reason, untilMs) => {

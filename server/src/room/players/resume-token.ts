@@ -16,7 +16,7 @@ export interface ResumeToken {
   /** Call this if the client keeps the token that it has just presented, instead of getting a new one. */
   keepSecret(): void
   /** Grows each time the player's resume tokens change. */
-  readonly secretChanges: number
+  secretChanges(): number
   /** Returns hashes of the player's resume tokens, for another shard that continues the room. */
   secrets(): SecretHashes
   /** Call this when the player's connection is lost but its seat is kept, and when the player is back. */

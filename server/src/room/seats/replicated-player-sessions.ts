@@ -115,8 +115,8 @@ export class ReplicatedPlayerSessions implements StateOwner {
       known.slides = slides
       notes.push(['who', seat, whoIs(player, this.#options.log)])
     }
-    if (pass !== undefined && pass.secretChanges !== known.secretChanges) {
-      known.secretChanges = pass.secretChanges
+    if (pass !== undefined && pass.secretChanges() !== known.secretChanges) {
+      known.secretChanges = pass.secretChanges()
       const secrets = pass.secrets()
       notes.push(['secrets', seat, secrets.known, secrets.newest])
     }
