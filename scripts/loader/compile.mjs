@@ -5,9 +5,10 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { cacheFolder, hashOf, sourceMapComment, writeAtomically } from './cache.mjs'
 
+const require = createRequire(import.meta.url)
 const CACHE = cacheFolder()
 export const COMPILER_OPTIONS = { target: 'node20', typescript: { onlyRemoveTypeImports: true } }
-const COMPILER = JSON.stringify([COMPILER_OPTIONS, createRequire(import.meta.url)('rolldown/package.json').version])
+const COMPILER = JSON.stringify([COMPILER_OPTIONS, require('rolldown/package.json').version])
 
 /**
  * No tsconfig.json is read, because the sources of an earlier release come without theirs.
@@ -15,8 +16,9 @@ const COMPILER = JSON.stringify([COMPILER_OPTIONS, createRequire(import.meta.url
  * @param {string} source
  * @param {Record<string, string>} define expressions to replace
  */
-export async function compile(path, source, define = {}) {
-  const { transformSync } = await import('rolldown/utils')
+export function compile(path, source, define = {}) {
+  /** @type {typeof import('rolldown/utils')} */
+  const { transformSync } = require('rolldown/utils')
   const options = { ...COMPILER_OPTIONS, define, sourcemap: true }
   const { code, map, errors } = transformSync(path, source, { ...options, tsconfig: false })
   if (errors.length > 0) throw new SyntaxError(errors.map(({ message }) => message).join('\n'))
@@ -24,11 +26,11 @@ export async function compile(path, source, define = {}) {
 }
 
 /** @param {string} path */
-export async function compileWithCache(path) {
+export function compileWithCache(path) {
   const source = readFileSync(path, 'utf8')
   const file = join(CACHE, `${hashOf([COMPILER, path, source])}.js`)
   if (!existsSync(file)) {
-    const { code, map } = await compile(path, source)
+    const { code, map } = compile(path, source)
     writeAtomically(
       `${file}.map`,
       JSON.stringify({ ...map, sources: [pathToFileURL(path)], sourcesContent: undefined }),

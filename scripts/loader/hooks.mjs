@@ -1,4 +1,7 @@
-/** The hooks that load-sources.mjs registers. The packages' sources come from the build, and other files one by one. */
+/**
+ * The hooks that load-sources.mjs registers. The packages' sources come from the build, and other files one by one.
+ * In the program's own thread, Node's next hook returns its result. In a loader thread, it returns a promise.
+ */
 import { dirname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isCheckout, PACKAGES } from './build-inputs.mjs'
@@ -7,8 +10,9 @@ import { compileWithCache } from './compile.mjs'
 import { readBuild } from './read-build.mjs'
 
 const IN_PACKAGE = new RegExp(String.raw`^(.+)[\\/](?:${PACKAGES.join('|')})[\\/]src[\\/]`)
+const PRODUCTION_CONDITIONS = ['source', 'browser', 'production']
 
-/** @type {{ isBundled: boolean, sourceMaps?: import('node:worker_threads').MessagePort }} */
+/** @type {{ isBundled: boolean, isProduction?: boolean, sourceMaps?: import('node:worker_threads').MessagePort }} */
 let options = { isBundled: true }
 
 /** @param {typeof options} given */
@@ -31,12 +35,12 @@ function builtModule(path) {
 }
 
 /** @type {import('node:module').LoadHook} */
-export async function load(url, context, nextLoad) {
+export function load(url, context, nextLoad) {
   const { protocol, pathname, search } = new URL(url)
   if (protocol !== 'file:' || !/\.tsx?$/.test(pathname)) return nextLoad(url, context)
   const path = fileURLToPath(url)
   // An import with a query asks for a new instance of the module.
-  const source = (options.isBundled && search === '' && builtModule(path)) || (await compileWithCache(path))
+  const source = (options.isBundled && search === '' && builtModule(path)) || compileWithCache(path)
   const map = sourceMapOf(source)
   if (map !== undefined) options.sourceMaps?.postMessage({ url, map })
   return { format: 'module', source, shortCircuit: true }
@@ -49,13 +53,20 @@ const resolved = new Map()
  * Node asks the file system again for each import of a file, and most files are imported many times.
  * @type {import('node:module').ResolveHook}
  */
-export async function resolve(specifier, context, nextResolve) {
+export function resolve(specifier, context, nextResolve) {
   const { parentURL = '' } = context
   if (!parentURL.endsWith('.ts')) return nextResolve(specifier, context)
+  // `require` may get another file of the same package.
+  if (!context.conditions.includes('import')) return nextResolve(specifier, context)
   const key = specifier.startsWith('.') ? new URL(specifier, parentURL).href : `${specifier} in ${dirname(parentURL)}`
   // Chunks exist only in the build.
   if (key.endsWith('.chunk.ts')) return { url: key, shortCircuit: true }
-  const found = resolved.get(key) ?? (await nextResolve(specifier, context))
-  resolved.set(key, found)
-  return { ...found, shortCircuit: true }
+  const remember = (/** @type {import('node:module').ResolveFnOutput} */ output) => {
+    resolved.set(key, output)
+    return { ...output, shortCircuit: true }
+  }
+  // Only Tickmesh's own `#imports` get these conditions. Vitest and other dependencies must keep their code for Node.
+  const conditions = options.isProduction && specifier.startsWith('#') ? PRODUCTION_CONDITIONS : context.conditions
+  const found = resolved.get(key) ?? nextResolve(specifier, { ...context, conditions })
+  return 'url' in found ? remember(found) : found.then(remember)
 }
