@@ -17,7 +17,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { filesWith, longestFirst, restOf } from './scripts/prove/plan.ts'
 import { type Part, readTimes } from './scripts/prove/recorded-times.ts'
 import { commitOf } from './scripts/rigs/rotation.ts'
-import { FOR_SERVERS, FOR_SHORT_RUNS, UNBUNDLED_FLAGS } from './scripts/rigs/source-flags.ts'
+import { FOR_SERVERS, FOR_SHORT_RUNS, HAS_MAGLEV, UNBUNDLED_FLAGS } from './scripts/rigs/source-flags.ts'
 import { projectOf, readSources, type TestFile } from './scripts/rigs/test-files.ts'
 
 // Tests compare paths. The temporary folder is behind a link on macOS, and may have a short name (RUNNER~1) on Windows.
@@ -55,7 +55,7 @@ const PACKAGE_SOURCES = /\/(shared|server|client-sdk|tickmesh|bench)\/src\/.*\.t
  * import calls a getter, and ticks take a third longer. A watching Vitest must load them, or it would not notice changes.
  */
 const loadedByNode = (files: RegExp, flags: readonly string[]): TestUserConfig => ({
-  execArgv: [...flags, '--enable-source-maps', '--min-semi-space-size=32'],
+  execArgv: [...flags, '--min-semi-space-size=32'],
   server: { deps: { external: process.argv.includes('run') ? [files] : [] } },
 })
 
@@ -80,8 +80,11 @@ function optionsOf(file: TestFile, part: Part): TestUserConfig {
   }
   // Vitest would take long to transform the hundreds of quick files, so Node loads those, too.
   const forNode = isQuick && kind === 'unit' ? /\.ts$/ : PACKAGE_SOURCES
-  // Tests in virtual time start only one process for each core, so they can afford the modules as they are published.
-  const loader = file.needs === 'nothing' ? UNBUNDLED_FLAGS : FOR_SERVERS
+  // Tests in virtual time start only one process for each core, so they can afford the modules as they are published,
+  // and a large heap.
+  const loader = file.needs === 'nothing' ? [...UNBUNDLED_FLAGS, '--initial-old-space-size=512'] : FOR_SERVERS
+  // Without Maglev, the long tests are faster with all optimizations.
+  const isShortRun = isQuick || (part === 'long' && HAS_MAGLEV)
   return {
     pool: 'forks',
     setupFiles: ['./scripts/rigs/equal-bytes.ts', './scripts/rigs/fixed-seed.ts'],
@@ -98,7 +101,7 @@ function optionsOf(file: TestFile, part: Part): TestUserConfig {
     hookTimeout: 120_000,
     // On a busy machine, a test in real time can run into a limit. CI tries it once more, but not in `prove`.
     retry: process.env.CI === undefined || part === 'prove' || file.needs === 'nothing' ? 0 : 1,
-    ...(!file.mocksModules && loadedByNode(forNode, [...(isQuick ? FOR_SHORT_RUNS : []), ...loader])),
+    ...(!file.mocksModules && loadedByNode(forNode, [...(isShortRun ? FOR_SHORT_RUNS : []), ...loader])),
     ...ofKind[kind],
   }
 }

@@ -2,32 +2,14 @@
  * Runs tests in virtual time on the code that a built client has, and with it the server of an offline game.
  * production.test.ts starts it. For one file: `npx vitest run -c test/production/vitest.config.ts saves/item-transfers`.
  */
-import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { defaultServerConditions } from 'vite'
 import { defineConfig } from 'vitest/config'
+import { FOR_SHORT_RUNS, PRODUCTION_FLAGS } from '../../scripts/rigs/source-flags.ts'
 import { FILES, LEFT_OUT } from './chosen-tests.ts'
 
-type Target = string | { readonly [condition: string]: Target }
-
-const root = new URL('../../', import.meta.url)
-const CONDITIONS = ['source', 'browser', 'production', 'default']
-
-function fileOf(target: Target = ''): string {
-  if (typeof target === 'string') return target
-  return fileOf(Object.entries(target).find(([condition]) => CONDITIONS.includes(condition))?.[1])
-}
-
-/** Only Tickmesh's own `#imports` get the conditions. Vitest and other dependencies must keep their code for Node. */
-const alias = ['shared', 'server', 'client-sdk'].flatMap((folder) => {
-  const manifest = new URL(`${folder}/package.json`, root)
-  const imports = Object.entries<Target>(JSON.parse(readFileSync(manifest, 'utf8')).imports)
-  return imports.map(([find, target]) => ({ find, replacement: fileURLToPath(new URL(fileOf(target), manifest)) }))
-})
-
 export default defineConfig({
-  root: fileURLToPath(root),
-  resolve: { alias },
+  root: fileURLToPath(new URL('../../', import.meta.url)),
   ssr: { resolve: { conditions: ['source', ...defaultServerConditions] } },
   test: {
     include: FILES,
@@ -40,7 +22,9 @@ export default defineConfig({
     ],
     runner: './scripts/rigs/test-runner.ts',
     env: { FULL_ROUNDS: 'no', ROTATION: process.env.ROTATION ?? '' },
-    execArgv: ['--min-semi-space-size=32', '--no-turbo-inlining'],
+    execArgv: ['--min-semi-space-size=32', ...FOR_SHORT_RUNS, ...PRODUCTION_FLAGS],
+    // Node loads the tests and the packages itself, which is much faster than Vitest's loader.
+    server: { deps: { external: [/\.ts$/] } },
     cache: false,
     isolate: false,
     maxWorkers: 1,

@@ -4,7 +4,7 @@ import { cpSync, rmSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, onTestFinished } from 'vitest'
-import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
+import { OPTIMIZE_LESS, SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 import { extract, unpackRelease } from './release-sources.ts'
 
 export {
@@ -51,7 +51,7 @@ export function unpackPrograms(commit: string, paths: readonly string[]): string
 /** Without `program`, the peer runs today's packages, and its game has a build name. A game with bodies has none. */
 export function startPeer(program?: string, kind?: 'bodies' | 'busy') {
   const args = kind === undefined ? [program === undefined ? 'named' : ''] : ['', kind]
-  const peer = forkPeer(program ?? today, args)
+  const peer = forkPeer(program ?? today, args, OPTIMIZE_LESS)
   onTestFinished(peer.kill)
   return peer
 }

@@ -5,7 +5,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symli
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { FOR_LIGHT_LOAD, SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
+import { FOR_LIGHT_LOAD, OPTIMIZE_LESS, SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 
 const PACKAGE = fileURLToPath(new URL('../..', import.meta.url))
 const MAIN = join(PACKAGE, 'src', 'cli', 'main.ts')
@@ -24,7 +24,7 @@ export class SampleProject {
   /** For all commands that start from now on. */
   readonly variables: Record<string, string> = {}
   readonly #running: Running[] = []
-  #nodeFlags = SOURCE_FLAGS
+  #nodeFlags = [...SOURCE_FLAGS, ...OPTIMIZE_LESS]
 
   /** A project whose commands compute little, and whose servers get only a few players. They take less CPU time. */
   static light(source?: URL, packages?: readonly string[]): SampleProject {
