@@ -1,7 +1,7 @@
 // @module-tag long
 /** The code blocks of the docs and of the README are projects: their types are checked, their own tests run, and each of them plays. */
 import { execFileSync } from 'node:child_process'
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Shape } from 'tickmesh'
@@ -10,6 +10,7 @@ import { describe, expect, test } from 'vitest'
 import { rotating, rounds } from '../../scripts/rigs/rounds.ts'
 import { checkWithCopies } from '../../tickmesh/src/testing/check/check-game.ts'
 import { withUnknownOptions } from '../../tickmesh/src/testing/check/unknown-options.ts'
+import { shareUncheckedSources } from '../../tickmesh/test/check/unchecked-sources.ts'
 import { allProjects, type Project, projectsOf, writeProjects } from '../.vitepress/projects.ts'
 import { commentExamples } from './comment-examples.ts'
 
@@ -21,13 +22,17 @@ const projects = readdirSync(new URL('recipes', import.meta.url)).reduce(withTes
 writeProjects(folder, [...projects, commentExamples(root)])
 // Without this, `tickmesh` would be the packed root package, and not the workspace.
 writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
+const unchecked = shareUncheckedSources()
 
 test('the types of all code blocks, and of the examples in doc comments, are right', () => {
   const starter = JSON.parse(readFileSync(join(root, 'examples/starters/dots/tsconfig.json'), 'utf8'))
   const compilerOptions = { ...starter.compilerOptions, customConditions: ['source'] }
-  const include = ['**/*.ts', '**/*.tsx', '../../docs/test/provider-sdks.d.ts']
-  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, include }))
-  expect(problemsOf(join(folder, 'tsconfig.json'))).toBe('')
+  const include = ['**/*.ts', '**/*.tsx', '../../../docs/test/provider-sdks.d.ts']
+  // `npm run check` checks Tickmesh's own sources. In this folder, TypeScript only reads their types.
+  const copy = unchecked('docs-projects')
+  cpSync(folder, copy, { recursive: true })
+  writeFileSync(join(copy, 'tsconfig.json'), JSON.stringify({ compilerOptions, include }))
+  expect(problemsOf(join(copy, 'tsconfig.json'))).toBe('')
 })
 
 /** Some pages have only files of settings, such as a `compose.yaml`. */
@@ -59,8 +64,10 @@ function withTest(all: Project[], file: string): Project[] {
 }
 
 function problemsOf(config: string): string {
+  // Each further checker would work out the same types again.
+  const args = [join(root, 'node_modules/typescript/bin/tsc'), '-p', config, '--checkers', '1']
   try {
-    execFileSync(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', config], { encoding: 'utf8' })
+    execFileSync(process.execPath, args, { encoding: 'utf8' })
     return ''
   } catch (error) {
     return error instanceof Error && 'stdout' in error ? String(error.stdout) : String(error)
