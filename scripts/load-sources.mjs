@@ -13,7 +13,7 @@ const { port1, port2 } = new MessageChannel()
 const query = new URL(import.meta.url).searchParams
 const data = { isBundled: !query.has('unbundled'), isProduction: query.has('production'), sourceMaps: port2 }
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
-// A loader thread takes a third of a program's start. Hooks without one are young, so older versions keep the thread.
+// A loader thread takes about a quarter of a program's start. Hooks without one are tested from 24.24 on.
 if (major > 24 || (major === 24 && minor >= 24)) {
   const { initialize, load, resolve } = await import('./loader/hooks.mjs')
   initialize(data)
