@@ -47,6 +47,11 @@ onNode20('boxes that run, jump and bounce among walls, cells and each other allo
   expect(measureScript<number>(new URL('../src/world/boxes-garbage-process.ts', import.meta.url))).toBeLessThan(5)
 })
 
+onNode20('rigid bodies that can touch nothing allocate nothing', inTurn, () => {
+  // One boxed number takes 16 bytes.
+  expect(measureScript<number>(new URL('../src/physics/lone-garbage-process.ts', import.meta.url))).toBeLessThan(8)
+})
+
 onNode20('walks and rays in a mesh allocate nothing', inTurn, () => {
   // One boxed number takes 16 bytes.
   expect(measureScript<number>(new URL('../src/fights/walk-garbage-process.ts', import.meta.url))).toBeLessThan(8)

@@ -40,6 +40,8 @@ export interface EditionDefaults extends ServerDefaults {
   readonly listsMissedEvents: boolean
   /** A late input runs in its own tick if the game allows that (late-inputs.ts). Buffers then cover jitter, not stalls. */
   readonly runsLateInputs: boolean
+  /** New rooms of a game with bodies have revision 5 of the physics, in which a body that can touch nothing skips Rapier. */
+  readonly skipsLoneBodies: boolean
 }
 
 /** The columns that only servers and development tools read. */
@@ -105,6 +107,7 @@ const FIRST: EditionDefaults = {
   fieldsAreSettings: false,
   listsMissedEvents: false,
   runsLateInputs: false,
+  skipsLoneBodies: false,
   keepsOmittedScores: false,
   budgetSparesMovement: false,
   strictCheck: false,
@@ -180,6 +183,7 @@ const FIFTH: EditionDefaults = {
   fieldsAreSettings: true,
   listsMissedEvents: true,
   runsLateInputs: true,
+  skipsLoneBodies: true,
 }
 
 /** Editions 1 to 4 have the defaults of the releases 0.4.0 to 0.7.0. */

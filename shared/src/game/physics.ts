@@ -7,10 +7,10 @@ import type { EditionDefaults } from './editions.ts'
 import { type GameParts, seemsToUsePhysics } from './older-editions/grounded-by-name.ts'
 
 /**
- * The revision of the physics that new rooms use. A fix that changes what a step computes applies only from a revision
+ * The newest revision of the physics. A fix that changes what a step computes applies only from a revision
  * on, so that older recordings still replay. A recording or a welcome that names no revision has revision 1.
  */
-export const PHYSICS_REVISION = 4
+export const PHYSICS_REVISION = 5
 /** From this revision on, `walk` walks in creases, gets out of triangles, and jumps uphill. */
 export const WALK_REVISION = 4
 
@@ -24,6 +24,11 @@ interface RevisedGame extends GameParts {
 /** False only for some games of editions 1 to 3. These name no revision, and stay at 1. */
 export function hasRevision(game: RevisedGame): boolean {
   return game.defaults.declaresGrounded || seemsToUsePhysics(game)
+}
+
+/** The revision that a game's new rooms use. Revision 5 changes only rigid bodies. */
+export function revisionOf(game: RevisedGame): number {
+  return game.physics && game.defaults.skipsLoneBodies ? PHYSICS_REVISION : hasRevision(game) ? 4 : 1
 }
 
 /** What the head of a journal and a welcome say of how a world's ticks are computed. */

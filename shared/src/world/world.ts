@@ -23,7 +23,7 @@ import {
   HEADER_SEED,
   HEADER_TICK,
 } from '../game/compiled-game.ts'
-import { hasRevision, PHYSICS_REVISION } from '../game/physics.ts'
+import { revisionOf } from '../game/physics.ts'
 import { compactTable } from './compact-table.ts'
 import { copyWorld } from './copy-and-compare.ts'
 import { checkedSeat, makeViewClass, type View, type ViewClass } from './entity-view.ts'
@@ -136,7 +136,7 @@ export class World implements TableHost {
 
   constructor(game: CompiledGame, options: WorldOptions = {}) {
     this.game = game
-    this.physicsRevision = hasRevision(game) ? PHYSICS_REVISION : 1
+    this.physicsRevision = revisionOf(game)
     const { ints, floats } = makeMemory(game.worldInts)
     this.ints = ints
     this.floats = floats

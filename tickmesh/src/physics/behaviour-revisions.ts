@@ -21,6 +21,16 @@ export function keepsJoinedTogether(world: World): boolean {
   return world.physicsRevision >= 4 && world.game.defaults.drawsCarried
 }
 
+/** From revision 5 on, bodies that can touch nothing skip Rapier. */
+export function skipsLoneBodies(world: World): boolean {
+  return world.physicsRevision >= 5
+}
+
+/** From revision 5 on, a job gets only the scenery that has a segment or a triangle within reach. */
+export function usesSceneryTree(job: Int32Array): boolean {
+  return (job[JOB_REVISION] ?? 0) >= 5
+}
+
 /** For the solver, which knows no world. */
 export function isMendedJob(job: Int32Array): boolean {
   return (job[JOB_REVISION] ?? 0) >= 2

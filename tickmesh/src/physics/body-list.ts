@@ -1,6 +1,6 @@
 /** The bodies of a world at the start of a step, numbered from 0, with the pairs that may touch or are joined. */
 import { COLUMN_OWNER, FLAG_ASLEEP, hashStep, type World } from '@tickmesh/shared/internal'
-import { lengthAt, newState, SPIN, VELOCITY } from './body-state.ts'
+import { newState, putTopSpeed } from './body-state.ts'
 import { BOX_LENGTH, boxesMeet, putBox, widenBox } from './bounds.ts'
 import { groupsCollide } from './collision-groups.ts'
 import { type BodyType, flagsOf, groupsOf, idOf, isDespawned, type Model } from './compiled-bodies.ts'
@@ -42,6 +42,7 @@ export class BodyList {
   /** For each type, the number of its first body. */
   readonly #firsts: Int32Array
   readonly #state = newState()
+  readonly #margin = new Float64Array(1)
 
   constructor(model: Model, world: World) {
     const { max } = model
@@ -103,16 +104,12 @@ export class BodyList {
       if (!codec.isSpeed(i)) hash = hashStep(hash, ints[(offsets[i] ?? 0) + row] ?? 0)
     this.hashes[body] = hash
     codec.read(ints, offsets, row, state)
-    const speed = mode === FIXED ? 0 : lengthAt(state, VELOCITY) + lengthAt(state, SPIN) * type.radius
-    this.speeds[body] = speed
-    if (speed > 0 && mayNeedSubsteps(type, state, settings.dt)) this.hasFastBodies = true
-    putBox(
-      type.extent,
-      state,
-      Math.max(MARGIN_METRES * settings.unitsPerMetre, speed * settings.dt),
-      this.boxes,
-      body * BOX_LENGTH,
-    )
+    if (mode === FIXED) this.speeds[body] = 0
+    else putTopSpeed(state, type, this.speeds, body)
+    const speed = this.speeds[body] ?? 0
+    if (speed > 0 && mayNeedSubsteps(type, state, settings)) this.hasFastBodies = true
+    this.#margin[0] = Math.max(MARGIN_METRES * settings.unitsPerMetre, speed * settings.dt)
+    putBox(type.extent, state, this.boxes, body * BOX_LENGTH, this.#margin)
   }
 
   /** On a client, a body that it does not predict goes on at its speed, and nothing pushes it. */

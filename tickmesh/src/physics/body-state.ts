@@ -215,6 +215,26 @@ export function lengthAt(values: Float64Array, at: number): number {
   return Math.sqrt(x * x + y * y + z * z)
 }
 
+export function isZeroAt(values: Float64Array, at: number): boolean {
+  return values[at] === 0 && values[at + 1] === 0 && values[at + 2] === 0
+}
+
+/** Writes the speed of a body's fastest point to `speeds[at]`. Where V8 does not inline `lengthAt`, that allocates. */
+export function putTopSpeed(
+  state: Float64Array,
+  body: { readonly radius: number },
+  speeds: Float64Array,
+  at: number,
+): void {
+  let linear = 0
+  let angular = 0
+  for (let axis = 0; axis < 3; axis++) {
+    linear += (state[VELOCITY + axis] ?? 0) * (state[VELOCITY + axis] ?? 0)
+    angular += (state[SPIN + axis] ?? 0) * (state[SPIN + axis] ?? 0)
+  }
+  speeds[at] = Math.sqrt(linear) + Math.sqrt(angular) * body.radius
+}
+
 export function newState(): Float64Array {
   const state = new Float64Array(STATE_LENGTH)
   state[ROTATION + 3] = 1

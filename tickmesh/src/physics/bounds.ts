@@ -69,7 +69,7 @@ export function extentOfAll(dimensions: number, shapes: readonly AnyShape[]): Ex
   let core = Number.POSITIVE_INFINITY
   for (const shape of shapes) {
     const [extent, placement] = [extentOf(shape), placementOf(dimensions, shape)]
-    putBox(extent, placement, 0, box, 0)
+    putBox(extent, placement, box, 0)
     for (const [side, value] of box.entries()) half[side % 3] = Math.max(half[side % 3] ?? 0, Math.abs(value))
     radius = Math.max(radius, lengthAt(placement, POSITION) + extent.radius)
     core = Math.min(core, extent.core)
@@ -79,14 +79,15 @@ export function extentOfAll(dimensions: number, shapes: readonly AnyShape[]): Ex
 
 const edge = new Float64Array(3)
 const sum = new Float64Array(3)
+const NO_MARGIN = new Float64Array(1)
 
-/** Writes the box around a shape to `boxes[at]`, wider by `margin` on each side. */
+/** Writes the box around a shape to `boxes[at]`, wider by `margin[0]` on each side. V8 would allocate a plain number. */
 export function putBox(
   { half, radius }: Extent,
   state: Float64Array,
-  margin: number,
   boxes: Float64Array,
   at: number,
+  margin: Float64Array = NO_MARGIN,
 ): void {
   for (let axis = 0; axis < 3; axis++) sum[axis] = 0
   for (let own = 0; own < 3; own++) {
@@ -95,7 +96,7 @@ export function putBox(
     for (let axis = 0; axis < 3; axis++) sum[axis] = (sum[axis] ?? 0) + Math.abs(edge[axis] ?? 0)
   }
   for (let axis = 0; axis < 3; axis++) {
-    const reach = Math.min(radius, sum[axis] ?? 0) + margin
+    const reach = Math.min(radius, sum[axis] ?? 0) + (margin[0] ?? 0)
     boxes[at + axis] = (state[POSITION + axis] ?? 0) - reach
     boxes[at + 3 + axis] = (state[POSITION + axis] ?? 0) + reach
   }

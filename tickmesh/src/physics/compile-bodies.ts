@@ -8,6 +8,7 @@ import { CollisionGroups } from './collision-groups.ts'
 import type { BodyType, Model, StaticCollider } from './compiled-bodies.ts'
 import { ConvexParts } from './convex-parts.ts'
 import { DYNAMIC, type Engine, FIXED, KINEMATIC, type Settings, type Solid } from './engine-interface.ts'
+import { SceneryTree } from './scenery-tree.ts'
 
 export interface DeclaredBody {
   /** The entity type as errors name it. */
@@ -40,13 +41,15 @@ export function compileModel(
   const types = declared.map((body) => compileBody(base, body))
   const bodies: (BodyType | undefined)[] = []
   for (const type of types) bodies[type.entity.index] = type
+  const pieces = scenery.map((piece, index) => compilePiece(base, `scenery[${index}]`, piece))
   return {
     engine,
     settings,
     codec,
     bodies: Array.from(bodies),
     types,
-    scenery: scenery.map((piece, index) => compilePiece(base, `scenery[${index}]`, piece)),
+    scenery: pieces,
+    sceneryTree: new SceneryTree(pieces),
     max: types.reduce((sum, { entity }) => sum + entity.max, 0),
     hash: hashText(JSON.stringify([settings, scenery, declared.map(({ options }) => options)], asRapierHasIt)),
   }
@@ -91,7 +94,7 @@ function isFlat(dimensions: number, shape: AnyShape): boolean {
 function compilePiece({ engine, groups }: Base, place: string, piece: Scenery<AnyShape>): StaticCollider {
   const [extent, state] = [extentOf(piece.shape), placementOf(engine.dimensions, piece.shape)]
   const box = new Float64Array(BOX_LENGTH)
-  putBox(extent, state, 0, box, 0)
+  putBox(extent, state, box, 0)
   const solid = solidOf(shapeOf(engine, place, piece.shape), piece)
   return {
     name: piece.name ?? 'scenery',
@@ -100,6 +103,7 @@ function compilePiece({ engine, groups }: Base, place: string, piece: Scenery<An
     extent,
     isSensor: piece.sensor ?? false,
     groups: groups.of(groupOfPiece(piece), groups.bitsOf(place, piece.ignores)),
+    shape: piece.shape,
     state,
     box,
   }

@@ -8,11 +8,12 @@ import {
   type Contact,
   FLAG_DEAD,
 } from '@tickmesh/shared/internal'
-import type { Joint2, Joint3 } from './body-declarations.ts'
+import type { AnyShape, Joint2, Joint3 } from './body-declarations.ts'
 import type { BodyStateCodec } from './body-state.ts'
 import type { Extent } from './bounds.ts'
 import type { ConvexParts } from './convex-parts.ts'
 import type { Engine, Inertia, Settings, Solid } from './engine-interface.ts'
+import type { SceneryTree } from './scenery-tree.ts'
 
 /** What bodies and scenery have in common. */
 export interface Collidable {
@@ -26,6 +27,7 @@ export interface Collidable {
 }
 
 export interface StaticCollider extends Collidable {
+  readonly shape: AnyShape
   readonly state: Float64Array
   readonly box: Float64Array
 }
@@ -63,6 +65,7 @@ export interface Model {
   readonly bodies: readonly (BodyType | undefined)[]
   readonly types: readonly BodyType[]
   readonly scenery: readonly StaticCollider[]
+  readonly sceneryTree: SceneryTree
   /** How many bodies there can be. */
   readonly max: number
   /** A hash of the settings, the scenery and the declarations of the bodies. */

@@ -91,7 +91,7 @@ const minus = (a: Vector, b: Vector): Vector => [a[0] - b[0], a[1] - b[1], a[2] 
 const bothWays = (vector: Vector) => [vector, minus(ZERO, vector)]
 
 /** The normal of a triangle, or in 2D of a segment. */
-function normalOf([a = ZERO, b = ZERO, c]: readonly Vector[]): Vector {
+export function normalOf([a = ZERO, b = ZERO, c]: readonly Vector[]): Vector {
   const [u, v] = [minus(b, a), c === undefined ? ALONG_Z : minus(c, a)]
   return [u[1] * v[2] - u[2] * v[1], u[2] * v[0] - u[0] * v[2], u[0] * v[1] - u[1] * v[0]]
 }

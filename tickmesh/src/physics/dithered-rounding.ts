@@ -4,7 +4,7 @@
  * which, so all machines agree, and no remainder has to be stored or sent.
  */
 import type { World } from '@tickmesh/shared/internal'
-import { lengthAt, newState, ROTATION, SPIN, VELOCITY } from './body-state.ts'
+import { isZeroAt, newState, ROTATION, SPIN, VELOCITY } from './body-state.ts'
 import type { BodyType, Model } from './compiled-bodies.ts'
 
 /** From this many steps on, the nearest step is off by less than 1 %. It is also easier to predict, which saves bytes. */
@@ -61,7 +61,7 @@ export class DitheredRounding {
     }
     this.#dropNoise(type)
     this.#sharpenPosition()
-    const spins = lengthAt(this.#before, SPIN) !== 0
+    const spins = !isZeroAt(this.#before, SPIN)
     for (let i = 0; i < codec.width; i++) {
       const place = codec.places[i] ?? 0
       // Without a speed, a change of place is the solver's noise. If it added up, bodies would creep.

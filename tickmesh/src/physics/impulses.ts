@@ -1,7 +1,7 @@
 /** Changes the speeds of a body by an impulse. It writes the fields at once, so nothing waits outside of the world. */
 import { refuse, type View, type World } from '@tickmesh/shared/internal'
 import { isMended } from './behaviour-revisions.ts'
-import { MOVING, newState, POSITION, rotate, SPIN, VELOCITY } from './body-state.ts'
+import { isZeroAt, MOVING, newState, POSITION, rotate, SPIN, VELOCITY } from './body-state.ts'
 import type { BodyType, Model } from './compiled-bodies.ts'
 import { DitheredRounding } from './dithered-rounding.ts'
 import { DYNAMIC } from './engine-interface.ts'
@@ -28,7 +28,7 @@ export class Impulses {
   apply(type: BodyType, world: World, entity: View, atPoint: boolean): void {
     const { linear, angular } = this
     const state = this.#state
-    if (type.mode !== DYNAMIC || (isZero(linear) && isZero(angular))) return
+    if (type.mode !== DYNAMIC || (isZeroAt(linear, 0) && isZeroAt(angular, 0))) return
     if (entity.locked !== 0 && refuse(entity, type.name, 'pushed')) return
     this.#model.codec.read(entity.ints, type.offsets, entity.row, state)
     for (let axis = 0; axis < 3; axis++)
@@ -71,8 +71,4 @@ export class Impulses {
       if (solid.turns === true || axis === (solid.turns === 'y' ? 1 : 2))
         state[SPIN + axis] = (state[SPIN + axis] ?? 0) + (spin[axis] ?? 0)
   }
-}
-
-function isZero(vector: Float64Array): boolean {
-  return vector[0] === 0 && vector[1] === 0 && vector[2] === 0
 }

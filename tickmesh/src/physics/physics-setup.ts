@@ -1,6 +1,14 @@
 /** One call of `physics2d` or `physics3d`: it makes the fields and bodies of a game, and adds them to its definition. */
 import { linear } from '@tickmesh/shared/authors'
-import type { AnyField, Body, CompiledEntity, UntypedDefinition, UntypedEntity } from '@tickmesh/shared/internal'
+import {
+  type AnyField,
+  type Body,
+  type CompiledEntity,
+  EDITIONS,
+  IMPLIED_EDITION,
+  type UntypedDefinition,
+  type UntypedEntity,
+} from '@tickmesh/shared/internal'
 import type { AnyBodyOptions, AnyPhysicsOptions } from './body-declarations.ts'
 import { BodyStateCodec, bodyFields } from './body-state.ts'
 import { checkBody, checkOptions, checkScenery, wrong } from './check-declarations.ts'
@@ -66,7 +74,7 @@ export class PhysicsSetup {
   }
 
   #compile(
-    { id, entities, level, up, tickRate = DEFAULT_TICK_RATE }: UntypedDefinition,
+    { id, entities, level, up, edition = IMPLIED_EDITION, tickRate = DEFAULT_TICK_RATE }: UntypedDefinition,
     compiled: readonly CompiledEntity[],
   ): GamePhysics {
     const loader = this.#loader
@@ -91,7 +99,17 @@ export class PhysicsSetup {
     const compile = (data?: object) => {
       const pieces = !isOfLevel ? scenery : data === undefined ? [] : scenery(data as never)
       if (isOfLevel) checkScenery(loader.dimensions, 'scenery(level)', pieces)
-      return compileModel(loader.engine, settings, codec, declared, isZUp ? pieces.map(withZUp) : pieces, isOfLevel)
+      const model = compileModel(
+        loader.engine,
+        settings,
+        codec,
+        declared,
+        isZUp ? pieces.map(withZUp) : pieces,
+        isOfLevel,
+      )
+      // The tree of a large mesh would delay the first tick.
+      if (EDITIONS[edition]?.skipsLoneBodies === true) model.sceneryTree.build()
+      return model
     }
     const { version } = RAPIER_PACKAGES[loader.dimensions]
     const data = JSON.stringify([version, settings, scenery, declared.map(({ options }) => options)])

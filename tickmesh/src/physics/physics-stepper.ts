@@ -1,6 +1,6 @@
 /** Moves the bodies of one world by a tick, and then calls the game's `onContact` functions. */
 import { invalidateSpatialIndex, type SimulationContext, type View, type World } from '@tickmesh/shared/internal'
-import { isMended } from './behaviour-revisions.ts'
+import { isMended, skipsLoneBodies } from './behaviour-revisions.ts'
 import { BodyList } from './body-list.ts'
 import type { BodyType, Model } from './compiled-bodies.ts'
 import { ContactRecord } from './contact-record.ts'
@@ -10,6 +10,7 @@ import { IntList } from './int-list.ts'
 import { IslandCoaster } from './island-coaster.ts'
 import { Islands } from './islands.ts'
 import type { JointTeleportDetector } from './joint-teleport-detector.ts'
+import { LoneBodies } from './lone-bodies.ts'
 import { OverlapQueries } from './queries.ts'
 import { SensorSweep } from './sensor-sweep.ts'
 import { SleepThreshold } from './sleep-threshold.ts'
@@ -31,6 +32,7 @@ export class PhysicsStepper {
   readonly #islands: Islands
   /** Undefined on a server. */
   readonly #coaster: IslandCoaster | undefined
+  readonly #lone: LoneBodies
   readonly #jobs: IslandJobBuilder
   readonly #rounding: DitheredRounding
   readonly #result = new IntList()
@@ -62,6 +64,7 @@ export class PhysicsStepper {
     this.#sleepThreshold = new SleepThreshold(model, this.#list, world)
     this.#islands = new Islands(model, this.#list, this.#sleepThreshold)
     if (context.predicting) this.#coaster = new IslandCoaster(model, world, this.#list, this.#islands)
+    this.#lone = new LoneBodies(model, world, this.#list, this.#islands)
     this.#rounding = new DitheredRounding(model)
     this.#jobs = new IslandJobBuilder(model, this.#list, this.#islands)
     this.#overlapQueries = new OverlapQueries(model)
@@ -79,13 +82,13 @@ export class PhysicsStepper {
     this.#list.read(mended)
     this.#islands.find(this.#world)
     const isInexact = this.#coaster?.coast(this.#moves) === true
+    if (skipsLoneBodies(this.#world)) this.#moveLoneBodies()
     jobs.assign(isInexact)
     for (let number = 0; number < jobs.count; number++) {
       if (!jobs.write(number, this.#world)) continue
-      // Rounding and coming to rest depend on the tick's number.
-      this.#context.unsteady = 'a body is not at rest'
       this.#solver.solve(jobs.job, this.#result)
-      this.#takeResult()
+      this.#takeMoves(jobs.bodies, jobs.moved, this.#result, jobs.isPile)
+      this.#takeContacts()
     }
     const crossings = mended ? this.#sensorSweep : undefined
     crossings?.find(this.#world.ints)
@@ -98,13 +101,19 @@ export class PhysicsStepper {
     this.#tellSensors()
   }
 
-  #takeResult(): void {
+  #moveLoneBodies(): void {
+    const { bodies, result } = this.#lone
+    this.#lone.take()
+    if (bodies.length > 0) this.#takeMoves(bodies, bodies.length, result, false)
+  }
+
+  /** `result` has the values of the first `moved` of `bodies`. */
+  #takeMoves(bodies: IntList, moved: number, result: IntList, isPile: boolean): void {
     const { width } = this.#model.codec
-    const { bodies, moved, isPile } = this.#jobs
+    // Rounding and coming to rest depend on the tick's number.
+    this.#context.unsteady = 'a body is not at rest'
     this.#rounding.isPile = isPile
     const { types, rows } = this.#list
-    const result = this.#result
-    const contacts = this.#contacts
     for (let body = 0; body < moved; body++) {
       const number = bodies.ints[body] ?? 0
       if (this.#sleepThreshold.confirmRest(number, result.floats, body * width)) continue
@@ -113,6 +122,13 @@ export class PhysicsStepper {
       this.#moves.push(number)
       for (let i = 0; i < width; i++) this.#moves.push(result.ints[body * width + i] ?? 0)
     }
+  }
+
+  #takeContacts(): void {
+    const { width } = this.#model.codec
+    const { bodies } = this.#jobs
+    const result = this.#result
+    const contacts = this.#contacts
     for (let at = bodies.length * width; at < result.length; at += CONTACT_LENGTH) {
       const other = result.ints[at + 1] ?? 0
       contacts.push(bodies.ints[result.ints[at] ?? 0] ?? 0)

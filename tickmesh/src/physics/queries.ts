@@ -34,6 +34,7 @@ export class OverlapQueries {
   readonly #model: Model
   readonly #state = newState()
   readonly #otherState = newState()
+  readonly #margin = new Float64Array(1)
   readonly #box = new Float64Array(BOX_LENGTH)
   readonly #otherBox = new Float64Array(BOX_LENGTH)
   readonly #record = new ContactRecord()
@@ -47,7 +48,8 @@ export class OverlapQueries {
     const { ints } = world
     const groups = groupsOf(own, entity.ints, entity.row)
     codec.read(entity.ints, own.offsets, entity.row, this.#state)
-    putBox(own.extent, this.#state, TOUCH_METRES * settings.unitsPerMetre, this.#box, 0)
+    this.#margin[0] = TOUCH_METRES * settings.unitsPerMetre
+    putBox(own.extent, this.#state, this.#box, 0, this.#margin)
     for (let index = 0; index < types.length; index++) {
       const type = types[index] as BodyType
       const table = world.table(type.entity.index)

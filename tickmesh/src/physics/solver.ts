@@ -3,7 +3,7 @@
  * has, and a client could not get the server's result again after a rollback (docs/decisions/028).
  */
 
-import { isMendedJob } from './behaviour-revisions.ts'
+import { isMendedJob, usesSceneryTree } from './behaviour-revisions.ts'
 import { lengthAt, newState, SPIN, VELOCITY } from './body-state.ts'
 import { BOX_LENGTH, boxesMeet, putBox, widenBox } from './bounds.ts'
 import type { Model, StaticCollider } from './compiled-bodies.ts'
@@ -30,6 +30,8 @@ export class Solver implements JobSolver {
   readonly #allBoxes = new Float64Array(BOX_LENGTH)
   /** The numbers of the pieces of scenery in the scene. They come after the bodies. */
   readonly #pieces = new IntList()
+  /** For each piece of scenery, 1 if a body of the job can reach it. */
+  readonly #isNear: Uint8Array
   readonly #state = newState()
   readonly #step: Substepper
 
@@ -38,6 +40,7 @@ export class Solver implements JobSolver {
     this.#model = model
     this.#scene = scene
     this.#boxes = new Float64Array(model.max * BOX_LENGTH)
+    this.#isNear = new Uint8Array(model.scenery.length)
     this.#things = new SceneColliders(model, this.#pieces, this.#boxes)
     this.#step = new Substepper(model, scene, this.#pieces, this.#things, (job) => this.#fill(job))
   }
@@ -49,6 +52,7 @@ export class Solver implements JobSolver {
     try {
       this.#things.use(job)
       this.#findReach(job)
+      this.#findScenery(job)
       this.#fill(job)
       const contacts = this.#step.run(job)
       result.length = 0
@@ -73,7 +77,10 @@ export class Solver implements JobSolver {
       this.#scene.add(isDriven ? pivoted : solid, things.groupsOf(body), things.modeOf(body), things.stateOf(body))
       if (isDriven) this.#scene.lookFarAhead(body)
     }
-    this.#addScenery(job[0] ?? 0)
+    for (let at = 0; at < this.#pieces.length; at++) {
+      const { solid, groups, state } = this.#model.scenery[this.#pieces.ints[at] ?? 0] as StaticCollider
+      this.#scene.add(solid, groups, SCENERY, state)
+    }
     this.#addJoints(job)
   }
 
@@ -85,11 +92,14 @@ export class Solver implements JobSolver {
     const all = this.#allBoxes
     let fastest = 0
     for (let body = 0; body < bodies; body++) {
-      const { extent } = this.#things.typeOf(body)
+      const { extent, gravity } = this.#things.typeOf(body)
       const state = this.#things.stateOf(body)
-      putBox(extent, state, 0, boxes, body * BOX_LENGTH)
-      const bySpin = job[JOB_SLICES] === 1 ? 0 : lengthAt(state, SPIN) * extent.radius
-      fastest = Math.max(fastest, lengthAt(state, VELOCITY) + bySpin)
+      putBox(extent, state, boxes, body * BOX_LENGTH)
+      let speed = lengthAt(state, VELOCITY)
+      // The tree's boxes are tight, so the reach must cover spin and gravity, too.
+      if (usesSceneryTree(job)) speed += lengthAt(state, SPIN) * extent.radius + gravity * dt
+      else if (job[JOB_SLICES] !== 1) speed += lengthAt(state, SPIN) * extent.radius
+      fastest = Math.max(fastest, speed)
     }
     const margin = (GAIN * fastest + GAINED_SPEED * unitsPerMetre) * dt
     all.fill(Number.POSITIVE_INFINITY, 0, 3).fill(Number.NEGATIVE_INFINITY, 3)
@@ -102,18 +112,27 @@ export class Solver implements JobSolver {
     }
   }
 
-  /** Adds only the pieces that a body can reach, so a large level costs little. */
-  #addScenery(bodies: number): void {
-    const { scenery } = this.#model
+  /** The scene gets only the pieces that a body can reach, so a large level costs little. */
+  #findScenery(job: Int32Array): void {
+    const { scenery, sceneryTree } = this.#model
+    const bodies = job[0] ?? 0
+    const isNear = this.#isNear.fill(0)
+    // A joint, or a hit in a substep, can take a body beyond its reach. The pieces' whole boxes are more forgiving.
+    if (usesSceneryTree(job) && job[1] === 0 && job[JOB_SLICES] === 1)
+      for (let body = 0; body < bodies; body++) sceneryTree.markNear(this.#boxes, body * BOX_LENGTH, isNear)
+    else this.#markByWholeBoxes(bodies)
     this.#pieces.length = 0
+    for (let number = 0; number < scenery.length; number++) if (isNear[number] === 1) this.#pieces.push(number)
+  }
+
+  #markByWholeBoxes(bodies: number): void {
+    const { scenery } = this.#model
     for (let number = 0; number < scenery.length; number++) {
-      const { box, isSensor, solid, groups, state } = scenery[number] as StaticCollider
+      const { box, isSensor } = scenery[number] as StaticCollider
       if (isSensor || !boxesMeet(box, 0, this.#allBoxes, 0)) continue
       let body = 0
       while (body < bodies && !boxesMeet(box, 0, this.#boxes, body * BOX_LENGTH)) body++
-      if (body === bodies) continue
-      this.#scene.add(solid, groups, SCENERY, state)
-      this.#pieces.push(number)
+      if (body < bodies) this.#isNear[number] = 1
     }
   }
 

@@ -3,9 +3,9 @@
  * and only along straight ways. So in a whole tick, a bat that turns passes through a ball, and a struck ball passes
  * through what is behind it.
  */
-import { lengthAt, SPIN, VELOCITY } from './body-state.ts'
+import { isZeroAt, lengthAt, SPIN, VELOCITY } from './body-state.ts'
 import type { BodyType, Model } from './compiled-bodies.ts'
-import { DYNAMIC, FIXED, KINEMATIC } from './engine-interface.ts'
+import { DYNAMIC, FIXED, KINEMATIC, type Settings } from './engine-interface.ts'
 
 /** This bounds the cost. At the bound, a bat whose tip does 60 m/s moves 3 cm in a substep. */
 const MAX_PER_SECOND = 1920
@@ -15,10 +15,10 @@ const MAX_TURN = 0.25
 const REBOUND = 2
 
 /** A quick test. While it is false for all bodies, none needs substeps. */
-export function mayNeedSubsteps(type: BodyType, state: Float64Array, dt: number): boolean {
-  const spin = lengthAt(state, SPIN)
-  if (type.mode === KINEMATIC) return spin > 0 || lengthAt(state, VELOCITY) > 0
-  return !type.isRound && spin * dt * type.radius > type.extent.core
+export function mayNeedSubsteps(type: BodyType, state: Float64Array, settings: Settings): boolean {
+  if (isZeroAt(state, SPIN)) return type.mode === KINEMATIC && !isZeroAt(state, VELOCITY)
+  if (type.mode === KINEMATIC) return true
+  return !type.isRound && lengthAt(state, SPIN) * settings.dt * type.radius > type.extent.core
 }
 
 export class SubstepPlanner {

@@ -30,7 +30,7 @@ export class TunnelingGuard {
   add(thing: Collidable, groups: number, state: Float64Array): void {
     const wall = this.#groups.length
     const box = this.#boxes[wall] ?? new Float64Array(BOX_LENGTH)
-    putBox(thing.extent, state, 0, box, 0)
+    putBox(thing.extent, state, box, 0)
     this.#groups.push(groups)
     this.#things[wall] = thing
     this.#states[wall] = state

@@ -10,11 +10,11 @@ import {
   gameFromDescription,
   type IncrementalWork,
   KeyframeEncoder,
-  PHYSICS_REVISION,
   packDowngrade,
   type RenamedFrom,
   Replica,
   revisionNote,
+  revisionOf,
   runToCompletion,
   SchemaConversion,
   serverDefaults,
@@ -238,8 +238,8 @@ export function* upgradeReplica(
     restsUntil: _restsUntil,
     ...head
   } = old.head
-  // All clients reload after an upgrade, so the room can change to the newest physics.
-  const physics = revisionNote({ game, physicsRevision: PHYSICS_REVISION })
+  // All clients reload after an upgrade, so the room can change to the physics of the game's new rooms.
+  const physics = revisionNote({ game, physicsRevision: revisionOf(game) })
   const about = packHead({ ...head, ...physics, schema: game.schemaHash, worldInts: game.worldInts, historyTicks: 1 })
   if (conversion.lasts && conversion.hasChanged) {
     const journal = yield* new KeyframeEncoder(match.sim).capture(match.book.attributes)

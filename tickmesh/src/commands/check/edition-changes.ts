@@ -294,6 +294,12 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     after:
       'A late input runs in its own tick, up to `maxInputWaitMs` later, so buffers cover only jitter. Rivals slide after a stall.',
   },
+  skipsLoneBodies: {
+    matters: ({ game }) => game.physics !== undefined,
+    before: 'Rapier computes every moving body, which takes more CPU.',
+    after:
+      'A body that can touch nothing skips Rapier. Collisions can round differently, so a pile may fall another way.',
+  },
   shedsExtras: {
     matters: () => true,
     before:

@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs'
 import {
   codeFingerprint,
   headRecord,
-  PHYSICS_REVISION,
   packRecords,
   recordAt,
   recordsOf,
@@ -77,11 +76,24 @@ describe.each([2, 3] as const)('a recording in %dD', (dimensions) => {
     expect(world.physicsRevision).toBe(4)
     expect(world.byName.barge.at(0).x).toBeGreaterThan(0.04)
   })
+
+  it('of 0.7.0 replays in edition 4, and with its revision also in edition 5', { tags: ['long'] }, () => {
+    for (const edition of [4, 5] as const) {
+      const { world, tick } = replayToEnd(released(dimensions, '0.7.0'), makeWorkshop(dimensions, edition).game)
+      expect([world.physicsRevision, tick > 120]).toEqual([4, true])
+    }
+  })
+
+  it('of a new room in edition 5 replays with revision 5', { tags: ['long'] }, async () => {
+    const { world } = replayToEnd(await recordWorkshop(dimensions, 5), makeWorkshop(dimensions, 5).game)
+    expect(world.physicsRevision).toBe(5)
+    expect(world.byName.barge.at(0).x).toBeGreaterThan(0.04)
+  })
 })
 
 it('a recording of a later revision, or of a damaged one, is refused', () => {
   const { game } = makeWorkshop(2)
-  expect(() => openJournal(withRevision(released(2), game, 5), game)).toThrow(/revision 5 of the physics/)
+  expect(() => openJournal(withRevision(released(2), game, 6), game)).toThrow(/revision 6 of the physics/)
   expect(() => openJournal(withRevision(released(2), game, 'two'), game)).toThrow(/damaged/)
 })
 
@@ -154,8 +166,8 @@ describe('a game that calls walk', () => {
 })
 
 /** A room on a shard that has only `revision`, and names it as such a shard does. */
-function roomOf(revision: number) {
-  const { game, rules } = makeWorkshop(2)
+function roomOf(revision: number, edition?: 4 | 5) {
+  const { game, rules } = makeWorkshop(2, edition)
   const server = new TestServer(game, rules)
   const records = []
   const standby = line((record) => records.push(record))
@@ -176,9 +188,10 @@ describe('a room that another shard continues', () => {
     [2, 2],
     [3, 3],
     [4, 4],
-    [5, 4],
+    [5, 5],
+    [6, 5],
   ])('has revision %d before, and %d afterwards', { tags: ['long'] }, (before, after) => {
-    const { game, rules, keyframe, records } = roomOf(before)
+    const { game, rules, keyframe, records } = roomOf(before, before < 4 ? undefined : 5)
     const next = new TestServer(game, rules)
     const replica = next.host.runner.openReplica(keyframe)
     for (const record of records) replica.append(record)
@@ -189,10 +202,14 @@ describe('a room that another shard continues', () => {
     expect(next.join().welcome.physicsRevision).toBe(after)
   })
 
-  it('gets the newest revision with an upgrade', () => {
-    const { game, keyframe, records } = roomOf(1)
+  it.each([
+    [1, 4, 4],
+    [4, 5, 5],
+    [5, 4, 4],
+  ] as const)('with revision %d, and an upgrade in edition %d, gets revision %d', (before, edition, after) => {
+    const { game, keyframe, records } = roomOf(before, edition)
     const replica = upgraderOf({ game, rules: { upgrade: true } }).upgrade(keyframe, records)
-    expect(replica.match.sim.world.physicsRevision).toBe(4)
+    expect(replica.match.sim.world.physicsRevision).toBe(after)
   })
 })
 
@@ -234,7 +251,14 @@ it('a game without bodies, a level or a field `grounded` names no revision', () 
   expect([standbyBuild(game, undefined), standbyBuild(game, 'v7')]).toEqual([codeFingerprint(game), 'v7'])
 })
 
-it('in edition 4, a game has the newest revision whatever its fields are called', () => {
-  const game = defineGame({ id: 'plain', edition: 4, input: {}, entities: {} })
-  expect(new TestServer(game, {}).join().welcome).toHaveProperty('physicsRevision', PHYSICS_REVISION)
+it('a standby of 0.7.0 still computes the ticks of a game with bodies in edition 4, and none of revision 5', () => {
+  expect(([4, 5] as const).map((edition) => standbyBuild(makeWorkshop(2, edition).game, 'v7'))).toEqual([
+    'v7 p4',
+    'v7 p5',
+  ])
+})
+
+it.each([4, 5])('in edition %d, a game without bodies has revision 4 whatever its fields are called', (edition) => {
+  const game = defineGame({ id: 'plain', edition, input: {}, entities: {} })
+  expect(new TestServer(game, {}).join().welcome).toHaveProperty('physicsRevision', 4)
 })
