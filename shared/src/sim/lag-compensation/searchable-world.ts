@@ -68,7 +68,10 @@ export class SearchableWorld extends RewoundWorld {
   }
 }
 
-/** The released name. Its constructor makes a world with queries, and its type fits any result of `ctx.seenBy`. */
+/**
+ * The released name. Its constructor makes a world with queries, and its type fits any result of `ctx.seenBy`.
+ * @alias
+ */
 export const PastView = SearchableWorld
 export type PastView = RewoundWorld
 
