@@ -29,6 +29,11 @@ export class SearchableWorld extends RewoundWorld {
     if (targets.length > 0) this.finder = new HitFinder(targets, present, this.teleportedSince)
   }
 
+  /** `instanceof PastView` is true of every result of `ctx.seenBy`, also in a game without hitboxes. */
+  static [Symbol.hasInstance](value: unknown): boolean {
+    return value instanceof RewoundWorld
+  }
+
   #shooterOf(from: View, query: RayQuery, dimensions: 2 | 3): Shooter {
     if (query.origin) return from
     return shooterOf(this.originOf(from), this.moment, dimensions, this.#inputs)
