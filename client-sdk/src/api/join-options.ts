@@ -68,11 +68,16 @@ export interface JoinOptions<S extends Shape> {
   /** Called when an attempt has failed and another one follows. Show the player `error.text`. */
   readonly onRetry?: (error: NetError) => void
   /**
-   * The transport. `'auto'` joins by WebSocket, and switches to WebRTC in the background if the server offers it. If
-   * WebRTC fails, the client falls back to a WebSocket, and tries again later. The default is `'auto'` for players from
-   * edition 3 on, and otherwise `'websocket'`.
+   * The transport. `'auto'` joins by WebSocket, and switches to WebRTC in the background if the server offers it, and
+   * the network loses packets. If WebRTC fails, the client falls back to a WebSocket, and tries again later. The default
+   * is `'auto'` for players from edition 3 on, and otherwise `'websocket'`.
    */
   readonly link?: LinkChoice
+  /**
+   * With `link: 'auto'`, switches to WebRTC at once, and stays there even if no packets are lost. That costs the server
+   * more CPU time. False by default, but true before edition 5.
+   */
+  readonly preferWebRtc?: boolean
   /**
    * STUN and TURN servers for WebRTC, as `stun:host:port`, `turn:user:password@host:port` or
    * `{ urls, username, credential }`; none by default. A function is called again for each connection, because

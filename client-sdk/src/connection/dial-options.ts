@@ -1,7 +1,7 @@
 /** What a client may ask for when it opens a link, and what it gets. */
 import type { IceServersOption, Link, Scheduler } from '@tickmesh/shared/internal'
 
-/** `auto` connects by WebSocket, and switches to WebRTC in the background. */
+/** `auto` connects by WebSocket, and switches to WebRTC in the background if packets get lost. */
 export type LinkChoice = 'auto' | 'websocket' | 'webrtc'
 
 /** @internal The transport of an open link. */

@@ -37,6 +37,8 @@ export function createCounters() {
     echoMs: 0,
     tickLateMs: 0,
     latenessMs: 0,
+    /** The longest time that an input of the server's newest report has taken, from when it was due. */
+    uplinkMs: 0,
   }
 }
 

@@ -7,6 +7,7 @@ import type { Lane, Link } from '@tickmesh/shared/internal'
 export type LinkSender = Pick<Link, 'ordered' | 'send'> & {
   readonly movingMs?: number | undefined
   readonly also?: Link | undefined
+  readonly isSwitching?: boolean
 }
 
 /** A room's transport. `other` is a custom one, as in a test or a tool. */
@@ -22,7 +23,8 @@ export class SwappableLink implements LinkSender {
   #link: Link | undefined
   /** The link that will replace this one, after a move or a switch of transports. It gets the inputs as well. */
   also: Link | undefined
-  #alsoLane: Lane = 'datagram'
+  /** True if `also` leads to the same server, over the other transport. */
+  isSwitching = false
   /** Local time at which the server last announced a move of the room. */
   movingMs: number | undefined
 
@@ -45,13 +47,13 @@ export class SwappableLink implements LinkSender {
    */
   switchTo(link: Link): void {
     this.also = link
-    this.#alsoLane = 'reliable'
+    this.isSwitching = true
     this.ordered = false
   }
 
   dropSecond(): void {
     this.also = undefined
-    this.#alsoLane = 'datagram'
+    this.isSwitching = false
     this.ordered = this.#link?.ordered ?? this.ordered
   }
 
@@ -62,6 +64,6 @@ export class SwappableLink implements LinkSender {
 
   send(lane: Lane, bytes: Uint8Array): void {
     this.#link?.send(lane, bytes)
-    if (lane === 'datagram') this.also?.send(this.#alsoLane, bytes)
+    if (lane === 'datagram') this.also?.send(this.isSwitching ? 'reliable' : lane, bytes)
   }
 }

@@ -219,10 +219,14 @@ export class InputSender {
     this.#send(tick, nowMs, 1)
   }
 
+  /** The server to which the room will move gets the same messages, and may know neither origins nor inputs that hold. */
+  get #sendsOrigins(): boolean {
+    return this.takesOrigins && (!this.#link.also || this.#link.isSwitching === true)
+  }
+
   /** Call this when the input of `tick` is made, before the tick is simulated. */
   made(tick: number, hasPress = false): void {
-    // The server to which the room will move gets the same messages, and may know neither origins nor inputs that hold.
-    const mayShoot = this.origins.offer(tick, this.takesOrigins && !this.#link.also, hasPress)
+    const mayShoot = this.origins.offer(tick, this.#sendsOrigins, hasPress)
     this.changes.decide(tick, this.needsFull || this.#link.also !== undefined, mayShoot || this.#batchStartTick >= 0)
   }
 
@@ -318,7 +322,7 @@ export class InputSender {
     head.interpolationDelayMs = playback.delayMs
     head.needsFull = this.needsFull
     head.holds = this.changes.holds && link.also === undefined
-    head.originBytes = !this.takesOrigins || link.also ? 0 : isOrdered ? ORDERED_ORIGIN_BYTES : DATAGRAM_ORIGIN_BYTES
+    head.originBytes = !this.#sendsOrigins ? 0 : isOrdered ? ORDERED_ORIGIN_BYTES : DATAGRAM_ORIGIN_BYTES
     // An ordered link loses nothing, so a stall need not make each message repeat the values of all presses since.
     // But the next link must get the values that a stalled one may never deliver.
     const isDelivered = isOrdered && this.#late.waitTicks > 0 && !link.also && this.#confirmedTick >= 0

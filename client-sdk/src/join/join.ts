@@ -193,8 +193,12 @@ export async function connectAndJoin<S extends Shape>(
   const dialling = { scheduler: host, ...(link && { link }), ...(iceServers && { iceServers }) }
   const where = new RoomFailoverAddresses(url)
   where.seek(options.urls ?? [])
-  const redial: Redial = ({ url, better, signal }) =>
-    open(url, { ...dialling, ...((better || where.lacksWebRtc) && { link: better ? 'webrtc' : 'websocket' }), signal })
+  const redial: Redial = ({ url, better, back, signal }) =>
+    open(url, {
+      ...dialling,
+      ...((better || back || where.lacksWebRtc) && { link: better ? 'webrtc' : 'websocket' }),
+      signal,
+    })
   // A spectator must not take the seat of a player whose page was left in the same tab.
   const role = options.spectate ? 'spectator ' : ''
   const key = `${game.id} ${options.room ?? 'main'}${playerSuffix(options)}`

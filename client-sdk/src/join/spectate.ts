@@ -23,6 +23,7 @@ export interface SpectateOptions<S extends Shape>
     | 'development'
     | 'wrapLink'
     | 'link'
+    | 'preferWebRtc'
     | 'iceServers'
     | 'auth'
     | 'guest'

@@ -296,6 +296,7 @@ export class RoomClient {
     if (!Number.isNaN(head.marginMs)) {
       counts.marginMs = head.marginMs
       const leadMs = sender.sent.leadUpTo(head.newestInputTick, this.#clock)
+      counts.uplinkMs = leadMs - head.marginMs
       if (this.#lateTick < 0 || head.newestInputTick < this.#lateTick)
         this.lead.onMargin(nowMs, head.marginMs, leadMs, sender.sent.sentInputs)
       else this.#lateTick = -1

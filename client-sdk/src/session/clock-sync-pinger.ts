@@ -26,13 +26,13 @@ export class ClockSyncPinger {
     for (let n = 0; n < BURST; n++) this.#host.at(this.#host.now() + n * BURST_INTERVAL_MS, () => this.ping())
   }
 
-  /** `ack` is the tick of a snapshot that the ping acknowledges. */
-  ping(ack?: number): void {
+  /** `ack` is the tick of a snapshot that the ping acknowledges. `asksLoss` asks whether inputs get lost. */
+  ping(ack?: number, asksLoss?: true): void {
     this.#lastId = (this.#lastId + 1) % 65_536
     this.lastMs = this.#host.now()
     this.#sentMs.set(this.#lastId, this.lastMs)
     for (const id of this.#sentMs.keys()) if (this.#sentMs.size > MAX_PINGS) this.#sentMs.delete(id)
-    this.#send({ t: 'ping', id: this.#lastId, ack, drift: this.#clock.driftDetector?.driftPct })
+    this.#send({ t: 'ping', id: this.#lastId, ack, drift: this.#clock.driftDetector?.driftPct, asksLoss })
   }
 
   /** Returns when the ping was sent that this answers; NaN if that is unknown. */

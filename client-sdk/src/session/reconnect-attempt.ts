@@ -14,6 +14,8 @@ export interface RedialOptions {
   readonly attempt: number
   /** True if the old link still works and only a better link is wanted (WebRTC). */
   readonly better: boolean
+  /** True if the old link still works, and the client returns from WebRTC to a WebSocket. */
+  readonly back?: boolean
   /** The URL to connect to. Empty if none is known, because the room was joined over a link of your own. */
   readonly url: string
   /** Aborts when the attempt has taken too long or is no longer needed. */
@@ -24,12 +26,12 @@ export interface RedialOptions {
 export type Redial = (options: RedialOptions) => Promise<Link>
 
 /**
- * Why the client opens another link. `again`: the old link was lost. `better`: the old link works, but WebRTC would be
- * better. `prepare`: the room is about to move to another server.
+ * Why the client opens another link. `again`: the old link was lost. `better`: the old link works, but the other transport
+ * would be better. `prepare`: the room is about to move to another server.
  */
 export type AttemptPurpose = 'again' | 'better' | 'prepare'
 
-export interface AttemptPlan extends Pick<RedialOptions, 'attempt' | 'url'> {
+export interface AttemptPlan extends Pick<RedialOptions, 'attempt' | 'url' | 'back'> {
   readonly purpose: AttemptPurpose
 }
 
@@ -83,17 +85,17 @@ export class ReconnectAttempt implements HandshakeOwner {
   }
 
   async #run(): Promise<void> {
-    const { attempt, url, purpose } = this.plan
+    const { attempt, url, purpose, back = false } = this.plan
     try {
       const hello = await this.#owner.hello(purpose)
       if (this.#ended) return
       const { signal } = this.#controller
-      const link = await this.#dialling.redial({ attempt, better: purpose === 'better', url, signal })
+      const link = await this.#dialling.redial({ attempt, better: purpose === 'better' && !back, back, url, signal })
       if (this.#ended) return link.close({ code: 'LEFT', message: '' })
       this.#cancelLimit()
       this.#link = link
       // A `redial` function may know only one transport.
-      if (purpose === 'better' && link.ordered) return this.onEnd({ code: 'CONNECT_FAILED', message: '' })
+      if (purpose === 'better' && link.ordered !== back) return this.onEnd({ code: 'CONNECT_FAILED', message: '' })
       this.#handshake = new Handshake(link, this.#host, this, this.#dialling, url, LIMIT_MS)
       this.#handshake.greet({ ...hello, heard: this.#owner.heard() })
       this.#owner.onGreeted(this, this.#handshake.link)

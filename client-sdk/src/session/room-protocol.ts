@@ -29,6 +29,7 @@ import { RoomLoop } from './room-loop.ts'
 import { RoomShutdown } from './room-shutdown.ts'
 import { ServerNotices } from './server-notices.ts'
 import { CONNECTED, Session, type SessionOptions, type SessionRoom } from './session.ts'
+import { TransportAdvisor } from './transport-advisor.ts'
 
 /** While the client sends no inputs, it sends a ping this often, to acknowledge snapshots and to measure the clock. */
 const LOST_PING_MS = 500
@@ -49,6 +50,7 @@ export class RoomProtocol implements SessionRoom {
   readonly attributes: RoomAttributes
   readonly messages: GameMessageEncoder
   readonly notices: ServerNotices
+  readonly advisor: TransportAdvisor | undefined
   /** Undefined if the game has no level. */
   readonly download: LevelDownload | undefined
   /** How many pieces of large snapshots have arrived. */
@@ -86,6 +88,8 @@ export class RoomProtocol implements SessionRoom {
     this.notices = new ServerNotices(warn)
     this.messages = new GameMessageEncoder(game, welcome.said ?? 0, warn)
     this.#exchange = new ClockSyncPinger(host, clock, send)
+    const { preferWebRtc = !game.defaults.webRtcNeedsLoss } = options
+    if (options.link === 'auto' && !preferWebRtc) this.advisor = new TransportAdvisor(game.snapshotRate)
     this.session = new Session(this, host, handshake, welcome, options)
     this.client = new RoomClient(game, this.session.link, host, clock, options)
     this.outbox = new Outbox(this.session, this.client.counts, welcome)
@@ -117,6 +121,7 @@ export class RoomProtocol implements SessionRoom {
 
   watch(nowMs: number, sleeps: boolean): number {
     const { client } = this
+    this.advisor?.poll(nowMs)
     if (!sleeps && !client.inSync(nowMs) && nowMs - this.#exchange.lastMs > LOST_PING_MS)
       this.#exchange.ping(client.snapshots.ready ? client.snapshots.newestTick : undefined)
     if (client.timeline.clock.driftDetector?.takeChange()) this.#exchange.ping()
@@ -165,6 +170,8 @@ export class RoomProtocol implements SessionRoom {
       try {
         if (!this.client.onSnapshot(bytes, nowMs))
           this.#endMalformed('the server sent a snapshot that cannot be decoded')
+        else if (this.advisor?.onSnapshot(this.client.counts, this.#clock.delayMs, nowMs))
+          this.#exchange.ping(undefined, true)
       } finally {
         this.#reportReady()
         this.messages.requests?.settleShown()
@@ -196,7 +203,7 @@ export class RoomProtocol implements SessionRoom {
 
   #reportReady(): void {
     if (!this.client.snapshots.ready || this.#resolveReady === undefined) return
-    this.session.tryWebRtc()
+    this.session.planSwitch()
     this.#resolveReady()
     this.#resolveReady = undefined
   }
@@ -213,6 +220,8 @@ export class RoomProtocol implements SessionRoom {
           )
         return
       case 'pong':
+        if (message.losesInputs !== undefined)
+          this.advisor?.onLossReport(this.client.counts, message.losesInputs, nowMs)
         return this.session.answered(this.#exchange.onPong(message.id, message.serverMs, nowMs))
       case 'notice':
         return this.#onNotice(message, nowMs)

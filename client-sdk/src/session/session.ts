@@ -17,6 +17,7 @@ import { type AttemptOwner, type AttemptPlan, type Dialer, ReconnectAttempt } fr
 import { Reconnector } from './reconnector.ts'
 import { retryResumeOf } from './resume-retry-policy.ts'
 import type { RoomFailoverAddresses } from './room-failover-addresses.ts'
+import type { TransportAdvisor } from './transport-advisor.ts'
 import { WebRtcRetries } from './webrtc-retries.ts'
 
 /** What the first message on a new link needs, so that the client continues as the same player. */
@@ -42,13 +43,16 @@ export interface SessionOptions extends Dialer {
   /** True if `redial` cannot open another link. A lost link then ends the room. */
   readonly isOnlyLink?: boolean
   readonly silenceMs?: number
-  /** With `auto`, the client tries to switch to WebRTC whenever it is on a WebSocket. */
+  /** With `auto`, the client switches between WebSocket and WebRTC. */
   readonly link?: LinkChoice
+  readonly preferWebRtc?: boolean
 }
 
 export interface SessionRoom {
   /** Counts the game's messages from the server. */
   readonly messages: { readonly heard: number }
+  /** Chooses the transport for `link: 'auto'`. Without it, the client always wants WebRTC. */
+  readonly advisor?: Pick<TransportAdvisor, 'wantsWebRtc' | 'onLink' | 'reset'> | undefined
   /** Handles a message from the server. `bytes` is valid only during the call. */
   receive(bytes: Uint8Array): void
   ping(): void
@@ -104,8 +108,9 @@ export class Session {
   #handshake: Handshake | undefined
   readonly #reconnector: Reconnector
   /** Only with `link: 'auto'`. */
-  readonly #webRtc: WebRtcRetries | undefined
-  /** A second link while the old link still works: a better link, or a link to the server that will get the room. */
+  readonly #switches: WebRtcRetries | undefined
+  #wantsWebRtc: boolean
+  /** A second link while the old link still works: the other transport, or a link to the server that will get the room. */
   #aside: ReconnectAttempt | undefined
   #secret: string
   #graceMs: number
@@ -193,10 +198,12 @@ export class Session {
       onWait: (attempt, waitMs) => this.#waits(attempt, waitMs),
       onGivenUp: (refusal) => this.#giveUp(refusal),
     })
+    room.advisor?.onLink(this.link.ordered, host.now())
+    this.#wantsWebRtc = room.advisor?.wantsWebRtc ?? true
     if (options.link === 'auto')
-      this.#webRtc = new WebRtcRetries(host, () => {
+      this.#switches = new WebRtcRetries(host, () => {
         this.where.rest()
-        this.#dialWebRtc(this.where.url)
+        this.#dialSwitch(this.where.url)
       })
     this.reconnects = new ReconnectCounters(welcome.epoch, handshake.url)
   }
@@ -232,15 +239,15 @@ export class Session {
 
   /** True if the server reads what the client sends now. */
   get isLinked(): boolean {
-    return this.#handshake !== undefined && !this.#reconnecting && !this.#isChangingToWebRtc
+    return this.#handshake !== undefined && !this.#reconnecting && !this.#isSwitching
   }
 
   get #reconnecting(): boolean {
     return this.#state.state === 'reconnecting'
   }
 
-  /** True while the client waits for the answer to its hello over WebRTC. */
-  get #isChangingToWebRtc(): boolean {
+  /** True while the client waits for the answer to its hello over the other transport. */
+  get #isSwitching(): boolean {
     return this.#aside?.plan.purpose === 'better' && this.#aside.greeted
   }
 
@@ -254,8 +261,8 @@ export class Session {
     return this.#silence.receivedMs + this.#silenceMs - this.#host.now()
   }
 
-  #dialWebRtc(url: string): void {
-    this.#aside ??= this.#dial({ attempt: 0, url, purpose: 'better' })
+  #dialSwitch(url: string): void {
+    this.#aside ??= this.#dial({ attempt: 0, url, purpose: 'better', back: !this.link.ordered })
   }
 
   #dial(plan: AttemptPlan): ReconnectAttempt {
@@ -271,7 +278,7 @@ export class Session {
     this.where.seek([this.where.url])
     this.#stopTrying(NOT_NEEDED)
     this.#report(CONNECTED)
-    this.tryWebRtc()
+    this.planSwitch()
   }
 
   /** Handles the messages by which a server says where the room is, or that the link ends. Ignores all others. */
@@ -304,7 +311,7 @@ export class Session {
     const cause = reason.code === 'LEFT' ? ({ ...reason, code: 'CONNECTION_LOST' } as const) : reason
     // If the client has asked to continue on a new link, the server closes the old one with REPLACED.
     const byUs = cause.code === 'REPLACED' && this.#greeted
-    if (byUs && this.#isChangingToWebRtc) {
+    if (byUs && this.#isSwitching) {
       this.#replaced = cause
       return this.#awaitSwitch()
     }
@@ -337,11 +344,11 @@ export class Session {
   /** The room will move to `url`. An empty `url` means that the move was cancelled. */
   #moving(url: string): void {
     if (this.#aside?.plan.url === url || this.#reconnecting || !this.#canRetry || this.#watches) return
-    // If the client is changing to WebRTC, let it finish. If the room moves meanwhile, the server sends a `moved`
+    // If the client is switching transports, let it finish. If the room moves meanwhile, the server sends a `moved`
     // message.
-    if (this.#isChangingToWebRtc) return
+    if (this.#isSwitching) return
     this.#stopAside(NOT_NEEDED)
-    if (url === '') return this.tryWebRtc()
+    if (url === '') return this.planSwitch()
     if (!this.where.leads(this.where.url, url)) return
     this.link.movingMs = this.#host.now()
     this.#aside = this.#dial({ attempt: 0, url, purpose: 'prepare' })
@@ -365,12 +372,12 @@ export class Session {
     this.#cancelWait()
     const nowMs = this.#host.now()
     if (nowMs - this.#connectedMs > STABLE_MS) this.#attempts = 0
-    this.#webRtc?.stop()
+    this.#switches?.stop()
     this.#state = { state: 'reconnecting', reason, attempt: 0, waitMs: 0 }
     this.#heardAgainMs = Number.NaN
-    // The client may already have asked to continue over WebRTC. Then it waits for that answer instead of dialling
+    // The client may already have asked to continue over the other transport. Then it waits for that answer instead of dialling
     // again.
-    if (this.#isChangingToWebRtc) {
+    if (this.#isSwitching) {
       this.#awaitSwitch()
       return this.#report({ ...this.#state, attempt: ++this.#attempts })
     }
@@ -402,14 +409,14 @@ export class Session {
     if (reason.code === 'TRAVEL') return this.#room.end(reason)
     if (attempt !== this.#aside) return this.#reconnector.failed(attempt, reason)
     this.#stopAside(reason)
-    // Only a change to WebRTC goes on after the old link is lost.
+    // Only a switch of transports goes on after the old link is lost.
     if (this.#reconnecting) {
       if (retryResumeOf(reason.code) === 'never') this.#giveUp(reason)
       else this.#redial(reason.code === 'MOVED' ? 0 : undefined)
     } else if (this.#handshake === undefined) this.#begin(this.#replaced ?? reason)
     // Behind a shared port or a load balancer, the offer may have reached another shard.
-    else if (reason.code === 'MOVED' && attempt.plan.purpose === 'better') this.#dialWebRtc(this.where.newest)
-    else this.tryWebRtc()
+    else if (reason.code === 'MOVED' && attempt.plan.purpose === 'better') this.#dialSwitch(this.where.newest)
+    else this.planSwitch()
   }
 
   #changeLink(attempt: ReconnectAttempt, handshake: Handshake, welcome: Welcome): void {
@@ -423,7 +430,7 @@ export class Session {
     if (attempt === this.#aside) this.#aside = undefined
     this.#stopTrying(NOT_NEEDED)
     const old = this.#handshake
-    if (owner !== 'same' || this.#host.now() - this.#connectedMs > STABLE_WEBRTC_MS) this.#webRtc?.reset()
+    if (owner !== 'same' || this.#host.now() - this.#connectedMs > STABLE_WEBRTC_MS) this.#switches?.reset()
     this.#handshake = handshake
     handshake.owner = this.#linkOwner
     old?.drop(NOT_NEEDED)
@@ -432,6 +439,7 @@ export class Session {
     this.#takesSwitch = welcome.takesSwitch === true
     this.where.lacksWebRtc = welcome.lacksWebRtc === true
     this.link.use(handshake.link, handshake.kind)
+    this.#room.advisor?.onLink(this.link.ordered, this.#host.now())
     this.#greeted = false
     this.#connectedMs = this.#host.now()
     this.#silence.receivedMs = this.#connectedMs
@@ -444,13 +452,21 @@ export class Session {
     if (this.#handshake !== handshake) return
     this.#report(CONNECTED)
     this.#isQuiet = false
-    this.tryWebRtc()
+    this.planSwitch()
   }
 
-  /** With `link: 'auto'`, plans the next try of WebRTC, unless the client has datagrams already, or the server has none. */
-  tryWebRtc(): void {
+  /** With `link: 'auto'`, plans the next try of the wanted transport, unless the client has it, or the server lacks it. */
+  planSwitch(): void {
     const maySwitch = this.#canDial && this.#mayDialAside && !this.where.lacksWebRtc
-    if (this.link.ordered && maySwitch && this.isLinked) this.#webRtc?.start()
+    if (this.link.ordered === this.#wantsWebRtc && maySwitch && this.isLinked) this.#switches?.start()
+  }
+
+  #followAdvisor(): void {
+    if (this.#wantsWebRtc === (this.#room.advisor?.wantsWebRtc ?? true)) return
+    this.#wantsWebRtc = !this.#wantsWebRtc
+    this.#switches?.stop()
+    this.#switches?.reset()
+    this.planSwitch()
   }
 
   /**
@@ -461,7 +477,7 @@ export class Session {
     const isBusy = this.#reconnecting || this.#isDownloading || this.#aside !== undefined
     // On a new link, the second snapshot can take a round trip.
     const isSettled = nowMs > Math.max(this.#connectedMs + SUSPECT_MS, this.#stalledMs + AFTER_STALL_MS)
-    return !this.link.ordered && this.#webRtc !== undefined && this.#takesSwitch && isSettled && !isBusy
+    return !this.link.ordered && this.#switches !== undefined && this.#takesSwitch && isSettled && !isBusy
   }
 
   /**
@@ -469,6 +485,7 @@ export class Session {
    * call this again at the latest.
    */
   watch(nowMs: number, rests = false, isOverdue = false): number {
+    this.#followAdvisor()
     if (this.#handshake === undefined || !this.#canRetry) return nowMs + POLL_MS
     // An idle room without standbys sends a heartbeat only every two seconds. Only a server with `takesSwitch` can
     // tell a client that its old link works, and only if the client has a seat.
@@ -493,8 +510,9 @@ export class Session {
 
   /** The machine has a network again, perhaps a different network. Dials at once, unless the link still works. */
   networkChanged(): void {
-    this.#webRtc?.reset()
-    this.tryWebRtc()
+    this.#room.advisor?.reset()
+    this.#switches?.reset()
+    this.planSwitch()
     if (this.#reconnecting) return this.#reconnector.hurry(NOT_NEEDED)
     if (this.#handshake === undefined || !this.#canRetry) return
     if (this.#silence.doubt(this.#host.now()) === 'ask') return this.#room.ping()
@@ -533,7 +551,7 @@ export class Session {
 
   #stopTrying(reason: CloseReason): void {
     this.#reconnector.stop(reason)
-    this.#webRtc?.stop()
+    this.#switches?.stop()
     this.#stopAside(reason)
   }
 

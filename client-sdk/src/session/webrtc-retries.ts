@@ -1,4 +1,4 @@
-/** Decides when a client on a WebSocket tries to switch to WebRTC: at once, and then with growing waits. */
+/** Decides when a client tries to switch to WebRTC, or back from it: at once, and then with growing waits. */
 import type { Scheduler } from '@tickmesh/shared/internal'
 
 /** The last wait repeats. */

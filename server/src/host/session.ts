@@ -316,7 +316,12 @@ export class Session implements LinkReceiver, InputReader {
         if (message.drift !== undefined) this.host.clockDrift?.onReport(this)
         if (message.ack !== undefined) participant.acknowledge(message.ack)
         return participant.player.connection.sendNow(
-          packToClient({ t: 'pong', id: message.id, serverMs: participant.serverMs() }),
+          packToClient({
+            t: 'pong',
+            id: message.id,
+            serverMs: participant.serverMs(),
+            ...(message.asksLoss && { losesInputs: participant.player.snapshots.quality.losesInputs }),
+          }),
         )
       case 'took':
         participant.welcomeReceived()

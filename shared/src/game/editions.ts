@@ -26,6 +26,8 @@ export interface EditionDefaults extends ServerDefaults {
   readonly declaresGrounded: boolean
   /** The option of `join`. */
   readonly link: 'websocket' | 'auto'
+  /** `link: 'auto'` uses WebRTC only while packets are lost, unless `join` has `preferWebRtc`. */
+  readonly webRtcNeedsLoss: boolean
   /** The option of `join`. */
   readonly resumeAfterReload: boolean
   /** Which numbers `ctx.random()` gives a player's steps in a tick that applies a press, perhaps late. */
@@ -100,6 +102,7 @@ const FIRST: EditionDefaults = {
   guessesLandings: false,
   declaresGrounded: false,
   link: 'websocket',
+  webRtcNeedsLoss: false,
   resumeAfterReload: false,
   pressRolls: 'currentTick',
   rewindsPredicted: false,
@@ -184,6 +187,7 @@ const FIFTH: EditionDefaults = {
   listsMissedEvents: true,
   runsLateInputs: true,
   skipsLoneBodies: true,
+  webRtcNeedsLoss: true,
 }
 
 /** Editions 1 to 4 have the defaults of the releases 0.4.0 to 0.7.0. */

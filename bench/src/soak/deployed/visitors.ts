@@ -90,7 +90,7 @@ export class Visitors {
     const module = await this.#module
     const seed = ++this.#attempts
     const player = benchPlayer(module, this.#starter.choices, { index: seed % 8, seed, scheduler: realTime })
-    const options = { ...player.joinOptions, wrapLink, development: false }
+    const options = { ...player.joinOptions, wrapLink, preferWebRtc: true, development: false }
     const lobby = entrance === 'by id' ? undefined : await client.lobby(module.game, this.#url)
     try {
       const place = await (entrance === 'create' ? lobby?.create() : lobby?.quickMatch())

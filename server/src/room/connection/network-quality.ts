@@ -130,6 +130,11 @@ export class NetworkQuality {
     return this.recentMs[KNOWN_AFTER] !== Number.POSITIVE_INFINITY && this.queueMs <= QUEUE_MS
   }
 
+  /** True if input datagrams were lost lately. A client with a reserve repeats them, which hides most losses. */
+  get losesInputs(): boolean {
+    return this.wantsReserve || this.uplinkLoss > CLEAN
+  }
+
   /** Estimates how long packets wait in a queue, in ms. */
   get queueMs(): number {
     const recent = min(this.recentMs)

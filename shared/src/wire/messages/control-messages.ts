@@ -136,6 +136,8 @@ export interface PingMessage {
   readonly ack?: number
   /** How much faster the server's clock runs than the client's, in whole percent. Left out while they agree. */
   readonly drift?: number
+  /** Asks for `losesInputs` in the pong. */
+  readonly asksLoss?: boolean
 }
 
 export interface PongMessage {
@@ -143,6 +145,8 @@ export interface PongMessage {
   readonly id: number
   /** The server's time in milliseconds when it answered. */
   readonly serverMs: number
+  /** True if some of the player's recent input datagrams were lost, which the client cannot measure itself. */
+  readonly losesInputs?: boolean
 }
 
 /**

@@ -187,11 +187,18 @@ function parseHello(value: Fields): Parsed<HelloMessage> {
   return accept(hello as unknown as HelloMessage)
 }
 
-function parsePing({ id, ack, drift }: Fields): Parsed<PingMessage> {
+function parsePing({ id, ack, drift, asksLoss }: Fields): Parsed<PingMessage> {
   if (!isWhole(id, 0, 0xffff)) return refuse('ping.id must be a whole number from 0 to 65535')
   if (ack !== undefined && !isWhole(ack, 0, MAX_TICK)) return refuse('ping.ack must be a tick')
   if (drift !== undefined && !isWhole(drift, -50, 50)) return refuse('ping.drift must be a whole number from -50 to 50')
-  return accept({ t: 'ping', id, ...(ack !== undefined && { ack }), ...(drift ? { drift } : {}) })
+  if (asksLoss !== undefined && !isBoolean(asksLoss)) return refuse('ping.asksLoss must be true or false')
+  return accept({
+    t: 'ping',
+    id,
+    ...(ack !== undefined && { ack }),
+    ...(drift ? { drift } : {}),
+    ...(asksLoss && { asksLoss }),
+  })
 }
 
 function parseTyped(value: Fields): Parsed<TypedMessage> {
@@ -301,7 +308,7 @@ const FROM_SERVER: { readonly [Message in Checked as Message['t']]: Checks<Messa
     epochMs: optional(isMs),
     counted: optional(isBoolean),
   },
-  pong: { id: whole(0, 0xffff), serverMs: isMs },
+  pong: { id: whole(0, 0xffff), serverMs: isMs, losesInputs: optional(isBoolean) },
   got: { heard: isCount, inherited: optional(isCount) },
   standby: { urls: isUrls },
   moving: { url: text(MAX_URL_LENGTH) },

@@ -245,6 +245,12 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     before: "Players stay on a WebSocket, unless you join with `link: 'auto'`.",
     after: "Players switch to WebRTC if the server offers it, unless you join with `link: 'websocket'`.",
   },
+  webRtcNeedsLoss: {
+    matters: () => true,
+    before: "With `link: 'auto'`, all players switch to WebRTC, unless you join with `preferWebRtc: false`.",
+    after:
+      "With `link: 'auto'`, only players who lose packets use WebRTC, which saves server CPU, unless you join with `preferWebRtc: true`.",
+  },
   resumeAfterReload: {
     matters: () => true,
     before: 'A player who reloads the page loses the seat, unless you join with `resumeAfterReload: true`.',

@@ -95,6 +95,8 @@ async function joinRoom({ choices, url, link }: Fill, id: string, index: number)
   const room = await join(unpredicted, url, {
     ...player.joinOptions,
     link,
+    // The bench's network loses nothing, but the capacity must hold if all players' networks do.
+    preferWebRtc: true,
     room: id,
     timeoutMs: JOIN_TIMEOUT_MS,
     wrapLink: (dialled, scheduler) => withRoundTrip(dialled, scheduler, roundTripMs),
