@@ -18,6 +18,8 @@ export interface MoveConditions {
   readonly handoffMs?: number
   /** False: datagrams instead of a WebSocket. */
   readonly ordered?: boolean
+  /** True: clients choose their transport by the loss that they see. */
+  readonly choosesLink?: boolean
   readonly loss?: number
   readonly players?: number
   /** False: clients do not know of the second shard, as with a single server. */
@@ -82,10 +84,11 @@ export class MigratingMatch<S extends Shape> {
   }
 
   async join(): Promise<void> {
-    const { seed, players = PLAYERS } = this.#conditions
+    const { seed, players = PLAYERS, choosesLink } = this.#conditions
+    const choice = choosesLink ? ({ link: 'auto', preferWebRtc: false } as const) : {}
     for (let n = 0; n < players; n++) {
-      const options = { room: ROOM, sample: this.#played.hands(seed * PLAYERS + n) }
-      void joinThrough(this.#played.game, FIRST_URL, this.#page(), (url) => this.#dial(url), options).then((room) =>
+      const options = { ...choice, room: ROOM, sample: this.#played.hands(seed * PLAYERS + n) }
+      void joinThrough(this.#played.game, FIRST_URL, this.#page(), (url, { link }) => this.#dial(url, link), options).then((room) =>
         this.players.push(room),
       )
     }
@@ -195,8 +198,8 @@ export class MigratingMatch<S extends Shape> {
     }
   }
 
-  async #dial(url: string): Promise<Link> {
-    const { seed, rttMs, fartherMs = 0, ordered = true, loss = 0, processes } = this.#conditions
+  async #dial(url: string, link?: string): Promise<Link> {
+    const { seed, rttMs, fartherMs = 0, ordered = link !== 'webrtc', loss = 0, processes } = this.#conditions
     const isSecond = url === SECOND_URL
     const tripMs = rttMs + (isSecond ? fartherMs : 0)
     await new Promise<void>((resolve) => this.#time.at(this.#time.now() + DIAL_TRIPS * tripMs, resolve))
@@ -217,6 +220,7 @@ export class MigratingMatch<S extends Shape> {
         loss,
       })
     const [near, far] = createLinkPair(this.#time, way(), way(), { ordered })
+    if (link !== undefined) Object.assign(near, { kind: ordered ? 'websocket' : 'webrtc' })
     const shard = isSecond ? this.#second : this.#first
     shard.accept(server?.tapLink(far) ?? far)
     if (!isSecond) this.#firstLinks.push(far)

@@ -26,7 +26,7 @@ export async function openKernelPath(plan: LinksPlan, listen: Listen, pids: Ends
       inside(pids[end], 'ip', 'link', 'set', end, 'up')
       // Linux's usual congestion control, whatever this machine has chosen.
       inside(pids[end], 'ip', 'route', 'add', 'default', 'dev', end, 'congctl', 'cubic')
-      inside(pids[end], 'nft', lossRules(plan.lossPct))
+      setLoss(pids[end], plan.lossPct)
     }
     const url = await listen(ADDRESSES.server)
     return { urls: { websocket: url, webrtc: url }, droppedPct: () => droppedPct(pids), close: () => wire.stop() }
@@ -34,6 +34,11 @@ export async function openKernelPath(plan: LinksPlan, listen: Listen, pids: Ends
     await wire.stop()
     throw error
   }
+}
+
+/** From now on, the namespace of process `pid` loses this share of its arriving packets. */
+export function setLoss(pid: number, lossPct: number): void {
+  inside(pid, 'nft', `flush ruleset; ${lossRules(lossPct)}`)
 }
 
 /** The receiver drops, because a sender's TCP would learn of a local drop at once. */

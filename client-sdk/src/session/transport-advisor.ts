@@ -117,6 +117,7 @@ export class TransportAdvisor {
     const sinceMs = nowMs - this.#stalledMs
     if (sinceMs > GIVE_UP_MS) this.wantsWebRtc = false
     const minMs = Math.max(MIN_STALL_MS, rttMs) + (this.#allowanceEndMs - nowMs) / ALLOWANCE_DECAY
+    if (nowMs > 1900 && nowMs < 2600) console.log('DBG', nowMs|0, riseMs|0, minMs|0, latenessMs|0, tickLateMs, uplinkMs|0)
     if (riseMs < minMs || riseMs > MAX_STALL_MS) return
     if (sinceMs < SAME_STALL_MS || nowMs < Math.max(this.#settledMs, this.#pauseEndMs)) return
     this.#stalledMs = nowMs
