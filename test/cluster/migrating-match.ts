@@ -88,9 +88,13 @@ export class MigratingMatch<S extends Shape> {
     const choice = choosesLink ? ({ link: 'auto', preferWebRtc: false } as const) : {}
     for (let n = 0; n < players; n++) {
       const options = { ...choice, room: ROOM, sample: this.#played.hands(seed * PLAYERS + n) }
-      void joinThrough(this.#played.game, FIRST_URL, this.#page(), (url, { link }) => this.#dial(url, link), options).then((room) =>
-        this.players.push(room),
-      )
+      void joinThrough(
+        this.#played.game,
+        FIRST_URL,
+        this.#page(),
+        (url, { link }) => this.#dial(url, link),
+        options,
+      ).then((room) => this.players.push(room))
     }
     await this.#runUntil(() => this.players.length === players)
   }

@@ -41,7 +41,10 @@ async function play({ edition = 5, preferWebRtc, rttMs = 60, isIdle, spectateMs,
   })
   const now = (): number => lab.scheduler.now()
   /** A direction loses one packet in `losesEvery`. A WebSocket then waits for the retransmission. */
-  const [up, down] = [{ losesEvery: 0, stalledUntilMs: 0 }, { losesEvery: 0, stalledUntilMs: 0 }]
+  const [up, down] = [
+    { losesEvery: 0, stalledUntilMs: 0 },
+    { losesEvery: 0, stalledUntilMs: 0 },
+  ]
   const net = { up, down, hasUdp: true, hasTcp: true, isMoving: !isIdle, dials: [] as string[], links: [] as Link[] }
   const tap = (way: typeof up, receiver: Setup['busy']) => (inner: Link) => {
     let [packets, lastMs] = [0, 0]
@@ -209,10 +212,16 @@ describe('the choice of the transport', () => {
     const links = () => match.players.map(({ stats }) => [stats.link, stats.moves + stats.failovers])
     await match.join()
     await match.run(10_000)
-    expect(links()).toEqual([['webrtc', 0], ['webrtc', 0]])
+    expect(links()).toEqual([
+      ['webrtc', 0],
+      ['webrtc', 0],
+    ])
     await match[how]()
     await match.run(4_000)
-    expect(links()).toEqual([['webrtc', 1], ['webrtc', 1]])
+    expect(links()).toEqual([
+      ['webrtc', 1],
+      ['webrtc', 1],
+    ])
   })
 })
 

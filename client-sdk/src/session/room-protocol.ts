@@ -254,6 +254,7 @@ export class RoomProtocol implements SessionRoom {
     if (notice.confirm) this.#sendControl({ t: 'stopped' })
     if (tickZeroMs !== undefined) timeline.shift(tickZeroMs, nowMs, this.client.prediction.inputTick)
     if (kind === 'timeline' && notice.ms) this.client.pressClock.addStall(notice.ms)
+    if (kind === 'timeline') this.advisor?.onServerStall(nowMs)
     if (kind === 'resumed') timeline.resume()
     if (notice.counted !== true || this.messages.count()) this.notices.receive(notice)
   }

@@ -74,6 +74,11 @@ export class TransportAdvisor {
     this.#polledMs = nowMs
   }
 
+  /** The server has stood still and postponed its ticks, so its snapshots do not show how late it has read the inputs. */
+  onServerStall(nowMs: number): void {
+    this.#allow(MAX_STALL_MS / 2, nowMs)
+  }
+
   /** Returns true if the client must now ask the server whether inputs get lost. */
   onSnapshot(counts: Counters, rttMs: number, nowMs: number): boolean {
     if (this.#isOrdered) this.#detectStall(counts, rttMs, nowMs)
@@ -117,7 +122,6 @@ export class TransportAdvisor {
     const sinceMs = nowMs - this.#stalledMs
     if (sinceMs > GIVE_UP_MS) this.wantsWebRtc = false
     const minMs = Math.max(MIN_STALL_MS, rttMs) + (this.#allowanceEndMs - nowMs) / ALLOWANCE_DECAY
-    if (nowMs > 1900 && nowMs < 2600) console.log('DBG', nowMs|0, riseMs|0, minMs|0, latenessMs|0, tickLateMs, uplinkMs|0)
     if (riseMs < minMs || riseMs > MAX_STALL_MS) return
     if (sinceMs < SAME_STALL_MS || nowMs < Math.max(this.#settledMs, this.#pauseEndMs)) return
     this.#stalledMs = nowMs
