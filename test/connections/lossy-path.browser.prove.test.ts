@@ -55,7 +55,7 @@ async function play() {
   const pids = { server: server.pid, players: holder.pid }
   const plan = { ...PLAN, players: 1, seconds: 0, warmUpSeconds: 0 }
   const path = await openKernelPath(plan, (host) => server.ask('listen', { host, files }), pids)
-  onTestFinished(() => path.close())
+  onTestFinished(async () => void (await path.close()))
   const page = await (await launchBeside(holder.pid)).newPage()
   await page.goto(path.urls.websocket)
   await page.waitForFunction(() => document.body.dataset.report !== undefined)

@@ -38,6 +38,7 @@ const UNREADABLE = 'the server sent a message that cannot be decoded'
 export interface ProtocolOptions extends RoomClientOptions, SessionOptions {
   /** False if `sample` only gives neutral inputs, so that an idle client need not call it. */
   readonly hasSample: boolean
+  readonly preferWebRtc?: boolean
   onLevel(level: object): void
 }
 
@@ -50,7 +51,6 @@ export class RoomProtocol implements SessionRoom {
   readonly attributes: RoomAttributes
   readonly messages: GameMessageEncoder
   readonly notices: ServerNotices
-  readonly advisor: TransportAdvisor | undefined
   /** Undefined if the game has no level. */
   readonly download: LevelDownload | undefined
   /** How many pieces of large snapshots have arrived. */
@@ -61,6 +61,7 @@ export class RoomProtocol implements SessionRoom {
   readonly #host: ClientHost
   readonly #clock: ClockSync
   readonly #exchange: ClockSyncPinger
+  readonly #advisor: TransportAdvisor | undefined
   readonly #seat: Seat
   /** Tells a spectator who comes back whether this is still the same room. */
   readonly #seed: number
@@ -89,8 +90,8 @@ export class RoomProtocol implements SessionRoom {
     this.messages = new GameMessageEncoder(game, welcome.said ?? 0, warn)
     this.#exchange = new ClockSyncPinger(host, clock, send)
     const { preferWebRtc = !game.defaults.webRtcNeedsLoss } = options
-    if (options.link === 'auto' && !preferWebRtc) this.advisor = new TransportAdvisor(game.snapshotRate)
-    this.session = new Session(this, host, handshake, welcome, options)
+    if (options.link === 'auto' && !preferWebRtc) this.#advisor = new TransportAdvisor(game.snapshotRate)
+    this.session = new Session(this, host, handshake, welcome, { ...options, advisor: this.#advisor })
     this.client = new RoomClient(game, this.session.link, host, clock, options)
     this.outbox = new Outbox(this.session, this.client.counts, welcome)
     this.loop = new RoomLoop(this.client, host, clock, this, welcome, options.hasSample)
@@ -121,7 +122,7 @@ export class RoomProtocol implements SessionRoom {
 
   watch(nowMs: number, sleeps: boolean): number {
     const { client } = this
-    this.advisor?.poll(nowMs)
+    this.#advisor?.poll(nowMs)
     if (!sleeps && !client.inSync(nowMs) && nowMs - this.#exchange.lastMs > LOST_PING_MS)
       this.#exchange.ping(client.snapshots.ready ? client.snapshots.newestTick : undefined)
     if (client.timeline.clock.driftDetector?.takeChange()) this.#exchange.ping()
@@ -170,7 +171,7 @@ export class RoomProtocol implements SessionRoom {
       try {
         if (!this.client.onSnapshot(bytes, nowMs))
           this.#endMalformed('the server sent a snapshot that cannot be decoded')
-        else if (this.advisor?.onSnapshot(this.client.counts, this.#clock.delayMs, nowMs))
+        else if (this.#advisor?.onSnapshot(this.client.counts, this.#clock.delayMs, nowMs))
           this.#exchange.ping(undefined, true)
       } finally {
         this.#reportReady()
@@ -221,7 +222,7 @@ export class RoomProtocol implements SessionRoom {
         return
       case 'pong':
         if (message.losesInputs !== undefined)
-          this.advisor?.onLossReport(this.client.counts, message.losesInputs, nowMs)
+          this.#advisor?.onLossReport(this.client.counts, message.losesInputs, nowMs)
         return this.session.answered(this.#exchange.onPong(message.id, message.serverMs, nowMs))
       case 'notice':
         return this.#onNotice(message, nowMs)
@@ -254,7 +255,7 @@ export class RoomProtocol implements SessionRoom {
     if (notice.confirm) this.#sendControl({ t: 'stopped' })
     if (tickZeroMs !== undefined) timeline.shift(tickZeroMs, nowMs, this.client.prediction.inputTick)
     if (kind === 'timeline' && notice.ms) this.client.pressClock.addStall(notice.ms)
-    if (kind === 'timeline') this.advisor?.onServerStall(nowMs)
+    if (kind === 'timeline') this.#advisor?.onServerStall(nowMs)
     if (kind === 'resumed') timeline.resume()
     if (notice.counted !== true || this.messages.count()) this.notices.receive(notice)
   }

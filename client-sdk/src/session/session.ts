@@ -45,14 +45,13 @@ export interface SessionOptions extends Dialer {
   readonly silenceMs?: number
   /** With `auto`, the client switches between WebSocket and WebRTC. */
   readonly link?: LinkChoice
-  readonly preferWebRtc?: boolean
+  /** Chooses the transport for `link: 'auto'`. Without it, the client always wants WebRTC. */
+  readonly advisor?: Pick<TransportAdvisor, 'wantsWebRtc' | 'onLink' | 'reset'> | undefined
 }
 
 export interface SessionRoom {
   /** Counts the game's messages from the server. */
   readonly messages: { readonly heard: number }
-  /** Chooses the transport for `link: 'auto'`. Without it, the client always wants WebRTC. */
-  readonly advisor?: Pick<TransportAdvisor, 'wantsWebRtc' | 'onLink' | 'reset'> | undefined
   /** Handles a message from the server. `bytes` is valid only during the call. */
   receive(bytes: Uint8Array): void
   ping(): void
@@ -198,8 +197,8 @@ export class Session {
       onWait: (attempt, waitMs) => this.#waits(attempt, waitMs),
       onGivenUp: (refusal) => this.#giveUp(refusal),
     })
-    room.advisor?.onLink(this.link.ordered, host.now())
-    this.#wantsWebRtc = room.advisor?.wantsWebRtc ?? true
+    options.advisor?.onLink(this.link.ordered, host.now())
+    this.#wantsWebRtc = options.advisor?.wantsWebRtc ?? true
     if (options.link === 'auto')
       this.#switches = new WebRtcRetries(host, () => {
         this.where.rest()
@@ -439,7 +438,7 @@ export class Session {
     this.#takesSwitch = welcome.takesSwitch === true
     this.where.lacksWebRtc = welcome.lacksWebRtc === true
     this.link.use(handshake.link, handshake.kind)
-    this.#room.advisor?.onLink(this.link.ordered, this.#host.now())
+    this.#options.advisor?.onLink(this.link.ordered, this.#host.now())
     this.#greeted = false
     this.#connectedMs = this.#host.now()
     this.#silence.receivedMs = this.#connectedMs
@@ -462,7 +461,7 @@ export class Session {
   }
 
   #followAdvisor(): void {
-    if (this.#wantsWebRtc === (this.#room.advisor?.wantsWebRtc ?? true)) return
+    if (this.#wantsWebRtc === (this.#options.advisor?.wantsWebRtc ?? true)) return
     this.#wantsWebRtc = !this.#wantsWebRtc
     this.#switches?.stop()
     this.#switches?.reset()
@@ -510,7 +509,7 @@ export class Session {
 
   /** The machine has a network again, perhaps a different network. Dials at once, unless the link still works. */
   networkChanged(): void {
-    this.#room.advisor?.reset()
+    this.#options.advisor?.reset()
     this.#switches?.reset()
     this.planSwitch()
     if (this.#reconnecting) return this.#reconnector.hurry(NOT_NEEDED)

@@ -25,6 +25,8 @@ import { runStarterTests } from './starter-tests.ts'
 
 const SLOW = 600_000
 const WITH_WEBRTC = ['crates', 'football', 'land', 'racers', 'strike']
+/** Loopback loses no packets. The options of the starter's `join` inherit this one, so its code stays as shipped. */
+const PREFER_WEBRTC = "Object.defineProperty(Object.prototype, 'preferWebRtc', { value: true, writable: true })"
 
 const clone = ownCheckout()
 const servers = new Servers()
@@ -68,6 +70,7 @@ function announceMessages(): void {
 /** Opens a page and, if it asks for a name, gives one. `problems` collects what the page reports as an error. */
 async function open(url: string, problems: string[], { isOnPortal = false, usesWebRtc = false } = {}): Promise<Opened> {
   const page = await (await browser.newContext({ viewport: { width: 640, height: 360 } })).newPage()
+  if (usesWebRtc) await page.addInitScript(PREFER_WEBRTC)
   const sockets: string[] = []
   page.on('websocket', (socket) => sockets.push(socket.url()))
   page.on('pageerror', (error) => problems.push(String(error)))
