@@ -1,5 +1,8 @@
 /** `link: 'auto'` is no worse than a WebSocket on the same network. */
+import { angle, axis, circle, defineGame, fixed, press } from '@tickmesh/shared'
+import type { ShapeOf } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
+import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { searchRounds } from '../../scripts/rigs/rounds.ts'
 import { type Network, openLab, playOver, SHOTS } from './link-match.ts'
@@ -48,6 +51,56 @@ describe("link: 'auto' keeps up with a WebSocket", () => {
       endOnFailure: true,
     })
   })
+})
+
+it('a shot that is fired during a switch starts where the player drew it, and hits', { tags: ['long'] }, async () => {
+  const place = fixed(-200, 200, 1 / 1024)
+  const hits: boolean[] = []
+  const game = defineGame({
+    id: 'origins',
+    edition: 5,
+    input: { strafe: axis(), fire: press({ aim: angle(16) }) },
+    entities: {
+      hero: {
+        fields: { x: place, y: place },
+        hitbox: circle(0.02),
+        motion(hero, { strafe }, dt) {
+          hero.y += strafe * 8 * dt
+        },
+        step(hero, { fire }, ctx) {
+          ctx.move(hero)
+          if (fire && !ctx.predicting) hits.push(Boolean(ctx.seenBy(hero).raycast(hero, fire.aim)))
+          else if (fire) ctx.seenBy(hero).raycast(hero, fire.aim)
+        },
+      },
+    },
+  })
+  const lab = new Lab<ShapeOf<typeof game>>({
+    game,
+    seed: 1,
+    development: false,
+    rules: { onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat, x: 15 * (seat - 1) }) },
+  })
+  const room = await lab.join({
+    link: 'auto',
+    preferWebRtc: true,
+    path: { rttMs: 120 },
+    sample: () => ({ strafe: 1 }),
+    tapClient: (inner) => Object.assign(inner, { kind: inner.ordered ? 'websocket' : 'webrtc' }),
+    redials: () => new Promise((open) => lab.scheduler.at(3_300, () => open({ rttMs: 120, ordered: false }))),
+  })
+  await lab.join({ path: { rttMs: 10 } })
+  let aim = 0
+  room.onFrame(({ hero }) => {
+    aim = Math.atan2(-(hero.ownedBy(1)?.y ?? 0), 15)
+  })
+  await lab.run(3_000 - lab.scheduler.now())
+  for (let shot = 0; shot < 20; shot++) {
+    room.press('fire', { aim })
+    await lab.run(45)
+  }
+  await lab.run(500)
+  expect({ link: room.stats.link, hits }).toEqual({ link: 'webrtc', hits: Array(20).fill(true) })
 })
 
 describe('the switch to WebRTC delivers each message once', () => {
