@@ -30,7 +30,7 @@ export class SearchableWorld extends RewoundWorld {
   }
 
   /** `instanceof PastView` is true of every result of `ctx.seenBy`, also in a game without hitboxes. */
-  static [Symbol.hasInstance](value: unknown): boolean {
+  static override [Symbol.hasInstance](value: unknown): boolean {
     return value instanceof RewoundWorld
   }
 
