@@ -137,6 +137,7 @@ export const parts: readonly Part[] = [
       page('manual/definition.md', 'The game definition', 'options of `defineGame`, field types, inputs, motion'),
       page('manual/entities.md', 'Entities and tables', 'ids, owners, lookups and neighbour queries'),
       page('manual/steps.md', 'Steps', '`ctx`, what a step may write, stuns, execution order'),
+      page('manual/timer-fields.md', 'Timer fields', 'cooldowns, stuns and fuses'),
       page('manual/hitboxes.md', 'Hitboxes and rays', 'shapes, and lag-compensated queries'),
       page('manual/determinism.md', 'Determinism', 'what steps must avoid; random numbers; maths libraries'),
       page('manual/types.md', 'Types for your own functions', 'rooms, entities and steps in TypeScript'),

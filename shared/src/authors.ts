@@ -80,6 +80,8 @@ export { type Walker, type WalkOptions, walk } from './mesh/walk.ts'
 export { boxesOverlap, separateBoxes } from './movement/box-pairs.ts'
 export { moveBox } from './movement/move-box.ts'
 export { request } from './requests/request.ts'
+export { ranOut } from './timers/ran-out.ts'
+export { type TimerSeconds, timer } from './timers/timer-field.ts'
 export { watchable } from './watch/watchable.ts'
 export type {
   Board,

@@ -17,7 +17,9 @@ const LOST = { code: 'CONNECTION_LOST', message: '' } as const
 const SETTLED_MS = 11_000
 
 /** No room adopts the first two: only a match that cannot resume reads them. interrupted-joins.test.ts covers `PAID_JOINS`. */
-const { NEWER_FIELDS: _, WORLD_CHECKPOINT: _checkpoint, PAID_JOINS: _joins, ...ADOPTED_STATES } = ROOM_STATES
+const { NEWER_FIELDS: _, WORLD_CHECKPOINT: _checkpoint, PAID_JOINS: _joins, ...OTHER_STATES } = ROOM_STATES
+/** This one needs late inputs. Its test is in world/timer-fields.test.ts. */
+const { MISSED_TIMERS: _timers, ...ADOPTED_STATES } = OTHER_STATES
 
 const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
   async LISTING(yard) {

@@ -148,7 +148,7 @@ export class MispredictionDetector {
     const isBlock = this.#game.blocks?.columns.some(({ offset }) => offset === field.offset) === true
     const textOf = (world: Int32Array, row: number): string => {
       const raw = world[field.offset + row] ?? 0
-      if (!isBlock) return shortText(fromRaw(field.field, raw))
+      if (!isBlock && !field.field.timer) return shortText(fromRaw(field.field, raw))
       this.world.load(world)
       return shortText(Reflect.get(this.world.table(type.index).viewAt(row), field.name))
     }

@@ -110,6 +110,7 @@ function refuse(problem: string, remedy: string): NetError {
 
 function fieldOf(plan: TypePlan, name: string | undefined): CompiledField | undefined {
   const found = plan.type.fields.find((field) => field.name === name)
+  if (found?.field.timer) return undefined
   if (found === undefined || found.field.names.length > 0 || found.field.kind === 'bool' || found.field.block)
     return undefined
   return found

@@ -115,8 +115,12 @@ export class CulledHitTargets implements SeatViews {
 
 /** Moves an entity as a client does that waits for a snapshot. */
 function goOn(past: World, type: CompiledEntity, row: number, ticks: number): void {
+  if (type.motion === undefined) type.timers?.advanceRow(past.ints, row, past.tick, ticks)
   if (type.motion === undefined || ((past.ints[type.base + COLUMN_FLAGS * type.rows + row] ?? 0) & FLAG_ASLEEP) !== 0)
     return
   const entity = past.table(type.index).viewAt(row)
-  for (let tick = 0; tick < ticks; tick++) moveEntity(past, type, entity, 1 / past.game.tickRate)
+  for (let tick = 0; tick < ticks; tick++) {
+    type.timers?.advanceRow(past.ints, row, past.tick, 1)
+    moveEntity(past, type, entity, 1 / past.game.tickRate)
+  }
 }

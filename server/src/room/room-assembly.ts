@@ -82,6 +82,7 @@ export function assembleCore(
   const events = new CommandDispatcher(match, hooks)
   const waitMs = inputWaitMsOf(game, options)
   const lateTicks = waitMs > 0 ? new LateTickRunner(match, features, events, waitMs) : undefined
+  if (lateTicks !== undefined && match.sim.world.timerReads !== undefined) states.add(lateTicks.missedTimers)
   const timers = states.add(new TickTimers(game.tickRate, hooks, time.handle, options))
   const culprits = new CulpritFilter({ match, players, hooks, timers, events })
   const { serverEffects } = options

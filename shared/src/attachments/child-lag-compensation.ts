@@ -75,9 +75,12 @@ export class ChildLagCompensation implements StepObserver {
     const out = makePastWorld(game, strict, hidesServerFields, blocks)
     const { drawn } = seen
     this.#drawn = out
-    seen.drawn = (entity) =>
-      (entity.ints === this.live.ints && this.#drawnRider(entity, seen, this.policy.seatOf(seen.viewer), out)) ||
-      drawn(entity)
+    seen.drawn = (entity) => {
+      // Timers that are copied from the live world count from its tick.
+      out.tick = this.live.tick
+      const isLive = entity.ints === this.live.ints
+      return (isLive && this.#drawnRider(entity, seen, this.policy.seatOf(seen.viewer), out)) || drawn(entity)
+    }
   }
 
   /** Undefined if the client in `seat` draws by `parentRef` alone. A journal has the result of each tick that needs them. */

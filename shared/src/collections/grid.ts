@@ -4,7 +4,7 @@
  */
 import { checkOptions } from '#check-options'
 import { CHECKS_DEFINITIONS } from '#texts'
-import { checkField, checkWhole, definitionError } from '../fields/definition-assertions.ts'
+import { checkField, checkWhole, definitionError, refuseTimer } from '../fields/definition-assertions.ts'
 import type { AnyField, Field } from '../fields/field.ts'
 import { COLUMN_ID, HEADER_COUNTS } from '../game/compiled-game.ts'
 import type { UntypedGrid } from '../game/untyped-definition.ts'
@@ -41,6 +41,7 @@ function checkGrid(width: number, height: number, cell: AnyField, cellSize: numb
   checkWhole(`the width of ${place}`, width, 1, MAX_SIDE)
   checkWhole(`the height of ${place}`, height, 1, MAX_SIDE)
   checkField(`the cell of ${place}`, cell)
+  refuseTimer(`the cell of ${place}`, cell)
   if (cell.block !== undefined || cell.rawMax - cell.rawMin >= MAX_CELL_VALUES) {
     throw definitionError([
       `a cell of ${place} is one value with at most ${MAX_CELL_VALUES} steps, but this ${cell.kind} is more.`,

@@ -6,6 +6,7 @@ import {
   checkWhole,
   definitionError,
   entriesOf,
+  refuseTimer,
 } from '../fields/definition-assertions.ts'
 import type { AnyField } from '../fields/field.ts'
 import type { UntypedDefinition } from '../game/untyped-definition.ts'
@@ -39,12 +40,14 @@ function checkPart(place: string, field: AnyField): void {
     ])
   }
   checkField(place, field)
+  refuseTimer(place, field)
   if (field.visibility !== 'public')
     throw definitionError([`${place} is hidden on its own.`, 'Hide the whole field, as in ownerOnly(list(…)).'])
 }
 
-/** Inputs, events and commands have single values only. */
+/** Inputs, events and commands have single values only, and no timers. */
 export function refuseBlock(place: string, field: AnyField): void {
+  refuseTimer(place, field)
   if (field.block === undefined) return
   throw definitionError([
     `${place} is a ${field.kind}, which only entities and messages can have.`,

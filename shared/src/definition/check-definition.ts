@@ -13,6 +13,7 @@ import {
   checkWhole,
   definitionError,
   entriesOf,
+  refuseTimer,
 } from '../fields/definition-assertions.ts'
 import type { AnyField, FieldKind } from '../fields/field.ts'
 import { isGroundedFlag } from '../fields/grounded-flag.ts'
@@ -184,6 +185,7 @@ function checkPressValues(place: string, values: Readonly<Record<string, AnyFiel
   checkCount(place, fields.length, 1, MAX_RECORD_FIELDS)
   for (const [name, field] of fields) {
     checkName(place, name)
+    refuseTimer(`${place}.${name}`, field)
     if (PRESS_KINDS.includes(field?.kind) && field.visibility === 'public') continue
     throw definitionError([
       `${place}.${name} cannot be a value of a press.`,

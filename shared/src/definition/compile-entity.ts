@@ -33,6 +33,7 @@ export function compileEntity(
     grounded: fields.find(({ field }) => isGroundedFlag(field)),
     platformRadius: entity.platformRadius,
     placeIndex: entity.index?.on(up),
+    timers: fields.find(({ field }) => field.timer)?.field.timer?.compile({ fields, index, base, rows }),
     motion:
       typeof motion === 'object' ? linearMotion(fields, linear) : (motion?.bind(entity) as CompiledEntity['motion']),
     linear,

@@ -53,3 +53,11 @@ export function checkField(place: string, field: unknown): void {
     'Declare it with a call such as int(0, 100) or bool(); in messages also text(100).',
   ])
 }
+
+export function refuseTimer(place: string, field: { readonly kind: string } | undefined): void {
+  if (field?.kind !== 'timer') return
+  throw definitionError([
+    `${place} is a timer, which works only directly among an entity's fields.`,
+    'For a duration in seconds, use a field such as fixed(0, 60, 1 / 100). For a countdown, give an entity the timer.',
+  ])
+}

@@ -7,6 +7,7 @@ import { checkOptions } from '#check-options'
 import { CHECKS_DEFINITIONS } from '#texts'
 import type { BlockFieldHooks } from './block-field-hooks.ts'
 import { checkName, definitionError } from './definition-assertions.ts'
+import type { TimerHooks } from './timer-hooks.ts'
 
 export type FieldKind =
   | 'int'
@@ -17,6 +18,7 @@ export type FieldKind =
   | 'enumeration'
   | 'entityRef'
   | 'float32'
+  | 'timer'
   | BlockKind
 type BlockKind = 'list' | 'record' | 'textField' | 'cells'
 
@@ -54,6 +56,8 @@ export interface Field<Value = unknown, V extends Visibility = Visibility> {
   readonly names: readonly string[]
   /** @internal Set for a list, a record or a text. The raw value is then the handle of a block, and has no range. */
   readonly block?: BlockFieldHooks
+  /** @internal Set for a timer. */
+  readonly timer?: TimerHooks
   /** @internal Never set at run time. TypeScript reads the type of the field's value from it. */
   readonly valueType?: Value
 }

@@ -44,7 +44,7 @@ const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> 
       ],
       [LOCKED_GONE]: [
         'this entity is gone: it was despawned, or its room has ended',
-        'Check `alive` before you use an entity that you have kept, also after an `await`. Or keep its `id`, and call room.find(id). In a step or motion, do not use setTimeout: count ticks in a field.',
+        'Check `alive` before you use an entity that you have kept, also after an `await`. Or keep its `id`, and call room.find(id). In a step or motion, do not use setTimeout: use a timer(…) field.',
       ],
     }
   : {}

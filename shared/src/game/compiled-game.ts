@@ -17,6 +17,7 @@ import type { Hitbox } from '../collision/hitbox.ts'
 import type { HitboxParts } from '../collision/hitbox-parts.ts'
 import type { SpatialIndex } from '../collision/spatial-index.ts'
 import type { AnyField } from '../fields/field.ts'
+import type { EntityTimers } from '../fields/timer-hooks.ts'
 import type { Up } from '../fields/up-axis.ts'
 import type { LevelDeclaration } from '../level/level.ts'
 import type { Advice } from '../options/usage-warning.ts'
@@ -83,6 +84,8 @@ export interface CompiledEntity {
   /** @internal A number, or the name of the field that has it. */
   readonly platformRadius?: number | string | undefined
   readonly placeIndex?: PlaceIndex | undefined
+  /** @internal Undefined if no field is a `timer`. */
+  readonly timers?: EntityTimers | undefined
   readonly motion: ((entity: object, held: object, dt: number, level?: unknown) => void) | undefined
   /** The fields that a `linear(...)` motion uses, as indexes into `fields`. Empty for any other motion. */
   readonly linear: readonly { readonly position: number; readonly velocity: number }[]

@@ -225,6 +225,8 @@ export interface ServerOnlyDefaults {
   readonly alwaysRecovers: boolean
   /** In production, the retry after a throw leaves out the timer, press, step or `onTick` that was running. */
   readonly dropsCulprits: boolean
+  /** A match or a saved world is converted to another tick rate. An older game counts ticks by hand, so it is refused. */
+  readonly convertsTickRate: boolean
 }
 
 const UP_TO_FOURTH: ServerOnlyDefaults = {
@@ -237,6 +239,7 @@ const UP_TO_FOURTH: ServerOnlyDefaults = {
   waitsForOutboxKeys: false,
   alwaysRecovers: false,
   dropsCulprits: false,
+  convertsTickRate: false,
 }
 const FROM_FIFTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: false,
@@ -248,6 +251,7 @@ const FROM_FIFTH: ServerOnlyDefaults = {
   waitsForOutboxKeys: true,
   alwaysRecovers: true,
   dropsCulprits: true,
+  convertsTickRate: true,
 }
 
 type ServerColumns = ServerDefaults & ServerOnlyDefaults

@@ -90,7 +90,7 @@ function spansOf(game: CompiledGame): Span[] {
   const add = (end: number, low: number, high: number) =>
     spans.push({ end, low: Math.min(0, low) | 0, high: Math.max(0, high) | 0 })
   const addField = (end: number, { kind, rawMin, rawMax }: AnyField) =>
-    kind === 'float32' ? add(end, MIN, MAX) : add(end, rawMin, rawMax)
+    kind === 'float32' || kind === 'timer' ? add(end, MIN, MAX) : add(end, rawMin, rawMax)
   const { seatBase, seatRows } = game
   add(HEADER_SEED, 0, MAX)
   add(HEADER_SEED + 1, MIN, MAX)

@@ -176,6 +176,9 @@ export class Simulation {
   step(tick: number): void {
     this.settle()
     this.world.tick = tick
+    const { entities } = this.game
+    for (let index = 0; index < entities.length; index++)
+      entities[index]?.timers?.followSleep(this.world.ints, tick - 1)
     this.events.begin(tick, this.gate?.lateEvents)
     this.context.begin(tick)
     this.runSteps(this.#stepAll)

@@ -4,7 +4,7 @@
  * and the support's place from the support's timeline.
  */
 import { COLUMN_ID, type CompiledEntity, HEADER_COUNTS } from '../game/compiled-game.ts'
-import { copyRow, findRow } from '../world/entity-rows.ts'
+import { findRow } from '../world/entity-rows.ts'
 import { FRACTION_ONE, lerpRow } from '../world/interpolation.ts'
 import type { Table, View, World } from '../world/world.ts'
 
@@ -79,7 +79,7 @@ export function sampleRow(
   const rest = Math.ceil(((until - tick) / (until - from)) * FRACTION_ONE)
   // As in the present, fields that cannot change gradually come from the newer world.
   if (older && olderRow >= 0) lerpRow(type, newer, row, older, olderRow, rest, out, to)
-  else copyRow(type, newer, row, out, to)
+  else lerpRow(type, newer, row, newer, row, 0, out, to)
   return true
 }
 

@@ -64,6 +64,7 @@ export function fieldText({ kind, rawMin, rawMax, step, names, max, parts = [] }
   const exact = (raw: number) => Number((raw * step).toPrecision(12))
   if (kind === 'int') return `int(${rawMin}, ${rawMax})`
   if (kind === 'fixed') return `fixed(${exact(rawMin)}, ${exact(rawMax)}, ${step})`
+  if (kind === 'timer') return `timer(${exact(rawMax)})`
   if (kind === 'angle') return `angle(${32 - Math.clz32(rawMax - rawMin)})`
   return `${kind}(${names.map((name) => `'${name}'`).join(', ')})`
 }

@@ -11,6 +11,7 @@ import { EDITIONS, type EditionDefaults, IMPLIED_EDITION } from '../game/edition
 import { Teams } from '../game/teams.ts'
 import type { UntypedEntity } from '../game/untyped-definition.ts'
 import { PRESS_VALUES } from '../presses/press-payloads.ts'
+import { timer } from '../timers/timer-field.ts'
 import type { FieldDescription, GameDescription, RecordDescription } from './schema-description.ts'
 
 interface SavedOpaque {
@@ -97,6 +98,7 @@ function typesOf({ entities, grids = [] }: GameDescription): [string, UntypedEnt
 function fieldOf(description: FieldDescription): AnyField {
   const { kind, visibility, max, parts = [] } = description
   const [first] = parts
+  if (kind === 'timer') return { ...timer(description.rawMax / 1000), visibility }
   if (max === undefined || first === undefined) return description
   if (kind === 'textField') return { ...textField(max), visibility }
   const item = record(Object.fromEntries(parts.map(({ name, field }) => [name, field])))

@@ -3,9 +3,18 @@ import { tooLong } from '../collections/field-block-lookup.ts'
 import { NetError } from '../errors/error.ts'
 import type { AnyField } from '../fields/field.ts'
 import { fromRaw, toRaw } from '../fields/quantize.ts'
-import { COLUMN_FLAGS, COLUMN_ID, COLUMN_OWNER, type CompiledEntity, HEADER_COUNTS } from '../game/compiled-game.ts'
+import {
+  COLUMN_FLAGS,
+  COLUMN_ID,
+  COLUMN_OWNER,
+  type CompiledEntity,
+  HEADER_COUNTS,
+  HEADER_TICK,
+} from '../game/compiled-game.ts'
+import { heldTimer, ticksOf, timeLeft } from '../timers/stored-timer.ts'
 import type { ListBlockType } from '../wire/blocks/list-block-type.ts'
 import { wellFormed } from '../wire/messages/well-formed-unicode.ts'
+import { FRACTION_ONE } from '../world/interpolation.ts'
 import type { World } from '../world/world.ts'
 import { convertValue, familyOf } from './convert-value.ts'
 import type { FieldDescription, NamedField } from './schema-description.ts'
@@ -45,8 +54,18 @@ export function valuesOf(
   return values
 }
 
-export function readRaw({ ints, blocks }: Pick<World, 'ints' | 'blocks'>, { block }: AnyField, at: number): Raw {
+/** Outside of a world, a timer is its time left in ms. So it needs neither that world's tick nor its tick rate. */
+export function readRaw(
+  { game, ints, blocks }: Pick<World, 'game' | 'ints' | 'blocks'>,
+  field: AnyField,
+  at: number,
+): Raw {
+  const { block } = field
   const raw = ints[at] ?? 0
+  if (field.timer) {
+    const ticks = timeLeft(raw, ints[HEADER_TICK] ?? 0) / FRACTION_ONE
+    return Math.min(field.rawMax, Math.round((ticks * 1000) / game.tickRate))
+  }
   const read = block && blocks?.read(raw, block)
   return read ? copyOf(read.words, read.length) : raw
 }
@@ -57,8 +76,9 @@ function copyOf(words: Int32Array, length: number): number[] {
   return copy
 }
 
-export function writeRaw({ ints, blocks }: World, { block }: AnyField, at: number, raw: Raw): void {
-  if (typeof raw === 'number') ints[at] = raw
+/** A timer stands still until `resumeTimerFields` is called. */
+export function writeRaw({ game, ints, blocks }: World, { block, timer }: AnyField, at: number, raw: Raw): void {
+  if (typeof raw === 'number') ints[at] = timer ? heldTimer(ticksOf(raw / 1000, game.tickRate) * FRACTION_ONE) : raw
   else if (block && blocks) {
     const draft = blocks.copy(block.blank)
     blocks.resize(draft, raw.length)

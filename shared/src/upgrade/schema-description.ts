@@ -23,7 +23,7 @@ import {
   where,
 } from '../wire/messages/message-validators.ts'
 
-export interface FieldDescription extends Omit<AnyField, 'valueType' | 'block'> {
+export interface FieldDescription extends Omit<AnyField, 'valueType' | 'block' | 'timer'> {
   /** For a list, a record or a text: how many items it holds, and their fields. A single value has the name ''. */
   readonly max?: number | undefined
   readonly parts?: readonly NamedField[] | undefined
@@ -162,7 +162,7 @@ const MAX_ITEMS = 4_096
 const NAME = is((value): value is string => isText(value, 1_024))
 const COUNT = is(isCount)
 const NUMBER = is((value): value is number => Number.isFinite(value))
-const VALUE_KINDS = ['int', 'fixed', 'angle', 'bool', 'flags', 'enumeration', 'entityRef', 'float32'] as const
+const VALUE_KINDS = ['int', 'fixed', 'angle', 'bool', 'flags', 'enumeration', 'entityRef', 'float32', 'timer'] as const
 const VALUE_FORMS = {
   kind: oneOf(...VALUE_KINDS),
   visibility: oneOf('public', 'owner', 'team', 'server'),

@@ -5,6 +5,7 @@
  * Past snapshots and events are left behind: pages reload, and see the match only from its next tick on.
  */
 
+import { serverDefaults } from '../game/editions.ts'
 import type { JournalNote } from '../journal/journal-metadata.ts'
 import type { Replica } from '../journal/replica.ts'
 import { progressWidth, resumeAfter, saveProgress } from '../journal/resume-simulation.ts'
@@ -14,6 +15,7 @@ import { copyPlain, type PlainObject } from '../wire/messages/plain-data.ts'
 import type { SchemaConversion } from './schema-conversion.ts'
 import { type AttributesProblem, upgradeAttributes } from './upgrade-attributes.ts'
 import { UpgradeRefusal } from './upgrade-rules.ts'
+import { resumeTimerFields } from './upgrade-timer-fields.ts'
 import { upgradeWorld } from './upgrade-world.ts'
 
 /** Throws if a room could not have these attributes. */
@@ -31,19 +33,20 @@ export function* upgradeMatch(
 ): IncrementalWork {
   const { from, to } = conversion
   if (from.id !== to.id) throw new UpgradeRefusal(`it is a match of the game "${from.id}", not of "${to.id}"`)
-  if (from.tickRate !== to.tickRate)
+  if (from.tickRate !== to.tickRate && !serverDefaults(to).convertsTickRate)
     throw new UpgradeRefusal(
       `its tick rate is ${from.tickRate}, but now it is ${to.tickRate}. Keep \`tickRate: ${from.tickRate}\``,
     )
   const { sim } = next
   yield* upgradeWorld(old.sim.world, sim.world, conversion)
   sim.world.tick = old.tick
+  resumeTimerFields(old.sim.world, sim.world, conversion)
   upgradeOpaque(old.sim, sim, conversion)
   const [before, progress] = [new Int32Array(progressWidth(old.sim.game)), new Int32Array(progressWidth(to))]
   saveProgress(old.sim.context, before)
   progress.set(before.subarray(0, DRAWS_AND_SPAWNS))
   resumeAfter(sim, old.tick, progress)
-  next.startWith(notesOf(old.book, conversion, check))
+  next.startWith(notesOf(old, conversion, check))
 }
 
 function upgradeOpaque(old: Simulation, next: Simulation, conversion: SchemaConversion): void {
@@ -55,7 +58,11 @@ function upgradeOpaque(old: Simulation, next: Simulation, conversion: SchemaConv
   }
 }
 
-function notesOf(book: Replica['book'], conversion: SchemaConversion, checkAttributes: CheckAttributes): JournalNote[] {
+function notesOf(
+  { book, tick }: Pick<Replica, 'book' | 'tick'>,
+  conversion: SchemaConversion,
+  checkAttributes: CheckAttributes,
+): JournalNote[] {
   const problemOf: AttributesProblem = (attributes, owner) => {
     try {
       return void checkAttributes(attributes, owner)
@@ -67,7 +74,9 @@ function notesOf(book: Replica['book'], conversion: SchemaConversion, checkAttri
     const set = copyPlain(upgradeAttributes(old, seat, conversion, problemOf)) as PlainObject
     return ['attr', seat, { set }]
   }
-  const notes: JournalNote[] = [['epoch', book.epochMs], noteOf(0, book.attributes)]
+  // The match's tick stays due at the same time.
+  const epochMs = book.epochMs + tick * (1000 / conversion.from.tickRate - 1000 / conversion.to.tickRate)
+  const notes: JournalNote[] = [['epoch', epochMs], noteOf(0, book.attributes)]
   for (const { seat, id, attributes } of book.players.values()) notes.push(['join', seat, id], noteOf(seat, attributes))
   return notes
 }

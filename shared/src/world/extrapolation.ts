@@ -46,6 +46,7 @@ export function advanceByMotion(world: World, dt: number): void {
 export function moveTable(world: World, index: number, dt: number): void {
   const table = world.table(index)
   const { type, count } = table
+  type.timers?.advance(world.ints)
   if (type.motion === undefined) return
   const flags = type.base + COLUMN_FLAGS * type.rows
   for (let row = 0; row < count; row++)

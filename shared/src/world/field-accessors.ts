@@ -244,6 +244,7 @@ export function defineFieldAccessor(
   const { hide } = field as ServerField
   const target = hide ? {} : proto
   if (field.block !== undefined) field.block.define(target, name, column, makers)
+  else if (field.timer) field.timer.define(target, name, column)
   else if (field.kind === 'angle') defineAngle(target, name, column)
   else if (field.kind === 'bool') defineBool(target, name, column)
   else if (field.kind === 'float32') defineFloat(target, name, column)

@@ -57,6 +57,7 @@ export function lerpRow(
   to: number,
 ): void {
   copyRow(type, a, rowA, out, to)
+  type.timers?.interpolate(a, rowA, b, rowB, fraction, out, to)
   if (teleportsOf(type, a, rowA) !== teleportsOf(type, b, rowB)) return
   for (let i = 0; i < type.fields.length; i++) {
     const compiled = type.fields[i]
@@ -86,14 +87,14 @@ export function lerpPartialRow(
   const span = lifetimes?.isPerTick ? 1 : tick - (a[HEADER_TICK] as number)
   const event = lifetimes?.find(type, from[type.base + COLUMN_ID * type.rows + row] as number, isSpawn, tick)
   if (!lifetimes || !event || span > lifetimeWindow(lifetimes.game)) {
-    copyRow(type, from, row, out, to)
+    copyPartialRow(type, a, b, isSpawn, row, fraction, out, to)
     return true
   }
   const age = Math.min(event.age, span)
   // Stamps round their fraction down. Rounding this one down, too, keeps an entity in step with the events of its tick.
   const hasHappened = fraction >= Math.floor(((span - age) * FRACTION_ONE) / span)
   if (hasHappened !== isSpawn) return false
-  copyRow(type, from, row, out, to)
+  copyPartialRow(type, a, b, isSpawn, row, fraction, out, to)
   const ticks = isSpawn ? -age : span - age
   const share = Math.min(FRACTION_ONE, Math.round(((isSpawn ? fraction - FRACTION_ONE : fraction) * span) / ticks))
   for (let i = 0; i < type.fields.length; i++) {
@@ -103,6 +104,21 @@ export function lerpPartialRow(
     out[offset + to] = lerpRaw(field, from[offset + row] as number, end, share)
   }
   return true
+}
+
+function copyPartialRow(
+  type: CompiledEntity,
+  a: Int32Array,
+  b: Int32Array,
+  isSpawn: boolean,
+  row: number,
+  fraction: number,
+  out: Int32Array,
+  to: number,
+): void {
+  const from = isSpawn ? b : a
+  copyRow(type, from, row, out, to)
+  type.timers?.interpolate(from, row, b, -1, isSpawn ? 0 : fraction, out, to)
 }
 
 /** Does for one type what `interpolate` does, and returns the number of rows. */

@@ -9,6 +9,7 @@ import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import { hashInts } from '../bytes/hash.ts'
 import { usageError } from '../errors/usage-error.ts'
 import { type Releases, type RowView, UNLOCKED, type WorldObserver, type WriteObserver } from '../fields/row-view.ts'
+import type { TimerReads } from '../fields/timer-hooks.ts'
 import type { Riders } from '../game/attachments.ts'
 import {
   COLUMN_FLAGS,
@@ -115,6 +116,8 @@ export class World implements TableHost {
   onDespawn: ((typeIndex: number, row: number) => void) | undefined
   /** @internal Set in the simulated worlds of rooms and players. */
   releases: Releases | undefined
+  /** @internal Set in the world of a server's room, if its game has timers. */
+  declare timerReads: TimerReads | undefined
   misused: string | undefined
   hasPlatforms: boolean | undefined
   /** @internal `walk` sets this if its mesh has platforms. */

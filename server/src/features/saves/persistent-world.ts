@@ -10,6 +10,7 @@ import {
   packedLevelOf,
   runToCompletion,
   serverDefaults,
+  ticksUntilTimerEnds,
 } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../../room/api/check-rules.ts'
 import { headOf, packHead } from '../../room/backup/keyframe-header.ts'
@@ -186,6 +187,8 @@ export class PersistentWorld implements SaveSessionWorld {
     const { game, history, sim, attributes } = match
     if (attributes.now !== this.#attributes || states.worldRevision !== this.#revision) return true
     if (game.opaque !== undefined) return true
+    // A running timer changes no memory, but it has less time left after each tick.
+    if (ticksUntilTimerEnds(sim.world, tick - 1) > 0) return true
     const before = history.find(tick - 1)
     return before === undefined || !isSameWorld(game, before, sim.world.ints)
   }

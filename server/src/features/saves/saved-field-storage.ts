@@ -1,5 +1,5 @@
 /** One player's saved fields of one entity type. At each moment, exactly one object holds their values. */
-import type { Table, View, World } from '@tickmesh/shared/internal'
+import { type Table, ticksUntilEnd, type View, type World } from '@tickmesh/shared/internal'
 import type { SavedField } from './saved-fields.ts'
 
 export class SavedFieldStorage {
@@ -18,6 +18,8 @@ export class SavedFieldStorage {
   readonly #raws: Int32Array
   /** For each of `fields`: 1 if its value has changed since it was last copied into the character (`markTaken`). */
   readonly #isNewer: Uint8Array
+  /** The world's tick when `hasChanged` last ran. */
+  #tick = 0
 
   constructor(world: World, table: Table, seat: number, fields: readonly SavedField[]) {
     this.#world = world
@@ -60,6 +62,7 @@ export class SavedFieldStorage {
 
   /** Call this in each tick: it also keeps the vault's lists and strings from being recycled. */
   hasChanged(): boolean {
+    const { tick } = this.#world
     let hasChanged = false
     // Sealed lists, records and strings are equal if their handles are.
     this.#world.seal()
@@ -67,11 +70,13 @@ export class SavedFieldStorage {
       const { offset, field } = this.fields[at] as SavedField
       const raw = rawOf(this.holder, offset)
       if (field.block !== undefined) this.#world.blocks?.keep(raw)
-      if (raw === this.#raws[at]) continue
+      const hasCountedDown = field.timer !== undefined && tick !== this.#tick && ticksUntilEnd(raw, this.#tick) > 0
+      if (raw === this.#raws[at] && !hasCountedDown) continue
       hasChanged = true
       this.#raws[at] = raw
       this.#isNewer[at] = 1
     }
+    this.#tick = tick
     return hasChanged
   }
 

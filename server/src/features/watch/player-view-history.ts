@@ -313,6 +313,7 @@ export class PlayerViewHistory implements EventSource {
         }
       } else if (order >= 0 && timeline === PREDICTED) {
         copyRow(type, present, now, ints, to)
+        type.timers?.advanceRow(ints, to, tick, -this.ownLag / FRACTION_ONE)
         const id = present[ids + now] ?? 0
         this.#placeAsDrawn(type, id, tick, to)
         if (present[owners + now] === screen.seat && id < FIRST_KEYED_ID) this.#placeAsShot(type, id, tick, to, screen)
@@ -320,6 +321,7 @@ export class PlayerViewHistory implements EventSource {
         to++
       } else if (order <= 0 && timeline === INTERPOLATED && (order === 0 || surplus-- <= 0)) {
         copyRow(type, seen, old, ints, to)
+        type.timers?.advanceRow(ints, to, this.#seen.tick, 0)
         screen.slides?.note(index, to, this.#platforms[type.base + old])
         to++
       }

@@ -1,5 +1,6 @@
 /** All states of a room. A new room adopts them in this order, so a part may use those above it. */
 import { EFFECTS } from '../effects/replicated-side-effects.ts'
+import { MISSED_TIMERS } from '../late-inputs/missed-timers.ts'
 import { CLOSING } from '../lifecycle/closing-state.ts'
 import { LISTING, RANDOM } from '../match/replicated-match-state.ts'
 import { ANNOUNCEMENT } from '../output/admin-announcement.ts'
@@ -31,6 +32,7 @@ export const ROOM_STATES = {
   TEAMS,
   IDLE_TIMES,
   MISSED_EVENTS,
+  MISSED_TIMERS,
   RUN,
   SAVED_ROWS,
   OWNED_EFFECTS,

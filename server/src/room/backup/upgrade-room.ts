@@ -29,6 +29,7 @@ import { functionsOf, savesProblem, type UntypedRules } from '../api/check-rules
 import { AttributeSet } from '../match/attribute-set.ts'
 import type { Keyframe, TickRecord } from '../match/standby-stream.ts'
 import { forgetSaid, SESSIONS } from '../players/session-state.ts'
+import { asideAtTickRate, convertTickRate } from './convert-tick-rate.ts'
 import { packHead, unpackHead } from './keyframe-header.ts'
 import { RoomReplica } from './room-replica.ts'
 import { packNotes } from './state-change-codec.ts'
@@ -202,6 +203,7 @@ export function* upgradeReplica(
   const isCurrent = isSaved && isSameVersion(from, game)
   // Before its first tick, a room may have no level yet, and a persistent room has no world. `onCreate` then runs again.
   const aside = tick > 0 && (isSaved || old.head.saves?.world !== undefined) ? asideOf(stateTables) : undefined
+  const factor = game.tickRate / from.tickRate
   const conversion = new SchemaConversion({
     from,
     to: game,
@@ -210,8 +212,9 @@ export function* upgradeReplica(
     isCurrent,
     theirRenames: origin.renamedFrom,
     rules,
-    aside,
+    aside: aside && factor !== 1 ? asideAtTickRate(aside, factor) : aside,
   })
+  if (factor !== 1) convertTickRate(stateTables, tick, factor)
   upgradeCalls(stateTables, next, conversion, tick)
   const problem = refusalOf(old, next)
   if (problem !== undefined) throw new UpgradeRefusal(problem)
@@ -240,7 +243,14 @@ export function* upgradeReplica(
   } = old.head
   // All clients reload after an upgrade, so the room can change to the physics of the game's new rooms.
   const physics = revisionNote({ game, physicsRevision: revisionOf(game) })
-  const about = packHead({ ...head, ...physics, schema: game.schemaHash, worldInts: game.worldInts, historyTicks: 1 })
+  const about = packHead({
+    ...head,
+    ...physics,
+    schema: game.schemaHash,
+    worldInts: game.worldInts,
+    tickRate: game.tickRate,
+    historyTicks: 1,
+  })
   if (conversion.lasts && conversion.hasChanged) {
     const journal = yield* new KeyframeEncoder(match.sim).capture(match.book.attributes)
     const bytes = about.length + journal.length + packNotes(worldNotesOf(stateTables)).length + (level?.length ?? 0)
@@ -253,7 +263,8 @@ export function* upgradeReplica(
   characters?.keep(stateTables)
   replica.isUpgraded = true
   replica.conversion = { hasChanged: conversion.hasChanged, cuts: conversion.cuts, copyWarning }
-  replica.restsUntil = old.restsUntil
+  // At another tick rate, the room finds its next deadline anew.
+  replica.restsUntil = factor === 1 ? old.restsUntil : undefined
   return replica
 }
 

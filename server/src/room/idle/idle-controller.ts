@@ -3,7 +3,7 @@
  * until something touches it. It then skips the ticks between, which would have changed nothing
  * (docs/decisions/033-still-rooms-rest.md).
  */
-import { LOCKED_IDLE, UNLOCKED } from '@tickmesh/shared/internal'
+import { LOCKED_IDLE, ticksUntilTimerEnds, UNLOCKED } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../api/check-rules.ts'
 import type { StandbyBackup } from '../backup/standby-backup.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
@@ -146,13 +146,15 @@ export class IdleController {
 
   /** Returns the next tick in which something is sure to happen. */
   private deadline(tick: number): number {
-    const { time, seats, states, closePolicy } = this.parts
+    const { match, time, seats, states, closePolicy } = this.parts
     const { rate, tickZeroMs } = time.handle
     let untilMs = time.dueMs(tick) + MAX_IDLE_MS
     for (const player of seats.players) untilMs = Math.min(untilMs, seats.disconnected.of(player)?.untilMs ?? untilMs)
     for (const reservation of seats.free.reservations.values()) untilMs = Math.min(untilMs, reservation.untilMs)
     const byClock = Math.floor(((untilMs - tickZeroMs) * rate) / 1000)
-    return Math.max(tick + 1, states.dueBy(Math.min(byClock, tick + closePolicy.ticksLeft)))
+    // A timer that has run out in this tick counts, too, because `onTick` sees that in the next one.
+    const byTimer = tick - 1 + (ticksUntilTimerEnds(match.sim.world, tick - 1) || Number.POSITIVE_INFINITY)
+    return Math.max(tick + 1, states.dueBy(Math.min(byClock, byTimer, tick + closePolicy.ticksLeft)))
   }
 }
 

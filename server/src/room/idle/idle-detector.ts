@@ -36,17 +36,19 @@ export class IdleDetector {
     const { game, sim, history, tick } = this.#match
     const { events, commands, context, world } = sim
     const before = history.find(tick - 1)
+    const unsteady = context.unsteady || (world.timerReads?.hasReadTimeLeft ? 'game code reads a running timer' : '')
+    if (world.timerReads !== undefined) world.timerReads.hasReadTimeLeft = false
     this.#isForAll = true
     if (forbidden !== '' || before === undefined) return forbidden || WORLD_CHANGES
     const changes = !isSameWorld(game, before, world.ints)
     const emits = events.count(tick) > 0
     // A secret can decide whether a step reads the tick or a random number. An idle client still predicts its steps.
-    const isUnsteady = context.unsteady !== '' && !this.#hasSecrets
+    const isUnsteady = unsteady !== '' && !this.#hasSecrets
     this.#isForAll = emits || isUnsteady || (changes && differInPublic(game, before, world.ints))
     this.#before = changes ? before : undefined
     if (changes) return WORLD_CHANGES
     if (emits) return 'an event is emitted'
-    return commands.length > 0 ? 'a step sends a command' : context.unsteady
+    return commands.length > 0 ? 'a step sends a command' : unsteady
   }
 
   /** Call this after `check`, in each tick. Returns the first tick with what the player sees now. */

@@ -107,6 +107,7 @@ export class Match {
     if (game.presses.length > 0 && game.defaults.pressRolls === 'pressTickOnceRead')
       this.sim.context.drawn = new RngHistory(this.sim, this.keptTicks)
     this.sim.world.mixesKeys = development
+    if (game.entities.some(({ timers }) => timers)) this.sim.world.timerReads = { hasReadTimeLeft: false }
     this.sim.world.blocks?.keepFor(this.history.capacity)
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
     this.origins = new ShotOriginValidator(this)

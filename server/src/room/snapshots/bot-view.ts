@@ -132,6 +132,8 @@ export class BotView {
     const source = this.#onlySource(type)
     if (source !== undefined) {
       copyTable(type, source, this.world)
+      for (let row = 0; type.timers !== undefined && row < (source[HEADER_COUNTS + type.index] as number); row++)
+        type.timers.interpolate(source, row, source, row, 0, this.world.ints, row)
       this.#hideSecrets(type)
       this.#isPlayback[type.index] = 0
       return
@@ -227,7 +229,7 @@ export class BotView {
       const { initial, visibility, smooth } = field
       const isForServer = visibility === 'server'
       const isForTeam = visibility === 'team'
-      if (isForTeam || (smooth && !isForServer)) holds = false
+      if (isForTeam || field.timer || (smooth && !isForServer)) holds = false
       for (let row = 0; row < count; row++) {
         const owner = ints[owners + row] as number
         if (isForServer || !(owner === seat || (isForTeam && this.isTeammate(owner)))) ints[offset + row] = initial

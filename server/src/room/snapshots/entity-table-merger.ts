@@ -100,6 +100,7 @@ export class EntityTableMerger {
   /** Gives the smooth fields the values that `lerpRow` would. */
   interpolate(type: CompiledEntity, out: Int32Array): void {
     const { a, b, count } = this
+    if (type.timers !== undefined) this.#interpolateTimers(type.timers, out)
     if (a === b) return
     const fields = this.#smooth[type.index] as readonly CompiledField[]
     const rows = this.#rows
@@ -117,6 +118,16 @@ export class EntityTableMerger {
         const end = b[offset + goal] as number
         if (from !== end) out[offset + to] = lerpRaw(field, from, end, this.#fraction)
       }
+    }
+  }
+
+  /** Rows from the present keep their end ticks, because the world has the present tick. */
+  #interpolateTimers(timers: NonNullable<CompiledEntity['timers']>, out: Int32Array): void {
+    const { a, b, count } = this
+    for (let to = 0; to < count; to++) {
+      const row = this.#rows[to] as number
+      if (this.#sources[to] === OLDER) timers.interpolate(a, row, b, this.#goals[to] as number, this.#fraction, out, to)
+      else if (this.#sources[to] === NEWER) timers.interpolate(b, row, b, -1, 0, out, to)
     }
   }
 }

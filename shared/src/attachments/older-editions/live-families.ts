@@ -62,6 +62,7 @@ export class LiveFamilyLagCompensation extends ChildLagCompensation {
     const row = rowIn(kind, seen.ints, id)
     if (entity === undefined || row < 0 || !policy.isAhead(entity, seat, live)) return
     copyRow(kind.type, live.ints, entity.row, seen.ints, row)
+    kind.type.timers?.advanceRow(seen.ints, row, live.tick, 0)
     if (policy.seatOf(entity) !== seat) this.rewindToFrame(kind, entity, seen, row)
   }
 

@@ -48,7 +48,11 @@ export class DrawnPresent {
     const { ints } = world
     let count = after[HEADER_COUNTS + type.index] as number
     if (this.#back > 0) count = mergeTable(type, after, before, this.#back, ints)
-    else for (let row = 0; row < count; row++) copyRow(type, after, row, ints, row)
+    else
+      for (let row = 0; row < count; row++) {
+        copyRow(type, after, row, ints, row)
+        type.timers?.interpolate(after, row, before, -1, this.#back, ints, row)
+      }
     if (this.#back < 0) this.#hitboxes?.extrapolate(type, before, after, -this.#back, ints)
     clearRows(type, ints, count, ints[HEADER_COUNTS + type.index] as number)
     ints[HEADER_COUNTS + type.index] = count

@@ -14,6 +14,7 @@ export function entityAtShotOrigin(entity: View, live: World, inputs: TickInputs
   const table = out.byName[entity.type] as Table
   const { type } = table
   copyRow(type, live.ints, row, out.ints, row)
+  out.tick = live.tick
   if (entity.id < FIRST_KEYED_ID) {
     inputs.onOrigin?.(entity)
     const key = originKey(type, live.ints, row)

@@ -37,6 +37,7 @@ export class DeltaPredictor {
     timeline: HeldInputTimeline,
     level: object | undefined,
     revision = this.#newestRevision,
+    baselineTick = 0,
   ): void {
     this.#scratch.physicsRevision = revision
     this.#scratch.level = level
@@ -51,6 +52,8 @@ export class DeltaPredictor {
     if (!any) return
     for (let step = 0; step < timeline.steps; step++) {
       timeline.show(step, this.ints)
+      // A motion may read timers.
+      this.#scratch.tick = baselineTick + step + 1
       for (let index = 0; index < types.length; index++) {
         const plan = types[index]
         if (plan === undefined || this.byMotion[index] !== 1) continue

@@ -164,7 +164,7 @@ export class SnapshotDecoder {
     if (eventReader?.decode(decoder, table, age, events, baselineTick, tick) === false) return 'malformed'
     if (baseline !== undefined && timeline !== undefined) {
       for (let index = 0; index < layout.types.length; index++) this.#readPlain(index)
-      this.#deltaPredictor.advance(baseline, timeline, this.level, this.physicsRevision)
+      this.#deltaPredictor.advance(baseline, timeline, this.level, this.physicsRevision, baselineTick)
     } else if (baseline !== undefined) copyWorld(layout.game, baseline, this.#predicted)
     for (let index = 0; index < layout.types.length; index++) {
       const plan = layout.types[index]

@@ -56,6 +56,7 @@ export class Extrapolator {
     this.scratch.level = this.room?.level
     if (this.room !== undefined) this.scratch.physicsRevision = this.room.physicsRevision
     for (let tick = from + 1; tick <= to; tick++) {
+      this.scratch.tick = tick
       const world = held.find(tick)
       if (world !== undefined) this.showHeldInputs(world)
       for (let index = 0; index < types.length; index++) {

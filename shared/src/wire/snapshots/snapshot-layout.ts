@@ -174,9 +174,9 @@ export function ageClass(game: CompiledGame, windowTicks: number): number {
 }
 
 export function valuePlan(field: AnyField): ValuePlan {
-  const { rawMin, rawMax, initial } = field
+  const { rawMin, rawMax } = field.timer ?? field
   const shift = field.kind === 'angle' ? angleShift(field) : 0
-  return { coding: codingOf(field), rawMin, rawMax, shift, initial }
+  return { coding: codingOf(field), rawMin, rawMax, shift, initial: field.initial }
 }
 
 function codingOf(field: AnyField): number {

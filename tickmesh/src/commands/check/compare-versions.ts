@@ -5,6 +5,7 @@ import {
   namesOf,
   placeIn,
   SchemaRenames,
+  serverDefaults,
   type UntypedDowngrade,
   type UntypedUpgrade,
   versionsCompatible,
@@ -84,7 +85,10 @@ function changesOf(from: Version, to: Version): GameChange[] {
       return [...(place === placeIn(now, name) ? [] : [own]), ...renamedIn(placeIn(was, name), place)]
     })
   const lists = ['', 'roomAttributes', 'playerAttributes', 'timers', 'effects']
-  const changes = [...lists.flatMap((list) => renamedIn(list)), ...compareGames(renames.game(old), next)]
+  const changes = [
+    ...lists.flatMap((list) => renamedIn(list)),
+    ...compareGames(renames.game(old), next, serverDefaults(to.game).convertsTickRate),
+  ]
   if (changes.length === 0 && from.game.schemaHash !== to.game.schemaHash)
     changes.push({ place: 'schema', kind: 'changed', detail: 'the order of names, `motion` or `prior`', fits: 'all' })
   for (const list of ['timers', 'effects'] as const)

@@ -177,6 +177,12 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     before: 'A tick that throws is retried as it was, so a bug that repeats ends the match.',
     after: 'In production, the retry leaves out the timer, press, step or `onTick` that has thrown, and logs that.',
   },
+  convertsTickRate: {
+    matters: () => true,
+    before: 'A match or a saved world is refused if `tickRate` has changed.',
+    after:
+      'If `tickRate` changes, matches and saved worlds are converted. Timers keep their seconds, but ticks that you count yourself do not.',
+  },
   editsKeepMatches: {
     matters: () => true,
     before: 'Under `tickmesh dev`, each edit starts a new match.',

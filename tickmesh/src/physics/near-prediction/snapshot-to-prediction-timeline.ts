@@ -4,7 +4,7 @@
  *
  * A *moment* is a whole number here: 256ths of a tick since the timeline's `zeroTick`.
  */
-import { type CompiledEntity, copyRow, FRACTION_ONE, findRow, HEADER_COUNTS, lerpRow } from '@tickmesh/shared/internal'
+import { type CompiledEntity, FRACTION_ONE, findRow, HEADER_COUNTS, lerpRow } from '@tickmesh/shared/internal'
 
 /** If more worlds are added, the newest replaces the one before it. Clients keep 128 ticks, and predict fewer. */
 const MAX_WORLDS = 320
@@ -87,8 +87,8 @@ export class SnapshotToPredictionTimeline {
     const newer = isBetween ? this.worldAt(index + 1) : older
     const newerRow = isBetween ? rowOf(type, newer, id) : -1
     if (olderRow < 0 && newerRow < 0) return false
-    if (newerRow < 0) copyRow(type, older, olderRow, out, to)
-    else if (olderRow < 0) copyRow(type, newer, newerRow, out, to)
+    if (newerRow < 0) lerpRow(type, older, olderRow, older, olderRow, 0, out, to)
+    else if (olderRow < 0) lerpRow(type, newer, newerRow, newer, newerRow, 0, out, to)
     else {
       const until = this.#moments[index + 1] ?? 0
       const fraction = Math.floor(((moment - from) * FRACTION_ONE) / (until - from))

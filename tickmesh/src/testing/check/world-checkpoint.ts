@@ -133,7 +133,8 @@ function differenceIn(
       if (ints[offset + row] === expected[offset + row]) continue
       if (type.grid !== undefined) return { where: `grids.${name}`, text: `the grid ${name} has other cells` }
       const valueIn = (world: Int32Array) => JSON.stringify(fromRaw(field, world[offset + row] ?? 0))
-      const values = blockOffsets.has(offset) ? 'differs' : `is ${valueIn(ints)} instead of ${valueIn(expected)}`
+      const values =
+        blockOffsets.has(offset) || field.timer ? 'differs' : `is ${valueIn(ints)} instead of ${valueIn(expected)}`
       const id = ints[base + COLUMN_ID * rows + row]
       return { where: `entities.${name}.${fieldName}`, text: `${name}.${fieldName} of entity ${id} ${values}` }
     }

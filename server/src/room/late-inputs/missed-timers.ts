@@ -1,0 +1,93 @@
+/**
+ * Makes `ranOut` true once for each reader of a `timer` field, although late inputs move ticks around.
+ *
+ * - A guess that has become final has skipped steps. The entity's next step sees the timers that ran out in them.
+ * - A late tick may start a timer that has run out by the present. Code that did not run those ticks sees that now.
+ */
+import type { Simulation, View } from '@tickmesh/shared/internal'
+import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
+import { ReplicatedTable, table } from '../state/replicated-table.ts'
+import { COUNT } from '../state/state-change-validators.ts'
+import type { OpenTicks } from './open-ticks.ts'
+import type { SavedEntity } from './saved-entity.ts'
+
+const MAX_ROWS = 16_384
+
+/** The entities whose steps are skipped since `fromTick`, and have missed the end of one of their timers. */
+export const MISSED_TIMERS = table<{ readonly id: number; readonly fromTick: number }>({
+  kind: 'missed-timer',
+  lasts: 'session',
+  fields: { id: COUNT, fromTick: COUNT },
+  max: MAX_ROWS,
+  forgetsOldest: true,
+})
+
+export class MissedTimers implements StateOwner {
+  readonly state = MISSED_TIMERS
+  /** The newest tick of the room in which a step was skipped, or a late tick has run. */
+  lastIrregularTick = -2
+  private readonly sim: Simulation
+  private readonly seats: readonly (OpenTicks | undefined)[]
+  private readonly rows = new ReplicatedTable(MISSED_TIMERS)
+  /** The `fromTick`s, by id, of the copy from which the room has resumed after `resumedTick`. */
+  private readonly inherited = new Map<number, number>()
+  private resumedTick = -2
+
+  constructor(sim: Simulation, seats: readonly (OpenTicks | undefined)[]) {
+    this.sim = sim
+    this.seats = seats
+  }
+
+  /** `endTick` is before the world's tick. */
+  has(entity: View, offset: number, endTick: number): boolean {
+    const { world, context, inputs } = this.sim
+    const { tick } = world
+    if (tick > this.lastIrregularTick + 1) return false
+    const reader = context.stepping > 0 ? this.recordOf(world.find(context.stepping)) : undefined
+    const wasSkipped = endTick >= this.firstSkippedTick(context.stepping, reader, tick)
+    const hasRunLate = reader !== undefined && reader.caughtUpTick >= tick
+    const isMissed = wasSkipped || (!hasRunLate && this.recordOf(entity)?.hasEndedLate(offset, endTick, tick) === true)
+    // Journals have neither guesses nor late ticks, so standbys and recordings get the result of this tick.
+    if (isMissed) inputs.isRepeatable = false
+    return isMissed
+  }
+
+  private recordOf(view: View | undefined): SavedEntity | undefined {
+    return view && this.seats[view.owner]?.find(view)
+  }
+
+  /** Returns `tick` if the entity has stepped in the tick before it. */
+  private firstSkippedTick(id: number, entity: SavedEntity | undefined, tick: number): number {
+    const fromTick = entity?.skippedTo === tick - 1 ? entity.skippedFrom : tick
+    return fromTick === this.resumedTick + 1 ? (this.inherited.get(id) ?? fromTick) : fromTick
+  }
+
+  note(notes: StateNote[], which: 'all' | 'changes'): void {
+    const { rows, seats, sim } = this
+    const { tick } = sim.world
+    if (rows.size > 0 && tick !== this.resumedTick)
+      for (const { id } of rows.values()) if (this.recordOf(sim.world.find(id))?.skippedTo !== tick) rows.delete(id)
+    for (let seat = 1; this.lastIrregularTick === tick && seat < seats.length; seat++)
+      for (let i = 0; i < (seats[seat]?.count ?? 0); i++) this.noteEntity(seats[seat]?.entities[i] as SavedEntity, tick)
+    rows.note(notes, which)
+  }
+
+  private noteEntity(entity: SavedEntity, tick: number): void {
+    const { id, ints, row } = entity.view
+    const offsets = entity.type.timers?.offsets
+    if (offsets === undefined || entity.skippedTo !== tick) return
+    const fromTick = this.firstSkippedTick(id, entity, tick + 1)
+    for (let n = 0; n < offsets.length && this.rows.get(id)?.fromTick !== fromTick; n++) {
+      const endTick = ints[(offsets[n] as number) + row] as number
+      if (endTick >= fromTick && endTick <= tick) this.rows.set({ id, fromTick })
+    }
+  }
+
+  adopt({ stateTables, match }: ResumeContext): void {
+    this.resumedTick = this.lastIrregularTick = match.tick
+    for (const row of stateTables.rowsOf(MISSED_TIMERS)) {
+      this.rows.set(row)
+      this.inherited.set(row.id, row.fromTick)
+    }
+  }
+}

@@ -1,0 +1,52 @@
+/** The engine reaches all code for timers through the fields that need it, so the clients of other games do not load it. */
+
+import type { BlockPlace } from './block-field-hooks.ts'
+import type { RowView } from './row-view.ts'
+
+/**
+ * A timer's own `rawMin`, `rawMax` and `step` describe its time left in ms, as saves and upgrades have it. A world's
+ * memory has another form (timers/stored-timer.ts), whose range is the one here.
+ */
+export interface TimerHooks {
+  readonly rawMin: number
+  readonly rawMax: number
+  /** Defines the property through which game code reaches the field. */
+  define(proto: object, name: string, where: BlockPlace): void
+  /** `type` has the `fields`, `index`, `base` and `rows` of a `CompiledEntity`. */
+  compile(type: object): EntityTimers
+}
+
+/** The timers of one entity type. */
+export interface EntityTimers {
+  /** Where each timer's column starts in a world's memory. */
+  readonly offsets: readonly number[]
+  /** The same by the field's name. */
+  readonly offsetsByName: ReadonlyMap<string, number>
+  /** Pauses the timers of entities that are asleep, and resumes the others. `tick` is the last one that has run. */
+  followSleep(ints: Int32Array, tick: number): void
+  /**
+   * Gives row `to` of `out` the time left at the moment `fraction`/256 of the way from world `a` to world `b`. Either can
+   * be the newer one. `rowB` is -1 if `b` lacks the entity.
+   */
+  interpolate(
+    a: Int32Array,
+    rowA: number,
+    b: Int32Array,
+    rowB: number,
+    fraction: number,
+    out: Int32Array,
+    to: number,
+  ): void
+  /** Gives a row that was copied from a world of `tick` the time left `ticks` later, which may have a fraction. */
+  advanceRow(ints: Int32Array, row: number, tick: number, ticks: number): void
+  /** Lets one tick pass for all rows of a drawn or rewound world. */
+  advance(ints: Int32Array): void
+}
+
+/** What a server's room needs to know about the timers that its game code reads. */
+export interface TimerReads {
+  /** Set when game code reads the time left of a running timer. */
+  hasReadTimeLeft: boolean
+  /** True if the running code has missed the past tick `endTick` of this timer, because an input was late. */
+  hasMissed?: ((entity: RowView, offset: number, endTick: number) => boolean) | undefined
+}

@@ -1,0 +1,87 @@
+/** Converts the timers of one entity type between their stored forms, for sleep, interpolation and extrapolation. */
+import type { EntityTimers } from '../fields/timer-hooks.ts'
+import { COLUMN_FLAGS, type CompiledEntity, FLAG_ASLEEP, HEADER_COUNTS, HEADER_TICK } from '../game/compiled-game.ts'
+import { FRACTION_ONE } from '../world/interpolation.ts'
+import { heldTimer, isHeld, startedTimer, ticksUntilEnd, timeLeft } from './stored-timer.ts'
+
+/** Two held times that are further apart are no countdown: the timer was started again or cancelled between them. */
+const MAX_GAP = 64 * FRACTION_ONE
+
+export class TableTimers implements EntityTimers {
+  readonly offsets: readonly number[]
+  readonly offsetsByName: ReadonlyMap<string, number>
+  readonly #countAt: number
+  readonly #flagsAt: number
+
+  constructor({ fields, index, base, rows }: CompiledEntity) {
+    this.offsetsByName = new Map(fields.filter(({ field }) => field.timer).map(({ name, offset }) => [name, offset]))
+    this.offsets = [...this.offsetsByName.values()]
+    this.#countAt = HEADER_COUNTS + index
+    this.#flagsAt = base + COLUMN_FLAGS * rows
+  }
+
+  #isAsleep(ints: Int32Array, row: number): boolean {
+    return ((ints[this.#flagsAt + row] as number) & FLAG_ASLEEP) !== 0
+  }
+
+  followSleep(ints: Int32Array, tick: number): void {
+    const { offsets } = this
+    const count = ints[this.#countAt] as number
+    for (let n = 0; n < offsets.length; n++) {
+      const offset = offsets[n] as number
+      for (let row = 0; row < count; row++) {
+        const stored = ints[offset + row] as number
+        if (stored === 0) continue
+        const isAsleep = this.#isAsleep(ints, row)
+        if (isAsleep ? ticksUntilEnd(stored, tick) > 0 : isHeld(stored))
+          ints[offset + row] = startedTimer(Math.ceil(timeLeft(stored, tick) / FRACTION_ONE), tick, isAsleep)
+      }
+    }
+  }
+
+  interpolate(
+    a: Int32Array,
+    rowA: number,
+    b: Int32Array,
+    rowB: number,
+    fraction: number,
+    out: Int32Array,
+    to: number,
+  ): void {
+    const { offsets } = this
+    const tickA = a[HEADER_TICK] as number
+    const tickB = b[HEADER_TICK] as number
+    const passed = this.#isAsleep(a, rowA) ? 0 : (tickB - tickA) * fraction
+    for (let n = 0; n < offsets.length; n++) {
+      const offset = offsets[n] as number
+      const stored = a[offset + rowA] as number
+      const other = rowB < 0 ? 0 : (b[offset + rowB] as number)
+      let left = timeLeft(stored, tickA)
+      if (isHeld(stored)) {
+        const change = timeLeft(other, tickB) - left
+        const countedDown = tickA > tickB ? change : -change
+        if (rowB >= 0 && countedDown > 0 && countedDown <= MAX_GAP)
+          left += Math.round((change * fraction) / FRACTION_ONE)
+      } else if (passed >= 0) left -= passed
+      // A timer that the older world lacks shows at once, but never with more time than it was started with.
+      else if (stored === other && stored !== 0) left = ((stored - tickA) | 0) * FRACTION_ONE - passed
+      out[offset + to] = heldTimer(left)
+    }
+  }
+
+  advanceRow(ints: Int32Array, row: number, tick: number, ticks: number): void {
+    const { offsets } = this
+    const passed = this.#isAsleep(ints, row) ? 0 : Math.round(ticks * FRACTION_ONE)
+    for (let n = 0; n < offsets.length; n++) {
+      const at = (offsets[n] as number) + row
+      const stored = ints[at] as number
+      if (stored === 0) continue
+      ints[at] = heldTimer((isHeld(stored) ? timeLeft(stored, tick) : ((stored - tick) | 0) * FRACTION_ONE) - passed)
+    }
+  }
+
+  advance(ints: Int32Array): void {
+    for (let row = 0; row < (ints[this.#countAt] as number); row++)
+      this.advanceRow(ints, row, ints[HEADER_TICK] as number, 1)
+  }
+}

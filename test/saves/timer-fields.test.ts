@@ -1,0 +1,96 @@
+/** `timer` fields in characters, saved worlds and matches that resume. */
+import { defineCharacter, defineGame, int, ranOut, timer } from 'tickmesh'
+import { testMatch, testUpgrade } from 'tickmesh/testing'
+import { expect, it } from 'vitest'
+import { ResumeRig, WAYS } from '../resume/resume-rig.ts'
+
+function gameOf({ build = 'one', tickRate = 20, edition = 5, wait = timer(600), more = {} } = {}) {
+  const step = (it) => void (wait.kind === 'timer' && ranOut(it, 'wait') && it.ends++)
+  const entity = { fields: { ...more, wait, ends: int(0, 9) }, step }
+  return defineGame({ id: 'yard', build, edition, tickRate, input: {}, entities: { hero: entity, crop: entity } })
+}
+const onJoin = (room, { seat }) => void room.spawn('hero', { owner: seat })
+const saving = { character: defineCharacter({ initial: { wait: 0 } }), savedFields: { hero: ['wait'] }, onJoin }
+
+it.each([20, 50])('a saved field has its time left in the next room, at %d ticks a second', async (tickRate) => {
+  const first = testMatch(gameOf({ edition: 4 }), saving)
+  const ann = await first.join({ auth: 'ann' })
+  await first.run(3_000)
+  first.room.world.hero.at(0).wait = 20
+  await first.run(5_000)
+  await ann.leave()
+  await first.stop()
+  const next = testMatch(gameOf({ edition: 4, tickRate }), saving, { database: first.database })
+  await next.join({ auth: 'ann' })
+  expect(next.room.world.hero.at(0).wait).toBeCloseTo(14.7, 0)
+})
+
+it.each([
+  ['the same version', {}],
+  ['another tick rate', { build: 'two', tickRate: 50 }],
+])('a persistent world wakes with the time left under %s', async (_, next) => {
+  const rung: number[] = []
+  const rules = {
+    lasting: true,
+    timers: { ring: (room) => void rung.push(room.world.crop.at(0).wait) },
+    onCreate(room) {
+      room.spawn('crop', { wait: 10 })
+      room.spawn('crop', { wait: 10 }).asleep = true
+      room.schedule('ring', 8_000)
+    },
+  }
+  const first = testMatch(gameOf(), rules)
+  await first.join()
+  await first.run(5_000)
+  const left = first.room.world.crop.at(0).wait
+  await first.stop()
+  const second = testMatch(gameOf(next), rules, { database: first.database })
+  await second.join()
+  const [awake, asleep] = second.room.world.crop
+  expect([awake.wait, asleep.wait]).toEqual([expect.closeTo(left - 0.2, 0), 10])
+  await second.run(6_000)
+  expect([awake.ends, asleep.wait, rung]).toEqual([1, 10, [expect.closeTo(2, 0)]])
+})
+
+it('edition 4 still refuses a saved world of another tick rate', async () => {
+  const first = testMatch(gameOf({ edition: 4 }), { lasting: true })
+  await first.join()
+  await first.stop()
+  const second = testMatch(gameOf({ edition: 4, tickRate: 50 }), { lasting: true }, { database: first.database })
+  await expect(second.join()).rejects.toThrow('its tick rate is 20')
+})
+
+it('an upgrade function turns a tick counter into a timer, and nothing else does', async () => {
+  const from = gameOf({ wait: int(0, 999) })
+  const match = testMatch(from, { onJoin: (room) => void room.spawn('crop', { wait: 60 }) }, { record: true })
+  await match.join()
+  await match.run(200)
+  const options = { from, recordings: [match.recording()], times: 1, playMs: 100 }
+  const found: number[] = []
+  const onTick = ({ world }) => void found.push(world.crop.at(0).wait)
+  const upgrade = { entities: { crop: (old, crop) => void Object.assign(crop, { wait: old.wait / 20 }) } }
+  expect((await testUpgrade(gameOf(), { upgrade, onTick }, options)).failures).toEqual([])
+  expect(found.slice(0, 2)).toEqual([3, 2.95])
+  const { failures } = await testUpgrade(gameOf(), { upgrade: true }, options)
+  expect(failures[0]?.message).toContain('crop.wait is 60, which timer(600) cannot hold')
+})
+
+const NEXT = { upgrade: { build: 'two', more: { mana: int(0, 9) } }, faster: { build: 'two', tickRate: 50 } }
+
+it.each([...Object.keys(WAYS), 'faster'])('a timer runs out once after: %s', { tags: ['long'] }, async (way) => {
+  const yard = new ResumeRig(gameOf(NEXT[way]), {}, { game: gameOf(), rules: {} })
+  await yard.join('ann')
+  yard.room.spawn('crop', { wait: 40 })
+  yard.rig.run(3_000)
+  await (WAYS[way] ?? WAYS.move).go(yard)
+  const [crop] = yard.room.world.crop
+  expect([yard.core.match.game.tickRate, crop.wait > 25 && crop.wait <= 37]).toEqual([way === 'faster' ? 50 : 20, true])
+  await yard.join('bob')
+  yard.rig.run(12_000)
+  const left = crop.wait
+  yard.rig.run(2_000)
+  expect(left - crop.wait).toBeCloseTo(2, 0)
+  crop.wait = 1
+  yard.rig.run(2_000)
+  expect(crop.ends).toBe(1)
+})
