@@ -2,7 +2,9 @@
 import { VirtualScheduler } from '@tickmesh/shared/internal'
 import { afterAll, describe, expect, it, vi } from 'vitest'
 import type { DialOptions } from '../src/connection/dial.ts'
+import type { JoinedRoom } from '../src/room/joined-room.ts'
 
+const LONG = { tags: ['long'] }
 const webSocket = { kind: 'websocket' }
 // Other test files run in the same process, before and after this one, and need the real files.
 vi.resetModules()
@@ -89,4 +91,19 @@ it('does not wait for a file that never comes, once `signal` cancels', async () 
   const dialled = waiting.dial('ws://127.0.0.1:0', { scheduler, link: 'webrtc', signal: stop.signal })
   stop.abort()
   await expect(dialled).rejects.toMatchObject({ code: 'LEFT' })
+})
+
+it.each([true, false])('a room with `auto` plays, and has an advisor if the file loads: %s', LONG, async (loads) => {
+  vi.resetModules()
+  vi.doUnmock('../src/connection/websocket-link.ts')
+  if (loads) vi.doUnmock('../src/connection/webrtc-link.ts')
+  else vi.doMock('../src/connection/webrtc-link.ts', () => Promise.reject(new Error('no such file')))
+  const { PondLab, TestHost } = await import('./pond-lab.ts')
+  const lab = new PondLab()
+  const { joined, links } = lab.joinByAddress(new TestHost(lab.scheduler, 0, 0), { link: 'auto', preferWebRtc: false })
+  await lab.run(500)
+  await vi.dynamicImportSettled()
+  await lab.run(2_000)
+  const room = (await joined) as unknown as JoinedRoom
+  expect([room.open, links.length, room.protocol.session.advisor !== undefined]).toEqual([true, 1, loads])
 })

@@ -30,7 +30,12 @@ export type { Measure, Part } from './collision/hitbox.ts'
 export { isRequestable } from './definition/compile-input.ts'
 export type { OpaqueState, ShapeOf } from './definition/define-game.ts'
 export { heldInputsReadBy } from './definition/detect-motion-inputs.ts'
-export { describeDifferenceAt, describeEffects, notDeterministic } from './diagnostics/describe-difference.ts'
+export {
+  describeDifferenceAt,
+  describeEffects,
+  explainDifference,
+  notDeterministic,
+} from './diagnostics/describe-difference.ts'
 export { describeDifference, SyncTest } from './diagnostics/sync-test.ts'
 export { whyNotIdle } from './diagnostics/why-not-idle.ts'
 export { nameWithSameWords, nearestName } from './errors/did-you-mean.ts'
@@ -169,11 +174,18 @@ export { hashLevel, type PackedLevel } from './level/level-codec.ts'
 export type { LevelDownload } from './level/level-download.ts'
 export { LEVEL_ACK_BYTES, LEVEL_FRAGMENT_BYTES, LEVEL_HEAD_BYTES, MAX_LEVEL_BYTES } from './level/level-limits.ts'
 export { POISON } from './link/buffer-pool.ts'
-export { fromWebSocketClose, isErrorCode, toWebSocketClose, WEBSOCKET_CLOSE_CODES } from './link/close-codes.ts'
+export { ChannelLink } from './link/channel-link.ts'
 export {
-  ChannelLink,
+  fromWebSocketClose,
+  isErrorCode,
+  toWebSocketClose,
+  truncateUtf8,
+  WEBSOCKET_CLOSE_CODES,
+} from './link/close-codes.ts'
+export {
   type ChannelLinkOptions,
   type ChannelPort,
+  DataChannelLink,
   MAX_CHANNEL_MESSAGE_BYTES,
 } from './link/data-channel-link.ts'
 export { DelayLine, type DelayLineOptions } from './link/delay-line.ts'
@@ -230,7 +242,7 @@ export {
   requestOf,
   TOO_MANY,
 } from './requests/rpc-format.ts'
-export { DeterminismGuard, GUARDED_FUNCTIONS } from './sim/determinism-guard.ts'
+export { DeterminismGuard, FunctionGuard, GUARDED_FUNCTIONS } from './sim/determinism-guard.ts'
 export {
   BLEND_SPEED,
   type Blend,

@@ -16,13 +16,24 @@ interface Setup {
   readonly spectateMs?: number
   /** The client's main thread, or the server's, stands still for 200 ms of every second. */
   readonly busy?: 'client' | 'server'
+  /** This transport delivers to the client 30 ms later than the other. */
+  readonly slower?: 'websocket' | 'webrtc'
   readonly groupsTicks?: boolean
   readonly maxInputWaitMs?: number
   readonly lacksWebRtc?: boolean
   readonly graceMs?: number
 }
 
-async function play({ edition = 5, preferWebRtc, rttMs = 60, isIdle, spectateMs, busy, ...server }: Setup = {}) {
+async function play({
+  edition = 5,
+  preferWebRtc,
+  rttMs = 60,
+  isIdle,
+  spectateMs,
+  busy,
+  slower,
+  ...server
+}: Setup = {}) {
   const told: string[] = []
   const awakeMs = (side: Setup['busy'], timeMs: number) =>
     side === busy && timeMs > 1_000 ? Math.max(timeMs, timeMs - (timeMs % 1_000) + 200) : timeMs
@@ -48,14 +59,16 @@ async function play({ edition = 5, preferWebRtc, rttMs = 60, isIdle, spectateMs,
   const net = { up, down, hasUdp: true, hasTcp: true, isMoving: !isIdle, dials: [] as string[], links: [] as Link[] }
   const tap = (way: typeof up, receiver: Setup['busy']) => (inner: Link) => {
     let [packets, lastMs] = [0, 0]
+    const kind = inner.ordered ? 'websocket' : 'webrtc'
+    const oneWayMs = rttMs / 2 + (way === down && kind === slower ? 30 : 0)
     const later = (delayMs: number, run: () => void) => {
-      const arrivalMs = awakeMs(receiver, Math.max(now() + delayMs, way.stalledUntilMs) + rttMs / 2)
+      const arrivalMs = awakeMs(receiver, Math.max(now() + delayMs, way.stalledUntilMs) + oneWayMs)
       lastMs = Math.max(lastMs + 1e-6, arrivalMs)
       lab.scheduler.at(lastMs, run)
     }
     net.links.push(inner)
     return {
-      kind: inner.ordered ? 'websocket' : 'webrtc',
+      kind,
       ordered: inner.ordered,
       bufferedBytes: 0,
       attach: (receiver) => inner.attach(receiver),
@@ -68,7 +81,8 @@ async function play({ edition = 5, preferWebRtc, rttMs = 60, isIdle, spectateMs,
     } satisfies Link & { kind: string }
   }
   const sample = () => ({ move: net.isMoving ? Math.sin(now() / 50) : 0 })
-  const other = await lab.join({ path: { rttMs: 10 }, displayHz: 0, sample })
+  // A steady movement makes snapshots build on two earlier ones, which a spectator must have after a switch, too.
+  const other = await lab.join({ path: { rttMs: 10 }, displayHz: 0, sample: slower ? () => ({ move: 1 }) : sample })
   const room = await lab.join({
     link: 'auto',
     ...(preferWebRtc !== undefined && { preferWebRtc }),
@@ -86,22 +100,25 @@ async function play({ edition = 5, preferWebRtc, rttMs = 60, isIdle, spectateMs,
   })
   room.onConnection(({ state }) => told.push(state))
   await lab.run(2_000)
-  /** Two stalls without any loss, as on a radio link. */
-  async function stallTwice(way = down): Promise<void> {
-    for (const waitMs of [1_000, STALL_MS + rttMs]) {
+  /** Stalls without any loss, as on a radio link: twice, or once if late inputs cannot run. */
+  async function startTrial(way = down): Promise<void> {
+    for (const waitMs of [1_000, STALL_MS + rttMs].slice(server.maxInputWaitMs === 0 ? 1 : 0)) {
       way.stalledUntilMs = now() + STALL_MS + rttMs
       await lab.run(waitMs)
     }
     await lab.run(rttMs + 100)
   }
   const shots = () => lab.host.rooms.get('main')?.world.hero.ownedBy(room.seat)?.shots
-  return { lab, room, other, net, told, stallTwice, shots }
+  return { lab, room, other, net, told, startTrial, shots }
 }
 
 describe('the choice of the transport', () => {
-  it('is WebRTC after two stalls, but not after one', async () => {
-    const { lab, room, net } = await play()
-    for (const link of ['websocket', 'webrtc']) {
+  it.each<[string, Setup, string[]]>([
+    ['two stalls, but not after one', {}, ['websocket', 'webrtc']],
+    ['one stall if late inputs cannot run', { maxInputWaitMs: 0 }, ['webrtc']],
+  ])('is WebRTC after %s', async (_, setup, links) => {
+    const { lab, room, net } = await play(setup)
+    for (const link of links) {
       net.down.stalledUntilMs = lab.scheduler.now() + STALL_MS
       await lab.run(1_000)
       expect(room.stats.link).toBe(link)
@@ -142,10 +159,10 @@ describe('the choice of the transport', () => {
   })
 
   it('ignores stalls for two minutes after a trial without loss, and then for four', LONG, async () => {
-    const { lab, net, stallTwice } = await play({ rttMs: 20 })
+    const { lab, net, startTrial } = await play({ rttMs: 20 })
     const dialsAfter = async (waitMs: number) => {
       await lab.run(waitMs)
-      await stallTwice()
+      await startTrial()
       await lab.run(23_000)
       return net.dials.length
     }
@@ -161,16 +178,16 @@ describe('the choice of the transport', () => {
   })
 
   it('stays a WebSocket if UDP is blocked, and the tries end with the stalls', LONG, async () => {
-    const { lab, room, net, told, stallTwice } = await play()
+    const { lab, room, net, told, startTrial } = await play()
     net.hasUdp = false
-    await stallTwice()
+    await startTrial()
     await lab.run(200_000)
     expect({ told, link: room.stats.link, dials: net.dials.length }).toEqual({ told: [], link: 'websocket', dials: 4 })
   })
 
   it('stays WebRTC if no WebSocket opens', LONG, async () => {
-    const { lab, room, net, told, stallTwice } = await play()
-    await stallTwice()
+    const { lab, room, net, told, startTrial } = await play()
+    await startTrial()
     net.hasTcp = false
     await lab.run(35_000)
     expect({ told, link: room.stats.link }).toEqual({ told: [], link: 'webrtc' })
@@ -190,7 +207,7 @@ describe('the choice of the transport', () => {
   })
 
   it('does not change in an idle room, whose time does not count towards a trial', LONG, async () => {
-    const { lab, room, net, told, stallTwice } = await play({ isIdle: true })
+    const { lab, room, net, told, startTrial } = await play({ isIdle: true })
     for (let n = 0; n < 5; n++) {
       room.press('fire')
       await lab.run(3_000)
@@ -198,7 +215,7 @@ describe('the choice of the transport', () => {
     expect(net.dials).toEqual([])
     net.isMoving = true
     await lab.run(1_000)
-    await stallTwice()
+    await startTrial()
     net.isMoving = false
     await lab.run(40_000)
     expect(room.stats.link).toBe('webrtc')
@@ -237,9 +254,9 @@ describe('a switch to WebRTC and back', () => {
     { maxInputWaitMs: 0, groupsTicks: true },
     { graceMs: 0 },
   ])('loses no input, event or message, and corrects nothing: %o', LONG, async (setup) => {
-    const { lab, room, net, told, stallTwice, shots } = await play(setup)
+    const { lab, room, net, told, startTrial, shots } = await play(setup)
     const [ticks, said]: [number[], number[]] = [[], []]
-    await stallTwice()
+    await startTrial()
     room.onEvent('ticked', ({ n }) => ticks.push(n))
     room.onMessage('said', ({ n }) => said.push(n))
     const { link, lateInputs, ownCorrections } = room.stats
@@ -257,8 +274,8 @@ describe('a switch to WebRTC and back', () => {
   })
 
   it.each([0, 20, 50])('loses nothing if UDP stops %i ms after the WebSocket has opened', LONG, async (afterMs) => {
-    const { lab, room, net, told, stallTwice, shots } = await play()
-    await stallTwice()
+    const { lab, room, net, told, startTrial, shots } = await play()
+    await startTrial()
     await lab.runUntil(() => net.dials.length === 2, 30_000)
     lab.scheduler.at(lab.scheduler.now() + 3 * 60 + afterMs, () => Object.assign(net, { hasUdp: false }))
     const said: number[] = []
@@ -273,16 +290,24 @@ describe('a switch to WebRTC and back', () => {
     expect({ told, said, shots: shots() }).toEqual({ told: [], said: upTo(30), shots: 30 })
   })
 
-  it("loses none of a spectator's messages", LONG, async () => {
-    const { lab, room, other, net, stallTwice } = await play({ spectateMs: 500 })
-    const said: number[] = []
+  it.each<Setup>([
+    { spectateMs: 500 },
+    { spectateMs: 500, rttMs: 200 },
+    { spectateMs: 0, slower: 'webrtc' },
+    { spectateMs: 500, slower: 'websocket' },
+  ])("loses none of a spectator's events or messages: %o", LONG, async (setup) => {
+    const { lab, room, other, net, startTrial } = await play(setup)
+    const [ticks, said]: [number[], number[]] = [[], []]
+    room.onEvent('ticked', ({ n }) => ticks.push(n))
     room.onMessage('said', ({ n }) => said.push(n))
-    await stallTwice()
-    for (const n of upTo(500)) {
+    await startTrial()
+    for (const n of upTo(540)) {
       other.send('say', { n })
       await lab.run(47)
     }
     await lab.run(1_000)
-    expect({ dials: net.dials, said }).toEqual({ dials: ['webrtc', 'websocket'], said: upTo(500) })
+    expect({ dials: net.dials, said }).toEqual({ dials: ['webrtc', 'websocket'], said: upTo(540) })
+    expect(room.stats).toMatchObject({ link: 'websocket', checkFailures: 0, eventTicksUntold: 0 })
+    expect(ticks).toEqual(upTo(Math.max(1_000, ticks.length), ticks[0]))
   })
 })

@@ -3,6 +3,8 @@
 import { NetError } from '@tickmesh/shared'
 import { atOrAbort } from '../platform/abortable-timer.ts'
 import type { DialledLink, DialOptions } from './dial-options.ts'
+import { importWebRtc } from './import-webrtc.ts'
+import { WEBRTC_PARTS } from './webrtc-parts.ts'
 import { connectWebSocket } from './websocket-link.ts'
 
 export type { DialOptions, LinkChoice, LinkKind } from './dial-options.ts'
@@ -51,14 +53,15 @@ function loadAndDial(url: string, options: DialOptions): Promise<DialledLink> {
   const { scheduler, signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options
   const untilMs = scheduler.now() + timeoutMs
   return loadWebRtc(options, untilMs).then<DialledLink, DialledLink>(
-    ({ connectWebRtc }) => connectWebRtc(url, { ...options, timeoutMs: Math.max(0, untilMs - scheduler.now()) }),
+    ({ connectWebRtc }) =>
+      connectWebRtc(url, { ...options, timeoutMs: Math.max(0, untilMs - scheduler.now()) }, WEBRTC_PARTS),
     // After a cancel, the WebSocket's code rejects at once, with the usual error.
     (error: unknown) => (signal?.aborted === true ? connectWebSocket(url, options) : Promise.reject(error)),
   )
 }
 
 /** Rejects at `untilMs`, or when `signal` cancels. */
-function loadWebRtc({ scheduler, signal }: DialOptions, untilMs: number): Promise<typeof import('./webrtc-link.ts')> {
+function loadWebRtc({ scheduler, signal }: DialOptions, untilMs: number): ReturnType<typeof importWebRtc> {
   return new Promise((resolve, reject) => {
     if (signal?.aborted) return reject()
     const stop = atOrAbort(scheduler, untilMs, signal, () =>
@@ -70,6 +73,6 @@ function loadWebRtc({ scheduler, signal }: DialOptions, untilMs: number): Promis
         ),
       ),
     )
-    import('./webrtc-link.ts').finally(stop).then(resolve, reject)
+    importWebRtc().finally(stop).then(resolve, reject)
   })
 }

@@ -1,11 +1,13 @@
 /** The client's link over WebRTC data channels. One HTTP request to the server's port exchanges offer and answer. */
-import { NetError } from '@tickmesh/shared'
-import { ChannelLink, type IceServers, type IceServersOption, messageOf } from '@tickmesh/shared/internal'
+import type { NetError } from '@tickmesh/shared'
+import { DataChannelLink, type IceServers, type IceServersOption } from '@tickmesh/shared/internal'
 import { openPeer } from '#webrtc'
-import { remedyFor } from './connect-error-hints.ts'
-import { withDefaultPath } from './default-path.ts'
 import type { PeerEvents, PeerLike } from './webrtc-like.ts'
+import type { WebRtcParts } from './webrtc-parts.ts'
 import type { ConnectOptions } from './websocket-link.ts'
+
+// In the same chunk, so a client that decides for WebRTC has its code, even if a deploy has replaced the files since.
+export { TransportAdvisor } from '../session/transport-advisor.ts'
 
 export interface ConnectWebRtcOptions extends ConnectOptions {
   /** STUN and TURN servers; none by default. */
@@ -21,9 +23,14 @@ const REMEDY =
  * messages are kept until then. Rejects with a NetError: CONNECT_FAILED, LEFT if cancelled, or BAD_ARGUMENT if `url` is
  * not valid.
  */
-export function connectWebRtc(url: string, options: ConnectWebRtcOptions): Promise<ChannelLink> {
+export function connectWebRtc(
+  url: string,
+  options: ConnectWebRtcOptions,
+  parts: WebRtcParts,
+): Promise<DataChannelLink> {
+  const { NetError, messageOf, remedyFor } = parts
   const { scheduler, signal, timeoutMs = 10_000 } = options
-  const signalUrl = signallingUrl(url)
+  const signalUrl = signallingUrl(url, parts)
   return new Promise((resolve, reject) => {
     const stop = new AbortController()
     let peer: PeerLike | undefined
@@ -50,7 +57,7 @@ export function connectWebRtc(url: string, options: ConnectWebRtcOptions): Promi
     const cancel = scheduler.at(scheduler.now() + timeoutMs, () =>
       failed(`opened no channel within ${Math.round(timeoutMs)} ms`),
     )
-    let link: ChannelLink | undefined
+    let link: DataChannelLink | undefined
     const onOpen = (): void => {
       if (link !== undefined && settle()) resolve(link)
     }
@@ -64,20 +71,20 @@ export function connectWebRtc(url: string, options: ConnectWebRtcOptions): Promi
       onRestored: () => link?.onRestored(),
       onGone: () => (settled ? link?.onGone() : failed('answered, but WebRTC found no path to it')),
     }
-    serversOf(options)
+    serversOf(options, parts)
       .then((iceServers) => openPeer(iceServers, events))
       .then(async (opened) => {
         if (settled) return opened.free()
         peer = opened
-        link = new ChannelLink(opened, limitsOf(options))
-        const answer = await exchange(signalUrl + signallingQuery(url), await opened.offer(), stop.signal)
+        link = new DataChannelLink(opened, limitsOf(options), parts)
+        const answer = await exchange(signalUrl + signallingQuery(url), await opened.offer(), stop.signal, parts)
         if (!settled) await opened.accept(answer)
       })
       .catch((error: unknown) => failed(messageOf(error)))
   })
 }
 
-async function serversOf({ iceServers = [] }: ConnectWebRtcOptions): Promise<IceServers> {
+async function serversOf({ iceServers = [] }: ConnectWebRtcOptions, { messageOf }: WebRtcParts): Promise<IceServers> {
   if (typeof iceServers !== 'function') return iceServers
   try {
     return await iceServers()
@@ -94,7 +101,7 @@ function limitsOf({ scheduler, maxMessageBytes = MEBIBYTE, maxBufferedBytes = ME
  * Returns the URL for exchanging offer and answer. It is the URL of the WebSocket with http: or https: instead, without
  * a query, and with `/rtc` after its path. If it has no path, the usual one of servers is taken.
  */
-function signallingUrl(url: string): string {
+function signallingUrl(url: string, { NetError, withDefaultPath }: WebRtcParts): string {
   try {
     const parsed = new URL(withDefaultPath(url))
     if (/^(ws|http)s?:$/.test(parsed.protocol)) {
@@ -117,7 +124,7 @@ function signallingQuery(url: string): string {
 }
 
 /** Sends the WebRTC offer, and returns the server's answer. The error messages lack the URL, which the caller adds. */
-async function exchange(url: string, sdp: string, signal: AbortSignal): Promise<string> {
+async function exchange(url: string, sdp: string, signal: AbortSignal, { messageOf }: WebRtcParts): Promise<string> {
   // The JSON is sent as plain text, because browsers then send no CORS preflight request.
   const response = await fetch(url, {
     method: 'POST',

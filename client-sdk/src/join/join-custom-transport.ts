@@ -12,6 +12,7 @@ import type { ClientHost } from '../platform/client-host.ts'
 import { ClientSyncTest } from '../prediction/client-sync-test.ts'
 import type { Redial } from '../session/reconnect-attempt.ts'
 import { joinWithRetry } from '../session/rejoin.ts'
+import { TransportAdvisor } from '../session/transport-advisor.ts'
 import { connectAndJoin, type Dial, withJoinOrder } from './join.ts'
 import { joinOpenLink } from './join-open-link.ts'
 
@@ -56,7 +57,7 @@ export function joinThrough<S extends Shape>(
 ): Promise<Room<S>> {
   checkOptions('joinThrough', options)
   const { development = false, syncTestTicks = development ? 1 : 0 } = options
-  const ordered = withJoinOrder(options)
+  const ordered = { ...withJoinOrder(options), Advisor: TransportAdvisor }
   const full = development || syncTestTicks > 0 ? { ...ordered, SyncTest: ClientSyncTest } : ordered
   return joinWithRetry(host, options, () => connectAndJoin(game, url, full, host, open))
 }

@@ -12,6 +12,7 @@ import {
 } from '../room/join-handshake.ts'
 import type { Redial } from '../session/reconnect-attempt.ts'
 import { RoomFailoverAddresses } from '../session/room-failover-addresses.ts'
+import { TransportAdvisor } from '../session/transport-advisor.ts'
 
 interface OwnLinkOptions<S extends Shape> extends HandshakeOptions<S> {
   /** Opens another link when the current one is lost. Without it, a lost link ends the room. */
@@ -40,6 +41,7 @@ export function joinOpenLink<S extends Shape>(
   const isOnlyLink = redial === noRedial
   return enterRoom(game, link, host, {
     ...options,
+    Advisor: TransportAdvisor,
     keeper,
     redial,
     isOnlyLink,

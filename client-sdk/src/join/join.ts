@@ -123,7 +123,7 @@ async function joinFromPage<S extends Shape>(
     return options.orAtHome?.(joining, next, asked) ?? joining
   }
   const { link = game.defaults.link, resumeAfterReload = game.defaults.resumeAfterReload } = options
-  // A spectator has no seat to keep, and can miss events in a switch of transport.
+  // A spectator has no seat to keep, and stays on a WebSocket unless it asks for another transport.
   const chosen = options.spectate ? options : { ...options, link, resumeAfterReload }
   const room = await withRefusalReason((open) =>
     connectAndJoin(game, url, { ...chosen, again, script: scriptOfPage() }, realHost(), open),

@@ -8,7 +8,7 @@ import type { GuestSecretStore } from '../platform/client-host.ts'
 import type { ClientDependencies } from '../regions/injected-client-functions.ts'
 import { realEnvironment } from '../regions/region-environment.ts'
 import { type Region, spreadUrls } from '../regions/region-list.ts'
-import { isUnavailable, RegionPicker, type Target } from '../regions/region-picker.ts'
+import { RegionPicker, type Target } from '../regions/region-picker.ts'
 import type { JoinedLobby } from './joined-lobby.ts'
 import type { CreateOptions, Lobby, LobbyOptions, MatchOptions, QueueOptions } from './lobby-api.ts'
 
@@ -69,9 +69,14 @@ async function visitNearest({ picker, options, visit }: RegionalParts, first: Re
     return impatiently(visit, target, options)
   }
   try {
-    return await picker.search({ signal: options.signal, first, attempt, movesOn: isUnavailable })
+    return await picker.search({
+      signal: options.signal,
+      first,
+      attempt,
+      movesOn: (error) => picker.isUnavailable(error),
+    })
   } catch (error) {
-    if (nearest === undefined || !isUnavailable(error)) throw error
+    if (nearest === undefined || !picker.isUnavailable(error)) throw error
     // All regions are stopping or full. As without regions, the client keeps trying for `timeoutMs`.
     return visit(nearest, options)
   }
@@ -322,7 +327,7 @@ class RegionalLobby implements Lobby {
     const stays = () => options.region !== undefined || this.party !== undefined || signal.aborted
     if (stays()) return this.#here(ask)
     const hurried: Ask = (hall) => ask(hall, true)
-    const movesOn = (error: unknown) => isUnavailable(error, 'ROOM_FULL')
+    const movesOn = (error: unknown) => picker.isUnavailable(error, 'ROOM_FULL')
     const attempt = async (target: Target) =>
       this.#there(await impatiently(visit, target, this.#optionsAbroad()), hurried)
     try {

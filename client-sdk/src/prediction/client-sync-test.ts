@@ -3,35 +3,37 @@
  * compares the results. If they differ, client and server would differ too, and players would see corrections without a
  * visible cause. Afterwards the simulation is restored.
  */
+import type { NetError } from '@tickmesh/shared'
 import {
-  DeterminismGuard,
   describeDifferenceAt,
   describeEffects,
+  explainDifference,
+  FunctionGuard,
   type firstDifference,
-  notDeterministic,
   type Simulation,
   type SnapshotRing,
   type saveWorld,
 } from '@tickmesh/shared/internal'
 
 /** This file is loaded on demand. If it imported these, every page would download them as a chunk of their own. */
-interface WorldFunctions {
+interface ClientParts {
+  readonly NetError: typeof NetError
   readonly saveWorld: typeof saveWorld
   readonly firstDifference: typeof firstDifference
 }
 
 export class ClientSyncTest {
-  static readonly Guard = DeterminismGuard
+  static readonly Guard = FunctionGuard
   readonly #sim: Simulation
   readonly #history: SnapshotRing
   readonly #depth: number
-  readonly #worlds: WorldFunctions
+  readonly #parts: ClientParts
   readonly #present: Int32Array
   readonly #effects: string[] = []
 
   /** `history` has the world after each tick. `depth` is how many of the newest ticks are simulated again. */
-  constructor(sim: Simulation, history: SnapshotRing, depth: number, worlds: WorldFunctions) {
-    this.#worlds = worlds
+  constructor(sim: Simulation, history: SnapshotRing, depth: number, parts: ClientParts) {
+    this.#parts = parts
     this.#sim = sim
     this.#history = history
     this.#depth = depth
@@ -46,7 +48,7 @@ export class ClientSyncTest {
   run(tick: number, firstTick: number, simulate: (tick: number) => void): void {
     const sim = this.#sim
     const { game, ints, blocks } = sim.world
-    const { saveWorld, firstDifference } = this.#worlds
+    const { NetError, saveWorld, firstDifference } = this.#parts
     const history = this.#history
     const present = this.#present
     const effects = this.#effects
@@ -66,6 +68,7 @@ export class ClientSyncTest {
       if (describeEffects(sim, next) !== effects[next - from]) difference ??= 'its events'
     }
     sim.world.load(present)
-    if (difference !== undefined) throw notDeterministic('client', next, difference)
+    if (difference !== undefined)
+      throw new NetError('NON_DETERMINISTIC', ...explainDifference('client', next, difference))
   }
 }

@@ -5,6 +5,7 @@
  * With an input delay, a snapshot may arrive before the client has simulated its tick. It is compared when the client
  * gets there.
  */
+import { NetError } from '@tickmesh/shared'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -165,7 +166,7 @@ export class RollbackPrediction {
     this.maxAheadTicks = rollbackTicks(game.tickRate, this.inputDelayTicks, options.maxRollbackTicks)
     const { development } = options
     const Test = options.SyncTest
-    const guard = development && Test !== undefined ? new Test.Guard() : undefined
+    const guard = development && Test !== undefined ? new Test.Guard(NetError) : undefined
     // With 'near', shots are also judged by moments after the newest snapshot.
     const snapshots =
       game.predict === 'near'
@@ -212,7 +213,7 @@ export class RollbackPrediction {
     this.#smoothing = options.smoothing
     const syncTestTicks = options.syncTestTicks ?? (development ? 1 : 0)
     if (Test !== undefined && syncTestTicks > 0)
-      this.#syncTest = new Test(this.#sim, this.history, syncTestTicks, { saveWorld, firstDifference })
+      this.#syncTest = new Test(this.#sim, this.history, syncTestTicks, { NetError, saveWorld, firstDifference })
     if (game.defaults.rewindsPredicted) this.#shots = hitboxRewindOf(game)
     const readsAll = game.predict === 'near' || this.#shots || syncTestTicks > 0
     this.#historyInterval = readsAll ? 1 : game.ticksPerSnapshot

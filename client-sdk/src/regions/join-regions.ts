@@ -1,12 +1,12 @@
 /** `join` and `spectate` with a list of regions. Only pages that pass such a list load this file. */
-import { type Game, type LobbyPlace, NetError, type Shape } from '@tickmesh/shared'
+import type { Game, LobbyPlace, Shape } from '@tickmesh/shared'
 import type { Regions } from '../api/regions-api.ts'
 import type { Room } from '../api/room.ts'
 import type { HandshakeOptions } from '../room/join-handshake.ts'
 import type { ClientDependencies } from './injected-client-functions.ts'
 import { type RegionEnvironment, realEnvironment } from './region-environment.ts'
 import { spreadUrls } from './region-list.ts'
-import { isUnavailable, RegionPicker, type Target } from './region-picker.ts'
+import { RegionPicker, type Target } from './region-picker.ts'
 
 /** Joins at one server or cluster. */
 type JoinAt<S extends Shape> = (
@@ -25,7 +25,7 @@ export async function joinInRegions<S extends Shape>(
   parts: ClientDependencies,
   world: RegionEnvironment = realEnvironment(parts),
 ): Promise<Room<S>> {
-  const { VISITORS, keeperOf, isSeatKept } = parts
+  const { NetError, VISITORS, keeperOf, isSeatKept } = parts
   const picker = new RegionPicker(regions, world)
   const { list } = picker
   const { host } = world
@@ -87,7 +87,7 @@ export async function joinInRegions<S extends Shape>(
     first: last,
     attempt: (target) => orAtHome(enter(target)),
     movesOn: (error) =>
-      !isAtHome && isUnavailable(error, 'ROOM_NOT_FOUND', ...(takesAnyRoom ? ['ROOM_FULL' as const] : [])),
+      !isAtHome && picker.isUnavailable(error, 'ROOM_NOT_FOUND', ...(takesAnyRoom ? ['ROOM_FULL' as const] : [])),
   })
 }
 

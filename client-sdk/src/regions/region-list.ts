@@ -1,5 +1,4 @@
 /** Checks the author's list of regions, and finds regions in it by name or by a code. */
-import { NetError } from '@tickmesh/shared'
 import {
   codeWithoutRegion,
   isRegionalCode,
@@ -19,9 +18,12 @@ export class RegionList {
   readonly all: readonly [Region, ...Region[]]
   /** The URLs of all regions. They share one guest secret, so a guest has one account. */
   readonly urls: readonly string[]
+  readonly #parts: ClientDependencies
 
   /** Throws BAD_ARGUMENT. */
   constructor(regions: Regions, parts: ClientDependencies) {
+    const { NetError } = parts
+    this.#parts = parts
     const [first, ...others] = Object.entries(regions).map(([name, urls]) => regionOf(name, urls, parts))
     if (first === undefined)
       throw new NetError('BAD_ARGUMENT', 'the list of regions is empty.', "Pass one like { eu: 'wss://eu.example' }.")
@@ -38,7 +40,7 @@ export class RegionList {
     const region = this.find(name)
     if (region !== undefined || name === undefined) return region
     const names = this.all.map((one) => one.name).join(', ')
-    throw new NetError('BAD_ARGUMENT', `there is no region "${name}".`, `Choose one of these: ${names}.`)
+    throw new this.#parts.NetError('BAD_ARGUMENT', `there is no region "${name}".`, `Choose one of these: ${names}.`)
   }
 
   /** Returns the region of a room whose id is a code. */
@@ -58,7 +60,7 @@ export function spreadUrls({ urls }: Region, random: () => number, first?: strin
   return [...urls.slice(start), ...urls.slice(0, start)]
 }
 
-function regionOf(name: string, given: unknown, { serverUrl }: ClientDependencies): Region {
+function regionOf(name: string, given: unknown, { NetError, serverUrl }: ClientDependencies): Region {
   if (!REGION_NAME.test(name))
     throw new NetError('BAD_ARGUMENT', `"${name}" is not the name of a region.`, `Use ${REGION_NAMES}.`)
   const [first, ...others] = [given].flat()

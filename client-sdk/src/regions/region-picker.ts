@@ -1,5 +1,5 @@
 /** Decides in which order a client tries its regions, and remembers the nearest one and that of the tab. */
-import { NetError, type NetErrorCode } from '@tickmesh/shared'
+import type { NetErrorCode } from '@tickmesh/shared'
 import type { Regions } from '../api/regions-api.ts'
 import { type ProbeResult, probe } from './latency-probe.ts'
 import type { RegionEnvironment } from './region-environment.ts'
@@ -26,10 +26,6 @@ const UNAVAILABLE: ReadonlySet<NetErrorCode> = new Set([
   'TOO_MANY_CONNECTIONS',
 ])
 
-export function isUnavailable(error: unknown, ...also: readonly NetErrorCode[]): boolean {
-  return error instanceof NetError && (UNAVAILABLE.has(error.code) || also.includes(error.code))
-}
-
 /** A region to try, with the URL to try first. */
 export type Target = Pick<ProbeResult, 'region'> & Partial<Pick<ProbeResult, 'url'>>
 
@@ -55,6 +51,10 @@ export class RegionPicker {
     this.list = world.trial === undefined ? own : new RegionList(world.trial, world.parts)
     this.#world = world
     this.#key = `tickmesh region ${this.list.all.map(({ name, urls }) => `${name}=${urls[0]}`).join(' ')}`
+  }
+
+  isUnavailable(error: unknown, ...also: readonly NetErrorCode[]): boolean {
+    return error instanceof this.#world.parts.NetError && (UNAVAILABLE.has(error.code) || also.includes(error.code))
   }
 
   /** Calls `attempt` for one region after another, the nearest first. Rejects with the first error if all fail. */

@@ -20,6 +20,7 @@ import type { RoomFailoverAddresses } from '../session/room-failover-addresses.t
 import { type Asked, followTravel, joinByTicket } from '../session/room-travel.ts'
 import type { SavedSession, Taken } from '../session/saved-session.ts'
 import type { Resume, SessionOptions } from '../session/session.ts'
+import type { TransportAdvisor } from '../session/transport-advisor.ts'
 import { observePageLifecycle } from './page-lifecycle.ts'
 
 export interface Spectating {
@@ -34,6 +35,8 @@ export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
   readonly spectate?: Spectating
   /** The check behind `syncTestTicks`. It is passed in, so that clients load its code only if they use it. */
   readonly SyncTest?: typeof ClientSyncTest
+  /** For clients in virtual time, which cannot wait for an import. Others load it on demand. */
+  readonly Advisor?: typeof TransportAdvisor
   /** In development, a prediction that reports what stays wrong. */
   readonly prediction?: PlayChoices['prediction']
   readonly strictInputs?: boolean
@@ -247,7 +250,7 @@ function roomOf(
   welcome: Welcome,
   way: ConnectionRoute<Shape>,
 ): JoinedRoom {
-  const { where, keeper, saved, onRetry, shortRooms = 0 } = way
+  const { where, keeper, saved, spectate, onRetry, shortRooms = 0 } = way
   const { roomId, created } = welcome
   const joinedMs = host.now()
   const join = (next: Game, asked: Asked) => way.again(next, { ...asked, urls: where.known, keeper })
@@ -298,7 +301,7 @@ function roomOf(
         { ...resume, room: roomId, from: room },
         where,
       ),
-    ...(way.spectate && { prediction: way.spectate.prediction }),
+    ...(spectate && { prediction: spectate.prediction, watched: () => spectate.hello(room) }),
     ...(way.wrapJoins?.(joins, () => room) ?? joins),
   })
   return room

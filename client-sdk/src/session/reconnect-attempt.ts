@@ -43,8 +43,8 @@ export interface Dialer extends LinkOptions {
 export interface AttemptOwner {
   /** Builds the first message. */
   hello(purpose: AttemptPurpose): object | Promise<object>
-  /** Counts the game's messages from the server. The old link may bring more while the new one opens. */
-  heard(): number
+  /** The fields of the hello that say what the client has received. The old link may bring more while the new one opens. */
+  progress(): object
   /** Called when the client has said hello on the new link. From now on, the server may drop the old link. */
   onGreeted(attempt: ReconnectAttempt, link: Link): void
   /** Called when the server to which the room will move is ready for inputs. */
@@ -97,7 +97,7 @@ export class ReconnectAttempt implements HandshakeOwner {
       // A `redial` function may know only one transport.
       if (purpose === 'better' && link.ordered !== back) return this.onEnd({ code: 'CONNECT_FAILED', message: '' })
       this.#handshake = new Handshake(link, this.#host, this, this.#dialling, url, LIMIT_MS)
-      this.#handshake.greet({ ...hello, heard: this.#owner.heard() })
+      this.#handshake.greet({ ...hello, ...this.#owner.progress() })
       this.#owner.onGreeted(this, this.#handshake.link)
     } catch (error) {
       this.onEnd(error instanceof NetError ? error.reason : { code: 'CONNECT_FAILED', message: String(error) })

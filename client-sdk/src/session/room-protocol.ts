@@ -14,6 +14,7 @@ import {
 import { Listeners } from '../api/listeners.ts'
 import type { ConnectionState } from '../api/room.ts'
 import type { ClockSync } from '../clock-sync/clock-sync.ts'
+import { importWebRtc } from '../connection/import-webrtc.ts'
 import { readServerMessage } from '../connection/read-server-message.ts'
 import type { OwnerChange } from '../connection/reconnect-counters.ts'
 import type { ClientHost } from '../platform/client-host.ts'
@@ -29,7 +30,7 @@ import { RoomLoop } from './room-loop.ts'
 import { RoomShutdown } from './room-shutdown.ts'
 import { ServerNotices } from './server-notices.ts'
 import { CONNECTED, Session, type SessionOptions, type SessionRoom } from './session.ts'
-import { TransportAdvisor } from './transport-advisor.ts'
+import type { TransportAdvisor } from './transport-advisor.ts'
 
 /** While the client sends no inputs, it sends a ping this often, to acknowledge snapshots and to measure the clock. */
 const LOST_PING_MS = 500
@@ -38,7 +39,7 @@ const UNREADABLE = 'the server sent a message that cannot be decoded'
 export interface ProtocolOptions extends RoomClientOptions, SessionOptions {
   /** False if `sample` only gives neutral inputs, so that an idle client need not call it. */
   readonly hasSample: boolean
-  readonly preferWebRtc?: boolean
+  readonly Advisor?: typeof TransportAdvisor
   onLevel(level: object): void
 }
 
@@ -61,7 +62,8 @@ export class RoomProtocol implements SessionRoom {
   readonly #host: ClientHost
   readonly #clock: ClockSync
   readonly #exchange: ClockSyncPinger
-  readonly #advisor: TransportAdvisor | undefined
+  readonly #game: CompiledGame
+  readonly #needsAdvisor: boolean
   readonly #seat: Seat
   /** Tells a spectator who comes back whether this is still the same room. */
   readonly #seed: number
@@ -78,6 +80,7 @@ export class RoomProtocol implements SessionRoom {
     welcome: Welcome,
     options: ProtocolOptions,
   ) {
+    this.#game = game
     this.#host = host
     this.#clock = clock
     this.#seat = welcome.seat
@@ -90,8 +93,9 @@ export class RoomProtocol implements SessionRoom {
     this.messages = new GameMessageEncoder(game, welcome.said ?? 0, warn)
     this.#exchange = new ClockSyncPinger(host, clock, send)
     const { preferWebRtc = !game.defaults.webRtcNeedsLoss } = options
-    if (options.link === 'auto' && !preferWebRtc) this.#advisor = new TransportAdvisor(game.snapshotRate)
-    this.session = new Session(this, host, handshake, welcome, { ...options, advisor: this.#advisor })
+    this.#needsAdvisor = options.link === 'auto' && !preferWebRtc
+    this.session = new Session(this, host, handshake, welcome, { ...options, preferWebRtc })
+    if (this.#needsAdvisor && options.Advisor) this.session.advisor = new options.Advisor(game)
     this.client = new RoomClient(game, this.session.link, host, clock, options)
     this.outbox = new Outbox(this.session, this.client.counts, welcome)
     this.loop = new RoomLoop(this.client, host, clock, this, welcome, options.hasSample)
@@ -122,7 +126,7 @@ export class RoomProtocol implements SessionRoom {
 
   watch(nowMs: number, sleeps: boolean): number {
     const { client } = this
-    this.#advisor?.poll(nowMs)
+    this.session.advisor?.poll(nowMs)
     if (!sleeps && !client.inSync(nowMs) && nowMs - this.#exchange.lastMs > LOST_PING_MS)
       this.#exchange.ping(client.snapshots.ready ? client.snapshots.newestTick : undefined)
     if (client.timeline.clock.driftDetector?.takeChange()) this.#exchange.ping()
@@ -171,7 +175,7 @@ export class RoomProtocol implements SessionRoom {
       try {
         if (!this.client.onSnapshot(bytes, nowMs))
           this.#endMalformed('the server sent a snapshot that cannot be decoded')
-        else if (this.#advisor?.onSnapshot(this.client.counts, this.#clock.delayMs, nowMs))
+        else if (this.session.advisor?.onSnapshot(this.client.counts, this.#clock.delayMs, nowMs))
           this.#exchange.ping(undefined, true)
       } finally {
         this.#reportReady()
@@ -222,7 +226,7 @@ export class RoomProtocol implements SessionRoom {
         return
       case 'pong':
         if (message.losesInputs !== undefined)
-          this.#advisor?.onLossReport(this.client.counts, message.losesInputs, nowMs)
+          this.session.advisor?.onLossReport(this.client.counts, message.losesInputs, nowMs)
         return this.session.answered(this.#exchange.onPong(message.id, message.serverMs, nowMs))
       case 'notice':
         return this.#onNotice(message, nowMs)
@@ -255,7 +259,7 @@ export class RoomProtocol implements SessionRoom {
     if (notice.confirm) this.#sendControl({ t: 'stopped' })
     if (tickZeroMs !== undefined) timeline.shift(tickZeroMs, nowMs, this.client.prediction.inputTick)
     if (kind === 'timeline' && notice.ms) this.client.pressClock.addStall(notice.ms)
-    if (kind === 'timeline') this.#advisor?.onServerStall(nowMs)
+    if (kind === 'timeline') this.session.advisor?.onServerStall(nowMs)
     if (kind === 'resumed') timeline.resume()
     if (notice.counted !== true || this.messages.count()) this.notices.receive(notice)
   }
@@ -272,6 +276,7 @@ export class RoomProtocol implements SessionRoom {
     this.client.snapshots.remoteInputs?.linkReplaced(welcome.sendsHeld === true)
     this.messages.watched = welcome.watched
     this.#protect()
+    this.#adviseOn(welcome)
     this.client.sender.changes.isAllowed = welcome.holdsInputs === true
     this.client.sender.takesOrigins = welcome.takesOrigins === true
     const { snapshots, display, prediction } = this.client
@@ -280,6 +285,19 @@ export class RoomProtocol implements SessionRoom {
     for (const user of [snapshots.decoder, ...display.screen.worlds, ...prediction.worlds])
       user.physicsRevision = welcome.physicsRevision ?? 1
     for (const world of prediction.worlds) world.mixesKeys = welcome.mixesKeys
+  }
+
+  /** The advisor comes with the code for WebRTC. If that does not load, the client stays on its WebSocket. */
+  #adviseOn(welcome: Welcome): void {
+    const { session } = this
+    if (session.advisor) return session.advisor.onLink(session.link.ordered, welcome, this.#host.now())
+    if (!this.#needsAdvisor || welcome.lacksWebRtc) return
+    importWebRtc()
+      .then(({ TransportAdvisor }) => {
+        session.advisor ??= new TransportAdvisor(this.#game)
+        this.#adviseOn(welcome)
+      })
+      .catch(() => {})
   }
 
   #protect(): void {

@@ -45,8 +45,10 @@ export interface SessionOptions extends Dialer {
   readonly silenceMs?: number
   /** With `auto`, the client switches between WebSocket and WebRTC. */
   readonly link?: LinkChoice
-  /** Chooses the transport for `link: 'auto'`. Without it, the client always wants WebRTC. */
-  readonly advisor?: Pick<TransportAdvisor, 'wantsWebRtc' | 'onLink' | 'reset'> | undefined
+  /** With `auto`: if false, the client keeps its first transport until the session's `advisor` wants the other. */
+  readonly preferWebRtc?: boolean
+  /** Returns what a spectator has seen by now. */
+  readonly watched?: () => object
 }
 
 export interface SessionRoom {
@@ -98,6 +100,8 @@ export class Session {
   readonly link: SwappableLink
   readonly reconnects: ReconnectCounters
   readonly where: RoomFailoverAddresses
+  /** Chooses the transport for `link: 'auto'`, once its code has loaded. */
+  advisor: TransportAdvisor | undefined
   readonly #host: ClientHost
   readonly #room: SessionRoom
   readonly #options: SessionOptions
@@ -161,7 +165,7 @@ export class Session {
         probes: this.#isTrying,
         keepsOld: this.#reconnecting && this.#handshake !== undefined,
       }),
-    heard: () => this.#room.messages.heard,
+    progress: () => ({ ...this.#options.watched?.(), heard: this.#room.messages.heard }),
     onGreeted: ({ plan }, link) => {
       // From now on, the room's server may close the old link. A standby may pass the hello on to it.
       if (plan.purpose !== 'prepare') this.#greeted = true
@@ -197,8 +201,7 @@ export class Session {
       onWait: (attempt, waitMs) => this.#waits(attempt, waitMs),
       onGivenUp: (refusal) => this.#giveUp(refusal),
     })
-    options.advisor?.onLink(this.link.ordered, host.now())
-    this.#wantsWebRtc = options.advisor?.wantsWebRtc ?? true
+    this.#wantsWebRtc = options.preferWebRtc || !this.link.ordered
     if (options.link === 'auto')
       this.#switches = new WebRtcRetries(host, () => {
         this.where.rest()
@@ -438,7 +441,6 @@ export class Session {
     this.#takesSwitch = welcome.takesSwitch === true
     this.where.lacksWebRtc = welcome.lacksWebRtc === true
     this.link.use(handshake.link, handshake.kind)
-    this.#options.advisor?.onLink(this.link.ordered, this.#host.now())
     this.#greeted = false
     this.#connectedMs = this.#host.now()
     this.#silence.receivedMs = this.#connectedMs
@@ -461,7 +463,7 @@ export class Session {
   }
 
   #followAdvisor(): void {
-    if (this.#wantsWebRtc === (this.#options.advisor?.wantsWebRtc ?? true)) return
+    if (!this.advisor || this.advisor.wantsWebRtc === this.#wantsWebRtc) return
     this.#wantsWebRtc = !this.#wantsWebRtc
     this.#switches?.stop()
     this.#switches?.reset()
@@ -509,7 +511,7 @@ export class Session {
 
   /** The machine has a network again, perhaps a different network. Dials at once, unless the link still works. */
   networkChanged(): void {
-    this.#options.advisor?.reset()
+    this.advisor?.reset()
     this.#switches?.reset()
     this.planSwitch()
     if (this.#reconnecting) return this.#reconnector.hurry(NOT_NEEDED)

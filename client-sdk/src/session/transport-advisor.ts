@@ -4,6 +4,7 @@
  * measured there makes the client stay (docs/decisions/041-join-by-websocket-switch-to-webrtc.md).
  */
 import type { NetcodeCounters } from '../connection/netcode-counters.ts'
+import type { Welcome } from './handshake.ts'
 
 /** A retransmission takes at least a round trip. A delay that rises by less than this is jitter, even on a short path. */
 const MIN_STALL_MS = 30
@@ -11,7 +12,7 @@ const MIN_STALL_MS = 30
 const MAX_STALL_MS = 2_000
 /** One stall can show in both directions, and in several snapshots, within this time. */
 const SAME_STALL_MS = 500
-/** Two stalls within this time start a trial. */
+/** Two stalls within this time start a trial. One is enough if late inputs cannot run, because stalls then lengthen the buffers. */
 const STALL_WINDOW_MS = 30_000
 /** A new connection has gaps and late messages of its own for this long. */
 const SETTLING_MS = 1_000
@@ -34,6 +35,7 @@ export class TransportAdvisor {
   wantsWebRtc = false
   readonly #snapshotRate: number
   #isOrdered = true
+  #runsLateInputs = false
   #settledMs = 0
   /** How long the previous snapshot has taken, and the slowest input that it reported. */
   #downlinkMs = 0
@@ -49,12 +51,13 @@ export class TransportAdvisor {
   #sampled = 0
   #lostBefore = 0
 
-  constructor(snapshotRate: number) {
+  constructor({ snapshotRate }: { readonly snapshotRate: number }) {
     this.#snapshotRate = snapshotRate
   }
 
   /** Call this for each connection. If one uses WebRTC because no WebSocket has opened, that is a trial, too. */
-  onLink(isOrdered: boolean, nowMs: number): void {
+  onLink(isOrdered: boolean, { maxInputWaitMs = 0 }: Welcome, nowMs: number): void {
+    this.#runsLateInputs = maxInputWaitMs > 0
     this.#isOrdered = isOrdered
     this.wantsWebRtc ||= !isOrdered
     this.#polledMs = nowMs
@@ -125,6 +128,6 @@ export class TransportAdvisor {
     if (riseMs < minMs || riseMs > MAX_STALL_MS) return
     if (sinceMs < SAME_STALL_MS || nowMs < Math.max(this.#settledMs, this.#pauseEndMs)) return
     this.#stalledMs = nowMs
-    this.wantsWebRtc ||= sinceMs < STALL_WINDOW_MS
+    this.wantsWebRtc ||= sinceMs < STALL_WINDOW_MS || !this.#runsLateInputs
   }
 }

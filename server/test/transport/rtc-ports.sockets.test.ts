@@ -2,7 +2,7 @@
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import { afterEach, describe, expect, it } from 'vitest'
-import { connectWebRtc } from '../../../client-sdk/src/connection/webrtc-link.ts'
+import { connectWebRtc } from '../../../client-sdk/test/connect-webrtc.ts'
 import type { WebRtcOptions } from '../../src/transport/rtc-options.ts'
 import { type RtcServer, scheduler, startRtcServer } from './rtc-server.ts'
 

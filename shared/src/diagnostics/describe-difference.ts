@@ -55,13 +55,19 @@ export function describeDifferenceAt(
   return (store && describeCellDiff(game, store, column, at, a, b)) ?? placeOf(game, a, at)
 }
 
-export function notDeterministic(side: 'server' | 'client', tick: number, difference: string): NetError {
-  const problem = `the ${side} computed tick ${tick} twice, and the results differ in ${difference}.`
-  return new NetError(
-    'NON_DETERMINISTIC',
-    problem,
+export function explainDifference(
+  side: 'server' | 'client',
+  tick: number,
+  difference: string,
+): [problem: string, remedy: string] {
+  return [
+    `the ${side} computed tick ${tick} twice, and the results differ in ${difference}.`,
     'Keep all state in fields or grids, and take time and randomness from the ctx of a step.',
-  )
+  ]
+}
+
+export function notDeterministic(side: 'server' | 'client', tick: number, difference: string): NetError {
+  return new NetError('NON_DETERMINISTIC', ...explainDifference(side, tick, difference))
 }
 
 /** Turns the events and commands of a tick into a text, for comparing them. */

@@ -5,7 +5,7 @@
  */
 import type { Cancel, Scheduler } from '../time/scheduler.ts'
 import { POISON } from './buffer-pool.ts'
-import { fromWebSocketClose, toWebSocketClose, truncateUtf8 } from './close-codes.ts'
+import type { fromWebSocketClose, toWebSocketClose, truncateUtf8 } from './close-codes.ts'
 import { DatagramFragmenter, DatagramReassembler } from './datagram-fragmentation.ts'
 import type { CloseReason, Lane, Link, LinkReceiver } from './link.ts'
 
@@ -38,6 +38,13 @@ export interface ChannelLinkOptions {
   readonly onDefect?: (error: unknown) => void
 }
 
+/** Clients load the link on demand. If it imported these, every client would download them as a chunk of their own. */
+interface CloseCodec {
+  readonly toWebSocketClose: typeof toWebSocketClose
+  readonly fromWebSocketClose: typeof fromWebSocketClose
+  readonly truncateUtf8: typeof truncateUtf8
+}
+
 /** The largest message that all common browsers accept on a data channel. */
 export const MAX_CHANNEL_MESSAGE_BYTES = 262_144
 
@@ -66,11 +73,12 @@ interface Early {
   readonly bytes: Uint8Array
 }
 
-export class ChannelLink implements Link {
+export class DataChannelLink implements Link {
   readonly kind = 'webrtc'
   readonly ordered = false
   readonly #port: ChannelPort
   readonly #options: ChannelLinkOptions
+  readonly #codec: CloseCodec
   readonly #splitter: DatagramFragmenter
   readonly #joiner: DatagramReassembler
   #receiver: LinkReceiver | undefined
@@ -83,7 +91,8 @@ export class ChannelLink implements Link {
   #cancelFree: Cancel = nothing
   #cancelLost: Cancel | undefined
 
-  constructor(port: ChannelPort, options: ChannelLinkOptions) {
+  constructor(port: ChannelPort, options: ChannelLinkOptions, codec: CloseCodec) {
+    this.#codec = codec
     this.#port = port
     this.#options = options
     this.#splitter = new DatagramFragmenter((bytes) => void port.send('datagram', bytes))
@@ -142,6 +151,7 @@ export class ChannelLink implements Link {
       return this.close({ code: 'MALFORMED', message: 'A text message arrived. Send only binary ones.' })
     // This side has closed the link already, so no answer is needed.
     if (this.#ended !== undefined) return this.#free()
+    const { fromWebSocketClose, truncateUtf8 } = this.#codec
     const reason = fromWebSocketClose(Number(close[1]), truncateUtf8(close[2] ?? '', MAX_CLOSE_BYTES))
     this.#end(reason, false)
     this.#sendClose(reason)
@@ -187,7 +197,7 @@ export class ChannelLink implements Link {
   }
 
   #sendClose(reason: CloseReason): void {
-    const { code, text } = toWebSocketClose(reason)
+    const { code, text } = this.#codec.toWebSocketClose(reason)
     this.#port.sendText(`${code} ${text}`)
   }
 

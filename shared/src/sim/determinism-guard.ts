@@ -37,17 +37,18 @@ function remedyFor(object: string, name: string, isMotion: boolean): string {
   return `${own} Or begin the game's file with import 'tickmesh/deterministic-math', which also covers libraries.`
 }
 
-function refusal(object: string, name: string, isMotion: boolean): NetError {
+function refusal(ErrorClass: typeof NetError, object: string, name: string, isMotion: boolean): NetError {
   const problem = `${object}.${name} was called inside a ${isMotion ? 'motion' : 'step'}, but its result may differ between machines.`
-  return new NetError('NON_DETERMINISTIC', problem, remedyFor(object, name, isMotion))
+  return new ErrorClass('NON_DETERMINISTIC', problem, remedyFor(object, name, isMotion))
 }
 
 /** While `run` executes its callback, the forbidden functions throw an error. */
-export class DeterminismGuard {
+export class FunctionGuard {
   private readonly guarded: Guarded[] = []
   private world: { readonly clamping: boolean } | undefined
 
-  constructor() {
+  /** Clients load this class on demand, and pass `NetError` in, so that it needs no chunk of its own. */
+  constructor(ErrorClass: typeof NetError) {
     const globals = globalThis as unknown as Record<string, Record<string, unknown> | undefined>
     for (const [object, names] of Object.entries(GUARDED_FUNCTIONS)) {
       const host = globals[object]
@@ -55,7 +56,7 @@ export class DeterminismGuard {
         const original = host?.[name]
         if (host === undefined || typeof original !== 'function') continue
         const refuse = () => {
-          throw refusal(object, name, this.world?.clamping === true)
+          throw refusal(ErrorClass, object, name, this.world?.clamping === true)
         }
         // By this, `warnOnce` knows that a guarded step is running, even in another copy of Tickmesh.
         refuse.isGuard = true
@@ -81,5 +82,11 @@ export class DeterminismGuard {
         else delete host[name]
       }
     }
+  }
+}
+
+export class DeterminismGuard extends FunctionGuard {
+  constructor() {
+    super(NetError)
   }
 }

@@ -2,7 +2,9 @@
  * Tests a link over simulated data channels. The conformance suite in server/test/transport tests it over real ones.
  */
 import { describe, expect, it } from 'vitest'
-import { ChannelLink, type ChannelPort } from '../../src/link/data-channel-link.ts'
+import { ChannelLink } from '../../src/link/channel-link.ts'
+import { fromWebSocketClose, toWebSocketClose, truncateUtf8 } from '../../src/link/close-codes.ts'
+import { type ChannelPort, DataChannelLink } from '../../src/link/data-channel-link.ts'
 import type { CloseReason, Lane } from '../../src/link/link.ts'
 import { VirtualScheduler } from '../../src/time/virtual-scheduler.ts'
 
@@ -47,6 +49,14 @@ function open() {
 }
 
 describe('a link over data channels', () => {
+  it("is a ChannelLink, also if it is a client's", () => {
+    const options = { scheduler: new VirtualScheduler(), maxMessageBytes: 1, maxBufferedBytes: 1 }
+    const link = new DataChannelLink(new FakePort(), options, { fromWebSocketClose, toWebSocketClose, truncateUtf8 })
+    class Subclass extends ChannelLink {}
+    expect([link, open().link, {}].map((one) => one instanceof ChannelLink)).toEqual([true, true, false])
+    expect([link, new Subclass(new FakePort(), options)].map((one) => one instanceof Subclass)).toEqual([false, true])
+  })
+
   it('drops a datagram that would have to wait behind others', () => {
     const { port, link, codes } = open()
     port.waiting.datagram = 65_537
