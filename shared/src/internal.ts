@@ -485,6 +485,7 @@ export { copyWorld, firstDifference, isSameWorld, liveInts, saveWorld, tablesBas
 export { DespawnLog } from './world/despawn-log.ts'
 export { clearRows, copyRow, findRow, gatherRows, teleportsOf } from './world/entity-rows.ts'
 export { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from './world/event-log.ts'
+export { EMITTER, emitterOf, readEvent } from './world/event-values.ts'
 export { advanceByMotion, moveEntity } from './world/extrapolation.ts'
 export { HistoryLifetimes } from './world/history-lifetimes.ts'
 export { heldInputOffset, type PlayerInputView, pressOffset, releaseEfforts } from './world/input-view.ts'

@@ -10,9 +10,11 @@ const speed = int(0, 500)
 function define(
   speedOf: (hero: never, ctx: never, use: number, run: boolean) => number | undefined,
   predict: 'own' | 'all',
+  edition: 2 | 4 | 5,
 ) {
   return defineGame({
     id: 'dungeon',
+    edition,
     predict,
     input: { use: press(), run: button() },
     grids: { mud: grid(500, 32, int(0, 500), { cellSize: 10 }) },
@@ -45,7 +47,12 @@ export type Speed = (
 export const NEAR = { grid: { x: 'x', y: 'y', radius: 300 } } as const
 
 /** Tile n is at x = 100 n, and the hero of seat n at x = 1,000 n. */
-export function dungeon(speedOf: Speed, interest: Interest<Dungeon> | null = NEAR, predict: 'own' | 'all' = 'own') {
+export function dungeon(
+  speedOf: Speed,
+  interest: Interest<Dungeon> | null = NEAR,
+  predict: 'own' | 'all' = 'own',
+  edition: 2 | 4 | 5 = 2,
+) {
   const rules: Rules<Dungeon> = {
     ...(interest && { interest }),
     onCreate(room) {
@@ -59,5 +66,5 @@ export function dungeon(speedOf: Speed, interest: Interest<Dungeon> | null = NEA
       room.spawn('hero', { owner: seat, x: 1000 * seat, goal: room.world.tile.at(31).id, mana: 90, mood: 90 })
     },
   }
-  return { game: define(speedOf, predict), rules }
+  return { game: define(speedOf, predict, edition), rules }
 }

@@ -1,5 +1,6 @@
 /** Which pages get an entity without a place, such as the `stage` of a game with rounds. */
-import { testMatch } from 'tickmesh/testing'
+import { defineGame, defineRules, fixed, int } from 'tickmesh'
+import { checkGame, testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { rotating } from '../../scripts/rigs/rounds.ts'
@@ -16,7 +17,7 @@ function play(...args: Parameters<typeof dungeon>) {
   return { match: testMatch(game, rules), warn }
 }
 
-describe('an entity with max: 1, and without a place or an owner', () => {
+describe('before edition 5, an entity with max: 1, and without a place or an owner', () => {
   it.each([true, false])(
     'is in the first snapshot of a page whose step reads it (development: %s)',
     async (development) => {
@@ -132,6 +133,77 @@ describe('an entity with max: 1, and without a place or an owner', () => {
     match.room.world.stage.at(0).owner = bob.seat
     await match.run(400)
     expect([ann.state('stage').length, bob.state('stage').length]).toEqual([0, 1])
+  })
+})
+
+describe('in edition 5, an entity with max: 1, and without a place or an owner', () => {
+  const ADVICE = "add 'stage' to interest.always"
+
+  it.each([
+    [4, 1],
+    [5, 0],
+  ] as const)('in edition %i, reaches a client whose step reads it %i times', async (edition, count) => {
+    const { match } = play(byAnyStage, NEAR, 'own', edition)
+    const ann = await match.join()
+    await match.run(200)
+    expect(ann.state('stage')).toHaveLength(count)
+  })
+
+  it('reaches every client if `always` lists it, without a warning', async () => {
+    const { match, warn } = play(byStage, { ...NEAR, always: ['stage'] }, 'own', 5)
+    const ann = await match.join()
+    await match.run(200)
+    expect(ann.state('stage')).toMatchObject([{ speed: 70 }])
+    expect(warn).not.toHaveBeenCalled()
+  })
+
+  it('is named in development if a step needs it', async () => {
+    const { match, warn } = play(byAnyStage, NEAR, 'own', 5)
+    await match.join()
+    await match.run(200)
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(`entities.hero.step uses .*${ADVICE}`)]])
+  })
+
+  it('is named by the check if a step needs it', { tags: ['long'] }, async () => {
+    const problems = JSON.stringify(await checkGame(dungeon(byAnyStage, NEAR, 'own', 5), { seconds: 1 }))
+    expect(problems).toContain('HIDDEN_READ')
+    expect(problems).toContain(ADVICE)
+  })
+
+  it.each([
+    ['all', 1],
+    ['own', 0],
+  ] as const)("with predict: '%s', is named %i times if only an unowned entity needs it", async (predict, count) => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+    const place = fixed(0, 500, 1 / 16)
+    const game = defineGame({
+      id: 'wind',
+      edition: 5,
+      predict,
+      input: {},
+      entities: {
+        hero: { fields: { x: place, y: place } },
+        leaf: {
+          fields: { x: place, y: place },
+          step(leaf, _input, { world }) {
+            for (const { wind } of world.stage) leaf.x = (leaf.x + wind) % 50
+          },
+        },
+        stage: { max: 1, fields: { wind: int(0, 9) } },
+      },
+    })
+    const rules = defineRules(game, {
+      interest: { grid: { radius: 100, around: ['hero'] } },
+      onCreate(room) {
+        room.spawn('stage', { wind: 1 })
+        room.spawn('leaf', {})
+      },
+      onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }),
+    })
+    const match = testMatch(game, rules)
+    await match.join()
+    await match.run(200)
+    expect(warn.mock.calls.filter(([line]) => line.includes(ADVICE) && line.includes('leaf.step'))).toHaveLength(count)
   })
 })
 

@@ -95,7 +95,7 @@ describe('a stall costs nothing', () => {
     expect([await result(), player.stats.lateInputs > 0]).toEqual([EXACT, true])
   })
 
-  it('interest gives no false warning if a late press is the first to read the state of the room', async () => {
+  it('development names undeclared global state, also after a late press was the first to read it', async () => {
     const game = minerGame({
       entities: {
         hero: {
@@ -110,7 +110,10 @@ describe('a stall costs nothing', () => {
     const inputs = (tick) => script(tick % 60)
     const { stallScript, result } = await play({ game, rules: { interest }, inputs })
     await stallScript()
-    expect(await result(300)).toMatchObject({ gold: 7, problems: [] })
+    expect(await result(900)).toMatchObject({
+      gold: 14,
+      problems: [expect.stringContaining("add 'mine' to interest.always")],
+    })
   })
 
   it.each([true, false])('beside bots (direct: %s)', async (direct) => {
@@ -135,7 +138,12 @@ describe('a stall costs nothing', () => {
       links.push({ frozen, inner })
       return Object.assign(frozen.tap(inner), { kind: inner.ordered ? 'websocket' : 'webrtc' })
     }
-    const client = { tapClient, link: isSwitch ? 'auto' : 'websocket', redials: () => dialled.promise }
+    const client = {
+      tapClient,
+      link: isSwitch ? 'auto' : 'websocket',
+      preferWebRtc: true,
+      redials: () => dialled.promise,
+    }
     const { until, result, player } = await play({ client })
     await until(-6)
     links[0].frozen.freeze()

@@ -165,8 +165,8 @@ export interface Room<S extends Shape> {
    */
   onFrame(listener: (view: FrameView<S>, frame: FrameInfo) => void): Unsubscribe
   /**
-   * Called once per event, such as a shot to hear or a hit to show. Predicted events are reported at once. Events of
-   * other players are reported when the screen shows the moment at which they happened.
+   * Called once per event, such as a shot to hear or a hit to show. An event is reported when the screen draws the
+   * entity that emitted it at the event's tick: at once if that entity is predicted, and later if it is interpolated.
    */
   onEvent<Name extends keyof S['events'] & string>(
     name: Name,

@@ -8,7 +8,8 @@ import {
   EVENT_INDEX,
   EVENT_KEY,
   type EventSource,
-  fromRaw,
+  emitterOf,
+  readEvent,
   seatOfKey,
 } from '@tickmesh/shared/internal'
 
@@ -17,6 +18,8 @@ export interface KnownEvent {
   identity: number
   /** The tick in which the event happened, as last simulated or reported by the server. */
   tick: number
+  /** The id of the entity that emitted it, likewise, or 0. */
+  emitter: number
   readonly name: string
   readonly values: Readonly<Record<string, unknown>>
   /** The raw values of the event's fields. */
@@ -31,9 +34,11 @@ export interface KnownEvent {
 const MAX_EVENT_TYPES = 64
 /** What may differ if two events count as the same one, from the best match to the worst. */
 const OTHER_KEY = 0
-const OTHER_VALUES = 1
-const OTHER_KEY_AND_PLACE = 2
-const LATER_PREDICTED = 3
+/** The id of a predicted spawn can change, as a key can. From here on, the emitter may differ. */
+const OTHER_EMITTER = 1
+const OTHER_VALUES = 2
+const OTHER_KEY_AND_PLACE = 3
+const LATER_PREDICTED = 4
 
 export class EventDeduplicator {
   readonly #game: CompiledGame
@@ -76,7 +81,8 @@ export class EventDeduplicator {
         const at = log.at(tick, n)
         const key = log.ints[at + EVENT_KEY] ?? 0
         const event = key === 0 ? undefined : this.#known.get(identityOf(log, at))
-        if (event !== undefined && (event.told || this.#equals(event, log, at))) this.#note(event, tick, told)
+        if (event !== undefined && (event.told || (this.#hasEmitter(event, log, at) && this.#equals(event, log, at))))
+          this.#note(event, log, at, tick, told)
         else if (told || key !== 0) {
           open[end++] = at
           open[end++] = tick
@@ -95,7 +101,7 @@ export class EventDeduplicator {
           open[left++] = tick
         } else {
           this.#rename(event, identityOf(log, at))
-          this.#note(event, tick, told)
+          this.#note(event, log, at, tick, told)
         }
       }
       end = left
@@ -107,13 +113,10 @@ export class EventDeduplicator {
   takeNew(log: EventSource, n: number, told: boolean): KnownEvent {
     const at = this.#new[n * 2] ?? 0
     const tick = this.#new[n * 2 + 1] ?? 0
-    const { name = '', fields = [] } = this.#game.events[log.ints[at + EVENT_INDEX] ?? 0] ?? {}
-    const raw = log.ints.slice(at + EVENT_FIELDS, at + EVENT_FIELDS + fields.length)
-    const values: Record<string, unknown> = {}
-    fields.forEach(({ name, field }, index) => {
-      values[name] = fromRaw(field, raw[index] ?? 0)
-    })
-    return { identity: identityOf(log, at), tick, name, values, raw, told, pass: this.#pass }
+    const { name, values } = readEvent(this.#game, log.ints, at)
+    const raw = log.ints.slice(at + EVENT_FIELDS, at + EVENT_FIELDS + Object.keys(values).length)
+    const emitter = emitterOf(this.#game, log.ints, at)
+    return { identity: identityOf(log, at), tick, emitter, name, values, raw, told, pass: this.#pass }
   }
 
   get(identity: number): KnownEvent | undefined {
@@ -137,10 +140,16 @@ export class EventDeduplicator {
     for (const event of this.#known.values()) if (!event.told) this.#untold.push(event)
   }
 
-  #note(event: KnownEvent, tick: number, told: boolean): void {
+  #note(event: KnownEvent, log: EventSource, at: number, tick: number, told: boolean): void {
     event.pass = this.#pass
     if (told) event.told = true
-    if (told || !event.told) event.tick = tick
+    if (event.told && !told) return
+    event.tick = tick
+    event.emitter = emitterOf(this.#game, log.ints, at)
+  }
+
+  #hasEmitter({ emitter }: KnownEvent, log: EventSource, at: number): boolean {
+    return emitter === emitterOf(this.#game, log.ints, at)
   }
 
   /**
@@ -156,7 +165,7 @@ export class EventDeduplicator {
     if (key === 0) return undefined
     const sameKey = this.#known.get(identity)
     // Only the server corrects an outcome. A new simulation is just another guess, and the next may differ again.
-    if (differs > OTHER_KEY && sameKey !== undefined && this.#isOpen(sameKey, told))
+    if (differs > OTHER_EMITTER && sameKey !== undefined && this.#isOpen(sameKey, told))
       return !told || this.#equals(sameKey, log, at, true) ? sameKey : undefined
     if (differs === OTHER_VALUES) return undefined
     let nearest: KnownEvent | undefined
@@ -167,6 +176,7 @@ export class EventDeduplicator {
       const isOtherType = event.identity % MAX_EVENT_TYPES !== identity % MAX_EVENT_TYPES
       const apart = Math.abs(event.tick - tick)
       if (isOtherType || apart > min || seatOfKey(keyOf(event)) !== seatOfKey(key)) continue
+      if (differs === OTHER_KEY && !this.#hasEmitter(event, log, at)) continue
       if (!this.#equals(event, log, at, differs === OTHER_KEY_AND_PLACE)) continue
       nearest = event
       min = apart

@@ -1,8 +1,10 @@
 /**
- * Plays events on a client, each of them once. Predicted events play at once, and the server's snapshots confirm or
- * withdraw them. An event with another outcome, such as "blocked" for "hit", is withdrawn and played again. An event that was
- * not predicted, and that this player did not cause, waits until the screen shows its tick.
- * With `predict: 'near'`, predicted events of others wait for that, too.
+ * Plays events on a client, each of them once. An event waits until the screen draws its emitter at the event's tick.
+ * So those of predicted entities play at once, and the server's snapshots confirm or withdraw them. An event with another
+ * outcome, such as "blocked" for "hit", is withdrawn and played again.
+ *
+ * Older editions do not record emitters. There, this player's events play at once, and those that only the server reports
+ * wait for playback. Predicted events of others wait only with `predict: 'near'` or a `parentRef`.
  *
  * If the server dies, a standby server continues the match from the last tick that it has received. So an event is
  * final only when all standby servers have its tick.
@@ -17,6 +19,7 @@ import {
   pressOffset,
   seatOfKey,
 } from '@tickmesh/shared/internal'
+import type { EmitterClock } from './emitter-clock.ts'
 import { EventDeduplicator, type KnownEvent, keyOf } from './event-deduplicator.ts'
 import { missedEventSource } from './missed-event-source.ts'
 
@@ -44,7 +47,7 @@ interface Waiting {
   readonly tick: number
   /** True for this player's own events. */
   readonly own: boolean
-  /** True if the event need not wait until the screen shows its tick, because the screen is ahead of it. */
+  /** In older editions: true if the event need not wait for playback, because the screen is ahead of it. */
   readonly atOnce: boolean
 }
 
@@ -67,6 +70,7 @@ export class EventTracker {
   readonly #known: EventDeduplicator
   readonly #waiting: Waiting[] = []
   #seenTick = -1
+  #isOver = false
   #missed: MissedEventsMessage | undefined
   seat = 0
   /** The newest snapshot. Its press counters say which presses the server has applied or refused. */
@@ -75,13 +79,20 @@ export class EventTracker {
   committedTick = -1
   /** Events before this tick are too old to play. */
   oldestTick = -1
-  /** With `predict: 'near'` or a `parentRef`, says which tick the screen shows where an event happens. */
-  near: NearDrawing | undefined
+  #emitters: EmitterClock | undefined
+  /** In older editions with `predict: 'near'` or a `parentRef`, says which tick the screen shows where an event happens. */
+  #near: NearDrawing | undefined
 
   constructor(game: CompiledGame, listener: EventListener) {
     this.#game = game
     this.#listener = listener
     this.#known = new EventDeduplicator(game)
+  }
+
+  /** Sets the screen whose times the events follow. */
+  showOn({ emitters, near }: { emitters: EmitterClock | undefined; near: NearDrawing | undefined }): void {
+    this.#emitters = emitters
+    this.#near = near
   }
 
   beginPass(): void {
@@ -96,13 +107,16 @@ export class EventTracker {
   /** Plays the events that the simulation emitted in the ticks from `first` to `last`, except those that have played. */
   onSimulated(log: EventLog, first: number, last = first): void {
     const count = this.#known.findNew(log, first, last, false)
+    // An emitter that has just become predicted may have earlier events that still wait.
+    if (count > 0 && this.#emitters) this.playUntil(-1)
     for (let n = 0; n < count; n++) {
       const event = this.#known.takeNew(log, n, false)
       this.#known.add(event)
       this.predictedCount++
       const { name, values, tick } = event
       const own = this.#isOwn(event)
-      if (this.near !== undefined && !own) this.#wait({ event, tick, own, atOnce: false })
+      const waits = !own && (this.#emitters ? tick > this.#emitters.shownTickOf(event, own) : this.#near)
+      if (waits) this.#wait({ event, tick, own, atOnce: false })
       else this.#listener.onEvent(name, values, { predicted: true, own, tick })
     }
   }
@@ -157,7 +171,9 @@ export class EventTracker {
     this.#playDeferred()
   }
 
+  /** Plays the events that need not wait for playback. */
   #playDeferred(): void {
+    if (this.#emitters) return this.playUntil(-1)
     let left = 0
     for (const event of this.#waiting) {
       if (event.atOnce && event.tick <= this.committedTick) this.#play(event)
@@ -204,7 +220,7 @@ export class EventTracker {
       if (mispredicted?.told === false) this.#withdraw(mispredicted)
       // The client may still simulate this tick. The event must not play again then.
       if (own || predict !== 'own') this.#known.add(event)
-      const atOnce = own || (this.seat !== 0 && predict === 'all')
+      const atOnce = !this.#emitters && (own || (this.seat !== 0 && predict === 'all'))
       this.#wait({ event, tick: event.tick, own, atOnce })
     }
   }
@@ -229,6 +245,7 @@ export class EventTracker {
 
   /** Call this when the match has ended with `tick`. Events up to it are final, and no later ones will happen. */
   finish(tick: number): void {
+    this.#isOver = true
     this.committed(tick)
     for (const event of this.#known) if (!event.told) this.#withdraw(event)
   }
@@ -243,14 +260,14 @@ export class EventTracker {
   }
 
   /**
-   * Plays the waiting events that this player did not cause, up to the moment that the screen shows. Events that are
+   * Plays the waiting events, up to the moment that the screen shows. Events that are
    * more than a second old are only counted, for example after the page was hidden.
    */
   playUntil(viewTick: number): void {
     let left = 0
     for (const event of this.#waiting) {
-      if (this.near !== undefined && !event.atOnce) {
-        if (!this.#playIfShown(event.event, viewTick, this.near)) this.#waiting[left++] = event
+      if ((this.#emitters || this.#near) && !event.atOnce) {
+        if (!this.#playIfShown(event, viewTick)) this.#waiting[left++] = event
       } else if (event.atOnce || event.tick > Math.min(viewTick, this.committedTick)) this.#waiting[left++] = event
       else this.#play(event, viewTick)
     }
@@ -258,12 +275,21 @@ export class EventTracker {
   }
 
   /** A predicted event plays only if the newest prediction still has it. Returns false if the event must wait on. */
-  #playIfShown(event: KnownEvent, viewTick: number, near: NearDrawing): boolean {
+  #playIfShown({ event, own }: Waiting, viewTick: number): boolean {
     const { name, values, tick, told } = event
     if (told ? tick > this.committedTick : !this.#known.isInPass(event)) return false
-    if (tick > viewTick && tick > near.shownTickOf(seatOfKey(keyOf(event)), values)) return false
-    if (told) this.#play({ event, tick, own: false, atOnce: false }, viewTick)
-    else this.#listener.onEvent(name, values, { predicted: true, own: false, tick })
+    const shownTick = this.#shownTickOf(event, own)
+    // With a long input delay, predicted entities are behind playback. Their events wait, but not until they are stale.
+    const graceTicks = this.#emitters && shownTick >= 0 && !this.#isOver ? this.#game.tickRate / 2 : 0
+    if (tick > shownTick && tick > viewTick - graceTicks) return false
+    if (told) this.#play({ event, tick, own, atOnce: false }, viewTick)
+    else this.#listener.onEvent(name, values, { predicted: true, own, tick })
     return true
+  }
+
+  #shownTickOf(event: KnownEvent, own: boolean): number {
+    return (
+      this.#emitters?.shownTickOf(event, own) ?? this.#near?.shownTickOf(seatOfKey(keyOf(event)), event.values) ?? -1
+    )
   }
 }

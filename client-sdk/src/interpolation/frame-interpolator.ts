@@ -35,6 +35,8 @@ export class FrameInterpolator {
   leaving: PredictedToInterpolatedBlend | undefined
   /** Set while rivals are blended. */
   blends: RivalBlends | undefined
+  /** Called for each entity that a frame takes from the prediction. */
+  onPredicted: ((id: number) => void) | undefined
   readonly world: World
   /** Moves the bodies, children and riders of a composed frame. `next` is the newer predicted world. */
   drawBodies: ((next: Int32Array) => void) | undefined
@@ -152,6 +154,7 @@ export class FrameInterpolator {
       let exists = inPast
       if (this.#predicts(inPresent ? present.viewAt(rowPresent) : past.viewAt(rowPast), this.present)) {
         mode = PREDICTED
+        this.onPredicted?.(id)
         exists = inPresent
         if (exists) copyRow(type, this.present.ints, rowPresent, out, to)
       } else if (leaving?.has(type, id, wasPredicted)) {

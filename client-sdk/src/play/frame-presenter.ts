@@ -9,6 +9,7 @@ import {
   type SnapshotRing,
   type WatchedScreen,
 } from '@tickmesh/shared/internal'
+import { EmitterClock } from '../events/emitter-clock.ts'
 import type { InputAccumulator } from '../input/input-accumulator.ts'
 import { drawnOrigin } from '../input/shot-origin.ts'
 import type { CorrectionSmoothing } from '../interpolation/correction-smoothing.ts'
@@ -32,6 +33,8 @@ export class FramePresenter {
   readonly prediction: RollbackPrediction
   /** Draws children, and the bodies of a game with `predict: 'near'`. Spectators see everything in the past, and have none. */
   readonly near: NearDrawing | undefined
+  /** Undefined for spectators, and unless the game's events record their emitters. */
+  readonly emitters: EmitterClock | undefined
   /** The screen of another player. Undefined unless the game is `watchable`. */
   watched: WatchedScreen | undefined
   advancedMs = Number.NaN
@@ -61,6 +64,7 @@ export class FramePresenter {
       this.#partial = near?.partialFor?.(prediction.worlds, strict)
       const [live] = prediction.worlds
       this.near = game.attachments?.screenFor(this, near) ?? near
+      if (game.defaults.recordsEmitters && game.events.length > 0) this.emitters = new EmitterClock(game, this, near)
       this.screen.leaving = new PredictedToInterpolatedBlend(game, this)
       for (const world of prediction.worlds) world.releases = this.screen.leaving
       this.screen.drawBodies = (next) => {

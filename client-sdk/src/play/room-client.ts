@@ -114,7 +114,7 @@ export class RoomClient {
     })
     this.display = new FramePresenter(game, this.snapshots, this.prediction, smoothing, options.development)
     this.display.watched = watched
-    if (this.events !== undefined) this.events.near = this.display.near
+    this.events?.showOn(this.display)
     this.#stall = new ConnectionStallNotifier(options.onStall)
     this.pressClock = new PressAgeClock(this.prediction.inputs, host, this.#tickMs)
     this.accumulator = new InputAccumulator(game, options.strictInputs ?? options.development)
@@ -547,8 +547,8 @@ export class RoomClient {
       this.#host.requestFrame === undefined
         ? display.drawNewestTick()
         : display.draw(this.#inputTickAt(nowMs) - this.prediction.inputDelayTicks, this.accumulator)
-    // Drawing has moved the moments of the bodies on, so more events may be due.
-    if (display.near !== undefined) this.events?.playUntil(display.playback.viewTick)
+    // Drawing has moved the moments of bodies and released entities on, so more events may be due.
+    this.events?.playUntil(display.playback.viewTick)
     return isDrawn
   }
 }

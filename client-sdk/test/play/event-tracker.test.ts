@@ -1,5 +1,7 @@
+import { defineGame } from '@tickmesh/shared'
 import { type CompiledGame, EDITIONS, EventLog, pressOffset } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
+import { EventDeduplicator } from '../../src/events/event-deduplicator.ts'
 import { EventTracker } from '../../src/events/event-tracker.ts'
 import { pond } from '../pond-game.ts'
 
@@ -336,5 +338,36 @@ describe('a full snapshot with a list of missed events', () => {
     expect(heard).toHaveLength(1)
     snapshot(events, 103, [], withdrawals === 0 ? [[102, byTick]] : [])
     expect([heard.length, events.withdrawnCount]).toEqual([1 + withdrawals, withdrawals])
+  })
+})
+
+describe('events that record their emitters', () => {
+  const game = defineGame({ id: 'bells', edition: 5, input: {}, events: { rang: {} }, entities: {} })
+
+  /** Each event is a tick, a key and an emitter. */
+  function rung(...events: readonly (readonly [number, number, number])[]): EventLog {
+    const log = new EventLog(game as CompiledGame, 128)
+    for (const tick of new Set(events.map(([tick]) => tick))) log.begin(tick)
+    for (const [tick, eventKey, emitter] of events) log.ints[log.add(tick, 0, eventKey) + 2] = emitter
+    return log
+  }
+
+  it('are told apart by their emitters, if an event that was not predicted has shifted their keys', () => {
+    const known = new EventDeduplicator(game as CompiledGame)
+    const predicted = rung([10, key(1, 0), 7])
+    known.findNew(predicted, 10, 10, false)
+    known.add(known.takeNew(predicted, 0, false))
+    const server = rung([10, key(1, 0), 6], [10, key(1, 0) + 1, 7])
+    expect(known.findNew(server, 10, 10, true)).toBe(1)
+    expect(known.takeNew(server, 0, true).emitter).toBe(6)
+  })
+
+  it('play once, even if a late press has given the emitter another id', () => {
+    const { heard, events } = tracker(game as CompiledGame)
+    events.onSimulated(rung([10, key(1), key(5)]), 10)
+    events.beginPass()
+    events.onServer(rung([12, key(2), key(6)]), 12)
+    events.withdraw(12)
+    expect([heard.length, events.withdrawnCount]).toEqual([1, 0])
   })
 })

@@ -7,15 +7,17 @@
  */
 import {
   type CompiledGame,
+  EMITTER,
   EVENT_FIELDS,
   EVENT_INDEX,
   EVENT_KEY,
   type EventLog,
   type EventSource,
+  emitterOf,
   findRow,
-  fromRaw,
   HEADER_COUNTS,
   MAX_WINDOW_TICKS,
+  readEvent,
   type SnapshotSource,
   seatOfKey,
 } from '@tickmesh/shared/internal'
@@ -52,7 +54,7 @@ function placesOf(game: CompiledGame, setup: CompiledInterest): EventPlace[] {
       return field === undefined || field.kind === 'float32' ? 0 : field.step
     }
     const [x, y] = [numberNamed(ground?.x), numberNamed(ground?.y)]
-    const refs = fields.flatMap(({ field }, at) => (field.kind === 'entityRef' ? [at] : []))
+    const refs = fields.flatMap(({ name, field }, at) => (field.kind === 'entityRef' && name !== EMITTER ? [at] : []))
     return {
       refs: Int32Array.from(refs),
       x: y < 0 ? -1 : x,
@@ -79,6 +81,8 @@ export class EventFilter implements EventSource {
   private readonly keptTicks: number
   /** For each event in the current snapshot message: its index in `ints`. */
   private readonly starts: Int32Array
+  /** For each of those events: 1 if its emitter is hidden from the client. */
+  private readonly anonymous: Uint8Array
   private readonly before = new Int32Array(MAX_WINDOW_TICKS + 2)
   private firstTick = 0
   private lastTick = -1
@@ -101,6 +105,7 @@ export class EventFilter implements EventSource {
     this.words = (log.maxPerTick + 31) >> 5
     this.viewerInts = this.keptTicks * this.words
     this.starts = new Int32Array(MAX_WINDOW_TICKS * log.maxPerTick)
+    this.anonymous = new Uint8Array(this.starts.length)
   }
 
   count(tick: number): number {
@@ -111,6 +116,10 @@ export class EventFilter implements EventSource {
 
   at(tick: number, n: number): number {
     return this.starts[(this.before[tick - this.firstTick] ?? 0) + n] ?? 0
+  }
+
+  hidesEmitter(tick: number, n: number): boolean {
+    return this.anonymous[(this.before[tick - this.firstTick] ?? 0) + n] === 1
   }
 
   get total(): number {
@@ -152,7 +161,11 @@ export class EventFilter implements EventSource {
       const slot = (tick % this.keptTicks) * words
       const count = log.count(tick)
       for (let n = 0; n < count; n++) {
-        if (hasBit(viewer.events, slot * 32 + n)) this.starts[kept++] = log.at(tick, n)
+        if (!hasBit(viewer.events, slot * 32 + n)) continue
+        const emitter = emitterOf(this.setup.game, log.ints, log.at(tick, n))
+        const place = emitter === 0 ? -1 : this.placeOf(emitter, current)
+        this.anonymous[kept] = place >= 0 && !hasBit(told, place) ? 1 : 0
+        this.starts[kept++] = log.at(tick, n)
       }
       before[tick - from] = kept
     }
@@ -251,11 +264,7 @@ export class EventFilter implements EventSource {
   /** Asks the game's own `hears` rule. This allocates an object for each event. */
   private ask(viewer: ClientInterest, at: number): boolean {
     const { rule, game } = this.setup
-    const event = game.events[this.ints[at + EVENT_INDEX] ?? 0]
-    const values: Record<string, unknown> = {}
-    event?.fields.forEach(({ name, field }, n) => {
-      values[name] = fromRaw(field, this.ints[at + EVENT_FIELDS + n] ?? 0)
-    })
-    return rule.hears?.(this.finder.rulesRoom, viewer.forRules, event?.name ?? '', values) === true
+    const { name, values } = readEvent(game, this.ints, at)
+    return rule.hears?.(this.finder.rulesRoom, viewer.forRules, name, values) === true
   }
 }

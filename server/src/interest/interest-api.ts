@@ -55,11 +55,10 @@ export interface InterestOf<S extends Shape, Room, Player> {
   /**
    * Players see what is near them: `{ radius: 900, around: ['hero'] }`. Set `grid`, `visible`, or both.
    *
-   * An entity without a position is visible only to its owner, unless `always` or `extents` lists its type. There is
-   * one exception: an unowned entity of a type with `max: 1` is sent to any client that would mispredict without it.
+   * An entity without a position is visible only to its owner, unless `always` or `extents` lists its type.
    *
-   * That entity must have no hitbox, and `visible` must not reject it. The player then gets its public fields until it
-   * leaves, or until the room migrates to another shard.
+   * Before edition 5, an unowned entity of a type with `max: 1` and no hitbox is also sent to any client that would
+   * mispredict without it, unless `visible` rejects it.
    */
   readonly grid?: {
     /**

@@ -24,7 +24,7 @@ import { EventFilter } from './event-filter.ts'
 import { FilteredWorld } from './filtered-world.ts'
 import type { InterestErrors } from './guard-interest.ts'
 import type { UntypedInterest } from './interest-api.ts'
-import { GlobalEntityRelevancy } from './reads/global-entity-relevancy.ts'
+import { type GlobalEntityRelevancy, inferGlobalState } from './reads/older-editions/global-entity-relevancy.ts'
 import { RewindCache } from './rewind-cache.ts'
 import { SnapshotBodyCache } from './snapshot-body-cache.ts'
 import { UpdatePrioritizer } from './update-prioritizer.ts'
@@ -60,7 +60,7 @@ export class Interest implements SeatViews {
    */
   readonly bodies: SnapshotBodyCache
   readonly onlookers: EntityViewers
-  /** Undefined if no entity type of the game can hold the state of the room. */
+  /** Only in older editions, and only if an entity type can hold the state of the room. */
   readonly roomState: GlobalEntityRelevancy | undefined
   private readonly filteredWorld: FilteredWorld
   private readonly history: InterestSources['history']
@@ -89,8 +89,8 @@ export class Interest implements SeatViews {
     this.plainTypes = Uint8Array.from(setup.tables, ({ plan, goesOn }) => (plan.moves && !goesOn ? 1 : 0))
     this.history = history
     this.deadReckoning = new DeadReckoningCache(setup, history, capacity, extrapolator)
-    const roomState = new GlobalEntityRelevancy(setup)
-    if (roomState.types.length > 0) this.roomState = roomState
+    const roomState = inferGlobalState(setup)
+    this.roomState = roomState
     this.finder = new VisibleSetFinder(setup, world, () => sources.room(), warn, this.roomState)
     this.prioritizer = new UpdatePrioritizer(setup, this.finder, this.deadReckoning, history)
     this.events = new EventFilter(setup, events, history, this.finder, watchedTicks)

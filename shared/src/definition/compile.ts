@@ -3,7 +3,7 @@
 import { checkDefinition, checkWorldSize } from '#check-definition'
 import { CHECKS_DEFINITIONS } from '#texts'
 import { hashText } from '../bytes/hash.ts'
-import type { AnyField } from '../fields/field.ts'
+import { type AnyField, entityRef } from '../fields/field.ts'
 import type { Up } from '../fields/up-axis.ts'
 import {
   type CompiledEntity,
@@ -20,6 +20,7 @@ import { withGroundedByName } from '../game/older-editions/grounded-by-name.ts'
 import { compileAttachments } from '../game/parent-field.ts'
 import type { TeamField, Teams } from '../game/teams.ts'
 import type { UntypedDefinition, UntypedEntity, UntypedRecords } from '../game/untyped-definition.ts'
+import { EMITTER } from '../world/event-values.ts'
 import { compileBlocks, compileEntity } from './compile-entity.ts'
 import { compileInputs, markShared } from './compile-input.ts'
 import { definitionWarnings } from './definition-warnings.ts'
@@ -66,7 +67,7 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
     sticks,
     inputWidth,
     entities,
-    events: compileRecords(`${id}.events`, definition.events),
+    events: compileRecords(`${id}.events`, definition.events, defaults.recordsEmitters && { [EMITTER]: entityRef() }),
     commands: compileRecords(`${id}.commands`, definition.commands),
     toServer: compileRecords(`${id}.messages.toServer`, definition.messages?.toServer),
     toClient: compileRecords(`${id}.messages.toClient`, definition.messages?.toClient),
@@ -126,11 +127,16 @@ export function compileEntities(
 function compileRecords<F>(
   place: string,
   records: UntypedRecords<F> | undefined,
+  hidden?: Record<string, F> | false,
 ): { name: string; index: number; fields: { name: string; field: F; place: string }[] }[] {
   return Object.entries(records ?? {}).map(([name, record], index) => ({
     name,
     index,
-    fields: Object.entries(record).map(([part, field]) => ({ name: part, field, place: `${place}.${name}.${part}` })),
+    fields: Object.entries({ ...record, ...hidden }).map(([part, field]) => ({
+      name: part,
+      field,
+      place: `${place}.${name}.${part}`,
+    })),
   }))
 }
 

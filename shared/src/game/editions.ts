@@ -40,6 +40,8 @@ export interface EditionDefaults extends ServerDefaults {
   readonly fieldsAreSettings: boolean
   /** The server lists the events that a full snapshot skips, so a client withdraws those that never happened. */
   readonly listsMissedEvents: boolean
+  /** An event records the entity that emitted it, and plays when a client draws that entity at the event's tick. */
+  readonly recordsEmitters: boolean
   /** A late input runs in its own tick if the game allows that (late-inputs.ts). Buffers then cover jitter, not stalls. */
   readonly runsLateInputs: boolean
   /** New rooms of a game with bodies have revision 5 of the physics, in which a body that can touch nothing skips Rapier. */
@@ -109,6 +111,7 @@ const FIRST: EditionDefaults = {
   coastsFarBodies: false,
   fieldsAreSettings: false,
   listsMissedEvents: false,
+  recordsEmitters: false,
   runsLateInputs: false,
   skipsLoneBodies: false,
   keepsOmittedScores: false,
@@ -185,6 +188,7 @@ const FIFTH: EditionDefaults = {
   ...FOURTH,
   fieldsAreSettings: true,
   listsMissedEvents: true,
+  recordsEmitters: true,
   runsLateInputs: true,
   skipsLoneBodies: true,
   webRtcNeedsLoss: true,
@@ -209,6 +213,8 @@ export const IMPLIED_EDITION = 2
 export interface ServerOnlyDefaults {
   /** What only looks like a copy of a character, by its name or value, can refuse a match or fail a `change`. */
   readonly refusesSuspectedCopies: boolean
+  /** With `interest`, dry runs decide who receives an unowned entity without a position, even if `always` omits it. */
+  readonly infersGlobalState: boolean
   /** The effects and the save of an `async` `onJoin` may wait for its end. An older game's hook may rely on either. */
   readonly defersJoinEffects: boolean
   /** An interrupted `async` `onJoin` that has changed its character gets `onLeave`. An older `onLeave` may need a whole `onJoin`. */
@@ -231,6 +237,7 @@ export interface ServerOnlyDefaults {
 
 const UP_TO_FOURTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: true,
+  infersGlobalState: true,
   defersJoinEffects: false,
   endsInterruptedJoins: false,
   holdsRevertibleAnswers: false,
@@ -243,6 +250,7 @@ const UP_TO_FOURTH: ServerOnlyDefaults = {
 }
 const FROM_FIFTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: false,
+  infersGlobalState: false,
   defersJoinEffects: true,
   endsInterruptedJoins: true,
   holdsRevertibleAnswers: true,

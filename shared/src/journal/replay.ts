@@ -3,9 +3,9 @@
  * it does not. After an error, `seek` can still go to another part of the match.
  */
 
-import { fromRaw } from '../fields/quantize.ts'
 import type { Seat } from '../game/inferred-types.ts'
-import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY } from '../world/event-log.ts'
+import { EVENT_KEY } from '../world/event-log.ts'
+import { readEvent } from '../world/event-values.ts'
 import { seatOfKey } from '../world/spawn-key.ts'
 import { World } from '../world/world.ts'
 import { JournalError } from './journal-error.ts'
@@ -117,18 +117,7 @@ export class Replay {
   /** The events of a tick, in order. Only those of recent ticks are kept. */
   events(tick: number): ReplayEvent[] {
     const { events, game } = this.replica.sim
-    const list: ReplayEvent[] = []
-    for (let n = 0; n < events.count(tick); n++) {
-      const at = events.at(tick, n)
-      const event = game.events[events.ints[at + EVENT_INDEX] ?? -1]
-      if (event === undefined) continue
-      const values: Record<string, unknown> = {}
-      event.fields.forEach(({ name, field }, i) => {
-        values[name] = fromRaw(field, events.ints[at + EVENT_FIELDS + i] ?? 0)
-      })
-      list.push({ name: event.name, values })
-    }
-    return list
+    return Array.from({ length: events.count(tick) }, (_, n) => readEvent(game, events.ints, events.at(tick, n)))
   }
 
   /** @internal The seat whose entity or input caused the event number `n` of a recent tick; 0 if no player did. */

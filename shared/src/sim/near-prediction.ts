@@ -41,6 +41,8 @@ export interface NearDrawing {
   draw(world: World, frame: NearFrame, next: Int32Array): void
   /** The tick that the screen shows of an event with these values, which the player in `seat` caused, or none (0). */
   shownTickOf(seat: number, values: Readonly<Record<string, unknown>>): number
+  /** The tick at which the screen shows a body: Infinity once it has vanished, and undefined for another entity. */
+  tickOfBody?(id: number): number | undefined
 }
 
 export interface NearLagCompensator {

@@ -10,6 +10,7 @@ import { predictsAll } from '../game/predicts-all.ts'
 import { hashRandom } from '../math/random.ts'
 import type { View } from '../world/entity-view.ts'
 import { EVENT_FIELDS, type EventLog } from '../world/event-log.ts'
+import { emitterOffset } from '../world/event-values.ts'
 import { moveEntity } from '../world/extrapolation.ts'
 import { makeKey, mixKey } from '../world/spawn-key.ts'
 import type { World } from '../world/world.ts'
@@ -237,6 +238,8 @@ export class SimulationContext {
       const declared = event.fields[i]
       if (declared !== undefined) this.#events.ints[at + EVENT_FIELDS + i] = this.#rawOf(declared, values)
     }
+    const emitter = emitterOffset(event)
+    if (emitter >= 0) this.#events.ints[at + emitter] = Math.max(0, this.entityId)
   }
 
   #rawOf({ name, field, place }: RecordField, values: Values): number {

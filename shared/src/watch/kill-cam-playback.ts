@@ -5,7 +5,6 @@
 
 import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import { ByteReader } from '../bytes/byte-reader.ts'
-import { fromRaw } from '../fields/quantize.ts'
 import { LOCKED_SHOWN } from '../fields/row-view.ts'
 import { type CompiledGame, HEADER_TICK } from '../game/compiled-game.ts'
 import type {
@@ -20,7 +19,8 @@ import type {
 import { SnapshotDecoder } from '../wire/snapshots/snapshot-decoder.ts'
 import { SnapshotReassembler } from '../wire/snapshots/snapshot-reassembler.ts'
 import { saveWorld } from '../world/copy-and-compare.ts'
-import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from '../world/event-log.ts'
+import { EVENT_KEY, EventLog } from '../world/event-log.ts'
+import { readEvent } from '../world/event-values.ts'
 import { FRACTION_ONE, interpolate } from '../world/interpolation.ts'
 import { perTickLifetimes } from '../world/lifetimes.ts'
 import { SnapshotRing } from '../world/snapshot-ring.ts'
@@ -161,14 +161,9 @@ export class KillCamPlayback implements WatchedScreen {
     const log = this.#log
     return Array.from({ length: log.count(SNAPSHOT_TICK) }, (_, n) => {
       const at = log.at(SNAPSHOT_TICK, n)
-      const { name = '', fields = [] } = this.#game.events[log.ints[at + EVENT_INDEX] ?? 0] ?? {}
-      const values = fields.map(({ name, field }, i) => [name, fromRaw(field, log.ints[at + EVENT_FIELDS + i] ?? 0)])
+      const { name, values } = readEvent(this.#game, log.ints, at)
       const own = seatOfKey(log.ints[at + EVENT_KEY] ?? 0) === seat
-      return [
-        name,
-        Object.fromEntries(values),
-        { predicted: false, own, tick: own ? ownTick : viewTick, watched: true },
-      ]
+      return [name, values, { predicted: false, own, tick: own ? ownTick : viewTick, watched: true }]
     })
   }
 

@@ -90,3 +90,17 @@ it('a game is offered the newest edition, and edition 1 only if it may have been
   const hero = { fields: walker }
   expect([{}, { hero }, { hero, edition: 1 }, { hero, edition: 5 }].map(offered)).toEqual([[5], [1, 5], [5], []])
 })
+
+it.each([
+  [[], ["add 'stage', 'pile' to `interest.always`"]],
+  [['stage'], ["add 'pile' to `interest.always`"]],
+  [['stage', 'pile'], []],
+])('from edition 4 to 5, a game whose `always` has %j is told which global state to declare', (always, expected) => {
+  const global = { max: 1, fields: { phase: int(0, 9) } }
+  const entities = { hero: { fields: { x: place, y: place } }, stage: global, pile: global }
+  const game = defineGame({ id: 'pond', edition: 4, input: {}, entities })
+  const { effects } = editionChange({ game, rules: { interest: { grid: { radius: 5 }, always } } }, 4, 5)
+  expect(effects.filter((effect) => effect.includes('interest.always'))).toEqual(
+    expected.map((text) => expect.stringContaining(text)),
+  )
+})

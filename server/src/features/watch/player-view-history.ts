@@ -52,6 +52,7 @@ import type { ClientSnapshotRewind } from '../../interest/client-snapshot-rewind
 import type { Interest } from '../../interest/interest.ts'
 import type { Match } from '../../room/match/match.ts'
 import { DelayBuffer } from '../spectators/delay-buffer.ts'
+import { type EventFrame, KillCamEvents } from './kill-cam-events.ts'
 
 /** A player whose screen is shown, and how far its events have been shown. */
 export interface Screen {
@@ -60,7 +61,9 @@ export interface Screen {
   readonly firstTick: number
   /** With interest management: what the player was sent. It stays valid when the player has left. */
   viewer: ClientInterest | undefined
-  /** The newest ticks whose events were shown: those that the player has caused, and the others. -1: none yet. */
+  /** Which events have played. Made in the first frame, if the game records emitters. */
+  events?: KillCamEvents
+  /** In older editions, the newest ticks whose events were shown: those that the player has caused, and the others. -1: none yet. */
   ownEventsTo: number
   otherEventsTo: number
   /** How far apart the moments are at which it draws its own entities and the others, in 256ths of a tick; -1: unknown. */
@@ -122,6 +125,11 @@ export class PlayerViewHistory implements EventSource {
   /** With interest, the last snapshot that the player was sent up to the composed tick. */
   #newestSent: Int32Array | undefined
   #eventCount = 0
+  #tick = 0
+  readonly #eventFrame: EventFrame = {
+    shownTickOf: (emitter, isOwn) => this.#shownTickOf(emitter, isOwn),
+    addEvent: (tick, n, isOwn) => this.#addEvent(tick, n, isOwn),
+  }
   #turn = 0
   #screen: Screen | undefined
 
@@ -418,30 +426,56 @@ export class PlayerViewHistory implements EventSource {
     }
   }
 
-  /** A client plays the events of its own player at once, and the others when its screen shows their tick. */
+  /** In older editions, a client plays the events of its own player at once, and the others when playback shows their tick. */
   #listEvents(screen: Screen, tick: number): void {
     const decidedTo = screen.viewer?.heardTo ?? tick
     const ownTo = Math.min(decidedTo, tick)
     const isAllPresent = this.#game.predict === 'all' && this.#interest === undefined
     const otherTo = Math.min(decidedTo, isAllPresent ? tick : tick - Math.ceil(this.viewLag / FRACTION_ONE))
     this.#eventCount = 0
+    if (this.#game.defaults.recordsEmitters) {
+      this.#tick = tick
+      screen.events ??= new KillCamEvents(this.#game, this.#past.events, screen.seat)
+      screen.events.list(this.#eventFrame, screen.firstTick, otherTo, ownTo)
+      return
+    }
     this.#addEvents(screen, true, screen.ownEventsTo < 0 ? ownTo - 1 : screen.ownEventsTo, ownTo)
-    if (this.#eventCount > 0) this.acts = true
     this.#addEvents(screen, false, screen.otherEventsTo < 0 ? otherTo : screen.otherEventsTo, otherTo)
     screen.ownEventsTo = Math.max(screen.ownEventsTo, ownTo)
     screen.otherEventsTo = Math.max(screen.otherEventsTo, otherTo)
   }
 
-  #addEvents({ seat, firstTick, viewer }: Screen, areOwn: boolean, after: number, to: number): void {
+  #addEvents({ seat, firstTick }: Screen, areOwn: boolean, after: number, to: number): void {
     const { events } = this.#past
     for (let tick = Math.max(after + 1, to - MAX_WINDOW_TICKS, firstTick); tick <= to; tick++) {
-      for (let n = 0; n < events.count(tick) && this.#eventCount < this.#eventStarts.length; n++) {
-        const at = events.at(tick, n)
-        if ((seatOfKey(events.ints[at + EVENT_KEY] ?? 0) === seat) !== areOwn) continue
-        if (viewer === undefined || this.#interest?.events.wasHeard(viewer, tick, n))
-          this.#eventStarts[this.#eventCount++] = at
-      }
+      for (let n = 0; n < events.count(tick); n++)
+        if ((seatOfKey(events.ints[events.at(tick, n) + EVENT_KEY] ?? 0) === seat) === areOwn)
+          this.#addEvent(tick, n, areOwn)
     }
+  }
+
+  /** Returns false if the frame is full. */
+  #addEvent(tick: number, n: number, isOwn: boolean): boolean {
+    const { viewer } = this.#screen as Screen
+    if (viewer !== undefined && !this.#interest?.events.wasHeard(viewer, tick, n)) return true
+    if (this.#eventCount === this.#eventStarts.length) return false
+    this.#eventStarts[this.#eventCount++] = this.#past.events.at(tick, n)
+    this.acts ||= isOwn
+    return true
+  }
+
+  /** The tick up to which `#mergeTable` shows an entity's life, or -1 for the tick of playback. */
+  #shownTickOf(emitter: number, isOwn: boolean): number {
+    const entity = this.#present.find(emitter) ?? this.#seen.find(emitter)
+    if (entity === undefined) return isOwn ? this.#tick : -1
+    const timeline = this.#timelineOf(entity)
+    if (timeline === INTERPOLATED) return -1
+    return timeline === PREDICTED ? this.#tick : Math.floor(releasedTick(this.#heldUntil(entity), this.#times)) + 1
+  }
+
+  /** The server has timed the events, so the watcher needs no emitters. */
+  hidesEmitter(): boolean {
+    return true
   }
 
   /** The codec asks for one tick only, which stands for the whole packet. */

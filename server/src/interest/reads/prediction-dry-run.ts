@@ -1,5 +1,5 @@
 /** Computes a tick of the server again, as one player's client would predict it. The room's world does not change. */
-import { type CompiledEntity, SEAT_LEVELS, Simulation, saveWorld } from '@tickmesh/shared/internal'
+import { type CompiledEntity, Simulation, saveWorld } from '@tickmesh/shared/internal'
 import { type Read, tracedSeen, tracedWorld } from './read-tracing-world.ts'
 
 export interface StepRead extends Read {
@@ -8,9 +8,6 @@ export interface StepRead extends Read {
   /** The owner of that entity. */
   readonly seat: number
 }
-
-/** `held`: as if the player also held all buttons and directions that it does not touch. */
-export type DryRunInputs = 'real' | 'held'
 
 export class PredictionDryRun {
   /** The server's world before the steps of this tick. */
@@ -22,7 +19,7 @@ export class PredictionDryRun {
   private readonly server: Simulation
   private page: Simulation | undefined
   private seat = 0
-  private inputs: DryRunInputs = 'real'
+  private setInputs: ((client: Simulation) => void) | undefined
 
   constructor(server: Simulation) {
     this.server = server
@@ -35,9 +32,9 @@ export class PredictionDryRun {
     saveWorld(this.server.world, this.before)
   }
 
-  /** Chooses the client of the next runs. */
-  playAs(seat: number, inputs: DryRunInputs): void {
-    this.inputs = inputs
+  /** Chooses the client of the next runs. `setInputs` may replace the inputs that its player holds. */
+  playAs(seat: number, setInputs?: (client: Simulation) => void): void {
+    this.setInputs = setInputs
     this.seat = seat
   }
 
@@ -93,7 +90,7 @@ export class PredictionDryRun {
     page.world.physicsRevision = world.physicsRevision
     page.world.mixesKeys = world.mixesKeys
     page.world.load(from)
-    if (this.inputs === 'held') holdAll(page)
+    this.setInputs?.(page)
     // A client knows only the presses of its own player.
     const presses = game.presses.length
     page.inputs.pressed.set(inputs.pressed)
@@ -116,13 +113,4 @@ export class PredictionDryRun {
       page.settle()
     }
   }
-}
-
-function holdAll(page: Simulation): void {
-  const { game, world, seat } = page
-  const levels = Int32Array.from(game.levels, ({ field, index }) => {
-    const value = world.ints[game.seatBase + (SEAT_LEVELS + index) * game.seatRows + seat] ?? 0
-    return value === field.initial ? field.rawMax : value
-  })
-  page.setLevels(seat, levels, 0)
 }

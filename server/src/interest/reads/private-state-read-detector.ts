@@ -53,7 +53,7 @@ export class PrivateStateReadDetector {
     const { seen, right, lacking } = this.#worlds
     copyWorld(game, predictionDryRun.before, seen)
     for (const part of this.#outOfView) hide(game, part, sight, seen)
-    predictionDryRun.playAs(sight.seat, 'real')
+    predictionDryRun.playAs(sight.seat)
     const result = predictionDryRun.run(seen)
     if (result === undefined) return
     copyWorld(game, result, right)

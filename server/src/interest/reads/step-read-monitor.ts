@@ -1,6 +1,6 @@
 /**
- * Watches what the steps of a room read, for `GlobalEntityRelevancy` and, in development, for `UnreplicatedReadDetector`. Both compute a tick
- * again for one player, which takes time. So the players take turns.
+ * Watches what the steps of a room read: in development for `UnreplicatedReadDetector`, and in older editions for
+ * `GlobalEntityRelevancy`. Both compute a tick again for one player, which takes time. So the players take turns.
  */
 import { FULL_TEXTS, type Simulation } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
@@ -8,16 +8,14 @@ import { ClientInterest } from '../client-interest.ts'
 import type { Interest } from '../interest.ts'
 import { VisibleSetFinder } from '../visible-set-finder.ts'
 import { farFrom } from './entities-near-view-edge.ts'
-import type { GlobalEntityRelevancy, Reader } from './global-entity-relevancy.ts'
+import type { GlobalEntityRelevancy } from './older-editions/global-entity-relevancy.ts'
 import { PredictionDryRun } from './prediction-dry-run.ts'
 import { UnreplicatedReadDetector } from './unreplicated-read-detector.ts'
-import type { Sight } from './unreplicated-state.ts'
+import type { Reader, Sight } from './unreplicated-state.ts'
 import { WorldReadTracker } from './world-read-tracker.ts'
 
 /** Development examines at most this many players in a tick. */
 const MAX_EXAMINED = 4
-/** Once in this many ticks, one player is tried again whose client did not need the state of the room. */
-const RETRY_TICKS = 4
 const NOTHING_SEEN = new Int32Array(0)
 
 interface Player extends Reader {
@@ -123,7 +121,7 @@ export class StepReadMonitor {
   afterSteps(players: readonly Player[]): void {
     const { globalEntityRelevancy, reads, predictionDryRun, sights } = this
     if (!this.isKept) return
-    const retried = this.retried(players)
+    const retried = globalEntityRelevancy?.retried(players, this.turn, this.sim)
     for (let i = 0; i < players.length; i++) {
       const player = players[i] as Player
       if (!player.seated) continue
@@ -134,17 +132,6 @@ export class StepReadMonitor {
       if (sight !== undefined) this.development?.check.examine(sight, reads, predictionDryRun, i === this.turn)
     }
     if (sights[0] !== undefined) this.development?.check.guesses.examine(sights[0], predictionDryRun)
-  }
-
-  /** Returns the index of the player whose turn it is, else of a player who presses a button, else -1. */
-  private retried(players: readonly Player[]): number {
-    const { world, inputs } = this.sim
-    if (world.tick % RETRY_TICKS === 0) return (world.tick / RETRY_TICKS) % players.length
-    for (let n = 0; n < players.length; n++) {
-      const i = (this.turn + n) % players.length
-      if (inputs.hasPress(players[i]?.seat ?? 0)) return i
-    }
-    return -1
   }
 
   /** The player whose turn it is comes first. Then come those who press a button, because that is rare. */

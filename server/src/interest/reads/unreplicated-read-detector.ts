@@ -6,7 +6,7 @@
  * Two differences are right, because a client must not know what is hidden: a hit on a hidden target, and what happens to
  * an entity far from the player, such as a bullet that leaves the view.
  */
-import { COLUMN_ID, type CompiledEntity, type CompiledGame, copyWorld } from '@tickmesh/shared/internal'
+import { COLUMN_ID, type CompiledEntity, type CompiledGame, copyWorld, serverDefaults } from '@tickmesh/shared/internal'
 import type { CompiledInterest } from '../compiled-interest.ts'
 import { targetTypesOf } from '../culled-hit-targets.ts'
 import { type Counts, firstDifference, rowsOf } from './diff-predicted-state.ts'
@@ -55,7 +55,7 @@ export class UnreplicatedReadDetector {
     copyWorld(game, before, page)
     const lacking = suspects.filter((part) => hide(game, part, sight, page))
     if (lacking.length === 0) return
-    predictionDryRun.playAs(seat, 'real')
+    predictionDryRun.playAs(seat)
     const result = predictionDryRun.run(before)
     if (result === undefined) return
     copyWorld(game, result, whole)
@@ -72,13 +72,26 @@ export class UnreplicatedReadDetector {
         this.survivors(isOwn, before, whole) < this.survivors(isOwn, before, other)
       return isHit ? undefined : firstDifference(game, this.nearOwn(sight, before), whole, other)
     }
+    // Only global state is compared for unowned entities, because those at the edge of the view always lack neighbours.
+    const globalEffectOf = (part: HiddenPart): HiddenRead['effect'] | undefined => {
+      if (!this.isUndeclaredGlobal(part)) return undefined
+      const isUnowned: Counts = (type, owner) => owner === 0 && type !== part.type
+      copyWorld(game, before, partial)
+      hide(game, part, sight, partial)
+      const other = predictionDryRun.run(partial)
+      const effect = other && firstDifference(game, isUnowned, whole, other)
+      const again = effect && predictionDryRun.run(before)
+      return again && firstDifference(game, isUnowned, whole, again) === undefined ? effect : undefined
+    }
+    const matters = effectOf(page) !== undefined
     // If the same world gives two results, the step is not deterministic, which the sync test reports.
-    if (effectOf(page) === undefined || effectOf(before) !== undefined) return
+    if ((!matters && !lacking.some(globalEffectOf)) || effectOf(before) !== undefined) return
     const traced = predictionDryRun.trace(hitsHidden ? this.targets : [])
     for (const part of lacking) {
       copyWorld(game, before, partial)
       hide(game, part, sight, partial)
-      const effect = effectOf(partial, part.kind === 'entities' && this.targets.includes(part.type))
+      const isTarget = part.kind === 'entities' && this.targets.includes(part.type)
+      const effect = (matters ? effectOf(partial, isTarget) : undefined) ?? globalEffectOf(part)
       const ofPart = traced.filter(
         ({ type, field }) => type === part.type && (part.kind === 'entities' || field === part.field.name),
       )
@@ -104,6 +117,13 @@ export class UnreplicatedReadDetector {
     const isNear: Counts = (type, owner, ints, row) => owner === seat && isFar?.(type, ints, row) !== true
     const hasNear = this.game.entities.some((type) => rowsOf(type, isNear, before).length > 0)
     return hasNear ? isNear : (_, owner) => owner === seat
+  }
+
+  /** True if the part holds the state of the room, and clients may step unowned entities that read it. */
+  private isUndeclaredGlobal(part: HiddenPart): boolean {
+    const { game } = this
+    if (game.predict === 'own' || serverDefaults(game).infersGlobalState) return false
+    return part.kind === 'entities' && part.table.isRoomState
   }
 
   private isBody({ kind, type }: HiddenPart): boolean {

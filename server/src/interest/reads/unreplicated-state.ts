@@ -15,6 +15,12 @@ export type HiddenPart =
   | { readonly kind: 'field'; readonly type: CompiledEntity; readonly field: CompiledField }
   | { readonly kind: 'entities'; readonly type: CompiledEntity; readonly table: InterestTable }
 
+/** A player whose client runs steps. */
+export interface Reader {
+  readonly seat: number
+  readonly forRules: object
+}
+
 /** A player, and the set of entities that interest lets it see. */
 export interface Sight {
   readonly seat: number

@@ -15,6 +15,8 @@ export interface EventSource {
   count(tick: number): number
   /** Where event `n` of a tick starts in `ints`. */
   at(tick: number, n: number): number
+  /** True if the client must not learn which entity has emitted event `n` of a tick. */
+  hidesEmitter?(tick: number, n: number): boolean
 }
 
 /** Encodes the events after tick `from`, up to `to`. Returns a hash of them. */
@@ -38,7 +40,7 @@ export function encodeEvents(
       encodeResidual(sink, models, layout.eventTick, tick - last)
       last = tick
       some = 1
-      hash = encodeEvent(sink, models, layout, log.ints, log.at(tick, n), tick, hashStep(hash, tick))
+      hash = encodeEvent(sink, models, layout, log, n, tick, hashStep(hash, tick))
     }
   }
   sink.encodeBit(models, age + layout.moreEvents + some, 0)
@@ -49,11 +51,13 @@ function encodeEvent(
   sink: BitSink,
   models: ModelTable,
   layout: SnapshotLayout,
-  ints: Int32Array,
-  at: number,
+  log: EventSource,
+  n: number,
   tick: number,
   start: number,
 ): number {
+  const { ints } = log
+  const at = log.at(tick, n)
   const index = ints[at + EVENT_INDEX] ?? 0
   const key = ints[at + EVENT_KEY] ?? 0
   let hash = hashStep(hashStep(start, index), key)
@@ -68,7 +72,11 @@ function encodeEvent(
     encodeValue(sink, models, field, field.fresh, value, field.initial)
     hash = hashStep(hash, value)
   }
-  return hash
+  const offset = layout.events[index]?.emitter ?? -1
+  if (offset < 0) return hash
+  const emitter = log.hidesEmitter?.(tick, n) ? 0 : (ints[at + offset] ?? 0)
+  encodeKey(sink, models, layout, layout.eventKey, emitter, -1, tick)
+  return hashStep(hash, emitter)
 }
 
 export class EventReader {
@@ -128,6 +136,12 @@ export class EventReader {
       if (!inRange(field, value)) return false
       hash = hashStep(hash, value)
       if (log !== undefined && at >= 0) log.ints[at + EVENT_FIELDS + field.offset] = value
+    }
+    if (plan.emitter >= 0) {
+      // An invalid id is decoded as 0, and then fails the check of the hash.
+      const emitter = decodeKey(decoder, models, layout, layout.eventKey, -1, tick)
+      hash = hashStep(hash, emitter)
+      if (log !== undefined && at >= 0) log.ints[at + plan.emitter] = emitter
     }
     this.hash = hash
     return true

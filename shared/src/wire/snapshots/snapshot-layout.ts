@@ -17,6 +17,7 @@ import {
   type CompiledEntity,
   type CompiledGame,
 } from '../../game/compiled-game.ts'
+import { EMITTER, emitterOffset } from '../../world/event-values.ts'
 import { heldInputOffset, pressOffset } from '../../world/input-view.ts'
 
 /**
@@ -124,6 +125,8 @@ export interface HeldInputPlan extends ValuePlan {
 
 export interface EventPlan {
   readonly fields: readonly FieldPlan[]
+  /** Where the emitter is in the event, or -1. It uses the models of `eventKey`, so a game's `prior` fits every edition. */
+  readonly emitter: number
 }
 
 export interface SnapshotLayout {
@@ -346,10 +349,11 @@ function heldInputPlans(game: CompiledGame, shared: EntropyContexts, age: Entrop
 
 function eventPlans(game: CompiledGame, shared: EntropyContexts): EventPlan[] {
   return game.events.map((event) => ({
-    fields: event.fields.flatMap(({ field }, at): FieldPlan[] => {
-      if (field.visibility !== 'public') return []
+    fields: event.fields.flatMap(({ name, field }, at): FieldPlan[] => {
+      if (field.visibility !== 'public' || name === EMITTER) return []
       return [fieldPlan(field, at, { fresh: shared.residual(0.7), moved: 0 })]
     }),
+    emitter: emitterOffset(event),
   }))
 }
 

@@ -1,4 +1,6 @@
 /** Says what another edition would change for one game. It leaves out defaults that the game overrides or does not use. */
+import { undeclaredGlobalTypes } from '@tickmesh/server/internal'
+import { NetError } from '@tickmesh/shared'
 import {
   type CompiledEntity,
   EDITIONS,
@@ -31,7 +33,7 @@ interface Column {
   matters(game: ProjectGame): boolean
   /** The behaviour with edition 1's value, to which a later edition may return, and with the other value. */
   readonly before: string
-  readonly after: string
+  readonly after: string | ((game: ProjectGame) => string)
 }
 
 /** A default that has changed more than once. */
@@ -52,6 +54,16 @@ function hasHitboxElsewhere(type: CompiledEntity): boolean {
   const { hitbox } = type
   if (hitbox === undefined || !has(type, 'x', 'y')) return false
   return hitbox.x !== 'x' || hitbox.y !== 'y' || (hitbox.dimensions === 3 && hitbox.z !== 'z')
+}
+
+function undeclaredGlobals({ game, rules: { interest } }: ProjectGame): string[] {
+  try {
+    return interest?.grid === undefined ? [] : undeclaredGlobalTypes(game, interest)
+  } catch (error) {
+    // The check reports an invalid `interest` itself.
+    if (error instanceof NetError) return []
+    throw error
+  }
 }
 
 const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defaults[Name]> } = {
@@ -300,6 +312,17 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     before: 'After a reconnect, all predicted events count as confirmed, even if their inputs never arrived.',
     after: 'After a reconnect, `onEventWithdrawn` reports the predicted events that did not happen on the server.',
   },
+  recordsEmitters: {
+    matters: ({ game }) => game.events.length > 0,
+    before: 'The player who caused an event decides when it plays, so that of a thrown item can play late.',
+    after: 'An event plays when the entity that emitted it is drawn at its tick. Each event takes a few more bytes.',
+  },
+  infersGlobalState: {
+    matters: (game) => undeclaredGlobals(game).length > 0,
+    before: 'An unowned entity with `max: 1` and no position goes to each client that would mispredict without it.',
+    after: (game) =>
+      `Only its owner receives an entity without a position. Unless it is secret, add '${undeclaredGlobals(game).join("', '")}' to \`interest.always\`.`,
+  },
   runsLateInputs: {
     matters: ({ game }) => lateInputObstacle(game) === undefined,
     before: 'The server guesses a late input for good, so buffers cover stalls, and add latency on a bad network.',
@@ -335,12 +358,13 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
 export function editionChange(game: ProjectGame, from: number, to: number): EditionChange {
   const effects = (Object.keys(COLUMNS) as (keyof Defaults)[])
     .filter((name) => defaultsOf(from)[name] !== defaultsOf(to)[name] && COLUMNS[name].matters(game))
-    .flatMap((name) => {
+    .flatMap((name): Column['after'] | [] => {
       const column: Column | ColumnByValue<string> = COLUMNS[name]
       return 'byValue' in column
         ? (column.byValue[String(defaultsOf(to)[name])] ?? [])
         : column[defaultsOf(to)[name] === defaultsOf(1)[name] ? 'before' : 'after']
     })
+    .map((effect) => (typeof effect === 'string' ? effect : effect(game)))
   return { from, to, effects }
 }
 

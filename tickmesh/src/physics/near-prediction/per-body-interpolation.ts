@@ -106,8 +106,17 @@ export class PerBodyInterpolation implements NearDrawing {
     this.#drawnTick = drawnTick
   }
 
+  tickOfBody(id: number): number | undefined {
+    const { all, count } = this.#bodyTrajectories
+    for (let n = 0; n < count; n++) {
+      const body = all[n] as RenderedBody
+      if (body.id === id) return body.row < 0 && body.drawnTick >= 0 ? Number.POSITIVE_INFINITY : body.tick
+    }
+    return undefined
+  }
+
   /**
-   * Events do not say which body they are about. An event with a place on the ground belongs to the body that is nearest to
+   * For events without an emitter. An event with a place on the ground belongs to the body that is nearest to
    * this place. Any other belongs to its player's bodies or, if no player caused it, to those that no player owns: the
    * ball. Of several bodies, the body nearest to the present counts.
    */

@@ -1,24 +1,45 @@
 /**
- * Finds out which clients need an entity that holds the state of the whole room, such as the phase of a round. It has no
+ * In editions 1 to 4, finds out which clients need an entity that holds the state of the whole room, such as the phase of a round. It has no
  * place, so it is near no player. Games also keep secrets in such entities. So a player gets such an entity only if a
  * step on its client reads a public field of it, and would predict wrongly without it.
  */
-import { type CompiledEntity, type CompiledGame, copyWorld, HEADER_COUNTS } from '@tickmesh/shared/internal'
-import { addBit } from '../bit-set.ts'
-import type { CompiledInterest, InterestTable } from '../compiled-interest.ts'
-import { firstDifference } from './diff-predicted-state.ts'
-import type { DryRunInputs, PredictionDryRun } from './prediction-dry-run.ts'
-import type { WorldReadTracker } from './world-read-tracker.ts'
+import {
+  type CompiledEntity,
+  type CompiledGame,
+  copyWorld,
+  HEADER_COUNTS,
+  layoutOf,
+  SEAT_LEVELS,
+  type Simulation,
+  serverDefaults,
+} from '@tickmesh/shared/internal'
+import { addBit } from '../../bit-set.ts'
+import { type CompiledInterest, compileInterest, type InterestTable } from '../../compiled-interest.ts'
+import type { UntypedInterest } from '../../interest-api.ts'
+import { firstDifference } from '../diff-predicted-state.ts'
+import type { PredictionDryRun } from '../prediction-dry-run.ts'
+import type { Reader } from '../unreplicated-state.ts'
+import type { WorldReadTracker } from '../world-read-tracker.ts'
 
-export interface Reader {
-  readonly seat: number
-  readonly forRules: object
-}
+/** Once in this many ticks, one player is tried again whose client did not need the state of the room. */
+const RETRY_TICKS = 4
 
 const UNTRIED = 0
 /** The client has not needed the entity so far. */
 const NOT_NEEDED = 1
 const NEEDED = 2
+
+/** Returns undefined if only `interest.always` decides, or if no type can hold the state of the room. */
+export function inferGlobalState(setup: CompiledInterest): GlobalEntityRelevancy | undefined {
+  if (!serverDefaults(setup.game).infersGlobalState) return undefined
+  const relevancy = new GlobalEntityRelevancy(setup)
+  return relevancy.types.length > 0 ? relevancy : undefined
+}
+
+/** Names the types that older editions may send although `always` omits them. Throws if the rule is invalid. */
+export function undeclaredGlobalTypes(game: CompiledGame, rule: UntypedInterest): string[] {
+  return new GlobalEntityRelevancy(compileInterest(layoutOf(game), rule)).types.map(({ name }) => name)
+}
 
 export class GlobalEntityRelevancy {
   readonly types: readonly CompiledEntity[]
@@ -57,6 +78,16 @@ export class GlobalEntityRelevancy {
     return false
   }
 
+  /** Returns the index of the player to try again: the one whose turn it is, else one who presses a button, else -1. */
+  retried(players: readonly Reader[], turn: number, { world, inputs }: Simulation): number {
+    if (world.tick % RETRY_TICKS === 0) return (world.tick / RETRY_TICKS) % players.length
+    for (let n = 0; n < players.length; n++) {
+      const i = (turn + n) % players.length
+      if (inputs.hasPress(players[i]?.seat ?? 0)) return i
+    }
+    return -1
+  }
+
   /**
    * Call this after the steps of a tick. Returns true if the player gets one more entity from now on. A dry run takes
    * time, so an entity that the client did not need before is tried only with `again`.
@@ -80,8 +111,7 @@ export class GlobalEntityRelevancy {
     this.players[seat] = forRules
     const type = this.types[n] as CompiledEntity
     // The second try finds the need before the player begins to move, so that even its first move is predicted.
-    const isNeeded =
-      this.matters(type, seat, predictionDryRun, 'real') || this.matters(type, seat, predictionDryRun, 'held')
+    const isNeeded = this.matters(type, seat, predictionDryRun) || this.matters(type, seat, predictionDryRun, holdAll)
     const isNews = isNeeded && states[seat * length + n] === NOT_NEEDED
     // What has begun to matter to one player, such as the start of a round, probably matters to the others, too.
     for (let at = n; isNews && at < states.length; at += length) if (states[at] === NOT_NEEDED) states[at] = UNTRIED
@@ -93,11 +123,11 @@ export class GlobalEntityRelevancy {
     type: CompiledEntity,
     seat: number,
     predictionDryRun: PredictionDryRun,
-    inputs: DryRunInputs,
+    setInputs?: (client: Simulation) => void,
   ): boolean {
     const { game } = this
     const { before } = predictionDryRun
-    predictionDryRun.playAs(seat, inputs)
+    predictionDryRun.playAs(seat, setInputs)
     const result = predictionDryRun.run(before)
     if (result === undefined) return false
     this.worlds ??= { whole: new Int32Array(game.worldInts), without: new Int32Array(game.worldInts) }
@@ -118,6 +148,16 @@ export class GlobalEntityRelevancy {
   private stateOf({ seat, forRules }: Reader, n: number): number {
     return this.players[seat] === forRules ? (this.states[seat * this.tables.length + n] ?? UNTRIED) : UNTRIED
   }
+}
+
+/** As if the player also held all buttons and directions that it does not touch. */
+function holdAll(client: Simulation): void {
+  const { game, world, seat } = client
+  const levels = Int32Array.from(game.levels, ({ field, index }) => {
+    const value = world.ints[game.seatBase + (SEAT_LEVELS + index) * game.seatRows + seat] ?? 0
+    return value === field.initial ? field.rawMax : value
+  })
+  client.setLevels(seat, levels, 0)
 }
 
 /** True if the entity exists, and belongs to no player. */
