@@ -118,6 +118,7 @@ export { checkedSizeOf } from './game/message-size.ts'
 export type { HandlerResult, ReceivedValues, RequestName, SentValues } from './game/message-types.ts'
 export type { Body, BodyStepper, CompiledBody, CompiledPhysics, Contact } from './game/physics.ts'
 export { hasRevision, PHYSICS_REVISION, revisionNote, revisionOf } from './game/physics.ts'
+export { AXES, centreOf, fieldOrAxis, isPlacement } from './game/position.ts'
 export { predictsAll } from './game/predicts-all.ts'
 export type { Requests } from './game/rpc-types.ts'
 export { MAX_TEAM, type Teams } from './game/teams.ts'
@@ -491,6 +492,8 @@ export { HistoryLifetimes } from './world/history-lifetimes.ts'
 export { heldInputOffset, type PlayerInputView, pressOffset, releaseEfforts } from './world/input-view.ts'
 export {
   FRACTION_ONE,
+  gapBetween,
+  gapUnitOf,
   interpolate,
   lerpRaw,
   lerpRow,

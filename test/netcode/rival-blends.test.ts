@@ -1,6 +1,18 @@
 /** Tests that rivals slide instead of jumping after a stall, and that shots find them where they were drawn. */
 import type { Rules } from '@tickmesh/server'
-import { axis, button, circle, defineGame, fixed, int, openJournal, press, Replay } from '@tickmesh/shared'
+import {
+  axis,
+  button,
+  circle,
+  defineGame,
+  type Field,
+  fixed,
+  float32,
+  int,
+  openJournal,
+  press,
+  Replay,
+} from '@tickmesh/shared'
 import { type Link, packBlend, STARVED_KEY, SUB_TICK_KEY, TAKEN_BACK_KEY } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { changingOrigins } from '../../bench/src/fights/modified-client.ts'
@@ -14,9 +26,8 @@ const DISPLAY_HZ = 144
 const WAY = 100
 const FRAME_WAY = (WAY * 60) / DISPLAY_HZ
 
-function makeGame(edition: 4 | 5 = 5) {
+function makeGame(edition: 4 | 5 = 5, place = fixed(-100_000, 100_000, 1)) {
   const shots = { client: [] as number[][], server: [] as number[][] }
-  const place = fixed(-100_000, 100_000, 1)
   const game = defineGame({
     id: 'blends',
     edition,
@@ -25,10 +36,11 @@ function makeGame(edition: 4 | 5 = 5) {
     input: { run: axis(), trigger: button(), fire: press({ y: int(-100_000, 100_000) }), dash: press() },
     entities: {
       hero: {
-        fields: { x: place, y: place, seenY: place, shots: int(0, 999) },
+        fields: { x: place, y: place, seenY: place, fuel: fixed(-100_000, 100_000, 1), shots: int(0, 999) },
         hitbox: circle(1),
         motion(hero, { run }) {
           hero.y += run * WAY
+          hero.fuel += run * WAY
         },
         step(hero, { fire, dash, trigger }, ctx) {
           ctx.move(hero)
@@ -51,14 +63,15 @@ type Shape = NonNullable<ReturnType<typeof makeGame>['game']['shape']>
 
 interface Options {
   readonly edition?: 4 | 5
+  readonly place?: Field<number, 'public'>
   readonly rules?: Rules<Shape>
   /** Changes each origin that the first player sends. */
   readonly lie?: (origin: readonly number[]) => number[]
 }
 
 /** The first player watches the second one run. */
-async function duel({ edition = 5, rules = {}, lie }: Options = {}) {
-  const { game, shots } = makeGame(edition)
+async function duel({ edition = 5, place, rules = {}, lie }: Options = {}) {
+  const { game, shots } = makeGame(edition, place)
   const chunks: Uint8Array[] = []
   const lab = new Lab({
     game,
@@ -100,6 +113,7 @@ async function duel({ edition = 5, rules = {}, lie }: Options = {}) {
     held,
     chunks,
     playback: (Reflect.get(shooter, 'client') as RoomClient).display.playback,
+    shooter,
     runner,
     downlink,
     uplink,
@@ -142,6 +156,27 @@ describe.each([
     expect(longest(moves.slice(-20))).toBeLessThan(1.2 * FRAME_WAY)
     expect(match.shots.server).toEqual(match.aimed)
     expect(match.shots.client).toEqual(match.aimed)
+  })
+
+  it('a float32 position slides, too, and another value that the motion changes does not', async () => {
+    const match = await duel({ place: float32() })
+    const fuels: number[] = []
+    match.shooter.onFrame(({ hero }) => void fuels.push(hero.ownedBy(2)?.fuel ?? 0))
+    await match.turnInStall(match[link], stallMs)
+    await match.shoot(12)
+    await match.lab.run(300)
+    expect(longest(match.moves())).toBeLessThan(2.2 * FRAME_WAY)
+    expect(longest(fuels.slice(1).map((fuel, n) => fuel - (fuels[n] ?? 0)))).toBeGreaterThan(3 * FRAME_WAY)
+    expect(match.shots.server.map(([y]) => y)).toEqual(match.aimed.map(([y]) => y))
+  })
+
+  it('an int position, which is not interpolated, jumps little more than from snapshot to snapshot', async () => {
+    const match = await duel({ place: int(-100_000, 100_000) })
+    await match.turnInStall(match[link], stallMs)
+    await match.shoot(12)
+    await match.lab.run(300)
+    expect(longest(match.moves())).toBeLessThan(4 * WAY)
+    expect(match.shots.server).toEqual(match.aimed)
   })
 })
 

@@ -1,5 +1,8 @@
 /** Tests at which moment `predict: 'near'` shows each body, and when it plays events. */
+import { defineGame, fixed, float32 } from '@tickmesh/shared'
+import { physics2d } from 'tickmesh/physics2d'
 import { describe, expect, it } from 'vitest'
+import { Lab } from '../../bench/src/lab/lab.ts'
 import { type Frame, type Screen, YardMatch } from './near-game.ts'
 
 const HOME = { x: 0, y: 0 }
@@ -211,4 +214,26 @@ describe("with predict: 'near', an event plays once", () => {
     expect(last(screen).balls).toHaveLength(1)
     expect(late).toEqual([])
   })
+})
+
+it("a correction slides a body's position and the fields that ask for it, but not its health", async () => {
+  const physics = physics2d({ unitsPerMetre: 100 })
+  const fields = { ...physics.fields, health: fixed(0, 100, 1 / 256), size: float32({ slide: true }) }
+  const body = physics.body({ shape: { kind: 'circle', radius: 20 } })
+  const game = defineGame({ id: 'hurt', edition: 5, input: {}, entities: { hero: { fields, body } } })
+  const lab = new Lab({
+    game,
+    rules: { onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }) },
+    seed: 1,
+  })
+  const player = await lab.join({ path: { rttMs: 100 } })
+  await lab.run(600)
+  const shown = { x: new Set<number>(), health: new Set<number>(), size: new Set<number>() }
+  player.onFrame(({ hero }) => {
+    for (const name of ['x', 'health', 'size'] as const) shown[name].add(hero.at(0)[name])
+  })
+  Object.assign(lab.host.rooms.get('main')?.world.hero.at(0) ?? {}, { x: 30, health: 100, size: 100 })
+  await lab.run(500)
+  expect([...shown.health]).toEqual([0, 100])
+  expect(Math.min(shown.x.size, shown.size.size)).toBeGreaterThan(10)
 })

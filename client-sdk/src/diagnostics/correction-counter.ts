@@ -8,7 +8,7 @@ import {
   teleportsOf,
 } from '@tickmesh/shared/internal'
 import type { Report } from './dev-warning.ts'
-import { isPosition, type Rows, rowsOf } from './remote-influence-detector.ts'
+import { type Rows, rowsOf } from './remote-influence-detector.ts'
 
 /** One row of `room.debug.corrections`. */
 export interface CorrectionCount {
@@ -84,7 +84,7 @@ export class CorrectionCounter {
       const isOwn = owner === this.#seat
       isOwnByField.set(field, isOwn || isOwnByField.get(field) === true)
       const slides = teleportsOf(type, before, rows.predicted) === teleportsOf(type, after, rows.snapshot)
-      if (isOwn && slides && changed.some(isPosition)) moved ??= field
+      if (isOwn && slides && changed.some((one) => type.position.includes(one))) moved ??= field
     }
     for (const [field, isOwn] of isOwnByField) {
       const { count = 0, own = 0 } = this.#counts.get(field) ?? {}

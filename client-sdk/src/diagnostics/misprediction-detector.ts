@@ -18,7 +18,6 @@ import type { Finding, Report } from './dev-warning.ts'
 import {
   type Comparison,
   distanceBetween,
-  isPosition,
   positionOf,
   RemoteInfluenceDetector,
   type Rows,
@@ -71,8 +70,8 @@ export class MispredictionDetector {
     this.#enough = Math.max(MIN_SNAPSHOTS, WRONG_S * game.snapshotRate)
     const code = game.code.map(String).join('\n')
     this.#hasSecrets = code.includes('secretRandom')
-    for (const field of game.entities.flatMap(({ fields }) => fields))
-      if (isPosition(field) || assigns(code, field.name)) this.#computed.add(field)
+    for (const { fields, position } of game.entities)
+      for (const field of fields) if (position.includes(field) || assigns(code, field.name)) this.#computed.add(field)
   }
 
   compare(comparison: Comparison): void {

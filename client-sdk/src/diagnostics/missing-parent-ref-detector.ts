@@ -4,14 +4,7 @@
  */
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import type { Finding } from './dev-warning.ts'
-import {
-  type Comparison,
-  distanceBetween,
-  isPosition,
-  positionOf,
-  type Rows,
-  rowsOf,
-} from './remote-influence-detector.ts'
+import { type Comparison, distanceBetween, positionOf, type Rows, rowsOf } from './remote-influence-detector.ts'
 
 /** An entity is reported once it has followed for this long. */
 const FOLLOWS_S = 1.5
@@ -60,7 +53,7 @@ function follows(child: Rows, parent: Rows, comparison: Comparison): boolean {
     const from = positionOf(rows, comparison, 'earlier')
     return positionOf(rows, comparison, 'snapshot').map((to, axis) => to - (from[axis] ?? 0))
   }
-  const precision = Math.max(0, ...child.type.fields.filter(isPosition).map(({ field }) => field.step))
+  const precision = Math.max(0, ...child.type.position.map((axis) => axis?.field.step ?? 0))
   const way = wayOf(child)
   return (
     Math.hypot(...way) > 8 * precision &&

@@ -48,15 +48,10 @@ export function rowsOf(game: CompiledGame, { earlier, predicted, snapshot }: Com
   return all
 }
 
-export function isPosition({ name }: CompiledField): boolean {
-  return name === 'x' || name === 'y' || name === 'z'
-}
-
 /** Empty if the entity has no position. */
 export function positionOf(rows: Rows, comparison: Comparison, world: 'earlier' | 'predicted' | 'snapshot'): number[] {
-  return rows.type.fields
-    .filter(isPosition)
-    .sort((a, b) => (a.name < b.name ? -1 : 1))
+  return rows.type.position
+    .filter((axis) => axis !== undefined)
     .map(({ field, offset }) => Number(fromRaw(field, comparison[world][offset + rows[world]] ?? 0)))
 }
 
@@ -86,7 +81,9 @@ export class RemoteInfluenceDetector {
       rows.earlier < 0 ||
       rows.type.fields.some((f) => only(f) && earlier[f.offset + rows.earlier] !== snapshot[f.offset + rows.snapshot])
     const others = all.filter((rows) =>
-      rows.owner === 0 ? unpredicted.has(rows) && hasChanged(rows, isPosition) : rows.owner !== seat,
+      rows.owner === 0
+        ? unpredicted.has(rows) && hasChanged(rows, (field) => rows.type.position.includes(field))
+        : rows.owner !== seat,
     )
     const columns = Array.from({ length: 1 + game.inputWidth }, (_, column) => seatBase + column * seatRows)
     const hasNewInputs = seats.some((other) => columns.some((at) => earlier[at + other] !== snapshot[at + other]))

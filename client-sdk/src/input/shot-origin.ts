@@ -3,11 +3,13 @@ import {
   COLUMN_ID,
   COLUMN_OWNER,
   FIRST_KEYED_ID,
+  gapBetween,
   isOriginField,
   MAX_ORIGIN_INTS,
   originKey,
   rowById,
   type ShotOrigin,
+  shiftRaw,
   type World,
 } from '@tickmesh/shared/internal'
 
@@ -26,14 +28,16 @@ export function drawnOrigin(drawn: World, seat: number, before: Int32Array, afte
       const rowAfter = rowById(type, after, id)
       if (rowBefore < 0 || rowAfter < 0) continue
       type.fields.forEach(({ field, offset }, index) => {
-        const from = before[offset + rowBefore] ?? 0
-        // After a correction, the entity slides, and may be drawn further away than the server would believe. Floats never slide.
-        const way = field.kind === 'float32' ? Infinity : Math.abs((after[offset + rowAfter] ?? 0) - from)
         if (!isOriginField(field) || origin?.length === MAX_ORIGIN_INTS) return
+        const from = before[offset + rowBefore] ?? 0
+        const shown = ints[offset + row] ?? 0
+        // After a correction, the entity slides, and may be drawn further away than the server would believe.
+        const way = Math.abs(gapBetween(field, after[offset + rowAfter] ?? 0, from))
+        const gap = gapBetween(field, shown, from)
         origin ??= []
         origin.push(
           originKey(type, ints, row) + index,
-          Math.max(from - way, Math.min(from + way, ints[offset + row] ?? 0)),
+          Math.abs(gap) > way ? shiftRaw(field, from, Math.sign(gap) * way) : shown,
         )
       })
     }

@@ -1,18 +1,19 @@
 /**
  * Hides corrections, so that nothing jumps on the screen. If a correction moves an entity, the entity is still drawn in
- * its old place, and then slides to the new one: it is drawn with an offset that shrinks to zero. Each smooth field of
- * an entity has its own offset, in the integer units in which the field is stored.
+ * its old place, and then slides to the new one: it is drawn with an offset that shrinks to zero. Each of a type's
+ * `sliding` fields has its own offset, in the units of `gapBetween`. Other fields show their new value at once.
  */
 import {
   COLUMN_ID,
   type CompiledEntity,
   type CompiledGame,
+  gapBetween,
+  gapUnitOf,
   HEADER_COUNTS,
   rowById,
   shiftRaw,
   teleportsOf,
   type World,
-  wrapIfAngle,
 } from '@tickmesh/shared/internal'
 
 /** After a correction, an entity slides to its new place. After this time, 37 % (1/e) of the distance is left. */
@@ -113,17 +114,18 @@ export class CorrectionSmoothing {
     for (let i = 0; i < type.fields.length; i++) {
       const field = type.fields[i]
       if (field === undefined) continue
-      let gap = (before[field.offset + old] ?? 0) - (after[field.offset + row] ?? 0)
-      if (gap === 0) continue
+      const from = before[field.offset + old] ?? 0
+      const to = after[field.offset + row] ?? 0
+      if (from === to) continue
       changed = true
-      if (!field.field.smooth || field.field.kind === 'float32' || teleported) continue
-      gap = wrapIfAngle(field.field, gap)
+      if (teleported || !type.sliding.includes(field)) continue
+      const gap = gapBetween(field.field, from, to)
       if (known === undefined) {
         known = { typeIndex: type.index, raw: new Float64Array(type.fields.length), past: false, teleports }
         this.#offsets.set(id, known)
       }
       known.raw[i] = (known.raw[i] ?? 0) + gap
-      this.#maxCorrection = Math.max(this.#maxCorrection, Math.abs(gap) * field.field.step)
+      this.#maxCorrection = Math.max(this.#maxCorrection, Math.abs(gap) * gapUnitOf(field.field))
     }
     if (teleported) this.#offsets.delete(id)
     return changed

@@ -1,14 +1,13 @@
 /** Finds out whether a game moves things that a starved screen cannot extrapolate. */
-import { COLUMN_OWNER, type CompiledGame, HEADER_COUNTS, sameRow } from '@tickmesh/shared/internal'
+import { COLUMN_OWNER, type CompiledGame, HEADER_COUNTS, isPlacement, sameRow } from '@tickmesh/shared/internal'
 
 /** True if an entity without a `motion` has moved between two snapshots. Teleports and the seat's entities do not count. */
 export function movesWithoutMotion(game: CompiledGame, seat: number, older: Int32Array, newer: Int32Array): boolean {
   for (const type of game.entities) {
     if (type.motion) continue
-    for (const { name, field, offset } of type.fields) {
-      const isPosition =
-        name === 'x' || name === 'y' || name === 'z' || name === type.hitbox?.x || name === type.hitbox?.y
-      if (!field.smooth || !isPosition) continue
+    for (const compiled of type.fields) {
+      const { field, offset } = compiled
+      if (!field.smooth || !isPlacement(type, compiled)) continue
       for (let row = 0; row < (newer[HEADER_COUNTS + type.index] as number); row++) {
         // Most entities keep their row and their place, and need no search.
         if (older[offset + row] === newer[offset + row]) continue

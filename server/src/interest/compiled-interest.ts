@@ -9,6 +9,7 @@ import {
   type CompiledField,
   type CompiledGame,
   type FieldPlan,
+  fieldOrAxis,
   goesOnByItself,
   groundAxisOf,
   isAsyncFunction,
@@ -74,8 +75,10 @@ export interface CompiledInterest {
   readonly layout: SnapshotLayout
   readonly rule: UntypedInterest
   readonly errors: InterestErrors
-  /** The names of the two fields that give a place on the ground. Undefined if the rule has no `grid`. */
+  /** The two axes or fields that give a place on the ground. Undefined if the rule has no `grid`. */
   readonly ground: Ground | undefined
+  /** By the name of each type that has such a place: the names of its two fields. */
+  readonly grounds: ReadonlyMap<unknown, Ground>
   /** The room's lists, texts and grids. */
   readonly store: CollectionBlockStore | undefined
   readonly tables: readonly InterestTable[]
@@ -116,6 +119,10 @@ function fieldOf(plan: TypePlan, name: string | undefined): CompiledField | unde
   return found
 }
 
+function coordinateOf(plan: TypePlan, name: string | undefined): CompiledField | undefined {
+  return fieldOf(plan, fieldOrAxis(plan.type, name)?.name)
+}
+
 function sideOf(plan: TypePlan, side: string, given: string | number | undefined): CompiledField | number {
   const found = typeof given === 'number' ? given : fieldOf(plan, given)
   if (typeof found === 'object' || (found !== undefined && Number.isFinite(found) && found >= 0)) return found
@@ -133,7 +140,7 @@ function extentOf(plan: TypePlan, { game, rule, ground, errors }: Declared): Ext
   if (ground === undefined) throw refuse('.extents needs a grid.', 'Set `grid`, whose radius says what is near.')
   if (isAsyncFunction(given)) throw refuse(`.extents.${name} is async.`, 'It must answer at once.')
   if (typeof given === 'function') return guarded(errors, 'extents', given, undefined)
-  if (fieldOf(plan, ground.x) === undefined || fieldOf(plan, ground.y) === undefined) {
+  if (coordinateOf(plan, ground.x) === undefined || coordinateOf(plan, ground.y) === undefined) {
     throw refuse(
       `.extents.${name} is a size, but ${name} has no position in the fields "${ground.x}" and "${ground.y}".`,
       'Give a function instead: (entity, box) => { box.add(x, y) }.',
@@ -148,13 +155,13 @@ function extentOf(plan: TypePlan, { game, rule, ground, errors }: Declared): Ext
 function isRoomState(plan: TypePlan, declared: Declared): boolean {
   const { ground } = declared
   const { max, grid, hitbox, placeIndex } = plan.type
-  const signsOfPlace = [fieldOf(plan, ground?.x), fieldOf(plan, ground?.y), extentOf(plan, declared)]
+  const signsOfPlace = [coordinateOf(plan, ground?.x), coordinateOf(plan, ground?.y), extentOf(plan, declared)]
   return ground !== undefined && max === 1 && [...signsOfPlace, grid, hitbox, placeIndex].every((sign) => !sign)
 }
 
 function tableOf(plan: TypePlan, first: number, declared: Declared): InterestTable {
   const { game, rule, ground } = declared
-  const [x, y] = [fieldOf(plan, ground?.x), fieldOf(plan, ground?.y)]
+  const [x, y] = [coordinateOf(plan, ground?.x), coordinateOf(plan, ground?.y)]
   const blocks = plan.type.fields.flatMap(({ field: { block: type, visibility }, offset }) =>
     type !== undefined && visibility === 'public' ? [{ offset, type }] : [],
   )
@@ -284,6 +291,7 @@ export function compileInterest(
     rule: guardInterest(rule, errors),
     errors,
     ground,
+    grounds: new Map(tables.flatMap(({ plan, x, y }) => (x && y ? [[plan.type.name, { x: x.name, y: y.name }]] : []))),
     store,
     tables,
     total,

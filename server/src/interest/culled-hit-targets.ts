@@ -20,14 +20,16 @@ import {
 import type { CompiledInterest } from './compiled-interest.ts'
 
 /**
- * The types whose hidden entities can be hit. Entities without a place cannot be hit, and games keep secrets in such
- * types.
+ * The types whose hidden entities can be hit. Games keep secrets in other types, so something must declare a place:
+ * the type itself, or the interest's grid. Older editions take any field `x` for one.
  */
-export function targetTypesOf({ tables }: CompiledInterest): CompiledEntity[] {
+export function targetTypesOf({ game, tables }: CompiledInterest): CompiledEntity[] {
   return tables
-    .filter(({ always, x, extent, plan: { type } }) => {
-      const signsOfPlace = [x, extent, type.hitbox, type.placeIndex, type.grid]
-      return !always && (signsOfPlace.some(Boolean) || type.fields.some(({ name }) => name === 'x'))
+    .filter(({ always, x, y, extent, plan: { type } }) => {
+      if (always) return false
+      if (extent || type.hitbox || type.placeIndex || type.grid) return true
+      if (type.namesPosition && type.position.some(Boolean)) return true
+      return Boolean(game.defaults.declaresPositions ? x && y : (x ?? type.position[0]))
     })
     .map(({ plan }) => plan.type)
 }

@@ -45,7 +45,7 @@ interface EventPlace {
 }
 
 function placesOf(game: CompiledGame, setup: CompiledInterest): EventPlace[] {
-  const { ground } = setup
+  const grounds = [setup.ground, ...setup.grounds.values()]
   return game.events.map(({ fields }) => {
     const numberNamed = (name: string | undefined) =>
       fields.findIndex((each) => each.name === name && each.field.names.length === 0)
@@ -53,12 +53,13 @@ function placesOf(game: CompiledGame, setup: CompiledInterest): EventPlace[] {
       const field = fields[at]?.field
       return field === undefined || field.kind === 'float32' ? 0 : field.step
     }
+    const ground = grounds.find((names) => numberNamed(names?.x) >= 0 && numberNamed(names?.y) >= 0)
     const [x, y] = [numberNamed(ground?.x), numberNamed(ground?.y)]
     const refs = fields.flatMap(({ name, field }, at) => (field.kind === 'entityRef' && name !== EMITTER ? [at] : []))
     return {
       refs: Int32Array.from(refs),
-      x: y < 0 ? -1 : x,
-      y: x < 0 ? -1 : y,
+      x,
+      y,
       stepX: stepOf(x),
       stepY: stepOf(y),
     }

@@ -67,9 +67,9 @@ export interface InterestOf<S extends Shape, Room, Player> {
      * owned entity then gives vision, including bullets.
      */
     readonly around?: readonly EntityName<S>[]
-    /** The numeric field with an entity's first coordinate on the ground. Default: `x`. */
+    /** The numeric field with an entity's first coordinate on the ground. Default: the x of its type's `position`. */
     readonly x?: string
-    /** The field with its second coordinate. Default: `y`, or `z` in a game with `up: 'y'`. */
+    /** The field with its second coordinate. Default: the position's y, or its z in a game with `up: 'y'`. */
     readonly y?: string
     /** Entities within this distance become visible. In the units of the position fields. */
     readonly radius: number

@@ -108,8 +108,10 @@ export class Viewpoints {
   }
 
   private add(centre: Given): void {
-    const { ground, game } = this.setup
-    if (typeof centre !== 'object' || centre === null || ground === undefined) return
+    const { ground: ofPoints, grounds, game } = this.setup
+    if (typeof centre !== 'object' || centre === null || ofPoints === undefined) return
+    // An entity has the position of its type.
+    const ground = grounds.get(centre.type) ?? ofPoints
     const hasFields = ground.x in centre && ground.y in centre
     // In a game without `up`, a point may also have `x` and `y`, whatever fields the grid names.
     if (!hasFields && (game.up !== undefined || !('x' in centre && 'y' in centre)))

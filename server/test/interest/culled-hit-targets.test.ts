@@ -1,9 +1,9 @@
-import { defineGame, fixed, linear } from '@tickmesh/shared'
+import { circle, defineGame, fixed, linear } from '@tickmesh/shared'
 import { SnapshotEncoder, type SnapshotSource, World, worldAtStamp } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { compileInterest } from '../../src/interest/compiled-interest.ts'
-import { CulledHitTargets } from '../../src/interest/culled-hit-targets.ts'
+import { CulledHitTargets, targetTypesOf } from '../../src/interest/culled-hit-targets.ts'
 
 const MAX = 6
 const number = fixed(-2000, 2000, 1 / 16)
@@ -48,4 +48,22 @@ it('keeps each entity as the page had it, and adds the others at the same moment
       }
     }),
   )
+})
+
+it.each([
+  [4, { visible: () => true }, 'deer hare coin dial'],
+  [5, { visible: () => true }, 'deer hare'],
+  [4, { grid: { radius: 9, around: ['deer'] } }, 'deer hare coin dial'],
+  [5, { grid: { radius: 9, around: ['deer'] } }, 'deer hare coin'],
+])('in edition %i with %j, shots hit the hidden %s', (edition, rule, names) => {
+  const fields = { x: number, y: number }
+  const entities = {
+    deer: { fields, hitbox: circle(1) },
+    hare: { fields, position: { x: 'x', y: 'y' } },
+    coin: { fields },
+    dial: { fields: { x: number } },
+    card: { fields, position: false },
+  } as const
+  const { layout } = new SnapshotEncoder(defineGame({ id: 'secrets', edition, input: {}, entities }))
+  expect(targetTypesOf(compileInterest(layout, rule)).map(({ name }) => name)).toEqual(names.split(' '))
 })

@@ -19,7 +19,7 @@ export interface HierarchyType {
   readonly first: number
   readonly refs: readonly ParentRefField[]
   readonly pose: PoseFields
-  /** The smooth fields among its position and rotation. */
+  /** The fields of its position and rotation that slide on a parent. */
   readonly sliding: readonly CompiledField[]
   /** The offset of the `groundedFlag`, which makes the type a character. */
   readonly grounded: number | undefined
@@ -44,7 +44,9 @@ export class HierarchySchema {
       const pose = new PoseFields(type, up)
       const known = type.fields.filter(({ field }) => field.visibility === 'public')
       const posed = [...pose.axes, ...pose.quaternion]
-      const sliding = known.filter((one) => one.field.smooth && (one.field.kind === 'angle' || posed.includes(one)))
+      // Riders slide their floats in every edition.
+      const slides = (one: CompiledField) => one.field.slide ?? (one.field.smooth || type.sliding.includes(one))
+      const sliding = known.filter((one) => slides(one) && (one.field.kind === 'angle' || posed.includes(one)))
       const grounded = known.find((one) => one === type.grounded)?.offset
       const radiusField = known.find(({ name }) => name === type.platformRadius)
       return { type, first: total - type.max, refs: refsOf(type), pose, sliding, grounded, radiusField }

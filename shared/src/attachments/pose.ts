@@ -3,6 +3,7 @@
 import { floatBits, floatOfBits, wrapRawAngle } from '../fields/quantize.ts'
 import type { Up } from '../fields/up-axis.ts'
 import type { CompiledEntity, CompiledField } from '../game/compiled-game.ts'
+import { centreOf } from '../game/position.ts'
 import { cos, sin } from '../math/trig.ts'
 import { rotateOnGrid, rotateQuaternionOnGrid } from './reversible-rotation.ts'
 
@@ -18,7 +19,7 @@ const gridSteps = /* @__PURE__ */ new Float64Array(4)
 
 /** The fields that have the pose of one entity type. */
 export class PoseFields {
-  /** x, y and z, or the fields that the hitbox names. Undefined for an axis that the type lacks. */
+  /** The position, or the fields that the hitbox names. Undefined for an axis that the type lacks. */
   readonly axes: readonly (CompiledField | undefined)[]
   readonly #angles: readonly CompiledField[]
   /** Empty if the type has none. */
@@ -29,12 +30,12 @@ export class PoseFields {
   /** The axis along which a character jumps. */
   readonly upAxis: number
 
-  constructor({ fields, hitbox }: Pick<CompiledEntity, 'fields' | 'hitbox'>, up: Up) {
+  constructor(type: Pick<CompiledEntity, 'fields' | 'position' | 'hitbox'>, up: Up) {
     // A client cannot repeat a move that depends on a hidden field.
-    const known = fields.filter(({ field }) => field.visibility === 'public')
+    const known = type.fields.filter(({ field }) => field.visibility === 'public')
     const numbers = known.filter(({ field }) => ['int', 'fixed', 'float32'].includes(field.kind))
     const named = (name: string) => numbers.find((field) => field.name === name)
-    this.axes = [hitbox?.x ?? 'x', hitbox?.y ?? 'y', hitbox?.dimensions === 3 ? hitbox.z : 'z'].map(named)
+    this.axes = centreOf(type).map((axis) => numbers.find((field) => field === axis))
     const quaternion = ['qx', 'qy', 'qz', 'qw'].flatMap((name) => named(name) ?? [])
     this.#angles = known.filter(({ field }) => field.kind === 'angle')
     this.quaternion = quaternion.length === 4 ? quaternion : []

@@ -19,15 +19,17 @@ import type { AnyField, FieldKind } from '../fields/field.ts'
 import { isGroundedFlag } from '../fields/grounded-flag.ts'
 import type { Up } from '../fields/up-axis.ts'
 import { MAX_TICKS_PER_SNAPSHOT } from '../game/compiled-game.ts'
-import { EDITIONS } from '../game/editions.ts'
+import { EDITIONS, IMPLIED_EDITION } from '../game/editions.ts'
 import { type InputDefinition, toHeldInput } from '../game/input.ts'
 import type { MessageField } from '../game/message-field.ts'
+import { type AxisResolver, axisResolver } from '../game/position.ts'
 import type { UntypedDefinition, UntypedEntity } from '../game/untyped-definition.ts'
 import { MAX_BUILD_NAME } from '../game/version.ts'
 import { hasOwn } from '../platform/has-own.ts'
 import { checkBlockField, checkGrids, refuseBlock } from './check-collections.ts'
 import { checkMessages } from './check-messages.ts'
 import { checkPublic, checkRecords, MAX_PER_TICK, MAX_RECORD_FIELDS } from './check-payload-fields.ts'
+import { checkPosition, missingAxisError } from './check-position.ts'
 import { checkUpAxis } from './check-up-axis.ts'
 
 /** Snapshots have a bit for each type, and for each field of a type. */
@@ -69,7 +71,7 @@ export function checkDefinition(definition: UntypedDefinition, tickRate: number,
   checkCount(`${id}.entities`, types.length, 0, MAX_ENTITY_TYPES)
   for (const [name, entity] of types) {
     checkName(`${id}.entities`, name)
-    checkEntity(`${id}.entities.${name}`, entity, definition.up)
+    checkEntity(`${id}.entities.${name}`, entity, definition)
   }
   checkUpAxis(definition)
   checkGrids(definition)
@@ -211,7 +213,7 @@ function checkLevel(place: string, field: AnyField): void {
   }
 }
 
-function checkEntity(place: string, entity: UntypedEntity, up: Up): void {
+function checkEntity(place: string, entity: UntypedEntity, { up, edition = IMPLIED_EDITION }: UntypedDefinition): void {
   checkWhole(`${place}.max`, entity.max ?? 1, 1, MAX_ROWS)
   const fields = entriesOf(`${place}.fields`, entity.fields)
   checkCount(`${place}.fields`, fields.length, 0, MAX_FIELDS)
@@ -225,8 +227,10 @@ function checkEntity(place: string, entity: UntypedEntity, up: Up): void {
     checkField(`${place}.fields.${name}`, field)
     checkBlockField(`${place}.fields.${name}`, field)
   }
-  if (entity.hitbox !== undefined) checkHitbox(place, entity, entity.hitbox)
-  checkIndex(place, entity, up)
+  checkPosition(place, entity)
+  const resolve = axisResolver(entity, up, EDITIONS[edition]?.declaresPositions === true)
+  if (entity.hitbox !== undefined) checkHitbox(place, entity, entity.hitbox, resolve)
+  checkIndex(place, entity, up, resolve)
   checkMotion(place, entity)
   checkBody(place, entity)
   checkGroundedFlag(place, entity)
@@ -291,14 +295,17 @@ function checkUse(place: string, part: string, entity: UntypedEntity, name: stri
   }
 }
 
-function checkHitbox(place: string, entity: UntypedEntity, hitbox: Hitbox | HitboxParts): void {
+function checkHitbox(place: string, entity: UntypedEntity, hitbox: Hitbox | HitboxParts, resolve: AxisResolver): void {
   if (hitbox?.kind === undefined)
     throw definitionError([
       `${place}.hitbox is no shape.`,
       'Write circle(12), or parts({ head: …, body: … }) for several shapes.',
     ])
-  const used = [hitbox.x, hitbox.y, hitbox.dimensions === 3 ? hitbox.z : undefined, hitbox.angle]
-  for (const name of used) if (name !== undefined) checkUse(place, 'hitbox', entity, name, PLACING)
+  for (const name of hitbox.dimensions === 3 ? [hitbox.x, hitbox.y, hitbox.z] : [hitbox.x, hitbox.y]) {
+    if (resolve(name) === '') throw missingAxisError(place, 'hitbox', name)
+    if (name !== undefined) checkUse(place, 'hitbox', entity, resolve(name), PLACING)
+  }
+  if (hitbox.angle !== undefined) checkUse(place, 'hitbox', entity, hitbox.angle, PLACING)
   if (hitbox.kind === 'parts')
     for (const [name, part] of Object.entries(hitbox.parts)) checkPart(place, entity, name, part)
   else if (needsParts(hitbox))
@@ -320,7 +327,7 @@ function checkPart(place: string, entity: UntypedEntity, name: string, part: Par
   }
 }
 
-function checkIndex(place: string, { index, fields }: UntypedEntity, up: Up): void {
+function checkIndex(place: string, { index, fields }: UntypedEntity, up: Up, resolve: AxisResolver): void {
   if (index === undefined) return
   if (typeof index?.bucketsFor !== 'function')
     throw definitionError([`${place}.index was not made by placeIndex().`, 'Write index: placeIndex(5).'])
@@ -332,7 +339,8 @@ function checkIndex(place: string, { index, fields }: UntypedEntity, up: Up): vo
   }
   const numbers = Object.keys(fields).filter((name) => ['int', 'fixed', 'float32'].includes(fields[name]?.kind ?? ''))
   for (const name of [index.x, index.on(up).y]) {
-    if (numbers.includes(name)) continue
+    if (numbers.includes(resolve(name))) continue
+    if (name && resolve(name) === '') throw missingAxisError(place, 'index', name)
     throw definitionError([
       `${place}.index uses "${String(name)}", which is no int, fixed or float32 field of this type.`,
       "Declare the field, or name others: placeIndex(5, { x: 'left', y: 'top' }).",

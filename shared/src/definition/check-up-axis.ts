@@ -1,5 +1,6 @@
 /** Refuses the parts of a definition that cannot obey its option `up`. */
 import { definitionError } from '../fields/definition-assertions.ts'
+import { axisResolver } from '../game/position.ts'
 import type { UntypedDefinition, UntypedEntity } from '../game/untyped-definition.ts'
 
 export function checkUpAxis({ id, up, entities }: UntypedDefinition): void {
@@ -10,7 +11,8 @@ export function checkUpAxis({ id, up, entities }: UntypedDefinition): void {
       "Give 'y' or 'z': the field that is the height in your 3D game.",
     ])
   const types = Object.entries(entities)
-  if (up === 'y' && types.some(([, { fields }]) => fields.y) && !types.some(([, { fields }]) => fields.z))
+  const has = (axis: string) => types.some(([, type]) => type.fields[axisResolver(type, up, false)(axis)])
+  if (up === 'y' && has('y') && !has('z'))
     throw definitionError([
       `${id}.up is 'y', so the ground is x and z, but no entity type has a field z.`,
       'Leave out `up` in a 2D game, also if it is seen from the side.',

@@ -1,8 +1,11 @@
 /** Gives each field of an entity type a place in a world's memory. */
 
+import type { Hitbox } from '../collision/hitbox.ts'
+import type { HitboxParts } from '../collision/hitbox-parts.ts'
 import { isGroundedFlag } from '../fields/grounded-flag.ts'
 import type { Up } from '../fields/up-axis.ts'
 import { BUILT_IN_COLUMNS, type CompiledEntity, type CompiledGame } from '../game/compiled-game.ts'
+import { AXES, type AxisResolver, axisResolver, slidingFields } from '../game/position.ts'
 import type { UntypedEntity } from '../game/untyped-definition.ts'
 import { linearMotion, linearPairs } from './linear-motion.ts'
 
@@ -12,6 +15,7 @@ export function compileEntity(
   index: number,
   base: number,
   up: Up,
+  declaresPositions = false,
 ): CompiledEntity {
   const max = entity.max ?? 256
   const rows = max + 1
@@ -19,9 +23,10 @@ export function compileEntity(
     const column = BUILT_IN_COLUMNS + at
     return { name, field, column, offset: base + column * rows }
   })
-  const { hitbox, motion } = entity
+  const { motion } = entity
+  const resolve = axisResolver(entity, up, declaresPositions)
   const linear = typeof motion === 'object' ? linearPairs(fields, motion) : []
-  return {
+  const type = {
     name,
     index,
     max,
@@ -29,10 +34,12 @@ export function compileEntity(
     base,
     columns: BUILT_IN_COLUMNS + fields.length,
     fields,
-    hitbox,
+    position: AXES.map((axis) => fields.find(({ name }) => name === resolve(axis))),
+    namesPosition: entity.position !== undefined,
+    hitbox: entity.hitbox && atPosition(entity.hitbox, resolve),
     grounded: fields.find(({ field }) => isGroundedFlag(field)),
     platformRadius: entity.platformRadius,
-    placeIndex: entity.index?.on(up),
+    placeIndex: entity.index?.on(up, resolve),
     timers: fields.find(({ field }) => field.timer)?.field.timer?.compile({ fields, index, base, rows }),
     motion:
       typeof motion === 'object' ? linearMotion(fields, linear) : (motion?.bind(entity) as CompiledEntity['motion']),
@@ -40,6 +47,17 @@ export function compileEntity(
     step: entity.step?.bind(entity),
     grid: entity.grid,
   }
+  return { ...type, sliding: slidingFields(type, declaresPositions) }
+}
+
+/** Types can share a hitbox, so one with other fields for its axes gets a copy. */
+function atPosition(hitbox: Hitbox | HitboxParts, resolve: AxisResolver): Hitbox | HitboxParts {
+  let placed = hitbox
+  for (const axis of AXES.slice(0, hitbox.dimensions)) {
+    const name: string = Reflect.get(hitbox, axis)
+    if (resolve(name) !== name) placed = Object.setPrototypeOf({ ...placed, [axis]: resolve(name) }, hitbox)
+  }
+  return placed
 }
 
 /** The first field with blocks brings the code for all of them. */

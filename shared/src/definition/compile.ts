@@ -42,7 +42,12 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
   const seatBase = HEADER_COUNTS + types.length
   const inputsEnd = seatBase + (SEAT_LEVELS + inputWidth) * seatRows
   const teams = teamsOf(types, inputsEnd, seatRows)
-  const { entities: declared, worldInts } = compileEntities(types, teams ? inputsEnd + seatRows : inputsEnd, given.up)
+  const { entities: declared, worldInts } = compileEntities(
+    types,
+    teams ? inputsEnd + seatRows : inputsEnd,
+    given.up,
+    defaults.declaresPositions,
+  )
   const entities = defaults.declaresGrounded ? declared : declared.map(withGroundedByName)
   checkWorldSize(id, worldInts)
   const physics = definition.compilePhysics?.(entities)
@@ -87,7 +92,7 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
     blocks: compileBlocks(entities),
     worldInts,
   }
-  if (CHECKS_DEFINITIONS) Object.assign(unhashed, { advice: definitionWarnings(given, tickRate, snapshotRate) })
+  if (CHECKS_DEFINITIONS) Object.assign(unhashed, { advice: definitionWarnings(given, unhashed) })
   return Object.freeze({ ...unhashed, schemaHash: hashText(schemaText(unhashed)) })
 }
 
@@ -113,11 +118,12 @@ export function compileEntities(
   types: readonly [string, UntypedEntity][],
   tablesAt: number,
   up?: Up,
+  declaresPositions?: boolean,
 ): { entities: CompiledEntity[]; worldInts: number } {
   const entities: CompiledEntity[] = []
   let base = tablesAt
   for (const [name, entity] of types) {
-    const compiled = compileEntity(name, entity, entities.length, base, up)
+    const compiled = compileEntity(name, entity, entities.length, base, up, declaresPositions)
     entities.push(compiled)
     base += compiled.columns * compiled.rows
   }

@@ -74,8 +74,14 @@ export interface EntityDefinition<Name extends string, F extends Fields, S exten
    */
   readonly max?: number
   /**
-   * The shape that rays and area queries can hit. Its centre is in the fields `x`, `y` (and `z` in 3D), unless the
-   * hitbox names others. For several shapes, such as a head and a body, use `parts`.
+   * The fields with the entity's position, if they are not `x`, `y` and `z`: `{ x: 'left', y: 'top' }`. `false` if the
+   * type has no position, whatever its fields are called. Hitboxes, `within`, interest and rays use the position, and it
+   * slides after a correction.
+   */
+  readonly position?: false | { readonly [Axis in 'x' | 'y' | 'z']?: keyof F & string }
+  /**
+   * The shape that rays and area queries can hit. Its centre is at the entity's position, unless the
+   * hitbox names other fields. For several shapes, such as a head and a body, use `parts`.
    */
   readonly hitbox?: Hitbox | HitboxParts
   /**

@@ -1,17 +1,28 @@
 /** Finds mistakes in a definition that cannot be errors, because released games may have them. */
 import { unknownOptions } from '#check-options'
+import type { CompiledGame } from '../game/compiled-game.ts'
 import type { UntypedDefinition } from '../game/untyped-definition.ts'
 import type { Advice } from '../options/usage-warning.ts'
+import { slideAdvice } from './older-editions/slide-advice.ts'
 
 const FEWEST_SNAPSHOTS = 10
 const MAX_SNAPSHOTS = 30
 /** The rates that the advice may name, the best first. */
 const GOOD_RATES = [20, 21, 19, 22, 18, 23, 17, 24, 16, 25, 15, 26, 27, 28, 29, 30]
 
-export function definitionWarnings(given: UntypedDefinition, tickRate: number, snapshotRate: number): Advice[] {
+export function definitionWarnings(
+  given: UntypedDefinition,
+  {
+    tickRate,
+    snapshotRate,
+    defaults,
+    entities,
+  }: Pick<CompiledGame, 'tickRate' | 'snapshotRate' | 'defaults' | 'entities'>,
+): Advice[] {
   return [
     ...(given.snapshotRate === undefined ? adviseOnRates(tickRate, snapshotRate) : []),
     ...unknownOptions('defineGame', given),
+    ...(defaults.declaresPositions ? [] : entities.flatMap(slideAdvice)),
   ]
 }
 

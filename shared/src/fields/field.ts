@@ -52,6 +52,8 @@ export interface Field<Value = unknown, V extends Visibility = Visibility> {
    * @internal
    */
   readonly smooth: boolean
+  /** @internal Whether the value slides after a correction. Undefined if that follows from the field's role. */
+  readonly slide?: boolean | undefined
   /** The names of an enumeration's values, or of the flags. */
   readonly names: readonly string[]
   /** @internal Set for a list, a record or a text. The raw value is then the handle of a block, and has no range. */
@@ -73,6 +75,17 @@ export interface NumberOptions {
    * and false for `int`.
    */
   readonly smooth?: boolean
+  /**
+   * Whether a client slides to the server's value after a misprediction, instead of showing it at once. By default, only
+   * positions and angles slide, unless they have `smooth: false`.
+   */
+  readonly slide?: boolean
+}
+
+type DisplayOptions = Pick<NumberOptions, 'smooth' | 'slide'>
+
+function displayOf({ smooth, slide }: DisplayOptions, isSmooth: boolean): Pick<AnyField, 'smooth' | 'slide'> {
+  return { smooth: smooth ?? isSmooth, slide: slide ?? (smooth === false ? false : undefined) }
 }
 
 const INT32_MAX = 2147483647
@@ -115,7 +128,7 @@ function publicField<Value>(
   kind: FieldKind,
   rawMin: number,
   rawMax: number,
-  others?: Partial<Pick<AnyField, 'step' | 'initial' | 'smooth' | 'names'>>,
+  others?: Partial<Pick<AnyField, 'step' | 'initial' | 'smooth' | 'slide' | 'names'>>,
 ): Field<Value, 'public'> {
   return { kind, visibility: 'public', rawMin, rawMax, step: 1, initial: 0, smooth: false, names: [], ...others }
 }
@@ -131,8 +144,11 @@ function numeric(
   if (CHECKS_DEFINITIONS) checkNumeric(kind, min, max, step, initial)
   const rawMin = Math.round(min / step)
   const rawMax = Math.round(max / step)
-  const smooth = options.smooth ?? kind === 'fixed'
-  return publicField(kind, rawMin, rawMax, { step, initial: Math.round(initial / step), smooth })
+  return publicField(kind, rawMin, rawMax, {
+    step,
+    initial: Math.round(initial / step),
+    ...displayOf(options, kind === 'fixed'),
+  })
 }
 
 /**
@@ -168,13 +184,13 @@ export function fixed(min: number, max: number, step: number, options: NumberOpt
  *       ship.heading += move.x * 3 * dt
  *     }
  */
-export function angle(bits: number, options: { readonly smooth?: boolean } = {}): Field<number, 'public'> {
+export function angle(bits: number, options: DisplayOptions = {}): Field<number, 'public'> {
   checkOptions('angle', options)
   if (CHECKS_DEFINITIONS && !(Number.isInteger(bits) && bits >= 4 && bits <= 24))
     throw definitionError([`angle(${bits}) has an unusable number of bits.`, 'Choose 4 to 24 bits.'])
   const half = 2 ** (bits - 1)
   const step = (2 * Math.PI) / 2 ** bits
-  return publicField('angle', -half, half - 1, { step, smooth: options.smooth ?? true })
+  return publicField('angle', -half, half - 1, { step, ...displayOf(options, true) })
 }
 
 /**
@@ -234,7 +250,7 @@ export function entityRef(): Field<EntityId, 'public'> {
 }
 
 /** A 32-bit float. Prefer `fixed`, which takes far fewer bytes in snapshots. */
-export function float32(options: { readonly smooth?: boolean } = {}): Field<number, 'public'> {
+export function float32(options: DisplayOptions = {}): Field<number, 'public'> {
   checkOptions('float32', options)
-  return publicField('float32', -INT32_MAX - 1, INT32_MAX, { smooth: options.smooth ?? true })
+  return publicField('float32', -INT32_MAX - 1, INT32_MAX, displayOf(options, true))
 }

@@ -78,6 +78,12 @@ export interface CompiledEntity {
   readonly base: number
   readonly columns: number
   readonly fields: readonly CompiledField[]
+  /** @internal The fields with the x, y and z of the position. Undefined for an axis that the type lacks. */
+  readonly position: readonly (CompiledField | undefined)[]
+  /** @internal True if the definition has the option `position`. */
+  readonly namesPosition: boolean
+  /** @internal The fields that slide to their new value after a correction. Clients show all others as they are. */
+  readonly sliding: readonly CompiledField[]
   readonly hitbox: Hitbox | HitboxParts | undefined
   /** @internal The `groundedFlag` field, which makes the type a character. */
   readonly grounded?: CompiledField | undefined
@@ -104,7 +110,7 @@ export interface PlaceIndex {
    * Returns the index for a game with this `up`: fields that the author has not named are those of the ground.
    * @internal
    */
-  on(up: Up): PlaceIndex
+  on(up: Up, resolve?: (axis: string) => string): PlaceIndex
   /** @internal Returns what the setter of a field must call, if it is one of the two. */
   watch(
     field: string,

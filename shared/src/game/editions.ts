@@ -46,6 +46,11 @@ export interface EditionDefaults extends ServerDefaults {
   readonly runsLateInputs: boolean
   /** New rooms of a game with bodies have revision 5 of the physics, in which a body that can touch nothing skips Rapier. */
   readonly skipsLoneBodies: boolean
+  /**
+   * A correction slides only positions and angles, of any number type. A hitbox or an index can name the position, and a
+   * field `x` alone does not make a hidden type hittable.
+   */
+  readonly declaresPositions: boolean
 }
 
 /** The columns that only servers and development tools read. */
@@ -114,6 +119,7 @@ const FIRST: EditionDefaults = {
   recordsEmitters: false,
   runsLateInputs: false,
   skipsLoneBodies: false,
+  declaresPositions: false,
   keepsOmittedScores: false,
   budgetSparesMovement: false,
   strictCheck: false,
@@ -191,6 +197,7 @@ const FIFTH: EditionDefaults = {
   recordsEmitters: true,
   runsLateInputs: true,
   skipsLoneBodies: true,
+  declaresPositions: true,
   webRtcNeedsLoss: true,
 }
 

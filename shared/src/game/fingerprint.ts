@@ -6,6 +6,7 @@ import { hashText } from '../bytes/hash.ts'
 import type { CompiledGame } from './compiled-game.ts'
 import { fieldNamedGrounded } from './older-editions/grounded-by-name.ts'
 import { hasRevision } from './physics.ts'
+import { AXES } from './position.ts'
 
 /**
  * Returns 8 hex digits: a hash of the schema and of the source text of the functions in the definition. It does not
@@ -22,6 +23,10 @@ export function codeFingerprint(game: CompiledGame): string {
   // Rewinds write a `groundedFlag`. It counts only if its name does not imply it, so released games keep their fingerprint.
   for (const type of game.attachments ? game.entities : [])
     if (type.grounded !== fieldNamedGrounded(type)) code.push(`${type.name} is grounded by ${type.grounded?.name}`)
+  // Other fields than x, y and z change what `within` and rays find.
+  for (const { name, position } of game.entities)
+    if (position.some((field, axis) => field && field.name !== AXES[axis]))
+      code.push(`${name} is at ${position.map((field) => field?.name)}`)
   // Hitboxes of one shape are left out, because released games must keep their fingerprint.
   const parts = game.entities.flatMap(({ hitbox }) => (hitbox?.kind === 'parts' ? JSON.stringify(hitbox) : []))
   const sources = [game.schemaHash, ...code, ...parts, game.predict, ...Object.values(game.opaque ?? {})].map(String)

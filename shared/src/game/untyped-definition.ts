@@ -17,6 +17,7 @@ type AnyFunction = (...args: never[]) => unknown
 export interface UntypedEntity {
   readonly fields: Readonly<Record<string, AnyField>>
   readonly max?: number
+  readonly position?: false | Readonly<Partial<Record<'x' | 'y' | 'z', string>>>
   readonly hitbox?: Hitbox | HitboxParts
   readonly platformRadius?: number | string
   readonly index?: PlaceIndex

@@ -12,7 +12,7 @@ import type { TableHost } from './table.ts'
  *     food: { fields: { x, y }, max: 10_000, index: placeIndex(5) }
  *     ctx.world.food.within(hero.x, hero.y, 5, (food) => ctx.despawn(food))
  *
- * An entity's position is in its fields `x` and `y`, or `x` and `z` in a game with `up: 'y'`, unless you name others.
+ * It sorts by the x and y of the type's `position`, or by x and z in a game with `up: 'y'`, unless you name other fields.
  *
  * The index also speeds up `ctx.seenBy(entity).within` if the hitbox has the same position fields.
  */
@@ -23,7 +23,7 @@ export function placeIndex(cell: number, fields: { readonly x?: string; readonly
     cell,
     x,
     y,
-    on: (up) => placeIndex(cell, { x, y: fields.y ?? groundAxisOf(up) }),
+    on: (up, resolve = (axis) => axis) => placeIndex(cell, { x: resolve(x), y: resolve(fields.y ?? groundAxisOf(up)) }),
     watch(field, typeIndex) {
       if (field !== x && field !== y) return undefined
       return ({ world, row }) => (world as TableHost).tables[typeIndex]?.places?.moved(row)

@@ -4,7 +4,7 @@
  */
 
 import type { AnyField } from '../fields/field.ts'
-import { floatBits, floatOfBits, wrapRawAngle } from '../fields/quantize.ts'
+import { fitsFloat, floatBits, floatOfBits, wrapRawAngle } from '../fields/quantize.ts'
 import {
   COLUMN_ID,
   type CompiledEntity,
@@ -22,6 +22,7 @@ import type { World } from './world.ts'
 export const FRACTION_ONE = 256
 /** Used in place of the next entity's id at the end of a table. It is higher than any real id. */
 const NO_MORE = 0x7fffffff
+const FLOAT_UNIT = 1 / 65536
 
 function mixFloat(a: number, b: number, fraction: number): number {
   const from = floatOfBits(a)
@@ -32,8 +33,22 @@ export function wrapIfAngle(field: AnyField, raw: number): number {
   return field.kind === 'angle' ? wrapRawAngle(field, raw) : raw
 }
 
-/** Adds an offset to a raw value that is no float, and keeps it within the field's range. */
+/** The unit of gaps and offsets: the field's step. A float has none, so it gets one that is too small to see. */
+export function gapUnitOf(field: AnyField): number {
+  return field.kind === 'float32' ? FLOAT_UNIT : field.step
+}
+
+/** The offset that takes the raw value `to` to `from`. Angles take the shorter way round. */
+export function gapBetween(field: AnyField, from: number, to: number): number {
+  return field.kind === 'float32' ? (floatOfBits(from) - floatOfBits(to)) / FLOAT_UNIT : wrapIfAngle(field, from - to)
+}
+
+/** Adds an offset to a raw value, and keeps it within the field's range. */
 export function shiftRaw(field: AnyField, raw: number, offset: number): number {
+  if (field.kind === 'float32') {
+    const value = floatOfBits(raw) + offset * FLOAT_UNIT
+    return fitsFloat(value) ? floatBits(value) : raw
+  }
   return Math.min(field.rawMax, Math.max(field.rawMin, wrapIfAngle(field, Math.round(raw + offset))))
 }
 

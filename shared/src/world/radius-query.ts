@@ -30,19 +30,22 @@ export interface Axis {
 export const CIRCLE = /* @__PURE__ */ new Float64Array(3)
 
 /** The names of the two fields that give the place of an entity. */
-export function positionFieldsOf({ placeIndex }: CompiledEntity, up?: Up): readonly [x: string, y: string] {
-  return [placeIndex?.x ?? 'x', placeIndex?.y ?? groundAxisOf(up)]
+export function positionFieldsOf({ placeIndex, position }: CompiledEntity, up?: Up): readonly [x: string, y: string] {
+  return [
+    placeIndex?.x ?? position[0]?.name ?? 'x',
+    placeIndex?.y ?? position[up === 'y' ? 2 : 1]?.name ?? groundAxisOf(up),
+  ]
 }
 
 export function axisOf(type: CompiledEntity, world: Pick<ViewHost, 'ints' | 'floats'>, name: string): Axis {
-  const found = type.fields.find((field) => field.name === name)
+  const found = (type.placeIndex ? type.fields : type.position).find((field) => field?.name === name)
   if (found === undefined || !['int', 'fixed', 'float32'].includes(found.field.kind)) {
     throw usageError(
       'BAD_ARGUMENT',
       `${type.name}.within`,
       FULL_TEXTS && [
-        `${type.name}.within needs the place of each entity, but there is no number field "${name}".`,
-        "Name the two fields in the entity type: index: placeIndex(5, { x: 'left', y: 'top' }).",
+        `${type.name}.within needs the place of each entity, but its position has no number field "${name}".`,
+        "Name the two fields in the entity type: position: { x: 'left', y: 'top' }.",
       ],
     )
   }

@@ -203,7 +203,7 @@ describe('within', () => {
   })
 
   it('says what to do if the type has no place, or a client does not know it', () => {
-    expect(() => idsNear(worldOf({ x: place }, {}), 0, 1)).toThrow(/no number field "y".*placeIndex/s)
+    expect(() => idsNear(worldOf({ x: place }, {}), 0, 1)).toThrow(/no number field "y".*position: {/s)
     const client = worldOf({ x: serverOnly(place), y: place }, {}, { strict: true, hidesServerFields: true })
     expect(() => idsNear(client, 0, 1)).toThrow(/dot\.x is a server-only field/)
   })

@@ -1,4 +1,4 @@
-import { defineGame, defineRules, int } from 'tickmesh'
+import { defineGame, defineRules, fixed, int } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { checkGame } from '../../src/testing/check/check-game.ts'
@@ -45,4 +45,40 @@ it('a room in development warns once', async () => {
   const match = testMatch(game, rules)
   await match.join()
   expect(warn.mock.calls).toEqual([[expect.stringContaining('tickRate: 25, snapshotRate: 25')]])
+})
+
+const place = fixed(0, 99, 1 / 16)
+
+async function positionRemedies(edition: number, hero: object, coin: object = {}) {
+  const game = defineGame({
+    id: 'places',
+    edition,
+    input: {},
+    entities: {
+      hero: {
+        fields: { posX: place, posY: place },
+        step: (self, _input, ctx) => void ctx.seenBy(self).world.coin.count,
+        ...hero,
+      },
+      coin: { fields: { x: place, y: place }, ...coin },
+    },
+  })
+  const rules = defineRules(game, {
+    interest: { visible: () => false, hitsHidden: true },
+    onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }),
+  })
+  const problems = await checkGame({ game, rules }, { seconds: 1 })
+  return problems.filter(({ code }) => code === 'POSITION_NOT_DECLARED').map(({ remedy }) => remedy)
+}
+
+it('check says which position to declare, for sliding and for hidden targets', { tags: ['long'] }, async () => {
+  expect(await positionRemedies(5, {})).toEqual([
+    expect.stringContaining("position: { x: 'posX', y: 'posY' }"),
+    expect.stringContaining("position: { x: 'x', y: 'y' }"),
+  ])
+  expect(await positionRemedies(5, { position: { x: 'posX', y: 'posY' } }, { position: { x: 'x', y: 'y' } })).toEqual(
+    [],
+  )
+  expect(await positionRemedies(5, { position: false }, { position: false })).toEqual([])
+  expect(await positionRemedies(4, {})).toEqual([])
 })

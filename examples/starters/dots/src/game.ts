@@ -43,7 +43,7 @@ export const game = defineGame({
       fields: {
         x: fixed(0, WORLD_SIZE, 1 / 256),
         y: fixed(0, WORLD_SIZE, 1 / 256),
-        size: fixed(0, 500, 1 / 256),
+        size: fixed(0, 500, 1 / 256, { slide: true }), // grows smoothly on its owner's page
       },
       // Runs in each tick, with the inputs of the dot's owner. The owner's page runs it ahead, so keys act at once.
       motion(dot, { move }, dt) {

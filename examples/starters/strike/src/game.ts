@@ -46,7 +46,7 @@ export const REACH = 256
 const [metres, speed] = [fixed(-REACH, REACH, 1 / 256), fixed(-64, 64, 1 / 256)]
 const place = { x: metres, y: metres, z: metres }
 const velocity = { vx: speed, vy: speed, vz: speed }
-const aim = { yaw: angle(16), pitch: fixed(-1.625, 1.625, 1 / 8192) }
+const aim = { yaw: angle(16), pitch: fixed(-1.625, 1.625, 1 / 8192, { slide: true }) }
 const [team, seat, weapon] = [enumeration(...TEAMS), int(0, 255), enumeration('rifle', 'head', 'rocket', 'fall')]
 
 export const game = defineGame({
@@ -81,7 +81,7 @@ export const game = defineGame({
         ...velocity,
         ...aim,
         team,
-        height: fixed(1, 2, 1 / 256, { initial: STANDING.height }),
+        height: fixed(1, 2, 1 / 256, { initial: STANDING.height, slide: true }),
         grounded: groundedFlag(),
         health: int(0, 100),
         /** After a start, nothing hurts the soldier for this many ticks. */

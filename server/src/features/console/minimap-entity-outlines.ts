@@ -2,6 +2,7 @@
 import {
   type CompiledEntity,
   type CompiledGame,
+  fieldOrAxis,
   fromRaw,
   groundAxisOf,
   type Measure,
@@ -47,7 +48,10 @@ export function outlinesOf(
     return (row) => (read?.(row) ?? 0) * times + plus
   }
   const ofHitbox = hitbox && { x: hitbox.x, y: hitbox.dimensions === 3 ? hitbox[second] : hitbox.y }
-  const grounds = [ofHitbox, placeIndex, named, { x: 'x', y: second }, { x: 'x', y: 'y' }]
+  const ofPosition = [named, { x: 'x', y: second }, { x: 'x', y: 'y' }].map(
+    (axes) => axes && { x: fieldOrAxis(type, axes.x)?.name, y: fieldOrAxis(type, axes.y)?.name },
+  )
+  const grounds = [ofHitbox, placeIndex, ...ofPosition]
   const ground = grounds.find((one) => column(one?.x) && column(one?.y))
   if (ground === undefined) return undefined
   const [x, y] = [measure(ground.x), measure(ground.y)]

@@ -3,6 +3,7 @@ import {
   COLUMN_ID,
   type CompiledEntity,
   type CompiledField,
+  centreOf,
   findRow,
   fromRaw,
   HEADER_COUNTS,
@@ -99,9 +100,8 @@ function gapOf(ways: readonly Pick<Query, 'from' | 'direction'>[], x: number, y:
   return min
 }
 
-function axesOf({ hitbox, fields }: CompiledEntity): (CompiledField | undefined)[] {
-  const names = [hitbox?.x ?? 'x', hitbox?.y ?? 'y', hitbox?.dimensions === 3 ? hitbox.z : 'z']
-  return names.map((name) => fields.find((field) => field.name === name && field.field.block === undefined))
+function axesOf(type: CompiledEntity): (CompiledField | undefined)[] {
+  return centreOf(type).map((axis) => (axis?.field.block ? undefined : axis))
 }
 
 function valueAt(axis: CompiledField | undefined, ints: Int32Array, row: number): number {

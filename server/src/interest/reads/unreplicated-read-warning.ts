@@ -63,7 +63,7 @@ function explain({ part, reads }: HiddenRead, interest: CompiledInterest | undef
   if (near !== undefined && extent === undefined && (x === undefined || y === undefined))
     return [
       `${name} has no fields "${interest?.ground?.x}" and "${interest?.ground?.y}", so interest hides it from all players but its owner`,
-      `${always} If it has a place in other fields, list it in interest.extents. ${ON_SERVER}`,
+      `${always} If it has a place in other fields, name them in its option \`position\`, or list it in interest.extents. ${ON_SERVER}`,
     ]
   const rules = [near && `is further away than ${near.radius}`, visible && 'interest.visible refuses']
   const lack = `a page lacks each ${name} that ${rules.filter(Boolean).join(', or that ')}`

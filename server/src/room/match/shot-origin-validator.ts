@@ -8,6 +8,7 @@
  */
 import {
   type CompiledEntity,
+  type CompiledField,
   type CompiledGame,
   FRACTION_ONE,
   findRow,
@@ -16,6 +17,7 @@ import {
   HEADER_COUNTS,
   type InputRing,
   isOriginField,
+  isPlacement,
   originKey,
   type ShotOrigin,
   type Simulation,
@@ -52,10 +54,10 @@ function load({ fields }: CompiledEntity, ints: Int32Array, row: number, line: n
 }
 
 /** The fields of a position are limited together. Each other field, such as the height of the eyes, is limited alone. */
-function groupsOf({ fields, hitbox }: CompiledEntity): number[][] {
-  const axes = ['x', 'y', 'z', hitbox?.x, hitbox?.y, hitbox?.dimensions === 3 && hitbox.z]
+function groupsOf(type: CompiledEntity): number[][] {
+  const { fields } = type
   const indexes = fields.flatMap(({ field }, index) => (isOriginField(field) ? [index] : []))
-  const position = indexes.filter((index) => axes.includes(fields[index]?.name))
+  const position = indexes.filter((index) => isPlacement(type, fields[index] as CompiledField))
   return [position, ...indexes.filter((index) => !position.includes(index)).map((index) => [index])]
 }
 

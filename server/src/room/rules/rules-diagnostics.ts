@@ -30,8 +30,13 @@ export class RulesDiagnostics {
     if (!development) return
     this.overlaps = new AsyncHookOverlapDetector(id, log)
     if (FULL_TEXTS)
-      for (const { code, where, problem, remedy } of game.advice ?? [])
-        if (code === 'SNAPSHOT_RATE') this.warn(where, 'game-advice', `${problem} ${remedy}`)
+      for (const { code, where, problem, remedy } of game.advice ?? []) {
+        const message = `${problem} ${remedy}`
+        if (code === 'SNAPSHOT_RATE') this.warn(where, 'game-advice', message)
+        // The tests of a released game may expect no warnings.
+        if (code === 'POSITION_JUMPS' || code === 'VALUE_SLIDES')
+          log({ level: 'info', event: 'game-advice', message, room: id })
+      }
   }
 
   endTick({ sim, attributes }: Match, players: readonly ServerPlayer[]): void {

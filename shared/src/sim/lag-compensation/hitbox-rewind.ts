@@ -8,6 +8,7 @@ import {
   type CompiledGame,
   HEADER_COUNTS,
 } from '../../game/compiled-game.ts'
+import { isPlacement } from '../../game/position.ts'
 import { teleportsOf } from '../../world/entity-rows.ts'
 import { lerpRaw } from '../../world/interpolation.ts'
 import { World } from '../../world/world.ts'
@@ -38,23 +39,15 @@ function extrapolate(
     const old = rowById(type, before, after[type.base + COLUMN_ID * type.rows + row] as number)
     if (old < 0 || teleportsOf(type, before, old) !== teleportsOf(type, after, row)) continue
     for (let n = 0; n < type.fields.length; n++) {
-      const { name, field, offset } = type.fields[n] as CompiledField
-      if (!field.smooth || !(field.kind === 'angle' || isPlacement(type, name))) continue
+      const compiled = type.fields[n] as CompiledField
+      const { name, field, offset } = compiled
+      if (!field.smooth || !(field.kind === 'angle' || name === type.hitbox?.angle || isPlacement(type, compiled)))
+        continue
       const raw = lerpRaw(field, after[offset + row] as number, before[offset + old] as number, -fraction)
       if (field.kind !== 'float32') out[offset + row] = Math.min(field.rawMax, Math.max(field.rawMin, raw))
       else if (Number.isFinite(floatOfBits(raw))) out[offset + row] = raw
     }
   }
-}
-
-function isPlacement({ hitbox }: CompiledEntity, name: string): boolean {
-  if (name === 'x' || name === 'y' || name === 'z') return true
-  return (
-    name === hitbox?.x ||
-    name === hitbox?.y ||
-    name === hitbox?.angle ||
-    (hitbox?.dimensions === 3 && name === hitbox.z)
-  )
 }
 
 const earlierWorlds = /* @__PURE__ */ new WeakMap<World, World>()

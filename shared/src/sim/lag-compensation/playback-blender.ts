@@ -3,7 +3,7 @@
  * jump. Clients draw with this class and the server judges shots with it, so both get the same integers.
  *
  * A blend gives a rival an offset that hides its jump, and shrinks at nearly the speed that the `motion` gives that field.
- * A field that the motion does not change has no offset.
+ * A field that does not slide, or that the motion does not change, has no offset.
  */
 import {
   COLUMN_ID,
@@ -15,7 +15,7 @@ import {
 import { copyWorld, tablesBase } from '../../world/copy-and-compare.ts'
 import { copyRow, teleportsOf } from '../../world/entity-rows.ts'
 import { advanceByMotion } from '../../world/extrapolation.ts'
-import { FRACTION_ONE, lerpRaw, lerpRow, shiftRaw, wrapIfAngle } from '../../world/interpolation.ts'
+import { FRACTION_ONE, gapBetween, lerpRaw, lerpRow, shiftRaw } from '../../world/interpolation.ts'
 import { FIRST_KEYED_ID, type World } from '../../world/world.ts'
 import { rowById } from '../timeline.ts'
 import {
@@ -148,15 +148,18 @@ export class PlaybackBlender {
     const peak = isStarved ? start : ticks * FRACTION_ONE
     let isUsed = false
     for (let i = 0; i < type.fields.length; i++) {
-      const { field, offset } = type.fields[i] as CompiledField
-      if (!field.smooth || field.kind === 'float32') continue
+      const compiled = type.fields[i] as CompiledField
+      if (!type.sliding.includes(compiled)) continue
+      const { field, offset } = compiled
       const last = b[offset + rowB] as number
       const speed = Math.max(
-        Math.abs(wrapIfAngle(field, (afterFrom[i] as number) - (from[offset + rowFrom] as number))),
-        Math.abs(wrapIfAngle(field, (afterNewer[i] as number) - last)),
+        Math.abs(gapBetween(field, afterFrom[i] as number, from[offset + rowFrom] as number)),
+        Math.abs(gapBetween(field, afterNewer[i] as number, last)),
       )
-      const landed = lerpRaw(field, afterOlder[i] as number, last, ticks && (peak / ticks) | 0)
-      const jump = wrapIfAngle(field, (extrapolated[i] as number) - landed)
+      // A field that is not interpolated keeps the older snapshot's value until the newer one is reached.
+      const fraction = field.smooth || !isStarved ? ticks && (peak / ticks) | 0 : 0
+      const landed = lerpRaw(field, afterOlder[i] as number, last, fraction)
+      const jump = gapBetween(field, extrapolated[i] as number, landed)
       let size = Math.abs(jump)
       if (!isStarved) size = ((size - speed * ticks) * (peak - start)) / peak
       size = Math.min(size, speed * BLEND_SPEED * blendTicks(game))
@@ -164,7 +167,7 @@ export class PlaybackBlender {
       // Motion is rounded to a field's step in each tick, so such a difference is no jump.
       if (!(size >= 2)) continue
       isUsed = true
-      if (time < peak) size *= (time - start) / (peak - start)
+      if (time < peak) size *= field.smooth ? (time - start) / (peak - start) : 0
       ints[offset + row] = shiftRaw(field, ints[offset + row] as number, Math.sign(jump) * Math.floor(size))
     }
     return isUsed

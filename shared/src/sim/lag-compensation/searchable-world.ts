@@ -98,24 +98,27 @@ export function hitboxTargetsOf(game: CompiledGame): Target[] {
 
 const shooter = { id: 0, x: 0, y: 0, z: 0 }
 
-/** Reads the position from the fields that the entity's hitbox names. The next ray changes the result. */
+/** Reads the start of a ray from the fields of the entity's hitbox or position. The next ray changes the result. */
 function shooterOf(
   drawn: View,
   moment: World,
   dimensions: 2 | 3,
   inputs: TickInputs | undefined,
 ): { readonly id: number } {
-  const hitbox = drawn instanceof RowView ? moment.byName[drawn.type]?.type.hitbox : undefined
-  const hasXY = 'x' in drawn && 'y' in drawn
+  const type = drawn instanceof RowView ? moment.byName[drawn.type]?.type : undefined
+  if (type === undefined) return drawn
+  const { hitbox, position } = type
   const prefersXY = !moment.game.defaults.raysStartAtHitbox || hitbox?.dimensions !== dimensions
-  if (hitbox === undefined || (hasXY && prefersXY)) return drawn
-  const z = hitbox.dimensions === 3 ? hitbox.z : 'z'
+  const start = position[0] && position[1] && prefersXY ? undefined : hitbox
+  const x = start?.x ?? position[0]?.name ?? 'x'
+  const y = start?.y ?? position[1]?.name ?? 'y'
+  const z = start?.dimensions === 3 ? start.z : (position[2]?.name ?? 'z')
   // Earlier releases always read x, y and z, so replays do. New journals have the result of a tick that reads others.
-  if ((hitbox.x === 'x' && hitbox.y === 'y' && z === 'z') || inputs?.isReplayed) return drawn
+  if ((x === 'x' && y === 'y' && z === 'z') || inputs?.isReplayed) return drawn
   if (inputs) inputs.isRepeatable = false
   shooter.id = drawn.id
-  shooter.x = Reflect.get(drawn, hitbox.x)
-  shooter.y = Reflect.get(drawn, hitbox.y)
+  shooter.x = Reflect.get(drawn, x)
+  shooter.y = Reflect.get(drawn, y)
   shooter.z = Reflect.get(drawn, z) ?? 0
   return shooter
 }

@@ -60,7 +60,7 @@ export class UnpredictableEntities {
       const smooth = type.fields.filter(
         ({ field }) => field.smooth && field.visibility === 'public' && field.kind !== 'angle',
       )
-      const named = smooth.filter(({ name }) => /^[xyz]$/.test(name))
+      const named = smooth.filter((field) => type.position.includes(field))
       return { type, axes: named.length > 0 ? named : smooth, hasOwnerOnly: has('owner') }
     })
   }

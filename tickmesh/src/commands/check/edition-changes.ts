@@ -335,6 +335,13 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     after:
       'A body that can touch nothing skips Rapier. Collisions can round differently, so a pile may fall another way.',
   },
+  declaresPositions: {
+    matters: ({ game }) =>
+      game.entities.some(({ fields }) => fields.some(({ field }) => field.smooth || field.kind === 'int')),
+    before: 'A correction slides every smooth field but a `float32`, unless you set `slide`.',
+    after:
+      'A correction slides only positions and angles, of any number type. Give `{ slide: true }` to a field such as a pitch or a size, and `position` to a type that is not at `x`, `y` and `z`. `ctx.seenBy` has a hidden entity only if its type has a hitbox, an `index` or a `position`, or `interest` places it.',
+  },
   shedsExtras: {
     matters: () => true,
     before:

@@ -5,10 +5,10 @@
  * A new input also changes the tick that the last frame had begun to show. A kicked ball would jump by that part of a tick.
  * So the offsets take up this change of its place, but not that of its speed: it starts at once, from where it was drawn.
  */
-import { type CompiledField, FRACTION_ONE, teleportsOf } from '@tickmesh/shared/internal'
+import { type CompiledField, FRACTION_ONE, gapBetween, teleportsOf } from '@tickmesh/shared/internal'
 import type { BodyTrajectory, NearType } from './body-trajectories.ts'
 import type { RenderFrameTimes } from './render-frame-times.ts'
-import { type SmoothingOffsets, wrapped } from './smoothing-offsets.ts'
+import type { SmoothingOffsets } from './smoothing-offsets.ts'
 import type { SnapshotToPredictionTimeline } from './snapshot-to-prediction-timeline.ts'
 
 export class CorrectionErrorMeter {
@@ -74,13 +74,13 @@ export class CorrectionErrorMeter {
     if (this.#isTeleportPredicted && this.#isElsewhere(body.of, scratch)) return false
     for (let n = 0; n < type.fields.length; n++) {
       const compiled = type.fields[n] as CompiledField
-      const gap = (this.#values[n] ?? 0) - (scratch[compiled.offset] ?? 0)
+      if (!type.sliding.includes(compiled)) continue
+      const gap = gapBetween(compiled.field, this.#values[n] ?? 0, scratch[compiled.offset] ?? 0)
       const earlierGap = (this.#earlier[n] ?? 0) - (scratch[compiled.offset + 1] ?? 0)
-      if ((gap === 0 && earlierGap === 0) || !compiled.field.smooth || compiled.field.kind === 'float32') continue
+      if (gap === 0 && earlierGap === 0) continue
       const axis = position.indexOf(compiled)
       const step = axis >= 0 && this.#movesBySpeed(body.of, axis, scratch, times) ? gap - earlierGap : 0
-      if (isOwn || axis < 0)
-        offsets.values[n] = (offsets.values[n] ?? 0) + wrapped(compiled, gap) + (step * this.#later) / FRACTION_ONE
+      if (isOwn || axis < 0) offsets.values[n] = (offsets.values[n] ?? 0) + gap + (step * this.#later) / FRACTION_ONE
       offsets.speeds[n] = (offsets.speeds[n] ?? 0) + step * times.tickRate
       offsets.isEmpty = false
     }

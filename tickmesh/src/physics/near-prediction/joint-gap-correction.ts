@@ -31,7 +31,10 @@ export class JointGapCorrection {
     this.#timeline = timeline
     for (const { type, position, rotation } of types) {
       const turns = position.length === 3 ? rotation : type.fields.filter(({ name }) => name === 'angle')
-      this.#poseFields[type.index] = new PoseFields({ fields: [...position, ...turns], hitbox: undefined }, 'z')
+      this.#poseFields[type.index] = new PoseFields(
+        { fields: [...position, ...turns], position, hitbox: undefined },
+        'z',
+      )
     }
   }
 

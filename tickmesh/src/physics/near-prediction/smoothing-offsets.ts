@@ -1,8 +1,8 @@
 /**
- * By how much each smooth field of a body is drawn wrong, so that corrections do not show as jumps. An offset shrinks like
+ * By how much each sliding field of a body is drawn wrong, so that corrections do not show as jumps. An offset shrinks like
  * a critically damped spring. So it can take up a change of speed as well as one of place, and does not swing.
  */
-import type { CompiledField } from '@tickmesh/shared/internal'
+import { type CompiledField, shiftRaw } from '@tickmesh/shared/internal'
 import type { NearType, TrajectoryPoint } from './body-trajectories.ts'
 import type { RenderFrameTimes } from './render-frame-times.ts'
 
@@ -46,7 +46,10 @@ export class SmoothingOffsets {
       values[n] = value
       speeds[n] = speed
       this.isEmpty = false
-      shift(this.#of.type.fields[n] as CompiledField, ints, row, Math.round(value) | 0)
+      const compiled = this.#of.type.fields[n] as CompiledField
+      const at = compiled.offset + row
+      if (compiled.field.kind === 'float32') ints[at] = shiftRaw(compiled.field, ints[at] ?? 0, value)
+      else shift(compiled, ints, row, Math.round(value) | 0)
     }
     normalise(this.#of.rotation, ints, row)
   }
@@ -68,7 +71,7 @@ export class SmoothingOffsets {
 }
 
 /** Takes the shorter way round if the field is an angle. */
-export function wrapped({ field }: CompiledField, raw: number): number {
+function wrapped({ field }: CompiledField, raw: number): number {
   if (field.kind !== 'angle') return raw
   const turn = 2 * (field.rawMax + 1)
   return raw - Math.floor((raw - field.rawMin) / turn) * turn

@@ -12,6 +12,7 @@ import { RandomMatch } from './random-match.ts'
 import { findResumeProblems } from './resume-check.ts'
 import { type Copies, RoomIsolationCheck, type RoomIsolationOptions } from './room-isolation-check.ts'
 import type { RoomOptions } from './throwaway-match.ts'
+import { adviseOnPositions } from './undeclared-positions.ts'
 import { withUnknownOptions } from './unknown-options.ts'
 
 /** A game can work in spite of these, so they must not fail its tests. */
@@ -22,6 +23,8 @@ const ONLY_IN_COMMAND = [
   'CHILD_DRIFTS',
   'AMBIGUOUS_FILE',
   'OFTEN_CORRECTED',
+  'POSITION_JUMPS',
+  'VALUE_SLIDES',
 ]
 
 export interface CheckedGame<S extends Shape> {
@@ -83,6 +86,7 @@ export async function checkWithCopies(
 ): Promise<readonly Problem[]> {
   const problemCollector = new ProblemCollector()
   adviseOnDefinition(game, rules, problemCollector)
+  adviseOnPositions(game, rules, problemCollector)
   let where = 'rules'
   try {
     // The match gets wrapped hooks, so its server cannot read their code.

@@ -1,12 +1,11 @@
 /** Says why the keys of a game do nothing. It judges only by what the game does. */
-import type { AnyField, CompiledEntity, CompiledGame } from '@tickmesh/shared/internal'
+import { type AnyField, AXES, type CompiledEntity, type CompiledGame } from '@tickmesh/shared/internal'
 import { idleInputs, inputNames, trackWrites, type Writes } from './input-effect-probe.ts'
 import type { InstrumentedGame } from './instrumented-game.ts'
 import type { ProblemCollector } from './problem.ts'
 import type { WorldCheckpoint } from './world-checkpoint.ts'
 
 const CODE = 'INPUT_WITHOUT_EFFECT'
-const POSITIONS = ['x', 'y', 'z']
 const IF_LATER = 'If that happens only later in a match, use --seconds 60, or write bots that get there.'
 
 export interface Played extends Pick<InstrumentedGame, 'readers' | 'moved'> {
@@ -101,7 +100,8 @@ function faultOf(
   const place = `${type.name}.${name}`
   const [min, max, change] = [field.rawMin * field.step, field.rawMax * field.step, Number(most.toPrecision(3))]
   if (kept === 0 && most <= field.step / 2) return roundedAway(place, most, field)
-  if (POSITIONS.includes(name) && outOfRange && (kept === 0 || most > max - min))
+  const axes = type.position.filter((axis) => axis !== undefined)
+  if (axes.some((axis) => axis.name === name) && outOfRange && (kept === 0 || most > max - min))
     return [
       `${place} stays at the ends of its range, ${min} to ${max}. One tick tries to change it by up to ${change}.`,
       'Widen the range of the field, or make the entity slower: multiply speeds by dt.',
@@ -111,11 +111,8 @@ function faultOf(
       `Inputs change ${place} in a step or motion, but the rules always set it back.`,
       'Do not write this field in onTick. To limit it, use clamp in the step or motion.',
     ]
-  const position = type.fields.find((other) => `v${other.name}` === name && POSITIONS.includes(other.name))
-  if (
-    position !== undefined &&
-    type.fields.every((other) => !POSITIONS.includes(other.name) || !changed.has(`${type.name}.${other.name}`))
-  )
+  const position = type.position[AXES.findIndex((axis) => `v${axis}` === name)]
+  if (position !== undefined && axes.every((axis) => !changed.has(`${type.name}.${axis.name}`)))
     return [
       `Inputs change ${place}, but the ${type.name} never moves.`,
       `Add ${type.name}.${position.name} += ${place} * dt to its motion.`,

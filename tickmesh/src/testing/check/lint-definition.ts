@@ -14,8 +14,10 @@ const TURNS = [Math.PI, 2 * Math.PI, 180, 360]
 const ANGLE_NAME = /angle|aim|heading|rotation|yaw|facing|bearing/i
 
 export function adviseOnDefinition(game: Game, rules: Rules, problemCollector: ProblemCollector): void {
-  for (const { code, where, problem, remedy } of game.advice ?? [])
-    if (code === 'SNAPSHOT_RATE') problemCollector.warn(code, where, problem, remedy)
+  for (const { code, where, problem, remedy } of game.advice ?? []) {
+    if (code === 'SNAPSHOT_RATE' || code === 'POSITION_JUMPS') problemCollector.warn(code, where, problem, remedy)
+    if (code === 'VALUE_SLIDES') problemCollector.add({ level: 'note', code, where, message: problem, remedy })
+  }
   for (const entity of game.entities) {
     if (isUndeclaredRider(entity, game) && entity.grounded === undefined)
       problemCollector.warn(

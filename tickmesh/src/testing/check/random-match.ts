@@ -23,6 +23,7 @@ import type { ProblemCollector, Verdict } from './problem.ts'
 import { RenderVsServerComparer } from './render-vs-server-comparer.ts'
 import type { RoomOptions } from './throwaway-match.ts'
 import { findUndeclaredFields } from './undeclared-fields.ts'
+import { watchUndeclaredTargets } from './undeclared-positions.ts'
 import { WorldCheckpoint } from './world-checkpoint.ts'
 
 /** The first player has a good network, so its own entities should need no corrections. */
@@ -114,6 +115,7 @@ export class RandomMatch {
     if (first === undefined) return
     const sim = this.#lab.host.runner.rooms.get('main')?.match.sim
     if (screens && sim !== undefined) watchPredictedTargets(sim, this.#problemCollector)
+    if (sim !== undefined) watchUndeclaredTargets(sim, this.#watched.rules, this.#problemCollector)
     if (bots !== undefined) this.#letBotsPlay(bots)
     await this.#run(part, record)
     this.#keepMoment()

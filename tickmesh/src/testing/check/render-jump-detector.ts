@@ -50,8 +50,8 @@ export class RenderJumpDetector {
 
   #remedyFor(of: PlacedType): string {
     const float = of.axes.find(({ field }) => field.kind === 'float32')
-    if (float !== undefined)
-      return `Clients do not smooth corrections of a float32. Declare ${of.type.name}.${float.name} with fixed(...).`
+    if (float !== undefined && !of.type.sliding.some(({ name }) => name === float.name))
+      return `This float32 does not slide. Declare ${of.type.name}.${float.name} with { slide: true }, or with fixed(...).`
     if (isAttachable(of) && !this.#game.defaults.steadyRiders)
       return 'It snaps onto a parent that is drawn at another time. With `edition: 5` in defineGame, it slides there.'
     return 'Call teleported() only where clients predict it rightly. If `interest` delays its updates, raise interest.budgetBytesPerSecond.'

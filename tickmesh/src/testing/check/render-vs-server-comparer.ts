@@ -175,6 +175,6 @@ function sampleOf(view: View, types: readonly PlacedType[], seat: number): Follo
 
 function pointOf(entity: DrawnEntity, { axes }: PlacedType): Point {
   const point = { x: 0, y: 0, z: 0 }
-  for (const { name } of axes) point[name as keyof Point] = Reflect.get(entity, name)
+  for (const { name, axis } of axes) point[axis] = Reflect.get(entity, name)
   return point
 }

@@ -1,7 +1,9 @@
 /** Where entities were on the server in each tick, and where a screen drew them. */
 import {
+  AXES,
   COLUMN_ID,
   type CompiledEntity,
+  type CompiledField,
   type CompiledGame,
   fromRaw,
   HEADER_COUNTS,
@@ -23,8 +25,8 @@ export interface ServerPoint extends Point {
 /** An entity type with a position that all clients receive. */
 export interface PlacedType {
   readonly type: CompiledEntity
-  /** Its fields `x`, `y` and `z`, as far as it has them. */
-  readonly axes: CompiledEntity['fields']
+  /** The fields of its position. */
+  readonly axes: readonly (CompiledField & { readonly axis: keyof Point })[]
   /** The smallest distance that all of them can store. */
   readonly precision: number
 }
@@ -50,12 +52,9 @@ const KEPT_SECONDS = 4
 
 export function placedTypes({ entities }: CompiledGame): PlacedType[] {
   return entities.flatMap((type) => {
-    const axes = type.fields.filter(
-      ({ name, field }) =>
-        ['x', 'y', 'z'].includes(name) &&
-        ['fixed', 'int', 'float32'].includes(field.kind) &&
-        field.visibility === 'public',
-    )
+    const axes = type.position
+      .flatMap((compiled, n) => (compiled ? { ...compiled, axis: AXES[n] as keyof Point } : []))
+      .filter(({ field }) => ['fixed', 'int', 'float32'].includes(field.kind) && field.visibility === 'public')
     const steps = axes.map(({ field }) => (field.kind === 'float32' ? FLOAT_PRECISION : field.step))
     return type.grid !== undefined || axes.length === 0 ? [] : { type, axes, precision: Math.max(...steps) }
   })
@@ -110,8 +109,8 @@ export class ServerPositionHistory {
     const row = columns?.ids.indexOf(id) ?? -1
     if (columns === undefined || row < 0) return undefined
     const point = { x: 0, y: 0, z: 0, teleports: columns.teleports[row] ?? 0 }
-    for (const [n, { name, field }] of of.axes.entries())
-      point[name as keyof Point] = Number(fromRaw(field, columns.axes[n]?.[row] ?? 0))
+    for (const [n, { axis, field }] of of.axes.entries())
+      point[axis] = Number(fromRaw(field, columns.axes[n]?.[row] ?? 0))
     return point
   }
 }
