@@ -122,7 +122,7 @@ export const BUGS = [
         `onTick(room) {
           const GIFTS = [{ item: 'jelly' }, { item: 'fang' }, { item: 'potion' }]
           if (room.tick % 60 === 0)
-            room.spawn('loot', { ...${JSON.stringify(MEADOW)}, item: GIFTS[Math.round(room.random() * GIFTS.length)].item })`,
+            room.spawn('loot', { ...${JSON.stringify(MEADOW)}, life: 60, item: GIFTS[Math.round(room.random() * GIFTS.length)].item })`,
       ],
     ],
   },

@@ -121,7 +121,7 @@ function pictureOf(world: Pick<FrameView<Football>, 'ball' | 'player'>, tick: nu
     tick,
     ball: { x: ball.x, y: ball.y },
     players: players.map(({ x, y }) => ({ x, y })),
-    resting: players.filter(({ rest }) => rest > 0).map(({ owner }) => owner),
+    resting: players.filter(({ cooldown }) => cooldown > 0).map(({ owner }) => owner),
   }
 }
 

@@ -15,15 +15,15 @@ import {
   type StepContext,
   sin,
   stick,
+  timer,
   type ViewOf,
 } from 'tickmesh'
 import { levelAt, spotBefore } from './stacks.ts'
 import { distance, physics, TEAMS } from './yard.ts'
 
-const TICKS = 60
-/** Ticks until a player has the next cannon ball. */
-export const RELOAD = 12 * TICKS
-const BALL_LIFE = 2 * TICKS
+/** Seconds until a player has the next cannon ball. */
+export const RELOAD = 12
+const BALL_LIFE = 2
 /** In metres per second. */
 const WALK = 5.5
 const JUMP = 6.5
@@ -34,7 +34,7 @@ export const game = defineGame({
   id: 'crates',
   edition: 5,
   up: 'y',
-  tickRate: TICKS,
+  tickRate: 60,
   snapshotRate: 20,
   maxPlayers: 8,
   input: { move: stick(), aim: angle(8), jump: press(), grab: press(), fire: press() },
@@ -43,10 +43,11 @@ export const game = defineGame({
     act: { x: metres, z: metres, kind: enumeration('lift', 'put', 'throw', 'shoot') },
   },
   attributes: {
-    room: { phase: 'play' as 'play' | 'over', endTick: 0, blue: 0, red: 0 },
+    room: { phase: 'play' as 'play' | 'over', blue: 0, red: 0 },
     player: { name: '', isBot: false },
   },
   entities: {
+    clock: { max: 1, fields: { left: timer(3600) } },
     player: {
       max: 8,
       fields: {
@@ -54,14 +55,13 @@ export const game = defineGame({
         /** From +x towards +z. The body itself never turns, so looking around wakes no crate. */
         aim: angle(8),
         team: enumeration(...TEAMS),
-        reload: int(0, RELOAD),
+        reload: timer(RELOAD),
       },
       body: physics.body({ shape: { kind: 'capsule', radius: 0.4, height: 1.5 }, mass: 20, friction: 0, turns: false }),
       step(player, { move, aim, jump, grab, fire }, ctx) {
         player.aim = aim
         player.vx += clamp(move.x * WALK - player.vx, -0.5, 0.5)
         player.vz += clamp(move.y * WALK - player.vz, -0.5, 0.5)
-        if (player.reload > 0) player.reload -= 1
         if (jump && isStanding(player)) player.vy = JUMP
         if (grab || fire) act(player, grab > 0, ctx)
       },
@@ -94,10 +94,9 @@ export const game = defineGame({
     },
     ball: {
       max: 8,
-      fields: { ...physics.fields, life: int(0, BALL_LIFE, { initial: BALL_LIFE }) },
+      fields: { ...physics.fields, life: timer(BALL_LIFE) },
       body: physics.body({ shape: { kind: 'sphere', radius: 0.4 }, mass: 70, bounce: 0.3, drag: 0.4 }),
       step(ball, _input, ctx) {
-        ball.life -= 1
         if (ball.life === 0) ctx.despawn(ball)
       },
     },
@@ -162,7 +161,7 @@ function shoot(player: Player, ctx: Context): void {
   player.reload = RELOAD
   const { x, y, z, aim } = player
   const [dx, dz] = [cos(aim), sin(aim)]
-  ctx.spawn('ball', { x: x + 0.5 * dx, y: y + 1.1, z: z + 0.5 * dz, vx: 18 * dx, vy: 2, vz: 18 * dz })
+  ctx.spawn('ball', { x: x + 0.5 * dx, y: y + 1.1, z: z + 0.5 * dz, vx: 18 * dx, vy: 2, vz: 18 * dz, life: BALL_LIFE })
   ctx.emit('act', { x, z, kind: 'shoot' })
 }
 

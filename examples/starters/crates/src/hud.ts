@@ -1,12 +1,11 @@
 /** The text over the picture: points, clock, advice and the winner. */
 import type { EntityOf, RoomOf } from 'tickmesh/client'
-import { game } from './game.ts'
+import type { game } from './game.ts'
 
 type Player = EntityOf<typeof game, 'player'>
 
-export function showHud({ attributes, tick }: RoomOf<typeof game>, me: Player, carries: boolean): void {
-  const { phase, endTick, blue, red } = attributes
-  const seconds = Math.max(0, Math.ceil((endTick - tick) / game.tickRate))
+export function showHud({ attributes }: RoomOf<typeof game>, seconds: number, me: Player, carries: boolean): void {
+  const { phase, blue, red } = attributes
   const result = blue === red ? 'A draw!' : `${blue > red ? 'Blue' : 'Red'} wins!`
   write('blue', String(blue))
   write('red', String(red))

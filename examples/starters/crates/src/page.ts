@@ -86,7 +86,7 @@ function play(room: RoomOf<typeof game>): void {
     },
     update(model, ball) {
       model.position.copy(ball)
-      model.scale.setScalar(Math.min(1, ball.life / 12))
+      model.scale.setScalar(Math.min(1, ball.life / 0.2))
     },
     remove: (model) => void stage.scene.remove(model),
   })
@@ -119,7 +119,7 @@ function play(room: RoomOf<typeof game>): void {
       marker.position.set(spot.x, levelAt(spot, view.crate), spot.z)
     }
 
-    showHud(room, me, carries)
+    showHud(room, Math.ceil(view.clock.at(0).left), me, carries)
     stage.draw()
     if (phase === 'play' && room.attributes.phase === 'over') sounds.end()
     phase = room.attributes.phase

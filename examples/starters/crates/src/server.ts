@@ -19,7 +19,7 @@ const startOf = (team: Team, seat: number) => ({ x: pads[team].x * 1.35, y: 0.75
 export const rules = defineRules(game, {
   onCreate(room) {
     for (const place of piles) room.spawn('crate', place)
-    room.setAttributes({ endTick: room.tick + ROUND_SECONDS * game.tickRate })
+    room.spawn('clock', { left: ROUND_SECONDS })
   },
 
   onJoin(room, player) {
@@ -31,8 +31,8 @@ export const rules = defineRules(game, {
 
   // In each second, a team gets a point for each crate of its tower's height.
   onTick(room) {
-    const { phase, endTick } = room.attributes
-    if (phase !== 'play' || (endTick - room.tick) % game.tickRate !== 0) return
+    const { left } = room.world.clock.at(0)
+    if (room.attributes.phase !== 'play' || !Number.isInteger(left)) return
     for (const team of TEAMS) room.setAttributes({ [team]: room.attributes[team] + heightOf(team, room.world.crate) })
 
     // When players have come or gone, a bot of the larger team changes sides.
@@ -42,14 +42,15 @@ export const rules = defineRules(game, {
       if (bot && 2 * members.length > room.world.player.count + 1) bot.team = team === 'blue' ? 'red' : 'blue'
     }
 
-    if (room.tick < endTick) return
+    if (left > 0) return
     room.setAttributes({ phase: 'over' })
     room.schedule('newRound', 6000)
   },
 
   timers: {
     newRound(room) {
-      room.setAttributes({ phase: 'play', blue: 0, red: 0, endTick: room.tick + ROUND_SECONDS * game.tickRate })
+      room.setAttributes({ phase: 'play', blue: 0, red: 0 })
+      room.world.clock.at(0).left = ROUND_SECONDS
       for (const ball of [...room.world.ball]) room.despawn(ball)
       for (const [index, crate] of [...room.world.crate].entries()) {
         Object.assign(crate, STILL, piles[index], { held: false, carrier: 0 })

@@ -95,7 +95,7 @@ test('the next round begins with the piles as they were, and without points', as
   const match = testMatch(game, rules)
   await match.join()
   Object.assign(match.room.world.crate.at(0), pads.red)
-  match.room.setAttributes({ endTick: match.room.tick + 2 * game.tickRate })
+  match.room.world.clock.at(0).left = 2
   await match.until(() => match.room.attributes.phase === 'over')
   expect(match.room.attributes.red).toBeGreaterThan(0)
   await match.until(() => match.room.attributes.phase === 'play')

@@ -1,5 +1,5 @@
 /** What exists on the pitch, and how it moves. The server and all pages run this, so that your own kick shows at once. */
-import { button, defineGame, enumeration, hypot, int, stick, text } from 'tickmesh'
+import { button, defineGame, enumeration, hypot, int, stick, text, timer } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { pitch, radius, scenery } from './pitch.ts'
 
@@ -25,20 +25,20 @@ export const game = defineGame({
   events: { kick: {}, post: {}, goal: { team: enumeration('blue', 'red'), by: int(0, 10) } },
   messages: { toServer: { rename: { name: text(12) } } },
   attributes: {
-    room: { blue: 0, red: 0, phase: 'play' as 'wait' | 'play' | 'goal' | 'over', endTick: 0 },
+    room: { blue: 0, red: 0, phase: 'play' as 'wait' | 'play' | 'goal' | 'over' },
     player: { name: '', isBot: false },
   },
   entities: {
+    clock: { max: 1, fields: { left: timer(3600) } },
     player: {
       max: 10,
-      fields: { ...physics.fields, team: enumeration('blue', 'red'), rest: int(0, 15) },
+      fields: { ...physics.fields, team: enumeration('blue', 'red'), cooldown: timer(0.25) },
       body: physics.body({ shape: { kind: 'circle', radius: radius.player }, ...runner, ...smooth }),
       step(player, { move, kick }, ctx) {
         // At full speed, this force and the drag cancel each other.
         const force = runner.mass * runner.drag * speed.player
         physics.force(player, move.x * force, move.y * force)
-        if (player.rest > 0) player.rest -= 1
-        if (!kick || player.rest > 0) return
+        if (!kick || player.cooldown > 0) return
         for (const ball of ctx.world.ball) {
           const distance = hypot(ball.x - player.x, ball.y - player.y) || 1
           const isInGoal = Math.abs(ball.x) > pitch.halfLength
@@ -50,7 +50,7 @@ export const game = defineGame({
           ball.vx = x * power
           ball.vy = y * power
           ball.lastKick = player.owner
-          player.rest = 15
+          player.cooldown = 0.25
           ctx.emit('kick', {})
         }
       },

@@ -32,9 +32,9 @@ keepPlaying(
 function play(room: RoomOf<typeof game>) {
   stage.play(room)
   let wasOver = false
-  room.onFrame((_view, { tick }) => {
-    const { phase, blue, red, endTick } = room.attributes
-    const seconds = Math.max(0, Math.ceil((endTick - tick) / game.tickRate))
+  room.onFrame((view) => {
+    const { phase, blue, red } = room.attributes
+    const seconds = Math.ceil(view.clock.at(0).left)
     element('blue').textContent = String(blue)
     element('red').textContent = String(red)
     element('clock').textContent = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`

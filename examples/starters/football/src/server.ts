@@ -26,6 +26,7 @@ const places = [
 export const rules = defineRules(game, {
   onCreate(room) {
     room.spawn('ball')
+    room.spawn('clock')
     if (room.ranked) room.setAttributes({ phase: 'wait' })
     else room.schedule('newMatch', 0)
   },
@@ -33,8 +34,10 @@ export const rules = defineRules(game, {
   onRankedStart: (room) => room.schedule('newMatch', 0),
 
   // The other team has left, and the server has rated the match already.
-  onForfeit: (room, winner) =>
-    room.setAttributes({ phase: 'over', endTick: 0, blue: winner === 1 ? 3 : 0, red: winner === 2 ? 3 : 0 }),
+  onForfeit(room, winner) {
+    room.setAttributes({ phase: 'over', blue: winner === 1 ? 3 : 0, red: winner === 2 ? 3 : 0 })
+    room.world.clock.at(0).left = 0
+  },
 
   onJoin(room, player) {
     player.setAttributes({ name: nameOf(player, { length: 12 }), isBot: player.isBot })
@@ -49,14 +52,14 @@ export const rules = defineRules(game, {
   },
 
   onTick(room) {
-    const { phase, blue, red, endTick } = room.attributes
+    const { phase, blue, red } = room.attributes
     const ball = room.world.ball.at(0)
     if (phase === 'play' && Math.abs(ball.x) > pitch.halfLength) {
       const team = ball.x > 0 ? 'blue' : 'red'
       room.setAttributes({ phase: 'goal', [team]: room.attributes[team] + 1 })
       room.emit('goal', { team, by: ball.lastKick })
       room.schedule('kickOff', 3000)
-    } else if (phase === 'play' && room.tick >= endTick && blue !== red) {
+    } else if (phase === 'play' && room.world.clock.at(0).left === 0 && blue !== red) {
       // After a draw, play goes on until the next goal.
       room.setAttributes({ phase: 'over' })
       if (room.ranked) room.rate(blue > red ? [1, 2] : [2, 1])
@@ -77,7 +80,8 @@ export const rules = defineRules(game, {
   timers: {
     newMatch(room) {
       if (room.ranked?.state === 'over') return
-      room.setAttributes({ blue: 0, red: 0, endTick: room.tick + MATCH_SECONDS * game.tickRate })
+      room.setAttributes({ blue: 0, red: 0 })
+      room.world.clock.at(0).left = MATCH_SECONDS
       room.schedule('kickOff', 0)
     },
     kickOff(room) {

@@ -95,7 +95,7 @@ export class Stage {
       // Players look where they run.
       const look = new Phaser.Math.Vector2(player.vx, player.vy).rotate(this.#turn).scale(0.025)
       eyes.setPosition(look.x, look.y)
-      ring.setScale(1 + player.rest / 40)
+      ring.setScale(1 + 1.5 * player.cooldown)
       const text = this.#room?.players.get(player.owner)?.attributes.name ?? ''
       if (name.text !== text) name.setText(text)
     },

@@ -42,7 +42,8 @@ test('the teams stay balanced when players join and leave', async () => {
 test('when the time is up, the better team wins, and a new match begins', async () => {
   const match = testMatch(game, rules)
   await match.join()
-  match.room.setAttributes({ red: 2, endTick: match.room.tick + 10 })
+  match.room.setAttributes({ red: 2 })
+  match.room.world.clock.at(0).left = 0.2
   await match.run(500)
   expect(match.room.attributes.phase).toBe('over')
   await match.run(8_000)
@@ -66,7 +67,8 @@ test('the winner of a ranked match leads the leaderboard', async () => {
   expect(match.room.attributes.phase).toBe('wait')
   await match.join({ auth: 'ann' })
   expect(bob.own('player').team).toBe('red')
-  match.room.setAttributes({ red: 1, endTick: 0 })
+  match.room.setAttributes({ red: 1 })
+  match.room.world.clock.at(0).left = 0
   await match.run(1_500)
   expect(match.state('player')).toHaveLength(2)
   expect((await match.room.board('ranked')).top.map(({ name }) => name)).toEqual(['bob', 'ann'])

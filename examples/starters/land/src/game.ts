@@ -17,6 +17,7 @@ import {
   stick,
   text,
   textField,
+  timer,
 } from 'tickmesh'
 import { enclose, SEATS, SIZE } from './ground.ts'
 
@@ -43,8 +44,9 @@ export const game = defineGame({
   commands: { take: { by: seat, from: seat, cells } },
   messages: { toServer: { rename: { name: text(16) } } },
   /** `land` has the number of cells of each seat. `winner` is a seat between two rounds, and otherwise 0. */
-  attributes: { room: { land: [] as number[], endTick: 0, winner: 0 } },
+  attributes: { room: { land: [] as number[], winner: 0 } },
   entities: {
+    clock: { max: 1, fields: { left: timer(3600) } },
     runner: {
       max: SEATS,
       fields: {

@@ -18,15 +18,15 @@ keepPlaying(game, server, { reloadWhen: 'ended', sample: () => ({ move }) }, pla
 
 function play(room: RoomOf<typeof game>) {
   let cutBy = 0
-  room.onFrame((view, { tick }) => {
-    const { land, endTick, winner } = room.attributes
+  room.onFrame((view) => {
+    const { land, winner } = room.attributes
     const runners = [...view.runner].sort((a, b) => (land[b.owner] ?? 0) - (land[a.owner] ?? 0))
     const me = view.runner.ownedBy(room.seat)
     draw(view.ground, runners, me)
     if (!me) return
     showLeaders(runners, me, land)
     Object.assign(element('me').style, { left: `${(100 * me.x) / SIZE}%`, top: `${(100 * me.y) / SIZE}%` })
-    const seconds = Math.max(0, Math.ceil((endTick - tick) / game.tickRate))
+    const seconds = Math.ceil(view.clock.at(0).left)
     write(element('clock'), `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`)
 
     const nameOf = (seat: number) => view.runner.ownedBy(seat)?.name ?? 'Somebody'

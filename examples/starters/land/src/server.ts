@@ -18,7 +18,10 @@ const HOME = 6
 const REACH = 1.5
 
 export const rules = defineRules(game, {
-  onCreate: newRound,
+  onCreate(room) {
+    room.spawn('clock')
+    newRound(room)
+  },
 
   onJoin(room, player) {
     const { seat } = player
@@ -39,7 +42,7 @@ export const rules = defineRules(game, {
   commands: { take: (room, { by, from, cells }) => count(room, by, from, cells) },
 
   onTick(room) {
-    const { land, endTick, winner } = room.attributes
+    const { land, winner } = room.attributes
     if (winner) return
     for (const runner of room.world.runner) {
       if (runner.state === 'out') continue
@@ -49,7 +52,7 @@ export const rules = defineRules(game, {
           knockOut(room, runner, other.owner)
       }
     }
-    if (room.tick < endTick) return
+    if (room.world.clock.at(0).left > 0) return
     const [best] = [...room.world.runner].sort((a, b) => (land[b.owner] ?? 0) - (land[a.owner] ?? 0))
     for (const runner of room.world.runner) stop(runner)
     room.setAttributes({ winner: best?.owner ?? 1 })
@@ -67,11 +70,8 @@ export const rules = defineRules(game, {
 
 function newRound(room: Room) {
   room.world.ground.fill(0, 0, SIZE, SIZE, 0)
-  room.setAttributes({
-    land: new Array(game.maxPlayers + 1).fill(0),
-    winner: 0,
-    endTick: room.tick + ROUND_SECONDS * game.tickRate,
-  })
+  room.setAttributes({ land: new Array(game.maxPlayers + 1).fill(0), winner: 0 })
+  room.world.clock.at(0).left = ROUND_SECONDS
   for (const runner of room.world.runner) begin(room, runner)
 }
 

@@ -87,7 +87,7 @@ test('the player with the most land wins, and a new round begins on empty ground
   const ann = await match.join()
   const bob = await match.join()
   await runLoop(match, bob)
-  match.room.setAttributes({ endTick: match.room.tick + 10 })
+  match.room.world.clock.at(0).left = 0.3
   await match.run(1_000)
   expect(ann.room.attributes.winner).toBe(bob.seat)
   await match.run(6_000)
@@ -123,7 +123,7 @@ test('bots take land, and a player who comes late gets all of it', async () => {
   await match.join()
   await match.run(12_000)
   expect(match.room.attributes.land.filter((cells) => cells > 300).length).toBeGreaterThan(3)
-  match.room.setAttributes({ endTick: 0 })
+  match.room.world.clock.at(0).left = 0
   const bob = await match.join()
   await match.run(500)
   let seen: number[] = []

@@ -5,24 +5,24 @@ import {
   entityRef,
   enumeration,
   fixed,
-  int,
   press,
+  ranOut,
   type ShapeOf,
   type StepContext,
   stick,
   text,
+  timer,
   type ViewOf,
 } from 'tickmesh'
 
-const TICKS = 60
 export const SEATS = 8
 /** The meadow is round, and its middle is at 0, 0. */
 export const MEADOW = 50
 /** The radius of an animal. */
 export const SIZE = 4.5
-/** A round is announced for INTRO ticks, and then played for PLAY ticks. */
-export const INTRO = 3 * TICKS
-export const PLAY = 20 * TICKS
+/** A round is announced for INTRO seconds, and then played for PLAY seconds. */
+export const INTRO = 3
+export const PLAY = 20
 
 const place = fixed(-70, 70, 1 / 256)
 const speed = fixed(-200, 200, 1 / 256)
@@ -36,7 +36,7 @@ export interface ChatLine {
 export const game = defineGame({
   id: 'party',
   edition: 5,
-  tickRate: TICKS,
+  tickRate: 60,
   snapshotRate: 20,
   maxPlayers: SEATS,
   // Every page computes all animals ahead of the server, so that they can push each other.
@@ -60,25 +60,22 @@ export const game = defineGame({
       max: 1,
       fields: {
         round: enumeration('waiting', 'coins', 'bomb', 'ice', 'podium'),
-        /** Ticks until the round ends. */
-        left: int(0, 60 * TICKS),
+        /** Seconds until the round ends. */
+        left: timer(60),
         /** How much of the meadow is left. Who runs off the ice falls into the water. */
         radius: fixed(0, MEADOW, 1 / 256, { initial: MEADOW }),
         /** Who has the bomb, and when it goes off. */
         bomb: entityRef(),
-        fuse: int(0, 10 * TICKS),
+        fuse: timer(10),
       },
       step(stage, _input, ctx) {
-        if (stage.left === 0) return
-        stage.left -= 1
-        if (stage.fuse > 0) stage.fuse -= 1
         if (stage.round === 'ice' && stage.left < PLAY) stage.radius = 10 + ((MEADOW - 10) * stage.left) / PLAY
-        if (stage.left === 0) ctx.command('next', {})
+        if (ranOut(stage, 'left')) ctx.command('next', {})
       },
     },
     animal: {
       max: SEATS,
-      fields: { x: place, y: place, vx: speed, vy: speed, rest: int(0, 60), isOut: bool() },
+      fields: { x: place, y: place, vx: speed, vy: speed, cooldown: timer(1), isOut: bool() },
       step(animal, input, ctx) {
         const stage = ctx.world.stage.at(0)
         if (animal.isOut) return
@@ -119,11 +116,10 @@ function run(animal: Animal, move: Point, dash: boolean, onIce: boolean, dt: num
   const push = (onIce ? 150 : 330) * dt
   animal.vx += move.x * push
   animal.vy += move.y * push
-  if (animal.rest > 0) animal.rest -= 1
-  else if (dash) {
+  if (dash && animal.cooldown === 0) {
     animal.vx += move.x * 70
     animal.vy += move.y * 70
-    animal.rest = 45
+    animal.cooldown = 0.75
   }
   const keep = 1 - (onIce ? 2.8 : 7) * dt
   animal.vx *= keep

@@ -30,7 +30,7 @@ export function Party({ place, name, onLeave }: PartyProps) {
   const round = useView(room, 'waiting', ({ stage }) => [...stage][0]?.round ?? 'waiting')
   // Says when the page reconnects and when the room is full. Loads a new version between two games.
   useStatusLine(joined, { reloadWhen: () => round === 'waiting' })
-  const left = useView(room, 0, ({ stage }) => Math.ceil(([...stage][0]?.left ?? 0) / game.tickRate))
+  const left = useView(room, 0, ({ stage }) => Math.ceil([...stage][0]?.left ?? 0))
   const isPlaying = round === 'coins' || round === 'bomb' || round === 'ice'
 
   useEffect(() => {
@@ -86,7 +86,7 @@ const ROUNDS = {
 function Headline({ round, left }: { readonly round: keyof typeof ROUNDS; readonly left: number }) {
   const [title, hint] = ROUNDS[round]
   if (title === '') return null
-  const toGo = left - PLAY / game.tickRate
+  const toGo = left - PLAY
   if (toGo <= 0) return <p className={`clock ${left <= 5 ? 'hurry' : ''}`}>{left}</p>
   return (
     <div className="headline" key={round}>

@@ -84,7 +84,7 @@ function score(room: Room, { owner }: Animal, points: number): void {
 
 function startRound(room: Room, round: Stage['round']): void {
   const stage = room.world.stage.at(0)
-  const left = round === 'waiting' ? 0 : round === 'podium' ? 9 * game.tickRate : INTRO + PLAY
+  const left = round === 'waiting' ? 0 : round === 'podium' ? 9 : INTRO + PLAY
   Object.assign(stage, { round, left, radius: MEADOW, bomb: NO_ENTITY, fuse: 0 })
   for (const coin of [...room.world.coin]) room.despawn(coin)
   for (const animal of room.world.animal) {
@@ -127,7 +127,7 @@ function playBomb(room: Room, stage: Stage): void {
   const holder = animals.find(({ id }) => id === stage.bomb)
   if (holder === undefined) {
     stage.bomb = animals[Math.floor(room.random() * animals.length)]?.id ?? NO_ENTITY
-    stage.fuse = Math.round((2.5 + 2 * room.random()) * game.tickRate)
+    stage.fuse = 2.5 + 2 * room.random()
   } else if (stage.fuse === 0) {
     room.emit('boom', { x: holder.x, y: holder.y })
     for (const animal of animals) if (animal !== holder) score(room, animal, 2)
@@ -135,18 +135,18 @@ function playBomb(room: Room, stage: Stage): void {
   } else {
     // Who has just got the bomb needs a moment before giving it back.
     const touched = animals.find(
-      (animal) => animal !== holder && holder.rest === 0 && isNear(animal, holder, 2 * SIZE + 1),
+      (animal) => animal !== holder && holder.cooldown === 0 && isNear(animal, holder, 2 * SIZE + 1),
     )
     if (touched === undefined) return
     stage.bomb = touched.id
-    touched.rest = 30
+    touched.cooldown = 0.5
   }
 }
 
 /** Round 3: the ice melts. Every two seconds, all who still stand get a point, and the round ends with the last one. */
 function playIce(room: Room, stage: Stage): void {
   const standing = [...room.world.animal].filter(({ isOut }) => !isOut)
-  if (stage.left % (2 * game.tickRate) === 0) for (const animal of standing) score(room, animal, 1)
+  if (stage.left % 2 === 0) for (const animal of standing) score(room, animal, 1)
   if (standing.length > 1) return
   for (const animal of standing) score(room, animal, 3)
   startRound(room, 'podium')

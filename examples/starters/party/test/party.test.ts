@@ -23,7 +23,7 @@ test('three rounds lead to the podium, and back to the ready buttons', async () 
   ann.send('ready', { on: true })
   for (const round of ['coins', 'bomb', 'ice', 'podium']) {
     await match.until(() => roundOf(match) === round)
-    match.room.world.stage.at(0).left = 1
+    match.room.world.stage.at(0).left = 0.02
   }
   await match.until(() => roundOf(match) === 'waiting')
   await match.run(200)
@@ -44,7 +44,7 @@ test('who runs off the ice is out', async () => {
   const match = testMatch(game, rules)
   const ann = await match.join()
   await match.join()
-  match.room.world.stage.at(0).round = 'ice'
+  Object.assign(match.room.world.stage.at(0), { round: 'ice', left: 20 })
   ann.hold({ move: { x: 1, y: 0 } })
   await match.until(() => ann.events('splash').length === 1)
   expect(ann.state('animal').map(({ isOut }) => isOut)).toEqual([true, false])

@@ -1,6 +1,6 @@
 /** The rules of fighting: lairs, damage, experience and loot. */
 import { propertyOf } from 'tickmesh/tiled'
-import { MOST_LOOT, SECOND } from './game.ts'
+import { LOOT_SECONDS, MOST_LOOT } from './game.ts'
 import { type Hero, type Room, sendHome } from './heroes.ts'
 import { has, type Item, put } from './items.ts'
 import { partyOf } from './parties.ts'
@@ -69,9 +69,9 @@ export function bite(room: Room, blow: Blow): void {
 
 export function pickUp(room: Room, hero: Hero): void {
   room.world.loot.within(hero.x, hero.y, 1.5 * TILE, (loot) => {
-    const { x, y, item, age } = loot
+    const { x, y, item, life } = loot
     // Players should see loot before it is gone.
-    if (age < SECOND / 2 || (item === 'crown' && hero.hasCrown) || !put(hero.bag, item)) return
+    if (life > LOOT_SECONDS - 0.5 || (item === 'crown' && hero.hasCrown) || !put(hero.bag, item)) return
     room.despawn(loot)
     room.emit('found', { x, y, hero: hero.id, item })
     if (item !== 'crown') return
@@ -82,7 +82,7 @@ export function pickUp(room: Room, hero: Hero): void {
 
 function drop(room: Room, item: Item, x: number, y: number): void {
   if (room.world.loot.count === MOST_LOOT) return
-  room.spawn('loot', { x: Math.max(0, x - 6 * room.random()), y, item })
+  room.spawn('loot', { x: Math.max(0, x - 6 * room.random()), y, item, life: LOOT_SECONDS })
 }
 
 function learn(room: Room, hero: Hero, gained: number): void {

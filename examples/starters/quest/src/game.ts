@@ -21,6 +21,7 @@ import {
   teamOnly,
   text,
   textField,
+  timer,
 } from 'tickmesh'
 import type { TiledMap } from 'tickmesh/tiled'
 import { bag, item, take } from './items.ts'
@@ -32,6 +33,7 @@ import { distance, type Point, TILE, terrainOf, tileUnder } from './terrain.ts'
 export const SECOND = 30
 export const MOST_GOLD = 1_000_000
 export const MOST_LOOT = 256
+export const LOOT_SECONDS = 60
 export const MOST_PARCELS = 128
 export const TRADE_REACH = 6 * TILE
 const HERO_SPEED = 5 * TILE
@@ -101,8 +103,7 @@ export const game = defineGame({
         invitedBy: ownerOnly(entityRef()),
         offeredBy: ownerOnly(entityRef()),
         offer: ownerOnly(record(terms)),
-        /** Ticks until the next strike. */
-        rest: ownerOnly(int(0, SECOND)),
+        cooldown: ownerOnly(timer(1)),
       },
       step(hero, { go, move, drink }, ctx) {
         const terrain = terrainOf(ctx.level)
@@ -124,9 +125,8 @@ export const game = defineGame({
         }
 
         // A hero strikes by itself, at monsters that are in reach on its player's screen. Its target comes first.
-        if (hero.rest > 0) hero.rest -= 1
         // Lag compensation is not free, so skip the query if nothing depends on it.
-        if (hero.rest > 0 && hero.target === NO_ENTITY) return
+        if (hero.cooldown > 0 && hero.target === NO_ENTITY) return
         let monster = NO_ENTITY
         ctx.seenBy(hero).within(hero.x, hero.y, REACH, (id) => {
           if (monster === NO_ENTITY || id === hero.target) monster = id
@@ -136,8 +136,8 @@ export const game = defineGame({
           hero.path.clear()
           hero.target = NO_ENTITY
         }
-        if (hero.rest > 0) return
-        hero.rest = SECOND / 2
+        if (hero.cooldown > 0) return
+        hero.cooldown = 0.5
         ctx.emit('swung', { x: hero.x, y: hero.y, hero: hero.id, monster })
         ctx.command('strike', { hero: hero.id, monster })
       },
@@ -153,14 +153,13 @@ export const game = defineGame({
         kind: enumeration('slime', 'wolf', 'skeleton', 'golem'),
         health: int(0, 9999),
         home: serverOnly(record(place)),
-        rest: serverOnly(int(0, SECOND)),
+        cooldown: serverOnly(timer(1)),
       },
       hitbox: circle(6),
       index: placeIndex(4 * TILE),
       motion: linear(['x', 'vx'], ['y', 'vy']),
       step(monster, _input, ctx) {
         const { isFree, isInVillage } = terrainOf(ctx.level)
-        if (monster.rest > 0) monster.rest -= 1
 
         // A monster thinks five times a second. In between, its straight line costs no bytes.
         if ((ctx.tick + monster.id) % 6 === 0) {
@@ -178,8 +177,8 @@ export const game = defineGame({
           if (prey && distance(monster, prey) > REACH) head(prey, speed)
           else if (prey) {
             head(prey, 0)
-            if (monster.rest === 0) ctx.command('bite', { hero: prey.id, monster: monster.id })
-            monster.rest ||= SECOND
+            if (monster.cooldown === 0) ctx.command('bite', { hero: prey.id, monster: monster.id })
+            monster.cooldown ||= 1
           } else if (ctx.random() < 0.12) {
             const { x, y } = monster.home
             const spot = { x: x + (ctx.random() - 0.5) * 4 * TILE, y: y + (ctx.random() - 0.5) * 4 * TILE }
@@ -203,11 +202,10 @@ export const game = defineGame({
 
     loot: {
       max: MOST_LOOT,
-      fields: { ...place, item, age: serverOnly(int(0, 60 * SECOND)) },
+      fields: { ...place, item, life: serverOnly(timer(LOOT_SECONDS)) },
       index: placeIndex(4 * TILE),
       step(loot, _input, ctx) {
-        loot.age += 1
-        if (loot.age === 60 * SECOND) ctx.despawn(loot)
+        if (loot.life === 0) ctx.despawn(loot)
       },
     },
   },

@@ -8,9 +8,11 @@ import {
   defineGame,
   fixed,
   int,
+  ranOut,
   type ShapeOf,
   type StepContext,
   sin,
+  timer,
   type ViewOf,
 } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
@@ -67,14 +69,12 @@ export const game = defineGame({
       fields: {
         /** Ticks since the start; below 0 while the lights count down. */
         clock: int(-5 * TICKS, 600 * TICKS, { initial: -5 * TICKS }),
-        /** Ticks until the next race; 0 until somebody has finished. */
-        next: int(0, 30 * TICKS),
+        /** Seconds until the next race; 0 until somebody has finished. */
+        next: timer(30),
       },
       step(race, _input, ctx) {
         if (race.clock < 600 * TICKS) race.clock += 1
-        if (race.next === 0) return
-        race.next -= 1
-        if (race.next === 0) ctx.command('nextRace', {})
+        if (ranOut(race, 'next')) ctx.command('nextRace', {})
       },
     },
     car: {
@@ -84,9 +84,9 @@ export const game = defineGame({
         /** Where on the road it is, from 0 to PIECES - 1. */
         piece: int(0, PIECES - 1),
         lap: int(-1, LAPS),
-        /** Ticks of drifting, which become ticks of boost. */
+        /** Ticks of drifting, which become a boost of the same length. */
         charge: int(0, 90),
-        boost: int(0, 90),
+        boost: timer(1.5),
         /** The race's clock when the car finished, else 0. */
         time: int(0, 600 * TICKS),
         bot: bool(),
@@ -148,9 +148,8 @@ function drive(car: Car, steer: number, wanted: number, drift: boolean, dt: numb
   forward += Math.abs(grip) * 0.5
   const slides = drift && Math.abs(sideways) > 4
   if (slides) car.charge = Math.min(car.charge + 1, 90)
-  if (car.boost > 0) car.boost -= 1
   if (!drift) {
-    if (car.charge > 25) car.boost = Math.max(car.boost, car.charge)
+    if (car.charge > 25) car.boost = Math.max(car.boost, car.charge / TICKS)
     car.charge = 0
   }
 
@@ -179,8 +178,8 @@ function followRoad(car: Car, clock: number, ctx: Context): void {
   const side = sideOf(pieceAt(car.piece), car)
   if (Math.abs(side) > 3 * ROAD) putOnRoad(car, car.piece, 0)
   for (const pad of boosts) {
-    if (Math.abs(car.piece - pad.piece) > 1 || Math.abs(side - pad.side) > 2.5 || car.boost > 40) continue
-    car.boost = 60
+    if (Math.abs(car.piece - pad.piece) > 1 || Math.abs(side - pad.side) > 2.5 || car.boost > 2 / 3) continue
+    car.boost = 1
     ctx.emit('boost', { seat: car.owner })
   }
 }

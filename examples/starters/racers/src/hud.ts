@@ -59,7 +59,7 @@ export class Hud {
       const time = car.time > 0 ? timeOf(car.time) : 'driving'
       return `<tr class="${car === own ? 'own' : ''}"><td>${index + 1}<td style="color:${colorOf(car.owner)}">●<td>${asText(name)}${cup}<td>${time}`
     })
-    return `${rows.join('')}<tr><td colspan="4">Next race in ${Math.ceil(next / TICKS)}`
+    return `${rows.join('')}<tr><td colspan="4">Next race in ${Math.ceil(next)}`
   }
 
   /** Changes an element only if its text changes, which costs much less. */

@@ -36,11 +36,10 @@ export const rules = defineRules(game, {
       if (race.next === 0) {
         const winner = room.players.get(seat)
         winner?.setAttributes({ wins: winner.attributes.wins + 1 })
-        race.next = 30 * game.tickRate
+        race.next = 30
       }
       // People who have finished need not wait for bots.
-      if ([...room.world.car].every(({ time, bot }) => time > 0 || bot))
-        race.next = Math.min(race.next, 12 * game.tickRate)
+      if ([...room.world.car].every(({ time, bot }) => time > 0 || bot)) race.next = Math.min(race.next, 12)
     },
     nextRace: (room) => startRace(room),
   },

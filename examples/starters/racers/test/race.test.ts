@@ -79,7 +79,7 @@ test('a car knocks cones over, and they stand again in the next race', async () 
   for (const { piece, side } of cones.slice(0, 1)) putOnRoad(match.room.world.car.at(0), piece - 2, side)
   await match.run(2_000)
   expect(match.state('cone')[0]?.fallen).toBe(true)
-  match.room.world.race.at(0).next = 1
+  match.room.world.race.at(0).next = 0.02
   await match.run(500)
   expect(match.state('cone')).toMatchObject(standing)
 })

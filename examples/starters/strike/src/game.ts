@@ -25,6 +25,7 @@ import {
   solidMesh,
   sphere,
   stick,
+  timer,
   type ViewOf,
   walk,
   watchable,
@@ -36,10 +37,10 @@ export const TEAMS = ['blue', 'red'] as const
 export const HEAD = 0.22
 export const STANDING = { radius: 0.4, height: 1.875 }
 const CROUCHING = { radius: 0.4, height: 1.25 }
-/** Speeds are in metres per second, and `reload` and `life` are in ticks. */
+/** Speeds are in metres per second, and `reload` and `life` are in seconds. */
 const LEGS = { run: 8, creep: 3.5, jump: 7.5 }
-const RIFLE = { reload: 8, range: 80, damage: { body: 18, head: 50 } }
-export const ROCKET = { reload: 180, life: 150, speed: 28, radius: 4.5, damage: 90, ownDamage: 25, push: 13 }
+const RIFLE = { reload: 8 / 60, range: 80, damage: { body: 18, head: 50 } }
+export const ROCKET = { reload: 3, life: 2.5, speed: 28, radius: 4.5, damage: 90, ownDamage: 25, push: 13 }
 /** How far from the level's origin a soldier can be, along each axis. */
 export const REACH = 256
 
@@ -84,10 +85,10 @@ export const game = defineGame({
         height: fixed(1, 2, 1 / 256, { initial: STANDING.height, slide: true }),
         grounded: groundedFlag(),
         health: int(0, 100),
-        /** After a start, nothing hurts the soldier for this many ticks. */
-        shield: int(0, 120),
-        rifleWait: int(0, RIFLE.reload),
-        rocketWait: int(0, ROCKET.reload),
+        /** After a start, nothing hurts the soldier until this runs out. */
+        shield: timer(2),
+        rifleWait: timer(RIFLE.reload),
+        rocketWait: timer(ROCKET.reload),
       },
       hitbox: parts({
         head: sphere(HEAD, { at: { y: { field: 'height', plus: -HEAD } } }),
@@ -103,13 +104,10 @@ export const game = defineGame({
         me.vz += (pace * (move.y * cos(yaw) - move.x * sin(yaw)) - me.vz) * grip
         if (me.health > 0) turn(me, yaw, pitch)
         walk(me, dt, solidMesh(arena), crouch ? CROUCHING : STANDING)
-        // The step waits for late inputs. There, a player could keep its shield by holding them back.
-        if (me.shield > 0) me.shield -= 1
       },
       step(me, input, ctx) {
         if (input.jump && me.grounded && me.health > 0) me.vy = LEGS.jump
         ctx.move(me)
-        for (const timer of ['rifleWait', 'rocketWait'] as const) if (me[timer] > 0) me[timer] -= 1
         if (me.health === 0) return
         // A click fires one shot, and the held trigger goes on firing.
         if (input.rocket && me.rocketWait === 0) launch(me, input.rocket, ctx)
@@ -117,13 +115,12 @@ export const game = defineGame({
       },
     },
     rocket: {
-      fields: { ...place, ...velocity, team, life: int(0, ROCKET.life, { initial: ROCKET.life }) },
+      fields: { ...place, ...velocity, team, life: timer(ROCKET.life) },
       motion: linear(['x', 'vx'], ['y', 'vy'], ['z', 'vz']),
       step(rocket, _input, ctx) {
         // It looks a little further than it flies, so the blast is in front of the wall.
         const ahead = { x: rocket.vx, y: rocket.vy, z: rocket.vz }
         const hit = firstHit(rocket, rocket, ahead, ROCKET.speed * ctx.dt + 0.25, ctx)
-        rocket.life -= 1
         if (hit || rocket.life === 0) explode(rocket, hit?.id, ctx)
         else ctx.move(rocket)
       },
@@ -180,7 +177,8 @@ function launch(me: Soldier, { yaw, pitch }: Aim, ctx: Context): void {
   turn(me, yaw, pitch)
   me.rocketWait = ROCKET.reload
   const [eyes, { x, y, z }] = [withinReach(eyesOf(ctx.seenBy(me).self)), forward(me)]
-  ctx.spawn('rocket', { ...eyes, team: me.team, vx: x * ROCKET.speed, vy: y * ROCKET.speed, vz: z * ROCKET.speed })
+  const { speed, life } = ROCKET
+  ctx.spawn('rocket', { ...eyes, team: me.team, vx: x * speed, vy: y * speed, vz: z * speed, life })
   ctx.emit('launch', eyes)
 }
 

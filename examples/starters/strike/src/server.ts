@@ -74,7 +74,7 @@ function start(room: Room, soldier: Soldier): void {
   const living = [...room.world.soldier].filter(({ health }) => health > 0)
   const spaceAt = ({ x, z }: Place) => Math.min(99, ...living.map((other) => Math.hypot(other.x - x, other.z - z)))
   const { x, y, z, yaw } = starts.reduce((best, next) => (spaceAt(next) > spaceAt(best) ? next : best))
-  Object.assign(soldier, { x, y, z, vx: 0, vy: 0, vz: 0, health: 100, shield: 120, rocketWait: 0 })
+  Object.assign(soldier, { x, y, z, vx: 0, vy: 0, vz: 0, health: 100, shield: 2, rocketWait: 0 })
   soldier.teleported()
   player?.watch(undefined)
   if (player) room.send(player, 'spawned', { yaw })

@@ -61,7 +61,7 @@ test('shots pass through teammates, and stop at walls', async () => {
 
 test('a shield protects a soldier until it ends', async () => {
   const { match, bob, soldierOf, shoot } = await duel()
-  soldierOf(bob).shield = 60
+  soldierOf(bob).shield = 1
   await shoot(0)
   expect(soldierOf(bob).health).toBe(100)
   await match.run(1_000)
