@@ -2,7 +2,8 @@
 import { defineCharacter, defineGame, int, ranOut, timer } from 'tickmesh'
 import { testMatch, testUpgrade } from 'tickmesh/testing'
 import { expect, it } from 'vitest'
-import { ResumeRig, WAYS } from '../resume/resume-rig.ts'
+import { LAST_TICK } from '../../server/src/room/lifecycle/room-close-policy.ts'
+import { ResumeRig, WAYS } from './resume-rig.ts'
 
 function gameOf({ build = 'one', tickRate = 20, edition = 5, wait = timer(600), more = {} } = {}) {
   const step = (it) => void (wait.kind === 'timer' && ranOut(it, 'wait') && it.ends++)
@@ -52,6 +53,18 @@ it.each([
   expect([awake.ends, asleep.wait, rung]).toEqual([1, 10, [expect.closeTo(2, 0)]])
 })
 
+it('a world that has used up its ticks keeps its timers', { tags: ['long'] }, () => {
+  const yard = new ResumeRig(gameOf(), {}, { game: gameOf(), rules: {} })
+  const { match, time } = yard.core
+  time.handle.wake()
+  match.skipTo(LAST_TICK, false)
+  time.handle.renumber(LAST_TICK)
+  yard.room.spawn('crop', { wait: 500 })
+  yard.sleep()
+  yard.open()
+  expect([yard.room.tick < 100, yard.room.world.crop.at(0).wait]).toEqual([true, expect.closeTo(500, -0.5)])
+})
+
 it('edition 4 still refuses a saved world of another tick rate', async () => {
   const first = testMatch(gameOf({ edition: 4 }), { lasting: true })
   await first.join()
@@ -85,7 +98,7 @@ it.each([...Object.keys(WAYS), 'faster'])('a timer runs out once after: %s', { t
   await (WAYS[way] ?? WAYS.move).go(yard)
   const [crop] = yard.room.world.crop
   expect([yard.core.match.game.tickRate, crop.wait > 25 && crop.wait <= 37]).toEqual([way === 'faster' ? 50 : 20, true])
-  await yard.join('bob')
+  yard.core.core.features.add({ keepsOpen: true })
   yard.rig.run(12_000)
   const left = crop.wait
   yard.rig.run(2_000)

@@ -1,0 +1,321 @@
+/** `timer` fields in running matches: steps, screens, late inputs and idle rooms. Saves are in test/resume. */
+import { openJournal, Replay } from '@tickmesh/shared'
+import {
+  defineGame,
+  fixed,
+  grid,
+  int,
+  list,
+  ownerOnly,
+  press,
+  ranOut,
+  record,
+  serverOnly,
+  timer,
+  watchable,
+} from 'tickmesh'
+import { checkGame, testMatch } from 'tickmesh/testing'
+import { Lab } from 'tickmesh/testing/advanced'
+import { describe, expect, it } from 'vitest'
+import { SpectatedCluster } from '../cluster/spectated-cluster.ts'
+import { FrozenLink } from '../netcode/frozen-link.ts'
+
+const RATE = 20
+const LONG = { tags: ['long'] }
+const PATH = { rttMs: 100 }
+
+/** A press starts the fuse. The step counts its ends, and the rules list the ticks in which they see one. */
+function fuses({ edition = 5, seconds = 2, hero = {}, rules = {}, definition = {}, development = true } = {}) {
+  const game = defineGame({
+    ...{ id: 'fuses', edition, tickRate: RATE, snapshotRate: 10, watch: watchable({ maxMsAgo: 500 }), ...definition },
+    input: { light: press() },
+    entities: {
+      hero: {
+        fields: {
+          ...{ x: fixed(0, 1000, 1 / 256), y: int(0, 1), ends: int(0, 99), hits: int(0, 99) },
+          ...{ fuse: timer(30), own: ownerOnly(timer(30)), secret: serverOnly(timer(30)) },
+        },
+        step(hero, { light }) {
+          if (ranOut(hero, 'fuse')) hero.ends++
+          if (light) hero.fuse = seconds
+        },
+        ...hero,
+      },
+    },
+  })
+  const seen: number[] = []
+  const errors: string[] = []
+  const allRules = {
+    rests: true,
+    onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }),
+    onTick(room) {
+      for (const hero of room.world.hero) if (ranOut(hero, 'fuse')) seen.push(room.tick)
+    },
+    ...rules,
+  }
+  const log = ({ level, message }) => void (level === 'error' && errors.push(message))
+  const lab = new Lab({ seed: 1, game, rules: allRules, development, log, spectators: { delayMs: 0 } })
+  const room = () => lab.host.rooms.get('main')
+  return { game, rules: allRules, lab, room, seen, errors, hero: (seat = 1) => room().world.hero.ownedBy(seat) }
+}
+
+/** For each frame that shows the fuse of seat 1 running: the tick at which it would end, by the frame's time. */
+function endsShownTo(client, time: 'tick' | 'viewTick', leastLeft = 0): number[] {
+  const ends: number[] = []
+  client.onFrame((view, frame) => {
+    const left = view.hero.ownedBy(1)?.fuse ?? 0
+    if (left > leastLeft && left < 1.8) ends.push(frame[time] + left * RATE)
+  })
+  return ends
+}
+
+function expectAllNear(ends: number[], endTick: number): void {
+  expect(ends.length).toBeGreaterThan(20)
+  expect(Math.max(...ends.map((end) => Math.abs(end - endTick)))).toBeLessThan(0.02)
+}
+
+describe('a timer field', () => {
+  it('rounds to the nearest tick, lasts at least one, and runs out once unless it is cancelled', async () => {
+    const { lab, hero, room, seen } = fuses()
+    await lab.join({ path: PATH, displayHz: 0 })
+    await lab.run(200)
+    const read = [0.001, 0.12, 0.13, 30].map((seconds) => Object.assign(hero(), { fuse: seconds }).fuse)
+    expect(read).toEqual([0.05, 0.1, 0.15, 30])
+    expect(room().spawn('hero', { secret: 0.5 }).secret).toBe(0.5)
+    hero().fuse = 0.5
+    const endTick = room().tick + 10
+    await lab.run(1_000)
+    expect([hero().fuse, hero().ends, seen]).toEqual([0, 1, [endTick + 1]])
+    hero().fuse = 0.5
+    await lab.run(200)
+    hero().fuse = 0
+    await lab.run(1_000)
+    expect([hero().ends, seen.length]).toEqual([1, 1])
+  })
+
+  it.each([
+    [31, 30],
+    [Number.POSITIVE_INFINITY, 30],
+    [-1, 0],
+    [Number.NaN, 5],
+  ])('refuses %d in development, and then has %d s left in production', async (seconds, left) => {
+    const [strict, built] = [fuses(), fuses({ development: false })]
+    for (const { lab, hero } of [strict, built]) {
+      await lab.join({ path: PATH, displayHz: 0 })
+      await lab.run(200)
+      hero().fuse = 5
+    }
+    expect(() => Object.assign(strict.hero(), { fuse: seconds })).toThrow(`hero.fuse was set to ${seconds}`)
+    expect(Object.assign(built.hero(), { fuse: seconds }).fuse).toBe(left)
+  })
+
+  it('is refused where it cannot work', () => {
+    const places = [
+      () => ({ input: { wait: timer(1) } }),
+      () => ({ input: { cast: press({ wait: timer(1) }) } }),
+      () => ({ events: { cast: { wait: timer(1) } } }),
+      () => ({ commands: { cast: { wait: timer(1) } } }),
+      () => ({ messages: { toServer: { cast: { wait: timer(1) } } } }),
+      () => ({ messages: { toClient: { cast: { waits: list(timer(1), 2) } } } }),
+      () => ({ entities: { hero: { fields: { waits: list(timer(1), 2) } } } }),
+      () => ({ entities: { hero: { fields: { spell: record({ wait: timer(1) }) } } } }),
+      () => ({ grids: { crops: grid(4, 4, timer(1)) } }),
+    ]
+    for (const place of places)
+      expect(() => defineGame({ id: 'no', input: {}, entities: {}, ...place() })).toThrow(
+        'is a timer, which works only',
+      )
+    for (const seconds of [0, -1, Number.NaN, 604_801]) expect(() => timer(seconds)).toThrow('unusable maximum')
+    expect(() => fuses({ hero: { motion: (hero) => ranOut(hero, 'fuse') } })).toThrow('in a motion')
+  })
+
+  it('pauses while its entity is asleep', async () => {
+    const { lab, hero, seen } = fuses()
+    const shown = endsShownTo(await lab.join({ path: PATH }), 'tick')
+    await lab.run(200)
+    Object.assign(hero(), { fuse: 1, asleep: true, own: 1 })
+    await lab.run(2_000)
+    expect([hero().fuse, hero().own, shown.at(-1) - shown.at(-2) > 0.3]).toEqual([1, 1, true])
+    hero().asleep = false
+    await lab.run(500)
+    expect([hero().fuse, hero().own]).toEqual([0.5, 0.5])
+    await lab.run(1_000)
+    expect([hero().ends, seen.length]).toEqual([1, 1])
+  })
+
+  it('lets a room go idle, which reads the right time, and wakes for the tick in which it runs out', async () => {
+    const { lab, hero, room, seen } = fuses()
+    await lab.join({ path: PATH, displayHz: 0 })
+    await lab.run(200)
+    hero().fuse = 8
+    const endTick = room().tick + 8 * RATE
+    await lab.run(5_000)
+    expect(room().stats.isResting).toBe(true)
+    expect(hero().fuse).toBeCloseTo(3, 0)
+    await lab.run(2_000)
+    expect(room().stats.isResting).toBe(true)
+    await lab.run(3_000)
+    expect([hero().ends, seen]).toEqual([1, [endTick + 1]])
+  })
+
+  it('keeps a room awake while a step reads its time left', async () => {
+    const step = (hero) => void (hero.fuse === 1 && hero.ends++)
+    const { lab, hero, room } = fuses({ hero: { step } })
+    await lab.join({ path: PATH, displayHz: 0 })
+    await lab.run(200)
+    hero().fuse = 6
+    await lab.run(8_000)
+    expect([hero().ends, room().stats.isResting]).toEqual([1, true])
+  })
+
+  it('costs no bytes while it runs, also if a motion reads it', LONG, async () => {
+    const bytesWith = async (seconds: number) => {
+      const motion = (hero) => {
+        hero.x += hero.fuse > 10 ? 0.25 : 0.5
+      }
+      const { lab, hero } = fuses({ hero: { motion, step: undefined } })
+      const ann = await lab.join({ path: PATH, displayHz: 0 })
+      await lab.run(200)
+      hero().fuse = seconds
+      await lab.run(1_000)
+      const before = ann.stats.bytesIn
+      await lab.run(2_000)
+      return ann.stats.bytesIn - before
+    }
+    expect((await bytesWith(9)) / (await bytesWith(0))).toBeLessThan(1.02)
+  })
+})
+
+describe('a screen', () => {
+  const interest = { visible: () => true }
+  it.each([
+    ['edition 5', {}],
+    ['edition 2', { edition: 2 }],
+    ['interest', { rules: { interest } }],
+  ])('reads a timer at the time at which its entity is drawn: %s', LONG, async (_, options) => {
+    const { lab, seen, hero, errors } = fuses(options)
+    const [ann, bob] = [await lab.join({ path: PATH }), await lab.join({ path: PATH })]
+    const spectator = await lab.join({ path: PATH, spectateMs: 0 })
+    const shown = [endsShownTo(ann, 'tick'), endsShownTo(bob, 'viewTick'), endsShownTo(spectator, 'viewTick')]
+    let [longest, rivals] = [0, 0]
+    ann.onFrame((view) => {
+      longest = Math.max(longest, view.hero.ownedBy(1)?.fuse ?? 0)
+    })
+    bob.onFrame((view) => {
+      rivals += view.hero.ownedBy(1)?.own ?? 0
+    })
+    await lab.run(600)
+    hero().own = 5
+    ann.press('light')
+    await lab.run(2_600)
+    for (const ends of shown) expectAllNear(ends, seen[0] - 1)
+    expect([longest, rivals, errors]).toEqual([2, 0, []])
+  })
+
+  it('in a kill cam reads it at the time of the watched screen', LONG, async () => {
+    const { lab, seen, room } = fuses()
+    const [ann, bob, eve] = [
+      await lab.join({ path: PATH }),
+      await lab.join({ path: PATH }),
+      await lab.join({ path: PATH }),
+    ]
+    // A kill cam interpolates the time left, so the last fraction of a tick lasts until its next packet.
+    const shown = [endsShownTo(bob, 'tick', 1 / RATE), endsShownTo(eve, 'viewTick', 1 / RATE)]
+    await lab.run(600)
+    const players = room().players
+    players.get(2).watch(players.get(1), { msAgo: 300, forMs: 9_000 })
+    players.get(3).watch(players.get(2), { msAgo: 300, forMs: 9_000 })
+    await lab.run(300)
+    ann.press('light')
+    await lab.run(3_000)
+    for (const ends of shown) expectAllNear(ends, seen[0] - 1)
+    expect([players.get(2).watching, players.get(3).watching]).toEqual([1, 2])
+  })
+
+  it.each([5, 2])('and seenBy agree in edition %d', async (edition) => {
+    const found: number[][] = [[], []]
+    const step = (hero, _input, ctx) => {
+      const { world, tick } = ctx.seenBy(hero)
+      const left = world.hero.ownedBy(1)?.fuse ?? 0
+      if (hero.owner === 2 && left > 0) found[ctx.predicting ? 0 : 1].push(tick + left * RATE)
+    }
+    const { lab, hero, room } = fuses({ edition, hero: { step } })
+    await lab.join({ path: PATH })
+    await lab.join({ path: PATH })
+    await lab.run(600)
+    hero().fuse = 2
+    const endTick = room().tick + 2 * RATE
+    await lab.run(2_500)
+    for (const ends of found) expectAllNear(ends, endTick)
+  })
+
+  it('cannot ask whether a timer ran out', async () => {
+    const { lab } = fuses()
+    const ann = await lab.join({ path: PATH })
+    let drawn: never
+    ann.onFrame((view) => {
+      drawn = view.hero.ownedBy(1)
+    })
+    await lab.run(500)
+    expect(() => ranOut(drawn, 'fuse')).toThrow('a drawn or rewound entity')
+  })
+})
+
+describe('with late inputs, the step and the rules each see one end of a timer', () => {
+  const motion = (hero) => {
+    hero.x += 0.5
+  }
+  it.each([
+    ['that runs out during a stall', { seconds: 0.6, pressMs: -400, stallMs: 400 }],
+    ['that starts and runs out during a stall', { seconds: 0.1, pressMs: 0, stallMs: 280 }],
+    ['that runs out in guesses which become final', { seconds: 0.8, pressMs: -400, stallMs: 4_000 }],
+  ])('%s', async (_, { seconds, pressMs, stallMs }) => {
+    const { lab, hero, seen, errors } = fuses({ seconds, hero: { motion }, rules: { rests: false } })
+    const uplink = new FrozenLink(false)
+    const ann = await lab.join({ path: PATH, displayHz: 0, tapClient: uplink.tap })
+    await lab.run(1_000)
+    ann.press('light')
+    await lab.run(-pressMs)
+    uplink.freeze()
+    await lab.run(stallMs)
+    uplink.thaw()
+    await lab.run(1_500)
+    expect([hero().ends, seen.length, errors]).toEqual([1, 1, []])
+  })
+
+  it.each(['migrates', 'fails over'])('that runs out in guesses just before the room %s', LONG, async (how) => {
+    const { game, rules, seen } = fuses({ seconds: 0.4, hero: { motion }, rules: { rests: false } })
+    const cluster = new SpectatedCluster(game, Array(3).fill({ game, rules, rebalance: false }))
+    const uplink = new FrozenLink(false)
+    cluster.tapClient = uplink.tap
+    const ann = await cluster.join()
+    cluster.tapClient = (link) => link
+    const hero = () => cluster.owner.server.host.runner.roomNamed('main').forRules.world.hero.at(0)
+    await cluster.run(1_500)
+    ann.press('light')
+    await cluster.run(200)
+    uplink.freeze()
+    await cluster.run(450)
+    expect([hero().ends, seen.length]).toEqual([0, 1])
+    if (how === 'migrates') expect(await cluster.move()).toBe('moved')
+    else cluster.kill(cluster.owner)
+    uplink.thaw()
+    await cluster.run(5_000)
+    expect([hero().ends, seen.length]).toEqual([1, 1])
+  })
+})
+
+it('check and a recording accept a game with timers', LONG, async () => {
+  const { game, rules } = fuses()
+  const problems = await checkGame({ game, rules }, { seconds: 5 })
+  expect(problems.filter(({ message, where }) => /fuse|timer/.test(message + where))).toEqual([])
+  const match = testMatch(game, rules, { record: true })
+  const ann = await match.join()
+  ann.press('light')
+  await match.run(1_000)
+  const { fuse } = match.room.world.hero.at(0)
+  const { tick } = match.room
+  const replay = new Replay(openJournal(match.recording(), game))
+  replay.seek(tick)
+  expect([replay.world.byName.hero.at(0).fuse, fuse > 0]).toEqual([fuse, true])
+})
