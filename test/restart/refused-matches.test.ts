@@ -245,7 +245,7 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
       await enter('cid', 'den', game)
       return [bag, host.rooms.get('den').attributes.chest, gold.banked()]
     }
-    return { ...gold, faults, ann, room, restart, audit }
+    return { ...gold, faults, first, ann, room, restart, audit }
   }
 
   it('keep what was answered, and its effects do not wait for the database', LONG, async () => {
@@ -304,6 +304,23 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     const answered = asking(ann, 'stash')
     await rig.run(1_500, () => answered.length > 0)
     expect([answered, await audit()]).toEqual([['stash'], [99, 1, 0]])
+  })
+
+  it('that have stopped hold an answer through a reconnect and a throw, until the database is back', LONG, async () => {
+    const { rig, bugs, faults, first, ann } = await playing({ edition: 5, bytes: 300_000 })
+    const answered = asking(ann, 'stash')
+    await rig.run(500)
+    first.links[0].close({ code: 'CONNECTION_LOST', message: '' })
+    await rig.run(1_500)
+    expect([answered, ann.client.connection.state, ann.client.stats.reconnects]).toEqual([[], 'connected', 1])
+    bugs.onTick = true
+    await rig.run(100)
+    bugs.onTick = false
+    await rig.run(1_000)
+    expect([answered, rig.events().includes('room-failed')]).toEqual([[], true])
+    faults.isCut = false
+    await rig.run(8_000, () => answered.length > 0)
+    expect([answered, first.host.rooms.get('den').attributes.chest]).toEqual([['stash'], 1])
   })
 
   it('that are delayed have every answer of edition 5', LONG, async () => {
