@@ -29,11 +29,14 @@ it('bench finds that a game waits for the server, and a comparison shows what pr
   expect(before.advice.map(({ setting }) => setting)).toEqual(['predict', 'snapshotRate: 30'])
 
   project.change(GAME, '1 / 256) } }', '1 / 256) }, step(dot, { move }) { dot.x = 50 + move.x } }')
+  // As Tickmesh 0.7.0 wrote it, whose bots had no round trip.
+  project.write({ 'result.json': JSON.stringify({ ...before, roundTripsMs: undefined }) })
   const after = await bench('--compare', 'result.json', '--html', 'report.html')
   expect(after.cells[0]?.pressToScreenMs).toBeLessThan(17)
   expect(after.comparison?.changes).toContainEqual(
     expect.objectContaining({ figure: 'Press to screen, p99', better: true }),
   )
+  expect(after.comparison?.settings).toEqual(['roundTripsMs missing → [20,70,120]'])
   expect(readFileSync(join(project.folder, 'report.html'), 'utf8')).toContain('<h1>sample on bad networks</h1>')
   expect(readdirSync(project.folder).filter((name) => name.startsWith('.tickmesh'))).toEqual([])
 })

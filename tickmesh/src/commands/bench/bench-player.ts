@@ -8,6 +8,7 @@ import type { GameModule } from '../../project/game-module.ts'
 import { sendRandomMessages } from '../../testing/random-messages.ts'
 import { randomPlayer } from '../../testing/random-player.ts'
 import { gameErrorCollector } from './game-worker.ts'
+import { ROUND_TRIPS_MS } from './round-trips.ts'
 
 /** What the author chose on the command line. */
 export interface PlayChoices {
@@ -30,6 +31,8 @@ export interface GameFacts {
   readonly needsBots?: boolean
   readonly tickRate: number
   readonly snapshotRate: number
+  /** The round trips that the players get in turn, except those on a measured network. Results of 0.7.0 lack it. */
+  readonly roundTripsMs?: readonly number[]
 }
 
 const USUAL_ROOM_SIZE = 8
@@ -49,6 +52,7 @@ export function factsOf({ game, bots }: GameModule, { roomSize, isRandom }: Play
     ...(bots !== undefined && bots.fill > 1 && { needsBots: size < Math.min(game.maxPlayers, fill) }),
     tickRate: game.tickRate,
     snapshotRate: game.snapshotRate,
+    roundTripsMs: ROUND_TRIPS_MS,
   }
 }
 

@@ -47,7 +47,7 @@ export interface Comparison {
   readonly settings: readonly string[]
 }
 
-const OF_GAME = ['game', 'playedBy', 'roomSize', 'tickRate', 'snapshotRate']
+const OF_GAME = ['game', 'playedBy', 'roomSize', 'tickRate', 'snapshotRate', 'roundTripsMs']
 const SETTINGS = {
   game: [...OF_GAME, 'seed', 'secondsPerCell', 'roomOptions', 'networkModel'],
   load: [...OF_GAME, 'url', 'hasWebRtc', 'keepsMatches', 'secondsPerStep', 'endedBy'],
