@@ -1,14 +1,14 @@
 /**
- * Tells a full process from rooms that only wait for each other. While the work fits, the tick loop catches up in every
- * cycle, however the rooms collide, and fewer snapshots would not help. This needs no measure of CPU time, so it also
- * holds under a CPU quota, and when other threads or programs take the core.
+ * Distinguishes a saturated process from rooms that only wait for each other. While the work fits, the tick loop catches
+ * up in every cycle, however the rooms collide, and fewer snapshots would not help. This needs no measure of CPU time,
+ * so it also holds under a CPU quota, and when other threads or programs take the core.
  */
 import type { TickSchedule } from './tick-schedule.ts'
 
 /** A cycle is the time between two usual snapshots, or a room's own period if that is longer. */
 const MIN_CYCLE_MS = 50
 /**
- * After a later wake-up than this, sockets, other code or the system have kept the loop from running. A coarse timer, as
+ * If the loop wakes up later than this, sockets, other code or the system have kept it from running. A coarse timer, as
  * on Windows, is up to 16 ms late by itself.
  */
 const LATE_WAKE_MS = 20
