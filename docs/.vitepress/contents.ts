@@ -101,6 +101,11 @@ export const parts: readonly Part[] = [
         'porting a single-player Phaser platformer; what replaces Arcade physics; one-way platforms',
       ),
       page(
+        'recipes/enemies.md',
+        'From Phaser timers and tweens to fields',
+        'porting an enemy: a state machine, delayedCall, a tween, animation callbacks',
+      ),
+      page(
         'recipes/jumping.md',
         'Jumping, and 3D',
         'heights, gravity, ground and walls; which axis is up; a complete three.js client',
