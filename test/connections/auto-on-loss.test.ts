@@ -16,7 +16,7 @@ interface Setup {
   readonly spectateMs?: number
   /** The client's main thread, or the server's, stands still for 200 ms of every second. */
   readonly busy?: 'client' | 'server'
-  /** This transport delivers to the client 30 ms later than the other. */
+  /** This transport delivers to the client 120 ms later than the other. */
   readonly slower?: 'websocket' | 'webrtc'
   readonly groupsTicks?: boolean
   readonly maxInputWaitMs?: number
@@ -60,7 +60,7 @@ async function play({
   const tap = (way: typeof up, receiver: Setup['busy']) => (inner: Link) => {
     let [packets, lastMs] = [0, 0]
     const kind = inner.ordered ? 'websocket' : 'webrtc'
-    const oneWayMs = rttMs / 2 + (way === down && kind === slower ? 30 : 0)
+    const oneWayMs = rttMs / 2 + (way === down && kind === slower ? 120 : 0)
     const later = (delayMs: number, run: () => void) => {
       const arrivalMs = awakeMs(receiver, Math.max(now() + delayMs, way.stalledUntilMs) + oneWayMs)
       lastMs = Math.max(lastMs + 1e-6, arrivalMs)
@@ -81,8 +81,8 @@ async function play({
     } satisfies Link & { kind: string }
   }
   const sample = () => ({ move: net.isMoving ? Math.sin(now() / 50) : 0 })
-  // A steady movement makes snapshots build on two earlier ones, which a spectator must have after a switch, too.
-  const other = await lab.join({ path: { rttMs: 10 }, displayHz: 0, sample: slower ? () => ({ move: 1 }) : sample })
+  // A smooth curve makes snapshots build on two earlier ones, which a spectator must have after a switch, too.
+  const other = await lab.join({ path: { rttMs: 10 }, displayHz: 0, sample: slower ? () => ({ move: Math.sin(now() / 400) }) : sample })
   const room = await lab.join({
     link: 'auto',
     ...(preferWebRtc !== undefined && { preferWebRtc }),

@@ -1,4 +1,7 @@
-/** How the status line looks. The page's own style can move it: `tickmesh-status { top: auto; bottom: 10% }`. */
+/**
+ * How the status line looks. The page's own style can move it: `tickmesh-status { top: auto; bottom: 10% }`. With the
+ * class `soon`, short waits stay unnoticed. A comment within the string would be part of every build.
+ */
 export const STATUS_STYLE = `
 :host {
   position: fixed;
@@ -21,7 +24,6 @@ export const STATUS_STYLE = `
   pointer-events: none;
 }
 :host([hidden]), [hidden] { display: none; }
-/* Short waits stay unnoticed. */
 :host(.soon) { animation: appear 0.2s 0.5s backwards; }
 :host(.briefly) { animation: appear 0.5s 8s reverse forwards; }
 button {

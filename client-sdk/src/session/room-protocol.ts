@@ -321,6 +321,11 @@ export class RoomProtocol implements SessionRoom {
     // This comes first, because the client then sends inputs again, and this server must be able to read them.
     this.#adaptTo(welcome)
     client.resume(welcome.tick, welcome.epochMs, owner, nowMs, welcome.maxInputWaitMs)
+    // A spectator's old link may have been ahead. Its snapshots have other baselines, so the new link must replace them.
+    if (welcome.watched) {
+      client.snapshots.clear(welcome.tick - 1)
+      client.display.playback.forgetAfter(welcome.tick - 1)
+    }
     this.#exchange.burst()
     this.messages.resume(welcome.said)
     this.outbox.kept.resume(welcome.heard ?? 0, welcome.ahead)

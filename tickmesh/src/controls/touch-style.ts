@@ -1,6 +1,6 @@
 /**
  * How the touch controls look. The page's own style can set `--tickmesh-controls`, their colour, and move them with
- * `--tickmesh-controls-margin`.
+ * `--tickmesh-controls-margin`. Buttons lie around the circle in the corner, which is the first button or the right stick.
  */
 export const TOUCH_STYLE = `
 :host {
@@ -50,7 +50,6 @@ export const TOUCH_STYLE = `
   box-shadow: 0 1px 4px rgb(0 0 0 / 0.35);
 }
 button {
-  /* Around the circle in the corner, which is the first button or the right stick. */
   --size: var(--button);
   --out: calc(var(--corner) / 2 + var(--button) / 2 + 18px + var(--ring) * (var(--button) + 14px));
   right: calc(var(--right) + var(--corner) / 2 - var(--size) / 2 - cos(var(--angle)) * var(--out));
