@@ -82,7 +82,11 @@ async function play({
   }
   const sample = () => ({ move: net.isMoving ? Math.sin(now() / 50) : 0 })
   // A smooth curve makes snapshots build on two earlier ones, which a spectator must have after a switch, too.
-  const other = await lab.join({ path: { rttMs: 10 }, displayHz: 0, sample: slower ? () => ({ move: Math.sin(now() / 400) }) : sample })
+  const other = await lab.join({
+    path: { rttMs: 10 },
+    displayHz: 0,
+    sample: slower ? () => ({ move: Math.sin(now() / 400) }) : sample,
+  })
   const room = await lab.join({
     link: 'auto',
     ...(preferWebRtc !== undefined && { preferWebRtc }),
