@@ -356,13 +356,14 @@ export class Admission {
     if (player === undefined && !isBot && takeSeatOfBot(seats)) player = seats.admit(link, newcomer)
     if (player === undefined) {
       newcomer.pass?.gone(false)
-      if (characters?.replace(characters.keyOf(grant.identity)) === true)
+      // In a locked room, the other tab would lose its seat, and this one would not get it.
+      if (!seats.free.locksOut(newcomer) && characters?.replace(characters.keyOf(grant.identity)) === true)
         throw new NetError(
           'NOT_READY',
           'your other tab still has the seat, and leaves it now.',
           'Try again in a second.',
         )
-      throw noSeat(id, room.match.seats)
+      throw noSeat(id, room.match)
     }
     player.connection.client = this.capabilitiesOf(hello, room.match.game)
     this.resumeTokens.placed(player.id, { room, player, claim })

@@ -6,6 +6,7 @@ import { MAX_TICKET_MS } from '#tickets'
 import { checkRoomId } from '../connections/check-room-id.ts'
 import type { Tickets } from '../connections/tickets.ts'
 import type { ServerRoom } from '../features/server-room.ts'
+import { isLocked } from '../room/api/room-listing.ts'
 import { noSeat } from '../room/seats/seat-allocator.ts'
 import { randomId } from '../store/random-id.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
@@ -95,6 +96,8 @@ export class SeatReservations {
     // Every room has a first seat.
     const isFirst = identities.length === 1 && room.seats.free.taken === 0
     if (room.lifecycle.awaitsSeats && !isFirst) await this.awaitSeats(room)
+    // A cluster without keys asks for no tickets, and must hear of the lock all the same.
+    if (isLocked(room.match)) throw noSeat(id, room.match)
     const known = room.lifecycle.awaitsSeats ? {} : { seats: room.match.seats }
     if (tickets === undefined || identities.length === 0) return { tickets: [], ...known }
     const ticketIds = identities.map(() => randomId(this.options.entropy))
@@ -165,7 +168,7 @@ export class SeatReservations {
     }
     const untilMs = this.options.timer.nowMs() + ms
     return ticketIds.map((ticketId) => {
-      if (!takeSeatOfBot(seats)) throw noSeat(id, match.seats)
+      if (!takeSeatOfBot(seats)) throw noSeat(id, match)
       time.handle.wake()
       return seats.free.reserve(ticketId, untilMs)
     })

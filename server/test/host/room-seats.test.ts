@@ -1,5 +1,5 @@
 import { setImmediate as turn } from 'node:timers/promises'
-import { defineGame, NetError } from '@tickmesh/shared'
+import { defineGame, NetError, type Shape } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import type { Room, Rules } from '../../src/index.ts'
 import { later, settled } from '../later.ts'
@@ -18,7 +18,7 @@ const roomOf = (server: TestServer<Walkers>) => server.host.rooms.get('main') as
 const outcomeOf = (client: RawClient) => client.welcome?.seat ?? client.of('refused')[0]?.code
 
 /** Lets a client join with each of these hellos, all before the same tick. */
-async function come(server: TestServer<Walkers>, ...hellos: object[]): Promise<RawClient[]> {
+async function come<S extends Shape>(server: TestServer<S>, ...hellos: object[]): Promise<RawClient[]> {
   const clients = hellos.map((hello) => {
     const client = server.connect()
     client.hello({ room: 'main', ...hello })
@@ -30,7 +30,7 @@ async function come(server: TestServer<Walkers>, ...hellos: object[]): Promise<R
   return clients
 }
 
-async function outcomes(server: TestServer<Walkers>, ...hellos: object[]): Promise<unknown[]> {
+async function outcomes<S extends Shape>(server: TestServer<S>, ...hellos: object[]): Promise<unknown[]> {
   return (await come(server, ...hellos)).map(outcomeOf)
 }
 
@@ -173,5 +173,52 @@ describe('the seats stay', () => {
     const { host } = new TestServer(version(maxPlayers), { upgrade: true })
     const replica = host.games.upgrader.upgrade(room.backup.keyframe('for-restart'))
     expect(host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, replica).forRules.seats).toBe(seats)
+  })
+})
+
+describe('a room that is listed as closed', () => {
+  const duels = (edition: 4 | 5) => defineGame({ id: 'duels', edition, maxPlayers: 4, input: {}, entities: {} })
+  const CLOSES_AT_TWO = {
+    onJoin(room: Pick<Room<Walkers>, 'list'> & { readonly players: { readonly size: number } }) {
+      if (room.players.size === 2) room.list({ state: 'closed' })
+    },
+  }
+  const serverOf = (edition: 4 | 5) => new TestServer(duels(edition), CLOSES_AT_TWO, { tickets })
+
+  it('refuses newcomers, also those of the same tick and after a player has left, until it opens', async () => {
+    const server = serverOf(5)
+    const clients = await come(server, {}, {}, {})
+    expect(clients.map(outcomeOf)).toEqual([1, 2, 'ROOM_FULL'])
+    expect(clients[2]?.of('refused')[0]?.message).toContain('the room "main" is closed to new players')
+    clients[0]?.control({ t: 'leave' })
+    expect(await outcomes(server, {})).toEqual(['ROOM_FULL'])
+    await expect(server.host.reserve({ room: 'main' })).rejects.toThrow(/ROOM_FULL.*closed/)
+    await expect(server.host.reserveAll('main', [])).rejects.toThrow(/ROOM_FULL.*closed/)
+    server.host.rooms.get('main')?.list({ state: 'open' })
+    expect(await outcomes(server, {})).toEqual([1])
+  })
+
+  it('admits those whose seats were reserved before', async () => {
+    const server = serverOf(5)
+    const party = await server.host.reserveAll('main', ['ann', 'bob', 'cy'])
+    const hellos = party.tickets.map((ticket) => ({ ticket }))
+    expect(await outcomes(server, ...hellos.slice(0, 2))).toEqual([1, 2])
+    expect(await outcomes(server, {})).toEqual(['ROOM_FULL'])
+    expect(await outcomes(server, ...hellos.slice(2))).toEqual([3])
+  })
+
+  it('stays locked in a stored copy', async () => {
+    const [old, next] = [serverOf(5), serverOf(5)]
+    const room = old.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby: line() })
+    await come(old, {}, {})
+    const replica = next.host.games.upgrader.upgrade(room.backup.keyframe('for-restart'))
+    next.host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, replica)
+    expect(await outcomes(next, {})).toEqual(['ROOM_FULL'])
+  })
+
+  it('admits all in edition 4', async () => {
+    const server = serverOf(4)
+    expect(await outcomes(server, {}, {}, {})).toEqual([1, 2, 3])
+    expect(await outcomes(server, { ticket: await server.host.reserve({ room: 'main' }) })).toEqual([4])
   })
 })

@@ -240,6 +240,8 @@ export interface ServerOnlyDefaults {
   readonly dropsCulprits: boolean
   /** A match or a saved world is converted to another tick rate. An older game counts ticks by hand, so it is refused. */
   readonly convertsTickRate: boolean
+  /** A room that is listed as `closed` refuses newcomers. Otherwise only quick match avoids it. */
+  readonly locksClosedRooms: boolean
 }
 
 const UP_TO_FOURTH: ServerOnlyDefaults = {
@@ -254,6 +256,7 @@ const UP_TO_FOURTH: ServerOnlyDefaults = {
   alwaysRecovers: false,
   dropsCulprits: false,
   convertsTickRate: false,
+  locksClosedRooms: false,
 }
 const FROM_FIFTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: false,
@@ -267,6 +270,7 @@ const FROM_FIFTH: ServerOnlyDefaults = {
   alwaysRecovers: true,
   dropsCulprits: true,
   convertsTickRate: true,
+  locksClosedRooms: true,
 }
 
 type ServerColumns = ServerDefaults & ServerOnlyDefaults

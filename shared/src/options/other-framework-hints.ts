@@ -6,7 +6,7 @@ const STATE =
 const MESSAGES = 'Declare the message in `messages.toServer` of defineGame, and handle it in `messages` of the rules.'
 const SEAT = 'Use the seat: `player.seat` in the rules, `room.seat` in a client.'
 const SNAPSHOTS = 'Set `snapshotRate` in defineGame.'
-const LISTING = 'Use room.list in the rules, and room.setSeats to keep players out.'
+const LISTING = "Use room.list in the rules. room.list({ state: 'closed' }) keeps new players out."
 
 export const HABITS: Readonly<Record<string, string>> = {
   onUpdate: EACH_TICK,

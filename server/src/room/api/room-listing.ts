@@ -1,14 +1,15 @@
 /** What a game tells the cluster's lobby about a room, so that players can find and filter it. */
 import { NetError } from '@tickmesh/shared'
-import { encodeControl } from '@tickmesh/shared/internal'
+import { type CompiledGame, encodeControl, serverDefaults } from '@tickmesh/shared/internal'
 import { LimitError } from './limit-error.ts'
 
 type ListedValue = string | number | boolean
 
 export interface RoomListing {
   /**
-   * `closed` tells players not to join any more, for example because the match has begun. Without this property, the
-   * room is shown as open, or as full when no seat is free.
+   * `closed` locks the room, for example because the match has begun: newcomers get ROOM_FULL, and `overflow` and quick
+   * match take them elsewhere. Players who have a seat or a reservation, bots and spectators still get in. `open`
+   * unlocks it. Up to edition 4, a closed room is only left out of quick match.
    */
   readonly state?: 'open' | 'closed'
   /** Values that players can filter by, such as `mode`, `map`, `skill` or `code`. They cannot be nested. */
@@ -82,6 +83,18 @@ export function withSeats(before: KeptListing | undefined, seats: number, maxPla
 export function seatsOf(listing: KeptListing | undefined, maxPlayers: number): number {
   const seats = listing?.seats ?? maxPlayers
   return Number.isInteger(seats) && seats >= 1 ? Math.min(seats, maxPlayers) : maxPlayers
+}
+
+/** What decides how many newcomers a room takes. */
+export interface SeatedMatch {
+  readonly game: CompiledGame
+  readonly listing: KeptListing | undefined
+  readonly seats: number
+}
+
+/** True if the rules have closed the room to newcomers. A ranked room is always listed as closed, and admits its roster. */
+export function isLocked({ game, listing }: SeatedMatch): boolean {
+  return listing?.state === 'closed' && listing.ranked === undefined && serverDefaults(game).locksClosedRooms
 }
 
 /**

@@ -325,6 +325,8 @@ export interface Room<S extends Shape = Shape> {
   /**
    * Changes how the cluster's lobby shows this room. What `listing` leaves out stays as it was. By default a room is
    * shown as open, or as full when no seat is free. Other shards get changes a few times a second.
+   *
+   *     room.list({ state: 'closed' }) // locks the room, with or without a lobby
    */
   list(listing: RoomListing): void
   /** How many players this room takes: the game's `maxPlayers`, unless you have called `setSeats`. */

@@ -4,6 +4,7 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { type DepartedPlayerGuard, LateCallError, type Stay } from '../api/departed-player-guard.ts'
+import { isLocked, type SeatedMatch } from '../api/room-listing.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Newcomer, Reservation } from '../players/resume-token.ts'
 
@@ -11,14 +12,13 @@ export class SeatAllocator {
   readonly reservations = new Map<number, Reservation>()
   /** The last players who left while `async` functions ran for them, by seat. */
   private readonly lastStays = new Map<number, Stay>()
-  /** `room.seats` is how many seats the room has now. */
-  private readonly room: { readonly seats: number }
+  private readonly room: SeatedMatch
   private readonly players: readonly ServerPlayer[]
   private readonly clock: { nowMs(): number }
   private readonly departedPlayerGuard: DepartedPlayerGuard
 
   constructor(
-    room: { readonly seats: number },
+    room: SeatedMatch,
     players: readonly ServerPlayer[],
     clock: { nowMs(): number },
     departedPlayerGuard: DepartedPlayerGuard,
@@ -45,7 +45,7 @@ export class SeatAllocator {
 
   /** How many more people the room takes, if bots give their seats up. */
   get freeForPeople(): number {
-    return Math.max(0, this.room.seats - this.countInUse(isPerson))
+    return isLocked(this.room) ? 0 : Math.max(0, this.room.seats - this.countInUse(isPerson))
   }
 
   /** Counts the reserved seats, and those of the players that `counts` selects, unless they leave in the next tick. */
@@ -57,15 +57,22 @@ export class SeatAllocator {
   }
 
   /**
-   * Whether a newcomer may keep the seat that it got. The rules may have lowered the number of seats since then, in
-   * `onCreate` or in the `onJoin` of another player. `behind` are the newcomers who came later.
+   * Whether a newcomer may keep the seat that it got. The rules may have lowered the number of seats or locked the room
+   * since then, as in `onCreate` or in the `onJoin` of another player. `behind` are the newcomers who came later.
    */
   mayKeep(player: ServerPlayer, behind: readonly ServerPlayer[]): boolean {
     const { seats } = this.room
-    if (player.reservation !== undefined || (player.seat <= seats && this.taken <= seats)) return true
+    if (player.reservation !== undefined) return true
+    if (this.locksOut(player.who)) return false
+    if (player.seat <= seats && this.taken <= seats) return true
     const isAhead = (other: ServerPlayer) =>
       other.stay.state !== 'gone' && !behind.includes(other) && (isPerson(other) || !isPerson(player))
     return player.seat <= seats && this.countInUse(isAhead) <= seats
+  }
+
+  /** A lock does not apply to bots, which have their own rule, `mayChange`. */
+  locksOut({ isBot }: Newcomer): boolean {
+    return isBot !== true && isLocked(this.room)
   }
 
   /** Reserves a seat for a ticket until `untilMs`. Returns the seat's number, or 0 if no seat is free. */
@@ -149,8 +156,11 @@ export class SeatAllocator {
   }
 }
 
-export function noSeat(room: string, seats: number): NetError {
-  const problem = `all ${seats} seats of the room "${room}" are taken.`
+/** A locked room has the code of a full one, so that clients and shards of all releases try another room. */
+export function noSeat(room: string, match: SeatedMatch): NetError {
+  const problem = isLocked(match)
+    ? `the room "${room}" is closed to new players.`
+    : `all ${match.seats} seats of the room "${room}" are taken.`
   return new NetError('ROOM_FULL', problem, 'Choose another room, or try again later.')
 }
 

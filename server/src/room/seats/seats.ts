@@ -95,10 +95,11 @@ export class Seats {
     this.free = new SeatAllocator(match, players, options.clock, hooks.lateCalls)
   }
 
-  /** Gives a newcomer a seat. `onJoin` runs in the next tick. Returns undefined if all seats are taken. */
+  /** Gives a newcomer a seat. `onJoin` runs in the next tick. Returns undefined if the room is full or locked. */
   admit(link: Link, newcomer: Newcomer): ServerPlayer | undefined {
     this.parts.time.handle.markActive()
     const reserved = this.free.reservedFor(newcomer)
+    if (reserved === undefined && this.free.locksOut(newcomer)) return undefined
     const seat = reserved?.seat ?? this.free.freeSeat(newcomer.wantedSeat)
     if (seat === 0) return undefined
     const player = this.add(seat, newcomer, link)
@@ -299,7 +300,7 @@ export class Seats {
     const { match, hooks } = this.parts
     if (!this.free.mayKeep(player, this.joining)) {
       player.stay.state = 'gone'
-      return player.connection.end(noSeat(this.options.id, match.seats).reason)
+      return player.connection.end(noSeat(this.options.id, match).reason)
     }
     setPresent(match.sim, player.seat, true)
     continuePresses(match.sim, player)

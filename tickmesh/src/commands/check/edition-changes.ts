@@ -122,6 +122,12 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     before: 'Any field named `grounded` makes its entity a character on moving platforms.',
     after: 'A field named `grounded` no longer makes its entity a character on moving platforms. Use `groundedFlag()`.',
   },
+  locksClosedRooms: {
+    matters: () => true,
+    before: "After `room.list({ state: 'closed' })`, players can still join by the room's id or code.",
+    after:
+      "After `room.list({ state: 'closed' })`, newcomers get `ROOM_FULL`. To only hide a room, list the attribute `private: true`.",
+  },
   directBots: {
     matters: ({ bots }) => bots !== undefined && bots.direct === undefined,
     before: 'Each bot runs a complete client, which costs more CPU, unless you set `direct: true`.',
