@@ -15,6 +15,7 @@ import { type Edit, type EditPlan, keepsMatches, planEdit } from './plan-edit.ts
 import { projectFolder } from './project-folder.ts'
 import { gameEnvironmentOf, importGame } from './server-environment.ts'
 import { serverLog } from './server-log.ts'
+import { suspectedRenames } from './suspected-renames.ts'
 import { isolated, type RunningGame, startBehindVite } from './start-behind-vite.ts'
 
 /** What `tickmesh dev` adds to plain Vite. */
@@ -130,6 +131,8 @@ export class DevGame {
     this.edit = {}
     this.#arePagesNew = false
     if (plan.matches === 'end' && this.#command?.crash === undefined) this.#say(plan.line)
+    for (const warning of old === undefined ? [] : suspectedRenames(old, next))
+      this.#vite.config.logger.warn(warning, { timestamp: true })
     if (plan.matches !== 'resume') this.#reloadPages()
   }
 
