@@ -2,7 +2,8 @@
 import { join, type Lobby, lobby, type Room } from '@tickmesh/client'
 import { type Rules, type Server, serve } from '@tickmesh/server'
 import { NetError } from '@tickmesh/shared'
-import { afterEach, describe, expect, it } from 'vitest'
+import { defineGame, defineRules } from 'tickmesh'
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { endingsInBackground } from '../../scripts/rigs/in-background.ts'
 
@@ -126,4 +127,36 @@ describe.each([
 it('a cluster without keys, which reserves no seats, fills rooms for two, too', { tags: ['long'] }, async () => {
   await startCluster(FOR_TWO, {})
   expect(sizesOf(await matchSix())).toEqual([2, 2, 2])
+})
+
+it.each([
+  ['a single server', 1],
+  ['a cluster', 2],
+])('on %s, overflow, quick match and the list respect a locked room', { tags: ['long'] }, async (_, count) => {
+  const game = defineGame({ id: 'locks', edition: 5, maxPlayers: 8, input: {}, entities: {} })
+  const rules = defineRules(game, { onJoin: (room) => room.list({ state: room.players.size >= 2 ? 'closed' : 'open' }) })
+  const start = async (name: string, seed?: string) => {
+    const bootstrap = seed === undefined ? { found: 'alone' as const } : { join: [seed] }
+    const cluster = { cluster: 'test', name, port: 0, rebalance: false as const, keys: KEYS, ...bootstrap }
+    const server = await serve(game, rules, { ...PLAIN, ...(count === 1 ? { lobby: true } : { cluster }) })
+    onTestFinished(() => inBackground(server.close()))
+    return server
+  }
+  const first = await start('a')
+  const other = count === 1 ? first : await start('b', first.cluster?.address)
+  await expect.poll(() => other.cluster?.status()?.views.view?.members.length ?? 1, PATIENCE).toBe(count)
+  const idOf = (room: { readonly id: string; leave(): Promise<unknown> }) => {
+    onTestFinished(() => void room.leave())
+    return room.id
+  }
+  const ids: string[] = []
+  for (const { url } of [first, other, first]) ids.push(idOf(await join(game, url, { overflow: true })))
+  expect(ids).toEqual(['main', 'main', 'main-2'])
+  const visitor = await lobby(game, other.url, { name: 'guest' })
+  lobbies.push(visitor)
+  await expect.poll(() => listed()?.sort(), PATIENCE).toEqual(['1/8 open', '2/8 closed'])
+  await expect(visitor.find('main')).rejects.toThrow(/ROOM_FULL.*closed/)
+  expect(idOf(await join(game, await visitor.quickMatch()))).toBe('main-2')
+  // The list may still show that room as open.
+  expect(idOf(await join(game, await visitor.quickMatch()))).not.toMatch(/^main/)
 })

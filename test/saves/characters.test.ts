@@ -1,4 +1,5 @@
-import { defineCharacter, type Player } from 'tickmesh'
+import { defineCharacter, defineGame, defineRules, type Player } from 'tickmesh'
+import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
 import { packCharacter, unpackCharacter } from '../../server/src/features/saves/character-data.ts'
 import { readStored, storedText } from '../../server/src/features/saves/stored-character.ts'
@@ -44,6 +45,18 @@ it('a second tab gets the seat of the first, also in a full room', async () => {
   const second = await join('ann')
   const third = await join('ann')
   expect([hero.of(third.player).gold, ann.closed, second.closed]).toEqual([7, ['REPLACED'], ['REPLACED']])
+})
+
+it('a second tab that a locked room refuses leaves the first in its seat', async () => {
+  const game = defineGame({ id: 'market', edition: 5, input: {}, entities: {} })
+  const rules = defineRules(game, { character: hero, onJoin: (room) => room.list({ state: 'closed' }) })
+  const lab = new Lab({ seed: 1, game, rules, authenticate: ({ auth }) => auth })
+  await lab.join({ auth: 'ann', path: { rttMs: 20 }, displayHz: 0 })
+  await expect(lab.join({ auth: 'ann', path: { rttMs: 20 }, displayHz: 0 })).rejects.toMatchObject({
+    code: 'ROOM_FULL',
+  })
+  await lab.run(200)
+  expect(lab.host.rooms.get('main')?.players.size).toBe(1)
 })
 
 it('a change that cannot be saved whole changes no character', async () => {

@@ -2,7 +2,7 @@
 
 import { roomsOf } from '@tickmesh/server/host'
 import { decodeControl, type Link, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
-import { defineBots, defineCharacter, defineRules, NetError } from 'tickmesh'
+import { defineBots, defineCharacter, defineGame, defineRules, NetError } from 'tickmesh'
 import { checkGame, testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
@@ -262,5 +262,42 @@ describe('a server with several games', () => {
       (await checkGame({ game: town, rules, games: others }, { seconds: 1 })).filter(({ level }) => level === 'error')
     expect(await errors(games)).toEqual([])
     expect((await errors([]))[0]?.message).toContain('no game "cave"')
+  })
+})
+
+describe('a locked room', () => {
+  const keep = defineGame({ id: 'keep', edition: 5, maxPlayers: 4, tickRate: 20, input: {}, entities: {} })
+
+  it('admits a traveller who is on the way, and turns a later one back', async () => {
+    const match = testMatch(keep, {}, { network: { rttMs: 200 } })
+    await match.join({ room: 'inn' })
+    const [ann, bob] = [await match.join(), await match.join()]
+    match.room.travel(playerOf(match.room, ann.seat), { room: 'inn' })
+    await match.run(100)
+    expect(match.roomOf(keep, 'inn')?.players.size).toBe(1)
+    match.roomOf(keep, 'inn')?.list({ state: 'closed' })
+    match.room.travel(playerOf(match.room, bob.seat), { room: 'inn' })
+    await match.run(3_000)
+    expect([ann.roomId, bob.roomId]).toEqual(['inn', 'main'])
+  })
+
+  it('refuses a visitor, but admits its players and bots', async () => {
+    const bots = defineBots(keep, { fill: 3, play: () => ({}) })
+    const rules = defineRules(keep, { onJoin: (room) => room.list({ state: 'closed' }) })
+    const match = testMatch(keep, rules, { bots })
+    const ann = await match.join()
+    ann.disconnect()
+    await match.run(1_000)
+    await ann.reconnect()
+    await expect(match.join()).rejects.toMatchObject({ code: 'ROOM_FULL' })
+    expect([ann.roomId, match.bots.length]).toEqual(['main', 2])
+  })
+
+  it('admits a spectator', async () => {
+    const rules = defineRules(keep, { onJoin: (room) => room.list({ state: 'closed' }) })
+    const lab = new Lab({ game: keep, rules, seed: 1, spectators: {} })
+    await lab.join({ path })
+    await expect(lab.join({ path })).rejects.toMatchObject({ code: 'ROOM_FULL' })
+    expect((await lab.join({ path, spectateMs: 0 })).id).toBe('main')
   })
 })

@@ -59,6 +59,8 @@ it.each(['data/tickmesh.db', 'memory'])(
 
     project.change('src/game.ts', 'tickRate: 20', 'tickRate: 40')
     await dev.prints(/the match ends, because .*tick/)
+    project.change('src/game.ts', 'curse: serverOnly', 'hex: serverOnly')
+    await dev.prints(/drops miner\.curse and adds miner\.hex.*renamedFrom/)
     expect(existsSync(`${project.folder}/data/journals`)).toBe(false)
   },
 )

@@ -1,5 +1,8 @@
+import { defineGame, int } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
+import { gameModule } from '../../src/project/game-module.ts'
 import { GameReloader } from '../../src/vite/game-reloader.ts'
+import { suspectedRenames } from '../../src/vite/suspected-renames.ts'
 
 interface World {
   /** The newest code; an Error if it does not load. */
@@ -109,5 +112,31 @@ describe('the reloader of a game server', () => {
     await loading
     expect(state.running.size).toBe(0)
     expect(await state.reloader.running()).toBeUndefined()
+  })
+})
+
+describe('an edit of the fields', () => {
+  const moduleOf = (type: string, names: string[], upgrade: object = {}) => {
+    const fields = Object.fromEntries(names.map((name) => [name, int(0, 9)]))
+    const game = defineGame({ id: 'boxes', input: {}, entities: { [type]: { fields } } })
+    return gameModule({ game, rules: { upgrade } }, 'src/game.ts')
+  }
+  const old = moduleOf('box', ['size', 'gold'])
+
+  it.each([
+    ['box', ['size', 'coins'], undefined, /drops box\.gold and adds box\.coins.*renamedFrom: { 'box\.coins': 'gold' }/],
+    ['chest', ['size', 'gold'], undefined, /drops box and adds chest.*renamedFrom: { 'chest': 'box' }/],
+    ['chest', ['size', 'coins'], { renamedFrom: { chest: 'box' } }, /renamedFrom: { 'chest\.coins': 'gold' }/],
+  ])('that drops one name and adds another suggests renamedFrom: %s %j', (type, names, upgrade, text) => {
+    expect(suspectedRenames(old, moduleOf(type, names, upgrade))).toEqual([expect.stringMatching(text)])
+  })
+
+  it.each([
+    [['size'], undefined],
+    [['gold', 'size', 'coins'], undefined],
+    [['size', 'coins'], { renamedFrom: { 'box.coins': 'gold' } }],
+    [['size', 'coins'], { dropped: ['box.gold'] }],
+  ])('to %j, with the upgrade %j, causes no warning', (names, upgrade) => {
+    expect(suspectedRenames(old, moduleOf('box', names, upgrade))).toEqual([])
   })
 })
