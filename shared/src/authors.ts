@@ -76,6 +76,7 @@ export { angleDelta, clamp, hypot, lerp, roundHalfEven, wrapAngle } from './math
 export { cos, sin, tan } from './math/trig.ts'
 export { type Solid, solidMesh } from './mesh/collision-mesh.ts'
 export { type LevelMesh, type Platform, platformAt } from './mesh/level-mesh.ts'
+export { platformRef } from './mesh/platform-ref.ts'
 export { type Walker, type WalkOptions, walk } from './mesh/walk.ts'
 export { boxesOverlap, separateBoxes } from './movement/box-pairs.ts'
 export { moveBox } from './movement/move-box.ts'

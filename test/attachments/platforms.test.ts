@@ -5,19 +5,23 @@ import {
   bool,
   defineGame,
   fixed,
+  float32,
   groundedFlag,
   int,
   level,
+  ownerOnly,
   parentRef,
   platformAt,
+  platformRef,
   press,
   solidMesh,
   stick,
   walk,
   watchable,
 } from 'tickmesh'
+import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { searchRounds } from '../../scripts/rigs/rounds.ts'
 import { expectContinuous } from './lifts.ts'
 
@@ -164,13 +168,14 @@ it('in the room of an earlier release, riders stay in the past, where that relea
 })
 
 it.each([
-  ['own', 'own'],
-  ['all', 'all'],
-  ['a function', (entity, seat) => entity.owner === seat || entity.z > -0.5],
+  ['own', 2, 'own'],
+  ['all', 2, 'all'],
+  ['a function', 2, (entity, seat) => entity.owner === seat || entity.z > -0.5],
+  ['own', 5, 'own'],
 ])(
-  'with predict: %s, a walker that steps and jumps on and off a platform jumps on no screen',
+  'with predict: %s in edition %i, a walker that steps and jumps on and off a platform jumps on no screen',
   { tags: ['long'] },
-  async (_, predict) => {
+  async (_, edition, predict) => {
     // The edge of this belt runs along z = 0.
     const points = [-90, 0.1, -50, -90, 0.1, 0, 90, 0.1, 0, 90, 0.1, -50]
     const belt = { ...square(0, 0, 1), points, path: [0, 0, 0, 0, 20, 80, 0, 0, 40, 0, 0, 0] }
@@ -183,6 +188,7 @@ it.each([
       vz: place,
       grounded: bool(),
       tick: int(0, 1e9),
+      ...(edition === 5 && { platform: platformRef() }),
     }
     const step = (player, { move, jump }, ctx) => {
       Object.assign(player, { tick: ctx.tick, vx: 0, vz: move.y * 3, vy: jump && player.grounded ? 6 : player.vy })
@@ -191,6 +197,7 @@ it.each([
     const input = { move: stick(), jump: press() }
     const game = defineGame({
       id: 'belt',
+      edition,
       up: 'y',
       predict,
       level: level(),
@@ -228,8 +235,151 @@ it.each([
         if (jumps) clients[0].press('jump')
         await lab.run(ms)
       }
-      for (const [n, xs] of screens.entries()) expectContinuous(xs, [4 / 60], lag, `screen ${n}`)
+      // A recorded rider is carried already when its slide begins, so the belt's longest rounded step counts.
+      const speed = edition === 5 ? Math.ceil((4 / 60) * 256) / 256 : 4 / 60
+      for (const [n, xs] of screens.entries()) expectContinuous(xs, [speed], lag, `screen ${n}`)
     })
     await fc.assert(property, { numRuns: searchRounds(2, 8, 200) })
   },
 )
+
+describe('a platformRef', () => {
+  const GROUND = square(0, 0, 50)
+  const HARBOUR = { ...GROUND, platforms: [{ ...square(30, 9, 1), path: ferry.path }, ferry] }
+  const walker = { x: place, y: place, z: place, vx: place, vy: place, vz: place, grounded: bool(), tick: int(0, 1e9) }
+
+  /** The player is a gunner who never walks, so its client runs no `walk`. The monster starts on the ferry. */
+  function harbour({ edition = 5, fields = { on: platformRef() }, data = HARBOUR, meshOf = (mesh) => mesh } = {}) {
+    const judged: number[] = []
+    const game = defineGame({
+      id: 'harbour',
+      up: 'y',
+      edition,
+      level: level(),
+      input: { shoot: press() },
+      entities: {
+        monster: {
+          fields: { ...walker, ...fields },
+          step(monster, _input, ctx) {
+            monster.tick = ctx.tick
+            walk(monster, ctx.dt, solidMesh(meshOf(ctx.level)), { radius: 0.4, height: 1.8 })
+          },
+        },
+        gunner: {
+          fields: { x: place, y: place, z: place },
+          step(gunner, { shoot }, ctx) {
+            if (shoot && !ctx.predicting) judged.push(ctx.seenBy(gunner).world.monster.at(0).x)
+          },
+        },
+      },
+    })
+    const onCreate = (room) => {
+      room.setLevel(data)
+      room.spawn('monster', { y: 5.05 })
+    }
+    const onJoin = (room, { seat }) => void room.spawn('gunner', { owner: seat, x: 20 })
+    return { game, rules: { onCreate, onJoin }, judged }
+  }
+
+  /** Returns how far the monster is drawn from its place on the ferry, and how far from there it is judged. */
+  async function shoot(options = {}, jump = 0) {
+    const { game, rules, judged } = harbour(options)
+    const lab = new Lab({ game, rules, seed: 1 })
+    const ann = await lab.join({ path: { rttMs: 200 } })
+    let last = { x: 0, across: 0 }
+    ann.onFrame(({ monster }, { tick }) => {
+      const x = monster.at(0)?.x ?? 0
+      last = { x, across: x - platformAt(ferry, tick / 60).x }
+    })
+    await lab.run(400)
+    const room = lab.host.rooms.get('main')
+    const monster = room.world.monster.at(0)
+    const across = monster.x - platformAt(ferry, room.tick / 60).x
+    monster.vy = jump
+    await lab.run(700)
+    const drawn = last
+    ann.press('shoot')
+    await lab.run(300)
+    return { offPlace: Math.abs(drawn.across - across), error: Math.abs(drawn.x - judged[0]) }
+  }
+
+  const inLevel = ({ mesh }) => mesh
+  it.each([
+    ['that stands', {}, 0],
+    ['that jumps far higher than it is tall', {}, 16],
+    ['with a float32 position', { fields: { on: platformRef(), x: float32() } }, 0],
+    ['in a part of the level', { fields: { on: platformRef(inLevel) }, data: { mesh: HARBOUR }, meshOf: inLevel }, 0],
+    ['in edition 4', { edition: 4 }, 0],
+  ])('lets a client that never walks draw and hit a rider %s on its platform', async (_, options, jump) => {
+    const { offPlace, error } = await shoot(options, jump)
+    expect(offPlace).toBeLessThan(jump === 0 ? 0.02 : 0.2)
+    expect(error).toBeLessThan(4 / 60)
+  })
+
+  it('is needed in edition 5: a type without one is drawn and hit in the past', async () => {
+    const { offPlace, error } = await shoot({ fields: { grounded: groundedFlag() } })
+    expect(offPlace).toBeGreaterThan(0.5)
+    expect(error).toBeLessThan(4 / 60)
+  })
+
+  it('keeps the platform during a jump, and loses it in a fall past it, or on fixed ground', async () => {
+    const { game, rules } = harbour()
+    const match = testMatch(game, rules)
+    await match.join()
+    await match.run(200)
+    const monster = match.room.world.monster.at(0)
+    const state = () => [monster.on, monster.grounded]
+    expect(state()).toEqual([2, true])
+    Object.assign(monster, { vy: 4, vz: 10 })
+    await match.run(300)
+    expect(state()).toEqual([2, false])
+    await match.until(() => monster.on === 0, 1_000)
+    expect([monster.grounded, monster.y < 5]).toEqual([false, true])
+    await match.until(() => monster.grounded, 1_000)
+    monster.on = 1
+    await match.run(50)
+    expect(state()).toEqual([0, true])
+  })
+
+  it('shifts the fields that `position` names, if the game sets it by hand', async () => {
+    const crate = {
+      fields: { left: place, top: place, back: place, on: platformRef() },
+      position: { x: 'left', y: 'top', z: 'back' },
+    }
+    const step = (box, _input, { tick }) => {
+      box.left = platformAt(ferry, tick / 60).x
+    }
+    const game = defineGame({
+      id: 'harbour',
+      edition: 5,
+      level: level(),
+      input: {},
+      entities: { crate: { ...crate, step } },
+    })
+    const onCreate = (room) => {
+      room.setLevel(HARBOUR)
+      room.spawn('crate', { on: 2 })
+    }
+    const lab = new Lab({ game, rules: { onCreate }, seed: 1 })
+    const ann = await lab.join({ path: { rttMs: 200 } })
+    let across = Number.NaN
+    ann.onFrame((view, { tick }) => {
+      across = view.crate.at(0)?.left - platformAt(ferry, tick / 60).x
+    })
+    await lab.run(800)
+    expect(Math.abs(across)).toBeLessThan(0.02)
+  })
+
+  it('must look in the mesh that `walk` gets', async () => {
+    const { game, rules } = harbour({ data: { mesh: HARBOUR }, meshOf: inLevel })
+    await expect(testMatch(game, rules).join()).rejects.toThrow(/not those of the platformRef monster\.on/)
+  })
+
+  it.each([
+    ['more than one platformRef: a, b', { ...walker, a: platformRef(), b: platformRef() }],
+    ['platformRef that is ownerOnly', { ...walker, a: ownerOnly(platformRef()) }],
+    ['no position in three dimensions', { x: place, y: place, a: platformRef() }],
+  ])('is refused with "%s"', (text, fields) => {
+    expect(() => defineGame({ id: 'harbour', input: {}, entities: { hero: { fields } } })).toThrow(text)
+  })
+})

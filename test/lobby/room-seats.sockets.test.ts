@@ -134,7 +134,9 @@ it.each([
   ['a cluster', 2],
 ])('on %s, overflow, quick match and the list respect a locked room', { tags: ['long'] }, async (_, count) => {
   const game = defineGame({ id: 'locks', edition: 5, maxPlayers: 8, input: {}, entities: {} })
-  const rules = defineRules(game, { onJoin: (room) => room.list({ state: room.players.size >= 2 ? 'closed' : 'open' }) })
+  const rules = defineRules(game, {
+    onJoin: (room) => room.list({ state: room.players.size >= 2 ? 'closed' : 'open' }),
+  })
   const start = async (name: string, seed?: string) => {
     const bootstrap = seed === undefined ? { found: 'alone' as const } : { join: [seed] }
     const cluster = { cluster: 'test', name, port: 0, rebalance: false as const, keys: KEYS, ...bootstrap }

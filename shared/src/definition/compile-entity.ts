@@ -4,6 +4,7 @@ import type { Hitbox } from '../collision/hitbox.ts'
 import type { HitboxParts } from '../collision/hitbox-parts.ts'
 import { isGroundedFlag } from '../fields/grounded-flag.ts'
 import type { Up } from '../fields/up-axis.ts'
+import type { PlatformField } from '../game/attachments.ts'
 import { BUILT_IN_COLUMNS, type CompiledEntity, type CompiledGame } from '../game/compiled-game.ts'
 import { AXES, type AxisResolver, axisResolver, slidingFields } from '../game/position.ts'
 import type { UntypedEntity } from '../game/untyped-definition.ts'
@@ -64,5 +65,11 @@ function atPosition(hitbox: Hitbox | HitboxParts, resolve: AxisResolver): Hitbox
 export function compileBlocks(entities: readonly CompiledEntity[]): CompiledGame['blocks'] {
   for (const { fields } of entities)
     for (const { field } of fields) if (field.block) return field.block.compile(entities)
+  return undefined
+}
+
+export function compilePlatformRefs(entities: readonly CompiledEntity[]): CompiledGame['platformRefs'] {
+  for (const { fields } of entities)
+    for (const { field } of fields) if ('compileRefs' in field) return (field as PlatformField).compileRefs(entities)
   return undefined
 }

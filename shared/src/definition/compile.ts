@@ -21,7 +21,7 @@ import { compileAttachments } from '../game/parent-field.ts'
 import type { TeamField, Teams } from '../game/teams.ts'
 import type { UntypedDefinition, UntypedEntity, UntypedRecords } from '../game/untyped-definition.ts'
 import { EMITTER } from '../world/event-values.ts'
-import { compileBlocks, compileEntity } from './compile-entity.ts'
+import { compileBlocks, compileEntity, compilePlatformRefs } from './compile-entity.ts'
 import { compileInputs, markShared } from './compile-input.ts'
 import { definitionWarnings } from './definition-warnings.ts'
 
@@ -89,6 +89,7 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
     physics,
     teams,
     attachments,
+    platformRefs: compilePlatformRefs(entities),
     blocks: compileBlocks(entities),
     worldInts,
   }

@@ -3,7 +3,7 @@ import { type AnyField, bool, type Field } from './field.ts'
 
 /**
  * A `bool` that is true while a character stands, and false while it is in the air. Your step or `walk` sets it. With it,
- * clients render the character on moving platforms, also during a jump, and lag compensation does the same.
+ * clients render the character on its moving parent, also during a jump, and lag compensation does the same.
  *
  *     hero: { fields: { x: place, y: place, grounded: groundedFlag(), on: parentRef() } },
  */

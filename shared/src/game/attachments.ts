@@ -24,7 +24,22 @@ export interface Propagator {
   carry(): void
 }
 
-/** Moves walkers that are drawn in the past with their platforms, which are drawn in the present. `walk` brings it. */
+/** A `platformRef`. It brings the code for riders, so other games load none of it. */
+export interface PlatformField {
+  compileRefs(entities: readonly object[]): PlatformRefs
+}
+
+/** The `platformRef` fields of a game. */
+export interface PlatformRefs {
+  /** The name of the field, by that of its entity type. */
+  readonly fields: Readonly<Record<string, string>>
+  /** The platforms that the field of this type counts. Undefined until the world has its level. */
+  platformsOf(world: object, type: number): readonly object[] | undefined
+  /** Undefined if the world's level has no platforms. */
+  ridersIn(world: object): Riders | undefined
+}
+
+/** Moves walkers that are drawn in the past with their platforms, which are drawn in the present. */
 export interface Riders {
   draw(display: object): void
   /** True if the entities of this type may ride. */

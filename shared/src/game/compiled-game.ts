@@ -22,7 +22,7 @@ import type { Up } from '../fields/up-axis.ts'
 import type { LevelDeclaration } from '../level/level.ts'
 import type { Advice } from '../options/usage-warning.ts'
 import type { CompiledPress, PressValuesCode } from '../presses/compiled-press.ts'
-import type { Attachments } from './attachments.ts'
+import type { Attachments, PlatformRefs } from './attachments.ts'
 import type { EditionDefaults } from './editions.ts'
 import type { WatchDeclaration } from './kill-cam-declaration.ts'
 import type { MessageField } from './message-field.ts'
@@ -235,6 +235,8 @@ export interface CompiledGame {
   readonly blocks?: CollectionFieldRegistry | undefined
   /** @internal Undefined if no field is a `parentRef`. */
   readonly attachments?: Attachments | undefined
+  /** @internal Undefined unless a type has a `platformRef`. */
+  readonly platformRefs?: PlatformRefs | undefined
   /** @internal Undefined if no field is `teamOnly`. */
   readonly teams?: Teams | undefined
   /** @internal Size of a world's memory in 32-bit integers. */

@@ -24,6 +24,8 @@ export interface EditionDefaults extends ServerDefaults {
   readonly guessesLandings: boolean
   /** Only a `groundedFlag` makes a type a character. The field name `grounded` decides neither that nor the revision of `walk`. */
   readonly declaresGrounded: boolean
+  /** Only a type with a `platformRef` is drawn and hit on a mesh's platform. No rays look for the platforms of others. */
+  readonly declaresRiders: boolean
   /** The option of `join`. */
   readonly link: 'websocket' | 'auto'
   /** `link: 'auto'` uses WebRTC only while packets are lost, unless `join` has `preferWebRtc`. */
@@ -108,6 +110,7 @@ const FIRST: EditionDefaults = {
   steadyRiders: false,
   guessesLandings: false,
   declaresGrounded: false,
+  declaresRiders: false,
   link: 'websocket',
   webRtcNeedsLoss: false,
   resumeAfterReload: false,
@@ -195,6 +198,7 @@ const FIFTH: EditionDefaults = {
   fieldsAreSettings: true,
   listsMissedEvents: true,
   recordsEmitters: true,
+  declaresRiders: true,
   runsLateInputs: true,
   skipsLoneBodies: true,
   declaresPositions: true,

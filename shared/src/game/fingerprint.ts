@@ -27,6 +27,8 @@ export function codeFingerprint(game: CompiledGame): string {
   for (const { name, position } of game.entities)
     if (position.some((field, axis) => field && field.name !== AXES[axis]))
       code.push(`${name} is at ${position.map((field) => field?.name)}`)
+  // `walk` writes a `platformRef`, which the schema does not tell from an `int`.
+  if (game.platformRefs) code.push(JSON.stringify(game.platformRefs.fields))
   // Hitboxes of one shape are left out, because released games must keep their fingerprint.
   const parts = game.entities.flatMap(({ hitbox }) => (hitbox?.kind === 'parts' ? JSON.stringify(hitbox) : []))
   const sources = [game.schemaHash, ...code, ...parts, game.predict, ...Object.values(game.opaque ?? {})].map(String)

@@ -25,6 +25,9 @@ const CROUCH_SPEED = 12
 const JUMP_MOVES = 16
 const JUMP_LEVEL_MOVES = 4
 
+/** The `support` of a walker that has begun the tick without ground. */
+export const IN_AIR = -1
+
 export class CharacterController {
   readonly shape = new CharacterCollider()
   x = 0
@@ -42,6 +45,8 @@ export class CharacterController {
   dt = 0
   /** The time at the end of this tick, in ticks. */
   tick = 0
+  /** A result: the number of the platform that has carried the walker, from 1; 0 for fixed ground; or `IN_AIR`. */
+  support = 0
 
   readonly #near = new TriangleBroadphase()
   readonly #crease = new WedgeCollisionSolver()
@@ -66,6 +71,7 @@ export class CharacterController {
     this.#findPlatforms(platforms)
     this.#changeHeight(fixed)
     const carrier = this.#findCarrier(fixed)
+    this.support = this.grounded ? platforms.indexOf(carrier) + 1 : IN_AIR
     // Falling pushes a walker sideways off a steep triangle. That push, too, must be short.
     const longestFall = Math.min(shape.radius * Math.min(Math.max(shape.steepest, 0.25), 1), shape.height - shape.step)
     this.#longestRise = LONGEST_MOVE * longestFall

@@ -10,7 +10,7 @@ import type { CollisionMesh } from './collision-mesh.ts'
 /** A new stride replaces the one that has the same hash. */
 const SLOT_BITS = 10
 const KEY = 16
-const RESULT = 8
+const RESULT = 9
 
 const key = /* @__PURE__ */ new Float64Array(KEY)
 
@@ -54,6 +54,7 @@ export function cachedMove(characterController: CharacterController, solid: Coll
     characterController.vz = recent[result + 5] as number
     characterController.grounded = recent[result + 6] === 1
     characterController.shape.height = recent[result + 7] as number
+    characterController.support = (recent[result + 8] as number) | 0
     return
   }
   characterController.run(solid)
@@ -66,4 +67,5 @@ export function cachedMove(characterController: CharacterController, solid: Coll
   recent[result + 5] = characterController.vz
   recent[result + 6] = characterController.grounded ? 1 : 0
   recent[result + 7] = characterController.shape.height
+  recent[result + 8] = characterController.support
 }

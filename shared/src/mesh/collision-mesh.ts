@@ -15,11 +15,14 @@ export interface Solid {
 export class CollisionMesh implements Solid {
   readonly fixed: SubMeshCollider
   readonly platforms: readonly SubMeshCollider[]
+  /** The `platforms` of the mesh as it was given. */
+  readonly platformData: LevelMesh['platforms']
   /** The table of character-move-cache.ts. The first walk makes it. */
   recent: Float64Array | undefined = undefined
 
   constructor(mesh: LevelMesh) {
     checkMesh(mesh)
+    this.platformData = mesh.platforms
     this.fixed = new SubMeshCollider(mesh, [])
     this.platforms = (mesh.platforms ?? []).map((platform) => new SubMeshCollider(platform, platform.path))
   }

@@ -1,93 +1,41 @@
 /**
  * A client renders moving platforms at predicted time, but interpolates remote players. This code shifts each remote
- * player on or above a platform by the platform's movement between those times. Lag compensation does the same.
+ * player who rides a platform by the platform's movement between those times. Lag compensation does the same.
  */
 
 import { PlatformRiderPoses, type Ride, type RiderType } from '../attachments/platform-rider-poses.ts'
 import type { AttachmentDisplay } from '../attachments/render-frame-api.ts'
-import { RowView } from '../fields/row-view.ts'
+import { floatBits, floatOfBits } from '../fields/quantize.ts'
 import type { Riders } from '../game/attachments.ts'
-import { COLUMN_ID, type CompiledEntity, type CompiledField } from '../game/compiled-game.ts'
-import { WALK_REVISION } from '../game/physics.ts'
+import { COLUMN_ID, type CompiledField } from '../game/compiled-game.ts'
 import type { SeenFrame } from '../sim/lag-compensation/seen-frame.ts'
 import type { TickInputs } from '../sim/tick-inputs.ts'
 import { FRACTION_ONE } from '../world/interpolation.ts'
-import { invalidateSpatialIndex, type Table, type View, World } from '../world/world.ts'
-import type { CollisionMesh } from './collision-mesh.ts'
-import { onPath } from './level-mesh.ts'
-import { LENGTH, ray, shortenRay } from './mesh-raycast.ts'
-import type { SubMeshCollider } from './sub-mesh-collider.ts'
-
-/** A rider stays with its platform during a jump of this many of its heights. */
-const JUMP = 2
-/** Rays go down at the middle of a rider, and at four points of its rim. */
-const RIM = [0, 0, 1, 0, -1, 0, 0, 1, 0, -1]
+import { invalidateSpatialIndex, type World } from '../world/world.ts'
+import { followPath, onPath, type Platform } from './level-mesh.ts'
 
 /** The two snapshots between which a screen shows others, and how far between them. */
 const stamp = /* @__PURE__ */ new Float64Array(3)
 const shift = /* @__PURE__ */ new Float64Array(3)
 
-interface WalkerType extends RiderType {
+type Moving = Pick<Platform, 'path'>
+
+/** An entity type that may ride. */
+export interface WalkerType extends RiderType {
+  /** x, y and z. */
   readonly axes: readonly CompiledField[]
-  hasWalked: boolean
-  /** Up to edition 3, these are what `walk` was last given for this type, or else for any. */
-  solid: CollisionMesh
-  radius: number
-  height: number
+  readonly platforms: readonly Moving[]
+  /** The number of the entity's platform, from 1; 0 for none. */
+  supportOf(world: World, row: number): number
 }
 
-/** Call this whenever something walks in a mesh with platforms. It does nothing for an object that is no entity. */
-export function noteRider(
-  walker: object,
-  solid: CollisionMesh,
-  size: { readonly radius: number; readonly height: number },
-): void {
-  if (!(walker instanceof RowView && walker.world instanceof World)) return
-  const { world } = walker
-  // The server may be of an earlier release, which judges riders in the past.
-  if (world.physicsRevision < WALK_REVISION || !world.game.defaults.drawsCarried) return
-  world.riders ??= new PlatformRiders(world, solid)
-  if (world.riders instanceof PlatformRiders) world.riders.note(walker as View, solid, size)
-}
-
-class PlatformRiders implements Riders {
-  readonly #world: World
-  /** Indexed by entity type. A client does not step every character, so it finds character types by their `groundedFlag`. */
+export class PlatformRiders implements Riders {
+  /** Indexed by entity type. */
   readonly #types: readonly (WalkerType | undefined)[]
-  readonly #largest = { radius: 0, height: 0, isOfPlayer: false }
   #drawn: RenderedCharacters | undefined
 
-  constructor(world: World, solid: CollisionMesh) {
-    this.#world = world
-    this.#types = world.game.entities.map((type) => walkerTypeOf(type, solid))
-  }
-
-  note(walker: View, solid: CollisionMesh, size: { readonly radius: number; readonly height: number }): void {
-    const { type } = this.#world.byName[walker.type] as Table
-    const isShared = this.#world.game.defaults.rewindsPredicted
-    if (isShared && !this.#measure(walker, size)) return
-    for (let index = 0; index < this.#types.length; index++) {
-      const known = this.#types[index]
-      if (known === undefined || (!isShared && known.hasWalked && index !== type.index)) continue
-      known.hasWalked = index === type.index
-      known.solid = solid
-      known.radius = (isShared ? this.#largest : size).radius
-      known.height = (isShared ? this.#largest : size).height
-    }
-  }
-
-  /**
-   * A client may walk only its own character, and the server walks all. Both must find the same riders, so the largest
-   * size of a player's character counts for every type. Returns false if this walker does not count.
-   */
-  #measure({ owner }: View, size: { readonly radius: number; readonly height: number }): boolean {
-    const largest = this.#largest
-    if (owner === 0 && largest.isOfPlayer) return false
-    if (owner !== 0 && !largest.isOfPlayer) largest.radius = largest.height = 0
-    largest.isOfPlayer = owner !== 0
-    largest.radius = Math.max(largest.radius, size.radius)
-    largest.height = Math.max(largest.height, size.height)
-    return true
+  constructor(types: readonly (WalkerType | undefined)[]) {
+    this.#types = types
   }
 
   draw(display: AttachmentDisplay): void {
@@ -111,10 +59,10 @@ class PlatformRiders implements Riders {
     for (let index = 0; index < this.#types.length; index++) {
       const walker = this.#types[index]
       for (let row = 0; walker !== undefined && row < seen.table(index).count; row++) {
-        const below = platformBelow(walker, seen, row)
-        if (supports !== undefined) supports[walker.type.base + row] = below + 1
-        if (below < 0) continue
-        carry(walker, walker.solid.platforms[below] as SubMeshCollider, seen, row, tick)
+        const support = walker.supportOf(seen, row)
+        if (supports !== undefined) supports[walker.type.base + row] = support
+        if (support === 0) continue
+        carry(walker, walker.platforms[support - 1] as Moving, seen, row, tick)
         hasRiders = true
       }
     }
@@ -156,7 +104,7 @@ class RenderedCharacters implements Ride {
         this.#pastRow = past.table(index).rowOf(id)
         const isAhead = (view !== undefined && prediction.predicts(view, present)) || leaving?.entities.has(id)
         this.timeline = isAhead || this.#pastRow < 0 ? 1 : 0
-        this.support = this.timeline === 0 ? platformBelow(walker, past, this.#pastRow) + 1 : 0
+        this.support = this.timeline === 0 ? walker.supportOf(past, this.#pastRow) : 0
         this.#riders.draw(walker, row, this)
       }
     }
@@ -165,7 +113,7 @@ class RenderedCharacters implements Ride {
   placeOn(support: number, asBefore: boolean): boolean {
     const { world, past } = this.#display.screen
     const walker = this.#walker
-    const platform = walker?.solid.platforms[support - 1]
+    const platform = walker?.platforms[support - 1]
     if (asBefore || walker === undefined || platform === undefined) return false
     for (let axis = 0; axis < 3; axis++) {
       const { offset } = walker.axes[axis] as CompiledField
@@ -177,7 +125,7 @@ class RenderedCharacters implements Ride {
 }
 
 /** Moves a walker with a platform, from the time in `stamp` to `tick`. */
-function carry(walker: WalkerType, platform: SubMeshCollider, { ints, game }: World, row: number, tick: number): void {
+function carry(walker: WalkerType, platform: Moving, { ints, game }: World, row: number, tick: number): void {
   const older = stamp[0] as number
   const share = older === stamp[1] ? 0 : (stamp[2] as number) / FRACTION_ONE
   shift.fill(0)
@@ -187,42 +135,11 @@ function carry(walker: WalkerType, platform: SubMeshCollider, { ints, game }: Wo
   addOffset(platform, (stamp[1] as number) / game.tickRate, -share)
   for (let axis = 0; axis < 3; axis++) {
     const { field, offset } = walker.axes[axis] as CompiledField
-    const raw = (ints[offset + row] ?? 0) + Math.round((shift[axis] as number) / field.step)
-    ints[offset + row] = Math.min(field.rawMax, Math.max(field.rawMin, raw))
+    const raw = ints[offset + row] ?? 0
+    const by = shift[axis] as number
+    if (field.kind === 'float32') ints[offset + row] = floatBits(floatOfBits(raw) + by)
+    else ints[offset + row] = Math.min(field.rawMax, Math.max(field.rawMin, raw + Math.round(by / field.step)))
   }
-}
-
-/** The platform's index; -1 if the fixed triangles are nearer than any platform. */
-function platformBelow({ axes, solid, radius, height }: WalkerType, { ints, game }: World, row: number): number {
-  const { fixed, platforms } = solid
-  let found = -1
-  ray.fill(0)
-  ray[4] = -1
-  ray[LENGTH] = radius + JUMP * height
-  onPath[3] = shownTick() / game.tickRate
-  for (let part = -1; part < platforms.length; part++) {
-    // A walker whose middle is above fixed ground of the same height stands on that ground.
-    for (let at = 0; at < (part < 0 ? 2 : RIM.length); at += 2) {
-      for (let axis = 0; axis < 3; axis++) {
-        const { field, offset } = axes[axis] as CompiledField
-        ray[axis] = (ints[offset + row] ?? 0) * field.step + radius * (axis === 1 ? 1 : (RIM[at + axis / 2] as number))
-      }
-      if (!shortenRay(platforms[part] ?? fixed)) continue
-      if (part < 0) ray[LENGTH] = (ray[LENGTH] as number) - radius / 8
-      else found = part
-    }
-  }
-  return found
-}
-
-function walkerTypeOf(type: CompiledEntity, solid: CollisionMesh): WalkerType | undefined {
-  const { fields } = type
-  const axes = ['x', 'y', 'z'].flatMap((axis) =>
-    fields.filter(({ name, field }) => name === axis && field.kind === 'fixed'),
-  )
-  const canWalk = axes.length === 3 && type.grounded !== undefined
-  const sliding = axes.filter(({ field }) => field.smooth)
-  return canWalk ? { type, sliding, axes, hasWalked: false, solid, radius: 0.5, height: 0.5 } : undefined
 }
 
 function setStamp(older: number, newer: number, fraction: number): void {
@@ -232,15 +149,13 @@ function setStamp(older: number, newer: number, fraction: number): void {
 }
 
 /** Beyond the newest snapshot, both ticks of a stamp are the same, and its fraction counts whole ticks. */
-function shownTick(): number {
+export function shownTick(): number {
   const older = stamp[0] as number
   return older + (((stamp[1] as number) - older || FRACTION_ONE) * (stamp[2] as number)) / FRACTION_ONE
 }
 
-function addOffset(platform: SubMeshCollider, seconds: number, weight: number): void {
+function addOffset({ path }: Moving, seconds: number, weight: number): void {
   onPath[3] = seconds
-  platform.place()
-  shift[0] = (shift[0] as number) + weight * platform.x
-  shift[1] = (shift[1] as number) + weight * platform.y
-  shift[2] = (shift[2] as number) + weight * platform.z
+  followPath(path)
+  for (let axis = 0; axis < 3; axis++) shift[axis] = (shift[axis] as number) + weight * (onPath[axis] as number)
 }

@@ -14,7 +14,8 @@ import { World } from '../world/world.ts'
 import { CharacterController } from './character-controller.ts'
 import { cachedMove } from './character-move-cache.ts'
 import { CollisionMesh, type Solid } from './collision-mesh.ts'
-import { noteRider } from './platform-riders.ts'
+import { guessRiders } from './older-editions/guessed-riders.ts'
+import { recordSupport } from './record-support.ts'
 
 /** The fields that `walk` reads and writes. y is up, and the position is that of the feet. */
 export interface Walker {
@@ -80,7 +81,7 @@ export function walk(walker: Walker, dt: number, solid: Solid, options: WalkOpti
   readOptions(options)
   characterController.jumpsUphill =
     characterController.isRevised && (options.jumpsUphill ?? jumpsUphillByDefault(walker))
-  if (solid.platforms.length > 0) noteRider(walker, solid, options)
+  if (solid.platforms.length > 0) guessRiders(walker, solid, options)
   characterController.dt = dt
   readWalker(walker, solid)
   characterController.vy -= characterController.gravity * dt
@@ -99,6 +100,7 @@ export function walk(walker: Walker, dt: number, solid: Solid, options: WalkOpti
   )
     writeClamped(walker, walker.world)
   else writeWalker(walker)
+  recordSupport(walker, characterController, solid)
 }
 
 function jumpsUphillByDefault(walker: Walker): boolean {

@@ -120,8 +120,8 @@ export class World implements TableHost {
   declare timerReads: TimerReads | undefined
   misused: string | undefined
   hasPlatforms: boolean | undefined
-  /** @internal `walk` sets this if its mesh has platforms. */
-  riders: Riders | undefined
+  /** @internal Up to edition 4, `walk` sets this if its mesh has platforms. */
+  guessedRiders: Riders | undefined
   /** @internal Tells `interpolate` when the entities were spawned and despawned that it writes to this world. */
   lifetimes: Lifetimes | undefined
   /** @internal Set in the world of a server's `ctx.seenBy`, where a table may be empty until this is called for it. */
@@ -162,6 +162,11 @@ export class World implements TableHost {
       this.setNeutral(seat)
     }
     this.ints[HEADER_NEXT_ID] = 1
+  }
+
+  /** @internal Undefined unless entities may ride a mesh's platforms. */
+  get riders(): Riders | undefined {
+    return this.guessedRiders ?? this.game.platformRefs?.ridersIn(this)
   }
 
   get tick(): number {

@@ -15,8 +15,8 @@ import { type Edit, type EditPlan, keepsMatches, planEdit } from './plan-edit.ts
 import { projectFolder } from './project-folder.ts'
 import { gameEnvironmentOf, importGame } from './server-environment.ts'
 import { serverLog } from './server-log.ts'
-import { suspectedRenames } from './suspected-renames.ts'
 import { isolated, type RunningGame, startBehindVite } from './start-behind-vite.ts'
+import { suspectedRenames } from './suspected-renames.ts'
 
 /** What `tickmesh dev` adds to plain Vite. */
 export interface DevCommand {

@@ -10,6 +10,7 @@ import {
   int,
   ownerOnly,
   parentRef,
+  platformRef,
   watchable,
 } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
@@ -77,6 +78,15 @@ it('edition 4 asks for the declarations that replace guesses', () => {
   expect(told(3, bool())).toEqual(['out of `predict', 'Declare the parent', 'groundedFlag'])
   expect(told(3, groundedFlag())).toEqual(['out of `predict', 'Declare the parent'])
   expect(told(2, bool())).toEqual(['groundedFlag'])
+})
+
+it('edition 5 asks a rider for a platformRef', () => {
+  const asks = (fields) =>
+    editionChange(project({ hero: { fields }, edition: 4 }), 4, 5)
+      .effects.join()
+      .includes('platformRef')
+  const rider = { ...walker, tick: int(0, 9) }
+  expect([walker, rider, { ...rider, on: platformRef() }].map(asks)).toEqual([false, true, false])
 })
 
 it('going back describes the older behaviour', () => {

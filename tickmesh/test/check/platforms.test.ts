@@ -1,4 +1,4 @@
-import { bool, defineGame, defineRules, fixed, int, type LevelMesh, solidMesh, walk } from 'tickmesh'
+import { bool, defineGame, defineRules, fixed, int, type LevelMesh, platformRef, solidMesh, walk } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { checkGame } from '../../src/testing/check/check-game.ts'
 
@@ -33,4 +33,16 @@ it('a walker whose step does not set `tick` is named, if the mesh has platforms'
 
 it('walkers may share any clock', async () => {
   expect(await problemsOf(LIFT, (tick) => tick + 100)).toEqual([])
+})
+
+it.each([
+  [5, {}, ['PLATFORM_NOT_DECLARED']],
+  [5, { on: platformRef() }, []],
+  [4, {}, ['GROUNDED_NOT_DECLARED']],
+] as const)('in edition %i, a walker with a `tick` is told what to declare', async (edition, more, codes) => {
+  const n = fixed(-64, 64, 1 / 256)
+  const fields = { x: n, y: n, z: n, vx: n, vy: n, vz: n, grounded: bool(), tick: int(0, 99), ...more }
+  const game = defineGame({ id: 'lifts', edition, input: {}, entities: { rider: { fields } } })
+  const problems = await checkGame({ game, rules: defineRules(game, {}) }, { seconds: 0.1 })
+  expect(problems.map(({ code }) => code).filter((code) => code.endsWith('_DECLARED'))).toEqual(codes)
 })

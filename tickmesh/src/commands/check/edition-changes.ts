@@ -12,7 +12,7 @@ import {
   serverDefaults,
 } from '@tickmesh/shared/internal'
 import type { ProjectGame } from '../../project/game-module.ts'
-import { isUndeclaredRider } from '../../testing/check/lint-definition.ts'
+import { isUndeclaredRider, lacksPlatformRef } from '../../testing/check/lint-definition.ts'
 import { untyped } from './compare-versions.ts'
 
 export interface EditionChange {
@@ -121,6 +121,12 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     matters: ({ game }) => game.entities.some((type) => isUndeclaredRider(type, game)),
     before: 'Any field named `grounded` makes its entity a character on moving platforms.',
     after: 'A field named `grounded` no longer makes its entity a character on moving platforms. Use `groundedFlag()`.',
+  },
+  declaresRiders: {
+    matters: ({ game }) =>
+      game.platformRefs === undefined && game.entities.some((type) => lacksPlatformRef(type, game)),
+    before: "Rays find the platform of a mesh that a character rides, by the size of the players' characters.",
+    after: "A character is drawn and hit on a mesh's platform only if it has a `platformRef()` field. Add one.",
   },
   locksClosedRooms: {
     matters: () => true,

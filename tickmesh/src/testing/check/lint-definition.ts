@@ -10,6 +10,7 @@ const COMMENTS_AND_TEXTS = /\/\*[\s\S]*?\*\/|\/\/.*|'(?:\\.|[^'\\])*'|"(?:\\.|[^
 const POWER = /[^\s\d]\s*\*\*(?!\s*=)|\*\*=|\*\*\s*[^\s\d]/
 const DATE = /\bnew Date\b/
 export const USES_DATE = 'This function uses new Date, which differs between machines.'
+const RIDER_FIELDS = ['x', 'y', 'z', 'vx', 'vy', 'vz', 'grounded', 'tick']
 const TURNS = [Math.PI, 2 * Math.PI, 180, 360]
 const ANGLE_NAME = /angle|aim|heading|rotation|yaw|facing|bearing/i
 
@@ -18,8 +19,17 @@ export function adviseOnDefinition(game: Game, rules: Rules, problemCollector: P
     if (code === 'SNAPSHOT_RATE' || code === 'POSITION_JUMPS') problemCollector.warn(code, where, problem, remedy)
     if (code === 'VALUE_SLIDES') problemCollector.add({ level: 'note', code, where, message: problem, remedy })
   }
+  const guessesRiders = !game.defaults.declaresRiders && game.platformRefs === undefined
   for (const entity of game.entities) {
-    if (isUndeclaredRider(entity, game) && entity.grounded === undefined)
+    if (!guessesRiders && lacksPlatformRef(entity, game))
+      problemCollector.warn(
+        'PLATFORM_NOT_DECLARED',
+        `entities.${entity.name}.fields`,
+        `This type has no platformRef, so other players see a "${entity.name}" lag behind the moving platform that it rides.`,
+        'Add the field platform: platformRef(), which walk sets.',
+      )
+    const readsFlag = guessesRiders || game.attachments !== undefined
+    if (readsFlag && isUndeclaredRider(entity, game) && entity.grounded === undefined)
       problemCollector.warn(
         'GROUNDED_NOT_DECLARED',
         `entities.${entity.name}.fields.grounded`,
@@ -91,4 +101,10 @@ export function isUndeclaredRider(
   if (fields.some(({ field }) => isGroundedFlag(field))) return false
   const names = fields.map(({ name }) => name)
   return names.includes('grounded') && (attachments !== undefined || names.includes('tick'))
+}
+
+/** True if a type has the fields that `walk` needs on moving platforms, but none in which to record its platform. */
+export function lacksPlatformRef({ name, fields }: Game['entities'][number], { platformRefs }: Game): boolean {
+  const mayRide = RIDER_FIELDS.every((needed) => fields.some((field) => field.name === needed))
+  return mayRide && platformRefs?.fields[name] === undefined
 }
