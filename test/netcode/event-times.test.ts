@@ -224,11 +224,18 @@ describe('an event plays when its emitter is drawn', () => {
   it.each([
     ['own', 'own'],
     ['a function', () => true],
-  ] as const)('for an entity that lives for less than a round trip, with %s', LONG, async (_, predict) => {
+  ] as const)('for an own entity that lives for less than a round trip, with %s', LONG, async (_, predict) => {
     const { own, other, play } = await start({ predict }, true)
     await play(['spawn'])
     own.expectInTime(['broke'])
     expect(other.names).toEqual(['broke'])
+  })
+
+  it('for an unowned entity that a function predicts, and that playback has not reached yet', LONG, async () => {
+    const { room, own, play } = await start({ predict: POTS })
+    room.spawn('pot', { x: 100, fuse: 13 })
+    await play([])
+    own.expectInTime(['broke'])
   })
 
   it('for an entity whose inputs arrive late', LONG, async () => {

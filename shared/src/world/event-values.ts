@@ -9,6 +9,9 @@ import { EVENT_FIELDS, EVENT_INDEX } from './event-log.ts'
  */
 export const EMITTER = '#'
 
+/** Stands for an index that the game lacks. Nothing checks those in a list of missed events. */
+const UNKNOWN: CompiledRecord = { name: '', index: 0, fields: [] }
+
 /** Returns where the emitter is in an event, counted from its start, or -1 if the game does not record emitters. */
 export function emitterOffset({ fields }: CompiledRecord): number {
   return fields[fields.length - 1]?.name === EMITTER ? EVENT_FIELDS + fields.length - 1 : -1
@@ -16,7 +19,7 @@ export function emitterOffset({ fields }: CompiledRecord): number {
 
 /** Returns the emitter of the event that starts at `ints[at]`, or 0. */
 export function emitterOf(game: CompiledGame, ints: Int32Array, at: number): number {
-  const offset = emitterOffset(game.events[ints[at + EVENT_INDEX] ?? 0] as CompiledRecord)
+  const offset = emitterOffset(game.events[ints[at + EVENT_INDEX] ?? 0] ?? UNKNOWN)
   return offset < 0 ? 0 : (ints[at + offset] ?? 0)
 }
 
@@ -26,7 +29,7 @@ export function readEvent(
   ints: Int32Array,
   at: number,
 ): { name: string; values: Record<string, unknown> } {
-  const { name, fields } = game.events[ints[at + EVENT_INDEX] ?? 0] as CompiledRecord
+  const { name, fields } = game.events[ints[at + EVENT_INDEX] ?? 0] ?? UNKNOWN
   const values: Record<string, unknown> = {}
   fields.forEach(({ name, field }, n) => {
     if (name !== EMITTER) values[name] = fromRaw(field, ints[at + EVENT_FIELDS + n] ?? 0)

@@ -15,7 +15,7 @@ export interface EventSource {
   count(tick: number): number
   /** Where event `n` of a tick starts in `ints`. */
   at(tick: number, n: number): number
-  /** True if the client must not learn which entity has emitted event `n` of a tick. */
+  /** @internal True if the client must not learn which entity has emitted event `n` of a tick. */
   hidesEmitter?(tick: number, n: number): boolean
 }
 
