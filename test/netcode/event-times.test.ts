@@ -49,7 +49,9 @@ function potGame({ edition = 5, predict = 'own', inputDelayTicks = 0 }: Setup, c
       hero: {
         fields: { x: place, y: place },
         step(hero, { grab, drop, light, spawn }, ctx) {
-          if (spawn) ctx.spawn('pot', { x: 100, fuse: 8 })
+          // Only a client whose step rewinds tells the server what its screen shows.
+          ctx.seenBy(hero)
+          if (spawn) ctx.spawn('pot', { x: 100, fuse: 6, owner: drop ? 0 : hero.owner })
           if (grab + drop + light === 0) return
           for (const pot of ctx.world.pot) {
             if (grab) pot.carrier = hero.id
@@ -87,7 +89,7 @@ class Screen {
   frame = 0
   lastPotFrame = -1
   viewTick = 0
-  readonly played: { name: string; frame: number; ticksAhead: number; values: object }[] = []
+  readonly played: { name: string; frame: number; ticksAhead: number; values: object; watched: boolean }[] = []
   readonly withdrawn: string[] = []
 
   /** How many frames after the pot has vanished `broke` has played. */
@@ -133,8 +135,8 @@ async function start(setup: Setup, carries = false) {
       if (view.pot.count > 0) screen.lastPotFrame = screen.frame
     })
     for (const name of ['ticked', 'broke', 'gong'] as const) {
-      client.onEvent(name, (values, { tick }) =>
-        screen.played.push({ name, values, frame: screen.frame, ticksAhead: tick - screen.viewTick }),
+      client.onEvent(name, (values, { tick, watched = false }) =>
+        screen.played.push({ name, values, watched, frame: screen.frame, ticksAhead: tick - screen.viewTick }),
       )
       client.onEventWithdrawn(name, () => screen.withdrawn.push(name))
     }
@@ -232,9 +234,8 @@ describe('an event plays when its emitter is drawn', () => {
   })
 
   it('for an unowned entity that a function predicts, and that playback has not reached yet', LONG, async () => {
-    const { room, own, play } = await start({ predict: POTS })
-    room.spawn('pot', { x: 100, fuse: 13 })
-    await play([])
+    const { own, play } = await start({ predict: () => true })
+    await play(['spawn', 'drop'])
     own.expectInTime(['broke'])
   })
 
@@ -267,10 +268,11 @@ describe('an event plays when its emitter is drawn', () => {
     const { lab, room, other, play, players } = await start({}, true)
     const [ann, bob] = players
     room.spawn('pot', { x: 100 })
-    bob?.watch(ann, { msAgo: 300 })
+    bob?.watch(ann, { msAgo: 300, forMs: 5_000 })
     await play(['grab'], [...presses])
     await lab.run(400)
     other.expectInTime()
+    expect(other.played.map(({ watched }) => watched)).toEqual([true, true])
   })
 
   it("for a body with predict: 'near', even if the event has no place", LONG, async () => {
