@@ -29,6 +29,7 @@ const SHARES = {
   stalls: 0.5,
   bank: 0.5,
   culprits: 0.5,
+  fuses: 0.5,
 } as const
 
 export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'boxes' | 'kept-journals'

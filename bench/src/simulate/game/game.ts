@@ -13,6 +13,7 @@ import { core } from './features/core.ts'
 import { culprits } from './features/culprits.ts'
 import { deaths } from './features/deaths.ts'
 import { effects } from './features/effects.ts'
+import { fuses } from './features/fuses.ts'
 import { interest } from './features/interest.ts'
 import { belongings } from './features/inventory.ts'
 import { watch } from './features/kill-cam.ts'
@@ -77,6 +78,7 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   bank: [bank],
   // The game then also drops culprits, as in edition 5.
   culprits: [culprits],
+  fuses: [fuses],
 }
 
 const RETRIES = { afterThrow: 'resume', waitsForDisk: true } as const

@@ -21,6 +21,7 @@ import {
   record,
   request,
   teamOnly,
+  timer,
   watchable,
 } from '@tickmesh/shared'
 import { physics2d } from 'tickmesh/physics2d'
@@ -190,6 +191,12 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
         hero: { fields: { emptyUntil: count() } },
         table: { fields: { bugTick: count(), leftSeat: int(0, SEATS) } },
         totem: { max: 2 * TOTEMS, fields: { fuse: int(0, FUSE), friend: int(0, SEATS) } },
+      },
+    },
+    fuses: {
+      entities: {
+        hero: { fields: { wick: timer(1), isLit: bool(), wrongEnds: count() } },
+        table: { fields: { wick: timer(10), wickEndTick: count() } },
       },
     },
     watch: { watch: watchable({ maxMsAgo: WATCH_MS }) },

@@ -28,9 +28,15 @@ export function cellsOf(marks: SimWorld['marks']): number[][] {
   return [0, 1].map((y) => Array.from({ length: CELLS }, (_, x) => marks.get(x, y)))
 }
 
+/** Leaves out the timer fields, which differ from tick to tick even in an idle room. The feature `fuses` checks them. */
+function plainOf(entity: object): object {
+  const { wick: _wick, ...fields }: { readonly wick?: number } = toPlain(entity)
+  return fields
+}
+
 export function rowsOf(world: SimWorld): Row[] {
   const { hero, table, spark, crate, coin, ghost, hopper, marks } = world
-  const entities = [hero, table, spark, crate, coin, ghost, hopper].flatMap((all) => [...(all ?? [])].map(toPlain))
+  const entities = [hero, table, spark, crate, coin, ghost, hopper].flatMap((all) => [...(all ?? [])].map(plainOf))
   const grid = marks === undefined ? [] : { type: 'marks', id: 0, owner: 0, cells: cellsOf(marks) }
   return (entities as unknown as Row[]).concat(grid).sort((a, b) => a.id - b.id)
 }

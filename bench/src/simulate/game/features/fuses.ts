@@ -1,0 +1,41 @@
+/**
+ * Timer fields. A press lights its hero's wick, whose end the step must see exactly once, also after a stall. The table's
+ * wick starts again at each end, and must keep its end tick through idle periods, resumes and upgrades.
+ */
+import { ranOut } from '@tickmesh/shared'
+import type { MakeFeature } from '../feature.ts'
+import { TICK_RATE } from '../schema.ts'
+
+const HERO_SECONDS = 0.35
+const TABLE_SECONDS = 8.5
+
+export const fuses: MakeFeature = (stage) => ({
+  steps: {
+    hero: {
+      step(hero, { fire }) {
+        const hasEnded = ranOut(hero, 'wick')
+        if (hasEnded !== (hero.isLit && hero.wick === 0)) hero.wrongEnds++
+        hero.isLit = fire > 0 || hero.wick > 0
+        if (fire > 0 && hero.wick === 0) hero.wick = HERO_SECONDS
+      },
+    },
+  },
+  rules: () => ({
+    onTick({ id, tick, world }) {
+      for (const table of world.table) {
+        // This hook runs before the steps, so the world is that of the tick before.
+        const isDue = table.wickEndTick === tick - 1
+        const isFirst = table.wickEndTick === 0
+        const isMissed = table.wickEndTick < tick - 1
+        // The retry after a throw may leave out this hook.
+        if (!isFirst && (ranOut(table, 'wick') !== isDue || (isMissed && !stage.has('culprits'))))
+          stage.accuse('timer field in the wrong tick', `${id}: tick ${tick}, due after ${table.wickEndTick}`)
+        if (!(isFirst || isDue || isMissed)) continue
+        table.wick = TABLE_SECONDS
+        table.wickEndTick = tick - 1 + TABLE_SECONDS * TICK_RATE
+      }
+      for (const { owner, wrongEnds } of stage.has('culprits') ? [] : world.hero)
+        if (wrongEnds > 0) stage.accuse('timer field ran out twice or never', `${id}: seat ${owner}, tick ${tick}`)
+    },
+  }),
+})
