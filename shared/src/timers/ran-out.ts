@@ -35,7 +35,7 @@ export function ranOut<Entity extends { readonly id: number }>(entity: Entity, n
     return false
   }
   // The getter of a server-only field throws on a client.
-  if (FULL_TEXTS && world.strict && world.hidesServerFields && !hasOwn(view, name)) Reflect.get(view, name)
+  if (world.strict && world.hidesServerFields && !hasOwn(view, name)) Reflect.get(view, name)
   if (view.locked === LOCKED_IDLE) world.wake?.()
   const endTick = view.ints[offset + view.row] as number
   if (endTick <= 0 || endTick > world.tick) return false

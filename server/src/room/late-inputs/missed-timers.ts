@@ -46,7 +46,8 @@ export class MissedTimers implements StateOwner {
     const reader = context.stepping > 0 ? this.recordOf(world.find(context.stepping)) : undefined
     const wasSkipped = endTick >= this.firstSkippedTick(context.stepping, reader, tick)
     const hasRunLate = reader !== undefined && reader.caughtUpTick >= tick
-    const isMissed = wasSkipped || (!hasRunLate && this.recordOf(entity)?.hasEndedLate(offset, endTick, tick) === true)
+    const record = hasRunLate ? undefined : this.recordOf(entity)
+    const isMissed = wasSkipped || (record?.caughtUpTick === tick && record.steps.hasEndedLate(offset, endTick))
     // Journals have neither guesses nor late ticks, so standbys and recordings get the result of this tick.
     if (isMissed) inputs.isRepeatable = false
     return isMissed
@@ -58,7 +59,7 @@ export class MissedTimers implements StateOwner {
 
   /** Returns `tick` if the entity has stepped in the tick before it. */
   private firstSkippedTick(id: number, entity: SavedEntity | undefined, tick: number): number {
-    const fromTick = entity?.skippedTo === tick - 1 ? entity.skippedFrom : tick
+    const fromTick = entity?.steps.skippedTo === tick - 1 ? entity.steps.skippedFrom : tick
     return fromTick === this.resumedTick + 1 ? (this.inherited.get(id) ?? fromTick) : fromTick
   }
 
@@ -66,7 +67,7 @@ export class MissedTimers implements StateOwner {
     const { rows, seats, sim } = this
     const { tick } = sim.world
     if (rows.size > 0 && tick !== this.resumedTick)
-      for (const { id } of rows.values()) if (this.recordOf(sim.world.find(id))?.skippedTo !== tick) rows.delete(id)
+      for (const { id } of rows.values()) if (this.recordOf(sim.world.find(id))?.steps.skippedTo !== tick) rows.delete(id)
     for (let seat = 1; this.lastIrregularTick === tick && seat < seats.length; seat++)
       for (let i = 0; i < (seats[seat]?.count ?? 0); i++) this.noteEntity(seats[seat]?.entities[i] as SavedEntity, tick)
     rows.note(notes, which)
@@ -75,7 +76,7 @@ export class MissedTimers implements StateOwner {
   private noteEntity(entity: SavedEntity, tick: number): void {
     const { id, ints, row } = entity.view
     const offsets = entity.type.timers?.offsets
-    if (offsets === undefined || entity.skippedTo !== tick) return
+    if (offsets === undefined || entity.steps.skippedTo !== tick) return
     const fromTick = this.firstSkippedTick(id, entity, tick + 1)
     for (let n = 0; n < offsets.length && this.rows.get(id)?.fromTick !== fromTick; n++) {
       const endTick = ints[(offsets[n] as number) + row] as number

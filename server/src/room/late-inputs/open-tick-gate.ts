@@ -147,7 +147,7 @@ export class OpenTickGate implements StepGate {
     if (onlyMoves) moveEntity(world, type, view, context.dt)
     else this.runWatched(open, entity)
     if (onlyMoves || this.isGuessEnded) {
-      entity.noteSkipped(world.tick)
+      entity.steps.noteSkipped(world.tick)
       this.missedTimers.lastIrregularTick = this.presentTick
     }
     world.seal()

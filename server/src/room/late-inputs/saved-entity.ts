@@ -7,6 +7,7 @@ import {
   type View,
   type World,
 } from '@tickmesh/shared/internal'
+import { IrregularSteps } from './irregular-steps.ts'
 
 export class SavedEntity {
   readonly type: CompiledEntity
@@ -21,15 +22,7 @@ export class SavedEntity {
   isMerged = false
   /** The room's tick in which it last ran late ticks; -1: that was long ago. */
   caughtUpTick = -1
-  /** The first of those late ticks. */
-  firstLateTick = 0
-  /** The newest run of guessed ticks without its step, now and before the open ticks. */
-  skippedFrom = 0
-  skippedTo = -2
-  private savedSkippedFrom = 0
-  private savedSkippedTo = -2
-  /** For a type with timers: its columns just before it last went back. */
-  private readonly guessed: Int32Array | undefined
+  readonly steps: IrregularSteps
   /** The entity's columns before its first open tick, then as its own steps last left them. */
   private readonly saved: Int32Array
   private readonly last: Int32Array
@@ -44,7 +37,7 @@ export class SavedEntity {
     this.saved = new Int32Array(type.columns)
     this.last = new Int32Array(type.columns)
     this.changed = new Uint8Array(type.columns)
-    this.guessed = type.timers && new Int32Array(type.columns)
+    this.steps = new IrregularSteps(type)
   }
 
   belongsTo(seat: number): boolean {
@@ -59,20 +52,8 @@ export class SavedEntity {
       this.saved[column] = this.last[column] = ints[base + column * rows + row] ?? 0
       this.changed[column] = 0
     }
-    this.savedSkippedFrom = this.skippedFrom
-    this.savedSkippedTo = this.skippedTo
+    this.steps.save()
     this.isSaved = true
-  }
-
-  noteSkipped(tick: number): void {
-    if (tick > this.skippedTo + 1) this.skippedFrom = tick
-    this.skippedTo = tick
-  }
-
-  /** True if a timer has run out in the late ticks that ran in `presentTick`, and had another end in the guesses. */
-  hasEndedLate(offset: number, endTick: number, presentTick: number): boolean {
-    if (this.caughtUpTick !== presentTick || endTick < this.firstLateTick) return false
-    return this.guessed?.[(offset - this.type.base) / this.type.rows] !== endTick
   }
 
   /**
@@ -134,9 +115,7 @@ export class SavedEntity {
 
   /** Takes back all open ticks. */
   restore(world: World): void {
-    this.guessed?.set(this.last)
-    this.skippedFrom = this.savedSkippedFrom
-    this.skippedTo = this.savedSkippedTo
+    this.steps.restore(this.last)
     this.load(this.saved, world)
   }
 
