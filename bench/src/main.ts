@@ -9,6 +9,7 @@ const commands: Readonly<Record<string, () => Promise<{ run(args: readonly strin
   bots: () => import('./bots/bots.ts'),
   codec: () => import('./codec/main.ts'),
   cores: () => import('./cores/cores.ts'),
+  corrections: () => import('./genres/corrections.ts'),
   editions: () => import('./bots/editions.ts'),
   genres: () => import('./genres/genres.ts'),
   gossip: () => import('./gossip/gossip.ts'),

@@ -16,7 +16,9 @@ export { InputAccumulator } from './input/input-accumulator.ts'
 export { drawnOrigin } from './input/shot-origin.ts'
 export { regionForLink } from './join/join.ts'
 export { startPlaying } from './keep-playing.ts'
+export { RollbackPrediction } from './prediction/rollback-reconciliation.ts'
 export type { WrapJoins } from './room/join-handshake.ts'
+export { JoinedRoom } from './room/joined-room.ts'
 export {
   GameMessageEncoder,
   /** @deprecated Use `GameMessageEncoder`. */

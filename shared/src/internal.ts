@@ -116,6 +116,7 @@ export { type LateInputObstacle, lateInputObstacle, runsLateInputs } from './gam
 export type { MessageField, RequestField } from './game/message-field.ts'
 export { checkedSizeOf } from './game/message-size.ts'
 export type { HandlerResult, ReceivedValues, RequestName, SentValues } from './game/message-types.ts'
+export type { ParentField } from './game/parent-field.ts'
 export type { Body, BodyStepper, CompiledBody, CompiledPhysics, Contact } from './game/physics.ts'
 export { hasRevision, PHYSICS_REVISION, revisionNote, revisionOf } from './game/physics.ts'
 export { AXES, centreOf, fieldOrAxis, isPlacement } from './game/position.ts'

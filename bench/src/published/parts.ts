@@ -56,6 +56,7 @@ const PARTS = {
     node: '20',
   },
   proxy: { command: 'proxy', full: '--rounds 3', quick: '--players 16 --warm-up 1 --seconds 1 --rounds 1' },
+  corrections: { command: 'corrections', full: '--seconds 120', quick: '--seconds 2' },
   'large-room': { command: 'interest', full: '--seconds 5', quick: '--seconds 2', rounds: 3 },
 } satisfies Record<string, Part>
 

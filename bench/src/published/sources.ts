@@ -9,6 +9,7 @@ import type { ProxyResult } from '../proxy/proxy.ts'
 import type { HandoverResult } from '../restart/handover.ts'
 import type { RestartPauses } from '../restart/restart.ts'
 import type { ResumeResult } from '../restart/resume.ts'
+import type { CorrectionsRow } from './corrections-table.ts'
 import { PART_NAMES, type PartName, type Starter } from './parts.ts'
 import type { Results } from './results.ts'
 
@@ -24,6 +25,7 @@ interface Outputs extends Record<Starter | 'setups' | 'shard-kills', Partial<Rec
   'load-ws': LoadResult
   libraries: { players: number; servers: readonly Standing[] }
   proxy: ProxyResult
+  corrections: { rows: readonly CorrectionsRow[] }
   'large-room': RoomCost & { withoutInterest: RoomCost | { failed: string } }
 }
 

@@ -1,6 +1,7 @@
 /** Writes each table between `<!-- figures NAME -->` and `<!-- /figures -->` on its page, and draws the chart. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { largeRoomTable, loadTable, setupsTable, startersTables } from './capacity-tables.ts'
+import { correctionsTable } from './corrections-table.ts'
 import { duelSummary } from './duel-summary.ts'
 import { headlinesTable } from './headlines.ts'
 import { PART_NAMES } from './parts.ts'
@@ -22,6 +23,11 @@ const BLOCKS: readonly (readonly [file: string, name: string, render: (sources: 
   ['docs/benchmarks/workloads.md', 'waiting', (sources) => peersTables(sources, 'waiting')],
   ['docs/benchmarks/networks.md', 'duel', duelSummary],
   ['docs/benchmarks/starters.md', 'starters', startersTables],
+  [
+    'docs/benchmarks/starters.md',
+    'corrections',
+    (sources) => correctionsTable(sources.outputs('corrections')[0]?.rows),
+  ],
   ['docs/benchmarks/cluster.md', 'failover', failoverTable],
   ['docs/benchmarks/cluster.md', 'shard-kills', shardKillsTable],
   ['docs/benchmarks/cluster.md', 'setups', setupsTable],

@@ -10,6 +10,7 @@ import type { Report } from '../diagnostics/dev-warning.ts'
 import { predictionWithDiagnostics, reportToConsole } from '../diagnostics/prediction-diagnostics.ts'
 import type { ClientHost } from '../platform/client-host.ts'
 import { ClientSyncTest } from '../prediction/client-sync-test.ts'
+import type { RollbackPrediction } from '../prediction/rollback-reconciliation.ts'
 import type { Redial } from '../session/reconnect-attempt.ts'
 import { joinWithRetry } from '../session/rejoin.ts'
 import { TransportAdvisor } from '../session/transport-advisor.ts'
@@ -24,6 +25,8 @@ export interface JoinOverOptions<S extends Shape> extends JoinOptions<S> {
    * not run these checks.
    */
   readonly report?: Report | undefined
+  /** Replaces the prediction, and with it the checks behind `report`. The bench measures corrections this way. */
+  readonly prediction?: typeof RollbackPrediction | undefined
 }
 
 /**
@@ -38,7 +41,7 @@ export function joinOver<S extends Shape>(
 ): Promise<Room<S>> {
   checkOptions('joinOver', options)
   const checked = { ...options, SyncTest: ClientSyncTest }
-  if (!FULL_TEXTS) return joinOpenLink(game, link, host, checked)
+  if (!FULL_TEXTS || options.prediction) return joinOpenLink(game, link, host, checked)
   const { report = IN_DEVELOPMENT && options.development === true ? reportToConsole(host) : undefined } = options
   return joinOpenLink(game, link, host, { ...checked, prediction: report && predictionWithDiagnostics(report) })
 }

@@ -84,6 +84,10 @@ export class ChildRenderPoses implements NearDrawing, Ride {
     for (let n = 0; n < count; n++) this.#drawEntity(links, links.attachable[n] as number, after)
   }
 
+  tickOfBody(id: number): number | undefined {
+    return this.#near?.tickOfBody?.(id)
+  }
+
   #drawEntity(links: WorldHierarchy, at: number, after: Int32Array): void {
     const { world, past, present } = this.#display.screen
     const kind = this.#policy.schema.kindAt(at)

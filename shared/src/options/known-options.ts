@@ -50,7 +50,7 @@ export const KNOWN_OPTIONS = {
   'int': 'initial slide smooth',
   'join': 'auth carried development guest iceServers inputDelayTicks link localPlayer maxRollbackTicks onRetry options overflow preferWebRtc region resumeAfterReload retryMs room sample signal silenceMs syncTestTicks ticket timeoutMs wrapLink',
   'join>iceServers': 'credential urls username',
-  'joinOver': 'auth development guest hello iceServers inputDelayTicks link localPlayer maxRollbackTicks onRetry options overflow preferWebRtc redial region report resumeAfterReload retryMs room sample signal silenceMs strictInputs syncTestTicks ticket timeoutMs wrapJoins wrapLink',
+  'joinOver': 'auth development guest hello iceServers inputDelayTicks link localPlayer maxRollbackTicks onRetry options overflow prediction preferWebRtc redial region report resumeAfterReload retryMs room sample signal silenceMs strictInputs syncTestTicks ticket timeoutMs wrapJoins wrapLink',
   'joinOver>iceServers': 'credential urls username',
   'joinThrough': 'auth development guest iceServers inputDelayTicks link localPlayer maxRollbackTicks onRetry options overflow preferWebRtc region resumeAfterReload retryMs room sample signal silenceMs syncTestTicks ticket timeoutMs wrapLink',
   'joinThrough>iceServers': 'credential urls username',

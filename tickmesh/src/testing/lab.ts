@@ -69,7 +69,9 @@ export interface LabOptions<S extends Shape> extends Omit<HostOptions, 'timer' |
   readonly tapDatabase?: (store: Store) => Store
 }
 
-export interface LabPlayerOptions<S extends Shape> extends JoinOptions<S>, Pick<JoinOverOptions<S>, 'report'> {
+export interface LabPlayerOptions<S extends Shape>
+  extends JoinOptions<S>,
+    Pick<JoinOverOptions<S>, 'report' | 'prediction'> {
   readonly path: Path
   /**
    * Called for each reconnect. Returns the network path of the new connection, or undefined to let the attempt fail.

@@ -18,6 +18,7 @@ afterEach(() => project.remove())
 async function bench(...args: string[]): Promise<GameResult & { comparison?: Comparison }> {
   const running = project.run('bench', '--out', 'result.json', ...args)
   expect(await running.exited, running.text()).toBe(0)
+  expect(running.text()).toMatch(/Corrections that move something.*own entities +median +largest +other entities/s)
   return JSON.parse(readFileSync(join(project.folder, 'result.json'), 'utf8'))
 }
 
@@ -38,13 +39,15 @@ it('bench finds that a game waits for the server, and a comparison shows what pr
   )
   expect(after.comparison?.settings).toEqual(['roundTripsMs missing → [20,70,120]'])
   expect(readFileSync(join(project.folder, 'report.html'), 'utf8')).toContain('<h1>sample on bad networks</h1>')
+  expect(readFileSync(join(project.folder, 'report.html'), 'utf8')).toContain('Corrections that move something')
   expect(readdirSync(project.folder).filter((name) => name.startsWith('.tickmesh'))).toEqual([])
 })
 
 it('bench suggests input delay for a fighter, alone and with more snapshots', async () => {
   const fighter = readFileSync(new URL('../../../bench/src/genres/fighter.ts', import.meta.url), 'utf8')
   project.write({ [GAME]: fighter, 'src/server.ts': "export * from './game.ts'" })
-  const { advice } = await bench('--only', 'websocket 100 0 0', '--seconds', '20')
+  const { advice, cells } = await bench('--only', 'websocket 100 0 0', '--seconds', '20')
+  expect(cells[0]?.visibleOthersLargest).toBeGreaterThan(0)
   expect(advice.map(({ setting }) => setting)).toEqual(
     expect.arrayContaining(['inputDelayTicks: 3', 'inputDelayTicks: 3, snapshotRate: 60']),
   )

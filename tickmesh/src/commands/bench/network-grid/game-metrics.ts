@@ -9,7 +9,7 @@ export interface GameMetric extends MappedFigure<GameCell> {
   readonly column?: string
 }
 
-export const GAME_FIGURES: readonly GameMetric[] = [
+const PLAY_FIGURES: readonly GameMetric[] = [
   {
     ...fieldFigure<GameCell>('pressToScreenMs', 'Press to screen, p99', 'ms', 0, [5, 0.1]),
     column: 'press to screen',
@@ -28,7 +28,7 @@ export const GAME_FIGURES: readonly GameMetric[] = [
   {
     ...fieldFigure<GameCell>('correctionsPerMinute', 'Corrections', '/min', 0, [5, 0.25]),
     column: 'corrections',
-    about: 'How often a snapshot moved a player’s own entity, because the prediction was wrong.',
+    about: 'How often a snapshot changed any predicted field of a player’s own entity, even its health.',
   },
   {
     ...fieldFigure<GameCell>('correctionSize', 'Correction size, p99', 'units', 1, [0.5, 0.5]),
@@ -55,6 +55,36 @@ export const GAME_FIGURES: readonly GameMetric[] = [
     about: 'From one player to the server, without the headers of the transport.',
   },
 ]
+
+function visibleFigures(side: 'Own' | 'Others', of: string, about: string): GameMetric[] {
+  const name = `Visible corrections of ${of}`
+  return [
+    { ...fieldFigure<GameCell>(`visible${side}PerMinute`, name, '/min', 0, [5, 0.25]), column: of, about },
+    {
+      ...fieldFigure<GameCell>(`visible${side}Median`, `${name}, median`, 'units', 2, [0.01, 0.5]),
+      column: 'median',
+      about: 'How far the entity slides. Players hardly notice less than a tenth of its width.',
+    },
+    {
+      ...fieldFigure<GameCell>(`visible${side}Largest`, `${name}, largest`, 'units', 2, [0.01, 0.5]),
+      column: 'largest',
+      about: 'The longest slide. More than the entity’s width looks like rubber-banding.',
+    },
+  ]
+}
+
+const VISIBLE_FIGURES = [
+  ...visibleFigures('Own', 'own entities', 'How often a snapshot changed their position, without a teleport.'),
+  ...visibleFigures('Others', 'other entities', 'The same for rivals and objects that are drawn from the prediction.'),
+]
+
+/** Each group is a table in the terminal. */
+export const FIGURE_GROUPS: readonly { readonly name?: string; readonly figures: readonly GameMetric[] }[] = [
+  { figures: PLAY_FIGURES },
+  { name: 'Corrections that move something', figures: VISIBLE_FIGURES },
+]
+
+export const GAME_FIGURES = FIGURE_GROUPS.flatMap(({ figures }) => figures)
 
 /** CPU times vary between runs, so only a large change counts. */
 export const COST_FIGURES: readonly Figure<GameCosts>[] = [

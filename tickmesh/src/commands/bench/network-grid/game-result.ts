@@ -3,14 +3,27 @@
 import type { GameFacts } from '../bench-player.ts'
 import type { GridCell, GridResult } from './grid-result.ts'
 
+/**
+ * The corrections that changed the position of one of the player's own entities, and of another entity that is drawn from
+ * the prediction. A size is the longest distance in one correction, in the game's units.
+ */
+export interface VisibleCorrections {
+  readonly visibleOwnPerMinute: number
+  readonly visibleOwnMedian: number | null
+  readonly visibleOwnLargest: number | null
+  readonly visibleOthersPerMinute: number
+  readonly visibleOthersMedian: number | null
+  readonly visibleOthersLargest: number | null
+}
+
 /** The figures of one network, for the two measured players together. */
-export interface GameCell extends GridCell {
+export interface GameCell extends GridCell, VisibleCorrections {
   /** From an input until the player's own screen shows its tick: the 99th percentile. Null in a game without inputs. */
   readonly pressToScreenMs: number | null
   /** From an input until another player's screen shows its tick: the median. */
   readonly othersAgeMs: number | null
   readonly othersAgeP99Ms: number | null
-  /** Corrections of the player's own entities. */
+  /** Corrections of the player's own entities, in any field. */
   readonly correctionsPerMinute: number
   /** The 99th percentile of their sizes, in the game's units. */
   readonly correctionSize: number

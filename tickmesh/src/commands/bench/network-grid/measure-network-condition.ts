@@ -10,7 +10,7 @@ import type { QualitySeries } from '../plot-data.ts'
 import { histograms, roundForJson } from '../plot-data.ts'
 import { pressTimes } from '../random-press-times.ts'
 import type { Side } from './cpu-time-accounting.ts'
-import type { GameCell } from './game-result.ts'
+import type { GameCell, VisibleCorrections } from './game-result.ts'
 import { delaysOf } from './input-latency.ts'
 import { PlayerRecorder } from './player-recorder.ts'
 import { type MatchSettings, MEASURED_PLAYERS, VirtualTimeMatch } from './virtual-time-match.ts'
@@ -84,7 +84,7 @@ async function joinRecorded(match: VirtualTimeMatch, tickAt: Map<number, number>
   })
   await match.join((index) => {
     if (index >= MEASURED_PLAYERS) return { tapServer: (link) => new LinkSniffer(link, timed('server')) }
-    const watch = new PlayerRecorder(match.server.game)
+    const watch = new PlayerRecorder(match.server.game, cpu)
     watches.push(watch)
     const nearTick = () => match.rooms[index]?.tick ?? serverTick()
     const onSend = (bytes: Uint8Array) =>
@@ -94,6 +94,7 @@ async function joinRecorded(match: VirtualTimeMatch, tickAt: Map<number, number>
       watch.inputs.onArrive(bytes, lab.scheduler.now(), nearTick())
     }
     return {
+      prediction: watch.meter.prediction,
       tapClient: (link) => new LinkSniffer(link, { ...timed('client'), onSend }),
       tapServer: (link) => new LinkSniffer(link, timed('server', onArrive)),
     }
@@ -122,6 +123,7 @@ function countedFigures(
   return {
     correctionsPerMinute: round((60 * grown('ownCorrections')) / seconds, 1),
     correctionSize: roundForJson(percentile(sizes, 0.99)),
+    ...visibleCorrections(watches, seconds),
     lateInputsPct: round((100 * grown('lateInputs')) / (seconds * tickRate), 2),
     starvationPct: roundForJson((100 * grown('starvedFrames')) / grown('drawnFrames')),
     clampedStampsPerMinute: round((60 * clamped) / seconds, 1),
@@ -134,6 +136,23 @@ function countedFigures(
       latenessMs: samples.map(({ stats }) => stats.snapshotLatenessMs).filter(Number.isFinite),
       clockErrorsMs: samples.map(({ clockErrorMs }) => clockErrorMs).filter(Number.isFinite),
     }),
+  }
+}
+
+function visibleCorrections(watches: readonly PlayerRecorder[], seconds: number): VisibleCorrections {
+  const all = watches.flatMap(({ meter }) => meter.corrections)
+  const own = all.map(({ own }) => own).filter((size) => size > 0)
+  const others = all.map(({ others }) => others).filter((size) => size > 0)
+  // Units may be metres or pixels, so sizes keep significant digits, not decimals.
+  const sizeAt = (sizes: number[], share: number) =>
+    sizes.length === 0 ? null : Number(percentile(sizes, share).toPrecision(3))
+  return {
+    visibleOwnPerMinute: round((60 * own.length) / seconds, 1),
+    visibleOwnMedian: sizeAt(own, 0.5),
+    visibleOwnLargest: sizeAt(own, 1),
+    visibleOthersPerMinute: round((60 * others.length) / seconds, 1),
+    visibleOthersMedian: sizeAt(others, 0.5),
+    visibleOthersLargest: sizeAt(others, 1),
   }
 }
 

@@ -3,6 +3,8 @@ import type { FrameInfo, FrameView, Room, RoomStats } from '@tickmesh/client'
 import type { Game, Shape } from '@tickmesh/shared/authors'
 import { predictsAll } from '@tickmesh/shared/internal'
 import { InputTrace } from '../input-trace.ts'
+import { CorrectionMeter } from './correction-meter.ts'
+import type { CpuTimeAccounting } from './cpu-time-accounting.ts'
 
 /** A moment at which the player could have pressed a key, and the tick that gets this input. */
 export interface Probe {
@@ -29,6 +31,7 @@ export interface Sample {
 
 export class PlayerRecorder {
   readonly inputs: InputTrace
+  readonly meter: CorrectionMeter
   readonly probes: Probe[] = []
   readonly frames: Frame[] = []
   readonly samples: Sample[] = []
@@ -36,7 +39,8 @@ export class PlayerRecorder {
   readonly #game: Game
   #ownCorrections = 0
 
-  constructor(game: Game) {
+  constructor(game: Game, cpu?: CpuTimeAccounting) {
+    this.meter = new CorrectionMeter(cpu)
     this.#game = game
     this.inputs = new InputTrace(game)
   }
@@ -57,6 +61,7 @@ export class PlayerRecorder {
     if (ownCorrections > this.#ownCorrections && this.samples.length > 0)
       this.corrections.push({ atMs, size: lastCorrection })
     this.#ownCorrections = ownCorrections
+    this.meter.onFrame(room)
     const probe = this.probes.at(-1)
     if (probe !== undefined) probe.isPredicted ??= this.#predictsOwn(room, view)
   }

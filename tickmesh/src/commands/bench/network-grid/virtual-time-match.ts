@@ -1,10 +1,9 @@
 /** One room of an author's game with its players, on one network, in virtual time. */
 import type { Room } from '@tickmesh/client'
 import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
-import type { Link } from '@tickmesh/shared/internal'
 import type { GameModule } from '../../../project/game-module.ts'
 import { ProjectError } from '../../../project/project-error.ts'
-import { Lab } from '../../../testing/lab.ts'
+import { Lab, type LabPlayerOptions } from '../../../testing/lab.ts'
 import { type Condition, pathOf } from '../../../traces/network-conditions.ts'
 import { benchPlayer, factsOf, type PlayChoices } from '../bench-player.ts'
 import { gameErrorCollector } from '../game-worker.ts'
@@ -25,7 +24,7 @@ export interface MatchSettings {
   readonly changes?: Changes
 }
 
-type Taps = Partial<Record<'tapClient' | 'tapServer', (link: Link) => Link>>
+type Taps = Pick<LabPlayerOptions<Shape>, 'tapClient' | 'tapServer' | 'prediction'>
 
 const JOIN_STAGGER_MS = 37
 /** This many players have the bad network and a display, and are measured. The others only fill the room, cheaply. */

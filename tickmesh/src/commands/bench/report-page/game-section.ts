@@ -1,5 +1,5 @@
 /** The report on an author's game: advice, costs, a heat map for each figure, and the details of one network. */
-import { COST_FIGURES, GAME_FIGURES, NO_ADVICE, notesOn } from '../network-grid/game-metrics.ts'
+import { COST_FIGURES, FIGURE_GROUPS, NO_ADVICE, notesOn } from '../network-grid/game-metrics.ts'
 import type { GameResult } from '../network-grid/game-result.ts'
 import { formatValue, withUnit } from './format.ts'
 import { gridSection } from './grid-section.ts'
@@ -28,6 +28,6 @@ ${rows.length === 0 ? html`<p>${NO_ADVICE}</p>` : html`<table class="list"><tbod
 }
 
 export function gameSection(result: GameResult): SafeHtml {
-  return html`${gridSection(result, { title: 'What players feel', groups: [{ figures: GAME_FIGURES }] })}
+  return html`${gridSection(result, { title: 'What players feel', groups: FIGURE_GROUPS })}
 <section><h2>The network</h2><ul>${result.networkModel.map((line) => html`<li>${line}</li>`)}</ul></section>`
 }
