@@ -249,6 +249,26 @@ describe('a screen', () => {
     for (const ends of found) expectAllNear(ends, endTick)
   })
 
+  it.each([0.1, 3])('counts a timer of %d s down while it extrapolates through a stall', LONG, async (seconds) => {
+    const { lab, hero, room } = fuses({ hero: { motion: (hero) => void (hero.x += 0.25) } })
+    const link = new FrozenLink(false)
+    await lab.join({ path: PATH, displayHz: 0 })
+    const bob = await lab.join({ path: PATH, tapServer: link.tap })
+    await lab.run(600)
+    hero().fuse = seconds
+    const endTick = room().tick + seconds * RATE
+    await lab.run(600)
+    const errors: number[] = []
+    bob.onFrame((view, { viewTick }) => {
+      errors.push(view.hero.ownedBy(1).fuse * RATE - Math.max(0, endTick - viewTick))
+    })
+    link.freeze()
+    await lab.run(180)
+    link.thaw()
+    await lab.run(300)
+    expectAllNear(errors, 0)
+  })
+
   it('cannot ask whether a timer ran out', async () => {
     const { lab } = fuses()
     const ann = await lab.join({ path: PATH })

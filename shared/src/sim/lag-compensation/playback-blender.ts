@@ -11,6 +11,7 @@ import {
   type CompiledEntity,
   type CompiledField,
   HEADER_COUNTS,
+  HEADER_TICK,
 } from '../../game/compiled-game.ts'
 import { copyWorld, tablesBase } from '../../world/copy-and-compare.ts'
 import { copyRow, teleportsOf } from '../../world/entity-rows.ts'
@@ -109,7 +110,9 @@ export class PlaybackBlender {
     const owner = ints[type.base + COLUMN_OWNER * type.rows + row] as number
     for (let at = game.seatBase + owner; at < tablesBase(game); at += game.seatRows) after[at] = ints[at] as number
     copyRow(type, ints, row, after, 0)
-    copyRow(type, ints, row, before, 0)
+    // The scratch worlds have no tick, so a timer's end tick would mean nothing there.
+    type.timers?.advanceRow(after, 0, ints[HEADER_TICK] as number, 0)
+    copyRow(type, after, 0, before, 0)
     for (let left = time; left > 0; left -= FRACTION_ONE) {
       advanceByMotion(this.#scratch, 1 / game.tickRate)
       if (left < FRACTION_ONE) lerpRow(type, before, 0, after, 0, left, before, 0)
