@@ -13,7 +13,7 @@ import type { ShapeOf } from '@tickmesh/shared/internal'
 import { type Condition, pathOf } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { round } from '../figures.ts'
 import { Lab } from '../lab/lab.ts'
-import { game, PARRY, rules } from './duel-game.ts'
+import { game, PARRY, REST, rules } from './duel-game.ts'
 import { DISPLAYS_HZ, type FightRow, type FightSettings, ROUND_TRIPS_MS } from './fight-row.ts'
 
 const JITTER_MS = 10
@@ -27,7 +27,7 @@ const PAUSE_MS = 400
 
 const PLANS = {
   block: { what: 'blocks in time', wanted: 'blocked', ticksEarly: [0, 12] },
-  parry: { what: 'parries in time', wanted: 'parried', ticksEarly: [0, PARRY] },
+  parry: { what: 'parries in time', wanted: 'parried', ticksEarly: [0, PARRY * game.tickRate] },
   react: { what: `blocks after ${REACTION_MS} ms to react`, wanted: 'blocked', ticksEarly: undefined },
   late: { what: 'blocks and parries too late', wanted: 'hit', ticksEarly: [-10, -5] },
 } as const
@@ -60,8 +60,8 @@ export async function playDuel({ attacker, defender, displayHz, blows, seed }: D
   /** For how many more ticks the newest blow is drawn on its way. */
   let drawnEarly = 0
   let onFrame = () => {}
-  bob.onFrame((view, { viewTick }) => {
-    drawnEarly = (view.fighter.ownedBy(ann.seat)?.landsAt ?? 0) - viewTick
+  bob.onFrame((view) => {
+    drawnEarly = ((view.fighter.ownedBy(ann.seat)?.swing ?? 0) - REST) * game.tickRate
     onFrame()
   })
   const frameMs = 1000 / displayHz

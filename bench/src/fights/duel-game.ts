@@ -13,17 +13,18 @@ import {
   int,
   press,
   stick,
+  timer,
 } from 'tickmesh'
 
-// Times are in ticks.
-const WIND_UP = 24
-export const PARRY = 8
-const REST = 30
-const GRACE = 3
-const DODGE = 20
+// Times are in seconds.
+const WIND_UP = 0.4
+export const PARRY = 8 / 60
+export const REST = 0.5
+const GRACE = 0.05
+const DODGE = 1 / 3
 const REACH = 200
 const place = fixed(0, 1000, 1 / 256)
-const tick = int(0, 2 ** 31 - 1)
+const count = int(0, 2 ** 31 - 1)
 
 export const game = defineGame({
   id: 'duel',
@@ -46,12 +47,14 @@ export const game = defineGame({
         y: place,
         wounds: int(0, 9),
         blocks: bool(),
-        dodge: int(0, DODGE + REST),
-        // When the own blow lands.
-        landsAt: tick,
-        // When the last blow against this fighter landed, and what its screen showed when it last parried.
-        struckAt: tick,
-        parriedAt: tick,
+        // Each move ends with REST seconds of recovery.
+        swing: timer(WIND_UP + REST),
+        dodge: timer(DODGE + REST),
+        parry: timer(REST),
+        // Blows are numbered: this fighter's latest, and the foe's latest that it has faced, and parried.
+        blow: count,
+        faced: count,
+        parried: count,
       },
       hitbox: circle(30),
       motion(me, { move }, dt) {
@@ -62,18 +65,19 @@ export const game = defineGame({
         ctx.move(me)
         const seen = ctx.seenBy(me)
         me.blocks = input.block
-        if (input.strike && ctx.tick > me.landsAt + REST) me.landsAt = ctx.tick + WIND_UP
-        if (input.parry && seen.tick > me.parriedAt + REST) me.parriedAt = Math.floor(seen.tick)
-        if (me.dodge > 0) me.dodge -= 1
-        else if (input.dodge) me.dodge = DODGE + REST
+        if (input.strike && me.swing === 0) Object.assign(me, { swing: WIND_UP + REST, blow: me.blow + 1 })
+        if (input.dodge && me.dodge === 0) me.dodge = DODGE + REST
 
         // The blows of the other fighter are judged here, by this fighter's screen.
         const foe = seen.world.fighter.ownedBy(3 - me.owner)
-        if (foe && foe.landsAt > me.struckAt && seen.tick >= foe.landsAt + GRACE) {
-          me.struckAt = foe.landsAt
+        if (input.parry && me.parry === 0) {
+          me.parry = REST
+          if (foe && foe.swing > REST && foe.swing <= REST + PARRY) me.parried = foe.blow
+        }
+        if (foe && foe.blow > me.faced && foe.swing <= REST - GRACE) {
+          me.faced = foe.blow
           if (hypot(foe.x - me.x, foe.y - me.y) < REACH) {
-            const early = foe.landsAt - me.parriedAt
-            const outcome = early > 0 && early <= PARRY ? 'parried' : me.blocks ? 'blocked' : 'hit'
+            const outcome = me.parried === foe.blow ? 'parried' : me.blocks ? 'blocked' : 'hit'
             ctx.emit('struck', { x: me.x, y: me.y, outcome })
             if (outcome !== 'blocked') ctx.command('hurt', { target: outcome === 'hit' ? me.id : foe.id })
           }
@@ -89,7 +93,9 @@ export const game = defineGame({
 
 export const rules = defineRules(game, {
   onJoin(room, { seat }) {
-    room.spawn('fighter', { owner: seat, x: 275 + 150 * seat, y: 500, struckAt: room.tick })
+    // A newcomer continues the numbers of the fighter who stayed.
+    const { blow = 0, faced = 0 } = room.world.fighter.ownedBy(3 - seat) ?? {}
+    room.spawn('fighter', { owner: seat, x: 275 + 150 * seat, y: 500, blow: faced, faced: blow })
   },
   commands: {
     hurt(room, { target }) {
