@@ -23,9 +23,9 @@ const BURST_SIZE = 100
 /** A dot bursts before it gets this big. */
 const MAX_SIZE = 1.4 * BURST_SIZE
 
-/** In units a second. Bigger dots are slower. */
-function speedOf(size: number): number {
-  return 9000 / (size + 20)
+/** In units a second. Heavier dots are slower. */
+function speedOf(weight: number): number {
+  return 9000 / (weight + 20)
 }
 
 /** What exists, and how it moves. The server and all pages run this. */
@@ -44,12 +44,21 @@ export const game = defineGame({
         x: fixed(0, WORLD_SIZE, 1 / 256),
         y: fixed(0, WORLD_SIZE, 1 / 256),
         size: fixed(0, 500, 1 / 256, { slide: true }), // grows smoothly on its owner's page
+        weight: fixed(0, 500, 1, { initial: START_SIZE }),
+        nextWeight: fixed(0, 500, 1, { initial: START_SIZE }),
       },
       // Runs in each tick, with the inputs of the dot's owner. The owner's page runs it ahead, so keys act at once.
       motion(dot, { move }, dt) {
-        const speed = speedOf(dot.size)
+        const speed = speedOf(dot.weight)
         dot.x += move.x * speed * dt
         dot.y += move.y * speed * dt
+      },
+      // The weight follows the size at least half a second late. By then the page knows of a meal, and predicts the speed.
+      step(dot, _input, ctx) {
+        ctx.move(dot)
+        if (isCrumb(dot) || ctx.tick % 30 !== 0) return
+        dot.weight = dot.nextWeight
+        dot.nextWeight = dot.size
       },
     },
   },

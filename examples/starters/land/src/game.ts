@@ -12,6 +12,7 @@ import {
   hypot,
   int,
   list,
+  ranOut,
   record,
   sin,
   stick,
@@ -65,6 +66,8 @@ export const game = defineGame({
         runner.y += sin(runner.heading) * speed.run * dt
       },
       step(runner, { move }, ctx) {
+        // The page stops its runner in the same tick as the server, so the end of a round does not pull it back.
+        if (ranOut(ctx.world.clock.at(0), 'left')) runner.state = 'out'
         if (runner.state === 'ready' && (move.x || move.y)) {
           runner.state = 'running'
           runner.heading = atan2(move.y, move.x)

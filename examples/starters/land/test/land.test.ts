@@ -96,6 +96,17 @@ test('the player with the most land wins, and a new round begins on empty ground
   expect(land[bob.seat]).toBe(land[ann.seat])
 })
 
+test('the end of a round does not pull a runner back', async () => {
+  const match = newMatch(200)
+  const ann = await match.join()
+  ann.hold({ move: { x: 1, y: 0 } })
+  match.room.world.clock.at(0).left = 1
+  await match.until(() => ann.own('runner').state === 'out')
+  expect(match.room.world.runner.at(0).state).toBe('running')
+  await match.run(500)
+  expect(ann.own('runner').x).toBe(match.room.world.runner.at(0).x)
+})
+
 test('others see a new name, and a name that is too long is cut', async () => {
   const match = newMatch()
   const ann = await match.join({ options: { name: '🦊'.repeat(40) } })

@@ -43,6 +43,7 @@ const RIFLE = { reload: 8 / 60, range: 80, damage: { body: 18, head: 50 } }
 export const ROCKET = { reload: 3, life: 2.5, speed: 28, radius: 4.5, damage: 90, ownDamage: 25, push: 13 }
 /** How far from the level's origin a soldier can be, along each axis. */
 export const REACH = 256
+const DEADLY_DEPTH = -30
 
 const [metres, speed] = [fixed(-REACH, REACH, 1 / 256), fixed(-64, 64, 1 / 256)]
 const place = { x: metres, y: metres, z: metres }
@@ -72,7 +73,7 @@ export const game = defineGame({
     blast: { ...place, hasHit: bool() },
     hurt: { by: seat, victim: seat },
   },
-  commands: { hit: { by: seat, victim: seat, weapon, damage: int(0, 100), ...velocity } },
+  commands: { hit: { by: seat, victim: seat, weapon, damage: int(0, 100), ...velocity }, died: { seat, weapon } },
   messages: { toClient: { spawned: { yaw: aim.yaw }, killed: { by: seat, victim: seat, weapon } } },
   attributes: { room: { blue: 0, red: 0, winner: '' }, player: { name: '', kills: 0, deaths: 0 } },
   entities: {
@@ -108,6 +109,7 @@ export const game = defineGame({
       step(me, input, ctx) {
         if (input.jump && me.grounded && me.health > 0) me.vy = LEGS.jump
         ctx.move(me)
+        if (me.y < DEADLY_DEPTH && me.health > 0) hurtSelf(me, 100, 'fall', ctx)
         if (me.health === 0) return
         // A click fires one shot, and the held trigger goes on firing.
         if (input.rocket && me.rocketWait === 0) launch(me, input.rocket, ctx)
@@ -201,12 +203,23 @@ function explode(rocket: Rocket, struck: number | undefined, ctx: Context): void
     const power = (force * ROCKET.push) / gap
     const push = { vx: dx * power, vy: dy * power + 3 * force, vz: dz * power }
     const damage = Math.round(force * (target === me ? ROCKET.ownDamage : ROCKET.damage))
-    if (target === me) knock(me, push)
-    else hasHit = true
-    ctx.command('hit', { by, victim: target.owner, weapon: 'rocket', damage, ...push })
+    if (target === me) {
+      knock(me, push)
+      hurtSelf(me, damage, 'rocket', ctx)
+    } else {
+      hasHit = true
+      ctx.command('hit', { by, victim: target.owner, weapon: 'rocket', damage, ...push })
+    }
   }
   ctx.emit('blast', { x, y, z, hasHit })
   ctx.despawn(rocket)
+}
+
+/** A step may change its own player's soldier, so the page predicts this, and a dead soldier stops without a correction. */
+function hurtSelf(me: Soldier, damage: number, weapon: 'rocket' | 'fall', ctx: Context): void {
+  me.health = Math.max(0, me.health - damage)
+  ctx.emit('hurt', { by: me.owner, victim: me.owner })
+  if (me.health === 0) ctx.command('died', { seat: me.owner, weapon })
 }
 
 export function knock(soldier: Soldier, push: Readonly<Record<'vx' | 'vy' | 'vz', number>>): void {

@@ -12,7 +12,6 @@ export const options = { webrtc: 'auto' as const }
 type Room = RulesRoomOf<typeof game>
 
 export const KILLS_TO_WIN = 40
-const DEADLY_DEPTH = -30
 
 export const rules = defineRules(game, {
   // Running matches go on in a new version of the game, with its level.
@@ -25,21 +24,18 @@ export const rules = defineRules(game, {
     start(room, room.spawn('soldier', { owner: player.seat, team }))
   },
 
-  onTick(room) {
-    for (const soldier of room.world.soldier) {
-      if (soldier.y < DEADLY_DEPTH && soldier.health > 0) kill(room, soldier, soldier.owner, 'fall')
-    }
-  },
-
   commands: {
     hit(room, { by, victim, weapon, damage, ...push }) {
       const soldier = room.world.soldier.ownedBy(victim)
       if (!soldier || soldier.health === 0 || room.attributes.winner) return
-      // The rocket has thrown its own shooter already.
-      if (by !== victim) knock(soldier, push)
+      knock(soldier, push)
       room.emit('hurt', { by, victim })
       if (damage < soldier.health) soldier.health -= damage
       else kill(room, soldier, by, weapon)
+    },
+    died(room, { seat, weapon }) {
+      const soldier = room.world.soldier.ownedBy(seat)
+      if (soldier) kill(room, soldier, seat, weapon)
     },
   },
 

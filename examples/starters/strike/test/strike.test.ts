@@ -99,6 +99,18 @@ test('a rocket jump begins before the server knows of it, and is higher than the
   await match.until(() => soldierOf(ann).y > 3.5, 2_000)
 })
 
+test('a soldier that dies by its own rocket stops without a correction', async () => {
+  const { match, ann, soldierOf } = await duel({ rttMs: 100 })
+  soldierOf(ann).health = 1
+  ann.hold({ move: { x: 1, y: 0 } })
+  await match.run(300)
+  const { ownCorrections } = ann.room.stats
+  ann.press('rocket', { yaw: 0, pitch: -1.5 })
+  await match.run(500)
+  expect([soldierOf(ann).health, ann.attributes.deaths]).toEqual([0, 1])
+  expect(ann.room.stats.ownCorrections).toBe(ownCorrections)
+})
+
 test('a kill scores, the victim watches it through the eyes of the killer, and starts again', async () => {
   const { match, ann, bob, soldierOf, shoot } = await duel()
   await match.run(3_000)
@@ -127,7 +139,10 @@ test('the last kill wins the round, and the next one begins without points', asy
 test('a soldier that falls out of the level dies, and starts again', async () => {
   const { match, ann, soldierOf, put } = await duel()
   await put(ann, { x: 40, y: 0, z: 0 })
-  await match.until(() => soldierOf(ann).health === 0)
+  const { ownCorrections } = ann.room.stats
+  await match.until(() => ann.attributes.deaths === 1)
+  await match.run(200)
+  expect([soldierOf(ann).health, ann.room.stats.ownCorrections]).toEqual([0, ownCorrections])
   await match.until(() => soldierOf(ann).health === 100)
   expect(match.room.attributes).toMatchObject({ blue: 0, red: 0 })
 })
