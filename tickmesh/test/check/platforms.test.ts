@@ -39,10 +39,14 @@ it.each([
   [5, {}, ['PLATFORM_NOT_DECLARED']],
   [5, { on: platformRef() }, []],
   [4, {}, ['GROUNDED_NOT_DECLARED']],
-] as const)('in edition %i, a walker with a `tick` is told what to declare', async (edition, more, codes) => {
-  const n = fixed(-64, 64, 1 / 256)
-  const fields = { x: n, y: n, z: n, vx: n, vy: n, vz: n, grounded: bool(), tick: int(0, 99), ...more }
-  const game = defineGame({ id: 'lifts', edition, input: {}, entities: { rider: { fields } } })
-  const problems = await checkGame({ game, rules: defineRules(game, {}) }, { seconds: 0.1 })
-  expect(problems.map(({ code }) => code).filter((code) => code.endsWith('_DECLARED'))).toEqual(codes)
-})
+] as const)(
+  'in edition %i, a walker with a `tick` is told what to declare',
+  { tags: ['long'] },
+  async (edition, more, codes) => {
+    const n = fixed(-64, 64, 1 / 256)
+    const fields = { x: n, y: n, z: n, vx: n, vy: n, vz: n, grounded: bool(), tick: int(0, 99), ...more }
+    const game = defineGame({ id: 'lifts', edition, input: {}, entities: { rider: { fields } } })
+    const problems = await checkGame({ game, rules: defineRules(game, {}) }, { seconds: 0.1 })
+    expect(problems.map(({ code }) => code).filter((code) => code.endsWith('_DECLARED'))).toEqual(codes)
+  },
+)
