@@ -67,7 +67,8 @@ export class MissedTimers implements StateOwner {
     const { rows, seats, sim } = this
     const { tick } = sim.world
     if (rows.size > 0 && tick !== this.resumedTick)
-      for (const { id } of rows.values()) if (this.recordOf(sim.world.find(id))?.steps.skippedTo !== tick) rows.delete(id)
+      for (const { id } of rows.values())
+        if (this.recordOf(sim.world.find(id))?.steps.skippedTo !== tick) rows.delete(id)
     for (let seat = 1; this.lastIrregularTick === tick && seat < seats.length; seat++)
       for (let i = 0; i < (seats[seat]?.count ?? 0); i++) this.noteEntity(seats[seat]?.entities[i] as SavedEntity, tick)
     rows.note(notes, which)
