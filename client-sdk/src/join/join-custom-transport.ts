@@ -25,7 +25,7 @@ export interface JoinOverOptions<S extends Shape> extends JoinOptions<S> {
    * not run these checks.
    */
   readonly report?: Report | undefined
-  /** Replaces the prediction, and with it the checks behind `report`. The bench measures corrections this way. */
+  /** @internal Replaces the prediction, and with it the checks behind `report`. The bench measures corrections with it. */
   readonly prediction?: typeof RollbackPrediction | undefined
 }
 
