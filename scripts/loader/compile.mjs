@@ -1,4 +1,5 @@
 /** Removes the types from one file. */
+import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
@@ -25,12 +26,31 @@ export function compile(path, source, define = {}) {
   return { code, map: map ?? null }
 }
 
+/**
+ * Hooks without a thread cannot `require` rolldown while the program is still importing it. Another process compiles then.
+ * @param {string} path
+ * @param {string} source
+ * @returns {ReturnType<typeof compile>}
+ */
+function compileDuringImports(path, source) {
+  try {
+    return compile(path, source)
+  } catch (error) {
+    if (!(error instanceof Error && 'code' in error && error.code === 'ERR_REQUIRE_ESM_RACE_CONDITION')) throw error
+  }
+  const program = `import { readFileSync } from 'node:fs'
+    import { compile } from ${JSON.stringify(import.meta.url)}
+    console.log(JSON.stringify(compile(${JSON.stringify(path)}, readFileSync(0, 'utf8'))))`
+  const options = { input: source, env: { ...process.env, NODE_OPTIONS: '' }, maxBuffer: 2 ** 28 }
+  return JSON.parse(execFileSync(process.execPath, ['--input-type=module', '--eval', program], options).toString())
+}
+
 /** @param {string} path */
 export function compileWithCache(path) {
   const source = readFileSync(path, 'utf8')
   const file = join(CACHE, `${hashOf([COMPILER, path, source])}.js`)
   if (!existsSync(file)) {
-    const { code, map } = compile(path, source)
+    const { code, map } = compileDuringImports(path, source)
     writeAtomically(
       `${file}.map`,
       JSON.stringify({ ...map, sources: [pathToFileURL(path)], sourcesContent: undefined }),
