@@ -17,6 +17,7 @@ import type { ClockSync } from '../clock-sync/clock-sync.ts'
 import { importWebRtc } from '../connection/import-webrtc.ts'
 import { readServerMessage } from '../connection/read-server-message.ts'
 import type { OwnerChange } from '../connection/reconnect-counters.ts'
+import type { TransportAdvisor } from '../connection/transport-advisor.ts'
 import type { ClientHost } from '../platform/client-host.ts'
 import { RoomClient } from '../play/room-client.ts'
 import type { RoomClientOptions } from '../play/room-client-options.ts'
@@ -30,7 +31,6 @@ import { RoomLoop } from './room-loop.ts'
 import { RoomShutdown } from './room-shutdown.ts'
 import { ServerNotices } from './server-notices.ts'
 import { CONNECTED, Session, type SessionOptions, type SessionRoom } from './session.ts'
-import type { TransportAdvisor } from './transport-advisor.ts'
 
 /** While the client sends no inputs, it sends a ping this often, to acknowledge snapshots and to measure the clock. */
 const LOST_PING_MS = 500
@@ -322,7 +322,7 @@ export class RoomProtocol implements SessionRoom {
     this.#adaptTo(welcome)
     client.resume(welcome.tick, welcome.epochMs, owner, nowMs, welcome.maxInputWaitMs)
     // A spectator's old link may have been ahead. Its snapshots have other baselines, so the new link must replace them.
-    if (welcome.watched) {
+    if (welcome.watched && owner === 'same') {
       client.snapshots.clear(welcome.tick - 1)
       client.display.playback.forgetAfter(welcome.tick - 1)
     }
