@@ -250,7 +250,10 @@ describe('a screen', () => {
   })
 
   it.each([0.1, 3])('counts a timer of %d s down while it extrapolates through a stall', LONG, async (seconds) => {
-    const { lab, hero, room } = fuses({ hero: { motion: (hero) => void (hero.x += 0.25) } })
+    const motion = (hero) => {
+      hero.x += 0.25
+    }
+    const { lab, hero, room } = fuses({ hero: { motion } })
     const link = new FrozenLink(false)
     await lab.join({ path: PATH, displayHz: 0 })
     const bob = await lab.join({ path: PATH, tapServer: link.tap })

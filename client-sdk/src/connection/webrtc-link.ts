@@ -7,7 +7,7 @@ import type { WebRtcParts } from './webrtc-parts.ts'
 import type { ConnectOptions } from './websocket-link.ts'
 
 // In the same chunk, so a client that decides for WebRTC has its code, even if a deploy has replaced the files since.
-export { TransportAdvisor } from '../session/transport-advisor.ts'
+export { TransportAdvisor } from './transport-advisor.ts'
 
 export interface ConnectWebRtcOptions extends ConnectOptions {
   /** STUN and TURN servers; none by default. */

@@ -2,6 +2,7 @@
 import type { Game, Shape } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import type { Room } from '../api/room.ts'
+import { TransportAdvisor } from '../connection/transport-advisor.ts'
 import type { ClientHost } from '../platform/client-host.ts'
 import {
   type ConnectionRoute,
@@ -12,7 +13,6 @@ import {
 } from '../room/join-handshake.ts'
 import type { Redial } from '../session/reconnect-attempt.ts'
 import { RoomFailoverAddresses } from '../session/room-failover-addresses.ts'
-import { TransportAdvisor } from '../session/transport-advisor.ts'
 
 interface OwnLinkOptions<S extends Shape> extends HandshakeOptions<S> {
   /** Opens another link when the current one is lost. Without it, a lost link ends the room. */

@@ -9,6 +9,7 @@ import { JoinedRoom, type RoomJoins } from './joined-room.ts'
 
 import type { JoinAgainOptions, JoinOptions } from '../api/join-options.ts'
 import type { Room } from '../api/room.ts'
+import type { TransportAdvisor } from '../connection/transport-advisor.ts'
 import { atOrAbort } from '../platform/abortable-timer.ts'
 import type { ClientHost, GuestSecretStore } from '../platform/client-host.ts'
 import type { PlayChoices } from '../play/room-client-options.ts'
@@ -20,7 +21,6 @@ import type { RoomFailoverAddresses } from '../session/room-failover-addresses.t
 import { type Asked, followTravel, joinByTicket } from '../session/room-travel.ts'
 import type { SavedSession, Taken } from '../session/saved-session.ts'
 import type { Resume, SessionOptions } from '../session/session.ts'
-import type { TransportAdvisor } from '../session/transport-advisor.ts'
 import { observePageLifecycle } from './page-lifecycle.ts'
 
 export interface Spectating {

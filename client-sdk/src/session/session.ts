@@ -10,6 +10,7 @@ import type { ConnectionState } from '../api/room.ts'
 import type { LinkChoice } from '../connection/dial-options.ts'
 import { type OwnerChange, ReconnectCounters } from '../connection/reconnect-counters.ts'
 import { SwappableLink } from '../connection/swappable-link.ts'
+import type { TransportAdvisor } from '../connection/transport-advisor.ts'
 import type { ClientHost } from '../platform/client-host.ts'
 import { ConnectionWatchdog, DEFAULT_SILENCE_MS, POLL_MS } from './connection-watchdog.ts'
 import { type Handshake, type HandshakeOwner, isSnapshot, type Welcome } from './handshake.ts'
@@ -17,7 +18,6 @@ import { type AttemptOwner, type AttemptPlan, type Dialer, ReconnectAttempt } fr
 import { Reconnector } from './reconnector.ts'
 import { retryResumeOf } from './resume-retry-policy.ts'
 import type { RoomFailoverAddresses } from './room-failover-addresses.ts'
-import type { TransportAdvisor } from './transport-advisor.ts'
 import { WebRtcRetries } from './webrtc-retries.ts'
 
 /** What the first message on a new link needs, so that the client continues as the same player. */

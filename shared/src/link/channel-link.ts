@@ -8,9 +8,11 @@ export class ChannelLink extends DataChannelLink {
   }
 
   /** Programs recognize a client's WebRTC link by `instanceof ChannelLink`, and that link is of the base class. */
-  static override [Symbol.hasInstance](link: object): boolean {
-    // biome-ignore lint/complexity/noThisInStatic: subclasses inherit this method
-    const { prototype } = this === ChannelLink ? DataChannelLink : this
-    return Object.prototype.isPrototypeOf.call(prototype, link)
-  }
+  static override readonly [Symbol.hasInstance] = isInstance
+}
+
+/** Subclasses inherit this function, and keep the usual test. */
+function isInstance(this: { readonly prototype: object }, link: object): boolean {
+  const { prototype } = this === ChannelLink ? DataChannelLink : this
+  return Object.prototype.isPrototypeOf.call(prototype, link)
 }

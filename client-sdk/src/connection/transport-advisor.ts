@@ -3,8 +3,7 @@
  * much more. On a WebSocket, a lost packet looks like any other stall. So stalls start a trial of WebRTC, and only loss
  * measured there makes the client stay (docs/decisions/041-join-by-websocket-switch-to-webrtc.md).
  */
-import type { NetcodeCounters } from '../connection/netcode-counters.ts'
-import type { Welcome } from './handshake.ts'
+import type { NetcodeCounters } from './netcode-counters.ts'
 
 /** A retransmission takes at least a round trip. A delay that rises by less than this is jitter, even on a short path. */
 const MIN_STALL_MS = 30
@@ -56,7 +55,7 @@ export class TransportAdvisor {
   }
 
   /** Call this for each connection. If one uses WebRTC because no WebSocket has opened, that is a trial, too. */
-  onLink(isOrdered: boolean, { maxInputWaitMs = 0 }: Welcome, nowMs: number): void {
+  onLink(isOrdered: boolean, { maxInputWaitMs = 0 }: { readonly maxInputWaitMs?: number }, nowMs: number): void {
     this.#runsLateInputs = maxInputWaitMs > 0
     this.#isOrdered = isOrdered
     this.wantsWebRtc ||= !isOrdered
