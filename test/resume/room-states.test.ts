@@ -18,8 +18,8 @@ const SETTLED_MS = 11_000
 
 /** No room adopts the first two: only a match that cannot resume reads them. interrupted-joins.test.ts covers `PAID_JOINS`. */
 const { NEWER_FIELDS: _, WORLD_CHECKPOINT: _checkpoint, PAID_JOINS: _joins, ...OTHER_STATES } = ROOM_STATES
-/** This one needs late inputs. Its test is in world/timer-fields.test.ts. */
-const { MISSED_TIMERS: _timers, ...ADOPTED_STATES } = OTHER_STATES
+/** These need late inputs or a throw. Their tests are in world/timer-fields.test.ts. */
+const { MISSED_TIMERS: _timers, LEFT_OUT_READERS: _readers, ...ADOPTED_STATES } = OTHER_STATES
 
 const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
   async LISTING(yard) {

@@ -328,6 +328,75 @@ describe('with late inputs, the step and the rules each see one end of a timer',
   })
 })
 
+describe('each reader sees one end of a timer', () => {
+  /** Two bombs in a cluster, and the first has a fuse of 1 s. `throws` says whether a reader fails in a tick, counted from the fuse's end. */
+  async function bombs(throws: (reader: string, sinceEnd: number) => boolean) {
+    let endTick = Number.POSITIVE_INFINITY
+    const read = (reader: string, tick: number, world) => {
+      if (throws(reader, tick - endTick)) throw new Error('a bug')
+      if (ranOut(world.bomb.at(0), 'fuse')) world.bomb.at(0)[reader]++
+    }
+    const counts = { own: int(0, 9), other: int(0, 9), game: int(0, 9), onTick: int(0, 9) }
+    const step = (bomb, _input, ctx) => read(bomb === ctx.world.bomb.at(0) ? 'own' : 'other', ctx.tick, ctx.world)
+    const game = defineGame({
+      ...{ id: 'bombs', edition: 5, tickRate: RATE, input: {} },
+      entities: { bomb: { fields: { fuse: timer(9), ...counts }, step } },
+      step: (world, ctx) => read('game', ctx.tick, world),
+    })
+    const rules = {
+      onCreate: (room) => void [room.spawn('bomb', {}), room.spawn('bomb', {})],
+      onTick: (room) => read('onTick', room.tick - 1, room.world),
+    }
+    const cluster = new SpectatedCluster(game, Array(3).fill({ game, rules, rebalance: false, development: false }))
+    const room = () => cluster.owner.server.host.runner.roomNamed('main').forRules
+    await cluster.join()
+    await cluster.run(1_500)
+    room().world.bomb.at(0).fuse = 1
+    endTick = room().tick + RATE
+    return { cluster, ends: () => Object.keys(counts).map((reader) => room().world.bomb.at(0)[reader]) }
+  }
+
+  it.each(
+    ['own', 'other', 'game', 'onTick'].flatMap((culprit) => [
+      [culprit, 'skips that tick', [0]],
+      [culprit, 'is frozen around that tick', [-9, -8]],
+    ]),
+  )('if the reader "%s" throws and %s', LONG, async (culprit, _, ticks) => {
+    const { cluster, ends } = await bombs((reader, since) => reader === culprit && ticks.includes(since))
+    await cluster.run(4_000)
+    expect(cluster.owner.server.lines.filter(({ event }) => event === 'culprit-dropped')).toHaveLength(ticks.length)
+    expect(ends()).toEqual([1, 1, 1, 1])
+  })
+
+  it.each(['migrates', 'fails over'])('if the room %s while a step is frozen', LONG, async (how) => {
+    const { cluster, ends } = await bombs((reader, since) => reader === 'own' && [-1, 0].includes(since))
+    await cluster.run(1_600)
+    expect(ends()).toEqual([0, 1, 1, 1])
+    if (how === 'migrates') expect(await cluster.move()).toBe('moved')
+    else cluster.kill(cluster.owner)
+    await cluster.run(5_000)
+    expect(ends()).toEqual([1, 1, 1, 1])
+  })
+
+  it.each([-1, 0, 1])('if an earlier step puts its entity to sleep %d ticks after the end', async (ticks) => {
+    let sleepTick = 0
+    const step = (hero, _input, ctx) => {
+      if (ranOut(hero, 'fuse')) hero.ends++
+      if (hero.owner === 1 && ctx.tick === sleepTick && !ctx.predicting) ctx.world.hero.at(1).asleep = true
+    }
+    const { lab, room, seen } = fuses({ hero: { step }, rules: { rests: false } })
+    await lab.join({ path: PATH, displayHz: 0 })
+    await lab.run(200)
+    const sleeper = room().spawn('hero', { fuse: 0.25 })
+    sleepTick = room().tick + 5 + ticks
+    await lab.run(500)
+    expect(sleeper.asleep).toBe(true)
+    sleeper.asleep = false
+    await lab.run(300)
+    expect([sleeper.ends, seen.length]).toEqual([1, 1])
+  })
+})
+
 it('check and a recording accept a game with timers', LONG, async () => {
   const { game, rules } = fuses()
   const problems = await checkGame({ game, rules }, { seconds: 5 })

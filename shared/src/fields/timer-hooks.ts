@@ -4,8 +4,8 @@ import type { BlockPlace } from './block-field-hooks.ts'
 import type { RowView } from './row-view.ts'
 
 /**
- * A timer's own `rawMin`, `rawMax` and `step` describe its time left in ms, as saves and upgrades have it. A world's
- * memory has another form (timers/stored-timer.ts), whose range is the one here.
+ * The field's `rawMin`, `rawMax` and `step` describe the time left in ms, which saves and upgrades use. A world stores
+ * timers differently (timers/stored-timer.ts), and `rawMin` and `rawMax` below are the range of those stored values.
  */
 export interface TimerHooks {
   readonly rawMin: number
@@ -22,6 +22,8 @@ export interface EntityTimers {
   readonly offsets: readonly number[]
   /** The same by the field's name. */
   readonly offsetsByName: ReadonlyMap<string, number>
+  /** True if one of the row's timers runs out in the world's tick. */
+  endsNow(ints: Int32Array, row: number): boolean
   /** Pauses the timers of entities that are asleep, and resumes the others. `tick` is the last one that has run. */
   followSleep(ints: Int32Array, tick: number): void
   /**
@@ -47,6 +49,6 @@ export interface EntityTimers {
 export interface TimerReads {
   /** Set when game code reads the time left of a running timer. */
   hasReadTimeLeft: boolean
-  /** True if the running code has missed the past tick `endTick` of this timer, because an input was late. */
+  /** True if the running code has missed the past tick `endTick` of this timer, because of a late input or a throw. */
   hasMissed?: ((entity: RowView, offset: number, endTick: number) => boolean) | undefined
 }

@@ -264,7 +264,9 @@ export class Simulation {
     const flags = type.base + COLUMN_FLAGS * type.rows
     const { attachments } = this.game
     for (let row = from; row < to; row++) {
-      if (((ints[flags + row] ?? 0) & (FLAG_ASLEEP | FLAG_DEAD)) !== 0) continue
+      const stopped = (ints[flags + row] ?? 0) & (FLAG_ASLEEP | FLAG_DEAD)
+      // An entity that an earlier step of this tick has put to sleep must still see its timer run out.
+      if (stopped && !(stopped === FLAG_ASLEEP && type.step && type.timers?.endsNow(ints, row))) continue
       const owner = ints[owners + row] ?? 0
       if (context.skipsOthers && owner !== this.seat) continue
       const id = ints[ids + row] ?? 0

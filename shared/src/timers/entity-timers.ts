@@ -4,7 +4,7 @@ import { COLUMN_FLAGS, type CompiledEntity, FLAG_ASLEEP, HEADER_COUNTS, HEADER_T
 import { FRACTION_ONE } from '../world/interpolation.ts'
 import { heldTimer, isHeld, startedTimer, ticksUntilEnd, timeLeft } from './stored-timer.ts'
 
-/** Two held times that are further apart are no countdown: the timer was started again or cancelled between them. */
+/** If the time left differs by more between two worlds, the timer was restarted or cancelled, and is not interpolated. */
 const MAX_GAP = 64 * FRACTION_ONE
 
 export class TableTimers implements EntityTimers {
@@ -22,6 +22,12 @@ export class TableTimers implements EntityTimers {
 
   #isAsleep(ints: Int32Array, row: number): boolean {
     return ((ints[this.#flagsAt + row] as number) & FLAG_ASLEEP) !== 0
+  }
+
+  endsNow(ints: Int32Array, row: number): boolean {
+    const { offsets } = this
+    for (let n = 0; n < offsets.length; n++) if (ints[(offsets[n] as number) + row] === ints[HEADER_TICK]) return true
+    return false
   }
 
   followSleep(ints: Int32Array, tick: number): void {

@@ -3,7 +3,7 @@ import { HEADER_COUNTS } from '../game/compiled-game.ts'
 import type { World } from '../world/world.ts'
 import type { SchemaConversion } from './schema-conversion.ts'
 
-/** Each timer of `next` has its time left, or an end tick of `old`. */
+/** Expects each timer of `next` to hold its time left, or an end tick that counts in the ticks of `old`. */
 export function resumeTimerFields(old: World, next: World, conversion: SchemaConversion): void {
   for (const { timers, index } of next.game.entities) {
     if (timers === undefined) continue
@@ -14,7 +14,7 @@ export function resumeTimerFields(old: World, next: World, conversion: SchemaCon
   keepNewestEnds(old, next, conversion)
 }
 
-/** `onTick` sees in the next tick that a timer has run out in the last one. Its time left, 0, does not say so. */
+/** Restores the end ticks of timers that ran out in the last tick, because `onTick` has yet to see them. */
 function keepNewestEnds(old: World, next: World, { from, renames }: SchemaConversion): void {
   for (const { name, fields } of from.entities) {
     const table = old.byName[name]

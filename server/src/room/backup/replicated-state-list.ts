@@ -7,6 +7,7 @@ import { ANNOUNCEMENT } from '../output/admin-announcement.ts'
 import { TEAMS } from '../players/player-team.ts'
 import { IDLE_TIMES } from '../players/replicated-afk-time.ts'
 import { SESSIONS } from '../players/session-state.ts'
+import { LEFT_OUT_READERS } from '../rules/left-out-timer-readers.ts'
 import { TIMERS } from '../rules/tick-timers.ts'
 import { DEPARTURES, DUE_TRAVELS } from '../seats/outgoing-player-transfers.ts'
 import { PAID_JOINS } from '../seats/paid-joins-state.ts'
@@ -33,6 +34,7 @@ export const ROOM_STATES = {
   IDLE_TIMES,
   MISSED_EVENTS,
   MISSED_TIMERS,
+  LEFT_OUT_READERS,
   RUN,
   SAVED_ROWS,
   OWNED_EFFECTS,

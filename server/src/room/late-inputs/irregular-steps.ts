@@ -2,16 +2,16 @@
 import type { CompiledEntity } from '@tickmesh/shared/internal'
 
 export class IrregularSteps {
-  /** The newest run of guessed ticks without its step. */
+  /** The first and last tick of the newest run of guesses that skipped its step. */
   skippedFrom = 0
   skippedTo = -2
-  /** The first of the late ticks that it has run last. */
+  /** The first tick of its newest run of late ticks. */
   firstLateTick = 0
   private readonly type: CompiledEntity
   /** `skippedFrom` and `skippedTo` before the open ticks. */
   private savedFrom = 0
   private savedTo = -2
-  /** For a type with timers: the entity's columns just before it last went back. */
+  /** For a type with timers: the entity's columns just before its last rollback. */
   private readonly guessed: Int32Array | undefined
 
   constructor(type: CompiledEntity) {

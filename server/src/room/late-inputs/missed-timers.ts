@@ -1,7 +1,7 @@
 /**
  * Makes `ranOut` true once for each reader of a `timer` field, although late inputs move ticks around.
  *
- * - A guess that has become final has skipped steps. The entity's next step sees the timers that ran out in them.
+ * - A guessed tick may skip an entity's step. If the guess becomes final, the next step sees the timers that ran out in it.
  * - A late tick may start a timer that has run out by the present. Code that did not run those ticks sees that now.
  */
 import type { Simulation, View } from '@tickmesh/shared/internal'
@@ -29,7 +29,7 @@ export class MissedTimers implements StateOwner {
   private readonly sim: Simulation
   private readonly seats: readonly (OpenTicks | undefined)[]
   private readonly rows = new ReplicatedTable(MISSED_TIMERS)
-  /** The `fromTick`s, by id, of the copy from which the room has resumed after `resumedTick`. */
+  /** Each entity's `fromTick` before the room resumed, which it did after `resumedTick`. */
   private readonly inherited = new Map<number, number>()
   private resumedTick = -2
 
@@ -51,6 +51,12 @@ export class MissedTimers implements StateOwner {
     // Journals have neither guesses nor late ticks, so standbys and recordings get the result of this tick.
     if (isMissed) inputs.isRepeatable = false
     return isMissed
+  }
+
+  /** The first tick since the entity's last step that guesses have skipped, or else the world's tick. */
+  firstSkippedTickOf(id: number): number {
+    const { world } = this.sim
+    return this.firstSkippedTick(id, id > 0 ? this.recordOf(world.find(id)) : undefined, world.tick)
   }
 
   private recordOf(view: View | undefined): SavedEntity | undefined {

@@ -58,9 +58,6 @@ export class OpenTickGate implements StepGate {
     this.seats = Array.from({ length: sim.game.seatRows })
     this.readers = new InputReaders(sim)
     this.missedTimers = new MissedTimers(sim, this.seats)
-    if (sim.world.timerReads !== undefined)
-      sim.world.timerReads.hasMissed = (entity, offset, endTick) =>
-        this.missedTimers.has(entity as View, offset, endTick)
     sim.gate = sim.context.gate = this
     sim.world.onEffect = (entity) => this.onEffect(entity as View | undefined)
   }

@@ -8,6 +8,7 @@ import { GAME_STEP, pressOffset, type Table } from '@tickmesh/shared/internal'
 import type { ServerPlayer } from '../players/player.ts'
 import { type Culprit, findCulprit, oneOffTimerOf, playerKeyOf, type RunningParts, timerKeyOf } from './culprit.ts'
 import type { HookRunner } from './hook-runner.ts'
+import { type LeftOutTimerReaders, ON_TICK } from './left-out-timer-readers.ts'
 import type { TickTimers, TimerFilter } from './tick-timers.ts'
 
 export interface Drop {
@@ -37,6 +38,8 @@ export interface Drop {
 interface FilterParts extends RunningParts {
   readonly hooks: HookRunner
   readonly timers: TickTimers
+  /** Undefined in a game without `timer` fields. */
+  readonly timerReaders: LeftOutTimerReaders | undefined
 }
 
 interface Dismisser {
@@ -125,6 +128,7 @@ export class CulpritFilter {
 
   /** Call this before the tick is copied, so that no crash can lose a timer without a report. */
   endTick(): void {
+    this.#parts.timerReaders?.endTick()
     while (this.#deleted.length > 0) this.#onDeleted?.(this.#deleted.shift() as Drop)
   }
 
@@ -216,6 +220,7 @@ export class CulpritFilter {
     // A replay would run the step, so it needs the result of this tick.
     inputs.isRepeatable = false
     context.unsteady = 'a step is left out after a throw'
+    this.#parts.timerReaders?.noteLeftOut(entity)
     if (this.#uncountedSeats[owner] === 1) this.#countMissedPresses(owner)
     return true
   }
@@ -238,8 +243,14 @@ export class CulpritFilter {
     return false
   }
 
+  /** True if the running code was left out when a `timer` field ran out in `endTick`, and has not run since. */
+  hasMissedTimer(endTick: number): boolean {
+    const { match, timerReaders } = this.#parts
+    return timerReaders?.hasMissed(this.#isInOnTick ? ON_TICK : match.sim.context.stepping, endTick) === true
+  }
+
   onTick(): void {
-    if (this.#skipsOnTick) return
+    if (this.#skipsOnTick) return this.#parts.timerReaders?.noteLeftOut(ON_TICK)
     this.#isInOnTick = true
     this.#parts.hooks.onTick()
     this.#isInOnTick = false

@@ -191,10 +191,13 @@ export class LateTickRunner {
     sortForSteps(open)
     for (let i = 0, { count } = open; i < count; i++) {
       const entity = open.entities[i] as SavedEntity
-      if (entity.fromTick > world.tick || !entity.belongsTo(open.seat) || entity.view.asleep) continue
-      if (context.skips?.(entity.view.id, open.seat)) continue
-      context.stepping = entity.view.id
-      this.gate.step(entity.type, entity.view)
+      if (entity.fromTick > world.tick || !entity.belongsTo(open.seat)) continue
+      const { type, view } = entity
+      // As in the present tick, an entity that has just been put to sleep still sees its timer run out.
+      if (view.asleep && !(type.step && type.timers?.endsNow(world.ints, view.row))) continue
+      if (context.skips?.(view.id, open.seat)) continue
+      context.stepping = view.id
+      this.gate.step(type, view)
     }
     context.stepping = 0
   }

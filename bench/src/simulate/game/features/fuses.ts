@@ -27,8 +27,8 @@ export const fuses: MakeFeature = (stage) => ({
         const isDue = table.wickEndTick === tick - 1
         const isFirst = table.wickEndTick === 0
         const isMissed = table.wickEndTick < tick - 1
-        // The retry after a throw may leave out this hook.
-        if (!isFirst && (ranOut(table, 'wick') !== isDue || (isMissed && !stage.has('culprits'))))
+        // The retry after a throw may leave out this hook, which then sees the end later.
+        if (!isFirst && (isMissed ? !stage.has('culprits') : ranOut(table, 'wick') !== isDue))
           stage.accuse('timer field in the wrong tick', `${id}: tick ${tick}, due after ${table.wickEndTick}`)
         if (!(isFirst || isDue || isMissed)) continue
         table.wick = TABLE_SECONDS
