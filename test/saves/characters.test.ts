@@ -47,16 +47,16 @@ it('a second tab gets the seat of the first, also in a full room', async () => {
   expect([hero.of(third.player).gold, ann.closed, second.closed]).toEqual([7, ['REPLACED'], ['REPLACED']])
 })
 
-it('a second tab that a locked room refuses leaves the first in its seat', async () => {
-  const game = defineGame({ id: 'market', edition: 5, input: {}, entities: {} })
+it.each([1, 4])('a second tab replaces the first in a locked room with %i seats', async (maxPlayers) => {
+  const game = defineGame({ id: 'market', edition: 5, maxPlayers, input: {}, entities: {} })
   const rules = defineRules(game, { character: hero, onJoin: (room) => room.list({ state: 'closed' }) })
   const lab = new Lab({ seed: 1, game, rules, authenticate: ({ auth }) => auth })
-  await lab.join({ auth: 'ann', path: { rttMs: 20 }, displayHz: 0 })
-  await expect(lab.join({ auth: 'ann', path: { rttMs: 20 }, displayHz: 0 })).rejects.toMatchObject({
-    code: 'ROOM_FULL',
-  })
+  const join = (auth: string) => lab.join({ auth, path: { rttMs: 20 }, displayHz: 0 })
+  const first = await join('ann')
+  await expect(join('bob')).rejects.toMatchObject({ code: 'ROOM_FULL' })
+  const second = await join('ann').catch(() => lab.run(500).then(() => join('ann')))
   await lab.run(200)
-  expect(lab.host.rooms.get('main')?.players.size).toBe(1)
+  expect([first.open, second.open, lab.host.rooms.get('main')?.players.size]).toEqual([false, true, 1])
 })
 
 it('a change that cannot be saved whole changes no character', async () => {

@@ -171,7 +171,7 @@ export class Admission {
     if (room()?.ranked !== undefined && hello.spectate === undefined) return undefined
     const { travelId } = withPass(hello.options)
     // A client that looks for a free room tries many full ones, which must not use up the turns.
-    if (travelId === undefined && hello.spectate === undefined && room()?.seats.free.freeForPeople === 0)
+    if (travelId === undefined && hello.spectate === undefined && room()?.seats.free.freeForPeople() === 0)
       return void this.joinQueue.refuseIfAllFull()
     const isExpected = travelId === undefined ? undefined : () => isReserved(travelId)
     return this.joinQueue.turn({ signal: signal(), isExpected })
@@ -353,11 +353,10 @@ export class Admission {
     const newcomer = this.newcomer(hello.options, grant, claim)
     const { seats } = room
     let player = seats.admit(link, newcomer)
-    if (player === undefined && !isBot && takeSeatOfBot(seats)) player = seats.admit(link, newcomer)
+    if (player === undefined && !isBot && takeSeatOfBot(seats, [grant.identity])) player = seats.admit(link, newcomer)
     if (player === undefined) {
       newcomer.pass?.gone(false)
-      // In a locked room, the other tab would lose its seat, and this one would not get it.
-      if (!seats.free.locksOut(newcomer) && characters?.replace(characters.keyOf(grant.identity)) === true)
+      if (characters?.replace(characters.keyOf(grant.identity)) === true)
         throw new NetError(
           'NOT_READY',
           'your other tab still has the seat, and leaves it now.',

@@ -139,8 +139,8 @@ export function awaitedBots({ reconnecting }: Seats): ServerPlayer[] {
 }
 
 /** Removes bots, if needed, until a seat is free. Returns false, and removes none, if people have all seats. */
-export function takeSeatOfBot(seats: Seats): boolean {
-  if (seats.free.freeForPeople === 0) return false
+export function takeSeatOfBot(seats: Seats, identities?: readonly unknown[]): boolean {
+  if (seats.free.freeForPeople(identities) === 0) return false
   // After the rules have lowered the number of seats, one bot may not be enough.
   while (seats.free.freeSeat() === 0) if (!removeBot(seats)) return false
   return true

@@ -97,13 +97,13 @@ export class SeatReservations {
     const isFirst = identities.length === 1 && room.seats.free.taken === 0
     if (room.lifecycle.awaitsSeats && !isFirst) await this.awaitSeats(room)
     // A cluster without keys asks for no tickets, and must hear of the lock all the same.
-    if (isLocked(room.match)) throw noSeat(id, room.match)
+    if (isLocked(room.match) && room.seats.free.freeForPeople(identities) === 0) throw noSeat(id, room.match)
     const known = room.lifecycle.awaitsSeats ? {} : { seats: room.match.seats }
     if (tickets === undefined || identities.length === 0) return { tickets: [], ...known }
     const ticketIds = identities.map(() => randomId(this.options.entropy))
     try {
       // A roster keeps its seats by itself. With reservations, a player who asks twice would take another's seat.
-      const seats = ranked === undefined ? this.take(room, ticketIds, ms).map((seat) => ({ seat })) : []
+      const seats = ranked === undefined ? this.take(room, ticketIds, ms, identities).map((seat) => ({ seat })) : []
       const issuing = ticketIds.map((ticketId, at) =>
         tickets.issue({ room: id, identity: identities[at], ms, ...seats[at], id: ticketId }),
       )
@@ -160,15 +160,20 @@ export class SeatReservations {
   }
 
   /** Returns the number of a seat for each ticket. */
-  private take({ id, seats, match, time }: ServerRoom, ticketIds: readonly string[], ms: number): number[] {
-    const free = seats.free.freeForPeople
+  private take(
+    { id, seats, match, time }: ServerRoom,
+    ticketIds: readonly string[],
+    ms: number,
+    identities?: readonly unknown[],
+  ): number[] {
+    const free = seats.free.freeForPeople(identities)
     if (free > 0 && free < ticketIds.length) {
       const problem = `${ticketIds.length} players want to stay together, but the room "${id}" has ${free} free seats.`
       throw new NetError('ROOM_FULL', problem, 'Split the group, or choose a larger room.')
     }
     const untilMs = this.options.timer.nowMs() + ms
     return ticketIds.map((ticketId) => {
-      if (!takeSeatOfBot(seats)) throw noSeat(id, match)
+      if (!takeSeatOfBot(seats, identities)) throw noSeat(id, match)
       time.handle.wake()
       return seats.free.reserve(ticketId, untilMs)
     })

@@ -19,7 +19,7 @@ import { type CheckedData, checkedData, checkedKey } from './api/check-timer-and
 import { optionsForRules } from './api/creation-options.ts'
 import type { Stay } from './api/departed-player-guard.ts'
 import { withinLimits } from './api/limit-error.ts'
-import { checkedListing, type RoomListing, withSeats } from './api/room-listing.ts'
+import { checkedListing, isLocked, type RoomListing, withSeats } from './api/room-listing.ts'
 import type { Destination, Player, Ranked, RoomStats, Timer } from './api/rules-api.ts'
 import { packToClient } from './connection/player-connection.ts'
 import type { EffectsOptions, SideEffectQueue } from './effects/side-effect-queue.ts'
@@ -136,8 +136,10 @@ export class RoomFacade {
 
   list(listing: RoomListing): void {
     if (this.#options.development) checkOptions('room.list', listing)
-    const { match } = this.#awake
+    const { match, seats } = this.#awake
+    const wasLocked = isLocked(match)
     match.listing = checkedListing(match.listing, listing)
+    if (isLocked(match) !== wasLocked) seats.free.followLock(seats.pendingJoins.players)
     this.#parts.hooks.changes.changed()
   }
 

@@ -216,6 +216,45 @@ describe('a room that is listed as closed', () => {
     expect(await outcomes(next, {})).toEqual(['ROOM_FULL'])
   })
 
+  const authenticate = ({ auth }: { readonly auth?: string | undefined }) => ({ id: auth })
+
+  it('admits an account that has a seat or has just left, but not one that was kicked', async () => {
+    const server = new TestServer(duels(5), CLOSES_AT_TWO, { tickets, authenticate })
+    const [ann] = await come(server, { auth: 'ann' }, { auth: 'bob' })
+    expect(await outcomes(server, { ticket: await server.host.reserve({ room: 'main', identity: 'bob' }) })).toEqual([
+      3,
+    ])
+    ann?.control({ t: 'leave' })
+    expect(await outcomes(server, { auth: 'cy' })).toEqual(['ROOM_FULL'])
+    const [again] = await come(server, { auth: 'ann' })
+    expect(again?.welcome?.seat).toBe(1)
+    const room = server.host.rooms.get('main')
+    for (const player of room?.players.values() ?? []) if (player.seat === 1) room?.kick(player, 'cheating')
+    server.run(50)
+    expect(await outcomes(server, { auth: 'ann' })).toEqual(['ROOM_FULL'])
+  })
+
+  it.each([
+    ['by that hook', true, { auth: 'ann' }],
+    ['later', false, { auth: 'ann' }],
+    ['by that hook, without an account', true, {}],
+  ])('admits a player whose onJoin was interrupted in a room that was locked %s', async (_, locks, hello) => {
+    const onJoin = async (room: Pick<Room<Walkers>, 'list'>) => {
+      if (locks) room.list({ state: 'closed' })
+      await new Promise(() => {})
+    }
+    const old = new TestServer(duels(5), { onJoin }, { authenticate })
+    const next = new TestServer(duels(5), {}, { authenticate })
+    const room = old.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby: line() })
+    await come(old, hello)
+    room.forRules.list({ state: 'closed' })
+    old.run(50)
+    const replica = next.host.games.upgrader.upgrade(room.backup.keyframe('for-restart'))
+    next.host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, replica)
+    expect(await outcomes(next, { auth: 'bob' }, hello)).toEqual(['ROOM_FULL', 1])
+    expect(await outcomes(next, {})).toEqual(['ROOM_FULL'])
+  })
+
   it('admits all in edition 4', async () => {
     const server = serverOf(4)
     expect(await outcomes(server, {}, {}, {})).toEqual([1, 2, 3])

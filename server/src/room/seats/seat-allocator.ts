@@ -7,9 +7,11 @@ import { type DepartedPlayerGuard, LateCallError, type Stay } from '../api/depar
 import { isLocked, type SeatedMatch } from '../api/room-listing.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Newcomer, Reservation } from '../players/resume-token.ts'
+import { isRejoinId, REJOIN_MS, ReturningPlayers, rejoinIdOf } from './returning-players.ts'
 
 export class SeatAllocator {
   readonly reservations = new Map<number, Reservation>()
+  readonly returning: ReturningPlayers
   /** The last players who left while `async` functions ran for them, by seat. */
   private readonly lastStays = new Map<number, Stay>()
   private readonly room: SeatedMatch
@@ -26,6 +28,7 @@ export class SeatAllocator {
     this.room = room
     this.players = players
     this.clock = clock
+    this.returning = new ReturningPlayers(players, clock)
     this.departedPlayerGuard = departedPlayerGuard
   }
 
@@ -43,9 +46,10 @@ export class SeatAllocator {
     return this.players.reduce((count, { who }) => (who.isBot === true ? count - 1 : count), this.taken)
   }
 
-  /** How many more people the room takes, if bots give their seats up. */
-  get freeForPeople(): number {
-    return isLocked(this.room) ? 0 : Math.max(0, this.room.seats - this.countInUse(isPerson))
+  /** How many more people the room takes, if bots give their seats up. `identities` are theirs, if they are known. */
+  freeForPeople(identities: readonly unknown[] = []): number {
+    const areReturning = () => identities.length > 0 && identities.every((one) => this.returning.hasAccountOf(one))
+    return isLocked(this.room) && !areReturning() ? 0 : Math.max(0, this.room.seats - this.countInUse(isPerson))
   }
 
   /** Counts the reserved seats, and those of the players that `counts` selects, unless they leave in the next tick. */
@@ -70,9 +74,31 @@ export class SeatAllocator {
     return player.seat <= seats && this.countInUse(isAhead) <= seats
   }
 
-  /** A lock does not apply to bots, which have their own rule, `mayChange`. */
-  locksOut({ isBot }: Newcomer): boolean {
-    return isBot !== true && isLocked(this.room)
+  /** A lock does not apply to returning players, nor to bots, which have their own rule, `mayChange`. */
+  locksOut(who: Newcomer): boolean {
+    return who.isBot !== true && !this.returning.recognize(who) && isLocked(this.room)
+  }
+
+  /**
+   * In a locked room, reserves the seats of the players whose `async` `onJoin` still runs. If a throw, a crash or a
+   * migration interrupts the hook, their clients join again, and only reservations resume with the match.
+   */
+  followLock(joining: readonly ServerPlayer[]): void {
+    if (!isLocked(this.room)) {
+      for (const { seat, ticketId } of this.reservations.values())
+        if (isRejoinId(ticketId)) this.reservations.delete(seat)
+      for (const player of this.players)
+        if (isRejoinId(player.reservation?.ticketId ?? '')) player.reservation = undefined
+      return
+    }
+    for (const player of joining) {
+      const { seat, who, reservation, leaveReason } = player
+      if (who.isBot === true || leaveReason !== undefined) continue
+      if (reservation !== undefined && !isRejoinId(reservation.ticketId)) continue
+      // The hook itself may take 10 s of this time.
+      player.reservation = { ticketId: rejoinIdOf(who), seat, untilMs: this.clock.nowMs() + 2 * REJOIN_MS }
+      this.reservations.set(seat, player.reservation)
+    }
   }
 
   /** Reserves a seat for a ticket until `untilMs`. Returns the seat's number, or 0 if no seat is free. */
@@ -102,9 +128,13 @@ export class SeatAllocator {
     return this.find(ticketId) !== undefined
   }
 
-  reservedFor({ ticketId, travelId }: Newcomer): Reservation | undefined {
-    const reservation = this.find(travelId) ?? this.find(ticketId)
-    return reservation !== undefined && this.isUnused(reservation.seat) ? reservation : undefined
+  reservedFor(who: Newcomer): Reservation | undefined {
+    const reservation = this.find(who.travelId) ?? this.find(who.ticketId)
+    if (reservation !== undefined) return this.isUnused(reservation.seat) ? reservation : undefined
+    if (who.isBot === true || !isLocked(this.room)) return undefined
+    this.forgetExpired()
+    const id = rejoinIdOf(who)
+    return [...this.reservations.values()].find(({ ticketId, seat }) => ticketId === id && this.isUnused(seat))
   }
 
   private find(id: string | undefined): Reservation | undefined {
@@ -134,7 +164,9 @@ export class SeatAllocator {
     return !this.players.some((player) => player.seat === seat && player.leaveReason === undefined)
   }
 
-  leftBy({ stay }: ServerPlayer): void {
+  leftBy(player: ServerPlayer): void {
+    const { stay } = player
+    this.returning.leftBy(player)
     if (stay.runningHooks > 0) this.lastStays.set(stay.seat, stay)
   }
 

@@ -318,7 +318,8 @@ export class Seats {
       transactions.returned(result, '', 'onJoin', player.stay)
       if (isThenable(result)) {
         this.hideFromRules(player)
-        return this.pendingJoins.add(player, result, this.ranMs)
+        this.pendingJoins.add(player, result, this.ranMs)
+        return this.free.followLock([player])
       }
     } catch (error) {
       transactions.threw('', 'onJoin')
