@@ -51,9 +51,9 @@ it('keeps each entity as the page had it, and adds the others at the same moment
 })
 
 it.each([
-  [4, { visible: () => true }, 'deer hare coin dial'],
+  [4, { visible: () => true }, 'deer hare coin dial card'],
   [5, { visible: () => true }, 'deer hare'],
-  [4, { grid: { radius: 9, around: ['deer'] } }, 'deer hare coin dial'],
+  [4, { grid: { radius: 9, around: ['deer'] } }, 'deer hare coin dial card'],
   [5, { grid: { radius: 9, around: ['deer'] } }, 'deer hare coin'],
 ])('in edition %i with %j, shots hit the hidden %s', (edition, rule, names) => {
   const fields = { x: number, y: number }
@@ -62,6 +62,7 @@ it.each([
     hare: { fields, position: { x: 'x', y: 'y' } },
     coin: { fields },
     dial: { fields: { x: number } },
+    // Before edition 5, `false` is the game's own value.
     card: { fields, position: false },
   } as const
   const { layout } = new SnapshotEncoder(defineGame({ id: 'secrets', edition, input: {}, entities }))

@@ -22,7 +22,7 @@ import { MAX_TICKS_PER_SNAPSHOT } from '../game/compiled-game.ts'
 import { EDITIONS, IMPLIED_EDITION } from '../game/editions.ts'
 import { type InputDefinition, toHeldInput } from '../game/input.ts'
 import type { MessageField } from '../game/message-field.ts'
-import { type AxisResolver, axisResolver } from '../game/position.ts'
+import { type AxisResolver, axisResolver, positionOption } from '../game/position.ts'
 import type { UntypedDefinition, UntypedEntity } from '../game/untyped-definition.ts'
 import { MAX_BUILD_NAME } from '../game/version.ts'
 import { hasOwn } from '../platform/has-own.ts'
@@ -227,8 +227,9 @@ function checkEntity(place: string, entity: UntypedEntity, { up, edition = IMPLI
     checkField(`${place}.fields.${name}`, field)
     checkBlockField(`${place}.fields.${name}`, field)
   }
-  checkPosition(place, entity)
-  const resolve = axisResolver(entity, up, EDITIONS[edition]?.declaresPositions === true)
+  const declaresPositions = EDITIONS[edition]?.declaresPositions === true
+  if (positionOption(entity, declaresPositions) !== undefined) checkPosition(place, entity)
+  const resolve = axisResolver(entity, up, declaresPositions)
   if (entity.hitbox !== undefined) checkHitbox(place, entity, entity.hitbox, resolve)
   checkIndex(place, entity, up, resolve)
   checkMotion(place, entity)

@@ -6,7 +6,6 @@ import type { UntypedEntity } from '../game/untyped-definition.ts'
 const NUMBERS: readonly string[] = ['int', 'fixed', 'float32']
 
 export function checkPosition(place: string, { position, fields, body }: UntypedEntity): void {
-  if (position === undefined) return
   if (body !== undefined)
     throw definitionError([
       `${place} has a body, whose position is always in x, y and z.`,

@@ -6,7 +6,7 @@ import { isGroundedFlag } from '../fields/grounded-flag.ts'
 import type { Up } from '../fields/up-axis.ts'
 import type { PlatformField } from '../game/attachments.ts'
 import { BUILT_IN_COLUMNS, type CompiledEntity, type CompiledGame } from '../game/compiled-game.ts'
-import { AXES, type AxisResolver, axisResolver, slidingFields } from '../game/position.ts'
+import { AXES, type AxisResolver, axisResolver, positionOption, slidingFields } from '../game/position.ts'
 import type { UntypedEntity } from '../game/untyped-definition.ts'
 import { linearMotion, linearPairs } from './linear-motion.ts'
 
@@ -36,7 +36,7 @@ export function compileEntity(
     columns: BUILT_IN_COLUMNS + fields.length,
     fields,
     position: AXES.map((axis) => fields.find(({ name }) => name === resolve(axis))),
-    namesPosition: entity.position !== undefined,
+    namesPosition: positionOption(entity, declaresPositions) !== undefined,
     hitbox: entity.hitbox && atPosition(entity.hitbox, resolve),
     grounded: fields.find(({ field }) => isGroundedFlag(field)),
     platformRadius: entity.platformRadius,

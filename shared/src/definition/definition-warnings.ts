@@ -1,6 +1,7 @@
 /** Finds mistakes in a definition that cannot be errors, because released games may have them. */
 import { unknownOptions } from '#check-options'
 import type { CompiledGame } from '../game/compiled-game.ts'
+import { positionOption } from '../game/position.ts'
 import type { UntypedDefinition } from '../game/untyped-definition.ts'
 import type { Advice } from '../options/usage-warning.ts'
 import { slideAdvice } from './older-editions/slide-advice.ts'
@@ -19,9 +20,14 @@ export function definitionWarnings(
     entities,
   }: Pick<CompiledGame, 'tickRate' | 'snapshotRate' | 'defaults' | 'entities'>,
 ): Advice[] {
+  const laterOption = (name: string, holder: object) => {
+    const entity = name === 'position' ? Object.values(given.entities).find((type) => type === holder) : undefined
+    if (entity === undefined || positionOption(entity, defaults.declaresPositions) !== undefined) return undefined
+    return "Before edition 5, it must name a field for each axis, as in { x: 'left', y: 'top' }. Or remove it."
+  }
   return [
     ...(given.snapshotRate === undefined ? adviseOnRates(tickRate, snapshotRate) : []),
-    ...unknownOptions('defineGame', given),
+    ...unknownOptions('defineGame', given, laterOption),
     ...(defaults.declaresPositions ? [] : entities.flatMap(slideAdvice)),
   ]
 }

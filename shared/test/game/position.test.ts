@@ -17,7 +17,7 @@ describe('the position of a type', () => {
   it.each<[string, object, string, string]>([
     ['x, y and z', { fields: { z: place, y: place, x: place } }, 'x y z', 'x y z'],
     ['the option', { fields: { ...renamed, x: place, z: place }, position }, 'left top -', 'left top -'],
-    ['nothing with false', { fields: { x: place, y: place }, position: false }, '- - -', '- - -'],
+    ['nothing with false', { fields: { x: place, y: place }, position: false }, '- - -', 'x y -'],
     ['the names of a hitbox', { fields: renamed, hitbox: circle(1, position) }, 'left top -', '- - -'],
     ['the names of an index', { fields: renamed, index: placeIndex(1, position) }, 'left top -', '- - -'],
     [
@@ -30,6 +30,20 @@ describe('the position of a type', () => {
     expect(namesOf(typeOf(hero).position)).toBe(newest)
     expect(namesOf(typeOf(hero, { edition: 4 }).position)).toBe(older)
   })
+
+  it.each([[{ x: 10, y: 20 }], [[1, 2]], ['goalie'], [{ left: 1 }], [false], [null], [() => 1]])(
+    "may be the game's own property %j before edition 5",
+    (own) => {
+      const hero = { fields: { x: place, y: place }, position: own, hitbox: circle(1) }
+      function step(this: typeof hero) {
+        return this.position
+      }
+      const { entities, advice } = gameOf({ ...hero, step }, { edition: 4 })
+      expect(entities[0]).toMatchObject({ namesPosition: false, hitbox: { x: 'x', y: 'y' } })
+      expect(advice).toEqual([])
+      expect(gameOf(hero, { edition: 4 }).advice).toMatchObject([{ where: 'entities.hero.position' }])
+    },
+  )
 
   it('places a hitbox and an index, and leaves a shared hitbox as it is', () => {
     const hitbox = circle(1)
