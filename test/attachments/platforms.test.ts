@@ -23,7 +23,7 @@ import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { searchRounds } from '../../scripts/rigs/rounds.ts'
-import { expectContinuous } from './lifts.ts'
+import { expectContinuous, longestJump } from './lifts.ts'
 
 const square = (x: number, y: number, half: number) => ({
   points: [x - half, y, -half, x - half, y, half, x + half, y, half, x + half, y, -half],
@@ -235,9 +235,7 @@ it.each([
         if (jumps) clients[0].press('jump')
         await lab.run(ms)
       }
-      // A recorded rider is carried already when its slide begins, so the belt's longest rounded step counts.
-      const speed = edition === 5 ? Math.ceil((4 / 60) * 256) / 256 : 4 / 60
-      for (const [n, xs] of screens.entries()) expectContinuous(xs, [speed], lag, `screen ${n}`)
+      for (const [n, xs] of screens.entries()) expectContinuous(xs, [4 / 60], lag, `screen ${n}`)
     })
     await fc.assert(property, { numRuns: searchRounds(2, 8, 200) })
   },
@@ -368,6 +366,20 @@ describe('a platformRef', () => {
     })
     await lab.run(800)
     expect(Math.abs(across)).toBeLessThan(0.02)
+  })
+
+  it.each([true, false])('obeys slide: %s when a rider boards', async (slide) => {
+    const { game, rules } = harbour({ fields: { on: platformRef(), x: fixed(-100, 100, 1 / 1024, { slide }) } })
+    const lab = new Lab({ game, rules, seed: 1 })
+    const ann = await lab.join({ path: { rttMs: 200 } })
+    const monster = lab.host.rooms.get('main').world.monster.at(0)
+    Object.assign(monster, { on: 0, y: 7, grounded: false, x: platformAt(ferry, monster.tick / 60 + 0.45).x })
+    await lab.run(300)
+    const xs: number[] = []
+    ann.onFrame(({ monster }) => void xs.push(monster.at(0).x))
+    await lab.run(700)
+    expect(monster.on).toBe(2)
+    expect(longestJump(xs) > 0.3).toBe(!slide)
   })
 
   it('must look in the mesh that `walk` gets', async () => {

@@ -1,6 +1,7 @@
 /** Puts the children of a display frame on their parents. */
 
-import { COLUMN_ID, type CompiledField, HEADER_COUNTS } from '../game/compiled-game.ts'
+import { COLUMN_ID, type CompiledEntity, type CompiledField, HEADER_COUNTS } from '../game/compiled-game.ts'
+import { fieldOrAxis } from '../game/position.ts'
 import type { NearDrawing, NearFrame } from '../sim/near-prediction.ts'
 import { teleportsOf } from '../world/entity-rows.ts'
 import type { World } from '../world/world.ts'
@@ -232,22 +233,26 @@ export class ChildRenderPoses implements NearDrawing, Ride {
     }
   }
 
-  /** Events do not say which entity they are about. An event with a place belongs to the nearest one. */
+  /** For an event without a recorded emitter. One with a position belongs to the nearest entity. */
   shownTickOf(cause: number, values: Readonly<Record<string, unknown>>): number {
     if (this.#near !== undefined) return this.#near.shownTickOf(cause, values)
-    const { x, [this.#policy.ground]: y } = values
+    const { ground } = this.#policy
     const { world, present, leaving } = this.#display.screen
     const { seat } = this.#display.prediction
     if (this.#policy.predict === 'all') return Number.POSITIVE_INFINITY
     let tick = -1
     let min = Number.POSITIVE_INFINITY
-    for (const table of world.tables)
+    const namesOf = (type: CompiledEntity) => ['x', ground].map((axis) => fieldOrAxis(type, axis)?.name ?? '')
+    // An event has its position in `x` and `y`, or in the same fields as an entity type.
+    const [x = 0, y] =
+      [['x', ground], ...world.game.entities.map(namesOf)]
+        .map((names) => names.map((name) => values[name]))
+        .find((point) => point.every((value) => typeof value === 'number')) ?? []
+    for (const table of world.tables) {
+      const [nameX = '', nameY = ''] = namesOf(table.type)
       for (const entity of table.type.grid === undefined ? table : []) {
         if (entity.owner === seat) continue
-        const isPlaced = typeof x === 'number' && typeof y === 'number'
-        const gap = isPlaced
-          ? (Reflect.get(entity, 'x') - x) ** 2 + (Reflect.get(entity, this.#policy.ground) - y) ** 2
-          : 0
+        const gap = y === undefined ? 0 : (Reflect.get(entity, nameX) - x) ** 2 + (Reflect.get(entity, nameY) - y) ** 2
         if (!(gap <= min)) continue
         const shown = this.#policy.isAhead(entity, seat, present)
           ? Infinity
@@ -255,6 +260,7 @@ export class ChildRenderPoses implements NearDrawing, Ride {
         tick = gap < min ? shown : Math.max(tick, shown)
         min = gap
       }
+    }
     return tick
   }
 }

@@ -5,6 +5,7 @@ import type { Up } from '../fields/up-axis.ts'
 import { type CompiledEntity, type CompiledField, HEADER_COUNTS } from '../game/compiled-game.ts'
 import type { ParentField } from '../game/parent-field.ts'
 import { findRow, teleportsOf } from '../world/entity-rows.ts'
+import { slidesOnSupport } from './platform-rider-poses.ts'
 import { type PoseDelta, PoseFields } from './pose.ts'
 
 export interface ParentRefField {
@@ -21,6 +22,8 @@ export interface HierarchyType {
   readonly pose: PoseFields
   /** The fields of its position and rotation that slide on a parent. */
   readonly sliding: readonly CompiledField[]
+  /** True if the type rides only the platforms of a mesh, by a `platformRef`. */
+  readonly easesIn: boolean
   /** The offset of the `groundedFlag`, which makes the type a character. */
   readonly grounded: number | undefined
   /** The field that `platformRadius` names. */
@@ -44,12 +47,14 @@ export class HierarchySchema {
       const pose = new PoseFields(type, up)
       const known = type.fields.filter(({ field }) => field.visibility === 'public')
       const posed = [...pose.axes, ...pose.quaternion]
-      // Riders slide their floats in every edition.
-      const slides = (one: CompiledField) => one.field.slide ?? (one.field.smooth || type.sliding.includes(one))
-      const sliding = known.filter((one) => slides(one) && (one.field.kind === 'angle' || posed.includes(one)))
+      const sliding = known.filter(
+        (one) => slidesOnSupport(type, one) && (one.field.kind === 'angle' || posed.includes(one)),
+      )
       const grounded = known.find((one) => one === type.grounded)?.offset
       const radiusField = known.find(({ name }) => name === type.platformRadius)
-      return { type, first: total - type.max, refs: refsOf(type), pose, sliding, grounded, radiusField }
+      const refs = refsOf(type)
+      const easesIn = refs.length === 0 && known.some(({ field }) => 'compileRefs' in field)
+      return { type, first: total - type.max, refs, pose, sliding, easesIn, grounded, radiusField }
     })
     this.attachable = this.kinds.filter(({ refs }) => refs.length > 0)
     this.total = total

@@ -21,6 +21,13 @@ export interface RiderType {
   readonly sliding: readonly CompiledField[]
   /** Needed if a quaternion is among them. */
   readonly pose?: PoseFields
+  /** True if a slide starts gently. Its speed adds to that of a platform which carries the rider already. */
+  readonly easesIn?: boolean
+}
+
+/** Unless `slide` says otherwise, riders slide their floats in every edition. */
+export function slidesOnSupport({ sliding }: CompiledEntity, compiled: CompiledField): boolean {
+  return compiled.field.slide ?? (compiled.field.smooth || sliding.includes(compiled))
 }
 
 type Frames = Pick<AttachmentDisplay, 'advancedMs'> & {
@@ -59,12 +66,21 @@ class PlatformRider {
   ageMs = 0.5
   /** For each sliding field, in its stored units. */
   readonly offsets: Float64Array
+  /** With `easesIn`, these decay, and `offsets` follow them: a critically damped spring. */
+  readonly targets: Float64Array
+  easesIn = false
   /** The fade of the last frame. */
   readonly shift = new Float64Array(3)
   key = -1
 
   constructor(fields: number) {
     this.offsets = new Float64Array(fields)
+    this.targets = new Float64Array(fields)
+  }
+
+  stopSlide(): void {
+    this.offsets.fill(0)
+    this.targets.fill(0)
   }
 }
 
@@ -101,21 +117,28 @@ export class PlatformRiderPoses {
   }
 
   readonly #decay = (rider: PlatformRider, id: number): void => {
-    const factor = Math.exp(-this.#elapsedMs / SLIDE_MS)
+    const { offsets, targets, easesIn } = rider
+    // Each of a spring's two stages takes half of the time, so the rider is no later on average.
+    const decay = ((easesIn ? 2 : 1) * this.#elapsedMs) / SLIDE_MS
+    const factor = Math.exp(-decay)
     rider.ageMs += this.#elapsedMs
-    for (let n = 0; n < rider.offsets.length; n++) rider.offsets[n] = (rider.offsets[n] as number) * factor
+    for (let n = 0; n < offsets.length; n++) {
+      offsets[n] = ((offsets[n] as number) + (targets[n] as number) * decay) * factor
+      targets[n] = (targets[n] as number) * factor
+    }
     if (rider.frame === this.#frame && (rider.support !== 0 || rider.ageMs <= MAX_SLIDE_MS)) return
     this.#riders.delete(id)
     this.#unused[rider.offsets.length]?.push(rider)
   }
 
-  #add({ sliding }: RiderType, id: number, timeline: number): PlatformRider {
+  #add({ sliding, easesIn = false }: RiderType, id: number, timeline: number): PlatformRider {
     this.#unused[sliding.length] ??= []
     const rider = this.#unused[sliding.length]?.pop() ?? new PlatformRider(sliding.length)
     rider.support = rider.ageMs = 0
     rider.timeline = timeline
     rider.key = -1
-    rider.offsets.fill(0)
+    rider.easesIn = easesIn
+    rider.stopSlide()
     rider.shift.fill(0)
     this.#riders.set(id, rider)
     return rider
@@ -146,7 +169,7 @@ export class PlatformRiderPoses {
     const snaps = ride.snaps && support !== 0 && support !== rider.support
     const jumps = snaps || then < 0 || teleportsOf(type, drawn, then) !== teleportsOf(type, ints, row)
     const slides = !jumps && (support !== rider.support || timeline !== rider.timeline)
-    if (jumps) rider.offsets.fill(0)
+    if (jumps) rider.stopSlide()
     if (slides) this.#findStart(type, row, then, rider, ride)
     if (support !== 0) ride.placeOn(support, false)
     if (slides) this.slide(of, id, this.#start, ints, row)
@@ -170,7 +193,9 @@ export class PlatformRiderPoses {
       const b = to[offset + row] as number
       const sign = flipped?.includes(sliding[n] as CompiledField) ? -1 : 1
       const gap = field.kind === 'float32' ? sign * floatOfBits(a) - floatOfBits(b) : sign * a - b
-      rider.offsets[n] = sign * (rider.offsets[n] as number) + (field.kind === 'angle' ? wrapRawAngle(field, gap) : gap)
+      const shortest = field.kind === 'angle' ? wrapRawAngle(field, gap) : gap
+      rider.offsets[n] = sign * (rider.offsets[n] as number) + shortest
+      if (rider.easesIn) rider.targets[n] = sign * (rider.targets[n] as number) + shortest
     }
   }
 
@@ -184,7 +209,7 @@ export class PlatformRiderPoses {
     copyRow(type, this.#composed, row, world.ints, row)
     // The last frame includes the offsets and the fade.
     if (isPlaced && !asBefore) return
-    rider.offsets.fill(0)
+    rider.stopSlide()
     rider.shift.fill(0)
   }
 }

@@ -1,6 +1,7 @@
 /** The field in which `walk` records the platform that an entity rides. It is replicated, so all sides agree on it. */
 
 import { CHECKS_DEFINITIONS } from '#texts'
+import { slidesOnSupport } from '../attachments/platform-rider-poses.ts'
 import { definitionError } from '../fields/definition-assertions.ts'
 import { type Field, int } from '../fields/field.ts'
 import type { PlatformField, PlatformRefs, Riders } from '../game/attachments.ts'
@@ -80,12 +81,13 @@ class RecordedWalkerType implements WalkerType {
   readonly axes: readonly CompiledField[]
   readonly sliding: readonly CompiledField[]
   readonly platforms: readonly Platform[]
+  readonly easesIn = true
   readonly #offset: number
 
   constructor({ type, axes, ref }: DeclaredType, platforms: readonly Platform[]) {
     this.type = type
     this.axes = axes
-    this.sliding = axes.filter(({ field }) => field.smooth)
+    this.sliding = axes.filter((axis) => slidesOnSupport(type, axis))
     this.platforms = platforms
     this.#offset = ref.offset
   }

@@ -1,5 +1,6 @@
 /** Without a `platformRef`, editions 2 to 4 find a character's platform with rays, by a size that `walk` was given. */
 
+import { slidesOnSupport } from '../../attachments/platform-rider-poses.ts'
 import { RowView } from '../../fields/row-view.ts'
 import type { CompiledEntity, CompiledField } from '../../game/compiled-game.ts'
 import { WALK_REVISION } from '../../game/physics.ts'
@@ -85,7 +86,7 @@ class GuessedWalkerType implements WalkerType {
   constructor(type: CompiledEntity, axes: readonly CompiledField[], solid: CollisionMesh) {
     this.type = type
     this.axes = axes
-    this.sliding = axes.filter(({ field }) => field.smooth)
+    this.sliding = axes.filter((axis) => slidesOnSupport(type, axis))
     this.solid = solid
   }
 
