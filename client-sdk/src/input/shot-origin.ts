@@ -27,17 +27,20 @@ export function drawnOrigin(drawn: World, seat: number, before: Int32Array, afte
       const rowBefore = rowById(type, before, id)
       const rowAfter = rowById(type, after, id)
       if (rowBefore < 0 || rowAfter < 0) continue
-      type.fields.forEach(({ field, offset }, index) => {
+      type.fields.forEach((compiled, index) => {
+        const { field, offset } = compiled
         if (!isOriginField(field) || origin?.length === MAX_ORIGIN_INTS) return
         const from = before[offset + rowBefore] ?? 0
         const shown = ints[offset + row] ?? 0
         // After a correction, the entity slides, and may be drawn further away than the server would believe.
         const way = Math.abs(gapBetween(field, after[offset + rowAfter] ?? 0, from))
         const gap = gapBetween(field, shown, from)
+        // A float that does not slide is sent as it is drawn, as in earlier releases.
+        const isLimited = field.kind !== 'float32' || type.sliding.includes(compiled)
         origin ??= []
         origin.push(
           originKey(type, ints, row) + index,
-          Math.abs(gap) > way ? shiftRaw(field, from, Math.sign(gap) * way) : shown,
+          isLimited && Math.abs(gap) > way ? shiftRaw(field, from, Math.sign(gap) * way) : shown,
         )
       })
     }

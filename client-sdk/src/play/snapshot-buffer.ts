@@ -117,8 +117,13 @@ export class SnapshotBuffer extends SnapshotRing {
   decode(bytes: Uint8Array): SnapshotResult {
     const { tick, baselineTick, bodyBytes, lifetimeBytes = 0, prior: announced } = this.head
     const { newest, events, decoder } = this
-    if (tick <= this.newestTick || (announced > 0 && announced !== this.#lastPriorNumber)) return 'old'
+    if (announced > 0 && announced !== this.#lastPriorNumber) return 'old'
     const prior = announced > 0 ? this.#lastPrior : this.#prior
+    if (tick <= this.newestTick) {
+      // An earlier link may have brought this tick. Its acknowledgement ends the announcement, so take the prior now.
+      this.#prior = prior
+      return 'old'
+    }
     const baseline = this.find(baselineTick)
     if (baselineTick >= 0 && baseline === undefined) return 'no-baseline'
     const bodyAt = this.#reader.position

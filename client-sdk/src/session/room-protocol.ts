@@ -287,7 +287,7 @@ export class RoomProtocol implements SessionRoom {
     for (const world of prediction.worlds) world.mixesKeys = welcome.mixesKeys
   }
 
-  /** The advisor comes with the code for WebRTC. If that does not load, the client stays on its WebSocket. */
+  /** The advisor comes with the code for WebRTC. If that does not load, the client stays on its WebSocket, and tries again on its next connection. */
   #adviseOn(welcome: Welcome): void {
     const { session } = this
     if (session.advisor) return session.advisor.onLink(session.link.ordered, welcome, this.#host.now())
@@ -297,7 +297,7 @@ export class RoomProtocol implements SessionRoom {
         session.advisor ??= new TransportAdvisor(this.#game)
         this.#adviseOn(welcome)
       })
-      .catch(() => {})
+      .catch((error: unknown) => this.#host.warn?.(`Cannot load the code for WebRTC: ${error}`))
   }
 
   #protect(): void {

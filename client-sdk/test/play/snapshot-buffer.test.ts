@@ -30,16 +30,18 @@ class Sent {
     }
   }
 
-  message(tick: number, baselineTick = -1): Uint8Array {
+  message(tick: number, baselineTick = -1, prior?: Uint8Array, announced = 0): Uint8Array {
     const { ring, encoder, events } = this
     const baseline = ring.find(baselineTick)
     const current = ring.find(tick) ?? new Int32Array(0)
     const plainTypes = new Uint8Array(pond.entities.length)
     const heldAt = (at: number) => ring.find(at)
     const from = baseline === undefined ? tick : baselineTick
-    const body = encoder.encodeBody({ baseline, baselineTick: from, current, tick, heldAt, events, plainTypes }).slice()
+    const input = { baseline, baselineTick: from, current, tick, heldAt, events, plainTypes }
+    const scratch = new Uint8Array(1024)
+    const body = scratch.subarray(0, encoder.writeBody(input, scratch, 0, prior))
     const tail = encoder.encodeTail(SEAT, baseline, current)
-    const head = Object.assign(createFrameHead(), { tick, baselineTick, usedCount: 3 })
+    const head = Object.assign(createFrameHead(), { tick, baselineTick, usedCount: 3, prior: announced })
     head.bodyBytes = tail.length > 0 ? body.length : -1
     const bytes = new Uint8Array(64 + body.length + tail.length)
     const writer = new ByteWriter().start(bytes)
@@ -92,6 +94,16 @@ describe('the received snapshots', () => {
     expect([received.markSeen(), received.markSeen()]).toEqual([true, false])
     received.clear(29)
     expect(received.markSeen()).toBe(true)
+  })
+
+  it('use a learned prior that was announced by a snapshot which an earlier link had brought', () => {
+    const sent = new Sent([30, 33])
+    const prior = Uint8Array.from({ length: 3_000 }, (_, at) => (at % 3 === 1 ? 0x30 : 0))
+    const received = new SnapshotBuffer(pond, SEAT)
+    receive(received, sent.message(30))
+    received.addPrior(prior)
+    expect(receive(received, sent.message(30, -1, prior, 1))).toBe('old')
+    expect(receive(received, sent.message(33, -1, prior))).toBe('ok')
   })
 
   it('never keep a snapshot from random bytes', () => {
