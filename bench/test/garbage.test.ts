@@ -11,8 +11,8 @@ const inTurn = { meta: rotating(2) }
 
 // If this fails, a sampling heap profile shows the function: `HeapProfiler.startSampling` of `node:inspector`, with
 // `includeObjectsCollectedByMinorGC`. The usual causes are listed in CONTRIBUTING.md, under "Hot and cold".
-test('a room of 16 players allocates next to nothing for its ticks and input messages', () => {
-  const allocated = measureAllocation({ warmTicks: 12_000, ticks: 3_000 })
+test('a room of 16 players allocates next to nothing for its ticks, timer fields and input messages', () => {
+  const allocated = measureAllocation({ warmTicks: 12_000, ticks: 3_000, hasTimers: true })
   expect(allocated.framesSent).toBeGreaterThan(15_000)
   expect(allocated.clampedStamps).toBe(0)
   expect(allocated.bytesAllocatedPerTick).toBeLessThanOrEqual(BYTES_GOAL)

@@ -17,11 +17,11 @@ const MAX_DISTURBED = 50
 
 export type Allocated = ReturnType<typeof measure>
 
-function measure(warmTicks: number, measuredTicks: number) {
+function measure(warmTicks: number, measuredTicks: number, hasTimers: boolean) {
   const collect = globalThis.gc
   if (collect === undefined)
     throw new Error('the garbage collector is not exposed. Run with --expose-gc, as `npm run bench` does.')
-  const room = new ServerRoom(makeRollbackGame(128), PLAYERS, 6)
+  const room = new ServerRoom(makeRollbackGame(128, 2, hasTimers), PLAYERS, 6)
   room.run(TICKS_BEFORE_COLLECTION)
   collect()
   room.run(warmTicks)
@@ -60,4 +60,6 @@ function measure(warmTicks: number, measuredTicks: number) {
   }
 }
 
-process.stdout.write(`${JSON.stringify(measure(Number(process.argv[2]), Number(process.argv[3])))}\n`)
+process.stdout.write(
+  `${JSON.stringify(measure(Number(process.argv[2]), Number(process.argv[3]), process.argv[4] === 'true'))}\n`,
+)

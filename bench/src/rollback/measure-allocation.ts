@@ -21,8 +21,20 @@ const FLAGS = [
 ]
 
 /** Runs `warmTicks` ticks, so that V8 has optimized the server's code, and then measures `ticks` more. */
-export function measureAllocation({ warmTicks, ticks }: { warmTicks: number; ticks: number }): Allocated {
-  return measureScript(new URL('./allocation-process.ts', import.meta.url), [`${warmTicks}`, `${ticks}`])
+export function measureAllocation({
+  warmTicks,
+  ticks,
+  hasTimers = false,
+}: {
+  warmTicks: number
+  ticks: number
+  hasTimers?: boolean
+}): Allocated {
+  return measureScript(new URL('./allocation-process.ts', import.meta.url), [
+    `${warmTicks}`,
+    `${ticks}`,
+    `${hasTimers}`,
+  ])
 }
 
 /** Runs a script that measures allocations, and returns the JSON of its last line. */

@@ -1,4 +1,4 @@
-import { angle, axis2, bool, button, defineGame, fixed, int, press } from '@tickmesh/shared'
+import { angle, axis2, bool, button, defineGame, fixed, int, press, ranOut, timer } from '@tickmesh/shared'
 import type { CompiledGame } from '@tickmesh/shared/internal'
 
 export const PLAYERS = 16
@@ -8,7 +8,9 @@ const SIZE = 4096
 const ACCELERATION = 900
 const DRAG = 3
 
-export function makeRollbackGame(entities: number, edition: 2 | 5 = 2): CompiledGame {
+/** Each body with timers reads one, and starts it again when it runs out. */
+export function makeRollbackGame(entities: number, edition: 2 | 5 = 2, hasTimers = false): CompiledGame {
+  const timers = { pulse: timer(1) }
   return defineGame({
     id: 'bench-rollback',
     edition,
@@ -28,6 +30,7 @@ export function makeRollbackGame(entities: number, edition: 2 | 5 = 2): Compiled
           hp: int(0, 100, { initial: 100 }),
           charge: int(0, 600),
           firing: bool(),
+          ...((hasTimers ? timers : {}) as typeof timers),
         },
         motion(p, held, dt) {
           const mx = held.move.x
@@ -54,6 +57,7 @@ export function makeRollbackGame(entities: number, edition: 2 | 5 = 2): Compiled
           p.charge = p.firing ? 0 : Math.min(600, p.charge + 1)
           if (p.firing && p.charge === 0 && p.hp > 1) p.hp -= 1
           else if (p.hp < 100 && ctx.tick % 8 === 0) p.hp += 1
+          if (hasTimers && (ranOut(p, 'pulse') || p.pulse === 0)) p.pulse = 0.35
           if (input.dash > 0) {
             p.vx = Math.max(-1024, Math.min(1024, p.vx * 2))
             p.vy = Math.max(-1024, Math.min(1024, p.vy * 2))

@@ -57,12 +57,20 @@ export function timer(maxSeconds: number): Field<TimerSeconds, 'public'> {
       define(proto, name, { place, offset }) {
         const value = new Float64Array(1)
         const column = { place, offset, field, maxSeconds: maxMs / 1000, value }
-        Object.defineProperty(proto, name, accessors(read, write, column, value))
+        Object.defineProperty(proto, name, accessors(neverInlined(read), neverInlined(write), column, value))
       },
       compile: (type) => new TableTimers(type as CompiledEntity),
     },
   }
   return field
+}
+
+/**
+ * V8 counts what it has inlined into an accessor towards the accessor's size. A large accessor is not inlined into a long
+ * step, and then allocates for each fraction that it returns. V8 does not inline a call of a proxy.
+ */
+function neverInlined(access: typeof read): typeof read {
+  return new Proxy(access, {})
 }
 
 /** The accessors use only these parameters, so that V8 always inlines them, as in field-accessors.ts. */
