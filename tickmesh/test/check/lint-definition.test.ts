@@ -1,7 +1,9 @@
-import { defineGame, defineRules, fixed, int } from 'tickmesh'
+import { defineCharacter, defineGame, defineRules, fixed, int } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { checkGame } from '../../src/testing/check/check-game.ts'
+import { checkGame, checkWithCopies } from '../../src/testing/check/check-game.ts'
+import { adviseOnSavedTicks } from '../../src/testing/check/lint-saved-ticks.ts'
+import { ProblemCollector } from '../../src/testing/check/problem.ts'
 
 function gameWith(rates: { tickRate: number; snapshotRate?: number }) {
   const game = defineGame({ id: 'rates', ...rates, input: {}, entities: { dot: { fields: { x: int(0, 9) } } } })
@@ -81,4 +83,45 @@ it('check says which position to declare, for sliding and for hidden targets', {
   )
   expect(await positionRemedies(5, { position: false }, { position: false })).toEqual([])
   expect(await positionRemedies(4, {})).toEqual([])
+})
+
+const roar = defineGame({
+  id: 'roar',
+  edition: 4,
+  input: {},
+  entities: {
+    beast: {
+      fields: { readyAt: int(0, 2 ** 31 - 1), hitAt: int(0, 2 ** 31 - 1) },
+      step(beast, _input, { tick }) {
+        if (tick >= beast.readyAt) beast.readyAt = tick + 200
+      },
+    },
+  },
+})
+const roarRules = { character: defineCharacter({ initial: { readyAt: 0 } }), savedFields: { beast: ['readyAt'] } }
+
+it.each([
+  ['beast.readyAt = ctx.tick + 200', true],
+  ['roar && (beast.readyAt = tick + 10 * RATE)', true],
+  ['beast.readyAt = COOLDOWN + room.tick\n', true],
+  ['beast.readyAt = room.tick;', true],
+  ['beast.hitAt = ctx.tick + 200', false],
+  ['beast.readyAt = ctx.tick - beast.hitAt', false],
+  ['beast.readyAt = ctx.tick + 1 - beast.hitAt', false],
+  ['beast.readyAt = ctx.tick % 60', false],
+  ['beast.readyAt = tickets + stick', false],
+  ['beast.readyAt === ctx.tick + 1', false],
+  ['// beast.readyAt = ctx.tick + 200', false],
+])('whether %j saves a tick number: %s', (source, isFound) => {
+  const problems = new ProblemCollector()
+  adviseOnSavedTicks(roar, roarRules, source, problems)
+  expect(problems.list.map(({ where }) => where)).toEqual(isFound ? ['entities.beast.fields.readyAt'] : [])
+})
+
+it('only the command warns of a saved tick number, so released tests still pass', { tags: ['long'] }, async () => {
+  const checked = { game: roar, rules: roarRules }
+  const copies = { forServer: async () => checked, forPage: async () => roar }
+  const savedTick = expect.objectContaining({ code: 'SAVED_TICK', level: 'warning' })
+  expect(await checkWithCopies(checked, copies, { seconds: 1 })).toContainEqual(savedTick)
+  expect(await checkGame(checked, { seconds: 1 })).not.toContainEqual(savedTick)
 })

@@ -7,6 +7,7 @@ import type { Bots } from '../../bots/define-bots.ts'
 import { findIdleBlockers } from './find-room-idle-blockers.ts'
 import { findServerVariable, findUnsentState } from './find-state-outside-world.ts'
 import { adviseOnDefinition, USES_DATE } from './lint-definition.ts'
+import { adviseOnSavedTicks } from './lint-saved-ticks.ts'
 import { type Problem, ProblemCollector } from './problem.ts'
 import { RandomMatch } from './random-match.ts'
 import { findResumeProblems } from './resume-check.ts'
@@ -25,6 +26,7 @@ const ONLY_IN_COMMAND = [
   'OFTEN_CORRECTED',
   'POSITION_JUMPS',
   'VALUE_SLIDES',
+  'SAVED_TICK',
 ]
 
 export interface CheckedGame<S extends Shape> {
@@ -87,6 +89,7 @@ export async function checkWithCopies(
   const problemCollector = new ProblemCollector()
   adviseOnDefinition(game, rules, problemCollector)
   adviseOnPositions(game, rules, problemCollector)
+  adviseOnSavedTicks(game, rules, options.source, problemCollector)
   let where = 'rules'
   try {
     // The match gets wrapped hooks, so its server cannot read their code.

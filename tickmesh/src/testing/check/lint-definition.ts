@@ -6,7 +6,7 @@ import type { AnyField, CompiledEntity } from '@tickmesh/shared/internal'
 import { isGroundedFlag } from '@tickmesh/shared/internal'
 import type { ProblemCollector } from './problem.ts'
 
-const COMMENTS_AND_TEXTS = /\/\*[\s\S]*?\*\/|\/\/.*|'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|`(?:\\.|[^`\\])*`/g
+export const COMMENTS_AND_TEXTS = /\/\*[\s\S]*?\*\/|\/\/.*|'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|`(?:\\.|[^`\\])*`/g
 const POWER = /[^\s\d]\s*\*\*(?!\s*=)|\*\*=|\*\*\s*[^\s\d]/
 const DATE = /\bnew Date\b/
 export const USES_DATE = 'This function uses new Date, which differs between machines.'
