@@ -107,3 +107,24 @@ it.each([...Object.keys(WAYS), 'faster'])('a timer runs out once after: %s', { t
   yard.rig.run(2_000)
   expect(crop.ends).toBe(1)
 })
+
+it.each([
+  ['adds a field', { more: { mana: int(0, 9) } }],
+  ['changes the tick rate', { tickRate: 50 }],
+])(
+  'a timer keeps its time left through a restart with an edit that %s, as under dev',
+  { tags: ['long'] },
+  async (_, edit) => {
+    const yard = new ResumeRig(gameOf({ build: 'two', ...edit }), {}, { game: gameOf(), rules: {} })
+    await yard.join('ann')
+    yard.room.spawn('crop', { wait: 5 })
+    yard.rig.run(1_000)
+    const before = yard.room.world.crop.at(0).wait
+    yard.restart()
+    const [crop] = yard.room.world.crop
+    expect(crop.wait).toBeCloseTo(before, 0)
+    yard.core.core.features.add({ keepsOpen: true })
+    yard.rig.run(16_000)
+    expect(crop.ends).toBe(1)
+  },
+)

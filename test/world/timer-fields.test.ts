@@ -1,12 +1,15 @@
 /** `timer` fields in running matches: steps, screens, late inputs and idle rooms. Saves are in test/resume. */
 import { openJournal, Replay } from '@tickmesh/shared'
 import {
+  defineBots,
+  defineCharacter,
   defineGame,
   fixed,
   grid,
   int,
   list,
   ownerOnly,
+  parentRef,
   press,
   ranOut,
   record,
@@ -14,6 +17,7 @@ import {
   timer,
   watchable,
 } from 'tickmesh'
+import { physics2d } from 'tickmesh/physics2d'
 import { checkGame, testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
@@ -394,6 +398,110 @@ describe('each reader sees one end of a timer', () => {
     sleeper.asleep = false
     await lab.run(300)
     expect([sleeper.ends, seen.length]).toEqual([1, 1])
+  })
+})
+
+describe('a timer runs out once, at its time', () => {
+  it('after its player has travelled to a game with another tick rate', LONG, async () => {
+    const saving = { character: defineCharacter({ initial: { fuse: 0 } }), savedFields: { hero: ['fuse'] } }
+    const [town, cave] = [fuses({ rules: saving }), fuses({ rules: saving, definition: { id: 'cave', tickRate: 50 } })]
+    const match = testMatch(town.game, town.rules, { games: [{ game: cave.game, rules: cave.rules }] })
+    const ann = await match.join()
+    match.room.world.hero.at(0).fuse = 2
+    await match.run(1_000)
+    match.room.travel(match.room.players.get(ann.seat), { game: 'cave', room: 'deep' })
+    await match.until(() => ann.roomId === 'deep', 2_000)
+    const hero = match.roomOf(cave.game, 'deep').world.hero.at(0)
+    expect(Math.abs(hero.fuse - 0.8)).toBeLessThan(0.25)
+    await match.run(1_500)
+    expect([hero.ends, town.seen.length, cave.seen.length]).toEqual([1, 0, 1])
+  })
+
+  it.each([-1, 0, 1])('if a message pauses the match %d ticks after its last one begins', LONG, async (ticks) => {
+    const definition = { messages: { toServer: { pause: {} } } }
+    let fuse = 0
+    const pause = (room) => {
+      const hero = room.world.hero.at(0)
+      hero.asleep = !hero.asleep
+      fuse = hero.fuse
+    }
+    const { game, rules, seen } = fuses({ definition, rules: { rests: false, messages: { pause } } })
+    const match = testMatch(game, rules, { network: { rttMs: 0 } })
+    const ann = await match.join()
+    const hero = match.room.world.hero.at(0)
+    hero.fuse = 0.5
+    await match.until(() => Math.round(hero.fuse * RATE) === Math.max(0, 1 - ticks), 1_000)
+    ann.send('pause')
+    await match.run(1_000)
+    expect([Math.round(fuse * RATE), hero.fuse, hero.ends]).toEqual([1 - ticks, fuse, ticks === 1 ? 1 : 0])
+    ann.send('pause')
+    await match.run(300)
+    expect([hero.ends, seen.length]).toEqual([1, 1])
+  })
+
+  it.each([true, false])('and a bot (direct: %s) sees it count down', LONG, async (direct) => {
+    const { game, rules, seen } = fuses({ rules: { rests: false } })
+    const [own, rivals] = [[], []]
+    const play = ({ view, seat, seconds }) => {
+      for (const { owner, fuse } of view.hero)
+        if (fuse > 0 && fuse < 1.5) (owner === seat ? own : rivals).push(seconds + fuse)
+      return {}
+    }
+    const match = testMatch(game, rules, { bots: defineBots(game, { fill: 2, direct, play }) })
+    await match.join()
+    await match.run(1_000)
+    for (const hero of match.room.world.hero) hero.fuse = 2
+    await match.run(3_000)
+    for (const ends of [own, rivals]) {
+      expect(ends.length).toBeGreaterThan(5)
+      expect(Math.max(...ends) - Math.min(...ends)).toBeLessThan(0.11)
+    }
+    expect([...match.room.world.hero].map(({ ends }) => ends).concat(seen.length)).toEqual([1, 1, 2])
+  })
+
+  const place = fixed(0, 1000, 1 / 256)
+  const body = (predict: string) => {
+    const physics = physics2d({ gravity: { x: 0, y: 0 } })
+    const bomb = { fields: physics.fields, body: physics.body({ shape: { kind: 'circle', radius: 0.5 } }) }
+    return { bomb, definition: { predict }, values: () => ({ x: 1, vx: 1 }) }
+  }
+  const child = (isCarrier: (seat: number) => boolean) => ({
+    bomb: { fields: { x: place, y: place, carrier: parentRef() } },
+    definition: {},
+    values: ({ world }) => ({ carrier: [...world.hero].find(({ owner }) => isCarrier(owner)).id }),
+  })
+  it.each([
+    ['an interpolated body', () => body('own')],
+    ['a body with predict: near', () => body('near')],
+    ['a child of the player', () => child((seat) => seat === 1)],
+    ['a child of a rival', () => child((seat) => seat === 2)],
+  ])('in %s, and a client draws it counting down', LONG, async (_, make) => {
+    const { bomb, definition, values } = make()
+    const step = (it) => void (ranOut(it, 'fuse') && it.ends++)
+    const motion = (hero) => void Object.assign(hero, { x: hero.x + 0.25 })
+    const entities = {
+      hero: { fields: { x: place, y: place }, motion },
+      bomb: { ...bomb, fields: { ...bomb.fields, fuse: timer(2), ends: int(0, 9) }, step },
+    }
+    const game = defineGame({ id: 'bombs', edition: 5, tickRate: RATE, input: {}, entities, ...definition })
+    const lab = new Lab({
+      seed: 1,
+      game,
+      rules: { onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }) },
+    })
+    const ann = await lab.join({ path: PATH })
+    await lab.join({ path: PATH, displayHz: 0 })
+    await lab.run(1_000)
+    const room = lab.host.rooms.get('main')
+    const spawned = room.spawn('bomb', { ...values(room), fuse: 2 })
+    const ends: number[] = []
+    ann.onFrame((view, { tick }) => {
+      for (const { fuse } of view.bomb) if (fuse > 0.1 && fuse < 1.2) ends.push(tick + fuse * RATE)
+    })
+    await lab.run(2_600)
+    expect(ends.length).toBeGreaterThan(20)
+    expect(Math.max(...ends) - Math.min(...ends)).toBeLessThan(0.5)
+    expect([spawned.ends, spawned.fuse]).toEqual([1, 0])
   })
 })
 
