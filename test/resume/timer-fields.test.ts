@@ -26,6 +26,39 @@ it.each([20, 50])('a saved field has its time left in the next room, at %d ticks
   expect(next.room.world.hero.at(0).wait).toBeCloseTo(14.7, 0)
 })
 
+it.each([30, 60])(
+  'a saved time left loads again if it is no whole millisecond, at %d ticks a second',
+  async (tickRate) => {
+    let database
+    for (const ticks of [1, 2, 3]) {
+      const match = testMatch(gameOf({ tickRate }), saving, { database })
+      const ann = await match.join({ auth: 'ann' })
+      const hero = match.room.world.hero.at(0)
+      expect(hero.wait).toBeCloseTo(ticks === 1 ? 0 : 19.5, -0.3)
+      hero.wait = 20 + ticks / tickRate
+      await ann.leave()
+      await match.stop()
+      database = match.database
+    }
+  },
+)
+
+it('a saved timer runs out once and on time, while its character changes in every tick', async () => {
+  const character = defineCharacter({ initial: { wait: 0, ticks: 0 } })
+  const seen: number[] = []
+  const onTick = (room) => {
+    for (const player of room.players) character.change(player, (data) => void data.ticks++)
+    if (room.world.hero.count > 0 && ranOut(room.world.hero.at(0), 'wait')) seen.push(room.tick)
+  }
+  const match = testMatch(gameOf({ tickRate: 60 }), { ...saving, character, onTick })
+  await match.join({ auth: 'ann' })
+  const hero = match.room.world.hero.at(0)
+  hero.wait = 0.5
+  const startTick = match.room.tick
+  await match.run(1_000)
+  expect([hero.ends, seen.map((tick) => tick - startTick)]).toEqual([1, [expect.closeTo(30.5, -0.1)]])
+})
+
 it.each([
   ['the same version', {}],
   ['another tick rate', { build: 'two', tickRate: 50 }],

@@ -96,6 +96,8 @@ function ofOne(field: AnyField, name: string, value: unknown, mayRound: boolean)
   const isBounded = kind !== 'angle' && kind !== 'float32'
   if (isBounded && (value <= (rawMin - 0.5) * step || value >= (rawMax + 0.5) * step))
     return misfit(name, value, `is outside of ${rawMin * step} to ${rawMax * step}`)
+  // A timer counts ticks, so what it has saved is seldom a whole number of milliseconds.
+  if (kind === 'timer') return undefined
   if (
     mayRound ||
     Math.abs(Number(storedValueOf(field, value)) - value) <= (kind === 'float32' ? 0 : ROUNDING_ERROR * step)
