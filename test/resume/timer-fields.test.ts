@@ -29,7 +29,7 @@ it.each([20, 50])('a saved field has its time left in the next room, at %d ticks
 it.each([30, 60])(
   'a saved time left loads again if it is no whole millisecond, at %d ticks a second',
   async (tickRate) => {
-    let database
+    let database: unknown
     for (const ticks of [1, 2, 3]) {
       const match = testMatch(gameOf({ tickRate }), saving, { database })
       const ann = await match.join({ auth: 'ann' })
@@ -47,7 +47,7 @@ it('a saved timer runs out once and on time, while its character changes in ever
   const character = defineCharacter({ initial: { wait: 0, ticks: 0 } })
   const seen: number[] = []
   const onTick = (room) => {
-    for (const player of room.players) character.change(player, (data) => void data.ticks++)
+    for (const player of room.players.values()) character.change(player, (data) => void data.ticks++)
     if (room.world.hero.count > 0 && ranOut(room.world.hero.at(0), 'wait')) seen.push(room.tick)
   }
   const match = testMatch(gameOf({ tickRate: 60 }), { ...saving, character, onTick })

@@ -16,7 +16,7 @@ const MAX_ROWS = 16_384
 /** Late inputs can repeat or postpone a reader's first step, so its row stays this long after it is back. */
 const KEPT_SECONDS = 60
 
-interface LeftOutReader {
+export interface LeftOutReader {
   /** The reader's id, shifted so that it is never negative. */
   readonly key: number
   /** The first end of a timer that it has missed. */
