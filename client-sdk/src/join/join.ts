@@ -19,6 +19,7 @@ import { isPlace, type Regions } from '../api/regions-api.ts'
 import type { Room } from '../api/room.ts'
 import { realHost } from '../browser/system-host.ts'
 import type { DialOptions } from '../connection/dial.ts'
+import { importWebRtc } from '../connection/import-webrtc.ts'
 import { withRefusalReason } from '../connection/refusal-reason.ts'
 import { serverUrl } from '../connection/server-url.ts'
 import { predictionWithDiagnostics, reportToConsole } from '../diagnostics/prediction-diagnostics.ts'
@@ -126,7 +127,13 @@ async function joinFromPage<S extends Shape>(
   // A spectator has no seat to keep, and stays on a WebSocket unless it asks for another transport.
   const chosen = options.spectate ? options : { ...options, link, resumeAfterReload }
   const room = await withRefusalReason((open) =>
-    connectAndJoin(game, url, { ...chosen, again, script: scriptOfPage() }, realHost(), open),
+    connectAndJoin(
+      game,
+      url,
+      { ...chosen, again, script: scriptOfPage(), loadAdvisor: importWebRtc },
+      realHost(),
+      open,
+    ),
   )
   if (IN_DEVELOPMENT && options.development === true && options.spectate === undefined)
     diagnoseInput(game, room as unknown as JoinedRoom, options.sample !== undefined, realHost(), globalThis.document)

@@ -9,6 +9,7 @@ import { JoinedRoom, type RoomJoins } from './joined-room.ts'
 
 import type { JoinAgainOptions, JoinOptions } from '../api/join-options.ts'
 import type { Room } from '../api/room.ts'
+import type { importWebRtc } from '../connection/import-webrtc.ts'
 import type { TransportAdvisor } from '../connection/transport-advisor.ts'
 import { atOrAbort } from '../platform/abortable-timer.ts'
 import type { ClientHost, GuestSecretStore } from '../platform/client-host.ts'
@@ -37,6 +38,7 @@ export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
   readonly SyncTest?: typeof ClientSyncTest
   /** For clients in virtual time, which cannot wait for an import. Others load it on demand. */
   readonly Advisor?: typeof TransportAdvisor
+  readonly loadAdvisor?: typeof importWebRtc
   /** In development, a prediction that reports what stays wrong. */
   readonly prediction?: PlayChoices['prediction']
   readonly strictInputs?: boolean

@@ -14,7 +14,6 @@ import {
 import { Listeners } from '../api/listeners.ts'
 import type { ConnectionState } from '../api/room.ts'
 import type { ClockSync } from '../clock-sync/clock-sync.ts'
-import { importWebRtc } from '../connection/import-webrtc.ts'
 import { readServerMessage } from '../connection/read-server-message.ts'
 import type { OwnerChange } from '../connection/reconnect-counters.ts'
 import type { TransportAdvisor } from '../connection/transport-advisor.ts'
@@ -40,6 +39,8 @@ export interface ProtocolOptions extends RoomClientOptions, SessionOptions {
   /** False if `sample` only gives neutral inputs, so that an idle client need not call it. */
   readonly hasSample: boolean
   readonly Advisor?: typeof TransportAdvisor
+  /** Passed in, so that an offline game's build has no code for WebRTC. */
+  readonly loadAdvisor?: () => Promise<{ readonly TransportAdvisor: typeof TransportAdvisor }>
   onLevel(level: object): void
 }
 
@@ -63,7 +64,7 @@ export class RoomProtocol implements SessionRoom {
   readonly #clock: ClockSync
   readonly #exchange: ClockSyncPinger
   readonly #game: CompiledGame
-  readonly #needsAdvisor: boolean
+  readonly #loadAdvisor: ProtocolOptions['loadAdvisor']
   readonly #seat: Seat
   /** Tells a spectator who comes back whether this is still the same room. */
   readonly #seed: number
@@ -93,9 +94,10 @@ export class RoomProtocol implements SessionRoom {
     this.messages = new GameMessageEncoder(game, welcome.said ?? 0, warn)
     this.#exchange = new ClockSyncPinger(host, clock, send)
     const { preferWebRtc = !game.defaults.webRtcNeedsLoss } = options
-    this.#needsAdvisor = options.link === 'auto' && !preferWebRtc
+    const needsAdvisor = options.link === 'auto' && !preferWebRtc
+    this.#loadAdvisor = needsAdvisor ? options.loadAdvisor : undefined
     this.session = new Session(this, host, handshake, welcome, { ...options, preferWebRtc })
-    if (this.#needsAdvisor && options.Advisor) this.session.advisor = new options.Advisor(game)
+    if (needsAdvisor && options.Advisor) this.session.advisor = new options.Advisor(game)
     this.client = new RoomClient(game, this.session.link, host, clock, options)
     this.outbox = new Outbox(this.session, this.client.counts, welcome)
     this.loop = new RoomLoop(this.client, host, clock, this, welcome, options.hasSample)
@@ -291,8 +293,8 @@ export class RoomProtocol implements SessionRoom {
   #adviseOn(welcome: Welcome): void {
     const { session } = this
     if (session.advisor) return session.advisor.onLink(session.link.ordered, welcome, this.#host.now())
-    if (!this.#needsAdvisor || welcome.lacksWebRtc) return
-    importWebRtc()
+    if (welcome.lacksWebRtc) return
+    this.#loadAdvisor?.()
       .then(({ TransportAdvisor }) => {
         session.advisor ??= new TransportAdvisor(this.#game)
         this.#adviseOn(welcome)

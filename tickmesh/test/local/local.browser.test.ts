@@ -41,7 +41,7 @@ afterAll(() => browser?.close())
 it('Vite bundles the server for a page without Node code and without packages of others', () => {
   expect(page.files.filter((file) => /node_modules|browser-external/.test(file))).toEqual([])
   // About 2 % above the measured size.
-  expect(gzipSync(page.code).length).toBeLessThan(305_000)
+  expect(gzipSync(page.code).length).toBeLessThan(301_000)
 })
 
 it('two players of a server in the page see each other move', async () => {
