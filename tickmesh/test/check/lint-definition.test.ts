@@ -98,7 +98,10 @@ const roar = defineGame({
     },
   },
 })
-const roarRules = { character: defineCharacter({ initial: { readyAt: 0 } }), savedFields: { beast: ['readyAt'] } }
+const roarRules = defineRules(roar, {
+  character: defineCharacter({ initial: { readyAt: 0 } }),
+  savedFields: { beast: ['readyAt'] },
+})
 
 it.each([
   ['beast.readyAt = ctx.tick + 200', true],
@@ -114,12 +117,12 @@ it.each([
   ['// beast.readyAt = ctx.tick + 200', false],
 ])('whether %j saves a tick number: %s', (source, isFound) => {
   const problems = new ProblemCollector()
-  adviseOnSavedTicks(roar, roarRules, source, problems)
+  adviseOnSavedTicks(roar, roarRules as never, source, problems)
   expect(problems.list.map(({ where }) => where)).toEqual(isFound ? ['entities.beast.fields.readyAt'] : [])
 })
 
 it('only the command warns of a saved tick number, so released tests still pass', { tags: ['long'] }, async () => {
-  const checked = { game: roar, rules: roarRules }
+  const checked = { game: roar, rules: roarRules as never }
   const copies = { forServer: async () => checked, forPage: async () => roar }
   const savedTick = expect.objectContaining({ code: 'SAVED_TICK', level: 'warning' })
   expect(await checkWithCopies(checked, copies, { seconds: 1 })).toContainEqual(savedTick)

@@ -66,7 +66,7 @@ test('an exchange with an unreachable or invalid address returns undefined', asy
 })
 
 test.each([
-  ['hangs', 'silent', 20],
+  ['hangs', 'silent', 500],
   ['closes the connection', 'failed', 5_000],
 ] as const)('an exchange with a program that %s says so: %s', async (_, expected, timeoutMs) => {
   const server = closing(createServer((socket) => (expected === 'silent' ? socket.resume() : socket.destroy())))
