@@ -9,11 +9,11 @@ const webSocket = { kind: 'websocket' }
 // Other test files run in the same process, before and after this one, and need the real files.
 vi.resetModules()
 vi.doMock('../src/connection/websocket-link.ts', () => ({ connectWebSocket: async () => webSocket }))
-vi.doMock('../src/connection/webrtc-link.ts', () => Promise.reject(new Error('no such file')))
+vi.doMock('../src/connection/webrtc-dial.ts', () => Promise.reject(new Error('no such file')))
 const { dial } = await import('../src/connection/dial.ts')
 afterAll(() => {
   vi.doUnmock('../src/connection/websocket-link.ts')
-  vi.doUnmock('../src/connection/webrtc-link.ts')
+  vi.doUnmock('../src/connection/webrtc-dial.ts')
   vi.resetModules()
 })
 
@@ -37,7 +37,7 @@ describe('the time limit includes the time in which the file loads', () => {
       async (_url: string, { timeoutMs }: DialOptions) => ({ kind, timeoutMs })
     vi.resetModules()
     vi.doMock('../src/connection/websocket-link.ts', () => ({ connectWebSocket: opened('websocket') }))
-    vi.doMock('../src/connection/webrtc-link.ts', () => loaded.then(() => ({ connectWebRtc: opened('webrtc') })))
+    vi.doMock('../src/connection/webrtc-dial.ts', () => loaded.then(() => ({ connectWebRtc: opened('webrtc') })))
     const { dial } = await import('../src/connection/dial.ts')
     const scheduler = new VirtualScheduler()
     return { scheduler, dialled: dial('ws://game.example', { scheduler, link: 'webrtc', timeoutMs: 4_000 }) }
@@ -71,7 +71,7 @@ it.each(['fails', 'hangs'])('`auto` uses WebRTC if the WebSocket %s', async (how
       return how === 'fails' ? Promise.reject(new Error('refused')) : new Promise(() => {})
     },
   }))
-  vi.doMock('../src/connection/webrtc-link.ts', () => ({
+  vi.doMock('../src/connection/webrtc-dial.ts', () => ({
     connectWebRtc: async (_url: string, { timeoutMs }: DialOptions) => ({ kind: 'webrtc', timeoutMs }),
   }))
   const { dial } = await import('../src/connection/dial.ts')
@@ -84,7 +84,7 @@ it.each(['fails', 'hangs'])('`auto` uses WebRTC if the WebSocket %s', async (how
 
 it('does not wait for a file that never comes, once `signal` cancels', async () => {
   vi.resetModules()
-  vi.doMock('../src/connection/webrtc-link.ts', () => new Promise(() => {}))
+  vi.doMock('../src/connection/webrtc-dial.ts', () => new Promise(() => {}))
   vi.doUnmock('../src/connection/websocket-link.ts')
   const waiting = await import('../src/connection/dial.ts')
   const stop = new AbortController()
@@ -96,8 +96,8 @@ it('does not wait for a file that never comes, once `signal` cancels', async () 
 it.each([true, false])('a room with `auto` plays, and has an advisor if the file loads: %s', LONG, async (loads) => {
   vi.resetModules()
   vi.doUnmock('../src/connection/websocket-link.ts')
-  if (loads) vi.doUnmock('../src/connection/webrtc-link.ts')
-  else vi.doMock('../src/connection/webrtc-link.ts', () => Promise.reject(new Error('no such file')))
+  if (loads) vi.doUnmock('../src/connection/webrtc-dial.ts')
+  else vi.doMock('../src/connection/webrtc-dial.ts', () => Promise.reject(new Error('no such file')))
   const { PondLab, TestHost } = await import('./pond-lab.ts')
   const lab = new PondLab()
   const { joined, links } = lab.joinByAddress(new TestHost(lab.scheduler, 0, 0), { link: 'auto', preferWebRtc: false })

@@ -1,7 +1,6 @@
 /** Like `RawSocket`, but over the data channels of the real client. */
 import { INPUT, type Link } from '@tickmesh/shared/internal'
 import { connectWebRtc } from '../../../client-sdk/src/connection/webrtc-link.ts'
-import { WEBRTC_PARTS } from '../../../client-sdk/src/connection/webrtc-parts.ts'
 import { realTime } from '../../../tickmesh/src/platform/real-time.ts'
 import { problemText } from '../problem-text.ts'
 import type { ScannerHost } from './frame-scanner.ts'
@@ -13,7 +12,7 @@ export class RtcSocket {
   constructor(port: number, path: string, host: ScannerHost, onOpen: () => void) {
     const { signal } = this.#destroyed
     const end = (why: string) => void (signal.aborted || host.onEnd(why))
-    connectWebRtc(`ws://127.0.0.1:${port}${path}`, { scheduler: realTime, signal }, WEBRTC_PARTS).then(
+    connectWebRtc(`ws://127.0.0.1:${port}${path}`, { scheduler: realTime, signal }).then(
       (link) => {
         this.#link = link
         link.attach({

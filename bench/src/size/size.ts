@@ -21,7 +21,7 @@ const PROJECTS = { minimal: 'minimal', usual: 'usual', dots: '../../../examples/
 /** The client's dynamic imports. `size.browser.test.ts` checks this list in a browser. */
 const DYNAMIC_IMPORTS: DynamicImports = {
   later: [],
-  onUse: ['webrtc-link', 'client-sync-test', 'devtools-rooms', 'join-regions'],
+  onUse: ['webrtc-dial', 'client-sync-test', 'devtools-rooms', 'join-regions'],
 }
 const SHOWN_MODULES = 25
 

@@ -1,2 +1,2 @@
 /** Loads the code for WebRTC, with the advisor of `link: 'auto'`. */
-export const importWebRtc = () => import('./webrtc-link.ts')
+export const importWebRtc = () => import('./webrtc-dial.ts')
