@@ -100,7 +100,9 @@ it.each([true, false])('a room with `auto` plays, and has an advisor if the file
   else vi.doMock('../src/connection/webrtc-dial.ts', () => Promise.reject(new Error('no such file')))
   const { PondLab, TestHost } = await import('./pond-lab.ts')
   const lab = new PondLab()
-  const { joined, links } = lab.joinByAddress(new TestHost(lab.scheduler, 0, 0), { link: 'auto', preferWebRtc: false })
+  const { importWebRtc } = await import('../src/connection/import-webrtc.ts')
+  const options = { link: 'auto', preferWebRtc: false, loadAdvisor: importWebRtc } as const
+  const { joined, links } = lab.joinByAddress(new TestHost(lab.scheduler, 0, 0), options)
   await lab.run(500)
   await vi.dynamicImportSettled()
   await lab.run(2_000)
