@@ -13,7 +13,7 @@ export interface ServerSetup {
   /** The states in a second, if not each tick has one. */
   readonly statesHz?: number
   readonly transport: Transport
-  /** Only for Tickmesh. By default, the game names no edition. */
+  /** The edition of Tickmesh's game. If omitted, the game has the implied edition. */
   readonly edition?: Edition
   /** Only for Tickmesh: WebRTC on this one port, and kept matches, as `tickmesh deploy` sets them. */
   readonly deployed?: { readonly udpPort: number; readonly matchesDir: string }

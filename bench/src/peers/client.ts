@@ -53,7 +53,7 @@ export interface Place {
   readonly hz: number
   /** The states in a second, if not each tick has one. */
   readonly statesHz?: number
-  /** Only Tickmesh has these choices. By default, the edition picks the transport. */
+  /** Makes Tickmesh's clients use WebRTC. If omitted, they use their edition's default transport. */
   readonly link?: 'webrtc' | undefined
   readonly edition?: Edition
   /** Only Tickmesh's client adds it, because the other servers do the same work for any round trip. */

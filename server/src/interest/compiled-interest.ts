@@ -77,7 +77,7 @@ export interface CompiledInterest {
   readonly errors: InterestErrors
   /** The two axes or fields that give a place on the ground. Undefined if the rule has no `grid`. */
   readonly ground: Ground | undefined
-  /** By the name of each type that has such a place: the names of its two fields. */
+  /** Maps a type's name to the two fields of its position on the ground plane. */
   readonly grounds: ReadonlyMap<unknown, Ground>
   /** The room's lists, texts and grids. */
   readonly store: CollectionBlockStore | undefined

@@ -18,7 +18,7 @@ export interface Entry {
   readonly against: string
   /** The same for the client, if that is another entry. */
   readonly clientAgainst?: string
-  /** By default, clients must stay on their WebSocket. */
+  /** If omitted, the run fails when a client leaves its WebSocket. */
   readonly link?: 'webrtc'
   /** The largest ratios that meet Tickmesh's goals. */
   readonly serverGoal?: number

@@ -1,4 +1,4 @@
-/** Knows the people whom a locked room still admits, because they have a seat or have just lost it. */
+/** Tracks the accounts that may join a locked room: those that have a seat, or have just left. */
 import { hashText } from '@tickmesh/shared/internal'
 import { accountOf } from '../../store/account.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -21,7 +21,7 @@ export function isRejoinId(id: string): boolean {
 export class ReturningPlayers {
   /** Newcomers whose account was in the room when they arrived. A second tab removes the first before its own `onJoin`. */
   readonly #admitted = new WeakSet<Newcomer>()
-  /** By account, the earliest first: until when a player who has left may join again. */
+  /** Maps an account that has left to its deadline for joining again. Entries are in order of deadline. */
   readonly #untilMs = new Map<string, number>()
   readonly #players: readonly ServerPlayer[]
   readonly #clock: { nowMs(): number }

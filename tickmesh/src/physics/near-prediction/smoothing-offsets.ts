@@ -1,5 +1,5 @@
 /**
- * By how much each sliding field of a body is drawn wrong, so that corrections do not show as jumps. An offset shrinks like
+ * Holds a render offset for each sliding field of a body, so that corrections do not show as jumps. An offset shrinks like
  * a critically damped spring. So it can take up a change of speed as well as one of place, and does not swing.
  */
 import { type CompiledField, shiftRaw } from '@tickmesh/shared/internal'
