@@ -29,6 +29,10 @@ export const LEFT_OUT: readonly string[] = [
   "a request rejects for the caller's mistakes",
   "in 'development', a kept entity keeps its last values",
   'gets the warnings of its client in the console',
+  // They expect a development check.
+  'a platformRef (must look in the mesh|is refused with)',
+  'is named in development if a step needs it',
+  'is named 1 times if only an unowned entity needs it',
   // They continue a match on another server. A server in a browser has no standby, and keeps its secrets unhashed.
   'shard dies',
   'another shard',
