@@ -1,10 +1,9 @@
-/** What Tickmesh uses of a scene. Phaser 3 and 4 agree on all of it. */
+/** What Tickmesh uses of a scene. It needs Phaser 3.13 or later. */
 import { NetError } from '@tickmesh/shared'
 
 interface FrameRequester {
   readonly isRunning: boolean
   readonly isSetTimeOut: boolean
-  readonly delay: number
   readonly callback: (timeMs: number) => void
   start(callback: (timeMs: number) => void, forceSetTimeOut: boolean, delay: number): void
   stop(): void
@@ -17,8 +16,12 @@ export interface PhaserScene {
   readonly sys: {
     /** This is null once the scene is destroyed. */
     readonly events: Record<'on' | 'off', (event: string, listener: () => void) => unknown> | null
+    readonly settings?: { readonly status: number }
     isActive(): boolean
-    getStatus(): number
+    /** Since Phaser 3.13. */
+    isPaused?(): boolean
+    /** Since Phaser 3.60. */
+    getStatus?(): number
   }
 }
 
@@ -36,13 +39,16 @@ export function sceneLifetime(scene: PhaserScene): AbortController {
       "Call playInScene(this, …) in the scene's `create`.",
     )
   const { sys } = scene
+  // An older Phaser sends no `shutdown` when it starts a running scene again, so that scene would join twice.
+  if (!sys.getStatus && !sys.isPaused)
+    throw new NetError('BAD_ARGUMENT', 'playInScene needs Phaser 3.13 or later.', 'Update Phaser, or use keepPlaying.')
   const lifetime = new AbortController()
   const end = () => lifetime.abort()
   for (const event of END_EVENTS) {
     sys.events?.on(event, end)
     lifetime.signal.addEventListener('abort', () => sys.events?.off(event, end))
   }
-  if (!sys.isActive() && sys.getStatus() >= SHUTDOWN) end()
+  if ((sys.getStatus?.() ?? sys.settings?.status ?? 0) >= SHUTDOWN) end()
   return lifetime
 }
 
@@ -55,8 +61,9 @@ export function renderAfterRooms({ game: { loop } }: PhaserScene): void {
   // Within a frame, a room may not have made its request yet, and Phaser's running callback would make a second one.
   setTimeout(() => {
     const { raf } = loop
-    if (!raf?.isRunning) return
+    // With `fps.forceSetTimeOut`, the loop runs on a timer, which has no place in that order.
+    if (!raf?.isRunning || raf.isSetTimeOut) return
     raf.stop()
-    raf.start(raf.callback, raf.isSetTimeOut, raf.delay)
+    raf.start(raf.callback, false, 0)
   })
 }
