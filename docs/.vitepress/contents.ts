@@ -158,6 +158,7 @@ export const parts: readonly Part[] = [
       page('manual/errors.md', 'Error codes', 'each error code and close reason, with cause and remedy'),
       page('manual/commands.md', 'CLI commands', '`tickmesh dev`, `build`, `start`, `check` and the others; debugging'),
       page('manual/bundlers.md', 'Builds and bundlers', 'what a build leaves out; Next.js, esbuild and Rollup'),
+      page('manual/own-bundler.md', 'webpack and other bundlers', 'building only the server; a proxy for development'),
       page(
         'manual/client.md',
         "The client's room",

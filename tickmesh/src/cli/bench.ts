@@ -10,8 +10,9 @@ import type { GameResult } from '../commands/bench/network-grid/game-result.ts'
 import { showGrid } from '../commands/bench/network-grid/print-results.ts'
 import { runGrid } from '../commands/bench/network-grid/run-grid.ts'
 import { readJson, readOwnResult } from '../commands/bench/read-result.ts'
-import { BUILT_GAME, BUILT_SERVER } from '../project/build-output-paths.ts'
+import { BUILT_GAME } from '../project/build-output-paths.ts'
 import { findGameFile } from '../project/game-module.ts'
+import { serverDirOf } from '../project/own-client.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { USUAL_GRID } from '../traces/network-conditions.ts'
 import { BENCH_HELP, type BenchOptions, readBenchOptions } from './bench-options.ts'
@@ -62,7 +63,7 @@ async function measure(options: BenchOptions, old: Result | undefined): Promise<
 
 /** The grid measures the sources as they are now. A load test needs the same build as its server. */
 async function gameFile({ load }: BenchOptions): Promise<string> {
-  const built = join(BUILT_SERVER, BUILT_GAME)
+  const built = join(serverDirOf(), BUILT_GAME)
   if (load !== undefined && existsSync(built)) return resolve(built)
   if (load !== undefined && load.url === undefined)
     throw new ProjectError(`${built} is missing. Run "npx tickmesh build" first.`)

@@ -6,6 +6,7 @@ import { renderUnicodeCompact } from 'uqr'
 import { createServer, type Plugin, type ViteDevServer } from 'vite'
 import { labelParts } from '../commands/bench/report-page/network-condition-labels.ts'
 import { FLAG, readArguments, readPort, TEXT } from '../commands/command-line.ts'
+import { ownClient, requireViteClient } from '../project/own-client.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { type SharedGame, startSharing } from '../share/share-by-tunnel.ts'
 import { SharedPageBuilder } from '../share/shared-page-builder.ts'
@@ -26,6 +27,12 @@ const listenOnAllAddresses: Plugin = {
   config: ({ server }) => ({ server: { host: server?.host ?? true } }),
 }
 
+/** Vite has no client to scan for dependencies. The port is fixed, because another dev server's proxy names it. */
+const withoutViteClient: Plugin = {
+  name: 'tickmesh:without-vite-client',
+  config: () => ({ optimizeDeps: { noDiscovery: true }, server: { strictPort: true } }),
+}
+
 export async function run(args: readonly string[]): Promise<number> {
   const { values } = readArguments(args, {
     port: TEXT,
@@ -43,6 +50,9 @@ export async function run(args: readonly string[]): Promise<number> {
   })
   if (values.crash !== undefined && values.share)
     throw new ProjectError("A crash file has players' data, so --crash cannot be used with --share.")
+  if (values.share) requireViteClient('"dev --share"', 'Build the game, and run: npx tickmesh start --share')
+  if (values.device !== undefined) requireViteClient('--device', "Use your browser's CPU throttling.")
+  const hasOwnClient = ownClient() !== undefined
   const crash = await readCrash(values.crash, values.seat)
   const { port, host = crash && 'localhost' } = values
   // The game's server reads its settings from the variables.
@@ -57,6 +67,7 @@ export async function run(args: readonly string[]): Promise<number> {
     ...inProject('.', 'dev', [
       tickmesh(),
       listenOnAllAddresses,
+      hasOwnClient && withoutViteClient,
       simulated,
       page?.plugin,
       commandPlugin(crash, () => vite),
@@ -69,9 +80,13 @@ export async function run(args: readonly string[]): Promise<number> {
   })
   await vite.listen().catch((error: Error) => {
     const isTaken = error.message.includes('already in use')
-    throw isTaken ? new ProjectError(`Port ${port} is taken by another program. Choose another one, or none.`) : error
+    const remedy = hasOwnClient ? 'Choose another one with --port.' : 'Choose another one, or none.'
+    const taken = port ?? vite.config.server.port
+    throw isTaken ? new ProjectError(`Port ${taken} is taken by another program. ${remedy}`) : error
   })
   console.log(addresses(vite.resolvedUrls ?? { local: [], network: [] }))
+  if (hasOwnClient)
+    console.log('  If your client has its own dev server, open that, and let it proxy /tickmesh to here.\n')
   const [phone] = vite.resolvedUrls?.network ?? []
   if (phone !== undefined && process.stdout.isTTY) console.log(renderUnicodeCompact(phone))
   if (network !== undefined) console.log(networkText(network))

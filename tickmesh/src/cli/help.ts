@@ -25,7 +25,8 @@ const HELP = `Tickmesh is a netcode framework for multiplayer browser games.
       [--saves] [--database FILE|URL]       also does a read-only dry run of the new build on the game's database
   tickmesh replay FILE [--check] [--json]   verifies a recording, or a folder's newest, and plays it in the client
       [--allow-truncated] [--seat 1] [--game folder] [--rank kills,-deaths] [--port 5180] [--host ip] [--no-open]
-  tickmesh build [--base ./]                builds the client and the server into dist
+  tickmesh build [--base ./]                builds the client and the server into dist, or only the server if
+                                            package.json has tickmesh.clientDir
 ${CONFIG_FLAG}
   tickmesh start [flags]                    runs the production build; "tickmesh start --help" lists all flags
       [--shards auto]                       runs one shard per CPU core, behind one port

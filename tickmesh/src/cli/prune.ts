@@ -6,8 +6,8 @@ import { readArguments } from '../commands/command-line.ts'
 import { copyFromWorkspace, copyPackages } from '../commands/deploy/copy-packages.ts'
 import { omittedPeers, serverPackages } from '../commands/deploy/server-packages.ts'
 import { contains, findWorkspace, pathFrom } from '../commands/deploy/workspace.ts'
-import { BUILT_SERVER } from '../project/build-output-paths.ts'
 import { findPackage } from '../project/find-package.ts'
+import { serverDirOf } from '../project/own-client.ts'
 import { ProjectError } from '../project/project-error.ts'
 
 export async function run(args: readonly string[], root = realpathSync('.')): Promise<number> {
@@ -17,8 +17,8 @@ export async function run(args: readonly string[], root = realpathSync('.')): Pr
   const copy = join(target, 'node_modules')
   if (existsSync(copy) || pathFrom(root, target).split('/').includes('node_modules'))
     throw new ProjectError(`Cannot write ${copy}. Name a new folder outside of node_modules.`)
-  if (!existsSync(join(root, BUILT_SERVER)))
-    throw new ProjectError(`${BUILT_SERVER} is missing. Run "npx tickmesh build" first.`)
+  if (!existsSync(join(root, serverDirOf(root))))
+    throw new ProjectError(`${serverDirOf(root)} is missing. Run "npx tickmesh build" first.`)
   const tickmesh = findPackage('tickmesh', root)
   // A game may still have the lock file from before it moved into a workspace.
   const workspace = findWorkspace(root) ?? (contains(root, tickmesh ?? root) ? undefined : workspaceAbove(root))

@@ -1,8 +1,9 @@
 /** `tickmesh start`: serves the built game and its page on one port. It needs neither Vite nor the sources. */
 import { settingsHelp } from '@tickmesh/server/authors'
 import { installedVersion } from '../project/installed-package.ts'
-import { builtFolders, startOptions } from '../project/load-built-game.ts'
+import { builtFolders, servedPage, startOptions } from '../project/load-built-game.ts'
 import { pageUrl } from '../project/page-url.ts'
+import { ProjectError } from '../project/project-error.ts'
 import { withKeptMatches } from '../project/restart-persistence-default.ts'
 import { startBuilt } from '../project/start-built-game.ts'
 import { behindTunnel, SHARE, startSharing } from '../share/share-by-tunnel.ts'
@@ -34,6 +35,8 @@ export async function run(given: readonly string[]): Promise<number> {
   if (process.env[SUPERVISED] !== undefined)
     return (await import('../supervisor/supervised-shard.ts')).runSupervised(given)
   const { shards, args } = await takeShards(given)
+  if (args.includes(SHARE) && servedPage() === undefined)
+    throw new ProjectError('--share has no client to share, because tickmesh.clientDir in package.json is false.')
   const share = args.includes(SHARE) ? await startSharing() : undefined
   if (shards !== undefined) {
     const { serveOnAllCores } = await import('../supervisor/serve-on-all-cores.ts')
@@ -62,12 +65,13 @@ export async function run(given: readonly string[]): Promise<number> {
   stopWithNpm()
   const url = pageUrl(server.url, build.page)
   sayWhere(url, host)
-  const page = { folder: build.page, options: pageOptions }
+  const page = build.page === undefined ? undefined : { folder: build.page, options: pageOptions }
   share?.({ base: new URL(url).pathname, server: async () => url, page: async () => page })
   return await new Promise<never>(() => {})
 }
 
 function sayWhere(page: string, host: string | undefined): void {
-  console.log(`The game is at ${page}`)
+  if (servedPage() !== undefined) console.log(`The game is at ${page}`)
+  else console.log(`The game server is at ${page}, without a client. Allow your client's site with --origins.`)
   if (host === undefined) console.log('All computers of this network can reach it. To keep them out: --host localhost')
 }

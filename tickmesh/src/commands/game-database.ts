@@ -3,9 +3,10 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { readSettings, type ServeOptions } from '@tickmesh/server/authors'
 import { DEFAULT_DATABASE, readDatabase } from '@tickmesh/server/database'
-import { BUILT_GAME, BUILT_SERVER } from '../project/build-output-paths.ts'
+import { BUILT_GAME } from '../project/build-output-paths.ts'
 import { GAME_FILES, type GameModule } from '../project/game-module.ts'
 import { loadBuiltGame } from '../project/load-built-game.ts'
+import { serverDirOf } from '../project/own-client.ts'
 
 export const DATABASE_FLAGS = { database: { type: 'string' }, 'database-url-file': { type: 'string' } } as const
 
@@ -26,7 +27,7 @@ export async function findDatabase(values: Readonly<Record<string, unknown>>, op
 
 /** The built game if it exists, because the sources may be ahead of what the servers run. */
 export async function presentGame(): Promise<GameModule | undefined> {
-  if (existsSync(join(BUILT_SERVER, BUILT_GAME))) {
+  if (existsSync(join(serverDirOf(), BUILT_GAME))) {
     process.env.NODE_ENV ??= 'production'
     return loadBuiltGame()
   }

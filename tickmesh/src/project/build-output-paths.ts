@@ -4,7 +4,7 @@
 export const BUILT_PAGE = 'dist/page'
 /** If `build.outDir` names another folder, the one above has a copy, and this file in it names the original. */
 export const COPY_OF = '.copy-of'
-/** The folder with the game's server side. */
+/** The folder with the game's server side, unless the project builds its own client: see `serverDirOf`. */
 export const BUILT_SERVER = 'dist/server'
 /** The file in that folder with the exports of `src/server.ts` or `src/game.ts`. */
 export const BUILT_GAME = 'game.mjs'

@@ -1,6 +1,6 @@
 /** Loads a game that `tickmesh build` has built, and the options with which `tickmesh start` serves it. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { isAbsolute, join } from 'node:path'
+import { basename, isAbsolute, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { readSettings, type ServeOptions, type Variables } from '@tickmesh/server/authors'
 import { VERSION } from '@tickmesh/server/internal'
@@ -9,23 +9,39 @@ import { loadBuiltEnv } from './env-files.ts'
 import { type GameModule, gameModule } from './game-module.ts'
 import { limitWasmCompiler } from './limit-wasm-compiler.ts'
 import { nodeModule } from './node-module-compat.ts'
+import { ownClient, serverDirOf } from './own-client.ts'
 import { ProjectError } from './project-error.ts'
+import { checkPublicFiles } from './public-folder-guard.ts'
 
 const DEFAULT_PORT = 8080
 
-/** The two folders that `tickmesh build` writes. */
+/** The two folders that `tickmesh start` serves. */
 export interface BuiltFolders {
   readonly server: string
-  readonly page: string
+  /** Undefined if another host serves the client. */
+  readonly page: string | undefined
 }
 
 /** Finds the build of the project in `root`. Throws if there is none. */
 export function builtFolders(root = ''): BuiltFolders {
-  const folders = { server: join(root, BUILT_SERVER), page: builtPage(root) }
-  const game = join(folders.server, BUILT_GAME)
-  if (existsSync(game) && hasHtml(folders.page)) return folders
-  const missing = existsSync(game) ? join(folders.page, 'index.html') : game
-  throw new ProjectError(`${missing} is missing. Run "npx tickmesh build" first.`)
+  const isOwn = ownClient(root) !== undefined
+  const [server, page] = [join(root, serverDirOf(root)), servedPage(root)]
+  const game = join(server, BUILT_GAME)
+  if (!existsSync(game)) throw new ProjectError(`${game} is missing. Run "npx tickmesh build" first.`)
+  if (page === undefined) return { server, page }
+  if (!hasHtml(page)) {
+    const remedy = isOwn ? 'Build your client, or correct tickmesh.clientDir.' : 'Run "npx tickmesh build" first.'
+    throw new ProjectError(`${join(page, 'index.html')} is missing. ${remedy}`)
+  }
+  if (isOwn) checkPublicFiles(page)
+  return { server, page }
+}
+
+/** Finds the server in a copy of `dist`, or of `tickmesh.serverDir`. */
+export function builtServerIn(folder: string): string | undefined {
+  const inDist = join(folder, basename(BUILT_SERVER))
+  if (existsSync(join(inDist, BUILT_GAME))) return inDist
+  return existsSync(join(folder, CODE_HASH)) ? folder : undefined
 }
 
 /** A Vite config may name other entries than `index.html`. */
@@ -66,6 +82,12 @@ function explainMissingFile(error: NodeJS.ErrnoException): never {
     `The game's server code needs "${error.path}", which is not in ${process.cwd()}. Copy it there. ` +
       "Or name it as in new URL('../maps/arena.json', import.meta.url): the build then copies it into dist.",
   )
+}
+
+/** The folder that the server serves. Undefined if another host serves the client. */
+export function servedPage(root = ''): string | undefined {
+  const own = ownClient(root)
+  return own === undefined ? builtPage(root) : own.clientDir && join(root, own.clientDir)
 }
 
 /** The folder of the page: that of `build.outDir`, unless only `dist` was brought to this machine. */

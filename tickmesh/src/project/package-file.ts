@@ -10,6 +10,7 @@ export interface PackageFile {
   readonly packageManager?: string
   readonly devEngines?: { readonly packageManager?: object }
   readonly scripts?: Texts
+  readonly tickmesh?: unknown
   readonly dependencies?: Texts
   readonly optionalDependencies?: Texts
   readonly devDependencies?: Texts

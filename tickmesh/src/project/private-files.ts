@@ -16,6 +16,11 @@ const BESIDE_JOURNALS = matcherOf(FILES_BESIDE_JOURNALS)
 /** A package may bring recordings for its page. */
 const OF_PACKAGES = matcherOf(['.git', '.npmrc', ...PRIVATE_FILES.filter((pattern) => pattern !== RECORDINGS)])
 
+/** Whether a file's name marks it as secret. Recordings do not count, because a client may play them. */
+export function isPrivate(path: string): boolean {
+  return OF_PACKAGES.test(path)
+}
+
 export const PRIVATE_FOR_GIT = [...PRIVATE_FILES, '!.env.example']
 
 /** `game` is '', or the game's path in a workspace, whose other games have saves too. A recording in `public` is meant for the page. */

@@ -5,7 +5,8 @@ import type { InnerOptions } from '@tickmesh/server/internal'
 import { framedBy } from '../static-page/page-headers.ts'
 import { servePage } from '../static-page/static-files.ts'
 import type { GameModule } from './game-module.ts'
-import { builtPage, loadBuiltGame, startOptions } from './load-built-game.ts'
+import { loadBuiltGame, servedPage, startOptions } from './load-built-game.ts'
+import { checkDataPaths } from './public-folder-guard.ts'
 import { serveGame } from './serve-game.ts'
 
 export interface ServeBuildOptions extends ServeOptions {
@@ -27,11 +28,12 @@ export async function serveBuild({ args = [], ...given }: ServeBuildOptions = {}
   // A built game runs without the checks of development, unless NODE_ENV asks for them.
   const development = (process.env.NODE_ENV ?? 'production') !== 'production'
   const options = startOptions({ development, ...module.options, ...given }, args, process.env)
-  return serveWithPage(module, options, builtPage())
+  return serveWithPage(module, options, servedPage())
 }
 
-/** `options` replace those of the module. `folder` has the built page. */
-export function serveWithPage(module: GameModule, options: InnerOptions, folder: string): Promise<Server> {
+/** `options` replace those of the module. `folder` has the built page, unless another host serves it. */
+export function serveWithPage(module: GameModule, options: InnerOptions, folder: string | undefined): Promise<Server> {
+  checkDataPaths(options)
   const hasOtherHosts = options.cluster !== undefined && options.sharedPort === undefined
   const page = framedBy({ cluster: hasOtherHosts, ...module.page }, options.frameAncestors)
   if (options.handleRequest !== undefined && options.frameAncestors !== undefined)
@@ -39,5 +41,6 @@ export function serveWithPage(module: GameModule, options: InnerOptions, folder:
       '--frame-ancestors has no effect, because your own handleRequest serves the client. Send the header there.',
     )
   const all: InnerOptions = { ...options, isRtcOptional: module.options.webrtc === 'auto' }
-  return serveGame({ ...module, options: all }, { handleRequest: options.handleRequest ?? servePage(folder, page) })
+  const handleRequest = options.handleRequest ?? (folder === undefined ? undefined : servePage(folder, page))
+  return serveGame({ ...module, options: all }, handleRequest === undefined ? {} : { handleRequest })
 }

@@ -36,13 +36,15 @@ export async function takeBuild(given: string): Promise<Build> {
   // The copies stand beside the original, so that imports and source maps find the same files.
   const dist = dirname(original.server)
   const name = join(dist, `.running-${process.pid}-${++taken}`)
-  const build = { folder, program, original, server: `${name}-server`, page: `${name}-page` }
+  const build = { folder, program, original, server: `${name}-server`, page: original.page && `${name}-page` }
   if (taken === 1) process.once('exit', () => copies.forEach(remove))
   removeAbandoned(dist)
   try {
     for (const part of ['server', 'page'] as const) {
-      copies.add(build[part])
-      await cp(original[part], build[part], {
+      const [from, to] = [original[part], build[part]]
+      if (from === undefined || to === undefined) continue
+      copies.add(to)
+      await cp(from, to, {
         recursive: true,
         preserveTimestamps: true,
         mode: constants.COPYFILE_FICLONE,
@@ -58,12 +60,12 @@ export async function takeBuild(given: string): Promise<Build> {
 
 /** A deployment may have deleted the copy. A shard then starts with what is there now. */
 export function foldersOf({ server, page, original }: Build): BuiltFolders {
-  return existsSync(server) && existsSync(page) ? { server, page } : original
+  return existsSync(server) && existsSync(page ?? server) ? { server, page } : original
 }
 
 /** Call this when no shard runs the build any more. */
 export function dropBuild({ server, page }: Build): void {
-  for (const folder of [server, page]) if (copies.delete(folder)) remove(folder)
+  for (const folder of [server, page]) if (folder !== undefined && copies.delete(folder)) remove(folder)
 }
 
 /** A supervisor that was killed has left its copies. In a container, it had the same process id as this supervisor. */

@@ -94,9 +94,10 @@ export class ShardedServer {
   }
 
   /** The page of the shards that take new players. */
-  get page(): BuiltPage {
+  get page(): BuiltPage | undefined {
     const { build } = this.supervisor.shards.find(({ isReady }) => isReady) ?? this.supervisor
-    return { folder: foldersOf(build).page, options: this.#pageOptions }
+    const folder = foldersOf(build).page
+    return folder === undefined ? undefined : { folder, options: this.#pageOptions }
   }
 
   /** False until the first shard has read the settings. */

@@ -1,6 +1,9 @@
-/** Builds the page and the server of the game in this folder into `dist`. */
-import { createBuilder } from 'vite'
+/** Builds the page and the server of the game in this folder into `dist`, or only the server if the project builds its own client. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { createBuilder, type ResolvedConfig } from 'vite'
 import { findGameFile } from '../project/game-module.ts'
+import { HOW_TO_DECLARE, ownClient } from '../project/own-client.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { chunksOf } from './built-chunks.ts'
 import { explainError } from './explain-error.ts'
@@ -27,9 +30,14 @@ export async function buildGame(base?: string): Promise<void> {
     if (environment === undefined) throw new Error(`Vite has no environment "${name}".`)
     return await builder.build(environment).then(chunksOf, (error: unknown) => {
       const { message, stack } = explainError(error, process.cwd())
-      throw new ProjectError(`The game cannot be built.\n${message}\n${stack}`)
+      const advice = name === 'client' && lacksEntry(environment.config) ? `\n${HOW_TO_DECLARE}` : ''
+      throw new ProjectError(`The game cannot be built.\n${message}\n${stack}${advice}`)
     })
   }
-  for (const warning of await smokeTestBuild(await build('client'), await build(GAME_ENVIRONMENT)))
-    console.warn(warning)
+  const page = ownClient() === undefined ? await build('client') : []
+  for (const warning of await smokeTestBuild(page, await build(GAME_ENVIRONMENT))) console.warn(warning)
+}
+
+function lacksEntry({ root, build }: Pick<ResolvedConfig, 'root' | 'build'>): boolean {
+  return build.rollupOptions.input === undefined && !existsSync(join(root, 'index.html'))
 }

@@ -61,7 +61,7 @@ export function isProxied(vite: ViteDevServer, url = ''): boolean {
   return patterns.some((pattern) => (pattern.startsWith('^') ? new RegExp(pattern).test(url) : url.startsWith(pattern)))
 }
 
-function layoutOf(folders: readonly string[], base: string): PageLayout {
+export function layoutOf(folders: readonly string[], base: string): PageLayout {
   const statsOf = (name: string) =>
     folders.flatMap((folder) => {
       try {

@@ -4,14 +4,15 @@
  */
 
 import { execFileSync } from 'node:child_process'
-import { cpSync, existsSync, readdirSync, statSync } from 'node:fs'
-import { basename, join, resolve } from 'node:path'
+import { cpSync, readdirSync, statSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { loadEnvFiles } from '@tickmesh/server/authors'
 import { createBuilder, type Plugin } from 'vite'
-import { BUILT_GAME, BUILT_SERVER } from '../project/build-output-paths.ts'
+import { BUILT_GAME } from '../project/build-output-paths.ts'
 import { loadBuiltEnv } from '../project/env-files.ts'
 import { findGameFile, type GameModule, gameModule } from '../project/game-module.ts'
+import { builtServerIn } from '../project/load-built-game.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { type Chunk, chunksOf } from './built-chunks.ts'
 import { explainError } from './explain-error.ts'
@@ -19,12 +20,12 @@ import { tickmesh } from './plugin.ts'
 import { inProject } from './project-folder.ts'
 import { GAME_ENVIRONMENT } from './server-environment.ts'
 
-/** `source` is the folder of a project, a `dist` folder, or a git revision. `scratch` is a folder that does not exist yet. */
+/** `source` is the folder of a project, a `dist` folder, a built server, or a git revision. `scratch` is a folder that does not exist yet. */
 export async function loadVersion(source: string, scratch: string): Promise<GameModule> {
   const server = join(scratch, 'server')
-  const built = join(source, basename(BUILT_SERVER))
+  const built = builtServerIn(source)
   const isFolder = statSync(source, { throwIfNoEntry: false })?.isDirectory() === true
-  if (existsSync(join(built, BUILT_GAME))) cpSync(built, server, { recursive: true })
+  if (built !== undefined) cpSync(built, server, { recursive: true })
   else await buildServer(isFolder ? resolve(source) : checkOut(source, scratch), server, source)
   // Both versions get the variables of this project, as they would on one machine.
   loadBuiltEnv(server)

@@ -1,8 +1,9 @@
 /** Follows Vite's `build.outDir`. It is the folder of the page alone, because authors publish all that is in it. */
-import { cpSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join, posix, relative, resolve } from 'node:path'
 import { type BuildEnvironmentOptions, normalizePath, type Plugin, type UserConfig } from 'vite'
-import { BUILT_PAGE, BUILT_SERVER, COPY_OF } from '../project/build-output-paths.ts'
+import { BUILT_PAGE, BUILT_SERVER, CODE_HASH, COPY_OF } from '../project/build-output-paths.ts'
+import { ownClient } from '../project/own-client.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { fromRoot, projectFolder } from './project-folder.ts'
 import { isWithin } from './resolve-asset-paths.ts'
@@ -22,6 +23,19 @@ export function pageOutput(config: UserConfig, command: 'build' | 'serve'): Buil
     )
   // Vite decides whether it may empty this folder.
   return { outDir }
+}
+
+/** Each build empties the server's folder. So this throws if a declared one has files that no build has written. */
+export function serverOutDir(config: UserConfig, command: 'build' | 'serve'): string {
+  const project = projectFolder(config)
+  const declared = ownClient(project)?.serverDir
+  if (declared === undefined) return fromRoot(config, BUILT_SERVER)
+  const folder = join(project, declared)
+  const names = command === 'build' && existsSync(folder) ? readdirSync(folder) : []
+  if (names.length === 0 || names.includes(CODE_HASH)) return fromRoot(config, declared)
+  throw new ProjectError(
+    `The server's build would delete the files in ${declared}, such as ${names[0]}. Empty that folder, or name another as tickmesh.serverDir in package.json.`,
+  )
 }
 
 const ELSEWHERE = 'tickmesh:page-elsewhere'

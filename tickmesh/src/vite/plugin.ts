@@ -7,6 +7,7 @@ import { relative } from 'node:path'
 import { checkOptions } from '@tickmesh/shared/internal'
 import type { DevEnvironment, HotUpdateOptions, Plugin, UserConfig, ViteDevServer } from 'vite'
 import { GAME_FILES } from '../project/game-module.ts'
+import { ownClient } from '../project/own-client.ts'
 import { firstUseInBuild, prepareFirstUse } from './await-physics.ts'
 import { consoleScript } from './browser-log-bridge.ts'
 import { bundleOtherVersions } from './bundle-other-versions.ts'
@@ -27,6 +28,7 @@ import { precompress } from './precompress.ts'
 import { preloadRapier } from './preload-rapier.ts'
 import { projectFolder } from './project-folder.ts'
 import { requireRapier } from './require-rapier.ts'
+import { serveOwnClient } from './serve-own-client.ts'
 import { filesInBuild, filesInDev } from './server-assets.ts'
 import { dropClientChunks, environments, GAME_ENVIRONMENT, gameEnvironmentOf } from './server-environment.ts'
 import { allowNodeImports, importGuardInBuild, importGuardInDev, throwIfRefused } from './server-import-guard.ts'
@@ -119,7 +121,8 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
       proxyConnections(vite, () => games.running())
       sendPageHeaders(vite, async () => (await games.running())?.page)
       vite.httpServer.once('listening', () => void games.reload())
-      return answerAsBuilt(vite, own.base ?? '/')
+      const client = ownClient(projectFolder(vite.config))
+      return client === undefined ? answerAsBuilt(vite, own.base ?? '/') : serveOwnClient(vite, client)
     },
     transformIndexHtml: {
       order: 'post',

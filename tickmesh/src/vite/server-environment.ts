@@ -4,11 +4,12 @@ import { posix } from 'node:path'
 import type { BuildEnvironmentOptions, DevEnvironment, EnvironmentOptions, ViteDevServer } from 'vite'
 import * as vite from 'vite'
 import type { ModuleEvaluator, ModuleRunner } from 'vite/module-runner'
-import { BUILT_GAME, BUILT_SERVER } from '../project/build-output-paths.ts'
+import { BUILT_GAME } from '../project/build-output-paths.ts'
 import { findGameFile, type GameModule, gameModule } from '../project/game-module.ts'
 import { RUNS_FROM_SOURCES } from '../project/runs-from-sources.ts'
 import { noteImporter } from './explain-error.ts'
-import { fromRoot, projectFolder } from './project-folder.ts'
+import { serverOutDir } from './out-dir.ts'
+import { projectFolder } from './project-folder.ts'
 
 /** The name of the environment among Vite's `environments`. */
 export const GAME_ENVIRONMENT = 'game'
@@ -44,7 +45,7 @@ export function environments(
 function serverBuild(config: vite.UserConfig, command: 'build' | 'serve'): BuildEnvironmentOptions {
   const project = projectFolder(config)
   return {
-    outDir: fromRoot(config, BUILT_SERVER),
+    outDir: serverOutDir(config, command),
     emptyOutDir: true,
     copyPublicDir: false,
     sourcemap: true,

@@ -8,7 +8,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { BUILT_GAME, BUILT_SERVER } from '../project/build-output-paths.ts'
+import { BUILT_GAME } from '../project/build-output-paths.ts'
+import { serverDirOf } from '../project/own-client.ts'
 import { ProjectError } from '../project/project-error.ts'
 import type { Chunk } from './built-chunks.ts'
 import { ownPlaces } from './explain-error.ts'
@@ -26,7 +27,7 @@ import(process.argv[1]).catch((error) => {
 export async function smokeTestBuild(page: readonly Chunk[], server: readonly Chunk[]): Promise<string[]> {
   const entry = server.find(({ fileName }) => fileName === BUILT_GAME)
   if (entry === undefined) return []
-  if (isHarmless(entry, (name) => WITHOUT_EFFECTS.test(name))) load(BUILT_SERVER)
+  if (isHarmless(entry, (name) => WITHOUT_EFFECTS.test(name))) load(serverDirOf())
   else {
     const loaded = server.filter((chunk) => chunk === entry || entry.imports.includes(chunk.fileName))
     for (const [file, { code }] of loaded.flatMap(({ modules }) => Object.entries(modules))) {
@@ -46,7 +47,7 @@ function isHarmless({ code, imports }: Chunk, mayImport: (name: string) => boole
 
 /** Builds and loads the file with the definition, without the server's code. The packages of a page run in any browser. */
 async function tryAlone(file: string, isInPage: boolean): Promise<void> {
-  const folder = mkdtempSync(resolve(BUILT_SERVER, 'definition-'))
+  const folder = mkdtempSync(resolve(serverDirOf(), 'definition-'))
   try {
     const [chunk, ...others] = await buildServer(process.cwd(), folder, file, file).catch(() => [])
     const mayImport = (name: string) => WITHOUT_EFFECTS.test(name) || (isInPage && !isBuiltin(name))

@@ -18,7 +18,9 @@ export function pathInContext({ folder, workspace = folder }: Project): string {
 /** Docker prefers an ignore file that is named after the Dockerfile, so a workspace keeps its own `.dockerignore`. */
 export function dockerignore(project: Project): Record<string, string> {
   const game = pathInContext(project)
-  const patterns = ['.git', '.yarn/cache', '**/node_modules', `${game}dist`, ...privateForDocker(game)]
+  // An own client's folder may have files that no build writes.
+  const output = project.ownClient?.serverDir ?? 'dist'
+  const patterns = ['.git', '.yarn/cache', '**/node_modules', game + output, ...privateForDocker(game)]
   return { [game === '' ? '.dockerignore' : 'Dockerfile.dockerignore']: `${patterns.join('\n')}\n` }
 }
 
@@ -77,8 +79,9 @@ FROM node:24-trixie-slim
 WORKDIR /game
 COPY --from=build /game/${game}package.json ./
 COPY --from=build /pruned/node_modules node_modules
-COPY --from=build /game/${game}dist dist
-RUN install -d -o node -g node /data data
+${builtDirs(project)
+  .map((dir) => `COPY --from=build /game/${game}${dir} ${dir}\n`)
+  .join('')}RUN install -d -o node -g node /data data
 # Little memory for new objects. On a large machine with many players, set 16.
 ENV ${ASSIGNMENTS.join(' ')}
 # Later starts reuse the compiled code.
@@ -96,20 +99,33 @@ function memberBuilds({ folder, workspace }: Project, program: string): string {
     .join('')
 }
 
-function buildCommand(
-  { folder, workspace = folder, packageFile, viteConfig }: Project,
-  program: string,
-  tickmesh: string,
-): string {
-  if (viteConfig === undefined) return `${packageFile.scripts?.build === undefined ? tickmesh : `${program} run`} build`
+/** The folders that `tickmesh start` needs. */
+function builtDirs({ folder, ownClient }: Project): string[] {
+  if (ownClient === undefined) return ['dist']
+  return [ownClient.serverDir, ownClient.clientDir ?? []].flat().map((dir) => plainPath(folder, join(folder, dir)))
+}
+
+function buildCommand(project: Project, program: string, tickmesh: string): string {
+  const { packageFile, viteConfig, ownClient } = project
+  const script = packageFile.scripts?.build
+  const direct = tickmeshBuild(project, tickmesh)
+  if (script === undefined) return direct
+  if (ownClient === undefined) return viteConfig === undefined ? `${program} run build` : direct
+  // The script of a project with its own bundler may build only the client.
+  const buildsServer = viteConfig === undefined && findCommand(script, 'tickmesh', 'build') !== undefined
+  return buildsServer ? `${program} run build` : `${program} run build && ${direct}`
+}
+
+function tickmeshBuild({ folder, workspace = folder, viteConfig }: Project, tickmesh: string): string {
+  if (viteConfig === undefined) return `${tickmesh} build`
   const file = resolve(folder, viteConfig)
   if (contains(workspace, file)) return `${tickmesh} build --config ${plainPath(folder, file)}`
   throw new ProjectError(`--config is "${viteConfig}", but a host gets only ${workspace}. Move the file there.`)
 }
 
 /** Says where the image's build may not be what the author expects. */
-export function buildWarning({ packageFile: { scripts = {} }, viteConfig }: Project): string | undefined {
-  if (scripts.build === undefined) return undefined
+export function buildWarning({ packageFile: { scripts = {} }, viteConfig, ownClient }: Project): string | undefined {
+  if (scripts.build === undefined || ownClient !== undefined) return undefined
   if (viteConfig !== undefined)
     return `The Dockerfile runs "tickmesh build --config ${viteConfig}", not your script "build". To run the script, put that command into it, and deploy again.`
   if (findCommand(scripts.build, 'vite', 'build') === undefined || findCommand(scripts.build, 'tickmesh', 'build'))

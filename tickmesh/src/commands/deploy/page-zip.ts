@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { zipSync } from 'fflate'
 import { BUILT_PAGE } from '../../project/build-output-paths.ts'
+import { requireViteClient } from '../../project/own-client.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { buildGame } from '../../vite/build-game.ts'
 import { type Flags, readDomain, readName } from './plan.ts'
@@ -10,6 +11,7 @@ import type { Project } from './read-project.ts'
 
 /** Writes the zip file, and returns its path and the remaining steps. */
 export async function zipPage(project: Project, flags: Flags): Promise<{ file: string; steps: string[] }> {
+  requireViteClient('"deploy zip"', "Build the client with your server's wss:// URL, and zip its folder yourself.")
   const { options, publicValues } = project
   const file = `dist/${readName(flags.name, project)}.zip`
   const server =

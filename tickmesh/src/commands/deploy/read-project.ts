@@ -4,6 +4,7 @@ import { loadEnvFiles, readSettings, type ServeOptions } from '@tickmesh/server/
 import { namesInEnvFiles } from '@tickmesh/server/internal'
 import { resolveConfig } from 'vite'
 import { findGameFile } from '../../project/game-module.ts'
+import { type OwnClient, ownClient } from '../../project/own-client.ts'
 import { type PackageFile, readPackageFile } from '../../project/package-file.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { isServerDefault } from '../../project/restart-persistence-default.ts'
@@ -26,6 +27,8 @@ export interface Project {
   /** The path of `--config`, if the script `build` would use another config. */
   readonly viteConfig?: string | undefined
   readonly packageFile: PackageFile
+  /** Set if Vite does not build the client. */
+  readonly ownClient?: OwnClient | undefined
   /** The options of the game's code, with the author's settings for production on top. */
   readonly options: ServeOptions
   /** The `.env` files for production, also those that do not exist. */
@@ -80,6 +83,7 @@ export async function readProject(image?: Image): Promise<Project> {
     workspace: findWorkspace(folder),
     viteConfig: configBesideScript(folder),
     packageFile,
+    ownClient: ownClient(folder),
     options,
     envFiles,
     publicValues,

@@ -4,8 +4,8 @@
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { BUILT_SERVER } from '../../project/build-output-paths.ts'
 import { findPackage } from '../../project/find-package.ts'
+import { serverDirOf } from '../../project/own-client.ts'
 import { readPackageFile } from '../../project/package-file.ts'
 
 /** Tickmesh's server loads its other optional peers on demand. */
@@ -29,9 +29,10 @@ export function serverPackages(root: string): ReadonlySet<string> {
 }
 
 function importedPackages(root: string): string[] {
-  return readdirSync(join(root, BUILT_SERVER))
+  const server = join(root, serverDirOf(root))
+  return readdirSync(server)
     .filter((file) => file.endsWith('.mjs'))
-    .map((file) => readFileSync(join(root, BUILT_SERVER, file), 'utf8'))
+    .map((file) => readFileSync(join(server, file), 'utf8'))
     .flatMap((code) => [IMPORTED_PACKAGE, LAZY_PACKAGE].flatMap((pattern) => code.match(pattern) ?? []))
 }
 

@@ -1,12 +1,14 @@
 /** Loads the game with which a recording is checked. */
 
 import { existsSync } from 'node:fs'
-import { basename, join, resolve } from 'node:path'
+import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Game } from '@tickmesh/shared/authors'
-import { BUILT_GAME, BUILT_SERVER } from '../../project/build-output-paths.ts'
+import { BUILT_GAME } from '../../project/build-output-paths.ts'
 import { loadBuiltEnv } from '../../project/env-files.ts'
 import { findGameFile, GAME_FILES, gameModule } from '../../project/game-module.ts'
+import { builtServerIn } from '../../project/load-built-game.ts'
+import { serverDirOf } from '../../project/own-client.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { explainError } from '../../vite/explain-error.ts'
 import { gameOfRecording } from './find-game-for-recording.ts'
@@ -21,9 +23,8 @@ export async function withGameOf<Result>(
   use: (game: Game) => Result,
 ): Promise<Result> {
   const root = resolve(folder)
-  const built = [BUILT_SERVER, basename(BUILT_SERVER)]
-    .map((name) => join(root, name))
-    .find((server) => existsSync(join(server, BUILT_GAME)))
+  const ofProject = join(root, serverDirOf(root))
+  const built = existsSync(join(ofProject, BUILT_GAME)) ? ofProject : builtServerIn(root)
   if (built !== undefined && !(await hasSources(root))) {
     loadBuiltEnv(built)
     const file = join(built, BUILT_GAME)

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import { resolve } from 'node:path'
 import { type Connect, createServer, type Plugin, type ViteDevServer } from 'vite'
+import { requireViteClient } from '../../project/own-client.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { sendText } from '../../static-page/send-file.ts'
 import { tickmesh } from '../../vite/plugin.ts'
@@ -25,6 +26,7 @@ const THIS_MACHINE = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/
 export async function showRecording(showing: ShowRecordingOptions): Promise<ViteDevServer> {
   const { host = 'localhost', port } = showing
   const root = resolve(showing.folder)
+  requireViteClient('Showing a recording', 'To only check it, add --check.', root)
   // Only the client for development lets a recording answer `join`.
   process.env.NODE_ENV = 'development'
   const vite = await createServer({

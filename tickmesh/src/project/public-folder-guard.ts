@@ -1,0 +1,39 @@
+/** Keeps the server's files out of `tickmesh.clientDir`. Tickmesh does not write that folder, but serves all that is in it. */
+import { readdirSync } from 'node:fs'
+import { join, posix, sep } from 'node:path'
+import type { ServeOptions } from '@tickmesh/server/authors'
+import { DEFAULT_JOURNAL_DIR } from '@tickmesh/server/internal'
+import { isHidden } from '../static-page/page-paths.ts'
+import { CODE_HASH } from './build-output-paths.ts'
+import { isInFolder, ownClient } from './own-client.ts'
+import { isPrivate } from './private-files.ts'
+import { ProjectError } from './project-error.ts'
+
+/** Throws if the folder has a key, a journal, a database or a built server. Hidden files are never served. */
+export function checkPublicFiles(folder: string): void {
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => name.replaceAll(sep, '/'))
+  const found = names.find((name) => !isHidden(name) && (isPrivate(name) || posix.basename(name) === CODE_HASH))
+  if (found === undefined) return
+  const what = isPrivate(found)
+    ? `${join(folder, found)} may hold secrets or saves`
+    : `${join(folder, found, '..')} has a built server`
+  throw new ProjectError(`${what}, and every player could download it from tickmesh.clientDir. Move or delete it.`)
+}
+
+/** Throws if the server would write its data into the client's folder. */
+export function checkDataPaths({ database, matchesDir, record, cluster }: ServeOptions): void {
+  const clientDir = ownClient()?.clientDir
+  if (clientDir === undefined) return
+  const paths = [
+    database,
+    matchesDir ?? DEFAULT_JOURNAL_DIR,
+    record?.dir,
+    cluster?.dataDir,
+    cluster?.standby?.journalDir,
+  ]
+  const found = paths.find((path) => typeof path === 'string' && isInFolder(path, clientDir))
+  if (found !== undefined)
+    throw new ProjectError(
+      `The server would write to ${found}, but every player can download what is in ${clientDir} (tickmesh.clientDir). Choose a path outside of it.`,
+    )
+}
