@@ -256,7 +256,7 @@ async function openRooms<S extends Shape>(
   )
   opened.push(hangLimit)
   const accept: RoomHost['accept'] = (link, info) => {
-    host.accept(wrappedLink(link, options.wrapLink, log), info)
+    host.accept(wrappedLink(link, options.wrapLink, log), { ...info, isUnderDev: options.isUnderDev === true })
     // The first client's join may already hang.
     announceHangLimit()
   }

@@ -1,7 +1,7 @@
 /** Joins a room over an open link: says hello, and waits for the welcome and the first snapshot. */
 
 import { type Game, NetError, type Shape } from '@tickmesh/shared'
-import { checkOptions, FULL_TEXTS, type Link, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import { checkOptions, FULL_TEXTS, IN_DEVELOPMENT, type Link, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { joinCancelled } from '../connection/join-cancelled.ts'
 import { JoinedRoom, type RoomJoins } from './joined-room.ts'
 
@@ -127,6 +127,7 @@ export function helloOf<S extends Shape>(
     room,
     epoch: where.epoch,
   }
+  if (IN_DEVELOPMENT) Object.assign(who, { development: true })
   if (before?.secret) {
     const { secret, heard, prepare, keepsOld, probes, switches } = before
     return {

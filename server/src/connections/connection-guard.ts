@@ -32,6 +32,8 @@ export interface Entry {
   readonly budget?: PerIpLimits
   /** True if another shard proxies this connection and has signed the client's address. */
   readonly carried?: boolean
+  /** True if the request has an origin, as those of browsers do. */
+  readonly isBrowser?: boolean
   /** Call this when the client's hello is accepted: the connection stops counting as pending. */
   admitted(): void
   /**
@@ -166,7 +168,8 @@ export class ConnectionGuard {
       return refused
     }
     const refuseNew = isAbove ? () => this.refuse('connectionsPerAddress', visit, address) : undefined
-    return { ok: true, entry: this.enter(guest?.budget, address, carriedFor !== undefined, refuseNew) }
+    const entry = this.enter(guest?.budget, address, carriedFor !== undefined, refuseNew)
+    return { ok: true, entry: { ...entry, isBrowser: visit.origin !== undefined } }
   }
 
   /**

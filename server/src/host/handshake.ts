@@ -37,6 +37,8 @@ interface Session {
 }
 
 export const BAD_INPUT = 'an input cannot be decoded. Build client and server from the same game, or see PROTOCOL.md.'
+const PRODUCTION_CLIENT =
+  'A page has joined with the production client, so no development checks run in it. That is expected of a build, such as the page of --share. Otherwise, make sure that NODE_ENV is not "production", and that your bundler resolves Tickmesh with the conditions "browser" and "development".'
 
 export class Handshake {
   private readonly session: Session
@@ -57,6 +59,8 @@ export class Handshake {
     const { playsAt } = this.info
     if (playsAt !== undefined) return this.redirect({ room: message.room ?? DEFAULT_ROOM, url: playsAt })
     if (this.refusedVersion(message, message.prepare !== true)) return
+    if (this.info.isUnderDev === true && this.info.isBrowser === true && message.development !== true)
+      this.host.log({ level: 'warn', event: 'production-client', message: PRODUCTION_CLIENT })
     const { games } = this.host
     const { game, room = DEFAULT_ROOM, ticket } = message
     this.session.hosted = games.named(game)

@@ -25,6 +25,20 @@ describe('the handshake', () => {
     expect(client.closed).toBeUndefined()
   })
 
+  it.each([
+    ['warns of a page with the production client under the dev server', true, true, undefined, 1],
+    ['does not warn of a page with the development client', true, true, true, 0],
+    ['does not warn of a program in Node, which has no development client', true, false, undefined, 0],
+    ['does not warn of a production client on another server', false, true, undefined, 0],
+  ])('%s', (_name, isUnderDev, isBrowser, development, warnings) => {
+    const server = start()
+    const client = server.connect({}, undefined, true, { isUnderDev, isBrowser })
+    client.hello({ development })
+    server.run(50)
+    expect(client.welcome).toBeDefined()
+    expect(server.lines.filter(({ event }) => event === 'production-client')).toHaveLength(warnings)
+  })
+
   const cases = [
     [
       'PROTOCOL_MISMATCH',

@@ -4,11 +4,15 @@ import { join } from 'node:path'
 
 type Texts = Readonly<Record<string, string>>
 
+/** A path, or a target for each condition. */
+export type ImportTarget = string | { readonly [condition: string]: ImportTarget }
+
 export interface PackageFile {
   readonly name?: string
   readonly version?: string
   readonly packageManager?: string
   readonly devEngines?: { readonly packageManager?: object }
+  readonly imports?: Readonly<Record<string, ImportTarget>>
   readonly scripts?: Texts
   readonly tickmesh?: unknown
   readonly dependencies?: Texts

@@ -25,6 +25,10 @@ export async function buildGame(base?: string): Promise<void> {
     logLevel: 'warn',
     ...(base === undefined ? {} : { base }),
   })
+  if (!builder.config.isProduction && ownClient() === undefined)
+    console.warn(
+      `NODE_ENV is "${process.env.NODE_ENV}", so this is a development build: its client is larger and slower. For players, build without NODE_ENV, or set it to "production".`,
+    )
   const build = async (name: string) => {
     const environment = builder.environments[name]
     if (environment === undefined) throw new Error(`Vite has no environment "${name}".`)

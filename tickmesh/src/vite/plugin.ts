@@ -11,6 +11,7 @@ import { ownClient } from '../project/own-client.ts'
 import { firstUseInBuild, prepareFirstUse } from './await-physics.ts'
 import { consoleScript } from './browser-log-bridge.ts'
 import { bundleOtherVersions } from './bundle-other-versions.ts'
+import { clientModeInBuild, prebundleOptions, resolveClientImport, SUBPATH_IMPORT } from './client-mode.ts'
 import { proxyConnections } from './connection-proxy.ts'
 import { DeterministicMathHoister } from './deterministic-math-hoister.ts'
 import { DevGame, SAVING_MS } from './dev-game.ts'
@@ -31,7 +32,13 @@ import { requireRapier } from './require-rapier.ts'
 import { serveOwnClient } from './serve-own-client.ts'
 import { filesInBuild, filesInDev } from './server-assets.ts'
 import { dropClientChunks, environments, GAME_ENVIRONMENT, gameEnvironmentOf } from './server-environment.ts'
-import { allowNodeImports, importGuardInBuild, importGuardInDev, throwIfRefused } from './server-import-guard.ts'
+import {
+  allowNodeImports,
+  importGuardInBuild,
+  refuseServerEntry,
+  SERVER_ENTRY,
+  throwIfRefused,
+} from './server-import-guard.ts'
 import { checkViteVersion, VITE_MAJOR } from './vite-version.ts'
 import { writeCodeHash } from './write-code-hash.ts'
 import { writeManifest } from './write-manifest.ts'
@@ -60,7 +67,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
   const building: Plugin = { name: NAME, ...requireRapier }
   const plugin: Plugin = {
     ...building,
-    resolveId: importGuardInDev(() => game !== undefined),
+    resolveId: resolveInDev(() => game !== undefined),
     api: () => game,
     async config(config, { command }) {
       const plugins: readonly unknown[] = config.plugins ?? []
@@ -71,7 +78,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
       return addedConfig(config, command)
     },
     configEnvironment(name, options, { command }) {
-      if (command !== 'build') return undefined
+      if (command !== 'build') return isFirst && name === 'client' ? prebundleOptions() : undefined
       if (name === GAME_ENVIRONMENT) dropClientChunks(options)
       return math?.buildOptions(name)
     },
@@ -86,7 +93,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
         buildName(config),
         firstUseInBuild,
         math?.inBuild(),
-        name === 'client' && [extractRapier(), preloadRapier, precompress],
+        name === 'client' && [clientModeInBuild, extractRapier(), preloadRapier, precompress],
         writeManifest,
         copyToDist(own),
         ...filesInBuild(name, config),
@@ -140,6 +147,20 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
     },
   }
   return plugin
+}
+
+/** Resolves a page's imports of Tickmesh under the dev server. */
+function resolveInDev(hasGame: () => boolean): NonNullable<Plugin['resolveId']> {
+  return {
+    order: 'pre',
+    // Before 6.3, Vite ignores the filter, so both functions test the id, too.
+    filter: { id: [SERVER_ENTRY, SUBPATH_IMPORT] },
+    handler(id, importer, options) {
+      if (this.environment.name !== 'client') return undefined
+      const refused = hasGame() ? refuseServerEntry(id, importer) : undefined
+      return refused ?? resolveClientImport(this, id, importer, options)
+    },
+  }
 }
 
 async function addedConfig(config: UserConfig, command: 'build' | 'serve'): Promise<UserConfig> {

@@ -39,7 +39,7 @@ function isProjectPlugin(plugin: unknown): plugin is Plugin<string> {
   return typeof plugin === 'object' && plugin !== null && 'name' in plugin && plugin.name === NAME
 }
 
-function packageAround(folder: string): string {
+export function packageAround(folder: string): string {
   return existsSync(join(folder, 'package.json')) || dirname(folder) === folder
     ? folder
     : packageAround(dirname(folder))

@@ -6,7 +6,7 @@ import { projectFolder } from './project-folder.ts'
 import { SCRIPT } from './resolve-asset-paths.ts'
 import { type SyntaxNode, walk } from './syntax-tree.ts'
 
-const SERVER_ENTRY = /^tickmesh\/(?:server|vite)(?:\/|$)/
+export const SERVER_ENTRY = /^tickmesh\/(?:server|vite)(?:\/|$)/
 const REFUSED = '\0tickmesh:refused:'
 /** The modules of Node, as Vite names them in the build of a page. */
 const OF_NODE = /^node:|vite-browser-external/
@@ -35,17 +35,9 @@ function refusal(entry: string, importers: readonly string[], root: string): str
 Move the code that needs it into src/server.ts, and do not import that file in the client. For types, write "import type". To run the rules in the browser, use playLocally of "tickmesh/local".`
 }
 
-/** Under the dev server, such an import resolves to a module that `throwIfRefused` does not load. */
-export function importGuardInDev(isOn: () => boolean): NonNullable<Plugin['resolveId']> {
-  return {
-    order: 'pre',
-    filter: { id: SERVER_ENTRY },
-    handler(entry, importer) {
-      // Before 6.3, Vite ignores the filter.
-      if (!SERVER_ENTRY.test(entry)) return undefined
-      return isOn() && this.environment.name === 'client' ? `${REFUSED}${entry}:${importer}` : undefined
-    },
-  }
+/** Under the dev server, a page's import of a server entry resolves to a module that `throwIfRefused` does not load. */
+export function refuseServerEntry(entry: string, importer: string | undefined): string | undefined {
+  return SERVER_ENTRY.test(entry) ? `${REFUSED}${entry}:${importer}` : undefined
 }
 
 /** Call this when a module is loaded. Vite shows the error in its overlay. */

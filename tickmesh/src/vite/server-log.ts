@@ -6,7 +6,7 @@ import { ownPlaces } from './explain-error.ts'
 const MACHINE_IS_BUSY = new Set(['overload', 'timeline-shifted'])
 
 /** Each edit starts a new server. These lines are printed again only if they have changed. */
-const OF_THE_START = new Set(['database', 'database-url-unused', 'webrtc-failed'])
+const OF_THE_START = new Set(['database', 'database-url-unused', 'production-client', 'webrtc-failed'])
 
 /** True for problems that concern the author of a game. */
 export function isProblem({ level, event }: Pick<LogLine, 'level' | 'event'>): boolean {

@@ -14,9 +14,13 @@ const BOATS = join(import.meta.dirname, 'boats/plain')
 const original = (name: string) => readFileSync(join(BOATS, name), 'utf8')
 const WORKSPACES = { private: true, workspaces: ['apps/*', 'packages/*'] }
 
-const config = (title: string, chunks: string) => `export default {
+/** Each config has the wrong conditions for its job, which must not choose Tickmesh's client. */
+const CONDITIONS = { dev: ['browser', 'production'], prod: ['browser', 'development'], plugin: ['module'] }
+
+const config = (title: keyof typeof CONDITIONS, chunks: string) => `export default {
   base: './',
-  resolve: { alias: { '@': process.cwd() + '/src' } },
+  resolve: { alias: { '@': process.cwd() + '/src' }, conditions: ${JSON.stringify(CONDITIONS[title])} },
+  optimizeDeps: { exclude: ${title === 'plugin' ? "['tickmesh']" : '[]'} },
   plugins: [{ name: 'title', transformIndexHtml: (html) => html.replace('Boats', '${title}') }],
   build: { minify: 'terser', rollupOptions: { input: ['index.html', 'credits.html'], output: { manualChunks: ${chunks} } } },
 }`
@@ -59,7 +63,7 @@ beforeAll(async () => {
 })
 afterAll(() => browser.close())
 
-async function expectToPlay(url: string, title: string): Promise<void> {
+async function expectToPlay(url: string, title: string, isDevelopment = false): Promise<void> {
   const page = await browser.newPage()
   await page.goto(url)
   const onServer = async () => {
@@ -68,6 +72,7 @@ async function expectToPlay(url: string, title: string): Promise<void> {
   }
   await expect.poll(onServer, { timeout: 60_000 }).toBeGreaterThan(100)
   expect(await page.title()).toBe(title)
+  await expect.poll(() => page.evaluate("'tickmesh' in window")).toBe(isDevelopment)
   expect(await (await fetch(`${url}/assets/level.txt`)).text()).toBe('level')
   await page.close()
 }
@@ -94,12 +99,12 @@ describe.each([
   afterEach(() => workspace.stop())
   afterAll(() => workspace.remove())
 
-  it('dev plays with the config of its script', async () => {
-    await expectToPlay(await workspace.listen('tickmesh', 'dev'), 'dev')
+  it('dev plays in development mode, with the config of its script', async () => {
+    await expectToPlay(await workspace.listen('tickmesh', 'dev'), 'dev', true)
   })
 
   it('the plugin works in Vite and in Vitest', async () => {
-    await expectToPlay(await workspace.listen('vite', '--config', 'plugin.config.ts'), 'plugin')
+    await expectToPlay(await workspace.listen('vite', '--config', 'plugin.config.ts'), 'plugin', true)
     expect(await workspace.exec('vitest', 'run', '--config', 'plugin.config.ts')).toContain('1 passed')
   })
 

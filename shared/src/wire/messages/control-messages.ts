@@ -67,6 +67,8 @@ export interface HelloMessage {
    * clients of an earlier version.
    */
   readonly script?: string
+  /** True if the client was bundled with its development checks. A dev server warns of a page without them. */
+  readonly development?: boolean
   /** The build name of the client's game. A client without a build name may play on every build of its schema. */
   readonly build?: string
   /** The `created` of an earlier welcome. Used only if the server has to create the room. */

@@ -168,6 +168,7 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
     drawsCarried: flag,
     slides: flag,
     followsQueries: flag,
+    development: flag,
     script: textOf(MAX_SCRIPT_LENGTH),
     build: textOf(MAX_BUILD_NAME),
     created: object,
