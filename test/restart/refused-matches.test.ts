@@ -1,5 +1,5 @@
 /** What was answered is saved, even if no code of that match can run again. In virtual time. */
-import { defineGame, int } from 'tickmesh'
+import { defineGame, int, list, SeededRandom, serverOnly } from 'tickmesh'
 import { assert, describe, expect, it } from 'vitest'
 import { rounds } from '../../scripts/rigs/rounds.ts'
 import { RoomReplica } from '../../server/src/room/backup/room-replica.ts'
@@ -204,9 +204,107 @@ describe('a persistent world with `upgrade.back`', () => {
   })
 })
 
+/** Sends a request, and returns a list that gets its name once it is answered. */
+function asking({ client }, what, answered = []) {
+  client.request(what, {}).then(
+    () => answered.push(what),
+    () => {},
+  )
+  return answered
+}
+
+/** Sends a request, and returns a list that gets `answered`, or the code of its error. */
+function settling({ client }, what) {
+  const outcomes = []
+  client.request(what, {}, { timeoutMs: 50_000 }).then(
+    () => outcomes.push('answered'),
+    ({ code }) => outcomes.push(code),
+  )
+  return outcomes
+}
+
+const EXITS = [
+  ['kicks', (room, player) => room.kick(player, 'Bye.'), 'KICKED'],
+  ['closes the room', (room) => room.close(), 'ROOM_CLOSED'],
+  ['travels', (room, player) => room.travel(player, { room: 'cave' }), 'TRAVEL'],
+].flatMap(([name, exit, code]) => [4, 5].map((edition) => [name, edition, exit, code]))
+
+describe('a persistent world that grows', () => {
+  /** `stash` also adds crates of about 16 kB each: as many as the next entry of `loads` says. */
+  async function playing(edition, loads, exit = (_room, _player) => {}, host = {}) {
+    const gold = goldRig({ edition, host, rules: { ...KINDS['a persistent world'], onLeave() {} } })
+    const { rig, definition, toServer, rules, start, enter } = gold
+    const crate = { fields: { items: serverOnly(list(int(0, 2 ** 30), 4_000)) }, max: 400 }
+    const entities = { clock: { fields: {} }, miner: { fields: { gold: int(0, 999) } }, crate }
+    const game = defineGame({ ...definition, entities, messages: { toServer } })
+    const [random, { stash }] = [new SeededRandom(1), rules.messages]
+    rules.messages.stash = (room, player) => {
+      stash(room, player)
+      for (let left = loads.shift() ?? 0; left > 0; left--)
+        room.spawn('crate', { items: Array.from({ length: 4_000 }, () => random.int(0, 2 ** 30)) })
+      exit(room, player)
+    }
+    const faults = { isCut: false }
+    const first = start({ game, line: (store) => ({ ask: (...asked) => faults.isCut || store.ask(...asked) }) })
+    const ann = await enter('ann', 'den', game)
+    await rig.run(1_500)
+    return { ...gold, game, faults, first, ann }
+  }
+
+  it.each([
+    [4, 'goes on', undefined, 'ROOM_LOST'],
+    [5, 'closes the room', (room) => room.close(), 'ROOM_CLOSED'],
+  ])('beyond its limit gives no answer in edition %i, if the handler %s', LONG, async (edition, _, exit, code) => {
+    const { rig, game, ann, bagOf } = await playing(edition, [300], exit)
+    const outcomes = settling(ann, 'stash')
+    await rig.run(15_000, () => outcomes.length > 0)
+    expect([outcomes, await bagOf('ann', game)]).toEqual([[code], 100])
+  })
+
+  it('quickly up to its limit keeps every answered request', LONG, async () => {
+    const { rig, game, ann, bagOf } = await playing(5, Array(12).fill(25))
+    let answers = 0
+    for (; answers < 12; answers++) {
+      const outcomes = settling(ann, 'stash')
+      await rig.run(15_000, () => outcomes.length > 0)
+      if (outcomes[0] !== 'answered') break
+    }
+    expect(answers).toBeGreaterThan(9)
+    expect([await bagOf('ann', game), rig.events().includes('world-not-saved')]).toEqual([100 - answers, true])
+  })
+
+  it.each([
+    ['with a journal holds only the answer to a change', true, []],
+    ['without a journal holds no answer', false, ['answered']],
+  ])('near its limit %s', LONG, async (_, keepsMatches, ofChange) => {
+    const { rig, faults, ann } = await playing(4, [230], undefined, { keepsMatches })
+    await ann.ask('stash')
+    await rig.run(12_000)
+    faults.isCut = true
+    const read = settling(ann, 'look')
+    await rig.run(300)
+    const changed = settling(ann, 'stash')
+    await rig.run(300)
+    expect([rig.events().includes('world-near-limit'), read, changed]).toEqual([true, ['answered'], ofChange])
+  })
+
+  it('and shrinks again answers through an outage, however much it has changed', LONG, async () => {
+    const clear = (room) => {
+      for (const crate of [...room.world.crate].slice(0, -50)) room.despawn(crate)
+    }
+    const { rig, faults, ann } = await playing(4, Array(6).fill(50), clear)
+    faults.isCut = true
+    for (let i = 0; i < 6; i++) {
+      const outcomes = settling(ann, 'stash')
+      await rig.run(300)
+      expect(outcomes).toEqual(['answered'])
+    }
+  })
+})
+
 describe('the checkpoints of a persistent world with `opaque`', () => {
   /** `opaque` counts the ticks, and has `bytes` bytes. The database is cut off once Ann is in. */
-  async function playing({ edition = 4, bytes = 1, isCut = true } = {}) {
+  async function playing({ edition = 4, bytes = 1, isCut = true, exit = (_room, _player) => {} } = {}) {
     const gold = goldRig({ edition, rules: { ...KINDS['a persistent world'], ...KINDS['saved fields'], onLeave() {} } })
     const { rig, bugs, definition, toServer, rules, start, enter } = gold
     const faults = { isCut: false, failsToSave: false }
@@ -225,6 +323,11 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     const entities = { clock, miner: { fields: { gold: int(0, 999) } } }
     const game = defineGame({ ...definition, opaque, entities, messages: { toServer } })
     rules.messages.win = (room) => room.setAttributes({ chest: room.attributes.chest + 1 })
+    const { stash } = rules.messages
+    rules.messages.stash = (room, player) => {
+      stash(room, player)
+      exit(room, player)
+    }
     const first = start({ game, line: (store) => ({ ask: (...asked) => faults.isCut || store.ask(...asked) }) })
     const ann = await enter('ann', 'den', game)
     await rig.run(1_500)
@@ -245,7 +348,7 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
       await enter('cid', 'den', game)
       return [bag, host.rooms.get('den').attributes.chest, gold.banked()]
     }
-    return { ...gold, faults, first, ann, room, restart, audit }
+    return { ...gold, game, faults, first, ann, room, restart, audit }
   }
 
   it('keep what was answered, and its effects do not wait for the database', LONG, async () => {
@@ -279,24 +382,50 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     expect(await audit()).toEqual([100, 40, 0])
   })
 
-  /** Sends a request, and returns a list that gets its name once it is answered. */
-  function asking({ client }, what, answered = []) {
-    client.request(what, {}).then(
-      () => answered.push(what),
-      () => {},
-    )
-    return answered
-  }
-
-  it.each([
-    [4, ['sell']],
-    [5, []],
-  ])('stop if it is too large, and in edition %i, only %j is answered before a save', LONG, async (edition, early) => {
+  it.each([3, 4, 5])('stop if it is too large, and edition %i answers nothing before a save', LONG, async (edition) => {
     const { rig, ann, banked, audit } = await playing({ edition, bytes: 300_000 })
     const answered = asking(ann, 'sell')
     await rig.run(1_500)
-    expect([answered, rig.events().includes('checkpoints-stopped'), banked()]).toEqual([early, true, 0])
+    expect([answered, rig.events().includes('checkpoints-stopped'), banked()]).toEqual([[], true, 0])
     expect(await audit()).toEqual([100, 0, 0])
+  })
+
+  describe.each(EXITS)('with a handler that answers and %s, in edition %i', (_, edition, exit, code) => {
+    it.each([
+      ['carry the answer through an outage', { bytes: 1, isCut: true }, 'answered', 99],
+      ['that have stopped leave the answer to a save', { bytes: 300_000, isCut: false }, 'answered', 99],
+      ['that have stopped drop the answer in an outage', { bytes: 300_000, isCut: true }, code, 100],
+    ])('%s', LONG, async (_, setting, outcome, gold) => {
+      const { rig, ann, audit } = await playing({ edition, exit, ...setting })
+      const outcomes = settling(ann, 'stash')
+      await rig.run(3_500, () => outcomes.length > 0)
+      expect([outcomes, (await audit()).slice(0, 2)]).toEqual([[outcome], [gold, 100 - gold]])
+    })
+  })
+
+  it('that have stopped drop a waiting answer when the server stops', LONG, async () => {
+    const { rig, first, ann } = await playing({ edition: 5, bytes: 300_000 })
+    const outcomes = settling(ann, 'stash')
+    await rig.run(500)
+    first.host.close()
+    await rig.run(500)
+    expect(outcomes).toEqual(['SERVER_STOPPING'])
+  })
+
+  it('that have stopped hold an answer through a restart, until the next server has saved', LONG, async () => {
+    const { rig, game, start, first, ann } = await playing({ bytes: 300_000 })
+    const outcomes = settling(ann, 'stash')
+    await rig.run(500)
+    await first.stop(1_000)
+    let isCut = false
+    const line = (store) => ({ ask: (...asked) => (isCut && asked[0] === 'save') || store.ask(...asked) })
+    isCut = true
+    const { host } = start({ game, line })
+    await rig.run(4_000)
+    expect([outcomes, ann.client.connection.state]).toEqual([[], 'connected'])
+    isCut = false
+    await rig.run(20_000, () => outcomes.length > 0)
+    expect([outcomes, host.rooms.get('den').attributes.chest]).toEqual([['answered'], 1])
   })
 
   it('that have stopped leave an answer to a save, which follows within a second', LONG, async () => {
@@ -323,8 +452,18 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     expect([answered, first.host.rooms.get('den').attributes.chest]).toEqual([['stash'], 1])
   })
 
-  it('that are delayed have every answer of edition 5', LONG, async () => {
-    const { rig, ann, audit } = await playing({ edition: 5, bytes: 100_000 })
+  it('are made at once for a burst of answers', LONG, async () => {
+    const { rig, ann } = await playing({ edition: 5, bytes: 100_000 })
+    const answered = []
+    for (let i = 0; i < 10; i++) {
+      asking(ann, 'stash', answered)
+      await rig.run(100)
+      expect(answered.length).toBeGreaterThanOrEqual(i)
+    }
+  })
+
+  it.each([3, 4, 5])('that are delayed have every answer of edition %i', LONG, async (edition) => {
+    const { rig, ann, audit } = await playing({ edition, bytes: 100_000 })
     const answered = []
     for (let i = 0; i < 20; i++) {
       asking(ann, 'stash', answered)

@@ -39,7 +39,7 @@ export class ServerRoom extends CoreRoom {
   ) {
     super(game, rules, codecs, options, schedule)
     const { features, states, match, time } = this.core
-    const { interest, notifier, output, onPlainType } = this.traffic
+    const { interest, notifier, output, onPlainType, commit } = this.traffic
     const { handle } = time
     /** Removes a player for good, even if its connection is lost. */
     const dismiss = (player: ServerPlayer, reason: CloseReason): void => {
@@ -49,7 +49,7 @@ export class ServerRoom extends CoreRoom {
 
     const { spectators } = options
     const feed = spectators && new SpectatorFeed(match, codecs, notifier, options, spectators, onPlainType)
-    const parts = { ...this.core, rules, seats: this.seats, output, feed, handle, options, dismiss }
+    const parts = { ...this.core, rules, seats: this.seats, output, commit, feed, handle, options, dismiss }
     features.add(feed && new SpectatorFeature(feed, this.core))
     const watches = features.add(states.add(game.watch && new KillCams(this.core, codecs, interest)))
     const saves = features.add(states.add(options.saves?.forRoom(parts)))

@@ -230,8 +230,6 @@ export interface ServerOnlyDefaults {
   readonly defersJoinEffects: boolean
   /** An interrupted `async` `onJoin` that has changed its character gets `onLeave`. An older `onLeave` may need a whole `onJoin`. */
   readonly endsInterruptedJoins: boolean
-  /** In a persistent room with checkpoints, an answer waits for one, or for a save if they have stopped. */
-  readonly holdsRevertibleAnswers: boolean
   /** A message handler or `onJoin` that throws loses its effects and character changes. An older one may queue an effect, and then refuse. */
   readonly undoesThrowingHooks: boolean
   /** `rules.answers` has the handlers of effects. Older rules may use the name otherwise. */
@@ -253,7 +251,6 @@ const UP_TO_FOURTH: ServerOnlyDefaults = {
   infersGlobalState: true,
   defersJoinEffects: false,
   endsInterruptedJoins: false,
-  holdsRevertibleAnswers: false,
   undoesThrowingHooks: false,
   reservesAnswers: false,
   waitsForOutboxKeys: false,
@@ -267,7 +264,6 @@ const FROM_FIFTH: ServerOnlyDefaults = {
   infersGlobalState: false,
   defersJoinEffects: true,
   endsInterruptedJoins: true,
-  holdsRevertibleAnswers: true,
   undoesThrowingHooks: true,
   reservesAnswers: true,
   waitsForOutboxKeys: true,

@@ -19,6 +19,7 @@ export class LastSave implements LastSaveControl {
   readonly save: Pick<Save, 'run' | 'id' | 'known'>
   readonly isOfWorld: boolean
   isDropping = false
+  isConfirmed = false
   effects: CarriedEffects | undefined
   readonly #parts: LastSaveParts
   /**
@@ -52,7 +53,7 @@ export class LastSave implements LastSaveControl {
   copiesLeft(how: 'deleted' | 'kept'): void {
     if (this.#fate !== 'awaits-copies') return
     this.#fate = how === 'kept' ? 'stays' : 'ends'
-    this.endSession()
+    this.#endSession()
   }
 
   /** Keeps the save session in the database. The result gives the note for a copy of the closed room. */
@@ -61,8 +62,14 @@ export class LastSave implements LastSaveControl {
     return this.#parts.runNote
   }
 
-  /** Call this when the save is confirmed. If it fails, the save session stays in the database, but its rows are free. */
-  endSession(): void {
+  confirmed(): void {
+    this.isConfirmed = true
+    this.effects?.saved()
+    this.#endSession()
+  }
+
+  /** If this fails, the save session stays in the database, but its rows are free. */
+  #endSession(): void {
     const { session, host } = this.#parts
     if (session.state !== 'ending' || session.isUnsaved || this.#fate === 'awaits-copies') return
     if (this.#fate === 'stays') return session.stop('over')

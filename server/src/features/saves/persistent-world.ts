@@ -9,7 +9,6 @@ import {
   messageOf,
   packedLevelOf,
   runToCompletion,
-  serverDefaults,
   ticksUntilTimerEnds,
 } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../../room/api/check-rules.ts'
@@ -17,8 +16,9 @@ import { headOf, packHead } from '../../room/backup/keyframe-header.ts'
 import { packNotes } from '../../room/backup/state-change-codec.ts'
 import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
 import { MAX_WORLD_BYTES } from '../../room/backup/upgrade-timers-and-effects.ts'
-import type { OutputCommit } from '../../room/connection/output-commit.ts'
+import { MAX_END_WAIT_MS, type OutputCommit } from '../../room/connection/output-commit.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
+import type { SaveStatus } from '../../room/extension/room-feature.ts'
 import { LAST_TICK, type RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
@@ -41,12 +41,16 @@ export interface WorldParts {
   readonly effects: SideEffectQueue
   readonly players: readonly unknown[]
   readonly closePolicy: RoomClosePolicy
+  readonly commit: OutputCommit | undefined
   readonly options: RoomOptions
 }
 
 /** A save waits 1 ms for this many bytes of the save before. So a small world frees a leaver's character at once. */
 const BYTES_PER_MS = 1_000
 const MAX_PAUSE_MS = 1_000
+const NEAR_LIMIT_BYTES = MAX_WORLD_BYTES * 0.75
+/** A world that may have grown to this size is measured. The gap to `NEAR_LIMIT_BYTES` keeps that rare. */
+const MEASURE_AT_BYTES = MAX_WORLD_BYTES * 0.875
 const UNFIT: CloseReason = {
   code: 'ROOM_LOST',
   message: 'The world of this room cannot be saved, so it and its players go back to the last save. Join again.',
@@ -74,6 +78,8 @@ export class PersistentWorld implements SaveSessionWorld {
   readonly #parts: WorldParts
   readonly #savedFields: readonly SavedField[]
   readonly #checkpoints: WorldCheckpoints | undefined
+  /** Undefined without a journal or standby, because a crash then undoes answers anyway. */
+  readonly #commit: OutputCommit | undefined
   readonly #aside = new ReplicatedTable(ASIDE)
   #attributes: object | undefined
   #revision = 0
@@ -81,6 +87,10 @@ export class PersistentWorld implements SaveSessionWorld {
   #isAsked = false
   #hasWarned = false
   #isNearLimit = false
+  /** The world had at most `#copiedBytes` when it was last copied, in `#copiedTick`. Its records since have `#grownBytes`. */
+  #copiedBytes = MAX_WORLD_BYTES
+  #copiedTick = 0
+  #grownBytes = 0
   /** The tick of the newest save that has begun. */
   #packedTick = Number.NEGATIVE_INFINITY
   #effectsRevision = 0
@@ -97,6 +107,7 @@ export class PersistentWorld implements SaveSessionWorld {
     this.#parts = parts
     this.#savedFields = savedFields
     this.#checkpoints = checkpoints
+    this.#commit = parts.options.standby?.isUncopied === true ? undefined : parts.commit
     parts.states.add(this.#aside)
   }
 
@@ -122,11 +133,29 @@ export class PersistentWorld implements SaveSessionWorld {
     return this.#isNearLimit || this.#checkpoints?.hasStopped === true
   }
 
-  holdAnswers(commit: OutputCommit, savedTick: number | undefined): void {
-    const checkpoints = this.#checkpoints
-    if (checkpoints === undefined || !serverDefaults(this.#parts.match.game).holdsRevertibleAnswers) return
-    commit.durableTick = checkpoints.durableTick(commit.committedTick) ?? savedTick ?? -1
-    if (checkpoints.hasStopped) this.#saveSoon(commit.answerTick)
+  holdAnswers(committedTick: number, save: SaveStatus): void {
+    const commit = this.#commit
+    if (commit === undefined) return
+    const { match, closePolicy } = this.#parts
+    commit.overdueTick = match.tick - Math.ceil((MAX_END_WAIT_MS * match.game.tickRate) / 1000)
+    if (!this.holdsEffects && closePolicy.reason !== UNFIT) {
+      commit.durableTick = this.#checkpoints?.durableTick(committedTick) ?? Number.POSITIVE_INFINITY
+    } else if (this.dueTick === undefined && !save.isUnsaved) {
+      // Nothing has changed since the last save, so a revert would undo nothing.
+      commit.durableTick = save.ticks.newest
+    } else {
+      commit.durableTick = save.ticks.saved ?? -1
+      if (commit.answerTick > commit.durableTick) this.#saveSoon(commit.answerTick)
+    }
+  }
+
+  recorded(bytes: number, save: SaveStatus): void {
+    this.#grownBytes = Math.min(this.#grownBytes + bytes, MAX_WORLD_BYTES)
+    if (this.#copiedBytes + this.#grownBytes < MEASURE_AT_BYTES) return
+    // Answers wait already, or each has a checkpoint, which measures the world.
+    if (this.#isNearLimit || this.#checkpoints !== undefined) return
+    // Without an unsaved answer, the next save is soon enough.
+    if (this.#commit !== undefined && this.#commit.answerTick > (save.ticks.saved ?? 0)) this.checkpoint()
   }
 
   /** Packs the world at once, as the last save from a copy needs it. Only an effect that answers waits for the world to wake. */
@@ -138,7 +167,9 @@ export class PersistentWorld implements SaveSessionWorld {
     this.#checkpointPacker ??= new KeyframeEncoder(match.sim)
     world.tick = closePolicy.savedTick ?? tick
     try {
-      return runToCompletion(this.#copy(this.#checkpointPacker, () => leftOut))
+      const copy = runToCompletion(this.#copy(this.#checkpointPacker, () => leftOut))
+      this.#measured(bytesOfWorld(copy) + effects.bytes, copy.tick)
+      return copy
     } finally {
       world.tick = tick
     }
@@ -240,6 +271,9 @@ export class PersistentWorld implements SaveSessionWorld {
   #copy(packer: KeyframeEncoder, leftOut: () => readonly string[]): IncrementalWork<MovingRoom> {
     const { match, rules, options } = this.#parts
     const { sim, attributes } = match
+    this.#copiedBytes = Math.min(this.#copiedBytes + this.#grownBytes, MAX_WORLD_BYTES)
+    this.#copiedTick = sim.world.tick
+    this.#grownBytes = 0
     // A woken room draws new seeds, so the database need not know the secret seed.
     const about = packHead({ ...headOf(match, rules, options, 'for-upgrade'), secretSeed: 0 })
     const journal = packer.capture(attributes.now, (ints) => removeInventory(sim, this.#savedFields, ints))
@@ -265,7 +299,7 @@ export class PersistentWorld implements SaveSessionWorld {
     const world = yield* copying
     const content = yield* packWorld(world, this.#aside.size > 0)
     this.notBeforeMs = options.clock.nowMs() + Math.min(MAX_PAUSE_MS, bytesOfWorld(world) / BYTES_PER_MS)
-    this.#warn(bytesOfWorld(world), world.tick)
+    this.#measured(bytesOfWorld(world), world.tick)
     return { ...content, ...(this.row.data !== '' && { conversion: this.row.data }) }
   }
 
@@ -282,8 +316,11 @@ export class PersistentWorld implements SaveSessionWorld {
     }
   }
 
-  #warn(bytes: number, tick: number): void {
-    this.#isNearLimit = bytes >= MAX_WORLD_BYTES * 0.75
+  #measured(bytes: number, tick: number): void {
+    // A large save takes some ticks to pack, in which a newer copy may have been measured.
+    if (tick < this.#copiedTick) return
+    this.#copiedBytes = bytes
+    this.#isNearLimit = bytes >= NEAR_LIMIT_BYTES
     if (this.#hasWarned || (!this.#isNearLimit && tick < LAST_TICK / 2)) return
     this.#hasWarned = true
     const { log, id } = this.#parts.options

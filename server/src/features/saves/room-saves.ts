@@ -112,6 +112,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
       this.#checkpoints = new WorldCheckpoints({
         match,
         capture: () => (this.isWaking || match.tick === 0 ? undefined : this.#world?.checkpoint()),
+        answerTick: () => parts.commit?.answerTick ?? 0,
         onStopped: (cause) => this.#world?.checkpointsStopped(cause),
       })
     if (characters?.belongings !== undefined && isCopied && (!lasts || this.#checkpoints !== undefined))

@@ -423,8 +423,7 @@ export class SaveSession implements SaveStatus {
     if (this.state === 'ending') {
       for (const { resolve } of this.#waiters.splice(0)) resolve()
       this.#dueMs = NEVER
-      this.#last?.effects?.saved()
-      return this.#last?.endSession()
+      return this.#last?.confirmed()
     }
     this.state = 'open'
     leavers?.saved()

@@ -15,6 +15,8 @@ interface CheckpointParts {
   readonly match: Match
   /** Returns undefined while the room has no world. */
   capture(): MovingRoom | undefined
+  /** The newest tick with an answer to a request. */
+  answerTick(): number
   onStopped(cause: string): void
 }
 
@@ -23,6 +25,8 @@ const MAX_BYTES = 262_144
 const BYTES_PER_SECOND = 262_144
 /** While the room is this far over its rate, the checkpoint for a mere message waits. */
 const DELAY_ABOVE_BYTES = 262_144
+/** An answer waits for its checkpoint. So that checkpoint is delayed only above this, and at most for a second. */
+const DELAY_ANSWERS_ABOVE_BYTES = 1_048_576
 const STOP_ABOVE_BYTES = 4_194_304
 /** The last save takes rows and effects from the copy's last tick, so their checkpoint cannot wait. */
 const URGENT_KINDS = new Set([...BINDING_KINDS, 'row'].filter((kind) => kind !== 'heard' && kind !== 'said'))
@@ -53,9 +57,8 @@ export class WorldCheckpoints implements StateOwner {
     return this.#stage === 'stopped'
   }
 
-  /** Up to which tick all answers have a checkpoint in the copies, which have `committedTick`. Undefined after a stop. */
-  durableTick(committedTick: number): number | undefined {
-    if (this.hasStopped) return undefined
+  /** Up to which tick all answers have a checkpoint in the copies, which have `committedTick`. Call it only before a stop. */
+  durableTick(committedTick: number): number {
     if (committedTick >= this.#awaitedTick) {
       this.#committedTick = committedTick >= this.#tick ? this.#tick : this.#awaitedTick
       this.#awaitedTick = this.#tick
@@ -82,7 +85,7 @@ export class WorldCheckpoints implements StateOwner {
     else if (this.#stage === 'current' && hasKind(notes, BINDING_KINDS)) this.#stage = 'owed'
     if (this.#stage === 'current') return
     const excessBytes = Math.max(0, this.#excessBytes - ((tick - this.#tick) * BYTES_PER_SECOND) / game.tickRate)
-    if (this.#stage === 'owed' && excessBytes > DELAY_ABOVE_BYTES) return
+    if (this.#stage === 'owed' && this.#mayDelay(excessBytes)) return
     try {
       this.#take(excessBytes)
     } catch (error) {
@@ -90,6 +93,12 @@ export class WorldCheckpoints implements StateOwner {
       this.#table.delete(0)
       this.#parts.onStopped(messageOf(error))
     }
+  }
+
+  #mayDelay(excessBytes: number): boolean {
+    const { match, answerTick } = this.#parts
+    if (answerTick() <= this.#tick) return excessBytes > DELAY_ABOVE_BYTES
+    return excessBytes > DELAY_ANSWERS_ABOVE_BYTES && match.tick - this.#tick < match.game.tickRate
   }
 
   #take(excessBytes: number): void {

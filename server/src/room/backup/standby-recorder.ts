@@ -16,6 +16,7 @@ import { MetadataChangeTracker, type TrackedParts } from './metadata-change-trac
 import { STATE_OF_KIND } from './replicated-state-list.ts'
 import { SessionLog } from './session-log.ts'
 import { packNotes } from './state-change-codec.ts'
+import { MAX_WORLD_BYTES } from './upgrade-timers-and-effects.ts'
 
 export interface CopiedParts extends TrackedParts {
   readonly options: RoomOptions
@@ -105,6 +106,8 @@ export class StandbyRecorder implements Stepper {
     this.sessionLog.add(session)
     this.isWhole = true
     const { level } = this.parts.match.sim.world
+    const save = this.parts.features.services.saves?.run
+    save?.world?.recorded(level === this.level ? length + session.length : MAX_WORLD_BYTES, save)
     const isOrdinary = restsUntil === undefined && level === this.level
     if (isOrdinary && standbyStream.copy?.(tick, stream.bytes, length, session) === true) return
     const record = { tick, journal: stream.bytes.slice(0, length), session, restsUntil, mayWait: this.mayWait(tick) }

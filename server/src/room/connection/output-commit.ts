@@ -5,6 +5,9 @@
  *
  * Messages stay in order. If too many bytes wait in a room, the player with the most of them is disconnected. Its
  * client reconnects by itself.
+ *
+ * An answer to a request also waits while its tick can be reverted. So does the end of its connection, for a limited
+ * time. After that, the connection ends without the answer and the messages behind it.
  */
 import type { CloseReason } from '@tickmesh/shared'
 import type { StandbyStream } from '../match/standby-stream.ts'
@@ -28,6 +31,8 @@ interface Receiver {
 const MAX_WAITING_BYTES = 4_194_304
 /** Added to the length of each waiting message, for the memory that it takes in addition to its bytes. */
 const MESSAGE_COST_BYTES = 64
+/** The end of a connection waits this long behind an answer whose tick can be reverted. */
+export const MAX_END_WAIT_MS = 3_000
 const TOO_SLOW: CloseReason = {
   code: 'TOO_SLOW',
   message: 'Too many messages were waiting for this player. The client reconnects by itself.',
@@ -42,10 +47,14 @@ export class OutputCommit {
   durableTick = Number.POSITIVE_INFINITY
   /** The newest tick with an answer to a request. */
   answerTick = 0
+  /** The end of a connection no longer waits for an answer if it belongs to this tick, or an earlier one. */
+  overdueTick = -1
   private readonly stream: StandbyStream
   private readonly receivers: readonly Receiver[]
   private readonly mayRewind: boolean
   private ended = false
+  /** The outboxes of an ended room, which has forgotten its players. */
+  private lastOutboxes: readonly Outbox[] = []
   /** The newest idle period skipped the ticks after `idleAfter`, up to and including `skippedTo`. */
   private idleAfter = 0
   private skippedTo = 0
@@ -96,20 +105,27 @@ export class OutputCommit {
   close(maySend: boolean): void {
     this.ended = true
     this.inTick = false
+    this.overdueTick = this.openTick
     for (const { connection } of this.receivers)
       maySend ? connection.outbox?.release(Number.POSITIVE_INFINITY) : connection.outbox?.drop()
   }
 
   /** Holds the output of the room's end. The result sends it, or with a reason, disconnects the players without it. */
   holdEnd(): (reason?: CloseReason) => void {
-    // The room forgets its players when it ends.
-    const outboxes = this.receivers.flatMap(({ connection }) => connection.outbox ?? [])
+    this.lastOutboxes = this.receivers.flatMap(({ connection }) => connection.outbox ?? [])
     this.inTick = true
     return (reason) => {
       this.ended = true
-      for (const outbox of outboxes)
+      for (const outbox of this.lastOutboxes)
         reason === undefined ? outbox.release(Number.POSITIVE_INFINITY) : outbox.drop(reason)
     }
+  }
+
+  /** Ends the connections of an ended room whose answers have waited for its last save. */
+  endAnswers(areSaved: boolean): void {
+    if (areSaved) this.durableTick = Number.POSITIVE_INFINITY
+    for (const outbox of this.lastOutboxes) areSaved ? outbox.release(Number.POSITIVE_INFINITY) : outbox.drop()
+    this.lastOutboxes = []
   }
 
   added(bytes: number): void {
@@ -152,7 +168,12 @@ export class Outbox {
 
   /** Whether a removed player stays connected for now. Otherwise a takeover could undo the removal. */
   get holdsEnd(): boolean {
-    return this.commit.inTick && this.commit.waits
+    return this.commit.inTick && this.isWaiting
+  }
+
+  /** True if an answer cannot be sent at once, even if other output can. */
+  get holdsAnswers(): boolean {
+    return this.commit.openTick > this.commit.durableTick
   }
 
   add(bytes: Uint8Array, kind: Waiting['kind'] = 'other'): void {
@@ -174,24 +195,26 @@ export class Outbox {
 
   /** Sends the waiting output of all ticks up to `committedTick`, in order. */
   release(committedTick: number): void {
-    const { waiting, target } = this
+    const { waiting } = this
     if (waiting.length === 0) return
-    // A connection that ends cannot wait for a save, because the room forgets its player.
-    const isEnding = committedTick === Number.POSITIVE_INFINITY || waiting.at(-1)?.end !== undefined
     let count = 0
     for (; count < waiting.length; count++) {
       const item = waiting[count]
       if (item === undefined || item.tick > committedTick) break
-      if (item.kind === 'answer' && item.tick > this.commit.durableTick && !isEnding) break
+      if (item.kind === 'answer' && item.tick > this.commit.durableTick) break
     }
-    if (count === 0) return
-    const items = waiting.splice(0, count)
+    if (count > 0) this.send(waiting.splice(0, count))
+    const last = waiting.at(-1)
+    if (last?.end !== undefined && last.tick <= committedTick && last.tick <= this.commit.overdueTick) this.drop()
+  }
+
+  private send(items: readonly Waiting[]): void {
     for (const item of items) {
       const cost = costOf(item)
       this.bytes -= cost
       this.commit.waitingBytes -= cost
     }
-    const { links } = this
+    const { links, target } = this
     for (const item of items) {
       // Sending a message can end the connection. In that case, drop the remaining messages.
       if (this.links !== links) return

@@ -5,7 +5,14 @@
  */
 
 import type { CloseReason, NetErrorCode } from '@tickmesh/shared'
-import { cutText, type Link, packControl, SERVER_CONTROL_LIMITS, type Travel } from '@tickmesh/shared/internal'
+import {
+  ANSWER_INDEX,
+  cutText,
+  type Link,
+  packControl,
+  SERVER_CONTROL_LIMITS,
+  type Travel,
+} from '@tickmesh/shared/internal'
 import type { LevelSender } from './level-sender.ts'
 import { Outbox, type OutputCommit } from './output-commit.ts'
 import { QueuedMessages } from './queued-messages.ts'
@@ -77,6 +84,15 @@ export function packToClient(message: object): Uint8Array {
   const text = 'message' in message && typeof message.message === 'string' ? message.message : ''
   const fitting = text.length > MAX_TEXT_LENGTH ? { ...message, message: cutText(text, MAX_TEXT_LENGTH) } : message
   return packControl(fitting, SERVER_CONTROL_LIMITS)
+}
+
+/** How every packed answer to a request begins. */
+const ANSWER_PREFIX = packToClient({ t: 'msg', i: ANSWER_INDEX, v: null }).slice(0, -1)
+
+/** Messages that are sent again, or come from another shard, are only bytes. */
+function isAnswer(bytes: Uint8Array): boolean {
+  for (let i = 0; i < ANSWER_PREFIX.length; i++) if (bytes[i] !== ANSWER_PREFIX[i]) return false
+  return true
 }
 
 /** Kept beside the reasons, because the rules get the reasons, and should not log a player's tickets with them. */
@@ -173,10 +189,12 @@ export class PlayerConnection {
   }
 
   /** Sends a packed control message, but not before the welcome, nor before the standbys have the current tick. */
-  send(bytes: Uint8Array, kind?: 'answer'): void {
+  send(bytes: Uint8Array): void {
     if (!this.isOpen) return
     if (this.welcome === 'missing') return this.queued.add(bytes)
-    if (this.outbox?.isWaiting === true) return this.outbox.add(bytes, kind)
+    const { outbox } = this
+    if (outbox?.isWaiting === true) return outbox.add(bytes, isAnswer(bytes) ? 'answer' : 'other')
+    if (outbox?.holdsAnswers === true && isAnswer(bytes)) return outbox.add(bytes, 'answer')
     this.transmit(bytes)
   }
 
@@ -195,9 +213,9 @@ export class PlayerConnection {
   }
 
   /** Sends a message that the game defines. If it does not arrive, it is sent again over the next connection. */
-  sendMessage(bytes: Uint8Array, kind?: 'answer'): void {
+  sendMessage(bytes: Uint8Array): void {
     this.messages.add(bytes, this.clock.nowMs(), this.isOpen)
-    this.send(bytes, kind)
+    this.send(bytes)
   }
 
   /** Sends a warning of the game. If it is lost with its connection, it is sent again, like the game's messages. */
@@ -219,8 +237,7 @@ export class PlayerConnection {
       this.welcome = 'sent'
     }
     for (const bytes of more) this.send(bytes)
-    // Any of these may be an answer.
-    for (const bytes of this.messages.takeMissed(heard)) this.send(bytes, 'answer')
+    for (const bytes of this.messages.takeMissed(heard)) this.send(bytes)
     for (const bytes of this.queued.take()) this.send(bytes)
   }
 

@@ -2,7 +2,6 @@
 import type { CloseReason, NetError } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Ranked } from '../api/rules-api.ts'
-import type { OutputCommit } from '../connection/output-commit.ts'
 import type { CarriedEffects } from '../effects/effect-outbox.ts'
 import type { PendingEffect } from '../effects/replicated-side-effects.ts'
 import type { BroadcastChange } from '../players/attribute-changes.ts'
@@ -94,8 +93,10 @@ export interface Services {
 export interface RevertibleWorld {
   /** Each effect waits for a save of its tick. */
   readonly holdsEffects: boolean
-  /** Sets `commit.durableTick` to the newest tick that the room would keep if its replay failed. */
-  holdAnswers(commit: OutputCommit, savedTick: number | undefined): void
+  /** Sets the room's `OutputCommit.durableTick` to the newest tick that it would keep if its replay or its next save failed. */
+  holdAnswers(committedTick: number, save: SaveStatus): void
+  /** Call this with the size of each record for the copies. The world has grown by about this much at most. */
+  recorded(bytes: number, save: SaveStatus): void
 }
 
 /** A room's save session, which outlives the room. */
@@ -108,6 +109,8 @@ export interface SaveStatus {
   /** Set while the database may refuse the ticks after this one. Their effects wait. */
   readonly acceptedTick: number | undefined
   readonly ticks: {
+    /** The room's newest complete tick. */
+    readonly newest: number
     /** Set once the changes of the ticks after this one are given up, the last hooks' too. Their effects must not run. */
     readonly reverted: number | undefined
     /** The tick of the last confirmed save, if that is known. The effects that `onLeave` has queued in later ticks wait. */
@@ -119,6 +122,8 @@ export interface SaveStatus {
 export interface LastSaveControl {
   /** True if the save only frees the rows, so that the room goes back to an earlier one. */
   readonly isDropping: boolean
+  /** True once the database has this save. */
+  readonly isConfirmed: boolean
   /** True for a persistent room, whose earlier saves contain its pending effects. */
   readonly isOfWorld: boolean
   /** Call this when the end is committed. */

@@ -4,6 +4,7 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { failureLine } from '../../log/game-error-log-line.ts'
+import type { OutputCommit } from '../connection/output-commit.ts'
 import { END_OF_MATCH } from '../effects/effect-ids.ts'
 import type { SideEffectQueue } from '../effects/side-effect-queue.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
@@ -30,6 +31,7 @@ export interface ClosingParts {
   readonly seats: Seats
   readonly inbox: MessageInbox
   readonly output: RoomOutput
+  readonly commit: OutputCommit | undefined
   /** `recordEnd` returns the tick of its record. */
   readonly backup: { recordEnd(): number }
 }
@@ -104,7 +106,7 @@ function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean
 }
 
 function copiesOf(
-  { backup, closePolicy }: ClosingParts,
+  { backup, closePolicy, commit }: ClosingParts,
   { id, standby, mayAct, log }: RoomOptions,
   endOutput: EndCopies['endOutput'],
   isDisposing: boolean,
@@ -112,6 +114,7 @@ function copiesOf(
   let recordedTick = -1
   return {
     endOutput,
+    endAnswers: (areSaved) => commit?.endAnswers(areSaved),
     heir: () => standby?.afterStop?.heir,
     isCommitted: () => (standby?.heldTick ?? recordedTick) >= recordedTick && mayAct?.() !== false,
     record(what) {

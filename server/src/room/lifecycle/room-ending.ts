@@ -10,6 +10,7 @@
 import type { CloseReason } from '@tickmesh/shared'
 import { HAS_SHARDS } from '#shards'
 import type { TickTimer } from '../../tick/tick-timer.ts'
+import { MAX_END_WAIT_MS } from '../connection/output-commit.ts'
 import type { EffectHandover } from '../effects/effect-outbox.ts'
 import { givenUpLine, leftLine, unconfirmedLine } from '../effects/side-effect-errors.ts'
 import type { SideEffectQueue } from '../effects/side-effect-queue.ts'
@@ -25,6 +26,8 @@ export interface EndCopies {
   isCommitted(): boolean
   /** Sends the clients what has waited. With a reason, it only disconnects them. */
   endOutput(reason?: CloseReason): void
+  /** Sends or drops the answers that `endOutput` has kept back for the last save, and disconnects their clients. */
+  endAnswers?(areSaved: boolean): void
 }
 
 export interface EndingParts {
@@ -133,6 +136,8 @@ export class RoomEnding {
       this.#committed()
       lastSave?.start()
     }
+    const mayBeSaved = save?.state === 'ending' && save.isUnsaved && lastSave?.isDropping !== true
+    if (!mayBeSaved || this.#ageMs >= MAX_END_WAIT_MS) this.#endAnswers()
     effects.dropAfter(save?.ticks.reverted)
     effects.look()
     this.#cancelPoll?.()
@@ -149,6 +154,7 @@ export class RoomEnding {
   /** Lets the copies go, unless they lack the end. */
   release(): void {
     if (this.state !== 'finishing') return
+    this.#endAnswers()
     this.state = 'released'
     this.#copies = undefined
     this.#parts.released()
@@ -216,7 +222,13 @@ export class RoomEnding {
     this.#finished()
   }
 
+  #endAnswers(): void {
+    const { lastSave } = this.#parts
+    if (this.state === 'finishing') this.#copies?.endAnswers?.(lastSave?.isConfirmed === true && !lastSave.isDropping)
+  }
+
   #leave(): void {
+    this.#endAnswers()
     this.state = 'over'
     this.#copies = undefined
     this.#cancelPoll?.()

@@ -121,6 +121,6 @@ export class RpcResponder {
     player.snapshots.idle.answerTick = this.match.openTick
     const bytes = packToClient({ t: 'msg', i: ANSWER_INDEX, v: [number, this.match.openTick, outcome, content] })
     this.changes.tell(player)
-    player.connection.sendMessage(bytes, 'answer')
+    player.connection.sendMessage(bytes)
   }
 }

@@ -28,10 +28,10 @@ export class FinalTickActions {
   }
 
   /** Extends the function that lets a room's end out, or with a reason, drops it. */
-  before(endOutput: ((reason?: CloseReason) => void) | undefined): (reason?: CloseReason) => void {
+  before(endOutput: (reason?: CloseReason) => void): (reason?: CloseReason) => void {
     return (reason) => {
       this.settle(reason === undefined)
-      endOutput?.(reason)
+      endOutput(reason)
     }
   }
 }

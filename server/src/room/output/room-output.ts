@@ -227,6 +227,7 @@ export class RoomOutput {
     const { commit } = this.parts
     const maySend = this.mayAct()
     this.isOver = true
+    this.holdAnswers(this.committedTick)
     if (!isRecorded) this.actions.settle(maySend)
     else if (maySend) this.releaseActions()
     if (!isRecorded) commit?.close(maySend)
@@ -235,7 +236,10 @@ export class RoomOutput {
     this.clearPendingSnapshot()
     this.disconnectDismissed()
     if (maySend) this.sendLast(this.parts.players)
-    return this.actions.before(endOutput)
+    return this.actions.before((reason) => {
+      if (reason === undefined) this.holdAnswers(Number.POSITIVE_INFINITY)
+      endOutput?.(reason)
+    })
   }
 
   /** Call this after each tick, once the tick is in the history and was sent to the standbys. */
@@ -282,11 +286,20 @@ export class RoomOutput {
     this.actions.release(committedTick < tick ? committedTick : tick)
   }
 
+  /** Decides which answers may leave, now that the copies have `committedTick`. */
+  private holdAnswers(committedTick: number): void {
+    const { commit, features } = this.parts
+    const save = features.services.saves?.run
+    if (commit === undefined || save === undefined) return
+    save.world?.holdAnswers(committedTick, save)
+    const { reverted } = save.ticks
+    if (reverted !== undefined && reverted < commit.durableTick) commit.durableTick = reverted
+  }
+
   private release(): void {
     const { commit, features } = this.parts
     this.releaseActions()
-    const save = features.services.saves?.run
-    if (commit !== undefined) save?.world?.holdAnswers(commit, save.ticks.saved)
+    this.holdAnswers(Math.min(this.committedTick, this.tick))
     commit?.release()
     const { committedTick } = this
     if (this.pendingSnapshotTick !== NO_TICK && this.pendingSnapshotTick <= committedTick) {

@@ -166,11 +166,6 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     after:
       'An interrupted `async` `onJoin` that has changed its character gets `onLeave`, which must cope with a half-done join.',
   },
-  holdsRevertibleAnswers: {
-    matters: ({ game, rules }) => Boolean(rules.lasting) && (game.opaque ?? rules.upgrade) !== undefined,
-    before: 'A persistent room answers requests at once, even if its checkpoints are delayed or have stopped.',
-    after: 'A persistent room answers a request once a checkpoint or a save has its tick.',
-  },
   undoesThrowingHooks: {
     matters: ({ rules }) => (rules.effects ?? rules.character) !== undefined,
     before: 'A message handler or `onJoin` that throws keeps its effects and character changes.',
