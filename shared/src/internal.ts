@@ -30,6 +30,7 @@ export type { Measure, Part } from './collision/hitbox.ts'
 export { isRequestable } from './definition/compile-input.ts'
 export type { OpaqueState, ShapeOf } from './definition/define-game.ts'
 export { heldInputsReadBy } from './definition/detect-motion-inputs.ts'
+export { slideChanges } from './definition/older-editions/slide-advice.ts'
 export {
   describeDifferenceAt,
   describeEffects,

@@ -97,8 +97,9 @@ async function check(
     const attributes = all.flatMap(({ game }) => Object.keys({ ...game.roomAttributes, ...game.playerAttributes }))
     const problems = [...adviseOnSource(files, attributes), ...adviseOnKeys(await read(sourceFiles(root)))]
     problems.push(...(await adviseOnMath(root, game.files, game.resolve)))
+    const source = files.map(({ text }) => text).join('\n')
     for (const [at, one] of all.entries()) {
-      for (const change of offeredEditions(one)) editions.push({ game: one.game.id, ...change })
+      for (const change of offeredEditions({ ...one, source })) editions.push({ game: one.game.id, ...change })
       const forServer = async () => gamesOf(await game.forServer())[at] ?? one
       const copies = at === 0 ? game : { forServer, forPage: async () => (await forServer()).game }
       const checked = { ...one, games: all.filter((_, other) => other !== at) }

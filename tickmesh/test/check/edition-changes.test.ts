@@ -1,11 +1,14 @@
+import { EDITIONS, serverDefaults } from '@tickmesh/shared/internal'
 import {
   bool,
   circle,
   defineBots,
   defineCharacter,
   defineGame,
+  effort,
   entityRef,
   fixed,
+  float32,
   groundedFlag,
   int,
   ownerOnly,
@@ -14,7 +17,7 @@ import {
   watchable,
 } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { editionChange, offeredEditions } from '../../src/commands/check/edition-changes.ts'
 
 const place = fixed(-9, 9, 1 / 4)
@@ -113,4 +116,94 @@ it.each([
   expect(effects.filter((effect) => effect.includes('interest.always'))).toEqual(
     expected.map((text) => expect.stringContaining(text)),
   )
+})
+
+describe('from edition 4 to 5', () => {
+  const at = { x: place, y: place }
+  const [step, pay, onLeave] = [() => {}, () => {}, () => {}]
+  const hero = (fields, more = {}) => ({ entities: { hero: { fields, step, ...more } } })
+  const character = defineCharacter({ initial: { gold: 0 } })
+  const seesAll = { rules: { interest }, source: 'ctx.seenBy(hero)' }
+  const rider = { ...walker, grounded: groundedFlag(), tick: int(0, 9) }
+  const joins = (onJoin, more = {}) => ({ rules: { character, onJoin, ...more } })
+  function told({ rules = {}, source = '', ...parts }, edition = 4) {
+    const game = defineGame({ id: 'pond', edition, input: {}, entities: {}, ...parts })
+    return editionChange({ game, rules, source }, 4, 5).effects.join('\n')
+  }
+
+  /** The column, its text, a game that it concerns, and similar games that it does not. */
+  const CASES = [
+    ['alwaysRecovers', 'The watchdog', {}],
+    ['dropsCulprits', 'the retry leaves out', {}],
+    ['convertsTickRate', '`tickRate` changes', {}],
+    ['webRtcNeedsLoss', '`preferWebRtc: true`', {}],
+    ['runsLateInputs', 'its own tick', {}, { predict: 'all' }],
+    ['declaresRiders', 'Add one to `hero`', hero(rider), hero({ ...rider, on: platformRef() })],
+    ['fieldsAreSettings', 'tab: `steer`.', { input: { steer: int(-1, 1), gas: effort(bool()) } }, {}],
+    ['listsMissedEvents', 'onEventWithdrawn', { events: { boom: {} } }, {}],
+    ['recordsEmitters', 'tick: `boom`.', { events: { boom: {} } }, {}],
+    ['skipsLoneBodies', 'skips Rapier', hero({ ...physics.fields, held: entityRef() }, { body: chain }), hero(at)],
+    ['declaresPositions', 'no longer slides `hero.health`.', hero({ ...at, vx: place, health: place }), hero(at)],
+    ['declaresPositions', 'correction slides `hero.x`, `hero.y`,', hero({ x: float32(), y: int(0, 9) }), hero(at)],
+    [
+      'declaresPositions',
+      'a position to `hero`',
+      hero({ u: place, v: place }, { hitbox: circle(1, { x: 'u', y: 'v' }) }),
+      hero(at, { hitbox: circle(1) }),
+    ],
+    [
+      'declaresPositions',
+      'hidden entities of `hero`',
+      { ...hero(at), ...seesAll },
+      { ...hero(at), ...seesAll, source: '' },
+      { ...hero(at, { hitbox: circle(1) }), ...seesAll },
+    ],
+    [
+      'infersGlobalState',
+      "add 'hero'",
+      {
+        entities: { dot: { fields: at }, hero: { max: 1, fields: { phase: bool() } } },
+        rules: { interest: { grid: { radius: 5 } } },
+      },
+      {},
+    ],
+    [
+      'refusesSuspectedCopies',
+      'property: `hero.gold`.',
+      { ...hero({ gold: int(0, 9) }), rules: { character } },
+      { ...hero({ gold: int(0, 9) }), rules: { character, savedFields: { hero: ['gold'] } } },
+    ],
+    ['defersJoinEffects', 'first `await`', joins(async () => {}), joins(() => {})],
+    [
+      'endsInterruptedJoins',
+      'half-done',
+      joins(async () => {}, { onLeave }),
+      joins(() => {}, { onLeave }),
+      joins(async () => {}),
+    ],
+    ['endsInterruptedJoins', 'half-done', joins((_, { seat }) => Promise.resolve(seat), { onLeave })],
+    ['undoesThrowingHooks', 'also a refusal', joins(() => {}), { rules: { character } }],
+    ['reservesAnswers', 'Yours are `pay`.', { rules: { answers: { pay, quiz: 42 } } }, { rules: { answers: ['yes'] } }],
+    [
+      'waitsForOutboxKeys',
+      'keep their order',
+      { rules: { effects: { pay } }, source: '{ key: id }' },
+      { rules: { effects: { pay } } },
+    ],
+    ['locksClosedRooms', 'ROOM_FULL', { source: "room.list({ state: 'closed' })" }, {}],
+  ]
+
+  it('each default that differs has a case', () => {
+    const [old, next] = [4, 5].map((edition) => ({ ...EDITIONS[edition], ...serverDefaults({ edition }) }))
+    const differing = Object.keys(next).filter((name) => old[name] !== next[name])
+    expect(new Set(CASES.map(([name]) => name))).toEqual(new Set(differing))
+  })
+
+  it.each(CASES)('%s says "%s" only to a game that it concerns', (_, text, concerned, ...others) => {
+    // `tickmesh diff` sees the game in its new edition.
+    for (const edition of [4, 5]) {
+      expect(told(concerned, edition)).toContain(text)
+      for (const other of others) expect(told(other, edition)).not.toContain(text.split('`')[0] || text)
+    }
+  })
 })

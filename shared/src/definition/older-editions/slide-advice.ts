@@ -1,20 +1,27 @@
 /** Before edition 5, a field's number type decides whether it slides. This names the fields for which that seems wrong. */
-import type { CompiledEntity } from '../../game/compiled-game.ts'
+import type { CompiledEntity, CompiledField } from '../../game/compiled-game.ts'
 import { isPlacement, slidingFields } from '../../game/position.ts'
 import type { Advice } from '../../options/usage-warning.ts'
 
 /** No player reads these, so it does not matter that they slide. */
 const VELOCITY = /^(v[xyz]|spin[XYZ]?)$/
 
-export function slideAdvice(type: CompiledEntity): Advice[] {
-  const poses = slidingFields(type, true)
-  const floats = poses.filter((one) => one.field.kind === 'float32' && isPlacement(type, one))
-  const jumping = floats.filter((one) => !type.sliding.includes(one)).map(({ name }) => name)
+/** The fields that start and that stop sliding in edition 5, without those that no player sees. */
+export function slideChanges(type: CompiledEntity): Record<'start' | 'stop', CompiledField[]> {
+  const [before, after] = [slidingFields(type, false), slidingFields(type, true)]
   const velocities = type.linear.map(({ velocity }) => type.fields[velocity])
-  const late = type.sliding
-    .filter((one) => !poses.includes(one) && !velocities.includes(one) && !VELOCITY.test(one.name))
-    .filter(({ field }) => field.visibility !== 'server')
-    .map(({ name }) => name)
+  const isSeen = (one: CompiledField) =>
+    one.field.visibility !== 'server' && !velocities.includes(one) && !VELOCITY.test(one.name)
+  return {
+    start: after.filter((one) => !before.includes(one) && isSeen(one)),
+    stop: before.filter((one) => !after.includes(one) && isSeen(one)),
+  }
+}
+
+export function slideAdvice(type: CompiledEntity): Advice[] {
+  const { start, stop } = slideChanges(type)
+  const jumping = start.filter((one) => one.field.kind === 'float32' && isPlacement(type, one)).map(({ name }) => name)
+  const late = stop.map(({ name }) => name)
   const where = `entities.${type.name}`
   const advice: Advice[] = []
   // A type that nothing moves is rarely predicted.

@@ -1,19 +1,31 @@
 /** Says what another edition would change for one game. It leaves out defaults that the game overrides or does not use. */
-import { undeclaredGlobalTypes } from '@tickmesh/server/internal'
-import { NetError } from '@tickmesh/shared'
 import {
   type CompiledEntity,
   EDITIONS,
   type EditionDefaults,
   IMPLIED_EDITION,
+  isAsyncFunction,
   lateInputObstacle,
   predictsAll,
   type ServerOnlyDefaults,
   serverDefaults,
 } from '@tickmesh/shared/internal'
 import type { ProjectGame } from '../../project/game-module.ts'
-import { isUndeclaredRider, lacksPlatformRef } from '../../testing/check/lint-definition.ts'
+import { isUndeclaredRider } from '../../testing/check/lint-definition.ts'
 import { untyped } from './compare-versions.ts'
+import {
+  answerFunctions,
+  eventNames,
+  fieldsThatSlide,
+  type GameWithSource,
+  mayUse,
+  newlyPlacedTypes,
+  ridersWithoutRef,
+  suspectedCopies,
+  undeclaredGlobals,
+  undeclaredInputs,
+  undeclaredTargets,
+} from './edition-subjects.ts'
 
 export interface EditionChange {
   readonly from: number
@@ -30,10 +42,10 @@ const defaultsOf = (edition: number): Partial<Defaults> => ({
 })
 
 interface Column {
-  matters(game: ProjectGame): boolean
+  matters(game: GameWithSource): boolean
   /** The behaviour with edition 1's value, to which a later edition may return, and with the other value. */
   readonly before: string
-  readonly after: string | ((game: ProjectGame) => string)
+  readonly after: string | ((game: GameWithSource) => string | string[])
 }
 
 /** A default that has changed more than once. */
@@ -56,14 +68,38 @@ function hasHitboxElsewhere(type: CompiledEntity): boolean {
   return hitbox.x !== 'x' || hitbox.y !== 'y' || (hitbox.dimensions === 3 && hitbox.z !== 'z')
 }
 
-function undeclaredGlobals({ game, rules: { interest } }: ProjectGame): string[] {
-  try {
-    return interest?.grid === undefined ? [] : undeclaredGlobalTypes(game, interest)
-  } catch (error) {
-    // The check reports an invalid `interest` itself.
-    if (error instanceof NetError) return []
-    throw error
-  }
+/** A function that is not `async` can return a promise, too. */
+const mayWaitInJoin = ({ rules: { onJoin } }: ProjectGame) =>
+  onJoin !== undefined && (isAsyncFunction(onJoin) || /\breturn\b|=>\s*(?!void\b)[^\s{]/.test(String(onJoin)))
+
+const list = (names: readonly string[]) => names.map((name) => `\`${name}\``).join(', ')
+
+/** A sentence about these names, or none if there is no name. */
+const about = (names: readonly string[], sentence: (listed: string) => string) =>
+  names.length === 0 ? [] : [sentence(list(names))]
+
+function positionEffects(game: GameWithSource): string[] {
+  return [
+    ...about(
+      fieldsThatSlide('stop', game),
+      (names) =>
+        `A correction no longer slides ${names}. Give \`{ slide: true }\` to what is drawn as movement, such as a pitch or a size, and \`position\` to a type that is not at \`x\`, \`y\` and \`z\`.`,
+    ),
+    ...about(
+      fieldsThatSlide('start', game),
+      (names) => `A correction slides ${names}, unless you set \`{ slide: false }\`.`,
+    ),
+    ...about(
+      newlyPlacedTypes(game),
+      (names) =>
+        `For \`within\` and \`interest\`, the hitbox or index gives a position to ${names}, unless you set \`position\`.`,
+    ),
+    ...about(
+      undeclaredTargets(game),
+      (names) =>
+        `\`ctx.seenBy\` lacks the hidden entities of ${names}. To hit them, give the type a hitbox or a \`position\`.`,
+    ),
+  ]
 }
 
 const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defaults[Name]> } = {
@@ -123,13 +159,13 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     after: 'A field named `grounded` no longer makes its entity a character on moving platforms. Use `groundedFlag()`.',
   },
   declaresRiders: {
-    matters: ({ game }) =>
-      game.platformRefs === undefined && game.entities.some((type) => lacksPlatformRef(type, game)),
+    matters: (game) => ridersWithoutRef(game).length > 0,
     before: "Rays find the platform of a mesh that a character rides, by the size of the players' characters.",
-    after: "A character is drawn and hit on a mesh's platform only if it has a `platformRef()` field. Add one.",
+    after: (game) =>
+      `A character is drawn and hit on a mesh's platform only if it has a \`platformRef()\` field. Add one to ${list(ridersWithoutRef(game))}.`,
   },
   locksClosedRooms: {
-    matters: () => true,
+    matters: (game) => mayUse(game, /['"`]closed['"`]/),
     before: "After `room.list({ state: 'closed' })`, players can still join by the room's id or code.",
     after:
       "After `room.list({ state: 'closed' })`, newcomers get `ROOM_FULL`. To only hide a room, list the attribute `private: true`.",
@@ -150,36 +186,41 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     matters: ({ rules }) => rules.character !== undefined,
     before:
       'If a deploy makes a character differ from a field with the same name or value, the match ends on the old version.',
-    after:
-      'If a deploy makes a character differ from a field with the same name or value, the match resumes, with a warning. Declare real copies in `savedFields`.',
+    after: (game) =>
+      [
+        'If a deploy makes a character differ from a field with the same name or value, the match resumes, with a warning. Declare real copies in `savedFields`.',
+        ...about(suspectedCopies(game), (names) => `These have the name of a saved property: ${names}.`),
+      ].join(' '),
   },
   defersJoinEffects: {
-    matters: ({ rules }) => rules.onJoin !== undefined && (rules.effects ?? rules.character) !== undefined,
+    matters: ({ game, rules }) =>
+      isAsyncFunction(rules.onJoin) && game.opaque === undefined && (rules.effects ?? rules.character) !== undefined,
     before:
       'The effects and character changes of an `async` `onJoin` commit at once, and repeat if a throw or a crash interrupts the hook.',
     after:
       'The effects and character changes of an `async` `onJoin` before its first `await` may wait for its end, up to 5 s. Give a `key` to an effect that the hook waits for.',
   },
   endsInterruptedJoins: {
-    matters: ({ rules }) => rules.onJoin !== undefined && rules.onLeave !== undefined && rules.character !== undefined,
+    matters: (game) => mayWaitInJoin(game) && game.rules.onLeave !== undefined && game.rules.character !== undefined,
     before: 'An `async` `onJoin` that a throw, a crash or a deploy interrupts gets no `onLeave`.',
     after:
       'An interrupted `async` `onJoin` that has changed its character gets `onLeave`, which must cope with a half-done join.',
   },
   undoesThrowingHooks: {
-    matters: ({ rules }) => (rules.effects ?? rules.character) !== undefined,
+    matters: ({ rules }) =>
+      (rules.effects ?? rules.character) !== undefined && (rules.messages ?? rules.onJoin) !== undefined,
     before: 'A message handler or `onJoin` that throws keeps its effects and character changes.',
     after:
       'A message handler or `onJoin` that throws, also a refusal, loses its effects and character changes, unless it has changed the room. To keep an audit entry, return instead.',
   },
   reservesAnswers: {
-    matters: ({ rules }) => rules.answers !== undefined,
+    matters: (game) => answerFunctions(game).length > 0,
     before: 'The server calls nothing in `rules.answers`.',
-    after:
-      'A function in `rules.answers` gets the result of the effect with its name. One that is `async`, or has no such effect, is an error.',
+    after: (game) =>
+      `A function in \`rules.answers\` gets the result of the effect with its name. One that is \`async\`, or has no such effect, is an error. Yours are ${list(answerFunctions(game))}.`,
   },
   waitsForOutboxKeys: {
-    matters: ({ rules }) => rules.effects !== undefined,
+    matters: (game) => game.rules.effects !== undefined && mayUse(game, /\bkey\b/),
     before: 'If the database is away when the server starts, effects with a `key` run after 5 s.',
     after:
       'If the database is away when the server starts, effects with a `key` wait for it, so they keep their order.',
@@ -309,10 +350,10 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
       'While many bodies move, a client extrapolates the distant ones after the tick that it draws. Its steps see that.',
   },
   fieldsAreSettings: {
-    matters: ({ game }) => game.levels.some(({ followsEdition }) => followsEdition),
+    matters: (game) => undeclaredInputs(game).length > 0,
     before: 'A stall or a hidden tab resets an input of a field type, such as an aim, unless you wrap it in `setting`.',
-    after:
-      'An input of a field type keeps its value in a stall or a hidden tab. If it moves or fires, wrap it in `effort`.',
+    after: (game) =>
+      `An input of a field type keeps its value in a stall or a hidden tab: ${list(undeclaredInputs(game))}. If it moves or fires, wrap it in \`effort\`.`,
   },
   listsMissedEvents: {
     matters: ({ game }) => game.events.length > 0,
@@ -322,7 +363,8 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
   recordsEmitters: {
     matters: ({ game }) => game.events.length > 0,
     before: 'The player who caused an event decides when it plays, so that of a thrown item can play late.',
-    after: 'An event plays when the entity that emitted it is drawn at its tick. Each event takes a few more bytes.',
+    after: (game) =>
+      `An event plays when the entity that emitted it is drawn at its tick: ${list(eventNames(game))}. Each takes a few more bytes, and earlier recordings do not replay.`,
   },
   infersGlobalState: {
     matters: (game) => undeclaredGlobals(game).length > 0,
@@ -343,11 +385,9 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
       'A body that can touch nothing skips Rapier. Collisions can round differently, so a pile may fall another way.',
   },
   declaresPositions: {
-    matters: ({ game }) =>
-      game.entities.some(({ fields }) => fields.some(({ field }) => field.smooth || field.kind === 'int')),
+    matters: (game) => positionEffects(game).length > 0,
     before: 'A correction slides every smooth field but a `float32`, unless you set `slide`.',
-    after:
-      'A correction slides only positions and angles, of any number type. Give `{ slide: true }` to a field such as a pitch or a size, and `position` to a type that is not at `x`, `y` and `z`. `ctx.seenBy` has a hidden entity only if its type has a hitbox, an `index` or a `position`, or `interest` places it.',
+    after: positionEffects,
   },
   shedsExtras: {
     matters: () => true,
@@ -369,7 +409,7 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
   },
 }
 
-export function editionChange(game: ProjectGame, from: number, to: number): EditionChange {
+export function editionChange(game: GameWithSource, from: number, to: number): EditionChange {
   const effects = (Object.keys(COLUMNS) as (keyof Defaults)[])
     .filter((name) => defaultsOf(from)[name] !== defaultsOf(to)[name] && COLUMNS[name].matters(game))
     .flatMap((name): Column['after'] | [] => {
@@ -378,7 +418,7 @@ export function editionChange(game: ProjectGame, from: number, to: number): Edit
         ? (column.byValue[String(defaultsOf(to)[name])] ?? [])
         : column[defaultsOf(to)[name] === defaultsOf(1)[name] ? 'before' : 'after']
     })
-    .map((effect) => (typeof effect === 'string' ? effect : effect(game)))
+    .flatMap((effect) => (typeof effect === 'string' ? effect : effect(game)))
   return { from, to, effects }
 }
 
@@ -386,7 +426,7 @@ export function editionChange(game: ProjectGame, from: number, to: number): Edit
  * The editions that the author may consider: the newest, and the first if it would change a game that has the edition
  * after it. Such a game may name no edition because it was written before there were any.
  */
-export function offeredEditions(game: ProjectGame): EditionChange[] {
+export function offeredEditions(game: GameWithSource): EditionChange[] {
   const { edition } = game.game
   const newest = Math.max(...Object.keys(EDITIONS).map(Number))
   const back = edition === IMPLIED_EDITION ? [editionChange(game, edition, 1)] : []
