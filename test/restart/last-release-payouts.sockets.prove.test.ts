@@ -1,18 +1,29 @@
-/** Real processes of 0.6.0 and of this code take each other's matches, with payouts in flight. */
+/** Real processes of earlier releases and of this code take each other's matches, with payouts in flight. */
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import { join } from 'tickmesh/client'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { freePort, freePorts } from '../../scripts/rigs/free-ports.ts'
-import { hasLastRelease, RELEASE_0_6, unpackRelease } from '../cluster/last-release/release-sources.ts'
+import { hasLastRelease, RELEASE_0_6, RELEASE_0_7, unpackRelease } from '../cluster/last-release/release-sources.ts'
 import { asGuest, startBuilt } from '../stored/mine-server.ts'
 import { startPostgres } from '../stores/postgres-process.ts'
 import { bankGame } from './bank-game.ts'
 
 const PATIENCE = { timeout: 45_000 }
 const GAME = 'test/restart/bank-game.ts'
-const roots = { '0.6.0': '', 'this code': resolve(import.meta.dirname, '../..') }
+const roots = { '0.6.0': '', '0.7.0': '', 'this code': resolve(import.meta.dirname, '../..') }
+
+type Player = Awaited<ReturnType<Awaited<ReturnType<typeof bankRig>>['enter']>>
+
+function useRelease(name, commit) {
+  beforeAll(() => {
+    roots[name] = unpackRelease(commit, 'package.json', 'test/package.json')
+    mkdirSync(dirname(`${roots[name]}/${GAME}`), { recursive: true })
+    copyFileSync(`${roots['this code']}/${GAME}`, `${roots[name]}/${GAME}`)
+  })
+  afterAll(() => rmSync(dirname(roots[name]), { recursive: true }))
+}
 
 async function bankRig(flags = []) {
   const folder = mkdtempSync(`${tmpdir()}/tickmesh-bank-`)
@@ -26,11 +37,14 @@ async function bankRig(flags = []) {
     await Promise.all(servers.map((server) => server.stop('SIGKILL')))
     rmSync(folder, { recursive: true })
   })
-  async function start(release, { edition = 3, volume = 'a', more = [`--port=${port}`] } = {}) {
+  async function start(
+    release,
+    { edition = 3, code = `edition-${edition}`, volume = 'a', more = [`--port=${port}`] } = {},
+  ) {
     const source = `import { bankGame } from '${roots[release]}/${GAME}'
       export const { game, rules, options } = bankGame('${folder}', ${edition})`
     mkdirSync(`${folder}/${volume}/dist/server`, { recursive: true })
-    writeFileSync(`${folder}/${volume}/dist/server/code-hash.txt`, `edition-${edition}`)
+    writeFileSync(`${folder}/${volume}/dist/server/code-hash.txt`, code)
     const server = startBuilt(`${folder}/${volume}`, source, ['--drain-ms=5000', ...flags, ...more], roots[release])
     servers.push(server)
     await server.url()
@@ -49,7 +63,7 @@ async function bankRig(flags = []) {
     await expect.poll(() => linesOf('paid').map((line) => line.split(' ')[0]), PATIENCE).toEqual(payouts)
     expect(linesOf('asked')).toEqual(linesOf('paid'))
   }
-  return { folder, touch, output, start, enter, untilAsked, expectPaidOnce }
+  return { folder, touch, linesOf, output, start, enter, untilAsked, expectPaidOnce }
 }
 
 async function database() {
@@ -90,12 +104,7 @@ async function playThrough({ enter, untilAsked, expectPaidOnce }, replace, prepa
 }
 
 describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 }, () => {
-  beforeAll(() => {
-    roots['0.6.0'] = unpackRelease(RELEASE_0_6, 'package.json', 'test/package.json')
-    mkdirSync(dirname(`${roots['0.6.0']}/${GAME}`), { recursive: true })
-    copyFileSync(`${roots['this code']}/${GAME}`, `${roots['0.6.0']}/${GAME}`)
-  })
-  afterAll(() => rmSync(dirname(roots['0.6.0']), { recursive: true }))
+  useRelease('0.6.0', RELEASE_0_6)
 
   describe.each([
     ['0.6.0', 'this code'],
@@ -195,4 +204,78 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
       await expectPaidOnce('1', 'result')
     },
   )
+})
+
+describe.skipIf(!hasLastRelease)('0.7.0, this code, 0.7.0 again, and a last upgrade', { timeout: 420_000 }, () => {
+  useRelease('0.7.0', RELEASE_0_7)
+
+  describe.each([
+    ['one server with SQLite', async () => []],
+    ['three shards with PostgreSQL', async () => ['--shards=3', await database()]],
+  ])('keep the matches and all gold of %s', (_, flagsOf) => {
+    it.each([
+      ['SIGTERM', 'the last upgrade'],
+      ['SIGTERM', 'the rollback'],
+      ['SIGKILL', 'the last upgrade'],
+    ])('after %s, if the bank is down until %s', async (signal, bankReturns) => {
+      const { folder, linesOf, start, enter, untilAsked, expectPaidOnce } = await bankRig(await flagsOf())
+      // A build's hash includes Tickmesh, so each release is other code.
+      const deploy = (release) => start(release, { edition: 4, code: release.replace(/\W/g, '-') })
+      const payoutsIn = (name) => linesOf(name).map((line) => line.split(' ')[0])
+      const [players, due, dueInRelease] = [[], [], []]
+      const seat = async (room) => {
+        const player = await enter(room, players.length + 1)
+        players.push(player)
+        return player
+      }
+      const owe = (...payouts) => due.push(...payouts.map(String))
+      /** The matches that the previous release has left running: one has a player who leaves next, and one ends next. */
+      let inherited: { leaver: Player; winner: Player } | undefined
+      async function settleInherited() {
+        if (inherited === undefined) return
+        const { leaver, winner } = inherited
+        for (const { earn, gold } of [leaver, winner]) expect(await earn(50)).toBe(gold + 50)
+        await leaver.client.leave()
+        winner.client.send('finish', {})
+        owe(leaver.gold + 50, winner.gold + 50)
+      }
+
+      let veteran: Player | undefined
+      for (const [at, release] of ['0.7.0', 'this code', '0.7.0'].entries()) {
+        const server = await deploy(release)
+        veteran ??= await seat('pit')
+        expect(await veteran.earn(30)).toBe(31 + 30 * at)
+        await settleInherited()
+        // Each release ends a match in the room "mint", whose `onDispose` pays, too.
+        const [leaver, winner] = [await seat('pit'), await seat('mint')]
+        await leaver.client.leave()
+        winner.client.send('finish', {})
+        owe(leaver.gold, winner.gold, 'result')
+        inherited = { leaver: await seat('pit'), winner: await seat(`den-${at}`) }
+        await untilAsked(due.length)
+        dueInRelease.push(due.slice(dueInRelease.flat().length))
+        expect(linesOf('paid')).toEqual([])
+        if (at === 2 && bankReturns === 'the rollback') {
+          rmSync(`${folder}/closed`)
+          await expect.poll(() => payoutsIn('paid'), PATIENCE).toEqual(expect.arrayContaining(dueInRelease[2]))
+          // 0.7.0 ignores the outbox, so the last upgrade has rows to deliver.
+          expect(linesOf('paid').length).toBeLessThan(due.length)
+        }
+        await server.stop(signal)
+        // 0.7.0 logs the effects of its ended matches as given up, although their journals stay.
+        if (release === 'this code') expect(server.output()).not.toContain('given up')
+      }
+
+      const last = await deploy('this code')
+      await settleInherited()
+      expect(await veteran.earn(0)).toBe(91)
+      await veteran.client.leave()
+      owe(91)
+      await expectPaidOnce(...due.sort())
+      // The bank has all that the players earned, so their purses must be empty. A kill leaves them locked for a while.
+      for (const { gold } of players) expect((await vi.waitFor(() => enter('hall', gold, 0), PATIENCE)).gold).toBe(0)
+      expect(payoutsIn('asked')).toEqual(due)
+      expect(last.output()).not.toContain('given up')
+    })
+  })
 })
