@@ -2,9 +2,10 @@
 
 export { joinAddress } from './cluster/gossip/addresses.ts'
 export { advertisedHost, CLUSTER_PORT, checkClusterOptions, splitHostPort } from './cluster/net/cluster-options.ts'
+export { mismatchOf } from './connections/version-mismatch.ts'
 export { ownFile } from './database/sqlite-lock-socket.ts'
 export { UNKNOWN_OPERATION } from './database/thread-messages.ts'
-export type { DevMatches } from './dev/dev-matches.ts'
+export type { DevMatches, ResumedMatches } from './dev/dev-matches.ts'
 export { namesInEnvFiles } from './env/env-files.ts'
 export { processVariable } from './env/normalize-setting.ts'
 export { pastOf } from './features/console/replay-buffer-controller.ts'

@@ -4,7 +4,7 @@
  */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import { runToCompletion } from '@tickmesh/shared/internal'
+import { packedLevelOf, runToCompletion } from '@tickmesh/shared/internal'
 import { DebugPause } from '../features/console/debug-pause.ts'
 import type { CrashReport } from '../host/recovery/crash-report.ts'
 import { EDIT_MS } from '../host/recovery/recovery-states.ts'
@@ -21,6 +21,12 @@ import { MemoryJournals } from './memory-journals.ts'
 
 const ENDED: CloseReason = { code: 'SERVER_STOPPING', message: 'The match has ended. Join again to begin a new one.' }
 
+/** What has become of the previous server's matches, by room id. */
+export interface ResumedMatches {
+  readonly resumed: readonly { readonly room: string; readonly game: string; readonly hasSameLevel: boolean }[]
+  readonly ended: readonly string[]
+}
+
 export class DevMatches {
   /** Whether this server's stop leaves its matches here. Otherwise it ends them, with their hooks and saves. */
   keeps = true
@@ -31,6 +37,8 @@ export class DevMatches {
   readonly #journals = new MemoryJournals()
   readonly #effectKeys = new KeyedSideEffectQueues()
   readonly #crash: CrashReport | undefined
+  /** The packed levels of the matches that waited when this server started, by room id. */
+  #levelsBefore = new Map<string, Uint8Array | undefined>()
   #server: (DevServerParts & { readonly keeper: RestartCoordinator }) | undefined
 
   /** With a `crash`, each server can open it anew, and runs no effects. */
@@ -51,6 +59,9 @@ export class DevMatches {
     const lasting = { journals: this.#journals, effectKeys: this.#effectKeys }
     const keeper = new RestartCoordinator({ host, ...lasting, database: database?.saves.database, timer, wallMs, log })
     this.#server = { ...server, keeper }
+    const waiting = [...this.#journals.stopped.values()]
+    this.#levelsBefore = new Map(waiting.map(({ id, journal }) => [id, journal.keyframe.level]))
+    this.#journals.refused.clear()
     // If this server fails to start, the matches wait for the next.
     this.keeps = true
     this.replay = this.#crash && new CrashReplay(this.#crash, server, keeper)
@@ -74,12 +85,20 @@ export class DevMatches {
     return true
   }
 
-  /** Resumes the waiting matches without waiting for a client. Returns whether any match runs. */
-  async resume(): Promise<boolean> {
-    if (this.#server === undefined) return false
+  /** Resumes the waiting matches without waiting for a client. Rooms that this server has created do not count. */
+  async resume(): Promise<ResumedMatches> {
+    if (this.#server === undefined) return { resumed: [], ended: [] }
     const { host, keeper } = this.#server
     await resumeAll(keeper)
-    return host().runner.rooms.size > 0
+    const { refused } = this.#journals
+    const resumed = [...this.#levelsBefore].flatMap(([room, before]) => {
+      const match = host().runner.rooms.get(room)?.match
+      if (match === undefined || refused.has(room)) return []
+      const now = packedLevelOf(match.sim.world)?.bytes
+      const hasSameLevel = before !== undefined && now !== undefined && Buffer.compare(before, now) === 0
+      return { room, game: match.game.id, hasSameLevel }
+    })
+    return { resumed, ended: [...refused] }
   }
 
   /** Pauses all matches until the server stops. */

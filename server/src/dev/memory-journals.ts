@@ -6,6 +6,8 @@ import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 
 export class MemoryJournals implements JournalStore {
   readonly stopped = new Map<string, StoppedRoom>()
+  /** The rooms whose matches could not resume. `DevMatches` clears this for each server. */
+  readonly refused = new Set<string>()
   readonly #running = new Map<string, RoomEpoch>()
 
   get found(): JournalStore['found'] {
@@ -42,6 +44,7 @@ export class MemoryJournals implements JournalStore {
 
   setAside(id: string): string {
     this.drop(id)
+    this.refused.add(id)
     return ''
   }
 }

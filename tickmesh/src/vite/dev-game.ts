@@ -5,6 +5,7 @@ import { NetError } from '@tickmesh/shared/authors'
 import type { Plugin, ViteDevServer } from 'vite'
 import type { GameModule } from '../project/game-module.ts'
 import { BrowserLogBridge } from './browser-log-bridge.ts'
+import { describeResumed, describeSavedLevels } from './describe-edit.ts'
 import { devOptions } from './env-and-settings.ts'
 import { type ExplainedError, explainError } from './explain-error.ts'
 import { FileReadTracker } from './file-read-tracker.ts'
@@ -13,6 +14,7 @@ import { LoopBreaker } from './loop-breaker.ts'
 import { networkOptions } from './network-conditioner.ts'
 import { type Edit, type EditPlan, keepsMatches, planEdit } from './plan-edit.ts'
 import { projectFolder } from './project-folder.ts'
+import { ReplacedVersions } from './replaced-versions.ts'
 import { gameEnvironmentOf, importGame } from './server-environment.ts'
 import { serverLog } from './server-log.ts'
 import { isolated, type RunningGame, startBehindVite } from './start-behind-vite.ts'
@@ -46,6 +48,7 @@ export class DevGame {
   readonly #command: DevCommand | undefined
   readonly #print: Log
   readonly #loops: LoopBreaker
+  readonly #replaced = new ReplacedVersions()
   #hangMs = 0
   #matches: DevMatches | undefined
   /** Set while one server replaces another. */
@@ -128,6 +131,7 @@ export class DevGame {
   #replace(old: GameModule | undefined, next: GameModule): void {
     const plan = planEdit(old, next, this.edit)
     this.#plan = plan
+    if (old !== undefined) this.#replaced.add(old)
     this.edit = {}
     this.#arePagesNew = false
     if (plan.matches === 'end' && this.#command?.crash === undefined) this.#say(plan.line)
@@ -158,7 +162,9 @@ export class DevGame {
       if (matches !== undefined) matches.keeps = (this.#plan?.matches ?? 'end') !== 'end'
       return game.close()
     }
-    if (matches !== undefined && plan !== undefined && plan.matches !== 'end') await this.#resume(matches, plan)
+    if (matches !== undefined && plan !== undefined && plan.matches !== 'end') await this.#resume(matches, plan, module)
+    const savedLevels = plan && crash === undefined && describeSavedLevels(module)
+    if (savedLevels) this.#say(savedLevels)
     await this.#openCrash().catch((error: unknown) => close().then(() => Promise.reject(error)))
     return { ...game, close }
   }
@@ -168,7 +174,8 @@ export class DevGame {
     const { host = false } = server
     const inner = this.#inner
     const exposed = host !== false && host !== 'localhost' && { udpHost: host === true ? '0.0.0.0' : host }
-    const log: Log = (line) => this.#log(line, module.options.log)
+    const log: Log = (line) =>
+      this.#replaced.explains(line, module) ? module.options.log?.(line) : this.#log(line, module.options.log)
     const startAt = (port: number) =>
       startBehindVite(module, { ...networkOptions(plugins), ...exposed, port, log, devMatches })
     const game = await startAt(inner.port).catch((error: unknown) => {
@@ -180,13 +187,14 @@ export class DevGame {
     return game
   }
 
-  async #resume(matches: DevMatches, { line }: EditPlan): Promise<void> {
+  async #resume(matches: DevMatches, { line }: EditPlan, module: GameModule): Promise<void> {
     const hasNewLevel = !this.#arePagesNew && matches.hasNewLevel
     if (hasNewLevel) matches.outdate()
-    const isRunning = await matches.resume()
+    const outcome = await matches.resume()
+    const isRunning = outcome.resumed.length > 0
     // Under plain Vite, its own shortcut restarts the dev server.
     const key = this.#command === undefined ? 'r and Enter' : 'r'
-    this.#say(isRunning ? `The game has changed, and the match continues. Press ${key} to start a new one.` : line)
+    for (const text of isRunning ? describeResumed(outcome, module, key) : [line]) this.#say(text)
     if (hasNewLevel || !isRunning) this.#reloadPages()
     else this.pages.hide()
   }

@@ -37,6 +37,7 @@ export class FileReadTracker {
   readonly #paths = { read: new Set<string>(), listed: new Set<string>(), written: new Set<string>() }
   /** The version of each file just before the newest code first read it. */
   readonly #versions = new Map<string, string>()
+  readonly #scripts = new Set<string>()
   readonly #root: string
   readonly #watch: (file: string) => void
 
@@ -64,6 +65,17 @@ export class FileReadTracker {
     if (!this.#versions.has(file)) this.#versions.set(file, versionOf(file))
   }
 
+  /** Call this when Vite loads a module. An id with a query, such as `rock.tsx?raw`, is not compiled as a script. */
+  noteModule(id: string): void {
+    this.noteVersion(id)
+    if (SCRIPT.test(id)) this.#scripts.add(id)
+  }
+
+  /** True if the server has loaded the file as a script. All its other files are data, whatever their extension. */
+  isScript(file: string): boolean {
+    return this.#scripts.has(file)
+  }
+
   /** True if the newest code has read the file, and the file has changed since. */
   isStale(file: string): boolean {
     return this.#versions.has(file) && this.#versions.get(file) !== versionOf(file)
@@ -82,7 +94,10 @@ export class FileReadTracker {
 
   /** Packages get the real `node:fs`. So this finds the paths that a module passes to them, as in `io.read(path)`. */
   noteNamedFiles(context: Pick<Rollup.PluginContext, 'parse'>, code: string, id: string): void {
-    if (!SCRIPT.test(id) || !ANCHOR_WORDS.test(code)) return
+    if (!SCRIPT.test(id)) return
+    // Another plugin may have loaded it.
+    this.#scripts.add(id)
+    if (!ANCHOR_WORDS.test(code)) return
     for (const { path, by } of anchorsOf(context.parse(code), id).flatMap(({ uses }) => uses)) {
       if (/^(?:read|load)/.test(by) && !path.includes(UNKNOWN)) this.#note('read', path)
       if (/^(?:write|output|save)/.test(by)) this.#note('written', path)

@@ -1,12 +1,13 @@
 /** Decides what a saved edit does to the running matches and the open pages. */
 import { type GameModule, gamesOf } from '../project/game-module.ts'
 import { isServerDefault } from '../project/restart-persistence-default.ts'
+import { hasLevelUpgrade } from './describe-edit.ts'
 
 /** What has happened since the running server started. */
 export interface Edit {
   /** A file of the pages has changed, or may have. */
   reachesPages?: boolean
-  /** A changed file of the server that is not a script, such as a map. */
+  /** A changed file that the server has loaded as data, such as a map. */
   dataFile?: string
   /** The author has asked for a new match. */
   isAfresh?: boolean
@@ -37,9 +38,7 @@ export function planEdit(old: GameModule | undefined, next: GameModule, edit: Ed
 function whyNotKept(old: GameModule, next: GameModule, { dataFile }: Edit): string | undefined {
   for (const option of ['database', 'path'] as const)
     if (old.options[option] !== next.options[option]) return `the option ${option} has changed`
-  const keepsLevel = gamesOf(next).some(
-    ({ game, rules: { upgrade } }) => game.level !== undefined && !(typeof upgrade === 'object' && upgrade.level),
-  )
+  const keepsLevel = gamesOf(next).some((one) => one.game.level !== undefined && !hasLevelUpgrade(one))
   return dataFile !== undefined && keepsLevel
     ? `${dataFile} has changed, and a match gets a new level only from rules.upgrade.level`
     : undefined

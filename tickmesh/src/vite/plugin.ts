@@ -106,7 +106,7 @@ export function tickmesh(options: PluginOptions = {}): Plugin {
         .map((one) => one && withHookFilters(one)),
     load(id) {
       throwIfRefused(this.environment as DevEnvironment, id)
-      if (this.environment.name === GAME_ENVIRONMENT) game?.dataFiles.noteVersion(id)
+      if (this.environment.name === GAME_ENVIRONMENT) game?.dataFiles.noteModule(id)
       return loadPhaserMath(id, 'require')
     },
     async transform(given, id) {
@@ -180,14 +180,13 @@ function fileChanged(game: DevGame, { file, server, type, modules }: HotUpdateOp
   const { reloader, pages, dataFiles } = game
   // A page can cause an error of the server, too, by what it sends.
   if (modules.length > 0) pages.forget()
-  const isCode =
-    gameEnvironmentOf(server).moduleGraph.getModulesByFile(file) !== undefined ||
-    (type !== 'update' && GAME_FILES.some((name) => `${projectFolder(server.config)}/${name}` === file))
+  const isEntry = type !== 'update' && GAME_FILES.some((name) => `${projectFolder(server.config)}/${name}` === file)
+  const isCode = isEntry || gameEnvironmentOf(server).moduleGraph.getModulesByFile(file) !== undefined
   const isOurs = isCode || dataFiles.needsRestart(file, type)
   // Any new file may be the file that was missing.
   if (!isOurs && !reloader.hasFailed) return undefined
   if (environment === GAME_ENVIRONMENT) {
-    const isData = isOurs && !/\.[cm]?[jt]sx?$/.test(file) && !dataFiles.isCurrent(file)
+    const isData = isOurs && !isEntry && !dataFiles.isScript(file) && !dataFiles.isCurrent(file)
     if (isData) game.edit.dataFile = relative(projectFolder(server.config), file)
     // A page may fetch a file without importing it.
     const isImported = server.environments.client.moduleGraph.getModulesByFile(file) !== undefined

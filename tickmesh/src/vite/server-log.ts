@@ -16,12 +16,14 @@ export function isProblem({ level, event }: Pick<LogLine, 'level' | 'event'>): b
 /** Prints problems of the game's server among Vite's lines, each with the places in the author's own code. */
 export function serverLog(logger: Pick<Logger, 'info' | 'warn' | 'error'>, root: string): Log {
   const printed = new Map<string, string>()
-  return ({ level, event, message, stack }) => {
+  return ({ level, event, message, stack, room }) => {
     if (printed.get(event) === message) return
     if (OF_THE_START.has(event)) printed.set(event, message)
     if (event === 'database') logger.info(message, { timestamp: true })
     if (level === 'info' || !isProblem({ level, event })) return
     const places = ownPlaces(stack, root).map((place) => `\n    at ${place}`)
-    logger[level](`${message}${places.join('')}`, { timestamp: true })
+    // The matches of other rooms may continue.
+    const where = event === 'match-not-resumed' && room !== undefined ? `Room ${JSON.stringify(room)}: ` : ''
+    logger[level](`${where}${message}${places.join('')}`, { timestamp: true })
   }
 }
