@@ -31,15 +31,21 @@ export interface WallOptions {
   readonly wholeTiles?: boolean
   /** World units per pixel; 1 by default. With `1 / map.tileWidth`, a tile is one unit wide. */
   readonly scale?: number
+  /** Moves all walls by this many world units, as for a map that does not begin at the world's origin. */
+  readonly offset?: { readonly x: number; readonly y: number }
+  /** Declares that all walls are boxes, so the result is a `BoxWall[]`. Throws if the layer has another shape. */
+  readonly boxes?: boolean
   /** Makes one-way platforms, which stop `moveBox` only from above. Each row of tiles is a platform. */
   readonly oneWay?: boolean
 }
 
 export function layerObstacles(map: TiledMap, name: string | number, options: WallOptions): Obstacle[] {
-  const { scale = 1, oneWay = false } = options
+  const { scale = 1, oneWay = false, offset = { x: 0, y: 0 } } = options
   if (typeof oneWay !== 'boolean')
     throw mapError(`\`oneWay\` is ${shown(oneWay)}.`, 'Give true or false. To select the platforms, use `property`.')
   if (!(scale > 0 && Number.isFinite(scale))) throw mapError(`\`scale\` is ${scale}.`, 'Give a number above 0.')
+  if (!Number.isFinite(offset.x) || !Number.isFinite(offset.y))
+    throw mapError(`\`offset\` has x ${shown(offset.x)} and y ${shown(offset.y)}.`, 'Give two finite numbers.')
   const layer = findLayer(map, name, undefined)
   if (layer.kind === 'image')
     throw mapError(`The layer ${shown(name)} is a picture.`, 'In Tiled, draw its walls on an object layer.')
@@ -70,7 +76,8 @@ export function layerObstacles(map: TiledMap, name: string | number, options: Wa
       'Add `wholeTiles: true` to make them solid, as Phaser does, or `wholeTiles: false` to leave them out.',
     )
   const joined = merged(found, !oneWay)
-  return joined.map((obstacle) => moved(obstacle, (x, y) => ({ x: x * scale, y: y * scale }), scale, scale))
+  const inWorld = (x: number, y: number) => ({ x: x * scale + offset.x, y: y * scale + offset.y })
+  return joined.map((obstacle) => moved(obstacle, inWorld, scale, scale))
 }
 
 const isSlope = (obstacle: Obstacle) => 'points' in obstacle && obstacle.points.length <= 4

@@ -2,7 +2,7 @@
 import { JsonReader, mapError, shown } from './json-reader.ts'
 import { readProperties } from './properties.ts'
 import { classOf, type ObjectSurroundings, readObject } from './read-object.ts'
-import { findFile, isXmlPath, pathFrom, type TiledFiles, withoutExtension } from './tiled-files.ts'
+import { findFile, pathFrom, type TiledFiles, withoutExtension } from './tiled-files.ts'
 import type { TiledObject, TiledTileset } from './tiled-map.ts'
 import { TILE_BITS } from './tiles.ts'
 
@@ -38,7 +38,7 @@ export class ObjectTemplateCache {
     if (template === undefined)
       throw mapError(
         `The template ${shown(path)} is needed for ${user.place}, but readTiled did not get its file.`,
-        `${isXmlPath(path) ? 'It is XML: save it as JSON (.tj). ' : ''}Pass the file in the option \`files\`. Or, ${DETACH}`,
+        `Pass the file in the option \`files\`. Or, ${DETACH}`,
       )
     this.#known.set(path, template)
     return template

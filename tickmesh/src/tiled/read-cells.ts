@@ -1,5 +1,6 @@
 /** Reads the cells of tile layers, from lists or base64, whole or in chunks. */
 import { Gunzip, gzipSync, Unzlib, zlibSync } from 'fflate'
+import { decoders } from '#tiled-decoders'
 import { type JsonReader, mapError, SAVE_AGAIN, shown } from './json-reader.ts'
 import type { Cells } from './tiled-map.ts'
 
@@ -92,10 +93,12 @@ const wrongLength = (place: string, found: number | string, count: number) =>
 
 function fromBase64(data: string, count: number, place: string, layer: JsonReader): number[] {
   const compression = layer.text('compression', '')
-  if (!['', 'zlib', 'gzip'].includes(compression))
+  if (!['', 'zlib', 'gzip', 'zstd'].includes(compression))
     throw mapError(`The compression ${shown(compression)} of ${layer.place} is not supported.`, OTHER_FORMAT)
   const packed = bytesOf(data, place)
-  const bytes = compression === '' ? packed : inflated(packed, compression === 'gzip', count, place)
+  let bytes = packed
+  if (compression === 'zstd') bytes = fromZstd(packed, count, place)
+  else if (compression !== '') bytes = inflated(packed, compression === 'gzip', count, place)
   if (bytes.length !== 4 * count) throw wrongLength(place, bytes.length / 4, count)
   const view = new DataView(bytes.buffer, bytes.byteOffset)
   const cells: number[] = []
@@ -113,10 +116,21 @@ function bytesOf(base64: string, place: string): Uint8Array {
   return new Uint8Array(text.length).map((_, index) => text.charCodeAt(index))
 }
 
+const damaged = (place: string, why: string) =>
+  mapError(`The compressed data of ${place} is damaged or cut off (${why}).`, SAVE_AGAIN)
+
+function fromZstd(packed: Uint8Array, count: number, place: string): Uint8Array {
+  if (decoders.unzstd === undefined)
+    throw mapError(`The compression "zstd" of ${place} can be read only in Node 22.15 or newer.`, OTHER_FORMAT)
+  try {
+    return decoders.unzstd(packed, 4 * count)
+  } catch (error) {
+    throw error instanceof RangeError ? wrongLength(place, `more than ${count}`, count) : damaged(place, String(error))
+  }
+}
+
 /** Stops as soon as the data is longer than it should be. */
 function inflated(packed: Uint8Array, isGzip: boolean, count: number, place: string): Uint8Array {
-  const damaged = (why: string) =>
-    mapError(`The compressed data of ${place} is damaged or cut off (${why}).`, SAVE_AGAIN)
   const space = new Uint8Array(4 * count)
   let length = 0
   const stream = isGzip ? new Gunzip() : new Unzlib()
@@ -128,12 +142,12 @@ function inflated(packed: Uint8Array, isGzip: boolean, count: number, place: str
     for (let at = 0; at < packed.length && length <= space.length; at += PIECE)
       stream.push(packed.subarray(at, at + PIECE), at + PIECE >= packed.length)
   } catch (error) {
-    throw damaged(String(error))
+    throw damaged(place, String(error))
   }
   if (length > space.length) throw wrongLength(place, `more than ${count}`, count)
   const bytes = space.subarray(0, length)
   // fflate does not test checksums. But it computes them when it packs, which is quick without compression.
   const ending = isGzip ? gzipSync(bytes, { level: 0 }).subarray(-8) : zlibSync(bytes, { level: 0 }).subarray(-4)
-  if (ending.some((byte, at) => byte !== packed.at(at - ending.length))) throw damaged('wrong checksum')
+  if (ending.some((byte, at) => byte !== packed.at(at - ending.length))) throw damaged(place, 'wrong checksum')
   return bytes
 }

@@ -25,22 +25,25 @@ interface Reading {
 }
 
 /**
- * Parses a Tiled map in JSON format (`.tmj` or `.json`). `file` is a string, bytes, or parsed JSON. The result is plain
+ * Parses a Tiled map in XML (`.tmx`) or JSON (`.tmj`). `file` is a string, bytes, or parsed JSON. The result is plain
  * data, so it can be a room's level. Throws `BAD_ARGUMENT` if the file is corrupt or unsupported.
  *
  *     const folder = new URL('./maps/', import.meta.url)
  *     const read = (path: string) => readFileSync(new URL(path, folder))
  *     const map = readTiled(read('cave.tmj'), { files: read })
  *
- * Layers may be CSV, or base64 with zlib, gzip or no compression. A map may have up to 16,777,216 cells across all
- * layers. Bytes may be UTF-8 or UTF-16.
+ * Layers may be CSV, or base64 with zlib, gzip or no compression. Zstandard needs Node 22.15. A map may have up to
+ * 16,777,216 cells across all layers. Bytes may be UTF-8 or UTF-16.
  */
 export function readTiled(file: unknown, options: TiledOptions = {}): TiledMap {
   checkOptions('readTiled', options)
   const { files = {} } = options
   const json = parseFile(file, 'map', 'the map')
   if (!json.has('layers'))
-    throw mapError('The data has no "layers", so it is no map of Tiled.', "Give the content of the map's .tmj file.")
+    throw mapError(
+      'The data has no "layers", so it is no map of Tiled.',
+      "Give the content of the map's .tmx or .tmj file.",
+    )
   const orientation = json.oneOf('orientation', ['orthogonal', 'isometric', 'oblique', 'staggered', 'hexagonal'])
   const tileSize = { tileWidth: json.integer('tilewidth', 1), tileHeight: json.integer('tileheight', 1) }
   const tilesets = json.parts('tilesets', 'tileset', []).map((entry) => readTileset(entry, files))

@@ -1,6 +1,7 @@
-/** Turns what authors have of a file (text, bytes or parsed JSON) into JSON, and finds the files that a map names. */
+/** Turns what authors have of a file (JSON or XML, as text or bytes, or parsed JSON) into JSON, and finds the files that a map names. */
 import { encodingOf } from '../platform/text-encoding.ts'
 import { isObject, JsonReader, mapError, SAVE_AGAIN, shown } from './json-reader.ts'
+import { xmlToJson } from './xml-to-json.ts'
 
 /**
  * A map's external tilesets and templates, as strings, bytes or parsed JSON. Pass an object keyed by path or file name,
@@ -9,6 +10,7 @@ import { isObject, JsonReader, mapError, SAVE_AGAIN, shown } from './json-reader
 export type TiledFiles = { readonly [path: string]: unknown } | ((path: string) => unknown)
 
 const EXTENSIONS = { map: 'tmj', tileset: 'tsj', template: 'tj' } as const
+const XML_EXTENSIONS = { map: 'tmx', tileset: 'tsx', template: 'tx' } as const
 type Kind = keyof typeof EXTENSIONS
 
 /** JSON files that are mistaken for maps, by keys that only they have. */
@@ -17,24 +19,31 @@ const FOREIGN: readonly (readonly [keys: readonly string[], name: string, remedy
     // A project, a separate level, and the "super simple export", which spells its key this way.
     ['__header__', 'jsonVersion', 'layerInstances', 'uniqueIdentifer', 'neighbourLevels'],
     'from LDtk',
-    "Turn on the Tiled export in LDtk's project settings. Open the level's .tmx file in Tiled, and save it as JSON (.tmj).",
+    "Turn on the Tiled export in LDtk's project settings, and give the level's .tmx file.",
   ],
   [['ogmoVersion'], 'from Ogmo Editor', 'Build the walls from its JSON yourself, or draw the map in Tiled.'],
-  [['automappingRulesFile'], 'a Tiled project', "Give the map's .tmj file."],
+  [['automappingRulesFile'], 'a Tiled project', "Give the map's .tmx or .tmj file."],
   [['asset'], 'a glTF scene', "Use readGltf from 'tickmesh/gltf'."],
 ]
 
-export function parseFile(file: unknown, kind: Kind, place: string): JsonReader {
+function contentOf(file: unknown, place: string): unknown {
   if (file instanceof Promise) throw mapError(`Got a promise for ${place}.`, 'Await it first: readTiled does not wait.')
   // `import()` and `import.meta.glob` give modules.
   const content = isObject(file) && 'default' in file ? file.default : file
   const text = content instanceof ArrayBuffer || ArrayBuffer.isView(content) ? decode(content, place) : content
-  const json = new JsonReader(typeof text === 'string' ? parseText(text, kind, place) : text, place)
+  return typeof text === 'string' ? parseText(text, place) : text
+}
+
+export function parseFile(file: unknown, kind: Kind, place: string): JsonReader {
+  const json = new JsonReader(contentOf(file, place), place)
   const foreign = json.has('orientation') ? undefined : FOREIGN.find(([keys]) => keys.some((key) => json.has(key)))
   if (kind === 'map' && foreign !== undefined) throw mapError(`The file is ${foreign[1]}, not a Tiled map.`, foreign[2])
   const type = json.text('type', kind)
   if (type !== kind)
-    throw mapError(`The type of ${place} is ${shown(type)}.`, `Give the ${kind}'s .${EXTENSIONS[kind]} file here.`)
+    throw mapError(
+      `The type of ${place} is ${shown(type)}.`,
+      `Give the ${kind}'s .${XML_EXTENSIONS[kind]} or .${EXTENSIONS[kind]} file here.`,
+    )
   return json
 }
 
@@ -49,24 +58,23 @@ function decode(data: ArrayBuffer | ArrayBufferView, place: string): string {
   }
 }
 
-function parseText(whole: string, kind: Kind, place: string): unknown {
+function parseText(whole: string, place: string): unknown {
   // This also removes a byte order mark.
   const text = whole.trim()
-  const saveAsJson = `In Tiled, save the ${kind} as JSON (.${EXTENSIONS[kind]}): File > Save As, or File > Export As.`
   if (text === '') throw mapError(`The file of ${place} is empty.`, SAVE_AGAIN)
   if (/^<(?:!doctype html|html)/i.test(text))
     throw mapError(`Got a web page for ${place}.`, 'Check the address from which the file was fetched.')
   if (text.startsWith('version https://git-lfs'))
     throw mapError(`The file of ${place} is only a pointer of Git LFS.`, 'Run `git lfs pull`.')
-  if (text.startsWith('<')) throw mapError(`The file of ${place} is XML (.tmx, .tsx or .tx).`, saveAsJson)
-  if (/^[^{\n]*\.(?:tm[jx]|ts[jx]|json|ldtkl?)$/i.test(text))
+  if (/^[^{<\n]*\.(?:tm[jx]|ts[jx]|t[jx]|json|ldtkl?)$/i.test(text))
     throw mapError(`Got the path ${shown(text)} for ${place}.`, 'Read or fetch the file, and give its content.')
   if (text.slice(0, 8).includes('\0'))
     throw mapError(`The file of ${place} is UTF-16, but was read as UTF-8.`, 'Give its bytes instead of a string.')
+  if (text.startsWith('<')) return xmlToJson(whole, place)
   try {
     return JSON.parse(text)
   } catch (error) {
-    throw mapError(`The file of ${place} is damaged, or is no JSON (${String(error)}).`, saveAsJson)
+    throw mapError(`The file of ${place} is damaged, or is no JSON (${String(error)}).`, SAVE_AGAIN)
   }
 }
 
@@ -82,21 +90,31 @@ export function pathFrom(from: string, named: string): string {
   return steps.join('/')
 }
 
-export const isXmlPath = (path: string) => /\.(?:tsx|tx|xml)$/i.test(path)
 export const withoutExtension = (path: string) => path.replace(/\.\w+$/, '')
 
 /**
- * Reads a tileset or a template from `files`. Returns undefined if `files` lacks it. If `path` names an XML file, the
- * JSON file of the same name is read instead.
+ * Reads a tileset or a template from `files`. Returns undefined if `files` lacks it. If `path` names an XML file, a JSON
+ * export of the same name takes precedence, because games that predate the XML reader depend on that.
  */
-export function findFile(files: TiledFiles, path: string, kind: Kind): JsonReader | undefined {
+export function findFile(files: TiledFiles, path: string, kind: Exclude<Kind, 'map'>): JsonReader | undefined {
   const stem = withoutExtension(path)
-  const paths = /\.(?:tsj|tj|json)$/i.test(path) ? [path] : [`${stem}.${EXTENSIONS[kind]}`, `${stem}.json`]
-  for (const candidate of paths) {
+  const exports = /\.(?:tsj|tj|json)$/i.test(path) ? [] : [`${stem}.${EXTENSIONS[kind]}`, `${stem}.json`]
+  for (const candidate of [...exports, path]) {
     const file = typeof files === 'function' ? ask(files, candidate) : lookUp(files, candidate)
-    if (file !== undefined && file !== null) return parseFile(file, kind, `the ${kind} ${shown(candidate)}`)
+    if (file === undefined || file === null) continue
+    const place = `the ${kind} ${shown(candidate)}`
+    const content = contentOf(file, place)
+    // The desert.json beside desert.tsx may be the map itself, or a texture atlas.
+    if (candidate === path || isOfKind(content, kind)) return parseFile(content, kind, place)
   }
   return undefined
+}
+
+/** Old versions of Tiled save no `type`. */
+function isOfKind(content: unknown, kind: Exclude<Kind, 'map'>): boolean {
+  if (!isObject(content) || 'layers' in content) return false
+  if ('type' in content) return content.type === kind
+  return (kind === 'template' ? ['object'] : ['tilewidth', 'tiles', 'tileproperties']).some((key) => key in content)
 }
 
 function ask(read: (path: string) => unknown, path: string): unknown {

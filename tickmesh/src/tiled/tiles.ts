@@ -1,6 +1,5 @@
 /** Tiles: which tile is in a cell, how it is flipped, and what its tileset says about it. */
 import { mapError, shown } from './json-reader.ts'
-import { isXmlPath } from './tiled-files.ts'
 import type { TiledFlips, TiledMap, TiledTile, TiledTileLayer, TiledTileset } from './tiled-map.ts'
 
 export const TILE_BITS = 0x0fffffff
@@ -74,10 +73,9 @@ export function tileIn(tileset: TiledTileset, tile: number): TiledTile {
 }
 
 export function missingTileset({ source }: TiledTileset): Error {
-  const first = isXmlPath(source) ? 'It is XML: in Tiled, export it as JSON (.tsj) under the same name. ' : ''
   return mapError(
     `The tileset ${shown(source)} is needed, but readTiled did not get its file.`,
-    `${first}Pass the file in the option \`files\`, or press "Embed Tileset" below the tileset in Tiled.`,
+    'Pass the file in the option `files`, or press "Embed Tileset" below the tileset in Tiled.',
   )
 }
 

@@ -1,6 +1,7 @@
 /** Decides which files a path in server code stands for, and whether they can be a part of the build. */
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { posix } from 'node:path'
+import { isTileset } from '../project/source-files.ts'
 import { type PathUse, UNKNOWN } from './asset-path-finder.ts'
 
 export interface ReferencedFiles {
@@ -45,13 +46,17 @@ export function referencedFiles(
     `^${path.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&').replaceAll(UNKNOWN, '.*')}(?:$|/|(?<=/))`,
   )
   const hasCode = isWithin(file, folder)
-  const paths = contentOf(folder, []).filter((one) => pattern.test(one) && !(hasCode && SCRIPT.test(one)))
+  const paths = contentOf(folder, []).filter((one) => pattern.test(one) && !(hasCode && isScript(one)))
   if (!existsSync(folder) || (rest.length > 0 && paths.length === 0))
     return refused(`does not exist, so it is not copied. If it is made later: ${FROM_WORKING_FOLDER}.`)
   const isOpen = hasCode && (rest.length === 0 || (rest.at(-1) === '' && known.endsWith('/')))
   const warning =
     'may be any file, so all data in that folder is copied. Name files of other folders in one expression.'
   return { paths: [folder, ...paths], ...(isOpen ? { warning } : {}) }
+}
+
+export function isScript(file: string): boolean {
+  return SCRIPT.test(file) && !isTileset(file)
 }
 
 export function isWithin(path: string, folder: string): boolean {

@@ -10,7 +10,7 @@ import { ENV_FILE_LIST } from '../project/env-files.ts'
 import { ANCHOR_WORDS, type Anchor, anchorsOf, type PathUse, UNKNOWN } from './asset-path-finder.ts'
 import { envFilesOf } from './env-and-settings.ts'
 import { projectFolder } from './project-folder.ts'
-import { isWithin, referencedFiles, SCRIPT } from './resolve-asset-paths.ts'
+import { isScript, isWithin, referencedFiles, SCRIPT } from './resolve-asset-paths.ts'
 import { GAME_ENVIRONMENT } from './server-environment.ts'
 
 interface Edit {
@@ -99,8 +99,7 @@ export function edited(code: string, edits: readonly Edit[]): string {
 }
 
 function warningOfScript({ path }: PathUse, script: string | undefined): string | undefined {
-  const needsOthers =
-    script?.startsWith(path) && SCRIPT.test(script) && /['"]\.\.?\//.test(readFileSync(script, 'utf8'))
+  const needsOthers = script?.startsWith(path) && isScript(script) && /['"]\.\.?\//.test(readFileSync(script, 'utf8'))
   return needsOthers
     ? 'is copied without the files that it loads. Import it, or pass its URL to new Worker.'
     : undefined

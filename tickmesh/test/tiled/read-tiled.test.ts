@@ -214,7 +214,7 @@ describe('a tileset in a file of its own', () => {
     }
     const map = readTiled(naming('a.tsx'), { files: noFile })
     expect(wallsOf(map, 'walls', { tiles: (tile) => tile > 2 })).toEqual([{ x: 16, y: 24, width: 32, height: 16 }])
-    expect(() => tileOf(map, 1)).toThrow(/"a.tsx" is needed.*export it as JSON.*Embed Tileset/)
+    expect(() => tileOf(map, 1)).toThrow(/"a.tsx" is needed.*Embed Tileset/)
     expect(() => wallsOf(map, 'walls', { property: 'solid' })).toThrow('"a.tsx" is needed')
   })
 
@@ -239,7 +239,6 @@ describe('files', () => {
   endless.layers.push(endless)
 
   test.each([
-    ['XML', '<?xml version="1.0"?><map/>', /is XML.*save the map as JSON \(\.tmj\)/],
     ['an LDtk project', '{"jsonVersion":"1.5.3","levels":[]}', /from LDtk.*Tiled export/],
     ['an LDtk level', { layerInstances: [] }, /from LDtk/],
     ["LDtk's simple export", { neighbourLevels: [], layers: ['Walls.png'] }, /from LDtk/],
@@ -253,8 +252,8 @@ describe('files', () => {
     ['nothing', undefined, /the map, but it is missing/],
     ['half a file', text.slice(0, 99), /damaged, or is no JSON/],
     ['UTF-16 as text', utf16().toString(), /Give its bytes/],
-    ['a tileset', tileset({ type: 'tileset' }), /"tileset"\. Give the map's \.tmj/],
-    ['zstd', withData(bytesOf([1]), 'zstd'), /"zstd" of the layer "walls".*Tile Layer Format/],
+    ['a tileset', tileset({ type: 'tileset' }), /"tileset"\. Give the map's \.tmx or \.tmj/],
+    ['an unknown compression', withData(bytesOf([1]), 'lzma'), /"lzma" of the layer "walls".*Tile Layer Format/],
     ['a short list', mapOf([tiles(SQUARE, { data: [1] })]), /has 1 cells, but its width and height make 4/],
     ['short data', withData(deflateSync(bytesOf([1])), 'zlib'), /has 1 cells/],
     ['cut data', withData(gzipSync(bytesOf([1, 2, 3, 4])).subarray(0, 15), 'gzip'), /damaged or cut off/],

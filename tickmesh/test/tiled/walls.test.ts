@@ -18,6 +18,18 @@ test('the walls around a room are four rectangles, in pixels or in tiles', () =>
   expect(wallsOf(map, 'walls')[0]).toEqual(box(24, 32, 16, 32))
 })
 
+test('an offset moves walls and scenery after the scale, and `boxes` declares that there are no other shapes', () => {
+  const map = readTiled(mapOf([tiles(drawn('##')), objects([{ ellipse: true, width: 16, height: 16 }])]))
+  const moved = { scale: 1 / 16, offset: { x: 100, y: -5 } }
+  const boxes = wallsOf(map, 'walls', { ...moved, boxes: true })
+  expect(boxes.map(({ x, y, width }) => [x, y, width])).toEqual([[101, -4.5, 2]])
+  expect(sceneryOf(map, 'things', moved)).toEqual([
+    { shape: { kind: 'circle', radius: 0.5, at: { x: 100.5, y: -4.5 } } },
+  ])
+  expect(() => wallsOf(map, 'things', { boxes: true })).toThrow('"things" has a wall that is not a box')
+  expect(() => wallsOf(map, 'walls', { offset: { x: Number.NaN, y: 0 } })).toThrow('`offset` has x NaN')
+})
+
 test('merged walls cover each solid cell once, and no other', () => {
   const row = fc.array(fc.nat(2), { minLength: 7, maxLength: 7 })
   fc.assert(

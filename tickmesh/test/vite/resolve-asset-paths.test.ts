@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join, posix } from 'node:path'
 import { normalizePath, parseAst } from 'vite'
 import { afterAll, expect, it } from 'vitest'
+import { sourceFiles } from '../../src/project/source-files.ts'
 import { anchorsOf } from '../../src/vite/asset-path-finder.ts'
 import { referencedFiles } from '../../src/vite/resolve-asset-paths.ts'
 
@@ -51,4 +52,11 @@ it.each([
   ["read(join(__dirname, 'lost', name))", 'does not exist'],
 ])('copies nothing for %s, and says why', (code, warning) => {
   expect(named(code)).toEqual({ paths: [], warnings: expect.stringContaining(warning) })
+})
+
+it('tells a Tiled tileset beside the code from a React component', () => {
+  writeFileSync(join(root, 'src/set-rock.tsx'), '\ufeff<?xml version="1.0"?>\n<tileset name="rock"/>')
+  writeFileSync(join(root, 'src/set-menu.tsx'), 'export const menu = <tileset name="rock" />')
+  expect(named("read(new URL('./set-' + name, import.meta.url))").paths).toEqual(['src', 'src/set-rock.tsx'])
+  expect(sourceFiles(root).filter((file) => file.endsWith('.tsx'))).toEqual([join(root, 'src/set-menu.tsx')])
 })

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join, relative, resolve } from 'node:path'
 import { addCommand } from '@tickmesh/server/internal'
 import { RUNS_FROM_SOURCES } from '../../project/runs-from-sources.ts'
-import { sourceFiles } from '../../project/source-files.ts'
+import { isTileset, sourceFiles } from '../../project/source-files.ts'
 import { errorsFirst, type PlacedProblem } from '../../testing/check/problem.ts'
 import { CYCLE, CYCLE_CURE, withCycleFirst } from './type-cycle.ts'
 
@@ -100,6 +100,7 @@ function problemsIn(output: string, root: string, isStrict: boolean): PlacedProb
   return [...output.matchAll(DIAGNOSTIC)].flatMap(
     ([, file = 'tsconfig.json', line = 1, column = 1, code = '', text = '']) => {
       const path = relative(root, resolve(root, file)).replaceAll('\\', '/')
+      if (isTileset(resolve(root, file))) return tilesetProblem(path)
       const isForeign = /^\.\.\/|node_modules\//.test(path)
       const stopsCheck = path.endsWith('.json') || (isForeign && SYNTAX.test(code))
       if ((isForeign && !stopsCheck) || OF_A_FRAMEWORK.test(text)) return []
@@ -118,4 +119,10 @@ function problemsIn(output: string, root: string, isStrict: boolean): PlacedProb
       }
     },
   )
+}
+
+function tilesetProblem(path: string): PlacedProblem {
+  const message = 'TypeScript takes this Tiled tileset for code, and then reports no type errors.'
+  const remedy = `Add "${path}" to "exclude" in tsconfig.json, or move your maps to a folder that it does not include.`
+  return { level: 'warning', code: 'TYPE_ERROR', where: 'types', place: `${path}:1:1`, message, remedy }
 }

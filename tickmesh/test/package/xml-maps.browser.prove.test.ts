@@ -1,0 +1,109 @@
+/** An author's game with Tiled's XML files, on the server and offline, with the packed package, in Chromium. */
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import type { Browser } from 'playwright-core'
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
+import { freePort } from '../../../scripts/rigs/free-ports.ts'
+import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { run } from './commands.ts'
+import { PackedPackage } from './packed-package.ts'
+
+const SLOW = 600_000
+const TILESET = `<?xml version="1.0" encoding="UTF-8"?>
+<tileset name="rock" tilewidth="8" tileheight="8" tilecount="1" columns="1">
+ <image source="../rock.png" width="8" height="8"/>
+ <tile id="0"><properties><property name="word">a &amp;\r\n<![CDATA[<b>]]></property></properties></tile>
+</tileset>`
+const FILES = {
+  'maps/rock.tsx': TILESET,
+  'maps/chest.tx': '<template><tileset firstgid="1" source="rock.tsx"/><object name="chest" gid="1"/></template>',
+  'maps/cave.tmx': `<?xml version="1.0" encoding="UTF-8"?>
+<!DOCTYPE map SYSTEM "map.dtd">
+<map orientation="orthogonal" width="2" height="1" tilewidth="8" tileheight="8">
+ <tileset firstgid="1" source="rock.tsx"/>
+ <layer name="ground" width="2" height="1"><data encoding="csv">1,0</data></layer>
+ <objectgroup><object id="1" template="chest.tx" x="4" y="8"/></objectgroup>
+</map>`,
+  'src/game.ts': `import { defineGame, level } from 'tickmesh'
+import type { TiledMap } from 'tickmesh/tiled'
+export const game = defineGame({ id: 'caves', edition: 5, level: level<TiledMap>(), input: {}, entities: {} })`,
+  'src/server.ts': `import { readFileSync } from 'node:fs'
+import { defineRules } from 'tickmesh'
+import { readTiled } from 'tickmesh/tiled'
+import { game } from './game.ts'
+export { game }
+const read = (path: string) => readFileSync(new URL(\`../maps/\${path}\`, import.meta.url))
+export const rules = defineRules(game, { onCreate: (room) => room.setLevel(readTiled(read('cave.tmx'), { files: read })) })`,
+  'src/page.ts': `import { defineRules } from 'tickmesh'
+import { join } from 'tickmesh/client'
+import { playLocally } from 'tickmesh/local'
+import { objectsOf, readTiled } from 'tickmesh/tiled'
+import { game } from './game.ts'
+const files = import.meta.glob('../maps/*.{tmx,tsx,tx}', { query: '?raw', eager: true })
+const rules = defineRules(game, { onCreate: (room) => room.setLevel(readTiled(files['../maps/cave.tmx'], { files })) })
+const [offline, online] = await Promise.all([playLocally(game, rules), join(game, '/tickmesh', { timeoutMs: 120_000 })])
+const problem = await Promise.resolve('<map>\\n<layer>\\n</map>').then(readTiled).catch(String)
+const isSame = JSON.stringify(offline.level) === JSON.stringify(online.level)
+document.title = JSON.stringify([isSame, objectsOf(offline.level)[0]?.properties.word, /malformed.*line 3/.test(String(problem))])`,
+}
+
+let packed: PackedPackage
+let browser: Browser
+let folder: string
+
+async function write(files: Readonly<Record<string, string>>): Promise<void> {
+  for (const [name, text] of Object.entries(files)) {
+    await mkdir(dirname(join(folder, name)), { recursive: true })
+    await writeFile(join(folder, name), text)
+  }
+}
+
+beforeAll(async () => {
+  packed = await PackedPackage.install('xml maps ')
+  folder = join(packed.folder, 'caves')
+  await run(packed.folder, ['npx', 'tickmesh', 'new', 'caves', '--starter', 'dots'])
+  await run(folder, ['npm', 'install'])
+  for (const old of ['src', 'test']) await rm(join(folder, old), { recursive: true })
+  await write(FILES)
+  await run(folder, ['npm', 'run', 'build'])
+  browser = await launchChromium()
+}, SLOW)
+
+afterEach(() => packed.stop())
+
+afterAll(async () => {
+  await browser?.close()
+  await packed?.remove()
+})
+
+it.each(['dev', 'start'])(
+  'under npm run %s, the server and an offline game read the same map',
+  async (script) => {
+    const port = await freePort()
+    const url = await packed.serve(folder, port, ['npm', 'run', script, '--', '--port', String(port)])
+    const page = await browser.newPage()
+    page.on(
+      'pageerror',
+      (error) => void page.evaluate((text) => Object.assign(document, { title: text }), String(error)),
+    )
+    await page.goto(url, { timeout: 120_000 })
+    await expect.poll(() => page.title(), { timeout: 60_000 }).toBe(JSON.stringify([true, 'a &\n<b>', true]))
+    await page.close()
+  },
+  SLOW,
+)
+
+it('the page has no XML parser', async () => {
+  const paths = (await readdir(join(folder, 'dist'), { recursive: true })).filter((path) => path.endsWith('.js'))
+  const code = (await Promise.all(paths.map((path) => readFile(join(folder, 'dist', path), 'utf8')))).join()
+  const parser = await readFile(join(folder, 'node_modules/@rgrove/parse-xml/dist/lib/Parser.js'), 'utf8')
+  const has = (text: string) => ['DOMParser', 'Missing end tag'].filter((word) => text.includes(word))
+  expect([has(code), has(parser)]).toEqual([['DOMParser'], ['Missing end tag']])
+})
+
+it('tickmesh check passes, and says what to do about a tileset among the sources', { timeout: SLOW }, async () => {
+  await write({ 'src/rock.tsx': TILESET })
+  const output = await run(folder, ['npx', 'tickmesh', 'check'])
+  expect(output).toMatch(/takes this Tiled tileset for code[\s\S]*"exclude"/)
+  expect(output).not.toMatch(/TS\d{4}/)
+})
