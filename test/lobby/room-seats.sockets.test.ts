@@ -162,3 +162,20 @@ it.each([
   // The list may still show that room as open.
   expect(idOf(await join(game, await visitor.quickMatch()))).not.toMatch(/^main/)
 })
+
+it('in a cluster without keys, `find` leads a player back into its locked room', { tags: ['long'] }, async () => {
+  const game = defineGame({ id: 'locks', edition: 5, maxPlayers: 8, input: {}, entities: {} })
+  const rules = defineRules(game, { onJoin: (room) => room.list({ state: 'closed' }) })
+  const cluster = { cluster: 'test', name: 'a', port: 0, found: 'alone' as const }
+  const server = await serve(game, rules, { ...PLAIN, cluster, authenticate: ({ auth }) => auth })
+  onTestFinished(() => inBackground(server.close()))
+  const room = await join(game, server.url, { auth: 'ann' })
+  onTestFinished(() => void room.leave())
+  const find = async (auth: string) => {
+    const visitor = await lobby(game, server.url, { name: auth, auth })
+    lobbies.push(visitor)
+    return visitor.find('main')
+  }
+  await expect(find('bob')).rejects.toThrow(/ROOM_FULL.*closed/)
+  expect((await find('ann')).room).toBe('main')
+})

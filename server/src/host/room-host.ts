@@ -206,8 +206,13 @@ export class RoomHost<S extends Shape = Shape> {
   }
 
   /** Like `reserve`, for players who stay together: all get a seat, or none. In a rush they wait in line. For the lobby. */
-  reserveAll(room: string, identities: readonly unknown[], ms?: number): Promise<ReservedSeats> {
-    return this.admission.reservations.reserve(room, identities, { ms })
+  reserveAll(
+    room: string,
+    identities: readonly unknown[],
+    ms?: number,
+    askers?: readonly unknown[],
+  ): Promise<ReservedSeats> {
+    return this.admission.reservations.reserve(room, identities, { ms, askers })
   }
 
   /** Reserves seats for travellers whom another shard sends here. Throws NOT_READY unless the room runs here. */

@@ -32,6 +32,8 @@ export interface ReservedSeats {
 interface Terms {
   readonly ms: number | undefined
   readonly skipsLine?: boolean
+  /** The identities for which a lock is checked, if no seats are reserved for them. */
+  readonly askers?: readonly unknown[] | undefined
 }
 
 interface ReservationParts {
@@ -70,7 +72,7 @@ export class SeatReservations {
   async reserve(
     id: string,
     identities: readonly unknown[],
-    { ms = USUAL_RESERVATION_MS, skipsLine = false }: Terms,
+    { ms = USUAL_RESERVATION_MS, skipsLine = false, askers = identities }: Terms,
   ): Promise<ReservedSeats> {
     const { tickets } = this.parts
     if (tickets === undefined && identities.length > 0) {
@@ -97,7 +99,7 @@ export class SeatReservations {
     const isFirst = identities.length === 1 && room.seats.free.taken === 0
     if (room.lifecycle.awaitsSeats && !isFirst) await this.awaitSeats(room)
     // A cluster without keys asks for no tickets, and must hear of the lock all the same.
-    if (isLocked(room.match) && room.seats.free.freeForPeople(identities) === 0) throw noSeat(id, room.match)
+    if (isLocked(room.match) && room.seats.free.freeForPeople(askers) === 0) throw noSeat(id, room.match)
     const known = room.lifecycle.awaitsSeats ? {} : { seats: room.match.seats }
     if (tickets === undefined || identities.length === 0) return { tickets: [], ...known }
     const ticketIds = identities.map(() => randomId(this.options.entropy))

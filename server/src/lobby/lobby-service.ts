@@ -59,8 +59,12 @@ export interface LobbyMembers {
 /** The parts of the cluster that the lobby server uses. */
 export type LobbyBackend = Omit<LobbyService, 'attach' | 'holdSeats'>
 
-/** Reserves a seat for each identity in a room that runs here, or rejects with a NetError. */
-export type ReserveSeats = (room: string, identities: readonly unknown[]) => Promise<ReservedSeats>
+/** Reserves a seat for each identity in a room that runs here, or rejects with a NetError. `askers` get none. */
+export type ReserveSeats = (
+  room: string,
+  identities: readonly unknown[],
+  askers?: readonly unknown[],
+) => Promise<ReservedSeats>
 
 /** Reserves seats for travellers in a room that runs here, or throws a NetError. */
 export type HoldSeats = (room: string, version: string, travelIds: readonly string[]) => void
@@ -348,12 +352,9 @@ export class LobbyService {
     const { room, players = [] } = readSeatRequest(body) ?? {}
     if (room === undefined || players.length === 0) return MALFORMED
     return answerOf(async () => {
-      if (this.#encrypts)
-        return this.#reserve(
-          room,
-          players.map(({ identity }) => identity ?? undefined),
-        )
-      return { ...(await this.#reserve(room, [])), tickets: players.map(() => '') }
+      const identities = players.map(({ identity }) => identity ?? undefined)
+      if (this.#encrypts) return this.#reserve(room, identities)
+      return { ...(await this.#reserve(room, [], identities)), tickets: players.map(() => '') }
     })
   }
 }

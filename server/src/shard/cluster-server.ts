@@ -178,7 +178,7 @@ export class ClusterServer {
           create: (request) => finder.create(request),
           sleeps: (id, version) => this.#host?.sleeping.has(id, version),
         },
-      (room, identities) => this.#keepSeats(room, identities),
+      (...asked) => this.#keepSeats(...asked),
       keyring.encrypts,
     )
     const { timer, entropy, log, ranks, chat, region } = parts
@@ -412,7 +412,7 @@ export class ClusterServer {
     this.#lobbyService.attach(this.#lobby.parties, (...asked) => host.holdSeats(...asked))
   }
 
-  async #keepSeats(room: string, identities: readonly unknown[]): Promise<ReservedSeats> {
+  async #keepSeats(room: string, identities: readonly unknown[], askers?: readonly unknown[]): Promise<ReservedSeats> {
     const host = this.#host
     if (host === undefined || this.#rooms?.epochOf(room) === undefined)
       throw new NetError(
@@ -420,7 +420,7 @@ export class ClusterServer {
         `the room "${room}" does not run on this shard at the moment.`,
         'Try again in a second.',
       )
-    return host.reserveAll(room, identities, SEAT_MS)
+    return host.reserveAll(room, identities, SEAT_MS, askers)
   }
 
   /**
