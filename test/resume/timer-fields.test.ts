@@ -161,3 +161,24 @@ it.each([
     expect(crop.ends).toBe(1)
   },
 )
+
+it.each([
+  ['upgrade', NEXT.upgrade],
+  ['faster', NEXT.faster],
+  ['waking', {}],
+  ['waking', NEXT.upgrade],
+])('a frozen step sees the end that it has missed after: %s (%#)', { tags: ['long'] }, async (way, next) => {
+  const yard = new ResumeRig(gameOf(next), {}, { game: gameOf(), rules: {} })
+  await yard.join('ann')
+  const { id } = yard.room.spawn('crop', { wait: 0.5 })
+  const { match, culprits } = yard.core.core
+  const [culprit, lastTick] = [{ kind: 'step', entity: id, type: 'crop' }, match.tick + 9_000]
+  const drop = { culprit, measure: 'paused', failedTick: match.tick, untilTick: lastTick, lastTick }
+  culprits.leaveOut([drop], match.random.state(), () => {})
+  yard.rig.run(1_000)
+  expect([yard.room.world.crop.at(0).wait, yard.room.world.crop.at(0).ends]).toEqual([0, 0])
+  await (WAYS[way] ?? WAYS.move).go(yard)
+  yard.core.core.features.add({ keepsOpen: true })
+  yard.rig.run(12_000)
+  expect(yard.room.world.crop.at(0).ends).toBe(1)
+})

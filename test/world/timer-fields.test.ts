@@ -382,6 +382,93 @@ describe('each reader sees one end of a timer', () => {
     expect(ends()).toEqual([1, 1, 1, 1])
   })
 
+  /** Ann's hero has a `motion`, so guesses skip its step. The step or `onTick` throws in the ticks of `bugs`. */
+  async function stalling(seconds: number) {
+    const bugs = { step: (_tick: number): boolean => false, onTick: (_tick: number): boolean => false }
+    const step = (hero, { light }, ctx) => {
+      if (!ctx.predicting && bugs.step(ctx.tick)) throw new Error('a bug')
+      if (ranOut(hero, 'fuse')) hero.ends++
+      if (light) hero.fuse = seconds
+    }
+    const onTick = ({ tick, world }) => {
+      if (bugs.onTick(tick)) throw new Error('a bug')
+      for (const hero of world.hero) if (ranOut(hero, 'fuse')) hero.hits++
+    }
+    const { game, rules } = fuses({ hero: { step, motion() {} }, rules: { rests: false, onTick } })
+    const cluster = new SpectatedCluster(game, Array(3).fill({ game, rules, rebalance: false, development: false }))
+    const uplink = new FrozenLink(false)
+    cluster.tapClient = uplink.tap
+    const ann = await cluster.join()
+    await cluster.run(1_500)
+    const room = () => cluster.owner.server.host.runner.roomNamed('main').forRules
+    const hero = () => room().world.hero.at(0)
+    return {
+      ...{ cluster, uplink, ann, bugs, room, hero },
+      /** Freezes the reader for 2 s, and returns its last frozen tick. */
+      freeze(reader: keyof typeof bugs) {
+        const tick = room().tick + 2
+        bugs[reader] = (now) => now === tick || now === tick + 1
+        return tick + 2 * RATE
+      },
+      async runTo(tick: number) {
+        while (room().tick < tick) await cluster.run(25)
+      },
+      async ends() {
+        uplink.thaw()
+        await cluster.run(6_000)
+        return [hero().ends, hero().hits]
+      },
+    }
+  }
+
+  it.each([
+    [-6, 3],
+    [-3, 0],
+    [-2, 40],
+    [1, 6],
+  ])('if inputs stall from %d to %d ticks after a freeze ends', LONG, async (from, to) => {
+    const match = await stalling(1)
+    match.hero().fuse = 1
+    const backTick = match.freeze('step')
+    await match.runTo(backTick + from)
+    match.uplink.freeze()
+    await match.runTo(backTick + to)
+    expect(await match.ends()).toEqual([1, 1])
+  })
+
+  it('if the room migrates after a freeze, while guesses still skip the step', LONG, async () => {
+    const match = await stalling(1)
+    match.hero().fuse = 1
+    const backTick = match.freeze('step')
+    await match.runTo(backTick - 6)
+    match.uplink.freeze()
+    await match.runTo(backTick + 4)
+    expect(match.hero().ends).toBe(0)
+    match.cluster.tapClient = (link) => link
+    expect(await match.cluster.move()).toBe('moved')
+    expect(await match.ends()).toEqual([1, 1])
+  })
+
+  it('if guesses skip the end, and the late step throws', LONG, async () => {
+    const match = await stalling(1)
+    match.hero().fuse = 0.4
+    match.uplink.freeze()
+    await match.runTo(match.room().tick + 10)
+    expect(match.hero().ends).toBe(0)
+    let throws = 1
+    match.bugs.step = () => throws-- > 0
+    expect(await match.ends()).toEqual([1, 1])
+  })
+
+  it.each([250, 350])('if late ticks of %d ms start and end it while `onTick` is left out', LONG, async (stallMs) => {
+    const match = await stalling(0.05)
+    await match.runTo(match.freeze('onTick') - 25)
+    match.ann.press('light')
+    match.uplink.freeze()
+    await match.cluster.run(stallMs)
+    expect(await match.ends()).toEqual([1, 1])
+  })
+
   it.each([-1, 0, 1])('if an earlier step puts its entity to sleep %d ticks after the end', async (ticks) => {
     let sleepTick = 0
     const step = (hero, _input, ctx) => {

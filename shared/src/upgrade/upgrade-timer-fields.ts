@@ -11,11 +11,11 @@ export function resumeTimerFields(old: World, next: World, conversion: SchemaCon
       timers.advanceRow(next.ints, row, old.tick, 0)
     timers.followSleep(next.ints, next.tick)
   }
-  keepNewestEnds(old, next, conversion)
+  keepPastEnds(old, next, conversion)
 }
 
-/** Restores the end ticks of timers that ran out in the last tick, because `onTick` has yet to see them. */
-function keepNewestEnds(old: World, next: World, { from, renames }: SchemaConversion): void {
+/** Restores the end ticks of timers that have run out, because `onTick` or a skipped step may have yet to see them. */
+function keepPastEnds(old: World, next: World, { from, renames }: SchemaConversion): void {
   for (const { name, fields } of from.entities) {
     const table = old.byName[name]
     const offsets = table?.type.timers?.offsetsByName
@@ -27,8 +27,11 @@ function keepNewestEnds(old: World, next: World, { from, renames }: SchemaConver
       const [offset, newOffset] = [offsets.get(fields[at]?.name ?? ''), newOffsets.get(field.name)]
       if (offset === undefined || newOffset === undefined) continue
       for (let row = 0; row < table.count; row++) {
-        const newRow = old.ints[offset + row] === old.tick ? newTable.rowOf(table.viewAt(row).id) : -1
-        if (newRow >= 0 && next.ints[newOffset + newRow] === 0) next.ints[newOffset + newRow] = next.tick
+        const endTick = old.ints[offset + row] ?? 0
+        const newEndTick = endTick - old.tick + next.tick
+        if (endTick <= 0 || endTick > old.tick || newEndTick <= 0) continue
+        const newRow = newTable.rowOf(table.viewAt(row).id)
+        if (newRow >= 0 && next.ints[newOffset + newRow] === 0) next.ints[newOffset + newRow] = newEndTick
       }
     }
   }

@@ -13,7 +13,7 @@ import type { SavedEntity } from './saved-entity.ts'
 
 const MAX_ROWS = 16_384
 
-/** The entities whose steps are skipped since `fromTick`, and have missed the end of one of their timers. */
+/** The entities whose steps are skipped since `fromTick`, and have missed the end of a timer. */
 export const MISSED_TIMERS = table<{ readonly id: number; readonly fromTick: number }>({
   kind: 'missed-timer',
   lasts: 'session',
@@ -26,6 +26,8 @@ export class MissedTimers implements StateOwner {
   readonly state = MISSED_TIMERS
   /** The newest tick of the room in which a step was skipped, or a late tick has run. */
   lastIrregularTick = -2
+  /** The tick in which an entity came back from a freeze in which it missed an end. `LeftOutTimerReaders` sets this. */
+  backTickOf: ((id: number) => number | undefined) | undefined = undefined
   private readonly sim: Simulation
   private readonly seats: readonly (OpenTicks | undefined)[]
   private readonly rows = new ReplicatedTable(MISSED_TIMERS)
@@ -83,8 +85,10 @@ export class MissedTimers implements StateOwner {
   private noteEntity(entity: SavedEntity, tick: number): void {
     const { id, ints, row } = entity.view
     const offsets = entity.type.timers?.offsets
-    if (offsets === undefined || entity.steps.skippedTo !== tick) return
+    if (entity.steps.skippedTo !== tick) return
     const fromTick = this.firstSkippedTick(id, entity, tick + 1)
+    if (this.backTickOf?.(id) === fromTick && this.rows.get(id)?.fromTick !== fromTick) this.rows.set({ id, fromTick })
+    if (offsets === undefined) return
     for (let n = 0; n < offsets.length && this.rows.get(id)?.fromTick !== fromTick; n++) {
       const endTick = ints[(offsets[n] as number) + row] as number
       if (endTick >= fromTick && endTick <= tick) this.rows.set({ id, fromTick })

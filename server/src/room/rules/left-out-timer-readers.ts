@@ -27,7 +27,7 @@ export interface LeftOutReader {
 
 export const LEFT_OUT_READERS = table<LeftOutReader>({
   kind: 'left-out-reader',
-  lasts: 'session',
+  lasts: 'world',
   fields: { key: COUNT, fromTick: COUNT, backTick: COUNT },
   max: MAX_ROWS,
   forgetsOldest: true,
@@ -49,6 +49,11 @@ export class LeftOutTimerReaders implements StateOwner {
   constructor(match: Match, late: MissedTimers | undefined) {
     this.#match = match
     this.#late = late
+    if (late !== undefined) late.backTickOf = (id) => this.#rows.get(id - ON_TICK)?.backTick
+  }
+
+  get revision(): number {
+    return this.#rows.revision
   }
 
   /** Call this in place of the reader. */
@@ -57,11 +62,15 @@ export class LeftOutTimerReaders implements StateOwner {
     // `onTick` sees the world of the tick before. A step with an earlier tick is a late one, which was noted at its time.
     if (reader !== ON_TICK && world.tick !== this.#match.tick) return
     const key = reader - ON_TICK
-    if (this.#rows.get(key)?.backTick !== 0) {
+    const row = this.#rows.get(key)
+    if (row?.backTick !== 0) {
+      // Guesses may have skipped the step just before, and even since it was last left out.
+      const firstTick = this.#late?.firstSkippedTickOf(reader) ?? world.tick
       if (world.tick !== this.#scannedTick) this.#hasEnd = ticksUntilTimerEnds(world, world.tick - 1) === 1
       this.#scannedTick = world.tick
-      if (!this.#hasEnd) return
-      this.#rows.set({ key, fromTick: world.tick, backTick: 0 })
+      // The scan misses an end that late ticks add later. A row for each frozen entity would cost too much to cover that.
+      if (reader > 0 && !this.#hasEnd && firstTick === world.tick) return
+      this.#rows.set({ key, fromTick: row?.backTick === firstTick ? row.fromTick : firstTick, backTick: 0 })
     }
     this.#leftOut.add(key)
     this.#nextUpdateTick = 0
@@ -95,7 +104,9 @@ export class LeftOutTimerReaders implements StateOwner {
     this.#rows.note(notes, which)
   }
 
-  adopt(context: ResumeContext): void {
-    this.#rows.adopt(context)
+  adopt({ stateTables, match }: ResumeContext): void {
+    // A world that has used up its ticks counts from the start again.
+    for (const row of stateTables.rowsOf(LEFT_OUT_READERS))
+      if (Math.max(row.fromTick, row.backTick) <= match.tick) this.#rows.set(row)
   }
 }

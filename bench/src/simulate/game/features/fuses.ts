@@ -24,17 +24,17 @@ export const fuses: MakeFeature = (stage) => ({
     onTick({ id, tick, world }) {
       for (const table of world.table) {
         // This hook runs before the steps, so the world is that of the tick before.
-        const isDue = table.wickEndTick === tick - 1
+        const isDue = table.wickEndTick <= tick - 1
         const isFirst = table.wickEndTick === 0
-        const isMissed = table.wickEndTick < tick - 1
-        // The retry after a throw may leave out this hook, which then sees the end later.
-        if (!isFirst && (isMissed ? !stage.has('culprits') : ranOut(table, 'wick') !== isDue))
+        // The retry after a throw may leave out this hook, which must then see the end when it next runs.
+        const isLate = table.wickEndTick < tick - 1 && !stage.has('culprits')
+        if (!isFirst && (isLate || ranOut(table, 'wick') !== isDue))
           stage.accuse('timer field in the wrong tick', `${id}: tick ${tick}, due after ${table.wickEndTick}`)
-        if (!(isFirst || isDue || isMissed)) continue
+        if (!isDue) continue
         table.wick = TABLE_SECONDS
         table.wickEndTick = tick - 1 + TABLE_SECONDS * TICK_RATE
       }
-      for (const { owner, wrongEnds } of stage.has('culprits') ? [] : world.hero)
+      for (const { owner, wrongEnds } of world.hero)
         if (wrongEnds > 0) stage.accuse('timer field ran out twice or never', `${id}: seat ${owner}, tick ${tick}`)
     },
   }),
