@@ -1,4 +1,6 @@
-/** An `async` `onJoin` that is interrupted runs again. That splits no trade, and doubles no gift. In virtual time. */
+/** An `async` `onJoin` that is interrupted runs again, unless it has committed a stake. That splits no trade, and doubles no gift. In virtual time. */
+
+import { joinThrough } from '@tickmesh/client'
 import { defineCharacter, defineGame, grid, int, request } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { hostsRig } from './hosts-rig.ts'
@@ -9,7 +11,7 @@ const give = (player, gold) => purse.change(player, (own) => Object.assign(own, 
 const annOf = (room) => room.players.get(1)
 
 /** Bob's first `onJoin` calls `steps` one by one, and waits for the test after each. His later ones call `again`. */
-async function joining(steps, { edition = 5, again = () => {}, onEffect = () => {}, more = {} } = {}) {
+async function joining(steps, { edition = 5, again = () => {}, onEffect = () => {}, more = {}, retries = false } = {}) {
   const game = defineGame({
     ...{ id: 'table', edition, tickRate: 10, input: {} },
     entities: { pot: { fields: { gold: int(0, 99) } } },
@@ -46,10 +48,19 @@ async function joining(steps, { edition = 5, again = () => {}, onEffect = () => 
   const room = () => rig.route().host.runner.roomNamed('den')
   await rig.join('ann', 'den', game)
   await rig.run(500)
-  rig.enter('bob', 'den', game).catch(() => {})
+  const options = { auth: 'bob', room: 'den', retryMs: 60_000, onRetry() {} }
+  const joined = retries
+    ? joinThrough(game, 'ws://den.test/', rig.clientHost(), rig.dial, options)
+    : rig.enter('bob', 'den', game)
+  const outcome = joined.then(
+    () => 'joined',
+    ({ code }) => code,
+  )
   const waitedMs = await rig.run(8_000, () => gates.length > 0)
   return {
-    ...{ rig, room, waitedMs },
+    ...{ rig, game, room, waitedMs },
+    /** How Bob's first `join` ends, and how often his `onJoin` has run by then. */
+    outcome: async () => [await rig.finish(outcome), tries],
     booked: () => [...ledger.values()],
     goOn() {
       gates.shift()()
@@ -77,14 +88,19 @@ async function joining(steps, { edition = 5, again = () => {}, onEffect = () => 
       rig.start({ game, rules })
       await rig.run(1_000)
     },
+    async disconnect() {
+      first.links[1].close({ code: 'CONNECTION_LOST', message: '' })
+    },
+    timeout: () => rig.run(10_000),
     async deploy() {
       await first.stop(5_000)
       rig.start({ game, rules })
       await rig.run(1_000)
     },
-    /** Lets Bob join again. */
+    /** Lets Bob join again. Unless his client has retried, the server may take this join for that retry. */
     async gold() {
-      const bob = await rig.join('bob', 'den', game)
+      const join = () => rig.join('bob', 'den', game)
+      const bob = await (retries ? join() : join().catch(join))
       return (await rig.finish(bob.request('look', {}))).gold
     },
   }
@@ -125,6 +141,61 @@ describe.each(Object.entries(STAKES))('a stake in %s', (kind, [put, count]) => {
     if (orders[order].length > 1) await table.goOn()
     await table[fault]()
     expect([await table.gold(), count(table.room().forRules), table.booked()]).toEqual([9, 1, ['stake']])
+  })
+})
+
+describe.each([4, 5])('in edition %i, one join of a client that retries', (edition) => {
+  const pot = (room) => void room.world.pot.at(0).gold++
+  const fee = (room, player) => void [give(player, -3), pot(room)]
+  const join = (hook) => joining([hook], { edition, again: hook, retries: true })
+
+  it.each(['throw', 'restart', 'deploy', 'kill', 'disconnect', 'timeout'])(
+    'pays its fee once across a %s, and the next join is admitted',
+    { tags: ['long'] },
+    async (fault) => {
+      const table = await join(fee)
+      await table[fault]()
+      expect(await table.outcome()).toEqual(['JOIN_REFUSED', 1])
+      expect([await table.gold(), table.room().forRules.world.pot.at(0).gold]).toEqual([4, 2])
+    },
+  )
+
+  it.each([
+    ['an effect before a change of the room', (room) => void [room.effect('book', 'fee'), pot(room)]],
+    ['an effect after a change of the room', (room) => void [pot(room), room.effect('book', 'fee')]],
+    ["another player's character", (room) => void give(annOf(room), 1)],
+  ])('is refused after %s', async (_, hook) => {
+    const table = await join(hook)
+    await table.throw()
+    expect(await table.outcome()).toEqual(['JOIN_REFUSED', 1])
+  })
+
+  it('pays its fee once if the hook rejects', async () => {
+    const table = await joining([fee, () => Promise.reject(new Error('a mistake'))], { edition, retries: true })
+    await table.goOn()
+    expect(await table.outcome()).toEqual(['JOIN_REFUSED', 1])
+  })
+
+  it('is refused if the server has not noticed that its first connection is lost', async () => {
+    const table = await joining([fee], { edition })
+    await expect(table.rig.join('bob', 'den', table.game)).rejects.toMatchObject({ code: 'JOIN_REFUSED' })
+  })
+
+  it('is refused after a second throw, too', { tags: ['long'] }, async () => {
+    const table = await joining([fee], { edition })
+    await table.throw()
+    await table.throw()
+    await expect(table.rig.join('bob', 'den', table.game)).rejects.toMatchObject({ code: 'JOIN_REFUSED' })
+  })
+
+  it.each([
+    ['nothing', () => {}],
+    ['only the room', pot],
+    ['an effect that keeps its id', (room) => room.effect('book', 'fee')],
+  ])('is admitted if its first run has left %s behind', async (_, hook) => {
+    const table = await join(hook)
+    await table.throw()
+    expect(await table.outcome()).toEqual(['joined', 2])
   })
 })
 

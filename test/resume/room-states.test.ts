@@ -64,6 +64,15 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
     queue('first')
     return (isKept) => expect(queue('second')).toBe(isKept ? 'first' : 'second')
   },
+  async JOIN_STAKES(yard) {
+    const stakesOf = () => yard.core.core.hooks.changes.joins.stakes
+    const player = { id: 'first', stay: {}, who: { identity: 'bob' } }
+    yard.core.time.handle.wake()
+    stakesOf().begin(player)
+    stakesOf().keepOpen(player.stay)
+    stakesOf().add(player.stay)
+    return (isKept) => expect([1, 2].map(() => stakesOf().takeRetry(player.who))).toEqual([isKept, false])
+  },
   async ASIDE(yard) {
     // A version with the timer `chime` has left this.
     const others = [{ list: 'timers', name: 'chime', value: { id: 1, dueTick: 9, everyTicks: 0, data: null } }]

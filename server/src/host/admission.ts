@@ -5,7 +5,7 @@
 
 import { NetError } from '@tickmesh/shared'
 import type { CompiledGame, HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
-import { versionText } from '@tickmesh/shared/internal'
+import { hashText, versionText } from '@tickmesh/shared/internal'
 import { MAX_TICKET_MS, makeTickets } from '#tickets'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
 import type { Limits } from '../connections/limits.ts'
@@ -350,7 +350,7 @@ export class Admission {
     const characters = isBot ? undefined : room.saves?.characters
     characters?.checkAccount(grant.identity)
     const claim = new DisconnectedPlayerIpSlot(budget)
-    const newcomer = this.newcomer(hello.options, grant, claim)
+    const newcomer = this.newcomer(hello, grant, claim)
     const { seats } = room
     let player = seats.admit(link, newcomer)
     if (player === undefined && !isBot && takeSeatOfBot(seats, [grant.identity])) player = seats.admit(link, newcomer)
@@ -443,7 +443,7 @@ export class Admission {
   }
 
   private newcomer(
-    options: unknown,
+    { options, guest }: HelloMessage,
     { identity, ticket, isBot = false, botIndex }: AdmissionGrant,
     claim: DisconnectedPlayerIpSlot,
   ): Newcomer {
@@ -453,7 +453,8 @@ export class Admission {
     }
     const of = ticket === undefined ? {} : { ticketId: ticket.id, wantedSeat: ticket.seat ?? 0 }
     const pass = this.resumeTokens.passFor(id, claim, onGone)
-    return { id, identity, ...withPass(options), isBot, botIndex, pass, ...of }
+    const guestHash = guest ? `guest:${hashText(guest)}` : undefined
+    return { id, identity, guestHash, ...withPass(options), isBot, botIndex, pass, ...of }
   }
 
   /** Returns a function that registers the players of a room from another shard. Their old resume tokens stay valid. */

@@ -101,6 +101,7 @@ export function assembleCore(
       : undefined,
   )
   states.add(hooks.changes.joins.effectIds)
+  states.add(hooks.changes.joins.stakes)
   states.add(new LobbyListingState(match))
   states.add(new RandomGeneratorState(match))
   states.add(closingState(closePolicy))

@@ -279,6 +279,7 @@ export class RoomFacade {
     if (answers !== undefined && handlesAnswer({ game: match.game, rules: hooks.rules }, name)) {
       // Each run of a join gets its own answer.
       hooks.changes.joins.effectIds.changed(caller, 0)
+      hooks.changes.joins.stakes.add(caller)
       return answers.add(name, checked, { key, player })
     }
     if (player !== undefined && this.#options.development) advise(noHandler(name))

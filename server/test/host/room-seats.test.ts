@@ -237,7 +237,7 @@ describe('a room that is listed as closed', () => {
   it.each([
     ['by that hook', true, { auth: 'ann' }],
     ['later', false, { auth: 'ann' }],
-    ['by that hook, without an account', true, {}],
+    ['by that hook, without an account', true, { guest: 'the secret of a browser' }],
   ])('admits a player whose onJoin was interrupted in a room that was locked %s', async (_, locks, hello) => {
     const onJoin = async (room: Pick<Room<Walkers>, 'list'>) => {
       if (locks) room.list({ state: 'closed' })
@@ -251,7 +251,8 @@ describe('a room that is listed as closed', () => {
     old.run(50)
     const replica = next.host.games.upgrader.upgrade(room.backup.keyframe('for-restart'))
     next.host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, replica)
-    expect(await outcomes(next, { auth: 'bob' }, hello)).toEqual(['ROOM_FULL', 1])
+    const others = [{ auth: 'bob' }, {}, { guest: 'another secret' }]
+    expect(await outcomes(next, ...others, hello)).toEqual(['ROOM_FULL', 'ROOM_FULL', 'ROOM_FULL', 1])
     expect(await outcomes(next, {})).toEqual(['ROOM_FULL'])
   })
 

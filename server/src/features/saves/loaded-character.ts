@@ -74,6 +74,7 @@ export class LoadedCharacter implements Owner, Copier {
     if (this.key === undefined) return
     // The write outlasts an interrupted join, even if it is the joining player's own.
     this.#parts.hooks.changes.joins.effectIds.changed(this.player.stay, 0)
+    this.#parts.hooks.changes.joins.stakes.add(this.player.stay)
     this.#parts.run.write(this.key, this.data.content, withinMs)
     this.isWritten = true
     this.#parts.onWritten()

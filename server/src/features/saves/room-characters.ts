@@ -15,6 +15,7 @@ import { LimitError } from '../../room/api/limit-error.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
+import type { HookRunner } from '../../room/rules/hook-runner.ts'
 import type { SavedRow } from '../../room/state/save-session-state.ts'
 import { accountOf } from '../../store/account.ts'
 import { hasScores } from '../../store/leaderboard-cache.ts'
@@ -41,7 +42,7 @@ import { trackCopies } from './truncated-value-tracker.ts'
 export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
   readonly room: string
   readonly match: Match
-  readonly hooks: SlotParts['hooks'] & { readonly callId: number }
+  readonly hooks: SlotParts['hooks'] & Pick<HookRunner, 'callId' | 'lateCalls'>
   readonly fields: readonly SavedField[]
   readonly loads: SaveRowLoader
   readonly owned: OwnedEffects
@@ -281,6 +282,9 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const before = slot.data
     if (!this.#set(slot, data)) return
     if (slot.player.stay !== joins.entered) joins.changedState(0)
+    const caller = joins.entered ?? this.#parts.hooks.lateCalls.callingStay
+    // A change of the joining player's own character may still wait, so it counts when it is written.
+    if (slot.player.stay !== caller) joins.stakes.add(caller)
     transactions.add({
       target: slot,
       isLatest: () => !slot.isLeft && this.#refreshed(slot.player.forRules).data === data,

@@ -14,6 +14,7 @@ import { PAID_JOINS } from '../seats/paid-joins-state.ts'
 import { RESERVATIONS } from '../seats/replicated-reservations.ts'
 import { MISSED_EVENTS } from '../snapshots/missed-events.ts'
 import { JOIN_EFFECTS } from '../state/join-effects-state.ts'
+import { JOIN_STAKES } from '../state/join-stakes-state.ts'
 import { WATCHES } from '../state/kill-cam-state.ts'
 import { ASIDE } from '../state/orphaned-data-state.ts'
 import { OWNED_EFFECTS } from '../state/owned-effects-state.ts'
@@ -27,6 +28,7 @@ export const ROOM_STATES = {
   TIMERS,
   EFFECTS,
   JOIN_EFFECTS,
+  JOIN_STAKES,
   ASIDE,
   PAID_JOINS,
   SESSIONS,

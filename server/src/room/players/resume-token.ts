@@ -46,6 +46,8 @@ export interface Newcomer {
   /** Plain data from the client. The server has not checked them. */
   readonly options?: unknown
   readonly ticketId?: string
+  /** Identifies a client without an account. Every browser sends a random guest secret, also if the game has no guests. */
+  readonly guestHash?: string | undefined
   /** The seat that the client's ticket reserves. */
   readonly wantedSeat?: number
   /** The id under which a seat may be reserved for a player who has travelled here. */

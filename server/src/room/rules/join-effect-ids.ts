@@ -1,8 +1,8 @@
 /**
  * Gives the effects of an `async` `onJoin` the ids of its interrupted run, so that a backend counts them once.
  *
- * That is right only if the interrupted run has left nothing else behind. If it has, for example a paid price, the next run
- * is a second trade, and needs new ids. What belongs to the joining player's seat does not count, because it ends with the stay.
+ * That is right only if the interrupted run has left nothing else behind. If it has, for example a paid price, a further run
+ * is a second trade, and its effects count as a stake. What belongs to the joining player's seat does not count, because it ends with the stay.
  */
 import type { Stay } from '../api/departed-player-guard.ts'
 import { JOIN_EFFECTS, type JoinEffect } from '../state/join-effects-state.ts'
@@ -23,6 +23,12 @@ export class JoinEffectIds implements StateOwner {
   readonly #joins = new Map<Stay, Join>()
   /** The effects of interrupted runs whose players have not come back. */
   #unclaimed: JoinEffect[] = []
+  readonly #onStake: (stay: Stay | undefined) => void
+
+  /** `onStake` is called for an effect whose id a further run would not repeat. */
+  constructor(onStake: (stay: Stay | undefined) => void) {
+    this.#onStake = onStake
+  }
 
   get size(): number {
     return this.#joins.size
@@ -41,6 +47,7 @@ export class JoinEffectIds implements StateOwner {
   /** `add` queues the effect, under the given id if there is one, and returns its id. `stay` is the caller's. */
   queue(stay: Stay | undefined, name: string, add: (id?: string) => string | undefined): string | undefined {
     const join = stay && this.#joins.get(stay)
+    if (join?.ids === undefined) this.#onStake(stay)
     if (join === undefined) return add()
     const at = join.earlier.findIndex((effect) => effect.name === name)
     if (at >= 0) return add(join.earlier.splice(at, 1)[0]?.id)
@@ -57,6 +64,7 @@ export class JoinEffectIds implements StateOwner {
   changed(stay: Stay | undefined, seat: number): void {
     const join = stay && this.#joins.get(stay)
     if (join === undefined || stay?.seat === seat) return
+    if (join.ids?.length) this.#onStake(stay)
     for (const id of join.ids ?? []) this.#table.delete(id)
     join.ids = undefined
   }

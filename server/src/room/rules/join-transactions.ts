@@ -1,25 +1,28 @@
 /**
- * A room's copies lack a player who is still joining, so after a throw or a crash an `async` `onJoin` runs a second time.
+ * A room's copies lack a player who is still joining, so after a throw or a crash an `async` `onJoin` may run a second time.
  * From edition 5, what it does to its character and by effects, before its first `await`, waits here until the join is over.
  *
  * That is safe only while the hook has changed nothing else, which could be the other half of a trade. So any other change
  * commits the join in the same tick. Code after an `await` runs between two ticks, and its caller is unknown, so a change
  * there commits all joins.
  */
-import { serverDefaults } from '@tickmesh/shared/internal'
-import { accountOf } from '../../store/account.ts'
+import { isAsyncFunction, serverDefaults } from '@tickmesh/shared/internal'
+import type { UntypedRules } from '../api/check-rules.ts'
 import type { Stay } from '../api/departed-player-guard.ts'
 import type { Match } from '../match/match.ts'
+import { joinerOf } from '../players/joiner.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { JoinEffectIds } from './join-effect-ids.ts'
+import type { JoinStakes } from './join-stakes.ts'
 import type { WorldWriteWatch } from './world-write-watch.ts'
 
 /** Far more than a join needs. Beyond it, the join commits, so that the limits on effects apply. */
 const MAX_DEFERRED = 256
 
 export class JoinTransactions {
-  readonly effectIds = new JoinEffectIds()
-  /** The player whose `async` `onJoin` runs now, before its first `await`. */
+  readonly stakes: JoinStakes
+  readonly effectIds = new JoinEffectIds((stay) => this.stakes.add(stay))
+  /** The player whose `onJoin` runs now, before its first `await`. */
   entered: Stay | undefined = undefined
   /** What each join has deferred, in the order of its calls. */
   readonly #open = new Map<Stay, Set<() => void>>()
@@ -27,7 +30,8 @@ export class JoinTransactions {
   readonly #watch: WorldWriteWatch
   readonly #onError: (error: unknown) => void
 
-  constructor(match: Match, watch: WorldWriteWatch, onError: (error: unknown) => void) {
+  constructor(match: Match, watch: WorldWriteWatch, stakes: JoinStakes, onError: (error: unknown) => void) {
+    this.stakes = stakes
     this.#match = match
     this.#watch = watch
     this.#onError = onError
@@ -38,20 +42,26 @@ export class JoinTransactions {
     return this.#open.size > 0 || this.effectIds.size > 0
   }
 
-  /** `call` calls an `onJoin` that is declared `async`. Call `end` when the join is over. */
-  run({ stay, who, id }: ServerPlayer, hasEffects: boolean, call: () => unknown): unknown {
-    const { game } = this.#match
+  /** `call` calls `onJoin`. Call `end` when an `async` one is over. */
+  run(player: ServerPlayer, rules: UntypedRules, call: () => unknown): unknown {
+    const { stay } = player
+    this.stakes.begin(player)
     // Nothing reports a change of `opaque`.
-    if (game.opaque !== undefined) return call()
-    const deferred = new Set<() => void>()
-    if (serverDefaults(game).defersJoinEffects) this.#open.set(stay, deferred)
-    if (hasEffects) this.effectIds.begin(stay, accountOf(who.identity) ?? id)
-    if (this.needsWatch) this.#watch.start()
+    if (isAsyncFunction(rules.onJoin) && this.#match.game.opaque === undefined) this.#begin(player, rules)
     this.entered = stay
-    const result = call()
-    this.entered = undefined
-    if (deferred.size === 0) this.commit(stay)
-    return result
+    try {
+      return call()
+    } finally {
+      this.entered = undefined
+      if (this.#open.get(stay)?.size === 0) this.commit(stay)
+    }
+  }
+
+  #begin({ stay, who }: ServerPlayer, rules: UntypedRules): void {
+    const joiner = joinerOf(who)
+    if (serverDefaults(this.#match.game).defersJoinEffects) this.#open.set(stay, new Set())
+    if (rules.effects !== undefined && joiner !== undefined) this.effectIds.begin(stay, joiner)
+    if (this.needsWatch) this.#watch.start()
   }
 
   /**

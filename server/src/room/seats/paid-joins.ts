@@ -1,6 +1,6 @@
 /**
  * Ends an interrupted `async` `onJoin` with `onLeave`, if it has changed its player's character. That change stays, and may
- * be an entry fee. The client's next join pays again, so the rules must get their chance to refund the first stay.
+ * be an entry fee. A further join pays again, so the rules must get their chance to refund the first stay.
  */
 import type { CloseReason } from '@tickmesh/shared'
 import type { Log } from '../../log/log-line.ts'

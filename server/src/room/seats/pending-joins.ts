@@ -51,6 +51,7 @@ export class PendingJoins {
   add(player: ServerPlayer, result: PromiseLike<unknown>, nowMs: number): void {
     const join: Join = { player, untilMs: nowMs + MAX_JOIN_MS, isDone: false, owesLeave: false, error: undefined }
     this.joins.push(join)
+    this.hookRunner.changes.joins.stakes.keepOpen(player.stay)
     player.stay.isJoining = true
     player.stay.runningHooks++
     const done = (error?: unknown): void => {

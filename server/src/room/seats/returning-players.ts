@@ -1,6 +1,7 @@
 /** Tracks the accounts that may join a locked room: those that have a seat, or have just left. */
 import { hashText } from '@tickmesh/shared/internal'
 import { accountOf } from '../../store/account.ts'
+import { joinerOf } from '../players/joiner.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Newcomer } from '../players/resume-token.ts'
 
@@ -8,10 +9,10 @@ import type { Newcomer } from '../players/resume-token.ts'
 export const REJOIN_MS = 15_000
 const REJOIN_PREFIX = 'rejoin:'
 
-/** The id of the reservation for an interrupted `onJoin`. Players without an account all have the same id. */
-export function rejoinIdOf({ identity }: Newcomer): string {
-  const account = accountOf(identity)
-  return account === undefined ? REJOIN_PREFIX : REJOIN_PREFIX + hashText(account)
+/** The id of the reservation for an interrupted `onJoin`. Undefined if that client cannot be told from others. */
+export function rejoinIdOf(who: Newcomer): string | undefined {
+  const joiner = joinerOf(who)
+  return joiner === undefined ? undefined : REJOIN_PREFIX + hashText(joiner)
 }
 
 export function isRejoinId(id: string): boolean {

@@ -93,10 +93,11 @@ export class SeatAllocator {
     }
     for (const player of joining) {
       const { seat, who, reservation, leaveReason } = player
-      if (who.isBot === true || leaveReason !== undefined) continue
+      const ticketId = rejoinIdOf(who)
+      if (who.isBot === true || leaveReason !== undefined || ticketId === undefined) continue
       if (reservation !== undefined && !isRejoinId(reservation.ticketId)) continue
       // The hook itself may take 10 s of this time.
-      player.reservation = { ticketId: rejoinIdOf(who), seat, untilMs: this.clock.nowMs() + 2 * REJOIN_MS }
+      player.reservation = { ticketId, seat, untilMs: this.clock.nowMs() + 2 * REJOIN_MS }
       this.reservations.set(seat, player.reservation)
     }
   }

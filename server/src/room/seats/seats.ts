@@ -3,7 +3,7 @@
  * server code learns of this at the beginning of the next tick.
  */
 
-import type { CloseReason } from '@tickmesh/shared'
+import { type CloseReason, retryOf } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import { isAsyncFunction } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
@@ -26,6 +26,7 @@ import type { PlayerTeams } from '../players/player-team.ts'
 import type { Newcomer } from '../players/resume-token.ts'
 import type { ReplicatedSession } from '../players/session-state.ts'
 import type { HookRunner } from '../rules/hook-runner.ts'
+import { notRepeated } from '../rules/join-stakes.ts'
 import { DisconnectedPlayers, type Disconnection } from './disconnected-players.ts'
 import { PendingJoins } from './pending-joins.ts'
 import { ReconnectingPlayers } from './reconnecting-players.ts'
@@ -95,9 +96,17 @@ export class Seats {
     this.free = new SeatAllocator(match, players, options.clock, hooks.lateCalls)
   }
 
-  /** Gives a newcomer a seat. `onJoin` runs in the next tick. Returns undefined if the room is full or locked. */
+  /**
+   * Gives a newcomer a seat. `onJoin` runs in the next tick. Returns undefined if the room is full or locked. Throws a
+   * NetError for the retry of a join that has committed a stake, before a full room can send it to another one.
+   */
   admit(link: Link, newcomer: Newcomer): ServerPlayer | undefined {
     this.parts.time.handle.markActive()
+    if (this.parts.hooks.changes.joins.stakes.takeRetry(newcomer)) {
+      this.parts.time.handle.wake()
+      newcomer.pass?.gone(false)
+      throw notRepeated()
+    }
     const reserved = this.free.reservedFor(newcomer)
     if (reserved === undefined && this.free.locksOut(newcomer)) return undefined
     const seat = reserved?.seat ?? this.free.freeSeat(newcomer.wantedSeat)
@@ -298,9 +307,12 @@ export class Seats {
   private callOnJoin(player: ServerPlayer | undefined): void {
     if (player === undefined || !player.connection.isOpen) return
     const { match, hooks } = this.parts
-    if (!this.free.mayKeep(player, this.joining)) {
+    const { joins, transactions } = hooks.changes
+    // Since `admit`, a persistent room may have loaded its stakes, or the first run may have ended.
+    const isRetry = joins.stakes.takeRetry(player.who)
+    if (isRetry || !this.free.mayKeep(player, this.joining)) {
       player.stay.state = 'gone'
-      return player.connection.end(noSeat(this.options.id, match).reason)
+      return player.connection.end((isRetry ? notRepeated() : noSeat(this.options.id, match)).reason)
     }
     setPresent(match.sim, player.seat, true)
     continuePresses(match.sim, player)
@@ -309,12 +321,10 @@ export class Seats {
     this.showToRules(player)
     const before = hooks.enter(player)
     const { rules, room } = hooks
-    const { joins, transactions } = hooks.changes
     const call = () => rules.onJoin?.(room, player.forRules)
-    const isHeld = isAsyncFunction(rules.onJoin)
-    if (!isHeld && rules.onJoin !== undefined) transactions.begin()
+    if (!isAsyncFunction(rules.onJoin) && rules.onJoin !== undefined) transactions.begin()
     try {
-      const result = isHeld ? joins.run(player, rules.effects !== undefined, call) : call()
+      const result = joins.run(player, rules, call)
       transactions.returned(result, '', 'onJoin', player.stay)
       if (isThenable(result)) {
         this.hideFromRules(player)
@@ -343,7 +353,10 @@ export class Seats {
     if (reason.code === 'INTERNAL' && player.who.isBot !== true) this.options.onJoinSettled?.(true)
     // A player whose `onJoin` took too long is asked to try again, so its seat stays reserved.
     if (reason.code !== 'TIMED_OUT') this.free.releaseFor(player)
-    player.connection.end(reason)
+    const { stakes } = this.parts.hooks.changes.joins
+    const wouldPayAgain = stakes.has(player.stay) && retryOf(reason.code) !== 'never'
+    stakes.end(player)
+    player.connection.end(wouldPayAgain ? notRepeated().reason : reason)
   }
 
   private welcome(player: ServerPlayer): void {
@@ -352,6 +365,7 @@ export class Seats {
     if (refusal !== undefined) return this.refuse(player, refusal)
     const { seat, reservation } = player
     player.hasSat = true
+    this.parts.hooks.changes.joins.stakes.end(player)
     if (reservation !== undefined && this.free.reservations.get(seat) === reservation)
       this.free.reservations.delete(seat)
     this.parts.notifier.changes.joined(player)
@@ -381,6 +395,7 @@ export class Seats {
     const owesLeave = seated || this.pendingJoins.owesLeave(player)
     const wasJoining = this.pendingJoins.remove(player)
     const reason = leaveReason ?? { code: 'CONNECTION_LOST', message: 'The connection ended.' }
+    this.parts.hooks.changes.joins.stakes.end(player, reason.code)
     this.parts.features.emit('beforeLeave', reason)
     this.parts.inbox.finish(player)
     player.seated = false
@@ -435,6 +450,7 @@ export class Seats {
     const { changes } = this.parts.notifier
     for (const player of this.players) {
       this.parts.hooks.changes.joins.commit(player.stay)
+      this.parts.hooks.changes.joins.stakes.end(player, (player.leaveReason ?? reason).code)
       player.stay.state = 'leaving'
       const owesLeave = player.seated || this.pendingJoins.owesLeave(player)
       if (owesLeave && callsRules) this.callOnLeave(player, player.leaveReason ?? reason)

@@ -5,7 +5,7 @@ import { NAME, STRING } from './state-change-validators.ts'
 export interface JoinEffect {
   readonly id: string
   readonly name: string
-  /** The joining player's account, or else its id. */
+  /** See `joinerOf`. */
   readonly joiner: string
 }
 
