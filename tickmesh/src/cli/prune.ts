@@ -4,6 +4,7 @@ import { dirname, join, resolve } from 'node:path'
 import { workspaceAbove } from '@tickmesh/server/internal'
 import { readArguments } from '../commands/command-line.ts'
 import { copyFromWorkspace, copyPackages } from '../commands/deploy/copy-packages.ts'
+import { checkIgnoreCopy } from '../commands/deploy/dockerignore.ts'
 import { omittedPeers, serverPackages } from '../commands/deploy/server-packages.ts'
 import { contains, findWorkspace, pathFrom } from '../commands/deploy/workspace.ts'
 import { findPackage } from '../project/find-package.ts'
@@ -30,6 +31,9 @@ export async function run(args: readonly string[], root = realpathSync('.')): Pr
   if (workspace === undefined) copyPackages(root, packages, target)
   else {
     checkTarget(workspace, root, target)
+    // Each image's build runs this command, also long after `tickmesh deploy`.
+    const warning = checkIgnoreCopy(workspace, root)
+    if (warning !== undefined) console.warn(warning)
     for (const path of copyFromWorkspace(workspace, root, packages, target))
       console.log(`Left out ${path}, because files with such names may hold secrets or saves.`)
   }

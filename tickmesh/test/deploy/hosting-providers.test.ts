@@ -1,15 +1,16 @@
 /** The files for hosts, read as their formats. package/deploying.browser.prove.test.ts runs them. */
 
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { readSettings } from '@tickmesh/server/authors'
 import { parse as parseToml } from 'smol-toml'
 import { afterAll, describe, expect, it } from 'vitest'
 import { parse as parseYaml } from 'yaml'
-import { parseDockerfile } from '../../../scripts/rigs/carried-out-dockerfile.ts'
+import { copyAsDocker, parseDockerfile } from '../../../scripts/rigs/carried-out-dockerfile.ts'
 import { IpRangeSet, originalAddress, withTrustedHeader } from '../../../server/src/connections/ip-range-set.ts'
-import { buildWarning, dockerfile, dockerignore } from '../../src/commands/deploy/dockerfile.ts'
+import { buildWarning, dockerfile } from '../../src/commands/deploy/dockerfile.ts'
+import { checkIgnoreCopy, dockerignore } from '../../src/commands/deploy/dockerignore.ts'
 import { sortSettings } from '../../src/commands/deploy/forwarded-settings.ts'
 import { compose, fly, railway, render } from '../../src/commands/deploy/hosting-providers.ts'
 import { beyondItchLimits } from '../../src/commands/deploy/page-zip.ts'
@@ -248,6 +249,78 @@ it("each host builds a game in a workspace from the workspace's root", () => {
   expect(dockerfile(project(needing('file:../../own.tgz')), false)).toContain('--frozen-lockfile')
   expect(() => dockerfile(project(needing('file:../../../own')), false)).toThrow('only this workspace')
   expect(() => dockerfile(project({ ...given, folder: join(workspace, 'a b') }), false)).toThrow('cannot name "a b"')
+})
+
+describe("in a workspace, the author's .dockerignore", () => {
+  const FILES = [
+    'notes.txt',
+    'keep.txt',
+    'art/a.psd',
+    'game/art/a.psd',
+    'game/notes.txt',
+    'game/.env',
+    'game/a.tickmesh',
+  ]
+  const PUBLIC = ['game/public/demo.tickmesh', 'game/public/drafts/b.tickmesh']
+
+  function deployed(own: Record<string, string>) {
+    const workspace = project(
+      {},
+      { ...Object.fromEntries([...FILES, ...PUBLIC].map((name) => [name, ''])), ...own },
+    ).folder
+    const folder = join(workspace, 'game')
+    for (const [name, text] of Object.entries(dockerignore(project({ workspace, folder }))))
+      writeFileSync(join(folder, name), text)
+    return { workspace, folder }
+  }
+
+  it.each<[string, Record<string, string>, string[]]>([
+    [
+      'at the root',
+      { '.dockerignore': '\uFEFF# art\r\n/art/\r\n*.txt\r\n' },
+      ['game/art/a.psd', 'game/notes.txt', ...PUBLIC],
+    ],
+    [
+      "in the game's folder",
+      { 'game/.dockerignore': '/art\n*.txt\npublic/drafts' },
+      ['notes.txt', 'keep.txt', 'art/a.psd', 'game/public/demo.tickmesh'],
+    ],
+    [
+      'with exceptions, which bring back no secret',
+      { '.dockerignore': '*\n!keep.txt\n!game\n**/dr?fts\n**/*.psd', 'game/.dockerignore': '! art\n!.env' },
+      ['keep.txt', 'game/art/a.psd', 'game/notes.txt', 'game/public/demo.tickmesh'],
+    ],
+  ])('still counts %s', async (_name, own, expected) => {
+    const context = mkdtempSync(join(root, 'context-'))
+    await copyAsDocker(deployed(own).workspace, '.', context, 'game/Dockerfile.dockerignore')
+    const copied = readdirSync(context, { recursive: true, encoding: 'utf8' }).map((name) => name.replaceAll('\\', '/'))
+    expect([...FILES, ...PUBLIC].filter((name) => copied.includes(name))).toEqual(expected)
+    expect(copied).toEqual(expect.arrayContaining([...Object.keys(own), 'game/Dockerfile.dockerignore']))
+    expect(checkIgnoreCopy(context, join(context, 'game'))).toBeUndefined()
+  })
+
+  it("stops the image's build after an edit, and warns if it is newer than the game's ignore file", () => {
+    const afterEdit = (own: Record<string, string>, text: string) => {
+      const { workspace, folder } = deployed(own)
+      writeFileSync(join(workspace, '.dockerignore'), text)
+      return checkIgnoreCopy(workspace, folder)
+    }
+    expect(afterEdit({ '.dockerignore': 'art' }, '# Large files\nart\n')).toBeUndefined()
+    expect(() => afterEdit({ '.dockerignore': 'art' }, 'art\n*.txt')).toThrow('Run "tickmesh deploy" again')
+    expect(afterEdit({}, 'art')).toContain('does not have your current lines')
+  })
+})
+
+it('the image of a project with its own bundler runs both builds, and gets both folders', () => {
+  const image = (build: string, clientDir?: string) =>
+    dockerfile(
+      project({ ownClient: { clientDir, serverDir: 'out/server' }, packageFile: { dependencies, scripts: { build } } }),
+      false,
+    )
+  expect(image('webpack', 'www')).toContain('RUN npm run build && node node_modules/tickmesh/bin/tickmesh.js build\n')
+  expect(image('webpack && tickmesh build', 'www')).toContain('RUN npm run build\n')
+  expect(image('webpack', 'www')).toContain('/game/out/server out/server\nCOPY --from=build /game/www www\nRUN')
+  expect(image('webpack')).toContain('node_modules\nCOPY --from=build /game/out/server out/server\nRUN')
 })
 
 it('the image builds with --config, and a script that does not fit gets a warning', () => {

@@ -4,7 +4,6 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { LOCK_FILES } from '@tickmesh/server/internal'
 import { findCommand, type PackageFile, readPackageFile } from '../../project/package-file.ts'
-import { privateForDocker } from '../../project/private-files.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { KEPT_NOTE } from './previous-deployment.ts'
 import type { Project } from './read-project.ts'
@@ -13,15 +12,6 @@ import { contains, neededMembers, pathFrom } from './workspace.ts'
 /** The game's path in the build context, with a final slash. It is '' unless the context is a workspace above the game. */
 export function pathInContext({ folder, workspace = folder }: Project): string {
   return workspace === folder ? '' : `${plainPath(workspace, folder)}/`
-}
-
-/** Docker prefers an ignore file that is named after the Dockerfile, so a workspace keeps its own `.dockerignore`. */
-export function dockerignore(project: Project): Record<string, string> {
-  const game = pathInContext(project)
-  // An own client's folder may have files that no build writes.
-  const output = project.ownClient?.serverDir ?? 'dist'
-  const patterns = ['.git', '.yarn/cache', '**/node_modules', game + output, ...privateForDocker(game)]
-  return { [game === '' ? '.dockerignore' : 'Dockerfile.dockerignore']: `${patterns.join('\n')}\n` }
 }
 
 /** Paths stand unquoted in shell lines, ignore patterns and the hosts' files. */
