@@ -110,6 +110,7 @@ async function build() {
   copyReportStyles()
   copyStarters()
   await (await import('./package/bundle-server.mjs')).bundleServer(root)
+  await (await import('./package/bundle-browser.mjs')).bundleBrowser(root)
 }
 
 if (!isPlainInstall()) await build()

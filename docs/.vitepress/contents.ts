@@ -159,6 +159,7 @@ export const parts: readonly Part[] = [
       page('manual/commands.md', 'CLI commands', '`tickmesh dev`, `build`, `start`, `check` and the others; debugging'),
       page('manual/bundlers.md', 'Builds and bundlers', 'what a build leaves out; Next.js, esbuild and Rollup'),
       page('manual/own-bundler.md', 'webpack and other bundlers', 'building only the server; a proxy for development'),
+      page('manual/no-bundler.md', 'A client without a bundler', 'a plain script tag and an import map'),
       page(
         'manual/client.md',
         "The client's room",

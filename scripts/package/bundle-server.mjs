@@ -70,6 +70,18 @@ function licenseOf(folder) {
   )
 }
 
+/**
+ * The licenses of the packages from which these modules come.
+ * @param {readonly string[]} ids
+ * @param {string} lib
+ */
+export function licensesOf(ids, lib) {
+  const folders = ids
+    .filter((id) => !id.startsWith(lib))
+    .flatMap((id) => /^.*node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(id) ?? [])
+  return [...new Set(folders)].sort().map(licenseOf).join('\n\n')
+}
+
 /** @param {string} root */
 export async function bundleServer(root) {
   const lib = join(root, 'lib')
@@ -82,7 +94,7 @@ export async function bundleServer(root) {
     main: Object.fromEntries(entries),
     thread: { 'database-thread': join(lib, 'server/dist/database/database-thread.js') },
   }
-  const packages = new Set()
+  const ids = []
   for (const [name, input] of Object.entries(inputs)) {
     const { output } = await build({
       input,
@@ -102,10 +114,7 @@ export async function bundleServer(root) {
         codeSplitting: { groups: [{ name: 'core', test: /cli.start\.js$/ }] },
       },
     })
-    for (const id of output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []))) {
-      const [folder] = /^.*node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(id) ?? []
-      if (folder !== undefined && !id.startsWith(lib)) packages.add(folder)
-    }
+    ids.push(...output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : [])))
   }
-  writeFileSync(join(dir, 'LICENSES.txt'), [...packages].sort().map(licenseOf).join('\n\n'))
+  writeFileSync(join(dir, 'LICENSES.txt'), licensesOf(ids, lib))
 }

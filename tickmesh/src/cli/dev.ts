@@ -27,10 +27,15 @@ const listenOnAllAddresses: Plugin = {
   config: ({ server }) => ({ server: { host: server?.host ?? true } }),
 }
 
-/** Vite has no client to scan for dependencies. The port is fixed, because another dev server's proxy names it. */
 const withoutViteClient: Plugin = {
   name: 'tickmesh:without-vite-client',
-  config: () => ({ optimizeDeps: { noDiscovery: true }, server: { strictPort: true } }),
+  config: () => ({
+    optimizeDeps: { noDiscovery: true },
+    // Otherwise Vite does not watch `dist`, which may be the client's folder.
+    build: { emptyOutDir: false },
+    // Another dev server's proxy names this port.
+    server: { strictPort: true },
+  }),
 }
 
 export async function run(args: readonly string[]): Promise<number> {

@@ -32,6 +32,11 @@ export function installedVersion(): string {
   return JSON.parse(readFileSync(join(packageFolder(), 'package.json'), 'utf8')).version
 }
 
+/** The client as one module, for a page without a bundler. */
+export function browserBundleFile(mode: 'development' | 'production'): string {
+  return join(packageFolder(), 'lib', 'browser', `${mode}.js`)
+}
+
 /** The folder that has one folder for each starter game. */
 export function startersFolder(): string {
   return join(packageFolder(), ...(RUNS_FROM_SOURCES ? ['examples', 'starters'] : ['lib', 'starters']))

@@ -13,9 +13,11 @@ export interface OwnClient {
   readonly clientDir: string | undefined
   /** The folder into which `tickmesh build` writes the server. */
   readonly serverDir: string
+  /** The client has no bundler, and loads Tickmesh as one file from `clientDir`. */
+  readonly browserBundle?: boolean
 }
 
-const KEYS = ['clientDir', 'serverDir']
+const KEYS = ['clientDir', 'serverDir', 'browserBundle']
 const DEFAULT_SERVER_DIR = 'dist-server'
 
 export const HOW_TO_DECLARE = `If another bundler builds your client, name its output folder in package.json. Tickmesh then builds only the server, into ${DEFAULT_SERVER_DIR}:
@@ -33,10 +35,20 @@ export function ownClient(root = ''): OwnClient | undefined {
     throw new ProjectError(`package.json has tickmesh.${unknown}, but the only keys are ${KEYS.join(', ')}.`)
   if (declared.clientDir === undefined)
     throw new ProjectError(`package.json has the key "tickmesh", but no tickmesh.clientDir.\n${HOW_TO_DECLARE}`)
+  // `npm pkg set` writes a string, unless it gets --json.
+  if (declared.clientDir === 'false')
+    throw new ProjectError('tickmesh.clientDir in package.json is "false". Write false, without quotes.')
   const serverDir = readPath('serverDir', declared.serverDir ?? DEFAULT_SERVER_DIR)
   const clientDir = declared.clientDir === false ? undefined : readPath('clientDir', declared.clientDir)
   if (clientDir !== undefined) checkApart(root, clientDir, serverDir)
-  return { clientDir, serverDir }
+  const { browserBundle = false } = declared
+  if (typeof browserBundle !== 'boolean')
+    throw new ProjectError(
+      `tickmesh.browserBundle in package.json is ${JSON.stringify(browserBundle)}, but must be true or false, without quotes.`,
+    )
+  if (browserBundle && clientDir === undefined)
+    throw new ProjectError('tickmesh.browserBundle needs a folder for its file. Name one as tickmesh.clientDir.')
+  return { clientDir, serverDir, browserBundle }
 }
 
 /** The folder of the built server, relative to the project's folder. */

@@ -1,8 +1,10 @@
 /** Builds the page and the server of the game in this folder into `dist`, or only the server if the project builds its own client. */
-import { existsSync } from 'node:fs'
+import { cpSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { createBuilder, type ResolvedConfig } from 'vite'
+import { BROWSER_BUNDLE } from '../project/build-output-paths.ts'
 import { findGameFile } from '../project/game-module.ts'
+import { browserBundleFile } from '../project/installed-package.ts'
 import { HOW_TO_DECLARE, ownClient } from '../project/own-client.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { chunksOf } from './built-chunks.ts'
@@ -38,8 +40,11 @@ export async function buildGame(base?: string): Promise<void> {
       throw new ProjectError(`The game cannot be built.\n${message}\n${stack}${advice}`)
     })
   }
-  const page = ownClient() === undefined ? await build('client') : []
+  const own = ownClient()
+  const page = own === undefined ? await build('client') : []
   for (const warning of await smokeTestBuild(page, await build(GAME_ENVIRONMENT))) console.warn(warning)
+  if (own?.browserBundle && own.clientDir !== undefined)
+    cpSync(browserBundleFile('production'), join(own.clientDir, BROWSER_BUNDLE))
 }
 
 function lacksEntry({ root, build }: Pick<ResolvedConfig, 'root' | 'build'>): boolean {

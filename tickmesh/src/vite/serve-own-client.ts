@@ -4,6 +4,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { join, posix } from 'node:path'
 import send from 'send'
 import { normalizePath, type ViteDevServer } from 'vite'
+import { BROWSER_BUNDLE } from '../project/build-output-paths.ts'
+import { browserBundleFile } from '../project/installed-package.ts'
 import type { OwnClient } from '../project/own-client.ts'
 import { isPrivate } from '../project/private-files.ts'
 import { findFile, pathOf } from '../static-page/page-paths.ts'
@@ -18,16 +20,20 @@ import { isWithin } from './resolve-asset-paths.ts'
 const VITE_CLIENT = /^\/@vite\/client$|\/vite\/dist\/client\/env\.mjs$/
 const NOT_FOUND = 'Not found. This is the game server: open the URL of your own dev server, or build the client.\n'
 
-export function serveOwnClient(vite: ViteDevServer, { clientDir }: OwnClient): void {
+export function serveOwnClient(vite: ViteDevServer, { clientDir, browserBundle }: OwnClient): void {
   const folder = clientDir && posix.join(projectFolder(vite.config), clientDir)
   const layout = layoutOf(folder === undefined ? [] : [folder], './')
   const answer = async (request: IncomingMessage, response: ServerResponse, path: string): Promise<void> => {
+    response.setHeader('Cache-Control', 'no-cache')
+    if (browserBundle && posix.basename(path) === BROWSER_BUNDLE)
+      return void response
+        .setHeader('Content-Type', 'text/javascript')
+        .end(await readFile(browserBundleFile('development')))
     const found = findFile(path, request.headers.accept, layout)
     if (found === 'needsSlash')
       return sendText(response.setHeader('Location', `./${encodeURIComponent(posix.basename(path))}/`), 302, 'Found\n')
     if (folder === undefined || found === undefined || !layout.hasFile(found.name) || isPrivate(found.name))
       return sendText(response, 404, NOT_FOUND)
-    response.setHeader('Cache-Control', 'no-cache')
     if (!found.name.endsWith('.html'))
       return void send(request, encodeURI(found.name), { root: folder, dotfiles: 'allow' }).pipe(response)
     const html = await readFile(join(folder, found.name), 'utf8')

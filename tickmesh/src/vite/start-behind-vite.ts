@@ -5,6 +5,7 @@ import { serveGame } from '../project/serve-game.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
 import type { ServedGame } from './connection-proxy.ts'
 import { debuggerOptions } from './env-and-settings.ts'
+import { checkDataPaths } from '../project/public-folder-guard.ts'
 
 export interface RunningGame extends ServedGame {
   readonly page: PageOptions
@@ -24,6 +25,7 @@ export async function startBehindVite(module: GameModule, given: InnerOptions): 
     keepMatches: false,
     isUnderDev: true,
   }
+  checkDataPaths(options)
   const page = framedBy(module.page, options.frameAncestors)
   const server = await serveGame({ ...module, options: { ...debuggerOptions(), ...options } }, { ...inner, ...given })
   return { path, page, port: server.port, close: () => server.close() }

@@ -45,15 +45,16 @@ export class Servers {
   output = () => ''
   readonly #servers: ChildProcess[] = []
 
-  /** Starts a command that serves at this port, and resolves to its address when it answers. */
-  async serve(cwd: string, port: number, [program = '', ...args]: readonly string[]): Promise<string> {
+  /** Starts a command that serves at this port, and resolves to its address when it answers at `path`. */
+  async serve(cwd: string, port: number, [program = '', ...args]: readonly string[], path = ''): Promise<string> {
     const child = spawn(program, args, { cwd, env: environment, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
     this.#servers.push(child)
     let output = ''
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (output += data))
     this.output = () => output
     const url = `http://localhost:${port}`
-    const answers = async () => (child.exitCode === null && (await fetch(url).catch(() => undefined))?.ok) || output
+    const answers = async () =>
+      (child.exitCode === null && (await fetch(url + path).catch(() => undefined))?.ok) || output
     await expect.poll(answers, { timeout: 60_000 }).toBe(true)
     return url
   }
