@@ -9,10 +9,13 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, write
 import { createRequire } from 'node:module'
 import { dirname, join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { declarationProblems } from './package/declaration-problems.mjs'
 import { withInnerNamesDeprecated } from './package/inner-names.mjs'
+import { NO_INFER_FILES, portableDeclarations } from './package/portable-declarations.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const lib = join(root, 'lib')
+const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 
 /** The folder of each package, in the order in which they must be compiled. */
 const packages = {
@@ -76,9 +79,31 @@ function copyCompiled(folder) {
         return `${quote}${target.startsWith('.') ? target : `./${target}`}${quote}`
       })
     mkdirSync(dirname(join(lib, path)), { recursive: true })
-    const isTypes = name.endsWith('.d.ts')
-    writeFileSync(join(lib, path), isTypes ? withInnerNamesDeprecated(path.split(sep).join('/'), text) : text)
+    writeFileSync(join(lib, path), name.endsWith('.d.ts') ? packedDeclarations(path.split(sep).join('/'), text) : text)
   }
+}
+
+/**
+ * @param {string} path from `lib`, with `/` between folders
+ * @param {string} text
+ */
+function packedDeclarations(path, text) {
+  return portableDeclarations(path, withInnerNamesDeprecated(path, text), manifest.imports)
+}
+
+function writeNoInfer() {
+  for (const [path, text] of Object.entries(NO_INFER_FILES)) {
+    mkdirSync(dirname(join(lib, path)), { recursive: true })
+    writeFileSync(join(lib, path), text)
+  }
+}
+
+/** Our own type checks cannot find these problems, because they have Node's types and the newest TypeScript. */
+function checkDeclarations() {
+  const { exports } = JSON.parse(readFileSync(join(root, 'tickmesh', 'package.json'), 'utf8'))
+  const problems = declarationProblems(exports, (path) => readFileSync(join(lib, path), 'utf8'))
+  if (problems.length > 0)
+    throw new Error(`The declarations would not compile in every project:\n${problems.join('\n')}`)
 }
 
 /** What the starters have only in this repository: traces of playing them here, and the files of their workspace. */
@@ -106,6 +131,8 @@ async function build() {
   rmSync(lib, { recursive: true, force: true })
   for (const folder of Object.values(packages)) compile(folder)
   for (const folder of Object.values(packages)) copyCompiled(folder)
+  writeNoInfer()
+  checkDeclarations()
   cpSync(join(root, 'server', 'dashboard'), join(lib, 'server', 'dashboard'), { recursive: true })
   copyReportStyles()
   copyStarters()

@@ -22,6 +22,7 @@ const INNER_ENTRIES = [
   '@tickmesh/server/try-saves',
   '@tickmesh/server/database',
   '@tickmesh/server/ranking',
+  '@tickmesh/server/rules',
 ]
 /** Games do not need these entries, so they get no further exports. The types in them may get new members. */
 const CLOSED_ENTRIES = [

@@ -12,6 +12,8 @@ type Versions = Readonly<Record<string, string>>
 
 interface Manifest {
   readonly exports?: Readonly<Record<string, Target>>
+  readonly types?: string
+  readonly typesVersions?: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>
   readonly imports?: Readonly<Record<string, Target>>
   readonly dependencies?: Versions
   readonly peerDependencies?: Versions
@@ -47,6 +49,18 @@ function withPatterns(exports: Readonly<Record<string, Target>>): Record<string,
   return JSON.parse(JSON.stringify(exports).replaceAll(/\b(advanced|cluster)\b/g, '*'))
 }
 
+/** With `moduleResolution: node`, TypeScript ignores `exports`, and reads these two fields instead. */
+function typesWithoutExports(
+  exports: Readonly<Record<string, Target>>,
+): Required<Pick<Manifest, 'types' | 'typesVersions'>> {
+  const typesOf = (entry: string) => (exports[entry] as { readonly types: string }).types
+  const subpaths = Object.keys(exports).filter((entry) => entry !== '.')
+  return {
+    types: typesOf('.'),
+    typesVersions: { '*': Object.fromEntries(subpaths.map((entry) => [entry.slice(2), [typesOf(entry)]])) },
+  }
+}
+
 function sorted<Value>(entries: Readonly<Record<string, Value>>): Record<string, Value> {
   return Object.fromEntries(Object.entries(entries).sort(([a], [b]) => (a < b ? -1 : 1)))
 }
@@ -57,8 +71,10 @@ function packageFields(root: string): Required<Manifest> {
   const dependencies = Object.entries(all('dependencies') as Versions).filter(
     ([name]) => !name.startsWith('@tickmesh/'),
   )
+  const exports = withPatterns(allPacked('tickmesh', manifestOf(root, 'tickmesh').exports))
   return {
-    exports: withPatterns(allPacked('tickmesh', manifestOf(root, 'tickmesh').exports)),
+    exports,
+    ...typesWithoutExports(exports),
     imports: Object.assign({}, ...manifests.map(([folder, { imports }]) => allPacked(folder, imports))),
     dependencies: sorted(Object.fromEntries(dependencies)),
     peerDependencies: sorted(all('peerDependencies')),

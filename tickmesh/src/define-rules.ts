@@ -1,4 +1,4 @@
-import type { Effect, Player, Room, Rules } from '@tickmesh/server/authors'
+import type { Effect, Player, Room, Rules } from '@tickmesh/server/rules'
 import type { Game, Shape } from '@tickmesh/shared/authors'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 

@@ -1,4 +1,4 @@
-import type { Player } from '@tickmesh/server/authors'
+import type { Player } from '@tickmesh/server/rules'
 import { checkOptions, MAX_CHARACTERS_OF_LETTER, safeLetters } from '@tickmesh/shared/internal'
 
 export interface NameOptions {

@@ -18,9 +18,12 @@ export interface StatusLineOptions<Joined = FollowedRoom> extends Partial<Status
   readonly reloadWhen?: ReloadWhen<Joined> | undefined
 }
 
+/** `HTMLElement`, written so that the declarations also compile for a server, which has no DOM types. */
+type DomElement = typeof globalThis extends { HTMLElement: { prototype: infer Element } } ? Element : unknown
+
 export interface StatusLine<Joined extends FollowedRoom = FollowedRoom> {
   /** A `<tickmesh-status>`, which the page's CSS can move. */
-  readonly element: HTMLElement
+  readonly element: DomElement
   /**
    * The status line's automatic reloading for new versions. If you use a lobby, register it too:
    * `line.reloads.lobby(visit)`.

@@ -2,21 +2,16 @@
  * The games of one server. They share the names of rooms: a room belongs to the game that has opened it. A game's id is
  * part of its schema, so a version also says which game is meant.
  */
-import { type Game, NetError } from '@tickmesh/shared'
+import { NetError } from '@tickmesh/shared'
 import { type CompiledGame, versionsCompatible, versionText } from '@tickmesh/shared/internal'
 import { compileInterest } from '../interest/compiled-interest.ts'
 import { checkedRules, type UntypedRules } from '../room/api/check-rules.ts'
+import type { GameWithRules } from '../room/api/game-with-rules.ts'
 import type { Rules } from '../room/api/rules-api.ts'
 import { unpackHead } from '../room/backup/keyframe-header.ts'
 import { type NextVersion, type Upgrader, upgraderOf } from '../room/backup/upgrade-room.ts'
 import { type GameCodecs, makeGameCodecs } from '../room/connection/game-codecs.ts'
 import type { Keyframe } from '../room/match/standby-stream.ts'
-
-export interface GameWithRules {
-  readonly game: Game
-  /** What `defineRules` returned for this game. */
-  readonly rules: object
-}
 
 export interface HostedGame {
   readonly game: CompiledGame

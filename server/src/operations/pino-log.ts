@@ -5,7 +5,7 @@
 
 import { styleText } from 'node:util'
 import { checkOptions } from '@tickmesh/shared/internal'
-import { type DestinationStream, destination, pino, stdTimeFunctions } from 'pino'
+import { destination, pino, stdTimeFunctions } from 'pino'
 import { processVariable } from '../env/normalize-setting.ts'
 import type { Log, LogLine } from '../log/log-line.ts'
 import { printable, REDACTED, SECRET_NAMES } from './log-scrub.ts'
@@ -16,7 +16,7 @@ export interface PinoLogOptions {
   /** The lowest level that is written. By default the variable LOG_LEVEL, or else `info`. */
   readonly level?: LogLevel
   /** Where to write the lines; stderr by default. */
-  readonly stream?: DestinationStream
+  readonly stream?: { write(line: string): void }
   /** Writes coloured text instead of JSON. By default true if stderr is a terminal and no `stream` is given. */
   readonly pretty?: boolean
 }
@@ -51,7 +51,7 @@ export function pinoLog(options: PinoLogOptions = {}): Log {
   return pretty ? prettyLog(level, stream) : jsonLog(level, stream)
 }
 
-function jsonLog(level: LogLevel, stream: DestinationStream): Log {
+function jsonLog(level: LogLevel, stream: { write(line: string): void }): Log {
   const logger = pino(
     {
       level,
@@ -66,7 +66,7 @@ function jsonLog(level: LogLevel, stream: DestinationStream): Log {
   return ({ level: of, message, ...fields }) => logger[of](fields, message)
 }
 
-function prettyLog(level: LogLevel, stream: DestinationStream): Log {
+function prettyLog(level: LogLevel, stream: { write(line: string): void }): Log {
   const max = LEVELS.indexOf(level)
   return (line) => {
     if (LEVELS.indexOf(line.level) <= max) stream.write(`${prettyLine(line, new Date())}\n`)

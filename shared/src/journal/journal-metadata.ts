@@ -9,12 +9,12 @@ import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-validator.ts'
 
 export type JournalNote =
   /** A player joined. Its attributes follow in another note. */
-  | readonly ['join', Seat, id: string]
-  | readonly ['leave', Seat]
+  | readonly [kind: 'join', seat: Seat, id: string]
+  | readonly [kind: 'leave', seat: Seat]
   /** Attributes changed: those of the player in this seat, or those of the room if the seat is 0. */
-  | readonly ['attr', Seat, AttributePatch]
+  | readonly [kind: 'attr', seat: Seat, patch: AttributePatch]
   /** The time of tick 0 in milliseconds, on the server's clock. In a cluster, on the clock that all shards share. */
-  | readonly ['epoch', milliseconds: number]
+  | readonly [kind: 'epoch', milliseconds: number]
 
 /** A player in a replay. */
 export interface ReplayPlayer {

@@ -13,6 +13,7 @@ import {
   packLevel,
   share,
   unpackLevel,
+  type WeakLevel,
 } from './level-codec.ts'
 import { MAX_LEVEL_BYTES, MAX_LEVEL_JSON_BYTES } from './level-limits.ts'
 
@@ -23,7 +24,7 @@ const SAFE_BYTES = MAX_LEVEL_BYTES * 0.99
 
 /** The work that is left for a level, by its data. */
 const unpacked = /* @__PURE__ */ new WeakMap<object, IncrementalWork>()
-const samples = /* @__PURE__ */ new WeakMap<WeakRef<PackedLevel>, number>()
+const samples = /* @__PURE__ */ new WeakMap<WeakLevel, number>()
 
 /**
  * Like `packLevel`, with the same errors. But a large level is only checked and copied now, and `finishLevel` packs it.
@@ -184,11 +185,11 @@ function areEqual(a: ArrayLike<unknown>, b: ArrayLike<unknown>): boolean {
   return at === a.length && at === b.length
 }
 
-function levelsInUse(mayMatch: (kept: WeakRef<PackedLevel>) => boolean): PackedLevel[] {
+function levelsInUse(mayMatch: (kept: WeakLevel) => boolean): PackedLevel[] {
   return [...inUse.keys()].filter(mayMatch).flatMap((kept) => kept.deref() ?? [])
 }
 
-function sampleOf(kept: WeakRef<PackedLevel>): number {
+function sampleOf(kept: WeakLevel): number {
   const sample = samples.get(kept) ?? sampleHash(kept.deref()?.data)
   samples.set(kept, sample)
   return sample

@@ -21,14 +21,19 @@ export const LENGTH_BYTES = 4
 /** Higher levels make large maps a little smaller, but take much longer. */
 export const COMPRESSION = 2
 
+/** A `WeakRef`. The declarations avoid that name, because projects whose `lib` is ES2020 lack it. */
+export interface WeakLevel {
+  deref(): PackedLevel | undefined
+}
+
 /** Finds a packed level by its `data`, or by the object from which it was packed. */
 export const byData = /* @__PURE__ */ new WeakMap<object, PackedLevel>()
 /** Has each level's hash. `deref` saves a level from the running garbage collection, so a search calls it only for a match. */
-export const inUse = /* @__PURE__ */ new Map<WeakRef<PackedLevel>, number>()
+export const inUse = /* @__PURE__ */ new Map<WeakLevel, number>()
 /** Chrome has weak references from version 84 on. Without them, equal levels are not shared. */
 const freed =
   typeof FinalizationRegistry === 'function'
-    ? /* @__PURE__ */ new FinalizationRegistry<WeakRef<PackedLevel>>((kept) => inUse.delete(kept))
+    ? /* @__PURE__ */ new FinalizationRegistry<WeakLevel>((kept) => inUse.delete(kept))
     : undefined
 
 export function packLevel(given: unknown): PackedLevel {

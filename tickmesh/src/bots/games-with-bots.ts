@@ -1,4 +1,4 @@
-import type { GameWithRules } from '@tickmesh/server/host'
+import type { GameWithRules } from '@tickmesh/server/rules'
 import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
 import { checkOptions } from '@tickmesh/shared/internal'
 import type { Bots } from './define-bots.ts'

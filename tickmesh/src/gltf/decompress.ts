@@ -2,9 +2,10 @@
 import { Accessor, type GLTF } from '@gltf-transform/core'
 import type { DecoderModule } from 'draco3d'
 import { loadDraco, loadMeshopt } from './decoders.ts'
+import type { Files } from './external-files.ts'
 import { isCount, itemOf } from './extract-collision-json.ts'
 import { damaged, refuse, shown } from './gltf-error.ts'
-import { buffersOf, type Files, type GltfFile } from './gltf-file.ts'
+import { buffersOf, type GltfFile } from './gltf-file.ts'
 
 type Range = Pick<GLTF.IBufferView, 'buffer' | 'byteOffset' | 'byteLength'>
 

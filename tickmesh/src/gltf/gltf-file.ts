@@ -2,10 +2,8 @@
 
 import { BufferUtils, type GLTF } from '@gltf-transform/core'
 import { encodingOf } from '../platform/text-encoding.ts'
+import type { Bytes, Files } from './external-files.ts'
 import { damaged, EXPORT_AGAIN, refuse, shown } from './gltf-error.ts'
-
-export type Bytes = ArrayBuffer | ArrayBufferView
-export type Files = { readonly [path: string]: Bytes }
 
 export interface GltfFile {
   readonly json: GLTF.IGLTF

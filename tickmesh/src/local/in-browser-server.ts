@@ -3,28 +3,12 @@
 import { type HostOptions, type LogLine, needsDatabase, RoomHost, type Rules } from '@tickmesh/server/host'
 import type { Game, Shape } from '@tickmesh/shared/authors'
 import { createLinkPair, IN_DEVELOPMENT, type Link } from '@tickmesh/shared/internal'
-import type { Bots } from '../bots/define-bots.ts'
-import { gamesWithBots, type ServedGame } from '../bots/games-with-bots.ts'
+import { gamesWithBots } from '../bots/games-with-bots.ts'
 import { serveBots } from '../bots/serve-bots.ts'
 import { realTime } from '../platform/real-time.ts'
+import type { LocalServerOptions } from './local-server-options.ts'
 import { isHidden, onShown, whenShown } from './page-visibility.ts'
-import { directionOf, type LocalNetwork } from './simulated-network.ts'
-
-export interface LocalServerOptions<S extends Shape> {
-  /** Players that the server controls, from `defineBots`. */
-  readonly bots?: Bots<S> | undefined
-  /** Further games, into which players can travel. */
-  readonly games?: readonly ServedGame[] | undefined
-  /** What the rules get as `room.options`, as if the lobby had made the room: `{ map: 'desert' }`. */
-  readonly roomOptions?: Readonly<Record<string, unknown>> | undefined
-  /** Makes the connection of all players worse, such as `{ rttMs: 100, loss: 0.02 }`. */
-  readonly network?: LocalNetwork | undefined
-  /**
-   * Enables development checks. They cost CPU time, because each tick is simulated twice. By default they are on under
-   * a dev server, such as Vite's, and off in builds and in Node.
-   */
-  readonly development?: boolean | undefined
-}
+import { directionOf } from './simulated-network.ts'
 
 /**
  * Browsers slow the timers of hidden tabs down, to one a minute at worst. The server must not take that for silence.

@@ -1,11 +1,12 @@
 /** A game server that runs in the page, beside its players. Nothing leaves the page. */
 
 import { type JoinOptions, joinOver, type Room, type SpectateOptions, spectateOver } from '@tickmesh/client'
-import type { Rules, Room as ServerRoom } from '@tickmesh/server/host'
+import type { Rules, Room as ServerRoom } from '@tickmesh/server/rules'
 import type { Game, Shape } from '@tickmesh/shared/authors'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { pageHost } from './browser-host.ts'
-import { type LocalServerOptions, pageServer } from './in-browser-server.ts'
+import { pageServer } from './in-browser-server.ts'
+import type { LocalServerOptions } from './local-server-options.ts'
 
 export interface LocalServer<S extends Shape> {
   /** The rooms of the first game, as its rules see them. */

@@ -1,10 +1,10 @@
 import type { JoinOptions, Room } from '@tickmesh/client'
 import type { WrapJoins } from '@tickmesh/client/internal'
-import type { Rules } from '@tickmesh/server/host'
+import type { Rules } from '@tickmesh/server/rules'
 import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
 import { checkOptions } from '@tickmesh/shared/internal'
-import type { LocalServerOptions } from './in-browser-server.ts'
 import { localServer } from './local-server.ts'
+import type { LocalServerOptions } from './local-server-options.ts'
 
 /** The options of `join`, and those of the in-browser server. */
 export interface PlayLocallyOptions<S extends Shape>

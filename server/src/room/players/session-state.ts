@@ -31,20 +31,20 @@ export interface AwayNote {
 }
 
 export type SessionNote =
-  | readonly ['who', seat: number, IdentityNote]
-  | readonly ['gone', seat: number]
+  | readonly [kind: 'who', seat: number, identity: IdentityNote]
+  | readonly [kind: 'gone', seat: number]
   /** SHA-256 hashes of the newest resume token that the client surely has, and of the newest one that was sent. */
-  | readonly ['secrets', seat: number, known: Uint8Array | null, newest: Uint8Array | null]
+  | readonly [kind: 'secrets', seat: number, known: Uint8Array | null, newest: Uint8Array | null]
   /** The player's connection was lost. If the last value is null, the player is back. */
-  | readonly ['away', seat: number, AwayNote | null]
+  | readonly [kind: 'away', seat: number, away: AwayNote | null]
   /** The rules have kicked the player, but it has its seat until the next tick. */
-  | readonly ['kicked', seat: number, message: string]
+  | readonly [kind: 'kicked', seat: number, message: string]
   /** The player has sent its first usable input. */
-  | readonly ['played', seat: number]
+  | readonly [kind: 'played', seat: number]
   /** How many of this client's messages the game has handled in total. */
-  | readonly ['heard', seat: number, count: number]
+  | readonly [kind: 'heard', seat: number, count: number]
   /** The game's message number `count` to this client, packed. Standbys keep the newest of each seat, up to 64 kB. */
-  | readonly ['said', seat: number, count: number, Uint8Array]
+  | readonly [kind: 'said', seat: number, count: number, message: Uint8Array]
 
 export interface ReplicatedSession {
   readonly seat: number

@@ -73,7 +73,7 @@ export class ReplicatedTable<Row extends object, Kept extends Row = Row> impleme
     return this.#rows.get(key)
   }
 
-  values(): MapIterator<Kept> {
+  values(): IterableIterator<Kept> {
     return this.#rows.values()
   }
 
