@@ -67,6 +67,40 @@ it('a missing TypeScript is a note, and one that cannot run is a warning', async
   expect(await findTypeErrors(folder)).toMatchObject([{ level: 'warning', code: 'NO_TYPE_CHECK' }])
 })
 
+it('a TypeScript before 5.0 gets one message that names both versions', async () => {
+  const { folder } = projectWith({ 'node_modules/typescript/package.json': '{ "version": "4.9.5" }' }, [])
+  expect(await findTypeErrors(folder)).toMatchObject([
+    { level: 'warning', code: 'NO_TYPE_CHECK', message: expect.stringMatching(/4\.9\.5, but Tickmesh needs 5\.0/) },
+  ])
+})
+
+it('errors in installed packages are one warning with their number', async () => {
+  const { folder } = projectWith({
+    'tsconfig.json': JSON.stringify({ compilerOptions: { ...OPTIONS, skipLibCheck: false, lib: ['es5'] } }),
+    'src/page.ts': "import 'odd'",
+    'node_modules/odd/index.d.ts': 'export type A = Buffer | Socket',
+  })
+  expect(await findTypeErrors(folder)).toMatchObject([
+    {
+      level: 'warning',
+      place: 'node_modules/odd/index.d.ts:1:17',
+      message: expect.stringContaining('2 errors in all'),
+    },
+  ])
+})
+
+it('a JavaScript game gets the errors of its tsconfig.json as warnings, and a long list says how long it is', async () => {
+  const { folder } = projectWith({
+    'tsconfig.json': JSON.stringify({ compilerOptions: { ...OPTIONS, checkJs: true } }),
+    'src/page.js': Array.from({ length: 22 }, (_, n) => `export const f${n} = (n) => n`).join('\n'),
+  })
+  unlinkSync(join(folder, 'src/game.ts'))
+  expect(await findTypeErrors(folder)).toMatchObject([
+    ...Array.from({ length: 20 }, () => ({ level: 'warning', message: expect.stringContaining('TS7006') })),
+    { level: 'note', message: 'These are the first 20 of 22 type errors.' },
+  ])
+})
+
 it('references are followed to files and folders, through comments and cycles, and each error is listed once', async () => {
   const files = {
     'tsconfig.json':

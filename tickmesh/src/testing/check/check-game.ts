@@ -119,7 +119,7 @@ export async function checkWithCopies(
       if (note !== undefined) problemCollector.add(note)
     }
   } catch (error) {
-    problemCollector.threw(where, error, { level: 'error', remedy: 'Fix the code that the stack trace points to.' })
+    problemCollector.threw(where, error, { level: 'error', remedy: 'Fix the code that threw this error.' })
   }
   return problemCollector.list
 }

@@ -16,7 +16,7 @@ const HOOKS = [
   ...['onCreate', 'onRestore', 'onTick', 'onDrain', 'onDispose', 'onUnload', 'onRankedStart', 'onForfeit'],
   ...['onJoin', 'onLeave', 'onDisconnect', 'onReconnect', 'onSuspicion'],
 ]
-const MEND: Verdict = { level: 'error', remedy: 'Fix the code that the stack trace points to.' }
+const MEND: Verdict = { level: 'error', remedy: 'Fix the code that threw this error.' }
 
 export class InstrumentedGame {
   readonly game: Game
