@@ -12,11 +12,16 @@ import { printable, REDACTED, SECRET_NAMES } from './log-scrub.ts'
 
 export type LogLevel = 'silent' | 'error' | 'warn' | 'info'
 
+/** Pino's `DestinationStream`. We do not import it, because pino's declarations do not compile without `esModuleInterop`. */
+interface LogStream {
+  write(line: string): void
+}
+
 export interface PinoLogOptions {
   /** The lowest level that is written. By default the variable LOG_LEVEL, or else `info`. */
   readonly level?: LogLevel
   /** Where to write the lines; stderr by default. */
-  readonly stream?: { write(line: string): void }
+  readonly stream?: LogStream
   /** Writes coloured text instead of JSON. By default true if stderr is a terminal and no `stream` is given. */
   readonly pretty?: boolean
 }
@@ -51,7 +56,7 @@ export function pinoLog(options: PinoLogOptions = {}): Log {
   return pretty ? prettyLog(level, stream) : jsonLog(level, stream)
 }
 
-function jsonLog(level: LogLevel, stream: { write(line: string): void }): Log {
+function jsonLog(level: LogLevel, stream: LogStream): Log {
   const logger = pino(
     {
       level,
@@ -66,7 +71,7 @@ function jsonLog(level: LogLevel, stream: { write(line: string): void }): Log {
   return ({ level: of, message, ...fields }) => logger[of](fields, message)
 }
 
-function prettyLog(level: LogLevel, stream: { write(line: string): void }): Log {
+function prettyLog(level: LogLevel, stream: LogStream): Log {
   const max = LEVELS.indexOf(level)
   return (line) => {
     if (LEVELS.indexOf(line.level) <= max) stream.write(`${prettyLine(line, new Date())}\n`)
