@@ -1,7 +1,8 @@
 /** Puts the variables of `.env` files into `process.env`, and remembers which came from these files. */
 import { readFileSync, statSync } from 'node:fs'
 import { messageOf } from '@tickmesh/shared/internal'
-import { type EnvEntry, expanded, parseEnvText } from './env-parser.ts'
+import { parseEnvText } from './env-parser.ts'
+import { EnvResolver, type FileEntry } from './env-resolver.ts'
 import { decodedText, type Variables, withMeantNames } from './normalize-setting.ts'
 
 /** What the last call of `loadEnvFiles` has set. */
@@ -18,28 +19,22 @@ const loaded = new Map<string, string>()
  *
  * - Without quotes, a `#` ends the value. In double quotes, `\n` and real line ends are line ends.
  * - `A=${B}`, `A=$B` and `A=${B:-else}` give the value of `B`. If there is no `B`, they give an empty string, `$B`, and
- *   `else`.
+ *   `else`. `A=${B:+then}` gives `then` if `B` has a value. Both `else` and `then` may have variables.
  * - `A='$B'` and `A=\$B` give `$B`.
  */
 export function loadEnvFiles(files: readonly string[]): readonly string[] {
   for (const [name, value] of loaded) if (process.env[name] === value) delete process.env[name]
   loaded.clear()
   const warnings: string[] = []
-  const entries = files.flatMap((file) => entriesOf(file, warnings)).filter(({ name }) => name !== 'NODE_ENV')
+  const entries = files.flatMap((file) => entriesOf(file, warnings))
   const real = new Map(Object.entries(withMeantNames(process.env)))
-  const lookUp = (name: string, unused: readonly EnvEntry[]): string | undefined => {
-    const entry = unused.findLast((one) => one.name === name)
-    if (real.has(name) || entry === undefined) return real.get(name)
-    // No entry is used within its own value, so `A=${A}b` builds on an earlier A, and a circle ends.
-    const rest = unused.filter((one) => one !== entry)
-    return entry.isLiteral ? entry.text : expanded(entry.text, (inner) => lookUp(inner, rest))
-  }
+  const resolver = new EnvResolver(entries, real)
   for (const { name } of entries) {
-    if (name in process.env) continue
-    process.env[name] = lookUp(name, entries) ?? ''
+    if (name === 'NODE_ENV' || name in process.env) continue
+    process.env[name] = resolver.resolve(name) ?? ''
     if (!real.has(name)) loaded.set(name, process.env[name])
   }
-  return warnings
+  return [...warnings, ...resolver.warnings]
 }
 
 /** The names that these files set, each once. */
@@ -47,13 +42,13 @@ export function namesInEnvFiles(files: readonly string[]): string[] {
   return [...new Set(files.flatMap((file) => entriesOf(file, [])).map(({ name }) => name))]
 }
 
-function entriesOf(file: string, warnings: string[]): readonly EnvEntry[] {
+function entriesOf(file: string, warnings: string[]): readonly FileEntry[] {
   try {
     // Python's users call a folder `.env`, and Docker makes such a folder for a missing file.
     if (statSync(file, { throwIfNoEntry: false })?.isDirectory() !== false) return []
     const { entries, doubts } = parseEnvText(decodedText(readFileSync(file)))
     warnings.push(...doubts.map((doubt) => `${file}:${doubt}`))
-    return entries
+    return entries.map((entry) => ({ ...entry, file }))
   } catch (error) {
     warnings.push(`${file} is ignored, because it cannot be read: ${messageOf(error)}.`)
     return []

@@ -5,6 +5,7 @@
 
 export interface EnvEntry {
   readonly name: string
+  readonly line: number
   /** The value without its quotes. Variables in it are not replaced yet. */
   readonly text: string
   /** True for a value in single quotes, in which `$` is only a character. */
@@ -32,9 +33,14 @@ export function parseEnvText(whole: string): EnvText {
     if (name === undefined) {
       if (/^[^#]/.test(other)) doubts.push(`${line}: the line is ignored. Write NAME=value, or begin it with #.`)
     } else if (quote !== undefined) {
-      entries.push({ name, text: quote === '"' ? quoted.replaceAll('\\n', '\n') : quoted, isLiteral: quote === "'" })
+      const text = quote === '"' ? quoted.replaceAll('\\n', '\n') : quoted
+      entries.push({ name, line, text, isLiteral: quote === "'" })
+      if (quote === '"' && text.includes('\\r'))
+        doubts.push(
+          `${line}: the value of ${name} keeps its \\r as text, unlike in Vite 6 and 7. Remove it, or use single quotes.`,
+        )
     } else {
-      entries.push({ name, text: plain.trim(), isLiteral: false })
+      entries.push({ name, line, text: plain.trim(), isLiteral: false })
       if (comment !== undefined && !/\s$/.test(`${gap}${plain}`))
         doubts.push(`${line}: the value of ${name} ends before its #. If the # belongs to it, put the value in quotes.`)
       else if (/^["'`“‘„]/.test(plain))
@@ -43,16 +49,4 @@ export function parseEnvText(whole: string): EnvText {
     line += match[0].split('\n').length - 1
   }
   return { entries, doubts }
-}
-
-const VARIABLE = /\\\$|\$\{(\w+)(?:(:?-)([^}]*))?\}|\$([A-Za-z_]\w*)/g
-
-/** Replaces `${NAME}`, `${NAME:-else}` and `$NAME`. A `$word` that names no variable stays, as in a password. */
-export function expanded(text: string, lookUp: (name: string) => string | undefined): string {
-  return text.replaceAll(VARIABLE, (all, braced?: string, sign?: string, otherwise?: string, plain?: string) => {
-    if (plain !== undefined) return lookUp(plain) ?? all
-    if (braced === undefined) return '$'
-    const value = lookUp(braced)
-    return value === undefined || (value === '' && sign === ':-') ? expanded(otherwise ?? '', lookUp) : value
-  })
 }

@@ -40,14 +40,32 @@ describe('a .env file', () => {
     ['YQ==', 'YQ=='],
     ['"{"a":"b"}"', '{"a":"b"}'],
     ['C:\\new', 'C:\\new'],
-    ['pa$$word', 'pa$$word'],
+    ["'pa$$word'", 'pa$$word'],
     [`\${SAIL}/$SAIL/\\$SAIL`, 'red/red/$SAIL'],
-    ["'$SAIL'", '$SAIL'],
+    [`\${NO_SAIL:-\${NO_MAST:-\${SAIL}}}!`, 'red!'],
+    [`\${SAIL:+a\${SAIL}}\${NO_SAIL:+b}`, 'ared'],
+    [`\${NO_SAIL:-{"a":1}}`, '{"a":1}'],
     [`\${NO_SAIL:-blue}\${BOAT}`, 'blue'],
     ['', ''],
   ])('reads %s as %s', (text, value) => {
     expect(load(`BOAT=${text}\nSAIL="red"`)).toEqual([])
     expect(process.env).toMatchObject({ BOAT: value, SAIL: 'red' })
+  })
+
+  it.each([
+    ['pa$$word', 'pa$$word'],
+    [`pa\${word+1}`, `pa\${word+1}`],
+    [`pa\${word`, `pa\${word`],
+    [`\${word:?}`, `\${word:?}`],
+    ["'$SAIL'", '$SAIL'],
+    ['"word\\r"', 'word\\r'],
+    [`\${BOAT}word`, 'firstword'],
+    [`\${MAST}word`, 'firstword'],
+  ])('keeps %s as %s, and names the line', (text, value) => {
+    const warnings = load(`BOAT=first\nBOAT=${text}\nSAIL=red\nMAST=\${BOAT}`)
+    expect(process.env.BOAT).toBe(value)
+    expect(warnings).toContainEqual(expect.stringContaining('.env.0:2: the value of BOAT'))
+    expect(warnings.join()).not.toMatch(/(?<!\$)word|pa\$|first/)
   })
 
   it('warns of doubtful lines, and shows no value', () => {
