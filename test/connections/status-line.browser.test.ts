@@ -166,6 +166,25 @@ it('players read that the server restarts, and play on afterwards', async () => 
   await readsNothing(page)
 })
 
+it('a stall reads "Reconnecting" only without a connection, and keeps a translation of that', async () => {
+  const page = await open()
+  await plays(page, 'main 1')
+  const shown = await page.evaluate(`[{}, { reconnecting: 'Verbinde …' }].map((texts) => {
+    const line = statusLine(texts)
+    const heard = {}
+    line.follow(new Proxy({}, { get: (_, name) => /^on/.test(name) && ((listener) => { heard[name] = listener; return () => {} }) }))
+    return ['connected', 'reconnecting'].map((state) => {
+      heard.onConnection({ state })
+      heard.onStall({ kind: 'waiting' })
+      return line.element.shadowRoot.querySelector('span').textContent
+    })
+  })`)
+  expect(shown).toEqual([
+    ['Waiting for the match …', 'Reconnecting …'],
+    ['Verbinde …', 'Verbinde …'],
+  ])
+})
+
 it('a page of an older version offers to load the new one', async () => {
   const { port } = server
   const page = await open()

@@ -10,7 +10,7 @@ import {
   type StepContext,
   type ViewOf,
 } from 'tickmesh'
-import type { EntityOf } from 'tickmesh/client'
+import { type EntityOf, entityObjects } from 'tickmesh/client'
 import { expectTypeOf, it } from 'vitest'
 
 const x = int(0, 9)
@@ -44,4 +44,20 @@ it('functions that are generic in the name keep their types', () => {
   const bat = first('bat')
   expectTypeOf(typeOf(bat)).toEqualTypeOf<'bat'>()
   expectTypeOf(read(bat, 'wings') + widen(bat).x + drawnX(bat) + ownerOf(bat)).toBeNumber()
+})
+
+it('a `remove` that several `entityObjects` share does not widen their objects', () => {
+  const remove = (object: { destroy(): void }) => object.destroy()
+  const sprite = { flipX: false, destroy() {} }
+  const bats = entityObjects({
+    create: (_bat: EntityOf<typeof game, 'bat'>, _frame) => sprite,
+    update: (drawn) => void expectTypeOf(drawn).toEqualTypeOf<typeof sprite>(),
+    remove,
+  })
+  const gems = entityObjects({
+    create: (_gem: EntityOf<typeof game, 'gem'>) => sprite,
+    update: (drawn) => void expectTypeOf(drawn).toEqualTypeOf<typeof sprite>(),
+    remove,
+  })
+  expectTypeOf([bats.get(1), gems.get(1)]).toEqualTypeOf<(typeof sprite | undefined)[]>()
 })

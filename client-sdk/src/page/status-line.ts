@@ -7,7 +7,7 @@ import { addStyle } from '../browser/add-style.ts'
 import { isVersionMismatch } from '../session/version-mismatch.ts'
 import { type AutoReload, autoReload, type ReloadedRoom, type ReloadWhen } from './auto-reload.ts'
 import { STATUS_STYLE } from './status-style.ts'
-import { ENGLISH, problemText, type StatusTexts, WAKING } from './status-texts.ts'
+import { ENGLISH, problemText, STALLED, type StatusTexts, WAKING } from './status-texts.ts'
 
 /** What the line listens to in a room of any game. */
 export type FollowedRoom = Pick<Room<Shape>, 'onConnection' | 'onStall' | 'onNotice'> & ReloadedRoom
@@ -63,7 +63,8 @@ export function statusLine<Joined extends FollowedRoom = FollowedRoom>(
 ): StatusLine<Joined> {
   checkOptions('statusLine', options)
   const { reloadWhen = 'asked', ...texts } = options
-  return new StatusLineOverlay({ ...ENGLISH, waking: texts.joining ?? WAKING, ...texts }, autoReload({ reloadWhen }))
+  const variants = { waking: texts.joining ?? WAKING, stalled: texts.reconnecting ?? STALLED }
+  return new StatusLineOverlay({ ...ENGLISH, ...variants, ...texts }, autoReload({ reloadWhen }))
 }
 
 /** After this time, the line's style has hidden a brief text. */
@@ -119,17 +120,25 @@ class StatusLineOverlay<Joined extends FollowedRoom> implements StatusLine<Joine
     this.#noticeEndMs = 0
     this.#rest()
     void this.reloads.room(room)
+    let isLinked = true
     const listeners = [
       room.onNotice((notice) => this.#tell(notice)),
       room.onConnection(({ state, reason, parked }) => {
         const texts = this.#texts
+        isLinked = state === 'connected'
         if (parked) return this.#announce(texts.parked)
         if (reason?.message === SERVER_UPDATING) return this.#announce(texts.updating)
         const shown = this.#text.textContent
         if (shown === texts.updating || shown === texts.parked) this.#isAnnounced = false
-        this.#connected(state === 'connected')
+        if (isLinked) this.#playing()
+        else this.reconnecting()
       }),
-      room.onStall(({ kind }) => this.#connected(kind === 'resynced', this.#isAnnounced)),
+      room.onStall(({ kind }) => {
+        const { reconnecting, stalled = reconnecting } = this.#texts
+        if (kind === 'resynced') this.#playing()
+        // After an announcement, the player already reads why the match stands still.
+        else if (!this.#isAnnounced) this.#begin(isLinked ? stalled : reconnecting, 'soon')
+      }),
     ]
     this.#leaveRoom = () => {
       for (const unsubscribe of listeners) unsubscribe()
@@ -192,7 +201,7 @@ class StatusLineOverlay<Joined extends FollowedRoom> implements StatusLine<Joine
     if (notice.kind === 'warning' && notice.ms !== undefined) {
       this.#notice = notice.message
       this.#noticeEndMs = Date.now() + notice.ms
-      return this.#connected(true)
+      return this.#playing()
     }
     const isPaused = notice.kind === 'paused'
     this.#begin(isPaused ? this.#texts.paused : notice.message, isPaused ? '' : 'briefly')
@@ -217,10 +226,8 @@ class StatusLineOverlay<Joined extends FollowedRoom> implements StatusLine<Joine
     tell()
   }
 
-  /** `isKnown`: the player already reads why the match stands still. */
-  #connected(isConnected: boolean, isKnown = false): void {
-    if (!isConnected && !isKnown) this.reconnecting()
-    else if (isConnected && !this.#isAnnounced) this.#rest()
+  #playing(): void {
+    if (!this.#isAnnounced) this.#rest()
   }
 
   /** Replaces whatever the line shows. `when`: `soon` for what players need to know only if it lasts. */

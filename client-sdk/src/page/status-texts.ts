@@ -11,6 +11,8 @@ export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, strin
   /** Replaces `joining` if the first join takes over 1.5 s, as when the server sleeps. If you set only `joining`, that stays. */
   readonly waking?: string
   readonly reconnecting: string
+  /** Play has stalled, although the client is connected. If you set only `reconnecting`, that is shown. */
+  readonly stalled?: string
   /** Replaces `reconnecting` while a deploy moves the match to the next server. */
   readonly updating?: string
   /** The client is disconnected until the player's next input, so that an unused server can sleep. */
@@ -29,6 +31,7 @@ export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, strin
 }
 
 export const WAKING = 'Joining … The server may be waking up.'
+export const STALLED = 'Waiting for the match …'
 
 export const ENGLISH: StatusTexts = {
   joining: 'Joining …',

@@ -18,7 +18,7 @@ export interface EntityObjectsOptions<Entity, Drawn> {
   /** Called in each frame for each entity, also right after `create`. */
   update?(object: Drawn, entity: Entity, frame: FrameInfo): void
   /** Called when the entity is gone. */
-  remove?(object: Drawn): void
+  remove?(object: NoInfer<Drawn>): void
 }
 
 export interface EntityObjects<Entity, Drawn> {

@@ -1,7 +1,8 @@
 /** A page that plays the version with which it was loaded. Its address names the room. */
-import { keepPlaying } from '@tickmesh/client'
+import { keepPlaying, statusLine } from '@tickmesh/client'
 import { gameOf } from './status-game.ts'
 
+Object.assign(window, { statusLine })
 const { version = '' } = document.documentElement.dataset
 const room = location.hash.slice(1)
 keepPlaying(gameOf(version), '/tickmesh', room === '' ? {} : { room }, (room) => {
