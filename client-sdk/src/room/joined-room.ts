@@ -1,12 +1,13 @@
 /** A joined room as the client uses it: checks the client's calls, and passes them to the parts that do the work. */
 
-import { type CloseReason, type Game, NetError, type RequestOptions, type Seat } from '@tickmesh/shared'
+import type { CloseReason, Game, RequestOptions, Seat } from '@tickmesh/shared'
 import {
   type CompiledGame,
   checkOptions,
   FULL_TEXTS,
   nameHabits,
   requestOf,
+  usageError,
   useLevel,
   World,
 } from '@tickmesh/shared/internal'
@@ -181,7 +182,11 @@ export class JoinedRoom {
 
   #mustPlay(): void {
     if (this.seat !== 0) return
-    throw new NetError('BAD_STATE', 'a spectator cannot press or send.', 'Use `join` to play.')
+    throw usageError(
+      'BAD_STATE',
+      'a spectator',
+      FULL_TEXTS && ['a spectator cannot press or send.', 'Use `join` to play.'],
+    )
   }
 
   // What clients call are functions, not methods, so that they can take them out of the room: `const { press } = room`.

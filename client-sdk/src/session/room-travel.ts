@@ -1,6 +1,6 @@
 /** Joins the room to which the rules have sent a player, or the room from which it came. */
-import { type Game, NetError } from '@tickmesh/shared'
-import { checkOptions, type Travel } from '@tickmesh/shared/internal'
+import type { Game } from '@tickmesh/shared'
+import { checkOptions, FULL_TEXTS, type Travel, usageError } from '@tickmesh/shared/internal'
 import { joinReservation } from './join-reservation.ts'
 import type { RejoinChanges } from './rejoin.ts'
 
@@ -17,7 +17,11 @@ export async function followTravel(
 ): Promise<object> {
   checkOptions('room.joinDestination', given)
   if (travel?.game !== game.id)
-    throw new NetError('BAD_STATE', `the player was not sent to "${game.id}".`, 'See room.destination.')
+    throw usageError(
+      'BAD_STATE',
+      'joinDestination',
+      FULL_TEXTS && [`the player was not sent to "${game.id}".`, 'See room.destination.'],
+    )
   const changes = {
     room: travel.room,
     carried: travel.options,

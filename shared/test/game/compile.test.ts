@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { compileGame } from '../../src/definition/compile.ts'
+import { linear } from '../../src/definition/linear-motion.ts'
 import { angle, bool, enumeration, fixed, int } from '../../src/fields/field.ts'
 import { axis, axis2, press, privateInput } from '../../src/game/input.ts'
-import { linear } from '../../src/game/motion.ts'
 import type { UntypedDefinition } from '../../src/game/untyped-definition.ts'
 
 const x = fixed(0, 64, 1 / 256)
