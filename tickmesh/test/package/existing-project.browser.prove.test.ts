@@ -101,6 +101,7 @@ describe.each([
 
   it('dev plays in development mode, with the config of its script', async () => {
     await expectToPlay(await workspace.listen('tickmesh', 'dev'), 'dev', true)
+    expect(workspace.output()).not.toContain('production client')
   })
 
   it('the plugin works in Vite and in Vitest', async () => {
@@ -148,6 +149,14 @@ describe.each([
     workspace.write({ 'apps/game/src/server.ts': `\nconst = 1\n${before}` })
     await expect(tickmesh('check')).rejects.toThrow(/^ *src\/server\.ts:2:7: /m)
   })
+
+  if (vite === '7')
+    it('dev and build warn if NODE_ENV gives a page the other client', async () => {
+      await expectToPlay(await workspace.listen('NODE_ENV=production', 'tickmesh', 'dev'), 'dev')
+      expect(workspace.output()).toContain('A page has joined with the production client')
+      const printed = await workspace.exec('NODE_ENV=test', 'BROTLI_QUALITY=1', 'tickmesh', 'build')
+      expect(printed).toContain('NODE_ENV is "test", so this is a development build')
+    })
 
   if (vite.startsWith('6'))
     it("the image builds the workspace's packages, and plays without its other projects", async () => {

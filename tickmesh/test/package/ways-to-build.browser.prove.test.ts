@@ -10,6 +10,7 @@ import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
 import { PORTAL_HOSTS, Portal } from '../../../scripts/rigs/portal.ts'
+import { expectBoatToSail, newBoatsPage } from './boats-page.ts'
 import { run } from './commands.ts'
 import { PackedPackage } from './packed-package.ts'
 
@@ -73,13 +74,6 @@ async function startOwnServer(): Promise<number> {
   return port
 }
 
-async function withEsbuild(packages: readonly string[], ...folders: readonly string[]): Promise<number> {
-  await npmInit('module', ESBUILD, ...packages)
-  await addFiles('own-server', ...folders)
-  await run(game, ['npx', 'esbuild', 'src/page.js', '--bundle', '--outdir=public', '--define:import.meta.env={}'])
-  return await startOwnServer()
-}
-
 async function open(page: Page, port: number): Promise<Frame> {
   await page.goto(`http://localhost:${port}`, { timeout: 120_000 })
   return page.mainFrame()
@@ -119,8 +113,12 @@ const WAYS: Readonly<Record<string, (page: Page) => Promise<Frame>>> = {
     expect(await scripts()).toHaveLength(1)
     return open(page, port)
   },
-  'by esbuild': async (page) => open(page, await withEsbuild([])),
-  'by esbuild, with physics': async (page) => open(page, await withEsbuild([RAPIER], 'physics')),
+  async 'by esbuild, with physics'(page) {
+    await npmInit('module', ESBUILD, RAPIER)
+    await addFiles('own-server', 'physics')
+    await run(game, ['npx', 'esbuild', 'src/page.js', '--bundle', '--outdir=public', '--define:import.meta.env={}'])
+    return open(page, await startOwnServer())
+  },
   async 'by Next.js'(page) {
     await npmInit('module', ...NEXT)
     await addFiles('own-server', 'next')
@@ -178,22 +176,7 @@ for (const [name, way] of Object.entries(WAYS)) {
   it(`a game plays that is built ${name}`, { timeout: SLOW }, async () => {
     game = join(await realpath(await mkdtemp(join(tmpdir(), 'way-to-build-'))), 'boats')
     await mkdir(game)
-    const page = await (await browser.newContext({ viewport: { width: 640, height: 360 } })).newPage()
-    const problems: string[] = []
-    page.on('pageerror', (error) => problems.push(String(error)))
-    page.on('console', (message) => message.type() === 'error' && problems.push(message.text()))
-    const frame = await way(page)
-    const boat = async () => {
-      const places = await frame.evaluate(() => {
-        const output = document.querySelector('output')
-        return { onServer: Number(output?.textContent), drawn: Number(output?.dataset.drawn) }
-      })
-      return { ...places, problems }
-    }
-    await expect.poll(boat, { timeout: 60_000 }).toEqual({ onServer: 100, drawn: 100, problems: [] })
-    await page.mouse.click(320, 180)
-    await page.keyboard.down('ArrowRight')
-    const hasMoved = expect.toSatisfy((x: number) => x >= 300)
-    await expect.poll(boat, { timeout: 60_000 }).toEqual({ onServer: hasMoved, drawn: hasMoved, problems: [] })
+    const boats = await newBoatsPage(browser)
+    await expectBoatToSail(boats, await way(boats.page))
   })
 }
