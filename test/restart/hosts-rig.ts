@@ -115,7 +115,8 @@ export function hostsRig({
       log,
       entropy,
       saves,
-      authenticate: ({ auth }) => auth,
+      // A visitor has no account.
+      authenticate: ({ auth }) => (auth === 'visitor' ? {} : auth),
       ...kept,
       ...options,
     })

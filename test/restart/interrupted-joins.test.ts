@@ -1,17 +1,19 @@
-/** An `async` `onJoin` that is interrupted runs again, unless it has committed a stake. That splits no trade, and doubles no gift. In virtual time. */
+/** An `async` `onJoin` that is interrupted runs again. Edition 5 refuses that if it has committed a stake. In virtual time. */
 
+import { inspect } from 'node:util'
 import { joinThrough } from '@tickmesh/client'
 import { defineCharacter, defineGame, grid, int, request } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { hostsRig } from './hosts-rig.ts'
 import { NoCoins } from './market-rig.ts'
 
-const purse = defineCharacter({ initial: { gold: 10 } })
+const purse = defineCharacter({ initial: { gold: 10, seen: 0, isGifted: false } })
 const give = (player, gold) => purse.change(player, (own) => Object.assign(own, { gold: own.gold + gold }))
 const annOf = (room) => room.players.get(1)
 
 /** Bob's first `onJoin` calls `steps` one by one, and waits for the test after each. His later ones call `again`. */
-async function joining(steps, { edition = 5, again = () => {}, onEffect = () => {}, more = {}, retries = false } = {}) {
+async function joining(steps, settings = {}) {
+  const { edition = 5, again = () => {}, onEffect = () => {}, more = {}, retries = false } = settings
   const game = defineGame({
     ...{ id: 'table', edition, tickRate: 10, input: {} },
     entities: { pot: { fields: { gold: int(0, 99) } } },
@@ -29,7 +31,7 @@ async function joining(steps, { edition = 5, again = () => {}, onEffect = () => 
       kept.debt = room.schedule('debt', 900_000)
     },
     async onJoin(room, player) {
-      if (player.identity !== 'bob') return
+      if (player.identity === 'ann') return
       if (tries++ > 0) return again(room, player)
       for (const step of steps) {
         await step(room, player, kept)
@@ -41,14 +43,14 @@ async function joining(steps, { edition = 5, again = () => {}, onEffect = () => 
     },
     timers: { prize() {}, debt() {} },
     effects: { book: ({ id, data }) => onEffect(ledger.set(id, data)) },
-    messages: { look: (_room, player) => ({ ...purse.of(player) }) },
+    messages: { look: (_room, player) => ({ gold: purse.of(player).gold }) },
     ...more,
   }
   const first = rig.start({ game, rules, rewindsRooms: true })
   const room = () => rig.route().host.runner.roomNamed('den')
   await rig.join('ann', 'den', game)
   await rig.run(500)
-  const options = { auth: 'bob', room: 'den', retryMs: 60_000, onRetry() {} }
+  const options = { auth: 'bob', room: 'den', retryMs: 60_000, onRetry() {}, ...settings.client }
   const joined = retries
     ? joinThrough(game, 'ws://den.test/', rig.clientHost(), rig.dial, options)
     : rig.enter('bob', 'den', game)
@@ -61,6 +63,7 @@ async function joining(steps, { edition = 5, again = () => {}, onEffect = () => 
     ...{ rig, game, room, waitedMs },
     /** How Bob's first `join` ends, and how often his `onJoin` has run by then. */
     outcome: async () => [await rig.finish(outcome), tries],
+    warnings: () => rig.lines.filter(({ event }) => event === 'join-repeated').map(({ message }) => message),
     booked: () => [...ledger.values()],
     goOn() {
       gates.shift()()
@@ -97,10 +100,10 @@ async function joining(steps, { edition = 5, again = () => {}, onEffect = () => 
       rig.start({ game, rules })
       await rig.run(1_000)
     },
-    /** Lets Bob join again. Unless his client has retried, the server may take this join for that retry. */
+    /** Lets Bob join again. Unless his client has retried, edition 5 may take this join for that retry. */
     async gold() {
       const join = () => rig.join('bob', 'den', game)
-      const bob = await (retries ? join() : join().catch(join))
+      const bob = await (retries || edition < 5 ? join() : join().catch(join))
       return (await rig.finish(bob.request('look', {}))).gold
     },
   }
@@ -144,10 +147,16 @@ describe.each(Object.entries(STAKES))('a stake in %s', (kind, [put, count]) => {
   })
 })
 
-describe.each([4, 5])('in edition %i, one join of a client that retries', (edition) => {
-  const pot = (room) => void room.world.pot.at(0).gold++
-  const fee = (room, player) => void [give(player, -3), pot(room)]
-  const join = (hook) => joining([hook], { edition, again: hook, retries: true })
+const pot = (room) => void room.world.pot.at(0).gold++
+let stamps = 0
+const stamp = (_room, player) => void purse.change(player, (own) => Object.assign(own, { seen: ++stamps }))
+const entryFee = (room, player) => void [give(player, -3), pot(room)]
+const retrying = (hook, edition, more) => joining([hook], { edition, again: hook, retries: true, ...more })
+
+describe('in edition 5, one join of a client that retries', () => {
+  const [edition, fee] = [5, entryFee]
+  const join = (hook) => retrying(hook, edition)
+  const setGold = (room, player, gold) => pot(room) ?? purse.change(player, (own) => void Object.assign(own, { gold }))
 
   it.each(['throw', 'restart', 'deploy', 'kill', 'disconnect', 'timeout'])(
     'pays its fee once across a %s, and the next join is admitted',
@@ -164,6 +173,15 @@ describe.each([4, 5])('in edition %i, one join of a client that retries', (editi
     ['an effect before a change of the room', (room) => void [room.effect('book', 'fee'), pot(room)]],
     ['an effect after a change of the room', (room) => void [pot(room), room.effect('book', 'fee')]],
     ["another player's character", (room) => void give(annOf(room), 1)],
+    ['a fee that it has computed from `of`', (room, player) => setGold(room, player, purse.of(player).gold - 3)],
+    [
+      'a fee that it has computed in an earlier `change`',
+      (room, player) => setGold(room, player, purse.change(player, ({ gold }) => gold) - 3),
+    ],
+    [
+      'a counter in a new property',
+      (room, player) => pot(room) ?? purse.change(player, (own) => void Object.assign(own, { n: (own.n ?? 0) + 1 })),
+    ],
   ])('is refused after %s', async (_, hook) => {
     const table = await join(hook)
     await table.throw()
@@ -188,14 +206,89 @@ describe.each([4, 5])('in edition %i, one join of a client that retries', (editi
     await expect(table.rig.join('bob', 'den', table.game)).rejects.toMatchObject({ code: 'JOIN_REFUSED' })
   })
 
-  it.each([
-    ['nothing', () => {}],
-    ['only the room', pot],
-    ['an effect that keeps its id', (room) => room.effect('book', 'fee')],
-  ])('is admitted if its first run has left %s behind', async (_, hook) => {
-    const table = await join(hook)
+  it('may stamp a character of which it has read other properties', async () => {
+    const table = await join((room, player) => void [purse.of(player).gold, stamp(room, player), pot(room)])
     await table.throw()
     expect(await table.outcome()).toEqual(['joined', 2])
+  })
+
+  it('gets a character from `of` that works like plain data', async () => {
+    const seen = []
+    const table = await join((room, player) => {
+      const own = purse.of(player)
+      seen.push(structuredClone(own), inspect(own))
+      player.setAttributes(own)
+      room.effect('book', own)
+    })
+    await table.goOn()
+    const plain = { gold: 10, seen: 0, isGifted: false }
+    expect([...seen, ...table.booked()]).toEqual([plain, inspect(plain), plain])
+  })
+})
+
+describe.each([4, 5])('in edition %i, a client that retries', (edition) => {
+  const book = (room) => room.effect('book', 'fee')
+
+  it.each([
+    ['nothing', () => {}, 0],
+    ['only the room', pot, 0],
+    ['an effect that keeps its id', book, 1],
+    ['a blind write', (room, player) => stamp(room, player) ?? pot(room), 0],
+    ['a blind write and an effect', (room, player) => stamp(room, player) ?? book(room) ?? room.save(), 1],
+    ['an effect, and a blind write after an await', async (room, player) => stamp(await book(room), player), 1],
+  ])('is admitted without a warning if its first run has left %s behind', async (_, hook, effects) => {
+    const table = await retrying(hook, edition)
+    await table.throw()
+    expect(await table.outcome()).toEqual(['joined', 2])
+    await table.rig.run(300)
+    expect([table.booked().length, table.warnings()]).toEqual([effects, []])
+  })
+
+  it('shares no effect id with another join of its browser', async () => {
+    const client = { auth: 'visitor', guest: 'the secret of a browser', retryMs: 0 }
+    const keyed = (room) => room.effect('book', 'prize', { key: 'guests' })
+    const more = { character: undefined, messages: { look: () => ({ gold: 0 }) } }
+    const table = await retrying(keyed, edition, { client, more })
+    await table.throw()
+    const join = () => table.rig.join(client.auth, 'den', table.game, client)
+    if (edition === 5) await expect(join()).rejects.toMatchObject({ code: 'JOIN_REFUSED' })
+    await join()
+    await table.rig.run(300)
+    expect(table.booked()).toEqual(['prize', 'prize'])
+  })
+})
+
+describe('before edition 5, a join that has committed a stake', () => {
+  const guardedGift = (_room, player) =>
+    purse.change(player, (own) => void (own.isGifted || Object.assign(own, { isGifted: true, gold: own.gold + 50 })))
+  const warning = expect.stringContaining('rules.onJoin runs again for the account "bob"')
+
+  it.each([
+    [4, 'throw'],
+    [4, 'timeout'],
+    [4, 'kill'],
+    [3, 'deploy'],
+    [2, 'restart'],
+    [1, 'disconnect'],
+  ])('is retried with a warning, in edition %i across a %s', { tags: ['long'] }, async (edition, fault) => {
+    const table = await retrying(guardedGift, edition)
+    await table[fault]()
+    expect(await table.outcome()).toEqual(['joined', 2])
+    expect([await table.gold(), table.warnings()]).toEqual([60, [warning]])
+  })
+
+  it('gives way to a second tab', async () => {
+    const table = await joining([entryFee], { edition: 4 })
+    expect([await table.gold(), await table.outcome()]).toEqual([7, ['REPLACED', 2]])
+  })
+
+  it.each([
+    ['INTERNAL', 'goOn'],
+    ['TIMED_OUT', 'timeout'],
+  ])('still fails with %s', async (code, fault) => {
+    const table = await joining([entryFee, () => Promise.reject(new Error('a mistake'))], { edition: 4 })
+    await table[fault]()
+    expect([await table.outcome(), await table.gold(), table.warnings()]).toEqual([[code, 1], 7, [warning]])
   })
 })
 
@@ -298,7 +391,16 @@ describe('the effect of an interrupted onJoin', () => {
     expect([table.booked().length, table.room().forRules.world.pot.count]).toEqual([fees, pots])
   })
 
-  it.each(['throw', 'restart'])('keeps its id across a %s, but not for the next stay', async (fault) => {
+  it('gives its id to no join that comes much later', { tags: ['long'] }, async () => {
+    const table = await joining([fee], { edition: 4, again: fee })
+    await table.throw()
+    await table.rig.run(300_000)
+    await table.gold()
+    await table.rig.run(300)
+    expect(table.booked()).toHaveLength(2)
+  })
+
+  it.each(['throw', 'restart', 'deploy'])('keeps its id across a %s, but not for the next stay', async (fault) => {
     const table = await joining([fee], { edition: 4, again: fee })
     await table[fault]()
     for (const fees of [1, 2]) {

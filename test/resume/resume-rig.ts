@@ -18,8 +18,8 @@ export function yardGame({ build = 'one', hasTeams = false, edition = 2 as 1 | 2
     watch: watchable(),
     entities: { box: { fields } },
   })
-  // Each edition's ways to continue a match are tested with pending answers.
-  return { ...game, serverDefaults: { ...serverDefaults(game), reservesAnswers: true } }
+  // Each edition's ways to continue a match are tested with pending answers, and with the stakes of joins.
+  return { ...game, serverDefaults: { ...serverDefaults(game), reservesAnswers: true, refusesStakedJoins: true } }
 }
 
 export const purse = defineCharacter({ initial: { gold: 0 } })

@@ -71,7 +71,7 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
     stakesOf().begin(player)
     stakesOf().keepOpen(player.stay)
     stakesOf().add(player.stay)
-    return (isKept) => expect([1, 2].map(() => stakesOf().takeRetry(player.who))).toEqual([isKept, false])
+    return (isKept) => expect([1, 2].map(() => stakesOf().refuses(player.who))).toEqual([isKept, false])
   },
   async ASIDE(yard) {
     // A version with the timer `chime` has left this.

@@ -230,6 +230,8 @@ export interface ServerOnlyDefaults {
   readonly defersJoinEffects: boolean
   /** An interrupted `async` `onJoin` that has changed its character gets `onLeave`. An older `onLeave` may need a whole `onJoin`. */
   readonly endsInterruptedJoins: boolean
+  /** The retry of an interrupted `onJoin` that may have paid is refused. An older hook may be safe to run twice, so it only causes a warning. */
+  readonly refusesStakedJoins: boolean
   /** A message handler or `onJoin` that throws loses its effects and character changes. An older one may queue an effect, and then refuse. */
   readonly undoesThrowingHooks: boolean
   /** `rules.answers` has the handlers of effects. Older rules may use the name otherwise. */
@@ -251,6 +253,7 @@ const UP_TO_FOURTH: ServerOnlyDefaults = {
   infersGlobalState: true,
   defersJoinEffects: false,
   endsInterruptedJoins: false,
+  refusesStakedJoins: false,
   undoesThrowingHooks: false,
   reservesAnswers: false,
   waitsForOutboxKeys: false,
@@ -264,6 +267,7 @@ const FROM_FIFTH: ServerOnlyDefaults = {
   infersGlobalState: false,
   defersJoinEffects: true,
   endsInterruptedJoins: true,
+  refusesStakedJoins: true,
   undoesThrowingHooks: true,
   reservesAnswers: true,
   waitsForOutboxKeys: true,

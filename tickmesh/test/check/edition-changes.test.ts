@@ -182,6 +182,7 @@ describe('from edition 4 to 5', () => {
       joins(async () => {}),
     ],
     ['endsInterruptedJoins', 'half-done', joins((_, { seat }) => Promise.resolve(seat), { onLeave })],
+    ['refusesStakedJoins', 'may have paid', joins(async () => {}), joins(() => {})],
     ['undoesThrowingHooks', 'also a refusal', joins(() => {}), { rules: { character } }],
     ['reservesAnswers', 'Yours are `pay`.', { rules: { answers: { pay, quiz: 42 } } }, { rules: { answers: ['yes'] } }],
     [

@@ -6,6 +6,7 @@ import type { ServerPlayer } from '../../room/players/player.ts'
 import type { HookChanges } from '../../room/rules/hook-changes.ts'
 import type { Hold } from '../../store/store-api.ts'
 import { type CharacterData, CharacterRefusal, type Definition, packCharacter, type Values } from './character-data.ts'
+import type { JoinReads } from './join-reads.ts'
 import type { CharacterReads } from './older-editions/character-reads.ts'
 import type { SaveSession } from './save-session.ts'
 import type { Owner } from './saved-field-sync.ts'
@@ -31,6 +32,8 @@ export class LoadedCharacter implements Owner, Copier {
   readonly cuts = new TruncatedValueTracker()
   /** Set only in the editions that restore cut values. */
   reads: CharacterReads | undefined
+  /** Set while an `onJoin` that is declared `async` runs for this player. */
+  joinReads: JoinReads | undefined
   data: CharacterData
   isLeft = false
   isWritten = false
@@ -40,6 +43,8 @@ export class LoadedCharacter implements Owner, Copier {
   readonly key: string | undefined
   readonly #parts: SlotParts
   #refusal: CharacterRefusal | undefined
+  /** True if a change since the last write could count twice, should `onJoin` run again. */
+  #hasStake = false
 
   constructor(player: ServerPlayer, key: string | undefined, data: CharacterData, parts: SlotParts) {
     this.player = player
@@ -56,6 +61,7 @@ export class LoadedCharacter implements Owner, Copier {
   set(data: CharacterData): boolean {
     if (data.content.data === this.data.content.data) return false
     const before = Object.keys(this.data.content.boards?.scores ?? {})
+    this.#hasStake ||= this.joinReads?.isBlindWrite(this.value, data.value) !== true
     this.data = data
     this.checkBoards(before)
     this.#write()
@@ -73,8 +79,11 @@ export class LoadedCharacter implements Owner, Copier {
     this.loaded = undefined
     if (this.key === undefined) return
     // The write outlasts an interrupted join, even if it is the joining player's own.
-    this.#parts.hooks.changes.joins.effectIds.changed(this.player.stay, 0)
-    this.#parts.hooks.changes.joins.stakes.add(this.player.stay)
+    if (this.#hasStake) {
+      this.#parts.hooks.changes.joins.effectIds.changed(this.player.stay, 0)
+      this.#parts.hooks.changes.joins.stakes.add(this.player.stay)
+    }
+    this.#hasStake = false
     this.#parts.run.write(this.key, this.data.content, withinMs)
     this.isWritten = true
     this.#parts.onWritten()
@@ -105,6 +114,7 @@ export class LoadedCharacter implements Owner, Copier {
   }
 
   joined(): NetError | undefined {
+    this.joinReads = undefined
     if (this.#refusal !== undefined) return this.#refusal
     if (this.loaded?.isChanged === true) this.#write()
     this.loaded = undefined
@@ -125,6 +135,7 @@ export class LoadedCharacter implements Owner, Copier {
 
   leave(): void {
     this.isLeft = true
+    this.joinReads = undefined
     if (this.loaded !== undefined) this.#parts.run.add(this.loaded)
     this.loaded = undefined
   }

@@ -5,6 +5,7 @@ import {
   CHARACTERS,
   type CharacterAccess,
   equalPlain,
+  isAsyncFunction,
   serverDefaults,
   type WriteObserver,
 } from '@tickmesh/shared/internal'
@@ -29,6 +30,7 @@ import {
   unpackCharacter,
   type Values,
 } from './character-data.ts'
+import { JoinReads } from './join-reads.ts'
 import { LoadedCharacter, refusedLine, type SlotParts } from './loaded-character.ts'
 import { CharacterReads } from './older-editions/character-reads.ts'
 import type { OwnedEffects } from './owned-effects.ts'
@@ -42,7 +44,7 @@ import { trackCopies } from './truncated-value-tracker.ts'
 export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
   readonly room: string
   readonly match: Match
-  readonly hooks: SlotParts['hooks'] & Pick<HookRunner, 'callId' | 'lateCalls'>
+  readonly hooks: SlotParts['hooks'] & Pick<HookRunner, 'callId' | 'lateCalls' | 'rules'>
   readonly fields: readonly SavedField[]
   readonly loads: SaveRowLoader
   readonly owned: OwnedEffects
@@ -179,7 +181,10 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
 
   beforeJoin({ seat, forRules }: ServerPlayer): void {
     const slot = this.#slots.get(forRules)
-    if (slot !== undefined) this.belongings?.add(seat, slot)
+    if (slot === undefined) return
+    this.belongings?.add(seat, slot)
+    const { hooks, fields } = this.#parts
+    if (isAsyncFunction(hooks.rules.onJoin)) slot.joinReads = new JoinReads(fields.map(({ name }) => name))
   }
 
   confirmJoin({ forRules }: ServerPlayer): NetError | undefined {
@@ -246,7 +251,11 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   read(player: object): object {
-    const { reads, value } = this.#refreshed(player)
+    const { reads, joinReads, value } = this.#refreshed(player)
+    if (joinReads !== undefined && serverDefaults(this.#parts.match.game).refusesStakedJoins)
+      return joinReads.view(reads?.view() ?? value)
+    // An older game may compare the object with the one that it gets after the join.
+    joinReads?.addAll(value)
     return reads?.view() ?? value
   }
 
@@ -260,6 +269,9 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const edits = slots.map((slot): Edit => {
       const copy = JSON.parse(slot.data.json)
       const guard = slot.cuts.all.size > 0 ? new SaveTruncationGuard(slot, copy, this.definition.initial) : undefined
+      // The guard has its own trackers on the copy.
+      if (guard === undefined) slot.joinReads?.beginEdit(copy)
+      else slot.joinReads?.addAll(slot.value)
       return { slot, before: slot.value, copy, guard }
     })
     this.#isEditing = true
@@ -269,6 +281,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
         result.then(undefined, () => {})
         wrong('the function of change is async.', 'Wait first, and then call change.')
       }
+      for (const slot of slots) slot.joinReads?.endEdit()
       const changed = edits.map((one) => ({ slot: one.slot, data: this.#packEdit(one, edits.length > 1) }))
       for (const { slot, data } of changed) this.#commitEdit(slot, data)
       return result
@@ -281,10 +294,12 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const { transactions, joins } = this.#parts.hooks.changes
     const before = slot.data
     if (!this.#set(slot, data)) return
-    if (slot.player.stay !== joins.entered) joins.changedState(0)
     const caller = joins.entered ?? this.#parts.hooks.lateCalls.callingStay
     // A change of the joining player's own character may still wait, so it counts when it is written.
-    if (slot.player.stay !== caller) joins.stakes.add(caller)
+    if (slot.player.stay !== caller && slot.joinReads?.isBlindWrite(before.value, data.value) !== true) {
+      joins.changedState(0)
+      joins.stakes.add(caller)
+    }
     transactions.add({
       target: slot,
       isLatest: () => !slot.isLeft && this.#refreshed(slot.player.forRules).data === data,

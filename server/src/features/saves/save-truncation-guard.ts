@@ -9,6 +9,7 @@ import type { Values } from './character-data.ts'
 import { isTruncationOf, listTypeOf, type Misfit, misfitOf, misfitOfItem } from './check-field-value.ts'
 import type { LoadedCharacter } from './loaded-character.ts'
 import { type CopyBack, losesNumber, restoreCutValue } from './older-editions/restore-cut-value.ts'
+import { ReadBeforeWriteTracker } from './read-before-write-tracker.ts'
 import { partsOf, valueAt } from './traverse-character-data.ts'
 import type { Place, TruncatedCopy } from './truncated-value-tracker.ts'
 
@@ -93,34 +94,6 @@ export class SaveTruncationGuard {
         return isRecord(value) && equalPlain(keysOf(value), keysOf(stored))
       return entity !== undefined && equalPlain(value, stored)
     })
-  }
-}
-
-/** Notes whether game code reads one property of plain data before it writes it. */
-class ReadBeforeWriteTracker {
-  wasRead = false
-  readonly #parent: object
-  readonly #key: string
-  readonly #value: unknown
-
-  constructor(data: Values, path: readonly string[]) {
-    this.#parent = Object(valueAt(data, path.slice(0, -1)))
-    this.#key = path.at(-1) ?? ''
-    this.#value = Reflect.get(this.#parent, this.#key)
-    Object.defineProperty(this.#parent, this.#key, { get: this.#get, set: (value) => this.#define(value) })
-  }
-
-  readonly #get = (): unknown => {
-    this.wasRead = true
-    return this.#value
-  }
-
-  end(): void {
-    if (Object.getOwnPropertyDescriptor(this.#parent, this.#key)?.get === this.#get) this.#define(this.#value)
-  }
-
-  #define(value: unknown): void {
-    Reflect.defineProperty(this.#parent, this.#key, { value, writable: true })
   }
 }
 

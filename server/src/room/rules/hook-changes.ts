@@ -3,7 +3,6 @@ import type { UntypedRules } from '../api/check-rules.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import { HookTransactions } from './hook-transactions.ts'
-import { JoinStakes } from './join-stakes.ts'
 import { JoinTransactions } from './join-transactions.ts'
 import { WorldWriteWatch } from './world-write-watch.ts'
 
@@ -14,7 +13,7 @@ export class HookChanges {
 
   constructor(match: Match, rules: UntypedRules, options: RoomOptions, onJoinError: (error: unknown) => void) {
     this.writes = new WorldWriteWatch(match.sim.world, (seat) => this.changed(seat))
-    this.joins = new JoinTransactions(match, this.writes, new JoinStakes(options), onJoinError)
+    this.joins = new JoinTransactions(match, this.writes, options, onJoinError)
     this.transactions = new HookTransactions(match, rules, this.writes, options)
   }
 

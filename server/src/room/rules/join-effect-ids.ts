@@ -5,6 +5,7 @@
  * is a second trade, and its effects count as a stake. What belongs to the joining player's seat does not count, because it ends with the stay.
  */
 import type { Stay } from '../api/departed-player-guard.ts'
+import { RETRY_MS } from '../players/joiner.ts'
 import { JOIN_EFFECTS, type JoinEffect } from '../state/join-effects-state.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable } from '../state/replicated-table.ts'
@@ -23,10 +24,12 @@ export class JoinEffectIds implements StateOwner {
   readonly #joins = new Map<Stay, Join>()
   /** The effects of interrupted runs whose players have not come back. */
   #unclaimed: JoinEffect[] = []
+  readonly #nowMs: () => number
   readonly #onStake: (stay: Stay | undefined) => void
 
   /** `onStake` is called for an effect whose id a further run would not repeat. */
-  constructor(onStake: (stay: Stay | undefined) => void) {
+  constructor(nowMs: () => number, onStake: (stay: Stay | undefined) => void) {
+    this.#nowMs = nowMs
     this.#onStake = onStake
   }
 
@@ -39,7 +42,9 @@ export class JoinEffectIds implements StateOwner {
   }
 
   begin(stay: Stay, joiner: string): void {
-    const earlier = this.#unclaimed.filter((effect) => effect.joiner === joiner)
+    const own = this.#unclaimed.filter((effect) => effect.joiner === joiner)
+    // A much later join is no retry. With the old id, the backend would drop its effect.
+    const earlier = own.filter(({ untilMs }) => untilMs > this.#nowMs())
     this.#unclaimed = this.#unclaimed.filter((effect) => effect.joiner !== joiner)
     this.#joins.set(stay, { joiner, earlier, ids: earlier.map(({ id }) => id) })
   }
@@ -55,7 +60,7 @@ export class JoinEffectIds implements StateOwner {
     if (id === undefined || join.ids === undefined) return id
     const [oldest] = this.#table.values()
     if (this.#table.size >= JOIN_EFFECTS.max) this.#table.delete(oldest?.id)
-    this.#table.set({ id, name, joiner: join.joiner })
+    this.#table.set({ id, name, joiner: join.joiner, untilMs: this.#nowMs() + RETRY_MS })
     join.ids.push(id)
     return id
   }

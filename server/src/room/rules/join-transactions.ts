@@ -10,10 +10,11 @@ import { isAsyncFunction, serverDefaults } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../api/check-rules.ts'
 import type { Stay } from '../api/departed-player-guard.ts'
 import type { Match } from '../match/match.ts'
-import { joinerOf } from '../players/joiner.ts'
+import type { RoomOptions } from '../match/room-options.ts'
+import { payeeOf } from '../players/joiner.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { JoinEffectIds } from './join-effect-ids.ts'
-import type { JoinStakes } from './join-stakes.ts'
+import { JoinStakes } from './join-stakes.ts'
 import type { WorldWriteWatch } from './world-write-watch.ts'
 
 /** Far more than a join needs. Beyond it, the join commits, so that the limits on effects apply. */
@@ -21,7 +22,7 @@ const MAX_DEFERRED = 256
 
 export class JoinTransactions {
   readonly stakes: JoinStakes
-  readonly effectIds = new JoinEffectIds((stay) => this.stakes.add(stay))
+  readonly effectIds: JoinEffectIds
   /** The player whose `onJoin` runs now, before its first `await`. */
   entered: Stay | undefined = undefined
   /** What each join has deferred, in the order of its calls. */
@@ -30,8 +31,11 @@ export class JoinTransactions {
   readonly #watch: WorldWriteWatch
   readonly #onError: (error: unknown) => void
 
-  constructor(match: Match, watch: WorldWriteWatch, stakes: JoinStakes, onError: (error: unknown) => void) {
-    this.stakes = stakes
+  constructor(match: Match, watch: WorldWriteWatch, options: RoomOptions, onError: (error: unknown) => void) {
+    const { id, log } = options
+    const nowMs = () => options.clock.nowMs() + (options.clusterOffsetMs ?? 0)
+    this.stakes = new JoinStakes({ id, log, nowMs, refusesRetries: serverDefaults(match.game).refusesStakedJoins })
+    this.effectIds = new JoinEffectIds(nowMs, (stay) => this.stakes.add(stay))
     this.#match = match
     this.#watch = watch
     this.#onError = onError
@@ -58,7 +62,7 @@ export class JoinTransactions {
   }
 
   #begin({ stay, who }: ServerPlayer, rules: UntypedRules): void {
-    const joiner = joinerOf(who)
+    const joiner = payeeOf(who)
     if (serverDefaults(this.#match.game).defersJoinEffects) this.#open.set(stay, new Set())
     if (rules.effects !== undefined && joiner !== undefined) this.effectIds.begin(stay, joiner)
     if (this.needsWatch) this.#watch.start()

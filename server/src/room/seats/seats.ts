@@ -3,7 +3,7 @@
  * server code learns of this at the beginning of the next tick.
  */
 
-import { type CloseReason, retryOf } from '@tickmesh/shared'
+import type { CloseReason } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import { isAsyncFunction } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
@@ -102,7 +102,7 @@ export class Seats {
    */
   admit(link: Link, newcomer: Newcomer): ServerPlayer | undefined {
     this.parts.time.handle.markActive()
-    if (this.parts.hooks.changes.joins.stakes.takeRetry(newcomer)) {
+    if (this.parts.hooks.changes.joins.stakes.refuses(newcomer)) {
       this.parts.time.handle.wake()
       newcomer.pass?.gone(false)
       throw notRepeated()
@@ -309,7 +309,7 @@ export class Seats {
     const { match, hooks } = this.parts
     const { joins, transactions } = hooks.changes
     // Since `admit`, a persistent room may have loaded its stakes, or the first run may have ended.
-    const isRetry = joins.stakes.takeRetry(player.who)
+    const isRetry = joins.stakes.refuses(player.who)
     if (isRetry || !this.free.mayKeep(player, this.joining)) {
       player.stay.state = 'gone'
       return player.connection.end((isRetry ? notRepeated() : noSeat(this.options.id, match)).reason)
@@ -353,10 +353,7 @@ export class Seats {
     if (reason.code === 'INTERNAL' && player.who.isBot !== true) this.options.onJoinSettled?.(true)
     // A player whose `onJoin` took too long is asked to try again, so its seat stays reserved.
     if (reason.code !== 'TIMED_OUT') this.free.releaseFor(player)
-    const { stakes } = this.parts.hooks.changes.joins
-    const wouldPayAgain = stakes.has(player.stay) && retryOf(reason.code) !== 'never'
-    stakes.end(player)
-    player.connection.end(wouldPayAgain ? notRepeated().reason : reason)
+    player.connection.end(this.parts.hooks.changes.joins.stakes.fail(player, reason))
   }
 
   private welcome(player: ServerPlayer): void {

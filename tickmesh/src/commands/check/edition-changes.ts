@@ -206,6 +206,12 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
     after:
       'An interrupted `async` `onJoin` that has changed its character gets `onLeave`, which must cope with a half-done join.',
   },
+  refusesStakedJoins: {
+    matters: (game) => mayWaitInJoin(game) && (game.rules.effects ?? game.rules.character) !== undefined,
+    before: 'A client retries an interrupted `async` `onJoin`, so a fee that the hook has taken can count twice.',
+    after:
+      'The retry of an interrupted `async` `onJoin` that may have paid gets `JOIN_REFUSED`. Make changes after the last `await`.',
+  },
   undoesThrowingHooks: {
     matters: ({ rules }) =>
       (rules.effects ?? rules.character) !== undefined && (rules.messages ?? rules.onJoin) !== undefined,
