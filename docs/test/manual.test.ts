@@ -53,7 +53,7 @@ test.each([
   ['definition', 'Field types', 'definition/visibility-modifiers.ts'],
   ['definition', 'Field types', 'definition/message-field-types.ts'],
   ['definition', 'Inputs', 'game/input.ts'],
-  ['definition', 'Motion', 'definition/linear-motion.ts'],
+  ['definition', 'Motion', 'game/motion.ts'],
   ['hitboxes', 'Hitboxes and rays', 'definition/hitbox-shapes.ts'],
   ['hitboxes', 'Hitboxes and rays', 'definition/hitbox-parts.ts'],
 ])('%s.md, "%s", has all public functions of %s', (page, heading, path) => {

@@ -2,10 +2,10 @@
 import { FULL_TEXTS } from '#texts'
 import type { List } from '../blocks/collection-types.ts'
 import { usageError } from '../errors/usage-error.ts'
-import { defineObjectField, type FieldSource } from '../fields/compound-field-view.ts'
 import { type PartMaker, type RowView, refuse } from '../fields/row-view.ts'
 import { actAsArray, NOT_PLAIN } from '../fields/to-plain.ts'
 import type { ListColumn } from '../wire/blocks/list-block-type.ts'
+import { defineObjectField, type FieldSource } from '../world/compound-field-view.ts'
 import { indexProxy } from './array-index-proxy.ts'
 import { blockOf, draftOf, misuse, tooLong } from './field-block-lookup.ts'
 

@@ -1,10 +1,10 @@
 /** The object that game code gets for a field that is a record: one property for each of its parts. */
 import { FULL_TEXTS } from '#texts'
-import { defineObjectField, type FieldSource } from '../fields/compound-field-view.ts'
 import { fromRaw, toRaw } from '../fields/quantize.ts'
 import type { PartMaker } from '../fields/row-view.ts'
 import { printAsPlain } from '../fields/to-plain.ts'
 import type { ListColumn } from '../wire/blocks/list-block-type.ts'
+import { defineObjectField, type FieldSource } from '../world/compound-field-view.ts'
 import { blockOf, draftOf } from './field-block-lookup.ts'
 
 const GET_VIEW = /* @__PURE__ */ Symbol('getView')

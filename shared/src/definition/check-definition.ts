@@ -352,7 +352,7 @@ function checkIndex(place: string, { index, fields }: UntypedEntity, up: Up, res
 function checkMotion(place: string, entity: UntypedEntity): void {
   const { motion } = entity
   if (motion === undefined || typeof motion === 'function') return
-  if (typeof motion !== 'object' || (motion?.pairs && !('compile' in motion)))
+  if (typeof motion !== 'object')
     throw definitionError([`${place}.motion is ${String(motion)}.`, 'Give a function, or linear(...).'])
   const pairs = motion?.pairs ?? []
   if (pairs.length === 0)

@@ -1,13 +1,14 @@
 /** Gives each field of an entity type a place in a world's memory. */
 
+import type { Hitbox } from '../collision/hitbox.ts'
+import type { HitboxParts } from '../collision/hitbox-parts.ts'
 import { isGroundedFlag } from '../fields/grounded-flag.ts'
 import type { Up } from '../fields/up-axis.ts'
 import type { PlatformField } from '../game/attachments.ts'
 import { BUILT_IN_COLUMNS, type CompiledEntity, type CompiledGame } from '../game/compiled-game.ts'
-import { AXES, axisResolver, positionOption, slidingFields } from '../game/position.ts'
+import { AXES, type AxisResolver, axisResolver, positionOption, slidingFields } from '../game/position.ts'
 import type { UntypedEntity } from '../game/untyped-definition.ts'
-import type { HitboxRewind } from '../sim/lag-compensation/hitbox-rewind.ts'
-import type { CompilingMotion } from './linear-motion.ts'
+import { linearMotion, linearPairs } from './linear-motion.ts'
 
 export function compileEntity(
   name: string,
@@ -25,6 +26,7 @@ export function compileEntity(
   })
   const { motion } = entity
   const resolve = axisResolver(entity, up, declaresPositions)
+  const linear = typeof motion === 'object' ? linearPairs(fields, motion) : []
   const type = {
     name,
     index,
@@ -35,18 +37,28 @@ export function compileEntity(
     fields,
     position: AXES.map((axis) => fields.find(({ name }) => name === resolve(axis))),
     namesPosition: positionOption(entity, declaresPositions) !== undefined,
-    hitbox: entity.hitbox && (entity.hitbox.rewind() as HitboxRewind).atPosition(entity.hitbox, resolve),
+    hitbox: entity.hitbox && atPosition(entity.hitbox, resolve),
     grounded: fields.find(({ field }) => isGroundedFlag(field)),
     platformRadius: entity.platformRadius,
     placeIndex: entity.index?.on(up, resolve),
     timers: fields.find(({ field }) => field.timer)?.field.timer?.compile({ fields, index, base, rows }),
-    ...(typeof motion === 'object'
-      ? (motion as typeof motion & CompilingMotion).compile(fields, motion)
-      : { linear: [], motion: motion?.bind(entity) as CompiledEntity['motion'] }),
+    motion:
+      typeof motion === 'object' ? linearMotion(fields, linear) : (motion?.bind(entity) as CompiledEntity['motion']),
+    linear,
     step: entity.step?.bind(entity),
     grid: entity.grid,
   }
   return { ...type, sliding: slidingFields(type, declaresPositions) }
+}
+
+/** Types can share a hitbox, so one with other fields for its axes gets a copy. */
+function atPosition(hitbox: Hitbox | HitboxParts, resolve: AxisResolver): Hitbox | HitboxParts {
+  let placed = hitbox
+  for (const axis of AXES.slice(0, hitbox.dimensions)) {
+    const name: string = Reflect.get(hitbox, axis)
+    if (resolve(name) !== name) placed = Object.setPrototypeOf({ ...placed, [axis]: resolve(name) }, hitbox)
+  }
+  return placed
 }
 
 /** The first field with blocks brings the code for all of them. */

@@ -5,46 +5,24 @@
 
 import type { CompiledEntity, CompiledField } from '../game/compiled-game.ts'
 import type { LinearMotion } from '../game/motion.ts'
-import { acceleratedPosition, linearTick } from '../wire/snapshots/field-residuals.ts'
-import { fieldPlan, type LinearEntity } from '../wire/snapshots/snapshot-layout.ts'
-import { moveLinear } from '../wire/snapshots/snapshot-motion.ts'
-import { type MovingEntity, movedRaw } from '../world/lifetimes.ts'
+import { linearTick } from '../wire/snapshots/field-residuals.ts'
+import { fieldPlan } from '../wire/snapshots/snapshot-layout.ts'
 
 interface Row {
   readonly ints: Int32Array
   readonly row: number
 }
 
-/** The motion brings its code, so that games without one do not load it. */
-export interface CompilingMotion {
-  readonly compile: typeof compile
-}
-
-/**
- * Moves positions by their velocities, in units per second: `linear(['x', 'vx'], ['y', 'vy'])`. A position stops at the
- * end of its field's range, but an `angle` wraps around.
- */
-export function linear<const Name extends string>(
-  ...pairs: readonly (readonly [position: Name, velocity: Name])[]
-): LinearMotion<Name> {
-  const motion: LinearMotion<Name> & CompilingMotion = { kind: 'linear', pairs, compile }
-  return motion
-}
-
-function compile(
-  fields: readonly CompiledField[],
-  { pairs }: LinearMotion,
-): Pick<CompiledEntity, 'linear' | 'motion'> & LinearEntity & MovingEntity {
+export function linearPairs(fields: readonly CompiledField[], { pairs }: LinearMotion): CompiledEntity['linear'] {
   const placeOf = (name: string) => fields.findIndex((field) => field.name === name)
-  const linear = pairs.map(([position, velocity]) => ({ position: placeOf(position), velocity: placeOf(velocity) }))
-  return { linear, motion: linearMotion(fields, linear), linearCode: { moveLinear, acceleratedPosition }, movedRaw }
+  return pairs.map(([position, velocity]) => ({ position: placeOf(position), velocity: placeOf(velocity) }))
 }
 
 /**
  * Makes the function that moves an entity by one tick. It moves the position fields one after the other, in the order
  * of `pairs`.
  */
-function linearMotion(
+export function linearMotion(
   fields: readonly CompiledField[],
   pairs: CompiledEntity['linear'],
 ): NonNullable<CompiledEntity['motion']> {

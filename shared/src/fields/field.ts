@@ -5,18 +5,66 @@
 
 import { checkOptions } from '#check-options'
 import { CHECKS_DEFINITIONS } from '#texts'
-import { defineBool } from './bool-accessor.ts'
+import type { BlockFieldHooks } from './block-field-hooks.ts'
 import { checkName, definitionError } from './definition-assertions.ts'
-import { defineEnumeration } from './enumeration-accessor.ts'
-import type { AccessorField } from './field-column.ts'
-import type { AnyField, EntityId, Field, FieldKind, Visibility } from './field-type.ts'
-import { defineFlags } from './flags-accessor.ts'
-import { defineFloat } from './float-accessor.ts'
-import { defineAngle } from './number-accessors.ts'
+import type { TimerHooks } from './timer-hooks.ts'
 
-export type { AnyField, EntityId, Field, FieldKind, Visibility }
+export type FieldKind =
+  | 'int'
+  | 'fixed'
+  | 'angle'
+  | 'bool'
+  | 'flags'
+  | 'enumeration'
+  | 'entityRef'
+  | 'float32'
+  | 'timer'
+  | BlockKind
+type BlockKind = 'list' | 'record' | 'textField' | 'cells'
 
+/** Who gets a field's value: all clients, the entity's owner, the owner and its teammates, or only the server. */
+export type Visibility = 'public' | 'owner' | 'team' | 'server'
+
+/** Identifies an entity in its world. 0 (`NO_ENTITY`) means none. No two entities have the same id at the same time. */
+export type EntityId = number & {
+  /** @internal */
+  readonly entityId?: never
+}
 export const NO_ENTITY: EntityId = 0
+
+/** A replicated value. `Value` is its type in game code, and `V` is its visibility. */
+export interface Field<Value = unknown, V extends Visibility = Visibility> {
+  /** @internal */
+  readonly kind: FieldKind
+  /** @internal */
+  readonly visibility: V
+  /** @internal The lowest and the highest raw value that are allowed. */
+  readonly rawMin: number
+  /** @internal */
+  readonly rawMax: number
+  /** @internal For `int`, `fixed` and `angle`: game code sees the raw value multiplied by this number. */
+  readonly step: number
+  /** @internal Raw value of the field in a new entity, unless `spawn` sets it. */
+  readonly initial: number
+  /**
+   * True if screens interpolate the value between two snapshots. If false, the value jumps when the next snapshot is
+   * shown.
+   * @internal
+   */
+  readonly smooth: boolean
+  /** @internal Whether the value slides after a correction. Undefined if that follows from the field's role. */
+  readonly slide?: boolean | undefined
+  /** The names of an enumeration's values, or of the flags. */
+  readonly names: readonly string[]
+  /** @internal Set for a list, a record or a text. The raw value is then the handle of a block, and has no range. */
+  readonly block?: BlockFieldHooks
+  /** @internal Set for a timer. */
+  readonly timer?: TimerHooks
+  /** @internal Never set at run time. TypeScript reads the type of the field's value from it. */
+  readonly valueType?: Value
+}
+
+export type AnyField = Field<unknown, Visibility>
 
 /** What `int` and `fixed` take besides the range: `int(0, 100, { initial: 100 })`. */
 export interface NumberOptions {
@@ -80,7 +128,7 @@ function publicField<Value>(
   kind: FieldKind,
   rawMin: number,
   rawMax: number,
-  others?: Partial<Pick<AnyField, 'step' | 'initial' | 'smooth' | 'slide' | 'names'>> & AccessorField,
+  others?: Partial<Pick<AnyField, 'step' | 'initial' | 'smooth' | 'slide' | 'names'>>,
 ): Field<Value, 'public'> {
   return { kind, visibility: 'public', rawMin, rawMax, step: 1, initial: 0, smooth: false, names: [], ...others }
 }
@@ -142,7 +190,7 @@ export function angle(bits: number, options: DisplayOptions = {}): Field<number,
     throw definitionError([`angle(${bits}) has an unusable number of bits.`, 'Choose 4 to 24 bits.'])
   const half = 2 ** (bits - 1)
   const step = (2 * Math.PI) / 2 ** bits
-  return publicField('angle', -half, half - 1, { step, ...displayOf(options, true), define: defineAngle })
+  return publicField('angle', -half, half - 1, { step, ...displayOf(options, true) })
 }
 
 /**
@@ -151,7 +199,7 @@ export function angle(bits: number, options: DisplayOptions = {}): Field<number,
  *     fields: { hasFlag: bool(), isVisible: bool(true) }
  */
 export function bool(initial = false): Field<boolean, 'public'> {
-  return publicField('bool', 0, 1, { initial: initial ? 1 : 0, define: defineBool })
+  return publicField('bool', 0, 1, { initial: initial ? 1 : 0 })
 }
 
 function checkNames(place: string, names: readonly string[], min: number, max: number): void {
@@ -173,7 +221,7 @@ export function flags<const Names extends readonly string[]>(
 ): Field<{ [K in Names[number]]: boolean }, 'public'> {
   if (CHECKS_DEFINITIONS) checkNames('flags(...)', names, 1, 30)
   if (CHECKS_DEFINITIONS) for (const name of names) checkName('flags(...)', name)
-  return publicField('flags', 0, 2 ** names.length - 1, { names, define: defineFlags })
+  return publicField('flags', 0, 2 ** names.length - 1, { names })
 }
 
 /**
@@ -186,7 +234,7 @@ export function flags<const Names extends readonly string[]>(
  */
 export function enumeration<const Names extends readonly string[]>(...names: Names): Field<Names[number], 'public'> {
   if (CHECKS_DEFINITIONS) checkNames('enumeration(...)', names, 2, 256)
-  return publicField('enumeration', 0, names.length - 1, { names, define: defineEnumeration })
+  return publicField('enumeration', 0, names.length - 1, { names })
 }
 
 /**
@@ -204,5 +252,5 @@ export function entityRef(): Field<EntityId, 'public'> {
 /** A 32-bit float. Prefer `fixed`, which takes far fewer bytes in snapshots. */
 export function float32(options: DisplayOptions = {}): Field<number, 'public'> {
   checkOptions('float32', options)
-  return publicField('float32', -INT32_MAX - 1, INT32_MAX, { ...displayOf(options, true), define: defineFloat })
+  return publicField('float32', -INT32_MAX - 1, INT32_MAX, displayOf(options, true))
 }

@@ -6,7 +6,7 @@
 import { FULL_TEXTS } from '#texts'
 import { NetError } from '../errors/error.ts'
 import { usageError } from '../errors/usage-error.ts'
-import type { AnyField } from './field-type.ts'
+import type { AnyField } from './field.ts'
 
 const scratch = new Float32Array(1)
 const scratchBits = new Int32Array(scratch.buffer)

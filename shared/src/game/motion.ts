@@ -22,3 +22,13 @@ export interface LinearMotion<Name extends string = string> {
   /** @internal */
   readonly pairs: readonly (readonly [position: Name, velocity: Name])[]
 }
+
+/**
+ * Moves positions by their velocities, in units per second: `linear(['x', 'vx'], ['y', 'vy'])`. A position stops at the
+ * end of its field's range, but an `angle` wraps around.
+ */
+export function linear<const Name extends string>(
+  ...pairs: readonly (readonly [position: Name, velocity: Name])[]
+): LinearMotion<Name> {
+  return { kind: 'linear', pairs }
+}

@@ -73,7 +73,7 @@ function neverInlined(access: typeof read): typeof read {
   return new Proxy(access, {})
 }
 
-/** The accessors use only these parameters, so that V8 always inlines them, as in number-accessors.ts. */
+/** The accessors use only these parameters, so that V8 always inlines them, as in field-accessors.ts. */
 function accessors(get: typeof read, set: typeof write, column: TimerColumn, value: Float64Array): PropertyDescriptor {
   return {
     enumerable: true,

@@ -5,13 +5,7 @@ import { list, record, textField } from '../collections/collection-fields.ts'
 import { grid } from '../collections/grid.ts'
 import { compileEntities } from '../definition/compile.ts'
 import { compileBlocks } from '../definition/compile-entity.ts'
-import { defineBool } from '../fields/bool-accessor.ts'
-import { defineEnumeration } from '../fields/enumeration-accessor.ts'
-import { type AnyField, type Field, type FieldKind, int } from '../fields/field.ts'
-import type { AccessorField } from '../fields/field-column.ts'
-import { defineFlags } from '../fields/flags-accessor.ts'
-import { defineFloat } from '../fields/float-accessor.ts'
-import { defineAngle } from '../fields/number-accessors.ts'
+import { type AnyField, type Field, int } from '../fields/field.ts'
 import { type CompiledGame, HEADER_COUNTS, SEAT_LEVELS } from '../game/compiled-game.ts'
 import { EDITIONS, type EditionDefaults, IMPLIED_EDITION } from '../game/editions.ts'
 import { Teams } from '../game/teams.ts'
@@ -68,7 +62,7 @@ export function gameFromDescription(description: GameDescription): CompiledGame 
     levels: levels.map(({ name, field }, index) => ({
       name,
       part: '',
-      field: withAccessor(field),
+      field,
       index,
       shared: false,
       private: false,
@@ -101,25 +95,11 @@ function typesOf({ entities, grids = [] }: GameDescription): [string, UntypedEnt
   return types
 }
 
-const ACCESSORS: Partial<Record<FieldKind, AccessorField['define']>> = {
-  angle: defineAngle,
-  bool: defineBool,
-  enumeration: defineEnumeration,
-  flags: defineFlags,
-  float32: defineFloat,
-}
-
-/** A description is plain data, so it lacks the code that a declared field brings. */
-function withAccessor(description: FieldDescription): AnyField & AccessorField {
-  const define = ACCESSORS[description.kind]
-  return define ? { ...description, define } : description
-}
-
 function fieldOf(description: FieldDescription): AnyField {
   const { kind, visibility, max, parts = [] } = description
   const [first] = parts
   if (kind === 'timer') return { ...timer(description.rawMax / 1000), visibility }
-  if (max === undefined || first === undefined) return withAccessor(description)
+  if (max === undefined || first === undefined) return description
   if (kind === 'textField') return { ...textField(max), visibility }
   const item = record(Object.fromEntries(parts.map(({ name, field }) => [name, field])))
   return { ...(kind === 'record' ? item : list(first.name === '' ? first.field : item, max)), visibility }

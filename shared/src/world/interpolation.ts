@@ -15,7 +15,7 @@ import {
 } from '../game/compiled-game.ts'
 import { tablesBase } from './copy-and-compare.ts'
 import { clearRows, copyRow, teleportsOf } from './entity-rows.ts'
-import { type Lifetimes, lifetimeWindow, type MovingEntity } from './lifetimes.ts'
+import { type Lifetimes, lifetimeWindow, movedRaw } from './lifetimes.ts'
 import type { World } from './world.ts'
 
 /** The time between two snapshots is divided into this many steps. */
@@ -110,16 +110,13 @@ export function lerpPartialRow(
   const hasHappened = fraction >= Math.floor(((span - age) * FRACTION_ONE) / span)
   if (hasHappened !== isSpawn) return false
   copyPartialRow(type, a, b, isSpawn, row, fraction, out, to)
-  const { movedRaw } = type as CompiledEntity & MovingEntity
   const ticks = isSpawn ? -age : span - age
   const share = Math.min(FRACTION_ONE, Math.round(((isSpawn ? fraction - FRACTION_ONE : fraction) * span) / ticks))
   for (let i = 0; i < type.fields.length; i++) {
     const { field, offset } = type.fields[i] as CompiledField
     if (!field.smooth) continue
-    const start = from[offset + row] as number
-    const end =
-      (age < span ? event.values[i] : undefined) ?? movedRaw?.(lifetimes.game, type, from, row, i, ticks) ?? start
-    out[offset + to] = lerpRaw(field, start, end, share)
+    const end = (age < span ? event.values[i] : undefined) ?? movedRaw(lifetimes.game, type, from, row, i, ticks)
+    out[offset + to] = lerpRaw(field, from[offset + row] as number, end, share)
   }
   return true
 }

@@ -54,11 +54,6 @@ function fitRaw(field: AnyField, raw: number): number {
   return field.kind === 'angle' ? wrapRawAngle(field, raw) : Math.min(field.rawMax, Math.max(field.rawMin, raw))
 }
 
-/** A type with a `linear` motion brings `movedRaw`, so that clients of other games do not load it. */
-export interface MovingEntity {
-  readonly movedRaw?: typeof movedRaw
-}
-
 /** Returns field number `index` of a row after its `linear` motion has run for `ticks`, which may be negative. */
 export function movedRaw(
   { tickRate }: CompiledGame,

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { compileGame } from '../../src/definition/compile.ts'
-import { linear } from '../../src/definition/linear-motion.ts'
-import { angle, bool, enumeration, fixed, int } from '../../src/fields/field.ts'
+import { angle, bool, enumeration, fixed, flags, float32, int } from '../../src/fields/field.ts'
 import { axis, axis2, press, privateInput } from '../../src/game/input.ts'
+import { linear } from '../../src/game/motion.ts'
 import type { UntypedDefinition } from '../../src/game/untyped-definition.ts'
+import { World } from '../../src/world/world.ts'
 
 const x = fixed(0, 64, 1 / 256)
 const definition: UntypedDefinition = {
@@ -111,4 +112,17 @@ describe('a compiled game', () => {
     game.entities[0]?.motion?.(p, {}, 1)
     expect(p.x).toBe(9)
   })
+})
+
+it.each<[string, <Value>(value: Value) => Value]>([
+  ['structuredClone', structuredClone],
+  ['JSON', (value) => JSON.parse(JSON.stringify(value))],
+])('fields and linear motions are plain data, which works after a copy by %s', (_how, copy) => {
+  const kinds = { aim: angle(8), armed: bool(), mode: enumeration('walk', 'fly'), state: flags('hit'), heat: float32() }
+  const ball = copy({ fields: { x, vx: x, ...kinds }, motion: linear(['x', 'vx']) })
+  const game = compileGame({ ...definition, entities: { ball } })
+  const values = { armed: true, mode: 'fly', state: { hit: true }, heat: 0.5 }
+  const view = Object.assign(new World(game, { strict: true }).spawn(0, 1, 0), values, { aim: 2 * Math.PI })
+  expect({ ...view }).toMatchObject({ ...values, aim: 0 })
+  expect(game.entities[0]?.linear).toEqual([{ position: 0, velocity: 1 }])
 })

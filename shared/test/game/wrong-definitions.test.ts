@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { compileGame } from '../../src/definition/compile.ts'
 import { box, circle, sphere } from '../../src/definition/hitbox-shapes.ts'
-import { linear } from '../../src/definition/linear-motion.ts'
 import { text } from '../../src/definition/message-field-types.ts'
 import { ownerOnly, serverOnly } from '../../src/definition/visibility-modifiers.ts'
 import { NetError } from '../../src/errors/error.ts'
 import { angle, bool, enumeration, fixed, flags, float32, int } from '../../src/fields/field.ts'
 import { axis2, press, privateInput } from '../../src/game/input.ts'
+import { linear } from '../../src/game/motion.ts'
 import type { UntypedDefinition } from '../../src/game/untyped-definition.ts'
 
 const x = fixed(0, 64, 1 / 256)

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { defineGame } from '../../src/definition/define-game.ts'
-import { linear } from '../../src/definition/linear-motion.ts'
 import { angle, fixed } from '../../src/fields/field.ts'
+import { linear } from '../../src/game/motion.ts'
 import { replaceMath } from '../../src/math/replace-math.ts'
 import { Match } from './duel.ts'
 

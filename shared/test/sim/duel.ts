@@ -2,12 +2,12 @@
 
 import { defineGame } from '../../src/definition/define-game.ts'
 import { circle } from '../../src/definition/hitbox-shapes.ts'
-import { linear } from '../../src/definition/linear-motion.ts'
 import { serverOnly } from '../../src/definition/visibility-modifiers.ts'
 import { angle, bool, entityRef, fixed, int } from '../../src/fields/field.ts'
 import { toRaw } from '../../src/fields/quantize.ts'
 import type { CompiledGame } from '../../src/game/compiled-game.ts'
 import { axis2, press } from '../../src/game/input.ts'
+import { linear } from '../../src/game/motion.ts'
 import { DeterminismGuard } from '../../src/sim/determinism-guard.ts'
 import { Simulation, type SimulationOptions } from '../../src/sim/simulation.ts'
 import type { View } from '../../src/world/entity-view.ts'

@@ -5,10 +5,10 @@
 
 import { ByteWriter } from '../../src/bytes/byte-writer.ts'
 import { defineGame } from '../../src/definition/define-game.ts'
-import { linear } from '../../src/definition/linear-motion.ts'
 import { ownerOnly } from '../../src/definition/visibility-modifiers.ts'
 import { fixed, int } from '../../src/fields/field.ts'
 import { axis, press } from '../../src/game/input.ts'
+import { linear } from '../../src/game/motion.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
 import { InputCodec } from '../../src/wire/inputs/input-codec.ts'
 import { createInputHead } from '../../src/wire/inputs/input-header.ts'

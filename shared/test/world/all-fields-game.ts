@@ -2,10 +2,10 @@
 
 import { defineGame } from '../../src/definition/define-game.ts'
 import { circle } from '../../src/definition/hitbox-shapes.ts'
-import { linear } from '../../src/definition/linear-motion.ts'
 import { ownerOnly, serverOnly } from '../../src/definition/visibility-modifiers.ts'
 import { angle, bool, entityRef, enumeration, fixed, flags, float32, int } from '../../src/fields/field.ts'
 import { axis2, press } from '../../src/game/input.ts'
+import { linear } from '../../src/game/motion.ts'
 import type { View } from '../../src/world/entity-view.ts'
 import { World, type WorldOptions } from '../../src/world/world.ts'
 

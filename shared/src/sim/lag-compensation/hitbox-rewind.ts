@@ -1,6 +1,4 @@
-/** The parts of lag compensation, and of a type's layout, that only a game with a hitbox needs. */
-import type { Hitbox } from '../../collision/hitbox.ts'
-import type { HitboxParts } from '../../collision/hitbox-parts.ts'
+/** The parts of lag compensation that only a game with a hitbox needs. */
 import { floatOfBits } from '../../fields/quantize.ts'
 import { LOCKED_PAST } from '../../fields/row-view.ts'
 import {
@@ -10,7 +8,7 @@ import {
   type CompiledGame,
   HEADER_COUNTS,
 } from '../../game/compiled-game.ts'
-import { AXES, type AxisResolver, isPlacement } from '../../game/position.ts'
+import { isPlacement } from '../../game/position.ts'
 import { teleportsOf } from '../../world/entity-rows.ts'
 import { lerpRaw } from '../../world/interpolation.ts'
 import { World } from '../../world/world.ts'
@@ -18,22 +16,12 @@ import { PREDICTED, rowById, timelineOf } from '../timeline.ts'
 import { SearchableWorld } from './searchable-world.ts'
 import { frameLagOf, timedOrigin } from './shot-origin.ts'
 
-export const hitboxRewind = () => ({ SearchableWorld, atPosition, extrapolate, timedOrigin, frameLagOf, lastHeldTick })
+export const hitboxRewind = () => ({ SearchableWorld, extrapolate, timedOrigin, frameLagOf, lastHeldTick })
 export type HitboxRewind = ReturnType<typeof hitboxRewind>
 
 /** Undefined if the game has no hitbox. */
 export function hitboxRewindOf({ entities }: CompiledGame): HitboxRewind | undefined {
   return entities.find(({ hitbox }) => hitbox)?.hitbox?.rewind() as HitboxRewind | undefined
-}
-
-/** Types can share a hitbox, so one with other fields for its axes gets a copy. */
-function atPosition(hitbox: Hitbox | HitboxParts, resolve: AxisResolver): Hitbox | HitboxParts {
-  let placed = hitbox
-  for (const axis of AXES.slice(0, hitbox.dimensions)) {
-    const name: string = Reflect.get(hitbox, axis)
-    if (resolve(name) !== name) placed = Object.setPrototypeOf({ ...placed, [axis]: resolve(name) }, hitbox)
-  }
-  return placed
 }
 
 /**

@@ -19,7 +19,7 @@ import { seatOfKey } from '../../world/spawn-key.ts'
 import { FIRST_KEYED_ID } from '../../world/world.ts'
 import { DeltaPredictor } from './delta-predictor.ts'
 import { EntropyModels } from './entropy-models.ts'
-import { applyResidual, decodeDifference, decodeValue, inRange } from './field-residuals.ts'
+import { acceleratedPosition, applyResidual, decodeDifference, decodeValue, inRange } from './field-residuals.ts'
 import { HeldInputTimeline } from './held-input-timeline.ts'
 import { decodePrivateFields } from './private-state-codec.ts'
 import { publicHash } from './snapshot-checksum.ts'
@@ -415,13 +415,13 @@ export class SnapshotDecoder {
   ): number {
     // Check for -1 first: reading an array at -1 is slow.
     const velocity = field.velocity >= 0 ? plan.fields[field.velocity] : undefined
-    if (velocity !== undefined && plan.linearCode && this.motionTypes[plan.index] === 1) {
+    if (velocity !== undefined && this.motionTypes[plan.index] === 1) {
       const before = baseline[velocity.offset + from] ?? 0
       const speed = out[velocity.offset + row] ?? 0
       if (speed !== before) {
         const start = baseline[field.offset + from] ?? 0
         const dt = 1 / this.#layout.game.tickRate
-        return plan.linearCode.acceleratedPosition(field, velocity, start, before, speed, this.#steps, dt)
+        return acceleratedPosition(field, velocity, start, before, speed, this.#steps, dt)
       }
     }
     return this.#predicted[field.offset + from] ?? 0

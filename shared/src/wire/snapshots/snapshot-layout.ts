@@ -79,24 +79,6 @@ export interface KeyPlan {
   readonly ordinal: number
 }
 
-/** How snapshots predict a `linear` motion. The motion brings this code, so that games without one do not load it. */
-interface LinearCode {
-  moveLinear(plan: TypePlan, ints: Int32Array, count: number, dt: number): void
-  acceleratedPosition(
-    position: FieldPlan,
-    velocity: FieldPlan,
-    start: number,
-    before: number,
-    speed: number,
-    steps: number,
-    dt: number,
-  ): number
-}
-
-export interface LinearEntity {
-  readonly linearCode?: LinearCode
-}
-
 export interface TypePlan {
   readonly type: CompiledEntity
   readonly index: number
@@ -114,8 +96,6 @@ export interface TypePlan {
   readonly hidden: readonly { readonly offset: number; readonly initial: number }[]
   readonly moves: boolean
   readonly linear: readonly { readonly position: FieldPlan; readonly velocity: FieldPlan }[]
-  /** @internal */
-  readonly linearCode: LinearCode | undefined
   readonly key: KeyPlan
   readonly plain: number
   readonly unowned: number
@@ -337,7 +317,6 @@ function typePlan(
     hidden,
     moves: type.motion !== undefined,
     linear: type.linear.map(({ position, velocity }) => ({ position: planOf(position), velocity: planOf(velocity) })),
-    linearCode: (type as CompiledEntity & LinearEntity).linearCode,
     key: keyPlan(shared),
     plain: shared.flag(0.01),
     unowned: shared.flag(0.5),

@@ -11,7 +11,7 @@ import type { TypePlan } from './snapshot-layout.ts'
  */
 export function moveRows(plan: TypePlan, world: World, dt: number): void {
   const count = world.ints[HEADER_COUNTS + plan.index] ?? 0
-  if (plan.linearCode) plan.linearCode.moveLinear(plan, world.ints, count, dt)
+  if (plan.linear.length > 0) moveLinear(plan, world.ints, count, dt)
   else moveByViews(plan, world, count, dt)
 }
 

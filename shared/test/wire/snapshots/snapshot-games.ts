@@ -4,11 +4,11 @@
  */
 
 import { defineGame } from '../../../src/definition/define-game.ts'
-import { linear } from '../../../src/definition/linear-motion.ts'
 import { ownerOnly, serverOnly, teamOnly } from '../../../src/definition/visibility-modifiers.ts'
 import { angle, bool, entityRef, enumeration, fixed, flags, float32, int } from '../../../src/fields/field.ts'
 import type { CompiledGame } from '../../../src/game/compiled-game.ts'
 import { axis2, button, press, privateInput } from '../../../src/game/input.ts'
+import { linear } from '../../../src/game/motion.ts'
 
 /**
  * Makes a game whose movement depends on `thrust`. With different values, client and server disagree. Moving a ship

@@ -4,8 +4,8 @@
  * field gets another object, and the old one keeps a copy of the old value until the world settles. Then it shows the
  * field again, and is used again, so that a step that assigns in each tick allocates nothing.
  */
-import type { AnyField } from './field-type.ts'
-import { type PartMaker, RowView, refuse } from './row-view.ts'
+import type { AnyField } from '../fields/field.ts'
+import { type PartMaker, RowView, refuse } from '../fields/row-view.ts'
 
 /** A field keeps this many objects for later use. More assignments in one tick make new ones. */
 const MAX_SPARES = 8
