@@ -46,18 +46,22 @@ it('functions that are generic in the name keep their types', () => {
   expectTypeOf(read(bat, 'wings') + widen(bat).x + drawnX(bat) + ownerOf(bat)).toBeNumber()
 })
 
-it('a `remove` that several `entityObjects` share does not widen their objects', () => {
-  const remove = (object: { destroy(): void }) => object.destroy()
+it("the parameter of `remove` can give the type of `entityObjects`' objects, as in earlier releases", () => {
+  type Drawn = { trail: number[]; label: string | null }
+  const bats = entityObjects({
+    create: (_bat: EntityOf<typeof game, 'bat'>) => ({ trail: [], label: null }),
+    update: (drawn, bat) => void drawn.trail.push(bat.x),
+    remove: (_drawn: Drawn) => {},
+  })
+  expectTypeOf(bats.get(1)).toEqualTypeOf<Drawn | undefined>()
+})
+
+it('a wrapped `remove` for any object does not widen the objects', () => {
+  const destroy = (object: { destroy(): void }) => object.destroy()
   const sprite = { flipX: false, destroy() {} }
   const bats = entityObjects({
-    create: (_bat: EntityOf<typeof game, 'bat'>, _frame) => sprite,
-    update: (drawn) => void expectTypeOf(drawn).toEqualTypeOf<typeof sprite>(),
-    remove,
+    create: (_bat: EntityOf<typeof game, 'bat'>) => sprite,
+    remove: (drawn) => destroy(drawn),
   })
-  const gems = entityObjects({
-    create: (_gem: EntityOf<typeof game, 'gem'>) => sprite,
-    update: (drawn) => void expectTypeOf(drawn).toEqualTypeOf<typeof sprite>(),
-    remove,
-  })
-  expectTypeOf([bats.get(1), gems.get(1)]).toEqualTypeOf<(typeof sprite | undefined)[]>()
+  expectTypeOf(bats.get(1)).toEqualTypeOf<typeof sprite | undefined>()
 })

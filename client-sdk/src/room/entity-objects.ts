@@ -17,8 +17,11 @@ export interface EntityObjectsOptions<Entity, Drawn> {
   create(entity: Entity, frame: FrameInfo): Drawn
   /** Called in each frame for each entity, also right after `create`. */
   update?(object: Drawn, entity: Entity, frame: FrameInfo): void
-  /** Called when the entity is gone. */
-  remove?(object: NoInfer<Drawn>): void
+  /**
+   * Called when the entity is gone. Its parameter's type can widen that of the objects, so wrap a function that takes
+   * any object: `remove: (sprite) => destroy(sprite)`.
+   */
+  remove?(object: Drawn): void
 }
 
 export interface EntityObjects<Entity, Drawn> {
