@@ -3,6 +3,7 @@
 export { joinAddress } from './cluster/gossip/addresses.ts'
 export { advertisedHost, CLUSTER_PORT, checkClusterOptions, splitHostPort } from './cluster/net/cluster-options.ts'
 export { mismatchOf } from './connections/version-mismatch.ts'
+export { DEFAULT_DATABASE } from './database/default-database.ts'
 export { ownFile } from './database/sqlite-lock-socket.ts'
 export { UNKNOWN_OPERATION } from './database/thread-messages.ts'
 export type { DevMatches, ResumedMatches } from './dev/dev-matches.ts'

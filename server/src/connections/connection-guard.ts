@@ -32,7 +32,7 @@ export interface Entry {
   readonly budget?: PerIpLimits
   /** True if another shard proxies this connection and has signed the client's address. */
   readonly carried?: boolean
-  /** True if the request has an origin, as those of browsers do. */
+  /** @internal True if the request has an origin, as those of browsers do. */
   readonly isBrowser?: boolean
   /** Call this when the client's hello is accepted: the connection stops counting as pending. */
   admitted(): void

@@ -8,7 +8,7 @@ export interface PeerInfo extends Partial<Omit<Entry, 'left'>> {
   readonly isBot?: boolean
   /** @internal */
   readonly botIndex?: number | undefined
-  /** True under `tickmesh dev`, where a browser should run the development client. */
+  /** @internal True under `tickmesh dev`, where a browser should run the development client. */
   readonly isUnderDev?: boolean
   /** If set, a client that wants to enter a room must connect to this URL instead. */
   readonly playsAt?: string | undefined

@@ -1,8 +1,8 @@
-/** Keeps the server's files out of `tickmesh.clientDir`. Tickmesh does not write that folder, but serves all that is in it. */
+/** Keeps private files out of `tickmesh.clientDir`, which is public, and saved data out of `tickmesh.serverDir`. */
 import { readdirSync } from 'node:fs'
-import { join, posix, sep } from 'node:path'
+import { join, posix, resolve, sep } from 'node:path'
 import type { ServeOptions } from '@tickmesh/server/authors'
-import { DEFAULT_JOURNAL_DIR } from '@tickmesh/server/internal'
+import { DEFAULT_DATABASE, DEFAULT_JOURNAL_DIR } from '@tickmesh/server/internal'
 import { isHidden } from '../static-page/page-paths.ts'
 import { CODE_HASH } from './build-output-paths.ts'
 import { isInFolder, ownClient } from './own-client.ts'
@@ -20,20 +20,24 @@ export function checkPublicFiles(folder: string): void {
   throw new ProjectError(`${what}, and every player could download it from tickmesh.clientDir. Move or delete it.`)
 }
 
-/** Throws if the server would write its data into the client's folder. */
-export function checkDataPaths({ database, matchesDir, record, cluster }: ServeOptions): void {
-  const clientDir = ownClient()?.clientDir
-  if (clientDir === undefined) return
+/** Throws if the server would write its data where players can download it, or where the next build deletes it. */
+export function checkDataPaths({ database, matchesDir, record, cluster }: ServeOptions, root = ''): void {
+  const own = ownClient(root)
+  if (own === undefined) return
+  const { clientDir, serverDir } = own
   const paths = [
-    database,
+    database ?? DEFAULT_DATABASE,
     matchesDir ?? DEFAULT_JOURNAL_DIR,
     record?.dir,
     cluster?.dataDir,
     cluster?.standby?.journalDir,
   ]
-  const found = paths.find((path) => typeof path === 'string' && isInFolder(path, clientDir))
-  if (found !== undefined)
-    throw new ProjectError(
-      `The server would write to ${found}, but every player can download what is in ${clientDir} (tickmesh.clientDir). Choose a path outside of it.`,
-    )
+  const refuse = (folder: string, danger: string): void => {
+    const found = paths.find((path) => typeof path === 'string' && isInFolder(resolve(root, path), join(root, folder)))
+    if (found !== undefined)
+      throw new ProjectError(`The server would write to ${found}, but ${danger}. Choose a path outside of it.`)
+  }
+  if (clientDir !== undefined)
+    refuse(clientDir, `every player can download what is in ${clientDir} (tickmesh.clientDir)`)
+  refuse(serverDir, `each build empties ${serverDir} (tickmesh.serverDir)`)
 }

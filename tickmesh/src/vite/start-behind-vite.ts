@@ -1,11 +1,11 @@
 /** Starts a game's server on a loopback port, with Vite as its proxy. */
 import { type InnerOptions, serverNeedsDatabase } from '@tickmesh/server/internal'
 import { type GameModule, gamesOf } from '../project/game-module.ts'
+import { checkDataPaths } from '../project/public-folder-guard.ts'
 import { serveGame } from '../project/serve-game.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
 import type { ServedGame } from './connection-proxy.ts'
 import { debuggerOptions } from './env-and-settings.ts'
-import { checkDataPaths } from '../project/public-folder-guard.ts'
 
 export interface RunningGame extends ServedGame {
   readonly page: PageOptions

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { builtFolders, builtServerIn } from '../../src/project/load-built-game.ts'
 import { ownClient } from '../../src/project/own-client.ts'
+import { checkDataPaths } from '../../src/project/public-folder-guard.ts'
 import { serverOutDir } from '../../src/vite/out-dir.ts'
 
 const SERVER = ['dist-server/game.mjs', 'dist-server/code-hash.txt']
@@ -68,4 +69,17 @@ it('a build empties only a folder that a build has written', () => {
   expect(serverOutDir({ root: project({ clientDir: false }, SERVER) }, 'build')).toBe('dist-server')
   const root = project({ clientDir: false, serverDir: 'src' })
   expect(() => serverOutDir({ root }, 'build')).toThrow('would delete the files in src')
+})
+
+it.each<[object, Parameters<typeof checkDataPaths>[0], string]>([
+  [{ clientDir: 'dist' }, { database: './dist/saves.db' }, 'every player can download'],
+  [{ clientDir: 'data' }, { matchesDir: 'matches' }, 'data/tickmesh.db, but every player can download'],
+  [{ clientDir: false, serverDir: 'data' }, {}, 'each build empties data'],
+  [{ clientDir: 'dist' }, { matchesDir: 'dist-server/matches' }, 'each build empties dist-server'],
+])('with %j, a server with %j does not start', (declared, options, text) => {
+  expect(() => checkDataPaths(options, project(declared))).toThrow(text)
+})
+
+it('a server starts with its data beside both folders', () => {
+  expect(() => checkDataPaths({ database: 'dist.db' }, project({ clientDir: 'dist' }))).not.toThrow()
 })
