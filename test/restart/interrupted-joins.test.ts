@@ -50,10 +50,10 @@ async function joining(steps, settings = {}) {
   const room = () => rig.route().host.runner.roomNamed('den')
   await rig.join('ann', 'den', game)
   await rig.run(500)
-  const options = { auth: 'bob', room: 'den', retryMs: 60_000, onRetry() {}, ...settings.client }
+  const options = { auth: 'bob', room: 'den', retryMs: 60_000, onRetry() {} }
   const joined = retries
     ? joinThrough(game, 'ws://den.test/', rig.clientHost(), rig.dial, options)
-    : rig.enter('bob', 'den', game)
+    : rig.enter('bob', 'den', game, settings.client)
   const outcome = joined.then(
     () => 'joined',
     ({ code }) => code,
@@ -245,11 +245,12 @@ describe.each([4, 5])('in edition %i, a client that retries', (edition) => {
   })
 
   it('shares no effect id with another join of its browser', async () => {
-    const client = { auth: 'visitor', guest: 'the secret of a browser', retryMs: 0 }
+    const client = { auth: 'visitor', guest: 'the secret of a browser' }
     const keyed = (room) => room.effect('book', 'prize', { key: 'guests' })
     const more = { character: undefined, messages: { look: () => ({ gold: 0 }) } }
-    const table = await retrying(keyed, edition, { client, more })
+    const table = await joining([keyed], { edition, again: keyed, client, more })
     await table.throw()
+    expect(await table.outcome()).toEqual(['STALE_EPOCH', 1])
     const join = () => table.rig.join(client.auth, 'den', table.game, client)
     if (edition === 5) await expect(join()).rejects.toMatchObject({ code: 'JOIN_REFUSED' })
     await join()
