@@ -307,7 +307,7 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
   async function playing({ edition = 4, bytes = 1, isCut = true, exit = (_room, _player) => {} } = {}) {
     const gold = goldRig({ edition, rules: { ...KINDS['a persistent world'], ...KINDS['saved fields'], onLeave() {} } })
     const { rig, bugs, definition, toServer, rules, start, enter } = gold
-    const faults = { isCut: false, failsToSave: false }
+    const faults = { isCut: false, isUnanswered: false, failsToSave: false, bytes }
     const clock = {
       fields: { time: int(0, 999) },
       step(one, _input, ctx) {
@@ -316,9 +316,9 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
       },
     }
     const opaque = {
-      create: () => new Uint8Array(bytes),
-      save: (own) => (faults.failsToSave ? assert.fail('a mistake') : own.slice()),
-      load: (own, saved) => own.set(saved),
+      create: () => new Uint8Array(1),
+      save: (own) => (faults.failsToSave ? assert.fail('a mistake') : new Uint8Array(faults.bytes).fill(own[0])),
+      load: (own, saved) => own.fill(saved[0]),
     }
     const entities = { clock, miner: { fields: { gold: int(0, 999) } } }
     const game = defineGame({ ...definition, opaque, entities, messages: { toServer } })
@@ -328,13 +328,16 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
       stash(room, player)
       exit(room, player)
     }
-    const first = start({ game, line: (store) => ({ ask: (...asked) => faults.isCut || store.ask(...asked) }) })
+    const line = (store) => ({
+      ask: (name, asked, done) => faults.isCut || store.ask(name, asked, faults.isUnanswered ? () => {} : done),
+    })
+    const first = start({ game, line })
     const ann = await enter('ann', 'den', game)
     await rig.run(1_500)
     faults.isCut = isCut
     const room = first.host.runner.roomNamed('den')
-    async function restart(drift) {
-      first.kill()
+    async function restart(drift, server = first) {
+      server.kill()
       void ann.client.leave()
       bugs.drift = drift
       const { host, keeper } = start({ game })
@@ -342,8 +345,8 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
       return host
     }
     /** Ann's gold, the chest, and the bank, after a replay that differs. */
-    async function audit() {
-      const host = await restart(2)
+    async function audit(server = first) {
+      const host = await restart(2, server)
       const bag = await gold.bagOf('ann', game)
       await enter('cid', 'den', game)
       return [bag, host.rooms.get('den').attributes.chest, gold.banked()]
@@ -388,6 +391,63 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     await rig.run(1_500)
     expect([answered, rig.events().includes('checkpoints-stopped'), banked()]).toEqual([[], true, 0])
     expect(await audit()).toEqual([100, 0, 0])
+  })
+
+  describe('that stop after answers', () => {
+    /** A sale and a stash are answered, and no save has them. The next stash makes the world too large for a checkpoint. */
+    async function stopped(setting = {}, fault = {}) {
+      const gold = await playing(setting)
+      const { rig, ann, bugs, faults } = gold
+      bugs.bankIsDown = true
+      for (const what of ['sell', 'stash']) await ann.ask(what)
+      Object.assign(faults, { bytes: 300_000, ...fault })
+      const late = ['stash', 'sell'].reduce((answered, what) => asking(ann, what, answered), [])
+      await rig.run(500)
+      expect([late, rig.events().includes('checkpoints-stopped')]).toEqual([[], true])
+      return gold
+    }
+
+    it.each([3, 4, 5])('keep those answers and their effects in edition %i', LONG, async (edition) => {
+      const { rig, bugs, audit } = await stopped({ edition })
+      bugs.bankIsDown = false
+      expect([await audit(), rig.events().includes('match-not-saved')]).toEqual([[89, 1, 10], false])
+    })
+
+    it('keep them through a throw and a restart', LONG, async () => {
+      const { rig, bugs, game, start, first, audit } = await stopped()
+      bugs.onTick = true
+      await rig.run(100)
+      bugs.onTick = false
+      await rig.run(1_000)
+      first.kill()
+      const refusesSaves = (store) => ({ ask: (...asked) => asked[0] === 'save' || store.ask(...asked) })
+      const second = start({ game, line: refusesSaves })
+      await rig.run(5_000)
+      expect([rig.events().includes('room-failed'), second.host.rooms.has('den')]).toEqual([true, true])
+      bugs.bankIsDown = false
+      expect(await audit(second)).toEqual([89, 1, 10])
+    })
+
+    it('do not overwrite a later save whose confirmation was lost', LONG, async () => {
+      const { rig, bugs, audit, banked } = await stopped({}, { isCut: false, isUnanswered: true })
+      await rig.run(500)
+      bugs.bankIsDown = false
+      const [bag, chest] = await audit()
+      await rig.run(3_000)
+      expect([bag, chest, banked()]).toEqual([78, 2, 20])
+    })
+
+    it('leave nothing in the copies once a save is confirmed', LONG, async () => {
+      const { rig, faults, ann, room } = await playing({ isCut: false })
+      const kept = () => room.core.states.notes('session').some(([kind]) => kind === 'fallback')
+      await ann.ask('stash')
+      faults.bytes = 300_000
+      const answered = asking(ann, 'stash')
+      await rig.run(500, kept)
+      expect(kept()).toBe(true)
+      await rig.run(1_500)
+      expect([answered, kept()]).toEqual([['stash'], false])
+    })
   })
 
   describe.each(EXITS)('with a handler that answers and %s, in edition %i', (_, edition, exit, code) => {

@@ -16,8 +16,14 @@ const LOST = { code: 'CONNECTION_LOST', message: '' } as const
 /** Longer than a room waits for pages that reload. */
 const SETTLED_MS = 11_000
 
-/** No room adopts the first two: only a match that cannot resume reads them. interrupted-joins.test.ts covers `PAID_JOINS`. */
-const { NEWER_FIELDS: _, WORLD_CHECKPOINT: _checkpoint, PAID_JOINS: _joins, ...OTHER_STATES } = ROOM_STATES
+/** The first three serve a match that cannot resume: see refused-matches.test.ts. interrupted-joins.test.ts covers `PAID_JOINS`. */
+const {
+  NEWER_FIELDS: _,
+  WORLD_CHECKPOINT: _world,
+  FALLBACK: _fallback,
+  PAID_JOINS: _joins,
+  ...OTHER_STATES
+} = ROOM_STATES
 /** These need late inputs or a throw. Their tests are in world/timer-fields.test.ts. */
 const { MISSED_TIMERS: _timers, LEFT_OUT_READERS: _readers, ...ADOPTED_STATES } = OTHER_STATES
 

@@ -49,7 +49,8 @@ export class ServerRoom extends CoreRoom {
 
     const { spectators } = options
     const feed = spectators && new SpectatorFeed(match, codecs, notifier, options, spectators, onPlainType)
-    const parts = { ...this.core, rules, seats: this.seats, output, commit, feed, handle, options, dismiss }
+    const { seats, backup } = this
+    const parts = { ...this.core, rules, seats, backup, output, commit, feed, handle, options, dismiss }
     features.add(feed && new SpectatorFeature(feed, this.core))
     const watches = features.add(states.add(game.watch && new KillCams(this.core, codecs, interest)))
     const saves = features.add(states.add(options.saves?.forRoom(parts)))

@@ -179,7 +179,7 @@ export class PersistentWorld implements SaveSessionWorld {
   checkpointsStopped(cause: string): void {
     const { match, options } = this.#parts
     this.dueTick = match.tick
-    const message = `the room makes no more checkpoints, because ${cause}. If it cannot resume after a crash, it may revert to its last save.`
+    const message = `the room makes no more checkpoints, because ${cause}. If it cannot resume after a crash, it may revert to its last checkpoint or save.`
     options.log({ level: 'warn', event: 'checkpoints-stopped', message, room: options.id })
   }
 

@@ -30,6 +30,7 @@ import type { WorldTakeoverRequests } from './world-takeover-requests.ts'
 
 export interface SavesParts extends WorldParts, LoadingRoom {
   readonly handle: TickHandle
+  readonly backup: { copiedNotes(): Uint8Array | undefined }
   readonly time: { readonly hasThrown: boolean }
   readonly answers?: EffectAnswers | undefined
   readonly players: readonly ServerPlayer[]
@@ -113,6 +114,8 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         match,
         capture: () => (this.isWaking || match.tick === 0 ? undefined : this.#world?.checkpoint()),
         answerTick: () => parts.commit?.answerTick ?? 0,
+        savedTick: () => run.ticks.saved ?? -1,
+        copiedNotes: () => parts.backup.copiedNotes(),
         onStopped: (cause) => this.#world?.checkpointsStopped(cause),
       })
     if (characters?.belongings !== undefined && isCopied && (!lasts || this.#checkpoints !== undefined))

@@ -1,5 +1,5 @@
 /** Makes a match's last save from its copy, without the rules. The rows stay in the version of the game that has played it. */
-import { KeyframeEncoder, runToCompletion } from '@tickmesh/shared/internal'
+import { KeyframeEncoder, messageOf, runToCompletion } from '@tickmesh/shared/internal'
 import { packHead, type StandbyHead } from '../../room/backup/keyframe-header.ts'
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
@@ -21,6 +21,7 @@ import {
 import { accountOf } from '../../store/account.ts'
 import { playerKey, worldKey } from '../../store/row-key.ts'
 import type { Content } from '../../store/store-api.ts'
+import { readFallback } from './checkpoint-fallback.ts'
 import { removeInventory, savedValuesOf } from './saved-field-sync.ts'
 import { readStored, storedText } from './stored-character.ts'
 import { packWorld, withWayBack } from './stored-world.ts'
@@ -39,8 +40,30 @@ export interface MatchCopy {
   readWorld(): CopiedWorld
 }
 
+interface LastSaveOfCopy {
+  /** The copy's own tables, or those of its fallback. */
+  readonly stateTables: ReplicaStateTables
+  readonly contents?: Map<string, Content> | undefined
+  /** Why the match cannot be saved. */
+  readonly problem?: string
+}
+
+export function lastSaveOfCopy(copy: MatchCopy): LastSaveOfCopy {
+  const { stateTables } = copy
+  try {
+    return { stateTables, contents: rowsOfCopy(copy) }
+  } catch (error) {
+    const fallback = readFallback(stateTables)
+    const readWorld = (): never => {
+      throw error
+    }
+    const earlier = fallback && lastSaveOfCopy({ ...copy, stateTables: fallback, readWorld })
+    return earlier?.contents === undefined ? { stateTables, problem: messageOf(error) } : earlier
+  }
+}
+
 /** Returns the content of each row, or undefined if the match has nothing to save. Throws if it cannot be saved whole. */
-export function rowsOfCopy({ head, stateTables, level, readWorld }: MatchCopy): Map<string, Content> | undefined {
+function rowsOfCopy({ head, stateTables, level, readWorld }: MatchCopy): Map<string, Content> | undefined {
   const [{ stage } = {}] = stateTables.rowsOf(CLOSING)
   const [{ savedFields = {} } = {}] = stateTables.rowsOf(RUN)
   const rows = stateTables.rowsOf(SAVED_ROWS)

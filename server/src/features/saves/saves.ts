@@ -5,7 +5,6 @@
  */
 
 import { NetError } from '@tickmesh/shared'
-import { messageOf } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
 import { isPersistent } from '../../room/api/check-rules.ts'
 import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
@@ -27,7 +26,7 @@ import { namedHome } from './home-region.ts'
 import { OwnedEffects } from './owned-effects.ts'
 import { PrewarmedSaveSession } from './prewarmed-save-session.ts'
 import { RoomSaves, type SavesParts } from './room-saves.ts'
-import { type MatchCopy, rowsOfCopy } from './rows-of-copy.ts'
+import { lastSaveOfCopy, type MatchCopy } from './rows-of-copy.ts'
 import { DatabaseClock, RENEW_MS, SaveLockTimeout, SILENT_MS } from './save-lock-timeout.ts'
 import { type LoadHost, SaveRowLoader } from './save-row-loader.ts'
 import { SaveSession, WORLD_ROW } from './save-session.ts'
@@ -203,18 +202,13 @@ export class Saves {
   /** @internal Prepares a match's last save from its copy. With a `problem`, it reverts. Leaderboards stay as they are. */
   finishCopy(copy: MatchCopy) {
     const run = new SaveSession(this.#host, 1)
-    let contents: ReturnType<typeof rowsOfCopy>
-    let problem: string | undefined
-    try {
-      contents = rowsOfCopy(copy)
-    } catch (error) {
-      problem = messageOf(error)
-    }
+    const { contents, problem, stateTables } = lastSaveOfCopy(copy)
     this.#runs.set(run, new SaveRowLoader(run, this.#host))
     // An ended match has noted which of its effects wait for its last save.
-    const doubtedAfter = hasEnded(copy.stateTables) ? undefined : (copy.stateTables.rowsOf(RUN)[0]?.savedTick ?? -1)
-    run.inherit(copy.stateTables, (key) => contents?.get(key) ?? WORLD_ROW, doubtedAfter)
-    return { save: run, lastSave: run.finish(contents === undefined ? 'dropping' : 'saving', true), problem }
+    const doubtedAfter = hasEnded(stateTables) ? undefined : (stateTables.rowsOf(RUN)[0]?.savedTick ?? -1)
+    run.inherit(stateTables, (key) => contents?.get(key) ?? WORLD_ROW, doubtedAfter)
+    const lastSave = run.finish(contents === undefined ? 'dropping' : 'saving', true)
+    return { save: run, lastSave, problem, stateTables }
   }
 
   /** @internal Stops the save session of a stored copy if the database refuses that, before the room has run any hook. */

@@ -25,10 +25,11 @@ const HEAD_START_MS = 3_000
 export function endWithoutWorld(unread: UnreadCopy, options: EndingOptions) {
   const { id, games, saves, timer, log } = options
   const copy = openCopy(unread, games)
-  const { head, stateTables } = copy
+  const { head } = copy
   const version = games.named(head?.game ?? '')
   const rules = { ...(version && effectFunctionsOf(version)), ...saves?.ranking?.effects }
-  const { save, lastSave, problem } = saves?.finishCopy(copy) ?? { problem: 'this server has no database' }
+  const unsaved = { stateTables: copy.stateTables, problem: 'this server has no database' }
+  const { save, lastSave, problem, stateTables } = saves?.finishCopy(copy) ?? { ...unsaved }
   const savedTick = savedTickOf(stateTables)
   const keptTick = problem === undefined ? undefined : savedTick
   const mayBeStale = unread.mayResumeElsewhere === true && !hasEnded(stateTables)

@@ -19,7 +19,7 @@ import { WATCHES } from '../state/kill-cam-state.ts'
 import { ASIDE } from '../state/orphaned-data-state.ts'
 import { OWNED_EFFECTS } from '../state/owned-effects-state.ts'
 import type { RoomState } from '../state/replicated-state-api.ts'
-import { NEWER_FIELDS, RUN, SAVED_ROWS, WORLD_CHECKPOINT } from '../state/save-session-state.ts'
+import { FALLBACK, NEWER_FIELDS, RUN, SAVED_ROWS, WORLD_CHECKPOINT } from '../state/save-session-state.ts'
 import { TRUNCATED_COPIES } from '../state/truncated-copies-state.ts'
 
 export const ROOM_STATES = {
@@ -49,6 +49,7 @@ export const ROOM_STATES = {
   TRUNCATED_COPIES,
   // These stay last, because their owners read the notes of the others.
   WORLD_CHECKPOINT,
+  FALLBACK,
   NEWER_FIELDS,
 } satisfies Record<string, RoomState>
 

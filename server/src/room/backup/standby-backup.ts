@@ -85,6 +85,11 @@ export class StandbyBackup {
     return this.stream.lastGood(use)
   }
 
+  /** The packed notes that the copies have after the newest record. Undefined until the room is copied. */
+  copiedNotes(): Uint8Array | undefined {
+    return this.standby?.sessionLog.pack()
+  }
+
   /** False if a copy needs a record of each tick. */
   get mayRest(): boolean {
     const { standby } = this.parts.options

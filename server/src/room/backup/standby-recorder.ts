@@ -43,8 +43,8 @@ export class StandbyRecorder implements Stepper {
   tick: number
   /** False while a record is being made. If that throws, the last good tick is gone. */
   isWhole = true
+  readonly sessionLog: SessionLog
   private readonly firstTick: number
-  private readonly sessionLog: SessionLog
   private readonly parts: CopiedParts
   private readonly standbyStream: StandbyStream
   private readonly inner: Stepper

@@ -104,6 +104,14 @@ export const WORLD_CHECKPOINT = table<{
   max: 1,
 })
 
+/** The packed notes of a room as they were before its checkpoints stopped, in pieces. See checkpoint-fallback.ts. */
+export const FALLBACK = table<{ readonly at: number; readonly bytes: Uint8Array }>({
+  kind: 'fallback',
+  lasts: 'session',
+  fields: { at: COUNT, bytes: BYTES },
+  max: 65_536,
+})
+
 /** What a room saves. Changed rules are no new version of the game, so a shard compares this before it takes a copy. */
 export interface SavesHead {
   readonly character?: { readonly name: string; readonly version: number }
