@@ -261,6 +261,49 @@ describe('a persistent world that grows', () => {
     expect([outcomes, await bagOf('ann', game)]).toEqual([[code], 100])
   })
 
+  it.each([
+    [3, true],
+    [3, false],
+    [4, true],
+    [5, true],
+  ])(
+    'beyond its limit after an answer ends from the tick before: edition %i, synced %s',
+    LONG,
+    async (edition, syncsJournal) => {
+      const { rig, game, ann, bagOf, enter, first } = await playing(edition, [1, 300], undefined, { syncsJournal })
+      await ann.ask('stash')
+      const outcomes = settling(ann, 'stash')
+      await rig.run(15_000, () => outcomes.length > 0)
+      expect([outcomes, await bagOf('ann', game)]).toEqual([['INTERNAL'], 99])
+      await enter('cid', 'den', game)
+      const { attributes, world } = first.host.rooms.get('den')
+      expect([attributes.chest, world.crate.count, rig.events().includes('world-not-saved')]).toEqual([1, 1, false])
+    },
+  )
+
+  it('beyond its limit during an outage keeps the answers from before it was near', LONG, async () => {
+    const { rig, game, faults, ann, bagOf } = await playing(4, [1, 250, 5, 40])
+    faults.isCut = true
+    await ann.ask('stash')
+    const answered = []
+    for (let i = 0; i < 3; i++) {
+      asking(ann, 'stash', answered)
+      await rig.run(1_500)
+    }
+    faults.isCut = false
+    expect([answered, await bagOf('ann', game)]).toEqual([[], 97])
+  })
+
+  it.each([
+    ['goes on', undefined],
+    ['closes the room', (room) => room.close()],
+  ])('beyond its limit gives no answer before an unsynced journal, if the handler %s', LONG, async (_, exit) => {
+    const { rig, game, ann, bagOf } = await playing(3, [300], exit, { syncsJournal: false })
+    const answered = asking(ann, 'stash')
+    await rig.run(8_000)
+    expect([answered, await bagOf('ann', game)]).toEqual([[], 100])
+  })
+
   it('quickly up to its limit keeps every answered request', LONG, async () => {
     const { rig, game, ann, bagOf } = await playing(5, Array(12).fill(25))
     let answers = 0
@@ -304,8 +347,12 @@ describe('a persistent world that grows', () => {
 
 describe('the checkpoints of a persistent world with `opaque`', () => {
   /** `opaque` counts the ticks, and has `bytes` bytes. The database is cut off once Ann is in. */
-  async function playing({ edition = 4, bytes = 1, isCut = true, exit = (_room, _player) => {} } = {}) {
-    const gold = goldRig({ edition, rules: { ...KINDS['a persistent world'], ...KINDS['saved fields'], onLeave() {} } })
+  async function playing({ edition = 4, bytes = 1, isCut = true, exit = (_room, _player) => {}, host = {} } = {}) {
+    const gold = goldRig({
+      edition,
+      host,
+      rules: { ...KINDS['a persistent world'], ...KINDS['saved fields'], onLeave() {} },
+    })
     const { rig, bugs, definition, toServer, rules, start, enter } = gold
     const faults = { isCut: false, isUnanswered: false, failsToSave: false, bytes }
     const clock = {
@@ -463,6 +510,23 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     })
   })
 
+  it('that have stopped let a kicked player neither act nor watch while its answer waits', LONG, async () => {
+    const { rig, first, ann, room } = await playing({ bytes: 300_000, exit: (room, one) => room.kick(one, 'Bye.') })
+    const outcomes = settling(ann, 'stash')
+    await rig.run(300)
+    const { snapshots } = room.seats.players[0]
+    const { lastSentTick } = snapshots
+    ann.client.send('win', {})
+    await rig.run(2_000)
+    expect([outcomes, snapshots.lastSentTick, first.host.rooms.get('den').attributes.chest]).toEqual([
+      [],
+      lastSentTick,
+      1,
+    ])
+    await rig.run(1_500)
+    expect([outcomes, room.seats.players]).toEqual([['KICKED'], []])
+  })
+
   it('that have stopped drop a waiting answer when the server stops', LONG, async () => {
     const { rig, first, ann } = await playing({ edition: 5, bytes: 300_000 })
     const outcomes = settling(ann, 'stash')
@@ -486,6 +550,25 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     isCut = false
     await rig.run(20_000, () => outcomes.length > 0)
     expect([outcomes, host.rooms.get('den').attributes.chest]).toEqual([['answered'], 1])
+  })
+
+  it('that have stopped hold an answer that an unsynced journal brings back in edition 3', LONG, async () => {
+    const { rig, game, start, first, ann } = await playing({
+      edition: 3,
+      bytes: 300_000,
+      host: { syncsJournal: false },
+    })
+    const answered = asking(ann, 'stash')
+    await rig.run(2_000)
+    first.kill()
+    const line = (store) => ({ ask: (...asked) => asked[0] === 'save' || store.ask(...asked) })
+    const { host } = start({ game, line })
+    await rig.run(4_000)
+    expect([answered, ann.client.connection.state, host.rooms.get('den').attributes.chest]).toEqual([
+      [],
+      'connected',
+      1,
+    ])
   })
 
   it('that have stopped leave an answer to a save, which follows within a second', LONG, async () => {

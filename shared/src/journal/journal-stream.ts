@@ -44,7 +44,10 @@ export class JournalStream {
   private readonly before: Int32Array
   private readonly after: Int32Array
   private endedTick = 0
-  private readonly progress: Int32Array
+  private progress: Int32Array
+  /** What `endedTick` and `progress` were before `writeTick`. */
+  private earlierTick = 0
+  private earlierProgress: Int32Array
   private stepEvents = 0
   /** False if `before` and `after` were left out in this tick, because its record has only the result. */
   private watchesSteps = true
@@ -69,6 +72,7 @@ export class JournalStream {
     this.before = new Int32Array(game.worldInts)
     this.after = new Int32Array(game.worldInts)
     this.progress = new Int32Array(progressWidth(game))
+    this.earlierProgress = new Int32Array(progressWidth(game))
     this.begin()
   }
 
@@ -102,12 +106,13 @@ export class JournalStream {
    */
   tick(notes: readonly JournalNote[], wanted: StreamMode): Uint8Array {
     const length = this.writeTick(notes, wanted)
+    this.keepTick()
     return this.bytes.slice(0, length)
   }
 
   /**
    * Like `tick`, but leaves the record in `bytes`, and returns its length. An ordinary tick allocates nothing. With
-   * `needsOpaque`, the copy gets this tick's `opaque` state in any mode. @internal
+   * `needsOpaque`, the copy gets this tick's `opaque` state in any mode. Call `keepTick` or `undoTick` next. @internal
    */
   writeTick(notes: readonly JournalNote[], wanted: StreamMode, needsOpaque = false): number {
     const { game, sim, ended, before, after, writer } = this
@@ -121,7 +126,9 @@ export class JournalStream {
     const packed = notes.length === 0 ? NO_BLOBS : notes.map(packNote)
     const hash = hashTickSigned(sim, tick)
     if (hasInputs) settleAll(game, after)
+    this.swapProgress()
     saveProgress(sim.context, this.progress)
+    this.earlierTick = this.endedTick
     this.endedTick = tick
     do {
       writer.start(this.bytes)
@@ -136,8 +143,24 @@ export class JournalStream {
       if (!hasInputs) writeBlobs(writer, opaque)
       this.writeProgress(writer)
     } while (this.growIfFull())
-    saveWorld(sim.world, ended)
     return writer.position
+  }
+
+  /** Makes the tick of `writeTick` the newest one. `bytes` keeps its record. @internal */
+  keepTick(): void {
+    saveWorld(this.sim.world, this.ended)
+  }
+
+  /** Forgets the tick of `writeTick`, so that a keyframe has the tick before it. @internal */
+  undoTick(): void {
+    this.endedTick = this.earlierTick
+    this.swapProgress()
+  }
+
+  private swapProgress(): void {
+    const { progress } = this
+    this.progress = this.earlierProgress
+    this.earlierProgress = progress
   }
 
   /**

@@ -15,7 +15,7 @@ import type { UntypedRules } from '../../room/api/check-rules.ts'
 import { headOf, packHead } from '../../room/backup/keyframe-header.ts'
 import { packNotes } from '../../room/backup/state-change-codec.ts'
 import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
-import { MAX_WORLD_BYTES } from '../../room/backup/upgrade-timers-and-effects.ts'
+import { MAX_WORLD_BYTES, WorldTooLarge } from '../../room/backup/upgrade-timers-and-effects.ts'
 import { MAX_END_WAIT_MS, type OutputCommit } from '../../room/connection/output-commit.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import type { SaveStatus } from '../../room/extension/room-feature.ts'
@@ -91,6 +91,8 @@ export class PersistentWorld implements SaveSessionWorld {
   #copiedBytes = MAX_WORLD_BYTES
   #copiedTick = 0
   #grownBytes = 0
+  /** No answer of a later tick has left the server. */
+  #answeredTick = 0
   /** The tick of the newest save that has begun. */
   #packedTick = Number.NEGATIVE_INFINITY
   #effectsRevision = 0
@@ -139,7 +141,10 @@ export class PersistentWorld implements SaveSessionWorld {
     const { match, closePolicy } = this.#parts
     commit.overdueTick = match.tick - Math.ceil((MAX_END_WAIT_MS * match.game.tickRate) / 1000)
     if (!this.holdsEffects && closePolicy.reason !== UNFIT) {
-      commit.durableTick = this.#checkpoints?.durableTick(committedTick) ?? Number.POSITIVE_INFINITY
+      // If no copy delays the output, an answer still waits for the end of its tick, which may outgrow the limit.
+      const measuredTick = commit.waits ? Number.POSITIVE_INFINITY : committedTick
+      commit.durableTick = this.#checkpoints?.durableTick(committedTick) ?? measuredTick
+      this.#answeredTick = Math.max(this.#answeredTick, Math.min(commit.answerTick, committedTick))
     } else if (this.dueTick === undefined && !save.isUnsaved) {
       // Nothing has changed since the last save, so a revert would undo nothing.
       commit.durableTick = save.ticks.newest
@@ -149,13 +154,28 @@ export class PersistentWorld implements SaveSessionWorld {
     }
   }
 
-  recorded(bytes: number, save: SaveStatus): void {
+  /** Call this when the room resumes from a copy, which does not say which of its ticks have had answers. */
+  resumed(): void {
+    this.#answeredTick = this.#parts.match.tick
+  }
+
+  recorded(bytes: number, save: SaveStatus): WorldTooLarge | undefined {
     this.#grownBytes = Math.min(this.#grownBytes + bytes, MAX_WORLD_BYTES)
-    if (this.#copiedBytes + this.#grownBytes < MEASURE_AT_BYTES) return
-    // Answers wait already, or each has a checkpoint, which measures the world.
-    if (this.#isNearLimit || this.#checkpoints !== undefined) return
+    // Each answer of a room with checkpoints has one, which measures the world.
+    if (this.#commit === undefined || this.#checkpoints !== undefined) return undefined
+    const savedTick = save.ticks.saved ?? 0
     // Without an unsaved answer, the next save is soon enough.
-    if (this.#commit !== undefined && this.#commit.answerTick > (save.ticks.saved ?? 0)) this.checkpoint()
+    if (this.#commit.answerTick <= savedTick) return undefined
+    const hasAnswered = this.#answeredTick > savedTick
+    // Near the limit, new answers wait already. Only those that have left need to know of more growth.
+    if (this.#isNearLimit && !hasAnswered) return undefined
+    if (this.#copiedBytes + this.#grownBytes < (this.#isNearLimit ? MAX_WORLD_BYTES : MEASURE_AT_BYTES))
+      return undefined
+    const worldBytes = bytesOfWorld(this.checkpoint())
+    if (worldBytes <= MAX_WORLD_BYTES || !hasAnswered || this.#parts.match.isOver) return undefined
+    // A save of this tick would revert the room.
+    this.#packing?.cancel()
+    return new WorldTooLarge(worldBytes)
   }
 
   /** Packs the world at once, as the last save from a copy needs it. Only an effect that answers waits for the world to wake. */

@@ -261,6 +261,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     const row = rows.get(this.#world.key)
     if (row !== undefined) {
       this.#world.row = { version: row.version, data: row.data }
+      this.#world.resumed()
       return conversion && this.#world.converted(conversion)
     }
     // The database may have another world with this id.

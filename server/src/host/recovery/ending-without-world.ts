@@ -28,8 +28,10 @@ export function endWithoutWorld(unread: UnreadCopy, options: EndingOptions) {
   const { head } = copy
   const version = games.named(head?.game ?? '')
   const rules = { ...(version && effectFunctionsOf(version)), ...saves?.ranking?.effects }
-  const unsaved = { stateTables: copy.stateTables, problem: 'this server has no database' }
-  const { save, lastSave, problem, stateTables } = saves?.finishCopy(copy) ?? { ...unsaved }
+  const { save, lastSave, problem, stateTables } = saves?.finishCopy(copy) ?? {
+    problem: 'this server has no database',
+    stateTables: copy.stateTables,
+  }
   const savedTick = savedTickOf(stateTables)
   const keptTick = problem === undefined ? undefined : savedTick
   const mayBeStale = unread.mayResumeElsewhere === true && !hasEnded(stateTables)

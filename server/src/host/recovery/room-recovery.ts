@@ -11,6 +11,7 @@ import type { ServerRoom } from '../../features/server-room.ts'
 import { errorOf, failureLine } from '../../log/game-error-log-line.ts'
 import type { Log } from '../../log/log-line.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
+import { WorldTooLarge } from '../../room/backup/upgrade-timers-and-effects.ts'
 import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
@@ -184,7 +185,8 @@ export class RoomRecovery {
     const { drop, verdict } = (canGoBack && this.#planDrop(room, error)) || {}
     // A culprit in a saved world would close the room each time that it wakes.
     const hasLastGood = canGoBack && (backup.hasLastGood || drop !== undefined)
-    const reach = this.#widespread.has(room) ? 'widespread' : verdict
+    const ofError = error instanceof WorldTooLarge ? 'futile' : verdict
+    const reach = this.#widespread.has(room) ? 'widespread' : ofError
     const { state, action } = this.#decide(room, { name: 'threw', hasLastGood, drop: reach })
     this.failures++
     if (state.name === 'ending' || state.name === 'over') this.#endedByError(room)

@@ -94,8 +94,6 @@ export class StandbyRecorder implements Stepper {
   /** Sends a tick to the standbys. Call this when the tick's snapshot has been stored. */
   endTick(tick: number, restsUntil?: number, mode = this.mode): void {
     this.isWhole = false
-    this.tick = tick
-    this.restsUntil = restsUntil
     this.taker.look()
     this.notes.length = 0
     this.parts.states.noteChanges(this.notes)
@@ -103,16 +101,28 @@ export class StandbyRecorder implements Stepper {
     if (!this.isCopied) stream.begin()
     const length = this.isCopied ? stream.writeTick(this.taker.notes, mode, this.needsOpaque) : 0
     const session = packNotes(this.notes)
-    this.sessionLog.add(session)
-    this.isWhole = true
     const { level } = this.parts.match.sim.world
     const save = this.parts.features.services.saves?.run
-    save?.world?.recorded(level === this.level ? length + session.length : MAX_WORLD_BYTES, save)
+    const refusal = save?.world?.recorded(level === this.level ? length + session.length : MAX_WORLD_BYTES, save)
+    if (refusal !== undefined && this.isCopied) this.refuseTick(refusal)
+    if (this.isCopied) stream.keepTick()
+    this.tick = tick
+    this.restsUntil = restsUntil
+    this.sessionLog.add(session)
+    this.isWhole = true
     const isOrdinary = restsUntil === undefined && level === this.level
     if (isOrdinary && standbyStream.copy?.(tick, stream.bytes, length, session) === true) return
     const record = { tick, journal: stream.bytes.slice(0, length), session, restsUntil, mayWait: this.mayWait(tick) }
     standbyStream.append(level === this.level ? record : { ...record, hasNewLevel: true })
     this.level = level
+  }
+
+  /** No copy gets the tick that is being recorded, and the one before it stays the last good tick. */
+  private refuseTick(error: Error): never {
+    this.stream.undoTick()
+    this.taker.undo()
+    this.isWhole = true
+    throw error
   }
 
   /** Sends what the last hooks have changed, as one more tick without steps. Returns that tick. */

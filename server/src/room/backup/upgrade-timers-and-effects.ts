@@ -22,6 +22,15 @@ import type { ReplicaStateTables } from './replica-state-tables.ts'
 
 export const MAX_WORLD_BYTES = 4_194_304
 
+/** Fails a tick that has made a persistent world too large to save. A retry would only do the same. */
+export class WorldTooLarge extends Error {
+  constructor(bytes: number) {
+    super(
+      `the world has grown to ${bytes} bytes, but a save takes at most ${MAX_WORLD_BYTES}. Split it into several rooms.`,
+    )
+  }
+}
+
 /** Throws if the rows that were set aside are damaged. */
 export function asideOf(replicaStateTables: ReplicaStateTables): OrphanedData {
   const pieces = replicaStateTables.rowsOf(ASIDE)

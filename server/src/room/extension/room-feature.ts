@@ -95,8 +95,11 @@ export interface RevertibleWorld {
   readonly holdsEffects: boolean
   /** Sets the room's `OutputCommit.durableTick` to the newest tick that it would keep if its replay or its next save failed. */
   holdAnswers(committedTick: number, save: SaveStatus): void
-  /** Call this with the size of each record for the copies. The world has grown by about this much at most. */
-  recorded(bytes: number, save: SaveStatus): void
+  /**
+   * Call this with the size of each record, before the copies get it. The world has grown by about this much at most.
+   * Returns an error if the tick must fail, because no save could hold it, and a revert would undo an answer.
+   */
+  recorded(bytes: number, save: SaveStatus): Error | undefined
 }
 
 /** A room's save session, which outlives the room. */

@@ -79,6 +79,11 @@ export class RoomOutput {
     this.advanceTo(tick)
   }
 
+  /** Call this when a restored room has all its state. The answers that it sends again may have to wait. */
+  restored(): void {
+    this.holdAnswers(Math.min(this.committedTick, this.tick))
+  }
+
   private advanceTo(tick: number): void {
     this.tick = tick
     this.parts.commit?.end(tick)
@@ -227,7 +232,7 @@ export class RoomOutput {
     const { commit } = this.parts
     const maySend = this.mayAct()
     this.isOver = true
-    this.holdAnswers(this.committedTick)
+    this.holdAnswers(isRecorded ? Math.min(this.committedTick, this.tick) : this.committedTick)
     if (!isRecorded) this.actions.settle(maySend)
     else if (maySend) this.releaseActions()
     if (!isRecorded) commit?.close(maySend)
