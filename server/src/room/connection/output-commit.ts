@@ -101,6 +101,12 @@ export class OutputCommit {
     for (let i = 0; i < this.receivers.length; i++) this.receivers[i]?.connection.outbox?.release(committedTick)
   }
 
+  /** Call this before the room drops all connections. A removed player who waits behind an answer learns its reason now. */
+  hurryEnds(): void {
+    this.overdueTick = this.openTick
+    for (const { connection } of this.receivers) connection.outbox?.endIfOverdue(this.committedTick)
+  }
+
   /** Sends what waits, or drops it if this shard may not speak for the room. Later output is sent at once. */
   close(maySend: boolean): void {
     this.ended = true
@@ -204,7 +210,11 @@ export class Outbox {
       if (item.kind === 'answer' && item.tick > this.commit.durableTick) break
     }
     if (count > 0) this.send(waiting.splice(0, count))
-    const last = waiting.at(-1)
+    this.endIfOverdue(committedTick)
+  }
+
+  endIfOverdue(committedTick: number): void {
+    const last = this.waiting.at(-1)
     if (last?.end !== undefined && last.tick <= committedTick && last.tick <= this.commit.overdueTick) this.drop()
   }
 

@@ -106,6 +106,7 @@ export class RoomOutput {
 
   /** Marks all later snapshots with this epoch. */
   renew(epoch: EpochTriple, reason: CloseReason): void {
+    if (this.mayAct()) this.parts.commit?.hurryEnds()
     this.parts.replication.retag(epoch)
     this.parts.features.emit('stayed', epoch, reason)
   }
@@ -186,6 +187,7 @@ export class RoomOutput {
   /** Call this when the room is dropped without an end. */
   abandon(): void {
     this.actions.settle(false)
+    if (this.mayAct()) this.parts.commit?.hurryEnds()
   }
 
   /** What the lobby may show of the room. */

@@ -1,0 +1,69 @@
+/** An answer that waits for a save, while its persistent room changes shards. In virtual time. */
+import { defineGame, request } from 'tickmesh'
+import { describe, expect, it } from 'vitest'
+import { MemoryStore } from '../../server/src/store/memory-store.ts'
+import { SpectatedCluster } from '../cluster/spectated-cluster.ts'
+
+const LONG = { tags: ['long'] }
+
+/** Its world is too large for checkpoints, so each answer waits for a save. */
+const game = defineGame({
+  id: 'vault',
+  edition: 5,
+  tickRate: 10,
+  input: {},
+  entities: {},
+  attributes: { room: { chest: 0 } },
+  opaque: { create: () => ({}), save: () => new Uint8Array(300_000), load() {} },
+  messages: { toServer: { stash: request({}) } },
+})
+
+/** Ann has asked, and no save reaches the database until `faults.isCut` is cleared. */
+async function waiting(exit = (_room, _player) => {}) {
+  const faults = { isCut: false }
+  let cluster: SpectatedCluster<never> | undefined
+  const memory = new MemoryStore(() => cluster?.nowMs ?? 0)
+  const store = {
+    ask: (name, asked, done) => (faults.isCut && name === 'save' ? done({ ok: false }) : memory.ask(name, asked, done)),
+  }
+  function stash(room, player) {
+    room.setAttributes({ chest: room.attributes.chest + 1 })
+    exit(room, player)
+  }
+  const version = { game, rules: { lasting: true, messages: { stash } }, store }
+  cluster = new SpectatedCluster(game, [version, version, version])
+  const ann = await cluster.join({ auth: 'ann' })
+  await cluster.run(1_500)
+  faults.isCut = true
+  const outcomes = []
+  ann.request('stash', {}, { timeoutMs: 50_000 }).then(
+    () => outcomes.push('answered'),
+    ({ code }) => outcomes.push(code),
+  )
+  await cluster.run(500)
+  return { cluster, faults, ann, outcomes }
+}
+
+describe.each([
+  ['a live migration', (cluster) => cluster.move(), 'KICKED'],
+  ['a drain', (cluster) => cluster.drain(), 'KICKED'],
+  ['a failover', (cluster) => cluster.kill(cluster.owner), 'RESUME_REFUSED'],
+])('through %s', (_, change, endCode) => {
+  it('an answer waits until the next shard has saved', LONG, async () => {
+    const { cluster, faults, ann, outcomes } = await waiting()
+    const { owner } = cluster
+    await change(cluster)
+    await cluster.run(6_000)
+    expect([outcomes, cluster.owner === owner, ann.connection.state]).toEqual([[], false, 'connected'])
+    faults.isCut = false
+    await cluster.run(2_000)
+    expect([outcomes, cluster.owner.server.host.rooms.get('main').attributes.chest]).toEqual([['answered'], 1])
+  })
+
+  it('a kick that waits behind an answer still ends the connection', LONG, async () => {
+    const { cluster, outcomes } = await waiting((room, player) => room.kick(player, 'Bye.'))
+    await change(cluster)
+    await cluster.run(6_000)
+    expect([outcomes, cluster.owner.server.host.rooms.get('main').players.size]).toEqual([[endCode], 0])
+  })
+})
