@@ -45,7 +45,7 @@ export class JournalStream {
   private readonly after: Int32Array
   private endedTick = 0
   private progress: Int32Array
-  /** What `endedTick` and `progress` were before `writeTick`. */
+  /** What `endedTick` and `progress` were before `draftTick`. */
   private earlierTick = 0
   private earlierProgress: Int32Array
   private stepEvents = 0
@@ -106,15 +106,21 @@ export class JournalStream {
    */
   tick(notes: readonly JournalNote[], wanted: StreamMode): Uint8Array {
     const length = this.writeTick(notes, wanted)
-    this.keepTick()
     return this.bytes.slice(0, length)
   }
 
   /**
    * Like `tick`, but leaves the record in `bytes`, and returns its length. An ordinary tick allocates nothing. With
-   * `needsOpaque`, the copy gets this tick's `opaque` state in any mode. Call `keepTick` or `undoTick` next. @internal
+   * `needsOpaque`, the copy gets this tick's `opaque` state in any mode. @internal
    */
   writeTick(notes: readonly JournalNote[], wanted: StreamMode, needsOpaque = false): number {
+    const length = this.draftTick(notes, wanted, needsOpaque)
+    this.keepTick()
+    return length
+  }
+
+  /** Like `writeTick`, but call `keepTick` or `undoTick` next. @internal */
+  draftTick(notes: readonly JournalNote[], wanted: StreamMode, needsOpaque: boolean): number {
     const { game, sim, ended, before, after, writer } = this
     const { tick, ints } = sim.world
     const mode = sim.inputs.isRepeatable && this.watchesSteps ? wanted : 'states'
@@ -146,12 +152,12 @@ export class JournalStream {
     return writer.position
   }
 
-  /** Makes the tick of `writeTick` the newest one. `bytes` keeps its record. @internal */
+  /** Makes the drafted tick the newest one. `bytes` keeps its record. @internal */
   keepTick(): void {
     saveWorld(this.sim.world, this.ended)
   }
 
-  /** Forgets the tick of `writeTick`, so that a keyframe has the tick before it. @internal */
+  /** Forgets the drafted tick, so that a keyframe has the tick before it. @internal */
   undoTick(): void {
     this.endedTick = this.earlierTick
     this.swapProgress()

@@ -173,8 +173,6 @@ export class PersistentWorld implements SaveSessionWorld {
       return undefined
     const worldBytes = bytesOfWorld(this.checkpoint())
     if (worldBytes <= MAX_WORLD_BYTES || !hasAnswered || this.#parts.match.isOver) return undefined
-    // A save of this tick would revert the room.
-    this.#packing?.cancel()
     return new WorldTooLarge(worldBytes)
   }
 
@@ -276,6 +274,11 @@ export class PersistentWorld implements SaveSessionWorld {
     this.markSaved()
     this.#packedTick = this.#parts.match.tick
     this.#packing = this.#parts.options.slicedJobs.start(work, ({ result }) => done(this.#tried(result)))
+  }
+
+  /** Call this when the room is dropped without an end. Its save would never be sent. */
+  cancelPacking(): void {
+    this.#packing?.cancel()
   }
 
   /** Copies the world now, and returns the work that packs the copy. */

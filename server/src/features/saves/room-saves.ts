@@ -277,7 +277,10 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   ended(how: 'closed' | 'abandoned'): void {
     this.run.room = NO_ROOM
     this.#worldLoader?.cancel()
-    if (how === 'abandoned') return void this.run.finish('elsewhere')
+    if (how === 'abandoned') {
+      this.#world?.cancelPacking()
+      return void this.run.finish('elsewhere')
+    }
     this.lastSave = this.run.finish(this.#freeze() ? 'saving' : 'dropping', true)
   }
 

@@ -99,7 +99,7 @@ export class StandbyRecorder implements Stepper {
     this.parts.states.noteChanges(this.notes)
     const { stream, standbyStream } = this
     if (!this.isCopied) stream.begin()
-    const length = this.isCopied ? stream.writeTick(this.taker.notes, mode, this.needsOpaque) : 0
+    const length = this.isCopied ? stream.draftTick(this.taker.notes, mode, this.needsOpaque) : 0
     const session = packNotes(this.notes)
     const { level } = this.parts.match.sim.world
     const save = this.parts.features.services.saves?.run
