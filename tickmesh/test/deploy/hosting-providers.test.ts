@@ -1,6 +1,6 @@
 /** The files for hosts, read as their formats. package/deploying.browser.prove.test.ts runs them. */
 
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { readSettings } from '@tickmesh/server/authors'
@@ -249,6 +249,19 @@ it("each host builds a game in a workspace from the workspace's root", () => {
   expect(dockerfile(project(needing('file:../../own.tgz')), false)).toContain('--frozen-lockfile')
   expect(() => dockerfile(project(needing('file:../../../own')), false)).toThrow('only this workspace')
   expect(() => dockerfile(project({ ...given, folder: join(workspace, 'a b') }), false)).toThrow('cannot name "a b"')
+})
+
+it("outside a workspace, the author's .dockerignore keeps its lines, and brings back no secret", async () => {
+  const files = ['.env', 'keys.json', 'map.json', 'public/demo.tickmesh', 'public/drafts/b.tickmesh']
+  const own = '# Mine\r\nkeys.json\r\n!.env\r\npublic/drafts\r\n'
+  const game = project({}, { ...Object.fromEntries(files.map((name) => [name, ''])), '.dockerignore': own })
+  const text = dockerignore(game)['.dockerignore'] ?? ''
+  writeFileSync(join(game.folder, '.dockerignore'), text)
+  const context = mkdtempSync(join(root, 'context-'))
+  await copyAsDocker(game.folder, '.', context)
+  expect(files.filter((name) => existsSync(join(context, name)))).toEqual(['map.json', 'public/demo.tickmesh'])
+  expect(text).toMatch(/^# Mine\nkeys\.json\n/)
+  expect(dockerignore(game)).toEqual({ '.dockerignore': text })
 })
 
 describe("in a workspace, the author's .dockerignore", () => {

@@ -1,6 +1,6 @@
 /**
  * Writes the ignore file of a game's image. In a workspace it is `Dockerfile.dockerignore`, which Docker reads in place of
- * the author's `.dockerignore`. So it has a copy of the author's lines.
+ * the author's `.dockerignore`. So it has a copy of the author's lines. Elsewhere it is that file, and keeps those lines.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, posix, sep } from 'node:path'
@@ -21,7 +21,7 @@ export function dockerignore(project: Project): Record<string, string> {
   // An own client's folder may have files that no build writes.
   const output = ownClient?.serverDir ?? 'dist'
   const ours = ['.git', '.yarn/cache', '**/node_modules', game + output, ...privateForDocker(game)]
-  if (game === '') return { [OWN]: textOf(ours) }
+  if (game === '') return { [OWN]: textOf(extendOwn(folder, ours)) }
   const own = ownLines(workspace, game)
   if (own.length === 0) return { [IN_WORKSPACE]: textOf(ours) }
   const copy = [COPY_BEGINS, ...own, COPY_ENDS]
@@ -31,6 +31,15 @@ export function dockerignore(project: Project): Record<string, string> {
     : [...ours, ...copy]
   // The image's build needs these three for `checkIgnoreCopy`.
   return { [IN_WORKSPACE]: textOf([...merged, `!${OWN}`, `!${game}${OWN}`, `!${game}${IN_WORKSPACE}`]) }
+}
+
+/** Puts `ours` after the author's lines, so that no exception brings a secret back. A second run changes nothing. */
+function extendOwn(folder: string, ours: readonly string[]): string[] {
+  // An earlier run may have written `dist`, which can now be an own client's folder.
+  const isKept = (line: string) => line !== '' && line !== 'dist' && !ours.includes(line)
+  const recordings = ignoredRecordings(folder, '', ownLines(folder, '').filter(isKept))
+  const kept = readLines(join(folder, OWN)).filter((line) => isKept(line) && !recordings.includes(line))
+  return [...kept, ...ours, ...recordings]
 }
 
 /** Throws if the author's lines have changed since they were copied. Returns a warning if there is no copy to compare. */
@@ -48,7 +57,7 @@ export function checkIgnoreCopy(workspace: string, folder: string): string | und
 
 /** The patterns of the workspace's file and then the game's, all relative to the workspace. */
 function ownLines(workspace: string, game: string): string[] {
-  return ['', game].flatMap((place) =>
+  return [...new Set(['', game])].flatMap((place) =>
     readLines(join(workspace, place, OWN))
       .filter((line) => !line.startsWith('#'))
       .map((line) => line.trim())
