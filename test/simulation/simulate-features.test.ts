@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
 import { FEATURES, featuresOf } from '../../bench/src/simulate/game/feature-names.ts'
+import { makeGame } from '../../bench/src/simulate/game/game.ts'
 import { pairsOf, WAYS } from '../../bench/src/simulate/pairwise-coverage.ts'
 import { runSimulation } from '../../bench/src/simulate/run.ts'
 import { FEATURE_MISTAKES } from '../../bench/src/simulate/seeded-feature-bugs.ts'
@@ -41,6 +42,17 @@ describe('the features of the simulated game', () => {
     expect(neverMet['teams+saves']).toBeUndefined()
     expect(neverMet['teams+ranked']).toEqual(['way restart'])
     expect(neverMet['teams+lists']).toHaveLength(FAULTS.length + WAYS.length)
+  })
+
+  it('step a hero before `deaths` replaces it with a copy, and throw last', () => {
+    const stepped: string[] = []
+    const names = ['core', ...featuresOf(1, { features: ['deaths', 'throws', 'fuses', 'shots'] })]
+    const features = new Map(
+      names.map((name) => [name, [{ steps: { hero: { step: () => void stepped.push(name) } } }]]),
+    )
+    const hero = makeGame(features, 10, undefined).entities.find(({ name }) => name === 'hero')
+    hero?.step?.(undefined as never, undefined as never, undefined as never)
+    expect(stepped).toEqual(['core', 'fuses', 'shots', 'deaths', 'throws'])
   })
 
   // These seeds check the same invariants, with other features.

@@ -60,7 +60,6 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   // Shards then write journals, and all restart at once more often.
   journals: [],
   operator: [operator],
-  // The other features' steps must be done with a hero before it is replaced.
   deaths: [deaths],
   watch: [watch],
   attachments: [attachments],
@@ -81,6 +80,12 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   fuses: [fuses],
 }
 
+/**
+ * The steps of these features run after all others, in this order. `deaths` replaces a hero with a copy, which would lack
+ * the writes of a later step. `throws` then has the most to undo.
+ */
+const LAST_STEPS: readonly string[] = ['deaths', 'throws'] satisfies FeatureName[]
+
 const RETRIES = { afterThrow: 'resume', waitsForDisk: true } as const
 
 export function makeGame(
@@ -91,10 +96,11 @@ export function makeGame(
   const build = buildOf(name)
   const snapshotRate = build.hasOtherRate ? (usualRate === 10 ? 20 : 10) : usualRate
   const declared: Record<string, object> = declarationsOf(build, features.has('levels'))
-  const parts = [...features].flatMap(([feature, made]) => [
-    declared[feature],
-    ...made.map(({ steps }) => ({ entities: steps })),
-  ])
+  const inStepOrder = [...features].sort(([a], [b]) => LAST_STEPS.indexOf(a) - LAST_STEPS.indexOf(b))
+  const parts = [
+    ...[...features.keys()].map((feature) => declared[feature]),
+    ...inStepOrder.flatMap(([, made]) => made.map(({ steps }) => ({ entities: steps }))),
+  ]
   const definition = merge([{ id: 'simulated', build: name, tickRate: TICK_RATE, snapshotRate }, ...parts])
   const usual = defineGame(definition as never) as unknown as Game<Sim>
   const rewindsPredicted = features.has('shots')
