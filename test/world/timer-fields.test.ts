@@ -1,6 +1,7 @@
 /** `timer` fields in running matches: steps, screens, late inputs and idle rooms. Saves are in test/resume. */
 import { openJournal, Replay } from '@tickmesh/shared'
 import {
+  bool,
   defineBots,
   defineCharacter,
   defineGame,
@@ -308,6 +309,89 @@ describe('with late inputs, the step and the rules each see one end of a timer',
     uplink.thaw()
     await lab.run(1_500)
     expect([hero().ends, seen.length, errors]).toEqual([1, 1, []])
+  })
+
+  /** Ann's step sends a command in each tick. She presses twice, 100 ms apart, while her inputs stall or not. */
+  async function commanding(seconds: number, stalls: boolean, onCommand: (room, hero, sent) => void) {
+    const step = (hero, { light }, ctx) => {
+      const hasEnded = ranOut(hero, 'fuse')
+      if (hasEnded) hero.ends++
+      if (light && ++hero.hits === 1) hero.fuse = seconds
+      if (hero.owner === 0) return
+      ctx.command('stepped', { tick: ctx.tick, left: hero.fuse, hasEnded, press: light ? hero.hits : 0 })
+    }
+    const stepped = { tick: int(0, 999), left: fixed(0, 9, 0.01), hasEnded: bool(), press: int(0, 9) }
+    let lateCommands = 0
+    const commands = {
+      stepped(room, sent) {
+        if (sent.press > 0 && sent.tick < room.tick) lateCommands++
+        onCommand(room, room.world.hero.ownedBy(1), sent)
+      },
+    }
+    const definition = { commands: { stepped } }
+    const { lab, hero, errors } = fuses({ hero: { motion, step }, definition, rules: { rests: false, commands } })
+    const uplink = new FrozenLink(false)
+    const ann = await lab.join({ path: PATH, displayHz: 0, tapClient: uplink.tap })
+    await lab.run(600)
+    if (stalls) uplink.freeze()
+    for (const ms of [100, 180]) {
+      ann.press('light')
+      await lab.run(ms)
+    }
+    uplink.thaw()
+    await lab.run(700)
+    expect([hero().hits, lateCommands, errors]).toEqual([2, stalls ? 2 : 0, []])
+    return hero()
+  }
+
+  it.each([0.05, 0.15, 0.5])('of %d s, which a command reads as its late step does', async (seconds) => {
+    const [ofSteps, ofCommands]: unknown[][] = [[], []]
+    const { ends } = await commanding(seconds, true, (_room, hero, { tick, left, hasEnded }) => {
+      ofSteps.push([tick, Math.round(left * RATE), hasEnded])
+      ofCommands.push([tick, Math.round(hero.fuse * RATE), ranOut(hero, 'fuse')])
+    })
+    expect([ends, ofCommands]).toEqual([1, ofSteps])
+  })
+
+  it('whose step guesses have skipped for good, and so does the command of its next step', async () => {
+    const seenByCommand: boolean[] = []
+    const step = (hero, _input, ctx) => void (ranOut(hero, 'fuse') && ctx.command('burst', {}))
+    const commands = { burst: (room) => void seenByCommand.push(ranOut(room.world.hero.at(0), 'fuse')) }
+    const definition = { commands: { burst: {} } }
+    const { lab, hero } = fuses({ hero: { motion, step }, definition, rules: { rests: false, commands } })
+    const uplink = new FrozenLink(false)
+    await lab.join({ path: PATH, displayHz: 0, tapClient: uplink.tap })
+    await lab.run(600)
+    hero().fuse = 0.4
+    uplink.freeze()
+    await lab.run(600)
+    // A push makes the guesses final.
+    hero().x += 100
+    uplink.thaw()
+    await lab.run(500)
+    expect(seenByCommand).toEqual([true])
+  })
+
+  it('that a late command copies to a new entity', async () => {
+    const { ends } = await commanding(0.15, true, (room, hero, { press }) => {
+      if (press !== 2) return
+      room.spawn('hero', { ...hero })
+      room.despawn(hero)
+    })
+    expect(ends).toBe(1)
+  })
+
+  it.each([false, true])('that a command starts (late: %s)', async (stalls) => {
+    const ticks: number[] = []
+    let other: { fuse: number }
+    await commanding(0, stalls, (room, hero, { tick, press, hasEnded }) => {
+      if (press === 1 || hasEnded) ticks.push(tick)
+      if (press !== 1) return
+      hero.fuse = 0.1
+      // An entity of no seat runs no late ticks, so its timer must not start in the past.
+      other = room.spawn('hero', { fuse: 0.05 })
+    })
+    expect([ticks.map((tick) => tick - ticks[0]), other.ends]).toEqual([[0, 0.1 * RATE], 1])
   })
 
   it.each(['migrates', 'fails over'])('that runs out in guesses just before the room %s', LONG, async (how) => {

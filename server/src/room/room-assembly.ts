@@ -90,8 +90,9 @@ export function assembleCore(
   const timerReaders = states.add(timerReads && new LeftOutTimerReaders(match, missedTimers))
   const culprits = new CulpritFilter({ match, players, hooks, timers, events, timerReaders })
   if (timerReads !== undefined)
-    timerReads.hasMissed = (entity, offset, endTick) =>
-      missedTimers?.has(entity as View, offset, endTick) === true || culprits.hasMissedTimer(endTick)
+    timerReads.hasMissed = (entity, offset, endTick, tick) =>
+      missedTimers?.has(culprits.timerReader, entity as View, offset, endTick, tick) === true ||
+      timerReaders?.hasMissed(culprits.timerReader, endTick, tick) === true
   const { serverEffects } = options
   const ofRules = effectFunctionsOf({ game, rules })
   const effects = states.add(new SideEffectQueue(serverEffects ? { ...ofRules, ...serverEffects } : ofRules, options))

@@ -49,6 +49,15 @@ export interface EntityTimers {
 export interface TimerReads {
   /** Set when game code reads the time left of a running timer. */
   hasReadTimeLeft: boolean
-  /** True if the running code has missed the past tick `endTick` of this timer, because of a late input or a throw. */
-  hasMissed?: ((entity: RowView, offset: number, endTick: number) => boolean) | undefined
+  /** True if the code that runs in `tick` has missed this timer's earlier `endTick`, because of a late input or a throw. */
+  hasMissed?: ((entity: RowView, offset: number, endTick: number, tick: number) => boolean) | undefined
+  /** Set while the commands of a late tick run. The world then has the present tick. */
+  late?: LateTimerClock | undefined
+}
+
+export interface LateTimerClock {
+  /** The late tick, for which `ranOut` answers. */
+  readonly tick: number
+  /** The tick from which an entity's timers count: a past one if it has late ticks left to run, or else the present. */
+  tickOf(entity: RowView): number
 }

@@ -38,8 +38,9 @@ export function ranOut<Entity extends { readonly id: number }>(entity: Entity, n
   if (world.strict && world.hidesServerFields && !hasOwn(view, name)) Reflect.get(view, name)
   if (view.locked === LOCKED_IDLE) world.wake?.()
   const endTick = view.ints[offset + view.row] as number
-  if (endTick <= 0 || endTick > world.tick) return false
-  return endTick === world.tick || world.timerReads?.hasMissed?.(view, offset, endTick) === true
+  const tick = world.timerReads?.late?.tick ?? world.tick
+  if (endTick <= 0 || endTick > tick) return false
+  return endTick === tick || world.timerReads?.hasMissed?.(view, offset, endTick, tick) === true
 }
 
 function notSimulated(name: string, what: string): Error {

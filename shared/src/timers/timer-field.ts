@@ -88,16 +88,20 @@ function accessors(get: typeof read, set: typeof write, column: TimerColumn, val
   }
 }
 
+function tickOf(view: View, world: World): number {
+  return world.timerReads?.late?.tickOf(view) ?? world.tick
+}
+
 function read(view: View, { offset, maxSeconds, value }: TimerColumn): void {
   const world = view.world as World
   const stored = view.ints[offset + view.row] as number
-  if (world.timerReads !== undefined && ticksUntilEnd(stored, world.tick) > 0) {
+  if (world.timerReads !== undefined && ticksUntilEnd(stored, tickOf(view, world)) > 0) {
     // The tick of an idle room stands still until it wakes.
     if (view.locked === LOCKED_IDLE) world.wake?.()
     world.timerReads.hasReadTimeLeft = true
   }
   // Rounding to ticks, or a late tick, can leave more than the maximum.
-  value[0] = Math.min(maxSeconds, timeLeft(stored, world.tick) / (FRACTION_ONE * world.game.tickRate))
+  value[0] = Math.min(maxSeconds, timeLeft(stored, tickOf(view, world)) / (FRACTION_ONE * world.game.tickRate))
 }
 
 function write(view: View, column: TimerColumn): void {
@@ -111,7 +115,7 @@ function write(view: View, column: TimerColumn): void {
     throw rangeError(field, place, 'was set to', seconds)
   if (Number.isNaN(seconds)) return
   const ticks = ticksOf(Math.min(maxSeconds, seconds), world.game.tickRate)
-  const stored = startedTimer(ticks, world.tick, view.asleep)
+  const stored = startedTimer(ticks, tickOf(view, world), view.asleep)
   const mirror = mirrorOf(view, offset)
   if (mirror !== undefined) mirror.ints[offset + mirror.row] = stored
   view.ints[offset + view.row] = stored

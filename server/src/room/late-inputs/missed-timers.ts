@@ -40,13 +40,12 @@ export class MissedTimers implements StateOwner {
     this.seats = seats
   }
 
-  /** `endTick` is before the world's tick. */
-  has(entity: View, offset: number, endTick: number): boolean {
-    const { world, context, inputs } = this.sim
-    const { tick } = world
+  /** `readerId` is the entity whose step or command runs in `tick`. `endTick` is before that. */
+  has(readerId: number, entity: View, offset: number, endTick: number, tick: number): boolean {
+    const { world, inputs } = this.sim
     if (tick > this.lastIrregularTick + 1) return false
-    const reader = context.stepping > 0 ? this.recordOf(world.find(context.stepping)) : undefined
-    const wasSkipped = endTick >= this.firstSkippedTick(context.stepping, reader, tick)
+    const reader = readerId > 0 ? this.recordOf(world.find(readerId)) : undefined
+    const wasSkipped = endTick >= this.firstSkippedTick(readerId, reader, tick)
     const hasRunLate = reader !== undefined && reader.caughtUpTick >= tick
     const record = hasRunLate ? undefined : this.recordOf(entity)
     const isMissed = wasSkipped || (record?.caughtUpTick === tick && record.steps.hasEndedLate(offset, endTick))
@@ -55,10 +54,9 @@ export class MissedTimers implements StateOwner {
     return isMissed
   }
 
-  /** The first tick since the entity's last step that guesses have skipped, or else the world's tick. */
-  firstSkippedTickOf(id: number): number {
-    const { world } = this.sim
-    return this.firstSkippedTick(id, id > 0 ? this.recordOf(world.find(id)) : undefined, world.tick)
+  /** The first tick since the entity's last step that guesses have skipped, or else `tick`. */
+  firstSkippedTickOf(id: number, tick: number): number {
+    return this.firstSkippedTick(id, id > 0 ? this.recordOf(this.sim.world.find(id)) : undefined, tick)
   }
 
   private recordOf(view: View | undefined): SavedEntity | undefined {

@@ -243,10 +243,11 @@ export class CulpritFilter {
     return false
   }
 
-  /** True if the running code was left out when a `timer` field ran out in `endTick`, and has not run since. */
-  hasMissedTimer(endTick: number): boolean {
-    const { match, timerReaders } = this.#parts
-    return timerReaders?.hasMissed(this.#isInOnTick ? ON_TICK : match.sim.context.stepping, endTick) === true
+  /** The id under which the running code reads `timer` fields. A command reads them as the step that has sent it. */
+  get timerReader(): number {
+    const { match, events } = this.#parts
+    if (this.#isInOnTick) return ON_TICK
+    return events.running < 0 ? match.sim.context.stepping : (events.senders[2 * events.running] ?? 0)
   }
 
   onTick(): void {

@@ -41,6 +41,7 @@ export class LateTickRunner {
   private firstTick = 0
   private tick = 0
   private readonly stepRunning = (): void => this.stepEntities(this.running as OpenTicks)
+  private readonly timerClock = { tick: 0, tickOf: (view: object): number => this.timerTickOf(view as View) }
 
   constructor(match: Match, features: FeatureRegistry, commands: CommandDispatcher, maxWaitMs: number) {
     this.maxWaitMs = maxWaitMs
@@ -176,7 +177,7 @@ export class LateTickRunner {
     sim.actAsRules()
     world.tick = match.tick
     features.emit('afterSteps')
-    this.commands.run()
+    this.runCommands()
     // Settling discards the spatial indexes, which is too expensive for each late tick.
     if (gate.hadEffect) {
       this.listSpawned(open, tick + 1)
@@ -184,6 +185,29 @@ export class LateTickRunner {
     }
     gate.predictedTicks.add(open, tick, match.tick)
     this.running = undefined
+  }
+
+  private runCommands(): void {
+    const { timerReads } = this.match.sim.world
+    this.timerClock.tick = this.tick
+    if (timerReads !== undefined) timerReads.late = this.timerClock
+    try {
+      this.commands.run()
+    } finally {
+      if (timerReads !== undefined) timerReads.late = undefined
+    }
+  }
+
+  /** The last tick that an entity has run, if it will run the remaining late ticks. For any other, the present tick. */
+  private timerTickOf(view: View): number {
+    const { running, match, tick } = this
+    if (view.owner !== running?.seat) return match.tick
+    const entity = running.find(view)
+    if (entity?.isListed) return Math.max(tick, entity.fromTick - 1)
+    // `listSpawned` has yet to list what this late tick has spawned.
+    const table = match.sim.world.byName[view.type]
+    const isNew = table && (view.row >= (this.counts[table.type.index] ?? 0) || table.reusedRows.includes(view.row))
+    return isNew ? tick : match.tick
   }
 
   private stepEntities(open: OpenTicks): void {

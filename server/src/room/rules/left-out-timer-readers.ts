@@ -65,7 +65,7 @@ export class LeftOutTimerReaders implements StateOwner {
     const row = this.#rows.get(key)
     if (row?.backTick !== 0) {
       // Guesses may have skipped the step just before, and even since it was last left out.
-      const firstTick = this.#late?.firstSkippedTickOf(reader) ?? world.tick
+      const firstTick = this.#late?.firstSkippedTickOf(reader, world.tick) ?? world.tick
       if (world.tick !== this.#scannedTick) this.#hasEnd = ticksUntilTimerEnds(world, world.tick - 1) === 1
       this.#scannedTick = world.tick
       // The scan misses an end that late ticks add later. A row for each frozen entity would cost too much to cover that.
@@ -76,12 +76,12 @@ export class LeftOutTimerReaders implements StateOwner {
     this.#nextUpdateTick = 0
   }
 
-  /** True if the running reader has just come back, and has missed `endTick`, which is before the world's tick. */
-  hasMissed(reader: number, endTick: number): boolean {
+  /** True if the running reader has just come back, and has missed `endTick`, which is before its `readerTick`. */
+  hasMissed(reader: number, endTick: number, readerTick: number): boolean {
     const row = this.#rows.size > 0 ? this.#rows.get(reader - ON_TICK) : undefined
     if (row === undefined || endTick < row.fromTick) return false
     const { sim, tick } = this.#match
-    const firstNewTick = reader === ON_TICK ? tick : (this.#late?.firstSkippedTickOf(reader) ?? tick)
+    const firstNewTick = reader === ON_TICK ? tick : (this.#late?.firstSkippedTickOf(reader, readerTick) ?? tick)
     if (firstNewTick !== (row.backTick || tick)) return false
     // Journals do not say what was left out, so standbys and recordings get the result of this tick.
     sim.inputs.isRepeatable = false
