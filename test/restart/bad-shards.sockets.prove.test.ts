@@ -1,6 +1,8 @@
 /** Three real shards without journals, which a supervisor restarts. One room's code hangs or exits its shard. */
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'tickmesh/client'
 import { expect, it, onTestFailed, onTestFinished } from 'vitest'
 import { FOR_LIGHT_LOAD } from '../../scripts/rigs/source-flags.ts'
@@ -14,10 +16,13 @@ const KEYS = [Buffer.alloc(32, 7).toString('base64')]
 
 function supervisor(options = {}) {
   const running = new Set()
+  // A shard without a database writes the effects that it gives up below its working folder.
+  const cwd = mkdtempSync(`${tmpdir()}/tickmesh-bad-shards-`)
   let [text, started, isOver] = ['', 0, false]
   onTestFinished(() => {
     isOver = true
     for (const { child } of running) child.kill('SIGKILL')
+    rmSync(cwd, { recursive: true, force: true, maxRetries: 3 })
   })
   onTestFailed(() => void process.stderr.write(text))
   async function start(place, fault) {
@@ -31,6 +36,7 @@ function supervisor(options = {}) {
     }
     const child = fork(new URL('./bad-shard-process.ts', import.meta.url), {
       execArgv: FOR_LIGHT_LOAD,
+      cwd,
       env,
       silent: true,
     })

@@ -90,7 +90,9 @@ export class LoopBreaker {
     const mustStop = this.#options.hasEdit() || (loop !== undefined && this.#stopped.has(loop.id))
     if (mustStop && loop !== undefined) this.#stop(loop, 'This loop blocked the server, and was stopped.')
     // After a stop, another loop may catch the error and block in its turn.
-    hang.running = hang.looks === 1 || mustStop || hang.isFillingMemory ? new Map() : undefined
+    if (hang.looks === 1 || mustStop || hang.isFillingMemory) hang.running = new Map()
+    // On a busy machine, recording the first loop can take longer than one look.
+    else if (loop !== undefined || hang.looks >= WARN_AT_LOOK) hang.running = undefined
     this.#setHook()
     if (hang.looks > 1) this.#report(hang, loop)
   }
@@ -135,10 +137,12 @@ export class LoopBreaker {
 
   readonly #onIteration = (id: number): void => {
     const hang = this.#hang
-    if (hang?.running?.has(id) === false) {
+    // The watchdog can interrupt this function, and replace the map.
+    const running = hang?.running
+    if (hang !== undefined && running?.has(id) === false) {
       const error = errorAtCaller(this.#onIteration)
       const loop = { id, error, depth: error.stack?.split('\n').length ?? 0 }
-      hang.running.set(id, loop)
+      running.set(id, loop)
       // There is no time to wait for the outermost loop.
       if (hang.isFillingMemory) this.#stop(hang.outermost ?? loop, 'This loop was filling the memory, and was stopped.')
       hang.isFillingMemory = false
