@@ -7,6 +7,7 @@ import { areaAround, CellReader } from './read-cells.ts'
 import { readTileset } from './read-tileset.ts'
 import { parseFile, pathFrom, type TiledFiles } from './tiled-files.ts'
 import type { LayerBase, TiledLayer, TiledMap, TiledTileset } from './tiled-map.ts'
+import { FROM_XML } from './xml-to-json.ts'
 
 export interface TiledOptions {
   /** External tilesets and templates. If a tileset's file is missing, only the ids of its tiles are available. */
@@ -46,7 +47,8 @@ export function readTiled(file: unknown, options: TiledOptions = {}): TiledMap {
     )
   const orientation = json.oneOf('orientation', ['orthogonal', 'isometric', 'oblique', 'staggered', 'hexagonal'])
   const tileSize = { tileWidth: json.integer('tilewidth', 1), tileHeight: json.integer('tileheight', 1) }
-  const tilesets = json.parts('tilesets', 'tileset', []).map((entry) => readTileset(entry, files))
+  const isXml = json.has(FROM_XML)
+  const tilesets = json.parts('tilesets', 'tileset', []).map((entry) => readTileset(entry, files, isXml))
   tilesets.sort((a, b) => a.firstTile - b.firstTile)
   const isIsometric = orientation === 'isometric'
   const reading = { tilesets, isIsometric, cells: new CellReader(), templates: new ObjectTemplateCache(files) }

@@ -1,14 +1,29 @@
 /** Reads a tileset that is embedded in a map, or that the map names. */
-import { JsonReader } from './json-reader.ts'
+import { advise } from '@tickmesh/shared/internal'
+import { JsonReader, shown } from './json-reader.ts'
 import { readProperties } from './properties.ts'
 import { classOf, readObject } from './read-object.ts'
-import { findFile, pathFrom, type TiledFiles, withoutExtension } from './tiled-files.ts'
+import { findExport, findNamedFile, isJsonPath, pathFrom, type TiledFiles, withoutExtension } from './tiled-files.ts'
 import type { TiledTile, TiledTileset } from './tiled-map.ts'
 import { plainTile } from './tiles.ts'
 
-export function readTileset(entry: JsonReader, files: TiledFiles): TiledTileset {
+/** A JSON map skips an XML tileset that cannot be read, because games that predate the XML reader may supply one. */
+export function readTileset(entry: JsonReader, files: TiledFiles, isInXmlMap: boolean): TiledTileset {
   const source = pathFrom('', entry.text('source', ''))
-  const found = source === '' ? entry : findFile(files, source, 'tileset')
+  const found = source === '' ? entry : findExport(files, source, 'tileset')
+  if (found !== undefined) return tilesetFrom(entry, source, found)
+  try {
+    return tilesetFrom(entry, source, findNamedFile(files, source, 'tileset'))
+  } catch (error) {
+    if (isInXmlMap || isJsonPath(source)) throw error
+    const problem = `The tileset ${shown(source)} is skipped, so only the ids of its tiles are available.`
+    advise({ code: 'AMBIGUOUS_FILE', where: 'readTiled', problem, remedy: `It cannot be read: ${String(error)}` })
+    return tilesetFrom(entry, source, undefined)
+  }
+}
+
+/** `entry` is the map's reference to the tileset. `found` is undefined if its file is missing. */
+function tilesetFrom(entry: JsonReader, source: string, found: JsonReader | undefined): TiledTileset {
   const json = found ?? entry
   const size = (key: string) => json.integer(key, 0, 0)
   const margin = size('margin')

@@ -90,6 +90,7 @@ export function pathFrom(from: string, named: string): string {
   return steps.join('/')
 }
 
+export const isJsonPath = (path: string) => /\.(?:tsj|tj|json)$/i.test(path)
 export const withoutExtension = (path: string) => path.replace(/\.\w+$/, '')
 
 /**
@@ -97,17 +98,29 @@ export const withoutExtension = (path: string) => path.replace(/\.\w+$/, '')
  * export of the same name takes precedence, because games that predate the XML reader depend on that.
  */
 export function findFile(files: TiledFiles, path: string, kind: Exclude<Kind, 'map'>): JsonReader | undefined {
-  const stem = withoutExtension(path)
-  const exports = /\.(?:tsj|tj|json)$/i.test(path) ? [] : [`${stem}.${EXTENSIONS[kind]}`, `${stem}.json`]
-  for (const candidate of [...exports, path]) {
-    const file = typeof files === 'function' ? ask(files, candidate) : lookUp(files, candidate)
-    if (file === undefined || file === null) continue
+  return findExport(files, path, kind) ?? findNamedFile(files, path, kind)
+}
+
+/** Reads the JSON export of the XML file at `path`. */
+export function findExport(files: TiledFiles, path: string, kind: Exclude<Kind, 'map'>): JsonReader | undefined {
+  if (isJsonPath(path)) return undefined
+  for (const extension of [EXTENSIONS[kind], 'json']) {
+    const candidate = `${withoutExtension(path)}.${extension}`
     const place = `the ${kind} ${shown(candidate)}`
-    const content = contentOf(file, place)
+    const content = contentOf(fileAt(files, candidate), place)
     // The desert.json beside desert.tsx may be the map itself, or a texture atlas.
-    if (candidate === path || isOfKind(content, kind)) return parseFile(content, kind, place)
+    if (isOfKind(content, kind)) return parseFile(content, kind, place)
   }
   return undefined
+}
+
+export function findNamedFile(files: TiledFiles, path: string, kind: Exclude<Kind, 'map'>): JsonReader | undefined {
+  const file = fileAt(files, path)
+  return file === undefined ? undefined : parseFile(file, kind, `the ${kind} ${shown(path)}`)
+}
+
+function fileAt(files: TiledFiles, path: string): unknown {
+  return (typeof files === 'function' ? ask(files, path) : lookUp(files, path)) ?? undefined
 }
 
 /** Old versions of Tiled save no `type`. */

@@ -149,7 +149,7 @@ export interface TiledTileset {
   readonly firstTile: number
   /** The file path, relative to the map's folder. Empty for an embedded tileset. */
   readonly source: string
-  /** False if the tileset's file was not supplied. Only the ids of its tiles are available then. */
+  /** False if the tileset's file was not supplied, or was skipped with a warning. Only the ids of its tiles are available then. */
   readonly loaded: boolean
   /** Empty for an image collection, where each tile has its own image. */
   readonly image: string

@@ -74,7 +74,7 @@ export function tileIn(tileset: TiledTileset, tile: number): TiledTile {
 
 export function missingTileset({ source }: TiledTileset): Error {
   return mapError(
-    `The tileset ${shown(source)} is needed, but readTiled did not get its file.`,
+    `The tileset ${shown(source)} is needed, but readTiled did not get its file, or has warned that it cannot read it.`,
     'Pass the file in the option `files`, or press "Embed Tileset" below the tileset in Tiled.',
   )
 }

@@ -1,6 +1,7 @@
 import zlib from 'node:zlib'
-import { objectsOf, readTiled, tileLayer, tileOf } from 'tickmesh/tiled'
-import { expect, test } from 'vitest'
+import { listenToAdvice } from '@tickmesh/shared/internal'
+import { objectsOf, readTiled, type TiledFiles, tileLayer, tileOf } from 'tickmesh/tiled'
+import { expect, onTestFinished, test } from 'vitest'
 import { HORIZONTAL, mapOf, objects, property, tiles, tileset } from './small-maps.ts'
 
 const STONES = `name="stones" tilewidth="16" tileheight="16" tilecount="16" columns="4">
@@ -140,6 +141,28 @@ test.each([
   ['a wrong number', '<tileset tilewidth="1,5"/>', /"tilewidth" of the tileset "a.tsx" is "1,5"/],
   ['a wrong property', TSX.replace('"5"', '"five"'), /"gold" is "five", which is no int/],
   ['deep nesting', `<tileset>${'<a>'.repeat(200)}${'</a>'.repeat(200)}</tileset>`, /nested more than 128/],
-])('a tileset file with %s gets an error that says what is wrong', (_, file, message) => {
-  expect(() => readTiled(naming('a.tsx'), { files: { 'a.tsx': file } })).toThrow(message)
+  ['an empty image size', '<tileset><image source="a.png" width="" height=""/></tileset>', /"imagewidth"/],
+  ['no content', '', /is empty/],
+  ['its URL for content', '/assets/a.tsx', /Got the path/],
+  ['a promise for content', Promise.resolve(TSX), /Got a promise/],
+])('a tileset file with %s fails an XML map, and a JSON map skips it with a warning', (_, file, message) => {
+  const files = { 'a.tsx': file }
+  expect(() => readTiled(tmx('<tileset firstgid="99" source="a.tsx"/>'), { files })).toThrow(message)
+  expectSkipped(files, message)
 })
+
+test('a JSON map skips an XML tileset that `files` cannot find, but not a damaged JSON file', () => {
+  expectSkipped({ 'x/a.tsx': TSX, 'y/a.tsx': TSX }, /which can be/)
+  expectSkipped((path) => (path === 'a.tsx' ? JSON.parse(TSX) : undefined), /SyntaxError/)
+  for (const source of ['a.tsx', 'a.tsj'])
+    expect(() => readTiled(naming(source), { files: { 'a.tsj': '{' } })).toThrow('is damaged')
+})
+
+function expectSkipped(files: TiledFiles, why: RegExp): void {
+  const json = naming('a.tsx', [objects([{ gid: 13, width: 4, height: 4 }])])
+  const warnings: string[] = []
+  onTestFinished(listenToAdvice(({ problem, remedy }) => warnings.push(`${problem} ${remedy}`)))
+  expect(readTiled(json, { files })).toEqual(readTiled(json))
+  expect(warnings).toEqual([expect.stringMatching(why)])
+  expect(warnings[0]).toContain('"a.tsx" is skipped')
+}
