@@ -21,9 +21,16 @@ import { MemoryJournals } from './memory-journals.ts'
 
 const ENDED: CloseReason = { code: 'SERVER_STOPPING', message: 'The match has ended. Join again to begin a new one.' }
 
+/**
+ * - `new`: `upgrade.level` has changed the level.
+ * - `current`: the match has no level, or the one that `upgrade.level` builds from scratch with the new code.
+ * - `kept`: the match has its old level, although the edit may have changed what a new match gets.
+ */
+type LevelOutcome = 'new' | 'current' | 'kept'
+
 /** What has become of the previous server's matches, by room id. */
 export interface ResumedMatches {
-  readonly resumed: readonly { readonly room: string; readonly game: string; readonly hasSameLevel: boolean }[]
+  readonly resumed: readonly { readonly room: string; readonly game: string; readonly level: LevelOutcome }[]
   readonly ended: readonly string[]
 }
 
@@ -91,14 +98,30 @@ export class DevMatches {
     const { host, keeper } = this.#server
     await resumeAll(keeper)
     const { refused } = this.#journals
+    const freshLevels = new Map<string, Uint8Array | undefined>()
+    const outcomeOf = (game: string, before: Uint8Array | undefined, now: Uint8Array | undefined): LevelOutcome => {
+      if (now === undefined) return 'current'
+      if (!isSame(before, now)) return 'new'
+      if (!freshLevels.has(game)) freshLevels.set(game, this.#levelFromScratch(game))
+      return isSame(freshLevels.get(game), now) ? 'current' : 'kept'
+    }
     const resumed = [...this.#levelsBefore].flatMap(([room, before]) => {
       const match = host().runner.rooms.get(room)?.match
       if (match === undefined || refused.has(room)) return []
-      const now = packedLevelOf(match.sim.world)?.bytes
-      const hasSameLevel = before !== undefined && now !== undefined && Buffer.compare(before, now) === 0
-      return { room, game: match.game.id, hasSameLevel }
+      const game = match.game.id
+      return { room, game, level: outcomeOf(game, before, packedLevelOf(match.sim.world)?.bytes) }
     })
     return { resumed, ended: [...refused] }
+  }
+
+  /** What `upgrade.level` returns if it gets no old level. Undefined if there is no such function, or it needs one. */
+  #levelFromScratch(gameId: string): Uint8Array | undefined {
+    const { game, rules = {} } = this.#server?.host().games.named(gameId) ?? {}
+    try {
+      return game && runToCompletion(upgradeLevel(undefined, game.build ?? '', game, functionsOf(rules)))?.bytes
+    } catch {
+      return undefined
+    }
   }
 
   /** Pauses all matches until the server stops. */
@@ -125,7 +148,7 @@ export class DevMatches {
     if (game === undefined || level === undefined || functions.level === undefined) return false
     try {
       const next = runToCompletion(upgradeLevel(level, unpackHead(keyframe.about)?.buildName ?? '', game, functions))
-      return next === undefined || Buffer.compare(next.bytes, level) !== 0
+      return !isSame(next?.bytes, level)
     } catch {
       // The upgrade fails likewise, and logs why.
       return true
@@ -140,6 +163,10 @@ function resumeAll(keeper: RestartCoordinator): Promise<void> {
     .catch((error: unknown) =>
       error instanceof NetError && error.code === 'NOT_READY' ? resumeAll(keeper) : Promise.reject(error),
     )
+}
+
+function isSame(level: Uint8Array | undefined, other: Uint8Array): boolean {
+  return level !== undefined && Buffer.compare(level, other) === 0
 }
 
 function newMemory(): MemoryStore {

@@ -8,7 +8,7 @@ export function hasLevelUpgrade({ rules: { upgrade } }: ProjectGame): boolean {
 
 /**
  * Any code or file may feed a level, and only `onCreate` could tell whether an edit has changed it. So every match that
- * has kept its level is named. `key` starts a new match.
+ * has kept its level is named, unless `upgrade.level` builds that same level from scratch. `key` starts a new match.
  */
 export function describeResumed({ resumed, ended }: ResumedMatches, module: GameModule, key: string): string[] {
   const where = ended.length === 0 ? '' : ` in ${named(resumed)}`
@@ -16,14 +16,20 @@ export function describeResumed({ resumed, ended }: ResumedMatches, module: Game
   const upgrading = gamesOf(module)
     .filter(hasLevelUpgrade)
     .map(({ game }) => game.id)
-  const same = resumed.filter(({ hasSameLevel }) => hasSameLevel)
+  const changed = resumed.filter(({ level }) => level === 'new')
+  if (changed.length > 0)
+    lines.push(`The level has changed in ${named(changed)}. Pages must reload, and keep their seats.`)
+  const same = resumed.filter(({ level }) => level === 'kept')
   const kept = same.filter(({ game }) => !upgrading.includes(game))
   const returned = same.filter(({ game }) => upgrading.includes(game))
   if (kept.length > 0)
     lines.push(
       `The old level stays in ${named(kept)}. To get an edited level, start a new match, or return it from rules.upgrade.level.`,
     )
-  if (returned.length > 0) lines.push(`rules.upgrade.level returned the same level for ${named(returned)}.`)
+  if (returned.length > 0)
+    lines.push(
+      `rules.upgrade.level returned the same level for ${named(returned)}. To get an edited level, start a new match.`,
+    )
   return lines
 }
 
