@@ -127,6 +127,7 @@ export { MAX_TEAM, type Teams } from './game/teams.ts'
 export type { UntypedDefinition, UntypedEntity } from './game/untyped-definition.ts'
 export {
   MAX_BUILD_NAME,
+  NEW_LEVEL,
   ROOM_OF_OTHER_VERSION,
   SERVER_UPDATING,
   versionsCompatible,

@@ -1,7 +1,7 @@
 /** `statusLine`: a line above the game that tells players about their connection. While all is well, it is hidden. */
 
 import type { CloseReason, NetErrorCode, Shape } from '@tickmesh/shared'
-import { checkOptions, SERVER_UPDATING } from '@tickmesh/shared/internal'
+import { checkOptions, IN_DEVELOPMENT, NEW_LEVEL, SERVER_UPDATING } from '@tickmesh/shared/internal'
 import type { Notice, Room, Unsubscribe } from '../api/room.ts'
 import { addStyle } from '../browser/add-style.ts'
 import { isVersionMismatch } from '../session/version-mismatch.ts'
@@ -148,6 +148,8 @@ class StatusLineOverlay<Joined extends FollowedRoom> implements StatusLine<Joine
   ended({ code, message }: CloseReason, joinAgain: () => void): void {
     // The player has left, or the page has cancelled.
     if (code === 'LEFT') return this.hide()
+    // Only Vite reloads pages after an edit of the level. This cannot loop, because the next page starts without a level.
+    if (IN_DEVELOPMENT && message === NEW_LEVEL) this.reloads.reload()
     this.reloads.refused({ code })
     const texts = this.#texts
     if (isVersionMismatch(code) || code === 'GAME_MISMATCH' || this.reloads.state === 'reloading') this.#offerReload()

@@ -5,7 +5,7 @@
 
 import { NetError } from '@tickmesh/shared'
 import type { CompiledGame, HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
-import { hashText, versionText } from '@tickmesh/shared/internal'
+import { hashText, NEW_LEVEL, packedLevelOf, versionText } from '@tickmesh/shared/internal'
 import { MAX_TICKET_MS, makeTickets } from '#tickets'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
 import type { Limits } from '../connections/limits.ts'
@@ -294,6 +294,7 @@ export class Admission {
     refuseOtherGame(hello.game, room.id, room.match.game.id)
     this.bans.refuse(player.who.identity)
     this.runner.recovery?.refuseIfHeld(room, hello, false)
+    refuseOldLevel(hello, room)
     // A hello can wait for seconds until its room is here. The client may have given it up, and come back another way.
     const { askedMs = this.options.timer.nowMs() } = grant
     if (askedMs < (place.resumedMs ?? askedMs) && player.connection.isOpen)
@@ -518,6 +519,12 @@ export class Admission {
     spectator.player.connection.client = this.capabilitiesOf(hello, feed.game)
     return spectator
   }
+}
+
+/** The versions may match all the same: the level can come from a file that only the server has. */
+function refuseOldLevel({ level: [hash, have] = [0, 0] }: HelloMessage, room: ServerRoom): void {
+  const level = have > 0 ? packedLevelOf(room.match.sim.world) : undefined
+  if (level !== undefined && level.hash !== hash) throw new NetError('SCHEMA_MISMATCH', NEW_LEVEL)
 }
 
 function refuseIfTooMany(budget: PerIpLimits | undefined): void {

@@ -27,3 +27,9 @@ export const ROOM_OF_OTHER_VERSION = 'runs another version of the game'
 
 /** The message with which a server closes connections when the next server resumes their matches. Clients compare it. */
 export const SERVER_UPDATING = 'The server is updating.'
+
+/**
+ * The message of the SCHEMA_MISMATCH for a returning player whose client has another level than its room. A client cannot
+ * replace its level, and with that code it stores its session for the next page. Development clients compare the message.
+ */
+export const NEW_LEVEL = 'the room has a new level. Your seat is kept. Reload the page.'

@@ -4,7 +4,7 @@
  */
 import type { LogLine } from '@tickmesh/server/authors'
 import { mismatchOf } from '@tickmesh/server/internal'
-import { PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import { NEW_LEVEL, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { type GameModule, gamesOf } from '../project/game-module.ts'
 
 /** Beyond this, the oldest is forgotten, and the terminal shows the refusals of its clients again. */
@@ -23,9 +23,10 @@ export class ReplacedVersions {
     this.#hellos = [...this.#hellos, ...hellos].slice(-MAX_VERSIONS)
   }
 
-  /** True if the line says that the server of `running` has refused a client of a replaced version. */
+  /** True if the line says that the server of `running` has refused a client of a replaced version or level. */
   explains({ event, message }: LogLine, running: GameModule): boolean {
     if (event !== 'peer-dropped') return false
+    if (message.endsWith(NEW_LEVEL)) return true
     const refusals = gamesOf(running).flatMap(({ game }) =>
       this.#hellos.flatMap((hello) => mismatchOf(hello, game) ?? []),
     )

@@ -81,6 +81,23 @@ it('an edit brings the new level, or the terminal says that the match keeps its 
   expect([await size(), await size('cave')]).toEqual([1114, 1112])
 })
 
+it('a client that Vite does not reload is asked to reload for a new level, and stays through other edits', async () => {
+  const { project, dev, enter } = await developLands()
+  project.change(RULES, 'upgrade: {}', 'upgrade: { level: land }')
+  await dev.prints(/starting its server anew/)
+  const room = await enter()
+  const closed = new Promise((end) => room.onClose(end))
+  project.change('src/land.ts', 'seed * 1', '1 * seed')
+  await dev.prints(/the match continues/)
+  project.change('src/land.json', '0', '10')
+  await dev.prints(/The level has changed in the room "main"\. Pages must reload/)
+  expect(await closed).toMatchObject({
+    code: 'SCHEMA_MISMATCH',
+    message: expect.stringMatching(/new level.*seat is kept/),
+  })
+  expect(dev.text()).not.toMatch(/same level|old level|SCHEMA_MISMATCH/)
+})
+
 it('the terminal says that a saved world keeps its level in a new match, too', async () => {
   const { project, dev, size } = await developLands('data/tickmesh.db')
   project.change(RULES, 'upgrade: {}', 'lasting: true')

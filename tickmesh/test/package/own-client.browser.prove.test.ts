@@ -175,6 +175,31 @@ describe('a client that webpack builds', { timeout: SLOW }, () => {
     await expectLiveEdits(url, 'src/game.js', 'src/page.js')
   })
 
+  it('reloads into its seat after an edit of a level that only the server reads', async () => {
+    await write({ 'src/sea.json': '{ "depth": 1 }' })
+    await edit(
+      'src/game.js',
+      'export const game = defineGame({',
+      `import { level } from 'tickmesh'\n$& level: level(),`,
+    )
+    const withLevel = 'onCreate: (room) => room.setLevel(sea), upgrade: { level: () => sea },'
+    await edit(
+      'src/server.js',
+      'export const rules = defineRules(game, {',
+      `import sea from './sea.json'\n$& ${withLevel}`,
+    )
+    // These are the defaults: no reload for a new version, and a new player after an ordinary reload.
+    await edit('src/page.js', 'resumeAfterReload: true', "resumeAfterReload: false, reloadWhen: 'asked'")
+    await edit('webpack.config.cjs', 'http://localhost:5173', await serve('tickmesh', 'dev'))
+    const { page } = await open(await serve('webpack', 'serve', '--mode', 'development'))
+    const state = 'tickmesh.rooms.map((room) => [room.level.depth, room.players.get(room.seat).id]).at(-1)'
+    const read = () => page.evaluate<[number, string] | undefined>(state).catch(() => undefined)
+    await expect.poll(read, SOON).toEqual([1, expect.any(String)])
+    const [, playerId] = (await read()) ?? []
+    await edit('src/sea.json', '1', '2')
+    await expect.poll(read, SOON).toEqual([2, playerId])
+  })
+
   it('is served by dev without a dev server of its own, and reloads when its folder changes', async () => {
     const { page } = await open(await serve('tickmesh', 'dev'))
     await expect.poll(() => boatsIn(page), SOON).toContain(100)
