@@ -5,7 +5,7 @@
 
 import { NetError } from '@tickmesh/shared'
 import type { CompiledGame, HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
-import { hashText, NEW_LEVEL, packedLevelOf, versionText } from '@tickmesh/shared/internal'
+import { hashText, NEW_LEVEL, packedLevelOf, serverDefaults, versionText } from '@tickmesh/shared/internal'
 import { MAX_TICKET_MS, makeTickets } from '#tickets'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
 import type { Limits } from '../connections/limits.ts'
@@ -294,7 +294,8 @@ export class Admission {
     refuseOtherGame(hello.game, room.id, room.match.game.id)
     this.bans.refuse(player.who.identity)
     this.runner.recovery?.refuseIfHeld(room, hello, false)
-    refuseOldLevel(hello, room)
+    if (this.options.development === true || serverDefaults(room.match.game).refusesOldLevels)
+      refuseOldLevel(hello, room)
     // A hello can wait for seconds until its room is here. The client may have given it up, and come back another way.
     const { askedMs = this.options.timer.nowMs() } = grant
     if (askedMs < (place.resumedMs ?? askedMs) && player.connection.isOpen)

@@ -246,6 +246,8 @@ export interface ServerOnlyDefaults {
   readonly convertsTickRate: boolean
   /** A room that is listed as `closed` refuses newcomers. Otherwise only quick match avoids it. */
   readonly locksClosedRooms: boolean
+  /** In production, a client that returns with an old level gets `SCHEMA_MISMATCH`, and keeps its seat. An older page may join anew after `RESUME_REFUSED`. */
+  readonly refusesOldLevels: boolean
 }
 
 const UP_TO_FOURTH: ServerOnlyDefaults = {
@@ -261,6 +263,7 @@ const UP_TO_FOURTH: ServerOnlyDefaults = {
   dropsCulprits: false,
   convertsTickRate: false,
   locksClosedRooms: false,
+  refusesOldLevels: false,
 }
 const FROM_FIFTH: ServerOnlyDefaults = {
   refusesSuspectedCopies: false,
@@ -275,6 +278,7 @@ const FROM_FIFTH: ServerOnlyDefaults = {
   dropsCulprits: true,
   convertsTickRate: true,
   locksClosedRooms: true,
+  refusesOldLevels: true,
 }
 
 type ServerColumns = ServerDefaults & ServerOnlyDefaults

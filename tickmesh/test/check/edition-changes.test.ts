@@ -136,6 +136,7 @@ describe('from edition 4 to 5', () => {
     ['alwaysRecovers', 'The watchdog', {}],
     ['dropsCulprits', 'the retry leaves out', {}],
     ['convertsTickRate', '`tickRate` changes', {}],
+    ['refusesOldLevels', 'keeps its seat through a reload', { rules: { upgrade: { level: () => ({}) } } }, {}],
     ['webRtcNeedsLoss', '`preferWebRtc: true`', {}],
     ['runsLateInputs', 'its own tick', {}, { predict: 'all' }],
     ['declaresRiders', 'Add one to `hero`', hero(rider), hero({ ...rider, on: platformRef() })],
