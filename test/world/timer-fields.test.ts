@@ -533,6 +533,22 @@ describe('each reader sees one end of a timer', () => {
     expect(await match.ends()).toEqual([1, 1])
   })
 
+  it('if the room migrates after a late step has seen it, while guesses skip the step again', LONG, async () => {
+    const match = await stalling(1)
+    match.hero().fuse = 0.4
+    match.uplink.freeze()
+    await match.runTo(match.room().tick + 20)
+    expect(match.hero().ends).toBe(0)
+    for (let passes = 0; passes < 20 && match.hero().ends === 0; passes++) {
+      match.uplink.pass(3)
+      await match.cluster.run(50)
+    }
+    expect(match.hero().ends).toBe(1)
+    match.cluster.tapClient = (link) => link
+    expect(await match.cluster.move()).toBe('moved')
+    expect(await match.ends()).toEqual([1, 1])
+  })
+
   it('if guesses skip the end, and the late step throws', LONG, async () => {
     const match = await stalling(1)
     match.hero().fuse = 0.4

@@ -73,8 +73,9 @@ export class MissedTimers implements StateOwner {
     const { rows, seats, sim } = this
     const { tick } = sim.world
     if (rows.size > 0 && tick !== this.resumedTick)
-      for (const { id } of rows.values())
-        if (this.recordOf(sim.world.find(id))?.steps.skippedTo !== tick) rows.delete(id)
+      // Late ticks may have run the step, although guesses skip it again since then.
+      for (const { id, fromTick } of rows.values())
+        if (this.firstSkippedTickOf(id, tick + 1) !== fromTick) rows.delete(id)
     for (let seat = 1; this.lastIrregularTick === tick && seat < seats.length; seat++)
       for (let i = 0; i < (seats[seat]?.count ?? 0); i++) this.noteEntity(seats[seat]?.entities[i] as SavedEntity, tick)
     rows.note(notes, which)
