@@ -2,7 +2,7 @@
 import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Browser } from 'playwright-core'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFailed, onTestFinished } from 'vitest'
 import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
 import { skipWebGl } from '../../../scripts/rigs/skip-webgl.ts'
 import { withDraco, withMeshopt } from '../gltf/compressed-files.ts'
@@ -74,12 +74,13 @@ it('bots find their way on a ground of 2 km within 256 MB, and the server names 
 it('under dev, server and client take each export, and the client fetches only the decoder that it needs', async () => {
   const { project, exportLevel } = newStrike()
   const dev = project.run('dev', '--port', '0', '--host', '127.0.0.1')
+  onTestFailed(() => void process.stderr.write(dev.text()))
   const [, address = ''] = await dev.prints(/(http:\S+)/)
   const browser = await newBrowser()
   expect(await decodersOf(browser, address)).toEqual([])
   for (const [name, compress] of Object.entries({ draco: withDraco, meshopt: withMeshopt })) {
     exportLevel(await compress(ground()))
-    await dev.prints(/Parts of level[\s\S]*starting its server anew/)
+    await dev.prints(/Parts of level[\s\S]*The game has changed/)
     expect(await decodersOf(browser, address)).toEqual([name])
   }
 }, 180_000)

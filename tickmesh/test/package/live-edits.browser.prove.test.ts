@@ -59,6 +59,7 @@ async function newProject(starter: string, type: string) {
   }
   await edit(RULES, /^export \{ bots \}.*/m, '')
   await edit(GAME, /^ {6}fields: \{/m, '$& points: int(0, 999), edit: int(0, 99),')
+  if (starter === 'strike') await edit(RULES, 'commands: {', 'onTick(room) {}, $&')
   const scoring = `for (const one of room.world.${type}) { one.points ||= 1 + Math.floor(Math.random() * 998); one.edit = loaded }`
   await edit(
     RULES,
