@@ -139,7 +139,7 @@ describe.each(Object.entries(STAKES))('a stake in %s', (kind, [put, count]) => {
     ['an await after its price', 'throw'],
   ]
 
-  it.each(cases)('that is put %s is paid for across a %s', async (order, fault) => {
+  it.each(cases)('that is put %s is paid for across a %s', { tags: ['long'] }, async (order, fault) => {
     const table = await joining(orders[order])
     if (orders[order].length > 1) await table.goOn()
     await table[fault]()
@@ -182,7 +182,7 @@ describe('in edition 5, one join of a client that retries', () => {
       'a counter in a new property',
       (room, player) => pot(room) ?? purse.change(player, (own) => void Object.assign(own, { n: (own.n ?? 0) + 1 })),
     ],
-  ])('is refused after %s', async (_, hook) => {
+  ])('is refused after %s', { tags: ['long'] }, async (_, hook) => {
     const table = await join(hook)
     await table.throw()
     expect(await table.outcome()).toEqual(['JOIN_REFUSED', 1])
@@ -226,7 +226,7 @@ describe('in edition 5, one join of a client that retries', () => {
   })
 })
 
-describe.each([4, 5])('in edition %i, a client that retries', (edition) => {
+describe.each([4, 5])('in edition %i, a client that retries', { tags: ['long'] }, (edition) => {
   const book = (room) => room.effect('book', 'fee')
 
   it.each([
@@ -259,7 +259,7 @@ describe.each([4, 5])('in edition %i, a client that retries', (edition) => {
   })
 })
 
-describe('before edition 5, a join that has committed a stake', () => {
+describe('before edition 5, a join that has committed a stake', { tags: ['long'] }, () => {
   const guardedGift = (_room, player) =>
     purse.change(player, (own) => void (own.isGifted || Object.assign(own, { isGifted: true, gold: own.gold + 50 })))
   const warning = expect.stringContaining('rules.onJoin runs again for the account "bob"')
@@ -271,7 +271,7 @@ describe('before edition 5, a join that has committed a stake', () => {
     [3, 'deploy'],
     [2, 'restart'],
     [1, 'disconnect'],
-  ])('is retried with a warning, in edition %i across a %s', { tags: ['long'] }, async (edition, fault) => {
+  ])('is retried with a warning, in edition %i across a %s', async (edition, fault) => {
     const table = await retrying(guardedGift, edition)
     await table[fault]()
     expect(await table.outcome()).toEqual(['joined', 2])
@@ -368,7 +368,7 @@ describe('a gift before the first await', () => {
   })
 })
 
-describe('the effect of an interrupted onJoin', () => {
+describe('the effect of an interrupted onJoin', { tags: ['long'] }, () => {
   const fee = (room) => room.effect('book', 'fee')
   const keyedFee = (room) => room.effect('book', 'fee', { key: 'bob' })
   const spawn = (room, { seat }) => void room.spawn('pot', { owner: seat }).gold++
@@ -392,7 +392,7 @@ describe('the effect of an interrupted onJoin', () => {
     expect([table.booked().length, table.room().forRules.world.pot.count]).toEqual([fees, pots])
   })
 
-  it('gives its id to no join that comes much later', { tags: ['long'] }, async () => {
+  it('gives its id to no join that comes much later', async () => {
     const table = await joining([fee], { edition: 4, again: fee })
     await table.throw()
     await table.rig.run(300_000)

@@ -416,7 +416,7 @@ describe('with late inputs, the step and the rules each see one end of a timer',
   })
 })
 
-describe('each reader sees one end of a timer', () => {
+describe('each reader sees one end of a timer', LONG, () => {
   /** Two bombs in a cluster, and the first has a fuse of 1 s. `throws` says whether a reader fails in a tick, counted from the fuse's end. */
   async function bombs(throws: (reader: string, sinceEnd: number) => boolean) {
     let endTick = Number.POSITIVE_INFINITY
@@ -588,7 +588,7 @@ describe('each reader sees one end of a timer', () => {
   })
 })
 
-describe('a timer runs out once, at its time', () => {
+describe('a timer runs out once, at its time', LONG, () => {
   it('after its player has travelled to a game with another tick rate', LONG, async () => {
     const saving = { character: defineCharacter({ initial: { fuse: 0 } }), savedFields: { hero: ['fuse'] } }
     const [town, cave] = [fuses({ rules: saving }), fuses({ rules: saving, definition: { id: 'cave', tickRate: 50 } })]
