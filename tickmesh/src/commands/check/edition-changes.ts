@@ -250,7 +250,7 @@ const COLUMNS: { readonly [Name in keyof Defaults]: Column | ColumnByValue<Defau
       'If `tickRate` changes, matches and saved worlds are converted. Timers keep their seconds, but ticks that you count yourself do not.',
   },
   refusesOldLevels: {
-    matters: ({ rules }) => rules.upgrade?.level !== undefined,
+    matters: ({ rules: { upgrade } }) => typeof upgrade === 'object' && upgrade.level !== undefined,
     before: 'If a restart changes the level, a client without a build name gets `RESUME_REFUSED`, and loses its seat.',
     after: 'If a restart changes the level, every client gets `SCHEMA_MISMATCH`, and keeps its seat through a reload.',
   },
