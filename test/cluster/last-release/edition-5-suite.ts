@@ -20,9 +20,9 @@ async function loadRelease(): Promise<Side> {
 }
 
 /** The player runs and jumps during a stall of the uplink, and again during a longer stall of both directions. */
-async function play(server: Side, client: Side, ordered: boolean) {
+async function play(server: Side, client: Side, ordered: boolean, hasEvents = false) {
   const lab = new server.Lab({
-    game: server.runnerGame(server.edition),
+    game: server.runnerGame(server.edition, hasEvents),
     rules: server.rules,
     seed: 1,
     development: false,
@@ -39,9 +39,9 @@ async function play(server: Side, client: Side, ordered: boolean) {
   lab.host.accept({ ...serverEnd, send })
   const move = { x: 0, y: 0 }
   const options = { link: 'websocket', sample: () => ({ move }), development: false } as const
-  const joining = client.joinOver(client.runnerGame(client.edition), uplink.tap(near), lab.clientHost(60), options)
-  await lab.run(2_500)
-  const room = await joining
+  const game = client.runnerGame(client.edition, hasEvents)
+  const joining = client.joinOver(game, uplink.tap(near), lab.clientHost(60), options)
+  const [room] = await Promise.all([joining, lab.run(2_500)])
   const drawn = { x: 0, jumps: 0 }
   room.onFrame((view) => {
     const { x = 0, jumps = 0 } = view.runner.ownedBy(1) ?? {}
@@ -84,8 +84,13 @@ export function playsWithEdition5(): void {
       expect((await play(release, TODAY, ordered)).results).toEqual(before.results)
     })
 
+    it('a game with events has another schema in edition 5, so a client of the other edition must reload', async () => {
+      await expect(play(TODAY, release, ordered, true)).rejects.toMatchObject({ code: 'SCHEMA_MISMATCH' })
+      await expect(play(release, TODAY, ordered, true)).rejects.toMatchObject({ code: 'SCHEMA_MISMATCH' })
+    })
+
     it('the run in a stall counts in full only if both sides have edition 5', async () => {
-      const { results, fromServer } = await play(TODAY, TODAY, ordered)
+      const { results, fromServer } = await play(TODAY, TODAY, ordered, true)
       expect(results[0]).toEqual({ x: (RUN_MS * 60) / 1000, jumps: 1, corrections: 0 })
       expect(before.results[0].x).toBeLessThan(results[0].x / 2)
       for (const added of ['maxInputWaitMs', 'missed'])

@@ -6,14 +6,14 @@ import type { ShapeOf } from '@tickmesh/shared/internal'
 export { joinOver } from '@tickmesh/client'
 export { Lab } from '../../../tickmesh/src/testing/lab.ts'
 
-export function runnerGame(edition: number) {
+export function runnerGame(edition: number, hasEvents = false) {
   return defineGame({
     id: 'runner',
     edition,
     tickRate: 60,
     snapshotRate: 20,
     input: { move: axis2(), jump: press() },
-    events: { jumped: { x: int(0, 10_000) } },
+    events: hasEvents ? { jumped: { x: int(0, 10_000) } } : {},
     entities: {
       runner: {
         fields: { x: int(0, 10_000), jumps: int(0, 100), stride: int(0, 29) },
@@ -23,7 +23,7 @@ export function runnerGame(edition: number) {
           runner.x += Math.sign(move.x)
           if (jump === 0) return
           runner.jumps += jump
-          ctx.emit('jumped', { x: runner.x })
+          if (hasEvents) ctx.emit('jumped', { x: runner.x })
         },
       },
     },
