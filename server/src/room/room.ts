@@ -319,6 +319,7 @@ export class CoreRoom implements TickedRoom {
       throw error
     }
     this.backup.original = replica.original
+    this.backup.adopted = { stateTables: replica.stateTables, unconverted: replica.unconverted }
     this.lifecycle.restored()
   }
 

@@ -31,7 +31,7 @@ import type { TimeSlicedJob } from '../../tick/time-sliced-jobs.ts'
 import { type SaveSessionWorld, WORLD_ROW, WORLD_SAVE_AFTER_MS } from './save-session.ts'
 import { removeInventory } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
-import { bytesOfWorld, packWorld, withWayBack } from './stored-world.ts'
+import { bytesOfWorld, packWorld, refuseIfTooLarge, withWayBack } from './stored-world.ts'
 import type { WorldCheckpoints } from './world-checkpoints.ts'
 
 export interface WorldParts {
@@ -53,7 +53,7 @@ const NEAR_LIMIT_BYTES = MAX_WORLD_BYTES * 0.75
 const MEASURE_AT_BYTES = MAX_WORLD_BYTES * 0.875
 const UNFIT: CloseReason = {
   code: 'ROOM_LOST',
-  message: 'The world of this room cannot be saved, so it and its players go back to the last save. Join again.',
+  message: 'The world of this room cannot be saved, so it and its players go back to an earlier state. Join again.',
 }
 const KEPT =
   'They stay with the saved world, and return under a version that can hold them. To delete them, list their places in rules.upgrade.dropped'
@@ -91,8 +91,11 @@ export class PersistentWorld implements SaveSessionWorld {
   #copiedBytes = MAX_WORLD_BYTES
   #copiedTick = 0
   #grownBytes = 0
-  /** No answer of a later tick has left the server. */
+  /** No answer or effect of a later tick has left the server. */
   #answeredTick = 0
+  /** The newest tick in which the pending effects have changed. */
+  #effectTick = 0
+  #hurriedTick = 0
   /** The tick of the newest save that has begun. */
   #packedTick = Number.NEGATIVE_INFINITY
   #effectsRevision = 0
@@ -144,7 +147,7 @@ export class PersistentWorld implements SaveSessionWorld {
       // If no copy delays the output, an answer still waits for the end of its tick, which may outgrow the limit.
       const measuredTick = commit.waits ? Number.POSITIVE_INFINITY : committedTick
       commit.durableTick = this.#checkpoints?.durableTick(committedTick) ?? measuredTick
-      this.#answeredTick = Math.max(this.#answeredTick, Math.min(commit.answerTick, committedTick))
+      this.#answeredTick = Math.max(this.#answeredTick, Math.min(this.#outputTick, committedTick))
     } else if (this.dueTick === undefined && !save.isUnsaved) {
       // Nothing has changed since the last save, so a revert would undo nothing.
       commit.durableTick = save.ticks.newest
@@ -152,6 +155,11 @@ export class PersistentWorld implements SaveSessionWorld {
       commit.durableTick = save.ticks.saved ?? -1
       if (commit.answerTick > commit.durableTick) this.#saveSoon(commit.answerTick)
     }
+  }
+
+  /** The newest tick with an answer or an effect, which a revert would undo or repeat. */
+  get #outputTick(): number {
+    return Math.max(this.#commit?.answerTick ?? 0, this.#effectTick, this.#answeredTick)
   }
 
   /** Call this when the room resumes from a copy, which does not say which of its ticks have had answers. */
@@ -164,8 +172,8 @@ export class PersistentWorld implements SaveSessionWorld {
     // Each answer of a room with checkpoints has one, which measures the world.
     if (this.#commit === undefined || this.#checkpoints !== undefined) return undefined
     const savedTick = save.ticks.saved ?? 0
-    // Without an unsaved answer, the next save is soon enough.
-    if (this.#commit.answerTick <= savedTick) return undefined
+    // Without an unsaved answer or effect, the next save is soon enough.
+    if (this.#outputTick <= savedTick) return undefined
     const hasAnswered = this.#answeredTick > savedTick
     // Near the limit, new answers wait already. Only those that have left need to know of more growth.
     if (this.#isNearLimit && !hasAnswered) return undefined
@@ -177,11 +185,11 @@ export class PersistentWorld implements SaveSessionWorld {
   }
 
   /** Packs the world at once, as the last save from a copy needs it. Only an effect that answers waits for the world to wake. */
-  checkpoint(): MovingRoom {
+  checkpoint(keepsEffects = false): MovingRoom {
     const { match, effects, closePolicy } = this.#parts
     const { world } = match.sim
     const { tick } = world
-    const leftOut = effects.pending.flatMap(({ id, answerTo }) => (answerTo === undefined ? id : []))
+    const leftOut = effects.pending.flatMap(({ id, answerTo }) => (answerTo === undefined && !keepsEffects ? id : []))
     this.#checkpointPacker ??= new KeyframeEncoder(match.sim)
     world.tick = closePolicy.savedTick ?? tick
     try {
@@ -207,7 +215,7 @@ export class PersistentWorld implements SaveSessionWorld {
     // At the last tick, even an unchanged world is saved, so that it wakes with a new count.
     if (this.dueTick === undefined && (tick >= LAST_TICK || this.#hasChanged(tick)))
       this.dueTick = tick + Math.round((WORLD_SAVE_AFTER_MS * match.game.tickRate) / 1000)
-    if (this.holdsEffects) this.#hurryForEffects()
+    this.#watchEffects(tick)
     // An empty room ends soon, and then has no standbys. A new world shows at once whether it is too large.
     const isUrgent = (this.#hadPlayers && players.length === 0 && this.dueTick !== undefined) || tick === 1
     this.#hadPlayers = players.length > 0
@@ -216,10 +224,12 @@ export class PersistentWorld implements SaveSessionWorld {
     return true
   }
 
-  #hurryForEffects(): void {
+  #watchEffects(tick: number): void {
     const { effects } = this.#parts
-    if (effects.revision === this.#effectsRevision) return
+    if (effects.revision !== this.#effectsRevision) this.#effectTick = tick
     this.#effectsRevision = effects.revision
+    if (!this.holdsEffects || this.#effectTick === this.#hurriedTick) return
+    this.#hurriedTick = this.#effectTick
     for (const effect of effects.pending) this.#saveSoon(effect.tick)
   }
 
@@ -252,7 +262,7 @@ export class PersistentWorld implements SaveSessionWorld {
   }
 
   /** Keeps the world as it is now for the last save. Returns false if that is not possible. */
-  freeze(): boolean {
+  freeze(save: SaveStatus, keepsEffects: boolean): boolean {
     const { closePolicy, match } = this.#parts
     if (closePolicy.reason === UNFIT) return false
     const { world } = match.sim
@@ -261,6 +271,8 @@ export class PersistentWorld implements SaveSessionWorld {
     world.tick = closePolicy.savedTick
     this.#last = this.#tried(() => {
       match.sim.settle()
+      // Once the end is recorded, it is too late to go back to the record before it.
+      if (this.#outputTick > (save.ticks.saved ?? 0)) refuseIfTooLarge(this.checkpoint(keepsEffects))
       return this.#capture()
     })
     world.tick = tick
@@ -332,7 +344,7 @@ export class PersistentWorld implements SaveSessionWorld {
       return run()
     } catch (error) {
       const { closePolicy, options } = this.#parts
-      const message = `the room closes, and goes back to its last save, because its world cannot be saved: ${messageOf(error)}`
+      const message = `the room closes, and goes back to an earlier tick, because its world cannot be saved: ${messageOf(error)}`
       options.log({ level: 'error', event: 'world-not-saved', message, room: options.id })
       closePolicy.reason = UNFIT
       return 'unfit'

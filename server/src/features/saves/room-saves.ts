@@ -16,11 +16,13 @@ import type { TickHandle } from '../../tick/tick-loop.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
 import { CharacterAnswers } from './character-answers.ts'
 import { nameOf } from './character-data.ts'
+import { FallbackSave, type PreparedSave } from './fallback-save.ts'
 import type { LastSave } from './last-save.ts'
 import type { OwnedEffects } from './owned-effects.ts'
 import { PersistentWorld, type WorldParts } from './persistent-world.ts'
 import { ReplicatedSavedFields } from './replicated-saved-fields.ts'
 import { RoomCharacters } from './room-characters.ts'
+import { type RecordedRoom, saveOfLastRecord } from './save-of-last-record.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
 import { NO_ROOM, type SaveSession } from './save-session.ts'
 import { savedFieldsOf } from './saved-fields.ts'
@@ -30,7 +32,7 @@ import type { WorldTakeoverRequests } from './world-takeover-requests.ts'
 
 export interface SavesParts extends WorldParts, LoadingRoom {
   readonly handle: TickHandle
-  readonly backup: { copiedNotes(): Uint8Array | undefined }
+  readonly backup: RecordedRoom['backup']
   readonly time: { readonly hasThrown: boolean }
   readonly answers?: EffectAnswers | undefined
   readonly players: readonly ServerPlayer[]
@@ -67,6 +69,8 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   /** Undefined if the room has no saved fields, has no copies, or cannot be saved without its world anyway. */
   readonly #newerFields: ReplicatedSavedFields | undefined
   readonly #checkpoints: WorldCheckpoints | undefined
+  readonly #fallback: FallbackSave
+  readonly #outbox: SessionParts['outbox']
   keepsOpen = false
   lastSave: LastSave | undefined
   /** Called when a row is wanted before the resumed room has saved. A room that does not tick cannot free it. */
@@ -88,6 +92,8 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   ) {
     const { match, rules, handle, options, dismiss } = parts
     this.run = run
+    this.#fallback = new FallbackSave(run.ticks)
+    this.#outbox = outbox
     this.#loads = loads
     this.#parts = parts
     this.#region = claims?.region
@@ -114,9 +120,10 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         match,
         capture: () => (this.isWaking || match.tick === 0 ? undefined : this.#world?.checkpoint()),
         answerTick: () => parts.commit?.answerTick ?? 0,
-        savedTick: () => run.ticks.saved ?? -1,
-        copiedNotes: () => parts.backup.copiedNotes(),
-        onStopped: (cause) => this.#world?.checkpointsStopped(cause),
+        onStopped: (cause) => {
+          this.#keepFallback()
+          this.#world?.checkpointsStopped(cause)
+        },
       })
     if (characters?.belongings !== undefined && isCopied && (!lasts || this.#checkpoints !== undefined))
       this.#newerFields = new ReplicatedSavedFields(characters.belongings, match.game.seatRows, lasts)
@@ -157,7 +164,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   /** The states from which a match that cannot resume is saved. */
   get fallbackStates(): readonly (StateOwner | undefined)[] {
-    return [this.#checkpoints, this.#newerFields]
+    return [this.#checkpoints, this.#newerFields, this.#fallback]
   }
 
   get isWaking(): boolean {
@@ -281,7 +288,16 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
       this.#world?.cancelPacking()
       return void this.run.finish('elsewhere')
     }
-    this.lastSave = this.run.finish(this.#freeze() ? 'saving' : 'dropping', true)
+    const isFrozen = this.#freeze()
+    this.lastSave = this.run.finish(isFrozen ? 'saving' : 'dropping', true, isFrozen ? undefined : this.#keepFallback())
+  }
+
+  /** Gives the copies a save of the last record, unless the database has that tick. */
+  #keepFallback(): PreparedSave | undefined {
+    const save = saveOfLastRecord(this.#parts, this.head)
+    if (save === undefined || save.tick <= (this.run.ticks.saved ?? 0)) return undefined
+    this.#fallback.keep(save)
+    return save
   }
 
   /** Keeps the room as it is for its last save. Returns false if it must go back to an earlier one. */
@@ -290,6 +306,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     if (closePolicy.stage === 'reverted') return false
     if (time.hasThrown && this.savesFromWorld) return false
     // Before the first tick, `onCreate` may not be done.
-    return this.#world === undefined || (match.tick > 0 && this.#world.freeze())
+    return this.#world === undefined || (match.tick > 0 && this.#world.freeze(this.run, this.#outbox.isMissing))
   }
 }

@@ -21,7 +21,7 @@ import {
 import { accountOf } from '../../store/account.ts'
 import { playerKey, worldKey } from '../../store/row-key.ts'
 import type { Content } from '../../store/store-api.ts'
-import { readFallback } from './checkpoint-fallback.ts'
+import { readFallback } from './fallback-save.ts'
 import { removeInventory, savedValuesOf } from './saved-field-sync.ts'
 import { readStored, storedText } from './stored-character.ts'
 import { packWorld, withWayBack } from './stored-world.ts'
@@ -41,33 +41,29 @@ export interface MatchCopy {
 }
 
 interface LastSaveOfCopy {
-  /** The copy's own tables, or those of its fallback. */
+  /** Set if this is the copy's fallback, which has tables of its own. */
+  readonly tick?: number
   readonly stateTables: ReplicaStateTables
-  readonly contents?: Map<string, Content> | undefined
+  readonly contents?: ReadonlyMap<string, Content> | undefined
   /** Why the match cannot be saved. */
   readonly problem?: string
 }
 
 export function lastSaveOfCopy(copy: MatchCopy): LastSaveOfCopy {
   const { stateTables } = copy
+  if (stateTables.rowsOf(CLOSING)[0]?.stage === 'reverted') return readFallback(stateTables) ?? { stateTables }
   try {
     return { stateTables, contents: rowsOfCopy(copy) }
   } catch (error) {
-    const fallback = readFallback(stateTables)
-    const readWorld = (): never => {
-      throw error
-    }
-    const earlier = fallback && lastSaveOfCopy({ ...copy, stateTables: fallback, readWorld })
-    return earlier?.contents === undefined ? { stateTables, problem: messageOf(error) } : earlier
+    return readFallback(stateTables) ?? { stateTables, problem: messageOf(error) }
   }
 }
 
 /** Returns the content of each row, or undefined if the match has nothing to save. Throws if it cannot be saved whole. */
 function rowsOfCopy({ head, stateTables, level, readWorld }: MatchCopy): Map<string, Content> | undefined {
-  const [{ stage } = {}] = stateTables.rowsOf(CLOSING)
   const [{ savedFields = {} } = {}] = stateTables.rowsOf(RUN)
   const rows = stateTables.rowsOf(SAVED_ROWS)
-  if (stage === 'reverted' || rows.length === 0) return undefined
+  if (rows.length === 0) return undefined
   if (head === undefined) throw new Error('its head is damaged')
   const contents = new Map<string, Content>(rows.map(({ key, version, data }) => [key, { version, data }]))
   const { character, world: room } = head.saves ?? {}

@@ -46,6 +46,7 @@ import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
 import { knownSavesOf, RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/save-session-state.ts'
 import type { Content, Eviction, Hold, RowChange, Save, Store, Wanted } from '../../store/store-api.ts'
+import type { PreparedSave } from './fallback-save.ts'
 import { LastSave } from './last-save.ts'
 import { OwnedEffects } from './owned-effects.ts'
 import { SessionTicks } from './session-ticks.ts'
@@ -147,6 +148,8 @@ export class SaveSession implements SaveStatus {
   #changedAfter: number | undefined
   /** The save that was under way when the room ended. It may arrive or not, so even a dropped last save repeats it. */
   #replaced: Pending | undefined
+  /** The contents of the earlier tick to which an ended room reverts, if that is newer than its last save. */
+  #reverted: ReadonlyMap<string, Content | undefined> | undefined
   /** The last save, once the room has ended. */
   #last: LastSave | undefined
   readonly #host: SaveSessionHost
@@ -305,7 +308,7 @@ export class SaveSession implements SaveStatus {
       const { key, hold, isChanged, isLeft, mayBeFree } = row
       const changed = isChanged
         ? this.#owned.addTo(key, row.content)
-        : repeated?.find((one) => one.key === key)?.content
+        : (this.#reverted?.get(key) ?? repeated?.find((one) => one.key === key)?.content)
       const content = key === world?.key ? WORLD_ROW : changed
       // A restored database may be older than the join of a player who has left since.
       const heldAfter = mayBeFree && content !== undefined ? this.#known[0] : undefined
@@ -431,21 +434,44 @@ export class SaveSession implements SaveStatus {
   }
 
   /**
-   * Frees all rows, because the room has ended. With `dropping`, they stay as an earlier save has written them. If the
-   * save `waitsForCommit`, the caller starts the result.
+   * Frees all rows, because the room has ended. With `dropping`, they stay as an earlier save has written them, or
+   * become as in `fallback`, if that is newer. If the save `waitsForCommit`, the caller starts the result.
    */
-  finish(how: 'saving' | 'dropping' | 'elsewhere' = 'saving', waitsForCommit = false): LastSave | undefined {
+  finish(
+    how: 'saving' | 'dropping' | 'elsewhere' = 'saving',
+    waitsForCommit = false,
+    fallback?: PreparedSave,
+  ): LastSave | undefined {
     if (how === 'elsewhere') return void this.#handOver()
     if (this.state === 'ending' || this.state === 'lost' || this.state === 'over') return undefined
     if (this.id === undefined) return void this.stop('over')
     // No tick has looked at what the last hooks have done to the world.
     if (this.world !== undefined) this.#changedAfter ??= this.ticks.newest
+    const earlier = fallback !== undefined && this.#lacks(fallback.tick) ? fallback : undefined
     // Without an outbox, a world's effects run before its last save, which would otherwise keep them until it wakes.
-    if (this.world === undefined || this.#host.carriesEffects?.() === true)
+    if (this.world === undefined || earlier !== undefined || this.#host.carriesEffects?.() === true)
       this.#acceptUpTo(earliest(this.acceptedTick, this.#unsavedAfter))
     const parts = { session: this, host: this.#host, send: () => this.#sendLast(), runNote: () => this.#runNote() }
-    const last = this.#end(new LastSave(this.#draw(), parts, waitsForCommit && this.acceptedTick !== undefined), how)
+    const [run] = earlier?.stateTables.rowsOf(RUN) ?? []
+    const drawn = { ...this.#draw(), ...(run && { known: knownSavesOf(run) }) }
+    const last = this.#end(new LastSave(drawn, parts, waitsForCommit && this.acceptedTick !== undefined), how)
+    if (earlier !== undefined) this.#revertTo(earlier)
     return waitsForCommit ? last : void last.start()
+  }
+
+  /** Whether changes up to this tick may be missing from the database, and from the save that is under way. */
+  #lacks(tick: number): boolean {
+    if (this.#pending?.isPacked === true) return (this.#changedAfter ?? tick) < tick
+    return this.state === 'inherited' || (this.#unsavedAfter ?? tick) < tick
+  }
+
+  #revertTo({ tick, stateTables, contents }: PreparedSave): void {
+    const owned = new OwnedEffects()
+    owned.inherit(stateTables, () => true)
+    // A character that has left and returned since has another hold, and may have changed elsewhere.
+    const held = stateTables.rowsOf(SAVED_ROWS).filter(({ key, hold }) => this.#rows.get(key)?.hold === hold)
+    this.#reverted = new Map(held.map(({ key }) => [key, owned.addTo(key, contents.get(key))]))
+    this.ticks.reverted = tick
   }
 
   #end(last: LastSave, how: 'saving' | 'dropping'): LastSave {
@@ -521,6 +547,8 @@ export class SaveSession implements SaveStatus {
     // If this copy is refused, its leavers' effects must not run. An ended match has `acceptedTick` for that.
     const effects = hasEnded(stateTables) ? [] : stateTables.rowsOf(EFFECTS)
     this.#changedAfter = earliest(
+      // A world may have changed in any tick since its last save.
+      this.world && this.ticks.saved,
       ...effects.filter((one) => isUnsaved(one, this.ticks.saved ?? -1)).map(({ tick }) => tick - 1),
     )
     this.state = 'inherited'

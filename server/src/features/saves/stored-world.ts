@@ -73,14 +73,18 @@ export function* withWayBack(version: NextVersion, world: MovingRoom): Increment
   }
 }
 
-/** Throws TOO_LARGE. */
-export function* packWorld(world: MovingRoom, hasAside: boolean): IncrementalWork<Content> {
+export function refuseIfTooLarge(world: MovingRoom): void {
   if (bytesOfWorld(world) > MAX_WORLD_BYTES)
     throw new NetError(
       'TOO_LARGE',
       `it has ${bytesOfWorld(world)} bytes with its level, but ${MAX_WORLD_BYTES} are the most.`,
       'Split it into several rooms.',
     )
+}
+
+/** Throws TOO_LARGE. */
+export function* packWorld(world: MovingRoom, hasAside: boolean): IncrementalWork<Content> {
+  refuseIfTooLarge(world)
   const bytes = encodeControl(world, LIMITS)
   let [text, sum] = ['', 0]
   for (let at = 0; at < bytes.length; at += PIECE_BYTES) {

@@ -5,10 +5,9 @@
 import { messageOf } from '@tickmesh/shared/internal'
 import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
 import type { Match } from '../../room/match/match.ts'
-import type { ResumeContext, Rows, StateNote, StateOwner } from '../../room/state/replicated-state-api.ts'
+import type { StateNote, StateOwner } from '../../room/state/replicated-state-api.ts'
 import { ReplicatedTable } from '../../room/state/replicated-table.ts'
-import { FALLBACK, WORLD_CHECKPOINT } from '../../room/state/save-session-state.ts'
-import { fallbackPieces, tablesOf } from './checkpoint-fallback.ts'
+import { WORLD_CHECKPOINT } from '../../room/state/save-session-state.ts'
 import { BINDING_KINDS, hasKind } from './replicated-saved-fields.ts'
 import { bytesOfWorld } from './stored-world.ts'
 
@@ -18,8 +17,6 @@ interface CheckpointParts {
   capture(): MovingRoom | undefined
   /** The newest tick with an answer to a request. */
   answerTick(): number
-  savedTick(): number
-  copiedNotes(): Uint8Array | undefined
   onStopped(cause: string): void
 }
 
@@ -39,10 +36,6 @@ export class WorldCheckpoints implements StateOwner {
   /** `owed`: a message waits for its checkpoint. `stopped`: this room makes no more of them. */
   #stage: 'current' | 'owed' | 'due' | 'stopped' = 'current'
   readonly #table = new ReplicatedTable(WORLD_CHECKPOINT)
-  readonly #fallback = new ReplicatedTable(FALLBACK)
-  /** The copy from which the room has resumed, until the room has tried a checkpoint of its own. */
-  #adopted: Rows | undefined
-  #stoppedTick = 0
   readonly #parts: CheckpointParts
   /** How far the room was over its rate after the checkpoint of `#tick`. */
   #excessBytes = 0
@@ -81,15 +74,7 @@ export class WorldCheckpoints implements StateOwner {
   /** `notes` has the tick's notes of the states before this one. */
   note(notes: StateNote[], which: 'all' | 'changes'): void {
     if (which === 'changes' && this.#stage !== 'stopped') this.#endTick(notes)
-    if (which === 'changes' && this.#fallback.size > 0) this.#dropUselessFallback()
     this.#table.note(notes, which)
-    this.#fallback.note(notes, which)
-  }
-
-  #dropUselessFallback(): void {
-    const { match, savedTick } = this.#parts
-    if (savedTick() < this.#stoppedTick && match.sim.world.level === this.#level) return
-    for (const { at } of this.#fallback.values()) this.#fallback.delete(at)
   }
 
   #endTick(notes: readonly StateNote[]): void {
@@ -104,19 +89,10 @@ export class WorldCheckpoints implements StateOwner {
     try {
       this.#take(excessBytes)
     } catch (error) {
-      this.#stop(messageOf(error))
+      this.#stage = 'stopped'
+      this.#table.delete(0)
+      this.#parts.onStopped(messageOf(error))
     }
-    this.#adopted = undefined
-  }
-
-  #stop(cause: string): void {
-    const { match, copiedNotes, onStopped } = this.#parts
-    this.#stage = 'stopped'
-    this.#stoppedTick = match.tick
-    this.#table.delete(0)
-    const copy = this.#adopted ?? tablesOf(copiedNotes())
-    for (const piece of copy ? fallbackPieces(copy) : []) this.#fallback.set(piece)
-    onStopped(cause)
   }
 
   #mayDelay(excessBytes: number): boolean {
@@ -142,10 +118,7 @@ export class WorldCheckpoints implements StateOwner {
   }
 
   /** The first keyframe of a resumed room needs a checkpoint that fits its rows. */
-  adopt({ stateTables, conversion }: ResumeContext): void {
+  adopt(): void {
     this.makeDue()
-    this.#level = this.#parts.match.sim.world.level
-    // A conversion may have changed the level, with which the copy's checkpoint would be saved.
-    if (conversion === undefined) this.#adopted = stateTables
   }
 }

@@ -1,4 +1,5 @@
 /** A copy's states of a room, made from notes. With the world, they are all that a match needs to resume. */
+import { isRecord } from '@tickmesh/shared/internal'
 import type { RoomState, Rows, StateNote, Version } from '../state/replicated-state-api.ts'
 import { ALL_STATES, STATE_OF_KIND } from './replicated-state-list.ts'
 
@@ -13,6 +14,14 @@ export class ReplicaStateTables implements Rows {
 
   rowsOf<Row>(state: RoomState<Row>): Row[] {
     return [...this.of(state).values()]
+  }
+
+  /** The rows are copied, too, because a conversion changes some in place. */
+  copy(): ReplicaStateTables {
+    const copy = new ReplicaStateTables()
+    for (const [state, rows] of this.#states)
+      for (const [key, row] of rows) copy.of(state).set(key, isRecord(row) ? { ...row } : row)
+    return copy
   }
 
   /** Returns false if no room can have this state. After that, the tables must not be used any more. */

@@ -6,12 +6,14 @@ import type { Stepper } from '../match/match.ts'
 import type { Keyframe, KeyframeUse } from '../match/standby-stream.ts'
 import { type CopiedParts, StandbyRecorder } from './standby-recorder.ts'
 import { packNotes, unpackNotes } from './state-change-codec.ts'
-import type { MovingRoom } from './upgrade-room.ts'
+import type { MovingRoom, Upgraded } from './upgrade-room.ts'
 
 export class StandbyBackup {
   readonly parts: CopiedParts
   /** The copy of another version from which the room was converted, until it completes a tick. A rollback loses nothing of it. */
   original: MovingRoom | undefined = undefined
+  /** What the room has resumed from, until it completes a tick. */
+  adopted: Pick<Upgraded, 'stateTables' | 'unconverted'> | undefined = undefined
   /** Runs the steps without copying them. */
   private readonly stepper: Stepper
   private standby: StandbyRecorder | undefined
@@ -55,6 +57,7 @@ export class StandbyBackup {
     this.restsUntil = undefined
     this.original = undefined
     this.standby?.endTick(tick, restsUntil)
+    this.adopted = undefined
   }
 
   /** Copies what has changed since the room closed, or since the last call. Returns the tick of that record. */
@@ -85,9 +88,9 @@ export class StandbyBackup {
     return this.stream.lastGood(use)
   }
 
-  /** The packed notes that the copies have after the newest record. Undefined until the room is copied. */
-  copiedNotes(): Uint8Array | undefined {
-    return this.standby?.sessionLog.pack()
+  /** The tick of the newest record, and the packed notes that the copies have after it. Undefined until the room is copied. */
+  copied(): { readonly tick: number; readonly notes: Uint8Array } | undefined {
+    return this.standby && { tick: this.standby.tick, notes: this.standby.sessionLog.pack() }
   }
 
   /** False if a copy needs a record of each tick. */

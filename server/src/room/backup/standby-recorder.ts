@@ -98,14 +98,14 @@ export class StandbyRecorder implements Stepper {
     this.notes.length = 0
     this.parts.states.noteChanges(this.notes)
     const { stream, standbyStream } = this
-    if (!this.isCopied) stream.begin()
     const length = this.isCopied ? stream.draftTick(this.taker.notes, mode, this.needsOpaque) : 0
     const session = packNotes(this.notes)
     const { level } = this.parts.match.sim.world
     const save = this.parts.features.services.saves?.run
     const refusal = save?.world?.recorded(level === this.level ? length + session.length : MAX_WORLD_BYTES, save)
-    if (refusal !== undefined && this.isCopied) this.refuseTick(refusal)
+    if (refusal !== undefined) this.refuseTick(refusal)
     if (this.isCopied) stream.keepTick()
+    else stream.begin()
     this.tick = tick
     this.restsUntil = restsUntil
     this.sessionLog.add(session)
@@ -119,7 +119,7 @@ export class StandbyRecorder implements Stepper {
 
   /** No copy gets the tick that is being recorded, and the one before it stays the last good tick. */
   private refuseTick(error: Error): never {
-    this.stream.undoTick()
+    if (this.isCopied) this.stream.undoTick()
     this.taker.undo()
     this.isWhole = true
     throw error

@@ -99,6 +99,13 @@ export type Upgraded = RoomReplica & {
   readonly divergedBeforeUpgrade?: number | undefined
   /** The keyframe from which the copy was converted, unless ticks have followed that. */
   readonly original?: MovingRoom | undefined
+  /** Only for a persistent room. */
+  readonly unconverted?: UnconvertedCopy | undefined
+}
+
+/** A copy as it was before its conversion. It can be saved even if the converted world cannot. */
+export interface UnconvertedCopy extends Pick<RoomReplica, 'head' | 'match' | 'stateTables' | 'diverged'> {
+  readonly level: Uint8Array | undefined
 }
 
 /** Returns why the match of a copy cannot go on under this version, or undefined. */
@@ -185,7 +192,15 @@ function upgradeRoom(next: NextVersion, keyframe: MovingRoom, records: readonly 
     if (old.isDamaged || (old.diverged !== undefined && !usesNewSteps))
       throw new UpgradeRefusal(`its ticks from ${old.diverged} on can only be computed with the code of its version`)
   }
-  const before = { divergedBeforeUpgrade: old.diverged, original: records.length === 0 ? keyframe : undefined }
+  const { head, match, stateTables, diverged } = old
+  const before = {
+    divergedBeforeUpgrade: diverged,
+    original: records.length === 0 ? keyframe : undefined,
+    unconverted:
+      head.saves?.world === undefined
+        ? undefined
+        : { head, match, diverged, stateTables: stateTables.copy(), level: keyframe.level },
+  }
   return Object.assign(runToCompletion(upgradeReplica(next, origin, old)), before)
 }
 

@@ -104,7 +104,7 @@ export const WORLD_CHECKPOINT = table<{
   max: 1,
 })
 
-/** The packed notes of a room as they were before its checkpoints stopped, in pieces. See checkpoint-fallback.ts. */
+/** A prepared last save, in pieces. See fallback-save.ts. */
 export const FALLBACK = table<{ readonly at: number; readonly bytes: Uint8Array }>({
   kind: 'fallback',
   lasts: 'session',

@@ -1,0 +1,221 @@
+// @module-tag long
+/** A room whose own state cannot be saved is saved from its last record, with what it has answered and paid. In virtual time. */
+import { defineGame, int, list, SeededRandom, serverOnly } from 'tickmesh'
+import { assert, describe, expect, it } from 'vitest'
+import { goldRig, KINDS } from './gold-rig.ts'
+
+const TOO_MANY_BYTES = 4_300_000
+const random = new SeededRandom(1)
+const crate = { fields: { items: serverOnly(list(int(0, 2 ** 30), 4_000)) }, max: 400 }
+const entities = { clock: { fields: {} }, miner: { fields: { gold: int(0, 999) } }, crate }
+
+/** Each crate has about 16 kB. */
+function addCrates(room, count) {
+  for (let left = count; left > 0; left--)
+    room.spawn('crate', { items: Array.from({ length: 4_000 }, () => random.int(0, 2 ** 30)) })
+}
+
+/**
+ * Ann has sold for 10 and put 1 into the chest. Both are answered, but neither is saved, and the bank is down.
+ * `onLeave` banks her bag, so an audit also shows whether the last hooks count.
+ */
+async function answered({ edition = 4, hasOpaque = false, rules: more = {}, isCut = false } = {}) {
+  const kinds = { ...KINDS['a persistent world'], ...KINDS['saved fields'] }
+  const gold = goldRig({ edition, rules: { ...kinds, ...more } })
+  const { rig, definition, toServer, rules, bugs, enter } = gold
+  const faults = { isCut: false, failsToSave: false, bytes: 1 }
+  const due = []
+  rules.onTick = (room) => room.id === 'den' && due.shift()?.(room)
+  const opaque = {
+    create: () => ({}),
+    save: () => (faults.failsToSave ? assert.fail('a mistake') : new Uint8Array(faults.bytes)),
+    load() {},
+  }
+  const version = (changes) =>
+    defineGame({ ...definition, ...(hasOpaque && { opaque }), entities, messages: { toServer }, ...changes })
+  const game = version({ build: 'one' })
+  const line = (store) => ({
+    ask: (name, asked, done) => (faults.isCut && name === 'save' ? done({ ok: false }) : store.ask(name, asked, done)),
+  })
+  const start = (changes) => gold.start({ game, line, ...changes })
+  const first = start()
+  const ann = await enter('ann', 'den', game)
+  await rig.run(1_500)
+  bugs.bankIsDown = true
+  faults.isCut = isCut
+  for (const what of ['sell', 'stash']) await ann.ask(what)
+
+  const ended = (server = first) => rig.run(15_000, () => !server.host.rooms.has('den'))
+  /** Ann's gold, the chest, and the bank, once all faults are gone. */
+  async function audit(server = first, of = game) {
+    Object.assign(faults, { isCut: false, failsToSave: false, bytes: 1 })
+    bugs.bankIsDown = false
+    const bag = await gold.bagOf('ann', of)
+    await enter('cid', 'den', of)
+    await rig.run(35_000, () => gold.banked() > 0)
+    await rig.run(2_000)
+    return [bag, server.host.rooms.get('den').attributes.chest, gold.banked()]
+  }
+  return { ...gold, game, version, faults, due, start, first, ann, ended, audit }
+}
+
+const KEPT = [89, 1, 10]
+
+const FAULTS = [
+  ['`opaque.save` throws', { hasOpaque: true }, ({ faults }) => Object.assign(faults, { failsToSave: true })],
+  [
+    '`opaque` jumps past the limit',
+    { hasOpaque: true },
+    ({ faults }) => Object.assign(faults, { bytes: TOO_MANY_BYTES }),
+  ],
+  [
+    'a world with `upgrade.back` jumps past the limit',
+    { rules: { upgrade: { back: { to: 'zero' } } } },
+    ({ due }) => due.push((room) => addCrates(room, 300)),
+  ],
+  [
+    'the last hooks pass the limit',
+    { rules: { onDispose: (room) => room.attributes.chest > 0 && addCrates(room, 300) } },
+    ({ due }) => due.push((room) => room.close()),
+  ],
+]
+
+describe.each(FAULTS)('when %s', (_, setting, cause) => {
+  it.each([3, 4, 5])('edition %i keeps what it has answered, and pays once', async (edition) => {
+    const gold = await answered({ edition, ...setting })
+    cause(gold)
+    await gold.ended()
+    expect(gold.calls).toContain('onLeave')
+    expect(await gold.audit()).toEqual(KEPT)
+  })
+
+  it.each([
+    ['dies', (server) => server.kill()],
+    ['stops', (server) => server.stop(1_000)],
+  ])('the next server keeps it, if this one %s before the database is back', async (_, end) => {
+    const gold = await answered({ ...setting, isCut: true })
+    cause(gold)
+    await gold.ended()
+    await gold.rig.run(500)
+    await end(gold.first)
+    void gold.ann.client.leave()
+    gold.faults.isCut = false
+    const second = gold.start()
+    await gold.rig.finish(second.keeper.ready())
+    await gold.rig.run(20_000)
+    expect(await gold.audit(second)).toEqual(KEPT)
+  })
+})
+
+it('a room that is not persistent keeps its saved fields when `opaque.save` throws', async () => {
+  const gold = await answered({ hasOpaque: true, rules: { lasting: false }, isCut: true })
+  gold.faults.failsToSave = true
+  gold.due.push(() => assert.fail('another mistake'))
+  await gold.ended()
+  expect(gold.rig.events()).toContain('match-not-resumed')
+  expect(await gold.audit()).toEqual([89, 0, 10])
+})
+
+it('a request that is not answered yet is undone with its effect', async () => {
+  const gold = await answered({ hasOpaque: true })
+  gold.faults.bytes = TOO_MANY_BYTES
+  await expect(gold.ann.ask('sell')).rejects.toMatchObject({ code: 'ROOM_LOST' })
+  expect(await gold.audit()).toEqual(KEPT)
+})
+
+it('pending effects that make a world too large go into the outbox', async () => {
+  const gold = await answered()
+  gold.rules.effects.report = () => assert.fail('the backend is down')
+  gold.due.push((room) => addCrates(room, 170))
+  for (let i = 0; i < 4; i++)
+    gold.due.push((room) => {
+      for (let left = 10; left > 0; left--) room.effect('report', 'x'.repeat(60_000))
+    })
+  await gold.ended()
+  gold.rules.effects.report = () => {}
+  expect([await gold.audit(), gold.rig.events().includes('world-not-saved')]).toEqual([KEPT, true])
+})
+
+it('a resumed room whose first tick passes the limit ends from the tick before', async () => {
+  const gold = await answered({ isCut: true, rules: { onLeave() {} } })
+  gold.first.kill()
+  gold.due.push((room) => addCrates(room, 300))
+  gold.faults.isCut = false
+  const second = gold.start()
+  await gold.rig.run(20_000, () => gold.due.length === 0)
+  await gold.ended(second)
+  expect(await gold.audit(second)).toEqual(KEPT)
+})
+
+it('a resumed room that must revert drops the effects of its unsaved ticks', async () => {
+  const gold = await answered({ rules: { onLeave() {} } })
+  gold.bugs.bankIsDown = false
+  await gold.rig.run(25_000)
+  gold.due.push((room) => {
+    addCrates(room, 300)
+    room.setAttributes({ chest: 0 })
+    room.effect('deposit', 1)
+  })
+  await gold.rig.run(500, () => gold.due.length === 0)
+  gold.first.kill()
+  const second = gold.start()
+  await gold.rig.run(5_000)
+  expect(await gold.audit(second)).toEqual(KEPT)
+})
+
+it('an effect that has run is not paid again after the world passes the limit', async () => {
+  const gold = await answered({ rules: { onLeave() {} } })
+  gold.bugs.bankIsDown = false
+  await gold.rig.run(12_000)
+  gold.due.push((room) => {
+    room.setAttributes({ chest: 0 })
+    room.effect('deposit', 1)
+  })
+  await gold.rig.run(500)
+  expect(gold.banked()).toBe(11)
+  gold.due.push((room) => addCrates(room, 300))
+  await gold.ended()
+  expect(await gold.audit()).toEqual([89, 0, 11])
+})
+
+describe.each([
+  ['stop', (server) => server.stop(1_000)],
+  ['crash', (server) => server.kill()],
+])('a deploy after a %s, during an outage of the database', (_, end) => {
+  it('keeps the answers if its `opaque` outgrows a checkpoint, and the match is then refused', async () => {
+    const gold = await answered({ hasOpaque: true, isCut: true, rules: { onLeave() {} } })
+    const { rig, faults } = gold
+    await end(gold.first)
+    void gold.ann.client.leave()
+    faults.bytes = 300_000
+    const game = gold.version({ build: 'two' })
+    const second = gold.start({ game })
+    await rig.finish(second.keeper.ready())
+    await rig.run(20_000, () => second.host.rooms.get('den')?.tick > 60)
+    expect(rig.events()).toContain('checkpoints-stopped')
+    const { matchId } = second.host.runner.roomNamed('den').parts.hooks.lateCalls
+    second.kill()
+    second.volume.note = { crashes: 2, room: 'den', culprits: Array(4).fill(matchId) }
+    faults.isCut = false
+    const third = gold.start({ game })
+    expect([await gold.audit(third, game), rig.events().includes('match-not-saved')]).toEqual([KEPT, false])
+  })
+
+  it('keeps the answers if it adds `upgrade.back` to a large world, crashes, and is rolled back', async () => {
+    const gold = await answered({ isCut: true, rules: { onLeave() {} } })
+    const { rig, faults } = gold
+    gold.due.push((room) => addCrates(room, 30))
+    await rig.run(300)
+    await end(gold.first)
+    void gold.ann.client.leave()
+    const rules = { ...gold.rules, upgrade: { back: { to: 'one' } } }
+    const second = gold.start({ game: gold.version({ build: 'two' }), rules })
+    await rig.finish(second.keeper.ready())
+    await rig.run(20_000, () => second.host.rooms.get('den')?.tick > 60)
+    expect(rig.events()).toContain('checkpoints-stopped')
+    second.kill()
+    faults.isCut = false
+    const third = gold.start()
+    expect([await gold.audit(third), rig.events().includes('match-not-saved')]).toEqual([KEPT, false])
+  })
+})
