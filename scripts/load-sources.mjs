@@ -18,7 +18,10 @@ if (major > 24 || (major === 24 && minor >= 24)) {
   const { initialize, load, resolve } = await import('./loader/hooks.mjs')
   initialize(data)
   Reflect.get(nodeModule, 'registerHooks')({ load, resolve })
-} else nodeModule.register('./loader/hooks.mjs', import.meta.url, { data, transferList: [port2] })
+} else {
+  const options = { data: { ...data, hasThread: true }, transferList: [port2] }
+  nodeModule.register('./loader/hooks.mjs', import.meta.url, options)
+}
 mapStackTraces(port1)
 
 // Child processes inherit these flags, but may start in another folder.

@@ -16,10 +16,9 @@ const COMPILER = JSON.stringify([COMPILER_OPTIONS, require('rolldown/package.jso
  * @param {string} path
  * @param {string} source
  * @param {Record<string, string>} define expressions to replace
+ * @param {typeof import('rolldown/utils')} compiler
  */
-export function compile(path, source, define = {}) {
-  /** @type {typeof import('rolldown/utils')} */
-  const { transformSync } = require('rolldown/utils')
+export function compile(path, source, define = {}, { transformSync } = require('rolldown/utils')) {
   const options = { ...COMPILER_OPTIONS, define, sourcemap: true }
   const { code, map, errors } = transformSync(path, source, { ...options, tsconfig: false })
   if (errors.length > 0) throw new SyntaxError(errors.map(({ message }) => message).join('\n'))
@@ -45,17 +44,22 @@ function compileDuringImports(path, source) {
   return JSON.parse(execFileSync(process.execPath, ['--input-type=module', '--eval', program], options).toString())
 }
 
-/** @param {string} path */
-export function compileWithCache(path) {
+/**
+ * @param {string} path
+ * @param {boolean} hasThread On Node 22, a loader thread cannot `require` rolldown, so the result may be a promise.
+ */
+export function compileWithCache(path, hasThread) {
   const source = readFileSync(path, 'utf8')
   const file = join(CACHE, `${hashOf([COMPILER, path, source])}.js`)
-  if (!existsSync(file)) {
-    const { code, map } = compileDuringImports(path, source)
-    writeAtomically(
-      `${file}.map`,
-      JSON.stringify({ ...map, sources: [pathToFileURL(path)], sourcesContent: undefined }),
-    )
-    writeAtomically(file, code + sourceMapComment(path, `${file}.map`))
+  if (existsSync(file)) return readFileSync(file, 'utf8')
+  /** @param {ReturnType<typeof compile>} compiled */
+  function keep({ code, map }) {
+    const sourceMap = { ...map, sources: [pathToFileURL(path)], sourcesContent: undefined }
+    const text = code + sourceMapComment(path, `${file}.map`)
+    writeAtomically(`${file}.map`, JSON.stringify(sourceMap))
+    writeAtomically(file, text)
+    return text
   }
-  return readFileSync(file, 'utf8')
+  if (!hasThread) return keep(compileDuringImports(path, source))
+  return import('rolldown/utils').then((compiler) => keep(compile(path, source, {}, compiler)))
 }

@@ -12,7 +12,7 @@ import { readBuild } from './read-build.mjs'
 const IN_PACKAGE = new RegExp(String.raw`^(.+)[\\/](?:${PACKAGES.join('|')})[\\/]src[\\/]`)
 const PRODUCTION_CONDITIONS = ['source', 'browser', 'production']
 
-/** @type {{ isBundled: boolean, isProduction?: boolean, sourceMaps?: import('node:worker_threads').MessagePort }} */
+/** @type {{ isBundled: boolean, isProduction?: boolean, hasThread?: boolean, sourceMaps?: import('node:worker_threads').MessagePort }} */
 let options = { isBundled: true }
 
 /** @param {typeof options} given */
@@ -40,7 +40,16 @@ export function load(url, context, nextLoad) {
   if (protocol !== 'file:' || !/\.tsx?$/.test(pathname)) return nextLoad(url, context)
   const path = fileURLToPath(url)
   // An import with a query asks for a new instance of the module.
-  const source = (options.isBundled && search === '' && builtModule(path)) || compileWithCache(path)
+  const built = options.isBundled && search === '' && builtModule(path)
+  const source = built || compileWithCache(path, options.hasThread === true)
+  return typeof source === 'string' ? moduleOf(url, source) : source.then((text) => moduleOf(url, text))
+}
+
+/**
+ * @param {string} url
+ * @param {string} source
+ */
+function moduleOf(url, source) {
   const map = sourceMapOf(source)
   if (map !== undefined) options.sourceMaps?.postMessage({ url, map })
   return { format: 'module', source, shortCircuit: true }
