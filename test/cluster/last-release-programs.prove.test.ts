@@ -21,18 +21,15 @@ const IMPORT = /(?<=from '|import\(')[^']+/g
 const NOT_PUBLIC = /^#|\/(internal|host)$|^@tickmesh\/(bench|example)|^(node:child_process|vite|esbuild)$/
 /** A mock has no effect here, because Node loads the packages. */
 const MOCKS_A_DEPENDENCY = 'the error says how to install .* if a file needs it'
-/** They expect the errors for Tiled's XML files and for Zstandard, which are now read. */
-const REFUSES_TILED_FORMATS = [
-  'may be missing until something asks about its tiles',
-  'files (XML|a tileset|zstd) gets an error that says what is wrong',
-]
+/** It expects the error for a Tiled map in XML, which is now read. */
+const REFUSES_XML_MAP = 'files XML gets an error that says what is wrong'
 /** Names of tests, by release. Each needs a reason why no user's program is affected. */
 const OUTDATED: Record<string, readonly string[]> = {
-  [RELEASE_0_7]: [MOCKS_A_DEPENDENCY, ...REFUSES_TILED_FORMATS],
-  [RELEASE_0_6]: [MOCKS_A_DEPENDENCY, ...REFUSES_TILED_FORMATS],
-  [RELEASE_0_5]: [MOCKS_A_DEPENDENCY, ...REFUSES_TILED_FORMATS],
+  [RELEASE_0_7]: [MOCKS_A_DEPENDENCY, REFUSES_XML_MAP],
+  [RELEASE_0_6]: [MOCKS_A_DEPENDENCY, REFUSES_XML_MAP],
+  [RELEASE_0_5]: [MOCKS_A_DEPENDENCY, REFUSES_XML_MAP],
   [RELEASE_0_4]: [
-    ...REFUSES_TILED_FORMATS,
+    REFUSES_XML_MAP,
     // Its setup needs the jitter of one seed to make an input late. With today's input lead, none is late.
     'rests although an input once came late',
     // It holds a key for exactly 1/60 s from the edge of a tick, and expects that only one tick samples it.

@@ -100,7 +100,7 @@ export const KNOWN_OPTIONS = {
   'player.watch': 'forMs msAgo secrets',
   'press': 'perTick',
   'readGltf': 'files',
-  'readTiled': 'files',
+  'readTiled': 'files inheritFromXml',
   'room.board': 'limit player',
   'room.effect': 'key player',
   'room.joinAgain': 'onRetry signal ticket timeoutMs',

@@ -4,7 +4,7 @@ import { mapError, shown } from './json-reader.ts'
 import { findLayer } from './layers.ts'
 import { merged, moved, type Obstacle, obstaclesOf } from './obstacles.ts'
 import { ownValue } from './properties.ts'
-import { placer } from './read-object.ts'
+import { inheritFromTile, placer } from './read-object.ts'
 import type {
   Point,
   TiledFlips,
@@ -177,10 +177,13 @@ function ofObjects(
   usesShapes: (tile: number) => boolean,
 ): Obstacle[] {
   if (property !== undefined) checkObjectProperty(layer, property)
-  return layer.objects.flatMap((object) => {
-    if (objects !== undefined && !objects(object)) return []
+  return layer.objects.flatMap((given) => {
+    if (objects !== undefined && !objects(given)) return []
     // This throws if the properties or shapes of the object's tile are needed, but unknown.
-    const tile = shapes || property !== undefined ? tileOf(map, object.tile ?? 0) : undefined
+    const tile = shapes || property !== undefined ? tileOf(map, given.tile ?? 0) : undefined
+    // The caller asks about the tile, so its properties and alignment count even if the object has not inherited them.
+    const lacksTile = tile !== undefined && tilesetOf(map.tilesets, tile.tile)?.ignoredByObjects
+    const object = lacksTile ? inheritFromTile(given, map.tilesets, false) : given
     if (property !== undefined && !isSet(object.properties, property)) return []
     if (tile === undefined || object.flips === undefined || !usesShapes(object.tile ?? 0)) return obstaclesOf(object)
     const [scaleX, scaleY] = [object.width / (tile.width || 1), object.height / (tile.height || 1)]

@@ -125,7 +125,8 @@ function fromZstd(packed: Uint8Array, count: number, place: string): Uint8Array 
   try {
     return decoders.unzstd(packed, 4 * count)
   } catch (error) {
-    throw error instanceof RangeError ? wrongLength(place, `more than ${count}`, count) : damaged(place, String(error))
+    if (error instanceof RangeError) throw wrongLength(place, `more than ${count}`, count)
+    throw mapError(`The data in "zstd" of ${place} is damaged or cut off (${String(error)}).`, OTHER_FORMAT)
   }
 }
 

@@ -47,7 +47,13 @@ export function readObject(json: JsonReader, around: ObjectSurroundings, inherit
     properties: { ...inherited, ...readProperties(json, around.file) },
   }
   const cell = json.integer('gid', 0, 0)
-  if ((cell & TILE_BITS) !== 0) return asTile(object, cell, around)
+  const tile = cell & TILE_BITS
+  if (tile !== 0)
+    return inheritFromTile(
+      { ...object, shape: 'tile', tile, flips: flipsOf(cell) },
+      around.tilesets,
+      around.isIsometric,
+    )
   if (json.has('text')) {
     const part = json.part('text')
     const { text: _, ...style } = part.values
@@ -65,8 +71,13 @@ function middle(points: readonly Point[], axis: 'x' | 'y'): number {
   return (values.reduce((a, b) => Math.min(a, b)) + values.reduce((a, b) => Math.max(a, b))) / 2 + 0
 }
 
-function asTile(object: TiledObject, cell: number, { tilesets, isIsometric }: ObjectSurroundings): TiledObject {
-  const tile = cell & TILE_BITS
+/** Gives a tile object the class, properties, size and alignment of its tile. */
+export function inheritFromTile(
+  object: TiledObject,
+  tilesets: readonly TiledTileset[],
+  isIsometric: boolean,
+): TiledObject {
+  const { tile = 0 } = object
   const tileset = tilesetOf(tilesets, tile)
   const described = tileset && tileIn(tileset, tile)
   // Old versions of Tiled give tile objects no size.
@@ -80,14 +91,11 @@ function asTile(object: TiledObject, cell: number, { tilesets, isIsometric }: Ob
   const y = height * (side('top', 'bottom') + (tileset?.offsetY ?? 0) / (described?.height || 1))
   return {
     ...object,
-    shape: 'tile',
     class: object.class || (described?.class ?? ''),
     // In an isometric map, the picture stands upright on the origin, and has no middle on the ground.
     centre: isIsometric ? { x: object.x, y: object.y } : placer(object, object.angle)(x, y),
     width,
     height,
     properties: { ...described?.properties, ...object.properties },
-    tile,
-    flips: flipsOf(cell),
   }
 }

@@ -7,18 +7,28 @@ import { findExport, findNamedFile, isJsonPath, pathFrom, type TiledFiles, witho
 import type { TiledTile, TiledTileset } from './tiled-map.ts'
 import { plainTile } from './tiles.ts'
 
-/** A JSON map skips an XML tileset that cannot be read, because games that predate the XML reader may supply one. */
-export function readTileset(entry: JsonReader, files: TiledFiles, isInXmlMap: boolean): TiledTileset {
+export interface TilesetReading {
+  readonly tileset: TiledTileset
+  /** The same tileset without its file if that is XML, and otherwise `tileset` itself. */
+  readonly withoutXml: TiledTileset
+}
+
+/** Unless `needsXml`, it skips an XML tileset that cannot be read, because games that predate the XML reader may supply one. */
+export function readTileset(entry: JsonReader, files: TiledFiles, needsXml: boolean): TilesetReading {
   const source = pathFrom('', entry.text('source', ''))
   const found = source === '' ? entry : findExport(files, source, 'tileset')
-  if (found !== undefined) return tilesetFrom(entry, source, found)
+  if (found !== undefined || isJsonPath(source)) {
+    const tileset = tilesetFrom(entry, source, found ?? findNamedFile(files, source, 'tileset'))
+    return { tileset, withoutXml: tileset }
+  }
+  const withoutXml = tilesetFrom(entry, source, undefined)
   try {
-    return tilesetFrom(entry, source, findNamedFile(files, source, 'tileset'))
+    return { tileset: tilesetFrom(entry, source, findNamedFile(files, source, 'tileset')), withoutXml }
   } catch (error) {
-    if (isInXmlMap || isJsonPath(source)) throw error
+    if (needsXml) throw error
     const problem = `The tileset ${shown(source)} is skipped, so only the ids of its tiles are available.`
     advise({ code: 'AMBIGUOUS_FILE', where: 'readTiled', problem, remedy: `It cannot be read: ${String(error)}` })
-    return tilesetFrom(entry, source, undefined)
+    return { tileset: withoutXml, withoutXml }
   }
 }
 

@@ -42,7 +42,7 @@ export function parseFile(file: unknown, kind: Kind, place: string): JsonReader 
   if (type !== kind)
     throw mapError(
       `The type of ${place} is ${shown(type)}.`,
-      `Give the ${kind}'s .${XML_EXTENSIONS[kind]} or .${EXTENSIONS[kind]} file here.`,
+      `Give the ${kind}'s .${EXTENSIONS[kind]} or .${XML_EXTENSIONS[kind]} file here.`,
     )
   return json
 }

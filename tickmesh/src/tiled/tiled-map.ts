@@ -151,6 +151,8 @@ export interface TiledTileset {
   readonly source: string
   /** False if the tileset's file was not supplied, or was skipped with a warning. Only the ids of its tiles are available then. */
   readonly loaded: boolean
+  /** True if tile objects lack something that they would inherit from it with the option `inheritFromXml`. */
+  readonly ignoredByObjects?: boolean
   /** Empty for an image collection, where each tile has its own image. */
   readonly image: string
   readonly imageWidth: number

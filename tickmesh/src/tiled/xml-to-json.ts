@@ -6,7 +6,7 @@ import { mapError, SAVE_AGAIN, shown } from './json-reader.ts'
 
 type Json = Record<string, unknown>
 
-/** The key that marks a converted map. */
+/** The key that marks a converted map or template. */
 export const FROM_XML = 'convertedFromXml'
 /** Enough for the deepest groups and classes that the reader accepts. */
 const MAX_DEPTH = 128
@@ -24,7 +24,12 @@ export function xmlToJson(text: string, place: string): Json {
   if (root.name === 'map') return { ...mapJson(root), [FROM_XML]: true }
   if (root.name === 'tileset') return { ...tilesetJson(root), type: 'tileset' }
   if (root.name === 'template')
-    return { type: 'template', ...part(root, 'tileset', attributesOf), ...part(root, 'object', objectJson) }
+    return {
+      type: 'template',
+      [FROM_XML]: true,
+      ...part(root, 'tileset', attributesOf),
+      ...part(root, 'object', objectJson),
+    }
   throw mapError(
     `The XML of ${place} is a ${shown(root.name)}, not a Tiled map, tileset or template.`,
     'Give a .tmx, .tsx or .tx file that Tiled has saved.',

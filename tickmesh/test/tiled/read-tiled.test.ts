@@ -252,7 +252,7 @@ describe('files', () => {
     ['nothing', undefined, /the map, but it is missing/],
     ['half a file', text.slice(0, 99), /damaged, or is no JSON/],
     ['UTF-16 as text', utf16().toString(), /Give its bytes/],
-    ['a tileset', tileset({ type: 'tileset' }), /"tileset"\. Give the map's \.tmx or \.tmj/],
+    ['a tileset', tileset({ type: 'tileset' }), /"tileset"\. Give the map's \.tmj or \.tmx/],
     ['an unknown compression', withData(bytesOf([1]), 'lzma'), /"lzma" of the layer "walls".*Tile Layer Format/],
     ['a short list', mapOf([tiles(SQUARE, { data: [1] })]), /has 1 cells, but its width and height make 4/],
     ['short data', withData(deflateSync(bytesOf([1])), 'zlib'), /has 1 cells/],

@@ -1,7 +1,7 @@
 import zlib from 'node:zlib'
 import { listenToAdvice } from '@tickmesh/shared/internal'
-import { objectsOf, readTiled, type TiledFiles, tileLayer, tileOf } from 'tickmesh/tiled'
-import { expect, onTestFinished, test } from 'vitest'
+import { objectsOf, readTiled, type TiledFiles, tileLayer, tileOf, toTiledJson, wallsOf } from 'tickmesh/tiled'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { HORIZONTAL, mapOf, objects, property, tiles, tileset } from './small-maps.ts'
 
 const STONES = `name="stones" tilewidth="16" tileheight="16" tilecount="16" columns="4">
@@ -112,6 +112,56 @@ test('a JSON map reads its XML tileset and template', () => {
   expect([tileOf(map, 13)?.animation, map.tilesets[0]?.offsetY]).toEqual([[{ tile: 13, durationMs: 90 }], 2])
 })
 
+describe('a JSON map with an XML tileset', () => {
+  const files = { 'a.tsx': TSX.replace('name="props"', 'name="props" objectalignment="center"') }
+  const chests = objects([
+    { id: 7, gid: 13, x: 50, y: 60, width: 40, height: 20 },
+    { id: 8, gid: HORIZONTAL + 13, x: 150, y: 60 },
+  ])
+  const json = naming('a.tsx', [tiles([[13]]), chests])
+  const declared = readTiled(json, { files, inheritFromXml: true })
+
+  test('keeps the objects and walls that it has without the file, and warns once of the difference', () => {
+    const warnings = listenToWarnings()
+    const [map, without] = [readTiled(json, { files }), readTiled(json)]
+    expect(map.layers).toStrictEqual(without.layers)
+    expect(wallsOf(map, 'things')).toEqual([{ x: 70, y: 50, width: 40, height: 20 }])
+    expect(wallsOf(map, 'things', { objects: (object) => object.class === 'chest', shapes: true })).toEqual([])
+    expect(readTiled(json, { files, inheritFromXml: false })).toEqual(map)
+    expect(warnings).toEqual([
+      expect.stringMatching(/"a.tsx".*inheritFromXml: true.*object 7 would get class "chest", properties.*centre/),
+    ])
+  })
+
+  test("gives Tiled's objects with `inheritFromXml`", () => {
+    expect(objectsOf(declared, { class: 'chest' })).toMatchObject([
+      { centre: { x: 52, y: 64 }, properties: { gold: 5 } },
+      { centre: { x: 151, y: 62 }, width: 20, height: 10 },
+    ])
+  })
+
+  test("gives Tiled's result to each call that throws without the file, also after the map was sent", () => {
+    listenToWarnings()
+    const map = JSON.parse(JSON.stringify(readTiled(json, { files })))
+    for (const layer of ['walls', 'things'])
+      for (const options of [{ property: 'gold' }, { shapes: true }]) {
+        expect(() => wallsOf(readTiled(json), layer, options)).toThrow('is needed')
+        expect(wallsOf(map, layer, options)).toEqual(wallsOf(declared, layer, options))
+        expect(wallsOf(map, layer, options)).not.toEqual([])
+      }
+    expect(tileOf(map, 13)).toEqual(tileOf(declared, 13))
+    expect(toTiledJson(map).tilesets).toEqual(toTiledJson(declared).tilesets)
+  })
+
+  test('needs no option if no object would inherit anything', () => {
+    const warnings = listenToWarnings()
+    const plain = naming('a.tsx', [objects([{ gid: 10, width: 4, height: 4 }, { width: 4 }])])
+    const files = { 'a.tsx': `<tileset ${STONES}</tileset>` }
+    expect(readTiled(plain, { files })).toEqual(readTiled(plain, { files, inheritFromXml: true }))
+    expect(warnings).toEqual([])
+  })
+})
+
 test('an object of an XML map overrides only what it names of its template', () => {
   const properties = [property('a', 'int', 1), property('b', 'int', 2)]
   const files = { 'pond.tj': { object: { name: 'pond', ellipse: true, width: 9, visible: false, properties } } }
@@ -137,7 +187,7 @@ test.each([
   ['an entity', '<!DOCTYPE tileset [<!ENTITY a "aaaa">]><tileset name="&a;"/>', /"a.tsx" declares entities/],
   ['an entity of an external DTD', '<!DOCTYPE tileset SYSTEM "a.dtd"><tileset name="&a;"/>', /malformed.*&a;/],
   ['other XML', '<svg/>', /is a "svg", not a Tiled/],
-  ['a map', tmx(''), /is "map". Give the tileset's \.tsx/],
+  ['a map', tmx(''), /is "map". Give the tileset's \.tsj or \.tsx/],
   ['a wrong number', '<tileset tilewidth="1,5"/>', /"tilewidth" of the tileset "a.tsx" is "1,5"/],
   ['a wrong property', TSX.replace('"5"', '"five"'), /"gold" is "five", which is no int/],
   ['deep nesting', `<tileset>${'<a>'.repeat(200)}${'</a>'.repeat(200)}</tileset>`, /nested more than 128/],
@@ -148,6 +198,7 @@ test.each([
 ])('a tileset file with %s fails an XML map, and a JSON map skips it with a warning', (_, file, message) => {
   const files = { 'a.tsx': file }
   expect(() => readTiled(tmx('<tileset firstgid="99" source="a.tsx"/>'), { files })).toThrow(message)
+  expect(() => readTiled(naming('a.tsx'), { files, inheritFromXml: true })).toThrow(message)
   expectSkipped(files, message)
 })
 
@@ -158,10 +209,15 @@ test('a JSON map skips an XML tileset that `files` cannot find, but not a damage
     expect(() => readTiled(naming(source), { files: { 'a.tsj': '{' } })).toThrow('is damaged')
 })
 
-function expectSkipped(files: TiledFiles, why: RegExp): void {
-  const json = naming('a.tsx', [objects([{ gid: 13, width: 4, height: 4 }])])
+function listenToWarnings(): string[] {
   const warnings: string[] = []
   onTestFinished(listenToAdvice(({ problem, remedy }) => warnings.push(`${problem} ${remedy}`)))
+  return warnings
+}
+
+function expectSkipped(files: TiledFiles, why: RegExp): void {
+  const json = naming('a.tsx', [objects([{ gid: 13, width: 4, height: 4 }])])
+  const warnings = listenToWarnings()
   expect(readTiled(json, { files })).toEqual(readTiled(json))
   expect(warnings).toEqual([expect.stringMatching(why)])
   expect(warnings[0]).toContain('"a.tsx" is skipped')
