@@ -4,7 +4,7 @@ import { dirname } from 'node:path'
 import { DEFAULT_DATABASE } from '@tickmesh/server/database'
 import { FLAG, readArguments, TEXT } from '../commands/command-line.ts'
 import { buildWarning } from '../commands/deploy/dockerfile.ts'
-import { dockerignore } from '../commands/deploy/dockerignore.ts'
+import { dockerignore, ignoredClientWarning } from '../commands/deploy/dockerignore.ts'
 import { compose, fly, railway, render } from '../commands/deploy/hosting-providers.ts'
 import { zipPage } from '../commands/deploy/page-zip.ts'
 import { startVariables } from '../commands/deploy/parse-start-script.ts'
@@ -49,8 +49,8 @@ export async function run(args: readonly string[]): Promise<number> {
   const { files, steps, table } = host.write(planOf(project, values, existing))
   const all = { ...dockerignore(project), ...files }
   writeFiles(all, values.force === true)
-  const warning = buildWarning(project)
-  if (warning !== undefined) console.warn(warning)
+  for (const warning of [buildWarning(project), ignoredClientWarning(project)])
+    if (warning !== undefined) console.warn(warning)
   if (startVariables(project.packageFile.scripts?.start) === undefined)
     console.warn(
       'The Dockerfile runs "tickmesh start", not your script "start". For your own server, change its last line.',

@@ -10,7 +10,7 @@ import { parse as parseYaml } from 'yaml'
 import { copyAsDocker, parseDockerfile } from '../../../scripts/rigs/carried-out-dockerfile.ts'
 import { IpRangeSet, originalAddress, withTrustedHeader } from '../../../server/src/connections/ip-range-set.ts'
 import { buildWarning, dockerfile } from '../../src/commands/deploy/dockerfile.ts'
-import { checkIgnoreCopy, dockerignore } from '../../src/commands/deploy/dockerignore.ts'
+import { checkIgnoreCopy, dockerignore, ignoredClientWarning } from '../../src/commands/deploy/dockerignore.ts'
 import { sortSettings } from '../../src/commands/deploy/forwarded-settings.ts'
 import { compose, fly, railway, render } from '../../src/commands/deploy/hosting-providers.ts'
 import { beyondItchLimits } from '../../src/commands/deploy/page-zip.ts'
@@ -262,6 +262,24 @@ it("outside a workspace, the author's .dockerignore keeps its lines, and brings 
   expect(files.filter((name) => existsSync(join(context, name)))).toEqual(['map.json', 'public/demo.tickmesh'])
   expect(text).toMatch(/^# Mine\nkeys\.json\n/)
   expect(dockerignore(game)).toEqual({ '.dockerignore': text })
+})
+
+it("a .dockerignore keeps the line for an own client's folder, and the warning's advice brings the folder back", async () => {
+  const ownClient = { clientDir: 'dist', serverDir: 'dist-server' }
+  const game = project({ ownClient }, { 'dist/index.html': '' })
+  async function deploy(own: string): Promise<{ text: string; hasPage: boolean; warning: string | undefined }> {
+    writeFileSync(join(game.folder, '.dockerignore'), own)
+    const text = dockerignore(game)['.dockerignore'] ?? ''
+    writeFileSync(join(game.folder, '.dockerignore'), text)
+    const context = mkdtempSync(join(root, 'context-'))
+    await copyAsDocker(game.folder, '.', context)
+    return { text, hasPage: existsSync(join(context, 'dist/index.html')), warning: ignoredClientWarning(game) }
+  }
+  const first = await deploy('dist\n')
+  expect(first).toMatchObject({ hasPage: false, warning: expect.stringContaining('add the line "!dist"') })
+  expect(first.text).toMatch(/^dist\n/)
+  for (const own of [`${first.text}!dist\n`, 'dist\n!dist/index.html\n', ''])
+    expect(await deploy(own)).toMatchObject({ hasPage: true, warning: undefined })
 })
 
 describe("in a workspace, the author's .dockerignore", () => {

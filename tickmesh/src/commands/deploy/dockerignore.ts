@@ -35,11 +35,22 @@ export function dockerignore(project: Project): Record<string, string> {
 
 /** Puts `ours` after the author's lines, so that no exception brings a secret back. A second run changes nothing. */
 function extendOwn(folder: string, ours: readonly string[]): string[] {
-  // An earlier run may have written `dist`, which can now be an own client's folder.
-  const isKept = (line: string) => line !== '' && line !== 'dist' && !ours.includes(line)
+  const isKept = (line: string) => line !== '' && !ours.includes(line)
   const recordings = ignoredRecordings(folder, '', ownLines(folder, '').filter(isKept))
   const kept = readLines(join(folder, OWN)).filter((line) => isKept(line) && !recordings.includes(line))
   return [...kept, ...ours, ...recordings]
+}
+
+/** An own client's folder may have files that no build writes. Only the author knows, so the line that ignores it stays. */
+export function ignoredClientWarning(project: Project): string | undefined {
+  const { folder, workspace = folder, ownClient: { clientDir } = {} } = project
+  if (clientDir === undefined) return undefined
+  const game = pathInContext(project)
+  const own = ownLines(workspace, game)
+  const path = game + clientDir
+  const line = own.findLast((line) => matcherOf(line).test(path) || line.startsWith(`!${path}/`))
+  if (line === undefined || isException(line)) return undefined
+  return `Your ${OWN} leaves out ${clientDir}, so the image has only what your script "build" writes there. If that folder has other files, such as an index.html that you wrote, add the line "!${clientDir}" to the end of the game's ${OWN}, and run this command again with --force.`
 }
 
 /** Throws if the author's lines have changed since they were copied. Returns a warning if there is no copy to compare. */
