@@ -24,7 +24,7 @@ export const HOW_TO_DECLARE = `If another bundler builds your client, name its o
   npm pkg set tickmesh.clientDir=dist
 If another host serves the client:
   npm pkg set tickmesh.clientDir=false --json
-See node_modules/tickmesh/docs/manual/bundlers.md`
+See node_modules/tickmesh/docs/manual/own-bundler.md`
 
 /** Returns undefined if Vite builds the client. Throws if the declaration is wrong, or would publish the server. */
 export function ownClient(root = ''): OwnClient | undefined {

@@ -46,6 +46,7 @@ it.each<[object, string]>([
   [{ clientDir: 'false' }, 'without quotes'],
   [{ clientDir: 'dist', serverdir: 'out' }, 'the only keys are'],
   [{ serverDir: 'out' }, 'npm pkg set tickmesh.clientDir=dist'],
+  [{ serverDir: 'out' }, 'docs/manual/own-bundler.md'],
   [{ clientDir: false, browserBundle: true }, 'needs a folder'],
 ])('%j is refused', (declared, text) => {
   expect(() => ownClient(project(declared))).toThrow(text)
