@@ -251,6 +251,15 @@ it("each host builds a game in a workspace from the workspace's root", () => {
   expect(() => dockerfile(project({ ...given, folder: join(workspace, 'a b') }), false)).toThrow('cannot name "a b"')
 })
 
+it.each([
+  ['package-lock.json', '../a-1.tgz', /\n {2}(cp|copy) \.\..a-1\.tgz \.\n {2}npm add tickmesh@file:a-1\.tgz$/],
+  ['pnpm-lock.yaml', '../my files/a.tgz', / "\.\..my files.a\.tgz" \.\n {2}pnpm add tickmesh@file:a\.tgz$/],
+  ['package-lock.json', '../tickmesh', /\(npm pack\)/],
+])('with %s, the error for a dependency on %s says how to bring it in', (lock, path, advice) => {
+  const packageFile = { dependencies: { tickmesh: `file:${path}` } }
+  expect(() => dockerfile(project({ packageFile }, { [lock]: '' }), false)).toThrow(advice)
+})
+
 it("outside a workspace, the author's .dockerignore keeps its lines, and brings back no secret", async () => {
   const files = ['.env', 'keys.json', 'map.json', 'public/demo.tickmesh', 'public/drafts/b.tickmesh']
   const own = '# Mine\r\nkeys.json\r\n!.env\r\npublic/drafts\r\n'

@@ -1,7 +1,7 @@
 /** Writes the Dockerfile of a game. All hosts build it. */
 
 import { existsSync, readFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { basename, join, normalize, resolve } from 'node:path'
 import { LOCK_FILES } from '@tickmesh/server/internal'
 import { findCommand, type PackageFile, readPackageFile } from '../../project/package-file.ts'
 import { ProjectError } from '../../project/project-error.ts'
@@ -150,9 +150,20 @@ function checkDependencies({ folder, workspace, packageFile }: Project): void {
     if (workspace !== undefined && /^(?:workspace:|(?:\w+:)?\.\.)/.test(source) && contains(workspace, path)) continue
     if (/^(?:workspace:|(?:file:|link:|portal:)?(?:\.\.[/\\]|~?[/\\]|[a-z]:[/\\]))/i.test(source))
       throw new ProjectError(
-        `"${name}" comes from ${source}, but a host gets only this ${workspace === undefined ? 'folder' : 'workspace'}. Put the package here as a packed file (npm pack), and install that file.`,
+        `"${name}" comes from ${source}, but a host gets only this ${workspace === undefined ? 'folder' : 'workspace'}. ${howToBringIn(name, source, workspace ?? folder)}`,
       )
   }
+}
+
+/** `root` has the lock file. */
+function howToBringIn(name: string, source: string, root: string): string {
+  if (!/\.(?:tgz|tar\.gz)$/.test(source))
+    return 'Put the package here as a packed file (npm pack), and install that file.'
+  const file = source.replace(/^file:/, '')
+  const [manager] = LOCK_FILES.find(([, lock]) => existsSync(join(root, lock))) ?? ['npm']
+  const quoted = (text: string) => (/^[\w@+:~./\\-]+$/.test(text) ? text : `"${text}"`)
+  const copy = process.platform === 'win32' ? `copy ${quoted(normalize(file))}` : `cp ${quoted(file)}`
+  return `Copy the file here, and install the copy:\n\n  ${copy} .\n  ${manager} add ${quoted(`${name}@file:${basename(file)}`)}`
 }
 
 /** Returns the package manager, and its arguments to install from the lock file. */
