@@ -27,10 +27,19 @@ const SUSPENDED_MS = 20_000
 const GOOD_MS = 3_000
 /** A room counts its throws anew after 10 s. */
 const FORGIVEN_MS = 10_500
+/** A culprit stays out for up to 5 minutes, and its throws count for one more. */
+const STRIKES_MS = 365_000
 const LOOK_MS = 50
 
 const coreOf = ({ machines }: RunFeatureContext, id: string) =>
   ownerOf(machines, id)?.process?.played.host.runner.roomNamed(id)
+
+/** Whether earlier throws of players' steps still count, so that the manual lets the next one remove a player. */
+function hasStrikes(stage: RunFeatureContext, id: string): boolean {
+  if (!stage.failures.keepsFailing(id)) return false
+  const drops = coreOf(stage, id)?.parts.culprits.drops ?? []
+  return drops.some(({ culprit }) => culprit.kind === 'step' && culprit.player !== undefined)
+}
 
 /** Whether the run has yet to deploy its one fix, without which a suspended room would wait for three minutes. */
 export function needsFix(stage: RunFeatureContext): boolean {
@@ -67,6 +76,7 @@ export async function runThrowTrials(stage: RunFeatureContext, seed: number, hos
   }
 
   if (failures.counts.thrown > 1) await passUntil(time, time.now() + FORGIVEN_MS)
+  await expect('throws are not forgotten', STRIKES_MS, () => !rooms.some((id) => hasStrikes(stage, id)))
   for (const id of rooms) failures.doomed.add(id)
   await expect('room did not run a step', BACK_MS.afterThrow, () => failures.doomed.size === 0)
   await expect('players are not back after a throw', BACK_MS.afterThrow, playsOn())
