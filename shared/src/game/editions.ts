@@ -205,7 +205,7 @@ const FIFTH: EditionDefaults = {
   webRtcNeedsLoss: true,
 }
 
-/** Editions 1 to 4 have the defaults of the releases 0.4.0 to 0.7.0. */
+/** Editions 1 to 5 have the defaults of the releases 0.4.0 to 0.8.0. */
 export const EDITIONS: Readonly<Record<number, EditionDefaults>> = {
   1: FIRST,
   2: SECOND,
