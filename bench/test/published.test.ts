@@ -76,7 +76,7 @@ it('a crashed part is named in each of its tables, and listed for repeating', ()
 it('the saved result of one part rewrites only its own block and headline, however often', () => {
   const { root, read } = copyOfDocs()
   const rest = () =>
-    read('README.md').replace(/^(\| \[Download|The networks).*/gm, '') +
+    read('README.md').replace(/^(\| \[Download|\[The benchmarks).*/gm, '') +
     read(SERVERS).replace(/<!-- figures peers -->.*?<!--/s, '')
   const before = rest()
   const file = new URL('new/figures.json', root)

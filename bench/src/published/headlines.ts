@@ -9,6 +9,43 @@ import { LEFT_OUT } from './sources.ts'
 /** Returns a page of docs/benchmarks, or only one of its blocks. */
 type ReadPage = (page: string, block?: string) => string
 
+/** What a player feels, against Colyseus. The last row is a network on which Tickmesh loses. */
+export function feelTable(read: ReadPage): string {
+  const page = read('networks')
+  function figure(row: string, column: string, table?: string): string {
+    const value = findCell(page, row, column, table)?.split(' (')[0]
+    if (value === undefined) throw new Error(`The README quotes "${column}" of "${row}", which networks.md lacks.`)
+    return value
+  }
+  const simulated = (network: string) =>
+    ['Tickmesh', 'Colyseus, 100', 'Colyseus, 50'].map((who) => {
+      const row = `\`${network}\` | ${who}`
+      return `${figure(row, 'key to other screen, mean, ms')} ms, ${figure(row, 'hits, %')} %`
+    })
+  const replayed = (recording: string) =>
+    ['Tickmesh', 'Colyseus, 100 ms', 'Colyseus, 50 ms'].map((who) =>
+      figure(`\`${recording}\``, who, 'recording').replace(/(.*) at (.*)/, '$2, $1'),
+    )
+  const upload = (who: string) => figure(`\`clean\` | ${who}`, 'up')
+  const guessed = (network: string) =>
+    `${figure(`\`${network}\` | Tickmesh`, 'misplaced hits, %')} % of hits strike where a stalled rival was only drawn`
+  const rows = [
+    [
+      'clean, 40 ms round trip',
+      ...simulated('clean'),
+      `${upload('Tickmesh')} B/s of upload, not ${upload('Colyseus')}`,
+    ],
+    ['2 % packet loss', ...simulated('loss'), guessed('loss')],
+    ['LTE', ...simulated('lte'), guessed('lte')],
+    [
+      'outages of seconds',
+      ...replayed('5g-rural'),
+      '[it loses here](docs/benchmarks/networks.md#where-tickmesh-loses)',
+    ],
+  ]
+  return tableText(['network', 'Tickmesh', 'Colyseus', 'Colyseus, with half its buffer', 'what it costs'], rows)
+}
+
 export function headlinesTable(read: ReadPage): string {
   const machines = new Set<string>()
   const figuresOf = (page: string, block?: string, table?: string) => {
@@ -28,33 +65,16 @@ export function headlinesTable(read: ReadPage): string {
   const kills = figuresOf('cluster', 'shard-kills')
   const failover = figuresOf('cluster', 'failover')
   const setups = figuresOf('cluster', 'setups')
-  const networks = figuresOf('networks')
   const size = (client: string) => figuresOf('servers')(client, 'kB, gzipped', 'kB')
-  const latency = (row: string) => networks(row, 'key to other screen, mean, ms', 'ms')
-  const upload = (row: string) => networks(row, 'up', 'B/s')
-  const onLte = (who: string) => `${latency(`\`lte\` | ${who}`)}, ${networks(`\`lte\` | ${who}`, 'hits, %', '%')}`
-  const misplaced = networks('`lte` | Tickmesh', 'misplaced hits, %', '%')
   const rows = [
     [
-      "[From a key to a rival's screen](docs/benchmarks/networks.md#against-colyseus) on a clean network",
-      latency('`clean` | Tickmesh'),
-      `Colyseus: ${latency('`clean` | Colyseus, 100')}, tuned ${latency('`clean` | Colyseus, 50')}`,
-      `${upload('`clean` | Tickmesh')} of upload against ${upload('`clean` | Colyseus, 100')}`,
-    ],
-    [
-      '[The same on LTE](docs/benchmarks/networks.md#against-colyseus), and the shots that hit',
-      onLte('Tickmesh'),
-      `Colyseus: ${onLte('Colyseus, 100')}; tuned ${onLte('Colyseus, 50')}`,
-      `${misplaced} of hits strike a guessed position. [Outages of seconds](docs/benchmarks/networks.md#where-tickmesh-loses) favour Colyseus`,
-    ],
-    [
-      '[Players on one core](docs/benchmarks/starters.md): the shooter `strike`, as deployed',
+      '[Players on one core](docs/benchmarks/starters.md) in the shooter `strike`, with WebRTC and crash recovery',
       held('`strike`', 'players', ''),
-      `\`crates\`, with 3D physics: ${held('`crates`', 'players', '')}`,
+      `the starter \`crates\`, with 3D physics: ${held('`crates`', 'players', '')}`,
       `${held('`strike`', 'memory, MB', 'MB')}, at ${held('`strike`', '% of a core', '%')} of the core`,
     ],
     [
-      '[Players on one core](docs/benchmarks/servers.md#against-a-server-written-by-hand): a bare game, a snapshot every tick',
+      '[Players on one core](docs/benchmarks/servers.md#against-a-server-written-by-hand) in a bare game, with a snapshot every tick',
       load('Tickmesh on ws', 'players on one core', ''),
       `hand-written: ${load('hand-written on ws', 'players on one core', '')}, and more [on uWebSockets.js](docs/benchmarks/servers.md#ws-or-uwebsocketsjs)`,
       `${load('Tickmesh on ws', 'memory, MB', 'MB')} against ${load('hand-written on ws', 'memory, MB', '')}`,
@@ -79,9 +99,10 @@ export function headlinesTable(read: ReadPage): string {
     ],
   ]
   const table = tableText(
-    ['what', 'Tickmesh', 'compared with', 'the price'],
+    ['what', 'Tickmesh', 'compared with', 'what it costs'],
     rows.map(([what = '', figure, ...rest]) => [what, `**${figure}**`, ...rest]),
   )
   const incomplete = table.includes('†') ? ' † Some runs were invalid: see the page.' : ''
-  return `${table}\n\nThe networks are simulated, and Tickmesh's buffers were tuned on them. Servers ran without [a TLS proxy](docs/operations/sizing.md#the-tls-proxy), on ${[...machines].join(' or ')}.${incomplete}`
+  const all = '[The benchmarks](docs/benchmarks/index.md) have all figures, with their ranges, methods and commands.'
+  return `${table}\n\n${all} These servers ran without [a TLS proxy](docs/operations/sizing.md#the-tls-proxy), on ${[...machines].join(' or ')}.${incomplete}`
 }

@@ -1,4 +1,4 @@
-/** Draws the README's chart from the same figures as the table of other frameworks. */
+/** Draws a chart from the same figures as the table of other frameworks. */
 import type { CostFigure, CostRow } from '../peers/workloads/cost-table.ts'
 import { NO_FIGURE, numberText } from './cells.ts'
 import { costSpread, serversOf } from './peer-tables.ts'

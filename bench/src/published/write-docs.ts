@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { largeRoomTable, loadTable, setupsTable, startersTables } from './capacity-tables.ts'
 import { correctionsTable } from './corrections-table.ts'
 import { duelSummary } from './duel-summary.ts'
-import { headlinesTable } from './headlines.ts'
+import { feelTable, headlinesTable } from './headlines.ts'
 import { PART_NAMES } from './parts.ts'
 import { failoverTable, fullRestartTable, restartTable, shardKillsTable } from './pause-tables.ts'
 import { peersTables } from './peer-tables.ts'
@@ -33,6 +33,7 @@ const BLOCKS: readonly (readonly [file: string, name: string, render: (sources: 
   ['docs/benchmarks/cluster.md', 'setups', setupsTable],
 ]
 const HEADLINES = ['README.md', 'headlines'] as const
+const FEEL = ['README.md', 'feel'] as const
 const END = '<!-- /figures -->'
 
 /** Omits blocks that need an unmeasured part, so that `--only` in a fresh clone erases no published figure. */
@@ -54,16 +55,17 @@ export function renderBlocks(results: Results) {
 export function writeDocs(root: URL, results: Results): void {
   for (const { file, name, text } of renderBlocks(results).blocks) writeBlock(root, file, name, text)
   if (results.peers) writeFileSync(new URL('docs/pictures/peers.svg', root), peersChart(new Sources(results)))
-  const headlines = headlinesTable((page, block) => {
+  const read = (page: string, block?: string) => {
     const file = `docs/benchmarks/${page}.md`
     return block === undefined ? readFileSync(new URL(file, root), 'utf8') : splitPage(root, file, block).inside
-  })
-  writeBlock(root, ...HEADLINES, headlines)
+  }
+  writeBlock(root, ...FEEL, feelTable(read))
+  writeBlock(root, ...HEADLINES, headlinesTable(read))
 }
 
 /** Throws if a page has lost a marker. */
 export function checkMarkers(root: URL): void {
-  for (const [file, name] of [...BLOCKS, HEADLINES]) splitPage(root, file, name)
+  for (const [file, name] of [...BLOCKS, FEEL, HEADLINES]) splitPage(root, file, name)
 }
 
 function writeBlock(root: URL, file: string, name: string, text: string): void {
