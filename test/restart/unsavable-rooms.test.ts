@@ -1,7 +1,8 @@
 // @module-tag long
 /** A room whose own state cannot be saved is saved from its last record, with what it has answered and paid. In virtual time. */
-import { defineGame, int, list, SeededRandom, serverOnly } from 'tickmesh'
+import { defineCharacter, defineGame, int, level, list, SeededRandom, serverOnly } from 'tickmesh'
 import { assert, describe, expect, it } from 'vitest'
+import { unpackNotes } from '../../server/src/room/backup/state-change-codec.ts'
 import { goldRig, KINDS } from './gold-rig.ts'
 
 const TOO_MANY_BYTES = 4_300_000
@@ -19,11 +20,18 @@ function addCrates(room, count) {
  * Ann has sold for 10 and put 1 into the chest. Both are answered, but neither is saved, and the bank is down.
  * `onLeave` banks her bag, so an audit also shows whether the last hooks count.
  */
-async function answered({ edition = 4, hasOpaque = false, rules: more = {}, isCut = false } = {}) {
+async function answered({
+  edition = 4,
+  hasOpaque = false,
+  rules: more = {},
+  isCut = false,
+  hasOutbox = true,
+  hasLevel = false,
+} = {}) {
   const kinds = { ...KINDS['a persistent world'], ...KINDS['saved fields'] }
   const gold = goldRig({ edition, rules: { ...kinds, ...more } })
   const { rig, definition, toServer, rules, bugs, enter } = gold
-  const faults = { isCut: false, failsToSave: false, bytes: 1 }
+  const faults = { isAway: false, isCut: false, losesReplies: false, failsToSave: false, bytes: 1 }
   const due = []
   rules.onTick = (room) => room.id === 'den' && due.shift()?.(room)
   const opaque = {
@@ -32,15 +40,28 @@ async function answered({ edition = 4, hasOpaque = false, rules: more = {}, isCu
     load() {},
   }
   const version = (changes) =>
-    defineGame({ ...definition, ...(hasOpaque && { opaque }), entities, messages: { toServer }, ...changes })
+    defineGame({
+      ...definition,
+      ...(hasOpaque && { opaque }),
+      ...(hasLevel && { level: level() }),
+      entities,
+      messages: { toServer },
+      ...changes,
+    })
   const game = version({ build: 'one' })
   const line = (store) => ({
-    ask: (name, asked, done) => (faults.isCut && name === 'save' ? done({ ok: false }) : store.ask(name, asked, done)),
+    ask(name, asked, done) {
+      if (!hasOutbox && /effect/i.test(name)) return done({ ok: false, problem: 'old' })
+      if (faults.isAway) return done({ ok: false })
+      if (faults.isCut && name === 'save') return done({ ok: false })
+      store.ask(name, asked, faults.losesReplies && name === 'save' ? () => done({ ok: false }) : done)
+    },
   })
   const start = (changes) => gold.start({ game, line, ...changes })
   const first = start()
   const ann = await enter('ann', 'den', game)
   await rig.run(1_500)
+  await rig.run(5_000, () => hasOutbox || rig.events().includes('outbox-missing'))
   bugs.bankIsDown = true
   faults.isCut = isCut
   for (const what of ['sell', 'stash']) await ann.ask(what)
@@ -48,7 +69,7 @@ async function answered({ edition = 4, hasOpaque = false, rules: more = {}, isCu
   const ended = (server = first) => rig.run(15_000, () => !server.host.rooms.has('den'))
   /** Ann's gold, the chest, and the bank, once all faults are gone. */
   async function audit(server = first, of = game) {
-    Object.assign(faults, { isCut: false, failsToSave: false, bytes: 1 })
+    Object.assign(faults, { isCut: false, losesReplies: false, failsToSave: false, bytes: 1 })
     bugs.bankIsDown = false
     const bag = await gold.bagOf('ann', of)
     await enter('cid', 'den', of)
@@ -218,4 +239,152 @@ describe.each([
     const third = gold.start()
     expect([await gold.audit(third), rig.events().includes('match-not-saved')]).toEqual([KEPT, false])
   })
+})
+
+describe('without an outbox', () => {
+  it.each([
+    ['restores', { build: 'one' }, {}],
+    ['refuses', { build: 'two' }, { upgrade: false }],
+  ])(
+    'a server that %s the ended match pays the effects of a fallback save that has arrived',
+    async (_, changes, more) => {
+      const gold = await answered({ hasOpaque: true, hasOutbox: false })
+      gold.faults.bytes = TOO_MANY_BYTES
+      await gold.ended()
+      await gold.rig.run(1_000)
+      gold.first.kill()
+      gold.faults.bytes = 1
+      const game = gold.version(changes)
+      const second = gold.start({ game, rules: { ...gold.rules, ...more } })
+      await gold.rig.finish(second.keeper.ready())
+      await gold.rig.run(3_000)
+      expect(await gold.audit(second, game)).toEqual(KEPT)
+    },
+  )
+
+  it('the next server pays an effect that `onDispose` has queued after the last save', async () => {
+    const waiting = []
+    async function onDispose(room) {
+      await new Promise((resolve) => waiting.push(resolve))
+      room.effect('deposit', 7)
+    }
+    const gold = await answered({ hasOutbox: false, rules: { onLeave() {}, onDispose } })
+    gold.due.push((room) => room.close())
+    await gold.ended()
+    await gold.rig.run(2_000)
+    waiting[0]()
+    await gold.rig.run(500)
+    gold.first.kill()
+    const second = gold.start()
+    await gold.rig.finish(second.keeper.ready())
+    await gold.rig.run(3_000)
+    gold.bugs.bankIsDown = false
+    await gold.rig.run(10_000)
+    expect(await gold.audit(second)).toEqual([89, 1, 17])
+  })
+})
+
+it('a deploy that migrates saved fields keeps the answers if its first tick and `opaque.save` throw', async () => {
+  const gold = await answered({ hasOpaque: true, isCut: true, rules: { lasting: false } })
+  gold.first.kill()
+  void gold.ann.client.leave()
+  const character = defineCharacter({ initial: { gold: 100 }, migrations: [(old) => ({ gold: old.gold * 2 })] })
+  function onRestore({ id }) {
+    if (id !== 'den') return
+    gold.faults.failsToSave = true
+    assert.fail('a mistake')
+  }
+  const messages = { ...gold.rules.messages, look: (_room, player) => ({ ...character.of(player) }) }
+  const game = gold.version({ build: 'two' })
+  gold.faults.isCut = false
+  const second = gold.start({ game, rules: { ...gold.rules, character, messages, onRestore, onLeave() {} } })
+  await gold.rig.finish(second.keeper.ready())
+  await gold.rig.run(60_000, () => gold.faults.failsToSave)
+  await gold.ended(second)
+  expect(await gold.audit(second, game)).toEqual([178, 0, 10])
+})
+
+it.each([
+  ['arrives unconfirmed', { losesReplies: true }],
+  ['does not arrive', { isCut: true }],
+])('a leaver is paid once if the save that frees her %s, and the room then fails', async (_, outage) => {
+  const gold = await answered({ hasOpaque: true })
+  const bob = await gold.enter('bob', 'den', gold.game)
+  Object.assign(gold.faults, outage)
+  void gold.ann.client.leave()
+  await gold.rig.run(500)
+  await bob.ask('stash')
+  gold.faults.failsToSave = true
+  await gold.ended()
+  const [bag, chest] = await gold.audit()
+  await gold.rig.run(20_000, () => gold.banked() >= 99)
+  expect([bag, chest, gold.banked(), await gold.bagOf('bob', gold.game)]).toEqual([0, 2, 99, 99])
+})
+
+it.each([
+  ['the room', () => ({})],
+  ['a character', (player) => ({ player })],
+])('an unsaved effect that answers to %s is handled once', async (_, optionsOf) => {
+  const gold = await answered({ edition: 5, hasOpaque: true, isCut: true, rules: { onLeave() {} } })
+  const { rules, bugs, faults } = gold
+  gold.first.kill()
+  void gold.ann.client.leave()
+  const second = gold.start({
+    rules: {
+      ...rules,
+      effects: { ...rules.effects, order: () => assert(!bugs.bankIsDown) },
+      answers: { order: (room) => room.setAttributes({ chest: room.attributes.chest + 100 }) },
+      messages: { ...rules.messages, pay: (room, player) => room.effect('order', null, optionsOf(player)) },
+    },
+  })
+  faults.isCut = false
+  await gold.rig.finish(second.keeper.ready())
+  await gold.rig.run(3_000)
+  const ann = await gold.enter('ann', 'den', gold.game)
+  faults.isCut = true
+  await ann.ask('pay')
+  faults.failsToSave = true
+  await gold.ended(second)
+  Object.assign(faults, { isCut: false, failsToSave: false })
+  bugs.bankIsDown = false
+  await gold.rig.run(2_000)
+  await gold.enter('ann', 'den', gold.game)
+  await gold.rig.run(3_000)
+  expect(await gold.audit(second)).toEqual([89, 101, 10])
+})
+
+it.each([
+  ['saves from its last record', false, KEPT],
+  ['reverts with its effects if a character was taken', true, [100, 0, 0]],
+])('a room that was cut off for 20 s %s', async (_, isTaken, result) => {
+  const gold = await answered({ hasOpaque: true, isCut: true })
+  Object.assign(gold.faults, { isAway: true, failsToSave: true })
+  await gold.ended()
+  gold.faults.failsToSave = false
+  const other = gold.start({ line: (store) => store, volumeOf: { index: 1 } })
+  await gold.rig.run(20_000)
+  if (isTaken) expect(await gold.bagOf('ann', gold.game)).toBe(100)
+  Object.assign(gold.faults, { isAway: false, isCut: false })
+  await gold.rig.run(3_000)
+  expect(await gold.audit(other)).toEqual(result)
+})
+
+it('a checkpoint is saved with its level', async () => {
+  const gold = await answered({
+    hasOpaque: true,
+    hasLevel: true,
+    rules: { onCreate: (room) => room.setLevel({ wall: 7 }) },
+  })
+  gold.faults.failsToSave = true
+  await gold.ended()
+  expect([await gold.audit(), gold.first.host.rooms.get('den').level]).toEqual([KEPT, { wall: 7 }])
+})
+
+it('Tickmesh 0.7.0, which would pay the effects without the fallback save, knows no save of such a copy', async () => {
+  const gold = await answered({ hasOpaque: true, isCut: true })
+  const { backup } = gold.first.host.runner.roomNamed('den')
+  gold.faults.bytes = TOO_MANY_BYTES
+  await gold.ended()
+  // That release reads no `knownWithOutbox`. The database refuses a save that knows none.
+  expect(unpackNotes(backup.copied().notes).findLast(([kind]) => kind === 'run')[2]).toEqual([])
 })

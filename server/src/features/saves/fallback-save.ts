@@ -12,7 +12,7 @@ import { PIECE_BYTES } from '../../room/state/orphaned-data-state.ts'
 import { OWNED_EFFECTS } from '../../room/state/owned-effects-state.ts'
 import type { ResumeContext, Rows, StateNote, StateOwner } from '../../room/state/replicated-state-api.ts'
 import { ReplicatedTable, type Table } from '../../room/state/replicated-table.ts'
-import { FALLBACK, RUN, SAVED_ROWS } from '../../room/state/save-session-state.ts'
+import { FALLBACK, knownSavesOf, RUN, SAVED_ROWS } from '../../room/state/save-session-state.ts'
 import { COUNT, STRING } from '../../room/state/state-change-validators.ts'
 import type { Content } from '../../store/store-api.ts'
 
@@ -50,9 +50,11 @@ export class FallbackSave implements StateOwner {
     this.#ticks = ticks
   }
 
-  keep({ tick, stateTables, contents }: PreparedSave): void {
+  /** `sentAs`: the id of the last save that writes this fallback. The fence must accept a repeat, or its effects are lost. */
+  keep({ tick, stateTables, contents }: PreparedSave, sentAs?: string): void {
     const notesOf = <Row>(state: Table<Row>) => stateTables.rowsOf(state).map(state.noteOf)
-    const notes = packNotes([notesOf(RUN), notesOf(SAVED_ROWS), notesOf(EFFECTS), notesOf(OWNED_EFFECTS)].flat())
+    const session = sentAs === undefined ? [notesOf(RUN), notesOf(SAVED_ROWS)] : sentNotes(stateTables, sentAs)
+    const notes = packNotes([...session, notesOf(EFFECTS), notesOf(OWNED_EFFECTS)].flat())
     const rows = [...contents].map(([key, content]) => ({ key, ...content }))
     const bytes = encodeControl({ tick, notes, rows }, LIMITS)
     this.#clear()
@@ -74,6 +76,14 @@ export class FallbackSave implements StateOwner {
     this.#tick = arrival.match.tick
     this.#table.adopt(arrival)
   }
+}
+
+/** The save session and its rows, once the save `id` may have freed them. */
+function sentNotes(copy: Rows, id: string): StateNote[][] {
+  const runs = copy
+    .rowsOf(RUN)
+    .map((run) => ({ ...run, known: [...knownSavesOf(run), id], knownWithOutbox: undefined }))
+  return [runs.map(RUN.noteOf), copy.rowsOf(SAVED_ROWS).map((row) => SAVED_ROWS.noteOf({ ...row, isLeft: true }))]
 }
 
 /** Returns undefined if the copy has no fallback, or a damaged one. */

@@ -121,7 +121,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         capture: () => (this.isWaking || match.tick === 0 ? undefined : this.#world?.checkpoint()),
         answerTick: () => parts.commit?.answerTick ?? 0,
         onStopped: (cause) => {
-          this.#keepFallback()
+          this.#keepFallback(this.#prepareFallback())
           this.#world?.checkpointsStopped(cause)
         },
       })
@@ -289,15 +289,23 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
       return void this.run.finish('elsewhere')
     }
     const isFrozen = this.#freeze()
-    this.lastSave = this.run.finish(isFrozen ? 'saving' : 'dropping', true, isFrozen ? undefined : this.#keepFallback())
+    const fallback = isFrozen ? undefined : this.#prepareFallback()
+    this.lastSave = this.run.finish(isFrozen ? 'saving' : 'dropping', true, fallback)
+    this.#keepFallback(fallback)
   }
 
-  /** Gives the copies a save of the last record, unless the database has that tick. */
-  #keepFallback(): PreparedSave | undefined {
+  /** Returns a save of the last record, unless the database has that tick. */
+  #prepareFallback(): PreparedSave | undefined {
     const save = saveOfLastRecord(this.#parts, this.head)
-    if (save === undefined || save.tick <= (this.run.ticks.saved ?? 0)) return undefined
-    this.#fallback.keep(save)
-    return save
+    return save !== undefined && save.tick > (this.run.ticks.saved ?? 0) ? save : undefined
+  }
+
+  #keepFallback(save: PreparedSave | undefined): void {
+    if (save === undefined) return
+    const last = this.lastSave
+    // A world's last save may repeat a save that is newer than its last checkpoint, and must not be followed by that.
+    const isSent = last?.isDropping === true && (!last.isOfWorld || this.run.ticks.reverted === save.tick)
+    this.#fallback.keep(save, isSent ? last.save.id : undefined)
   }
 
   /** Keeps the room as it is for its last save. Returns false if it must go back to an earlier one. */

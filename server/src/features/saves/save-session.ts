@@ -545,10 +545,11 @@ export class SaveSession implements SaveStatus {
     this.ticks.saved = run.savedTick
     this.acceptedTick = run.acceptedTick ?? doubtedAfter
     // If this copy is refused, its leavers' effects must not run. An ended match has `acceptedTick` for that.
-    const effects = hasEnded(stateTables) ? [] : stateTables.rowsOf(EFFECTS)
+    const isEnded = hasEnded(stateTables)
+    const effects = isEnded ? [] : stateTables.rowsOf(EFFECTS)
     this.#changedAfter = earliest(
-      // A world may have changed in any tick since its last save.
-      this.world && this.ticks.saved,
+      // A world may have changed in any tick since its last save. An ended match has noted which effects wait for a save.
+      this.world && (isEnded ? run.acceptedTick : this.ticks.saved),
       ...effects.filter((one) => isUnsaved(one, this.ticks.saved ?? -1)).map(({ tick }) => tick - 1),
     )
     this.state = 'inherited'
@@ -568,9 +569,10 @@ export class SaveSession implements SaveStatus {
   #runNote(): StateNote {
     const { id = '', room, acceptedTick } = this
     const savedTick = this.ticks.saved
+    const barsOlderReleases = this.#owned.isUnsaved() || this.#reverted !== undefined
     return RUN.noteOf({
       id,
-      ...(this.#owned.isUnsaved() ? { known: [], knownWithOutbox: this.#known } : { known: this.#known }),
+      ...(barsOlderReleases ? { known: [], knownWithOutbox: this.#known } : { known: this.#known }),
       savedFields: room.savedFields,
       saves: this.#saves,
       acceptedTick,

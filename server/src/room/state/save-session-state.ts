@@ -23,8 +23,9 @@ export interface NotedRun {
   /** The tick of the last confirmed save, or at which the room began. Releases up to 0.7.0 leave it out. */
   readonly savedTick?: number | undefined
   /**
-   * Replaces `known` while a character has an unsaved change to the outbox. Releases up to 0.7.0 would save the character
-   * without it. They find no known save instead, so the database refuses them, and the room reverts.
+   * Replaces `known` while a character has an unsaved change to the outbox, or the last save is a fallback. Releases up to
+   * 0.7.0 would save the character without that change, or run the effects without the fallback. They find no known save
+   * instead, so the database refuses them, and the room reverts.
    */
   readonly knownWithOutbox?: readonly string[] | undefined
 }

@@ -1,0 +1,58 @@
+// @module-tag long
+/** A persistent room's own state cannot be saved, and its shard dies or drains before the fallback is. In virtual time. */
+import { defineCharacter, defineGame, int, request } from 'tickmesh'
+import { expect, it } from 'vitest'
+import { MemoryStore } from '../../server/src/store/memory-store.ts'
+import { SpectatedCluster } from '../cluster/spectated-cluster.ts'
+
+const bag = defineCharacter({ initial: { gold: 100 } })
+
+it.each([
+  ['a failover', (cluster) => cluster.kill(cluster.owner)],
+  ['a drain', (cluster) => cluster.drain()],
+])('an answered trade survives %s during an outage of the database', async (_, change) => {
+  const faults = { isCut: false, bytes: 1 }
+  const [bank, saved] = [new Map(), []]
+  const game = defineGame({
+    id: 'vault',
+    edition: 5,
+    tickRate: 10,
+    input: {},
+    entities: {},
+    opaque: { create: () => ({}), save: () => new Uint8Array(faults.bytes), load() {} },
+    messages: { toServer: { sell: request({ price: int(0, 99) }) } },
+  })
+  let cluster: SpectatedCluster<never> | undefined
+  const memory = new MemoryStore(() => cluster?.nowMs ?? 0)
+  function ask(name, asked, done) {
+    if (faults.isCut && name === 'save') return done({ ok: false })
+    memory.ask(name, asked, (answer) => {
+      if (name === 'save' && answer.result === 'saved') saved.push(...asked.rows)
+      done(answer)
+    })
+  }
+  function sell(room, player, { price }) {
+    bag.change(player, (own) => void Object.assign(own, { gold: own.gold - price }))
+    room.effect('deposit', price)
+  }
+  function deposit({ id, data }) {
+    if (faults.isCut) throw new Error('the bank is down')
+    bank.set(id, data)
+  }
+  const rules = { lasting: true, character: bag, messages: { sell }, effects: { deposit } }
+  const version = { game, rules, store: { ask } }
+  cluster = new SpectatedCluster(game, [version, version, version])
+  const ann = await cluster.join({ auth: 'ann' })
+  await cluster.run(1_500)
+  faults.isCut = true
+  await cluster.until(ann.request('sell', { price: 10 }))
+  faults.bytes = 4_300_000
+  const unanswered = ann.request('sell', { price: 20 }).catch(({ code }) => code)
+  await cluster.run(1_000)
+  change(cluster)
+  await cluster.run(6_000)
+  faults.isCut = false
+  await cluster.run(10_000)
+  const { content } = saved.findLast(({ key }) => key === 'player:main:ann')
+  expect([content.data, [...bank.values()], typeof (await unanswered)]).toEqual(['{"gold":90}', [10], 'string'])
+})
