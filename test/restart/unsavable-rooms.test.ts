@@ -388,3 +388,15 @@ it('Tickmesh 0.7.0, which would pay the effects without the fallback save, knows
   // That release reads no `knownWithOutbox`. The database refuses a save that knows none.
   expect(unpackNotes(backup.copied().notes).findLast(([kind]) => kind === 'run')[2]).toEqual([])
 })
+
+it('a world with `upgrade.back` that passes the limit just before its server closes is saved from its checkpoint', async () => {
+  const gold = await answered({ rules: { upgrade: { back: { to: 'zero' } } } })
+  gold.due.push((room) => addCrates(room, 300))
+  await gold.rig.run(500, () => gold.due.length === 0)
+  gold.first.host.close()
+  await gold.rig.run(2_000)
+  gold.first.kill()
+  const second = gold.start()
+  await gold.rig.finish(second.keeper.ready())
+  expect(await gold.audit(second)).toEqual(KEPT)
+})

@@ -55,7 +55,19 @@ export function lastSaveOfCopy(copy: MatchCopy): LastSaveOfCopy {
   try {
     return { stateTables, contents: rowsOfCopy(copy) }
   } catch (error) {
-    return readFallback(stateTables) ?? { stateTables, problem: messageOf(error) }
+    return saveOfCheckpoint(copy) ?? readFallback(stateTables) ?? { stateTables, problem: messageOf(error) }
+  }
+}
+
+/** A world can be readable, but have grown too large since its last checkpoint. */
+function saveOfCheckpoint(copy: MatchCopy): LastSaveOfCopy | undefined {
+  const readWorld = (): never => {
+    throw new Error('its world cannot be saved')
+  }
+  try {
+    return { stateTables: copy.stateTables, contents: rowsOfCopy({ ...copy, readWorld }) }
+  } catch {
+    return undefined
   }
 }
 
