@@ -25,7 +25,7 @@ const SKIPS: readonly AllowedSkip[] = [
   [/\/processes\.sockets.*no network namespaces/, 'There are no network namespaces, nft or setpriv.'],
   [/\/machines\.sockets.* network namespaces/, 'There are no network namespaces with bridges.'],
   [/\/bad-rooms\.sockets.* first process of a container/, 'There are no PID namespaces.'],
-  [/\/links\.sockets.* network namespaces/, 'There are no network namespaces, nft or socat.'],
+  [/\/links\.sockets.* network namespaces|\/lossy-path\./, 'There are no network namespaces, nft or socat.'],
   [/\/deploying\..* a volume of root|\/deployed-.* (render|railway) /, 'This needs root.', process.getuid?.() !== 0],
   [/\/(image\.browser|run-checks\.sockets|listeners\.sockets)\./, 'This needs Linux.', process.platform !== 'linux'],
   [/bench\/test\/garbage\./, 'This allocation limit holds only on Node 20.', !process.version.startsWith('v20.')],
