@@ -1,7 +1,7 @@
 /** Other versions of Node, from npm. */
 import { exec } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises'
+import { chmod, mkdir, mkdtemp, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
@@ -20,6 +20,8 @@ export async function nodeOf(major: string): Promise<string> {
   const cwd = await mkdtemp(join(downloads, 'unfinished-'))
   try {
     await promisify(exec)(`npm install --prefix . --ignore-scripts ${name}@${major}`, { cwd })
+    // Some tests start it as another user.
+    await chmod(cwd, 0o755)
     // Another process may have installed the same version meanwhile, and may be running it.
     await rename(cwd, join(downloads, major)).catch((error) => {
       if (!existsSync(program)) throw error

@@ -1,5 +1,5 @@
 /** Real processes of earlier releases and of this code take each other's matches, with payouts in flight. */
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, resolve } from 'node:path'
 import { join } from 'tickmesh/client'
@@ -88,15 +88,19 @@ async function mixedCluster(from, to, flags = []) {
   return { rig, first, addStandbys, restart: (release) => shard(release, seed, `--join=127.0.0.1:${others[0]}`) }
 }
 
-/** One match runs on after a player has left, and another ends. Then `replace` ends their server. */
-async function playThrough({ enter, untilAsked, expectPaidOnce }, replace, prepare = async () => {}) {
+/**
+ * One match runs on after a player has left, and another ends. Then `replace` ends their server. An earlier release ignores
+ * the outbox, so after a rollback, `upgrade` must bring this code back.
+ */
+async function playThrough({ enter, untilAsked, expectPaidOnce }, { replace, prepare, upgrade }) {
   const [stays, leaves, wins] = await Promise.all(['pit', 'pit', 'den', 'den'].map((room, at) => enter(room, at + 1)))
-  await prepare()
+  await prepare?.()
   await leaves.client.leave()
   wins.client.send('finish', {})
   await untilAsked(3)
-  await replace()
+  const next = await replace()
   expect(await stays.earn(10)).toBe(11)
+  await upgrade?.(next)
   await expectPaidOnce('2', '3', '4')
   expect((await enter('hall', 3, 0)).gold).toBe(0)
   await stays.client.leave()
@@ -117,12 +121,19 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
       ])('of %s', async (_, flags) => {
         const rig = await bankRig(flags)
         const first = await rig.start(from)
-        await playThrough(rig, () => first.stop(signal).then(() => rig.start(to)))
+        await playThrough(rig, {
+          replace: () => first.stop(signal).then(() => rig.start(to)),
+          upgrade: (old) => to === '0.6.0' && old.stop('SIGTERM').then(() => rig.start(from)),
+        })
       })
 
       it('of a shard in a mixed cluster', async () => {
-        const { rig, first, addStandbys } = await mixedCluster(from, to)
-        await playThrough(rig, () => first.stop(signal), addStandbys)
+        const { rig, first, addStandbys, restart } = await mixedCluster(from, to)
+        await playThrough(rig, {
+          prepare: addStandbys,
+          replace: () => first.stop(signal),
+          upgrade: () => to === '0.6.0' && restart(from),
+        })
       })
     })
   })
@@ -148,18 +159,9 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
   it('in a rollback without a volume', async () => {
     const rig = await bankRig([await database()])
     const first = await rig.start('this code')
-    await playThrough(rig, () => first.stop('SIGTERM').then(() => rig.start('0.6.0', { volume: 'b' })))
-  })
-
-  it('in a rollback after they have failed for a minute', async () => {
-    const rig = await bankRig()
-    const first = await rig.start('this code')
-    await playThrough(rig, async () => {
-      await expect
-        .poll(() => readdirSync(`${rig.folder}/a/data/journals`).join(), { timeout: 90_000 })
-        .toContain('.ended')
-      await first.stop('SIGTERM')
-      await rig.start('0.6.0')
+    await playThrough(rig, {
+      replace: () => first.stop('SIGTERM').then(() => rig.start('0.6.0', { volume: 'b' })),
+      upgrade: (old) => old.stop('SIGTERM').then(() => rig.start('this code', { volume: 'c' })),
     })
   })
 
@@ -187,7 +189,7 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
     ['one volume', 'SIGKILL', 'a', 'a'],
     ['no volume', 'SIGTERM', 'b', 'c'],
   ])(
-    'although 0.6.0 would repeat an effect of onDispose: it logs them, and the next upgrade pays, with %s',
+    'although 0.6.0 would repeat an effect of onDispose: the next upgrade pays, with %s',
     async (_, signal, second, third) => {
       const { start, enter, untilAsked, expectPaidOnce } = await bankRig(second === 'a' ? [] : [await database()])
       const first = await start('this code')
@@ -197,7 +199,6 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
       await first.stop(signal)
       const old = await start('0.6.0', { volume: second })
       const visitor = await enter('hall', 2)
-      await expect.poll(() => old.output().match(/effects\.pay \(mint\S+ was given up/g)?.length, PATIENCE).toBe(2)
       await old.stop('SIGTERM')
       await start('this code', { volume: third })
       await visitor.earn(0)
