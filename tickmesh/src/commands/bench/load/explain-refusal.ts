@@ -32,5 +32,7 @@ export function explainRefusal({ code, message }: CloseReason, inside: number, w
 
 /** A server that refuses before the WebSocket is open only answers with the status 429. */
 function isAddressLimit({ code, message }: CloseReason): boolean {
-  return code === 'CONNECT_FAILED' ? /response: 429/.test(message) : message.includes('your address')
+  if (code === 'CONNECT_FAILED') return /response: 429/.test(message)
+  // An address may have only a share of its connections in their handshakes at once.
+  return message.includes('your address') || message.includes('too many clients are connecting')
 }
