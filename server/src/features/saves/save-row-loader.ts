@@ -2,7 +2,8 @@
 import { NetError } from '@tickmesh/shared'
 import { inRegion } from '../../store/row-key.ts'
 import { databaseUnavailable, type Silence, type Take, type Taken, type Wanted } from '../../store/store-api.ts'
-import type { SaveSession, SaveSessionHost } from './save-session.ts'
+import type { SaveSession } from './save-session.ts'
+import type { SaveSessionHost } from './save-session-api.ts'
 
 export interface LoadHost extends SaveSessionHost {
   readonly region?: string | undefined

@@ -41,60 +41,16 @@
 import { NetError } from '@tickmesh/shared'
 import type { EffectHandover } from '../../room/effects/effect-outbox.ts'
 import { EFFECTS, isUnsaved } from '../../room/effects/replicated-side-effects.ts'
-import type { RevertibleWorld, SaveStatus } from '../../room/extension/room-feature.ts'
+import type { SaveStatus } from '../../room/extension/room-feature.ts'
 import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
-import { knownSavesOf, RUN, SAVED_ROWS, type SavedFieldNames } from '../../room/state/save-session-state.ts'
-import type { Content, Eviction, Hold, RowChange, Save, Store, Wanted } from '../../store/store-api.ts'
+import { knownSavesOf, RUN, SAVED_ROWS } from '../../room/state/save-session-state.ts'
+import type { Content, Eviction, Hold, RowChange, Save, Wanted } from '../../store/store-api.ts'
 import type { PreparedSave } from './fallback-save.ts'
 import { LastSave } from './last-save.ts'
 import { OwnedEffects } from './owned-effects.ts'
+import { NO_ROOM, type SaveSessionHost, type SaveSessionWorld, WORLD_ROW } from './save-session-api.ts'
 import { SessionTicks } from './session-ticks.ts'
-
-export interface SaveSessionHost {
-  readonly database: Store
-  nowMs(): number
-  after(ms: number, run: () => void): void
-  drawId(): string
-  /** False while this shard has no lease. */
-  mayAct(): boolean
-  /** Whether a last save puts its room's effects into the outbox. */
-  carriesEffects?(): boolean
-}
-
-/** What a `SaveSession`, which holds and saves a room's rows in the database, needs of that room. */
-export interface SaveSessionRoom {
-  readonly savedFields?: SavedFieldNames | undefined
-  /** Called when the room needs a tick, or a row has become free. */
-  onNews(): void
-  /** Called when another room, or an operator, wants a row that this one uses. */
-  onWanted(key: string, isEdit: boolean): void
-  /** Called when a row is wanted that only the room's next ticks can free. */
-  onWantedEarly?(): void
-  /** Must remove the player of a row that the save session has lost. */
-  onGone(key: string): void
-  /** Must write the rows that were written without content. */
-  beforeSave(): void
-  /** The effects of `onLeave` that wait for the next save, if there are any. */
-  leaverEffects?(): EffectHandover | undefined
-}
-
-export const NO_ROOM: SaveSessionRoom = { onNews() {}, onWanted() {}, onGone() {}, beforeSave() {} }
-
-/** The world of a persistent room. It is copied only when a save begins, so it is of the same tick as the characters. */
-export interface SaveSessionWorld extends RevertibleWorld {
-  readonly key: string
-  /** No save begins before this time. */
-  readonly notBeforeMs: number
-  readonly hasEffects: boolean
-  /** Undefined if the world equals its row. */
-  readonly dueTick: number | undefined
-  /** Packs the world as it is now. A large world calls `done` some ticks later. `leftOut`: the effects that go into the outbox. */
-  pack(done: (content: Content | 'unfit') => void, leftOut: readonly string[] | 'all'): void
-}
-
-/** Stands for the world in its row. Standbys have the world anyway. */
-export const WORLD_ROW: Content = { version: 0, data: '' }
 
 interface Row extends Hold {
   /** Undefined for a row that is only freed. */

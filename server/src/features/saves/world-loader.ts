@@ -15,7 +15,8 @@ import type { SpectatorFeed } from '../spectators/spectator-feed.ts'
 import { livesElsewhere } from './home-region.ts'
 import type { PersistentWorld } from './persistent-world.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
-import { type SaveSession, WORLD_ROW } from './save-session.ts'
+import type { SaveSession } from './save-session.ts'
+import { WORLD_ROW } from './save-session-api.ts'
 import { readWorldInSteps } from './stored-world.ts'
 
 export interface LoadingRoom extends NewRoom {
