@@ -88,7 +88,7 @@ export class StarterGame {
     return this.#build(
       ["} from 'tickmesh'", "$&\nimport { press } from 'tickmesh'"],
       ['input: {', '$& tap: press(),'],
-      [new RegExp(`\\n    ${entity}: \\{[^]*?fields: \\{`), '$& taps: int(0, 65_535),'],
+      [new RegExp(`entities: \\{[^]*?\\n    ${entity}: \\{[^]*?fields: \\{`), '$& taps: int(0, 65_535),'],
       [new RegExp(`(step\\(${entity}, \\{)(.*)`), `$1 tap,$2\n${entity}.taps += tap`],
     )
   }
