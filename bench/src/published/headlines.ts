@@ -28,7 +28,7 @@ export function feelTable(read: ReadPage): string {
     )
   const upload = (who: string) => figure(`\`clean\` | ${who}`, 'up')
   const guessed = (network: string) =>
-    `${figure(`\`${network}\` | Tickmesh`, 'misplaced hits, %')} % of hits strike where a stalled rival was only drawn`
+    `${figure(`\`${network}\` | Tickmesh`, 'misplaced hits, %')} % of hits strike an extrapolated position`
   const rows = [
     [
       'clean, 40 ms round trip',
@@ -68,7 +68,7 @@ export function headlinesTable(read: ReadPage): string {
   const size = (client: string) => figuresOf('servers')(client, 'kB, gzipped', 'kB')
   const rows = [
     [
-      '[Players on one core](docs/benchmarks/starters.md) in the shooter `strike`, with WebRTC and crash recovery',
+      '[Players on one core](docs/benchmarks/starters.md) in the shooter `strike`, with crash recovery, and a third of them on WebRTC',
       held('`strike`', 'players', ''),
       `the starter \`crates\`, with 3D physics: ${held('`crates`', 'players', '')}`,
       `${held('`strike`', 'memory, MB', 'MB')}, at ${held('`strike`', '% of a core', '%')} of the core`,

@@ -96,6 +96,7 @@ export class PersistentWorld implements SaveSessionWorld {
   #answeredTick = 0
   /** The newest tick in which the pending effects have changed. */
   #effectTick = 0
+  /** The `#effectTick` for which a save was last requested. */
   #hurriedTick = 0
   /** The tick of the newest save that has begun. */
   #packedTick = Number.NEGATIVE_INFINITY
