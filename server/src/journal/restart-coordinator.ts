@@ -7,7 +7,7 @@
 import { NetError } from '@tickmesh/shared'
 import { type HelloMessage, messageOf } from '@tickmesh/shared/internal'
 import { DEFAULT_ROOM } from '../host/default-room.ts'
-import { awaitHooks, quiesceRooms } from '../host/quiesce-rooms.ts'
+import { awaitHooks, pause, quiesceRooms } from '../host/quiesce-rooms.ts'
 import { RESTART_MS, type RoomKeeper, type Vacate } from '../host/restart-persistence-api.ts'
 import { ServerBusyError } from '../host/server-busy-error.ts'
 import type { DeployHandover } from './deploy-handover.ts'
@@ -33,7 +33,8 @@ const POLL_AGAIN_MS = 750
 const UNUSED_MS = 5_000
 /** A client that has waited this long gets NOT_READY, and tries again. Otherwise its handshake would time out. */
 const WAIT_MS = 3_000
-const DEFERRED_RETRY_MS = 1_000
+/** How soon to try again, if a match waits for memory or has failed to arrive. */
+const RETRY_MS = 1_000
 /** Changes that a slow database has not saved by then travel with their room, and the next server saves them. */
 const SETTLE_MS = 1_100
 /** How long failed requests for the rooms are repeated. A stopping server may have no more time than this. */
@@ -57,6 +58,7 @@ export class RestartCoordinator implements RoomKeeper {
   /** How many rooms the last departure could not store. */
   #unstored = 0
   #usedMs = 0
+  #failedMs = Number.NEGATIVE_INFINITY
   #vacate: Vacate = () => {}
   #cancelPoll = () => {}
   readonly #cancelResume: () => void
@@ -153,6 +155,8 @@ export class RestartCoordinator implements RoomKeeper {
   async #arrive(mayAsk: boolean): Promise<void> {
     const { host, handover, timer, deployedMs } = this.#parts
     this.#state = 'arriving'
+    const waitMs = this.#failedMs + RETRY_MS - timer.nowMs()
+    if (waitMs > 0) await pause(timer, waitMs)
     try {
       const unreadable = handover === undefined ? [] : await this.#receive(handover, mayAsk)
       if (unreadable === 'refused') return
@@ -167,6 +171,7 @@ export class RestartCoordinator implements RoomKeeper {
       this.#usedMs = timer.nowMs()
       this.#cancelResume()
     } catch (error) {
+      this.#failedMs = timer.nowMs()
       this.#failed(`cannot get the previous server's matches, so clients have to wait: ${messageOf(error)}`)
     } finally {
       if (this.#state === 'arriving') this.#becomeIdle()
@@ -334,7 +339,7 @@ export class RestartCoordinator implements RoomKeeper {
 }
 
 function waitsForMemory(): NetError {
-  return new ServerBusyError(DEFERRED_RETRY_MS, 'match')
+  return new ServerBusyError(RETRY_MS, 'match')
 }
 
 function notRunning(): NetError {

@@ -31,6 +31,8 @@ export interface StoredOptions extends ResumeOptions {
   readonly store?: JournalStore | undefined
   /** Logs that a match ends. `aside` says where its journal stays, if it is on disk. */
   refused(id: string, error: unknown, aside: string | undefined): void
+  /** Called with a copy that the disk has not taken. If this throws, the copy is not added. */
+  notOnDisk?(room: StoppedRoom): void
 }
 
 export function isOfOtherVersion(error: unknown): boolean {
@@ -77,16 +79,20 @@ export class RoomsAwaitingResume {
 
   /** Adds a copy from another place. It goes to the disk if that is possible. */
   put(room: StoppedRoom): void {
-    if (this.#options.store?.receive?.(room) === true) this.#inMemory.delete(room.id)
-    else this.#inMemory.set(room.id, room)
+    if (this.#options.store?.receive?.(room) === true) return void this.#inMemory.delete(room.id)
+    this.#options.notOnDisk?.(room)
+    this.#inMemory.set(room.id, room)
   }
 
   /** Adds an ended match from another place, unless it is here already. */
   putEnded(room: StoppedRoom): void {
     const name = endedName(room.id, room.epoch)
     if (this.unfinished.has(name) || isAmong(this.claims, room)) return
+    if (this.#options.store?.files?.ended.put(room) !== true) {
+      this.#options.notOnDisk?.(room)
+      this.#endedInMemory.add(room)
+    }
     this.unfinished.set(name, room)
-    if (this.#options.store?.files?.ended.put(room) !== true) this.#endedInMemory.add(room)
   }
 
   /** Lists the match as `unfinished` until the returned function is called. */
@@ -118,8 +124,11 @@ export class RoomsAwaitingResume {
     try {
       return journal && (yield* replayJournal(this.#options, id, journal))
     } catch (error) {
-      if (store?.load(id) !== undefined && this.#inMemory.delete(id)) return yield* this.replay(id)
-      return void this.giveUp(id, error)
+      // The same owner's journal may still replay. That of an earlier owner lacks what players have seen since.
+      const inMemory = this.#inMemory.get(id)
+      if (inMemory === undefined || !isAmong(store?.found ?? [], inMemory)) return void this.giveUp(id, error)
+      this.#inMemory.delete(id)
+      return yield* this.replay(id)
     }
   }
 
