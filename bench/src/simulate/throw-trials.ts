@@ -2,7 +2,8 @@
  * What a run with the features `throws` and `retries` tries after its random faults, when nothing else can be to blame.
  * No player may lose its seat in either trial.
  *
- * 1. Each room throws once. Its players must be back soon.
+ * 1. Each room throws once. Its players must be back soon. Just after a deploy, a bug in three rooms points to the release,
+ *    so a server may hold a room instead. Its players must then be back after a fix.
  * 2. With `keepMatches`, a release keeps throwing, or crashes past the limit. All matches must play on after its rollback.
  */
 import type { FeatureChoice } from './game/feature-names.ts'
@@ -20,7 +21,7 @@ export interface Hosting {
 
 /** One crash more than a server needs to detect a crash loop. */
 export const LOOP_CRASHES = 6
-export const PATCHES = { fix: 1, bad: 2 }
+export const PATCHES = { fix: 1, bad: 2, secondFix: 3 }
 const BACK_MS = { afterThrow: 1_500, afterRollback: 15_000 }
 const SUSPENDED_MS = 20_000
 /** Longer than the 2 s within which editions 1 to 3 suspend a room. */
@@ -67,20 +68,28 @@ export async function runThrowTrials(stage: RunFeatureContext, seed: number, hos
     const states = pages.map(({ name, room }) => `${name} is ${room.connection.state}`)
     stage.accuse(rule, `after ${withinMs} ms, ${states.join(', ')}`)
   }
-  function playsOn(): () => boolean {
+  function playsOn(mayWait = (_id: string) => false): () => boolean {
     const ticks = new Map(rooms.map((id) => [id, stage.matches.of(id)?.newestTick ?? 0]))
     return () =>
       pages.every(
-        ({ room }) => room.connection.state === 'connected' && room.stats.serverTick > (ticks.get(room.id) ?? 0),
+        ({ room: { id, connection, stats } }) =>
+          mayWait(id) || (connection.state === 'connected' && stats.serverTick > (ticks.get(id) ?? 0)),
       )
   }
+  const isHeld = (id: string) => coreOf(stage, id)?.lifecycle.isHeld === true
+  const waitsForFix = (id: string) => hosting !== undefined && isHeld(id) && failures.pointsToRelease(id)
 
   if (failures.counts.thrown > 1) await passUntil(time, time.now() + FORGIVEN_MS)
   await expect('throws are not forgotten', STRIKES_MS, () => !rooms.some((id) => hasStrikes(stage, id)))
   for (const id of rooms) failures.doomed.add(id)
   await expect('room did not run a step', BACK_MS.afterThrow, () => failures.doomed.size === 0)
-  await expect('players are not back after a throw', BACK_MS.afterThrow, playsOn())
+  await expect('players are not back after a throw', BACK_MS.afterThrow, playsOn(waitsForFix))
   if (hosting === undefined) return
+  if (rooms.some(waitsForFix)) {
+    const isBack = playsOn()
+    await hosting.deployPatch(PATCHES.secondFix)
+    await expect('players are not back after a fix', BACK_MS.afterRollback, isBack)
+  }
 
   const goodPatch = machines[0]?.patch ?? 0
   const kind = (['throws at once', 'throws later', 'crashes'] as const)[Math.floor(seed / 3) % 3]
@@ -91,9 +100,7 @@ export async function runThrowTrials(stage: RunFeatureContext, seed: number, hos
   if (kind === 'crashes' && hosting.crashLoop !== undefined) await hosting.crashLoop()
   else {
     failures.badPatch = PATCHES.bad
-    await expect('failing room is not suspended', SUSPENDED_MS, () =>
-      rooms.every((id) => coreOf(stage, id)?.lifecycle.isHeld),
-    )
+    await expect('failing room is not suspended', SUSPENDED_MS, () => rooms.every(isHeld))
   }
   const hasPlayedOn = playsOn()
   await hosting.deployPatch(goodPatch)

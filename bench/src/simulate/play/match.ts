@@ -84,19 +84,8 @@ export class Match {
     return this.effects.prefix
   }
 
-  /**
-   * The tick that a copy at `tick` stands for, once its room has skipped to `skippedTo`. An earlier owner may have skipped
-   * the same rest, and died before it had stored anything. Its skipped ticks count as committed, but have changed nothing.
-   */
-  #afterRest(tick: number, skippedTo: number): number {
-    const rest = this.#records.get(tick + 1)
-    const isSkippedAgain = rest?.journal === undefined && rest?.tick === this.committedTick && rest.tick <= skippedTo
-    return isSkippedAgain ? this.committedTick : tick
-  }
-
-  /** Call this when a new owner continues the match from a copy at `copyTick`, and skips a rest up to `skippedTo`. */
-  restored(epoch: RoomEpoch, copyTick: number, how: Continued, skippedTo = copyTick): void {
-    const tick = this.#afterRest(copyTick, skippedTo)
+  /** Call this when a new owner continues the match from a copy at `tick`. */
+  restored(epoch: RoomEpoch, tick: number, how: Continued): void {
     if (tick < this.committedTick) {
       const what = `continues after tick ${tick} in ${epochText(epoch)}, but tick ${this.committedTick} was committed`
       this.#invariants.accuse('committed ticks lost', `${this.room} ${what}`)

@@ -124,7 +124,7 @@ export class Matches {
     if (match === undefined) return this.#invariants.accuse('restored a match that never began', room)
     if (match.over === 'lost') this.#invariants.accuse('continues after its end', `${room}: lost`)
     if (game !== undefined) match.versions.continued(game, tick)
-    match.restored(epoch, tick, how, skippedTo)
+    match.restored(epoch, tick, how)
     const stillTicks = skippedTo - match.newestTick
     if (stillTicks > 0) match.record(epoch, { tick: skippedTo, stillTicks })
   }

@@ -59,6 +59,10 @@ export class RoomFailures {
     this.#dropping.add(this.#keyOf(room))
   }
 
+  pointsToRelease(room: string): boolean {
+    return this.#dropping.has(this.#keyOf(room))
+  }
+
   keepsFailing(room: string): boolean {
     return this.#failing.has(this.#keyOf(room))
   }
@@ -69,7 +73,7 @@ export class RoomFailures {
     if (event === 'room-held') this.counts.holds++
     // It takes two matches that were held, or ended by an error. Each of those is judged by itself.
     if (event === 'release-failing') return new Set([...this.#failing, ...this.#dropping]).size >= 2
-    if (event === 'room-held' && this.#dropping.has(this.#keyOf(room))) return true
+    if (event === 'room-held' && this.pointsToRelease(room)) return true
     if (event === 'room-held' || (event === 'room-failed' && message.includes('the server crashed')))
       return this.keepsFailing(room)
     return FAILURE_EVENTS.includes(event) && JSON.stringify(line).includes(BUG)

@@ -72,11 +72,14 @@ export const culprits: MakeFeature = (stage) => {
     host: ({ machine, options }) => {
       /** The room of each throw in this process. */
       const failed: string[] = []
+      /** Those rooms, and the ones whose interest functions have thrown. */
+      const buggy = new Set<string>()
       return {
         log(line) {
           const { event, room = '', message } = line
           if (event === 'room-failed') failed.push(room)
-          const isMuch = new Set(failed).size >= MANY.rooms || failed.filter((id) => id === room).length > MANY.drops
+          if (event === 'room-failed' || event === 'interest-failed') buggy.add(room)
+          const isMuch = buggy.size >= MANY.rooms || failed.filter((id) => id === room).length > MANY.drops
           if (event === 'room-failed' && isMuch) stage.failures.dropsMuch(room)
           options.log?.(line)
           const bug = unlogged.get(`${machine.index} ${room}`)
