@@ -400,3 +400,23 @@ it('a world with `upgrade.back` that passes the limit just before its server clo
   await gold.rig.finish(second.keeper.ready())
   expect(await gold.audit(second)).toEqual(KEPT)
 })
+
+it.each([
+  ['two in one tick', [[1, 2]], 2],
+  ['one in each tick', [[1], [2], [3], [4], [5], [6]], 6],
+  ['three in one tick', [[1], [2, 3, 4]], 4],
+])('a write with a key that waits for the disk is not replaced by one that is undone: %s', async (_, ticks, last) => {
+  const written = []
+  const write = (room, values) => values.map((value) => room.effect('write', value, { key: 'ann' }))
+  const onDispose = (room) => room.id === 'den' && write(room, [98, 99])
+  const gold = await answered({ hasOpaque: true, rules: { onDispose } })
+  const { rig, rules, due, faults } = gold
+  rules.effects.write = ({ data }) => void written.push(data)
+  rig.beforeWrite = (_server, what) => what.startsWith('write') && assert.fail('the disk is full')
+  for (const values of ticks) due.push((room) => write(room, values))
+  due.push((room) => write(room, [97]) && Object.assign(faults, { bytes: TOO_MANY_BYTES }))
+  await rig.run(1_000)
+  rig.beforeWrite = () => {}
+  await rig.run(5_000)
+  expect([written.at(-1), await gold.audit()]).toEqual([last, KEPT])
+})

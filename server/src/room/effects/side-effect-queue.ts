@@ -132,7 +132,7 @@ export class SideEffectQueue implements StateOwner {
     if (this.stopped !== undefined) return void log(givenUpLine(room, { name, data }, this.stopped))
     if (this.isRepeat(tick, name, data)) return undefined
     if (occasion !== undefined && 'repeats' in occasion && this.effects.get(occasion.repeats)) return undefined
-    const replaced = this.replacedBy(name, key)
+    const replaced = this.replacedBy(tick, name, key)
     this.refuseIfFull(name, data, bytes, replaced)
     if (replaced !== undefined) this.finish(replaced)
     const effect = { ...this.draw(tick, name, data, occasion), key }
@@ -150,10 +150,15 @@ export class SideEffectQueue implements StateOwner {
     const id =
       occasion === undefined || this.end === 'repeated' ? this.ids.inTick(tick, isOfCopy) : this.ids.on(occasion, name)
     const awaitsSave = occasion !== undefined && 'awaitsSave' in occasion && occasion.awaitsSave
-    return { id, tick: this.end === 'new' ? tick + 1 : tick, name, data, ...(awaitsSave && { awaitsSave }) }
+    return { id, tick: this.recordOf(tick), name, data, ...(awaitsSave && { awaitsSave }) }
   }
 
-  /** Call this before the room's last hooks. Their effects belong to the record that follows the last tick. */
+  /** The effects of the last hooks belong to the record that follows the last tick. */
+  private recordOf(tick: number): number {
+    return this.end === 'new' ? tick + 1 : tick
+  }
+
+  /** Call this before the room's last hooks. */
   beginEnd(isRepeated: boolean, repeatedEnd?: RepeatedEnd): void {
     this.end = isRepeated ? 'repeated' : 'new'
     this.repeatedEnd = repeatedEnd
@@ -214,12 +219,14 @@ export class SideEffectQueue implements StateOwner {
   }
 
   /**
-   * Returns the effect that a new one with this name and key replaces: at most two wait. The older of them stays, because
-   * standbys may already have it. Otherwise a game that saves in each tick would never get anything saved.
+   * Returns the effect that a new one with this name and key replaces: at most four wait. The oldest stays, because
+   * standbys may already have it. Otherwise a game that saves in each tick would never get anything saved. Those of the
+   * two ticks before stay, because the room may end without its last tick and its last hooks.
    */
-  private replacedBy(name: string, key: string | undefined): UnfinishedEffect | undefined {
+  private replacedBy(tick: number, name: string, key: string | undefined): UnfinishedEffect | undefined {
     const waiting = this.keys.like({ name, key }).filter(({ room, running }) => room === this.forOthers && !running)
-    return waiting.length > 1 ? waiting.at(-1) : undefined
+    if (waiting.length > 1 && waiting.at(-1)?.tick === this.recordOf(tick)) return waiting.at(-1)
+    return waiting.length > 3 ? waiting[1] : undefined
   }
 
   private refuseIfFull(name: string, data: unknown, bytes: number, replaced: UnfinishedEffect | undefined): void {
