@@ -186,6 +186,8 @@ export class ResumeInvariants {
     if ((this.#mayBeDamaged || mayBeEmptied) && (event === 'journal-damaged' || event === 'journal-unreadable'))
       return true
     if (DISK_EVENTS.includes(event) && this.#play.diskTrouble.isRecent) return true
+    if (event === 'handover-failed' && message.includes('the disk has not taken'))
+      return this.#play.diskTrouble.isRecent
     if (event === 'run-lost' && this.mayFence) return true
     // A kill can cut the last record short. `resume` checks what the match has lost.
     if (event === 'journal-damaged') return message.includes('cannot be read after tick')
