@@ -61,8 +61,8 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
     this.#sync = store.sync
     // After a cancelled migration, ticks that have waited for the last file wait for this one.
     this.#queuedTick = this.#syncingTick
-    // Until this file is written, a migrated room's only copy may lack any of its ticks.
-    if (store.syncsAll === true && !inherits && this.#newestTick > 0) this.#queuedTick ??= 0
+    // Until this file is written, the previous owner's may lack any of the room's ticks.
+    if (!inherits && this.#newestTick > 0) this.#queuedTick ??= 0
     this.#syncQueued()
   }
 

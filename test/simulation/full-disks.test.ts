@@ -1,0 +1,37 @@
+/** All disks of a cluster with `keepMatches` are full, and a room's owner dies with ticks that only its standby has. */
+// @module-tag long
+import { afterEach, assert, expect, it, vi } from 'vitest'
+import { ExternalService } from '../../bench/src/simulate/play/external-service.ts'
+import { type RunSettings, runSimulation } from '../../bench/src/simulate/run.ts'
+
+const ROOM = 'match-1'
+
+afterEach(() => void vi.restoreAllMocks())
+
+it.each([
+  ['edition 4 starts their effects only when its journal has them', ['retries'], 0],
+  ['edition 3 plays on without a journal', [], 1],
+] as const)('%s', async (_, edition, whileFull) => {
+  const backend = vi.spyOn(ExternalService.prototype, 'carryOut')
+  const seen = { takenOver: false, whileFull: -1, afterwards: -1 }
+  const calls = () => Number(backend.mock.calls.some(([{ id }]) => id.startsWith(ROOM)))
+  const script: RunSettings['script'] = ({ network, machines, play }) => {
+    const ownerOf = () => machines.find(({ process }) => process?.played.running.has(ROOM))
+    const owner = ownerOf()
+    assert(owner)
+    network.after(2_000, () => play.diskTrouble.begin('full', 9_000))
+    network.after(5_000, () => {
+      backend.mockClear()
+      owner.crash('crashes')
+    })
+    network.after(10_900, () => Object.assign(seen, { takenOver: ownerOf() !== undefined, whileFull: calls() }))
+    network.after(14_000, () => Object.assign(seen, { afterwards: calls() }))
+    network.after(14_000, () => owner.start())
+  }
+  const features = ['journals', 'kept-journals', 'effects', ...edition] as const
+  const result = await runSimulation({ seed: 1, shards: 5, holders: 1, minutes: 0.5, faults: [], features, script })
+  expect([seen, result.violations], result.lastEvents.join('\n')).toEqual([
+    { takenOver: true, whileFull, afterwards: 1 },
+    [],
+  ])
+})
