@@ -217,9 +217,9 @@ export class RoomTakeovers {
 
   #resumeTaken(id: string, epoch: RoomEpoch, { replica, from, inherits }: TakenCopy): boolean {
     const { nowMs, store, keeping } = this.#options
-    const standby = this.#node?.standby
     if (this.#rejectsReplica(id, replica, from !== 'own')) return false
-    if (from === 'own' ? standby?.held.has(id) === true : from !== 'standby') standby?.succeed(id, epoch, nowMs())
+    // A journal can win against a standby's copy on another shard, which must then go before a further tick is committed.
+    if (from !== 'standby') this.#node?.standby.succeed(id, epoch, nowMs())
     const isStored = from === 'own' || from === 'sibling' || this.#waits(id)
     const matchId = matchIdIn(id, replica)
     const how = {

@@ -1,8 +1,9 @@
 /** Tests that matches come back after a restart of all shards, however long it takes to compute their ticks again. */
 import { runToCompletion } from '@tickmesh/shared/internal'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import type { KeptHost } from '../../../src/cluster/hosting/api.ts'
 import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
+import { RoomCopies } from '../../../src/cluster/standby/room-copies.ts'
 import { RoomsAwaitingResume } from '../../../src/journal/rooms-awaiting-resume.ts'
 import { TestServer } from '../../raw-client.ts'
 import { makeWalkers, walkerRules } from '../../test-game.ts'
@@ -48,6 +49,17 @@ it('of two copies the newer one continues, and the shard with the other one drop
   }
   expect([newer?.rooms.epochOf('main') !== undefined, older?.journals.found]).toEqual([true, []])
   expect(rig.shards.flatMap(({ journals }) => journals.unused)).toEqual([])
+})
+
+it('a match that continues from its own journal has the copies of earlier owners deleted', () => {
+  const dropOutdated = vi.spyOn(RoomCopies.prototype, 'dropOutdated')
+  onTestFinished(() => dropOutdated.mockRestore())
+  const rig = new RestartRig(0)
+  const [shard] = rig.shards
+  shard?.journals.put('main', SAVED)
+  rig.run(5_000)
+  // Of the two other shards, one is the new standby.
+  expect(dropOutdated.mock.calls).toEqual([['main', shard?.rooms.epochOf('main'), expect.any(Number)]])
 })
 
 it('a match that cannot continue from memory continues from its journal', () => {
