@@ -31,23 +31,30 @@ describe('simulated shards that share a disk', () => {
     expect(await expectKept({ script })).toBeGreaterThan(0)
   })
 
-  it('resume a match whose new owner dies before its first tick, and is back at once', LONG, async () => {
-    const script: RunSettings['script'] = ({ time, machines }) => {
-      const crashOwner = (left: number): void => {
-        const owner = machines.find(({ process }) => process?.played.running.has('match-1'))
-        if (owner === undefined) return void time.at(time.now() + 1, () => crashOwner(left))
-        // The other shards learn of the new owner meanwhile.
-        owner.hang(300)
-        time.at(time.now() + 250, () => {
-          owner.crash('crashes')
-          owner.start()
-          if (left > 1) crashOwner(left - 1)
-        })
+  it.each(['works', 'is full'])(
+    'resume a match whose new owner dies at once, and returns: the disk %s',
+    LONG,
+    async (disk) => {
+      const script: RunSettings['script'] = ({ time, machines, play }) => {
+        if (disk === 'is full') time.at(4_900, () => play.diskTrouble.begin('full', 6_000))
+        const crashOwner = (left: number): void => {
+          const owner = machines.find(({ process }) => process?.played.running.has('match-1'))
+          if (owner === undefined) return void time.at(time.now() + 1, () => crashOwner(left))
+          // The other shards learn of the new owner meanwhile.
+          owner.hang(300)
+          time.at(time.now() + 250, () => {
+            owner.crash('crashes')
+            owner.start()
+            if (left > 1) crashOwner(left - 1)
+          })
+        }
+        time.at(5_000, () => crashOwner(2))
       }
-      time.at(5_000, () => crashOwner(2))
-    }
-    expect(await expectKept({ script })).toBeGreaterThan(1)
-  })
+      expect(
+        await expectKept({ script, ...(disk === 'is full' && { features: ['shared-disk', 'retries'] }) }),
+      ).toBeGreaterThan(1)
+    },
+  )
 
   it.each(['stays', 'is to migrate'])(
     'resume a match that %s on a full disk, when its shard dies',

@@ -52,7 +52,7 @@ const BODY = kindsOf('t', {
     chunks: COUNT,
     rooms: CLAIMS,
     held: listOf(
-      record<Omit<CopyClaim, 'isOwnerless'>>({ ...CLAIM, tick: COUNT, mayBeStale: optional(flag) }),
+      record<CopyClaim>({ ...CLAIM, tick: COUNT, mayBeStale: optional(flag), isOwnerless: optional(flag) }),
       CHUNK_ROOMS,
     ),
     gone: CLAIMS,

@@ -29,6 +29,8 @@ export interface StandbyCandidate {
   readonly tick: number
   /** @internal */
   readonly mayBeStale?: boolean | undefined
+  /** @internal */
+  readonly isOwnerless?: boolean | undefined
 }
 
 /**

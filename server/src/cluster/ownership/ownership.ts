@@ -331,7 +331,13 @@ export class Ownership implements Protocol<RoomMessage> {
     for (const claim of this.#owner.claims()) claimsFor(claim.id)?.rooms.push(claim)
     for (const { id, epoch, tick, mayBeStale, isOwnerless } of callbacks.holds()) {
       if (this.#owner.owned.has(id)) continue
-      claimsFor(id)?.held.push({ id, epoch, tick, ...(mayBeStale && { mayBeStale }) })
+      claimsFor(id)?.held.push({
+        id,
+        epoch,
+        tick,
+        ...(mayBeStale && { mayBeStale }),
+        ...(isOwnerless && { isOwnerless }),
+      })
       // The lobby may never have listed the room.
       if (isOwnerless) coordinator.rooms.markOwnerless(id, epoch)
     }

@@ -104,8 +104,11 @@ export class RoomFailover {
     const { rules } = this.#context
     if (this.#superseded.has(id)) return
     // A returning shard's copy could revive a room that has ended. So it counts only if the room is recorded as ownerless.
+    // A journal on a shared disk may also be that of a later owner, which died before it could write its epoch.
+    const { ownerless } = this.#rooms
     const stale = claimedCopies.filter(
-      ({ mayBeStale, epoch }) => mayBeStale && !this.#rooms.ownerless.isOwnerlessSince(id, epoch),
+      ({ mayBeStale, isOwnerless, epoch }) =>
+        mayBeStale && !(isOwnerless ? ownerless.has(id) : ownerless.isOwnerlessSince(id, epoch)),
     )
     for (const { life, epoch } of stale) this.#context.send(life, { t: 'over', id, epoch }, nowMs)
     const standbys = claimedCopies.filter((copy) => !stale.includes(copy))
