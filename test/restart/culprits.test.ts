@@ -1,5 +1,5 @@
 /** In edition 5, the retry after a throw leaves out what has thrown. In virtual time. */
-import { button, defineGame, entityRef, int, press } from 'tickmesh'
+import { button, defineCharacter, defineGame, entityRef, int, press } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { lostEffectOf } from '../../server/src/room/effects/side-effect-errors.ts'
 import { hostsRig } from './hosts-rig.ts'
@@ -38,13 +38,14 @@ function shopGame(edition, bugs) {
   })
 }
 
-async function shop({ edition = 5, lasting = false, isDeployed = false, ...options } = {}) {
+async function shop({ edition = 5, lasting = false, isDeployed = false, character, ...options } = {}) {
   const rig = hostsRig({ census: new NoCoins(1) })
   const bugs = {}
   const rung = []
   const game = shopGame(edition, bugs)
   const rules = {
     lasting,
+    character,
     onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat, gold: 50 }),
     onTick: (room) => bugs.onTick?.(room),
     onRestore: (room) => bugs.onRestore?.(room),
@@ -386,6 +387,16 @@ describe('after a deploy', () => {
     await rig.run(15_000)
     await last.buy(1)
     expect([held(), last.closed, last.shown]).toEqual([0, undefined, { gold: 49, items: 1 }])
+  })
+
+  it('a held room whose character is needed elsewhere goes on without its culprit', LONG, async () => {
+    const character = defineCharacter({ initial: {} })
+    const { rig, enter, last, held } = await throwInRooms({ isDeployed: true, character }, ['a', 'b', 'c'])
+    expect(held()).toBe(1)
+    const room = () => rig.route().host.rooms.get('c')
+    const { tick } = room()
+    await enter('c', 'a')
+    expect([held(), last.closed, room().tick > tick]).toEqual([0, 'REPLACED', true])
   })
 
   it('a bug that most players hit removes none of them, and waits for a rollback', LONG, async () => {

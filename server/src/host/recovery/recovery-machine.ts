@@ -34,9 +34,9 @@ export function decide(state: RecoveryState, event: RecoveryEvent, facts: Facts)
     case 'threw':
       return threw(state, event, facts) ?? unchanged
     case 'newcomer':
+    case 'row-wanted':
       if (state.name !== 'held') return unchanged
       return { state: state.mayResume ? retrying(0, facts) : ending(state.mayRestore), action: 'enter' }
-    case 'row-wanted':
     case 'closed':
       return state.name === 'held' ? { state: ending(state.mayRestore), action: 'enter' } : unchanged
     case 'time':
