@@ -42,6 +42,7 @@ export interface PlayOptions extends StageOptions, PlayerOptions, Pick<SimEnviro
   route?(): PlayedMachine
 }
 
+const OPERATOR_MS = 1_000
 const PLAYERS = 4
 
 export class GameplayDriver implements GameplayApi, PlayerGround {
@@ -115,10 +116,20 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     const isExcused = ({ key }: Match) => line.message.includes(key) && matches.excuses.for(key, 'payouts')
     if ((line.event === 'effects-given-up' || line.event === 'effect-parked') && matches.all.some(isExcused))
       return true
+    if (line.event === 'effect-parked' && this.#retryParked(line.message)) return true
     if (line.event === 'match-not-saved') return matches.excuses.for(failures.unread, 'gold') !== undefined
     // The external service and the database fail on purpose.
     const events = ['effect-failed', 'database-away', ...features.flatMap(({ expectedErrors = [] }) => expectedErrors)]
     return events.includes(line.event) || failures.explain(line)
+  }
+
+  /** Random crashes, or a database whose clock runs ahead, can park a payout. An operator then retries it. */
+  #retryParked(message: string): boolean {
+    const { time, database, isGentle } = this.stage
+    const id = /^rules\.effects\.pay \((\S+)\) .* processes in a row have died/.exec(message)?.[1]
+    if (id === undefined || isGentle) return false
+    time.at(time.now() + OPERATOR_MS, () => database?.retryEffect(id))
+    return true
   }
 
   get rooms(): string[] {

@@ -46,7 +46,9 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
         matches.beginAnew(id, epoch, beginning, way)
       } else {
         matches.restored(id, epoch, isUpgraded ? undefined : match.game, tick, way, match.tick)
-        if (converted !== undefined) matches.of(id)?.versions.upgraded(beginning, converted)
+        // The heroes of an ended match are saved, so their entities may lose what the new build cannot hold.
+        if (isUpgraded)
+          matches.of(id)?.versions.upgraded(beginning, room.closePolicy.haveHooksRun ? undefined : converted)
       }
       if (matches.setBacks > setBacks) matches.runsSetBack.add(saves?.run.id ?? '')
       if (matches.setBacks > setBacks && !keepsMatches) excuses.add(key, 'no current copy')

@@ -33,7 +33,7 @@ export interface Beginning {
 
 interface Stage extends Beginning {
   readonly before: Stage | undefined
-  /** The converted state, as `textOf` writes it. Undefined in the first stage. */
+  /** The converted state, as `textOf` writes it. Undefined in the first stage, and after the match's end. */
   readonly converted: string | undefined
 }
 
@@ -59,7 +59,7 @@ export class MatchVersions {
     this.#all = [this.#stage]
   }
 
-  upgraded(beginning: Beginning, converted: string): void {
+  upgraded(beginning: Beginning, converted: string | undefined): void {
     this.#stage = { ...beginning, before: this.#stage, converted }
     this.#all.push(this.#stage)
   }
@@ -97,7 +97,7 @@ export class MatchVersions {
       while (replica.tick < untilTick && apply(replica, replica.tick + 1));
       ticks += replica.tick - base.tick
       const before = textOf(rowsOf(worldOf(replica.sim.world)))
-      if (next !== undefined && next.converted !== before) {
+      if (next?.converted !== undefined && next.converted !== before) {
         const what = `${this.#room} after tick ${untilTick}: ${before} became ${next.converted}`
         this.#invariants.accuse('upgrade changed the state', what)
       }

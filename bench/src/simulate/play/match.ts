@@ -62,6 +62,8 @@ export class Match {
   #isProtected = true
   #finalTick = -1
   #sentTick = -1
+  /** The rest that this owner has skipped at its start. It changes nothing, so no copy needs it until a later tick. */
+  #skipped: { readonly after: number; readonly to: number } | undefined
   /**
    * A standby cannot know whether a dead owner has finished the end of a match. So it may restore a match that has
    * ended, but must end it again with this tick, its first.
@@ -107,9 +109,15 @@ export class Match {
     for (const after of vacated.keys()) if (after >= tick) vacated.delete(after)
     this.continued[how]++
     this.#isProtected = true
+    this.#skipped = undefined
     this.#sentTick = Math.max(this.#sentTick, tick)
     this.epoch = epoch
     this.newestTick = tick
+  }
+
+  /** Call this when a server finishes the match from a copy that cannot resume. The effects of all its ticks then run. */
+  finishedAt(tick: number): void {
+    this.#sentTick = Math.max(this.#sentTick, tick)
   }
 
   /** Whether players have seen ticks after this one as final. */
@@ -131,7 +139,10 @@ export class Match {
     if (stillTicks !== undefined) {
       this.rests.count++
       this.rests.ticks += stillTicks
-      if (journal === undefined) this.rests.takenOver++
+    }
+    if (stillTicks !== undefined && journal === undefined) {
+      this.rests.takenOver++
+      this.#skipped = { after: tick - 1, to: last }
     }
     if (tick <= this.committedTick) {
       const what = `tick ${tick} runs in ${epochText(epoch)}, but tick ${this.committedTick} was committed`
@@ -160,7 +171,8 @@ export class Match {
     if (!isByAnybody) return
     if (tick > this.newestTick)
       this.#invariants.accuse('tick committed that never ran', `${this.room}: ${tick} in ${epochText(epoch)}`)
-    this.committedTick = Math.max(this.committedTick, tick)
+    const { after = tick, to = -1 } = this.#skipped ?? {}
+    this.committedTick = Math.max(this.committedTick, tick > to ? tick : Math.min(tick, after))
   }
 
   /** The newest tick whose effects, such as saving a score, may be carried out. */

@@ -371,19 +371,18 @@ export class PlayedRooms {
       this.#runs(core.id, epochOf(room.epoch))
       return core
     }
-    const tapped = (id: string, room: HostedRoom, copyTick = 0): HostedRoom => {
+    const tapped = (id: string, room: HostedRoom): HostedRoom => {
       const { standby } = room
       watchRewinds(room.copies, (core) => {
         cores.set(room, core)
         if (this.running.has(id)) witness.rewound(core)
       })
-      // A resumed room skips the rest of its idle ticks, which change nothing. They reach the journal with its next record.
-      let firstRecord: number | undefined
+      // A resumed room skips the rest of its idle ticks. The journal need not have those until a tick has run.
+      let hasTicked = false
       const heldTick = (): number => {
-        const [epoch, tick] = [this.running.get(id), standby.heldTick]
-        if (this.#sharesDisk && firstRecord !== undefined && epoch !== undefined)
-          witness.committed(id, epoch, tick < firstRecord ? Math.min(tick, copyTick) : tick, true)
-        return tick
+        const epoch = this.running.get(id)
+        if (this.#sharesDisk && hasTicked && epoch !== undefined) witness.committed(id, epoch, standby.heldTick, true)
+        return standby.heldTick
       }
       return {
         ...room,
@@ -404,7 +403,7 @@ export class PlayedRooms {
             const [core, epoch] = [cores.get(room), this.running.get(id)]
             if (core !== undefined && epoch !== undefined) witness.recorded(core, epoch, record)
             standby.append(record)
-            firstRecord ??= record.tick
+            hasTicked = true
           },
         },
       }
@@ -426,7 +425,7 @@ export class PlayedRooms {
         this.#around.memory?.roomStarted(this.#machine.index, id)
         const how = this.#fromDisk.has(replica) ? 'restart' : late === undefined ? 'failover' : 'move'
         return witness.restore({ epoch: epochOf(room.epoch), replica, how }, () =>
-          runs(room, host.runner.restoreRoom(id, tapped(id, room, replica.tick), replica, late)),
+          runs(room, host.runner.restoreRoom(id, tapped(id, room), replica, late)),
         )
       },
       recovery: host.runner.recovery,

@@ -74,6 +74,8 @@ export const culprits: MakeFeature = (stage) => {
       const failed: string[] = []
       /** Those rooms, and the ones whose interest functions have thrown. */
       const buggy = new Set<string>()
+      /** A held room drops its culprit only when it resumes. */
+      const heldFor = new Map<string, Bug | undefined>()
       return {
         log(line) {
           const { event, room = '', message } = line
@@ -82,10 +84,10 @@ export const culprits: MakeFeature = (stage) => {
           const isMuch = buggy.size >= MANY.rooms || failed.filter((id) => id === room).length > MANY.drops
           if (event === 'room-failed' && isMuch) stage.failures.dropsMuch(room)
           options.log?.(line)
-          const bug = unlogged.get(`${machine.index} ${room}`)
-          // A room that waits for a rollback, or ends, drops nothing.
+          const bug = unlogged.get(`${machine.index} ${room}`) ?? heldFor.get(room)
           if (event !== 'culprit-dropped' && event !== 'room-held') return
           unlogged.delete(`${machine.index} ${room}`)
+          heldFor.set(room, event === 'room-held' ? bug : undefined)
           if (event === 'room-held') return
           counts.drops++
           if (message.includes(DROPS.timers) && unloggedTimers.delete(`${machine.index} ${room}`)) return
