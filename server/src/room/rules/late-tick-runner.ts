@@ -4,6 +4,7 @@
  */
 import { EVENT_INDEX, EVENT_KEY, isKeyOfTick, type View } from '@tickmesh/shared/internal'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
+import type { InputWait } from '../inputs/input-wait.ts'
 import { copyLateEntity, type LateEntityCopy, loadLateEntity } from '../late-inputs/late-entity-copy.ts'
 import type { MissedTimers } from '../late-inputs/missed-timers.ts'
 import { OpenTickGate } from '../late-inputs/open-tick-gate.ts'
@@ -84,9 +85,12 @@ export class LateTickRunner {
     for (let i = 0; i < players.length && !match.isOver; i++) {
       const player = players[i] as ServerPlayer
       const { wait } = player.input
-      const fromTick = wait?.begin(tick) ?? tick
-      if (wait !== undefined && fromTick < tick) this.catchUp(player, wait.open, fromTick, culprits)
-      if (tick - fromTick > SMOOTH_TICKS) mayJump = true
+      if (wait === undefined) continue
+      const { hasGuess } = wait.open
+      const fromTick = wait.begin(tick)
+      const hasOtherInput = fromTick < tick && this.catchUp(player, wait, fromTick, culprits)
+      // An input that has only held moves nothing. Reporting it would reveal that a hidden field keeps its player awake.
+      if (tick - fromTick > SMOOTH_TICKS && (hasGuess || hasOtherInput)) mayJump = true
     }
     for (let i = 0; mayJump && i < players.length; i++) (players[i] as ServerPlayer).input.takenBackTick = tick
   }
@@ -100,8 +104,11 @@ export class LateTickRunner {
     }
   }
 
-  private catchUp(player: ServerPlayer, open: OpenTicks, fromTick: number, culprits: CulpritFilter): void {
+  /** Returns whether any of the late inputs differs from the one that had held. */
+  private catchUp(player: ServerPlayer, wait: InputWait, fromTick: number, culprits: CulpritFilter): boolean {
     const { seat, input } = player
+    const { open } = wait
+    let hasOtherInput = false
     const { gate, match } = this
     const { sim, origins, tick: presentTick } = match
     const worldTick = sim.world.tick
@@ -116,11 +123,13 @@ export class LateTickRunner {
       culprits.filterPresses(player)
       gate.showPresses(open)
       this.runTick(open, tick)
+      hasOtherInput ||= wait.hasOtherInput
       origins.forget()
     }
     open.caughtUp()
     gate.lateEvents = sim.events.count(presentTick)
     sim.world.tick = worldTick
+    return hasOtherInput
   }
 
   /** Call this after the room's tick has thrown. Undefined if no late tick has run in it. */
