@@ -13,6 +13,10 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
     newest.set(room.id, room)
     for (const feature of features) feature.began?.(room)
   }
+  function noteSetBack({ id, match, saves }: KeptRoom): void {
+    matches.runsSetBack.add(saves?.run.id ?? '')
+    if (!keepsMatches) excuses.add(matchKey(id, match.seeds.publicSeed), 'no current copy')
+  }
   return {
     opened(room, epoch) {
       matches.opened(room.id, epoch, beginningOf(room))
@@ -22,7 +26,7 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
       const { tick, isUpgraded } = replica
       const converted = isUpgraded ? textOf(rowsOf(worldOf(replica.match.sim.world))) : undefined
       const room = restore()
-      const { id, match, saves } = room
+      const { id, match } = room
       const key = matchKey(id, match.seeds.publicSeed)
       const how = said === 'failover' && excuses.for(key, 'ticks') === 'power cut' ? 'restart' : said
       const way = isUpgraded && how !== 'restart' ? 'upgrade' : how
@@ -48,10 +52,9 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
         matches.restored(id, epoch, isUpgraded ? undefined : match.game, tick, way, match.tick)
         // The heroes of an ended match are saved, so their entities may lose what the new build cannot hold.
         if (isUpgraded)
-          matches.of(id)?.versions.upgraded(beginning, room.closePolicy.haveHooksRun ? undefined : converted)
+          matches.of(id)?.versions.upgraded(beginning, room.closePolicy.haveHooksRun ? undefined : converted, tick)
       }
-      if (matches.setBacks > setBacks) matches.runsSetBack.add(saves?.run.id ?? '')
-      if (matches.setBacks > setBacks && !keepsMatches) excuses.add(key, 'no current copy')
+      if (matches.setBacks > setBacks) noteSetBack(room)
       const record = matches.of(id)
       if (excuses.for(key, 'ticks') !== undefined) record?.effects.undoAfter(tick)
       else if (record !== undefined && effects !== undefined && tick > 0) record.effects = effects
@@ -61,10 +64,13 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
       began(room)
       return room
     },
-    returned({ id, match, saves }, epoch) {
+    returned(room, epoch) {
+      const [{ id, match, saves }, { setBacks }] = [room, matches]
       // A woken world is at its saved tick, but its record stays at 0 until it has completed a tick.
       const isWaking = saves?.run.world !== undefined && matches.isWaking(id)
       matches.restored(id, epoch, match.game, isWaking ? 0 : match.tick, 'return')
+      // The target of a migration may have run the room without a standby, before it was cut off.
+      if (matches.setBacks > setBacks) noteSetBack(room)
     },
     rewound(room) {
       failures.counts.rewinds++

@@ -59,7 +59,9 @@ export class MatchVersions {
     this.#all = [this.#stage]
   }
 
-  upgraded(beginning: Beginning, converted: string | undefined): void {
+  upgraded(beginning: Beginning, converted: string | undefined, copyTick: number): void {
+    // Another shard may have converted the same copy, skipped a rest, and died.
+    while (this.#stage.before !== undefined && this.#stage.base.tick > copyTick) this.#stage = this.#stage.before
     this.#stage = { ...beginning, before: this.#stage, converted }
     this.#all.push(this.#stage)
   }

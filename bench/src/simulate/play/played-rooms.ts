@@ -42,6 +42,8 @@ const LIST_EVERY_MS = 250
 /** Every other process also writes its journals this often. It loses no tick in most crashes, so more can be checked. */
 const EAGER_FLUSH_MS = 20
 const PATIENCE_MS = 3_500
+/** After a restart of all shards, returning players wait this long for the one that has their match. */
+const LATE_SHARD_MS = 10_000
 export const GRACE_MS = 120_000
 export const ROOM_IDLE_MS = 5_000
 
@@ -56,6 +58,7 @@ export class PlayedRooms {
   readonly #shard: PlayedShard
   readonly #witness: RoomWitness
   readonly #timer: MachineTimer
+  readonly #startedMs: number
   readonly #gate: RoomGate
   readonly #hosted: HostedRooms
   readonly #journals: ShardJournals | undefined
@@ -75,6 +78,7 @@ export class PlayedRooms {
     this.#shard = shard
     this.#witness = ground.witness
     this.#timer = new MachineTimer(machine, around.time)
+    this.#startedMs = this.#timer.nowMs()
     const { invariants, trace, time, rules } = around
     const note = (event: string, message: string): void => trace.add(time.now(), `${event}:`, machine.index, message)
     this.#gate = new RoomGate(() => this.#source(), {
@@ -357,6 +361,8 @@ export class PlayedRooms {
         ask((done, nowMs) => node.rooms.create({ id, ...(version !== undefined && { version }) }, nowMs, done)),
       runsElsewhere: (version) => node.versions.runsElsewhere(version),
       isCurrent: (version) => node.versions.isCurrent(version),
+      isAnewSince: (generation) =>
+        (node.view?.generation ?? 0) > generation && this.#timer.nowMs() < this.#startedMs + LATE_SHARD_MS,
     }
   }
 

@@ -33,6 +33,7 @@ export const ranked: MakeFeature = (stage) => {
    * name is no key: if a match is lost, a returning player opens an empty room of that name.
    */
   const endings = new Map<Match | undefined, (typeof ENDINGS)[number] | 'by itself'>()
+  const endTicks = new Map<Match | undefined, number>()
   const forfeited = new Set<string>()
   const counts = { called: 0, rated: 0 }
 
@@ -59,6 +60,7 @@ export const ranked: MakeFeature = (stage) => {
     const ending = ENDINGS[Math.floor(room.random() * ENDINGS.length)] ?? 'rate'
     const isWhole = room.ranked?.state === 'playing' && seated.length === players.length
     endings.set(stage.matches.of(room.id), isWhole ? ending : 'by itself')
+    endTicks.set(stage.matches.of(room.id), room.tick)
     room.schedule('close', CLOSE_MS)
     // Player 0 always wins, in whichever team the rules find it.
     const winner = seated.find((player) => indexOf(player) === 0)?.team
@@ -71,6 +73,11 @@ export const ranked: MakeFeature = (stage) => {
   }
 
   return {
+    began({ id, match: { tick } }) {
+      // A throw has undone the tick of the ending.
+      const match = stage.matches.of(id)
+      if (tick < (endTicks.get(match) ?? 0)) endings.delete(match)
+    },
     rules: () => ({
       onRankedStart: (room) => void room.schedule('end', PLAY_MS),
       onForfeit: ({ id }) => void forfeited.add(id),
@@ -87,8 +94,9 @@ export const ranked: MakeFeature = (stage) => {
         const gain = results[0]?.changes.find(({ account }) => account === players[0]?.account)?.mu
         if (results.length === 0 && stage.matches.excuses.for(match.key, 'payouts') === 'refused by the database')
           continue
-        // Faults can hold a kick back until the room closes, or cut the last team off.
-        if (ending === 'kick one team' && !forfeited.has(room) && !stage.isGentle) continue
+        // Faults can hold a kick back until the room closes. They can also cut the last team off, as can its reload.
+        const mayBeAway = !stage.isGentle || match.continued.upgrade > 0
+        if (ending === 'kick one team' && !forfeited.has(room) && mayBeAway) continue
         if (ending === 'kick all' ? gain !== undefined : gain === undefined || gain <= 0)
           stage.accuse('wrong rating', `${room} ended by "${ending}", and player 0 has gained ${gain}`)
       }

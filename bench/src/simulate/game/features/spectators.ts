@@ -15,8 +15,8 @@ export const spectators: MakeFeature = (stage) => {
     play(page) {
       let last: number | undefined
       page.room.onMessage('news', ({ number }) => {
-        // After a failure, a spectator misses what was within its delay.
-        const mayMiss = page.isSpectator && !isSmooth(stage, page)
+        // After a failure, a spectator misses what was within its delay. After a rollback, it has missed the other version.
+        const mayMiss = page.isSpectator && (!isSmooth(stage, page) || (page.match?.continued.upgrade ?? 0) > 1)
         if (last !== undefined && !page.counts.wasSetBack && (mayMiss ? number <= last : number !== last + 1))
           page.accuse('broadcast missed or repeated', `${number} after ${last}`)
         last = number
