@@ -1,7 +1,9 @@
 /** In edition 5, the retry after a throw leaves out what has thrown. In virtual time. */
+import { joinOver } from '@tickmesh/client'
 import { button, defineCharacter, defineGame, entityRef, int, press } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { lostEffectOf } from '../../server/src/room/effects/side-effect-errors.ts'
+import { FrozenLink } from '../netcode/frozen-link.ts'
 import { hostsRig } from './hosts-rig.ts'
 import { NoCoins } from './market-rig.ts'
 
@@ -90,7 +92,7 @@ async function shop({ edition = 5, lasting = false, isDeployed = false, characte
     start()
     await rig.run(3_000)
   }
-  return { rig, rules, start, enter, ann, bob, bugs, rung, room, drops, throws, crash }
+  return { rig, game, rules, start, enter, ann, bob, bugs, rung, room, drops, throws, crash }
 }
 
 describe('a press', () => {
@@ -247,6 +249,25 @@ describe('a step', () => {
     const refused = ({ client }) => [client.stats.refusedPresses, room().players.get(client.seat).stats.refusedPresses]
     expect([throws(), ann.shown, bob.shown]).toEqual([2, { gold: 49, items: 1 }, { gold: 49, items: 1 }])
     expect([...refused(ann), ...refused(bob)]).toEqual([1, 1, 0, 0])
+  })
+
+  it('that is left out also counts a press that arrives late', async () => {
+    const { rig, game, throws } = await shop()
+    const [uplink, held] = [new FrozenLink(false), { dig: false }]
+    const options = { auth: 'eve', room: 'main', sample: () => held }
+    const redial = async () => uplink.tap(await rig.dial())
+    const eve = await rig.finish(joinOver(game, await redial(), rig.clientHost(), { ...options, redial }))
+    await rig.run(1_000)
+    held.dig = true
+    await rig.run(2_000, () => throws() === 2)
+    held.dig = false
+    await rig.run(700)
+    uplink.freeze()
+    eve.press('buy', { item: 1 })
+    await rig.run(300)
+    uplink.thaw()
+    await rig.run(2_500)
+    expect([eve.debug.server.hero.ownedBy(eve.seat).gold, eve.stats.refusedPresses]).toEqual([50, 1])
   })
 
   it('that throws for a held button removes only its player, and then keeps the account out', LONG, async () => {

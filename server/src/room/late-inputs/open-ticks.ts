@@ -44,6 +44,11 @@ export class OpenTicks {
     return this.records.get(view)
   }
 
+  has(id: number): boolean {
+    for (let i = 0; i < this.count; i++) if (this.entities[i]?.view.id === id) return true
+    return false
+  }
+
   /** Adds an entity that runs late ticks from `fromTick` on, unless it is listed already. */
   list(type: CompiledEntity, view: View, fromTick: number): SavedEntity {
     const entity = this.records.get(view) ?? this.addRecord(type, view)

@@ -238,6 +238,15 @@ export class CulpritFilter {
     }
   }
 
+  /** Call this after a late tick. An entity that was frozen then is not among those that run it, so no step has counted. */
+  countFrozenPresses({ id, seat }: ServerPlayer, tick: number, running: { has(entity: number): boolean }): void {
+    for (let i = 0; i < this.#drops.length && this.#uncountedSeats[seat] === 1; i++) {
+      const { culprit, failedTick, untilTick } = this.#drops[i] as Drop
+      if (culprit.kind !== 'step' || culprit.player?.id !== id || tick < failedTick || tick > untilTick) continue
+      if (!running.has(culprit.entity)) this.#countMissedPresses(seat)
+    }
+  }
+
   #hasFrozenType(entity: number): boolean {
     for (let i = 0; i < this.#frozenTypes.length; i++) if ((this.#frozenTypes[i]?.rowOf(entity) ?? -1) >= 0) return true
     return false

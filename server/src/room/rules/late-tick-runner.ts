@@ -123,6 +123,7 @@ export class LateTickRunner {
       culprits.filterPresses(player)
       gate.showPresses(open)
       this.runTick(open, tick)
+      culprits.countFrozenPresses(player, tick, open)
       hasOtherInput ||= wait.hasOtherInput
       origins.forget()
     }
