@@ -5,7 +5,7 @@
 import type { Room } from '@tickmesh/server'
 import { drawMatchId } from '../../../../../server/src/features/ranked/ranking.ts'
 import type { Roster } from '../../../../../server/src/features/ranked/roster.ts'
-import { MATCH_ID, ROSTER } from '../../../../../server/src/room/api/ranked-reserved-names.ts'
+import { MATCH_ID, RATE_EFFECT, ROSTER } from '../../../../../server/src/room/api/ranked-reserved-names.ts'
 import type { Match } from '../../play/match.ts'
 import type { MakeFeature } from '../feature.ts'
 import { type Sim, teamOf } from '../schema.ts'
@@ -83,7 +83,12 @@ export const ranked: MakeFeature = (stage) => {
       onForfeit: ({ id }) => void forfeited.add(id),
       timers: { end, close: (room) => room.close() },
     }),
-    whatIsWrong: () => stage.running().flatMap(({ id }) => (isRanked(id) ? `${id} has not ended` : [])),
+    whatIsWrong: () => [
+      ...stage.running().flatMap(({ id }) => (isRanked(id) ? `${id} has not ended` : [])),
+      ...database.outbox.flatMap(({ id, name, state }) =>
+        name === RATE_EFFECT && state !== 'parked' ? `${id} is not rated` : [],
+      ),
+    ],
     finish() {
       for (const match of stage.matches.all) {
         const { room, over, setBacks } = match
