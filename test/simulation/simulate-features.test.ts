@@ -67,22 +67,14 @@ describe('the features of the simulated game', () => {
     expect(result.ticksHeld).toBeGreaterThan(20)
   })
 
-  it('do not reveal that a secret keeps a player awake, whose unchanged input runs late', LONG, async () => {
-    const features = [
-      'secrets',
-      'teams',
-      'timers',
-      'spawns',
-      'rest',
-      'watch',
-      'payouts',
-      'throws',
-      'retries',
-      'stalls',
-    ] as const
-    const result = await runSimulation({ seed: 1144, shards: 3, minutes: 0.3, faults: [], features })
-    expect([result.violations, result.twins]).toEqual([[], 2])
-  })
+  it.each([1144, 240])(
+    'do not reveal that a secret keeps a player awake whose input is late: seed %i',
+    LONG,
+    async (seed) => {
+      const result = await runSimulation(settingsOf(seed, { ...anything, faults: [], minutes: 0.3 }))
+      expect([result.violations, result.twins]).toEqual([[], 2])
+    },
+  )
 
   it('keep a load on its cart, and judge darts as drawn, through faults, upgrades and saves', seedInTurn, async () => {
     const features = ['attachments', 'shots', 'interest', 'spectators', 'rest', 'saves', 'versions', 'watch'] as const

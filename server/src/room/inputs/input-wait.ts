@@ -6,7 +6,7 @@
  */
 import { type InputMessageHead, MAX_RECORDS, NEUTRAL_HOLD_MS, type Simulation } from '@tickmesh/shared/internal'
 import { OpenTicks } from '../late-inputs/open-ticks.ts'
-import { holdsSeatRow, readSeatRow } from '../match/seat-presence.ts'
+import { readSeatRow } from '../match/seat-presence.ts'
 import { type CheatSuspicionCounters, INPUT_WITHHELD } from './cheat-suspicion-counters.ts'
 import type { InputBuffer } from './input-buffer.ts'
 import type { WaitedTicks } from './waited-ticks.ts'
@@ -107,12 +107,6 @@ export class InputWait {
     if (!open.takeBack(this.sim.world)) return this.close()
     this.sim.setLevels(open.seat, this.savedRow, 0)
     return fromTick
-  }
-
-  /** Call this after a late tick. Whether its input differs from the one with which the tick had run. */
-  get hasOtherInput(): boolean {
-    const { sim, open } = this
-    return sim.inputs.hasPress(open.seat) || !holdsSeatRow(sim.game, sim.world.ints, open.seat, this.savedRow)
   }
 
   private close(): number {

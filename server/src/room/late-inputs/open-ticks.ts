@@ -33,6 +33,9 @@ export class OpenTicks {
   /** Inputs with presses that the steps of other seats have yet to see through `ctx.inputOf`, and the one that they see now. */
   readonly unseenPresses: PlayerInputView[] = []
   shownPresses: PlayerInputView | undefined = undefined
+  /** Whether the newest late ticks have ended in another public state than the ticks that they replace. */
+  hasJumped = false
+  private shownHash = 0
   /** A record stays with its entity, so that opening ticks again allocates nothing. */
   private readonly records = new WeakMap<View, SavedEntity>()
 
@@ -104,6 +107,7 @@ export class OpenTicks {
       if (entity.belongsTo(this.seat) ? !entity.mergeWrites() : this.areLinked) this.mustClose = true
     }
     if (this.mustClose) return false
+    this.shownHash = this.hashShown()
     for (let i = 0; i < this.count; i++) {
       const entity = this.entities[i] as SavedEntity
       if (entity.belongsTo(this.seat)) entity.restore(world)
@@ -115,6 +119,7 @@ export class OpenTicks {
 
   /** Call this after the last late tick. */
   caughtUp(): void {
+    this.hasJumped = this.hashShown() !== this.shownHash
     this.isCatchingUp = false
     this.dropUnsaved()
     for (let i = 0; i < this.count; i++) (this.entities[i] as SavedEntity).isMerged = false
@@ -127,6 +132,13 @@ export class OpenTicks {
     this.hasGuess = this.mustClose = this.areLinked = false
     for (let i = 0; i < this.count; i++) (this.entities[i] as SavedEntity).isSaved = false
     if (!this.isCatchingUp) this.dropUnsaved()
+  }
+
+  /** The order of the entities does not matter. */
+  private hashShown(): number {
+    let hash = 0
+    for (let i = 0; i < this.count; i++) hash ^= (this.entities[i] as SavedEntity).hashShown()
+    return hash
   }
 
   private dropUnsaved(): void {

@@ -4,6 +4,7 @@ import {
   COLUMN_OWNER,
   type CompiledEntity,
   type CompiledField,
+  hashStep,
   type View,
   type World,
 } from '@tickmesh/shared/internal'
@@ -106,6 +107,18 @@ export class SavedEntity {
       const { field, offset } = fields[i] as CompiledField
       if (field.block !== undefined) blocks.keep(this.saved[(offset - base) / rows] ?? 0)
     }
+  }
+
+  /** A hash of the entity's public fields, without lists and strings. */
+  hashShown(): number {
+    const { fields } = this.type
+    const { ints, row, id } = this.view
+    let hash = id
+    for (let i = 0; i < fields.length; i++) {
+      const { field, offset } = fields[i] as CompiledField
+      if (field.visibility === 'public' && field.block === undefined) hash = hashStep(hash, ints[offset + row] ?? 0)
+    }
+    return hash
   }
 
   /** Takes back the step that is running. */

@@ -48,12 +48,6 @@ export function readSeatRow(game: CompiledGame, ints: Int32Array, seat: number, 
   for (let column = 0; column < game.inputWidth; column++) row[column] = seatInput(game, ints, seat, column)
 }
 
-export function holdsSeatRow(game: CompiledGame, ints: Int32Array, seat: number, row: Int32Array): boolean {
-  for (let column = 0; column < game.inputWidth; column++)
-    if (row[column] !== seatInput(game, ints, seat, column)) return false
-  return true
-}
-
 /** Removes the entities that a seat owns. With `keep`, they stay without an owner. */
 export function releaseEntities(sim: Simulation, seat: number, keep: boolean): void {
   for (const table of sim.world.tables) {

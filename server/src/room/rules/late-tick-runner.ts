@@ -4,7 +4,6 @@
  */
 import { EVENT_INDEX, EVENT_KEY, isKeyOfTick, type View } from '@tickmesh/shared/internal'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
-import type { InputWait } from '../inputs/input-wait.ts'
 import { copyLateEntity, type LateEntityCopy, loadLateEntity } from '../late-inputs/late-entity-copy.ts'
 import type { MissedTimers } from '../late-inputs/missed-timers.ts'
 import { OpenTickGate } from '../late-inputs/open-tick-gate.ts'
@@ -85,12 +84,10 @@ export class LateTickRunner {
     for (let i = 0; i < players.length && !match.isOver; i++) {
       const player = players[i] as ServerPlayer
       const { wait } = player.input
-      if (wait === undefined) continue
-      const { hasGuess } = wait.open
-      const fromTick = wait.begin(tick)
-      const hasOtherInput = fromTick < tick && this.catchUp(player, wait, fromTick, culprits)
-      // An input that has only held moves nothing. Reporting it would reveal that a hidden field keeps its player awake.
-      if (tick - fromTick > SMOOTH_TICKS && (hasGuess || hasOtherInput)) mayJump = true
+      const fromTick = wait?.begin(tick) ?? tick
+      if (wait !== undefined && fromTick < tick) this.catchUp(player, wait.open, fromTick, culprits)
+      // Reporting late ticks that have moved nothing would reveal that a hidden field keeps their player awake.
+      if (tick - fromTick > SMOOTH_TICKS && wait?.open.hasJumped === true) mayJump = true
     }
     for (let i = 0; mayJump && i < players.length; i++) (players[i] as ServerPlayer).input.takenBackTick = tick
   }
@@ -104,11 +101,8 @@ export class LateTickRunner {
     }
   }
 
-  /** Returns whether any of the late inputs differs from the one that had held. */
-  private catchUp(player: ServerPlayer, wait: InputWait, fromTick: number, culprits: CulpritFilter): boolean {
+  private catchUp(player: ServerPlayer, open: OpenTicks, fromTick: number, culprits: CulpritFilter): void {
     const { seat, input } = player
-    const { open } = wait
-    let hasOtherInput = false
     const { gate, match } = this
     const { sim, origins, tick: presentTick } = match
     const worldTick = sim.world.tick
@@ -124,13 +118,11 @@ export class LateTickRunner {
       gate.showPresses(open)
       this.runTick(open, tick)
       culprits.countFrozenPresses(player, tick, open)
-      hasOtherInput ||= wait.hasOtherInput
       origins.forget()
     }
     open.caughtUp()
     gate.lateEvents = sim.events.count(presentTick)
     sim.world.tick = worldTick
-    return hasOtherInput
   }
 
   /** Call this after the room's tick has thrown. Undefined if no late tick has run in it. */
