@@ -200,7 +200,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
   /** Simulates all matches once more from what was recorded, and compares the results. Call it once, at the end. */
   finish(): void {
     for (const match of this.stage.matches.all) {
-      const { ticks, mismatches } = match.replay()
+      const { ticks, mismatches } = match.records.replay(match.committedTick)
       this.replayed.ticks += ticks
       this.replayed.mismatches += mismatches
     }

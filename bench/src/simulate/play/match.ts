@@ -6,7 +6,8 @@
 import { compareEpochs, type RoomEpoch } from '@tickmesh/server/cluster'
 import { epochText, type Invariants } from '../invariants.ts'
 import { MatchEffects } from './match-effects.ts'
-import { type Beginning, MatchVersions, type TickOutcome } from './match-versions.ts'
+import { MatchRecords, type Recorded } from './match-records.ts'
+import { type Beginning, MatchVersions } from './match-versions.ts'
 import { RefusedPresses } from './refused-presses.ts'
 
 /**
@@ -17,19 +18,10 @@ import { RefusedPresses } from './refused-presses.ts'
  */
 export type Continued = 'failover' | 'move' | 'return' | 'upgrade' | 'restart' | 'wake' | 'deploy'
 
-/** One tick, or all ticks that a resting room has skipped. `tick` is then the last of them. */
-interface Recorded extends Partial<TickOutcome> {
-  readonly tick: number
-  readonly stillTicks?: number | undefined
-}
-
-interface Kept extends Recorded {
-  readonly epoch: RoomEpoch
-}
-
 export class Match {
   readonly room: string
   readonly versions: MatchVersions
+  readonly records: MatchRecords
   /** The state with which the match's record begins. */
   readonly first: Beginning
   newestTick: number
@@ -48,16 +40,12 @@ export class Match {
   }
   /** How often the match lost ticks because its shard died and no other shard had a complete copy. */
   setBacks = 0
-  /** How often the room has skipped ticks because it rested, how many, and how often a new owner has done that. */
-  readonly rests = { count: 0, ticks: 0, takenOver: 0 }
   /** Why the match has ended, or undefined while it is played. */
   over: string | undefined
   effects: MatchEffects
   readonly refused = new RefusedPresses()
   readonly #invariants: Invariants
   readonly #onSetBack: () => void
-  /** The key is the tick of the record. For a rest, it is the first skipped tick. */
-  readonly #records = new Map<number, Kept>()
   /** False while the room may run without standbys. Every tick is then final at once. */
   #isProtected = true
   #finalTick = -1
@@ -74,6 +62,7 @@ export class Match {
     this.room = room
     this.epoch = epoch
     this.versions = new MatchVersions(room, first, invariants)
+    this.records = new MatchRecords(room, this.versions, invariants)
     this.first = first
     this.newestTick = first.base.tick
     this.effects = new MatchEffects(room, first.head.publicSeed, invariants, first.effects)
@@ -133,17 +122,11 @@ export class Match {
   }
 
   /** A rest that a new owner has skipped has no `journal`. */
-  record(epoch: RoomEpoch, { tick: last, journal, stillTicks }: Recorded): void {
+  record(epoch: RoomEpoch, recorded: Recorded): void {
     if (compareEpochs(epoch, this.epoch) < 0) return
+    const { tick: last, journal, stillTicks } = recorded
     const tick = last - (stillTicks ?? 1) + 1
-    if (stillTicks !== undefined) {
-      this.rests.count++
-      this.rests.ticks += stillTicks
-    }
-    if (stillTicks !== undefined && journal === undefined) {
-      this.rests.takenOver++
-      this.#skipped = { after: tick - 1, to: last }
-    }
+    if (stillTicks !== undefined && journal === undefined) this.#skipped = { after: tick - 1, to: last }
     if (tick <= this.committedTick) {
       const what = `tick ${tick} runs in ${epochText(epoch)}, but tick ${this.committedTick} was committed`
       this.#invariants.accuse('committed tick runs again', `${this.room}: ${what}`)
@@ -153,7 +136,7 @@ export class Match {
     if (tick > this.#closingTick) this.#invariants.accuse('continues after its end', `${this.room}: ${this.over}`)
     this.newestTick = last
     if (!this.#isProtected && stillTicks === undefined) this.#finalTick = tick
-    this.#records.set(tick, { tick: last, epoch, ...(journal && { journal: journal.slice() }) })
+    this.records.add(epoch, tick, recorded)
   }
 
   /**
@@ -178,30 +161,5 @@ export class Match {
   /** The newest tick whose effects, such as saving a score, may be carried out. */
   get sentTick(): number {
     return this.#isProtected ? this.#sentTick : Number.POSITIVE_INFINITY
-  }
-
-  /** Simulates the match again from its record, and counts the ticks whose result differs from the recorded one. */
-  replay(): { readonly ticks: number; readonly mismatches: number } {
-    let mismatches = 0
-    const ticks = this.versions.replay(this.committedTick, (replica, tick) => {
-      const record = this.#records.get(tick)
-      if (record === undefined) {
-        this.#invariants.accuse(
-          'committed tick has no record',
-          `${this.room}: tick ${tick}, though ticks up to ${this.committedTick} are committed`,
-        )
-        return false
-      }
-      const vacated = this.versions.vacated.get(tick - 1)
-      if (vacated !== undefined) replica.load(vacated)
-      if (record.journal === undefined) replica.skipTo(record.tick)
-      if (record.journal === undefined || replica.apply(record.journal)) return true
-      mismatches++
-      if (mismatches > 1) return true
-      const what = `tick ${tick} of ${epochText(record.epoch)} gives another state when it is replayed`
-      this.#invariants.accuse('committed tick differs', `${this.room}: ${what}`)
-      return true
-    })
-    return { ticks, mismatches }
   }
 }

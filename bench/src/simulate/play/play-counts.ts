@@ -38,10 +38,10 @@ const FIGURES = {
   /** How often an operator asked for a move that then did not happen. */
   movesNotDone: ({ moves }) => moves.refused + moves.aborted + moves.unknown,
   /** How often a room has skipped ticks because it rested, and how many. */
-  rests: ofMatches(({ rests }) => rests.count),
-  ticksSkipped: ofMatches(({ rests }) => rests.ticks),
+  rests: ofMatches(({ records }) => records.rests.count),
+  ticksSkipped: ofMatches(({ records }) => records.rests.ticks),
   /** How often another shard has continued a resting room. */
-  restsTakenOver: ofMatches(({ rests }) => rests.takenOver),
+  restsTakenOver: ofMatches(({ records }) => records.rests.takenOver),
   /** For how many ticks a player's entities were guessed while the server waited for its inputs. */
   guessedTicks: ({ byName }) => byName.get('stalls')?.[0]?.counts?.().guessedTicks ?? 0,
   joins: ({ stage }) => sum(stage.players.map(({ joins }) => joins)),

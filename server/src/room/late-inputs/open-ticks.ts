@@ -33,8 +33,6 @@ export class OpenTicks {
   /** Inputs with presses that the steps of other seats have yet to see through `ctx.inputOf`, and the one that they see now. */
   readonly unseenPresses: PlayerInputView[] = []
   shownPresses: PlayerInputView | undefined = undefined
-  /** Whether the newest late ticks have ended in another public state than the ticks that they replace. */
-  hasJumped = false
   private shownHash = 0
   /** A record stays with its entity, so that opening ticks again allocates nothing. */
   private readonly records = new WeakMap<View, SavedEntity>()
@@ -45,11 +43,6 @@ export class OpenTicks {
 
   find(view: View): SavedEntity | undefined {
     return this.records.get(view)
-  }
-
-  has(id: number): boolean {
-    for (let i = 0; i < this.count; i++) if (this.entities[i]?.view.id === id) return true
-    return false
   }
 
   /** Adds an entity that runs late ticks from `fromTick` on, unless it is listed already. */
@@ -117,12 +110,13 @@ export class OpenTicks {
     return true
   }
 
-  /** Call this after the last late tick. */
-  caughtUp(): void {
-    this.hasJumped = this.hashShown() !== this.shownHash
+  /** Call this after the last late tick. Returns whether the public state differs from the one that was taken back. */
+  caughtUp(): boolean {
+    const hasJumped = this.hashShown() !== this.shownHash
     this.isCatchingUp = false
     this.dropUnsaved()
     for (let i = 0; i < this.count; i++) (this.entities[i] as SavedEntity).isMerged = false
+    return hasJumped
   }
 
   /** Makes the open ticks final as they are. */
@@ -151,6 +145,11 @@ export class OpenTicks {
       if (entity.isSaved) entities[this.count++] = entity
     }
   }
+}
+
+export function hasEntity({ entities, count }: OpenTicks, id: number): boolean {
+  for (let i = 0; i < count; i++) if (entities[i]?.view.id === id) return true
+  return false
 }
 
 /** Puts the entities in the order in which a tick steps them. They are nearly always in it already. */

@@ -5,6 +5,7 @@
  */
 import type { CloseReason, RandomState } from '@tickmesh/shared'
 import { GAME_STEP, pressOffset, type Table } from '@tickmesh/shared/internal'
+import { hasEntity, type OpenTicks } from '../late-inputs/open-ticks.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { type Culprit, findCulprit, oneOffTimerOf, playerKeyOf, type RunningParts, timerKeyOf } from './culprit.ts'
 import type { HookRunner } from './hook-runner.ts'
@@ -239,11 +240,11 @@ export class CulpritFilter {
   }
 
   /** Call this after a late tick. An entity that was frozen then is not among those that run it, so no step has counted. */
-  countFrozenPresses({ id, seat }: ServerPlayer, tick: number, running: { has(entity: number): boolean }): void {
+  countFrozenPresses({ id, seat }: ServerPlayer, tick: number, open: OpenTicks): void {
     for (let i = 0; i < this.#drops.length && this.#uncountedSeats[seat] === 1; i++) {
       const { culprit, failedTick, untilTick } = this.#drops[i] as Drop
       if (culprit.kind !== 'step' || culprit.player?.id !== id || tick < failedTick || tick > untilTick) continue
-      if (!running.has(culprit.entity)) this.#countMissedPresses(seat)
+      if (!hasEntity(open, culprit.entity)) this.#countMissedPresses(seat)
     }
   }
 

@@ -85,9 +85,9 @@ export class LateTickRunner {
       const player = players[i] as ServerPlayer
       const { wait } = player.input
       const fromTick = wait?.begin(tick) ?? tick
-      if (wait !== undefined && fromTick < tick) this.catchUp(player, wait.open, fromTick, culprits)
+      const hasJumped = wait !== undefined && fromTick < tick && this.catchUp(player, wait.open, fromTick, culprits)
       // Reporting late ticks that have moved nothing would reveal that a hidden field keeps their player awake.
-      if (tick - fromTick > SMOOTH_TICKS && wait?.open.hasJumped === true) mayJump = true
+      if (tick - fromTick > SMOOTH_TICKS && hasJumped) mayJump = true
     }
     for (let i = 0; mayJump && i < players.length; i++) (players[i] as ServerPlayer).input.takenBackTick = tick
   }
@@ -101,7 +101,8 @@ export class LateTickRunner {
     }
   }
 
-  private catchUp(player: ServerPlayer, open: OpenTicks, fromTick: number, culprits: CulpritFilter): void {
+  /** Returns whether the late ticks have changed a public field. */
+  private catchUp(player: ServerPlayer, open: OpenTicks, fromTick: number, culprits: CulpritFilter): boolean {
     const { seat, input } = player
     const { gate, match } = this
     const { sim, origins, tick: presentTick } = match
@@ -120,9 +121,9 @@ export class LateTickRunner {
       culprits.countFrozenPresses(player, tick, open)
       origins.forget()
     }
-    open.caughtUp()
     gate.lateEvents = sim.events.count(presentTick)
     sim.world.tick = worldTick
+    return open.caughtUp()
   }
 
   /** Call this after the room's tick has thrown. Undefined if no late tick has run in it. */
