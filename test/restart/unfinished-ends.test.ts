@@ -92,14 +92,18 @@ describe('without a volume', () => {
     ['one deploy', []],
     ['two deploys', [['stop', 8_000]]],
     ['a server that dies at once', [['kill', 500]]],
-    ['a server with a full disk', [['stop', 8_000, full]]],
-  ])('a match whose room id is taken pays and saves after %s', LONG, async (_, between) => {
-    const { rig, first, start, enter, backend, booked, saved, setDown } = await unfinished({ host })
+    ['a server that waits for its full disk', [['stop', 8_000, full]]],
+    ['a server that dies while it waits for its full disk', [['kill', 8_000, full]]],
+    ['a server that plays on with a full disk', [['stop', 8_000, full]], 3],
+  ])('a match whose room id is taken pays and saves after %s', LONG, async (_, between, edition = 4) => {
+    const { rig, first, start, enter, backend, booked, saved, setDown } = await unfinished({ host, edition })
     await enter('bob')
     await first.stop()
     for (const [how, ms, wrapDisk] of between) {
       const server = start({ wrapDisk })
-      await rig.finish(server.keeper.ready())
+      const ready = rig.finish(server.keeper.ready())
+      if (wrapDisk === full && edition === 4) await expect(ready).rejects.toMatchObject({ code: 'NOT_READY' })
+      else await ready
       await rig.run(ms)
       await server[how]()
     }

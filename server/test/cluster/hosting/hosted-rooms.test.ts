@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import type { HostingNode, KeptHost } from '../../../src/cluster/hosting/api.ts'
 import { HostedRooms } from '../../../src/cluster/hosting/hosted-rooms.ts'
 import type { RoomEpoch } from '../../../src/cluster/membership/membership.ts'
@@ -19,6 +19,7 @@ function shard(carries = false) {
   const replica = host.openReplica(core.backup.keyframe())
   const standby = {
     ...{ protect: () => {}, unprotect: () => {}, append: () => {}, held: new Map() },
+    succeed: vi.fn(),
     replicaOf: () => replica,
     gives: true,
     takeOver: (): RoomReplica | undefined => (standby.gives ? replica : undefined),
@@ -117,6 +118,7 @@ it('continues a match where it was if the cluster was started anew after this sh
   const next = { generation: 2, view: 1, k: 1 }
   expect(kept.callbacks.takeOver('main', next)).toBe(true)
   expect([kept.epochOf('main'), server.host.runner.roomNamed('main')?.match.tick]).toEqual([next, tick])
+  expect(standby.succeed.mock.calls).toEqual([['main', next, expect.any(Number)]])
   expect(kept.callbacks.holds()).toEqual([])
 })
 
