@@ -254,9 +254,9 @@ export class SimPlayer implements Visitor {
     const isSteered = this.page === page
     this.pages.delete(page)
     this.#note(`${isSteered ? 'is closed' : 'has left'}: ${reason.code}`)
-    if (reason.code === 'SCHEMA_MISMATCH' && this.page === undefined && this.roomId === room.id) {
-      // A player who was leaving gets its seat back if the room had stopped before it heard of that.
-      this.#kept = { page, mustResume: false }
+    if (reason.code === 'SCHEMA_MISMATCH' && this.page?.counts !== counts) {
+      // A player who was leaving gets its seat back if the room had stopped before it heard of that, even after a detour.
+      if (this.page === undefined && this.roomId === room.id) this.#kept = { page, mustResume: false }
       counts.pageEnded(room.stats, true)
     }
     if (!isSteered) return

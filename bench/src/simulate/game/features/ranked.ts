@@ -34,7 +34,7 @@ export const ranked: MakeFeature = (stage) => {
    */
   const endings = new Map<Match | undefined, (typeof ENDINGS)[number] | 'by itself'>()
   const endTicks = new Map<Match | undefined, number>()
-  const forfeited = new Set<string>()
+  const forfeitTicks = new Map<Match | undefined, number>()
   const counts = { called: 0, rated: 0 }
 
   function call(): void {
@@ -74,13 +74,14 @@ export const ranked: MakeFeature = (stage) => {
 
   return {
     began({ id, match: { tick } }) {
-      // A throw has undone the tick of the ending.
+      // A throw or a failover has undone the tick of the ending, or of the forfeit.
       const match = stage.matches.of(id)
       if (tick < (endTicks.get(match) ?? 0)) endings.delete(match)
+      if (tick < (forfeitTicks.get(match) ?? 0)) forfeitTicks.delete(match)
     },
     rules: () => ({
       onRankedStart: (room) => void room.schedule('end', PLAY_MS),
-      onForfeit: ({ id }) => void forfeited.add(id),
+      onForfeit: ({ id, tick }) => void forfeitTicks.set(stage.matches.of(id), tick),
       timers: { end, close: (room) => room.close() },
     }),
     whatIsWrong: () => [
@@ -101,7 +102,7 @@ export const ranked: MakeFeature = (stage) => {
           continue
         // Faults can hold a kick back until the room closes. They can also cut the last team off, as can its reload.
         const mayBeAway = !stage.isGentle || match.continued.upgrade > 0
-        if (ending === 'kick one team' && !forfeited.has(room) && mayBeAway) continue
+        if (ending === 'kick one team' && !forfeitTicks.has(match) && mayBeAway) continue
         if (ending === 'kick all' ? gain !== undefined : gain === undefined || gain <= 0)
           stage.accuse('wrong rating', `${room} ended by "${ending}", and player 0 has gained ${gain}`)
       }

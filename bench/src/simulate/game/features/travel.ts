@@ -14,6 +14,7 @@ const NARROW = 'cave-2'
 const HEARD_MS = 300
 /** The check counts a travel only if no other player has used or wanted the seat this recently. */
 const APART_MS = 2_000
+const RESERVED_MS = 30_000
 
 export const travel: MakeFeature = (stage) => {
   const { time } = stage
@@ -21,16 +22,21 @@ export const travel: MakeFeature = (stage) => {
   let wantedMs = Number.NEGATIVE_INFINITY
   /** The cave must keep its seat for this traveller. If it answers ROOM_FULL, that is a violation. */
   let promised: Visitor | undefined
+  const underWay = new Set<Visitor>()
+  /** A shard that takes a departure over reserves the seat again, even if the full cave has refused that traveller. */
+  let reservedUntilMs = 0
 
   function setsOut({ player }: ClientSession): void {
     const startMs = time.now()
     const wasFree = startMs - wantedMs > APART_MS
     wantedMs = startMs
+    underWay.add(player)
     time.at(startMs + HEARD_MS, () => {
       const cave = stage.roomOf(NARROW)
       const rival = stage.pages().find(({ room }) => !isRanked(room.id))
       if (!wasFree || wantedMs !== startMs || (cave?.players.size ?? 0) > 0 || stage.isResting) return
-      if (stage.isGentle && !stage.has('versions') && player.page === undefined) promised = player
+      const isSure = stage.isGentle && !stage.has('versions') && startMs > reservedUntilMs
+      if (isSure && player.page === undefined) promised = player
       counts.seatsContested++
       rival?.player.openTab(NARROW)
     })
@@ -48,10 +54,12 @@ export const travel: MakeFeature = (stage) => {
     },
     refused(player, code) {
       if (player === promised && code === 'ROOM_FULL') stage.accuse('traveller lost its seat', player.account)
+      if (underWay.delete(player) && code === 'ROOM_FULL') reservedUntilMs = time.now() + RESERVED_MS
     },
     play(page) {
       const { room, random, player } = page
       if (player === promised) promised = undefined
+      underWay.delete(player)
       if (page.isSpectator || isRanked(room.id)) return
       room.onClose(({ code }) => {
         if (code === 'REPLACED') counts.tabsReplaced++
