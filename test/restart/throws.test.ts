@@ -128,6 +128,7 @@ async function failing({ afterMs = 5_000, codeHash = 'bad', ...setting } = {}) {
 describe('a room that keeps failing after a deploy', () => {
   it.each([...Object.keys(HOSTS).map((name) => [name, 'stop']), ['a volume', 'kill']])(
     'is suspended, and plays on after the rollback, with %s and a %s',
+    LONG,
     async (name, how) => {
       const { rig, bad, start, ann, calls } = await failing({ host: HOSTS[name] })
       expect(rig.events()).toContain('room-held')
@@ -143,6 +144,7 @@ describe('a room that keeps failing after a deploy', () => {
     ['good', false],
   ])(
     'is suspended although no match has come through the handover, if the code is %s: %s',
+    LONG,
     async (codeHash, isSuspended) => {
       const { rig, first, start, ann, enter, bugs } = await marketRig({
         codeHash: 'good',
@@ -192,7 +194,7 @@ describe('a room that keeps failing after a deploy', () => {
   it.each([
     [4, 5_000],
     [2, 0],
-  ])('ends for a newcomer who needs that very room, in edition %i', async (edition, afterMs) => {
+  ])('ends for a newcomer who needs that very room, in edition %i', LONG, async (edition, afterMs) => {
     const { rig, enter, booked } = await failing({ edition, afterMs })
     await expect(enter('bob')).rejects.toMatchObject({ code: 'NOT_READY' })
     await rig.run(2_500)
