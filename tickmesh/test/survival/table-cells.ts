@@ -140,7 +140,8 @@ const badRooms = ['hang', 'exit'].map((message) =>
   }),
 )
 
-const copy = (from, to) => cpSync(from, to, { recursive: true, filter: (path) => !path.endsWith('.sock') })
+/** A running server may rename a `.new` file while its folder is being copied. */
+const copy = (from, to) => cpSync(from, to, { recursive: true, filter: (path) => !/\.(sock|new)$/.test(path) })
 
 /** `copies` are the folders that the manual has the operator copy between machines. */
 const changeTo = (next, ...copies) =>
