@@ -15,6 +15,7 @@ import { SeededRandom } from '@tickmesh/shared'
 import { eventually } from '../../../scripts/rigs/eventually.ts'
 import { freePort, freePorts } from '../../../scripts/rigs/free-ports.ts'
 import { progress } from '../report.ts'
+import type { RunningRoom, ShardStatus } from '../shards/shard-messages.ts'
 import { Shards } from '../shards/shards.ts'
 import { READ_ROWS } from './coins/coin-census.ts'
 import { postgresDatabase, sqliteDatabase } from './databases.ts'
@@ -40,7 +41,10 @@ const CENSUS_EVERY_MS = 250
 const OUTAGE_MS = 2_000
 const LOCKED_CHARACTERS = 'SELECT key FROM tickmesh_saved WHERE run IS NOT NULL AND account IS NOT NULL'
 
-/** Each kill waits until all rooms have a standby. So no accepted act may be lost. */
+/** Right after a takeover, the owner lists its new standby before that one knows that it may resume the room. */
+const hasStandby = ({ standbys, heldTick }: RunningRoom) => standbys.length > 0 && heldTick >= 0
+
+/** Each kill waits until all rooms have an owner and a standby. So no accepted act may be lost. */
 export async function killShards({ built, kills, seed }: KillPlan): Promise<KillResult> {
   const random = new SeededRandom(seed)
   const ports = await freePorts(NAMES.length)
@@ -49,8 +53,13 @@ export async function killShards({ built, kills, seed }: KillPlan): Promise<Kill
   const add = (name: string) => shards.add(name, { port: ports[NAMES.indexOf(name)] ?? 0 })
   const traders = new Traders(() => shards.living.flatMap(({ status }) => status.url || []), random)
   const owners = () => shards.living.filter(({ status }) => status.rooms.length > 0)
+  // Until a dead shard's lease has run out, its rooms are listed but run nowhere, and their standby has the only copy.
+  const isOrphaned = ({ id, state }: ShardStatus['listed'][number]) =>
+    state !== 'lost' && owners().every((shard) => shard.room(id) === undefined)
   const isSafe = () =>
-    owners().length > 0 && owners().every(({ status }) => status.rooms.every(({ standbys }) => standbys.length > 0))
+    owners().length > 0 &&
+    owners().every(({ status }) => status.rooms.every(hasStandby)) &&
+    !shards.living.some(({ status }) => status.listed.some(isOrphaned))
   let counting: NodeJS.Timeout | undefined
   try {
     await postgres.sql(traders.census.firstRows)
@@ -70,7 +79,7 @@ export async function killShards({ built, kills, seed }: KillPlan): Promise<Kill
       // A shard dies during the outage, so its standby alone has the trades of that time.
       const hasOutage = kill === Math.ceil(kills / 2)
       if (hasOutage) await postgres.kill().then(() => wait(OUTAGE_MS))
-      await shards.until('all rooms to have a standby', isSafe)
+      await shards.until('all rooms to have an owner and a standby', isSafe)
       const victims = owners().splice(random.int(0, owners().length - 1), 1)
       await shards.kill(victims, { isReported: kill % 2 === 0 })
       if (hasOutage) await postgres.start()
