@@ -218,7 +218,7 @@ export const EDITIONS: Readonly<Record<number, EditionDefaults>> = {
 export const SERVER_EDITIONS: Readonly<Record<number, ServerDefaults>> = EDITIONS
 
 /** The edition of a game that names none. */
-export const IMPLIED_EDITION = 2
+export const IMPLIED_EDITION = 5
 
 /** The server's columns since 0.7.0. They are not in `game.defaults`, so clients do not ship them. */
 export interface ServerOnlyDefaults {
