@@ -14,6 +14,7 @@ export {
   RELEASE_0_5,
   RELEASE_0_6,
   RELEASE_0_7,
+  RELEASE_0_8,
   RELEASES,
 } from './release-sources.ts'
 
