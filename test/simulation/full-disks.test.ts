@@ -8,10 +8,7 @@ const ROOM = 'match-1'
 
 afterEach(() => void vi.restoreAllMocks())
 
-it.each([
-  ['edition 4 starts their effects only when its journal has them', ['retries'], 0],
-  ['edition 3 plays on without a journal', [], 1],
-] as const)('%s', async (_, edition, whileFull) => {
+it('the new owner starts their effects only when its journal has them', async () => {
   const backend = vi.spyOn(ExternalService.prototype, 'carryOut')
   const seen = { takenOver: false, whileFull: -1, afterwards: -1 }
   const calls = () => Number(backend.mock.calls.some(([{ id }]) => id.startsWith(ROOM)))
@@ -28,10 +25,10 @@ it.each([
     network.after(14_000, () => Object.assign(seen, { afterwards: calls() }))
     network.after(14_000, () => owner.start())
   }
-  const features = ['journals', 'kept-journals', 'effects', ...edition] as const
+  const features = ['journals', 'kept-journals', 'effects'] as const
   const result = await runSimulation({ seed: 1, shards: 5, holders: 1, minutes: 0.5, faults: [], features, script })
   expect([seen, result.violations], result.lastEvents.join('\n')).toEqual([
-    { takenOver: true, whileFull, afterwards: 1 },
+    { takenOver: true, whileFull: 0, afterwards: 1 },
     [],
   ])
 })

@@ -9,7 +9,7 @@ import { expectFound } from './finding-bugs.ts'
 
 const SLOW = { timeout: 300_000 }
 const REPEATING = {
-  features: ['retries', 'culprits', 'interest', 'secrets', 'saves'],
+  features: ['culprits', 'interest', 'secrets', 'saves'],
   faults: ['cut-client'],
   shards: 3,
 } as const
@@ -21,7 +21,7 @@ it('keeps all matches, gold and secrets through bugs that repeat', SLOW, async (
 })
 
 it("tries a single throw only after a room has forgotten the throws of its players' steps", SLOW, async () => {
-  const features = ['deaths', 'stalls', 'fuses', 'retries', 'culprits', 'throws'] as const
+  const features = ['deaths', 'stalls', 'fuses', 'culprits', 'throws'] as const
   const settings = settingsOf(9, { shards: undefined, minutes: 0.65, faults: FAULTS, features, isSingle: true })
   const { violations, lastEvents } = await runSimulation(settings)
   expect(violations, lastEvents.join('\n')).toEqual([])

@@ -11,12 +11,12 @@ import { bugsToFind, expectFound } from './finding-bugs.ts'
 
 const LONG = { tags: ['long'] }
 const PAYING = {
-  features: ['shared-disk', 'payouts', 'retries'],
+  features: ['shared-disk', 'payouts'],
   faults: ['crash'],
   shards: 3,
   withinSeeds: 80,
 } as const
-const THROWING = ['shared-disk', 'payouts', 'throws', 'retries'] as const
+const THROWING = ['shared-disk', 'payouts', 'throws'] as const
 
 const BUGS: readonly SeededBug[] = [
   {

@@ -16,7 +16,7 @@ async function expectKept(settings: Partial<RunSettings>): Promise<number> {
 describe('simulated shards that share a disk', () => {
   it.each(searchSeeds(1, 6, 20))('lose no match, press or coin during faults: seed %i', LONG, async (seed) => {
     const faults = FAULTS.filter((name) => name !== 'power-cut')
-    await expectKept({ seed, faults, features: ['shared-disk', 'levels', 'effects', 'saves', 'retries'] })
+    await expectKept({ seed, faults, features: ['shared-disk', 'levels', 'effects', 'saves'] })
   })
 
   it('resume the matches of a shard that is late after a full restart', LONG, async () => {
@@ -50,9 +50,7 @@ describe('simulated shards that share a disk', () => {
         }
         time.at(5_000, () => crashOwner(2))
       }
-      expect(
-        await expectKept({ script, ...(disk === 'is full' && { features: ['shared-disk', 'retries'] }) }),
-      ).toBeGreaterThan(1)
+      expect(await expectKept({ script })).toBeGreaterThan(1)
     },
   )
 
@@ -70,7 +68,7 @@ describe('simulated shards that share a disk', () => {
           )
         time.at(5_000, () => owner()?.crash('crashes'))
       }
-      const features = ['shared-disk', 'levels', 'retries'] as const
+      const features = ['shared-disk', 'levels'] as const
       expect(await expectKept({ script, features, minutes: 0.3, faults: [] })).toBeGreaterThan(0)
     },
   )

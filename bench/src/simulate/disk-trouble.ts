@@ -11,18 +11,15 @@ const CATCH_UP_MS = 3_000
 
 export class DiskTrouble {
   count = 0
-  /** Call this for each write that fails for lack of space. */
-  readonly refused: () => void
   readonly #time: VirtualScheduler
   readonly #trace: Trace
   #kind: (typeof KINDS)[number] = 'slow'
   #untilMs = Number.NEGATIVE_INFINITY
   #callMs = 0
 
-  constructor(time: VirtualScheduler, trace: Trace, refused: () => void) {
+  constructor(time: VirtualScheduler, trace: Trace) {
     this.#time = time
     this.#trace = trace
-    this.refused = refused
   }
 
   strike(random: SeededRandom): void {

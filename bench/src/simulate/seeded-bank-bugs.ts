@@ -21,7 +21,7 @@ function beforeClaims(sql: string): SimRules {
 
 const CALM = { features: ['saves', 'bank'], faults: [], shards: 3, withinSeeds: 20 } as const
 /** A run without any faults is gentle, and never throws. */
-const THROWING = { ...CALM, features: ['saves', 'bank', 'throws', 'retries'], faults: ['reorder'] } as const
+const THROWING = { ...CALM, features: ['saves', 'bank', 'throws'], faults: ['reorder'] } as const
 
 export const BANK_MISTAKES: readonly SeededBug[] = [
   {

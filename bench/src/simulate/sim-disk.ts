@@ -134,7 +134,6 @@ export class SimDisk {
     this.#change(`write ${path}`, () => add(Math.floor((bytes.length * (this.#user.entropy() % 3)) / 2)))
     if (this.#user.trouble?.isFull === true) {
       add(this.#user.entropy() % bytes.length)
-      this.#user.trouble.refused()
       throw diskError('ENOSPC', path)
     }
     add(bytes.length)

@@ -1,5 +1,5 @@
 /**
- * What a run with the features `throws` and `retries` tries after its random faults, when nothing else can be to blame.
+ * What a run with the feature `throws` tries after its random faults, when nothing else can be to blame.
  * No player may lose its seat in either trial.
  *
  * 1. Each room throws once. Its players must be back soon. Just after a deploy, a bug in three rooms points to the release,
@@ -24,7 +24,7 @@ export const LOOP_CRASHES = 6
 export const PATCHES = { fix: 1, bad: 2, secondFix: 3 }
 const BACK_MS = { afterThrow: 1_500, afterRollback: 15_000 }
 const SUSPENDED_MS = 20_000
-/** Longer than the 2 s within which editions 1 to 3 suspend a room. */
+/** The bad release runs this long before it crashes, or throws later. */
 const GOOD_MS = 3_000
 /** A room counts its throws anew after 10 s. */
 const FORGIVEN_MS = 10_500
@@ -50,7 +50,7 @@ export function needsFix(stage: RunFeatureContext): boolean {
 
 /** `--bank` leaves the trials out, because they take long, and move no gold. */
 export function hasThrowTrials(stage: RunFeatureContext, { hasBank }: FeatureChoice): boolean {
-  return stage.has('throws') && stage.has('retries') && hasBank !== true
+  return stage.has('throws') && hasBank !== true
 }
 
 export async function runThrowTrials(stage: RunFeatureContext, seed: number, hosting?: Hosting): Promise<void> {

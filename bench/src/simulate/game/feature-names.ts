@@ -25,7 +25,6 @@ const SHARES = {
   'shared-disk': 0.3,
   payouts: 0.7,
   throws: 0.5,
-  retries: 0.75,
   stalls: 0.5,
   bank: 0.5,
   culprits: 0.5,
@@ -40,7 +39,7 @@ export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments',
 /** With `--bank`, a seed has the first of these, and of its own features only the others. */
 const OF_BANK: Readonly<Record<'always' | 'bySeed', readonly FeatureName[]>> = {
   always: ['saves', 'bank', 'throws'],
-  bySeed: ['retries', 'shared-disk', 'journals', 'versions', 'operator', 'payouts', 'rest', 'culprits'],
+  bySeed: ['shared-disk', 'journals', 'versions', 'operator', 'payouts', 'rest', 'culprits'],
 }
 
 export interface FeatureChoice {
@@ -68,6 +67,5 @@ export function featuresOf(seed: number, choice: FeatureChoice): FeatureName[] {
   if (hasBank) for (const name of OF_BANK.always) chosen.add(name)
   if (isSingle === true || machines !== undefined) chosen.delete('shared-disk')
   if (!chosen.has('saves')) chosen.delete('bank')
-  if (!chosen.has('retries')) chosen.delete('culprits')
   return ALL_FEATURES.filter((name) => chosen.has(name))
 }

@@ -1,7 +1,6 @@
 /** Puts the simulated game together from the features that a run has. */
 
 import { defineGame, type Game } from '@tickmesh/shared'
-import { serverDefaults } from '@tickmesh/shared/internal'
 import { type BuildName, buildOf } from './builds.ts'
 import { type Feature, type MakeFeature, merge } from './feature.ts'
 import type { FeatureName } from './feature-names.ts'
@@ -71,11 +70,8 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   'kept-journals': [],
   payouts: [payouts],
   throws: [throws],
-  // The game then recovers from failures as in edition 4.
-  retries: [],
   stalls: [stalls],
   bank: [bank],
-  // The game then also drops culprits, as in edition 5.
   culprits: [culprits],
   fuses: [fuses],
 }
@@ -85,8 +81,6 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
  * the writes of a later step. `throws` then has the most to undo.
  */
 const LAST_STEPS: readonly string[] = ['deaths', 'throws'] satisfies FeatureName[]
-
-const RETRIES = { afterThrow: 'resume', waitsForDisk: true } as const
 
 export function makeGame(
   features: ReadonlyMap<string, readonly Feature[]>,
@@ -102,21 +96,5 @@ export function makeGame(
     ...inStepOrder.flatMap(([, made]) => made.map(({ steps }) => ({ entities: steps }))),
   ]
   const definition = merge([{ id: 'simulated', build: name, tickRate: TICK_RATE, snapshotRate }, ...parts])
-  const usual = defineGame(definition as never) as unknown as Game<Sim>
-  const rewindsPredicted = features.has('shots')
-  const columns = {
-    ...(features.has('retries') && RETRIES),
-    reservesAnswers: features.has('bank'),
-    dropsCulprits: features.has('culprits'),
-  }
-  const server = { serverDefaults: { ...serverDefaults(usual), ...columns } }
-  const runsLateInputs = features.has('stalls')
-  const game = { ...usual, defaults: { ...usual.defaults, rewindsPredicted, runsLateInputs }, ...server }
-  if (!features.has('attachments')) return game
-  // The attachments of editions 3 and 4 have no option. The other defaults stay.
-  const steady = defineGame({
-    ...(definition as object),
-    edition: rewindsPredicted ? 4 : 3,
-  } as never) as unknown as Game<Sim>
-  return { ...steady, edition: game.edition, defaults: { ...game.defaults, steadyRiders: true }, ...server }
+  return defineGame(definition as never) as unknown as Game<Sim>
 }

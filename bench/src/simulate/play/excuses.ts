@@ -19,12 +19,10 @@ const EXCUSES = {
   'lost volume': ['ticks', 'payouts', 'gold'],
   /** Shards without `keepMatches`: the room ran without a standby, or all its standbys died with it. */
   'no current copy': ['ticks', 'payouts', 'gold'],
-  /** Up to edition 3, or before a room's first tick, a throw closes the room, which goes back to its last save. */
+  /** Before a room's first tick, a throw closes the room, which goes back to its last save. */
   'throw without a retry': ['saves'],
-  /** Up to edition 3, a crash loop ends all matches. In any edition, so do two crashes in a row in the room's own code. */
+  /** Two crashes in a row in the room's own code end its match. */
   'refused after crashes': ['match', 'payouts'],
-  /** Up to edition 3, a match plays on without its journal, so a crash then loses it. */
-  'full disk': ['match', 'saves', 'payouts', 'gold'],
   /** No server can run the match's hooks. Other invariants say when a match may be lost. */
   'lost match': ['payouts'],
   /** The match's saves are undone, so it must not pay. The feature `saves` says when the database may refuse. */

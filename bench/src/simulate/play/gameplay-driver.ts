@@ -64,10 +64,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     this.stage = new RunFeatureContext(options, random)
     this.#snapshotRate = random.next() < 0.5 ? 10 : 20
     this.witness = matchWitness(this.stage)
-    this.diskTrouble = new DiskTrouble(time, options.trace, () => {
-      const { all, excuses } = this.stage.matches
-      if (!this.has('retries')) for (const { key, over } of all) if (over === undefined) excuses.add(key, 'full disk')
-    })
+    this.diskTrouble = new DiskTrouble(time, options.trace)
     this.lines = new ClientConnections({
       network,
       time,

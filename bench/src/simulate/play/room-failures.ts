@@ -24,26 +24,23 @@ export class RoomFailures {
   /** Called when a machine begins to pay, so that a crash can follow. */
   onPayout: (machine: number) => void = () => {}
   readonly #matches: Matches
-  readonly #hasRetries: boolean
   readonly #throws = new Map<string, number>()
   /** The matches that a server may hold or end. */
   readonly #failing = new Set<string>()
   readonly #dropping = new Set<string>()
 
-  constructor(matches: Matches, hasRetries: boolean) {
+  constructor(matches: Matches) {
     this.#matches = matches
-    this.#hasRetries = hasRetries
   }
 
   /** Call this when a tick or `onRestore` throws. */
   threw(room: string, hasGoodTick: boolean): void {
     const key = this.#keyOf(room)
     const throws = (this.#throws.get(key) ?? 0) + 1
-    const canRetry = this.#hasRetries && hasGoodTick
     this.counts.thrown++
     this.#throws.set(key, throws)
-    if (!canRetry) this.#matches.excuses.add(key, 'throw without a retry')
-    if (!canRetry || throws >= KEEPS_FAILING) this.#failing.add(key)
+    if (!hasGoodTick) this.#matches.excuses.add(key, 'throw without a retry')
+    if (!hasGoodTick || throws >= KEEPS_FAILING) this.#failing.add(key)
   }
 
   /** Call this when a server has noted crashes against the room. */
@@ -51,7 +48,7 @@ export class RoomFailures {
     const key = this.#keyOf(room)
     if (!this.#failing.has(key)) this.counts.crashLoops++
     this.#failing.add(key)
-    if (!this.#hasRetries || kind === 'blamed-again') this.#matches.excuses.add(key, 'refused after crashes')
+    if (kind === 'blamed-again') this.#matches.excuses.add(key, 'refused after crashes')
   }
 
   /** Call this when so many drops point to the release that a server may hold the room. It may not end it. */

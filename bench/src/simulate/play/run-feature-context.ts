@@ -57,7 +57,7 @@ export class RunFeatureContext implements FeatureContext {
         for (const player of this.players) player.setBack(room)
       },
     )
-    this.failures = new RoomFailures(this.matches, this.has('retries'))
+    this.failures = new RoomFailures(this.matches)
   }
 
   has(feature: FeatureName): boolean {

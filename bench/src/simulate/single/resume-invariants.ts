@@ -182,9 +182,7 @@ export class ResumeInvariants {
 
   #isExpected(line: LogLine, mayRefuse: boolean): boolean {
     const { event, level, message } = line
-    const mayBeEmptied = this.#play.diskTrouble.count > 0 && !this.#play.has('retries')
-    if ((this.#mayBeDamaged || mayBeEmptied) && (event === 'journal-damaged' || event === 'journal-unreadable'))
-      return true
+    if (this.#mayBeDamaged && (event === 'journal-damaged' || event === 'journal-unreadable')) return true
     if (DISK_EVENTS.includes(event) && this.#play.diskTrouble.isRecent) return true
     if (event === 'handover-failed' && message.includes('the disk has not taken'))
       return this.#play.diskTrouble.isRecent

@@ -27,7 +27,7 @@ export const fuses: MakeFeature = (stage) => ({
         const isDue = table.wickEndTick <= tick - 1
         const isFirst = table.wickEndTick === 0
         // The retry after a throw may leave out this hook, which must then see the end when it next runs.
-        const isLate = table.wickEndTick < tick - 1 && !stage.has('culprits')
+        const isLate = table.wickEndTick < tick - 1 && !stage.has('culprits') && !stage.has('throws')
         if (!isFirst && (isLate || ranOut(table, 'wick') !== isDue))
           stage.accuse('timer field in the wrong tick', `${id}: tick ${tick}, due after ${table.wickEndTick}`)
         if (!isDue) continue

@@ -1,5 +1,5 @@
 /**
- * Players' uplinks stall, and late inputs run in their own ticks, as in edition 5. All other invariants must still hold.
+ * Players' uplinks stall, and late inputs run in their own ticks. All other invariants must still hold.
  * With `bodies` or `attachments`, the steps share a tick, so the server guesses late inputs for good.
  */
 import type { MakeFeature } from '../feature.ts'

@@ -2,8 +2,8 @@
  * The game has bugs. A step, a hook or a timer throws once, or in one match until that ends, or in one build. Each throws
  * after the other features have done their work, so that a tick is left half done.
  *
- * With the feature `retries`, a throw excuses nothing: all invariants about ticks, presses, answers, saves and payouts
- * still hold. Only a match that has thrown three times may be suspended or end. throw-trials.ts checks more.
+ * A throw excuses nothing: all invariants about ticks, presses, answers, saves and payouts still hold.
+ * Only a match that has thrown three times may be suspended or end. throw-trials.ts checks more.
  */
 import type { Room } from '@tickmesh/server'
 import { BUG } from '../../play/room-failures.ts'
@@ -75,6 +75,7 @@ export const throws: MakeFeature = (stage) => {
         commands: { pressed: at('command') },
       }
     },
+    expectedErrors: ['culprit-dropped'],
     counts: () => failures.counts,
   }
 }
