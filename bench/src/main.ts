@@ -10,7 +10,6 @@ const commands: Readonly<Record<string, () => Promise<{ run(args: readonly strin
   codec: () => import('./codec/main.ts'),
   cores: () => import('./cores/cores.ts'),
   corrections: () => import('./genres/corrections.ts'),
-  editions: () => import('./bots/editions.ts'),
   genres: () => import('./genres/genres.ts'),
   gossip: () => import('./gossip/gossip.ts'),
   failover: () => import('./failover/failover.ts'),

@@ -26,7 +26,7 @@ onNode20('held, guessed and late ticks allocate next to nothing', inTurn, () => 
   expect(frames).toBeGreaterThan(3_000)
   expect(held).toBeGreaterThan(300)
   expect(guessed).toBeGreaterThan(80)
-  // With these players, a tick takes 74 bytes in edition 4, too. A boxed number for each guess would add 19.
+  // With these players, a tick takes 74 bytes even if none is open. A boxed number for each guess would add 19.
   expect(bytesPerTick).toBeLessThanOrEqual(BYTES_GOAL + 24)
 })
 

@@ -28,7 +28,6 @@ const count = int(0, 2 ** 31 - 1)
 
 export const game = defineGame({
   id: 'duel',
-  edition: 5,
   maxPlayers: 2,
   input: {
     move: stick(),

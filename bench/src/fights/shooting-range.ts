@@ -70,12 +70,11 @@ export interface RangeResult {
 
 const countOf = (result: RangeResult, isBeside: boolean): Count => (isBeside ? result.beside : result.onHead)
 
-function makeGame({ speed, onStep, isBusy }: RangeSettings, result: RangeResult) {
+function makeGame({ speed, onStep }: RangeSettings, result: RangeResult) {
   const place = fixed(-100, 100, PLACE_STEP)
   const aim = { yaw: angle(16), pitch: angle(16), isBeside: bool() }
   return defineGame({
     id: 'range',
-    ...(isBusy && { edition: 4 }),
     input: { strafe: axis(), ...aim, trigger: button(), click: press(aim) },
     entities: {
       player: {

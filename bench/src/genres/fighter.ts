@@ -8,7 +8,6 @@ const WIND_UP_TICKS = 6
 
 export const game = defineGame({
   id: 'fighter',
-  edition: 4,
   maxPlayers: 2,
   predict: 'all',
   input: { run: axis(), jump: button(), punch: button() },

@@ -55,12 +55,6 @@ export const attackedGame = defineGame({
   },
 })
 
-/** The attack run serves this one, because a lag switch needs a server that waits for late inputs. Its schema is the same. */
-export const lateInputsGame: typeof attackedGame = {
-  ...attackedGame,
-  defaults: { ...attackedGame.defaults, runsLateInputs: true },
-}
-
 export type AttackedGame = ShapeOf<typeof attackedGame>
 
 export const attackedRules: Rules<AttackedGame> = {

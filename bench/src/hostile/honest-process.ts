@@ -8,7 +8,7 @@ import { stopwatch } from '../cpu-time.ts'
 import { grown } from '../figures.ts'
 import { pilot } from '../lab/pilot.ts'
 import { answerParent, setupFromParent } from '../parent.ts'
-import { type AttackedGame, HONEST_ROOM, lateInputsGame } from './attacked-game.ts'
+import { type AttackedGame, attackedGame, HONEST_ROOM } from './attacked-game.ts'
 import type { HonestFigures, HonestSetup } from './messages.ts'
 
 const setup = setupFromParent<HonestSetup>()
@@ -20,7 +20,7 @@ let spent = stopwatch()
 
 async function joinOne(index: number): Promise<void> {
   const { sample } = pilot(setup.seed + index, { fire: 0.02, rocket: 0.005 })
-  const room = await join(lateInputsGame, setup.url, { sample, room: HONEST_ROOM })
+  const room = await join(attackedGame, setup.url, { sample, room: HONEST_ROOM })
   rooms.push(room)
   // Every lost connection counts, even if the player can reconnect.
   room.onClose(({ code, message }) => lost(`${code}: ${message}`))

@@ -7,7 +7,7 @@ import { DEFAULT_LIMITS, type LogLine, serve } from '@tickmesh/server'
 import { stopwatch } from '../cpu-time.ts'
 import { round } from '../figures.ts'
 import { answerParent, reportToParent, setupFromParent } from '../parent.ts'
-import { attackedRules, HONEST_ROOM, lateInputsGame } from './attacked-game.ts'
+import { attackedGame, attackedRules, HONEST_ROOM } from './attacked-game.ts'
 import type { ServerFigures, ServerSetup } from './messages.ts'
 import { RunQueueDelay } from './run-queue-delay.ts'
 
@@ -57,7 +57,7 @@ const rules: typeof attackedRules = {
     if (room.id === HONEST_ROOM) noteLateness(room.stats.tickLatenessMs)
   },
 }
-const server = await serve(lateInputsGame, rules, {
+const server = await serve(attackedGame, rules, {
   port: 0,
   host: '127.0.0.1',
   development: false,

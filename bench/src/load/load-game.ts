@@ -4,14 +4,9 @@ import { drive, FIELD_SIZE } from './drive.ts'
 
 export const PLAYERS_PER_ROOM = 16
 
-/** The edition that `tickmesh new` gives a game. */
-export const NEW_GAME_EDITION = 5
-export type Edition = typeof NEW_GAME_EDITION
-
-export function makeLoadGame(hz: number, players: number, snapshotRate = hz, edition?: Edition) {
+export function makeLoadGame(hz: number, players: number, snapshotRate = hz) {
   return defineGame({
     id: 'bench-load',
-    ...(edition && { edition }),
     tickRate: hz,
     snapshotRate,
     maxPlayers: players,

@@ -1,5 +1,4 @@
 /** What the load bench and its server processes agree on. */
-import type { Edition } from './load-game.ts'
 
 export type ServerKind = 'tickmesh' | 'hand-written'
 
@@ -13,8 +12,6 @@ export interface ServerSetup {
   /** The states in a second, if not each tick has one. */
   readonly statesHz?: number
   readonly transport: Transport
-  /** The edition of Tickmesh's game. If omitted, the game has the implied edition. */
-  readonly edition?: Edition
   /** Only for Tickmesh: WebRTC on this one port, and kept matches, as `tickmesh deploy` sets them. */
   readonly deployed?: { readonly udpPort: number; readonly matchesDir: string }
 }

@@ -9,7 +9,7 @@ import { RoomPhase, type TickMeter } from './tick-meter.ts'
 type LoadShape = ReturnType<typeof makeLoadGame> extends Game<infer S extends Shape> ? S : never
 
 export async function startOurs(
-  { hz, statesHz = hz, transport, edition, deployed }: ServerSetup,
+  { hz, statesHz = hz, transport, deployed }: ServerSetup,
   meter: TickMeter,
 ): Promise<StartedServer> {
   const phases = new Map<string, RoomPhase>()
@@ -29,7 +29,7 @@ export async function startOurs(
       if (phase !== undefined) meter.tick(phase, room.tick, room.players.size, performance.now())
     },
   }
-  const server = await serve(makeLoadGame(hz, PLAYERS_PER_ROOM, statesHz, edition), rules, {
+  const server = await serve(makeLoadGame(hz, PLAYERS_PER_ROOM, statesHz), rules, {
     port: 0,
     host: '127.0.0.1',
     transport,

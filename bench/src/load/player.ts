@@ -94,7 +94,8 @@ export abstract class RawPlayer implements LoadPlayer {
 }
 
 export function helloOf({ id, schemaHash }: CompiledGame, more: object): Uint8Array {
-  return packControl({ t: 'hello', protocol: PROTOCOL_VERSION, game: id, schema: schemaHash >>> 0, ...more })
+  const who = { t: 'hello', protocol: PROTOCOL_VERSION, game: id, schema: schemaHash >>> 0 }
+  return packControl({ ...who, takesLifetimes: true, ...more })
 }
 
 const handInput = Buffer.alloc(HAND_INPUT_BYTES)

@@ -1,5 +1,4 @@
 /** What the bench needs from the client of a framework. Each compared framework has one function `Connect`. */
-import type { Edition } from '../load/load-game.ts'
 
 /** What a player holds and presses in one tick. */
 export interface Input {
@@ -53,9 +52,8 @@ export interface Place {
   readonly hz: number
   /** The states in a second, if not each tick has one. */
   readonly statesHz?: number
-  /** Makes Tickmesh's clients use WebRTC. If omitted, they use their edition's default transport. */
+  /** Makes Tickmesh's clients use WebRTC. If omitted, they use the default transport. */
   readonly link?: 'webrtc' | undefined
-  readonly edition?: Edition
   /** Only Tickmesh's client adds it, because the other servers do the same work for any round trip. */
   readonly roundTripMs?: number | undefined
 }

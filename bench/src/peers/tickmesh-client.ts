@@ -14,8 +14,8 @@ interface Tap {
 /** The clients of this process share one definition, as those of Colyseus share one schema. */
 let game: ReturnType<typeof makeLoadGame> | undefined
 
-export const connect: Connect = async ({ port, room: id, hz, statesHz, link, edition, roundTripMs }, user) => {
-  game ??= makeLoadGame(hz, PLAYERS_PER_ROOM, statesHz, edition)
+export const connect: Connect = async ({ port, room: id, hz, statesHz, link, roundTripMs }, user) => {
+  game ??= makeLoadGame(hz, PLAYERS_PER_ROOM, statesHz)
   const tap: Tap = { received() {}, sent() {} }
   let dashed = user.input
   const room = await join(game, `ws://127.0.0.1:${port}/tickmesh`, {

@@ -17,7 +17,6 @@ const physics = physics2d({ gravity: { x: 0, y: -9.5 }, scenery: [{ shape: { kin
 
 const game = defineGame({
   id: 'lone-garbage',
-  edition: 5,
   input: { move: stick() },
   entities: {
     ball: {

@@ -17,7 +17,7 @@ import { type ServerChild, startServerChild } from '../child.ts'
 import { grown, sum } from '../figures.ts'
 import { builtServer } from '../load/build-servers.ts'
 import { Crowd } from '../load/crowd.ts'
-import { makeLoadGame, NEW_GAME_EDITION, PLAYERS_PER_ROOM } from '../load/load-game.ts'
+import { makeLoadGame, PLAYERS_PER_ROOM } from '../load/load-game.ts'
 import type { MeasuredServer } from '../load/measured-process.ts'
 import type { SocketClass } from '../load/player.ts'
 import { RawSocket } from '../load/raw-socket.ts'
@@ -102,7 +102,7 @@ function crowdAt(port: number, certificate: string): Crowd {
     }
   }
   const wire = {
-    ...wireOf(makeLoadGame(ticks, PLAYERS_PER_ROOM, states, NEW_GAME_EDITION)),
+    ...wireOf(makeLoadGame(ticks, PLAYERS_PER_ROOM, states)),
     hello: { create: true, takesPriors: true, takesGroups: true },
     leadTicks: LEAD_TICKS,
     orderedSocket,

@@ -21,7 +21,7 @@ function measure(warmTicks: number, measuredTicks: number, hasTimers: boolean) {
   const collect = globalThis.gc
   if (collect === undefined)
     throw new Error('the garbage collector is not exposed. Run with --expose-gc, as `npm run bench` does.')
-  const room = new ServerRoom(makeRollbackGame(128, 2, hasTimers), PLAYERS, 6)
+  const room = new ServerRoom(makeRollbackGame(128, hasTimers), PLAYERS, 6)
   room.run(TICKS_BEFORE_COLLECTION)
   collect()
   room.run(warmTicks)

@@ -1,4 +1,4 @@
-/** Prints how many bytes a tick allocates in edition 5, while half of the players hold their inputs, and the others stall. */
+/** Prints how many bytes a tick allocates while half of the players hold their inputs, and the others stall. */
 import { makeRollbackGame, PLAYERS } from './rollback-game.ts'
 import { ServerRoom } from './server-room.ts'
 import { tickGarbage, warmUp } from './tick-garbage.ts'
@@ -8,7 +8,7 @@ const STRETCHES = 200
 const COUNTED_STRETCHES = 100
 
 const habit = (player: number) => (player % 2 === 0 ? 'holds' : 'stalls')
-const room = new ServerRoom(makeRollbackGame(32, 5), PLAYERS, 2, 1, {}, {}, { habit })
+const room = new ServerRoom(makeRollbackGame(32), PLAYERS, 2, 1, {}, {}, { habit })
 warmUp(room, 12_000)
 const windows = Array.from({ length: WINDOWS }, () => tickGarbage(room, STRETCHES))
 // V8 still compiles rare paths in some windows. What open ticks allocate would be in all of them.

@@ -9,11 +9,10 @@ const ACCELERATION = 900
 const DRAG = 3
 
 /** Each body with timers reads one, and starts it again when it runs out. */
-export function makeRollbackGame(entities: number, edition: 2 | 5 = 2, hasTimers = false): CompiledGame {
+export function makeRollbackGame(entities: number, hasTimers = false): CompiledGame {
   const timers = { pulse: timer(1) }
   return defineGame({
     id: 'bench-rollback',
-    edition,
     tickRate: TICK_RATE,
     snapshotRate: 20,
     maxPlayers: PLAYERS,

@@ -153,7 +153,8 @@ export class ServerRoom {
       schema: game.schemaHash >>> 0,
       room,
       create: true,
-      ...(game.defaults.runsLateInputs && { resendsInputs: true }),
+      resendsInputs: true,
+      takesLifetimes: true,
       ...(level && { level: [level.hash, level.bytes.length] }),
     }
     link.receiver?.onMessage('reliable', Uint8Array.of(CONTROL, ...encodeControl(hello)))

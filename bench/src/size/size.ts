@@ -36,8 +36,6 @@ export interface Weighed {
   readonly firstFrameBrotliBytes: number
   /** The size of each chunk that a page loads only if it uses that feature. */
   readonly onUseGzipBytes: Readonly<Record<string, number>>
-  /** @deprecated The same as `minimalClientGzipBytes`, because the Vite plugin does not change the client. */
-  readonly withoutPluginGzipBytes: number
   /** All that a page loads whose game has events, messages, attributes, presses, a motion and shots. */
   readonly usualClientGzipBytes: number
   /** All that the page of the starter `dots` loads. */
@@ -102,7 +100,6 @@ export async function weigh(): Promise<Weighed> {
     firstFrameGzipBytes: sizeOf(first, gzip),
     firstFrameBrotliBytes: sizeOf(first, brotliCompressSync),
     onUseGzipBytes: Object.fromEntries(onUse.map((chunk) => [chunk.name, sizeOf([chunk], gzip)])),
-    withoutPluginGzipBytes: sizeOf(all, gzip),
     usualClientGzipBytes: gzipInAll(await buildPage('usual')),
     dotsGzipBytes: gzipInAll(await buildPage('dots')),
     modules: modules.sort((a, b) => b.bytes - a.bytes),

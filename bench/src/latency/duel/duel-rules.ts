@@ -87,8 +87,6 @@ export interface Referee {
 export interface DuelOptions {
   /** For a framework with a fixed buffer. */
   readonly delayMs: number | undefined
-  /** Tickmesh's edition. */
-  readonly edition: number
   readonly isVirtual: boolean
   readonly seed: number
 }

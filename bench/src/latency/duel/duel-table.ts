@@ -14,8 +14,6 @@ export interface DuelRow {
 export interface DuelResult {
   readonly isVirtual: boolean
   readonly seconds: number
-  /** Tickmesh's edition. */
-  readonly edition: number
   readonly colyseusVersion: string
   /** The machine's load average at the end of each duel. */
   readonly loads: readonly number[]
@@ -69,7 +67,7 @@ const STALL_COLUMNS: Columns = {
 }
 
 export function duelTable(result: DuelResult): string {
-  const { rows, edition } = result
+  const { rows } = result
   const tables = [PLAY_COLUMNS, STALL_COLUMNS].map((columns) => {
     const lines = rows.map(({ network, contender, rounds }, at) => [
       network === rows[at - 1]?.network ? '' : `\`${basename(network)}\``,
@@ -78,7 +76,7 @@ export function duelTable(result: DuelResult): string {
     ])
     return tableText(['network', 'framework', ...Object.keys(columns)], lines)
   })
-  return [...tables, ...rows.flatMap(lossText), `${methodText(result)} Tickmesh plays edition ${edition}.`].join('\n\n')
+  return [...tables, ...rows.flatMap(lossText), methodText(result)].join('\n\n')
 }
 
 function lossText({ network, contender, rounds }: DuelRow): string[] {

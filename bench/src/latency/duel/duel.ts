@@ -5,7 +5,6 @@
  *     --only clean,lte   some of the networks: clean, loss, starlink, wifi-poor, lte
  *     --network a.txt,5g recordings or profiles, in place of those five, or after the ones of `--only`
  *     --contenders Tickmesh   some of: Tickmesh, Colyseus-100, Colyseus-50
- *     --edition 5        Tickmesh's edition, by default the newest
  *     --virtual          runs on virtual time, which is faster and independent of the machine's load
  *     --rounds 3         each round has another seed
  *     --warm-up 10       seconds before each round's measurement
@@ -25,7 +24,6 @@
  * docs/benchmarks/networks.md defines jumps, the age of hits, and misplaced and phantom hits.
  */
 import { loadavg } from 'node:os'
-import { EDITIONS } from '../../../../shared/src/game/editions.ts'
 import { startServerChild } from '../../child.ts'
 import { option, readOptions, SEED } from '../../options.ts'
 import { buildPeers } from '../../peers/build-peers.ts'
@@ -45,7 +43,6 @@ export async function run(args: readonly string[]): Promise<void> {
     only,
     network: named,
     contenders,
-    edition: editionName,
     rounds,
     warmUp,
     seconds,
@@ -57,14 +54,12 @@ export async function run(args: readonly string[]): Promise<void> {
     only: option.list(NETWORKS, []),
     network: option.text,
     contenders: readContenders,
-    edition: option.choice(Object.keys(EDITIONS).reverse()),
     rounds: option.number(3, 1, 100),
     warmUp: option.number(10, 2, 600),
     seconds: option.number(120, 2, 600),
     seed: SEED,
   })
   const networks = chooseNetworks(only, named)
-  const edition = Number(editionName)
   heading('A duel on Tickmesh and on Colyseus')
   const hasPeer = contenders.some((contender) => CONTENDERS[contender].isPeer)
   const peerModule = hasPeer ? new URL('colyseus-duel.js', await buildPeers()).href : ''
@@ -75,7 +70,6 @@ export async function run(args: readonly string[]): Promise<void> {
   for (let round = 0; round < rounds; round++) {
     const plan = {
       peerModule,
-      edition,
       isVirtual,
       seed: seed + round,
       warmUpMs: warmUp * 1000,
@@ -93,7 +87,6 @@ export async function run(args: readonly string[]): Promise<void> {
   const result: DuelResult = {
     isVirtual,
     seconds,
-    edition,
     colyseusVersion: peerVersion('@colyseus/core'),
     loads,
     rows,

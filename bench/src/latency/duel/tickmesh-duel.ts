@@ -1,4 +1,4 @@
-/** The duel on Tickmesh, with the default settings of an edition, on a WebSocket. */
+/** The duel on Tickmesh, with its default settings, on a WebSocket. */
 import { connectWebSocket, joinOver } from '@tickmesh/client'
 import { angle, axis, circle, defineGame, fixed, int, press, SeededRandom } from '@tickmesh/shared'
 import { hostWithDisplay, serveOnWebSocket } from '../real-hosts.ts'
@@ -27,11 +27,10 @@ const PLAIN_TIMER = {
   },
 }
 
-function makeGame(referee: Referee, edition: number) {
+function makeGame(referee: Referee) {
   const place = fixed(-MAX_Y, MAX_Y, 1)
   return defineGame({
     id: 'duel',
-    edition,
     tickRate: TICK_RATE,
     snapshotRate: SNAPSHOT_RATE,
     input: { direction: axis(), turns: int(0, MAX_TURNS), aim: angle(16), fire: press({ aim: angle(16) }) },
@@ -58,8 +57,8 @@ function makeGame(referee: Referee, edition: number) {
   })
 }
 
-export const start: StartDuel = async (referee, { edition, isVirtual, seed }) => {
-  const game = makeGame(referee, edition)
+export const start: StartDuel = async (referee, { isVirtual, seed }) => {
+  const game = makeGame(referee)
   const { port } = await serveOnWebSocket(
     game,
     {

@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePort } from '../../../../scripts/rigs/free-ports.ts'
-import { NEW_GAME_EDITION } from '../../load/load-game.ts'
 import type { ServerSetup } from '../../load/messages.ts'
 import { DEFAULT_RATES } from './rates.ts'
 
@@ -11,5 +10,5 @@ export async function deployedSetup(): Promise<ServerSetup> {
   const deployed = { udpPort: await freePort(), matchesDir: mkdtempSync(join(tmpdir(), 'tickmesh-peers-')) }
   process.once('exit', () => rmSync(deployed.matchesDir, { recursive: true, force: true }))
   const { ticks: hz, states: statesHz } = DEFAULT_RATES
-  return { kind: 'tickmesh', hz, statesHz, transport: 'ws', edition: NEW_GAME_EDITION, deployed }
+  return { kind: 'tickmesh', hz, statesHz, transport: 'ws', deployed }
 }

@@ -1,7 +1,7 @@
 /** The players of the workloads 'defaults' and 'keyboard'. Each has a real client, and a timer of its own. */
 import { setTimeout as wait } from 'node:timers/promises'
 import { roundTripMsOf } from '../../../../tickmesh/src/commands/bench/round-trips.ts'
-import { NEW_GAME_EDITION, PLAYERS_PER_ROOM } from '../../load/load-game.ts'
+import { PLAYERS_PER_ROOM } from '../../load/load-game.ts'
 import type { Client, ClientUser, Connect, Input, Place } from '../client.ts'
 import { ActionMonitor } from '../workloads/action-monitor.ts'
 import { inBatches, type Players, type PlayersSetup, roomId } from '../workloads/players.ts'
@@ -95,7 +95,6 @@ export async function startDrivingPlayers(setup: PlayersSetup, onEnd: (why: stri
         hz,
         statesHz,
         link: setup.link,
-        edition: NEW_GAME_EDITION,
         roundTripMs: setup.pass === 'server' ? roundTripMsOf(index) : undefined,
       }
       const client = await connect(place, player)

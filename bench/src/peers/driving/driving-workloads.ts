@@ -5,7 +5,7 @@
  * every tick. The clients of the hand-written servers and of socket.io send an input only if it has changed, and get
  * only the players who have changed. Those of Colyseus and nengi send an input in each tick.
  */
-import { NEW_GAME_EDITION, PLAYERS_PER_ROOM } from '../../load/load-game.ts'
+import { PLAYERS_PER_ROOM } from '../../load/load-game.ts'
 import type { ServerKind, ServerSetup } from '../../load/messages.ts'
 import { type PeerId, type PeerSetup, titleOf } from '../contenders.ts'
 import { type Entry, singleServer, type Workload } from '../workloads/workload.ts'
@@ -16,7 +16,7 @@ const { ticks: hz, states: statesHz } = DEFAULT_RATES
 
 function ours(kind: ServerKind, library: 'ws' | 'uws'): Entry {
   const transport = library === 'ws' ? 'ws' : 'uWebSockets.js'
-  const setup: ServerSetup = { kind, hz, statesHz, transport, edition: NEW_GAME_EDITION }
+  const setup: ServerSetup = { kind, hz, statesHz, transport }
   const id = `${kind}-${library}` as const
   return { id, title: titleOf(id), hz, against: `hand-written-${library}`, start: singleServer('ours', '', setup) }
 }
@@ -28,7 +28,7 @@ function peer(id: PeerId): Entry {
 
 const startDeployed: Entry['start'] = async (builds) => singleServer('ours', '', await deployedSetup())(builds)
 
-/** Its clients have the edition's default, `link: 'auto'`, on a clean network. */
+/** Its clients have the default, `link: 'auto'`, on a clean network. */
 const DEPLOYED: Entry = {
   id: 'tickmesh-deployed',
   title: 'Tickmesh as deployed',
