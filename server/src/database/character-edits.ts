@@ -38,7 +38,7 @@ export interface EditOptions {
   readonly id?: string | undefined
   /** Also saves what looks like a typo, such as a string in place of a number. What the game refuses is still refused. */
   readonly force?: boolean | undefined
-  /** An item whose keys or types differ from the list's other items needs `force`. True by default from edition 3 on. */
+  /** An item whose keys or types differ from the list's other items needs `force`. Default: `true`. */
   readonly strict?: boolean | undefined
   /** Only says what would change in the last save. */
   readonly dryRun?: boolean | undefined
@@ -163,7 +163,7 @@ export function characterEdits({ database, timer, games, record, ...parts }: Par
     async change(account, changes, options = {}) {
       checkOptions('accounts.change', options)
       return edit('change', account, options, (kind, { now, states }) =>
-        kind.change(now, changes, (options.strict ?? kind.isStrict) ? states.slice(-EXAMPLE_SAVES) : undefined),
+        kind.change(now, changes, (options.strict ?? true) ? states.slice(-EXAMPLE_SAVES) : undefined),
       )
     },
     async goBack(account, serial, options = {}) {

@@ -71,14 +71,4 @@ export class ServerRoom extends CoreRoom {
     this.core.features.add(recording && new JournalRecorder(this.backup.parts, recording))
     this.backup.start()
   }
-
-  /** @deprecated Use `notifier`. */
-  get news(): CoreRoom['notifier'] {
-    return this.notifier
-  }
-
-  /** @deprecated Use `closePolicy`. */
-  get end(): CoreRoom['closePolicy'] {
-    return this.closePolicy
-  }
 }

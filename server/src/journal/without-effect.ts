@@ -1,6 +1,5 @@
 import { packNotes, unpackNotes } from '../room/backup/state-change-codec.ts'
 import { EFFECTS } from '../room/effects/replicated-side-effects.ts'
-import { CLOSING, REFUSED_BY_OLDER } from '../room/lifecycle/closing-state.ts'
 import type { StoredJournal } from './journal-store.ts'
 import { replicaStatesOf } from './resume-journal.ts'
 
@@ -11,8 +10,6 @@ export function withoutEffect(journal: StoredJournal, id: string): StoredJournal
   const { keyframe, records } = journal
   const last = records.at(-1)
   const notes = [...(unpackNotes((last ?? keyframe).session) ?? []), EFFECTS.offNoteOf(id)]
-  // `unpackNotes` has skipped this note.
-  if (states.rowsOf(CLOSING)[0]?.barsOlderReleases === true) notes.push(REFUSED_BY_OLDER)
   const session = packNotes(notes)
   return last === undefined
     ? { keyframe: { ...keyframe, session }, records }

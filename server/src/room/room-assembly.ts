@@ -1,7 +1,6 @@
 /** Builds the parts of a room in three groups, and gives each part the others that it uses. */
 
-import type { View } from '@tickmesh/shared/internal'
-import { type CompiledGame, serverDefaults } from '@tickmesh/shared/internal'
+import type { CompiledGame, View } from '@tickmesh/shared/internal'
 import { makeInterest, staleTicksOf } from '../interest/make-interest.ts'
 import { monitorStepReads } from '../interest/reads/step-read-monitor.ts'
 import { plainTypeLine } from '../log/game-error-log-line.ts'
@@ -94,12 +93,10 @@ export function assembleCore(
       missedTimers?.has(culprits.timerReader, entity as View, offset, endTick, tick) === true ||
       timerReaders?.hasMissed(culprits.timerReader, endTick, tick) === true
   const { serverEffects } = options
-  const ofRules = effectFunctionsOf({ game, rules })
+  const ofRules = effectFunctionsOf(rules)
   const effects = states.add(new SideEffectQueue(serverEffects ? { ...ofRules, ...serverEffects } : ofRules, options))
   const answers = states.add(
-    rules.answers && serverDefaults(game).reservesAnswers
-      ? new EffectAnswers({ match, hooks, effects, players, handle: time.handle }, options)
-      : undefined,
+    rules.answers && new EffectAnswers({ match, hooks, effects, players, handle: time.handle }, options),
   )
   states.add(hooks.changes.joins.effectIds)
   states.add(hooks.changes.joins.stakes)
@@ -157,7 +154,7 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
   const batching = new TickBatching(batchTicks, time, players, ignoresMessages ? undefined : inbox, game)
   const notifier = new RoomNotifier({ match, time, players, changes, features, batching }, options)
   core.states.add(notifier.announcement.kept)
-  const commit = standby && new OutputCommit(standby, players, serverDefaults(game).afterThrow === 'resume')
+  const commit = standby && new OutputCommit(standby, players)
   const output = new RoomOutput(
     { match, time, players, notifier, replication, features, commit, closePolicy, guard },
     options,
@@ -190,8 +187,7 @@ export function assemblePlayers(core: CoreParts, traffic: TrafficParts, options:
   )
   const transfers = states.add(new OutgoingPlayerTransfers(match.game.id, players, output, options))
   states.add(transfers.due)
-  if (hooks.rules.onLeave !== undefined && serverDefaults(match.game).endsInterruptedJoins)
-    states.add(new PaidJoins({ match, seats, features, log: options.log }))
+  if (hooks.rules.onLeave !== undefined) states.add(new PaidJoins({ match, seats, features, log: options.log }))
   states.add(new ReplicatedPlayerSessions({ match, time, hooks, seats }, options))
   states.add(idleTimeState(match, players))
   states.add(new ReplicatedReservations(seats.free.reservations, time))

@@ -54,7 +54,7 @@ const noHandler = (name: string) =>
     code: 'UNKNOWN_OPTION',
     where: 'room.effect.player',
     problem: `the effect "${name}" got a player, but it does not answer.`,
-    remedy: `Add the function rules.answers.${name}, which needs edition 5, or leave out \`player\`.`,
+    remedy: `Add the function rules.answers.${name}, or leave out \`player\`.`,
   }) as const
 
 export interface RulesParts {
@@ -254,12 +254,11 @@ export class RoomFacade {
     options: { readonly key?: string | undefined; readonly player?: unknown } = {},
   ): void {
     if (this.#options.development) checkOptions('room.effect', options)
-    const { closePolicy, hooks, match } = this.#parts
+    const { hooks, match } = this.#parts
     const checked = checkedData('effects', hooks.rules.effects, name, data)
     const key = options.key === undefined ? undefined : checkedKey(options.key)
     const { player } = options
-    if (handlesAnswer({ game: match.game, rules: hooks.rules }, name)) this.#parts.answers?.check(name, options)
-    closePolicy.effectCalls++
+    if (handlesAnswer(hooks.rules, name)) this.#parts.answers?.check(name, options)
     const caller = match.inTick ? hooks.changes.joins.entered : hooks.lateCalls.callingStay
     const queue = () => this.#queueEffect(name, checked, key, player, caller)
     // The hook may wait for an effect with a key, which also has to keep its place among those of that key.
@@ -276,7 +275,7 @@ export class RoomFacade {
 
   #queueEffect(name: string, checked: CheckedData, key: string | undefined, player: unknown, caller: Stay | undefined) {
     const { effects, answers, hooks, match } = this.#awake
-    if (answers !== undefined && handlesAnswer({ game: match.game, rules: hooks.rules }, name)) {
+    if (answers !== undefined && handlesAnswer(hooks.rules, name)) {
       // Each run of a join gets its own answer.
       hooks.changes.joins.effectIds.changed(caller, 0)
       hooks.changes.joins.stakes.add(caller)

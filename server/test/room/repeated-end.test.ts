@@ -1,7 +1,7 @@
 /** Releases up to 0.6.0 do not record that the last hooks have run, so this one runs them again. */
 import { expect, it } from 'vitest'
 import { ReplicaStateTables } from '../../src/room/backup/replica-state-tables.ts'
-import { RepeatedEnd } from '../../src/room/effects/older-editions/repeated-end.ts'
+import { RepeatedEnd } from '../../src/room/effects/repeated-end.ts'
 import { EFFECTS } from '../../src/room/effects/replicated-side-effects.ts'
 import { SideEffectQueue } from '../../src/room/effects/side-effect-queue.ts'
 

@@ -77,7 +77,7 @@ export class Servers {
     if (how === 'migration') {
       this.#target = to
       to.host.runner.expectRoom(ROOM, replica)
-      room.news.announceMove(to.url)
+      room.notifier.announceMove(to.url)
     }
     if (how !== 'restart') await this.#wait(PREPARE_MS)
     const pendingInputs = how === 'migration' ? room.lifecycle.stop().late : undefined

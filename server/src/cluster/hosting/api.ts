@@ -37,10 +37,10 @@ export interface HostedRoom {
   readonly copies?: RoomCopies
 }
 
-/** What the cluster uses of a room. `news` is the released name of `notifier`. */
+/** What the cluster uses of a room. */
 export type HostedServerRoom = Pick<
   ServerRoom,
-  'match' | 'seats' | 'notifier' | 'news' | 'backup' | 'lifecycle' | 'committed' | 'saves' | 'parts'
+  'match' | 'seats' | 'notifier' | 'backup' | 'lifecycle' | 'committed' | 'saves' | 'parts'
 >
 
 /** The room host of this server, which creates, restores and closes rooms. */

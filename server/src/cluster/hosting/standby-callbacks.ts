@@ -1,6 +1,5 @@
 /** What the standby protocol asks of this shard, as the owner of rooms and as the standby of others. */
 
-import { keepEndFromOlderStandbys } from '../../journal/older-editions/older-standbys.ts'
 import type { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
 import { memberOf } from '../membership/membership.ts'
 import type { StandbyCallbacks } from '../standby/standby-api.ts'
@@ -13,12 +12,7 @@ export function standbyCallbacks(
   recovery: Pick<StoredRoomRecovery, 'putReplica'>,
 ) {
   return {
-    heldTo: (id, tick) => {
-      const hosted = running.entries.get(id)
-      hosted?.stream.heldTo(tick)
-      if (hosted?.hasOlderStandby === true && hosted.stream.room?.ending !== undefined)
-        void keepEndFromOlderStandbys(options.store, id, hosted.stream.room)
-    },
+    heldTo: (id, tick) => running.entries.get(id)?.stream.heldTo(tick),
     holdersChanged: (id, standbys, mode, hasOlder = false) => {
       const membership = options.carries === true ? undefined : options.life()?.view
       const urls =

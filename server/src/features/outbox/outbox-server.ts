@@ -1,5 +1,4 @@
 /** What the outbox needs to know of a server: its games, and the functions of their effects. */
-import { serverDefaults } from '@tickmesh/shared/internal'
 import { handlesAnswer, renamedEffect } from '../../room/api/check-rules.ts'
 import type { EffectFunctions } from '../../room/api/side-effect-api.ts'
 import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
@@ -17,16 +16,15 @@ export function outboxServerOf(server: Games, keys: KeyedSideEffectQueues): Outb
   return {
     games: games.map(({ game }) => game.id),
     hasEffects: server.ranking !== undefined || games.some(({ rules }) => rules.effects !== undefined),
-    waitsForKeys: games.every(({ game }) => serverDefaults(game).waitsForOutboxKeys),
     calls: keys.calls,
     onKeysChanged: () => keys.recheck(),
     functionOf({ game, name, owner }) {
       const version = games.find((one) => one.game.id === game)
       if (version === undefined) return undefined
-      const functions = new Map(Object.entries({ ...effectFunctionsOf(version), ...server.ranking?.effects }))
+      const functions = new Map(Object.entries({ ...effectFunctionsOf(version.rules), ...server.ranking?.effects }))
       const now = functions.has(name) ? name : renamedEffect(version.rules, name)
       // Without a handler, the function's result would be lost.
-      return owner === undefined || handlesAnswer(version, now) ? functions.get(now) : undefined
+      return owner === undefined || handlesAnswer(version.rules, now) ? functions.get(now) : undefined
     },
   }
 }

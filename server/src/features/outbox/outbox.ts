@@ -32,8 +32,6 @@ export interface OutboxServer extends CallingParts {
   readonly games: readonly string[]
   /** False if no game has any. The server then asks for none. */
   readonly hasEffects: boolean
-  /** If false, effects with a key wait at most `KEYS_WAIT_MS` for the outbox's keys. */
-  readonly waitsForKeys: boolean
   /** Called when `room.effectsDone` may have to wait no longer. */
   onKeysChanged(): void
 }
@@ -44,8 +42,6 @@ const POLL_MS = 5_000
 const RETRY_MS = 1_000
 /** Between two looks for a row that is overdue, but waits for its key or its room. */
 const MIN_POLL_MS = 250
-/** Less than `room.effectsDone` waits, so that it does not time out just because the database is away. */
-const KEYS_WAIT_MS = 5_000
 const CLAIM_LIMIT = 64
 const MAX_RUNNING = 1_024
 /** The database has no outbox if this many first requests fail while others work. */
@@ -68,7 +64,7 @@ const NEVER = Number.POSITIVE_INFINITY
 export class Outbox implements EffectOutbox {
   #state: 'unknown' | 'available' | 'missing' | 'closed' = 'unknown'
   readonly #options: OutboxOptions
-  /** A failure here must not look like an outage: an earlier release's tables or supervisor refuse each request. */
+  /** A failure here must not look like an outage: a database without the outbox's table refuses each request. */
   readonly #database: Database
   readonly #keys = new OutboxKeys(() => this.#logTooManyKeys())
   #server: OutboxServer | undefined
@@ -85,8 +81,6 @@ export class Outbox implements EffectOutbox {
   #keysWanted = 0
   #keysRead = 0
   #keysReadMs = 0
-  /** Until then, effects with a key wait for that read. */
-  #keysAwaitedUntilMs = NEVER
   readonly #warmMs: number
   #refusals = 0
   #notBeforeMs = Number.NEGATIVE_INFINITY
@@ -112,7 +106,7 @@ export class Outbox implements EffectOutbox {
     this.#wakeAt(this.#nowMs)
   }
 
-  /** True once the database has shown that it has an outbox. An older one would ignore the effects of a save. */
+  /** True once the database has shown that it has an outbox. One without it would ignore the effects of a save. */
   get isAvailable(): boolean {
     return this.#state === 'available'
   }
@@ -155,10 +149,6 @@ export class Outbox implements EffectOutbox {
     if (!isSuccessor) return
     this.#keysWanted++
     due.keys = nowMs
-    if (!this.#server.waitsForKeys) {
-      this.#keysAwaitedUntilMs = nowMs + KEYS_WAIT_MS
-      this.#options.timer.wakeAt(this.#keysAwaitedUntilMs, () => this.#server?.onKeysChanged(), false, true)
-    }
     // This version may have fixed what made them fail.
     this.#hurriesAll = true
     due.hurry = nowMs
@@ -268,7 +258,7 @@ export class Outbox implements EffectOutbox {
   }
 
   get #awaitsKeys(): boolean {
-    if (!this.#areKeysUnknown || this.#nowMs >= this.#keysAwaitedUntilMs) return false
+    if (!this.#areKeysUnknown) return false
     // A working database that refuses the request probably has no outbox.
     return this.isAvailable || this.#refusals === 0 || this.#options.database.problem !== undefined
   }

@@ -11,7 +11,7 @@ type Created = Readonly<Record<string, unknown>>
 export interface Member {
   readonly account: string
   readonly name: string
-  /** How long the player was in the queue. Shards of earlier releases leave it out. */
+  /** How long the player was in the queue. Matches that early releases stored lack it. */
   readonly waitedMs?: number
 }
 

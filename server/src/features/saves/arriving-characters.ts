@@ -3,7 +3,7 @@
  * player who was offline: from the fields that the match saved into its data, through the migrations, into the new fields.
  */
 import { toPlain } from '@tickmesh/shared'
-import { type SchemaConversion, serverDefaults, UpgradeRefusal } from '@tickmesh/shared/internal'
+import { type SchemaConversion, UpgradeRefusal } from '@tickmesh/shared/internal'
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import { SESSIONS } from '../../room/players/session-state.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
@@ -14,7 +14,6 @@ import {
   CharacterRefusal,
   characterKey,
   type Definition,
-  definitionIn,
   unpackCharacter,
 } from './character-data.ts'
 import { storedValueOf } from './check-field-value.ts'
@@ -40,7 +39,7 @@ export class ArrivingCharacters {
     this.#match = match
     this.#fields = savedFieldsOf(next)
     this.#saved = stateTables.rowsOf(RUN)[0]?.savedFields ?? {}
-    const definition = next.rules.character && definitionIn(next.game, next.rules.character.definition)
+    const definition = next.rules.character?.definition
     if (definition === undefined) return
     const sessions = stateTables.rowsOf(SESSIONS).filter(({ who }) => who.isBot !== true)
     const seats = new Map(sessions.map(({ seat, who }) => [characterKey(definition, who.identity), seat]))
@@ -91,7 +90,7 @@ export class ArrivingCharacters {
 
   /**
    * Rules that copy by hand would write a field or an attribute over the character. Returns a warning if something looks
-   * like such a copy. Up to edition 4, it throws UpgradeRefusal instead. Pass the converted match.
+   * like such a copy. Pass the converted match.
    */
   checkCopies(match = this.#match): string | undefined {
     const { game } = this.#next
@@ -100,16 +99,11 @@ export class ArrivingCharacters {
     const place = suspectedCopy({ game, from: this.#match, to: match, wasSaved, isSaved }, this.#bySeat)
     if (place === undefined) return undefined
     const { type, name } = place
-    const suspicion = `${type}.${name} looks like a copy of a player's character, and the two`
-    if (serverDefaults(game).refusesSuspectedCopies)
-      throw new UpgradeRefusal(
-        `${suspicion} would differ under the new rules. The character is converted when the match has ended. To let such matches move, use rules.savedFields in place of copies`,
-      )
     const remedy =
       type === ATTRIBUTES
         ? 'move it into a field of the same name as the saved property, and declare that in rules.savedFields'
         : `give it the name of the saved property, and declare it in the rules: savedFields: { ${type}: ['${name}'] }`
-    return `${suspicion} differ under the new rules. If the rules copy it back, it overwrites the converted character. In that case, ${remedy}. Otherwise, nothing is wrong.`
+    return `${type}.${name} looks like a copy of a player's character, and the two differ under the new rules. If the rules copy it back, it overwrites the converted character. In that case, ${remedy}. Otherwise, nothing is wrong.`
   }
 
   /** Puts the converted characters into the copy, whose fields are converted, too. */

@@ -98,8 +98,7 @@ export class CharacterAnswers implements OwnedAnswers {
 
   run(): void {
     if (!this.#isDue) return
-    const { owned, characters, run, rules, match } = this.#parts
-    const version = { game: match.game, rules }
+    const { owned, characters, run, rules } = this.#parts
     this.#isDue = false
     // The database may have given the characters to another room. The save that settles this makes the effects due again.
     if (run.state !== 'open') return
@@ -108,8 +107,8 @@ export class CharacterAnswers implements OwnedAnswers {
       if (effect.stage !== 'stored' || slot?.player.seated !== true || this.#skipped.has(effect.id)) continue
       if (effect.isParked === true) continue
       const { answer } = effect
-      const name = handlesAnswer(version, effect.name) ? effect.name : renamedEffect(rules, effect.name)
-      if (!handlesAnswer(version, name)) this.#skipUnknown(effect)
+      const name = handlesAnswer(rules, effect.name) ? effect.name : renamedEffect(rules, effect.name)
+      if (!handlesAnswer(rules, name)) this.#skipUnknown(effect)
       else if (answer !== undefined) this.#handle(slot, { ...effect, name, answer })
       else if (!this.#called.has(effect.id)) this.#call({ ...effect, name })
     }

@@ -1,12 +1,6 @@
 /** Turns a character into the text that is saved, and back. Data that would not come back the same is refused. */
 import { NetError } from '@tickmesh/shared'
-import {
-  type CharacterDefinition,
-  type CompiledGame,
-  equalPlain,
-  isRecord,
-  serverDefaults,
-} from '@tickmesh/shared/internal'
+import { type CharacterDefinition, equalPlain, isRecord } from '@tickmesh/shared/internal'
 import { ignoreRejection } from '../../log/catch-game-errors.ts'
 import { errorOf } from '../../log/game-error-log-line.ts'
 import { LimitError } from '../../room/api/limit-error.ts'
@@ -17,7 +11,7 @@ import { misfitOf, storedValueOf } from './check-field-value.ts'
 import { MAX_BYTES, type SavedField } from './saved-fields.ts'
 import { REMOVED, readStored, storedText } from './stored-character.ts'
 
-export type Definition = CharacterDefinition<object> & { readonly deletesOmittedScores?: true }
+export type Definition = CharacterDefinition<object>
 export type Values = Readonly<Record<string, unknown>>
 
 export interface CharacterData {
@@ -25,7 +19,7 @@ export interface CharacterData {
   readonly value: Values
   /** `value` as JSON, from which `change` makes its copy. */
   readonly json: string
-  /** The properties that `initial` must not fill. Some may be of other releases. */
+  /** The properties that `initial` must not fill. Some may be of other versions of the game. */
   readonly removed: readonly string[]
   readonly content: Content
   /** Why leaderboards lack something. That stops neither a change nor a join. */
@@ -52,11 +46,6 @@ const MAX_LOADED_BYTES = 4 * MAX_BYTES
 const MAX_DEPTH = 32
 const MAX_BOARDS = 16
 const MAX_NAME = 64
-
-/** The definition with the game's defaults. Games of different editions may share a character. */
-export function definitionIn(game: CompiledGame, definition: Definition): Definition {
-  return serverDefaults(game).keepsOmittedScores ? definition : { ...definition, deletesOmittedScores: true }
-}
 
 export function nameOf({ name = 'main' }: Definition): string {
   return name
@@ -235,11 +224,7 @@ function boardsOf(definition: Definition, value: object): { boards?: Content['bo
     const [board, score] = all.find((one) => !scores.includes(one)) ?? []
     const remedy = `Name at most ${MAX_BOARDS} leaderboards, each with 1 to 200 letters, and a finite number.`
     return {
-      boards: {
-        name: storedName(String(name)),
-        scores: Object.fromEntries(scores),
-        ...(!definition.deletesOmittedScores && { deleted }),
-      },
+      boards: { name: storedName(String(name)), scores: Object.fromEntries(scores), deleted },
       ...(board !== undefined && {
         boardProblem: `the leaderboard "${board}" cannot get the score ${score}. ${remedy}`,
       }),

@@ -1,14 +1,12 @@
 /** Loads a stored character for an operator, and checks what the operator makes of it, with the code of joins and of `change`. */
 
 import { NetError } from '@tickmesh/shared'
-import { serverDefaults } from '@tickmesh/shared/internal'
 import type { Content } from '../../store/store-api.ts'
 import { type CharacterChange, differences, typosOf, withChanges } from './admin-character-edits.ts'
 import {
   type CharacterData,
   CharacterRefusal,
   type Definition,
-  definitionIn,
   nameOf,
   packChange,
   unpackCharacter,
@@ -27,8 +25,6 @@ export interface Edited {
 /** One kind of character. Its data must fit all games that share it. */
 export class CharacterValidator {
   readonly definition: Definition
-  /** Whether an edit is strict, unless it says otherwise. The first of the games decides. */
-  readonly isStrict: boolean
   readonly #games: readonly SavingGame[]
   readonly fields: readonly SavedField[]
 
@@ -45,8 +41,7 @@ export class CharacterValidator {
           : `the game has no character "${name}".`,
         names.length === 0 ? 'Give its rules a `character`.' : `Name one of: ${names.join(', ')}.`,
       )
-    this.definition = definitionIn(own[0].game.game, own[0].definition)
-    this.isStrict = serverDefaults(own[0].game.game).strictEdits
+    this.definition = own[0].definition
     this.#games = own.map(({ game }) => game)
     this.fields = this.#games.flatMap(savedFieldsOf)
   }

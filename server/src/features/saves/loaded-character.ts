@@ -7,7 +7,6 @@ import type { HookChanges } from '../../room/rules/hook-changes.ts'
 import type { Hold } from '../../store/store-api.ts'
 import { type CharacterData, CharacterRefusal, type Definition, packCharacter, type Values } from './character-data.ts'
 import type { JoinReads } from './join-reads.ts'
-import type { CharacterReads } from './older-editions/character-reads.ts'
 import type { SaveSession } from './save-session.ts'
 import type { Owner } from './saved-field-sync.ts'
 import { type Copier, TruncatedValueTracker } from './truncated-value-tracker.ts'
@@ -30,8 +29,6 @@ const explained = new WeakSet<Definition>()
 export class LoadedCharacter implements Owner, Copier {
   readonly player: ServerPlayer
   readonly cuts = new TruncatedValueTracker()
-  /** Set only in the editions that restore cut values. */
-  reads: CharacterReads | undefined
   /** Set while an `onJoin` that is declared `async` runs for this player. */
   joinReads: JoinReads | undefined
   data: CharacterData

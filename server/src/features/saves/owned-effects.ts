@@ -23,11 +23,10 @@ export class OwnedEffects {
     return [...this.#effects.values()]
   }
 
-  /** Whether the database may lack a change to the effects of this character, or of any. */
-  isUnsaved(owner?: string): boolean {
+  /** Whether the database may lack a change to the effects of this character. */
+  isUnsaved(owner: string): boolean {
     if (this.#effects.size === 0) return false
-    for (const effect of this.#effects.values())
-      if (effect.stage !== 'stored' && effect.owner === (owner ?? effect.owner)) return true
+    for (const effect of this.#effects.values()) if (effect.stage !== 'stored' && effect.owner === owner) return true
     return false
   }
 

@@ -81,7 +81,6 @@ export class PersistentWorld implements SaveSessionWorld {
   readonly #checkpoints: WorldCheckpoints | undefined
   /** Undefined without a journal or standby, because a crash then undoes answers anyway. */
   readonly #commit: OutputCommit | undefined
-  readonly #aside = new ReplicatedTable(ASIDE)
   #attributes: object | undefined
   #revision = 0
   #hadPlayers = false
@@ -115,7 +114,7 @@ export class PersistentWorld implements SaveSessionWorld {
     this.#savedFields = savedFields
     this.#checkpoints = checkpoints
     this.#commit = parts.options.standby?.isUncopied === true ? undefined : parts.commit
-    parts.states.add(this.#aside)
+    parts.states.add(new ReplicatedTable(ASIDE))
   }
 
   /** Call this when the room has taken a converted copy. Later saves make the database keep the world as it was before. */
@@ -334,7 +333,7 @@ export class PersistentWorld implements SaveSessionWorld {
   *#packed(copying: IncrementalWork<MovingRoom>): IncrementalWork<Content> {
     const { options } = this.#parts
     const world = yield* copying
-    const content = yield* packWorld(world, this.#aside.size > 0)
+    const content = yield* packWorld(world)
     this.notBeforeMs = options.clock.nowMs() + Math.min(MAX_PAUSE_MS, bytesOfWorld(world) / BYTES_PER_MS)
     this.#measured(bytesOfWorld(world), world.tick)
     return { ...content, ...(this.row.data !== '' && { conversion: this.row.data }) }

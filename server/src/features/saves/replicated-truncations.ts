@@ -38,7 +38,7 @@ export class ReplicatedTruncations implements StateOwner {
     else this.#table.delete(seat)
   }
 
-  /** A row is missing if it was too long, or if 0.6.0 or earlier made the copy. A rename outdates a row. */
+  /** A row is missing if it was too long, or if 0.6.0 or earlier stored the match. A rename outdates a row. */
   adopt({ stateTables }: ResumeContext): void {
     const { game } = this.#world
     const places = placesOf(game)

@@ -6,7 +6,6 @@ import {
   type CharacterAccess,
   equalPlain,
   isAsyncFunction,
-  serverDefaults,
   type WriteObserver,
 } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
@@ -24,7 +23,6 @@ import {
   type CharacterData,
   characterKey,
   type Definition,
-  definitionIn,
   nameAtJoin,
   packChange,
   unpackCharacter,
@@ -32,7 +30,6 @@ import {
 } from './character-data.ts'
 import { JoinReads } from './join-reads.ts'
 import { LoadedCharacter, refusedLine, type SlotParts } from './loaded-character.ts'
-import { CharacterReads } from './older-editions/character-reads.ts'
 import type { OwnedEffects } from './owned-effects.ts'
 import { ReplicatedTruncations } from './replicated-truncations.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
@@ -44,7 +41,7 @@ import { trackCopies } from './truncated-value-tracker.ts'
 export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
   readonly room: string
   readonly match: Match
-  readonly hooks: SlotParts['hooks'] & Pick<HookRunner, 'callId' | 'lateCalls' | 'rules'>
+  readonly hooks: SlotParts['hooks'] & Pick<HookRunner, 'lateCalls' | 'rules'>
   readonly fields: readonly SavedField[]
   readonly loads: SaveRowLoader
   readonly owned: OwnedEffects
@@ -87,7 +84,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   constructor(definition: Definition, parts: CharacterParts) {
     const { match, fields, log } = parts
     this.definition = definition
-    this.#parts = { ...parts, definition: definitionIn(parts.match.game, definition), warn: onceInRoom(log) }
+    this.#parts = { ...parts, definition, warn: onceInRoom(log) }
     this.belongings = fields.length === 0 ? undefined : new SavedFieldSync(match, fields, this.#parts.warn)
     this.truncations = new ReplicatedTruncations(match.sim.world, (seat) => this.#copierOf(seat))
     this.#watch = trackCopies(match.game, (seat) => this.#copierOf(seat))
@@ -142,7 +139,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
       failed,
       taken: ({ hold, version, data, scores = [], effects = [] }) => {
         try {
-          const loaded = unpackCharacter(this.#parts.definition, version, data, fields)
+          const loaded = unpackCharacter(this.definition, version, data, fields)
           run.add({ key, hold }, loaded.content)
           // Other games may share the character.
           for (const effect of effects) if (effect.game === match.game.id) owned.load(key, effect)
@@ -167,10 +164,8 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
 
   #give(player: ServerPlayer, key?: string, saved?: CharacterData): LoadedCharacter {
     const { forRules, seat } = player
-    const data = saved ?? unpackCharacter(this.#parts.definition, 0, null, this.#parts.fields)
+    const data = saved ?? unpackCharacter(this.definition, 0, null, this.#parts.fields)
     const slot = new LoadedCharacter(player, key, data, this.#parts)
-    const { match, hooks } = this.#parts
-    if (serverDefaults(match.game).restoresCutValues) slot.reads = new CharacterReads(slot, hooks)
     this.#slots.set(forRules, slot)
     this.#bySeat[seat] = slot
     this.truncations.track(seat, slot)
@@ -251,12 +246,8 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   read(player: object): object {
-    const { reads, joinReads, value } = this.#refreshed(player)
-    if (joinReads !== undefined && serverDefaults(this.#parts.match.game).refusesStakedJoins)
-      return joinReads.view(reads?.view() ?? value)
-    // An older game may compare the object with the one that it gets after the join.
-    joinReads?.addAll(value)
-    return reads?.view() ?? value
+    const { joinReads, value } = this.#refreshed(player)
+    return joinReads?.view(value) ?? value
   }
 
   change(players: readonly object[], edit: (...data: never[]) => unknown): unknown {
@@ -268,7 +259,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     if (this.#isEditing) wrong('change was called within change.', 'Pass all players to one call.')
     const edits = slots.map((slot): Edit => {
       const copy = JSON.parse(slot.data.json)
-      const guard = slot.cuts.all.size > 0 ? new SaveTruncationGuard(slot, copy, this.definition.initial) : undefined
+      const guard = slot.cuts.all.size > 0 ? new SaveTruncationGuard(slot, copy) : undefined
       // The guard has its own trackers on the copy.
       if (guard === undefined) slot.joinReads?.beginEdit(copy)
       else slot.joinReads?.addAll(slot.value)
@@ -282,7 +273,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
         wrong('the function of change is async.', 'Wait first, and then call change.')
       }
       for (const slot of slots) slot.joinReads?.endEdit()
-      const changed = edits.map((one) => ({ slot: one.slot, data: this.#packEdit(one, edits.length > 1) }))
+      const changed = edits.map((one) => ({ slot: one.slot, data: this.#packEdit(one) }))
       for (const { slot, data } of changed) this.#commitEdit(slot, data)
       return result
     } finally {
@@ -317,9 +308,9 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     return true
   }
 
-  #packEdit({ slot, before, copy, guard }: Edit, isTrade: boolean): CharacterData {
+  #packEdit({ slot, before, copy, guard }: Edit): CharacterData {
     const { fields, match } = this.#parts
-    const losses = guard?.losses(match.sim.world, slot.player.seat, isTrade) ?? []
+    const losses = guard?.losses(match.sim.world, slot.player.seat) ?? []
     const fatal = losses.find(({ failsChange }) => failsChange)
     if (fatal !== undefined) {
       // Nothing that this player does could be saved any more.
@@ -337,7 +328,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
           'Change only one: they are the same.',
         )
     }
-    return packChange(this.#parts.definition, fields, slot.data, copy)
+    return packChange(this.definition, fields, slot.data, copy)
   }
 
   #refreshed(player: object): LoadedCharacter {

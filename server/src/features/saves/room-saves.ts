@@ -53,7 +53,7 @@ const LOST: CloseReason = {
   message: 'The room can no longer save, so all its players go back to its last save. Join again.',
 }
 
-/** Clients of all releases join again after this code. */
+/** Clients join again after this code. */
 const EDITED: CloseReason = { code: 'ROOM_LOST', message: 'An operator changes your character. Join again.' }
 
 const GONE: CloseReason = {

@@ -9,7 +9,6 @@ import { worldNotesOf } from '../../room/backup/upgrade-timers-and-effects.ts'
 import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
 import { CLOSING } from '../../room/lifecycle/closing-state.ts'
 import { SESSIONS } from '../../room/players/session-state.ts'
-import { ASIDE } from '../../room/state/orphaned-data-state.ts'
 import {
   COMPLETE_FIELDS,
   NEWER_FIELDS,
@@ -112,9 +111,7 @@ function rowsOfCopy({ head, stateTables, level, readWorld }: MatchCopy): Map<str
   if (worldRow === undefined) return contents
   const saved = world ? savedWorldOf(world, level, stateTables, savedFields) : checkpoint
   if (saved === undefined) return contents
-  const content = runToCompletion(
-    packWorld({ ...saved, ...(level && { level }) }, stateTables.rowsOf(ASIDE).length > 0),
-  )
+  const content = runToCompletion(packWorld({ ...saved, ...(level && { level }) }))
   const conversion = worldRow.data !== '' && { conversion: worldRow.data }
   return contents.set(worldRow.key, { ...content, ...conversion })
 }

@@ -525,10 +525,9 @@ export class SaveSession implements SaveStatus {
   #runNote(): StateNote {
     const { id = '', room, acceptedTick } = this
     const savedTick = this.ticks.saved
-    const barsOlderReleases = this.#owned.isUnsaved() || this.#reverted !== undefined
     return RUN.noteOf({
       id,
-      ...(barsOlderReleases ? { known: [], knownWithOutbox: this.#known } : { known: this.#known }),
+      known: this.#known,
       savedFields: room.savedFields,
       saves: this.#saves,
       acceptedTick,

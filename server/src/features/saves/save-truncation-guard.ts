@@ -4,11 +4,10 @@
  */
 
 import { toPlain } from '@tickmesh/shared'
-import { type AnyField, equalPlain, isRecord, serverDefaults, type World } from '@tickmesh/shared/internal'
+import { type AnyField, equalPlain, isRecord, type World } from '@tickmesh/shared/internal'
 import type { Values } from './character-data.ts'
 import { isTruncationOf, listTypeOf, type Misfit, misfitOf, misfitOfItem } from './check-field-value.ts'
 import type { LoadedCharacter } from './loaded-character.ts'
-import { type CopyBack, losesNumber, restoreCutValue } from './older-editions/restore-cut-value.ts'
 import { ReadBeforeWriteTracker } from './read-before-write-tracker.ts'
 import { partsOf, valueAt } from './traverse-character-data.ts'
 import type { Place, TruncatedCopy } from './truncated-value-tracker.ts'
@@ -23,16 +22,14 @@ export class SaveTruncationGuard {
   readonly #copier: LoadedCharacter
   readonly #before: Values
   readonly #copy: Values
-  readonly #initial: object
   /** The cuts whose saved value does not fit now. */
   readonly #cuts: (TruncatedCopy & { readonly misfit: Misfit })[] = []
   /** For each saved value's path: whether the edit has read that value. */
   readonly #reads = new Map<string, ReadBeforeWriteTracker>()
 
   /** Call this before the edit gets `copy`. */
-  constructor(copier: LoadedCharacter, copy: Values, initial: object) {
+  constructor(copier: LoadedCharacter, copy: Values) {
     this.#copier = copier
-    this.#initial = initial
     this.#before = copier.value
     this.#copy = copy
     for (const [id, cut] of copier.cuts.all) {
@@ -49,8 +46,8 @@ export class SaveTruncationGuard {
     for (const watch of this.#reads.values()) watch.wasRead = false
   }
 
-  /** Call this after the edit. `isTrade` says that it had several characters. */
-  losses(world: World, seat: number, isTrade: boolean): Loss[] {
+  /** Call this after the edit. */
+  losses(world: World, seat: number): Loss[] {
     for (const watch of this.#reads.values()) watch.end()
     return this.#cuts.flatMap((cut) => {
       const { path, place, misfit, hasUnknownName } = cut
@@ -59,26 +56,14 @@ export class SaveTruncationGuard {
       const isText = place.field.kind === 'textField'
       if (isText && !isTruncationOf(saved, next, place.field)) return []
       const wasRead = this.#reads.get(path.join(' '))?.wasRead === true
-      const { reads } = this.#copier
-      const readBy = wasRead ? 'edit' : reads?.has(path[0] ?? '') ? 'hook' : undefined
-      const back: CopyBack | undefined = reads && {
-        cut,
-        saved,
-        next,
-        initial: valueAt(this.#initial, path),
-        isTrade,
-        readBy,
-        isFromField: typeof next === 'number' && reads.heldBeforeRead(cut, next),
-      }
-      if (back !== undefined && restoreCutValue(back, this.#copy)) return []
-      // Fields clamp numbers and shorten strings in working games, so from edition 4 on, neither is a reason to fail.
+      // Fields clamp numbers and shorten strings in working games, so neither is a reason to fail.
       const misfits = isText ? [] : [misfit, ...misfitsOfItems(place.field, saved)]
       const losesName = hasUnknownName || misfits.some((one) => isValueOfType(one, 'string'))
       const losesItems = misfits.some((one) => !isValueOfType(one, 'number'))
       const remedy = 'Use savedFields, let the field hold that, or convert it in a migration'
-      const isLoss = losesName || (losesItems && !wasRead) || (back !== undefined && !isText && losesNumber(back))
+      const isLoss = losesName || (losesItems && !wasRead)
       return {
-        failsChange: isLoss && (cut.isGuess !== true || serverDefaults(world.game).refusesSuspectedCopies),
+        failsChange: isLoss && cut.isGuess !== true,
         cause: `the rules copy its ${path.join('.')} into ${place.id}, which ${misfit.problem}, and back. ${remedy}`,
       }
     })

@@ -69,9 +69,6 @@ export class Saves {
   readonly outbox: Outbox
   /** The host gets this from here, so that servers without a database do not load its code. */
   readonly ArrivingCharacters = ArrivingCharacters
-  /** @deprecated Use `new saves.ArrivingCharacters(…)`. */
-  readonly charactersOf = (...given: ConstructorParameters<typeof ArrivingCharacters>) =>
-    new ArrivingCharacters(...given)
   /** All games of the server. */
   readonly games: SavingGame[] = []
   /** Set on a server with ranked queues. */

@@ -1,6 +1,6 @@
 /**
  * The text in which a character is stored: its JSON, which also names the properties of `initial` that were removed.
- * They are written as null, so that releases of Tickmesh that do not know this list do not fill them either.
+ * Those are written as null.
  */
 import { isRecord, parseJson } from '@tickmesh/shared/internal'
 
@@ -22,7 +22,7 @@ export function readStored(text: string): Stored | undefined {
   const stored = parseJson(text)
   if (!isRecord(stored)) return undefined
   const { [REMOVED]: names, ...data }: Record<string, unknown> = stored
-  // Earlier releases of Tickmesh keep the list, even if the game sets the property again.
+  // Early releases of Tickmesh kept a name in the list, even if the game had set the property again.
   const removed = (Array.isArray(names) ? names.map(String) : []).filter((name) => (data[name] ?? null) === null)
   for (const name of removed) delete data[name]
   return { data, removed }

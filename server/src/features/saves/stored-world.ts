@@ -40,8 +40,8 @@ declare function atob(base64: string): string
 
 /** Raise this when the keyframe's layout changes, and keep reading the earlier ones: worlds sleep for years. */
 const WORLD_FORMAT = 2
-/** The same layout, with nothing set aside. Releases up to 0.3.0 read only this format. */
-const PLAIN_FORMAT = 1
+/** The same layout, with nothing set aside. Releases up to 0.8.0 wrote it. */
+const OLDEST_FORMAT = 1
 const SUM_DIGITS = 8
 /** A multiple of 3, so that the pieces of base64 fit together. */
 const PIECE_BYTES = 6_144
@@ -83,7 +83,7 @@ export function refuseIfTooLarge(world: MovingRoom): void {
 }
 
 /** Throws TOO_LARGE. */
-export function* packWorld(world: MovingRoom, hasAside: boolean): IncrementalWork<Content> {
+export function* packWorld(world: MovingRoom): IncrementalWork<Content> {
   refuseIfTooLarge(world)
   const bytes = encodeControl(world, LIMITS)
   let [text, sum] = ['', 0]
@@ -93,7 +93,7 @@ export function* packWorld(world: MovingRoom, hasAside: boolean): IncrementalWor
     sum = crc32(piece, 0, piece.length, sum)
     text += btoa(Reflect.apply(String.fromCharCode, undefined, piece))
   }
-  return { version: hasAside ? WORLD_FORMAT : PLAIN_FORMAT, data: digitsOf(sum) + text }
+  return { version: WORLD_FORMAT, data: digitsOf(sum) + text }
 }
 
 /** Returns the world in this version of the game, with empty seats. Throws JOIN_REFUSED with the cause. */
@@ -105,7 +105,7 @@ export function* readWorldInSteps(next: NextVersion, { version, data }: Content)
   if (version > WORLD_FORMAT) refuse(`it has format ${version}, but this Tickmesh knows only up to ${WORLD_FORMAT}`)
   if (data.length * 0.75 > ROOMY_BYTES) refuse(`it is larger than ${MAX_WORLD_BYTES} bytes`)
   try {
-    if (version < PLAIN_FORMAT) throw new Error(`there is no format ${version}`)
+    if (version < OLDEST_FORMAT) throw new Error(`there is no format ${version}`)
     return yield* converted(next, yield* keyframeOf(data))
   } catch (error) {
     return error instanceof UpgradeRefusal

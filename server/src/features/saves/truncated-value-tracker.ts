@@ -106,7 +106,7 @@ export function placesOf(game: CompiledGame): Map<string, Place> {
   return places
 }
 
-export function hasNameOf(place: Place, path: readonly string[]): boolean {
+function hasNameOf(place: Place, path: readonly string[]): boolean {
   return path.findLast((key) => !/^\d+$/.test(key)) === place.path.at(-1)
 }
 

@@ -6,7 +6,6 @@ import type { RoomReplica } from '../../room/backup/room-replica.ts'
 import { packNotes } from '../../room/backup/state-change-codec.ts'
 import type { NextVersion } from '../../room/backup/upgrade-room.ts'
 import { worldNotesOf } from '../../room/backup/upgrade-timers-and-effects.ts'
-import { ASIDE } from '../../room/state/orphaned-data-state.ts'
 import type { Content } from '../../store/store-api.ts'
 import { packWorld, readWorld, withWayBack } from './stored-world.ts'
 
@@ -38,5 +37,5 @@ function contentOf(next: NextVersion, { head, match, stateTables, tick }: RoomRe
   const journal = runToCompletion(new KeyframeEncoder(match.sim).capture(match.book.attributes))
   const level = packedLevelOf(match.sim.world)?.bytes
   const world = { tick, about, journal, session: packNotes(worldNotesOf(stateTables)), ...(level && { level }) }
-  return runToCompletion(packWorld(runToCompletion(withWayBack(next, world)), stateTables.of(ASIDE).size > 0))
+  return runToCompletion(packWorld(runToCompletion(withWayBack(next, world))))
 }

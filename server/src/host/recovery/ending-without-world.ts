@@ -27,7 +27,7 @@ export function endWithoutWorld(unread: UnreadCopy, options: EndingOptions) {
   const copy = openCopy(unread, games)
   const { head } = copy
   const version = games.named(head?.game ?? '')
-  const rules = { ...(version && effectFunctionsOf(version)), ...saves?.ranking?.effects }
+  const rules = { ...(version && effectFunctionsOf(version.rules)), ...saves?.ranking?.effects }
   const { save, lastSave, problem, stateTables } = saves?.finishCopy(copy) ?? {
     problem: 'this server has no database',
     stateTables: copy.stateTables,

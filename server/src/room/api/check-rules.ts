@@ -2,7 +2,6 @@
 
 import type { CloseReason } from '@tickmesh/shared'
 import {
-  advise,
   type CharacterDefinition,
   type CompiledGame,
   describeGame,
@@ -12,7 +11,6 @@ import {
   namesOf,
   renamesProblem,
   requestOf,
-  serverDefaults,
   type UntypedUpgrade,
 } from '@tickmesh/shared/internal'
 import type { UntypedInterest } from '../../interest/interest-api.ts'
@@ -84,18 +82,14 @@ export function checkedRules(
       `rules.lasting is ${JSON.stringify(rules.lasting)}.`,
       "Use true, or a function: (id) => id === 'town'.",
     )
-  checkAnswers(game, rules, refuse)
+  checkAnswers(rules, refuse)
   checkUpgrade(game, rules, refuse)
   checkWatchedPast(game, refuse)
   return rules
 }
 
-/** Whether the effect of this name answers. Before edition 5, `rules.answers` is the game's own property. */
-export function handlesAnswer(
-  { game, rules }: { readonly game: CompiledGame; readonly rules: { readonly answers?: object | undefined } },
-  name: string,
-): boolean {
-  if (!serverDefaults(game).reservesAnswers) return false
+/** Whether the effect of this name answers. */
+export function handlesAnswer(rules: { readonly answers?: object | undefined }, name: string): boolean {
   const handlers: Readonly<Record<string, unknown>> = Object(rules.answers)
   return Object.hasOwn(handlers, name) && typeof handlers[name] === 'function'
 }
@@ -107,25 +101,16 @@ export function renamedEffect(rules: Pick<UntypedRules, 'upgrade'>, name: string
   return found?.[0].slice('effects.'.length) ?? name
 }
 
-function checkAnswers(
-  game: CompiledGame,
-  rules: UntypedRules,
-  refuse: (problem: string, remedy: string) => Error,
-): void {
+function checkAnswers(rules: UntypedRules, refuse: (problem: string, remedy: string) => Error): void {
   const effects = Object.keys(rules.effects ?? {})
   for (const [name, handler] of Object.entries(rules.answers ?? {})) {
     if (typeof handler !== 'function') continue
-    if (!serverDefaults(game).reservesAnswers) {
-      if (!effects.includes(name)) continue
-      const problem = `rules.answers.${name} gets no answer from the effect ${name}, because answers need edition 5.`
-      const remedy = 'If it should get one, set `edition: 5` in defineGame. Otherwise rename it before you do that.'
-      advise({ code: 'UNKNOWN_OPTION', where: `rules.answers.${name}`, problem, remedy })
-    } else if (!effects.includes(name))
+    if (!effects.includes(name))
       throw refuse(
         `rules.answers.${name} has no effect that could answer.`,
         `Add the function rules.effects.${name}, or rename the handler. The effects are: ${effects.join(', ') || 'none'}.`,
       )
-    else if (isAsyncFunction(handler))
+    if (isAsyncFunction(handler))
       throw refuse(
         `rules.answers.${name} is async, so it gets no answer: what follows an \`await\` would be lost in a restart.`,
         `Remove \`async\`. Wait in rules.effects.${name}, or queue another effect.`,

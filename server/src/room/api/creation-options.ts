@@ -8,7 +8,7 @@ import { ROSTER } from './ranked-reserved-names.ts'
 
 type Created = Readonly<Record<string, unknown>>
 
-/** The `options` of the lobby's `create` stand under this name among the attributes. No release lists an object. */
+/** The `options` of the lobby's `create` stand under this name among the attributes. The lobby lists no object. */
 export const UNLISTED = 'tickmesh:options'
 
 /** Returns what the rules get as `room.options`. An attribute wins over an option of the same name. */

@@ -1,6 +1,6 @@
 /** What a game tells the cluster's lobby about a room, so that players can find and filter it. */
 import { NetError } from '@tickmesh/shared'
-import { type CompiledGame, encodeControl, serverDefaults } from '@tickmesh/shared/internal'
+import { type CompiledGame, encodeControl } from '@tickmesh/shared/internal'
 import { LimitError } from './limit-error.ts'
 
 type ListedValue = string | number | boolean
@@ -9,17 +9,14 @@ export interface RoomListing {
   /**
    * `closed` locks the room, for example because the match has begun: newcomers get ROOM_FULL, and `overflow` and quick
    * match take them elsewhere. Players who have a seat or a reservation, bots and spectators still get in. `open`
-   * unlocks it. Up to edition 4, a closed room is only left out of quick match.
+   * unlocks it.
    */
   readonly state?: 'open' | 'closed'
   /** Values that players can filter by, such as `mode`, `map`, `skill` or `code`. They cannot be nested. */
   readonly attributes?: Readonly<Record<string, ListedValue>>
 }
 
-/**
- * The listing as a room keeps it. The number of seats is a part of it, because standbys of all releases store the
- * listing as it is, while they refuse a new kind of note.
- */
+/** The listing as a room and its copies keep it. */
 export interface KeptListing extends RoomListing {
   /** Set by `room.setSeats`. */
   readonly seats?: number
@@ -93,8 +90,8 @@ export interface SeatedMatch {
 }
 
 /** True if the rules have closed the room to newcomers. A ranked room is always listed as closed, and admits its roster. */
-export function isLocked({ game, listing }: SeatedMatch): boolean {
-  return listing?.state === 'closed' && listing.ranked === undefined && serverDefaults(game).locksClosedRooms
+export function isLocked({ listing }: SeatedMatch): boolean {
+  return listing?.state === 'closed' && listing.ranked === undefined
 }
 
 /**

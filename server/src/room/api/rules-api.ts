@@ -210,7 +210,6 @@ export interface Player<S extends Shape = Shape> {
    * - A watch continues after a live migration, a failover or an upgrade. The replay buffer starts empty there, so a
    *   delayed watch pauses for `msAgo`. If less than `msAgo` is left to show, as in a kill cam, it ends.
    * - Callbacks of `room.after` and `room.every` are lost there. So end a watch with `forMs` or `room.schedule`.
-   *   Editions 1 and 3 may also end it there by themselves.
    * - A watch sends a snapshot per tick, at most 128 KiB a second. Delivery is reliable, so a lost packet briefly
    *   freezes the picture.
    * - Remote entities that the watched client predicted appear with the view lag, if the game has `interest` or
@@ -527,7 +526,7 @@ type CommandRules<S extends Shape> = {
  * - `effects`: the function runs again later.
  * - `onCreate`: the room closes. Other rooms continue.
  * - `onRestore`, `onTick`, `onDrain`, `timers`, `commands`: the room resumes from its last good tick, and ends there
- *   if it keeps failing. Before edition 4, it closes.
+ *   if it keeps failing.
  * - the others: the match continues.
  *
  * If an `async` function fails, even before its first `await`, the same happens for `onCreate`, `onRestore`, `onJoin`
@@ -624,7 +623,7 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    */
   readonly effects?: Effects
   /**
-   * From edition 5. Functions that get the answers of the effects with the same names: what the effect's function has returned, or the
+   * Functions that get the answers of the effects with the same names: what the effect's function has returned, or the
    * `new NetError('REQUEST_REFUSED', why)` that it has thrown. Each runs exactly once for an effect, in a tick, and must
    * not be `async`. Write them below `effects`, from which `defineRules` infers their types.
    *
@@ -657,9 +656,8 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    * - A field of the player's entity may be unable to hold a copy. If `change` writes a clamped number or a shortened
    *   string back, the server logs `character-may-be-cut`.
    * - If it would lose an item, a flag or an enumeration value that way, `change` throws, and the player is removed.
-   * - Editions 1 to 3 put any such value back, if the change has one character and its hook has not read the value.
    * - If a deploy would make a property differ from a field or attribute with the same name or value, the server logs
-   *   `character-may-be-copied`. Up to edition 4, the match ends on the old version instead.
+   *   `character-may-be-copied`.
    *
    * It does not see rounding, or values that you compute from the character.
    */
@@ -697,7 +695,7 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    * Heavy message traffic stops batching only in a game without hidden fields, private inputs or `interest`. Clients
    * can detect batching, so they learn that the room is busy. A player whom `interest` hides can cause that with inputs
    * that are not private. Set false to hide it. A room does not batch while a lossy player gets extra snapshots, or
-   * if its ticks take more than about 4 ms. Before edition 3, any WebRTC player stops it in a game with messages.
+   * if its ticks take more than about 4 ms.
    */
   readonly groupsTicks?: boolean
   /**
@@ -715,8 +713,7 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   readonly interest?: Interest<S>
   /**
    * Upgrades running matches from another version of the game to this one during a rolling update. Players reload and
-   * keep their seats. With `false`, a match ends on the version that it began on. On by default from edition 3 on,
-   * and for rules with `lasting`.
+   * keep their seats. With `false`, a match ends on the version that it began on. Default: `true`.
    *
    * With `true`, fields, entity types, inputs and attributes are matched by name: added ones get their initial value,
    * and removed ones are dropped, though a persistent room sets them aside. A new name needs `renamedFrom`, and a value

@@ -236,11 +236,6 @@ export class RoomReplica implements StandbyReplica {
     this.next = 0
     this.bytes = 0
   }
-
-  /** @deprecated Use `stateTables`. */
-  get ledger(): ReplicaStateTables {
-    return this.stateTables
-  }
 }
 
 const NO_NOTES: readonly StateNote[] = []

@@ -109,11 +109,6 @@ export class StandbyBackup {
     if (untilTick > this.parts.match.tick + 1) this.restsUntil = untilTick
   }
 
-  /** @deprecated Use `idleUntil`. */
-  rest(untilTick: number): void {
-    this.idleUntil(untilTick)
-  }
-
   /** Call this between two ticks, when an idle period has left out the ticks up to `tick`. */
   skipTo(tick: number): void {
     this.standby?.skipTo(tick, tick - this.tick)

@@ -1,7 +1,6 @@
 /** Turns notes into bytes, and back. A reader skips the kinds that it does not know, because a later release wrote them. */
 
 import { ByteReader, ByteWriter, decodeControl, encodeControl, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
-import { REFUSED_BY_OLDER } from '../lifecycle/closing-state.ts'
 import type { StateNote } from '../state/replicated-state-api.ts'
 import { STATE_OF_KIND } from './replicated-state-list.ts'
 
@@ -10,21 +9,15 @@ const NOTE_LIMITS = { ...SERVER_CONTROL_LIMITS, maxBytes: 327_680, maxStringByte
 const MAX_NOTES = 262_144
 const NOTHING = new Uint8Array(0)
 
-/** Releases up to 0.3.0 refuse a copy with any other kind of note. Never add to this list. */
-const FIRST_KINDS = new Set([
-  ...['who', 'gone', 'secrets', 'away', 'played', 'heard', 'said', 'travel', 'reserve', 'unreserve'],
-  ...['timer', 'timer-off', 'effect', 'effect-done', 'random', 'listing', 'closing', 'run', 'row', 'row-off'],
-])
-/** So later kinds follow these values. To those releases, they say that an effect is done which never existed. */
-const WRAPPER = ['effect-done', ''] as const
+/** Releases from 0.4.0 to 0.8.0 put these values before most kinds of notes. */
+const WRAPPER = ['effect-done', '']
+/** 0.7.0 and 0.8.0 added this note to some ended matches, so that earlier releases refused them. It is no real timer. */
+const END_MARKER = ['timer', 0, 0, 0, 'ended under Tickmesh 0.7 or later', null]
 
 /** Throws BAD_ARGUMENT if a note contains something other than plain data. */
 export function packNotes(notes: readonly StateNote[]): Uint8Array {
   if (notes.length === 0) return NOTHING
-  const packed = notes.map((note) => {
-    const isBare = FIRST_KINDS.has(note[0]) || STATE_OF_KIND.get(note[0])?.isVital
-    return encodeControl(isBare ? note : [...WRAPPER, ...note], NOTE_LIMITS)
-  })
+  const packed = notes.map((note) => encodeControl(note, NOTE_LIMITS))
   const bytes = new Uint8Array(packed.reduce((sum, { length }) => sum + length + 5, 5))
   const writer = new ByteWriter().start(bytes)
   writer.varint(packed.length)
@@ -52,7 +45,7 @@ export function unpackNotes(bytes: Uint8Array): StateNote[] | undefined {
     if (typeof kind !== 'string') return undefined
     const isValid = STATE_OF_KIND.get(kind)?.checks[kind]?.(values)
     if (isValid === false) return undefined
-    if (isValid && !REFUSED_BY_OLDER.every((value, at) => all[at] === value)) notes.push([kind, ...values])
+    if (isValid && !END_MARKER.every((value, at) => all[at] === value)) notes.push([kind, ...values])
   }
   return reader.ok && reader.left === 0 ? notes : undefined
 }

@@ -17,7 +17,6 @@ import {
   revisionOf,
   runToCompletion,
   SchemaConversion,
-  serverDefaults,
   UpgradeRefusal,
   upgradeMatch,
   useLevel,
@@ -117,8 +116,8 @@ export function refusalOf(
 }
 
 /** Whether running matches move to this version. */
-export function allowsUpgrade({ game, rules }: Pick<NextVersion, 'game' | 'rules'>): boolean {
-  return Boolean(rules.upgrade ?? (serverDefaults(game).upgrade || rules.lasting))
+export function allowsUpgrade({ rules }: Pick<NextVersion, 'rules'>): boolean {
+  return Boolean(rules.upgrade ?? true)
 }
 
 export function upgraderOf(next: NextVersion): Upgrader {

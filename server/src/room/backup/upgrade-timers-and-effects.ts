@@ -99,7 +99,7 @@ export function returnCalls(
 /** Renames timers and effects, and cuts those without a function. The room goes on after `tick`. */
 export function upgradeCalls(
   replicaStateTables: ReplicaStateTables,
-  { game, rules }: Version,
+  { rules }: Version,
   conversion: SchemaConversion,
   tick: number,
 ): void {
@@ -111,7 +111,7 @@ export function upgradeCalls(
     const rows = replicaStateTables.of(state)
     const exists = (name: string, row: object) =>
       (rules[list]?.[name] !== undefined || name === RATE_EFFECT) &&
-      (Reflect.get(row, 'answerTo') === undefined || handlesAnswer({ game, rules }, name))
+      (Reflect.get(row, 'answerTo') === undefined || handlesAnswer(rules, name))
     for (const row of [...rows.values()]) {
       const name = conversion.renames.name(row.name, list)
       conversion.hasChanged ||= name !== row.name

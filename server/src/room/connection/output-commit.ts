@@ -51,7 +51,6 @@ export class OutputCommit {
   overdueTick = -1
   private readonly stream: StandbyStream
   private readonly receivers: readonly Receiver[]
-  private readonly mayRewind: boolean
   private ended = false
   /** The outboxes of an ended room, which has forgotten its players. */
   private lastOutboxes: readonly Outbox[] = []
@@ -59,9 +58,7 @@ export class OutputCommit {
   private idleAfter = 0
   private skippedTo = 0
 
-  /** `mayRewind`: a throw undoes its tick, so even without standbys, output waits until its tick is complete. */
-  constructor(stream: StandbyStream, receivers: readonly Receiver[], mayRewind = false) {
-    this.mayRewind = mayRewind
+  constructor(stream: StandbyStream, receivers: readonly Receiver[]) {
     this.stream = stream
     this.receivers = receivers
   }
@@ -69,7 +66,8 @@ export class OutputCommit {
   /** The newest tick that all standbys have. With the last tick before an idle period, they know all skipped ones, too. */
   get committedTick(): number {
     let tick = this.stream.heldTick
-    if (this.mayRewind && tick >= this.openTick) tick = this.openTick - 1
+    // A throw undoes its tick, so even without standbys, output waits until its tick is complete.
+    if (tick >= this.openTick) tick = this.openTick - 1
     return tick >= this.idleAfter ? Math.max(tick, this.skippedTo) : tick
   }
 

@@ -1,6 +1,6 @@
 /** Turns the result or the refusal of an effect into the text that copies and the database keep, and back. */
 import { NetError } from '@tickmesh/shared'
-import { type CompiledGame, cutText, isRecord, parseJson, wellFormed } from '@tickmesh/shared/internal'
+import { cutText, isRecord, parseJson, wellFormed } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import { handlesAnswer, type UntypedRules } from '../api/check-rules.ts'
 import { checkedResult } from '../api/check-timer-and-effect-data.ts'
@@ -29,12 +29,9 @@ export function unpackAnswer(json: string): { readonly result: unknown; readonly
  * Returns the functions that run a game's effects. Those of effects that answer return a `PackedAnswer`, also after a
  * refusal. They throw if the result cannot be kept, so the effect runs again.
  */
-export function effectFunctionsOf(version: {
-  readonly game: CompiledGame
-  readonly rules: Pick<UntypedRules, 'effects' | 'answers'>
-}): EffectFunctions | undefined {
-  const { effects } = version.rules
-  const answering = Object.entries(effects ?? {}).filter(([name]) => handlesAnswer(version, name))
+export function effectFunctionsOf(rules: Pick<UntypedRules, 'effects' | 'answers'>): EffectFunctions | undefined {
+  const { effects } = rules
+  const answering = Object.entries(effects ?? {}).filter(([name]) => handlesAnswer(rules, name))
   if (answering.length === 0) return effects
   const packing = answering.map(([name, run]) => [name, (effect: Effect) => answerOf(name, () => run(effect))])
   return { ...effects, ...Object.fromEntries(packing) }

@@ -43,12 +43,10 @@ export const EFFECTS = table<PendingEffect>({
     awaitsSave: optional(flag),
   },
   max: 4_096,
-  refusal(effects, { game, rules }) {
+  refusal(effects, { rules }) {
     const name = effects.find(({ name }) => rules.effects?.[name] === undefined && name !== RATE_EFFECT)?.name
     if (name) return `the effect "${name}" is not done, but there is no rules.effects.${name} any more`
-    const awaited = effects.find(
-      ({ name, answerTo }) => answerTo !== undefined && !handlesAnswer({ game, rules }, name),
-    )?.name
+    const awaited = effects.find(({ name, answerTo }) => answerTo !== undefined && !handlesAnswer(rules, name))?.name
     return awaited && `the effect "${awaited}" has yet to answer, but there is no rules.answers.${awaited} any more`
   },
 })

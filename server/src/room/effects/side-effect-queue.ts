@@ -20,7 +20,7 @@ import type { CallOutcome } from './effect-calls.ts'
 import { EffectIds } from './effect-ids.ts'
 import type { EffectHandover, EndedEffect, EndedEffects } from './effect-outbox.ts'
 import { KeyedSideEffectQueues, type UnfinishedEffect } from './keyed-side-effect-queues.ts'
-import type { RepeatedEnd } from './older-editions/repeated-end.ts'
+import type { RepeatedEnd } from './repeated-end.ts'
 import { EFFECTS, isUnsaved, type PendingEffect } from './replicated-side-effects.ts'
 import { droppedLine, givenUpLine, tooManyEffects } from './side-effect-errors.ts'
 

@@ -58,7 +58,7 @@ export function closeRoom(
   const endOutput = output.finish(hasCopies && !isStopping)
   effects.beginEnd(closePolicy.stage === 'unknown' || closePolicy.stage === 'unrecorded', closePolicy.repeatedEnd)
   const returns = isStopping && standby?.afterStop?.returns === true
-  const isDisposing = runLastHooks(parts, reason, returns)
+  runLastHooks(parts, reason, returns)
   const isMatchOver = !returns || closePolicy.reason !== undefined || match.listing?.ranked !== undefined
   parts.answers?.end(saves?.head.world !== undefined || !isMatchOver)
   features.emit('ended', 'closed', reason)
@@ -66,9 +66,8 @@ export function closeRoom(
   timers.stop(saves?.head.world !== undefined)
   closePolicy.reason = reason
   closePolicy.stage = saves?.lastSave?.isDropping === true || saves?.run.state === 'lost' ? 'reverted' : 'ended'
-  closePolicy.barsOlderReleases ||= closePolicy.stage === 'reverted'
-  const copies = hasCopies ? copiesOf(parts, options, endOutput, isDisposing) : undefined
-  copies?.record('end')
+  const copies = hasCopies ? copiesOf(parts, options, endOutput) : undefined
+  copies?.record('added')
   // A closure over `options` would keep the room in memory.
   const released = () => onEffectsDone?.(id)
   const remains = {
@@ -83,8 +82,8 @@ export function closeRoom(
   return new RoomEnding(remains, copies, isStopping ? STOP_COMMIT_MS : undefined)
 }
 
-/** Returns whether an `async` `onDispose` still runs. `returns`: the room comes back, and is disposed again. */
-function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean): boolean {
+/** `returns`: the room comes back, and is disposed again. */
+function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean): void {
   const { match, hooks, features, closePolicy, seats, inbox } = parts
   const { saves } = features.services
   const isRefused = saves?.run.state === 'lost'
@@ -96,20 +95,16 @@ function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean
   }
   inbox.clear()
   seats.end(reason, callsRules)
-  if (!callsRules || saves?.isWaking === true) return false
-  const [{ effectCalls }, { running }] = [closePolicy, hooks.calls]
+  if (!callsRules || saves?.isWaking === true) return
   match.occasion = returns ? undefined : END_OF_MATCH
   hooks.call('onDispose', undefined, (rules, room) => rules.onDispose?.(room))
   match.occasion = undefined
-  closePolicy.barsOlderReleases = closePolicy.effectCalls > effectCalls
-  return hooks.calls.running > running
 }
 
 function copiesOf(
-  { backup, closePolicy, commit }: ClosingParts,
+  { backup, commit }: ClosingParts,
   { id, standby, mayAct, log }: RoomOptions,
   endOutput: EndCopies['endOutput'],
-  isDisposing: boolean,
 ): EndCopies {
   let recordedTick = -1
   return {
@@ -118,7 +113,6 @@ function copiesOf(
     heir: () => standby?.afterStop?.heir,
     isCommitted: () => (standby?.heldTick ?? recordedTick) >= recordedTick && mayAct?.() !== false,
     record(what) {
-      if (isDisposing && what === 'added') closePolicy.barsOlderReleases = true
       try {
         const tick = backup.recordEnd()
         if (what !== 'dropped') recordedTick = tick

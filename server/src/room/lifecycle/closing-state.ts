@@ -1,22 +1,23 @@
 /** Tells the copies that the match ends with this tick, and then that it has ended. No server plays it on after either. */
 
 import { flag, is, optional } from '@tickmesh/shared/internal'
-import { RepeatedEnd } from '../effects/older-editions/repeated-end.ts'
+import { RepeatedEnd } from '../effects/repeated-end.ts'
 import { EFFECTS } from '../effects/replicated-side-effects.ts'
-import type { Rows, StateNote, StateOwner } from '../state/replicated-state-api.ts'
+import type { Rows, StateOwner } from '../state/replicated-state-api.ts'
 import { table } from '../state/replicated-table.ts'
 import { COUNT, NAME } from '../state/state-change-validators.ts'
 import type { EndStage, RoomClosePolicy } from './room-close-policy.ts'
 
 const STAGES: readonly unknown[] = ['due', 'ended', 'reverted', 'unrecorded'] satisfies EndStage[]
 
-/** Releases up to 0.6.0 record no stage. */
 export const CLOSING = table<{
   message: string
+  /** Matches that 0.6.0 or earlier stored lack it. */
   stage?: EndStage | undefined
+  /** Never written. 0.7.0 and 0.8.0 set it in the ended matches that earlier releases set aside. */
   barsOlderReleases?: boolean | undefined
   savedTick?: number | undefined
-  /** The match ends with `INTERNAL`. Releases up to 0.7.0 ignore this. */
+  /** The match ends with `INTERNAL`. */
   hasFailed?: boolean | undefined
 }>({
   kind: 'closing',
@@ -32,18 +33,12 @@ export const CLOSING = table<{
   max: 1,
 })
 
-/**
- * Releases up to 0.6.0 finish an ended match, but call `onDispose` again, and always save. Where that would do harm, this
- * timer makes them refuse the copy, and log its effects. Later releases skip it.
- */
-export const REFUSED_BY_OLDER: StateNote = ['timer', 0, 0, 0, 'ended under Tickmesh 0.7 or later', null]
-
 /** Whether the copy's match has run its last hooks. */
 export function hasEnded(copy: Rows): boolean {
   return copy.rowsOf(CLOSING).some(({ stage }) => stage === 'ended' || stage === 'reverted')
 }
 
-/** Call this after a copy has applied a tick. Releases up to 0.6.0 record no tick after the last hooks. */
+/** Call this after a copy has applied a tick. Releases up to 0.6.0 recorded no tick after the last hooks. */
 export function markEndOfTick(copy: Rows): void {
   for (const row of copy.rowsOf(CLOSING)) row.stage ??= 'unrecorded'
 }
@@ -54,18 +49,16 @@ export function closingState(closePolicy: RoomClosePolicy): StateOwner {
     note(notes) {
       if (closePolicy.reason === undefined) return
       const stage = closePolicy.stage === 'unknown' ? undefined : closePolicy.stage
-      const { barsOlderReleases, savedTick } = closePolicy
+      const { savedTick } = closePolicy
       const { code, message } = closePolicy.reason
       const hasFailed = code === 'INTERNAL' || undefined
-      notes.push(CLOSING.noteOf({ message: message.slice(0, 1000), stage, barsOlderReleases, savedTick, hasFailed }))
-      if (barsOlderReleases) notes.push(REFUSED_BY_OLDER)
+      notes.push(CLOSING.noteOf({ message: message.slice(0, 1000), stage, savedTick, hasFailed }))
     },
     adopt({ stateTables, match }) {
       for (const row of stateTables.rowsOf(CLOSING)) {
-        const { message, stage = 'unknown', barsOlderReleases = false, savedTick, hasFailed } = row
+        const { message, stage = 'unknown', savedTick, hasFailed } = row
         closePolicy.stage = stage
         closePolicy.savedTick = savedTick
-        closePolicy.barsOlderReleases = barsOlderReleases
         if (stage === 'unknown')
           closePolicy.repeatedEnd = new RepeatedEnd(
             stateTables.rowsOf(EFFECTS).filter(({ tick }) => tick === match.tick),

@@ -106,11 +106,6 @@ export class Lifecycle {
     return this.parts.idle
   }
 
-  /** @deprecated Use `idle`. */
-  get rest(): LifecycleParts['idle'] {
-    return this.idle
-  }
-
   /** Whether the room is suspended for a rollback. */
   get isHeld(): boolean {
     return this.blockers.has('held')

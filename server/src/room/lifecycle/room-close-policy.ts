@@ -12,7 +12,7 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import type { TickHandle } from '../../tick/tick-loop.ts'
-import type { RepeatedEnd } from '../effects/older-editions/repeated-end.ts'
+import type { RepeatedEnd } from '../effects/repeated-end.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import { type Seats, UNPLAYED_MS } from '../seats/seats.ts'
@@ -43,7 +43,7 @@ const OUT_OF_TICKS: CloseReason = {
  * - `due`: `onLeave` and `onDispose` have yet to run.
  * - `ended`: they have run.
  * - `reverted`: the match has ended, and goes back to its last save.
- * - `unrecorded`: the copy is from a release up to 0.6.0, which may have run them, and let their effects out.
+ * - `unrecorded`: a release up to 0.6.0 has stored the match. It may have run them, and let their effects out.
  * - `unknown`: the same, and the copy may have some of those effects.
  */
 export type EndStage = 'due' | 'ended' | 'reverted' | 'unrecorded' | 'unknown'
@@ -54,10 +54,6 @@ export class RoomClosePolicy {
   stage: EndStage = 'due'
   /** Set in the stage `unknown`. */
   repeatedEnd: RepeatedEnd | undefined
-  /** True if releases up to 0.6.0 must not finish this match from its copy. */
-  barsOlderReleases = false
-  /** How often the rules have called `room.effect`. It shows whether `onDispose` has. */
-  effectCalls = 0
   /** The tick of a persistent world's last save. An ended copy is past it, because each record of the end takes a tick. */
   savedTick: number | undefined
   /** True if the room ends without `onRestore`. */
@@ -99,11 +95,6 @@ export class RoomClosePolicy {
     this.reason = reason
     this.skipsRestore = skipsRestore
     if (tick > 0 || skipsRestore) this.endedTick = tick
-  }
-
-  /** @deprecated Use `endAt`. */
-  adopt(reason: CloseReason, tick: number): void {
-    this.endAt(this.options.isRestarted === true ? tick : 0, reason, false)
   }
 
   /** Call this in place of the first tick. Returns false unless the room `endsAtOnce`. */

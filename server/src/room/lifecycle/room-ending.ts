@@ -21,7 +21,7 @@ export interface EndCopies {
   /** Who finishes the work if this server stops now. A journal does so even after the copies are released. */
   heir?(): 'journal' | 'standbys' | undefined
   /** Sends them what has changed since the last record. Nothing waits for a record that only drops an effect. */
-  record(what: 'end' | 'added' | 'dropped'): void
+  record(what: 'added' | 'dropped'): void
   /** Whether they have all records. */
   isCommitted(): boolean
   /** Sends the clients what has waited. With a reason, it only disconnects them. */

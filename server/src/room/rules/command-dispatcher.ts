@@ -3,7 +3,6 @@
  * class passes the commands to the game's server code, and adds the events that this code emits to the tick.
  */
 import { NetError } from '@tickmesh/shared'
-import { serverDefaults } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import type { Match } from '../match/match.ts'
 import type { HookRunner } from './hook-runner.ts'
@@ -22,7 +21,7 @@ export class CommandDispatcher {
     this.match = match
     this.hookRunner = hookRunner
     const { context, game } = match.sim
-    if (game.commands.length === 0 || !serverDefaults(game).dropsCulprits) return
+    if (game.commands.length === 0) return
     const commanded = () => {
       const at = 2 * context.commands.length
       this.senders[at] = context.stepping

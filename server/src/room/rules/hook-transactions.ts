@@ -4,9 +4,8 @@
  *
  * Entities, attributes and timers cannot be undone, and may be the other half of a trade. So a hook that has changed any of
  * them keeps everything, with a warning. So do all other hooks, because their occasion does not return: a timer has fired, a
- * backend has charged, or a player has left. Before edition 5, nothing is undone, because a hook may queue an effect and then refuse.
+ * backend has charged, or a player has left.
  */
-import { serverDefaults } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../api/check-rules.ts'
 import type { Stay } from '../api/departed-player-guard.ts'
 import type { Match } from '../match/match.ts'
@@ -22,11 +21,10 @@ export interface Undoable {
   undo(): void
 }
 
-const KEPT = 'They stay, so a player may have an item without its price, or the reverse.'
 const OUTCOMES = {
   undone: 'They are undone. To keep them, return instead of throwing.',
-  bound: `${KEPT} They cannot be undone here. Validate first, and call change before room.effect.`,
-  older: `${KEPT} Validate first, and call change before room.effect. Edition 5 can undo them in a message handler.`,
+  bound:
+    'They stay, so a player may have an item without its price, or the reverse. They cannot be undone here. Validate first, and call change before room.effect.',
 }
 
 export class HookTransactions {
@@ -37,7 +35,6 @@ export class HookTransactions {
   readonly #match: Match
   readonly #watch: WorldWriteWatch
   readonly #options: Pick<RoomOptions, 'id' | 'log'>
-  readonly #undoes: boolean
   readonly #isOn: boolean
   readonly #warned = new Set<string>()
   /** `bound`: the running hook has changed something that cannot be undone. */
@@ -49,14 +46,13 @@ export class HookTransactions {
     this.#match = match
     this.#watch = watch
     this.#options = options
-    this.#undoes = serverDefaults(match.game).undoesThrowingHooks
-    this.#isOn = rules.effects !== undefined || (this.#undoes && rules.character !== undefined)
+    this.#isOn = rules.effects !== undefined || rules.character !== undefined
   }
 
   /** Call this or `beginFinal` before a hook, and `returned` or `threw` after it. */
   begin(): void {
     this.beginFinal()
-    if (!this.#isOn || !this.#undoes) return
+    if (!this.#isOn) return
     this.#watch.start()
     if (this.#watch.isOn) this.#state = 'undoable'
   }
@@ -118,7 +114,7 @@ export class HookTransactions {
 
   #settle(hook: string, done: Undoable[], isUndoable: boolean): void {
     if (isUndoable) for (const one of done.toReversed()) one.undo()
-    this.report(hook, isUndoable ? 'undone' : this.#undoes ? 'bound' : 'older')
+    this.report(hook, isUndoable ? 'undone' : 'bound')
   }
 
   report(hook: string, outcome: keyof typeof OUTCOMES): void {

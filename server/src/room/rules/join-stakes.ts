@@ -1,15 +1,12 @@
 /**
  * Keeps one join of a client from paying twice. A *stake* is what an unfinished `async` `onJoin` has committed, and a second
  * run may repeat: a change of a character that is no blind write, or an effect that cannot keep its id. If such a join does
- * not get its welcome, edition 5 refuses the client's automatic retry. A gift that a flag guards looks the same as a fee, so
- * earlier editions admit the retry, and warn.
+ * not get its welcome, the room refuses the client's automatic retry.
  *
  * A hello does not say whether it is a retry. So the next join of the same client counts as one, and only that join.
  */
 import { type CloseReason, NetError, type NetErrorCode, retryOf } from '@tickmesh/shared'
-import { accountOf } from '../../store/account.ts'
 import type { Stay } from '../api/departed-player-guard.ts'
-import type { RoomOptions } from '../match/room-options.ts'
 import { joinerOf, RETRY_MS } from '../players/joiner.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Newcomer } from '../players/resume-token.ts'
@@ -24,39 +21,25 @@ interface Join {
   hasStake: boolean
 }
 
-interface StakesOptions extends Pick<RoomOptions, 'id' | 'log'> {
-  readonly refusesRetries: boolean
-  /** In cluster time. */
-  nowMs(): number
-}
-
 export class JoinStakes implements StateOwner {
   readonly state = JOIN_STAKES
   readonly #table = new ReplicatedTable(JOIN_STAKES)
   readonly #joins = new Map<Stay, Join>()
-  readonly #options: StakesOptions
+  readonly #nowMs: () => number
 
-  constructor(options: StakesOptions) {
-    this.#options = options
+  /** `nowMs` returns the cluster time. */
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs
   }
 
-  /** A warning is not worth a save of the world. */
   get revision(): number {
-    return this.#options.refusesRetries ? this.#table.revision : 0
+    return this.#table.revision
   }
 
   /** Call this before `onJoin`, and `end` when the join is over. */
   begin(player: ServerPlayer): void {
     if (player.who.isBot === true) return
-    if (!this.#options.refusesRetries && this.#takeRetry(player.who)) this.#warn(player)
     this.#joins.set(player.stay, { player, isPending: false, hasStake: false })
-  }
-
-  #warn({ id, who }: ServerPlayer): void {
-    const account = accountOf(who.identity)
-    const joiner = account === undefined ? 'a player without an account' : `the account "${account}"`
-    const message = `rules.onJoin runs again for ${joiner}. Its unfinished run has changed a character or queued an effect, which may now count twice. Make such changes after the last \`await\`.`
-    this.#options.log({ level: 'warn', event: 'join-repeated', message, room: this.#options.id, player: id })
   }
 
   /** Call this if `onJoin` has returned a promise. */
@@ -79,17 +62,17 @@ export class JoinStakes implements StateOwner {
     const joiner = joinerOf(who)
     if (!isPending || !hasStake || joiner === undefined) return
     for (const oldest of this.#table.values()) {
-      if (oldest.untilMs > this.#options.nowMs() && this.#table.size < JOIN_STAKES.max) break
+      if (oldest.untilMs > this.#nowMs() && this.#table.size < JOIN_STAKES.max) break
       this.#table.delete(oldest.id)
     }
-    this.#table.set({ id, joiner, untilMs: this.#options.nowMs() + RETRY_MS })
+    this.#table.set({ id, joiner, untilMs: this.#nowMs() + RETRY_MS })
   }
 
   /** Ends a join whose hook has failed. Returns the reason that its client gets. */
   fail(player: ServerPlayer, reason: CloseReason): CloseReason {
     const join = this.#joins.get(player.stay)
     const wouldPayAgain = join?.isPending === true && join.hasStake && retryOf(reason.code) !== 'never'
-    const told = wouldPayAgain && this.#options.refusesRetries ? notRepeated().reason : reason
+    const told = wouldPayAgain ? notRepeated().reason : reason
     this.end(player, told.code)
     return told
   }
@@ -104,16 +87,12 @@ export class JoinStakes implements StateOwner {
 
   /** Returns true if this join must be refused, and forgets the stake. */
   refuses(who: Newcomer): boolean {
-    return this.#options.refusesRetries && this.#takeRetry(who)
-  }
-
-  #takeRetry(who: Newcomer): boolean {
     if (this.#table.size === 0 || who.isBot === true) return false
     const joiner = joinerOf(who)
     // A join that still runs may yet succeed.
     const running = new Set([...this.#joins.values()].map(({ player }) => player.id))
     const own = [...this.#table.values()].filter((stake) => stake.joiner === joiner && !running.has(stake.id))
-    const stake = own.find(({ untilMs }) => untilMs > this.#options.nowMs())
+    const stake = own.find(({ untilMs }) => untilMs > this.#nowMs())
     return stake !== undefined && this.#table.delete(stake.id)
   }
 
@@ -122,14 +101,14 @@ export class JoinStakes implements StateOwner {
   }
 
   adopt({ stateTables }: ResumeContext): void {
-    const nowMs = this.#options.nowMs()
+    const nowMs = this.#nowMs()
     // The clock of a server that keeps no matches starts again with its process.
     for (const stake of stateTables.rowsOf(JOIN_STAKES))
       if (stake.untilMs > nowMs) this.#table.set({ ...stake, untilMs: Math.min(stake.untilMs, nowMs + RETRY_MS) })
   }
 }
 
-/** Clients of all releases stop retrying at this code. */
+/** Clients stop retrying at this code. */
 export function notRepeated(): NetError {
   const problem = 'your join did not finish, and part of it has already counted, so it is not repeated automatically.'
   return new NetError('JOIN_REFUSED', problem, 'Join again.')

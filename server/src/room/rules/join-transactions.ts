@@ -1,12 +1,12 @@
 /**
  * A room's copies lack a player who is still joining, so after a throw or a crash an `async` `onJoin` may run a second time.
- * From edition 5, what it does to its character and by effects, before its first `await`, waits here until the join is over.
+ * What it does to its character and by effects, before its first `await`, waits here until the join is over.
  *
  * That is safe only while the hook has changed nothing else, which could be the other half of a trade. So any other change
  * commits the join in the same tick. Code after an `await` runs between two ticks, and its caller is unknown, so a change
  * there commits all joins.
  */
-import { isAsyncFunction, serverDefaults } from '@tickmesh/shared/internal'
+import { isAsyncFunction } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../api/check-rules.ts'
 import type { Stay } from '../api/departed-player-guard.ts'
 import type { Match } from '../match/match.ts'
@@ -32,9 +32,8 @@ export class JoinTransactions {
   readonly #onError: (error: unknown) => void
 
   constructor(match: Match, watch: WorldWriteWatch, options: RoomOptions, onError: (error: unknown) => void) {
-    const { id, log } = options
     const nowMs = () => options.clock.nowMs() + (options.clusterOffsetMs ?? 0)
-    this.stakes = new JoinStakes({ id, log, nowMs, refusesRetries: serverDefaults(match.game).refusesStakedJoins })
+    this.stakes = new JoinStakes(nowMs)
     this.effectIds = new JoinEffectIds(nowMs, (stay) => this.stakes.add(stay))
     this.#match = match
     this.#watch = watch
@@ -63,9 +62,9 @@ export class JoinTransactions {
 
   #begin({ stay, who }: ServerPlayer, rules: UntypedRules): void {
     const joiner = payeeOf(who)
-    if (serverDefaults(this.#match.game).defersJoinEffects) this.#open.set(stay, new Set())
+    this.#open.set(stay, new Set())
     if (rules.effects !== undefined && joiner !== undefined) this.effectIds.begin(stay, joiner)
-    if (this.needsWatch) this.#watch.start()
+    this.#watch.start()
   }
 
   /**

@@ -10,7 +10,6 @@ export const PIECE_KEYS = 16_384
 export const ASIDE = table<{ readonly at: number; readonly bytes: Uint8Array; readonly keys: readonly number[] }>({
   kind: 'aside',
   lasts: 'world',
-  isVital: true,
   fields: { at: COUNT, bytes: is((value) => value instanceof Uint8Array), keys: listOf(COUNT, PIECE_KEYS) },
   max: 64,
 })

@@ -22,8 +22,6 @@ export interface RoomState<Row = unknown> {
   readonly isEarly?: boolean
   /** True if nothing that leaves the room depends on its changes. Their tick then need not hurry to the standbys. */
   readonly mayWait?: boolean
-  /** True if a release of Tickmesh that does not know this state must refuse a copy that has it. */
-  readonly isVital?: boolean
   /** For each kind of note: whether its values are valid. */
   readonly checks: Readonly<Record<string, (values: readonly unknown[]) => boolean>>
   /** Applies a valid note. Returns false if no room can have so many rows. */

@@ -2,13 +2,12 @@
 import { readerOf, record } from '@tickmesh/shared/internal'
 import type { ResumeContext, RoomState, StateNote, StateOwner } from './replicated-state-api.ts'
 
-interface TableOptions<Row extends object>
-  extends Pick<RoomState<Row>, 'lasts' | 'isEarly' | 'isVital' | 'mayWait' | 'refusal'> {
+interface TableOptions<Row extends object> extends Pick<RoomState<Row>, 'lasts' | 'isEarly' | 'mayWait' | 'refusal'> {
   /** The kind of the note that sets a row. The row's values follow, in the order of `fields`. */
   readonly kind: string
   /** The kind of the note that removes a row. The row's key follows. Default: `kind` with `-off`. */
   readonly off?: string
-  /** Add new fields at the end, and make them optional, because older shards do not send them. */
+  /** Add new fields at the end, and make them optional, because stored matches and shards of the previous release lack them. */
   readonly fields: Parameters<typeof record<Row>>[0]
   /** Default: the first field. */
   readonly keyOf?: (row: Row) => unknown

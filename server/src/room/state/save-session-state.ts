@@ -20,13 +20,9 @@ export interface NotedRun {
   readonly saves?: number | undefined
   /** Set while the database may refuse the ticks after this one. */
   readonly acceptedTick?: number | undefined
-  /** The tick of the last confirmed save, or at which the room began. Releases up to 0.7.0 leave it out. */
+  /** The tick of the last confirmed save, or at which the room began. Matches that 0.7.0 or earlier stored lack it. */
   readonly savedTick?: number | undefined
-  /**
-   * Replaces `known` while a character has an unsaved change to the outbox, or the last save is a fallback. Releases up to
-   * 0.7.0 would save the character without that change, or run the effects without the fallback. They find no known save
-   * instead, so the database refuses them, and the room reverts.
-   */
+  /** Only in matches that 0.8.0 stored or runs. If it is there, it replaces `known`, which is then empty. */
   readonly knownWithOutbox?: readonly string[] | undefined
 }
 
@@ -56,7 +52,7 @@ export type SavedRow = Readonly<{
   version: number
   data: string
   isLeft: boolean
-  /** The number of the first save that has this data. Earlier releases leave it out. */
+  /** The number of the first save that has this data. Matches that early releases stored lack it. */
   firstSave?: number | undefined
 }>
 
@@ -83,7 +79,7 @@ export const NEWER_FIELDS = table<{ readonly seat: number; readonly json: string
   max: 1_001,
 })
 
-/** Says that a room keeps that table. It is one of its rows, so a release that drops the others drops it, too. */
+/** A row that says that the table is complete. Matches that early releases stored lack it. */
 export const COMPLETE_FIELDS = { seat: 0, json: '' }
 
 const BYTES = is((value): value is Uint8Array => value instanceof Uint8Array)

@@ -1,9 +1,9 @@
 /**
- * A shard up to 0.6.0 goes on making keyframes of an ended match. Those have its players from before the last hooks, but
+ * Reads an ended match that a shard up to 0.6.0 has stored. Its keyframe has the players from before the last hooks, but
  * the pending effects of these hooks. So the hooks must run again for the last save, and their effects must not.
  */
 import { equalPlain } from '@tickmesh/shared/internal'
-import type { PendingEffect } from '../replicated-side-effects.ts'
+import type { PendingEffect } from './replicated-side-effects.ts'
 
 export class RepeatedEnd {
   /**
