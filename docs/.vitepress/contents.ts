@@ -190,8 +190,6 @@ export const parts: readonly Part[] = [
       page('manual/bad-networks.md', 'Bad networks', 'latency, jitter and packet loss; the net graph; tuning'),
       page('manual/limits.md', 'Limits', 'limits per connection and address'),
       page('manual/cheating.md', 'Cheating', 'what the server corrects, `onSuspicion`, and what is left to you'),
-      page('manual/editions.md', 'Editions and earlier releases', 'what differs in them, and how to move on'),
-      page('manual/old-releases.md', 'Releases 0.1.0 to 0.4.0', 'their limits, and the steps to update'),
       page('manual/glossary.md', 'Glossary', 'what each word means'),
     ],
   },
