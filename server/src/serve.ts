@@ -213,9 +213,7 @@ async function openRooms<S extends Shape>(
   const ranks = database && (await ranksOf(options, games, database))
   const ofLobby = { log, ranks, onBan: record.addLobbyBan, region: options.region }
   const alwaysRecovers = games.every((one) => serverDefaults(one).alwaysRecovers)
-  const cluster =
-    clusterOptions &&
-    (await shardOf(clusterOptions, options, limits, { ...ofLobby, alwaysRecovers }, database, game.id))
+  const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, ofLobby, database, game.id))
   shardMayAct = cluster?.hostOptions.mayAct
   const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, ofLobby, options) : undefined
   const files = recording === undefined ? undefined : new MatchRecordingFiles(recording.dir, log, options.retention)
@@ -484,7 +482,7 @@ async function shardOf(
   options: ServeClusterOptions,
   server: InnerOptions,
   limits: Limits,
-  parts: LobbyParts & { readonly alwaysRecovers: boolean },
+  parts: LobbyParts,
   database: ServerDatabase | undefined,
   gameId: string,
 ): Promise<ClusterServer> {

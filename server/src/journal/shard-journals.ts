@@ -26,8 +26,6 @@ export interface ShardJournalOptions {
   readonly keepMatches?: boolean | undefined
   /** Whether all shards run on this machine. Their folders then lie side by side, and have their names. */
   readonly isOneMachine?: boolean
-  /** Whether the shard finds the culprit of a crash even without `keepMatches`. Only other shards then keep its notes. */
-  readonly alwaysBlames?: boolean
   /** How long a room that blocks a sibling waits for it. */
   readonly returnMs?: number | undefined
   /** A simulated disk. It has no file `server`, so nothing guards against crash loops. */
@@ -64,7 +62,8 @@ export class ShardJournals {
     this.#options = options
     this.#host = host
     this.#note = note
-    if (options.alwaysBlames === true && !keepMatches) {
+    // Without `keepMatches`, only other shards keep this shard's crash notes.
+    if (!keepMatches && disk === REAL_DISK) {
       this.crashes = new CrashLoopGuard({ crashes: 0 }, () => {}, timer, crashReporter, options.codeHash)
       this.crashes.start()
     }

@@ -24,10 +24,9 @@ export interface ReleaseReport extends ReleaseTally {
   readonly saveFormat: string
 }
 
-/** Undefined up to edition 4, whose rolls are not watched. */
 export function releaseReportOf({ runner, games }: Pick<RoomHost, 'runner' | 'games'>): ReleaseReport | undefined {
   const health = runner.recovery?.release
-  if (health?.stopsRollouts !== true) return undefined
+  if (health === undefined) return undefined
   const saveFormat = games.all.map(({ rules }) => rules.character?.definition.migrations?.length ?? 0).join()
   return { ...health.tally, saveFormat }
 }

@@ -49,14 +49,12 @@ import { ConsoleRpc } from './console-rpc.ts'
 import { Ingress } from './ingress.ts'
 import type { ClusterFigures, ServeClusterOptions, ServerCluster } from './options.ts'
 import { publicUrl } from './public-url.ts'
-import { REJOIN_MS, returnMsOf } from './return-deadline.ts'
+import { returnMsOf } from './return-deadline.ts'
 import { RoomFinder } from './room-finder.ts'
 import { standbyBuildOfAll } from './standby-build-id.ts'
 import { WebPageServer } from './web-page-server.ts'
 
-export interface ClusterServerParts extends Omit<ShardJournalOptions, 'alwaysBlames' | 'returnMs'> {
-  /** The edition's column of that name. */
-  readonly alwaysRecovers?: boolean
+export interface ClusterServerParts extends Omit<ShardJournalOptions, 'returnMs'> {
   readonly hangMs?: number | undefined
   readonly chat?: LobbyOptions['chat']
   readonly ranks?: LobbyRanks | undefined
@@ -226,19 +224,15 @@ export class ClusterServer {
         return keyring.ticketKeys()
       },
     }
-    const recovers = this.#parts.keepMatches === true || this.#parts.alwaysRecovers === true
     return {
       directory: this.#gate,
-      restartMs: recovers ? RESTART_MS : undefined,
-      crashes: recovers
-        ? {
-            running: (id) => this.#journals?.crashes?.running(id),
-            isBlamed: (id) => this.#journals?.crashes?.isBlamed(id) === true,
-            // A second crash would hit another shard, and could cost the quorum.
-            follow:
-              this.#parts.alwaysRecovers === true ? (id, call) => executingRoomTracker.follow(id, call) : undefined,
-          }
-        : undefined,
+      restartMs: RESTART_MS,
+      crashes: {
+        running: (id) => this.#journals?.crashes?.running(id),
+        isBlamed: (id) => this.#journals?.crashes?.isBlamed(id) === true,
+        // A second crash would hit another shard, and could cost the quorum.
+        follow: (id, call) => executingRoomTracker.follow(id, call),
+      },
       holdSeats: (...asked) => this.#lobbyService.holdSeats(...asked),
       ...(this.#parts.hasLobby !== false && { lobby: this.#lobby }),
       banned: () => this.operator.lobby?.banned(),
@@ -281,10 +275,9 @@ export class ClusterServer {
     const { log } = this.#parts
     const note = clusterLog(log)
     const { standby = {}, rebalance = true } = this.#options
-    const { alwaysRecovers = false, hangMs, keepMatches } = this.#parts
-    const returnMs = alwaysRecovers ? returnMsOf(hangMs) : undefined
-    const journalOptions = { ...this.#parts, alwaysBlames: alwaysRecovers, returnMs }
-    const journals = new ShardJournals(journalOptions, host, note, standby.holders !== 0)
+    const { hangMs, keepMatches } = this.#parts
+    const returnMs = returnMsOf(hangMs)
+    const journals = new ShardJournals({ ...this.#parts, returnMs }, host, note, standby.holders !== 0)
     const crashNotices = this.#crashNoticesOf(journals, returnMs)
     const { store } = journals
     this.#journals = journals
@@ -325,7 +318,7 @@ export class ClusterServer {
         rebalance,
         samplePresence: this.#options.samplePresence,
         region: this.#parts.region,
-        returnMs: keepMatches === true ? (returnMs ?? REJOIN_MS) : 0,
+        returnMs: keepMatches === true ? returnMs : 0,
       },
       events: {
         leaseChanged: (hasLease) => {
@@ -359,8 +352,8 @@ export class ClusterServer {
   }
 
   /** Shards with a common disk read each other's notes there. */
-  #crashNoticesOf({ crashes, isShared }: ShardJournals, returnMs: number | undefined): CrashNotices | undefined {
-    if (crashes === undefined || isShared || returnMs === undefined) return undefined
+  #crashNoticesOf({ crashes, isShared }: ShardJournals, returnMs: number): CrashNotices | undefined {
+    if (crashes === undefined || isShared) return undefined
     return new CrashNotices({
       guard: crashes,
       timer: this.#parts.timer,

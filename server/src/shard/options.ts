@@ -56,17 +56,17 @@ export interface ServeClusterOptions extends ClusterOptions {
 /** How rooms are copied to other shards. */
 export interface StandbyOptions {
   /**
-   * How many other shards keep a live replica of each room, in other zones if possible: 0 to 2, 1 by default. From edition 3 on,
-   * the shards of one machine use their disk instead.
+   * How many other shards keep a live replica of each room, in other zones if possible: 0 to 2, 1 by default.
+   * The shards of one machine use their disk instead.
    */
   readonly holders?: 0 | 1 | 2
   /**
    * What other shards get for each tick of a room, to keep their copies up to date.
-   * - `inputs`, the default: the players' inputs and everything else that went into the tick. The standby resimulates
+   * - `inputs`, the usual default: the players' inputs and everything else that went into the tick. The standby resimulates
    *   the tick.
    * - `states`: the result of the tick. Choose it if the game is not deterministic, or is too expensive to simulate
    *   twice. After a takeover, state that the game keeps outside of its entities (its `opaque` option) may then be up
-   *   to a second old. From edition 3 on, this is the default for a game with `physics` and no `opaque`.
+   *   to a second old. This is the default for a game with `physics` and no `opaque`.
    */
   readonly mode?: StandbyMode
   /**

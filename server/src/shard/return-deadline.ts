@@ -3,7 +3,7 @@ import { RESTART_MS } from '../host/restart-persistence-api.ts'
 import { DEFAULT_HANG_MS } from '../platform/hang-limit.ts'
 
 /** What a supervisor gets to start a process again, and the shard to rejoin. */
-export const REJOIN_MS = 20_000
+const REJOIN_MS = 20_000
 
 /** The watchdog first has to end a shard that hangs. No room waits for longer than its clients do. */
 export function returnMsOf(hangMs: number | undefined): number {

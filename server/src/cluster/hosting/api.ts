@@ -27,8 +27,6 @@ export interface HostedRoom {
   readonly standby: StandbyStream
   /** @internal */
   readonly isRestarted?: boolean
-  /** @deprecated It is never set: a suspended room stays on its host. @internal */
-  readonly suspend?: () => boolean
   /** @internal */
   readonly isStored?: boolean
   /** @internal */
@@ -96,8 +94,6 @@ export interface HostingOptions extends ResumeOptions {
   readonly onOpened?: (room: string) => void
   /** Called on the room's coordinator when a room was lost together with all its standbys. */
   readonly onLost?: (room: string) => void
-  /** @deprecated It is never called: a suspended room ends like any other. @internal */
-  readonly onGivenUp?: (room: string) => void
 }
 
 /** What happened to rooms on this shard, for operators. */

@@ -1,5 +1,4 @@
 /** A new owner's first write to a room's journal. */
-import { serverDefaults } from '@tickmesh/shared/internal'
 import type { JournalStore } from '../../journal/journal-store.ts'
 import type { RoomStandbyStream } from '../../journal/standby-stream.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
@@ -27,7 +26,6 @@ export function recordEpoch(store: JournalStore, { id, epoch, stream }: StartedR
   if (stream.room?.match.tick === 0 || !(hasOlderFile || store.syncsAll === true)) return false
   const journal = { keyframe: stream.keyframe('for-restart'), records: [] }
   if (store.receive?.({ id, epoch, journal }) === true) return true
-  if (store.syncsAll === true && stream.room && serverDefaults(stream.room.match.game).waitsForDisk)
-    store.files?.adoptFromSibling(id)
+  if (store.syncsAll === true && stream.room !== undefined) store.files?.adoptFromSibling(id)
   return false
 }
