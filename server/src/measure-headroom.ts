@@ -3,8 +3,7 @@ import { rename, writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import vm from 'node:vm'
-import { type Game, NetError } from '@tickmesh/shared'
-import { serverDefaults } from '@tickmesh/shared/internal'
+import { NetError } from '@tickmesh/shared'
 import type { HostOptions } from './host/host-options.ts'
 import type { Log } from './log/log-line.ts'
 import { cpuLimit, memoryLimitsReader, readText } from './platform/container-limits.ts'
@@ -18,18 +17,13 @@ const NOTE_FILE = 'room-bytes'
 /** The note is written again when the size has changed by this share, or by 1 MB if that is more. */
 const NOTED_CHANGE = 0.125
 
-export function measureHeadroom(
-  game: Pick<Game, 'edition'>,
-  options: InnerOptions,
-  log: Log,
-): Pick<HostOptions, 'memory' | 'cpuMsPerCore'> {
-  const { measuresContainer } = serverDefaults(game)
-  const { maxMemoryShare: share = measuresContainer ? DEFAULT_MEMORY_SHARE : 1 } = options
+export function measureHeadroom(options: InnerOptions, log: Log): Pick<HostOptions, 'memory' | 'cpuMsPerCore'> {
+  const { maxMemoryShare: share = DEFAULT_MEMORY_SHARE } = options
   if (!(share >= 0.1 && share <= 1))
     throw new NetError('BAD_ARGUMENT', `maxMemoryShare is ${share}.`, 'Use a share from 0.1 to 1.')
   const processes = options.sharedPort?.shards ?? 1
-  const cpu = measuresContainer ? { cpuMsPerCore: cpuReader(processes) } : {}
-  if (share === 1) return cpu
+  const cpuMsPerCore = cpuReader(processes)
+  if (share === 1) return { cpuMsPerCore }
   const [container, dir] = [memoryLimitsReader(), journalDirOf(options)]
   const memory = new MemoryHeadroom({
     share,
@@ -42,7 +36,7 @@ export function measureHeadroom(
     collect,
     sizeNote: dir === undefined ? undefined : sizeNote(join(dir, NOTE_FILE)),
   })
-  return { ...cpu, memory }
+  return { cpuMsPerCore, memory }
 }
 
 function cpuReader(processes: number): () => number {

@@ -7,7 +7,7 @@ import { randomInt } from 'node:crypto'
 import type { Server as HttpServer, ServerResponse } from 'node:http'
 import { Server as TlsServer } from 'node:tls'
 import type { Game, Link, Shape } from '@tickmesh/shared'
-import { checkOptions, serverDefaults } from '@tickmesh/shared/internal'
+import { checkOptions } from '@tickmesh/shared/internal'
 import { asyncCallContext } from './async-call-context.ts'
 import { uselessOrigins } from './connections/allowed-origins.ts'
 import { ConnectionGuard, type ConnectionGuardOptions, type RequestSource } from './connections/connection-guard.ts'
@@ -199,7 +199,7 @@ async function openRooms<S extends Shape>(
   { log, limits, development, opened, keepPast }: RoomsSetting,
 ) {
   const { record: recording, cluster: clusterOptions, lobby, ...rest } = options
-  const headroom = measureHeadroom(game, options, log)
+  const headroom = measureHeadroom(options, log)
   const record = new AuditLog(log, outsideWorld().entropy)
   const games = [game, ...(rest.games ?? []).map(({ game }) => game)]
   const mayAct = (): boolean => shardMayAct?.() ?? true
@@ -212,7 +212,6 @@ async function openRooms<S extends Shape>(
   const loginCheck = database && (await loginsWith?.(database.issuers))
   const ranks = database && (await ranksOf(options, games, database))
   const ofLobby = { log, ranks, onBan: record.addLobbyBan, region: options.region }
-  const alwaysRecovers = games.every((one) => serverDefaults(one).alwaysRecovers)
   const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, ofLobby, database, game.id))
   shardMayAct = cluster?.hostOptions.mayAct
   const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, ofLobby, options) : undefined
@@ -247,7 +246,7 @@ async function openRooms<S extends Shape>(
   opened.push(bans)
   const accounts = database?.openAccounts(host, record, kept?.hostOptions.keeper)
   // Only a built game has a code hash. An app that calls `serve` itself keeps control of its process.
-  const defaultHangMs = alwaysRecovers && options.codeHash !== undefined ? DEFAULT_HANG_MS : undefined
+  const defaultHangMs = options.codeHash === undefined ? undefined : DEFAULT_HANG_MS
   const hangLimit = limitHangs(
     options.ops?.hangMs ?? defaultHangMs,
     () => host.bots.seatsOfPeople === 0 && host.stats.connections === 0,

@@ -75,7 +75,6 @@ export class SimDisk {
     open: (path) => this.#later(() => this.#create(path)),
     rename: (from, to) => this.#later(() => this.calls.renameSync(from, to)),
     rm: (path) => this.#later(() => this.calls.rmSync(path, { force: true, recursive: true })),
-    truncate: (path) => this.#later(() => this.calls.truncateSync(path)),
     writeFile: (path, bytes, options) => this.#later(() => this.calls.writeFileSync(path, bytes, options)),
   }
 

@@ -16,9 +16,9 @@ async function start(args: readonly string[]): Promise<void> {
   const arena = fileURLToPath(new URL('..', import.meta.url))
   process.env.NODE_ENV ??= 'development'
   const build = builtFolders(await builtExample(arena))
-  const server = await startBuilt(build, (module) =>
+  const server = await startBuilt(build, () =>
     // A shard without a data folder is only a trial, and needs no warning.
-    options.cluster.dataDir === undefined ? options : withKeptMatches(module, options),
+    options.cluster.dataDir === undefined ? options : withKeptMatches(options),
   )
   const page = pageUrl(server.url, build.page)
   const cluster = `Cluster "${options.cluster.cluster}": ${server.cluster?.address}; dashboard at ${page}/dashboard`

@@ -70,7 +70,7 @@ export interface HostOptions {
   readonly maxRewindMs?: number
   /**
    * How late an input may arrive, in ms, and still run in its own tick; 2,000 by default, and at most. With 0, the server
-   * guesses each late input for good. This applies from edition 5 on, unless the game's steps share a tick.
+   * guesses each late input for good. This applies unless the game's steps share a tick.
    */
   readonly maxInputWaitMs?: number
   /** Knows the files of the built client, so that the log can point out clients of another version. */
@@ -206,8 +206,6 @@ export interface ClusterRoom {
   readonly standby?: StandbyStream
   /** @internal True if the room resumes after a restart, when its clients dial less often. */
   readonly isRestarted?: boolean
-  /** @deprecated It is never called: a suspended room stays on its host. @internal */
-  readonly suspend?: () => boolean
   /** @internal True if the copy has been stored, so that it may be older than the saves. */
   readonly isStored?: boolean
   /** @internal What the last process has noted about its crash. */
@@ -233,7 +231,7 @@ export interface HostCounts {
   readonly durations: LogHistogram
   /** How often the process stood still since the start. */
   readonly stalls: number
-  /** @internal False while rooms of edition 4 send lossy players no extra snapshots. */
+  /** @internal False while rooms send lossy players no extra snapshots. */
   readonly allowsExtras?: boolean
   /** The share of the time in which the process was busy lately, as `limits.maxBusyShare` counts it. */
   readonly busyShare?: number

@@ -4,7 +4,7 @@
  */
 
 import { type CloseReason, hash32, NetError } from '@tickmesh/shared'
-import { type EpochTriple, isRegionalCode, serverDefaults } from '@tickmesh/shared/internal'
+import { type EpochTriple, isRegionalCode } from '@tickmesh/shared/internal'
 import { HAS_SHARDS } from '#shards'
 import { rosterIn } from '../features/ranked/roster.ts'
 import { ServerRoom } from '../features/server-room.ts'
@@ -175,7 +175,7 @@ export class RoomRunner {
     let used = 0
     for (const { closePolicy, seats } of this.rooms.values()) if (!closePolicy.isOnlyAwaited(seats)) used++
     const health = tickHealthOf(this)
-    const isStrained = isOverloaded(health) || health.stalls > 0 || this.recovery?.release.isAvoided === true
+    const isStrained = isOverloaded(health) || health.stalls > 0 || this.recovery?.release.failure !== undefined
     const full = Math.max(used / this.maxRooms, this.parts.connectionLoad())
     return Math.min(
       1,
@@ -224,8 +224,7 @@ export class RoomRunner {
     // Friends may open the link to a room after it has ended, and thereby create it anew. It must be private again.
     const byCode = this.options.region !== undefined &&
       isRegionalCode(id) && { created: { private: true, ...cluster?.created } }
-    const isUncopied =
-      this.options.rewindsRooms === true && serverDefaults(game).afterThrow === 'resume' && !cluster?.standby
+    const isUncopied = this.options.rewindsRooms === true && !cluster?.standby
     const make = (kept?: Partial<ClusterRoom>) =>
       this.register(
         this.makeRoom(id, hosted, begins, { ...cluster, ...byCode, ...kept }, (made, batchTicks) =>
@@ -293,7 +292,7 @@ export class RoomRunner {
       effectKeys: this.keyedSideEffectQueues,
       game: game.id,
       adoptedTimers: cluster?.adoptedTimers ?? this.adoptedTimers,
-      extras: serverDefaults(game).shedsExtras ? this.loop.extras : undefined,
+      extras: this.loop.extras,
       makeToken,
       onEnd: (reason: CloseReason) => this.end(room, reason),
     }

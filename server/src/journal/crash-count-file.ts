@@ -2,8 +2,8 @@
  * The file `server` in a journal folder. Its first line is `<volume> <crashes> <room>`. Its second is `?<suspect>`, or
  * empty. Its third is `=<code> <when it was deployed>`, or empty. Anything after a fourth is left over from a longer note.
  *
- * The fourth is `!<hash> <suspect's id> <culprits>`. Releases up to 0.7.0 neither read nor overwrite it, so it counts only
- * with the hash of the first three.
+ * The fourth is `!<hash> <suspect's id> <culprits>`. Releases up to 0.7.0 did not overwrite it, so it counts only with
+ * the hash of the first three.
  */
 import { randomUUID } from 'node:crypto'
 import { closeSync, constants, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs'

@@ -18,7 +18,7 @@ import type { CrashMonitor } from './resume-journal.ts'
 /** What the next process reads. `crashes` counts this process, as if it had crashed already. */
 export interface CrashNote {
   readonly crashes: number
-  /** The room of this crash's culprit. If it is the suspect, too, that was blamed before. 0.7.0 reads only these two. */
+  /** The room of this crash's culprit. If it is the suspect, too, that was blamed before. */
   readonly room?: string | undefined
   readonly suspect?: string | undefined
   /** The match or effect that `suspect` stands for, unless it is to blame. */

@@ -31,10 +31,7 @@ interface HandoverRecord {
   readonly parts?: number | undefined
   /** Parts that the holder has fetched. They stay until it has proved itself, in case it dies together with its disk. */
   readonly spare?: { readonly parts: number; readonly startedMs: number } | undefined
-  /**
-   * Ended matches with unfinished work, and the volume that has fetched them. Releases up to 0.6.0 pass this field on, and
-   * never delete its parts, so those outlast a rollback.
-   */
+  /** Ended matches with unfinished work, and the volume that has fetched them. */
   readonly ended?: (StoredText & { readonly fetchedBy?: string }) | undefined
 }
 
@@ -92,7 +89,7 @@ export class DeployHandover {
       const isOwn = holder.volume === this.#own.volume
       const isSilent = asked?.text === text && timer.nowMs() >= this.#deadline(read, asked.ms, slowestMs)
       if (isOwn || isSilent || state === 'free') {
-        // Earlier releases pass `spare` on without knowing it, so it counts only for the holder that has set it.
+        // A record of an earlier release may have the `spare` of a former holder, which does not count.
         const spare = read.spare?.startedMs === holder.startedMs ? read.spare.parts : 0
         const parts = read.parts ?? (isOwn ? undefined : spare)
         this.#wasLast = isOwn && state === 'free'

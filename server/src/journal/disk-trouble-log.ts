@@ -19,15 +19,14 @@ export class DiskTroubleLog {
     this.#result = isSynced ? WAITING : UNSYNCED
   }
 
-  failed({ path, health }: RoomJournal, error: unknown, rooms: () => number, nowMs: number): void {
+  failed({ path }: RoomJournal, error: unknown, rooms: () => number, nowMs: number): void {
     if (nowMs - this.#failedMs < REPEAT_MS) return
     this.#failedMs = nowMs
     this.#isReported = true
     const { cause, remedy } = describeDiskError(error)
     const others = rooms() - 1
     const which = others > 0 ? `${path} and ${others} more rooms` : path
-    const result = health === 'emptied' ? 'The matches continue, but a crash would end them' : this.#result
-    this.#note('journal-failed', `cannot save ${which}: ${cause}. ${result}. ${remedy}`)
+    this.#note('journal-failed', `cannot save ${which}: ${cause}. ${this.#result}. ${remedy}`)
   }
 
   slow({ path }: RoomJournal, nowMs: number): void {

@@ -10,10 +10,10 @@ export const LEVEL = '.level'
 export const NEXT_LEVEL = '.level.new'
 /** Added to the files of a match that did not resume. */
 export const ASIDE = '.lost'
-/** This file has the name of the ended journal that a later release has set aside, after it has done what it could. */
+/** This file has the name of the ended journal that was set aside after its work was done, so that no start takes it back. */
 export const FINISHED = `.finished${ASIDE}`
 export const ENDED = '.ended'
-/** These two are added to the name of an ended journal. */
+/** These two are added to the name of an ended journal. reclaim-lent-journals.ts reads the second. */
 export const ENDED_LEVEL = '-level'
 export const LENT = '-lent'
 export const CRASH = '.crash'

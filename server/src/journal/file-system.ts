@@ -11,7 +11,7 @@ import {
   writeFileSync,
   writeSync,
 } from 'node:fs'
-import { appendFile, open, rename, rm, truncate, writeFile } from 'node:fs/promises'
+import { appendFile, open, rename, rm, writeFile } from 'node:fs/promises'
 import { performance } from 'node:perf_hooks'
 
 export interface OpenFile {
@@ -40,13 +40,12 @@ export interface Disk {
   open(path: string, flags: number, mode: number): Promise<OpenFile>
   rename(from: string, to: string): Promise<void>
   rm(path: string, options: { force: true }): Promise<void>
-  truncate(path: string): Promise<void>
   writeFile(path: string, bytes: Uint8Array, options: { mode: number }): Promise<void>
 }
 
 export const REAL_DISK: Disk = {
   ...{ existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, truncateSync },
-  ...{ writeFileSync, writeSync, appendFile, open, rename, rm, truncate, writeFile },
+  ...{ writeFileSync, writeSync, appendFile, open, rename, rm, writeFile },
   clock: performance,
   every(ms, run, isBackground) {
     const timer = setInterval(run, ms)

@@ -72,13 +72,7 @@ export interface EndedFile {
   setAside(): unknown
 }
 
-type Begin<Result> = (
-  room: string,
-  epoch: RoomEpoch,
-  keyframe: () => Keyframe,
-  inherits?: boolean,
-  waitsForDisk?: boolean,
-) => Result
+type Begin<Result> = (room: string, epoch: RoomEpoch, keyframe: () => Keyframe, inherits?: boolean) => Result
 
 export interface JournalStore {
   readonly files?: {
@@ -102,7 +96,7 @@ export interface JournalStore {
   /**
    * Call this when a room starts to run here. `keyframe` returns the room's complete state. The store calls it
    * immediately, and again from time to time, between two ticks. If the room `inherits` its stored journal, that stays
-   * as it is until the room has completed a tick. `waitsForDisk` is the edition's default of that name.
+   * as it is until the room has completed a tick.
    */
   readonly began: Begin<JournalProgress> | Begin<void>
   /** Replaces the room's ticks by this state, which another version can read. By default, an inherited journal stays. */
@@ -112,7 +106,7 @@ export interface JournalStore {
   copy?(room: string, journal: Uint8Array, length: number, session: Uint8Array): void
   /**
    * Set if output waits for the journal. Returns undefined if the room's records so far would already survive a crash of
-   * the process. Otherwise it resolves between two ticks, when they would, or when the journal can no longer resume.
+   * the process. Otherwise it resolves between two ticks, when they would.
    */
   readonly sync?: ((room: string) => Promise<void> | undefined) | undefined
   /** True if the journal replaces a standby, so that output waits for every tick. */

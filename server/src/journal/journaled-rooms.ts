@@ -1,6 +1,6 @@
 /** Gives each room of a single server a journal, stops all rooms, and resumes stopped ones. */
 
-import { type IncrementalWork, messageOf, serverDefaults } from '@tickmesh/shared/internal'
+import { type IncrementalWork, messageOf } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../features/server-room.ts'
 import { letSave, UPDATING } from '../host/quiesce-rooms.ts'
 import type { RoomKeeper, Vacate } from '../host/restart-persistence-api.ts'
@@ -55,9 +55,9 @@ export class JournaledRooms {
     this.stored = new RoomsAwaitingResume({
       ...{ store, log, keeping: { crashes, database } },
       refused: (...given) => this.#refused(...given),
-      notOnDisk: ({ id, journal }) => {
+      notOnDisk: ({ id }) => {
         // Once the database has given up its copy, a crash would lose the match, or resume it from an older journal.
-        if (store !== undefined && serverDefaults(host().games.ofCopy(journal.keyframe).game).waitsForDisk)
+        if (store !== undefined)
           throw new Error(`the disk has not taken the match in the room "${id}". It stays in the database.`)
       },
       get host() {
@@ -123,16 +123,12 @@ export class JournaledRooms {
 
   /**
    * Stores released rooms. If another volume has had them, any other journal here is of a match that has ended since.
-   * Throws if the disk fails, unless the game's edition plays on without a journal.
+   * Throws if the disk fails.
    */
   receive(rooms: readonly StoppedRoom[], unreadable: readonly string[], isOwn: boolean): void {
     const ids = new Set([...rooms.map(({ id }) => id), ...unreadable])
     for (const { id } of this.stored.claims) if (!isOwn && !ids.has(id)) this.stored.drop(id)
-    for (const room of rooms) {
-      this.stored.put(room)
-      // The match must not go back to an older journal after it has resumed from memory.
-      if (!this.stored.isOnDisk(room.id)) this.#parts.journals?.drop(room.id)
-    }
+    for (const room of rooms) this.stored.put(room)
   }
 
   /** Call this before the rooms save for a stop. */

@@ -14,7 +14,6 @@ import type { DeployHandover } from './deploy-handover.ts'
 import type { Persists } from './handover-rows.ts'
 import type { StoppedRoom } from './journal-store.ts'
 import { JournaledRooms, type JournalParts } from './journaled-rooms.ts'
-import { isRefusedByOlderReleases } from './older-editions/refused-ends.ts'
 import type { ResumingRooms } from './resuming-rooms.ts'
 import { packRooms, type UnpackedRooms, unpackRooms } from './room-archive-codec.ts'
 import { countUnwritten, DISK_MS, STOP_MS, within } from './timeouts.ts'
@@ -288,7 +287,7 @@ export class RestartCoordinator implements RoomKeeper {
     stopped: readonly StoppedRoom[],
   ): Promise<'released' | 'seized' | 'on-disk'> {
     try {
-      const ended = [...this.#rooms.stored.unfinished.values(), ...stopped.filter(isRefusedByOlderReleases)]
+      const ended = [...this.#rooms.stored.unfinished.values()]
       const persists = this.#persists(stopped.length + ended.length > 0)
       return (await handover.release(packRooms(stopped), packRooms(ended), persists)) ? 'released' : 'seized'
     } catch (error) {

@@ -51,7 +51,6 @@ interface FileHead {
 export function packRestartFile(
   { room, epoch, levelHash }: FileHead,
   now: MovingRoom,
-  version?: number,
   ticks: readonly TickRecord[] = [],
 ): Uint8Array {
   const { generation, view, k } = epoch
@@ -62,11 +61,11 @@ export function packRestartFile(
   const head = known?.key === key ? known.head : headRecord({ ...unpackHead(about), ...own })
   heads.set(about, { key, head })
   const later = ticks.flatMap((tick) => withSession(RECORD_TICK, tick))
-  return packRecords([head, ...wayBack, ...withSession(RECORD_KEYFRAME, now), ...later], version)
+  return packRecords([head, ...wayBack, ...withSession(RECORD_KEYFRAME, now), ...later], JOURNAL_VERSION)
 }
 
 export function packStopped({ id, epoch, journal, file }: StoppedRoom, levelHash: number | undefined): Uint8Array {
-  return file ?? packRestartFile({ room: id, epoch, levelHash }, journal.keyframe, JOURNAL_VERSION, journal.records)
+  return file ?? packRestartFile({ room: id, epoch, levelHash }, journal.keyframe, journal.records)
 }
 
 function withSession(kind: number, { journal, session }: Omit<TickRecord, 'tick'>): JournalRecord[] {

@@ -11,10 +11,9 @@ import { DiskTroubleLog } from './disk-trouble-log.ts'
 import { ENDING, LEVEL } from './file-names.ts'
 import { type Disk, REAL_DISK } from './file-system.ts'
 import { claimOf, type JournalStore, type NoteJournal, type StoppedRoom, type StoredJournal } from './journal-store.ts'
-import { isEmptyFile } from './older-editions/empty-journal.ts'
 import type { CopyClaim, RoomEpoch } from './owner-epoch.ts'
 import { SLOW_FOR_MS } from './restart-journal-writer.ts'
-import { FLUSH_MS, type JournalFolderParts, RETRY_MS, RoomJournal } from './room-journal.ts'
+import { FLUSH_MS, type JournalFolderParts, RoomJournal } from './room-journal.ts'
 import { StoredJournalFiles } from './stored-journal-files.ts'
 
 interface FolderOptions {
@@ -22,8 +21,6 @@ interface FolderOptions {
   /** Set if other shards of this machine resume rooms from this folder. `id` changes each time the shard rejoins. */
   readonly shard?: { id(): string | undefined; hasLease(): boolean } | undefined
   readonly syncsAll?: boolean
-  /** Whether the next process may join a running cluster on other machines. */
-  readonly rejoins?: boolean
 }
 
 export class RestartJournals implements JournalStore {
@@ -33,7 +30,6 @@ export class RestartJournals implements JournalStore {
   readonly #shard: FolderOptions['shard']
 
   readonly #dir: string
-  readonly #rejoins: boolean
   readonly #log: DiskTroubleLog
   readonly #folder: JournalFolderParts
   readonly #rooms = new Map<string, RoomJournal>()
@@ -54,7 +50,6 @@ export class RestartJournals implements JournalStore {
     this.#shard = shard
 
     this.#dir = dir
-    this.#rejoins = options.rejoins === true
     this.#log = new DiskTroubleLog(note, isSynced)
     this.#folder = {
       disk,
@@ -95,13 +90,7 @@ export class RestartJournals implements JournalStore {
     return this.files.setAside(room)
   }
 
-  began(
-    room: string,
-    epoch: RoomEpoch,
-    keyframe: () => Keyframe,
-    mayInherit = false,
-    waitsForDisk = false,
-  ): RoomJournal {
+  began(room: string, epoch: RoomEpoch, keyframe: () => Keyframe, mayInherit = false): RoomJournal {
     void this.#close(room)
     const closing = this.#closing.get(room)
     const stored = this.load(room)
@@ -111,7 +100,7 @@ export class RestartJournals implements JournalStore {
     const [shard, shardId] = [this.#shard, this.#shard?.id()]
     const hasLease = shard && (() => shard.id() === shardId && shard.hasLease())
     const journal = new RoomJournal(
-      { room, epoch, keyframe, base, inherits, waitsForDisk, hasLease, staggerMs },
+      { room, epoch, keyframe, base, inherits, hasLease, staggerMs },
       this.#folder,
       closing,
     )
@@ -142,8 +131,8 @@ export class RestartJournals implements JournalStore {
     void finished?.then(() => {
       unfinished = undefined
     })
-    void this.#close(room, async ({ epoch, level, health }) => {
-      if (unfinished === undefined || health === 'emptied') await this.#delete(room + ENDING)
+    void this.#close(room, async ({ epoch, level }) => {
+      if (unfinished === undefined) await this.#delete(room + ENDING)
       else {
         const path = await this.files.ended.retire(room, epoch, level)
         if (path === undefined) return
@@ -163,23 +152,9 @@ export class RestartJournals implements JournalStore {
     if (journal === undefined) return true
     journal.stop(last && (() => last))
     await this.#close(room, async () => {
-      if (last !== undefined && journal.health === 'emptied') await this.#refill(room, journal, last)
-      if (journal.health !== 'emptied' && !this.#rooms.has(room)) this.files.read(room)
+      if (!this.#rooms.has(room)) this.files.read(room)
     })
     return journal.health === 'saved'
-  }
-
-  /** The match has no other copy, so this tries for as long as the stop waits, while the emptied file is there. */
-  async #refill(room: string, journal: RoomJournal, last: MovingRoom): Promise<void> {
-    const { disk } = this.#folder
-    while (journal.health === 'emptied' && isEmptyFile(disk, journal.path)) {
-      await new Promise<void>((resolve) => {
-        const cancel = disk.every(RETRY_MS.urgent, () => resolve(cancel()))
-      })
-      if (this.#state === 'closed' || this.#rooms.has(room)) return
-      journal.rewrite(() => last)
-      await journal.file.close()
-    }
   }
 
   /** How many rooms wait for a slow disk, or cannot be saved at the moment. */
@@ -225,9 +200,7 @@ export class RestartJournals implements JournalStore {
     const running = [...this.#rooms.values()]
     for (const journal of running) journal.stop()
     await Promise.all([...running.map(({ file }) => file.close()), ...this.#closing.values()])
-    // An older release that joins a running cluster would delete a lent journal as stale.
-    if (this.#rejoins) this.files.ended.unfinished.clear()
-    await this.files.lendEnded()
+    this.files.ended.unfinished.clear()
   }
 
   /** Writes the ticks that are waiting. Called a few times a second. */

@@ -1,6 +1,7 @@
 /** Turns a stored journal into the copy from which its room resumes. A single server and a shard do this alike. */
 
 import type { IncrementalWork } from '@tickmesh/shared/internal'
+import { isRefused } from '../host/recovery/recovery-machine.ts'
 import type { Crash } from '../host/recovery/recovery-states.ts'
 import type { RoomRecovery } from '../host/recovery/room-recovery.ts'
 import type { Log } from '../log/log-line.ts'
@@ -28,14 +29,14 @@ export interface CrashMonitor {
 export interface ResumeOptions {
   readonly host: {
     openReplica(keyframe: Keyframe): Upgraded
-    readonly recovery?: Pick<RoomRecovery, 'refuses' | 'finishEnded' | 'effectKeys'> | undefined
+    readonly recovery?: Pick<RoomRecovery, 'finishEnded' | 'effectKeys'> | undefined
   }
   /** Without an upgrader, the server takes no matches of other versions of the game. */
   readonly upgrader?: Upgrader
   readonly log?: Log
   /** True on a shard, where a match that it refuses may still resume from another shard's copy. */
   readonly isShard?: boolean
-  /** `crashes` is set with `keepMatches`, and on any shard from edition 5 on. */
+  /** `crashes` is set with `keepMatches`, and on any shard. */
   readonly keeping?: { readonly crashes?: CrashMonitor | undefined; readonly database?: Store | undefined } | undefined
 }
 
@@ -59,14 +60,14 @@ export function* replayJournal(options: ResumeOptions, id: string, journal: Stor
 
 /** Call this before a copy is read. Returns why it must not be, or undefined. `hasCrashed`: its last shard has died. */
 export function crashRefusal(
-  { host, keeping }: ResumeOptions,
+  { keeping }: ResumeOptions,
   id: string,
   copy: Keyframe | Upgraded,
   hasCrashed = false,
 ): string | undefined {
   keeping?.crashes?.resumes(hasCrashed)
   const crash = keeping?.crashes?.crashOf(matchIdIn(id, copy))
-  return crash === undefined || host.recovery?.refuses(copy, crash) === false ? undefined : crash.why
+  return crash !== undefined && isRefused(crash) ? crash.why : undefined
 }
 
 function* replay(options: ResumeOptions, id: string, { keyframe, records }: StoredJournal): IncrementalWork<Upgraded> {

@@ -2,16 +2,13 @@
  * One running room's journal: when its file is replaced, what a failed write does, and how long output waits.
  * Output never gets ahead of a file from which the room could resume, however long the disk takes.
  *
- * When a room begins to go idle or wakes up, its file is replaced. So it never has records that earlier releases cannot
- * read. If output waits for the journal, idle periods are appended instead, because a new file for each message would cost
- * too much. The file of an idle room is not touched.
+ * An idle period is appended like a tick. The file of an idle room is not touched.
  */
-import { hashLevel, JOURNAL_VERSION } from '@tickmesh/shared/internal'
+import { hashLevel } from '@tickmesh/shared/internal'
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
 import { ENDING } from './file-names.ts'
 import type { Disk } from './file-system.ts'
 import type { JournalProgress } from './journal-store.ts'
-import { emptyJournal } from './older-editions/empty-journal.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
 import { packRestartFile } from './restart-file.ts'
 import { NoLeaseError, type Pace, RestartJournalWriter } from './restart-journal-writer.ts'
@@ -21,10 +18,10 @@ export const FLUSH_MS = 250
 const REWRITE = { ms: 5_000, bytes: 8 * 1024 * 1024 }
 /** If the journal replaces a standby, players wait for that replay in a failover. So small files are replaced sooner. */
 const FAILOVER_REWRITE = { ms: 1_000, maxBytes: 256 * 1024 }
-/** With synced journals, an idle room gets a new file after this time. Only a file's head says how long the room idles. */
+/** An idle room gets a new file after this time. Only a file's head says how long the room idles. */
 const IDLE_MS = 750
-/** After a failure, the room is saved from its present state. That is urgent if output or a stop waits for it. */
-export const RETRY_MS = { urgent: 1_000, usual: 10_000 }
+/** After a failure, the room is saved from its present state. That is urgent if output waits for it. */
+const RETRY_MS = { urgent: 1_000, usual: 10_000 }
 /** A write that spans this many flushes is slow. Time would also count a stall of the process. */
 const SLOW_FLUSHES = 5
 
@@ -43,7 +40,6 @@ interface JournaledRoom {
   /** The file's path without its ending. */
   readonly base: string
   readonly inherits: boolean
-  readonly waitsForDisk: boolean
   /** On a shared disk: whether the lease under which the room began still holds. */
   readonly hasLease: (() => boolean) | undefined
   /** Rooms that begin together begin their next files at different times, because each snapshot delays the ticks. */
@@ -54,10 +50,9 @@ export class RoomJournal implements JournalProgress {
   /**
    * - `saved`: no write has failed since the file began.
    * - `failed`: the file could resume, but lacks ticks. Output waits, and ticks are not recorded.
-   * - `emptied`: the file cannot resume, so output does not wait.
-   * - `retrying`, `refilling`: a new file is under way, after `failed` or `emptied`. Output waits for it.
+   * - `retrying`: a new file is under way, after `failed`. Output waits for it.
    */
-  health: 'saved' | 'failed' | 'retrying' | 'emptied' | 'refilling' = 'saved'
+  health: 'saved' | 'failed' | 'retrying' = 'saved'
   readonly file: RestartJournalWriter
   readonly path: string
   readonly epoch: RoomEpoch
@@ -125,15 +120,10 @@ export class RoomJournal implements JournalProgress {
     return this.#room.hasLease?.() !== false || this.#folder.disk.existsSync(this.path)
   }
 
-  get #awaitsRetry(): boolean {
-    return this.health === 'failed' || this.health === 'emptied'
-  }
-
   add(journal: Uint8Array, length: number, session: Uint8Array, isIdle: boolean, hasNewLevel: boolean): void {
-    const needsKeyframe = hasNewLevel || ((isIdle || this.#isIdle) && !this.#folder.pace.isSynced)
     this.#isIdle = isIdle
-    if (this.#awaitsRetry || this.#keyframe === undefined || this.#content === 'outdated') return
-    this.#content = needsKeyframe || this.#content === 'inherited' ? 'outdated' : 'ticks'
+    if (this.health === 'failed' || this.#keyframe === undefined || this.#content === 'outdated') return
+    this.#content = hasNewLevel || this.#content === 'inherited' ? 'outdated' : 'ticks'
     if (this.#content === 'outdated') return
     this.file.add(journal, length, session)
     this.#bytes += length + session.length
@@ -141,7 +131,6 @@ export class RoomJournal implements JournalProgress {
 
   /** See `JournalStore.sync`. If the room stops before its ticks are written, the promise may never resolve. */
   sync(): Promise<void> | undefined {
-    if (this.health === 'emptied') return undefined
     this.file.flush()
     return this.file.jobs === 0 && this.health === 'saved' && this.#content !== 'outdated'
       ? undefined
@@ -151,10 +140,10 @@ export class RoomJournal implements JournalProgress {
   async #syncLater(): Promise<void> {
     // A keyframe needs the tick to be over.
     await Promise.resolve()
-    if (this.#content === 'outdated' && !this.#awaitsRetry) this.#replace(this.#keyframe)
+    if (this.#content === 'outdated' && this.health !== 'failed') this.#replace(this.#keyframe)
     const isQueued = this.#content !== 'outdated'
     await this.file.last
-    if (this.health === 'emptied' || (this.health === 'saved' && isQueued)) return
+    if (this.health === 'saved' && isQueued) return
     await new Promise<void>((resolve) => this.#waiting.push(resolve))
   }
 
@@ -166,10 +155,8 @@ export class RoomJournal implements JournalProgress {
   }
 
   #isDue(ageMs: number): boolean {
-    if (this.#awaitsRetry) {
-      const isUrgent = this.health === 'failed' && this.#folder.pace.isSynced
-      return this.file.jobs === 0 && ageMs > RETRY_MS[isUrgent ? 'urgent' : 'usual']
-    }
+    if (this.health === 'failed')
+      return this.file.jobs === 0 && ageMs > RETRY_MS[this.#folder.pace.isSynced ? 'urgent' : 'usual']
     if (this.#content === 'inherited') return false
     if (this.#content === 'outdated' || this.#bytes > REWRITE.bytes) return true
     return this.#isIdle ? this.#content === 'ticks' && ageMs > IDLE_MS : ageMs > this.#rewriteMs
@@ -193,7 +180,7 @@ export class RoomJournal implements JournalProgress {
 
   #replace(state: (() => MovingRoom) | undefined, nowMs = this.#folder.disk.clock.now()): void {
     if (state === undefined || this.isSuperseded) return
-    const { pace, syncsAll } = this.#folder
+    const { syncsAll } = this.#folder
     const { room, epoch, staggerMs } = this.#room
     this.#beganMs = nowMs
     let file: Uint8Array
@@ -201,49 +188,28 @@ export class RoomJournal implements JournalProgress {
       const now = state()
       this.level = now.level
       if (now.level !== undefined) this.#levelHash ??= hashLevel(now.level)
-      file = packRestartFile(
-        { room, epoch, levelHash: this.#levelHash },
-        now,
-        pace.isSynced ? JOURNAL_VERSION : undefined,
-      )
+      file = packRestartFile({ room, epoch, levelHash: this.#levelHash }, now)
     } catch (error) {
-      // A file that is under way may still arrive.
-      if (this.health === 'refilling') this.health = 'retrying'
       return this.#failed(error)
     }
     this.#rewriteMs = syncsAll && file.length <= FAILOVER_REWRITE.maxBytes ? FAILOVER_REWRITE.ms : REWRITE.ms
     if (this.#bytes === 0) this.#beganMs -= staggerMs % this.#rewriteMs
     this.#bytes = file.length
     this.#content = 'keyframe'
-    if (this.#awaitsRetry) this.health = this.health === 'failed' ? 'retrying' : 'refilling'
-    this.file.replace(file, this.level, () => this.#awaitsRetry || this.#release('saved'))
+    if (this.health === 'failed') this.health = 'retrying'
+    this.file.replace(file, this.level, () => this.#replaced())
+  }
+
+  #replaced(): void {
+    // A later keyframe has failed meanwhile, so this file lacks ticks.
+    if (this.health === 'failed') return
+    this.health = 'saved'
+    for (const resolve of this.#waiting.splice(0)) resolve()
   }
 
   #failed(error: unknown): void {
-    const { pace, disk, failed } = this.#folder
-    if (error instanceof NoLeaseError || !this.#mayWrite) {
-      // The disk is not at fault. The retry succeeds if the lease returns.
-      this.health = 'failed'
-      return
-    }
-    if (this.health === 'refilling' || this.health === 'emptied') this.#release('emptied')
-    else this.health = 'failed'
-    if (this.#room.waitsForDisk || !pace.isSynced) return failed(this, error)
-    this.file.queue(async () => {
-      // A stopped room sends nothing more, so its file stays valid.
-      if (this.health === 'failed' && this.#keyframe !== undefined && (await emptyJournal(disk, this.path)))
-        this.#emptied()
-      failed(this, error)
-    })
-  }
-
-  #emptied(): void {
-    if (this.health === 'retrying') this.health = 'refilling'
-    else this.#release('emptied')
-  }
-
-  #release(health: 'saved' | 'emptied'): void {
-    this.health = health
-    for (const resolve of this.#waiting.splice(0)) resolve()
+    this.health = 'failed'
+    // Without a lease, the disk is not at fault. The retry succeeds if the lease returns.
+    if (!(error instanceof NoLeaseError) && this.#mayWrite) this.#folder.failed(this, error)
   }
 }

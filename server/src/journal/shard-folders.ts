@@ -5,7 +5,7 @@ import { ENDED_NAME } from './ended-journal-files.ts'
 import { ASIDE, BESIDE, ENDED_LEVEL, ENDING, LEVEL, SHARD_FOLDER } from './file-names.ts'
 import { type Disk, REAL_DISK } from './file-system.ts'
 import { chooseJournal, type StoppedRoom } from './journal-store.ts'
-import { reclaimJournals } from './older-editions/lent-journals.ts'
+import { reclaimJournals } from './reclaim-lent-journals.ts'
 import { readRestartFile } from './restart-file.ts'
 import { settleLevel } from './settle-level.ts'
 

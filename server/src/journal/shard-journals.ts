@@ -1,7 +1,6 @@
 /** A shard's journal folder, its siblings' folders on the same disk, and how the shard stops. */
 
 import { basename, dirname, join } from 'node:path'
-import { serverDefaults } from '@tickmesh/shared/internal'
 import { awaitHooks, quiesceRooms, UPDATING } from '../host/quiesce-rooms.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import { describeDiskError } from '../log/disk-error.ts'
@@ -27,15 +26,12 @@ export interface ShardJournalOptions {
   /** Whether all shards run on this machine. Their folders then lie side by side, and have their names. */
   readonly isOneMachine?: boolean
   /** How long a room that blocks a sibling waits for it. */
-  readonly returnMs?: number | undefined
+  readonly returnMs: number
   /** A simulated disk. It has no file `server`, so nothing guards against crash loops. */
   readonly disk?: Disk
   readonly timer: TickTimer
   readonly log: Log
 }
-
-/** The wait for a blocked sibling up to edition 4. */
-const SIBLING_MS = 60_000
 
 type Members = readonly { readonly name: string; readonly life?: string }[]
 
@@ -62,7 +58,7 @@ export class ShardJournals {
     this.#options = options
     this.#host = host
     this.#note = note
-    // Without `keepMatches`, only other shards keep this shard's crash notes.
+    // Without `keepMatches`, only other shards keep this one's crash notes.
     if (!keepMatches && disk === REAL_DISK) {
       this.crashes = new CrashLoopGuard({ crashes: 0 }, () => {}, timer, crashReporter, options.codeHash)
       this.crashes.start()
@@ -70,7 +66,7 @@ export class ShardJournals {
     if (journalDir === undefined) return
     const syncsAll = isShared && !hasStandbys
     const shard = isShared ? { id: () => this.#shardId, hasLease: host.runner.lease.mayAct } : undefined
-    this.store = new RestartJournals(journalDir, note, keepMatches, { disk, shard, syncsAll, rejoins: !isShared })
+    this.store = new RestartJournals(journalDir, note, keepMatches, { disk, shard, syncsAll })
     if (keepMatches && disk === REAL_DISK) this.#crashCountFile = new CrashCountFile(journalDir)
     this.crashes ??= this.#crashCountFile?.read(timer, options.codeHash).crashes
     host.runner.recovery?.deploys.deployed(this.#crashCountFile?.deployedMs)
@@ -89,7 +85,7 @@ export class ShardJournals {
   get mode(): StandbyMode {
     const games = this.#host.games.all.map(({ game }) => game)
     if (games.some(({ opaque }) => opaque !== undefined)) return 'inputs'
-    const isExpensive = games.every((game) => game.physics !== undefined && serverDefaults(game).replicatesPhysicsState)
+    const isExpensive = games.every((game) => game.physics !== undefined)
     return isExpensive || this.store?.syncsAll === true ? 'states' : 'inputs'
   }
 
@@ -137,7 +133,7 @@ export class ShardJournals {
   }
 
   #blame(sibling: string, note: CrashNote): void {
-    const { timer, codeHash, returnMs = SIBLING_MS } = this.#options
+    const { timer, codeHash, returnMs } = this.#options
     // A room that has crashed another release resumes here at once. After a rollback, its shard would never return.
     const { room } = noteUnder(codeHash, note)
     this.#blamed.set(sibling, { room, untilMs: timer.nowMs() + returnMs })

@@ -5,7 +5,6 @@
  * replaces the standbys counts for all ticks, and so does one that has fallen behind.
  */
 
-import { serverDefaults } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { RoomCopies } from '../host/restart-persistence-api.ts'
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
@@ -53,8 +52,7 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
 
   /** Starts the room's journal. Call this once `room` is set. */
   writeTo(store: JournalStore, id: string, epoch: RoomEpoch, inherits = false): void {
-    const waitsForDisk = this.room && serverDefaults(this.room.match.game).waitsForDisk
-    this.journal = store.began(id, epoch, () => this.keyframe('for-restart'), inherits, waitsForDisk) ?? undefined
+    this.journal = store.began(id, epoch, () => this.keyframe('for-restart'), inherits) ?? undefined
     this.#newestTick = this.room?.match.tick ?? 0
     this.#store = store
     this.#id = id

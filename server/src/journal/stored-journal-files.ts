@@ -15,12 +15,12 @@ import { ASIDE, BESIDE, ENDED, ENDED_LEVEL, ENDING, FINISHED, LEVEL, NEXT_LEVEL 
 import type { Disk } from './file-system.ts'
 import { chooseJournal, claimOf, type EndedFile, type NoteJournal, type StoppedRoom } from './journal-store.ts'
 import { moveJournal } from './move-journal.ts'
-import { lendJournal, reclaimJournals } from './older-editions/lent-journals.ts'
-import { takeBackRefusedEnd } from './older-editions/refused-ends.ts'
 import { type CopyClaim, compareEpochs, endedName, type RoomEpoch } from './owner-epoch.ts'
+import { reclaimJournals } from './reclaim-lent-journals.ts'
 import { packStopped, readRestartFile } from './restart-file.ts'
 import { replicaStatesOf } from './resume-journal.ts'
 import { settleLevel } from './settle-level.ts'
+import { takeBackRefusedEnd } from './take-back-refused-end.ts'
 
 /** Only the newest files that are set aside are kept, and one of each room. */
 const MAX_ASIDE = 100
@@ -264,13 +264,6 @@ export class StoredJournalFiles {
       room && this.ended.retireStored(join(room.dir, id + ENDING), id, room.epoch, room.journal.keyframe.level)
     if (file !== undefined) this.drop(id)
     return file
-  }
-
-  /** Call this last in a stop. An older release can finish only one ended match per room. */
-  async lendEnded(): Promise<void> {
-    const paths = new Map([...this.ended.unfinished].map(([path, id]) => [id, path]))
-    this.ended.unfinished.clear()
-    await Promise.allSettled([...paths].map(([id, path]) => lendJournal(this.#disk, path, join(this.#dir, id))))
   }
 
   setAside(id: string): string {

@@ -140,8 +140,6 @@ export class StoredRoomRecovery {
 
   /** Keeps the copy of a room that has to wait on this shard, and returns its players, save session and so on. */
   reserve(id: string): ReplicaStateTables | undefined {
-    // A sibling of an earlier release would set a dead shard's journal aside after a minute.
-    this.#options.store?.adopt?.(id)
     return this.#replicas.get(id)?.replica.stateTables ?? this.stored.statesOf(id)
   }
 

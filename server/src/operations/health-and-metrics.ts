@@ -39,7 +39,7 @@ export interface OpsOptions {
   /**
    * The process is killed if its event loop is blocked for this long, in ms: at least 3,000, or 0 for never. An empty
    * server gets at least five minutes, and one with an open inspector is never killed. The default is 17,000 with
-   * `keepMatches` or `--shards`, and from edition 5 on for any built game or shard. Otherwise it is never.
+   * `keepMatches`, and for any built game or shard. Otherwise it is never.
    */
   readonly hangMs?: number
 }
@@ -253,14 +253,12 @@ export class HealthAndMetrics {
     const { host, maxConnections } = this.server
     const { leaseLeftMs, waitsFor, hasCalmOthers, authority } = figures ?? {}
     const { connections, held } = host.stats
-    const release = host.runner.recovery?.release
     const own = { ...tickHealthOf(host.runner), phase: this.phase, connections, maxConnections, held }
     return {
       ...own,
-      releaseFailure: release?.failure,
+      releaseFailure: host.runner.recovery?.release.failure,
       // On a shared port, this shard answers for its siblings, and their supervisor stops the rollout.
-      hasFallback:
-        release?.stopsRollouts && figures?.hasCalmOtherRelease === true && this.server.sharedPort === undefined,
+      hasFallback: figures?.hasCalmOtherRelease === true && this.server.sharedPort === undefined,
       hasCalmOthers,
       leaseLeftMs,
       waitsFor,

@@ -3,7 +3,6 @@
  * decide that, because it sees neither WebRTC nor unfinished work.
  */
 
-import { serverDefaults } from '@tickmesh/shared/internal'
 import type { Saves } from '../features/saves/saves.ts'
 import type { ClientParking } from '../host/client-parking.ts'
 import type { RoomHost } from '../host/room-host.ts'
@@ -12,7 +11,7 @@ import type { RoomHost } from '../host/room-host.ts'
 const PARK_AFTER_DELAYS = 3
 
 export interface IdleServer {
-  readonly host: Pick<RoomHost, 'stats' | 'runner' | 'bots' | 'games'>
+  readonly host: Pick<RoomHost, 'stats' | 'runner' | 'bots'>
   readonly parking?: ClientParking
   /** Whether the next server resumes the matches, so that a drain need not wait for them. */
   readonly keepsMatches?: boolean
@@ -27,9 +26,7 @@ export class IdleShutdownMonitor {
   constructor(server: IdleServer, afterMs: number) {
     this.#server = server
     this.#afterMs = afterMs
-    const { host, parking } = server
-    if (parking && host.games.all.every(({ game }) => serverDefaults(game).parksClients))
-      parking.afterMs ??= PARK_AFTER_DELAYS * afterMs
+    if (server.parking) server.parking.afterMs ??= PARK_AFTER_DELAYS * afterMs
   }
 
   /** Call this for each request and connection, except health checks and metrics. */

@@ -68,11 +68,11 @@ type RoomSetting = 'maxRooms' | 'maxRewindMs' | 'maxInputWaitMs' | 'roomIdleMs' 
 export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
   /**
    * When no client has done anything for this long, in ms, all are disconnected until their next input. 0 means never.
-   * From edition 4 on, the default is three times `ops.sleepAfterMs`.
+   * The default is three times `ops.sleepAfterMs`.
    */
   readonly parkAfterMs?: number
   /**
-   * The share of the container's or machine's memory above which new rooms are refused; 0.85 by default from edition 4.
+   * The share of the container's or machine's memory above which new rooms are refused; 0.85 by default.
    * At most 512 MB are kept free. 1 disables this. Error: TOO_MANY_CONNECTIONS.
    */
   readonly maxMemoryShare?: number

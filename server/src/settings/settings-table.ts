@@ -128,7 +128,7 @@ const rooms = {
   maxMemoryShare: setting(
     'max-memory-share',
     decimal(0.1, 1),
-    'memory threshold for new rooms, 0.85 from edition 4; 1 disables it',
+    'memory threshold for new rooms, 0.85 by default; 1 disables it',
   ),
   maxRooms: setting('max-rooms', wholeNumber(1, 1_000_000), 'maximum concurrent rooms', { usual: 1_000 }),
   roomIdleMs: setting('room-idle-ms', ms(86_400_000), 'how long a room without players is kept', { usual: 5_000 }),

@@ -57,7 +57,7 @@ export async function run(given: readonly string[]): Promise<number> {
       args.filter((arg) => arg !== SHARE),
       process.env,
     )
-    const options = await withKeptMatches(module, read)
+    const options = await withKeptMatches(read)
     host = options.host
     pageOptions = framedBy(module.page, options.frameAncestors)
     return share === undefined ? options : behindTunnel(options, options.cluster && '--cluster')

@@ -2,44 +2,34 @@
 import { join } from 'node:path'
 import { pinoLog, type ServeOptions } from '@tickmesh/server/authors'
 import { DEFAULT_JOURNAL_DIR, type InnerOptions } from '@tickmesh/server/internal'
-import { messageOf, serverDefaults } from '@tickmesh/shared/internal'
-import { type GameModule, gamesOf } from './game-module.ts'
+import { messageOf } from '@tickmesh/shared/internal'
 import { lockJournals } from './journal-lock.ts'
 
-/** A default of the whole server must not change a game of an earlier edition. */
-export function isServerDefault(module: GameModule, name: keyof ReturnType<typeof serverDefaults>): boolean {
-  return gamesOf(module).every(({ game }) => serverDefaults(game)[name] === true)
-}
-
 /** Returns the options to add, if any. `isOneMachine`: `cluster` is that of `--shards`, without other machines. */
-export function keepByDefault(
-  module: GameModule,
-  options: ServeOptions,
-  isOneMachine = false,
-): InnerOptions | undefined {
+export function keepByDefault(options: ServeOptions, isOneMachine = false): InnerOptions | undefined {
   const { keepMatches, matchesDir, cluster } = options
   // With --journal-dir, a stop runs other hooks.
   if (cluster?.standby?.journalDir !== undefined) return undefined
-  const kept = turnOnByDefault(module, options)
+  const kept = turnOnByDefault(options)
   if (cluster === undefined || isOneMachine) return kept
-  if (!isServerDefault(module, 'alwaysRecovers') || (kept === undefined && keepMatches !== true)) return undefined
+  if (kept === undefined && keepMatches !== true) return undefined
   // Shards may share the working directory, but each has its own data folder, which outlives its process.
   const dir = matchesDir ?? (cluster.dataDir && join(cluster.dataDir, 'journals'))
   if (dir) return { ...kept, matchesDir: dir }
   return kept ?? { matchesDir: DEFAULT_JOURNAL_DIR }
 }
 
-function turnOnByDefault(module: GameModule, options: ServeOptions): InnerOptions | undefined {
+function turnOnByDefault(options: ServeOptions): InnerOptions | undefined {
   const { keepMatches, agones, database, deployment } = options
-  if (keepMatches !== undefined || !isServerDefault(module, 'keepMatches')) return undefined
+  if (keepMatches !== undefined) return undefined
   // No process follows on a fleet's disk, and a match cannot resume without its saves.
   if (agones || database === 'memory') return undefined
   return { keepMatches: true, keepsOnDiskOnly: deployment === undefined }
 }
 
 /** For a process without a supervisor. A shard that has no folder to itself warns, and runs without journals. */
-export async function withKeptMatches(module: GameModule, given: ServeOptions): Promise<InnerOptions> {
-  const kept = keepByDefault(module, given)
+export async function withKeptMatches(given: ServeOptions): Promise<InnerOptions> {
+  const kept = keepByDefault(given)
   const options = { ...given, ...kept }
   // A single server locks its folder itself.
   if (kept === undefined || options.cluster === undefined) return options

@@ -20,12 +20,12 @@ export interface ShardRole {
   readonly usesAuthority: boolean
   /** Set under `tickmesh cluster --regions`. */
   readonly trial?: Trial | undefined
-  /** Whether the supervisor has opened the pipe of `ControlChannel`. One of an earlier release has not. */
-  readonly hasPipe?: boolean
+  /** True with `sharing`. Only the previous release reads this. */
+  readonly hasPipe: boolean
   /** Set if players come through the supervisor's port. `clusterPort` may be 0. */
-  readonly sharing?: { readonly clusterPort: number; readonly shards?: number } | undefined
+  readonly sharing?: { readonly clusterPort: number; readonly shards: number } | undefined
   /** The supervisor has replaced TICKMESH_CLUSTER_KEY by a key of its own. This was the value; null if there was none. */
-  readonly operatorKey?: string | null
+  readonly operatorKey: string | null
 }
 
 /** Sent four times per second, once the shard listens. */
@@ -41,19 +41,19 @@ export interface ShardHeartbeat {
   readonly knownMembers: number
   readonly players: number
   readonly drainMs: number
-  readonly keepsMatches?: boolean
-  readonly maySleep?: boolean
-  readonly limitsMemory?: boolean
+  readonly keepsMatches: boolean
+  readonly maySleep: boolean
+  readonly limitsMemory: boolean
   /** Grows while clients are active, if the shard parks inactive ones. */
-  readonly activeChecks?: number
+  readonly activeChecks: number
   /** Rooms that wait for a rollback. */
-  readonly held?: number
-  /** The game's version. Shards up to 0.7.0 omit it. */
-  readonly version?: string | undefined
-  /** How its rooms fare since the deploy. Games up to edition 4 omit it. */
-  readonly release?: ReleaseReport | undefined
-  /** How long the shard may be blocked from now on, or 0 for ever. Shards up to 0.6.0 omit it. */
-  readonly hangMs?: number
+  readonly held: number
+  /** The game's version. */
+  readonly version: string | undefined
+  /** How its rooms fare since the deploy. */
+  readonly release: ReleaseReport | undefined
+  /** How long the shard may be blocked from now on, or 0 for ever. */
+  readonly hangMs: number
 }
 
 /** For the live table. A shard with a port of its own sends it with each pulse. */
@@ -71,7 +71,7 @@ export interface ShardReport extends Pick<ShardHeartbeat, 'page' | 'address' | '
 export type ShardMessage = ShardHeartbeat | ShardReport | { readonly t: 'failed'; readonly problem: string }
 
 export type SupervisorMessage =
-  | { readonly t: 'drain'; readonly timeoutMs: number | undefined; readonly allStop?: boolean }
+  | { readonly t: 'drain'; readonly timeoutMs: number | undefined; readonly allStop: boolean }
   /** The process of the shard with this id has ended, so the others can take over its matches at once. */
   | { readonly t: 'ended'; readonly life: string }
   /** A client of some shard is active, so no shard parks its clients. */
@@ -89,9 +89,9 @@ export interface MachineSettings {
   readonly logLevel: LogLevel | undefined
   readonly journalDir: string | undefined
   /** With `--share`, the supervisor sends the page. */
-  readonly page?: PageOptions
+  readonly page: PageOptions
   /** Whether the shards belong to a cluster of several machines. */
-  readonly hasOtherMachines?: boolean
+  readonly hasOtherMachines: boolean
 }
 
 export interface AuthorityCalls {

@@ -10,10 +10,9 @@ import {
   type SharedPort,
 } from '@tickmesh/server/internal'
 import type { ProcessRpc } from '../processes/process-rpc.ts'
-import type { GameModule } from '../project/game-module.ts'
 import { startOptions } from '../project/load-built-game.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { isServerDefault, keepByDefault } from '../project/restart-persistence-default.ts'
+import { keepByDefault } from '../project/restart-persistence-default.ts'
 import { behindTunnel, SHARE } from '../share/share-by-tunnel.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
 import type { ShardCalls, ShardRole, SupervisorCalls, SupervisorMessage } from './ipc-messages.ts'
@@ -45,22 +44,23 @@ export function sharingOptions(own: ServeOptions, given: readonly string[], vari
   return { ...(given.includes(SHARE) ? behindTunnel(options, notForTunnels) : options), shardUrl }
 }
 
-/** Like a single server, shards keep no matches if their folder is read-only or in use. */
-export async function withEditionDefaults(
+/**
+ * Like a single server, shards keep no matches if their folder is read-only or in use. On one machine, the journals
+ * replace the standbys.
+ */
+export async function withSharedJournals(
   given: SharingOptions,
-  module: GameModule,
   supervisor: ProcessRpc<SupervisorCalls>,
 ): Promise<SharingOptions> {
   const isOneMachine = !joinsMachines(given)
-  const added = keepByDefault(module, given, isOneMachine)
+  const added = keepByDefault(given, isOneMachine)
   if (!isOneMachine && added === undefined) return given
   const kept = { ...given, ...added }
   const dir = kept.keepMatches === true ? journalDirOf(kept) : undefined
-  // The supervisor of an earlier release does not know this call.
-  const isLocked = dir && (await supervisor.ask('lockJournals', dir, ANSWER_MS).catch(() => undefined))
-  if (!isLocked) return isLocked === false ? { ...given, keepMatches: false } : given
+  if (dir === undefined) return given
+  if (!(await supervisor.ask('lockJournals', dir, ANSWER_MS))) return { ...given, keepMatches: false }
   const { cluster } = kept
-  if (cluster === undefined || !isOneMachine || !isServerDefault(module, 'failsOverByDisk')) return kept
+  if (cluster === undefined || !isOneMachine) return kept
   return { ...kept, cluster: { ...cluster, standby: { ...cluster.standby, holders: cluster.standby?.holders ?? 0 } } }
 }
 

@@ -15,7 +15,7 @@ const MIN_CRASHES = 2
 
 export class ReleaseTrial {
   /** False if the build is not new, or replaces a failing one. Nothing may delay or undo a rollback. */
-  readonly #replacesHealthy: boolean
+  readonly isNeeded: boolean
   readonly #fleet: Pick<Fleet, 'shards' | 'crashesOf' | 'until'>
   readonly #build: Build
   readonly #crashesBefore: number
@@ -30,17 +30,12 @@ export class ReleaseTrial {
     this.#build = build
     this.#crashesBefore = fleet.crashesOf(build)
     this.#formerPulses = former.flatMap(({ pulse }) => pulse ?? [])
-    this.#replacesHealthy = former.length > 0 && failedRoomsOf(former) === undefined
+    this.isNeeded = former.length > 0 && failedRoomsOf(former) === undefined
   }
 
   /** Call this when a new shard is ready. It may have crashed, and have no heartbeat, by the time of the verdict. */
   begin(): void {
     this.#pulse ??= this.#shards.find(({ pulse }) => pulse !== undefined)?.pulse
-  }
-
-  /** A game up to edition 4 does not report on its release, and is never watched. */
-  get isNeeded(): boolean {
-    return this.#replacesHealthy && this.#pulse?.release !== undefined
   }
 
   /** Whether matches move between the two builds as they are. */

@@ -65,8 +65,7 @@ function gameFolder(): string {
 /** The exit code is 1 if a shard may not have stored its matches. */
 async function stopShards({ supervisor, hasOtherMachines }: ShardedServer): Promise<number> {
   const played = supervisor.shards.find(({ pulse }) => pulse?.players)?.pulse
-  if (played !== undefined && played.keepsMatches !== true && !hasOtherMachines)
-    console.log(stoppingText(played.drainMs))
+  if (played !== undefined && !played.keepsMatches && !hasOtherMachines) console.log(stoppingText(played.drainMs))
   const keeping = supervisor.shards.filter(({ isGone, pulse }) => !isGone && pulse?.keepsMatches === true)
   await supervisor.stop()
   return keeping.some(({ state }) => state === 'dead') ? 1 : 0

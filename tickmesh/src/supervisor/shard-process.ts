@@ -61,7 +61,7 @@ export class ShardProcess {
   /** Why the shard could not start. */
   problem: string | undefined
   readonly #child: ChildProcess
-  readonly #control: ControlChannel
+  readonly #control: ControlChannel | ChildProcess
   readonly #ended: Promise<void>
   /** Connections that wait to be handed over. */
   readonly #unsent = new Set<Socket>()
@@ -95,7 +95,7 @@ export class ShardProcess {
     })
     this.#child = child
     const pipe = child.stdio?.[PIPE_FD]
-    this.#control = new ControlChannel(child, pipe instanceof Socket ? pipe : undefined, 'supervisor')
+    this.#control = pipe instanceof Socket ? new ControlChannel(pipe) : child
     this.calls = new ProcessRpc(this.#control, owner.calls, messageOf)
     for (const input of [child.stdout, child.stderr])
       if (input) createInterface({ input }).on('line', (line) => line !== '' && owner.said(line))
@@ -158,7 +158,8 @@ export class ShardProcess {
   tell(message: SupervisorMessage, socket?: Socket): void {
     if (this.#isGone || !this.#child.connected) return void socket?.destroy()
     // The shard reads connections and `trouble` from Node's channel.
-    if (message.t === 'ended' || message.t === 'drain' || message.t === 'active') return this.#control.send(message)
+    if (message.t === 'ended' || message.t === 'drain' || message.t === 'active')
+      return void this.#control.send(message, () => {})
     if (socket !== undefined) this.#unsent.add(socket)
     const handle = handleOf(socket)
     this.#child.send(message, socket, () => {

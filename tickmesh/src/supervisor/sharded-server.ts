@@ -117,10 +117,10 @@ export class ShardedServer {
   }
 
   #setUp(settings: MachineSettings): Promise<number> {
-    this.#pageOptions = settings.page ?? {}
+    this.#pageOptions = settings.page
     this.#open ??= { settings, port: this.#begin(settings) }
     const { port, host, hasTls } = this.#open.settings
-    if ((settings.hasOtherMachines === true) !== this.hasOtherMachines)
+    if (settings.hasOtherMachines !== this.hasOtherMachines)
       throw new ProjectError('--join or --authority was added or removed. Stop the server, and start it again.')
     if (settings.port === port && settings.host === host && settings.hasTls === hasTls) return this.#open.port
     throw new ProjectError('The port, the host or the use of TLS has changed. Stop the server, and start it again.')

@@ -1,5 +1,4 @@
 /** Decides how long a shard may send no pulse before the supervisor kills it. */
-import { DEFAULT_HANG_MS } from '@tickmesh/server/internal'
 import type { ShardHeartbeat } from './ipc-messages.ts'
 
 const STARTING_MS = 121_000
@@ -12,6 +11,6 @@ type Shard = { readonly pulse: Pick<ShardHeartbeat, 'hangMs'> | undefined }
 export function silenceLimitMs({ pulse }: Shard, all: readonly Shard[]): number {
   if (pulse === undefined) return STARTING_MS
   if (pulse.hangMs === 0) return Number.POSITIVE_INFINITY
-  const limits = all.map((shard) => (shard.pulse === undefined ? 0 : (shard.pulse.hangMs ?? DEFAULT_HANG_MS)))
+  const limits = all.map((shard) => shard.pulse?.hangMs ?? 0)
   return Math.min(...limits.filter((limitMs) => limitMs > 0)) - LEAD_MS
 }

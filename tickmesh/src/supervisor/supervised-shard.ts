@@ -1,5 +1,6 @@
 /** Runs `tickmesh start` as a shard that a supervisor has started: reports to it, obeys it, and ends with it. */
 
+import type { EventEmitter } from 'node:events'
 import { Socket } from 'node:net'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Authority, Log, Server, Variables } from '@tickmesh/server/authors'
@@ -22,7 +23,7 @@ import {
   type SupervisorCalls,
   type SupervisorMessage,
 } from './ipc-messages.ts'
-import { leadsToMachines, sharePort, sharingOptions, withEditionDefaults } from './port-sharing.ts'
+import { leadsToMachines, sharePort, sharingOptions, withSharedJournals } from './port-sharing.ts'
 
 const PULSE_MS = 250
 const AUTHORITY_MS = 2_000
@@ -37,7 +38,7 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
   // Some tools send the supervisor's signal to all its processes.
   process.on('SIGHUP', () => {})
   const own: ShardCalls = { metrics: async () => '' }
-  const control = new ControlChannel(process, role.hasPipe ? new Socket({ fd: PIPE_FD }) : undefined, 'shard')
+  const control = role.sharing === undefined ? process : new ControlChannel(new Socket({ fd: PIPE_FD }))
   const supervisor = new ProcessRpc<SupervisorCalls>(control, own, messageOf)
   let keepsMatches = false
   const supervisorKey = restoreOperatorKey(role)
@@ -50,7 +51,7 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
       role.sharing === undefined
         ? { log: warningsOnly(), ...startOptions(given, args, process.env) }
         : await sharePort(
-            await withEditionDefaults(sharingOptions(given, args, process.env), module, supervisor),
+            await withSharedJournals(sharingOptions(given, args, process.env), supervisor),
             page,
             role,
             supervisor,
@@ -82,7 +83,7 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
  * Returns the variable as the supervisor has set it.
  */
 function restoreOperatorKey({ sharing, operatorKey }: ShardRole): Variables {
-  if (sharing === undefined || operatorKey === undefined) return {}
+  if (sharing === undefined) return {}
   const { TICKMESH_CLUSTER_KEY } = process.env
   if (operatorKey === null) delete process.env.TICKMESH_CLUSTER_KEY
   else process.env.TICKMESH_CLUSTER_KEY = operatorKey
@@ -95,7 +96,7 @@ function delayed(rttMs: number, wrapLink = (link: Link) => link): (link: Link) =
   return (link) => wrapLink(impairLink(link, realTime, { out: direction(), in: direction() }))
 }
 
-function obey(server: Server, { build, sharing }: ShardRole, control: ControlChannel, keepsMatches: boolean): void {
+function obey(server: Server, { build, sharing }: ShardRole, control: EventEmitter, keepsMatches: boolean): void {
   const { cluster: shard, url, drainMs } = server
   if (shard === undefined) throw new Error('A supervised server needs the flag --cluster.')
   const page = pageUrl(url, build.page)
@@ -139,7 +140,7 @@ function obey(server: Server, { build, sharing }: ShardRole, control: ControlCha
   control.on('message', (message: SupervisorMessage) => {
     if (message.t === 'ended') shard.endProven(message.life)
     else if (message.t === 'active') server.parking?.postpone()
-    else if (message.t === 'drain' && message.allStop === true && keepsMatches) void server.close().then(exit)
+    else if (message.t === 'drain' && message.allStop && keepsMatches) void server.close().then(exit)
     else if (message.t === 'drain') void server.drain({ timeoutMs: message.timeoutMs ?? drainMs }).then(exit)
   })
 }

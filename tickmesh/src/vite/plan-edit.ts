@@ -1,6 +1,5 @@
 /** Decides what a saved edit does to the running matches and the open pages. */
 import { type GameModule, gamesOf } from '../project/game-module.ts'
-import { isServerDefault } from '../project/restart-persistence-default.ts'
 import { hasLevelUpgrade } from './describe-edit.ts'
 
 /** What has happened since the running server started. */
@@ -24,7 +23,7 @@ const ANEW = 'The game has changed: starting its server anew.'
 
 export function keepsMatches(module: GameModule): boolean {
   const { keepMatches, cluster } = module.options
-  return isServerDefault(module, 'editsKeepMatches') && keepMatches !== false && cluster === undefined
+  return keepMatches !== false && cluster === undefined
 }
 
 export function planEdit(old: GameModule | undefined, next: GameModule, edit: Edit): EditPlan {

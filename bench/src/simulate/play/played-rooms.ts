@@ -153,7 +153,7 @@ export class PlayedRooms {
     const trouble = this.#around.play().diskTrouble
     const disk = new SimDisk(files, { timer, trouble, entropy, beforeWrite, isAlive: () => !this.#isGone }).calls
     const { keepMatches } = this.#around
-    const options = { journalDir: self.name, keepMatches, isOneMachine: isShared, disk, timer, log }
+    const options = { journalDir: self.name, keepMatches, isOneMachine: isShared, returnMs: 0, disk, timer, log }
     const journals = new ShardJournals(options, this.host as RoomHost, note, !isShared)
     const { store } = journals
     // A shared disk replaces the standbys, so it gets their stricter checks.

@@ -26,6 +26,6 @@ export function recordEpoch(store: JournalStore, { id, epoch, stream }: StartedR
   if (stream.room?.match.tick === 0 || !(hasOlderFile || store.syncsAll === true)) return false
   const journal = { keyframe: stream.keyframe('for-restart'), records: [] }
   if (store.receive?.({ id, epoch, journal }) === true) return true
-  if (store.syncsAll === true && stream.room !== undefined) store.files?.adoptFromSibling(id)
+  if (store.syncsAll === true) store.files?.adoptFromSibling(id)
   return false
 }

@@ -46,7 +46,6 @@ export class DeployTracker {
     const { code, deployedMs } = this.recorded
     // This clock may be behind the one that has recorded the deploy.
     if (deployedMs !== undefined && Math.abs(wallMs - deployedMs) < ROLLBACK_MS) return 'new'
-    if (code !== undefined) return 'old'
-    return this.#hasArrivals && uptimeMs < ROLLBACK_MS ? 'maybe-new' : 'maybe-old'
+    return code === undefined && this.#hasArrivals && uptimeMs < ROLLBACK_MS ? 'maybe-new' : 'old'
   }
 }

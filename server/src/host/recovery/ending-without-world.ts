@@ -67,6 +67,6 @@ export function endWithoutWorld(unread: UnreadCopy, options: EndingOptions) {
 function savedTickOf(copy: Rows): number | undefined {
   const [run] = copy.rowsOf(RUN)
   if (run === undefined) return undefined
-  // Releases up to 0.7.0 do not note it, and have let an ended match's effects out already.
+  // Copies of releases up to 0.7.0 lack it. Those releases have let an ended match's effects out already.
   return run.savedTick ?? (hasEnded(copy) ? (run.acceptedTick ?? Number.POSITIVE_INFINITY) : -1)
 }

@@ -7,8 +7,8 @@
  *
  * A retry that leaves out the culprit does not count as a failure, unless drop-policy.ts calls it futile.
  */
-import { decideWithoutRetries } from './older-editions/without-retries.ts'
 import {
+  type Crash,
   type Decision,
   ending,
   type Facts,
@@ -24,9 +24,12 @@ export const RECOVERED_SECONDS = 10
 
 type Event<Name> = Extract<RecoveryEvent, { readonly name: Name }>
 
+/** Whether the match's copy must not even be read. The match then ends from that copy, without any hook. */
+export function isRefused({ kind }: Crash): boolean {
+  return kind === 'blamed-again'
+}
+
 export function decide(state: RecoveryState, event: RecoveryEvent, facts: Facts): Decision {
-  const older = facts.afterThrow === 'resume' ? undefined : decideWithoutRetries(state, event, facts)
-  if (older !== undefined) return older
   const unchanged = { state, action: 'none' } as const
   switch (event.name) {
     case 'arrived':
@@ -51,9 +54,7 @@ export function decide(state: RecoveryState, event: RecoveryEvent, facts: Facts)
 function arrived({ crash }: Event<'arrived'>, facts: Facts): Decision {
   const isNewRelease = facts.release === 'new'
   // A crash outside the rooms is no reason to stop them while a rollback may come.
-  if (crash === undefined || (crash === 'loop' && isNewRelease))
-    return { state: { name: 'running', resumedTick: facts.tick }, action: 'none' }
-  if (crash === 'blamed-again') return { state: OVER, action: 'refuse' }
+  if (crash === undefined || (crash === 'loop' && isNewRelease)) return { state: { name: 'running' }, action: 'none' }
   // `onRestore` may be what has taken the process down.
   const mayRestore = crash === 'loop'
   return {

@@ -1,5 +1,4 @@
 /** The states and events of recovery-machine.ts. */
-import type { ServerDefaults } from '@tickmesh/shared/internal'
 
 /** How long a deploy counts as new, and how long a room is suspended. Its clients give up soon after. */
 export const ROLLBACK_MS = 180_000
@@ -9,13 +8,12 @@ export const EDIT_MS = 86_400_000
 export type RecoveryState =
   /** A copy that has not resumed yet. */
   | { readonly name: 'stored' }
-  /** `resumedTick` is set if the match has come from another process. */
-  | { readonly name: 'running'; readonly resumedTick?: number }
+  | { readonly name: 'running' }
   /** It has thrown, and runs again from its last good tick. `failures` counts the throws for which nothing was dropped. */
   | { readonly name: 'retrying'; readonly failures: number; readonly failedTick: number }
   /**
    * It is suspended: it waits at its last good tick for a rollback, and runs no code of the game. Its clients keep
-   * reconnecting. `held` is the released name, which the console, logs and metrics show. If it `mayResume`, it
+   * reconnecting. The console, logs and metrics call this state `held`. If it `mayResume`, it
    * could run without its culprit, and does so if no rollback comes.
    */
   | { readonly name: 'held'; readonly untilMs: number; readonly mayRestore: boolean; readonly mayResume?: true }
@@ -54,22 +52,19 @@ export type RecoveryEvent =
 
 /**
  * - `new`: this code was deployed within `ROLLBACK_MS`.
- * - `old`: it was not.
  * - `maybe-new`: the game is not built, so its code is unknown, but the process has started within that time.
- * - `maybe-old`: the same, in an older process.
+ * - `old`: nothing points to such a deploy.
  * - `edited`: the author works on it under `tickmesh dev`, so the next save may fix it.
  */
-export type Release = 'new' | 'old' | 'maybe-new' | 'maybe-old' | 'edited'
+export type Release = 'new' | 'maybe-new' | 'old' | 'edited'
 
-export interface Facts extends Pick<ServerDefaults, 'afterThrow'> {
+export interface Facts {
   readonly nowMs: number
   readonly tick: number
   readonly tickRate: number
   readonly release: Release
   /** Whether the match is still on, and has people whose clients wait for the next server. */
   readonly maySuspend: boolean
-  /** Whether the room has saved fields or a persistent world. Closing it after a throw would undo answered ticks. */
-  readonly savesFromWorld?: boolean | undefined
 }
 
 export interface Decision {
@@ -78,9 +73,8 @@ export interface Decision {
    * - `enter`: the room takes the new state as it is.
    * - `rewind`: a new room takes it, from the last good tick.
    * - `close`: the room closes as the throw has left it. If it `savesFromWorld`, it goes back to its last save.
-   * - `refuse`: the match ends from its copy, without any hook.
    */
-  readonly action: 'none' | 'enter' | 'rewind' | 'close' | 'refuse'
+  readonly action: 'none' | 'enter' | 'rewind' | 'close'
 }
 
 export const OVER: RecoveryState = { name: 'over' }

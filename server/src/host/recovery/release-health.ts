@@ -31,8 +31,6 @@ export function releaseFailureOf(tally: ReleaseTally): string | undefined {
 export class ReleaseHealth {
   /** Whether the cluster still has shards with other code, so that a rollout is under way. */
   isRollingOut = (): boolean => false
-  /** Up to edition 4, a failure is only reported. */
-  readonly stopsRollouts: boolean
   readonly #countHealthy: () => number
   readonly #nowMs: () => number
   /** The ids of the rooms that have failed. A room that fails in several matches counts once. */
@@ -40,10 +38,9 @@ export class ReleaseHealth {
   #hasStarted = false
   #lastFailureMs = 0
 
-  constructor(countHealthy: () => number, nowMs: () => number, stopsRollouts: boolean) {
+  constructor(countHealthy: () => number, nowMs: () => number) {
     this.#countHealthy = countHealthy
     this.#nowMs = nowMs
-    this.stopsRollouts = stopsRollouts
   }
 
   /** Returns whether the release is failing because of this room, and was not before. */
@@ -76,10 +73,5 @@ export class ReleaseHealth {
   /** Why the release counts as failing, in words. Undefined if it does not. */
   get failure(): string | undefined {
     return this.#failed.match.size + this.#failed.start.size === 0 ? undefined : releaseFailureOf(this.tally)
-  }
-
-  /** Whether new rooms and players should go to other shards. */
-  get isAvoided(): boolean {
-    return this.stopsRollouts && this.failure !== undefined
   }
 }

@@ -5,7 +5,7 @@
  */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import { type CompiledGame, type HelloMessage, serverDefaults } from '@tickmesh/shared/internal'
+import type { HelloMessage } from '@tickmesh/shared/internal'
 import type { Saves } from '../../features/saves/saves.ts'
 import type { ServerRoom } from '../../features/server-room.ts'
 import { errorOf, failureLine } from '../../log/game-error-log-line.ts'
@@ -35,7 +35,6 @@ import {
   type Crash,
   type Decision,
   type DropVerdict,
-  type Facts,
   type RecoveryEvent,
   type RecoveryState,
   ROLLBACK_MS,
@@ -119,7 +118,6 @@ export class RoomRecovery {
     this.release = new ReleaseHealth(
       () => [...host.rooms.values()].filter(isHealthy).length,
       () => options.timer.nowMs(),
-      host.games.all.every(({ game }) => serverDefaults(game).alwaysRecovers),
     )
   }
 
@@ -156,12 +154,6 @@ export class RoomRecovery {
 
   get effectKeys(): KeyedSideEffectQueues {
     return this.#host.effectKeys
-  }
-
-  /** Whether a copy must not even be read after this crash. */
-  refuses(copy: Keyframe | RoomReplica, { kind }: Crash): boolean {
-    const { game } = copy instanceof RoomReplica ? copy : this.#host.games.ofCopy(copy)
-    return decide(STORED, { name: 'arrived', crash: kind }, this.#factsOf(game, 0, false)).action === 'refuse'
   }
 
   /** Call this when a room has been restored from another process's copy. */
@@ -212,7 +204,7 @@ export class RoomRecovery {
   joinSettled(room: ServerRoom, hasThrown: boolean): void {
     if (hasThrown && this.#isReleaseNew) this.#countFailure(room.id, 'start')
     // A room from another process says nothing about `onCreate`.
-    if (!hasThrown && this.stateOf(room) === RUNNING) this.release.started()
+    if (!hasThrown && !this.#states.has(room)) this.release.started()
   }
 
   #endedByError(room: ServerRoom): void {
@@ -260,7 +252,7 @@ export class RoomRecovery {
   #planDrop({ id, match, seats, parts }: ServerRoom, error: unknown): { drop: Drop; verdict: DropVerdict } | undefined {
     const { isEdited, development, timer } = this.#options
     // While the author develops or tests, a bug must not go unnoticed.
-    if (!serverDefaults(match.game).dropsCulprits || isEdited === true || development === true) return undefined
+    if (isEdited === true || development === true) return undefined
     const culprit = parts.culprits.find()
     if (culprit === undefined) return undefined
     const { drops } = parts.culprits
@@ -370,16 +362,9 @@ export class RoomRecovery {
   #decide(room: ServerRoom, event: RecoveryEvent, state = this.stateOf(room)): Decision {
     const { match, closePolicy, forRules } = room
     const maySuspend = hasPeople(room) && this.#options.restartMs !== undefined && !closePolicy.endsAtOnce
-    const facts = this.#factsOf(match.game, forRules.tick, maySuspend)
-    return decide(state, event, { ...facts, savesFromWorld: room.saves?.savesFromWorld })
-  }
-
-  #factsOf(game: CompiledGame, tick: number, maySuspend: boolean): Facts {
-    const { tickRate } = game
-    const { afterThrow } = serverDefaults(game)
     const nowMs = this.#options.timer.nowMs()
     const release = this.#options.isEdited ? 'edited' : this.deploys.release(this.#wallMs, nowMs - this.#startedMs)
-    return { afterThrow, nowMs, tick, tickRate, release, maySuspend }
+    return decide(state, event, { nowMs, tick: forRules.tick, tickRate: match.game.tickRate, release, maySuspend })
   }
 
   get #wallMs(): number {

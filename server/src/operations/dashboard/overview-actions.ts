@@ -56,8 +56,7 @@ function figuresHere({ host, database, health }: ActionContext) {
 
 export function overviewOf(answers: readonly ShardAnswer<Figures>[], outbox?: OutboxTotals) {
   const all = answers.flatMap(({ shard, result }) => (result === undefined ? [] : [{ shard, ...result }]))
-  // Shards of an older release lack some counts.
-  const sum = (name: keyof Figures['counts']) => all.reduce((total, { counts }) => total + (counts[name] ?? 0), 0)
+  const sum = (name: keyof Figures['counts']) => all.reduce((total, { counts }) => total + counts[name], 0)
   const [lateInputs, errors, failing] = [sum('lateInputs'), sum('errors'), sum('failing')]
   const faults = all.flatMap(({ shard, faults }) => faults.map((fault) => (shard ? `${shard}: ${fault}` : fault)))
   const doubts = [

@@ -59,7 +59,7 @@ function settings(plan: Plan, own: Readonly<Record<string, string>>, maxSeconds 
 
 /** If the host puts the server to sleep, the server has no delay of its own from which to derive this one. */
 function parking({ sleeps, project }: Plan): Record<string, string> {
-  const isDefault = sleeps && project.parksByDefault === true && project.options.parkAfterMs === undefined
+  const isDefault = sleeps && project.options.parkAfterMs === undefined
   return isDefault ? { TICKMESH_PARK_AFTER_MS: `${PARK_AFTER_MS}` } : {}
 }
 

@@ -131,9 +131,9 @@ export function withoutVolume(plan: Plan): Plan {
   return { ...plan, keepsMatches: false, variables: { ...draining(plan.project), ...variables } }
 }
 
-/** The edition's default would replace the drain, and store the matches where no volume may keep them. */
-function draining({ keepsByDefault, options }: Project): Plan['variables'] {
-  return keepsByDefault === true && options.keepMatches === undefined ? { TICKMESH_KEEP_MATCHES: 'false' } : {}
+/** The default would replace the drain, and store the matches where no volume may keep them. */
+function draining({ options }: Project): Plan['variables'] {
+  return options.keepMatches === undefined ? { TICKMESH_KEEP_MATCHES: 'false' } : {}
 }
 
 export function readName(given: string | undefined, { packageFile }: Project): string {

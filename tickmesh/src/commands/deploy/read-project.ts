@@ -7,7 +7,6 @@ import { findGameFile } from '../../project/game-module.ts'
 import { type OwnClient, ownClient } from '../../project/own-client.ts'
 import { type PackageFile, readPackageFile } from '../../project/package-file.ts'
 import { ProjectError } from '../../project/project-error.ts'
-import { isServerDefault } from '../../project/restart-persistence-default.ts'
 import { configBesideScript } from '../../project/vite-config-file.ts'
 import { whyOneProcess } from '../../supervisor/shard-count.ts'
 import { envFilesOf } from '../../vite/env-and-settings.ts'
@@ -39,10 +38,6 @@ export interface Project {
   readonly settings: AuthorSettings
   /** The option `database` of the game's code. */
   readonly ownDatabase?: string | undefined
-  /** The game's edition turns `keepMatches` on. */
-  readonly keepsByDefault?: boolean
-  /** The game's edition parks inactive clients on a server that may sleep. */
-  readonly parksByDefault?: boolean
   readonly whyOneProcess?: string | undefined
 }
 
@@ -89,8 +84,6 @@ export async function readProject(image?: Image): Promise<Project> {
     publicValues,
     settings,
     ownDatabase: game.options.database,
-    keepsByDefault: isServerDefault(game, 'keepMatches'),
-    parksByDefault: isServerDefault(game, 'parksClients'),
     whyOneProcess: whyOneProcess(game, options),
   }
 }

@@ -1,26 +1,17 @@
 /**
- * Releases up to 0.6.0 ignore `.ended` files. So that a rollback finishes such a match, a stop lends it its room's journal
- * name, if that is free. An empty file marks the loan, and a later release undoes it before it reads the folder.
+ * Reads a folder of 0.7.0 or 0.8.0. Their stop gave an `.ended` file its room's journal name, so that a rollback to 0.6.0
+ * could finish the match. An empty file marks the loan.
  */
 
 import { join } from 'node:path'
-import { ASIDE, ENDED_LEVEL, ENDING, LENT, LEVEL } from '../file-names.ts'
-import type { Disk } from '../file-system.ts'
-import { endedName } from '../owner-epoch.ts'
-import { readRestartFile } from '../restart-file.ts'
+import { ASIDE, ENDED_LEVEL, ENDING } from './file-names.ts'
+import type { Disk } from './file-system.ts'
+import { endedName } from './owner-epoch.ts'
+import { readRestartFile } from './restart-file.ts'
 
 const MARKER = /^((.+)\.\d+-\d+-\d+\.ended)-lent$/
 
-/** `base` is the room's path without an ending. If the disk fails, the file waits for a later release. */
-export async function lendJournal(disk: Disk, path: string, base: string): Promise<void> {
-  await disk.writeFile(path + LENT, new Uint8Array(0), { mode: 0o600 })
-  if (disk.existsSync(base + ENDING)) return
-  const level = bytesOf(disk, path + ENDED_LEVEL)
-  if (level !== undefined) await disk.writeFile(base + LEVEL, level, { mode: 0o600 })
-  await disk.rename(path, base + ENDING)
-}
-
-/** Also takes back a journal that an older release has refused. */
+/** Undoes the loans, also of a journal that 0.6.0 has refused and set aside since. */
 export function reclaimJournals(disk: Disk, dir: string): void {
   for (const marker of disk.readdirSync(dir)) {
     const [, name, id] = MARKER.exec(marker) ?? []

@@ -1,18 +1,13 @@
 /** Takes back the ended matches that a release up to 0.6.0 has set aside, because it would have repeated their `onDispose`. */
 
 import { join } from 'node:path'
-import { CLOSING } from '../../room/lifecycle/closing-state.ts'
-import { ASIDE, ENDED_LEVEL, ENDING, FINISHED, LEVEL } from '../file-names.ts'
-import type { Disk } from '../file-system.ts'
-import type { StoppedRoom } from '../journal-store.ts'
-import { moveJournal } from '../move-journal.ts'
-import { endedName } from '../owner-epoch.ts'
-import { readRestartFile } from '../restart-file.ts'
-import { replicaStatesOf } from '../resume-journal.ts'
-
-export function isRefusedByOlderReleases({ journal }: Pick<StoppedRoom, 'journal'>): boolean {
-  return replicaStatesOf(journal).rowsOf(CLOSING)[0]?.barsOlderReleases === true
-}
+import { CLOSING } from '../room/lifecycle/closing-state.ts'
+import { ASIDE, ENDED_LEVEL, ENDING, FINISHED, LEVEL } from './file-names.ts'
+import type { Disk } from './file-system.ts'
+import { moveJournal } from './move-journal.ts'
+import { endedName } from './owner-epoch.ts'
+import { readRestartFile } from './restart-file.ts'
+import { replicaStatesOf } from './resume-journal.ts'
 
 /** Returns the file's new name, if it is such a match. */
 export function takeBackRefusedEnd(disk: Disk, dir: string, id: string): string | undefined {
@@ -20,7 +15,8 @@ export function takeBackRefusedEnd(disk: Disk, dir: string, id: string): string 
   const read = (from: string) => (disk.existsSync(from) ? new Uint8Array(disk.readFileSync(from)) : undefined)
   const [bytes, level] = [read(path), read(levelPath)]
   const file = bytes && readRestartFile(bytes, level)
-  if (file === undefined || !isRefusedByOlderReleases(file)) return undefined
+  if (file === undefined || replicaStatesOf(file.journal).rowsOf(CLOSING)[0]?.barsOlderReleases !== true)
+    return undefined
   const name = endedName(id, file.epoch)
   if (new TextDecoder().decode(read(join(dir, id + FINISHED))) === name) return undefined
   const to = join(dir, name)
