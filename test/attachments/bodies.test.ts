@@ -86,7 +86,7 @@ describe.each([20, 200])('at a round trip of %i ms', { meta: rotating(2) }, (rtt
 })
 
 /** A porter runs with a pot on a long pole. Returns how far the pot trails on its screen, and how far from there a shot finds it. */
-async function shootAtPot(revision: number) {
+async function shootAtPot() {
   const joints = [{ kind: 'fixed', to: 'held', at: { x: 0, y: -4 }, atOther: { x: 0, y: 4 } }]
   let judged = Number.NaN
   const game = defineGame({
@@ -105,7 +105,7 @@ async function shootAtPot(revision: number) {
     },
   })
   const onCreate = (room) => {
-    room.spawn('pot', { y: 8 }).world.physicsRevision = revision
+    room.spawn('pot', { y: 8 })
   }
   const onJoin = (room, { seat }) => {
     room.world.pot.at(0).held = room.spawn('porter', { owner: seat }).id
@@ -124,13 +124,7 @@ async function shootAtPot(revision: number) {
 }
 
 it('a joined body is drawn and judged in the present of its holder', async () => {
-  const { trail, error } = await shootAtPot(4)
+  const { trail, error } = await shootAtPot()
   expect(Math.abs(trail)).toBeLessThan(0.05)
-  expect(error).toBeLessThan(0.2)
-})
-
-it('in the room of an earlier release, a joined body is drawn and judged in the past, as by that release', async () => {
-  const { trail, error } = await shootAtPot(3)
-  expect(trail).toBeGreaterThan(0.5)
   expect(error).toBeLessThan(0.2)
 })

@@ -214,8 +214,8 @@ it.each(Object.keys(WAYS))('children stay on their parents after: %s', { tags: [
   expect([child.on, child.x - parent.x]).toEqual([parent.id, 2])
 })
 
-it.each([2, 3])('in edition %i, a recording of grabs, rides, shots and a teleport replays', async (edition) => {
-  const game = kitchenGame({ edition })
+it('a recording of grabs, rides, shots and a teleport replays', async () => {
+  const game = kitchenGame()
   const onJoin = (room, { seat }) => void room.spawn('cook', { owner: seat })
   const onCreate = (room) => void [room.spawn('pot'), room.spawn('van')]
   const match = testMatch(game, { onCreate, onJoin }, { record: true, network: { rttMs: 100 } })

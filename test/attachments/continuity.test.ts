@@ -19,8 +19,8 @@ const actions = fc.array(
 )
 const TOUR = (['wind', 'leap', 'drop', 'drop', 'jump'] as const).map((act) => ({ act, side: 1 as const, ms: 700 }))
 
-async function expectNoJump(mode, acts, rttMs: number, edition: number): Promise<void> {
-  const { lab, room, move, hopper, screens, truth } = await playLifts(liftsGame(mode, { edition }), rttMs)
+async function expectNoJump(mode, acts, rttMs: number): Promise<void> {
+  const { lab, room, move, hopper, screens, truth } = await playLifts(liftsGame(mode), rttMs)
   const hero = room.world.hero.ownedBy(1)
   for (const { act, side, ms } of acts) {
     if (act === 'walk') move.x = side
@@ -46,41 +46,27 @@ async function expectNoJump(mode, acts, rttMs: number, edition: number): Promise
   }
 }
 
-/** Every mode runs in the newest edition at each commit. Each of these runs with one of the modes. */
-const [edition2, edition3, searches] = [rotating(5), rotating(5), rotating(5)]
+const searches = rotating(5)
 
 describe.each(Object.keys(MODES))('with the prediction of %s', (mode) => {
-  for (const [edition, options] of [
-    [4, LONG],
-    [3, { ...LONG, meta: edition3 }],
-    [2, { ...LONG, meta: edition2 }],
-  ])
-    it(`boarding, jumping, leaving and corrections make a hero jump on no screen, in edition ${edition}`, options, () =>
-      expectNoJump(mode, TOUR, 100, edition),
-    )
+  it('boarding, jumping, leaving and corrections make a hero jump on no screen', LONG, () =>
+    expectNoJump(mode, TOUR, 100),
+  )
 
   it('no other sequence of them does', { ...LONG, meta: searches }, async () => {
-    const property = fc.asyncProperty(
-      actions,
-      fc.constantFrom(100, 160, 40),
-      fc.constantFrom(4, 3, 2),
-      (acts, rttMs, edition) => expectNoJump(mode, acts, rttMs, edition),
+    const property = fc.asyncProperty(actions, fc.constantFrom(100, 160, 40), (acts, rttMs) =>
+      expectNoJump(mode, acts, rttMs),
     )
     await fc.assert(property, { numRuns: searchRounds(1, 9, 300), endOnFailure: true })
   })
 })
 
-describe.each([
-  ['lifts', 4],
-  ['own', 4],
-  ['lifts', 3],
-  ['own', 3],
-])('on an obstacle course with %s predicted, in edition %i', { meta: rotating(2) }, (mode, edition) => {
+describe.each(['lifts', 'own'])('on an obstacle course with %s predicted', (mode) => {
   it('a runner who leaps off any platform lands on the ground, without a skid, and is hit as drawn', LONG, async () => {
     const tenths = (max) => fc.integer({ min: -max, max }).map((value) => value / 10)
     const courses = fc.record({ spin: tenths(15), climb: tenths(20), rttMs: fc.constantFrom(100, 40, 160) })
     const property = fc.asyncProperty(courses, async (course) => {
-      const { lab, run, runner, rival, screens, judged } = await playCourse(mode, { edition, ...course })
+      const { lab, run, runner, rival, screens, judged } = await playCourse(mode, course)
       const drawn = []
       run(1)
       runner.press('jump')
@@ -107,7 +93,7 @@ describe.each([
   })
 
   it('a runner boards a fast disc without a lurch', LONG, async () => {
-    const { lab, run, screens } = await playCourse(mode, { edition, spin: 1.5, from: RADIUS + 1 })
+    const { lab, run, screens } = await playCourse(mode, { spin: 1.5, from: RADIUS + 1 })
     run(-1)
     await lab.run(1_000)
     const onServer = Math.hypot(RUN_STEP, (1.5 * RADIUS) / 60)
@@ -118,7 +104,7 @@ describe.each([
     ['inwards', RADIUS - 0.5, -1],
     ['outwards, as if to leave,', 0.5, 1],
   ])('a runner who jumps %s on a rising lift lands on its top', LONG, async (_, from, sign) => {
-    const { lab, run, runner, screens } = await playCourse(mode, { edition, climb: 2, from })
+    const { lab, run, runner, screens } = await playCourse(mode, { climb: 2, from })
     run(sign)
     runner.press('jump')
     await lab.run(500)
@@ -181,7 +167,7 @@ it.each([
 })
 
 it.each([
-  ['in edition 2', { edition: 2 }],
+  ['with fixed positions', {}],
   ['with float positions', { place: float32() }],
 ])('%s, a hero slides off its lift and onto it', LONG, async (_, options) => {
   const { lab, hopper, screens } = await playLifts(liftsGame('lifts', options), 100)
@@ -194,7 +180,7 @@ it.each([
 })
 
 it('a correction slides a hero along its lift, and a teleport does not', async () => {
-  const { lab, room, screens } = await playLifts(liftsGame('own', { edition: 2 }), 100)
+  const { lab, room, screens } = await playLifts(liftsGame('own'), 100)
   const hero = room.world.hero.ownedBy(1)
   const longestStep = async () => {
     hero.x += 100

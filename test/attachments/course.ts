@@ -1,17 +1,16 @@
 /** A runner, and one round platform on flat ground that may spin, rise or sink. Units are metres. */
-import { angle, defineGame, fixed, hypot, NO_ENTITY, parentRef, press, stick, watchable } from 'tickmesh'
+import { angle, defineGame, fixed, groundedFlag, hypot, NO_ENTITY, parentRef, press, stick, watchable } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
-import { groundedIn, MODES } from './lifts.ts'
+import { MODES } from './lifts.ts'
 
 const number = fixed(-100, 100, 1 / 1024)
 const place = { x: number, y: number, z: number, vy: number }
 export const RADIUS = 5
 export const RUN_STEP = 5 / 60
 
-const courseGame = (mode, edition, spin, onShot) =>
+const courseGame = (mode, spin, onShot) =>
   defineGame({
     id: 'course',
-    edition,
     up: 'y',
     predict: MODES[mode],
     watch: watchable(),
@@ -19,14 +18,14 @@ const courseGame = (mode, edition, spin, onShot) =>
     entities: {
       lift: {
         fields: { ...place, yaw: angle(16) },
-        ...(edition >= 4 && { platformRadius: RADIUS }),
+        platformRadius: RADIUS,
         motion(lift, _held, dt) {
           lift.yaw += spin * dt
           lift.y += lift.vy * dt
         },
       },
       hero: {
-        fields: { ...place, grounded: groundedIn(edition), on: parentRef({ turns: true }) },
+        fields: { ...place, grounded: groundedFlag(), on: parentRef({ turns: true }) },
         step(hero, { move, jump, shoot }, ctx) {
           if (shoot && !ctx.predicting) onShot({ ...ctx.seenBy(hero).world.hero.ownedBy(1) })
           hero.vy = jump && hero.grounded ? 8 : hero.vy - 24 * ctx.dt
@@ -41,7 +40,7 @@ const courseGame = (mode, edition, spin, onShot) =>
   })
 
 /** The runner starts `from` the middle. `run(1)` heads outwards, and `run(-1)` inwards. `judged` has the rival's shots. */
-export async function playCourse(mode: string, { edition = 4, spin = 0, climb = 0, from = RADIUS - 0.5, rttMs = 100 }) {
+export async function playCourse(mode: string, { spin = 0, climb = 0, from = RADIUS - 0.5, rttMs = 100 }) {
   const rooms = []
   const judged = []
   const y = Math.max(0, -3 * climb)
@@ -52,7 +51,7 @@ export async function playCourse(mode: string, { edition = 4, spin = 0, climb = 
     },
     onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat, x: seat === 1 ? from : 50 }),
   }
-  const lab = new Lab({ game: courseGame(mode, edition, spin, (seen) => judged.push(seen)), rules, seed: 1 })
+  const lab = new Lab({ game: courseGame(mode, spin, (seen) => judged.push(seen)), rules, seed: 1 })
   const move = { x: 0, y: 0 }
   const join = (options = {}) => lab.join({ path: { rttMs }, displayHz: 60, ...options })
   const clients = { runner: await join({ sample: () => ({ move }) }), rival: await join(), killCam: await join() }

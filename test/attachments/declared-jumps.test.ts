@@ -20,10 +20,9 @@ const LONG = { tags: ['long'] }
 const place = fixed(-4000, 4000, 1 / 256)
 
 /** The carrier moves right by 3 in a tick. Once the flyer is let go, it moves left by 1. */
-const gameOf = ({ edition = 4, flag = { stands: groundedFlag() }, fields = {}, ...carrier }, onShot = (_x) => {}) =>
+const gameOf = ({ flag = { stands: groundedFlag() }, fields = {}, ...carrier }, onShot = (_x) => {}) =>
   defineGame({
     id: 'throws',
-    edition,
     input: { shoot: press() },
     entities: {
       carrier: {
@@ -82,8 +81,6 @@ it.each([
   ['within the platformRadius', { platformRadius: 400 }],
   ['within the radius in a field', size(400)],
   ['that has a plain field `grounded`', { fields: { grounded: bool() } }],
-  ['within the platformRadius, in edition 3', { edition: 3, platformRadius: 400 }],
-  ['by the name `grounded`, in edition 3', { edition: 3, platformRadius: 400, flag: { grounded: bool() } }],
 ])('a jump stays relative to its parent: %s', LONG, async (_, setup) => {
   expect(Math.min(...(await shiftsInFlight(setup)))).toBeGreaterThan(20)
 })
@@ -93,9 +90,6 @@ it.each([
   ['beyond the radius in a field', size(50)],
   ['beyond a radius of 0 in a float32', { platformRadius: 'size', fields: { size: float32() } }],
   ['without a groundedFlag', { flag: { grounded: bool() } }],
-  ['if it heads away, in edition 3', { edition: 3 }],
-  ['from a fighter, in edition 3', { edition: 3, platformRadius: 400, fields: { grounded: bool() } }],
-  ['in edition 2', { edition: 2 }],
 ])('a jump follows its own path: %s', LONG, async (_, setup) => {
   expect(Math.max(...(await shiftsInFlight(setup)))).toBeLessThan(2)
 })
@@ -112,18 +106,17 @@ it.each([
   expect(() => gameOf(setup)).toThrow(text)
 })
 
-it('declaring the flag changes no schema, and the fingerprint only if it changes which types are characters', () => {
-  const games = (edition) => [bool(), groundedFlag()].map((grounded) => gameOf({ edition, flag: { grounded } }))
-  expect(new Set(games(4).map(({ schemaHash }) => schemaHash)).size).toBe(1)
-  expect([3, 4].map((edition) => new Set(games(edition).map(codeFingerprint)).size)).toEqual([1, 2])
+it('declaring the flag changes the fingerprint, but not the schema', () => {
+  const games = [bool(), groundedFlag()].map((grounded) => gameOf({ flag: { grounded } }))
+  expect(new Set(games.map(({ schemaHash }) => schemaHash)).size).toBe(1)
+  expect(new Set(games.map(codeFingerprint)).size).toBe(2)
 })
 
 it.each([
-  [4, bool, ['entities.flyer.fields.grounded']],
-  [4, groundedFlag, []],
-  [3, bool, []],
-])('in edition %i, the check names `grounded: %o` only if it is ignored', LONG, async (edition, field, places) => {
-  const game = gameOf({ edition, flag: { grounded: field() } })
+  [bool, ['entities.flyer.fields.grounded']],
+  [groundedFlag, []],
+])('the check names `grounded: %o` only if it is ignored', LONG, async (field, places) => {
+  const game = gameOf({ flag: { grounded: field() } })
   const problems = await checkGame({ game, rules: {} }, { seconds: 1 })
   expect(problems.filter(({ code }) => code === 'GROUNDED_NOT_DECLARED').map(({ where }) => where)).toEqual(places)
 })

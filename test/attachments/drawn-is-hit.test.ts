@@ -167,9 +167,3 @@ for (const mode of MODES)
     { tags: ['long'], meta: rotating(6) },
     expectHitAsDrawn,
   )
-
-it('edition 3 leaves a predicted entity at the view stamp', { tags: ['long'] }, async () => {
-  const { shots, truth } = await play({ mode: 'lifts', interest: 'none', hasParents: false, seed: 8, edition: 3 })
-  for (const { judged, viewTick } of shots)
-    expect(gap(judged.get(1), pathAt(truth, 1, viewTick))).toBeLessThan(TOLERANCE)
-})

@@ -27,7 +27,6 @@ export interface Range {
   readonly mode: (typeof MODES)[number]
   readonly interest: (typeof INTERESTS)[number]
   readonly hasParents: boolean
-  readonly edition?: number
 }
 
 const physics = physics2d({ unitsPerMetre: 100 })
@@ -42,7 +41,7 @@ const tallyOf = (world) =>
   TYPES.flatMap((type) => [...(world[type] ?? [])]).reduce((sum, { x }) => sum + 256 * x, 0) & 0xffff
 
 export function generateRange(range: Range, onShot) {
-  const { seed, mode, interest, hasParents, edition = 4 } = range
+  const { seed, mode, interest, hasParents } = range
   const random = new SeededRandom(seed)
   const pick = <Value>(...values: Value[]) => values[Math.floor(random.next() * values.length)] as Value
   const [tickRate, snapshotRate] = pick([60, 20], [60, 30], [30, 15])
@@ -73,7 +72,6 @@ export function generateRange(range: Range, onShot) {
   const type = { drones: 'drone', lifts: 'lift' }[mode]
   const game = defineGame({
     id: 'range',
-    edition,
     tickRate,
     snapshotRate,
     maxPlayers: 2,

@@ -1,5 +1,5 @@
 /** A side view in which heroes jump between the floor and two endless lifts, with the frames that each screen has drawn. */
-import { bool, defineGame, fixed, groundedFlag, NO_ENTITY, parentRef, press, stick, watchable } from 'tickmesh'
+import { defineGame, fixed, groundedFlag, NO_ENTITY, parentRef, press, stick, watchable } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect } from 'vitest'
@@ -19,13 +19,9 @@ export const MODES = {
   zones: (entity, seat) => entity.type === 'lift' || entity.owner === seat || (entity.x & 256) === 0,
 }
 
-/** Games of older editions only name the field. */
-export const groundedIn = (edition: number) => (edition < 4 ? bool() : groundedFlag())
-
-export function liftsGame(mode, { place = number, edition = 4, ...options } = {}, onShot = (_seen) => {}) {
+export function liftsGame(mode, { place = number, ...options } = {}, onShot = (_seen) => {}) {
   return defineGame({
     id: 'lifts',
-    edition,
     predict: MODES[mode],
     watch: watchable({ maxMsAgo: 200 }),
     ...options,
@@ -40,7 +36,7 @@ export function liftsGame(mode, { place = number, edition = 4, ...options } = {}
       },
       hat: { fields: { x: place, y: place, wearer: parentRef() } },
       hero: {
-        fields: { x: place, y: place, vy: number, wind: number, grounded: groundedIn(edition), on: parentRef() },
+        fields: { x: place, y: place, vy: number, wind: number, grounded: groundedFlag(), on: parentRef() },
         step(hero, { move, jump, leap, drop, shoot }, ctx) {
           if (shoot && !ctx.predicting) onShot(ctx.seenBy(hero))
           if ((jump || leap) && hero.grounded) hero.vy = jump ? 390 : 550

@@ -31,6 +31,8 @@ const square = (x: number, y: number, half: number) => ({
 })
 const ferry = { ...square(0, 5, 2), path: [0, 0, 0, 0, 2, 8, 2, 0, 4, 0, 0, 0] }
 const place = fixed(-100, 100, 1 / 1024)
+const walker = { x: place, y: place, z: place, vx: place, vy: place, vz: place, grounded: bool(), tick: int(0, 1e9) }
+const rider = { ...walker, platform: platformRef() }
 
 it.each([20, 200])('at %i ms, a rider is drawn and rewound on its platform, and one below it is not', async (rttMs) => {
   const judged: number[] = []
@@ -41,7 +43,7 @@ it.each([20, 200])('at %i ms, a rider is drawn and rewound on its platform, and 
     input: { move: stick(), shoot: press() },
     entities: {
       player: {
-        fields: { x: place, y: place, z: place, vx: place, vy: place, vz: place, grounded: bool(), tick: int(0, 1e9) },
+        fields: rider,
         motion(player, { move }, dt, mesh) {
           player.vx = move.x * 6
           walk(player, dt, solidMesh(mesh), { radius: 0.4, height: 1.8 })
@@ -93,8 +95,7 @@ it.each([20, 200])('at %i ms, a rider is drawn and rewound on its platform, and 
 })
 
 /** A monster that only the server steps stands on the ferry, and wears a hat. Returns both as drawn and as judged. */
-async function shootAtMonster(revision?: number, edition = 2, grounded = bool(), hovers = 0) {
-  const walker = { x: place, y: place, z: place, vx: place, vy: place, vz: place, grounded, tick: int(0, 1e9) }
+async function shootAtMonster(hovers = 0) {
   const stand = (entity, ctx) => {
     entity.tick = ctx.tick
     const isGiant = hovers > 0 && entity.owner === 0
@@ -108,13 +109,12 @@ async function shootAtMonster(revision?: number, edition = 2, grounded = bool(),
     id: 'ferry',
     up: 'y',
     level: level(),
-    edition,
     input: { shoot: press() },
     entities: {
-      monster: { fields: walker, step: (monster, _input, ctx) => stand(monster, ctx) },
+      monster: { fields: rider, step: (monster, _input, ctx) => stand(monster, ctx) },
       hat: { fields: { x: place, y: place, z: place, wearer: parentRef() } },
       player: {
-        fields: walker,
+        fields: rider,
         step(player, { shoot }, ctx) {
           stand(player, ctx)
           if (shoot && !ctx.predicting) result.judged = placesIn(ctx.seenBy(player).world)
@@ -126,7 +126,6 @@ async function shootAtMonster(revision?: number, edition = 2, grounded = bool(),
     room.setLevel({ ...square(0, 0, 50), platforms: [ferry] })
     const monster = room.spawn('monster', { y: 5.05 })
     room.spawn('hat', { y: 7, wearer: monster.id })
-    if (revision !== undefined) monster.world.physicsRevision = revision
   }
   const onJoin = (room, { seat }) => void room.spawn('player', { owner: seat, x: 20 })
   const lab = new Lab({ game, rules: { onCreate, onJoin }, seed: 1 })
@@ -142,17 +141,8 @@ async function shootAtMonster(revision?: number, edition = 2, grounded = bool(),
   return { across, errors: drawn.map((x, n) => Math.abs(x - result.judged[n])) }
 }
 
-it('in edition 4, only a type with a groundedFlag rides, and both are hit as drawn', { tags: ['long'] }, async () => {
-  const declared = await shootAtMonster(undefined, 4, groundedFlag())
-  const named = await shootAtMonster(undefined, 4)
-  expect(declared.across - named.across).toBeGreaterThan(0.5)
-  expect(Math.max(...declared.errors, ...named.errors)).toBeLessThan(4 / 60)
-})
-
-it('in edition 4, client and server agree on whether a giant high above a platform rides', {
-  tags: ['long'],
-}, async () => {
-  expect(Math.max(...(await shootAtMonster(undefined, 4, groundedFlag(), 7)).errors)).toBeLessThan(4 / 60)
+it('client and server agree on whether a giant high above a platform rides', { tags: ['long'] }, async () => {
+  expect(Math.max(...(await shootAtMonster(7)).errors)).toBeLessThan(4 / 60)
 })
 
 it('a rider that no client predicts, and its child, are drawn and rewound on the platform', async () => {
@@ -161,35 +151,17 @@ it('a rider that no client predicts, and its child, are drawn and rewound on the
   expect(Math.abs(across)).toBeLessThan(0.2)
 })
 
-it('in the room of an earlier release, riders stay in the past, where that release judges them', async () => {
-  const { across, errors } = await shootAtMonster(1)
-  for (const error of errors) expect(error).toBeLessThan(4 / 60)
-  expect(Math.abs(across)).toBeGreaterThan(0.5)
-})
-
 it.each([
-  ['own', 2, 'own'],
-  ['all', 2, 'all'],
-  ['a function', 2, (entity, seat) => entity.owner === seat || entity.z > -0.5],
-  ['own', 5, 'own'],
+  ['own', 'own'],
+  ['all', 'all'],
+  ['a function', (entity, seat) => entity.owner === seat || entity.z > -0.5],
 ])(
-  'with predict: %s in edition %i, a walker that steps and jumps on and off a platform jumps on no screen',
+  'with predict: %s, a walker that steps and jumps on and off a platform jumps on no screen',
   { tags: ['long'] },
-  async (_, edition, predict) => {
+  async (_, predict) => {
     // The edge of this belt runs along z = 0.
     const points = [-90, 0.1, -50, -90, 0.1, 0, 90, 0.1, 0, 90, 0.1, -50]
     const belt = { ...square(0, 0, 1), points, path: [0, 0, 0, 0, 20, 80, 0, 0, 40, 0, 0, 0] }
-    const fields = {
-      x: place,
-      y: place,
-      z: place,
-      vx: place,
-      vy: place,
-      vz: place,
-      grounded: bool(),
-      tick: int(0, 1e9),
-      ...(edition === 5 && { platform: platformRef() }),
-    }
     const step = (player, { move, jump }, ctx) => {
       Object.assign(player, { tick: ctx.tick, vx: 0, vz: move.y * 3, vy: jump && player.grounded ? 6 : player.vy })
       walk(player, ctx.dt, solidMesh(ctx.level), { radius: 0.4, height: 1.8 })
@@ -197,13 +169,12 @@ it.each([
     const input = { move: stick(), jump: press() }
     const game = defineGame({
       id: 'belt',
-      edition,
       up: 'y',
       predict,
       level: level(),
       watch: watchable(),
       input,
-      entities: { player: { fields, step } },
+      entities: { player: { fields: rider, step } },
     })
     const rules = {
       onCreate: (room) => void room.setLevel({ ...square(0, 0, 90), platforms: [belt] }),
@@ -244,15 +215,13 @@ it.each([
 describe('a platformRef', () => {
   const GROUND = square(0, 0, 50)
   const HARBOUR = { ...GROUND, platforms: [{ ...square(30, 9, 1), path: ferry.path }, ferry] }
-  const walker = { x: place, y: place, z: place, vx: place, vy: place, vz: place, grounded: bool(), tick: int(0, 1e9) }
 
   /** The player is a gunner who never walks, so its client runs no `walk`. The monster starts on the ferry. */
-  function harbour({ edition = 5, fields = { on: platformRef() }, data = HARBOUR, meshOf = (mesh) => mesh } = {}) {
+  function harbour({ fields = { on: platformRef() }, data = HARBOUR, meshOf = (mesh) => mesh } = {}) {
     const judged: number[] = []
     const game = defineGame({
       id: 'harbour',
       up: 'y',
-      edition,
       level: level(),
       input: { shoot: press() },
       entities: {
@@ -307,14 +276,13 @@ describe('a platformRef', () => {
     ['that jumps far higher than it is tall', {}, 16],
     ['with a float32 position', { fields: { on: platformRef(), x: float32() } }, 0],
     ['in a part of the level', { fields: { on: platformRef(inLevel) }, data: { mesh: HARBOUR }, meshOf: inLevel }, 0],
-    ['in edition 4', { edition: 4 }, 0],
   ])('lets a client that never walks draw and hit a rider %s on its platform', async (_, options, jump) => {
     const { offPlace, error } = await shoot(options, jump)
     expect(offPlace).toBeLessThan(jump === 0 ? 0.02 : 0.2)
     expect(error).toBeLessThan(4 / 60)
   })
 
-  it('is needed in edition 5: a type without one is drawn and hit in the past', async () => {
+  it('is needed: a type without one is drawn and hit in the past', async () => {
     const { offPlace, error } = await shoot({ fields: { grounded: groundedFlag() } })
     expect(offPlace).toBeGreaterThan(0.5)
     expect(error).toBeLessThan(4 / 60)
@@ -349,7 +317,6 @@ describe('a platformRef', () => {
     }
     const game = defineGame({
       id: 'harbour',
-      edition: 5,
       level: level(),
       input: {},
       entities: { crate: { ...crate, step } },

@@ -12,7 +12,6 @@ const xsOf = ({ grenade }) => Object.fromEntries([...grenade].map(({ id, x }) =>
 const gameOf = (options, judged = []) =>
   defineGame({
     id: 'grenades',
-    edition: 4,
     watch: watchable(),
     input: { fire: press(), beam: button() },
     entities: {
@@ -104,5 +103,4 @@ it.each([{}, { interest: { visible: () => true, hitsHidden: true } }])(
 it('the server believes only a frame time that a display can have shown', () => {
   const lagsOf = (options) => [-9, 600, 1e9].map((lag) => frameLagOf([FRAME_LAG_KEY, lag], gameOf(options)))
   expect(lagsOf({ inputDelayTicks: 2 })).toEqual([512, 600, 1280])
-  expect(lagsOf({ edition: 3 })).toEqual([-1, -1, -1])
 })

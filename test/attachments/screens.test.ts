@@ -13,7 +13,6 @@ describe.each([20, 200])('at a round trip of %i ms', { meta: rotating(2) }, (rtt
     ['', {}, {}],
     [', with interest', {}, INTEREST],
     [", with predict: 'all'", { predict: 'all' }, {}],
-    [', after the slide of edition 3', { edition: 3 }, INTEREST],
   ])(
     'a pot on a passenger in a van is in its place in every frame%s',
     { tags: ['long'] },
@@ -26,10 +25,6 @@ describe.each([20, 200])('at a round trip of %i ms', { meta: rotating(2) }, (rtt
       for (bob.move.x of [1, -1, 0]) await lab.run(300)
       ann.room.press('drive')
       bob.room.press('ride')
-      if (options.edition === 3) {
-        await lab.run(1_000)
-        for (const { frames } of [ann, bob, cat, spectator]) frames.length = 0
-      }
       for (const [x, y] of [
         [1, 0],
         [0.7, 0.7],

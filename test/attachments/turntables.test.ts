@@ -3,14 +3,14 @@ import fc from 'fast-check'
 import { angle, cos, defineGame, fixed, float32, NO_ENTITY, parentRef, press, sin } from 'tickmesh'
 import { checkGame, testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
-import { expect, it, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { rotate } from '../../shared/src/attachments/pose.ts'
 import { rotateOnGrid, rotateQuaternionOnGrid } from '../../shared/src/attachments/reversible-rotation.ts'
 
 const STEP = 1 / 256
 
 /** How far a rider, 1 from the axis, is from its place after six seconds. */
-async function drift({ edition = 3, turn = 0.1, speed = 0, place = fixed(-100, 100, STEP), is3d = false }) {
+async function drift({ turn = 0.1, speed = 0, place = fixed(-100, 100, STEP), is3d = false }) {
   const at = { x: place, y: place, ...(is3d && { z: place }) }
   const motion = (disc, _held, dt) =>
     void Object.assign(disc, { heading: disc.heading + turn * dt, x: disc.x + speed * dt })
@@ -19,7 +19,7 @@ async function drift({ edition = 3, turn = 0.1, speed = 0, place = fixed(-100, 1
     rider: { fields: { ...at, on: parentRef({ turns: true }) } },
   }
   const onJoin = (room, { seat }) => void room.spawn('rider', { owner: seat, x: 1, on: room.spawn('disc', {}).id })
-  const match = testMatch(defineGame({ id: 'disc', edition, input: {}, entities }), { onJoin })
+  const match = testMatch(defineGame({ id: 'disc', input: {}, entities }), { onJoin })
   await match.join()
   await match.run(6_000)
   const [[disc], [{ x, y, z }]] = [match.state('disc'), match.state('rider')]
@@ -35,25 +35,16 @@ it.each([
   expect(await drift(options)).toBeLessThan(2 * STEP)
 })
 
-it('edition 2 keeps its drift, and warns of it if the disc turns slowly', async () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
-  await drift({ edition: 2, turn: 2 })
-  expect(warn).not.toHaveBeenCalled()
-  expect(await drift({ edition: 2 })).toBeGreaterThan(0.5)
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('edition: 5')]])
-  warn.mockRestore()
-})
-
 /** A disc that turns by its quaternion, at 0.1 radians a second, and a rider with a coarser one. */
-function carousel(edition: number, step = (_rider, _input, _ctx) => {}) {
+function carousel() {
   const fieldsOf = (part) => ({ x: fixed(-2, 2, STEP), y: fixed(-2, 2, STEP), qx: part, qy: part, qz: part, qw: part })
   const turn = (disc, _input, { tick }) => void Object.assign(disc, { qz: sin(tick / 1200), qw: cos(tick / 1200) })
   const entities = {
     table: { fields: fieldsOf(fixed(-1, 1, 1 / 16384)), step: turn },
-    cup: { fields: { ...fieldsOf(fixed(-1, 1, STEP)), on: parentRef({ turns: true }) }, step },
+    cup: { fields: { ...fieldsOf(fixed(-1, 1, STEP)), on: parentRef({ turns: true }) } },
   }
   const onCreate = (room) => void room.spawn('cup', { x: 1, qw: 1, on: room.spawn('table', { qw: 1 }).id })
-  return { game: defineGame({ id: 'carousel', edition, input: {}, entities }), rules: { onCreate } }
+  return { game: defineGame({ id: 'carousel', input: {}, entities }), rules: { onCreate } }
 }
 
 async function afterSixSeconds({ game, rules }) {
@@ -64,24 +55,13 @@ async function afterSixSeconds({ game, rules }) {
 }
 
 it("a child's quaternion follows a parent that turns by less than a step in each tick", async () => {
-  const [table, cup] = await afterSixSeconds(carousel(3))
+  const [table, cup] = await afterSixSeconds(carousel())
   expect(table.qz).toBeGreaterThan(0.25)
   expect(Math.hypot(cup.qx, cup.qy, cup.qz - table.qz, cup.qw - table.qw)).toBeLessThan(2 * STEP)
 })
 
-it('a parent with a quaternion warns of drift too, unless a step places the child', async () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
-  await afterSixSeconds(
-    carousel(2, (cup, _, { tick }) => void Object.assign(cup, { x: cos(tick / 600), y: sin(tick / 600) })),
-  )
-  expect(warn).not.toHaveBeenCalled()
-  await afterSixSeconds(carousel(2))
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('edition: 5')]])
-  warn.mockRestore()
-})
-
-it('checkGame does not fail a game for its drift', { tags: ['long'] }, async () => {
-  expect(await checkGame(carousel(2), { seconds: 6 })).toEqual([])
+it('checkGame finds no problem with a child on a turning parent', { tags: ['long'] }, async () => {
+  expect(await checkGame(carousel(), { seconds: 6 })).toEqual([])
 })
 
 it('a quaternion that is turned on the grid is near the true product, and can be turned back exactly', () => {
@@ -128,7 +108,6 @@ it("a rider's quaternion turns smoothly as it boards, is corrected and leaves", 
   const at = { x: part, y: part, z: part }
   const game = defineGame({
     id: 'carousel',
-    edition: 4,
     input: { use: press() },
     entities: {
       disc: {

@@ -2,9 +2,10 @@
 import { defineGame, defineRules, stick } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { Lab } from 'tickmesh/testing/advanced'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { rotating } from '../../scripts/rigs/rounds.ts'
 import type { GamePhysics } from '../../tickmesh/src/physics/game-physics.ts'
+import { PerBodyInterpolation } from '../../tickmesh/src/physics/near-prediction/per-body-interpolation.ts'
 
 interface Setup {
   readonly crates?: number
@@ -14,13 +15,12 @@ interface Setup {
   readonly development?: boolean
 }
 
-function yard(edition: 3 | 4) {
+function yard() {
   const physics = physics2d({ gravity: { x: 0, y: -10 }, scenery: [{ shape: { kind: 'box', width: 200, height: 1 } }] })
   const { fields } = physics
   const body = physics.body({ shape: { kind: 'box', width: 1, height: 1 }, friction: 0.2, sleeps: false })
   return defineGame({
     id: 'coasting',
-    edition,
     tickRate: 60,
     snapshotRate: 20,
     input: { move: stick() },
@@ -37,8 +37,8 @@ function yard(edition: 3 | 4) {
   })
 }
 
-async function play(edition: 3 | 4, { crates = 16, pileX = 40, loss = 0, development = false }: Setup) {
-  const game = yard(edition)
+async function play({ crates = 16, pileX = 40, loss = 0, development = false }: Setup) {
+  const game = yard()
   const server: number[] = []
   const rules = defineRules(game, {
     onJoin(room, { seat }) {
@@ -83,6 +83,12 @@ async function play(edition: 3 | 4, { crates = 16, pileX = 40, loss = 0, develop
   return { server, solved, own, others, framesToReact, corrections: room.stats.ownCorrections }
 }
 
+/** Without a plan, the client solves every body. */
+async function playExactly(setup: Setup) {
+  const plan = vi.spyOn(PerBodyInterpolation.prototype, 'partialFor').mockReturnValue(undefined)
+  return play(setup).finally(() => plan.mockRestore())
+}
+
 const furthest = (a: number[], b: number[]) => Math.max(...a.map((value, at) => Math.abs(value - (b[at] ?? 0))))
 
 const SETUPS: [string, Setup, number][] = [
@@ -96,7 +102,7 @@ it.each(SETUPS)(
   'a client solves less of %s, and shows the same match',
   { tags: ['long'], meta: rotating() },
   async (_name, setup, share) => {
-    const [exact, coasting] = [await play(3, setup), await play(4, setup)]
+    const [exact, coasting] = [await playExactly(setup), await play(setup)]
     expect.soft(coasting.solved / exact.solved).toBeLessThan(share)
     expect.soft(furthest(coasting.server, exact.server)).toBe(0)
     expect.soft(coasting.framesToReact).toBe(1)
@@ -107,5 +113,5 @@ it.each(SETUPS)(
 )
 
 it('a client solves all of a few bodies', { tags: ['long'] }, async () => {
-  expect(await play(4, { crates: 4 })).toEqual(await play(3, { crates: 4 }))
+  expect(await play({ crates: 4 })).toEqual(await playExactly({ crates: 4 }))
 })

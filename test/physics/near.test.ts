@@ -220,7 +220,7 @@ it("a correction slides a body's position and the fields that ask for it, but no
   const physics = physics2d({ unitsPerMetre: 100 })
   const fields = { ...physics.fields, health: fixed(0, 100, 1 / 256), size: float32({ slide: true }) }
   const body = physics.body({ shape: { kind: 'circle', radius: 20 } })
-  const game = defineGame({ id: 'hurt', edition: 5, input: {}, entities: { hero: { fields, body } } })
+  const game = defineGame({ id: 'hurt', input: {}, entities: { hero: { fields, body } } })
   const lab = new Lab({
     game,
     rules: { onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }) },

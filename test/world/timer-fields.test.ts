@@ -30,9 +30,9 @@ const LONG = { tags: ['long'] }
 const PATH = { rttMs: 100 }
 
 /** A press starts the fuse. The step counts its ends, and the rules list the ticks in which they see one. */
-function fuses({ edition = 5, seconds = 2, hero = {}, rules = {}, definition = {}, development = true } = {}) {
+function fuses({ seconds = 2, hero = {}, rules = {}, definition = {}, development = true } = {}) {
   const game = defineGame({
-    ...{ id: 'fuses', edition, tickRate: RATE, snapshotRate: 10, watch: watchable({ maxMsAgo: 500 }), ...definition },
+    ...{ id: 'fuses', tickRate: RATE, snapshotRate: 10, watch: watchable({ maxMsAgo: 500 }), ...definition },
     input: { light: press() },
     entities: {
       hero: {
@@ -194,8 +194,7 @@ describe('a timer field', () => {
 describe('a screen', () => {
   const interest = { visible: () => true }
   it.each([
-    ['edition 5', {}],
-    ['edition 2', { edition: 2 }],
+    ['no interest', {}],
     ['interest', { rules: { interest } }],
   ])('reads a timer at the time at which its entity is drawn: %s', LONG, async (_, options) => {
     const { lab, seen, hero, errors } = fuses(options)
@@ -237,14 +236,14 @@ describe('a screen', () => {
     expect([players.get(2).watching, players.get(3).watching]).toEqual([1, 2])
   })
 
-  it.each([5, 2])('and seenBy agree in edition %d', async (edition) => {
+  it('and seenBy agree', async () => {
     const found: number[][] = [[], []]
     const step = (hero, _input, ctx) => {
       const { world, tick } = ctx.seenBy(hero)
       const left = world.hero.ownedBy(1)?.fuse ?? 0
       if (hero.owner === 2 && left > 0) found[ctx.predicting ? 0 : 1].push(tick + left * RATE)
     }
-    const { lab, hero, room } = fuses({ edition, hero: { step } })
+    const { lab, hero, room } = fuses({ hero: { step } })
     await lab.join({ path: PATH })
     await lab.join({ path: PATH })
     await lab.run(600)
@@ -427,7 +426,7 @@ describe('each reader sees one end of a timer', LONG, () => {
     const counts = { own: int(0, 9), other: int(0, 9), game: int(0, 9), onTick: int(0, 9) }
     const step = (bomb, _input, ctx) => read(bomb === ctx.world.bomb.at(0) ? 'own' : 'other', ctx.tick, ctx.world)
     const game = defineGame({
-      ...{ id: 'bombs', edition: 5, tickRate: RATE, input: {} },
+      ...{ id: 'bombs', tickRate: RATE, input: {} },
       entities: { bomb: { fields: { fuse: timer(9), ...counts }, step } },
       step: (world, ctx) => read('game', ctx.tick, world),
     })
@@ -670,7 +669,7 @@ describe('a timer runs out once, at its time', LONG, () => {
       hero: { fields: { x: place, y: place }, motion },
       bomb: { ...bomb, fields: { ...bomb.fields, fuse: timer(2), ends: int(0, 9) }, step },
     }
-    const game = defineGame({ id: 'bombs', edition: 5, tickRate: RATE, input: {}, entities, ...definition })
+    const game = defineGame({ id: 'bombs', tickRate: RATE, input: {}, entities, ...definition })
     const lab = new Lab({
       seed: 1,
       game,

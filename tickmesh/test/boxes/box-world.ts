@@ -12,7 +12,6 @@ export function boxWorld(step: number, cell: Field<unknown, 'public' | 'server'>
   const number = fixed(-100_000, 100_000, step)
   const game = defineGame({
     id: 'boxes',
-    edition: 4,
     input: {},
     grids: { ground: grid(80, 40, cell, { cellSize: CELL }) },
     entities: { box: { fields: { x: number, y: number, vx: number, vy: number } } },

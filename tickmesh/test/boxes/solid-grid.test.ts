@@ -122,7 +122,6 @@ const number = fixed(-2000, 2000, 1 / 1024)
 const MINER = { ...HERO, arcade: { dragX: 800, maxVelocityX: 200 } }
 const game = defineGame({
   id: 'miners',
-  edition: 4,
   input: { run: axis(), dig: press() },
   grids: { ground: grid(120, 40, bool(), { cellSize: CELL }) },
   entities: {

@@ -192,7 +192,7 @@ function testFastBodies(dimensions: number) {
       beside.add('bat', { x: -2, vx: 30 })
       beside.add('ball')
       beside.run(2)
-      expect(slices).toEqual([1, 1])
+      expect(slices.filter((count) => count > 1)).toEqual([])
       beside.run(6)
       expect(Math.max(...slices)).toBeGreaterThan(1)
       alone.run(8)

@@ -29,7 +29,7 @@ function sceneryOf(dimensions: 2 | 3, v) {
   ]
 }
 
-function makeHall(dimensions: 2 | 3, { metre = 1, tickRate = 60, gravity = 10, edition = 5 } = {}) {
+function makeHall(dimensions: 2 | 3, { metre = 1, tickRate = 60, gravity = 10 } = {}) {
   const v = (x: number, y: number, z = 0) => ({ x: x * metre, y: y * metre, ...(dimensions === 3 && { z: z * metre }) })
   const { fields, body, force } = (dimensions === 3 ? physics3d : physics2d)({
     unitsPerMetre: metre,
@@ -59,7 +59,7 @@ function makeHall(dimensions: 2 | 3, { metre = 1, tickRate = 60, gravity = 10, e
     lift: type({ shape: { ...box, at: v(0.5, 0) }, kind: 'kinematic', drag: 0.2 }),
     bob: type({ shape: round, joints: [{ kind: 'rope', to: 'to', length: 2 * metre }] }),
   }
-  return { v, game: defineGame({ id: 'hall', edition, tickRate, input: {}, entities }) }
+  return { v, game: defineGame({ id: 'hall', tickRate, input: {}, entities }) }
 }
 
 function countJobs(): () => number {
@@ -169,11 +169,12 @@ describe.each([2, 3] as const)('in %dD', (dimensions) => {
     expect(bob().y).toBeGreaterThan(2.9)
   })
 
-  it('in edition 4, Rapier still computes every moving body', () => {
+  it('in revision 4, Rapier computes every moving body', () => {
     const jobs = countJobs()
-    const { add, run, world } = benchTop(makeHall(dimensions, { edition: 4 }).game)
+    const { add, run, world } = benchTop(game)
+    world.physicsRevision = 4
     add('ball', { y: 3 })
     run(10)
-    expect([world.physicsRevision, jobs()]).toEqual([4, 10])
+    expect(jobs()).toBe(10)
   })
 })

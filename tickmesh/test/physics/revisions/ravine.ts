@@ -13,7 +13,7 @@ const MESH = {
   triangles: [0, 1, 2, 3, 4].flatMap((n) => [0, 1, 3, 0, 3, 2].map((corner) => corner + 2 * n)),
 }
 
-const definition = {
+export const game = defineGame({
   id: 'ravine',
   up: 'y',
   level: level(),
@@ -42,10 +42,7 @@ const definition = {
       },
     },
   },
-}
-
-export const game = defineGame(definition)
-export const inEdition3 = defineGame({ ...definition, edition: 3 })
+})
 
 export const rules = {
   onCreate(room) {

@@ -5,7 +5,6 @@ import {
   packRecords,
   recordAt,
   recordsOf,
-  Simulation,
   SnapshotDecoder,
 } from '@tickmesh/shared/internal'
 import { defineGame, openJournal, Replay } from 'tickmesh'
@@ -16,8 +15,6 @@ import { upgraderOf } from '../../../../server/src/room/backup/upgrade-room.ts'
 import { standbyBuild } from '../../../../server/src/shard/standby-build-id.ts'
 import { line } from '../../../../server/test/host/two-shards.ts'
 import { TestServer } from '../../../../server/test/raw-client.ts'
-import { makeWalkers, walkerRules } from '../../../../server/test/test-game.ts'
-import { MigratingMatch } from '../../../../test/cluster/migrating-match.ts'
 import * as ravine from './ravine.ts'
 import { makeWorkshop, recordWorkshop } from './workshop.ts'
 
@@ -61,31 +58,17 @@ describe.each([2, 3] as const)('a recording in %dD', (dimensions) => {
     expect([world.physicsRevision, tick > 120]).toEqual([3, true])
   })
 
-  it('of the release be14f7d3 replays with revision 4', { tags: ['long'] }, () => {
-    const { world, tick } = replayToEnd(released(dimensions, 'be14f7d3'), game)
-    expect([world.physicsRevision, tick > 120]).toEqual([4, true])
-  })
-
-  it('of 0.6.0 replays in edition 3', { tags: ['long'] }, () => {
-    const { world, tick } = replayToEnd(released(dimensions, '0.6.0'), makeWorkshop(dimensions, 3).game)
-    expect([world.physicsRevision, tick > 120]).toEqual([4, true])
-  })
-
-  it('of a new room replays with revision 4', { tags: ['long'] }, async () => {
-    const { world } = replayToEnd(await recordWorkshop(dimensions), game)
-    expect(world.physicsRevision).toBe(4)
-    expect(world.byName.barge.at(0).x).toBeGreaterThan(0.04)
-  })
-
-  it('of 0.7.0 replays in edition 4, and with its revision also in edition 5', { tags: ['long'] }, () => {
-    for (const edition of [4, 5] as const) {
-      const { world, tick } = replayToEnd(released(dimensions, '0.7.0'), makeWorkshop(dimensions, edition).game)
+  it.each(['be14f7d3', '0.6.0', '0.7.0'])(
+    'of the release %s replays with revision 4',
+    { tags: ['long'] },
+    (release) => {
+      const { world, tick } = replayToEnd(released(dimensions, release), game)
       expect([world.physicsRevision, tick > 120]).toEqual([4, true])
-    }
-  })
+    },
+  )
 
-  it('of a new room in edition 5 replays with revision 5', { tags: ['long'] }, async () => {
-    const { world } = replayToEnd(await recordWorkshop(dimensions, 5), makeWorkshop(dimensions, 5).game)
+  it('of a new room replays with revision 5', { tags: ['long'] }, async () => {
+    const { world } = replayToEnd(await recordWorkshop(dimensions), game)
     expect(world.physicsRevision).toBe(5)
     expect(world.byName.barge.at(0).x).toBeGreaterThan(0.04)
   })
@@ -108,14 +91,8 @@ describe('a game that calls walk', () => {
     expect(() => replayToEnd(withRevision(bytes, game, 4), game)).toThrow(/gave another result/)
   })
 
-  it('replays a recording of 0.6.0 in edition 3', () => {
-    const { world } = replayToEnd(readFileSync(new URL('0.6.0-ravine.tickmesh', import.meta.url)), ravine.inEdition3)
-    expect([world.physicsRevision, walked(world) > 10]).toEqual([4, true])
-  })
-
-  it('replays a recording of be14f7d3 with revision 4', () => {
-    const bytes = new Uint8Array(readFileSync(new URL('be14f7d3-ravine.tickmesh', import.meta.url)))
-    const { world } = replayToEnd(bytes, game)
+  it.each(['be14f7d3', '0.6.0'])('replays a recording of %s with revision 4', (release) => {
+    const { world } = replayToEnd(readFileSync(new URL(`${release}-ravine.tickmesh`, import.meta.url)), game)
     expect([world.physicsRevision, walked(world) > 10]).toEqual([4, true])
   })
 
@@ -124,50 +101,22 @@ describe('a game that calls walk', () => {
     expect([world.physicsRevision, walked(world) > 10]).toEqual([4, true])
   })
 
-  it.each([1, 4])(
-    'decodes all snapshots of a room with revision %d, and predicts them',
-    { tags: ['long'] },
-    async (revision) => {
-      const onCreate = (room) => {
-        rules.onCreate(room)
-        room.world.hero.at(0).world.physicsRevision = revision
-      }
-      const decode = vi.spyOn(SnapshotDecoder.prototype, 'decodeBody')
-      onTestFinished(() => decode.mockRestore())
-      const match = testMatch(game, { ...rules, onCreate }, { network: { rttMs: 100 } })
-      const ann = await match.join({ sample: () => ({ move: { x: 0, y: 1 } }) })
-      await match.run(1000)
-      const { corrections } = ann.room.stats
-      await match.run(1000)
-      expect(new Set(decode.mock.results.map(({ value }) => value))).toEqual(new Set(['ok']))
-      expect(ann.room.stats.corrections - corrections).toBe(0)
-    },
-  )
-
-  it('keeps a client playing whose motions have an earlier revision', async () => {
-    const { decodeBody } = SnapshotDecoder.prototype
-    const decode = vi.spyOn(SnapshotDecoder.prototype, 'decodeBody').mockImplementation(function (...all) {
-      this.physicsRevision = 3
-      return decodeBody.apply(this, all)
-    })
+  it('decodes all snapshots, and predicts them', { tags: ['long'] }, async () => {
+    const decode = vi.spyOn(SnapshotDecoder.prototype, 'decodeBody')
     onTestFinished(() => decode.mockRestore())
     const match = testMatch(game, rules, { network: { rttMs: 100 } })
-    await match.join({ sample: () => ({ move: { x: 0, y: 1 } }) })
+    const ann = await match.join({ sample: () => ({ move: { x: 0, y: 1 } }) })
     await match.run(1000)
-    expect(decode.mock.results.some(({ value }) => value !== 'ok')).toBe(true)
-    decode.mockClear()
+    const { corrections } = ann.room.stats
     await match.run(1000)
     expect(new Set(decode.mock.results.map(({ value }) => value))).toEqual(new Set(['ok']))
-  })
-
-  it('has no standby of an earlier release compute its ticks', () => {
-    expect(standbyBuild(game, 'v7')).toBe('v7 p4')
+    expect(ann.room.stats.corrections - corrections).toBe(0)
   })
 })
 
-/** A room on a shard that has only `revision`, and names it as such a shard does. */
-function roomOf(revision: number, edition?: 4 | 5) {
-  const { game, rules } = makeWorkshop(2, edition)
+/** The stored copy of a room that has run with `revision`. Copies of the first revision do not name it. */
+function roomOf(revision: number) {
+  const { game, rules } = makeWorkshop(2)
   const server = new TestServer(game, rules)
   const records = []
   const standby = line((record) => records.push(record))
@@ -182,83 +131,38 @@ function roomOf(revision: number, edition?: 4 | 5) {
   return { game, rules, records, keyframe: revision === 1 ? { ...copy, about: packHead(unnamed) } : copy }
 }
 
-describe('a room that another shard continues', () => {
-  it.each([
-    [1, 1],
-    [2, 2],
-    [3, 3],
-    [4, 4],
-    [5, 5],
-    [6, 5],
-  ])('has revision %d before, and %d afterwards', { tags: ['long'] }, (before, after) => {
-    const { game, rules, keyframe, records } = roomOf(before, before < 4 ? undefined : 5)
-    const next = new TestServer(game, rules)
-    const replica = next.host.runner.openReplica(keyframe)
-    for (const record of records) replica.append(record)
-    const room = next.host.runner.restoreRoom('main', { epoch: [1, 2, 1], created: {}, standby: line() }, replica)
-    expect([replica.replayed > 60, replica.diverged]).toEqual([true, undefined])
-    expect(unpackHead(room.backup.keyframe().about).physicsRevision).toBe(after)
-    room.lifecycle.goOn()
-    expect(next.join().welcome.physicsRevision).toBe(after)
-  })
+describe('a stored room', () => {
+  it.each([1, 2, 3, 4, 5])(
+    'replays with its revision %d, and resumes with revision 5',
+    { tags: ['long'] },
+    (before) => {
+      const { game, rules, keyframe, records } = roomOf(before)
+      const next = new TestServer(game, rules)
+      const replica = next.host.runner.openReplica(keyframe)
+      for (const record of records) replica.append(record)
+      const room = next.host.runner.restoreRoom('main', { epoch: [1, 2, 1], created: {}, standby: line() }, replica)
+      expect([replica.replayed > 60, replica.diverged]).toEqual([true, undefined])
+      expect(unpackHead(room.backup.keyframe().about).physicsRevision).toBe(5)
+      room.lifecycle.goOn()
+      expect(next.join().welcome.physicsRevision).toBe(5)
+    },
+  )
 
-  it.each([
-    [1, 4, 4],
-    [4, 5, 5],
-    [5, 4, 4],
-  ] as const)('with revision %d, and an upgrade in edition %d, gets revision %d', (before, edition, after) => {
-    const { game, keyframe, records } = roomOf(before, edition)
+  it.each([1, 4, 5])('with revision %d gets revision 5 in an upgrade', (before) => {
+    const { game, keyframe, records } = roomOf(before)
     const replica = upgraderOf({ game, rules: { upgrade: true } }).upgrade(keyframe, records)
-    expect(replica.match.sim.world.physicsRevision).toBe(after)
+    expect(replica.match.sim.world.physicsRevision).toBe(5)
   })
 })
 
-it('pages predict with the revision of the shard that runs their room', { tags: ['long'] }, async () => {
-  const used = new Set<number>()
-  const { step } = Simulation.prototype
-  const spy = vi.spyOn(Simulation.prototype, 'step').mockImplementation(function (tick) {
-    if (this.context.predicting) used.add(this.world.physicsRevision)
-    step.call(this, tick)
-  })
-  onTestFinished(() => spy.mockRestore())
-  const match = new MigratingMatch({ ...makeWorkshop(2), hands: () => () => ({}) }, { seed: 1, rttMs: 20 })
-  await match.join()
-  await match.run(200)
-  expect([...used]).toEqual([4])
-  // The standby stands for a shard that has only revision 1.
-  match.copy.match.sim.world.physicsRevision = 1
-  await match.fail()
-  await match.run(1000)
-  used.clear()
-  await match.run(200)
-  expect([...used]).toEqual([1])
-  expect(match.players.map(({ open }) => open)).toEqual([true, true, true, true])
-})
-
-it('a standby of a release without revisions does not compute the ticks of a game with bodies', () => {
+it("a standby's build names the revision of the physics", () => {
   const { game } = makeWorkshop(2)
+  expect([standbyBuild(game, 'v7'), standbyBuild(ravine.game, 'v7')]).toEqual(['v7 p5', 'v7 p4'])
   expect(standbyBuild(game, undefined)).not.toBe(codeFingerprint(game))
-  expect(standbyBuild(game, 'v7')).not.toBe('v7')
   expect(standbyBuild(game, 'v'.repeat(128)).length).toBeLessThanOrEqual(128)
 })
 
-it('a game without bodies, a level or a field `grounded` names no revision', () => {
-  const game = makeWalkers()
-  const server = new TestServer(game, walkerRules)
-  const room = server.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby: line() })
-  expect(unpackHead(room.backup.keyframe().about)).not.toHaveProperty('physicsRevision')
-  expect(server.join().welcome).not.toHaveProperty('physicsRevision')
-  expect([standbyBuild(game, undefined), standbyBuild(game, 'v7')]).toEqual([codeFingerprint(game), 'v7'])
-})
-
-it('a standby of 0.7.0 still computes the ticks of a game with bodies in edition 4, and none of revision 5', () => {
-  expect(([4, 5] as const).map((edition) => standbyBuild(makeWorkshop(2, edition).game, 'v7'))).toEqual([
-    'v7 p4',
-    'v7 p5',
-  ])
-})
-
-it.each([4, 5])('in edition %d, a game without bodies has revision 4 whatever its fields are called', (edition) => {
-  const game = defineGame({ id: 'plain', edition, input: {}, entities: {} })
+it('a game without bodies has revision 4 whatever its fields are called', () => {
+  const game = defineGame({ id: 'plain', input: {}, entities: {} })
   expect(new TestServer(game, {}).join().welcome).toHaveProperty('physicsRevision', 4)
 })

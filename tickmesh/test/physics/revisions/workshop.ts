@@ -23,7 +23,7 @@ function floors(dimensions: 2 | 3) {
   return { depth, gravity: point(0, -10), scenery: [...tiles, { shape: dimensions === 3 ? mesh : line }] }
 }
 
-export function makeWorkshop(dimensions: 2 | 3, edition?: 3 | 4 | 5) {
+export function makeWorkshop(dimensions: 2 | 3) {
   const { depth, ...options } = floors(dimensions)
   const physics = (dimensions === 3 ? physics3d : physics2d)(options)
   const { fields } = physics
@@ -32,7 +32,6 @@ export function makeWorkshop(dimensions: 2 | 3, edition?: 3 | 4 | 5) {
   const round = { kind: dimensions === 3 ? 'sphere' : 'circle', radius: 0.1 }
   const game = defineGame({
     id: 'workshop',
-    edition,
     input: { move: stick() },
     entities: {
       walker: {
@@ -76,8 +75,8 @@ export function makeWorkshop(dimensions: 2 | 3, edition?: 3 | 4 | 5) {
   return { game, rules }
 }
 
-export async function recordWorkshop(dimensions: 2 | 3, edition?: 4 | 5): Promise<Uint8Array> {
-  const { game, rules } = makeWorkshop(dimensions, edition)
+export async function recordWorkshop(dimensions: 2 | 3): Promise<Uint8Array> {
+  const { game, rules } = makeWorkshop(dimensions)
   const match = testMatch(game, rules, { record: true })
   await match.join({ sample: () => ({ move: { x: 1, y: 0 } }) })
   await match.run(2000)

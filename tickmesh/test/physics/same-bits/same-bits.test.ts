@@ -7,17 +7,11 @@ import { playMatch } from './played-match.ts'
 
 const TICKS = 480
 
-it.each([
-  [2, 2],
-  [3, 2],
-  [3, 5],
-  [2, 5],
-] as const)(
-  'in %iD and edition %i, shards, clients and replays compute the same bits, across a move and a failover',
-  { meta: rotating(4) },
-  async (dimensions, edition) => {
-    const variant = { extend: (definition) => ({ ...definition, edition }) }
-    const { counts } = expectSameBits(dimensions, await playMatch(dimensions, TICKS, 1, undefined, variant))
+it.each([2, 3] as const)(
+  'in %iD, shards, clients and replays compute the same bits, across a move and a failover',
+  { meta: rotating(2) },
+  async (dimensions) => {
+    const { counts } = expectSameBits(dimensions, await playMatch(dimensions, TICKS, 1))
     expect(counts).toMatchObject({ failovers: 1, moves: 1 })
     expectAtLeast(counts, {
       ownerTicks: TICKS,
