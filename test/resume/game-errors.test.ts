@@ -26,7 +26,7 @@ const MISTAKES = {
 /** `at(place, result)` stands in each function. The room `other` has no trap and no walkers, and its rules never throw. */
 function gameWith(
   at,
-  { edition = 5, hasInterest = true, hasOpaque = false, isPersistent = false, walkers = 3, isInTick = () => true } = {},
+  { hasInterest = true, hasOpaque = false, isPersistent = false, walkers = 3, isInTick = () => true } = {},
 ) {
   const place = fixed(-999, 999, 1 / 4)
   const walker = {
@@ -49,7 +49,6 @@ function gameWith(
   }
   const game = defineGame({
     id: 'faulty',
-    edition,
     tickRate: 10,
     snapshotRate: 10,
     maxPlayers: 4,
@@ -120,7 +119,7 @@ function gameWith(
       },
     },
     effects: { post: ({ data }) => inMain(data, 'effects') },
-    ...(edition === 5 && { answers: { post: hook('answers') } }),
+    answers: { post: hook('answers') },
     commands: { poked: hook('commands') },
     messages: {
       ping() {},
@@ -287,13 +286,9 @@ describe.each(Object.keys(SET_UPS))('with %s, an interest function that keeps th
     return { isSameRoom: match.main() === before, seen: [hero.count, walker.count], events: eventsOf(match) }
   }
 
-  it.each([
-    ['visible', 1],
-    ['visible', 5],
-    ['center', 4],
-  ])('hides what it decides, and is logged once: %s in edition %d', { tags: ['long'] }, async (place, edition) => {
+  it.each(['visible', 'center'])('hides what it decides, and is logged once: %s', { tags: ['long'] }, async (place) => {
     const expected = { isSameRoom: true, seen: [1, 0], events: ['interest-failed'] }
-    expect(await seenAfter(place, { edition })).toEqual(expected)
+    expect(await seenAfter(place)).toEqual(expected)
   })
 
   it('fails its room in development', { tags: ['long'] }, async () => {
@@ -314,7 +309,6 @@ it.each(
     defineGame({
       id: 'deploy',
       build,
-      edition: 5,
       tickRate: 10,
       input: {},
       entities: { hero: { fields: { hp: int(0, max) } } },
@@ -426,7 +420,7 @@ it.each([
     }
     const bird = { fields: { x: place, y: place }, hitbox: circle(8), motion: (one) => void one.x++ }
     const entities = { hero: { fields: { x: place, y: place }, step }, bird }
-    const game = defineGame({ id: 'birds', edition: 4, tickRate: 20, input: { fire: press() }, entities })
+    const game = defineGame({ id: 'birds', tickRate: 20, input: { fire: press() }, entities })
     const rules = {
       interest: { grid: { radius: 900, around: ['hero'] }, ...more },
       onJoin(room, { seat }) {

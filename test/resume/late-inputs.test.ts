@@ -17,7 +17,6 @@ const count = int(-9_999, 9_999)
 function minerGame({ inStep = () => {}, ...more } = {}) {
   return defineGame({
     id: 'miner',
-    edition: 5,
     tickRate: 20,
     input: { run: axis(), dig: press({ gold: int(0, 99) }) },
     events: { dug: { gold: count } },

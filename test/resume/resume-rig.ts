@@ -1,25 +1,21 @@
 /** The five ways in which a match goes on, on three shards in virtual time. The first shard begins it. */
-import { serverDefaults } from '@tickmesh/shared/internal'
 import { defineCharacter, defineGame, int, teamOnly, watchable } from 'tickmesh'
 import type { Rules as AnyRules } from 'tickmesh/server'
 import type { ServerRoom } from '../../server/src/features/server-room.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { type RestartedShard, RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'
 
-export function yardGame({ build = 'one', hasTeams = false, edition = 2 as 1 | 2 | 3 | 4 } = {}) {
+export function yardGame({ build = 'one', hasTeams = false } = {}) {
   const fields = { size: hasTeams ? teamOnly(int(0, 9)) : int(0, 9) }
-  const game = defineGame({
+  return defineGame({
     id: 'yard',
     build,
-    edition,
     tickRate: 20,
     maxPlayers: 4,
     input: {},
     watch: watchable(),
     entities: { box: { fields } },
   })
-  // Each edition's ways to continue a match are tested with pending answers, and with the stakes of joins.
-  return { ...game, serverDefaults: { ...serverDefaults(game), reservesAnswers: true, refusesStakedJoins: true } }
 }
 
 export const purse = defineCharacter({ initial: { gold: 0 } })

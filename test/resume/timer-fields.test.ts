@@ -5,23 +5,23 @@ import { expect, it } from 'vitest'
 import { LAST_TICK } from '../../server/src/room/lifecycle/room-close-policy.ts'
 import { ResumeRig, WAYS } from './resume-rig.ts'
 
-function gameOf({ build = 'one', tickRate = 20, edition = 5, wait = timer(600), more = {} } = {}) {
+function gameOf({ build = 'one', tickRate = 20, wait = timer(600), more = {} } = {}) {
   const step = (it) => void (wait.kind === 'timer' && ranOut(it, 'wait') && it.ends++)
   const entity = { fields: { ...more, wait, ends: int(0, 9) }, step }
-  return defineGame({ id: 'yard', build, edition, tickRate, input: {}, entities: { hero: entity, crop: entity } })
+  return defineGame({ id: 'yard', build, tickRate, input: {}, entities: { hero: entity, crop: entity } })
 }
 const onJoin = (room, { seat }) => void room.spawn('hero', { owner: seat })
 const saving = { character: defineCharacter({ initial: { wait: 0 } }), savedFields: { hero: ['wait'] }, onJoin }
 
 it.each([20, 50])('a saved field has its time left in the next room, at %d ticks a second', async (tickRate) => {
-  const first = testMatch(gameOf({ edition: 4 }), saving)
+  const first = testMatch(gameOf(), saving)
   const ann = await first.join({ auth: 'ann' })
   await first.run(3_000)
   first.room.world.hero.at(0).wait = 20
   await first.run(5_000)
   await ann.leave()
   await first.stop()
-  const next = testMatch(gameOf({ edition: 4, tickRate }), saving, { database: first.database })
+  const next = testMatch(gameOf({ tickRate }), saving, { database: first.database })
   await next.join({ auth: 'ann' })
   expect(next.room.world.hero.at(0).wait).toBeCloseTo(14.7, 0)
 })
@@ -96,14 +96,6 @@ it('a world that has used up its ticks keeps its timers', { tags: ['long'] }, ()
   yard.sleep()
   yard.open()
   expect([yard.room.tick < 100, yard.room.world.crop.at(0).wait]).toEqual([true, expect.closeTo(500, -0.5)])
-})
-
-it('edition 4 still refuses a saved world of another tick rate', async () => {
-  const first = testMatch(gameOf({ edition: 4 }), { lasting: true })
-  await first.join()
-  await first.stop()
-  const second = testMatch(gameOf({ edition: 4, tickRate: 50 }), { lasting: true }, { database: first.database })
-  await expect(second.join()).rejects.toThrow('its tick rate is 20')
 })
 
 it('an upgrade function turns a tick counter into a timer, and nothing else does', async () => {

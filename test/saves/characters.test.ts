@@ -48,7 +48,7 @@ it('a second tab gets the seat of the first, also in a full room', async () => {
 })
 
 it.each([1, 4])('a second tab replaces the first in a locked room with %i seats', async (maxPlayers) => {
-  const game = defineGame({ id: 'market', edition: 5, maxPlayers, input: {}, entities: {} })
+  const game = defineGame({ id: 'market', maxPlayers, input: {}, entities: {} })
   const rules = defineRules(game, { character: hero, onJoin: (room) => room.list({ state: 'closed' }) })
   const lab = new Lab({ seed: 1, game, rules, authenticate: ({ auth }) => auth })
   const join = (auth: string) => lab.join({ auth, path: { rttMs: 20 }, displayHz: 0 })
@@ -186,7 +186,6 @@ it('a removed property stays away, and an added one comes, through releases and 
   }
   await visit(one, (data) => delete data.weapon)
   expect(await visit(two, (data) => (data.pet = undefined))).toStrictEqual({ pet: 'cat', hat: 'cap' })
-  // Releases of Tickmesh that do not know the list of removed properties fill only what is missing.
   expect(stored(database, 'ann')).toMatchObject({ weapon: null, pet: null })
   expect(await visit(one, (data) => (data.weapon = null))).toStrictEqual({ hat: 'cap' })
   expect(await visit(two)).toStrictEqual({ weapon: null, hat: 'cap' })

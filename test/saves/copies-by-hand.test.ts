@@ -13,74 +13,63 @@ const CUTS = {
 const cutsOf = (...kinds: (keyof typeof CUTS)[]) => kinds.map((kind) => [kind, CUTS[kind]] as const)
 const NAMES = cutsOf('an unknown name', 'an unknown name in a list', 'an unknown flag')
 const DROPPED = cutsOf('a shorter list', 'an unknown part in a list', 'an unknown part')
-const CLAMPED = cutsOf('a smaller range', 'a smaller range in a list', 'a smaller part', 'a smaller x')
-const RESTORED = [...NAMES, ...DROPPED, ...CLAMPED, ...cutsOf('a shorter text')]
 const { onLeave: _, ...showsOnly } = byHand()
 const empty: KnightRules = { character, onJoin: (room, { seat }) => room.spawn('knight', { owner: seat }) }
 
-it.each(RESTORED)(
-  'up to edition 3, with %s, the player plays, and the save keeps what the field has cut',
-  async (_, changed) => {
-    const { join, stop, database } = knightsLab(byHand(), withAnn(RICH), knights(changed))
-    ;(await join('ann')).knight().luck = 0.25
-    await stop()
-    expect(stored(database, 'ann')).toEqual({ ...RICH, luck: 0.25 })
-  },
-)
-
-it.each(RESTORED)('so it does with %s and a copy in each tick', LONG, async (_, changed) => {
-  const onTick: KnightRules['onTick'] = (room) => {
-    for (const player of room.players.values()) if (character.of(player).isNoble) copyBack(character, room, player)
-  }
-  const { lab, join, stop, database } = knightsLab({ ...byHand(), onTick }, withAnn(RICH), knights(changed))
-  const { closed } = await join('ann')
-  await lab.run(200)
-  expect(closed).toEqual([])
-  await stop()
-  expect(stored(database, 'ann')).toEqual(RICH)
-})
-
-it.each([
-  ...[...DROPPED, ...NAMES, ...cutsOf('a smaller part')].map((cut) => [4, ...cut] as const),
+const LOSSES = [
+  ...DROPPED,
+  ...NAMES,
+  ...cutsOf('a smaller part'),
   [
-    4,
     'an unknown name behind a clamped count',
     { bag: list(record({ item: enumeration('potion', 'sword'), count: int(1, 9) }), 3) },
   ] as const,
-])('in edition %d, a copy back from %s fails as a whole', async (edition, _, changed) => {
-  const { join, stop, database, events } = knightsLab(byHand(), withAnn(RICH), knights(changed, 'one', edition))
+]
+
+it.each(LOSSES)('a copy back from %s fails as a whole', async (_, changed) => {
+  const { join, stop, database, events } = knightsLab(byHand(), withAnn(RICH), knights(changed))
   ;(await join('ann')).knight().luck = 0.25
   await stop()
   expect(stored(database, 'ann')).toEqual(RICH)
   expect(events()).toContain('character-refused')
 })
 
+it.each(LOSSES)('so does a copy back from %s in a tick, and only its player is removed', LONG, async (_, changed) => {
+  const onTick: KnightRules['onTick'] = (room) => {
+    for (const player of room.players.values()) if (character.of(player).isNoble) copyBack(character, room, player)
+  }
+  const { lab, room, join, stop, database } = knightsLab({ ...byHand(), onTick }, withAnn(RICH), knights(changed))
+  const bob = await join('bob')
+  await Promise.allSettled([join('ann')])
+  await lab.run(200)
+  expect([[...room().players.keys()], bob.closed]).toEqual([[bob.player.seat], []])
+  await stop()
+  expect(stored(database, 'ann')).toEqual(RICH)
+})
+
 it.each([
-  [4, 'a smaller range', { gold: 999 }],
-  [4, 'a smaller range in a list', { bag: [{ item: 'potion', count: 9 }, RICH.bag[1]] }],
-  [4, 'a smaller x', { home: { x: 2, y: 4 } }],
-  [4, 'a shorter text', { name: 'Ann' }],
-] as const)('in edition %d, a copy back from %s counts, and is logged', async (edition, kind, cut) => {
-  const { join, stop, database, events } = knightsLab(byHand(), withAnn(RICH), knights(CUTS[kind], 'one', edition))
+  ['a smaller range', { gold: 999 }],
+  ['a smaller range in a list', { bag: [{ item: 'potion', count: 9 }, RICH.bag[1]] }],
+  ['a smaller x', { home: { x: 2, y: 4 } }],
+  ['a shorter text', { name: 'Ann' }],
+] as const)('a copy back from %s counts, and is logged', async (kind, cut) => {
+  const { join, stop, database, events } = knightsLab(byHand(), withAnn(RICH), knights(CUTS[kind]))
   await join('ann')
   await stop()
   expect(stored(database, 'ann')).toEqual({ ...RICH, ...cut })
   expect(events()).toContain('character-may-be-cut')
 })
 
-it.each([1, 2, 3, 4] as const)(
-  'in edition %d, a player spends the coin that a field does not show',
-  async (edition) => {
-    const { join } = knightsLab(showsOnly, withAnn(RICH), knights(CUTS['a smaller range'], 'one', edition))
-    const [ann, bob] = [await join('ann'), await join('bob')]
-    const gold = character.of(ann.player).gold - 1
-    character.change([ann.player, bob.player], (from, to) => {
-      from.gold = gold
-      to.gold++
-    })
-    expect([ann, bob].map(({ player }) => character.of(player).gold)).toEqual([999, NEW.gold + 1])
-  },
-)
+it('a player spends the coin that a field does not show', async () => {
+  const { join } = knightsLab(showsOnly, withAnn(RICH), knights(CUTS['a smaller range']))
+  const [ann, bob] = [await join('ann'), await join('bob')]
+  const gold = character.of(ann.player).gold - 1
+  character.change([ann.player, bob.player], (from, to) => {
+    from.gold = gold
+    to.gold++
+  })
+  expect([ann, bob].map(({ player }) => character.of(player).gold)).toEqual([999, NEW.gold + 1])
+})
 
 it.each(Object.entries(CUTS))('a trade of what %s has cut changes both sides or neither', async (kind, changed) => {
   const { join } = knightsLab(showsOnly, withAnn(RICH), knights(changed))
@@ -103,52 +92,32 @@ it.each(Object.entries(CUTS))('a trade of what %s has cut changes both sides or 
 })
 
 const WEALTHY = { ...RICH, gold: 5_000 }
-const SMALL_PURSE = knights(CUTS['a smaller range'], 'one', 3)
+const SMALL_PURSE = knights(CUTS['a smaller range'])
 
 it.each([
-  [-50, int(0, 999)],
-  [-5_000, int(-999, 999)],
-  [5_000.5, int(0, 999)],
-  [2.75, fixed(0, 1, 1 / 4)],
-  [5_000, int(0, NEW.gold)],
-])('up to edition 3, the save keeps %d gold that its field has clamped', async (gold, field) => {
-  const { join, stop, database } = knightsLab(byHand(), withAnn({ ...RICH, gold }), knights({ gold: field }))
-  ;(await join('ann')).knight().luck = 0.25
-  await stop()
-  expect(stored(database, 'ann')).toEqual({ ...RICH, gold, luck: 0.25 })
-})
-
-it.each<[string, KnightRules['onLeave']]>([
-  [
-    'has spent some',
-    (room, player) => {
-      for (const knight of room.world.knight) knight.gold -= 100
-      copyBack(character, room, player)
-    },
-  ],
-  ['is compared with the save first', (room, player) => character.of(player).gold && copyBack(character, room, player)],
-  [
-    'has spent some, and is then compared with the save',
-    (room, player) => {
-      for (const knight of room.world.knight) knight.gold -= 100
-      if (character.of(player).gold > 0) copyBack(character, room, player)
-    },
-  ],
-])('up to edition 3, a clamped purse that %s does not replace the saved one', async (_, onLeave) => {
-  const { join, stop, database, events } = knightsLab(
-    { ...byHand(), onLeave } as KnightRules,
-    withAnn(WEALTHY),
-    SMALL_PURSE,
-  )
+  [-50, int(0, 999), 0],
+  [-5_000, int(-999, 999), -999],
+  [5_000.5, int(0, 999), 999],
+  [2.75, fixed(0, 1, 1 / 4), 1],
+  [5_000, int(0, NEW.gold), NEW.gold],
+])('a copy back of %d gold that its field has clamped is logged', async (gold, field, clamped) => {
+  const { join, stop, database, events } = knightsLab(byHand(), withAnn({ ...RICH, gold }), knights({ gold: field }))
   await join('ann')
   await stop()
-  expect([stored(database, 'ann'), events().includes('character-refused')]).toEqual([WEALTHY, true])
+  expect([stored(database, 'ann').gold, events()]).toEqual([clamped, ['character-may-be-cut']])
+})
+
+it('so is a clamped purse from which the player has spent some', async () => {
+  const { join, stop, database, events } = knightsLab(byHand(), withAnn(WEALTHY), SMALL_PURSE)
+  ;(await join('ann')).knight().gold -= 100
+  await stop()
+  expect([stored(database, 'ann').gold, events()]).toEqual([899, ['character-may-be-cut']])
 })
 
 it.each([
   ['uses one up', RICH, 1],
   ['pays a price', WEALTHY, 4_500],
-])('up to edition 3, a player who %s of a saved number that a field only shows has less', async (_, data, price) => {
+])('a player who %s of a saved number that a field only shows has less', async (_, data, price) => {
   const { join } = knightsLab(showsOnly, withAnn(data), SMALL_PURSE)
   const { player, knight } = await join('ann')
   const gold = character.of(player).gold - price
@@ -172,7 +141,7 @@ it.each([...NAMES, ...DROPPED])('a sale of what %s has cut pays nothing if the i
     onJoin: (room, player) => showsOnly.onJoin?.(room, player) && sell(room, player),
   }
   for (const rules of [later, atOnce]) {
-    const { join, stop, database, events } = knightsLab(rules, withAnn(RICH), knights(changed, 'one', 3))
+    const { join, stop, database, events } = knightsLab(rules, withAnn(RICH), knights(changed))
     await Promise.allSettled([join('ann')])
     await stop()
     expect(stored(database, 'ann')).toEqual(RICH)
@@ -264,7 +233,7 @@ it.each(['an unknown name in a list', 'a shorter list'] as const)(
   'a copy item by item into %s loses no item',
   LONG,
   async (kind) => {
-    const { room, join } = knightsLab(empty, withAnn(RICH), knights(NARROWED[kind], 'one', 4))
+    const { room, join } = knightsLab(empty, withAnn(RICH), knights(NARROWED[kind]))
     const { player, knight } = await join('ann')
     for (const { item, count } of character.of(player).bag) knight().bag.push({ item: item as 'gem', count })
     expect(() => copyBack(character, room(), player)).toThrow('knight.bag')
@@ -279,7 +248,8 @@ it('a cut list is protected after a change of the character, and after a despawn
   const old = knight()
   room().despawn(old)
   await lab.run(100)
-  character.change(player, (data) => Object.assign(data, { bag: toPlain(old.bag) }))
+  const copy = () => character.change(player, (data) => Object.assign(data, { bag: toPlain(old.bag) }))
+  expect(copy).toThrow('knight.bag')
   expect(character.of(player).bag).toEqual(RICH.bag)
 })
 
@@ -313,7 +283,7 @@ it('two new players with the same initial value are both protected', LONG, async
   const { join, stop, database } = knightsLab(byHand(hero), undefined, knights(NARROWED['an unknown name']))
   for (const account of ['ann', 'bob']) (await join(account)).knight().luck = 0
   await stop()
-  for (const account of ['ann', 'bob']) expect(stored(database, account)).toEqual({ ...RICH, luck: 0 })
+  for (const account of ['ann', 'bob']) expect(stored(database, account)).toEqual(RICH)
 })
 
 it('a full list says nothing about a longer array of another name', LONG, async () => {

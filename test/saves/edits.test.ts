@@ -211,8 +211,8 @@ describe('a change of a character', () => {
     expect(saved()).toEqual({ ...NEW, chest })
   })
 
-  it('is strict by default in edition 3', async () => {
-    const game = defineGame({ id: 'chests', edition: 3, input: {}, entities: {} })
+  it('is strict by default', async () => {
+    const game = defineGame({ id: 'chests', input: {}, entities: {} })
     const rules = { character: defineCharacter({ initial: NEW }) }
     const { change, saved } = operatorLab(rules, withAnn({ ...NEW, chest: [SWORD] }), game as never)
     const add = { spell: 'fire' }

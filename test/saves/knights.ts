@@ -52,12 +52,11 @@ export const NARROWED = {
 export const MENDABLE = { 'an unknown flag': { marks: flags('brave') }, 'a shorter text': { name: textField(3) } }
 
 /** The type stays that of the usual fields. */
-export function knights(changed: object = {}, build = 'one', edition: 1 | 2 | 3 | 4 | 5 = 2) {
+export function knights(changed: object = {}, build = 'one') {
   const fields = { ...FIELDS, hp: int(0, 100), ...changed }
   return defineGame({
     id: 'knights',
     build,
-    edition,
     tickRate: 20,
     maxPlayers: 4,
     input: {},

@@ -90,7 +90,7 @@ it('a migration that touches no copy lets the match move', async () => {
   expect(hasMoved()).toBe(true)
 })
 
-it('after a move, a text or flag that a copy by hand has cut is still put back', async () => {
+it('after a move, a copy back that would lose a flag still fails', async () => {
   const game = knights({ ...MENDABLE['an unknown flag'], ...MENDABLE['a shorter text'] })
   const { yard, hasMoved, saved } = await release(byHand(), byHand(), game, RICH, game)
   yard.move()
@@ -109,15 +109,18 @@ it.each(Object.entries(NARROWED).filter(([kind]) => !kind.includes('range')))(
 )
 
 it.each(['an unknown name in a list', 'a shorter text', 'a shorter list', 'an unknown part'] as const)(
-  'so it is with %s if the copy has no record of the cuts, as in 0.6.0',
+  'if the copy has no record of the cuts, a copy back from %s counts, and is logged',
   { tags: ['long'] },
   async (kind) => {
     const note = vi.spyOn(ReplicatedTruncations.prototype, 'note').mockImplementation(() => {})
     onTestFinished(() => note.mockRestore())
     const game = knights({ ...NARROWED, ...MENDABLE }[kind])
-    const { yard, hasMoved, saved } = await release(byHand(), byHand(), game, RICH, game)
+    const { yard, knight, hasMoved, saved } = await release(byHand(), byHand(), game, RICH, game)
     yard.move()
-    expect([hasMoved(), saved()]).toEqual([true, RICH])
+    const shown = JSON.parse(JSON.stringify(knight()))
+    const copied = Object.fromEntries(ALL.map((name) => [name, shown[name]]))
+    expect([hasMoved(), saved()]).toEqual([true, copied])
+    expect(yard.log).toContain('has lost data if')
   },
 )
 
@@ -153,8 +156,18 @@ const inAttribute: KnightRules = { ...inHp, onJoin: (_, player) => player.setAtt
 const fame = defineCharacter({ initial: NEW, migrations: [(old: object) => ({ ...old, fame: 5 })] })
 const withGems = defineCharacter({ initial: { ...NEW, gems: 5 } })
 
+it('a match stays, and loses nothing, if a saved field cannot hold its value', { tags: ['long'] }, async () => {
+  const { yard, hasMoved, saved } = await release(
+    declared,
+    declared,
+    knights(NARROWED['an unknown name in a list'], 'two'),
+  )
+  yard.move()
+  expect([hasMoved(), saved()]).toEqual([false, RICH])
+  expect(yard.log).toContain('knight.bag cannot hold "gem"')
+})
+
 it.each([
-  ['knight.bag cannot hold "gem"', declared, declared, knights(NARROWED['an unknown name in a list'], 'two'), RICH, 0],
   ['knight.gold looks like a copy', byHand(), byHand(tenth), knights(), RICH, 0],
   ['knight.gold looks like a copy', byHand(), byHand(tenth), knights({}, 'two'), { ...RICH, gold: 0 }, 30],
   ['knight.gold looks like a copy', byHand(), declared, knights(), RICH, 30],
@@ -163,13 +176,13 @@ it.each([
   ['knight.hp looks like a copy', inHp, { ...inHp, character: fame }, knights(), { ...NEW, fame: 50 }, 0],
   ['attributes.gold looks like a copy', inAttribute, { ...inAttribute, character: tenth }, knights(), RICH, 0],
 ])(
-  'a match stays, and loses nothing, if %s (%#)',
+  'a match moves, and the server warns, if %s (%#)',
   { tags: ['long'] },
   async (cause, first, next, game, data, found) => {
-    const { yard, knight, hasMoved, saved } = await release(first, next, game, data)
+    const { yard, knight, hasMoved } = await release(first, next, game, data)
     if (found > 0) knight().gold += found
     yard.move()
-    expect([hasMoved(), saved()]).toEqual([false, { ...data, gold: data.gold + found }])
+    expect(hasMoved()).toBe(true)
     expect(yard.log).toContain(cause)
   },
 )
@@ -178,22 +191,18 @@ it.each([
   ['move', 'one'],
   ['move', 'two'],
   ['restart', 'one'],
-] as const)(
-  'in edition 5, a match with a number that only equals a migrated one survives a %s to build %s',
-  async (way, build) => {
-    const [first, next] = [knights({}, 'one', 5), knights({}, build, 5)]
-    const rules = { ...inHp, character: fame }
-    const { yard, knight, saved } = await release(inHp, rules, next, { ...NEW, fame: 50 }, first)
-    yard[way]()
-    expect([knight().hp, saved()]).toEqual([50, { ...NEW, fame: 5 }])
-    expect(yard.log).toContain("savedFields: { knight: ['hp'] }")
-  },
-)
+] as const)('a match with a number that only equals a migrated one survives a %s to build %s', async (way, build) => {
+  const rules = { ...inHp, character: fame }
+  const { yard, knight, saved } = await release(inHp, rules, knights({}, build), { ...NEW, fame: 50 })
+  yard[way]()
+  expect([knight().hp, saved()]).toEqual([50, { ...NEW, fame: 5 }])
+  expect(yard.log).toContain("savedFields: { knight: ['hp'] }")
+})
 
-it('in edition 5, a cut that no room has recorded fails no change', { tags: ['long'] }, async () => {
+it('a cut that no room has recorded fails no change', { tags: ['long'] }, async () => {
   const note = vi.spyOn(ReplicatedTruncations.prototype, 'note').mockImplementation(() => {})
   onTestFinished(() => note.mockRestore())
-  const game = knights(NARROWED['a shorter list'], 'one', 5)
+  const game = knights(NARROWED['a shorter list'])
   const rest = { bag: RICH.bag.slice(0, 1) }
   const rules: KnightRules = {
     character,

@@ -266,7 +266,7 @@ describe('a server with several games', () => {
 })
 
 describe('a locked room', () => {
-  const keep = defineGame({ id: 'keep', edition: 5, maxPlayers: 4, tickRate: 20, input: {}, entities: {} })
+  const keep = defineGame({ id: 'keep', maxPlayers: 4, tickRate: 20, input: {}, entities: {} })
 
   it('admits a traveller who is on the way, and turns a later one back', async () => {
     const match = testMatch(keep, {}, { network: { rttMs: 200 } })
