@@ -17,7 +17,7 @@ interface FakeRegion {
   rttMs: number
   /** How long DNS and TLS take. */
   connectMs?: number
-  state?: 'down' | 'silent' | 'old'
+  state?: 'down' | 'silent'
   refuses?: NetErrorCode | NetError
   calls?: string
 }
@@ -74,7 +74,7 @@ class Earth {
       if (state !== 'silent') this.scheduler.at(this.scheduler.now() + connectMs, state === 'down' ? reject : resolve)
     })
     const [near, far] = createLinkPair(this.scheduler, { delayMs: rttMs / 2 }, { delayMs: rttMs / 2 })
-    const answer = state === 'old' ? { t: 'refused', code: 'MALFORMED', message: '' } : { t: 'probed', region: calls }
+    const answer = { t: 'probed', region: calls || undefined }
     this.openLinks++
     far.attach({ onMessage: () => far.send('reliable', packControl(answer)), onClose: () => void this.openLinks-- })
     return near
@@ -94,7 +94,7 @@ class Earth {
         if (signal?.aborted) throw new NetError('LEFT', 'cancelled.')
         const name = (typeof at === 'string' ? at : at.url).slice('ws://'.length)
         this.joins.push({ name, atMs: this.scheduler.now() - startMs, ticket })
-        const { state, refuses = state && state !== 'old' ? 'CONNECT_FAILED' : undefined } = this.regions[name] ?? {}
+        const { state, refuses = state ? 'CONNECT_FAILED' : undefined } = this.regions[name] ?? {}
         if (refuses !== undefined) throw typeof refuses === 'string' ? new NetError(refuses, name) : refuses
         return { region: inRegion } as Room<Pond>
       },
@@ -257,9 +257,9 @@ it('a reloaded invite link finds the seat that the lobby gave at another URL', a
   expect([await earth.join({}, link), earth.tried]).toEqual(['eu', ['eu-shard-2']])
 })
 
-it('measures a server of an earlier release, and warns of servers with another name', async () => {
+it('warns of servers with no region or with another name', async () => {
   const earth = new Earth()
-  earth.regions.eu.state = 'old'
+  earth.regions.eu.calls = ''
   earth.regions.us.calls = 'america'
   expect(await earth.join()).toBe('eu')
   expect(earth.warnings).toEqual([

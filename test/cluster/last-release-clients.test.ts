@@ -1,6 +1,6 @@
 // @module-tag long
-/** Today's client plays on the servers of earlier releases, in virtual time. */
-import { cpSync } from 'node:fs'
+/** Today's client plays on a server of the last release, in virtual time. */
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { joinOver } from '@tickmesh/client'
 import { Impairment } from '@tickmesh/shared'
@@ -8,28 +8,22 @@ import { createLinkPair, type Link } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import * as duel from '../../bench/src/lab/duel.ts'
 import type { Lab } from '../../bench/src/lab/lab.ts'
-import { rotating } from '../../scripts/rigs/rounds.ts'
-import { playsWithEdition5 } from './last-release/edition-5-suite.ts'
-import {
-  folderOfRelease,
-  hasLastRelease,
-  RELEASE_0_4,
-  RELEASE_0_5,
-  RELEASE_0_6,
-  RELEASE_0_7,
-} from './last-release/peers.ts'
+import { folderOfRelease, hasLastRelease, LAST_RELEASE } from './last-release/peers.ts'
+import { playsThroughStalls } from './last-release/stall-suite.ts'
 
 const STANDBY = 'ws://standby.test'
 
-/** Loads a release's server, and today's duel on that release's packages. */
-async function load(release: string): Promise<typeof duel & { Lab: typeof Lab }> {
-  const folder = folderOfRelease(release)
+/** Loads the last release's server, and today's duel on that release's packages. */
+async function load(): Promise<typeof duel & { Lab: typeof Lab }> {
+  const folder = folderOfRelease(LAST_RELEASE)
   cpSync(new URL('../../bench/src/lab', import.meta.url), join(folder, 'duel'), { recursive: true })
+  const copy = join(folder, 'duel/duel.ts')
+  writeFileSync(copy, readFileSync(copy, 'utf8').replace('defineGame({', '$& edition: 5,'))
   return { ...(await import(`${folder}/tickmesh/src/testing/lab.ts`)), ...(await import(`${folder}/duel/duel.ts`)) }
 }
 
-async function play(release: string, link: 'auto' | 'websocket', hasStandby = false) {
-  const { Lab, makeDuel, duelRules } = await load(release)
+async function play(link: 'auto' | 'websocket', hasStandby = false) {
+  const { Lab, makeDuel, duelRules } = await load()
   /** Where the target was at each shot: on the shooter's screen, and in the server's rewound world. */
   const targetX = { drawn: [] as number[], rewound: [] as number[] }
   const game = makeDuel((shooter, _predicting, seen) => {
@@ -89,35 +83,29 @@ async function play(release: string, link: 'auto' | 'websocket', hasStandby = fa
   return { lab, room, net, told, shoot, targetX }
 }
 
-describe.runIf(hasLastRelease).each([
-  // It judges a view by averages, which lag behind a change of the round trip.
-  { release: RELEASE_0_4.slice(0, 8), autoLink: 'websocket', replacedMs: 4_500, mostMisjudged: 1 },
-  { release: RELEASE_0_5.slice(0, 8), autoLink: 'webrtc', replacedMs: 1_500, mostMisjudged: 0 },
-  { release: RELEASE_0_6.slice(0, 8), autoLink: 'webrtc', replacedMs: 1_500, mostMisjudged: 0 },
-  { release: RELEASE_0_7.slice(0, 8), autoLink: 'webrtc', replacedMs: 1_500, mostMisjudged: 0 },
-])('on a server of $release', { meta: rotating() }, ({ release, autoLink, replacedMs, mostMisjudged }) => {
-  it(`link: 'auto' ends up on ${autoLink}, and the rules learn of no disconnect`, async () => {
-    const { room, told } = await play(release, 'auto')
-    expect({ told, link: room.stats.link }).toEqual({ told: [], link: autoLink })
+describe.runIf(hasLastRelease)('with the last release', () => {
+  it("link: 'auto' ends up on WebRTC, and the rules learn of no disconnect", async () => {
+    const { room, told } = await play('auto')
+    expect({ told, link: room.stats.link }).toEqual({ told: [], link: 'webrtc' })
   })
 
   it.each([false, true])('a stall of 3 s is no disconnect (with a standby: %s)', async (hasStandby) => {
-    const { lab, room, net, told } = await play(release, 'websocket', hasStandby)
+    const { lab, room, net, told } = await play('websocket', hasStandby)
     net.stalledUntilMs = lab.scheduler.now() + 3_000
     await lab.run(8_000)
     expect({ told, reconnects: room.stats.reconnects }).toEqual({ told: [], reconnects: 0 })
     expect(net.standbyDials).toBe(hasStandby ? 1 : 0)
   })
 
-  it.each([false, true])(`a dead link is replaced in ${replacedMs} ms (with a standby: %s)`, async (hasStandby) => {
-    const { lab, room, net } = await play(release, 'websocket', hasStandby)
+  it.each([false, true])('a dead link is replaced in 1.5 s (with a standby: %s)', async (hasStandby) => {
+    const { lab, room, net } = await play('websocket', hasStandby)
     net.deadBeforeMs = lab.scheduler.now()
-    await lab.run(replacedMs)
+    await lab.run(1_500)
     expect(room.stats.reconnects).toBe(1)
   })
 
   it('shots hit what the screen showed, soon after the round trip has grown to 290 ms', async () => {
-    const { lab, net, shoot, targetX } = await play(release, 'websocket')
+    const { lab, net, shoot, targetX } = await play('websocket')
     net.delayMs += 120
     await lab.run(2_750)
     for (let shot = 0; shot < 10; shot++) {
@@ -126,9 +114,9 @@ describe.runIf(hasLastRelease).each([
     }
     await lab.run(500)
     const misjudged = targetX.drawn.filter((x, shot) => x !== targetX.rewound[shot])
-    expect(misjudged.length).toBeLessThanOrEqual(mostMisjudged)
+    expect(misjudged).toEqual([])
   })
 
-  // This suite shares the row, because loading a release takes longer than all its tests.
-  if (RELEASE_0_7.startsWith(release)) playsWithEdition5()
+  // This suite shares the file, because loading a release takes longer than all its tests.
+  playsThroughStalls()
 })

@@ -1,19 +1,11 @@
-/** Runs the recipes and public-API tests of earlier releases, unchanged, against today's packages. */
+/** Runs the recipes and public-API tests of the last release, unchanged, against today's packages. */
 import { execFile } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
 import { readSources, type Sources, testFilesIn } from '../../scripts/rigs/test-files.ts'
-import {
-  hasLastRelease,
-  RELEASE_0_4,
-  RELEASE_0_5,
-  RELEASE_0_6,
-  RELEASE_0_7,
-  RELEASES,
-  unpackPrograms,
-} from './last-release/peers.ts'
+import { hasLastRelease, LAST_RELEASE, unpackPrograms } from './last-release/peers.ts'
 
 const PATHS = ['README.md', 'docs', 'examples/starters', 'test', 'tickmesh/test']
 const IMPORT = /(?<=from '|import\(')[^']+/g
@@ -21,35 +13,16 @@ const IMPORT = /(?<=from '|import\(')[^']+/g
 const NOT_PUBLIC = /^#|\/(internal|host)$|^@tickmesh\/(bench|example)|^(node:child_process|vite|esbuild)$/
 /** A mock has no effect here, because Node loads the packages. */
 const MOCKS_A_DEPENDENCY = 'the error says how to install .* if a file needs it'
-/** It expects the error for a Tiled map in XML, which is now read. */
-const REFUSES_XML_MAP = 'files XML gets an error that says what is wrong'
-/** Names of tests, by release. Each needs a reason why no user's program is affected. */
-const OUTDATED: Record<string, readonly string[]> = {
-  [RELEASE_0_7]: [MOCKS_A_DEPENDENCY, REFUSES_XML_MAP],
-  [RELEASE_0_6]: [MOCKS_A_DEPENDENCY, REFUSES_XML_MAP],
-  [RELEASE_0_5]: [MOCKS_A_DEPENDENCY, REFUSES_XML_MAP],
-  [RELEASE_0_4]: [
-    REFUSES_XML_MAP,
-    // Its setup needs the jitter of one seed to make an input late. With today's input lead, none is late.
-    'rests although an input once came late',
-    // It holds a key for exactly 1/60 s from the edge of a tick, and expects that only one tick samples it.
-    'loses no key that crosses the announcement of its rest',
-    // They expect an error for compressed files, which are now read.
-    'a file is refused with its cause: Draco',
-    'a file is refused with its cause: meshopt',
-  ],
-}
+/** Names of tests. Each needs a reason why no program that follows the user docs is affected. */
+const OUTDATED = [MOCKS_A_DEPENDENCY]
 
-/** Faults of old recipes that the command has since learned to warn of. `checkGame` does not report them to old games. */
-const NEW_WARNINGS = ['CALLBACK_LOST']
-
-const configOf = (outdated: readonly string[] = []) => `export default {
+const CONFIG = `export default {
   cacheDir: '.cache',
   ssr: { resolve: { conditions: ['source', 'node'] } },
   test: {
     isolate: false,
     maxWorkers: 1,
-    testNamePattern: /^${outdated.map((name) => `(?!.*${name})`).join('')}/,
+    testNamePattern: /^${OUTDATED.map((name) => `(?!.*${name})`).join('')}/,
     execArgv: ${JSON.stringify(SOURCE_FLAGS)},
     server: { deps: { external: [${/\/(shared|server|client-sdk|tickmesh)\/src\/.*\.ts$/}] } },
     setupFiles: ['./scripts/rigs/equal-bytes.ts', './scripts/rigs/fixed-seed.ts'],
@@ -76,9 +49,9 @@ function publicCode(test: string, sources: Sources): string | undefined {
 }
 
 /** Returns Vitest's output if the run fails. */
-function failureOf(release: string, folder: string, files: readonly string[]): Promise<string | undefined> {
+function failureOf(folder: string, files: readonly string[]): Promise<string | undefined> {
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
-  writeFileSync(join(folder, 'vitest.config.js'), configOf(OUTDATED[release]))
+  writeFileSync(join(folder, 'vitest.config.js'), CONFIG)
   const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--silent', '--configLoader=native', ...files]
   const options = { cwd: folder, env: { ...process.env, FULL_ROUNDS: 'no' } }
   return new Promise((resolve) => {
@@ -89,28 +62,21 @@ function failureOf(release: string, folder: string, files: readonly string[]): P
   })
 }
 
-describe.skipIf(!hasLastRelease).each(RELEASES)("with today's packages, %s's", (release) => {
+describe.skipIf(!hasLastRelease)("with today's packages, the last release's", () => {
   it('recipes and guides compile, play and pass their tests', async () => {
     // The test only reads these sources, for the examples in their comments.
-    const folder = unpackPrograms(release, [...PATHS, 'shared/src', 'client-sdk/src', 'tickmesh/src'])
+    const folder = unpackPrograms(LAST_RELEASE, [...PATHS, 'shared/src', 'client-sdk/src', 'tickmesh/src'])
     // It also imports two inner files of `tickmesh check`, which must be today's, like the rest of the packages.
-    const inner = [RELEASE_0_4, RELEASE_0_5].includes(release) ? 'check' : 'testing/check'
-    const today = new URL('../../tickmesh/src/testing/check', import.meta.url)
-    const write = (file: string, code: string) => writeFileSync(join(folder, 'tickmesh/src', inner, file), code)
-    write('unknown-options.ts', `export * from '${today}/unknown-options.ts'`)
-    write(
-      'check-game.ts',
-      `import { checkWithCopies as check } from '${today}/check-game.ts'
-      export * from '${today}/check-game.ts'
-      const isNew = ({ level, code }) => level === 'warning' && ${JSON.stringify(NEW_WARNINGS)}.includes(code)
-      export const checkWithCopies = async (...given) => (await check(...given)).filter((problem) => !isNew(problem))`,
-    )
-    const failure = await failureOf(release, folder, ['docs/test/guide.test.ts'])
+    for (const file of ['unknown-options.ts', 'check-game.ts']) {
+      const path = `tickmesh/src/testing/check/${file}`
+      writeFileSync(join(folder, path), `export * from '${new URL(`../../${path}`, import.meta.url)}'`)
+    }
+    const failure = await failureOf(folder, ['docs/test/guide.test.ts'])
     if (failure !== undefined) expect.fail(failure)
   })
 
   it('tests of the public API pass', async () => {
-    const folder = unpackPrograms(release, PATHS)
+    const folder = unpackPrograms(LAST_RELEASE, PATHS)
     const sources = readSources(folder)
     const files = testFilesIn(sources)
       .filter(
@@ -119,11 +85,7 @@ describe.skipIf(!hasLastRelease).each(RELEASES)("with today's packages, %s's", (
       )
       .map(({ path }) => path)
     expect(files.length).toBeGreaterThanOrEqual(20)
-    // A test that is the same in the next release runs only there.
-    const next = RELEASES[RELEASES.indexOf(release) + 1]
-    const later: Sources = next === undefined ? new Map() : readSources(unpackPrograms(next, PATHS))
-    const own = files.filter((path) => publicCode(path, sources) !== publicCode(path, later))
-    const failure = await failureOf(release, folder, own)
+    const failure = await failureOf(folder, files)
     if (failure !== undefined) expect.fail(failure)
   })
 })

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { startPostgres } from '../stores/postgres-process.ts'
-import { hasLastRelease, LAST_RELEASE, RELEASE_0_4, RELEASE_0_6, startPeer, unpackPeer } from './last-release/peers.ts'
+import { hasLastRelease, LAST_RELEASE, startPeer, unpackPeer } from './last-release/peers.ts'
 
 type Peer = ReturnType<typeof startPeer>
 
@@ -28,17 +28,13 @@ async function emptyDatabase(isPostgres: boolean): Promise<string> {
 it.runIf(hasLastRelease).for([
   { name: 'SQLite with a supervisor of the last release', supervisor: 'last' },
   { name: 'SQLite with a supervisor of this release', supervisor: 'this' },
-  { name: 'SQLite with a supervisor of an older release', supervisor: 'last', release: RELEASE_0_4 },
-  { name: 'SQLite with a supervisor of 0.6.0', supervisor: 'last', release: RELEASE_0_6 },
-  { name: 'SQLite with this supervisor and 0.6.0', supervisor: 'this', release: RELEASE_0_6 },
   { name: 'PostgreSQL', supervisor: undefined },
-  { name: 'PostgreSQL with 0.6.0', supervisor: undefined, release: RELEASE_0_6 },
 ])(
   'characters, a lasting world, leaderboards and bans survive an update of Tickmesh and its rollback, on $name',
   { timeout: 400_000 },
-  async ({ supervisor, release = LAST_RELEASE }, { skip }) => {
+  async ({ supervisor }, { skip }) => {
     skip(supervisor === undefined && findServer('postgres') === undefined)
-    const last = unpackPeer(release, 'saving-peer.mjs')
+    const last = unpackPeer(LAST_RELEASE, 'saving-peer.mjs')
     const database = await emptyDatabase(supervisor === undefined)
     const pages = startPeer(last)
     const wages: number[] = []

@@ -1,13 +1,13 @@
-/** Runs the membership protocol of earlier releases beside today's, in virtual time, while voters change zones. */
+/** Runs the membership protocol of the last release beside today's, in virtual time, while voters change zones. */
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import type { MembershipProtocol } from '../../server/src/cluster/consensus/protocol.ts'
 import { Rig } from '../../server/test/cluster/membership/rig.ts'
-import { folderOfRelease, hasLastRelease, RELEASES } from './last-release/peers.ts'
+import { folderOfRelease, hasLastRelease, LAST_RELEASE } from './last-release/peers.ts'
 
-/** One shard for each letter, which names its zone. Capital letters run `release`, and `-` does so without a zone. */
-async function started(release: string, shards: string): Promise<Rig> {
-  const path = join(folderOfRelease(release), 'server/src/cluster/consensus/protocol.ts')
+/** One shard for each letter, which names its zone. Capital letters run the last release, and `-` does so without a zone. */
+async function started(shards: string): Promise<Rig> {
+  const path = join(folderOfRelease(LAST_RELEASE), 'server/src/cluster/consensus/protocol.ts')
   const old: { MembershipProtocol: typeof MembershipProtocol } = await import(path)
   const rig = new Rig()
   for (const [at, letter] of [...shards].entries()) {
@@ -20,11 +20,11 @@ async function started(release: string, shards: string): Promise<Rig> {
   return rig
 }
 
-describe.skipIf(!hasLastRelease).each(RELEASES)('beside shards of %s', (release) => {
+describe.skipIf(!hasLastRelease)('beside shards of the last release', () => {
   it.each(['aAAABBBBCCCC', 'AaAaBbBbCcCc', 'aAAABC', 'AaaaBc'])(
     'the voters spread, come to rest, and survive the loss of the first zone: %s',
     async (shards) => {
-      const rig = await started(release, shards)
+      const rig = await started(shards)
       const memberships = rig.decided.size
       rig.run(10_000)
       expect(rig.decided.size).toBe(memberships)
@@ -36,7 +36,7 @@ describe.skipIf(!hasLastRelease).each(RELEASES)('beside shards of %s', (release)
   )
 
   it('all of a few members stay voters while some have no zone', async () => {
-    const rig = await started(release, '----ab')
+    const rig = await started('----ab')
     expect(rig.at(5).membership.view?.voters).toHaveLength(6)
   })
 })

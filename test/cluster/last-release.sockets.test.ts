@@ -2,15 +2,7 @@
 /** Pages and shards of the last release of Tickmesh play together with today's, in both roles. */
 import { expect, it } from 'vitest'
 import { rounds } from '../../scripts/rigs/rounds.ts'
-import {
-  hasLastRelease,
-  LAST_RELEASE,
-  RELEASE_0_4,
-  RELEASE_0_5,
-  RELEASE_0_6,
-  startPeer,
-  unpackPeer,
-} from './last-release/peers.ts'
+import { hasLastRelease, LAST_RELEASE, startPeer, unpackPeer } from './last-release/peers.ts'
 
 const PATIENCE = { timeout: 40_000, interval: 100 }
 const ROOM = 'duel'
@@ -29,8 +21,8 @@ interface Shard {
 
 const soon = (peer: Peer, name: string, ...args: unknown[]) => expect.poll(() => peer.call(name, ...args), PATIENCE)
 const shardOf = (peer: Peer) => peer.call<Shard>('shard', ROOM)
-const serve = (peer: Peer, name: string, seeds: string[]) =>
-  peer.call<{ url: string; address: string }>('serve', name, seeds)
+const serve = (peer: Peer, name: string, seeds: string[], ingress: 'redirect' | 'proxy' = 'redirect') =>
+  peer.call<{ url: string; address: string }>('serve', name, seeds, ingress)
 
 /** The bytes of inputs that a page sends in a tick, over a second. Its input never changes. */
 async function bytesPerTick(page: Peer): Promise<number> {
@@ -39,6 +31,21 @@ async function bytesPerTick(page: Peer): Promise<number> {
   await expect.poll(async () => (await sent()).tick, PATIENCE).toBeGreaterThan(before.tick + 20)
   const after = await sent()
   return (after.bytes - before.bytes) / (after.tick - before.tick)
+}
+
+/** Returns a check that each page can send a message, keeps its seat, and sees the other player move. */
+function playing(pages: readonly Peer[]): (when: string) => Promise<void> {
+  const lines: string[] = []
+  return async (when) => {
+    for (const [index, page] of pages.entries()) {
+      lines.push(`${when} ${index}`)
+      await page.call('say', lines.at(-1))
+      await soon(page, 'page').toMatchObject({ seat: index + 1, open: true, lines })
+      const drawnX = async () => (await page.call<{ drawnX: number }>('page')).drawnX
+      const before = await drawnX()
+      await expect.poll(drawnX, PATIENCE).toBeGreaterThan(before + 5)
+    }
+  }
 }
 
 async function useLobby(leader: Peer, friend: Peer, urls: readonly string[]): Promise<void> {
@@ -61,23 +68,10 @@ async function useLobby(leader: Peer, friend: Peer, urls: readonly string[]): Pr
 const inEachRole = <Role>(...roles: Role[]) => roles.slice(0, rounds(1, roles.length))
 
 const TODAY = 'this release'
-const [LAST, OLDER] = [LAST_RELEASE.slice(0, 8), RELEASE_0_4.slice(0, 8)]
-const WITHOUT_BINARY_COMMITS = RELEASE_0_5.slice(0, 8)
-const BEFORE_EDITION_4 = RELEASE_0_6.slice(0, 8)
-const programOf = (release: string) => (release === TODAY ? undefined : unpackPeer(release))
+const LAST = 'the last release'
+const programOf = (release: string) => (release === TODAY ? undefined : unpackPeer(LAST_RELEASE))
 
-it
-  .runIf(hasLastRelease)
-  .each(
-    inEachRole(
-      [LAST, TODAY],
-      [TODAY, LAST],
-      [OLDER, TODAY],
-      [TODAY, WITHOUT_BINARY_COMMITS],
-      [BEFORE_EDITION_4, TODAY],
-      [TODAY, BEFORE_EDITION_4],
-    ),
-  )(
+it.runIf(hasLastRelease).each(inEachRole([LAST, TODAY], [TODAY, LAST]))(
   'a shard of %s shares lobby and matches with two of %s, moves a match there and back, and is outlived by it',
   async (founder, joiner) => {
     const [one, other] = [programOf(founder), programOf(joiner)]
@@ -94,18 +88,7 @@ it
     ])
     for (const shard of [first, second, third]) await soon(shard, 'shard').toMatchObject({ members: 3, hasLease: true })
 
-    const lines: string[] = []
-    /** Each page sends a message, keeps its seat, and sees the other player move. */
-    async function playOn(when: string): Promise<void> {
-      for (const [index, page] of [ada, bo].entries()) {
-        lines.push(`${when} ${index}`)
-        await page.call('say', lines.at(-1))
-        await soon(page, 'page').toMatchObject({ seat: index + 1, open: true, lines })
-        const drawnX = async () => (await page.call<{ drawnX: number }>('page')).drawnX
-        const before = await drawnX()
-        await expect.poll(drawnX, PATIENCE).toBeGreaterThan(before + 5)
-      }
-    }
+    const playOn = playing([ada, bo])
     async function move(from: Peer, to: Peer): Promise<void> {
       await soon(from, 'move', ROOM, (await shardOf(to)).life).toBe('moved')
       await soon(to, 'shard', ROOM).toMatchObject({ dots: [expect.any(Number), expect.any(Number)] })
@@ -136,19 +119,7 @@ it
   150_000,
 )
 
-// The older release comes first, because it has another revision of the physics.
-it
-  .runIf(hasLastRelease)
-  .each(
-    inEachRole(
-      [OLDER, TODAY],
-      [TODAY, OLDER],
-      [LAST, TODAY],
-      [TODAY, LAST],
-      [BEFORE_EDITION_4, TODAY],
-      [TODAY, BEFORE_EDITION_4],
-    ),
-  )(
+it.runIf(hasLastRelease).each(inEachRole([LAST, TODAY], [TODAY, LAST]))(
   'a match with bodies that a shard of %s began is continued by its standby of %s',
   async (founder, joiner) => {
     const [one, other] = [programOf(founder), programOf(joiner)]
@@ -176,7 +147,7 @@ it
   150_000,
 )
 
-it.runIf(hasLastRelease).each(inEachRole(LAST, TODAY, BEFORE_EDITION_4))(
+it.runIf(hasLastRelease).each(inEachRole(LAST, TODAY))(
   'a resting room gets a standby of %s, rests on, and keeps its timer through a takeover',
   async (release) => {
     const other = programOf(release)
@@ -202,9 +173,7 @@ it.runIf(hasLastRelease).each(inEachRole(LAST, TODAY, BEFORE_EDITION_4))(
   150_000,
 )
 
-it
-  .runIf(hasLastRelease)
-  .each(inEachRole([TODAY, LAST], [LAST, LAST], [TODAY, BEFORE_EDITION_4], [BEFORE_EDITION_4, BEFORE_EDITION_4]))(
+it.runIf(hasLastRelease).each(inEachRole([TODAY, LAST], [LAST, LAST]))(
   'in a busy room on a shard of %s, pages of %s and of this release send their inputs in groups',
   async (release, releaseOfPage) => {
     const old = programOf(releaseOfPage)
@@ -226,6 +195,63 @@ it
     await expect.poll(() => ticksPerMessage(oldPage), PATIENCE).toBe(3)
     for (const [n, page] of [oldPage, newPage].entries())
       expect(await drawnX(page)).toBeGreaterThan((before[n] ?? 0) + 100)
+  },
+  150_000,
+)
+
+it.runIf(hasLastRelease)(
+  'a cluster rolls from the last release to this one and back, shard by shard, while pages of both play a match',
+  async () => {
+    const start = async (release: string, name: string, seeds: string[]) => {
+      const peer = startPeer(programOf(release), 'plain')
+      return { ...peer, ...(await serve(peer, name, seeds)) }
+    }
+    const first = await start(LAST, 'first', [])
+    const shards = [first, await start(LAST, 'second', [first.address])]
+    const pages = [startPeer(programOf(LAST), 'plain'), startPeer(programOf(TODAY), 'plain')]
+    for (const page of pages) await page.call('join', first.url, ROOM)
+    const playOn = playing(pages)
+    await playOn('before')
+    for (const [step, release] of [TODAY, TODAY, LAST, LAST].entries()) {
+      shards.push(
+        await start(
+          release,
+          `step-${step}`,
+          shards.map(({ address }) => address),
+        ),
+      )
+      for (const shard of shards) await soon(shard, 'shard').toMatchObject({ members: 3, hasLease: true })
+      await playOn(`joined ${step}`)
+      for (const oldest of shards.splice(0, 1)) {
+        expect((await shardOf(oldest)).problems).toEqual([])
+        await oldest.call('stop')
+        oldest.kill()
+      }
+      await playOn(`stopped ${step}`)
+    }
+    for (const shard of shards) expect((await shardOf(shard)).problems).toEqual([])
+  },
+  240_000,
+)
+
+it.runIf(hasLastRelease).each([
+  [TODAY, LAST],
+  [LAST, TODAY],
+])(
+  'a shard of %s proxies pages of both releases to a shard of %s',
+  async (proxying, owning) => {
+    const [proxy, owner] = [startPeer(programOf(proxying), 'plain'), startPeer(programOf(owning), 'plain')]
+    const pages = [startPeer(programOf(LAST), 'plain'), startPeer(programOf(TODAY), 'plain')]
+    const { address } = await serve(owner, 'owner', [], 'proxy')
+    await soon(owner, 'openRoom', ROOM).toBe('here')
+    const { url } = await serve(proxy, 'proxy', [address], 'proxy')
+    await soon(proxy, 'shard').toMatchObject({ members: 2, hasLease: true })
+    for (const page of pages) await page.call('beCalm')
+    for (const page of pages) await page.call('join', url, ROOM)
+    // A room goes idle only if the proxy has passed on all that the hellos say of their pages.
+    await expect.poll(async () => (await shardOf(owner)).skippedTicks, PATIENCE).toBeGreaterThan(20)
+    for (const page of pages) await page.call('say', 'hi')
+    for (const page of pages) await soon(page, 'page').toMatchObject({ open: true, lines: ['hi', 'hi'] })
   },
   150_000,
 )

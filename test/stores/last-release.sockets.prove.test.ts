@@ -1,4 +1,4 @@
-/** Today's stores share a database with those of earlier releases, and with the public roles of a host. */
+/** Today's stores open the databases of all releases, and share one with the last release and with a host's public roles. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -13,7 +13,14 @@ import { runAlone } from '../../server/src/database/sqlite-backup-file.ts'
 import { openSqliteFile } from '../../server/src/database/sqlite-file.ts'
 import type { Backend, Opening, Outcome } from '../../server/src/database/thread-messages.ts'
 import { patient } from '../../server/test/cluster/tie-breaker/conformance.ts'
-import { folderOfRelease, hasLastRelease, LAST_RELEASE, RELEASE_0_6, RELEASES } from '../cluster/last-release/peers.ts'
+import {
+  folderOfRelease,
+  hasLastRelease,
+  LAST_RELEASE,
+  RELEASE_0_6,
+  RELEASE_0_7,
+  RELEASES,
+} from '../cluster/last-release/peers.ts'
 import { AGE_GUESTS, MONTH_MS } from './guest-suite.ts'
 import { open as openAuthority } from './open-for-test.ts'
 import { type PostgresProcess, startPostgres } from './postgres-process.ts'
@@ -62,7 +69,8 @@ async function serveOn(database: string, rules: Rules<ShapeOf<typeof game>> = {}
   return { server, events }
 }
 
-async function updateAndRollBack(release: string, old: Open, today: Open, where: string): Promise<void> {
+/** Only the last release is rolled back to. After other updates, today's code makes the same changes. */
+async function update(release: string, old: Open, today: Open, where: string): Promise<void> {
   let store = await connect(old, where)
   // The first release stores no time with a score, so its ties go by name. Later ones rank the earlier score first.
   for (const account of release === FIRST_RELEASE ? ['zoe', 'max'] : ['max', 'zoe'])
@@ -74,7 +82,7 @@ async function updateAndRollBack(release: string, old: Open, today: Open, where:
   await store.play('max', 1, { gold: 5, gone: 1 })
   expect([await store.top('gold'), await store.top('gone')]).toEqual([['max', 'zoe', 'ann'], ['max']])
   await store.close()
-  store = await connect(old, where)
+  store = await connect(release === LAST_RELEASE ? old : today, where)
   expect(await store.play('bob', 0, { gold: 9 })).toBe('saved')
   await store.ask('ban', { subject: 'ann', ms: null, reason: '' })
   await store.ask('logIn', { issuer: 'i', subject: 's', guest: null, fresh: 'bob' })
@@ -89,13 +97,20 @@ async function updateAndRollBack(release: string, old: Open, today: Open, where:
   await store.close()
 }
 
-/** Returns the guests who count as absent after all but "away" have come back under an earlier release. */
-async function absentAfterRollback(old: Open, today: Open, where: string, sql: (text: string) => Promise<unknown>) {
+/**
+ * Stores a database that was rolled back from the last release to `old`, under which all guests but "away" have come back.
+ * Returns the guests who count as absent today.
+ */
+async function absentAfterRollback(
+  [old, last, today]: readonly [Open, Open, Open],
+  where: string,
+  sql: (text: string) => Promise<unknown>,
+) {
   const guests = ['away', 'erased', 'in lobby', 'playing']
   let store = await connect(old, where)
   for (const account of [...guests, 'unrecorded']) await store.play(account, 0, {})
   await store.close()
-  store = await connect(today, where)
+  store = await connect(last, where)
   await store.ask('seeGuests', { guests, others: [] })
   await store.close()
   await sql(AGE_GUESTS.join(';'))
@@ -112,24 +127,22 @@ async function absentAfterRollback(old: Open, today: Open, where: string, sql: (
 }
 
 it.skipIf(!hasLastRelease).each(WITHOUT_VISITS)(
-  'after a rollback of an SQLite file to %s, all guests count as seen',
+  'in an SQLite file that was rolled back to %s, all guests count as seen',
   async (release) => {
     const folder = mkdtempSync(join(tmpdir(), 'tickmesh-update-'))
     onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
     const [old, file] = [await openerOf(release, 'sqlite-file.ts', 'openSqliteFile'), join(folder, 'game.db')]
-    expect(await absentAfterRollback(old, openSqliteFile, file, (text) => runAlone(file, text))).toEqual([])
+    const last = await openerOf(LAST_RELEASE, 'sqlite-file.ts', 'openSqliteFile')
+    expect(await absentAfterRollback([old, last, openSqliteFile], file, (text) => runAlone(file, text))).toEqual([])
   },
 )
 
-it.skipIf(!hasLastRelease).each(WITH_DATABASE)(
-  'an SQLite file goes through an update from %s and a rollback',
-  async (release) => {
-    const folder = mkdtempSync(join(tmpdir(), 'tickmesh-update-'))
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
-    const old = await openerOf(release, 'sqlite-file.ts', 'openSqliteFile')
-    await updateAndRollBack(release, old, openSqliteFile, join(folder, 'game.db'))
-  },
-)
+it.skipIf(!hasLastRelease).each(WITH_DATABASE)('an SQLite file goes through an update from %s', async (release) => {
+  const folder = mkdtempSync(join(tmpdir(), 'tickmesh-update-'))
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  const old = await openerOf(release, 'sqlite-file.ts', 'openSqliteFile')
+  await update(release, old, openSqliteFile, join(folder, 'game.db'))
+})
 
 describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
   "PostgreSQL with Supabase's default grants",
@@ -169,13 +182,8 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
     })
     afterAll(() => postgres.end())
 
-    it.each(WITH_DATABASE)('goes through an update from %s and a rollback', async (release) => {
-      await updateAndRollBack(
-        release,
-        await openOld(release),
-        openPostgresStore,
-        await newDatabase(`update_${release}`),
-      )
+    it.each(WITH_DATABASE)('goes through an update from %s', async (release) => {
+      await update(release, await openOld(release), openPostgresStore, await newDatabase(`update_${release}`))
     })
 
     it("the outbox waits through a rollback to the last release, and through that release's backup and restore", async () => {
@@ -195,14 +203,14 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
       onTestFinished(() => process.chdir(cwd))
       process.chdir(folder)
       await (await older('restore.ts')).restore(join(folder, 'new.db'), empty, 'nothing')
-      expect([await idsIn(url), await idsIn(empty)]).toEqual([['r/1'], []])
+      expect([await idsIn(url), await idsIn(empty)]).toEqual([['r/1'], ['r/1']])
       const copy = await kept(openSqliteFile, join(folder, 'new.db'))
       expect(await copy.ask('listEffects', { skip: 0, limit: 9 })).toMatchObject([effect])
     })
 
     it('a user that may not create the outbox still saves, and its requests for the outbox fail', async () => {
       const url = await newDatabase('no_outbox')
-      await kept(await openOld(LAST_RELEASE), url)
+      await kept(await openOld(RELEASE_0_7), url)
       await postgres.sql(
         `GRANT ALL ON ALL TABLES IN SCHEMA public TO second; GRANT ALL ON ALL ROUTINES IN SCHEMA public TO second;
          ALTER USER second BYPASSRLS`,
@@ -219,11 +227,11 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
       ['owner', 'admin', 'game'],
       ['limited', undefined, 'second'],
     ])(
-      'a user of the last release keeps its saves and effects without a new grant: %s',
+      'a user of tables without an outbox keeps its saves and effects without a new grant: %s',
       async (name, migrates, user) => {
         const url = await newDatabase(name)
         await postgres.sql('ALTER DEFAULT PRIVILEGES FOR ROLE game GRANT ALL ON TABLES TO second', name)
-        await kept(await openOld(LAST_RELEASE), url)
+        await kept(await openOld(RELEASE_0_7), url)
         await postgres.sql(
           `ALTER DEFAULT PRIVILEGES FOR ROLE game REVOKE ALL ON TABLES FROM second;
          REVOKE CREATE ON SCHEMA public FROM second; CREATE ROLE ${name}_analyst; GRANT SELECT ON tickmesh_saved TO ${name}_analyst`,
@@ -251,26 +259,27 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
       },
     )
 
-    it.each(RELEASES)(
-      'records the visits of guests under %s, and 0.6.0 and the last release can still back it up',
-      async (release) => {
-        const name = `guests_${release}`
-        const url = await newDatabase(name)
-        expect(
-          await absentAfterRollback(await openOld(release), openPostgresStore, url, (text) => postgres.sql(text, name)),
-        ).toEqual(['away'])
-        if (release !== RELEASE_0_6 && release !== LAST_RELEASE) return
-        const folder = mkdtempSync(join(tmpdir(), 'tickmesh-update-'))
-        onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
-        const { backUp } = await import(join(folderOfRelease(release), 'server/src/database/back-up.ts'))
-        await backUp(url, join(folder, 'backup.db'))
-        const copy = await kept(openSqliteFile, join(folder, 'backup.db'))
-        expect(await copy.ask('absentGuests', { after: '', limit: 9, absentMs: MONTH_MS })).toMatchObject({
-          examined: 3,
-          absent: WITHOUT_VISITS.includes(release) ? [] : [{ account: 'away' }],
-        })
-      },
-    )
+    it.each(RELEASES)('has the visits of guests that %s has stored, and so has its backup', async (release) => {
+      const name = `guests_${release}`
+      const url = await newDatabase(name)
+      expect(
+        await absentAfterRollback(
+          [await openOld(release), await openOld(LAST_RELEASE), openPostgresStore],
+          url,
+          (text) => postgres.sql(text, name),
+        ),
+      ).toEqual(['away'])
+      if (release !== RELEASE_0_6 && release !== LAST_RELEASE) return
+      const folder = mkdtempSync(join(tmpdir(), 'tickmesh-update-'))
+      onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+      const { backUp } = await import(join(folderOfRelease(release), 'server/src/database/back-up.ts'))
+      await backUp(url, join(folder, 'backup.db'))
+      const copy = await kept(openSqliteFile, join(folder, 'backup.db'))
+      expect(await copy.ask('absentGuests', { after: '', limit: 9, absentMs: MONTH_MS })).toMatchObject({
+        examined: 3,
+        absent: WITHOUT_VISITS.includes(release) ? [] : [{ account: 'away' }],
+      })
+    })
 
     it('servers that start at once close all to the public roles, while an earlier release goes on saving', async () => {
       const url = await newDatabase('grants')
@@ -287,7 +296,7 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
       expect((await admin.query(`UPDATE tickmesh_saved SET data = '999999'`)).rowCount).toBe(0)
     })
 
-    it.each([FIRST_RELEASE, RELEASE_0_6, LAST_RELEASE])(
+    it.each([FIRST_RELEASE, RELEASE_0_7, LAST_RELEASE])(
       'an update from %s stops no save while a backup runs',
       async (release) => {
         const name = `dump_${release}`

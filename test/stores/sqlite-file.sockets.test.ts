@@ -10,8 +10,6 @@ import { rounds } from '../../scripts/rigs/rounds.ts'
 import { FOR_LIGHT_LOAD } from '../../scripts/rigs/source-flags.ts'
 import { operatorRequests } from '../../server/src/database/admin-requests.ts'
 import { dialStore, openStore } from '../../server/src/database/open-store.ts'
-import { jsonChannel, ownFile } from '../../server/src/database/sqlite-lock-socket.ts'
-import { failure, type Request } from '../../server/src/database/thread-messages.ts'
 import { checkPlace } from '../../server/src/doctor/database.ts'
 import { timer } from '../../tickmesh/src/cli/with-database.ts'
 import { savingServer } from './saving-server.ts'
@@ -45,17 +43,6 @@ describe('an operation that the owner of the file does not know', () => {
     for (const name of ['ofALaterRelease', 'toString'])
       await expect(database.request(name as 'issuers', null)).rejects.toThrow('runs an earlier Tickmesh. Restart it.')
     expect(await database.request('issuers', null)).toEqual([])
-  })
-
-  it('is also recognised by the TypeError of an earlier release', async () => {
-    const file = newFile()
-    writeFileSync(file, '')
-    const outcome = failure("Cannot read properties of undefined (reading 'isDurable')")
-    const release = await ownFile(file, (socket) => {
-      const send = jsonChannel<Request>(socket, ({ id }) => send({ id, outcome }))
-    })
-    onTestFinished(release)
-    await expect((await dial(file)).request('issuers', null)).rejects.toThrow('runs an earlier Tickmesh. Restart it.')
   })
 })
 

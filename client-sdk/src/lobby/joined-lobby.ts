@@ -372,7 +372,7 @@ export class JoinedLobby implements Lobby {
     for (const { ask } of [...this.#questions.values()]) ask()
     if (this.#leavesParty) this.leaveParty()
     this.#onConnection.call(true)
-    // A client with a new id is in no party: the server is older, or was started again.
+    // A client with a new id is in no party: the server was restarted.
     if (this.party === undefined || isSame) return
     this.party = undefined
     this.#onParty.call(undefined)

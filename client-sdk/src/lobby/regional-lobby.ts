@@ -188,7 +188,7 @@ class RegionalLobby implements Lobby {
   /** The player leaves the current region only when the other one has accepted the code. */
   async joinParty(code: string): Promise<LobbyParty> {
     const region = this.#otherRegionOf(code, PARTY_CODE_LENGTH)
-    // Shards of earlier releases know only the code itself.
+    // With a long region name, the whole code would exceed the protocol's limit.
     const bare =
       (typeof code === 'string' && codeWithoutRegion(region?.name ?? this.region, code, PARTY_CODE_LENGTH)) || code
     if (region === undefined) return this.#now.hall.joinParty(bare)

@@ -78,11 +78,10 @@ function roundTrips({ host, parts }: Prober, link: Link, signal: AbortSignal): P
     link.attach({
       onClose: end,
       onMessage(_lane, bytes) {
-        const { t, code, region } = fieldsOf(bytes, parts)
-        // A server of an earlier release refuses the probe as malformed, which also takes one round trip.
-        if (t === 'probed' || code === 'MALFORMED')
-          best = { pingMs: Math.min(host.now() - sentMs, best?.pingMs ?? Number.POSITIVE_INFINITY), name: region }
-        if (t === 'probed' && sent < ROUND_TRIPS) send()
+        const { t, region } = fieldsOf(bytes, parts)
+        if (t !== 'probed') return end()
+        best = { pingMs: Math.min(host.now() - sentMs, best?.pingMs ?? Number.POSITIVE_INFINITY), name: region }
+        if (sent < ROUND_TRIPS) send()
         else end()
       },
     })
@@ -96,7 +95,7 @@ function roundTrips({ host, parts }: Prober, link: Link, signal: AbortSignal): P
 function fieldsOf(
   bytes: Uint8Array,
   { decodeControl }: ClientDependencies,
-): { readonly t?: unknown; readonly code?: unknown; readonly region?: unknown } {
+): { readonly t?: unknown; readonly region?: unknown } {
   const decoded = decodeControl(bytes.subarray(1))
   return (decoded.ok && decoded.value) || {}
 }

@@ -8,7 +8,7 @@ export interface RemoteRoom {
   /** The WebSocket URL of the shard, for clients. */
   readonly url: string
   /** The id of the shard in its cluster. Several shards may have the same URL. */
-  readonly shard?: string
+  readonly shard: string
   readonly epoch: EpochTriple
 }
 

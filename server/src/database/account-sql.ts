@@ -88,7 +88,7 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
       { as: 'names', sql: `SELECT DISTINCT player_name AS name ${OWN_ROWS} AND player_name IS NOT NULL` },
       {
         as: 'rooms',
-        // A shard of an earlier release leaves the place of the run before it.
+        // A stored procedure of an earlier release leaves the place of the run before it.
         sql: `SELECT substr(place, length(run) + 2) AS room ${OWN_ROWS} AND substr(place, 1, length(run) + 1) = run || ' '
               AND EXISTS (SELECT 1 FROM tickmesh_runs WHERE id = run AND seen_ms > :now - ${SILENT_MS})`,
       },

@@ -134,10 +134,12 @@ export function accountsFor(parts: AccountContext, by: string): Accounts {
 }
 
 async function pendingEffectsOf(database: Requests, account: string) {
-  // The tables or the supervisor of an earlier release have no outbox.
-  const unlessOlder = (error: unknown) =>
+  // Tables that are not migrated may have no outbox.
+  const unlessUnmigrated = (error: unknown) =>
     error instanceof NetError && error.code === 'BAD_STATE' ? [] : Promise.reject(error)
-  const entries = await database.request('listEffects', { account, skip: 0, limit: MAX_EFFECTS }).catch(unlessOlder)
+  const entries = await database
+    .request('listEffects', { account, skip: 0, limit: MAX_EFFECTS })
+    .catch(unlessUnmigrated)
   return entries.flatMap(({ id, name, data, state }) =>
     state === 'answered' ? [] : { id, name, data: parseJson(data) },
   )

@@ -7,7 +7,7 @@ import { NetError } from '@tickmesh/shared'
 import { placeOf } from './database-location.ts'
 import { dialOwner, jsonChannel } from './sqlite-lock-socket.ts'
 import { StoreRpcClient } from './store-rpc-client.ts'
-import { failure, isUrl, OPENED, type Opening, type Reply, UNKNOWN_OPERATION, type Warn } from './thread-messages.ts'
+import { failure, isUrl, OPENED, type Opening, type Reply, type Warn } from './thread-messages.ts'
 
 export { placeOf }
 
@@ -62,16 +62,10 @@ export function dialStore(file: string): Promise<StoreRpcClient> {
     const socket = await dialOwner(file)
     if (socket === undefined) throw new Error('No process owns the file.')
     socket.on('close', () => broken('the process that owns the file has closed it'))
-    const send = jsonChannel<Reply>(socket, (reply) => receive(upgradeReply(reply)))
+    const send = jsonChannel<Reply>(socket, receive)
     return { send, close: async () => void socket.destroy() }
   })
   return store.open().catch((error: unknown) => Promise.reject(unusable(file, error)))
-}
-
-/** Owners up to 0.4.0 do not check the name of an operation, and fail with this TypeError. */
-function upgradeReply(reply: Reply): Reply {
-  const isUnknown = !reply.outcome.ok && reply.outcome.problem.includes("reading 'isDurable'")
-  return isUnknown ? { id: reply.id, outcome: failure(UNKNOWN_OPERATION) } : reply
 }
 
 /** The place of a database that a command can reach. Throws BAD_STATE. */

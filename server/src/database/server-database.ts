@@ -22,7 +22,7 @@ import { GuestVisits } from './guest-visits.ts'
 import { dialStore, openStore } from './open-store.ts'
 import { OutboxGauge } from './outbox-gauge.ts'
 import { dailyPruning } from './prune-guests.ts'
-import { isUrl, NOT_MIGRATED, UNKNOWN_OPERATION, type Warn } from './thread-messages.ts'
+import { isUrl, NOT_MIGRATED, type Warn } from './thread-messages.ts'
 
 export interface DatabaseOptions extends PlaceOptions {
   readonly cluster?: { readonly name?: string | undefined }
@@ -114,11 +114,10 @@ export async function openDatabase(
       )
     },
     issuers() {
-      // This fails with the supervisor or the tables of an earlier release. The server must not take its database for away then.
+      // This fails with tables that are not migrated. The server must not take its database for away then.
       const apart = new Database(store, parts.timer, () => {})
-      const unlessUnknown = (error: unknown) =>
-        apart.problem === UNKNOWN_OPERATION || apart.problem === NOT_MIGRATED ? undefined : Promise.reject(error)
-      return apart.request('issuers', null).catch(unlessUnknown)
+      const unlessUnmigrated = (error: unknown) => (apart.problem === NOT_MIGRATED ? undefined : Promise.reject(error))
+      return apart.request('issuers', null).catch(unlessUnmigrated)
     },
     fileBytes: () => (isUrl(where) || where === 'memory' ? undefined : bytesOf(name) + bytesOf(`${name}-wal`)),
     async close() {

@@ -44,7 +44,7 @@ export class SqliteStore implements Store {
       sqlite.exec('PRAGMA foreign_keys = ON; PRAGMA temp_store = MEMORY; PRAGMA cache_size = -16384')
       sqlite.exec('PRAGMA secure_delete = ON')
       this.#transact(true, () => {
-        // A trigger takes a repeated `CREATE_META` for an earlier release.
+        // In a stored file, the trigger `tickmesh_rolled_back` takes a repeated `CREATE_META` for a rollback.
         if (this.query(`SELECT 1 FROM sqlite_master WHERE name = 'tickmesh_meta'`).length === 0)
           sqlite.exec(CREATE_META)
         const format = Number(this.query(READ_FORMAT)[0]?.format)

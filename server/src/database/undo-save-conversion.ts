@@ -27,7 +27,7 @@ export async function* statesByRow(
 ): AsyncGenerator<readonly EarlierState[]> {
   if (account !== undefined) {
     const { earlier = [] } = await database.request('exportAccount', { account })
-    // A supervisor of an earlier release would export no states. This request makes it fail.
+    // Tables that are not migrated would export no states. This request fails on them.
     await statesOf(database, '')
     for (const key of new Set(earlier.map((state) => state.key))) yield await statesOf(database, key)
     return

@@ -221,7 +221,7 @@ export class Handshake {
     const proxy = this.host.directory?.carry(hello, this.link, place, { address, carried })
     const { room, url, epoch, shard } = place
     // Only another shard needs the id, to pass the client on to the right shard.
-    if (proxy === undefined) return this.redirect({ room, url, epoch, ...(carried && shard ? { shard } : {}) })
+    if (proxy === undefined) return this.redirect({ room, url, epoch, ...(carried ? { shard } : {}) })
     this.info.admitted?.()
     this.session.phase = { name: 'proxied', proxy }
   }

@@ -3,7 +3,7 @@ import { NetError } from '@tickmesh/shared'
 import { ROOM_OF_OTHER_VERSION, versionsCompatible } from '@tickmesh/shared/internal'
 import type { ShardId } from '../cluster/core/shard-id.ts'
 import type { Member } from '../cluster/membership/membership.ts'
-import { isOutdated, runsVersion, type VersionOf, versionFields } from '../cluster/ownership/game-versions.ts'
+import { isOutdated, runsVersion, schemaOf, type VersionOf } from '../cluster/ownership/game-versions.ts'
 
 /** It remembers some answers, because an update asks them for each client. So do not keep it while you wait. */
 export class GameVersionCache {
@@ -44,7 +44,7 @@ export class GameVersionCache {
   areOtherGames(one: string, other: string): boolean {
     const runsBoth = (member: Member) =>
       this.#versionOf(member.life)?.includes(',') && this.runs(member.life, one) && this.runs(member.life, other)
-    return !versionsCompatible(versionFields(one).schema ?? '', other) && this.#members.some(runsBoth)
+    return !versionsCompatible(schemaOf(one), other) && this.#members.some(runsBoth)
   }
 
   isOutdated(version: string | undefined): boolean {

@@ -25,8 +25,6 @@ export interface LobbyClientInfo extends LobbyConnection {
   readonly gameId: string
   /** The version of the game that the client has. */
   readonly version: string
-  /** Whether the client can come back with the same id after it has lost the connection. */
-  readonly returns: boolean
   /** Whether the client joins all rooms at the address at which it reached the lobby. */
   readonly hidesUrls: boolean
   /** The lists that the client wants. */

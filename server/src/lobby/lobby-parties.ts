@@ -126,9 +126,9 @@ export class LobbyParties {
 
   /** Call this when a client's connection has ended. `isOver`: the client will not come back. */
   disconnected(lobby: LobbyApi, client: LobbyClient, isOver: boolean): void {
-    const { id, name, identity, version, returns } = client.about
+    const { id, name, identity, version } = client.about
     const party = lobby.parties.of(id)
-    if (party !== undefined && returns && !isOver && this.away.size < MAX_AWAY) {
+    if (party !== undefined && !isOver && this.away.size < MAX_AWAY) {
       this.away.set(id, { name, identity, version, place: client.unheardCall })
       lobby.setPresent({ id, name, where: AWAY, version })
       return
@@ -292,10 +292,10 @@ export class LobbyParties {
    * Tells members which room their party joins. Members on other shards are ignored, and so are those who have left the
    * party in the meantime.
    */
-  call(party: string | undefined, places: ReadonlyMap<string, LobbyPlace>): void {
+  call(party: string, places: ReadonlyMap<string, LobbyPlace>): void {
     const { backend, clients } = this.options
     for (const [id, place] of places) {
-      if (party !== undefined && backend.lobby?.parties.of(id)?.id !== party) continue
+      if (backend.lobby?.parties.of(id)?.id !== party) continue
       const member = this.away.get(id)
       const client = clients.get(id)
       if (member !== undefined) member.place = place

@@ -91,16 +91,14 @@ export class LobbyServer implements LobbyClientHost {
    */
   enter(hello: LobbyHello, link: Link, identity: unknown, connection: LobbyConnection): LobbyClient {
     const lobby = lobbyOf(this.options.backend)
-    const isBack = hello.resume !== undefined && hello.resume !== ''
-    const resume = isBack ? (hello.resume ?? '') : randomId(this.options.entropy)
+    const isBack = Boolean(hello.resume)
+    const resume = hello.resume || randomId(this.options.entropy)
     const id = lobbyClientIdOf(resume)
     const name = safeLine(hello.name ?? '') || `guest-${id.slice(-4)}`
     const version = versionText(hello.schema, hello.build)
-    const returns = hello.resume !== undefined
-    // Clients of earlier releases need a URL. They send no `resume`.
-    const hidesUrls = returns && this.options.hidesUrls === true
+    const { hidesUrls = false } = this.options
     const { lists = LOBBY_LISTS } = hello
-    const about = { ...connection, id, name, identity, gameId: hello.game, version, returns, hidesUrls, lists }
+    const about = { ...connection, id, name, identity, gameId: hello.game, version, hidesUrls, lists }
     const client = new LobbyClient(this, link, about, this.nowMs(), isBack)
     this.introduce(lobby)
     // Throws if this shard already lists too many people.
@@ -108,7 +106,7 @@ export class LobbyServer implements LobbyClientHost {
     const before = this.clients.get(id)
     this.clients.set(id, client)
     before?.about.replaced()
-    client.sendMessage({ t: 'lobby-welcome', you: id, ...(about.returns ? { resume } : {}) })
+    client.sendMessage({ t: 'lobby-welcome', you: id, resume })
     this.parties.show(lobby, client)
     this.lists.show(client, hello.filter ?? {}, this.options.backend)
     if (lists.includes('present')) this.people.show(client, lobby)

@@ -24,7 +24,7 @@ import type { Answer } from '../cluster/matchmaking/peer-rpc.ts'
 import type { Membership } from '../cluster/membership/membership.ts'
 import type { MatchmakingService } from '../cluster/node/matchmaking-service.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN } from '../cluster/ownership/api.ts'
-import { isRoomOf, type VersionOf, versionFields, versionIn } from '../cluster/ownership/game-versions.ts'
+import { isRoomOf, type VersionOf, versionIn } from '../cluster/ownership/game-versions.ts'
 import type { ReservedSeats } from '../host/seat-reservations.ts'
 import { GameVersionCache } from './game-version-cache.ts'
 
@@ -52,8 +52,8 @@ export interface LobbyRuntime {
 export interface LobbyMembers {
   /** `asked` has ids of clients, and ids of parties, which stand for all members. */
   identities(asked: readonly string[]): ReadonlyMap<string, unknown>
-  /** Tells members which room their party joins. `party` is undefined if an older shard has called. */
-  call(party: string | undefined, places: ReadonlyMap<string, LobbyPlace>): void
+  /** Tells members which room their party joins. */
+  call(party: string, places: ReadonlyMap<string, LobbyPlace>): void
 }
 
 /** The parts of the cluster that the lobby server uses. */
@@ -195,7 +195,7 @@ export class LobbyService {
         found = await this.#runtime()?.locate(id)
         const isGone = found?.kind === 'none' || found?.kind === 'lost'
         if (isGone && (await this.#runtime()?.sleeps?.(id, version)))
-          found = await this.#runtime()?.create({ id, ...versionFields(version) })
+          found = await this.#runtime()?.create({ id, version })
         if (found?.kind !== 'none') break
       }
       return this.#seatAt(found ?? NOT_IN, seat, room, version)
@@ -205,7 +205,7 @@ export class LobbyService {
   /** Finds or creates a room, and lets its shard reserve seats for travellers. Rejects with a NetError. */
   holdSeats(id: string, version: string, ids: readonly string[]): Promise<void> {
     return this.#patiently(async () => {
-      const found = (await this.#runtime()?.create({ id, ...versionFields(version) })) ?? NOT_IN
+      const found = (await this.#runtime()?.create({ id, version })) ?? NOT_IN
       const { node, nowMs } = this.#needRuntime()
       const { room, owner } = this.#whereIs(found, node, `the room "${id}"`)
       await this.#asked((done) => node.services.calls.ask(owner, HOLD, { room, version, ids }, nowMs, done))
@@ -363,7 +363,7 @@ function othersAmong({ services }: LobbyNode, shards: ReadonlySet<ShardId> | und
   return services.others().filter((shardId) => shards?.has(shardId) ?? true)
 }
 
-/** Players may type a room's code in lower case, with hyphens, or without its region. Older codes have no region. */
+/** Players may type a room's code in lower case, with hyphens, or without its region. A code from before the server had a region has none. */
 function idsMeantBy(typed: string, region: string | undefined): Set<string> {
   const whole = pastedCode(typed)
   const code = isRoomCode(whole) ? whole : codeWithoutRegion(region, typed, ROOM_CODE_LENGTH)
@@ -404,10 +404,10 @@ function placeOf(room: string, url: string, ticket: string): LobbyPlace {
 
 /**
  * Reads which members of a party join which room, as `summon` sends it. All places of one message belong to the same
- * party. Older shards do not name it.
+ * party.
  */
-function summonsOf(body: unknown): readonly [party: string | undefined, places: ReadonlyMap<string, LobbyPlace>] {
+function summonsOf(body: unknown): readonly [party: string, places: ReadonlyMap<string, LobbyPlace>] {
   const entries = (readSummons(body) ?? []).filter(([, room]) => isRoomId(room))
   const places = entries.map(([id = '', room = '', url = '', ticket = '']) => [id, placeOf(room, url, ticket)] as const)
-  return [entries[0]?.[4], new Map(places)]
+  return [entries[0]?.[4] ?? '', new Map(places)]
 }

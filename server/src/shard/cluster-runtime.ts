@@ -48,7 +48,7 @@ export interface RuntimeParts {
   /** Gets each membership that is saved. */
   readonly earlier: PreviousGenerationShards
   /** Receives connections of players that another shard passes on to this shard, and the calls of its console. */
-  readonly player?: (socket: TLSSocket) => void
+  readonly player: (socket: TLSSocket) => void
   /** Receives the crash notices of other shards. */
   readonly noticed?: (notice: string) => void
   readonly node: Pick<

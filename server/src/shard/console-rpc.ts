@@ -28,17 +28,11 @@ export class ConsoleRpc {
     this.others = others
   }
 
-  /** Resolves with the answer. Rejects with NOT_READY, or with BAD_STATE if that shard runs an earlier release. */
+  /** Resolves with the answer. Rejects with NOT_READY. */
   async ask({ name, address }: Pick<Member, 'name' | 'address'>, line: string): Promise<string> {
     const stream = await this.#streams.open(address, CONSOLE_STREAM).catch((error: unknown) => {
       throw new NetError('NOT_READY', `the shard ${name} cannot be reached: ${messageOf(error)}.`, 'Try again.')
     })
-    if (stream === undefined)
-      throw new NetError(
-        'BAD_STATE',
-        `the shard ${name} runs an earlier release of Tickmesh, which has no console.`,
-        'Upgrade that shard.',
-      )
     stream.write(`${line}\n`)
     const answer = await firstLine(stream)
     stream.destroy()

@@ -65,13 +65,12 @@ export class Ingress {
   /** Whether the room's shard answers. Undefined if it has an address of its own, at which clients find that out. */
   answers(place: RemoteRoom): Promise<boolean> | undefined {
     const isShared = this.#mustProxy(place) || isQuery(place.url)
-    return isShared && place.shard ? this.#probe.answers(place.shard) : undefined
+    return isShared ? this.#probe.answers(place.shard) : undefined
   }
 
   /** Returns undefined if the client should connect to the other shard itself. */
   proxy(hello: HelloMessage, link: Link, place: RemoteRoom, address: string): ClientProxy | undefined {
-    const canFollow = hello.followsQueries === true || !isQuery(place.url)
-    if (canFollow && !this.#mustProxy(place)) return undefined
+    if (!this.#mustProxy(place)) return undefined
     const proxy = new ClientProxy(hello, link, place, {
       voucher: () => this.#options.signedAddresses.issue(address),
       reach: (shard) => this.#reach(shard),
@@ -86,7 +85,7 @@ export class Ingress {
     return this.#options.isProxy || url === this.url
   }
 
-  async #reach(shard: ShardId): Promise<Duplex | undefined> {
+  async #reach(shard: ShardId): Promise<Duplex> {
     const member = this.#options.member(shard)
     if (member === undefined) throw new Error('it is not in the cluster any more')
     return this.#options.streams.open(member.address)

@@ -78,7 +78,7 @@ describe('a full shard', () => {
 
   it('sends a newcomer to the shard that has time for its room, but does not take it if the room lands here', async () => {
     const { made, join, settle } = rig({ turn, opensElsewhere: () => true })
-    const place = { room: 'far', url: 'ws://other/', epoch: [1, 1, 1] } as const
+    const place = { room: 'far', url: 'ws://other/', shard: 'other', epoch: [1, 1, 1] } as const
     const [far, near] = [join('far'), join('near')]
     await settle()
     made[0]?.({ kind: 'there', place })

@@ -30,7 +30,10 @@ function start(
 }
 
 const HERE: RoomLookupResult = { kind: 'here', epoch: [1, 1, 1] }
-const THERE: RoomLookupResult = { kind: 'there', place: { room: 'main', url: ELSEWHERE, epoch: [1, 1, 1] } }
+const THERE: RoomLookupResult = {
+  kind: 'there',
+  place: { room: 'main', url: ELSEWHERE, shard: 'other', epoch: [1, 1, 1] },
+}
 
 function enter(server: TestServer<Walkers>, info: PeerInfo = {}) {
   const client = server.connect({}, undefined, true, info)

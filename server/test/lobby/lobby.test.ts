@@ -474,12 +474,12 @@ describe('the lobby', () => {
     expect(rig.created[0]?.[1]).toEqual({ mode: 'duel', private: true })
   })
 
-  it('gives no URL of a shard to clients who can reach only one address, unless they are too old for that', async () => {
+  it('gives no URL of a shard to clients who can reach only one address', async () => {
     const rig = new Rig(undefined, true)
-    const [current, older] = [await rig.visit({ resume: '' }), await rig.visit()]
-    for (const visitor of [current, older]) visitor.send({ t: 'find', q: 1, room: 'den' })
+    const visitor = await rig.visit()
+    visitor.send({ t: 'find', q: 1, room: 'den' })
     await rig.run(100)
-    expect([current, older].map((visitor) => visitor.of('answer')[0]?.place?.url)).toEqual(['', 'ws://a'])
+    expect(visitor.of('answer')[0]?.place?.url).toBe('')
   })
 
   it('gives each member of a party a seat under its own identity, and only the leader may start the search', async () => {

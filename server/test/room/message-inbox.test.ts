@@ -78,7 +78,7 @@ describe('many messages at once', () => {
 
   it('pass through a shard that proxies the player, whereas other messages count there', async () => {
     const passed: number[] = []
-    const place = { room: 'main', url: 'ws://b', epoch: [1, 1, 1] } as const
+    const place = { room: 'main', url: 'ws://b', shard: 'b', epoch: [1, 1, 1] } as const
     const { server, say } = listening({
       directory: {
         find: () => ({ kind: 'there', place }),

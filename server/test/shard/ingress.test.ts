@@ -1,4 +1,6 @@
 /** Tests where players are sent, without sockets. */
+import { Socket } from 'node:net'
+import { TLSSocket } from 'node:tls'
 import { expect, it } from 'vitest'
 import type { Member } from '../../src/cluster/membership/membership.ts'
 import { Ingress } from '../../src/shard/ingress.ts'
@@ -11,7 +13,7 @@ function ingressOf(others: readonly Member[], isProxy = false): Ingress {
   const ingress = new Ingress({
     isProxy,
     signedAddresses: { issue: () => '' },
-    streams: { open: async () => undefined },
+    streams: { open: async () => new TLSSocket(new Socket()) },
     member: (shard) => others.find(({ life }) => life === shard),
   })
   ingress.url = 'ws://own'

@@ -20,6 +20,8 @@ const isBusy = process.argv[3] === 'busy'
 
 const game = defineGame({
   id: 'two-releases',
+  // The last release needs this line.
+  edition: 5,
   build: process.argv[2] || undefined,
   tickRate: isBusy ? 60 : 20,
   snapshotRate: isBusy ? 20 : 10,
@@ -78,14 +80,24 @@ function counted(link) {
 
 const calls = {
   source: () => import.meta.resolve('@tickmesh/server'),
-  async serve(name, seeds) {
+  async serve(name, seeds, ingress = 'redirect') {
     const keys = [Buffer.alloc(32, 9).toString('base64')]
     const standby = barge ? { build: 'the same game' } : {}
     server = await serve(game, rules, {
       host: '127.0.0.1',
       roomIdleMs: 120_000,
       log: ({ event }) => /other-version|not-deterministic|unreadable/.test(event) && problems.push(event),
-      cluster: { cluster: 'mixed', name, port: 0, keys, join: seeds, rebalance: false, dashboard: false, standby },
+      cluster: {
+        cluster: 'mixed',
+        name,
+        port: 0,
+        keys,
+        join: seeds,
+        rebalance: false,
+        dashboard: false,
+        standby,
+        ingress,
+      },
     })
     return { url: server.url, address: server.cluster.address }
   },
@@ -105,6 +117,8 @@ const calls = {
       problems,
     }
   },
+  openRoom: async (id) => (await server.cluster.create({ id })).kind,
+  stop: () => server.drain(),
   move: (id, to) => server.cluster.move(id, to),
 
   beCalm() {

@@ -49,8 +49,8 @@ export function unpackPrograms(commit: string, paths: readonly string[]): string
   return release
 }
 
-/** Without `program`, the peer runs today's packages, and its game has a build name. A game with bodies has none. */
-export function startPeer(program?: string, kind?: 'bodies' | 'busy') {
+/** Without `program`, the peer runs today's packages. Only then, and only without a `kind`, has its game a build name. */
+export function startPeer(program?: string, kind?: 'plain' | 'bodies' | 'busy') {
   const args = kind === undefined ? [program === undefined ? 'named' : ''] : ['', kind]
   const peer = forkPeer(program ?? today, args, OPTIMIZE_LESS)
   onTestFinished(peer.kill)

@@ -6,14 +6,15 @@ import type { ShapeOf } from '@tickmesh/shared/internal'
 export { joinOver } from '@tickmesh/client'
 export { Lab } from '../../../tickmesh/src/testing/lab.ts'
 
-export function runnerGame(edition: number, hasEvents = false) {
+export function runnerGame() {
   return defineGame({
     id: 'runner',
-    edition,
+    // The last release needs this line.
+    edition: 5,
     tickRate: 60,
     snapshotRate: 20,
     input: { move: axis2(), jump: press() },
-    events: hasEvents ? { jumped: { x: int(0, 10_000) } } : {},
+    events: { jumped: { x: int(0, 10_000) } },
     entities: {
       runner: {
         fields: { x: int(0, 10_000), jumps: int(0, 100), stride: int(0, 29) },
@@ -23,7 +24,7 @@ export function runnerGame(edition: number, hasEvents = false) {
           runner.x += Math.sign(move.x)
           if (jump === 0) return
           runner.jumps += jump
-          if (hasEvents) ctx.emit('jumped', { x: runner.x })
+          ctx.emit('jumped', { x: runner.x })
         },
       },
     },

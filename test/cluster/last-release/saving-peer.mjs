@@ -9,6 +9,8 @@ import { defineCharacter, defineGame, enumeration, grid, int, request } from 'ti
 
 const game = defineGame({
   id: 'town',
+  // The last release needs this line.
+  edition: 5,
   tickRate: 10,
   snapshotRate: 10,
   input: {},

@@ -15,7 +15,6 @@ import {
   type ShardCallbacks,
 } from '@tickmesh/server/cluster'
 import type { EpochTriple, Link } from '@tickmesh/shared/internal'
-import { versionFields } from '../../../../server/src/cluster/ownership/game-versions.ts'
 import { RESTART_MS } from '../../../../server/src/host/restart-persistence-api.ts'
 import type { CrashLoopGuard } from '../../../../server/src/journal/crash-loop-guard.ts'
 import type { NoteJournal } from '../../../../server/src/journal/journal-store.ts'
@@ -341,7 +340,7 @@ export class PlayedRooms {
 
   /** Does what the lobby's service does in a real shard. */
   async #holdSeats(id: string, version: string, travelIds: readonly string[]): Promise<void> {
-    const found = await this.#source()?.create({ id, ...versionFields(version) })
+    const found = await this.#source()?.create({ id, version })
     if (found?.kind !== 'here' && found?.kind !== 'there') return
     const { byAddress, network, play } = this.#around
     const url = found.kind === 'there' ? found.place.url : this.#machine.self.url

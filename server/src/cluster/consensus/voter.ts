@@ -102,7 +102,7 @@ export class Voter implements BallotVoter {
   }
 
   /** Grants a lease if that is safe, and remembers when. This voter must be active, and `from` must be a member. */
-  answer(from: ShardId, { view, seq, takesLonger = false }: LeaseRequest, nowMs: number): LeaseResponse {
+  answer(from: ShardId, { view, seq, takesLonger }: LeaseRequest, nowMs: number): LeaseResponse {
     const { rules, times } = this.#options
     const grant = this.#grants.get(from) ?? { atMs: Number.NEGATIVE_INFINITY, seq: -1 }
     // A request that was overtaken gives nothing back: a later one may have got a longer grant.

@@ -15,7 +15,6 @@ import type {
 } from '../../connections/room-directory.ts'
 import type { RoomEpoch } from '../membership/membership.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN, type RoomPlace } from '../ownership/api.ts'
-import { versionFields } from '../ownership/game-versions.ts'
 import { epochTriple } from './running-rooms.ts'
 
 /** Finds and creates rooms in the cluster. */
@@ -89,7 +88,7 @@ export class RoomGate implements RoomDirectory {
     const request = {
       id: room,
       ...(attributes === undefined ? {} : { attributes }),
-      ...(schema === undefined ? {} : versionFields(versionText(schema, build))),
+      ...(schema === undefined ? {} : { version: versionText(schema, build) }),
     }
     return this.here(room) ?? this.ask((source) => source.create(request), room, signal())
   }

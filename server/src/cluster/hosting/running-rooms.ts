@@ -21,8 +21,6 @@ interface HostedEntry {
   readonly stream: RoomStandbyStream
   /** The room's last tick, if it was stopped here because it moves to another shard. */
   stoppedAfter: number | undefined
-  /** Whether a standby runs a release up to 0.6.0. */
-  hasOlderStandby?: boolean
 }
 
 interface RestoreOptions extends Pick<HostedRoom, 'isRestarted' | 'isStored' | 'crash'> {

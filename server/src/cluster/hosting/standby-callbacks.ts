@@ -13,14 +13,11 @@ export function standbyCallbacks(
 ) {
   return {
     heldTo: (id, tick) => running.entries.get(id)?.stream.heldTo(tick),
-    holdersChanged: (id, standbys, mode, hasOlder = false) => {
+    holdersChanged: (id, standbys, mode) => {
       const membership = options.carries === true ? undefined : options.life()?.view
       const urls =
         membership === undefined ? [] : standbys.flatMap((shardId) => memberOf(membership, shardId)?.url ?? [])
-      const hosted = running.entries.get(id)
-      if (hosted === undefined) return
-      hosted.hasOlderStandby = hasOlder
-      hosted.stream.standbysChanged(standbys, urls, mode)
+      running.entries.get(id)?.stream.standbysChanged(standbys, urls, mode)
     },
     mayRestChanged: (id, mayRest) => running.entries.get(id)?.stream.mayRestChanged(mayRest),
     mayCopy: () => options.headroom?.shortage('copy') === undefined,

@@ -4,7 +4,7 @@
  * (Scuttlebutt, van Renesse et al., 2008). If the hashes of their data still differ, the data is repaired.
  *
  * While all members are known to have the same data, they compare ten times less often. A digest names every member, so
- * a large cluster also compares less often, unless it has members whose pushes do not reach everyone.
+ * a large cluster also compares less often.
  */
 
 import type { ProtocolHost } from '../core/protocol-interface.ts'
@@ -156,13 +156,9 @@ export class AntiEntropy {
     const { firstWaiting } = this.#state.log
     const isStuck = firstWaiting !== undefined && firstWaiting === this.#waited
     this.#waited = firstWaiting
-    if (!isStuck && ++this.#skipped < this.#deltaBroadcaster.rounds && this.#reliesOnPushes()) return true
+    if (!isStuck && ++this.#skipped < this.#deltaBroadcaster.rounds) return true
     this.#skipped = 0
     return false
-  }
-
-  #reliesOnPushes(): boolean {
-    return this.isLarge && [...this.#peers.all()].every(({ pushesToAll }) => pushesToAll)
   }
 
   #planMerge(): void {
@@ -177,7 +173,6 @@ export class AntiEntropy {
       return
     }
     if (message.type !== 'digest') this.#dataChanged()
-    if ('toAll' in message && message.toAll === true) peer.pushesToAll = true
     switch (message.type) {
       case 'digest':
         return this.#onDigest(peer, message)

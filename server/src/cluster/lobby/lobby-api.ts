@@ -54,7 +54,7 @@ export interface Presence {
   readonly name: string
   /** `lobby`, or empty for a party member who has lost the connection, and may come back. */
   readonly where: string
-  /** The game version of this player's client. Shards with an earlier Tickmesh do not report it. */
+  /** The game version of this player's client. */
   readonly version?: string
 }
 

@@ -33,7 +33,7 @@ export type KnownDigest = Validated<typeof KNOWN_DIGEST>
 export const MAX_WAITING = 64
 
 const ROOT = text(16)
-/** True if the sender pushes its own changes to all members. Earlier releases leave it out. */
+/** Says that the sender pushes its own changes to all members. Only the previous release reads this. */
 const TO_ALL = optional(flag)
 const MAP_ENTRIES = listOf(record<MapEntry>({ key: KEY, sequence: COUNT, value: VALUE }), MAX_ITEMS)
 const MAP_CHUNK = where(

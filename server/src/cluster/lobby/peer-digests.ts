@@ -23,8 +23,6 @@ export interface Peer {
   pushed: MapVersion
   /** The sequence number of the last of this shard's own operations that was pushed to the peer. */
   pushedCounter: number
-  /** Whether the peer has said that it pushes its changes to all members. Earlier releases push to only 16. */
-  pushesToAll: boolean
   /** Whether its last report matched this shard's data, which have not changed since. */
   isLevel: boolean
   /** When this shard last sent its whole state to the peer. */
@@ -170,7 +168,6 @@ function newPeer(shardId: ShardId): Peer {
     vector: new Map(),
     pushed: UNKNOWN,
     pushedCounter: 0,
-    pushesToAll: false,
     isLevel: false,
     ...never,
   }

@@ -29,8 +29,6 @@ export interface MatchCriteria {
   readonly mayCreate?: boolean
   /** The version of the game that the players have. Only rooms on shards of that version will do. */
   readonly version?: string | undefined
-  /** The version without its build name. Earlier releases send and read only this. */
-  readonly schema?: string | undefined
 }
 
 export interface SeekingPlayer {
@@ -61,7 +59,6 @@ const readSeeker = readerOf(
     skill: optional(FINITE),
     skillRange: optional(is((value): value is number => typeof value === 'number' && value >= 0)),
     mayCreate: optional(flag),
-    schema: optional(text(MAX_TEXT)),
     version: optional(text(MAX_TEXT)),
   }),
 )

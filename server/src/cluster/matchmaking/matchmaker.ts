@@ -12,7 +12,7 @@ import { setBounded } from '../core/bounded-map.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { ListedRoom } from '../lobby/lobby-api.ts'
 import type { CreateRequest, LocateAnswer } from '../ownership/api.ts'
-import { type VersionOf, versionFields, versionIn } from '../ownership/game-versions.ts'
+import { schemaOf, type VersionOf } from '../ownership/game-versions.ts'
 import { type MatchCriteria, parseMatchCriteria } from './criteria.ts'
 import { OpenRooms, type RoomList } from './open-rooms.ts'
 import type { Answer, PeerRpc } from './peer-rpc.ts'
@@ -38,8 +38,8 @@ export interface MatchHost {
 const MATCH = 'match'
 /**
  * The name of the request in which the matchmaker asks a room's shard for seats. The request has `{room, players: [{id,
- * identity}]}`. The reply has `{tickets, seats}`: a ticket for each player, and how many players the room takes. Shards of
- * earlier releases leave `seats` out, as do rooms whose rules may still set it.
+ * identity}]}`. The reply has `{tickets, seats}`: a ticket for each player, and how many players the room takes. Rooms
+ * whose rules may still set `seats` leave it out.
  */
 export const SEATS = 'seats'
 
@@ -87,7 +87,7 @@ export class Matchmaker {
     this.#window = new QuickMatchFlowControl(host)
     this.#open = new OpenRooms(host.lobby, host.versionOf)
     this.#opening = new RoomIndex(() => undefined)
-    host.calls.handle(MATCH, (body, from, nowMs, answer, isAwaited) => {
+    host.calls.handle(MATCH, (body, _from, nowMs, answer, isAwaited) => {
       const seeker = parseMatchCriteria(body)
       const count = seeker?.players.length ?? 0
       if (seeker === undefined) answer({ ok: false, code: 'BAD_ARGUMENT', message: MALFORMED })
@@ -95,11 +95,7 @@ export class Matchmaker {
         const message = `${count} players want to stay together, but a room has ${host.maxPlayers} seats. Split the group.`
         answer({ ok: false, code: 'BAD_ARGUMENT', message })
       } else if (!host.isSingleton(nowMs)) answer(UNAVAILABLE)
-      else {
-        // Shards of earlier releases do not say which version their players have. It is their own.
-        const version = versionIn(seeker) ?? host.versionOf(from)
-        this.#find({ seeker: { ...seeker, version }, answer, isAwaited, refusals: [] }, nowMs)
-      }
+      else this.#find({ seeker, answer, isAwaited, refusals: [] }, nowMs)
     })
   }
 
@@ -113,7 +109,7 @@ export class Matchmaker {
       const to = this.#host.singleton()
       if (!isWanted()) answer({ ok: false, code: 'LEFT', message: 'the player has left the lobby.' })
       else if (to === undefined) answer(UNAVAILABLE)
-      else this.#host.calls.ask(to, MATCH, { ...seeker, ...versionFields(versionIn(seeker)) }, atMs, answer, MATCH_MS)
+      else this.#host.calls.ask(to, MATCH, seeker, atMs, answer, MATCH_MS)
     }
     this.#window.add(send, nowMs, done)
   }
@@ -163,7 +159,7 @@ export class Matchmaker {
     const line: Search[] = []
     this.#lines.set(id, line)
     this.#opening.put({ ...UNLISTED, id, players: players.length, maxPlayers, attributes, schema: version })
-    this.#host.create({ attributes, ...versionFields(version) }, nowMs, (created) => {
+    this.#host.create({ attributes, version }, nowMs, (created) => {
       this.#opening.remove(id)
       this.#lines.delete(id)
       this.#waiting -= 1 + line.length
@@ -179,7 +175,7 @@ export class Matchmaker {
       return answer({ ok: false, code: created.code, message: `${created.why}. Reload the page.` })
     if (created.kind !== 'here' && created.kind !== 'there') return answer(notReady('no shard could create a room.'))
     const { id, owner } = created.kind === 'there' ? created.place : { id: created.id, owner: shardId }
-    const room = { ...UNLISTED, id, owner, maxPlayers, attributes, schema: versionFields(seeker.version).schema }
+    const room = { ...UNLISTED, id, owner, maxPlayers, attributes, schema: seeker.version && schemaOf(seeker.version) }
     this.#open.created(room, this.#usualSeats.get(kindOf(seeker)), calls.nowMs)
     // The room list may have shown the room before this answer came, so other searches may have its seats.
     const isShared = this.#open.takenIn(id) > 0

@@ -41,8 +41,6 @@ export interface PeerRpcOptions {
 
 const REPEAT_MS = 500
 const DEFAULT_TIMEOUT_MS = 5_000
-/** No request has a longer time limit in the releases that do not send `waitMs`. */
-const LONGEST_TIMEOUT_MS = 8_000
 /** How long an answer is remembered at most. Senders give up sooner, so no repeated request can arrive after this time. */
 const REMEMBER_MS = 30_000
 const FORGET_EVERY_MS = 1_000
@@ -52,8 +50,6 @@ const PASS_MS = 20
 const MAX_OPEN = 20_000
 const MAX_REMEMBERED = 100_000
 const OVERLOAD_RETRY_MS = 2_000
-/** A receiver whose replies lack `forgets` silently drops the requests beyond this number within `REMEMBER_MS`. */
-const MAX_TO_EARLIER_RELEASE = 2_000
 
 interface Question {
   readonly id: number
@@ -64,15 +60,8 @@ interface Question {
   dueMs: number
 }
 
-/** A shard that this shard has sent requests to. */
-interface Callee {
-  /** By id, oldest first. */
-  readonly open: Map<number, Question>
-  /** Whether the shard discards its replies to settled requests. Undefined until its first reply. */
-  forgets: boolean | undefined
-  /** When the latest requests were sent, oldest first. Not kept for a shard that forgets. */
-  readonly sentMs: number[]
-}
+/** The open requests to one shard, by id, oldest first. */
+type OpenQuestions = Map<number, Question>
 
 /** A shard that has sent requests to this shard. */
 interface Caller {
@@ -86,7 +75,7 @@ export class PeerRpc implements Protocol<RpcMessage> {
   readonly shardId: ShardId
   readonly #host: ProtocolHost<RpcMessage>
   readonly #handlers = new Map<string, RpcHandler>()
-  readonly #callees = new Map<ShardId, Callee>()
+  readonly #callees = new Map<ShardId, OpenQuestions>()
   readonly #callers = new Map<ShardId, Caller>()
   #openCount = 0
   /** No open request is due before this time, give or take `PASS_MS`. */
@@ -125,14 +114,14 @@ export class PeerRpc implements Protocol<RpcMessage> {
     this.#note(nowMs)
     const untilMs = nowMs + timeoutMs
     if (to === this.shardId) return this.#handlerOf(method)(body, to, nowMs, done, (atMs) => atMs < untilMs)
-    const callee = this.#callees.get(to) ?? { open: new Map(), forgets: undefined, sentMs: [] }
-    this.#callees.set(to, callee)
-    const waitMs = callee.open.size >= MAX_OPEN ? OVERLOAD_RETRY_MS : takeTurn(callee, nowMs)
-    if (waitMs > 0) return done(busy(`the shard ${to} has too many requests from this shard.`, waitMs))
+    const open: OpenQuestions = this.#callees.get(to) ?? new Map()
+    this.#callees.set(to, open)
+    if (open.size >= MAX_OPEN)
+      return done(busy(`the shard ${to} has too many requests from this shard.`, OVERLOAD_RETRY_MS))
     const question = { id: ++this.#lastId, method, body, untilMs, dueMs: untilMs, done }
-    callee.open.set(question.id, question)
+    open.set(question.id, question)
     this.#openCount++
-    this.#send(to, callee, question, nowMs)
+    this.#send(to, open, question, nowMs)
     this.#dueMs = Math.min(this.#dueMs, question.dueMs)
   }
 
@@ -156,9 +145,9 @@ export class PeerRpc implements Protocol<RpcMessage> {
   shardRemoved(shardId: ShardId): void {
     const caller = this.#callers.get(shardId)
     if (caller !== undefined) caller.oldest = Number.POSITIVE_INFINITY
-    const callee = this.#callees.get(shardId)
-    if (callee === undefined) return
-    for (const question of callee.open.values()) this.#finish(callee, question, late(question.method))
+    const open = this.#callees.get(shardId)
+    if (open === undefined) return
+    for (const question of open.values()) this.#finish(open, question, late(question.method))
     this.#callees.delete(shardId)
   }
 
@@ -166,7 +155,7 @@ export class PeerRpc implements Protocol<RpcMessage> {
     this.#nowMs = Math.max(this.#nowMs, nowMs)
   }
 
-  #send(to: ShardId, { open }: Callee, question: Question, nowMs: number): void {
+  #send(to: ShardId, open: OpenQuestions, question: Question, nowMs: number): void {
     const { id, method, body, untilMs } = question
     const [oldest = id] = open.keys()
     question.dueMs = Math.min(nowMs + REPEAT_MS, untilMs)
@@ -176,11 +165,11 @@ export class PeerRpc implements Protocol<RpcMessage> {
   #repeat(nowMs: number): void {
     // Callbacks may ask again, and so lower `#dueMs` during the pass.
     this.#dueMs = Number.POSITIVE_INFINITY
-    for (const [to, callee] of this.#callees)
-      for (const question of callee.open.values()) {
-        if (nowMs >= question.untilMs) this.#finish(callee, question, late(question.method))
+    for (const [to, open] of this.#callees)
+      for (const question of open.values()) {
+        if (nowMs >= question.untilMs) this.#finish(open, question, late(question.method))
         else {
-          if (nowMs >= question.dueMs) this.#send(to, callee, question, nowMs)
+          if (nowMs >= question.dueMs) this.#send(to, open, question, nowMs)
           this.#dueMs = Math.min(this.#dueMs, Math.max(question.dueMs, nowMs + PASS_MS))
         }
       }
@@ -198,22 +187,21 @@ export class PeerRpc implements Protocol<RpcMessage> {
     }
   }
 
-  #finish({ open }: Callee, { id, done }: Question, answer: Answer): void {
+  #finish(open: OpenQuestions, { id, done }: Question, answer: Answer): void {
     open.delete(id)
     if (--this.#openCount === 0) this.#dueMs = Number.POSITIVE_INFINITY
     done(answer)
   }
 
   #replied(from: ShardId, reply: RpcReply): void {
-    const callee = this.#callees.get(from)
-    const question = callee?.open.get(reply.id)
-    if (callee === undefined || question === undefined) return
-    callee.forgets = reply.forgets === true
-    this.#finish(callee, question, answerOf(reply))
+    const open = this.#callees.get(from)
+    const question = open?.get(reply.id)
+    if (open === undefined || question === undefined) return
+    this.#finish(open, question, answerOf(reply))
   }
 
   #called(from: ShardId, call: RpcRequest, nowMs: number): void {
-    const { id, method, body, oldest = 0, waitMs = LONGEST_TIMEOUT_MS } = call
+    const { id, method, body, oldest, waitMs } = call
     const caller: Caller = this.#callers.get(from) ?? { received: new Map(), oldest }
     this.#callers.set(from, caller)
     caller.oldest = Math.max(caller.oldest, oldest)
@@ -246,18 +234,6 @@ export class PeerRpc implements Protocol<RpcMessage> {
 export function busy(problem: string, waitMs: number): Answer {
   const message = `${problem} Try again in ${Math.ceil(waitMs / 1000)} s.`
   return { ok: false, code: 'NOT_READY', message, retryAfterMs: Math.ceil(waitMs) }
-}
-
-/** Counts a request, and returns 0. If the shard would drop the request, returns how long it will do so, in ms. */
-function takeTurn({ forgets, sentMs }: Callee, nowMs: number): number {
-  if (forgets === true) return 0
-  if (sentMs.length >= MAX_TO_EARLIER_RELEASE) {
-    const waitMs = (sentMs[0] ?? 0) + REMEMBER_MS - nowMs
-    if (forgets === false && waitMs > 0) return waitMs
-    sentMs.shift()
-  }
-  sentMs.push(nowMs)
-  return 0
 }
 
 function replyOf(id: number, answer: Answer): RpcReply {

@@ -15,10 +15,10 @@ const MESSAGE = kindsOf('k', {
     id: COUNT,
     method: text(32),
     body: UNCHECKED,
-    /** The id of the sender's oldest open request to this receiver. Earlier releases do not send it. */
-    oldest: optional(COUNT),
-    /** How much longer the sender waits for the reply. Earlier releases do not send it. */
-    waitMs: optional(COUNT),
+    /** The id of the sender's oldest open request to this receiver. */
+    oldest: COUNT,
+    /** How much longer the sender waits for the reply. */
+    waitMs: COUNT,
   },
   reply: {
     id: COUNT,
@@ -26,10 +26,10 @@ const MESSAGE = kindsOf('k', {
     code: optional(text(64)),
     /** The result, or the error message. */
     body: UNCHECKED,
-    /** With an error: see `Answer`. Shards of earlier releases do not send it, and ignore it. */
+    /** With an error: see `Answer`. */
     hasMadeRoom: optional(flag),
     retryAfterMs: optional(COUNT),
-    /** True if the replying shard reads `oldest`. Earlier releases do not, and limit the rate of requests instead. */
+    /** Only the previous release reads this. Without it, it limits the rate of its requests. */
     forgets: optional(flag),
   },
 })

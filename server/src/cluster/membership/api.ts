@@ -135,8 +135,8 @@ export interface MembershipStatus {
   readonly members: readonly MemberStatus[]
   /** How many members, whichever they are, can fail at once without stopping the cluster. */
   readonly survives: number
-  /** The zones of the members. Shards of earlier releases do not report them. */
-  readonly zones?: readonly ZoneStatus[]
+  /** The zones of the members. */
+  readonly zones: readonly ZoneStatus[]
   /** What this shard waits for, in words, if it has no lease. */
   readonly waitsFor?: string | undefined
   /** Undefined if this shard has no authority. */

@@ -1,6 +1,6 @@
 /**
  * Chooses the voters, so that the loss of any one zone leaves a majority of them, if the zones allow that. An empty zone
- * is unknown, as on shards of earlier releases. While a member has one, no voter gives up its place.
+ * is unknown. While a member has one, no voter gives up its place.
  */
 import type { ShardId } from '../core/shard-id.ts'
 import { compareAges, compareShardIds, MAX_VOTERS, type Member, survivableLosses } from './membership.ts'

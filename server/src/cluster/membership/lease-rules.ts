@@ -16,8 +16,8 @@
  * 5. A restarted voter has a new shard id, so it cannot vote twice. A new cluster must include so many of the old
  *    voters, by name, that the old membership has no majority left.
  * 6. If a shard or its voter is slow (slow-shard-tracker.ts), a grant lasts up to twice as long. The voter does not vote during
- *    the extra time, unless the shard gives it back. So it equals a usual grant that was made later, also to older
- *    releases. A new cluster waits two leases before it runs a room.
+ *    the extra time, unless the shard gives it back. So it equals a usual grant that was made later.
+ *    A new cluster waits two leases before it runs a room.
  */
 
 import type { MembershipId } from '../core/membership-id.ts'

@@ -147,9 +147,9 @@ const MESSAGE = kindsOf('kind', {
     /** For how long the sender has had no lease; 0 if it has a lease. */
     leaselessMs: DURATION,
     /** How late the sender's rounds have begun in the last seconds. */
-    lateMs: optional(DURATION),
+    lateMs: DURATION,
     /** True if the sender takes a longer grant. Otherwise it has cut all its grants to `leaseMs` from now. */
-    takesLonger: optional(flag),
+    takesLonger: flag,
   },
   /** A voter's answer to a request for a lease. `view` is the voter's own membership. `seq` is copied from the request. */
   answer: {

@@ -40,8 +40,8 @@ export class SlowShardTracker {
     this.#ownMs = Math.min(MAX_LATE_MS, longest, OUTLIER * second)
   }
 
-  /** Call this with each request of a member. Shards of earlier releases name no lateness. */
-  reported(shardId: ShardId, lateMs = 0): void {
+  /** Call this with each request of a member. */
+  reported(shardId: ShardId, lateMs: number): void {
     this.#lateMs.set(shardId, Math.min(MAX_LATE_MS, lateMs))
   }
 

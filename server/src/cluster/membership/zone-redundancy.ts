@@ -38,9 +38,7 @@ export function hasCriticalZone(zones: readonly ZoneStatus[]): boolean {
 }
 
 export function zoneRemedy(zones: readonly ZoneStatus[]): string {
-  return zones.length < 3
-    ? 'Run shards in at least three zones'
-    : 'Run the same number of shards in each zone, all with the same release'
+  return zones.length < 3 ? 'Run shards in at least three zones' : 'Run the same number of shards in each zone'
 }
 
 /** Warns once when a zone has been critical for a minute. */

@@ -37,16 +37,11 @@ const SILENT = 'it does not answer'
 /** The connection to the room's shard is open already, so this address is only a text in the handshake. */
 const OPEN_ALREADY = 'ws://shard/'
 
-/** The shard that runs the room. Shards of earlier releases redirect without naming the other shard. */
-type Place = Pick<RemoteRoom, 'url' | 'shard'>
-
 export interface ClientProxyOptions {
   /** Returns the client's IP address with a signature, so that the room's shard can trust it. */
   readonly voucher: () => string
-  /**
-   * Connects to a shard's cluster port, or rejects. Undefined if that shard runs an earlier release, which cannot do this.
-   */
-  readonly reach: (shard: ShardId) => Promise<Duplex | undefined>
+  /** Connects to a shard's cluster port, or rejects. */
+  readonly reach: (shard: ShardId) => Promise<Duplex>
   /** Called when the connection to the room's shard has ended. */
   readonly onOver?: (proxy: ClientProxy) => void
 }
@@ -59,7 +54,8 @@ export class ClientProxy implements ProxyConnection {
   readonly #room: string
   readonly #isNew: boolean
   #socket: WebSocket | undefined
-  #place: Place
+  /** The shard that runs the room. */
+  #shard: ShardId
   /** Messages that the client sent before the connection to the room's shard was open. */
   #early: Uint8Array[] = []
   #earlyBytes = 0
@@ -74,8 +70,8 @@ export class ClientProxy implements ProxyConnection {
     this.#hello = packControl(hello)
     this.#room = place.room
     this.#isNew = hello.resume === undefined
-    this.#place = place
-    void this.#dial(place)
+    this.#shard = place.shard
+    void this.#dial()
   }
 
   get isEntering(): boolean {
@@ -109,9 +105,8 @@ export class ClientProxy implements ProxyConnection {
   }
 
   /** Ends the connection if the room's shard has left the cluster. That shard may hang, and never close it. */
-  keep(members: readonly { readonly life: ShardId; readonly url: string }[]): void {
-    const { shard, url } = this.#place
-    if (members.some((member) => (shard === undefined ? member.url === url : member.life === shard))) return
+  keep(members: readonly { readonly life: ShardId }[]): void {
+    if (members.some(({ life }) => life === this.#shard)) return
     // A new player has no seat to reconnect to. After a refusal, `join` tries again.
     if (this.isEntering && !this.#ended) return this.#refuse('it has left the cluster')
     this.#end({ code: 'CONNECTION_LOST', message: 'the server that ran the room is gone. Connect again.' })
@@ -145,23 +140,23 @@ export class ClientProxy implements ProxyConnection {
     else socket.close(code, text)
   }
 
-  async #dial(place: Place): Promise<void> {
+  async #dial(): Promise<void> {
     try {
-      const stream = place.shard === undefined ? undefined : await this.#options.reach(place.shard)
-      if (this.#ended || place !== this.#place) stream?.destroy()
-      else this.#socket = this.#open(place.url, stream)
+      const stream = await this.#options.reach(this.#shard)
+      if (this.#ended) stream.destroy()
+      else this.#socket = this.#open(stream)
     } catch {
-      if (!this.#ended && place === this.#place) this.#refuse(SILENT)
+      if (!this.#ended) this.#refuse(SILENT)
     }
   }
 
-  #open(url: string, stream: Duplex | undefined): WebSocket {
-    const socket = new WebSocket(stream === undefined ? url : OPEN_ALREADY, {
+  #open(stream: Duplex): WebSocket {
+    const socket = new WebSocket(OPEN_ALREADY, {
       perMessageDeflate: false,
       handshakeTimeout: CONNECT_MS,
       maxPayload: MAX_MESSAGE_BYTES,
       headers: { [VOUCHER_HEADER]: this.#options.voucher() },
-      ...(stream === undefined ? {} : { createConnection: () => stream }),
+      createConnection: () => stream,
     })
     let failure = SILENT
     socket.on('open', () => this.#opened(socket))
@@ -188,18 +183,18 @@ export class ClientProxy implements ProxyConnection {
   #fromOwner(bytes: Uint8Array): void {
     if (this.#ended) return
     if (!this.#arrived) {
-      const place = movedTo(bytes)
-      if (place !== undefined) return this.#follow(place)
+      const shard = movedTo(bytes)
+      if (shard !== undefined) return this.#follow(shard)
       this.#arrived = true
     }
     this.#link.send('reliable', bytes)
   }
 
-  #follow(place: Place): void {
+  #follow(shard: ShardId): void {
     if (++this.#hops > MAX_HOPS) return this.#refuse(`shards redirected the connection more than ${MAX_HOPS} times`)
     this.#hangUp(GOING_AWAY, '')
-    this.#place = place
-    void this.#dial(place)
+    this.#shard = shard
+    void this.#dial()
   }
 
   /** Ends the client's connection with an error after which the client may try again. */
@@ -216,13 +211,12 @@ export class ClientProxy implements ProxyConnection {
   }
 }
 
-function movedTo(bytes: Uint8Array): Place | undefined {
+/** Returns the shard that a redirect names. */
+function movedTo(bytes: Uint8Array): ShardId | undefined {
   if (bytes[0] !== CONTROL) return undefined
   const decoded = decodeControl(bytes.subarray(1), SERVER_CONTROL_LIMITS)
   const parsed = decoded.ok ? parseServerMessage(decoded.value) : undefined
   if (!decoded.ok || parsed?.ok !== true || parsed.message.t !== 'moved') return undefined
-  const { url } = parsed.message
   const { shard } = decoded.value as { readonly shard?: unknown }
-  if (isShardId(shard)) return { url, shard }
-  return /^wss?:/.test(url) ? { url } : undefined
+  return isShardId(shard) ? shard : undefined
 }

@@ -44,8 +44,8 @@ interface PageFile {
 
 export interface PeerAssetFetcherOptions {
   readonly others: () => readonly Pick<Member, 'address' | 'since' | 'draining'>[]
-  /** Connects to a shard's cluster port. Resolves with undefined if that shard runs an earlier release. */
-  readonly open: (address: ClusterAddress) => Promise<Duplex | undefined>
+  /** Connects to a shard's cluster port, or rejects. */
+  readonly open: (address: ClusterAddress) => Promise<Duplex>
 }
 
 export class PeerAssetFetcher {
@@ -129,7 +129,6 @@ export class PeerAssetFetcher {
   /** Rejects if that shard does not have the file. */
   async #ask(address: ClusterAddress, { path, headers, passesOn }: Wanted): Promise<PageFile> {
     const stream = await this.#options.open(address)
-    if (stream === undefined) throw new Error(`${address} runs an earlier release`)
     try {
       const asking = request({
         createConnection: () => stream,

@@ -13,7 +13,7 @@ import { targetOf } from './cluster-options.ts'
 import { DatagramCipher, SEAL_BYTES } from './datagram-cipher.ts'
 import { FrameDecoder } from './frame-decoder.ts'
 import type { Keyring } from './keyring.ts'
-import { PeerCodec } from './peer-codec.ts'
+import { packEnvelope, unpackEnvelope } from './peer-codec.ts'
 import { PEER_TLS, PeerStream } from './peer-stream.ts'
 import { CONSOLE_STREAM, PLAYER_STREAM } from './proxy-dialer.ts'
 
@@ -57,13 +57,12 @@ export interface PeerTransportOptions {
   readonly refused: (address: ClusterAddress) => void
   readonly note: NoteEvent
   /** Receives connections from other shards: players that they pass on, and calls of their consoles. */
-  readonly player?: ((socket: TLSSocket) => void) | undefined
+  readonly player: (socket: TLSSocket) => void
 }
 
 export class PeerTransport {
   readonly #options: PeerTransportOptions
   readonly #seal: DatagramCipher
-  readonly #codec: PeerCodec
   readonly #tls: Server
   readonly #peers = new Map<ClusterAddress, PeerStream>()
   /** The addresses to which connections stay open, and when the last datagram came from each. */
@@ -80,11 +79,10 @@ export class PeerTransport {
 
   constructor(options: PeerTransportOptions) {
     this.#options = options
-    this.#codec = new PeerCodec(options.cluster)
     this.#seal = new DatagramCipher(options.keyring)
     const pskCallback = (_: TLSSocket, identity: string): Buffer | null =>
       options.keyring.streamKeys().find((key) => key.identity === identity)?.psk ?? null
-    const protocols = options.player === undefined ? {} : { ALPNProtocols: [CONSOLE_STREAM, PLAYER_STREAM] }
+    const protocols = { ALPNProtocols: [CONSOLE_STREAM, PLAYER_STREAM] }
     this.#tls = createServer({ ...PEER_TLS, ...protocols, handshakeTimeout: HANDSHAKE_MS, pskCallback })
     this.#tls.on('secureConnection', (socket) => this.#joined(socket))
     this.#tls.on('tlsClientError', (_, socket) => {
@@ -104,7 +102,7 @@ export class PeerTransport {
   /** Never throws. A message that cannot be packed or exceeds a limit is dropped, counted and logged. */
   send(address: ClusterAddress, envelope: PeerEnvelope, lane: PeerLane): void {
     if (this.#closed) return
-    const bytes = this.#codec.pack(envelope)
+    const bytes = packEnvelope(envelope)
     if (bytes === undefined)
       return this.#drop(
         1,
@@ -176,7 +174,7 @@ export class PeerTransport {
     open.add(socket)
     socket.on('error', () => {})
     socket.on('close', () => open.delete(socket))
-    if (isPlayer) return this.#options.player?.(socket)
+    if (isPlayer) return this.#options.player(socket)
     const frames = new FrameDecoder()
     socket.setKeepAlive(true, 2_000)
     socket.on('data', (bytes) => {
@@ -189,7 +187,7 @@ export class PeerTransport {
 
   #take(bytes: Uint8Array, from?: ClusterAddress): void {
     if (this.#closed) return
-    const envelope = this.#codec.unpack(bytes)
+    const envelope = unpackEnvelope(bytes, this.#options.cluster)
     if (envelope === undefined) {
       this.#counts.malformed++
       return

@@ -8,9 +8,9 @@ import { targetOf } from './cluster-options.ts'
 import type { Keyring } from './keyring.ts'
 import { CONNECT_MS, connectToShard, PEER_TLS } from './peer-stream.ts'
 
-/** The protocol name (ALPN) of connections for players. Shards of earlier releases ignore it, as their answer shows. */
+/** The protocol name (ALPN) of connections for players. */
 export const PLAYER_STREAM = 'tickmesh-player'
-/** The protocol name for the console's calls. An older shard does not know it, and chooses `PLAYER_STREAM`. */
+/** The protocol name for the console's calls. */
 export const CONSOLE_STREAM = 'tickmesh-console'
 
 /** A player who has waited longer than this has given up, so no connection is made for it. */
@@ -37,8 +37,8 @@ export class ProxyDialer {
     this.#keyring = keyring
   }
 
-  /** Rejects if the shard cannot be reached. Undefined: that shard runs an earlier release, which cannot do this. */
-  async open(address: ClusterAddress, protocol = PLAYER_STREAM): Promise<TLSSocket | undefined> {
+  /** Rejects if the shard cannot be reached. */
+  async open(address: ClusterAddress, protocol = PLAYER_STREAM): Promise<TLSSocket> {
     const sinceMs = performance.now()
     const queue = this.#queues.get(address) ?? { handshakes: 0, waiting: [] }
     this.#queues.set(address, queue)
@@ -56,11 +56,11 @@ export class ProxyDialer {
     }
   }
 
-  #connect(address: ClusterAddress, protocol: string): Promise<TLSSocket | undefined> {
+  #connect(address: ClusterAddress, protocol: string): Promise<TLSSocket> {
     const target = targetOf(address)
     if (target === undefined) return Promise.reject(new Error(`its cluster address is "${address}"`))
     return new Promise((resolve, reject) => {
-      const secure = { secureContext: this.#secureContext, ALPNProtocols: [...new Set([protocol, PLAYER_STREAM])] }
+      const secure = { secureContext: this.#secureContext, ALPNProtocols: [protocol] }
       const socket = connectToShard(this.#keyring, { ...target, ...secure })
       const late = new Error(`${address} did not answer within ${CONNECT_MS} ms`)
       const deadline = setTimeout(() => socket.destroy(late), CONNECT_MS)
@@ -71,8 +71,7 @@ export class ProxyDialer {
       })
       socket.once('secureConnect', () => {
         clearTimeout(deadline)
-        resolve(socket.alpnProtocol === protocol ? socket : undefined)
-        if (socket.alpnProtocol !== protocol) socket.destroy()
+        resolve(socket)
       })
     })
   }

@@ -3,11 +3,11 @@ import type { Duplex } from 'node:stream'
 import type { ShardId } from '../core/shard-id.ts'
 
 export class ShardProbe {
-  readonly #reach: (shard: ShardId) => Promise<Duplex | undefined>
+  readonly #reach: (shard: ShardId) => Promise<Duplex>
   readonly #asked = new Map<ShardId, Promise<boolean>>()
 
   /** `reach` connects to a shard, and rejects if that is not possible. */
-  constructor(reach: (shard: ShardId) => Promise<Duplex | undefined>) {
+  constructor(reach: (shard: ShardId) => Promise<Duplex>) {
     this.#reach = reach
   }
 
@@ -15,8 +15,8 @@ export class ShardProbe {
   answers(shard: ShardId): Promise<boolean> {
     const known = this.#asked.get(shard)
     if (known !== undefined) return known
-    const reached = (stream: Duplex | undefined): boolean => {
-      stream?.destroy()
+    const reached = (stream: Duplex): boolean => {
+      stream.destroy()
       return true
     }
     const asked = this.#reach(shard).then(reached, () => false)

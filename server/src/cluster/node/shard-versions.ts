@@ -7,14 +7,7 @@ import type { ShardId } from '../core/shard-id.ts'
 import type { GossipMember } from '../gossip/swim-api.ts'
 import type { LobbyApi } from '../lobby/lobby-api.ts'
 import type { Member, Membership } from '../membership/membership.ts'
-import {
-  gamesIn,
-  isOutdated,
-  runsVersion,
-  type VersionOf,
-  versionFields,
-  versionIn,
-} from '../ownership/game-versions.ts'
+import { gamesIn, isOutdated, runsVersion, schemaOf, type VersionOf, versionIn } from '../ownership/game-versions.ts'
 import type { ClusterNodeOptions, VersionStatus } from './cluster-node-api.ts'
 
 type Counted = { -readonly [Key in keyof VersionStatus]: VersionStatus[Key] }
@@ -110,7 +103,7 @@ export class ShardVersions {
     for (const member of this.#members) {
       const version = this.of(member.life)
       if (version === undefined) continue
-      const { schema = version } = versionFields(version)
+      const schema = schemaOf(version)
       const name = (member.life === this.#self ? this.#buildName : this.#tags.get(member.life)?.buildName) || version
       const fresh = { name, schema, shards: [], rooms: 0, players: 0, isOutdated: this.isOutdated(version) }
       const counted: Counted = byVersion.get(version) ?? fresh

@@ -35,7 +35,7 @@ export interface CreateRequest {
   /** Plain data that becomes the room's attributes. The game can read them in `onCreate`. */
   readonly attributes?: Readonly<Record<string, unknown>>
   /** The version of the game that the players have. A new room is then created on a shard of it; by default on any. */
-  readonly version?: string
+  readonly version?: string | undefined
   /** The schema of the game as 8 hexadecimal digits: a `version` without a build name. */
   readonly schema?: string
 }

@@ -11,7 +11,7 @@ import type { Member } from '../membership/membership.ts'
 /** Returns the version that a shard runs, or undefined if it is not known yet. */
 export type VersionOf = (shard: ShardId) => string | undefined
 
-/** How messages and gossip tags name a version. Earlier releases of Tickmesh read only `schema`. */
+/** How requests and gossip tags name a version. For a game without a build name, `schema` alone will do. */
 export interface VersionFields {
   readonly schema?: string | undefined
   readonly version?: string | undefined
@@ -24,10 +24,9 @@ export function versionIn({ version, schema }: VersionFields): string | undefine
   return version ?? schema
 }
 
-/** Earlier releases compare `schema` as a plain text, so it must never contain the build. */
-export function versionFields(version: string | undefined): { readonly schema?: string; readonly version?: string } {
-  if (version === undefined) return {}
-  return version.length > SCHEMA_DIGITS ? { schema: version.slice(0, SCHEMA_DIGITS), version } : { schema: version }
+/** The version without its build name. */
+export function schemaOf(version: string): string {
+  return version.slice(0, SCHEMA_DIGITS)
 }
 
 /** Whether pages of this version can play on the shard. True if one of the two versions is not known. */

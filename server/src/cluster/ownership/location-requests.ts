@@ -10,7 +10,7 @@ import type { ShardId } from '../core/shard-id.ts'
 import { memberOf } from '../membership/membership.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN, type RoomPlace } from './api.ts'
 import { type InstalledMembership, MAX_RETRY_MS, type OwnershipContext, RETRY_MS } from './context.ts'
-import { isOutdated, runsVersion, versionFields, versionIn } from './game-versions.ts'
+import { isOutdated, runsVersion, versionIn } from './game-versions.ts'
 import type { CoordinatorAnswer } from './messages.ts'
 import { drawPlacedId } from './placement.ts'
 import type { RoomOwner } from './room-owner.ts'
@@ -167,7 +167,7 @@ export class LocationRequests {
     const { attributes = {} } = create
     // Coordinators can forget their answers to all requests before the oldest open one.
     const [settled = number] = this.#open.keys()
-    const room = { id, attributes, ...versionFields(versionIn(create)) }
+    const room = { id, attributes, version: versionIn(create) }
     send(coordinator, { t: 'make', request: number, settled, ...room }, nowMs)
   }
 

@@ -66,8 +66,7 @@ const BODY = kindsOf('t', {
   /**
    * To a coordinator: create this room, or say which shard runs it. All requests with an id below `settled` are
    * finished, so the coordinator can forget its answers to them.
-   * - `schema`: only shards with this schema may run a new room. Older shards do not send it, and ignore it.
-   * - `version`: schema and build, if the players' game has a build name. Older shards ignore it.
+   * Only shards of the players' `version` may run a new room. The previous release may send only `schema` instead.
    */
   make: { request: COUNT, settled: COUNT, id: ROOM_ID, attributes: ATTRIBUTES, schema: VERSION, version: VERSION },
   found: { request: COUNT, answer: ANSWER },
@@ -76,7 +75,7 @@ const BODY = kindsOf('t', {
    * receiver can forget its answers to them.
    * - `takeOver`: if true, resume the room from the receiver's copy. If false, start a new room.
    * - `version`: that of a new room's players. The coordinator may not know the version of the receiver yet.
-   * - `isWanted`: a client waits for the room, so it resumes before others. Older shards ignore it.
+   * - `isWanted`: a client waits for the room, so it resumes before others.
    */
   open: {
     settled: COUNT,

@@ -297,7 +297,7 @@ export class RoomCopies {
 }
 
 function acknowledgementOf({ id, epoch, line, tick, isHolder }: RoomCopy): StandbyMessage {
-  return { t: 'held', room: id, epoch, line, tick, counts: isHolder, takesRests: true }
+  return { t: 'held', room: id, epoch, line, tick, counts: isHolder }
 }
 
 function streamOf({ id, epoch, line }: RoomCopy): OfStream {

@@ -105,9 +105,8 @@ export class RoomReplicator {
     for (const standby of this.standbys.values()) {
       // A planned migration may stop the room after any tick, and then waits for the standbys.
       if (record.mayWait === true && standby.isKnowing && !standby.role.isPinned) continue
-      // The record of an idle period waits for the next tick, so that both share a message. An older shard cannot read it.
+      // The record of an idle period waits for the next tick, so that both share a message.
       if (record.stillTicks === undefined) standby.stream(nowMs)
-      else if (standby.capabilities.takesRests !== true) standby.restart(nowMs)
     }
     if (log.bytes > MAX_LOG_BYTES) this.#trimLog(nowMs)
   }
@@ -199,7 +198,7 @@ export class RoomReplicator {
   #answered(standby: StandbySender, message: StandbyMessage, nowMs: number): void {
     switch (message.t) {
       case 'got':
-        this.#mustReport ||= standby.capabilities.build !== message.build
+        this.#mustReport ||= standby.build !== message.build
         return standby.acknowledged(message, nowMs)
       case 'held':
       case 'need':
@@ -230,8 +229,7 @@ export class RoomReplicator {
     for (const standby of this.standbys.values()) {
       if (standby.wantsKeyframe) this.#sendKeyframe(standby, nowMs)
       if (this.#isIdle) standby.confirm(nowMs)
-      if (standby.state !== 'leaving' && (standby.capabilities.takesRests === false || standby.role.isPinned))
-        mayIdle = false
+      if (standby.state !== 'leaving' && standby.role.isPinned) mayIdle = false
     }
     if (mayIdle === this.#mayIdle) return
     this.#mayIdle = mayIdle
@@ -496,7 +494,7 @@ export class RoomReplicator {
 
   #modeNow(): StandbyMode {
     const { options } = this.#context
-    const isOther = ({ capabilities: { build } }: StandbySender) => build !== undefined && build !== options.build
+    const isOther = ({ build }: StandbySender) => build !== undefined && build !== options.build
     return this.#diverged !== undefined || [...this.standbys.values()].some(isOther) ? 'states' : this.#preferredMode
   }
 
@@ -512,8 +510,7 @@ export class RoomReplicator {
     if (!isOtherMode && String(standbys) === String(this.#reported)) return
     this.#reported = standbys
     this.#mode = mode
-    const hasOlder = all.some(({ capabilities }) => capabilities.finishesEnds === false)
-    callbacks.holdersChanged(this.id, standbys, mode, hasOlder)
+    callbacks.holdersChanged(this.id, standbys, mode)
     if (isOtherMode) for (const standby of all) if (standby.state !== 'leaving') standby.restart(nowMs)
   }
 }

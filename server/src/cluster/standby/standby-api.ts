@@ -28,12 +28,11 @@ export interface StandbyCallbacks {
   /**
    * Called on the owner when the list of standbys with complete copies has changed, or when `mode` has. `mode` says
    * whether standbys get the inputs of each tick or the state after it. A new mode applies from the next keyframe on.
-   * `hasOlder` says whether one of them runs a release up to 0.6.0.
    */
-  holdersChanged(room: string, standbys: readonly ShardId[], mode: StandbyMode, hasOlder?: boolean): void
+  holdersChanged(room: string, standbys: readonly ShardId[], mode: StandbyMode): void
   /**
-   * Called on the owner when the room has to stay awake from now on, or may go idle again. It has to stay awake for a standby
-   * of an older release, and for a planned migration. This function may call `append`.
+   * Called on the owner when the room has to stay awake from now on, or may go idle again. It has to stay awake for a
+   * planned migration. This function may call `append`.
    */
   mayRestChanged?(room: string, mayRest: boolean): void
   /**

@@ -53,14 +53,14 @@ const MESSAGE = kindsOf('t', {
    * has the lengths of its three parts, and then that of the level if there is one.
    */
   hold: { ...OF_STREAM, build: BUILD, tick: COUNT, sizes: SIZES, offset: COUNT, bytes: bytes(CHUNK_BYTES) },
-  /** Standby to owner: how many bytes of the keyframe have arrived. Releases up to 0.6.0 leave out `finishesEnds`. */
+  /** Standby to owner: how many bytes of the keyframe have arrived. Only the previous release reads `finishesEnds`. */
   got: { ...OF_STREAM, bytes: COUNT, build: BUILD, finishesEnds: optional(MARK) },
   /**
    * Owner to standby: consecutive ticks, starting with tick `from`.
    * - `records`: two items for each tick, the `journal` and the `session` of its `TickRecord`. If it is empty, the
    * message only shows that the owner still runs the room.
    * - `counts`: whether the standby's copy is complete, so that the standby may be chosen as the next owner.
-   * - `stillTicks`: the number of skipped ticks that the first record stands for. Only for standbys that have said `takesRests`.
+   * - `stillTicks`: the number of skipped ticks that the first record stands for.
    * - `restsUntil`: the room is idle after the last record, and this is the next tick that is sure to run.
    */
   records: {
@@ -71,11 +71,8 @@ const MESSAGE = kindsOf('t', {
     stillTicks: optional(TICK),
     restsUntil: optional(TICK),
   },
-  /**
-   * Standby to owner: it has all ticks up to `tick`. `counts`: whether it knows that its copy is complete. `takesRests`:
-   * it can follow a room that is idle. Older shards leave that out.
-   */
-  held: { ...OF_STREAM, tick: COUNT, counts: MARK, takesRests: optional(MARK) },
+  /** Standby to owner: it has all ticks up to `tick`. `counts`: whether it knows that its copy is complete. */
+  held: { ...OF_STREAM, tick: COUNT, counts: MARK },
   /**
    * Standby to owner: send the ticks after `tick`. If `line` is 0, the standby has no usable copy and needs a new
    * keyframe.

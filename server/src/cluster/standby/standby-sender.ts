@@ -61,8 +61,8 @@ export class StandbySender implements StandbyState {
   isKnowing = false
   /** The standby has all ticks up to this tick. -1: it has none. */
   tick = -1
-  /** What the standby has said so far: the version of its game code, and whether it can follow a room that is idle. */
-  readonly capabilities: { build?: string; takesRests?: boolean; finishesEnds?: boolean } = {}
+  /** The version of the standby's game code. Undefined until its first answer. */
+  build: string | undefined
   /** Sequence number of the newest keyframe that was sent to the standby. 0 if none was sent. */
   line = 0
   /**
@@ -164,15 +164,11 @@ export class StandbySender implements StandbyState {
   /** Notes what the standby has by now, and sends what it lacks. */
   acknowledged(message: Acknowledgement, nowMs: number): void {
     if (message.t === 'got') {
-      this.capabilities.build = message.build
-      this.capabilities.finishesEnds = message.finishesEnds === true
+      this.build = message.build
       this.#onBytesAcked(message.bytes, nowMs)
       return
     }
-    if (message.t === 'held') {
-      this.isKnowing = message.counts
-      this.capabilities.takesRests = message.takesRests === true
-    }
+    if (message.t === 'held') this.isKnowing = message.counts
     this.#onTicksAcked(message.tick, nowMs)
     if (message.t === 'need') this.#resendAfter(message.tick, nowMs)
   }

@@ -24,7 +24,7 @@ const WRITER = shape({
 const RECORD = shape({
   format: oneOf(FORMAT),
   cluster: text(128),
-  /** The cluster's region, if it has one. Shards of earlier releases leave it out when they write. */
+  /** The cluster's region, if it has one. A record that an earlier release has stored may lack it. */
   region: optional(text(128)),
   /** Grows with each write. If it ever falls, the store has lost data. */
   writes: COUNT,

@@ -12,10 +12,9 @@ import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf, testHash } from '.
 
 const upTo = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
 
-function started(shards = 13, limits: Partial<LobbyLimits> = {}, tap?: LobbyNet['tap'], isSampled = true): LobbyNet {
+function started(shards = 13, limits: Partial<LobbyLimits> = {}, isSampled = true): LobbyNet {
   const net = new LobbyNet(1, { pushTo: 3, ...limits })
   net.samplePresence = isSampled
-  if (tap !== undefined) net.tap = tap
   for (const index of upTo(shards)) net.add(index)
   net.install(membershipOf(1, upTo(shards).map(lifeOf)))
   net.run(1)
@@ -70,13 +69,6 @@ describe('a shard of a large cluster', () => {
     expect(everywhere(net, (lobby) => lobby.room('new')?.players === 7)).toBe(true)
   })
 
-  it('compares versions as often as ever while a shard of an earlier release is a member', () => {
-    const net = started(13, {}, (message, from) => (from === lifeOf(1) ? { ...message, toAll: undefined } : message))
-    const sent = sentDuring(net, () => churn(net, 1_000))
-    const asked = sent.filter((message) => message.type === 'digest' && message.asks === 'both')
-    expect(asked.length).toBeGreaterThanOrEqual(12 * 4)
-  })
-
   it('gets changes through other shards if their author cannot reach it', () => {
     const net = started()
     net.cut(1, 2)
@@ -120,7 +112,7 @@ describe('the people of a lobby', () => {
   })
 
   it('are all known everywhere in a large cluster, unless sampling is turned on', () => {
-    const net = started(5, {}, undefined, false)
+    const net = started(5, {}, false)
     enter(net, 1, 300)
     net.run(2_000)
     expect([...net.lobby(2).present()]).toHaveLength(300)

@@ -27,18 +27,9 @@ describe('the matchmaker', () => {
     const rig = new Rig()
     rig.schemas.set(A, 'old').set(B, 'new')
     rig.list('den', 1)
-    const [same, other] = [rig.seek(A, { schema: 'new' }), rig.seek(A, { schema: 'old' })]
+    const [same, other] = [rig.seek(A, { version: 'new' }), rig.seek(A, { version: 'old' })]
     rig.settle()
     expect([roomOf(same), roomOf(other)]).toEqual(['den', 'SCHEMA_MISMATCH'])
-  })
-
-  it('knows the build of players whose shard is of an earlier release, and does not name it', () => {
-    const rig = new Rig()
-    rig.schemas.set(A, 'old').set(B, 'new')
-    rig.list('den', 1)
-    const [fromA, fromB] = [rig.seek(A), rig.seek(B)]
-    rig.settle()
-    expect([roomOf(fromA), roomOf(fromB)]).toEqual(['SCHEMA_MISMATCH', 'den'])
   })
 
   it('says that it has created a room if the players get no seat there, and finds that room the next time', () => {

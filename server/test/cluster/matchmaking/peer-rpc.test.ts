@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
 import type { Answer } from '../../../src/cluster/matchmaking/peer-rpc.ts'
-import type { RpcRequest } from '../../../src/cluster/matchmaking/rpc-messages.ts'
 import { A, B, Rig } from './match-rig.ts'
 
 /** Shard B calls shard A, which counts the calls that it carries out. */
@@ -12,10 +11,10 @@ function start() {
   const ask = (times = 1): void => {
     for (let n = 0; n < times; n++) rig.calls.get(B)?.ask(A, 'count', 0, rig.nowMs, (answer) => answers.push(answer))
   }
-  /** A call as 22f92827 sends it. */
-  const askAsEarlier = (from: string, id: number): void =>
-    rig.calls.get(A)?.receive(from, { k: 'call', id, method: 'count', body: 0 }, rig.nowMs)
-  return { rig, counts, answers, ask, askAsEarlier }
+  /** A call of a shard that still waits for its very first one. */
+  const askUnsettled = (from: string, id: number): void =>
+    rig.calls.get(A)?.receive(from, { k: 'call', id, method: 'count', body: 0, oldest: 0, waitMs: 5_000 }, rig.nowMs)
+  return { rig, counts, answers, ask, askUnsettled }
 }
 
 it('a shard answers 5,000 calls a second of one other shard, for longer than it could remember them all', {
@@ -65,34 +64,17 @@ it('a shard needs no timer once all calls are forgotten', () => {
   expect([...rig.calls.values()].map(({ nextMs }) => nextMs)).toEqual([Infinity, Infinity])
 })
 
-it('a caller of an earlier release gets 100,000 answers in 30 s, then a time to retry, and blocks no other', {
+it('a caller that settles no call gets 100,000 answers in 30 s, then a time to retry, and blocks no other', {
   tags: ['long'],
 }, () => {
-  const { rig, counts, askAsEarlier } = start()
-  for (let id = 0; id <= 100_000; id++) askAsEarlier(B, id)
+  const { rig, counts, askUnsettled } = start()
+  for (let id = 0; id <= 100_000; id++) askUnsettled(B, id)
   expect(rig.network.at(-1)?.message).toMatchObject({ id: 100_000, code: 'NOT_READY', retryAfterMs: 2_000 })
-  askAsEarlier(B, 7)
+  askUnsettled(B, 7)
   expect(rig.network.at(-1)?.message).toMatchObject({ id: 7, body: 8 })
-  askAsEarlier('cccccccccccccccc', 1)
+  askUnsettled('cccccccccccccccc', 1)
   expect(counts.served).toBe(100_001)
   rig.wait(31_000)
-  askAsEarlier(B, 100_001)
+  askUnsettled(B, 100_001)
   expect(counts.served).toBe(100_002)
-})
-
-it('a call that a shard of an earlier release would drop is refused at once, with the time when it has room again', () => {
-  const { rig, answers, ask } = start()
-  const replyAsEarlier = (): void => {
-    for (const { message } of rig.network.splice(0))
-      rig.calls.get(B)?.receive(A, { k: 'reply', id: (message as RpcRequest).id, body: 0 }, rig.nowMs)
-  }
-  ask(2_000)
-  replyAsEarlier()
-  rig.wait(10_000)
-  ask()
-  expect(answers.slice(1_999)).toMatchObject([{ ok: true }, { code: 'NOT_READY', retryAfterMs: 20_000 }])
-  rig.wait(20_000)
-  ask()
-  replyAsEarlier()
-  expect(answers.at(-1)?.ok).toBe(true)
 })

@@ -10,7 +10,11 @@ it('a member that has no lease for two seconds is new evidence, which makes vote
   detector.setMembership({ cluster: 'c', generation: 1, number: 1, members: MEMBERS, voters: ['aa', 'bb'] }, 0)
   const ask = (seq: number, leaselessMs: number) => {
     const view = { generation: 1, number: 1 }
-    detector.onLeaseRequest('bb', { kind: 'ask', view, seq, gotSeq: seq - 1, leaselessMs }, seq * 100)
+    detector.onLeaseRequest(
+      'bb',
+      { kind: 'ask', view, seq, gotSeq: seq - 1, leaselessMs, lateMs: 0, takesLonger: false },
+      seq * 100,
+    )
     detector.advance(100, true)
   }
   let seq = 0

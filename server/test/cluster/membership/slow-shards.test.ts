@@ -86,14 +86,14 @@ it('slow shards still agree to remove a dead one', () => {
   expect(rig.until(() => String(sizes()) === '2,2')).toBeLessThan(10_000)
 })
 
-it('a slow shard of an earlier release gets leases of the usual length', () => {
+it('a slow shard that takes no longer grant gets leases of the usual length', () => {
   const { rig, machines } = cluster(3, 0, 0)
   const answers: MembershipMessage[] = []
   const carry = rig.carry.bind(rig)
   rig.carry = (from, to, message, lane) => {
     if (to === machines[0]?.shardId && message.kind === 'answer') answers.push(message)
-    const isOld = from === machines[0] && message.kind === 'ask'
-    carry(from, to, isOld ? { ...message, lateMs: undefined, takesLonger: undefined } : message, lane)
+    const declines = from === machines[0] && message.kind === 'ask'
+    carry(from, to, declines ? { ...message, takesLonger: false } : message, lane)
   }
   for (const machine of machines) slowDown(rig, machine, 200)
   rig.run(3_000)

@@ -20,10 +20,10 @@ it.each([
     { room: 'den', url: URL, shard: OURS, epoch: [1, 1, 1] },
     { voucher: () => '', reach: () => new Promise(() => {}) },
   )
-  proxy.keep([OURS, OTHER].map((life) => ({ life, url: URL })))
+  proxy.keep([{ life: OURS }, { life: OTHER }])
   scheduler.runUntil(10)
   expect(codes).toEqual([])
-  proxy.keep([{ life: OTHER, url: URL }])
+  proxy.keep([{ life: OTHER }])
   scheduler.runUntil(20)
   expect(codes).toEqual([code])
 })
@@ -44,7 +44,7 @@ it('a player whose shard cannot be reached may try again, and does not hear the 
 it('a new player has no seat before the shard of the room answers, but a returning one has', () => {
   const isEntering = (hello: HelloMessage): boolean => {
     const [, far] = createLinkPair(new VirtualScheduler(), {}, {})
-    const options = { voucher: () => '', reach: () => new Promise<undefined>(() => {}) }
+    const options = { voucher: () => '', reach: () => new Promise<never>(() => {}) }
     return new ClientProxy(hello, far, { room: 'den', url: URL, shard: OURS, epoch: [1, 1, 1] }, options).isEntering
   }
   expect([isEntering(HELLO), isEntering({ ...HELLO, resume: 'token' })]).toEqual([true, false])

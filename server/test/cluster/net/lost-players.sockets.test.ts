@@ -1,7 +1,7 @@
 /** Tests what the shard of a room hears when the connection of a player ends whom another shard passes on. */
 import { once } from 'node:events'
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { type AddressInfo, connect } from 'node:net'
 import type { NetErrorCode } from '@tickmesh/shared'
 import { createLinkPair, type HelloMessage, VirtualScheduler } from '@tickmesh/shared/internal'
 import { afterEach, expect, it } from 'vitest'
@@ -31,7 +31,7 @@ it('a connection counts as cut only if the other shard stops, whatever its playe
   )
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
-  const url = `ws://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const { port } = server.address() as AddressInfo
   const endings: readonly (readonly [NetErrorCode, boolean])[] = [
     ['CONNECTION_LOST', false],
     ['TIMED_OUT', false],
@@ -41,9 +41,14 @@ it('a connection counts as cut only if the other shard stops, whatever its playe
   ]
   for (const [code, isByUs] of endings) {
     const [, link] = createLinkPair(new VirtualScheduler(), {}, {})
-    const options = { voucher: () => '', reach: () => Promise.resolve(undefined) }
+    const options = { voucher: () => '', reach: async () => connect(port, '127.0.0.1') }
     const came = next('hello')
-    const proxy = new ClientProxy(HELLO, link, { room: 'den', url, epoch: [1, 1, 1] }, options)
+    const proxy = new ClientProxy(
+      HELLO,
+      link,
+      { room: 'den', url: '', shard: '0000000000000001', epoch: [1, 1, 1] },
+      options,
+    )
     await came
     const left = next('close')
     proxy.close({ code, message: '' }, isByUs)

@@ -1,6 +1,7 @@
+import { encodeControl } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { PeerCodec, packEnvelope, unpackEnvelope } from '../../../src/cluster/net/peer-codec.ts'
+import { packEnvelope, unpackEnvelope } from '../../../src/cluster/net/peer-codec.ts'
 import { COMMIT } from '../../../src/cluster/net/tick-commit-codec.ts'
 import { parseStandbyMessage } from '../../../src/cluster/standby/standby-messages.ts'
 
@@ -8,7 +9,8 @@ const [A, B] = ['a'.repeat(16), 'b'.repeat(16)]
 const HELD = { t: 'held', room: 'r', epoch: { generation: 1, view: 2, k: 3 }, line: 1, tick: 5, counts: true }
 const envelope = (from: string, to: string, body: unknown) =>
   ({ cluster: 'c', from, to, part: 'standby', body }) as const
-const pack = (codec: PeerCodec, sent: ReturnType<typeof envelope>) => codec.pack(sent) as Uint8Array
+const pack = (sent: ReturnType<typeof envelope>) => packEnvelope(sent) as Uint8Array
+const unpack = (bytes: Uint8Array) => unpackEnvelope(bytes, 'c')
 
 const count = fc.maxSafeNat().map((value) => Math.floor(value / 2))
 const tick = fc.integer({ min: 1, max: 0x7fff_ffff })
@@ -19,7 +21,7 @@ const stream = {
   counts: fc.boolean(),
 }
 const commits = fc.oneof(
-  fc.record({ ...stream, t: fc.constant('held'), tick, takesRests: fc.boolean() }),
+  fc.record({ ...stream, t: fc.constant('held'), tick }),
   fc.record({
     ...stream,
     t: fc.constant('records'),
@@ -32,42 +34,32 @@ const commits = fc.oneof(
   }),
 )
 
-function acquainted() {
-  const [a, b] = [new PeerCodec('c'), new PeerCodec('c')]
-  a.unpack(pack(b, envelope(B, A, HELD)))
-  return [a, b] as const
-}
-
 describe('commits between shards', () => {
-  it('arrive unchanged in their binary form, and are answered in it', () => {
-    const [a, b] = acquainted()
+  it('arrive unchanged in their binary form', () => {
     fc.assert(
       fc.property(commits, (body) => {
-        const bytes = pack(a, envelope(A, B, body))
+        const bytes = pack(envelope(A, B, body))
         expect(bytes[0]).toBe(COMMIT)
-        const got = b.unpack(bytes)
+        const got = unpack(bytes)
         bytes.fill(0)
         expect({ ...got, body: parseStandbyMessage(got?.body) }).toEqual(envelope(A, B, body))
       }),
     )
-    expect(pack(b, envelope(B, A, HELD))[0]).toBe(COMMIT)
   })
 
-  it('stay msgpack for a shard of an earlier release', () => {
-    const a = new PeerCodec('c')
-    a.unpack(packEnvelope(envelope(B, A, HELD)) as Uint8Array)
-    expect(parseStandbyMessage(unpackEnvelope(pack(a, envelope(A, B, HELD)), 'c')?.body)).toEqual(HELD)
+  it('are also read as msgpack, in which the previous release sends its first ones', () => {
+    const bytes = encodeControl([A, B, 'standby', { ...HELD, takesRests: true, takesBinary: true }])
+    expect(parseStandbyMessage(unpack(bytes)?.body)).toEqual(HELD)
   })
 
   it('are refused if they are cut short, and never throw if they are damaged', () => {
-    const [a, b] = acquainted()
-    const whole = pack(a, envelope(A, B, HELD))
-    for (let length = 0; length < whole.length; length++) expect(b.unpack(whole.subarray(0, length))).toBeUndefined()
+    const whole = pack(envelope(A, B, HELD))
+    for (let length = 0; length < whole.length; length++) expect(unpack(whole.subarray(0, length))).toBeUndefined()
     fc.assert(
       fc.property(commits, fc.nat(), fc.nat(255), (body, at, byte) => {
-        const bytes = pack(a, envelope(A, B, body))
+        const bytes = pack(envelope(A, B, body))
         bytes[at % bytes.length] = byte
-        expect(() => parseStandbyMessage(b.unpack(bytes)?.body)).not.toThrow()
+        expect(() => parseStandbyMessage(unpack(bytes)?.body)).not.toThrow()
       }),
     )
   })

@@ -22,6 +22,7 @@ const transport = new PeerTransport({
   sendDatagram: () => {},
   received: () => {},
   refused: () => {},
+  player: (socket) => socket.destroy(),
   note: () => {},
 })
 process.stdout.write(`127.0.0.1:${port.port}\n`)

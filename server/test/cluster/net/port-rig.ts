@@ -68,7 +68,7 @@ export async function openPeer(
     received: (envelope) => received.push(envelope),
     refused: (address) => refused.push(address),
     note: () => {},
-    player: options.player,
+    player: options.player ?? ((socket) => socket.destroy()),
   })
   const close = async () => {
     transport.close()

@@ -9,15 +9,10 @@ it.each(['127.0.0.1', '::1'])('a player reaches the cluster port of a shard at %
   const got: string[] = []
   const peer = await openPeer({ host, player: (socket) => socket.on('data', (bytes) => got.push(bytes.toString())) })
   const stream = await streams().open(host === '::1' ? `[::1]:${peer.port.port}` : peer.address)
-  closing({ close: () => stream?.destroy() })
-  stream?.write('hello')
+  closing({ close: () => stream.destroy() })
+  stream.write('hello')
   await expect.poll(() => got).toEqual(['hello'])
   expect(peer.transport.counts).toMatchObject({ received: 0, malformed: 0 })
-})
-
-it('a shard of an earlier release shows that it takes no players at its cluster port', async () => {
-  const older = await openPeer()
-  expect(await streams().open(older.address)).toBeUndefined()
 })
 
 it('more players than a shard accepts from one host at once all get through', { tags: ['long'] }, async () => {
@@ -25,7 +20,7 @@ it('more players than a shard accepts from one host at once all get through', { 
   const peer = await openPeer({ player: () => count++ })
   const ours = streams()
   const opened = await Promise.all(Array.from({ length: 120 }, () => ours.open(peer.address)))
-  for (const stream of opened) closing({ close: () => stream?.destroy() })
+  for (const stream of opened) closing({ close: () => stream.destroy() })
   await expect.poll(() => count).toBe(120)
 })
 

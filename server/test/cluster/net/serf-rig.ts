@@ -148,6 +148,7 @@ export async function startShard(
     url: 'ws://127.0.0.1:8080',
     keyring,
     earlier,
+    player: (socket) => socket.destroy(),
     node: { schema: 'abcd' },
     callbacks: {
       ...{ open: () => true, takeOver: () => false, holds: () => [], lost: () => {}, close: () => {} },

@@ -1,3 +1,4 @@
+import { PassThrough } from 'node:stream'
 import { expect, it } from 'vitest'
 import { ShardProbe } from '../../../src/cluster/net/shard-probe.ts'
 
@@ -6,7 +7,7 @@ it('asks a shard once for all players who wait, and again for later ones', async
   const probe = new ShardProbe(async (shard) => {
     asked.push(shard)
     if (shard === 'dead') throw new Error('connect ECONNREFUSED')
-    return undefined
+    return new PassThrough()
   })
   expect(await Promise.all(['here', 'here', 'dead', 'dead'].map((shard) => probe.answers(shard)))).toEqual([
     ...[true, true],

@@ -1,7 +1,6 @@
 /** Tests where new rooms run while shards with two versions of the game are in one cluster. */
 import { expect, it } from 'vitest'
 import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
-import { versionFields } from '../../../src/cluster/ownership/game-versions.ts'
 import { idWith } from './ids-with.ts'
 import { Rig } from './rooms-rig.ts'
 import { lifeOf, memberOf, membershipOf, numbers } from './test-membership.ts'
@@ -70,9 +69,4 @@ it('a room goes to a shard with the build of its players, and a side without a b
     expect(rig.schemas.has(ownerOf(nameless, at) ?? '')).toBe(true)
   }
   expect(rig.create(0, { version: '0000beef00000003' })).toMatchObject([{ code: 'SCHEMA_MISMATCH' }])
-})
-
-it('the field schema of a message never contains the build, because earlier releases compare it as a plain text', () => {
-  expect(versionFields('0000beef00000001')).toEqual({ schema: '0000beef', version: '0000beef00000001' })
-  expect(versionFields('0000beef')).toEqual({ schema: '0000beef' })
 })

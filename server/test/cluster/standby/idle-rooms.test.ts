@@ -63,20 +63,6 @@ describe('a resting room', () => {
     expect(rig.takeOver('r')?.replica.tick).toBe(tick)
   })
 
-  it('stays awake while it has a standby of a release that knows no rests', () => {
-    const { rig, room } = resting(3)
-    rig.shard(2).isOld = true
-    rig.kill(1)
-    rig.install([0, 2])
-    rig.run(500)
-    expect([room.mayRest, room.holders]).toEqual([false, [lifeOf(2)]])
-    expect(room.tick).toBeGreaterThan(1_400 / TICK_MS)
-    expect(room.tick - room.heldTo).toBeLessThanOrEqual(1)
-    rig.kill(2)
-    rig.install([0])
-    expect([room.mayRest, rig.violations]).toEqual([true, []])
-  })
-
   it('stays awake while a move is planned', () => {
     const { rig, room } = resting(2)
     rig.shard(0).standby.addHolder('r', lifeOf(1), rig.nowMs)
@@ -88,15 +74,14 @@ describe('a resting room', () => {
   it('commits every tick in a bad network, however long its rests are', { tags: ['long'] }, () => {
     for (const seed of searchSeeds(12, 50, 500)) {
       const rig = new Rig(3, { seed, weather: BAD, holders: 2 })
-      rig.shard(2).isOld = seed % 4 === 0
       const room = rig.open(0, 'r')
       for (const restTicks of [1, 40, 0, 3, 200, 2, 100_000]) {
         room.restTicks = restTicks
         rig.run(700)
       }
-      if (seed % 4 !== 0) rig.run(20_000)
+      rig.run(20_000)
       expect(rig.violations, `seed ${seed}`).toEqual([])
-      if (seed % 4 !== 0) expect(room.heldTo, `seed ${seed}`).toBe(room.tick)
+      expect(room.heldTo, `seed ${seed}`).toBe(room.tick)
     }
   })
 })

@@ -1,6 +1,8 @@
 /** Tests that a room's owner and its standbys can read each other's messages, and refuse malformed ones. */
+
+import { encodeControl } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { packEnvelope, unpackEnvelope } from '../../../src/cluster/net/peer-codec.ts'
+import { unpackEnvelope } from '../../../src/cluster/net/peer-codec.ts'
 import {
   BATCH_RECORDS,
   CHUNK_BYTES,
@@ -44,9 +46,10 @@ function comparable(message: StandbyMessage | undefined): string {
   )
 }
 
+/** As msgpack, which can also carry a malformed commit. */
 function sent(body: unknown): unknown {
-  const packed = packEnvelope({ cluster: 'c', from: lifeOf(1), to: lifeOf(2), part: 'standby', body })
-  return packed === undefined ? undefined : unpackEnvelope(packed, 'c')?.body
+  const limits = { maxBytes: 2 ** 23, maxStringBytes: 2 ** 23, maxDepth: 16, maxElements: 2 ** 20 }
+  return unpackEnvelope(encodeControl([lifeOf(1), lifeOf(2), 'standby', body], limits), 'c')?.body
 }
 
 describe('standby messages', () => {

@@ -112,8 +112,6 @@ export class Shard extends SimulatedProcess {
   isFull = false
   /** How much longer than usual the others wait for this shard, and this shard for them. */
   slackMs = 0
-  /** Acts like a shard of a release that knows no rests. */
-  isOld = false
   replicas: ToyReplica[] = []
 
   constructor(rig: Rig, { holders: standbys, rules, build, more }: RigOptions) {
@@ -326,15 +324,13 @@ export class Rig extends SimulatedNetwork<Shard> {
   }
 
   carry(from: Shard, to: ShardId, message: StandbyMessage, lane: PeerLane): void {
-    const parsed = parseStandbyMessage(from.isOld ? { ...message, takesRests: undefined } : message)
+    const parsed = parseStandbyMessage(message)
     if (parsed === undefined) return void this.violations.push(`unreadable: ${JSON.stringify(message)}`)
     if (lane === 'datagram') this.violations.push(`${parsed.t} is a datagram, and would keep leases waiting`)
     this.sent.push(parsed)
     if (parsed.t === 'dropped' && from.standby.replicaOf(parsed.room) === undefined)
       this.#called.get(keyOf(parsed.room, parsed.epoch))?.delete(from.shardId)
     const shard = this.of(to)
-    if (shard?.isOld === true && parsed.t === 'records' && parsed.stillTicks !== undefined)
-      this.violations.push(`${to} gets the record of a rest, but cannot read it`)
     from.send(shard, lane, (nowMs) => shard?.standby.receive(from.shardId, parsed, nowMs))
   }
 }

@@ -1,28 +1,28 @@
-/** While a game moves from edition 4 on 0.7.0 to edition 5, clients and servers of both meet. They play through stalls here. */
+/** Clients and servers of the last release and of this one play through stalls together. */
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { Impairment } from '@tickmesh/shared'
 import { createLinkPair, type Link } from '@tickmesh/shared/internal'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { FrozenLink } from '../../netcode/frozen-link.ts'
-import { folderOfRelease, RELEASE_0_7 } from './peers.ts'
+import { folderOfRelease, LAST_RELEASE } from './peers.ts'
 import * as runnerSide from './runner-side.ts'
 
-type Side = typeof runnerSide & { readonly edition: number }
+type Side = typeof runnerSide
 
-const TODAY: Side = { ...runnerSide, edition: 5 }
+const TODAY: Side = runnerSide
 const RUN_MS = 600
 
 async function loadRelease(): Promise<Side> {
-  const copy = join(folderOfRelease(RELEASE_0_7.slice(0, 8)), 'test/cluster/last-release/runner-side.ts')
+  const copy = join(folderOfRelease(LAST_RELEASE), 'test/cluster/last-release/runner-side.ts')
   cpSync(new URL('runner-side.ts', import.meta.url), copy)
-  return { ...(await import(copy)), edition: 4 }
+  return import(copy)
 }
 
 /** The player runs and jumps during a stall of the uplink, and again during a longer stall of both directions. */
-async function play(server: Side, client: Side, ordered: boolean, hasEvents = false) {
+async function play(server: Side, client: Side, ordered: boolean) {
   const lab = new server.Lab({
-    game: server.runnerGame(server.edition, hasEvents),
+    game: server.runnerGame(),
     rules: server.rules,
     seed: 1,
     development: false,
@@ -39,7 +39,7 @@ async function play(server: Side, client: Side, ordered: boolean, hasEvents = fa
   lab.host.accept({ ...serverEnd, send })
   const move = { x: 0, y: 0 }
   const options = { link: 'websocket', sample: () => ({ move }), development: false } as const
-  const game = client.runnerGame(client.edition, hasEvents)
+  const game = client.runnerGame()
   const joining = client.joinOver(game, uplink.tap(near), lab.clientHost(60), options)
   const [room] = await Promise.all([joining, lab.run(2_500)])
   const drawn = { x: 0, jumps: 0 }
@@ -63,7 +63,7 @@ async function play(server: Side, client: Side, ordered: boolean, hasEvents = fa
   return { results, fromServer }
 }
 
-export function playsWithEdition5(): void {
+export function playsThroughStalls(): void {
   describe.each([
     { transport: 'a stream', ordered: true },
     { transport: 'datagrams', ordered: false },
@@ -72,29 +72,19 @@ export function playsWithEdition5(): void {
     let before: Awaited<ReturnType<typeof play>>
     beforeAll(async () => {
       release = await loadRelease()
-      expect(() => release.runnerGame(5)).toThrow('has the editions 1, 2, 3, 4.')
       before = await play(release, release, ordered)
     }, 120_000)
 
-    it('a client of 0.7.0 gets the same bytes from a server in edition 5 as from one of 0.7.0', async () => {
+    it('its client gets the same bytes from both servers', async () => {
       expect(await play(TODAY, release, ordered)).toEqual(before)
     })
 
-    it('a client in edition 5 plays on a server of 0.7.0 like a client of 0.7.0', async () => {
+    it('both clients play alike on its server', async () => {
       expect((await play(release, TODAY, ordered)).results).toEqual(before.results)
     })
 
-    it('a game with events has another schema in edition 5, so a client of the other edition must reload', async () => {
-      await expect(play(TODAY, release, ordered, true)).rejects.toMatchObject({ code: 'SCHEMA_MISMATCH' })
-      await expect(play(release, TODAY, ordered, true)).rejects.toMatchObject({ code: 'SCHEMA_MISMATCH' })
-    })
-
-    it('the run in a stall counts in full only if both sides have edition 5', async () => {
-      const { results, fromServer } = await play(TODAY, TODAY, ordered, true)
-      expect(results[0]).toEqual({ x: (RUN_MS * 60) / 1000, jumps: 1, corrections: 0 })
-      expect(before.results[0].x).toBeLessThan(results[0].x / 2)
-      for (const added of ['maxInputWaitMs', 'missed'])
-        expect([fromServer, before.fromServer].map((sent) => sent.join().includes(added))).toEqual([true, false])
+    it('the run in a stall counts in full', () => {
+      expect(before.results[0]).toEqual({ x: (RUN_MS * 60) / 1000, jumps: 1, corrections: 0 })
     })
   })
 }
