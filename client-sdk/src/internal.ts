@@ -2,8 +2,6 @@
 
 export {
   OneShotListeners,
-  /** @deprecated Use `OneShotListeners`. */
-  OneShotListeners as EndListeners,
   report,
 } from './api/listeners.ts'
 export type { RoomFrame } from './api/room.ts'
@@ -11,7 +9,6 @@ export { addStyle } from './browser/add-style.ts'
 export { realHost, takeFocus } from './browser/system-host.ts'
 export { readServerMessage } from './connection/read-server-message.ts'
 export { type CorrectionCount, topOwnCorrections } from './diagnostics/correction-counter.ts'
-export { InputLatch } from './input/deprecated.ts'
 export { InputAccumulator } from './input/input-accumulator.ts'
 export { drawnOrigin } from './input/shot-origin.ts'
 export { regionForLink } from './join/join.ts'
@@ -21,14 +18,8 @@ export type { WrapJoins } from './room/join-handshake.ts'
 export { JoinedRoom } from './room/joined-room.ts'
 export {
   GameMessageEncoder,
-  /** @deprecated Use `GameMessageEncoder`. */
-  GameMessageEncoder as GameMessages,
   undeclared,
 } from './session/game-message-encoder.ts'
-export {
-  ReliableSendQueue,
-  /** @deprecated Use `ReliableSendQueue`. */
-  ReliableSendQueue as MessagesToServer,
-} from './session/reliable-send-queue.ts'
+export { ReliableSendQueue } from './session/reliable-send-queue.ts'
 export { RoomAttributes } from './session/room-attributes.ts'
 export type { PlayTarget } from './travel-follower.ts'

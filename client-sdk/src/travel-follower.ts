@@ -156,8 +156,3 @@ export class TravelFollower {
     }
   }
 }
-
-export {
-  /** @deprecated Use `TravelFollower`. */
-  TravelFollower as Journey,
-}

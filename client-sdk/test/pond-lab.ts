@@ -2,8 +2,15 @@
  * A fake server and its clients on virtual time. Tests can hide the display of a client, take its focus, or freeze its
  * page.
  */
-import { type Game, Impairment, type ImpairmentOptions, NetError, SeededRandom } from '@tickmesh/shared'
-import { createLinkPair, type Lane, type Link, type LinkReceiver, VirtualScheduler } from '@tickmesh/shared/internal'
+import { type Game, type ImpairmentOptions, NetError, SeededRandom } from '@tickmesh/shared'
+import {
+  createLinkPair,
+  Impairment,
+  type Lane,
+  type Link,
+  type LinkReceiver,
+  VirtualScheduler,
+} from '@tickmesh/shared/internal'
 import {
   type CarrierKind,
   type ClientHost,

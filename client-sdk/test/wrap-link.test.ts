@@ -1,5 +1,4 @@
-import { Impairment } from '@tickmesh/shared'
-import { impairLink, type Link } from '@tickmesh/shared/internal'
+import { Impairment, impairLink, type Link } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { PondLab } from './pond-lab.ts'
 

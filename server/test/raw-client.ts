@@ -2,7 +2,7 @@
  * A server in virtual time, and a test client for it. The client encodes and decodes messages, but does not predict
  * anything.
  */
-import { type CloseReason, type Game, Impairment, type ImpairmentOptions, type Shape } from '@tickmesh/shared'
+import type { CloseReason, Game, ImpairmentOptions, Shape } from '@tickmesh/shared'
 import {
   BEAT,
   ByteReader,
@@ -18,6 +18,7 @@ import {
   encodeMessage,
   epochTag,
   type FrameHead,
+  Impairment,
   INPUT,
   InputCodec,
   InputRing,
@@ -36,8 +37,9 @@ import {
   VirtualScheduler,
   type WelcomeMessage,
 } from '@tickmesh/shared/internal'
-import { type HostOptions, RoomHost } from '../src/advanced.ts'
 import { asyncCallContext } from '../src/async-call-context.ts'
+import type { HostOptions } from '../src/host/host-options.ts'
+import { RoomHost } from '../src/host/room-host.ts'
 import type { LogLine, PeerInfo, Rules } from '../src/index.ts'
 
 export class TestServer<S extends Shape> {

@@ -201,7 +201,7 @@ export {
   nativeIceServers,
 } from './link/ice-servers.ts'
 export { impairLink, type LinkImpairments } from './link/impaired-link.ts'
-export type { ImpairmentChange } from './link/impairment.ts'
+export { Impairment, type ImpairmentChange } from './link/impairment.ts'
 export type { Lane, Link, LinkReceiver } from './link/link.ts'
 export { createLinkPair, type LinkPairOptions } from './link/memory-link.ts'
 export {
@@ -213,6 +213,7 @@ export {
 export { useNative } from './link/native-webrtc-refcount.ts'
 export { isNetworkProfile, NETWORK_PROFILES, type NetworkProfile, profileTrace } from './link/network-profiles.ts'
 export { type DelayTrace, loopDelays, type NetworkTrace, TRACE_STEP_MS } from './link/network-trace.ts'
+export { hash32, hashRandom } from './math/random.ts'
 export { replaceMath } from './math/replace-math.ts'
 export {
   CODE_LETTERS,

@@ -1,8 +1,8 @@
 /** A match with real clients on two shards, in virtual time. It moves from the first shard to the second like in a cluster. */
 import { type ClientHost, joinThrough, type Room } from '@tickmesh/client'
 import { RoomHost, type Rules } from '@tickmesh/server/host'
-import { type Game, Impairment, type InputSample, NetError, SeededRandom, type Shape } from '@tickmesh/shared'
-import { createLinkPair, type EpochTriple, type Link, VirtualScheduler } from '@tickmesh/shared/internal'
+import { type Game, type InputSample, NetError, SeededRandom, type Shape } from '@tickmesh/shared'
+import { createLinkPair, type EpochTriple, Impairment, type Link, VirtualScheduler } from '@tickmesh/shared/internal'
 import { pilot } from '../../bench/src/lab/pilot.ts'
 import { type Battery, batteryRules, makeBattery } from '../games/battery-game.ts'
 import type { LateServer } from '../netcode/late-server.ts'

@@ -1,7 +1,7 @@
 /** Three shards with the real protocols, and real pages that play and watch the room `main`, in virtual time. */
 import { type ClientHost, type JoinOptions, joinThrough, type Room, spectateOver } from '@tickmesh/client'
-import { type Game, Impairment, NetError, type Shape } from '@tickmesh/shared'
-import { createLinkPair, type Link, type PlainObject } from '@tickmesh/shared/internal'
+import { type Game, NetError, type Shape } from '@tickmesh/shared'
+import { createLinkPair, Impairment, type Link, type PlainObject } from '@tickmesh/shared/internal'
 import { RoomFailoverAddresses } from '../../client-sdk/src/session/room-failover-addresses.ts'
 import { RoomGate, type RoomSource } from '../../server/src/cluster/hosting/room-directory.ts'
 import { type RestartedShard, RestartRig, type Version } from '../../server/test/cluster/hosting/restart-rig.ts'

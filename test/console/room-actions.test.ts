@@ -203,7 +203,7 @@ it('a room gets one more bot than `fill` says while it has a seat, and a game wi
   await join()
   expect(() => act('room.add-bot')).toThrow('this game has no bots')
   const setting = { scheduler: lab.scheduler, random: () => 0.5, report() {} }
-  keepBots(game, lab.host.botDoor, defineBots(game, { fill: 1, play: () => ({}) }), setting)
+  keepBots(game, lab.host.bots, defineBots(game, { fill: 1, play: () => ({}) }), setting)
   for (const bots of [1, 2]) {
     expect(act('room.add-bot')).toEqual({ waits: false })
     await lab.run(1_000)

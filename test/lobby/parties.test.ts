@@ -127,7 +127,7 @@ describe.each([1, 2])('on %i shards, a party', (count) => {
     await net.get(di.joinParty(code))
     await net.run(1_000)
     expect(calls).toEqual([[room], [room]])
-    expect(net.server(0).host.botDoor.count(room).reserved).toBe(4)
+    expect(net.server(0).host.bots.count(room).reserved).toBe(4)
   })
 
   it('calls a late friend without a seat if the match is full, so that the page hears why it cannot join', async () => {

@@ -30,7 +30,7 @@ describe.each([1, 2])('on %i shards, a room that a player makes for friends', { 
     const { host } = net.server(0)
     net.server(0).join(room).link.close({ code: 'CONNECTION_LOST', message: '' })
     await net.run(2 * MINUTE_MS)
-    expect([host.people, host.rooms.get(room)?.options.mode]).toEqual([0, 'duel'])
+    expect([host.bots.people, host.rooms.get(room)?.options.mode]).toEqual([0, 'duel'])
     const again = net.server(0).join(room)
     expect(again.welcome?.seat).toBe(1)
     again.control({ t: 'leave' })

@@ -123,7 +123,7 @@ it('a `sample` or a bot that throws keeps its settings', async () => {
   const lab = new Lab({ game: duel, rules, seed: 1 })
   const report = vi.fn()
   const environment = { scheduler: lab.scheduler, random: () => 0, report }
-  keepBots(duel, lab.host.botDoor, defineBots(duel, { fill: 2, play: sample }), environment)
+  keepBots(duel, lab.host.bots, defineBots(duel, { fill: 2, play: sample }), environment)
   await lab.join({ path: { rttMs: 40 }, room: 'main', displayHz: 0, sample })
   const heroes = () => [...(lab.host.rooms.get('main')?.world.hero ?? [])].map(({ run, weapon }) => ({ run, weapon }))
   await lab.runUntil(() => heroes().filter(({ run }) => run).length === 2, 3_000)

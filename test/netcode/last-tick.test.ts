@@ -222,7 +222,7 @@ describe('what happens in the last tick of a match', () => {
       const { scheduler } = lab
       const timer = { nowMs: () => scheduler.now(), wakeAt: (ms: number, run: () => void) => scheduler.at(ms, run) }
       const second = new RoomHost(game, rules, { timer, seed: 2 })
-      const records: Parameters<ReturnType<typeof second.openReplica>['append']>[0][] = []
+      const records: Parameters<ReturnType<typeof second.runner.openReplica>['append']>[0][] = []
       const standby = {
         mode: 'inputs',
         heldTick: endTick - 1,
@@ -230,7 +230,7 @@ describe('what happens in the last tick of a match', () => {
         append: (record: (typeof records)[number]) => void records.push(record),
       } as const
       const core = lab.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby })
-      const replica = second.openReplica(core.backup.keyframe())
+      const replica = second.runner.openReplica(core.backup.keyframe())
       let isDead = false
       const tapServer = (link: Link): Link => {
         if (!isDead) return link
@@ -244,7 +244,7 @@ describe('what happens in the last tick of a match', () => {
       isDead = true
       lab.host.runner.dropRoom('main', { code: 'CONNECTION_LOST', message: 'The server died.' })
       for (const record of records) replica.append(record)
-      second.restoreRoom(
+      second.runner.restoreRoom(
         'main',
         { epoch: [1, 2, 1], created: {}, standby: { ...standby, heldTick: Infinity } },
         replica,

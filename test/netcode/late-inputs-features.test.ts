@@ -119,7 +119,7 @@ describe('a stall costs nothing', () => {
   it.each([true, false])('beside bots (direct: %s)', async (direct) => {
     const { lab, until, stallScript, result, world } = await play({ inputs: (tick) => script(tick - 90) })
     const bots = defineBots(miner, { fill: 2, direct, play: () => ({ run: 1 }) })
-    keepBots(miner, lab.host.botDoor, bots, { scheduler: lab.scheduler, random: () => 0.5, report: expect.unreachable })
+    keepBots(miner, lab.host.bots, bots, { scheduler: lab.scheduler, random: () => 0.5, report: expect.unreachable })
     await until(80)
     const { x } = world.hero.ownedBy(2)
     await stallScript(90)

@@ -1,7 +1,7 @@
 /** Examines a server behind real proxies: as docs/operations/proxies.md configures them, and with what people often forget. */
 import { request } from 'node:https'
 import { type Server, serve } from '@tickmesh/server'
-import { examineServer } from '@tickmesh/server/advanced'
+import { examineServer } from '@tickmesh/server/internal'
 import { afterAll, afterEach, describe, expect, it } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { eventually } from '../../scripts/rigs/eventually.ts'

@@ -1,7 +1,7 @@
 /** A host in virtual time. It starts, stops and kills single servers with `keepMatches`, and routes clients to them. */
 import { joinOver } from '@tickmesh/client'
-import { Impairment, NetError, SeededRandom } from '@tickmesh/shared'
-import { createLinkPair } from '@tickmesh/shared/internal'
+import { NetError, SeededRandom } from '@tickmesh/shared'
+import { createLinkPair, Impairment } from '@tickmesh/shared/internal'
 import { Lab } from 'tickmesh/testing/advanced'
 import { onTestFinished } from 'vitest'
 import { CoinCensus } from '../../bench/src/saves/coins/coin-census.ts'

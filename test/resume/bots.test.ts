@@ -27,7 +27,7 @@ it('after a migration and a failover, new bots play, and what the old ones did r
   const cluster = new SpectatedCluster(game, Array(3).fill({ game, rules, rebalance: false }))
   const errors: unknown[] = []
   const setting = { scheduler: cluster.rig.time, random: () => 0.5, report: (error: unknown) => errors.push(error) }
-  for (const { server } of cluster.rig.shards) keepBots(game, server.host.botDoor, bots, setting)
+  for (const { server } of cluster.rig.shards) keepBots(game, server.host.bots, bots, setting)
   const ann = await cluster.join()
   const gold = () => [...ann.debug.server.miner].reduce((sum, miner) => sum + miner.gold, 0)
   const perSecond = 2 * 2 * game.tickRate

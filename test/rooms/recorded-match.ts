@@ -1,6 +1,6 @@
 /** A test game with everything that a journal must record, and a match of it that is recorded on virtual time. */
 import type { Rules } from '@tickmesh/server'
-import type { HostOptions } from '@tickmesh/server/advanced'
+import type { HostOptions } from '@tickmesh/server/host'
 import { angle, axis2, circle, cos, defineGame, entityRef, int, press, serverOnly, sin } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 import { Lab } from '../../bench/src/lab/lab.ts'

@@ -408,6 +408,6 @@ describe('the beginning and the end of a watched match', () => {
     match.lab.host.close()
     await match.run(3_000)
     expect(spectator.open).toBe(false)
-    expect(match.lab.host.sessionCount).toBe(0)
+    expect(match.lab.host.stats.connections).toBe(0)
   })
 })

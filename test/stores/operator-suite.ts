@@ -1,7 +1,6 @@
 /** What every store must do for operators. The tests share one store, so each uses names of its own. */
 import { expect, it } from 'vitest'
 import { accountsFor } from '../../server/src/database/accounts.ts'
-import { accountsOf } from '../../server/src/database/deprecated.ts'
 import { SEASON_STEP } from '../../server/src/store/admin-api.ts'
 import { AuditLog } from '../../server/src/store/audit-log.ts'
 import type { Store } from '../../server/src/store/store-api.ts'
@@ -38,15 +37,6 @@ export function operatorSuite(store: () => Store): void {
   const found = async (text: string) =>
     (await accounts.find(text)).map(({ account, by, name }) => `${account} ${by} ${name}`)
   const top = async (board: string) => (await accounts.board(board)).top.map(({ name, score }) => `${name} ${score}`)
-
-  it('exports and deletes by the accountsOf of b2cfbdd0, too', async () => {
-    await play('of old', 'Otto')
-    let deleted = 0
-    const old = accountsOf(database, timer, () => void deleted++)
-    expect((await old.export('of old')).characters).toHaveLength(1)
-    await old.delete('of old')
-    expect([(await old.export('of old')).characters, deleted]).toEqual([[], 1])
-  })
 
   it('an account is found by its id, its login, and the beginning of its name, until it is erased', async () => {
     await play('quin-1', 'Quintus')

@@ -1,5 +1,5 @@
 import type { Effect, Player, Room, Rules } from '@tickmesh/server/rules'
-import type { Game, Shape } from '@tickmesh/shared/authors'
+import type { Game, Shape } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 
 /** Like `EffectRules`, but a function may return anything, as `void` allows. They are methods, so `data` may have a type. */

@@ -1,13 +1,12 @@
 /** `tickmesh`: define a game, its rules and its bots. Runs on the server and in the page alike. */
 
 export type { Effect, Player, Rules } from '@tickmesh/server/rules'
-export * from '@tickmesh/shared/authors'
+export * from '@tickmesh/shared'
 export {
   type AnyView,
   type Character,
   defineCharacter,
   type ReadonlyAnyView,
-  type ShapeOf,
 } from '@tickmesh/shared/internal'
 export { type BotPlayer, type Bots, defineBots } from './bots/define-bots.ts'
 export type { RequestState } from './client-state/request-state.ts'

@@ -1,5 +1,5 @@
 /** `tickmesh/physics2d`: bodies in 2D. It needs the package `@dimforge/rapier2d-deterministic-compat`. */
-import type { EntityId, Field } from '@tickmesh/shared/authors'
+import type { EntityId, Field } from '@tickmesh/shared'
 import type { Body, Contact } from '@tickmesh/shared/internal'
 import { type BodyRayOptions, contacts, isResting, push, raycast, torque } from './physics/body-api.ts'
 import type {

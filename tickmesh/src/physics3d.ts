@@ -1,5 +1,5 @@
 /** `tickmesh/physics3d`: bodies in 3D. It needs the package `@dimforge/rapier3d-deterministic-compat`. */
-import type { EntityId, Field } from '@tickmesh/shared/authors'
+import type { EntityId, Field } from '@tickmesh/shared'
 import type { Body, Contact } from '@tickmesh/shared/internal'
 import { type BodyRayOptions, contacts, isResting, push, raycast, torque } from './physics/body-api.ts'
 import type {

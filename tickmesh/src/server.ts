@@ -1,5 +1,5 @@
 /** `tickmesh/server`: serve a game with Node. */
-export * from '@tickmesh/server/authors'
+export * from '@tickmesh/server'
 export type { ServedGame } from './bots/games-with-bots.ts'
 export { serve } from './bots/serve.ts'
 export { type ServeBuildOptions, serveBuild } from './project/serve-build.ts'

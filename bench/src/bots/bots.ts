@@ -44,11 +44,11 @@ async function open({ game, rules }: GameModule, bots: Bots<Shape>, kind: (typeo
     const { sample, options } = hands
     hands.play(await lab.join({ path: { rttMs: roundTripMsOf(index) }, displayHz: 0, sample, options, tapServer }))
   }
-  if (kind === 'bots') keepBots(game, lab.host.botDoor, timed, settingOf(host))
+  if (kind === 'bots') keepBots(game, lab.host.bots, timed, settingOf(host))
   for (let index = 1; kind === 'bots as clients' && index < bots.fill; index++) {
     const hands = new BotController(game, timed, index, settingOf(host))
     const [near, far] = createLinkPair(host)
-    lab.host.botDoor.accept(far)
+    lab.host.bots.accept(far)
     void joinOver(game, near, host, { sample: hands.sample, options: hands.options }).then((room) => hands.play(room))
   }
   return async () => {

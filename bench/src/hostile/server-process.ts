@@ -3,7 +3,8 @@
  * errors and continues, so that it finds later ones too.
  */
 import { setTimeout as wait } from 'node:timers/promises'
-import { DEFAULT_LIMITS, type LogLine, serve } from '@tickmesh/server'
+import { type LogLine, serve } from '@tickmesh/server'
+import { DEFAULT_LIMITS } from '@tickmesh/server/internal'
 import { stopwatch } from '../cpu-time.ts'
 import { round } from '../figures.ts'
 import { answerParent, reportToParent, setupFromParent } from '../parent.ts'

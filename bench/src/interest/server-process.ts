@@ -1,7 +1,8 @@
 /** The child process that runs the game of the interest bench on Tickmesh's public API, and measures the server. */
 
 import { type Room, type Rules, serve } from '@tickmesh/server'
-import { type Game, hashRandom, type Shape } from '@tickmesh/shared'
+import type { Game, Shape } from '@tickmesh/shared'
+import { hashRandom } from '@tickmesh/shared/internal'
 import { stopwatch } from '../cpu-time.ts'
 import { round } from '../figures.ts'
 import { RoomPhase, TickMeter } from '../load/tick-meter.ts'

@@ -49,7 +49,7 @@ function report(error: unknown): never {
 async function measure({ game, rules, bots }: GameModule, seconds: number, options: object = {}): Promise<number> {
   const lab = new Lab({ game, rules, seed: 1, development: false, roomIdleMs: 100, ...options })
   const numbers = new SeededRandom(1)
-  if (bots) keepBots(game, lab.host.botDoor, bots, { scheduler: lab.scheduler, random: () => numbers.next(), report })
+  if (bots) keepBots(game, lab.host.bots, bots, { scheduler: lab.scheduler, random: () => numbers.next(), report })
   const enter = (room: string) => lab.join({ room, path: { rttMs: 60 }, displayHz: 0 })
   // The first room makes what all rooms of a game share.
   const first = await enter('first')

@@ -1,6 +1,7 @@
 /** Parses the relay's command line. Anything unknown or invalid throws BAD_ARGUMENT with a hint. */
 import { parseArgs } from 'node:util'
-import { Impairment, type ImpairmentOptions, NetError } from '@tickmesh/shared'
+import { type ImpairmentOptions, NetError } from '@tickmesh/shared'
+import { Impairment } from '@tickmesh/shared/internal'
 
 export const RELAY_USAGE = `usage: npm run relay -- --listen [host:]port --to [host:]port [--udp] [network options]
   --listen 9000            where clients connect; on 127.0.0.1 unless a host is given

@@ -2,8 +2,10 @@
  * The common part of the TCP and UDP relays. A relay forwards data between real sockets and simulates a bad network on
  * the way.
  */
-import { Impairment, type ImpairmentOptions, NetError } from '@tickmesh/shared'
+
+import { type ImpairmentOptions, NetError } from '@tickmesh/shared'
 import type { ImpairmentChange, NetworkTrace, Scheduler } from '@tickmesh/shared/internal'
+import { Impairment } from '@tickmesh/shared/internal'
 
 export interface RelayOptions {
   /** The port for clients. 0 chooses a free port. */

@@ -4,7 +4,7 @@
  * and about 1 MB waits for it, the relay stops reading from the other side.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net'
-import type { Impairment } from '@tickmesh/shared'
+import type { Impairment } from '@tickmesh/shared/internal'
 import { DelayLine } from '@tickmesh/shared/internal'
 import { listenError, type PathModels, type Relay, RelayModels, type RelayOptions, type RelayTotals } from './relay.ts'
 import { RelayClock } from './relay-clock.ts'

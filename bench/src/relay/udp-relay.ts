@@ -6,8 +6,8 @@
 import { createSocket, type Socket } from 'node:dgram'
 import { lookup } from 'node:dns/promises'
 import { isIPv6 } from 'node:net'
-import { type Impairment, NetError } from '@tickmesh/shared'
-import { DelayLine } from '@tickmesh/shared/internal'
+import { NetError } from '@tickmesh/shared'
+import { DelayLine, type Impairment } from '@tickmesh/shared/internal'
 import { listenError, type PathModels, type Relay, RelayModels, type RelayOptions, type RelayTotals } from './relay.ts'
 import { RelayClock } from './relay-clock.ts'
 

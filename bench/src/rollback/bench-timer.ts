@@ -2,7 +2,7 @@
  * A timer that the bench advances by hand. It allocates nothing after construction, so that the measured allocations
  * are those of the server.
  */
-import type { TickTimer } from '@tickmesh/server/advanced'
+import type { TickTimer } from '@tickmesh/server/host'
 
 const SLOTS = 8
 

@@ -3,7 +3,7 @@
  * measures the server without sockets. The players allocate hardly any memory, so that nearly all allocations are those
  * of the server.
  */
-import { type HostOptions, RoomHost } from '@tickmesh/server/advanced'
+import { type HostOptions, RoomHost } from '@tickmesh/server/host'
 import type { CloseReason } from '@tickmesh/shared'
 import {
   ByteWriter,

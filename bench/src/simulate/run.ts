@@ -4,8 +4,9 @@
  */
 
 import { compareMemberships, type Membership, majorityOf } from '@tickmesh/server/cluster'
-import { hash32, SeededRandom } from '@tickmesh/shared'
+import { SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
+import { hash32 } from '@tickmesh/shared/internal'
 import { loadSqlite } from '../../../server/src/database/sqlite-driver.ts'
 import { LAN, SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
 import { sum } from '../figures.ts'

@@ -3,7 +3,7 @@
  * in virtual time. As in a page cache, what is written survives the process.
  */
 import { sep } from 'node:path'
-import type { TickTimer } from '@tickmesh/server/advanced'
+import type { TickTimer } from '@tickmesh/server/host'
 import type { Disk, OpenFile } from '../../../server/src/journal/file-system.ts'
 import type { DiskTrouble } from './disk-trouble.ts'
 

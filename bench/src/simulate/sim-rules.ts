@@ -3,7 +3,6 @@
  * check that the simulation finds the bug.
  */
 
-import type { RoomHost } from '@tickmesh/server/advanced'
 import {
   drawShardId,
   JOB_RULES,
@@ -24,7 +23,8 @@ import {
   STANDBY_RULES,
   type StandbyRules,
 } from '@tickmesh/server/cluster'
-import { hash32 } from '@tickmesh/shared'
+import type { RoomHost } from '@tickmesh/server/host'
+import { hash32 } from '@tickmesh/shared/internal'
 import type { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
 import type { Saves } from '../../../server/src/features/saves/saves.ts'
 import type { Store } from '../../../server/src/store/store-api.ts'

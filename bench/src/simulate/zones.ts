@@ -2,8 +2,9 @@
  * Physical machines with several shards each. A machine's shards share a zone, and start, die and are released together.
  * The trial checks that on three or more machines any one may die, and no match is lost.
  */
-import { hash32 } from '@tickmesh/shared'
+
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
+import { hash32 } from '@tickmesh/shared/internal'
 import type { SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
 import type { Invariants } from './invariants.ts'
 import type { Machine } from './machine.ts'

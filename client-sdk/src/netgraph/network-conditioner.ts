@@ -1,7 +1,9 @@
 /** A simulated bad network for development, between a room and its link. */
-import { Impairment, type ImpairmentOptions, NetError } from '@tickmesh/shared'
+
+import { type ImpairmentOptions, NetError } from '@tickmesh/shared'
 import {
   checkOptions,
+  Impairment,
   type ImpairmentChange,
   impairLink,
   isSlowDevice,

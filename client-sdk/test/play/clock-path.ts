@@ -2,7 +2,9 @@
  * Compares a client's clock with the true server time. The path is impaired, and the client's local clock may drift,
  * jump or stop. Everything runs on virtual time, and the same seed always gives the same result.
  */
-import { Impairment, type ImpairmentOptions } from '@tickmesh/shared'
+
+import type { ImpairmentOptions } from '@tickmesh/shared'
+import { Impairment } from '@tickmesh/shared/internal'
 import { ClockSync } from '../../src/clock-sync/clock-sync.ts'
 
 const EXCHANGE_MS = 50

@@ -1,4 +1,4 @@
-import { Impairment } from '@tickmesh/shared'
+import { Impairment } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { SAFETY_MS } from '../../src/clock-sync/delay-estimator.ts'
 import { InputLeadController, MAX_LEAD_MS, MIN_LEAD_MS } from '../../src/clock-sync/input-lead-controller.ts'

@@ -2,7 +2,7 @@
  * `npm run doctor`: says what will not work for players of a shard. Write the flags of `npm run shard` behind it. If the
  * shard runs already, the running one is examined.
  */
-import { askDoctor } from '@tickmesh/server/advanced'
+import { askDoctor } from '@tickmesh/server/internal'
 import { readShardSettings, SHARD_USAGE } from './shard-settings.ts'
 
 const args = process.argv.slice(2)

@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url'
 import { readSettings, type ServeOptions, serve, settingsHelp, stopOnSignals } from '@tickmesh/server'
-import { takeFlags } from '@tickmesh/server/advanced'
+import { takeFlags } from '@tickmesh/server/internal'
 import { NetError } from '@tickmesh/shared'
 import { type PageOptions, servePage } from 'tickmesh/server'
 import { readCount } from '../../../tickmesh/src/commands/command-line.ts'

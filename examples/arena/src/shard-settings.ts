@@ -9,7 +9,7 @@ import {
   settingsHelp,
   type Variables,
 } from '@tickmesh/server'
-import { takeFlags } from '@tickmesh/server/advanced'
+import { takeFlags } from '@tickmesh/server/internal'
 import { readCount } from '../../../tickmesh/src/commands/command-line.ts'
 import { localKeyFor } from '../../../tickmesh/src/supervisor/local-cluster-key.ts'
 import { options as ownOptions } from './server-options.ts'

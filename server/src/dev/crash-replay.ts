@@ -2,8 +2,8 @@
  * Resumes the match of a crash file, paused before the tick that has failed. Stand-ins keep the players' seats, so that the
  * rules see no one leave, and repeat what the players did in that tick. A client that joins replaces a stand-in.
  */
-import { type CloseReason, type Link, NetError } from '@tickmesh/shared'
-import { runToCompletion } from '@tickmesh/shared/internal'
+import { type CloseReason, NetError } from '@tickmesh/shared'
+import { type Link, runToCompletion } from '@tickmesh/shared/internal'
 import type { ServerDatabase } from '../database/server-database.ts'
 import { DebugPause } from '../features/console/debug-pause.ts'
 import type { ServerRoom } from '../features/server-room.ts'

@@ -17,8 +17,6 @@ export interface HostedGame {
   readonly game: CompiledGame
   readonly rules: UntypedRules
   readonly codecs: GameCodecs
-  /** @deprecated Use `codecs`. */
-  readonly tools: GameCodecs
   readonly upgrader: Upgrader
   readonly version: string
 }
@@ -113,7 +111,6 @@ function hosted(
     game,
     rules,
     codecs,
-    tools: codecs,
     upgrader: upgraderOf({ game, rules, ArrivingCharacters }),
     version: versionText(game.schemaHash, game.build),
   }

@@ -51,7 +51,7 @@ export class RoomHost<S extends Shape = Shape> {
   readonly games: HostedGames
   /** The operators' notice to all rooms. Rooms that open or arrive before `untilMs` get it, too. */
   readonly announcement = { message: '', untilMs: Number.NEGATIVE_INFINITY }
-  protected readonly door: SessionHost
+  private readonly door: SessionHost
   private readonly admission: Admission
   private readonly sessions: Sessions
   private readonly timeSlicedJobs: TimeSlicedJobs

@@ -3,8 +3,8 @@
  * a room's game code throws, the others go on, and the folder `recovery` decides what becomes of it.
  */
 
-import { type CloseReason, hash32, NetError } from '@tickmesh/shared'
-import { type EpochTriple, isRegionalCode } from '@tickmesh/shared/internal'
+import { type CloseReason, NetError } from '@tickmesh/shared'
+import { type EpochTriple, hash32, isRegionalCode } from '@tickmesh/shared/internal'
 import { HAS_SHARDS } from '#shards'
 import { rosterIn } from '../features/ranked/roster.ts'
 import { ServerRoom } from '../features/server-room.ts'
@@ -158,11 +158,6 @@ export class RoomRunner {
       replace: (room, replica) => this.replace(room, replica),
       closeUnregistered: (id, replica) => this.closeUnregistered(id, replica),
     }
-  }
-
-  /** @deprecated Use `host.stats`. */
-  get totals(): RoomTotals {
-    return this.parts.totals
   }
 
   roomNamed(id: string): ServerRoom | undefined {

@@ -128,12 +128,3 @@ function reportedLimit(name: string, limitBytes: number, freeBytes: () => number
   const isExact = process.platform === 'linux' && otherRuntime() === undefined
   return { name, limitBytes, usedBytes: isExact ? Math.max(0, limitBytes - freeBytes()) : process.memoryUsage.rss() }
 }
-
-/** @deprecated Use `MemoryLimit`. */
-export type ContainerMemory = Pick<MemoryLimit, 'limitBytes' | 'usedBytes'>
-
-/** @deprecated Use `memoryLimitsReader`. This reads only the smallest limit. */
-export function memoryReader(read = readText): () => ContainerMemory {
-  const readLimits = memoryLimitsReader(read)
-  return () => readLimits()[0]
-}

@@ -4,10 +4,11 @@
  */
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import type { HostOptions } from '../../src/advanced.ts'
 import { ConnectionGuard, type RequestSource } from '../../src/connections/connection-guard.ts'
+import { DEFAULT_LIMITS } from '../../src/connections/limits.ts'
 import { PerIpLimits } from '../../src/connections/per-ip-limits.ts'
-import { DEFAULT_LIMITS, type Limits } from '../../src/index.ts'
+import type { HostOptions } from '../../src/host/host-options.ts'
+import type { Limits } from '../../src/index.ts'
 import { BusyServer } from '../host/busy-server.ts'
 import { TestServer } from '../raw-client.ts'
 import { walkerRules, walkers } from '../test-game.ts'

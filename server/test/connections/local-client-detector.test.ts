@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { ConnectionGuard, type RequestSource } from '../../src/connections/connection-guard.ts'
+import { DEFAULT_LIMITS } from '../../src/connections/limits.ts'
 import { forwardedForOf } from '../../src/connections/local-client-detector.ts'
-import { DEFAULT_LIMITS } from '../../src/index.ts'
 
 function guarded(trustedProxies: readonly string[] = []) {
   const warnings: string[] = []

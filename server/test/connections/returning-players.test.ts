@@ -1,7 +1,8 @@
 /** Tests that players who return to their seats get in, however many connections their address has. Strangers do not. */
 import { describe, expect, it } from 'vitest'
 import { ConnectionGuard } from '../../src/connections/connection-guard.ts'
-import { DEFAULT_LIMITS, type Limits } from '../../src/index.ts'
+import { DEFAULT_LIMITS } from '../../src/connections/limits.ts'
+import type { Limits } from '../../src/index.ts'
 import { line, play, SECOND, twoShards } from '../host/two-shards.ts'
 import { type RawClient, TestServer } from '../raw-client.ts'
 import { makeWalkers, type Walkers, walkerRules, walkers } from '../test-game.ts'
@@ -34,7 +35,7 @@ class School {
   /** Connects one client. Returns the code of the HTTP answer if the guard refuses it. */
   connect(hello?: object): RawClient | string {
     const visit = { peer: '203.0.113.7', forwardedFor: undefined, origin: undefined, host: undefined }
-    const knock = this.#guard.knock(visit, this.#server.host.clock.nowMs())
+    const knock = this.#guard.knock(visit, this.#server.scheduler.now())
     if (!knock.ok) return knock.code
     const client = this.#server.connect({}, undefined, true, knock.entry)
     const { entry } = knock

@@ -1,8 +1,8 @@
 /** Thirty pupils behind one address, on a server with default limits: none of them reaches a limit. */
 import { expect, it } from 'vitest'
 import { ConnectionGuard, type RequestSource } from '../../src/connections/connection-guard.ts'
+import { DEFAULT_LIMITS } from '../../src/connections/limits.ts'
 import { PerIpLimits } from '../../src/connections/per-ip-limits.ts'
-import { DEFAULT_LIMITS } from '../../src/index.ts'
 import { TestServer } from '../raw-client.ts'
 import { walkerRules, walkers } from '../test-game.ts'
 

@@ -1,7 +1,8 @@
 import { createHmac } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
+import { MAX_TICKET_MS } from '../../src/connections/tickets.ts'
 import { UsedTickets } from '../../src/connections/used-tickets.ts'
-import { MAX_TICKET_MS, makeTickets, type TicketKey } from '../../src/index.ts'
+import { makeTickets, type TicketKey } from '../../src/index.ts'
 
 const key = (id: string): TicketKey => ({ id, secret: id.repeat(32).slice(0, 32) })
 const OLD = key('old')

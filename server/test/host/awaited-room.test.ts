@@ -26,11 +26,11 @@ it('rooms that wait for their first player make place for others, the oldest fir
   const { host } = new TestServer(walkers, walkerRules, { maxRooms: 2 })
   host.runner.openRoom('one', { created: { mode: 'duel' } })
   host.runner.openRoom('two', { created: { mode: 'race' } })
-  expect(host.load).toBe(0)
+  expect(host.runner.load).toBe(0)
   host.runner.openRoom('three')
   expect([...host.rooms.keys()]).toEqual(['two', 'three'])
   host.runner.openRoom('four')
-  expect([[...host.rooms.keys()], host.load]).toEqual([['three', 'four'], 1])
+  expect([[...host.rooms.keys()], host.runner.load]).toEqual([['three', 'four'], 1])
   expect(() => host.runner.openRoom('five')).toThrow(/ROOM_FULL/)
 })
 

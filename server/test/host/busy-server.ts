@@ -1,6 +1,6 @@
 /** A server in virtual time whose process seems as busy as its players and other programs would make it. */
 import { VirtualScheduler } from '@tickmesh/shared/internal'
-import type { HostOptions } from '../../src/advanced.ts'
+import type { HostOptions } from '../../src/host/host-options.ts'
 import type { Rules } from '../../src/index.ts'
 import { type RawClient, TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'

@@ -1,7 +1,7 @@
 /** Tests the rooms of one shard in a cluster. Runs in virtual time and without other shards. */
 import { type EpochTriple, epochTag } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
-import type { HostOptions } from '../../src/advanced.ts'
+import type { HostOptions } from '../../src/host/host-options.ts'
 import { type RawClient, TestServer } from '../raw-client.ts'
 import { walkerRules, walkers } from '../test-game.ts'
 
@@ -70,7 +70,7 @@ it('a room without a lease runs no ticks, sends no frames and tells its players;
   expect(client.closed).toBeUndefined()
   expect(client.heads.length).toBeGreaterThan(frames + 15)
   expect(client.statuses.every((status) => status === 'ok')).toBe(true)
-  expect(server.host.lease).toMatchObject({ frozen: false, pauses: 1 })
+  expect(server.host.runner.lease).toMatchObject({ frozen: false, pauses: 1 })
 })
 
 it('a room notices before its next tick that the lease expired while the process stalled', () => {

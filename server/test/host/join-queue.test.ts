@@ -1,7 +1,7 @@
 /** Tests whom a busy server lets in, lets wait, and turns away. */
 import { decodeControl } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import type { HostOptions } from '../../src/advanced.ts'
+import type { HostOptions } from '../../src/host/host-options.ts'
 import { tickHealthOf } from '../../src/host/tick-health.ts'
 import { notReady } from '../../src/operations/health-route.ts'
 import { CpuHeadroom } from '../../src/tick/cpu-headroom.ts'

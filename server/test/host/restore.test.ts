@@ -213,7 +213,7 @@ describe('a room whose shard died', () => {
     play(shards, [...bots, client], 30)
     const core = takeOver(shards)
     const tick = core.match.tick
-    expect(second.host.botDoor.count('main')).toMatchObject({ people: 1, bots: 0 })
+    expect(second.host.bots.count('main')).toMatchObject({ people: 1, bots: 0 })
     const newcomer = second.connect()
     newcomer.hello({ room: 'main' })
     shards.resume(client).input(tick + 1, [0])

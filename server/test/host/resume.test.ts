@@ -2,9 +2,9 @@ import { createLinkPair, INPUT, type Link } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
-import type { HostOptions } from '../../src/advanced.ts'
 import { ConnectionGuard } from '../../src/connections/connection-guard.ts'
 import type { RoomLookupResult } from '../../src/connections/room-directory.ts'
+import type { HostOptions } from '../../src/host/host-options.ts'
 import type { Room, Rules } from '../../src/index.ts'
 import { RawClient, TestServer } from '../raw-client.ts'
 import { makeWalkers, type Trace, type Walkers, walkerRules, walkers } from '../test-game.ts'
@@ -193,10 +193,13 @@ describe('a player who loses the connection', () => {
 
   it('still counts as a connection of its address, so that joining and vanishing cannot fill a room', () => {
     const { server } = start({ limits: { connectionsPerAddress: 2, pendingShare: 1 } })
-    const { limits, clock } = server.host
+    const { limits } = server.host
     const guard = new ConnectionGuard(limits, { origins: [], trustedProxies: [] })
     const come = (peer: string, hello: object = {}): { client: RawClient; vanish: () => void } => {
-      const knock = guard.knock({ peer, forwardedFor: undefined, origin: undefined, host: undefined }, clock.nowMs())
+      const knock = guard.knock(
+        { peer, forwardedFor: undefined, origin: undefined, host: undefined },
+        server.scheduler.now(),
+      )
       if (!knock.ok) throw new Error(knock.message)
       const client = server.connect({}, undefined, true, knock.entry)
       client.hello(hello)
@@ -558,7 +561,7 @@ describe('any sequence of joins, losses, resumes and leaves', () => {
         expect(server.host.rooms.size).toBe(0)
         expect([...left].sort()).toEqual([...joined].sort())
         expect(new Set(joined).size).toBe(joined.length)
-        expect(server.host.sessionCount).toBe(0)
+        expect(server.host.stats.connections).toBe(0)
         expect(server.scheduler.pending).toBe(0)
         expect(server.lines.filter(({ level }) => level === 'error')).toEqual([])
       }),

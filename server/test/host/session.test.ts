@@ -80,7 +80,7 @@ describe('the handshake', () => {
     expect(client.closed).toBeUndefined()
     server.run(500)
     expect(client.closed?.code).toBe('HANDSHAKE_TIMEOUT')
-    expect(server.host.sessionCount).toBe(0)
+    expect(server.host.stats.connections).toBe(0)
   })
 
   it('refuses a room that does not exist if the client does not want to create it', () => {

@@ -3,8 +3,8 @@
  * which the first shard runs. After each tick, the copy is updated.
  */
 import type { EpochTriple } from '@tickmesh/shared/internal'
-import type { HostOptions } from '../../src/advanced.ts'
 import type { ServerRoom } from '../../src/features/server-room.ts'
+import type { HostOptions } from '../../src/host/host-options.ts'
 import type { Room, Rules } from '../../src/index.ts'
 import type { RoomReplica } from '../../src/room/backup/room-replica.ts'
 import type { StandbyStream, TickRecord } from '../../src/room/match/standby-stream.ts'

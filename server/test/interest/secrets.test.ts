@@ -2,8 +2,8 @@
  * Tests that hidden values do not reach a client. The codec never writes values literally, so searching the bytes for
  * them is not enough. Instead, two servers that differ only in hidden values must send a client the same bytes.
  */
-import { axis, defineGame, entityRef, fixed, Impairment, int, ownerOnly, press, serverOnly } from '@tickmesh/shared'
-import { createLinkPair, HEADER_COUNTS, type Link, type LinkReceiver } from '@tickmesh/shared/internal'
+import { axis, defineGame, entityRef, fixed, int, ownerOnly, press, serverOnly } from '@tickmesh/shared'
+import { createLinkPair, HEADER_COUNTS, Impairment, type Link, type LinkReceiver } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { rotating } from '../../../scripts/rigs/rounds.ts'
 import type { Rules } from '../../src/index.ts'

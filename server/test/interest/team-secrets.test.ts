@@ -6,7 +6,6 @@ import {
   defineGame,
   fixed,
   grid,
-  Impairment,
   int,
   list,
   ownerOnly,
@@ -17,6 +16,7 @@ import {
   text,
   textField,
 } from '@tickmesh/shared'
+import { Impairment } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import type { Room, Rules } from '../../src/index.ts'
 import { TestServer } from '../raw-client.ts'

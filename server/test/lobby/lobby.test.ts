@@ -1,8 +1,9 @@
-import { Impairment, type LobbyPlace, NetError } from '@tickmesh/shared'
+import { type LobbyPlace, NetError } from '@tickmesh/shared'
 import {
   CONTROL,
   createLinkPair,
   decodeControl,
+  Impairment,
   type Link,
   type LobbyHello,
   type LobbyServerMessage,

@@ -156,7 +156,7 @@ describe('the last shard of a version', () => {
     const [stays, away] = [server.join(), server.join()]
     away.link.close(LOST)
     server.run(50)
-    server.host.playOn(5_000)
+    server.host.runner.playOn(5_000)
     server.run(200)
     expect(stays.of('notice')).toEqual([{ t: 'notice', kind: 'stopping', ms: 5_000, newVersion: true }])
     stays.link.close(LOST)
@@ -177,7 +177,7 @@ describe('the last shard of a version', () => {
 
   it('opens no new room', () => {
     const server = new TestServer(walkers, walkerRules)
-    server.host.playOn(5_000)
+    server.host.runner.playOn(5_000)
     const client = server.connect()
     client.hello({ room: 'new' })
     server.run(50)

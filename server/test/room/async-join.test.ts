@@ -1,7 +1,7 @@
 /** Tests `async` functions of the rules: `onJoin`, which players wait for, and the others, which nothing waits for. */
 import { NetError } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
-import type { HostOptions } from '../../src/advanced.ts'
+import type { HostOptions } from '../../src/host/host-options.ts'
 import type { Player, Room, Rules } from '../../src/index.ts'
 import { later, settled } from '../later.ts'
 import { TestServer } from '../raw-client.ts'

@@ -1,8 +1,9 @@
 /** The game's messages from players: many at once are applied over several ticks, and only a flood ends a connection. */
 import { describe, expect, it } from 'vitest'
-import type { HostOptions } from '../../src/advanced.ts'
+import { DEFAULT_LIMITS } from '../../src/connections/limits.ts'
 import { PerIpLimits } from '../../src/connections/per-ip-limits.ts'
-import { DEFAULT_LIMITS, type Limits } from '../../src/index.ts'
+import type { HostOptions } from '../../src/host/host-options.ts'
+import type { Limits } from '../../src/index.ts'
 import { TestServer } from '../raw-client.ts'
 import { makeWalkers, walkerRules, walkers } from '../test-game.ts'
 

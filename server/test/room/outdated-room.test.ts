@@ -9,7 +9,7 @@ it.each([
   const server = new TestServer(walkers, walkerRules)
   const client = server.join()
   server.play([client], 10)
-  if (isOutdated) server.host.playOn(60_000)
+  if (isOutdated) server.host.runner.playOn(60_000)
   server.run(500)
   expect(server.host.rooms.has('main')).toBe(true)
   client.control({ t: 'leave' })

@@ -40,7 +40,7 @@ describe('a room', () => {
     server.run(300)
     expect(calls).toEqual(['create den 0', 'join 1 1', 'leave 1 LEFT 1', 'dispose 0'])
     expect(server.host.rooms.size).toBe(0)
-    expect(server.host.sessionCount).toBe(0)
+    expect(server.host.stats.connections).toBe(0)
     expect(server.scheduler.pending).toBe(0)
   })
 

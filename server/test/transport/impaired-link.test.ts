@@ -1,6 +1,7 @@
 /** Runs the tests that every kind of link must pass, with a link that simulates a bad network. */
-import { Impairment, type ImpairmentOptions } from '@tickmesh/shared'
-import { createLinkPair, impairLink, type Link, VirtualScheduler } from '@tickmesh/shared/internal'
+
+import type { ImpairmentOptions } from '@tickmesh/shared'
+import { createLinkPair, Impairment, impairLink, type Link, VirtualScheduler } from '@tickmesh/shared/internal'
 import { type LinkRig, linkConformance, stepUntil } from '../link-conformance.ts'
 
 interface Bad {

@@ -3,10 +3,6 @@
 /** What `watchable()` returns. */
 export interface WatchDeclaration {
   readonly maxMsAgo: number
-  /** @deprecated Only for programs of 0.6.0. */
-  readonly Screen: object
-  /** @deprecated Only for programs of 0.6.0. */
-  readonly Smoothing: object
   /** @internal `game` is the `CompiledGame` that has this declaration. */
   playbackFor(game: object, listener: ScreenListener, strict: boolean): WatchedScreen
 }

@@ -1,7 +1,6 @@
 /** `watchable()` brings the code that shows another player's screen, so pages of other games do not load it. */
 
 import { checkOptions } from '#check-options'
-import { KillCamSmoothing } from '../attachments/kill-cam-smoothing.ts'
 import type { CompiledGame } from '../game/compiled-game.ts'
 import type { WatchDeclaration } from '../game/kill-cam-declaration.ts'
 import { KillCamPlayback } from './kill-cam-playback.ts'
@@ -17,8 +16,6 @@ export function watchable(options: { readonly maxMsAgo?: number } = {}): WatchDe
   const { maxMsAgo = 0 } = options
   return {
     maxMsAgo,
-    Screen: KillCamPlayback,
-    Smoothing: KillCamSmoothing,
     playbackFor: (game: CompiledGame, listener, strict) => new KillCamPlayback(game, listener, strict),
   }
 }

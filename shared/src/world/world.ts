@@ -126,8 +126,6 @@ export class World implements TableHost {
   lifetimes: Lifetimes | undefined
   /** @internal Set in the world of a server's `ctx.seenBy`, where a table may be empty until this is called for it. */
   rewindTable: ((index: number) => void) | undefined
-  /** @deprecated Objects follow their entities by themselves. Called before and after entities get other rows. */
-  rowWatcher: { beforeSettle(table: Table): void; afterSettle(table: Table): void } | undefined
   /** Number of spawns that failed because the table was full. */
   overflows = 0
   /** For each entity type, the number of spawns that failed. */
@@ -334,11 +332,9 @@ export class World implements TableHost {
     for (let index = 0; index < this.tables.length; index++) {
       if (this.#dirty[index] === 0) continue
       const table = this.table(index)
-      this.rowWatcher?.beforeSettle(table)
       const before = rememberTable(this, table)
       compactTable(table.type, this.ints)
       table.objects.follow(before, this.ints)
-      this.rowWatcher?.afterSettle(table)
       table.reusedRows.length = 0
       this.#dirty[index] = 0
       this.#settled[index] = this.ints[HEADER_COUNTS + index] ?? 0

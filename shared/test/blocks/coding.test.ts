@@ -1,6 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { searchRounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
+import { ByteReader } from '../../src/bytes/byte-reader.ts'
+import { ByteWriter } from '../../src/bytes/byte-writer.ts'
 import {
   angle,
   bool,
@@ -14,9 +16,7 @@ import {
   record,
   SeededRandom,
   textField,
-} from '../../src/authors.ts'
-import { ByteReader } from '../../src/bytes/byte-reader.ts'
-import { ByteWriter } from '../../src/bytes/byte-writer.ts'
+} from '../../src/index.ts'
 import { WorldDeltaReader, writeWorldDelta } from '../../src/journal/world-delta.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
 import { SnapshotDecoder } from '../../src/wire/snapshots/snapshot-decoder.ts'

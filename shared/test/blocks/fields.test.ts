@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { watchCells } from '../../src/collections/cell-change-tracker.ts'
 import {
   bool,
   defineGame,
@@ -13,8 +14,7 @@ import {
   serverOnly,
   text,
   textField,
-} from '../../src/authors.ts'
-import { watchCells } from '../../src/collections/cell-change-tracker.ts'
+} from '../../src/index.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
 import { SnapshotRing } from '../../src/world/snapshot-ring.ts'
 

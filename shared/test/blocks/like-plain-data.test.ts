@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { defineGame, flags, grid, int, list, record, textField, toPlain } from '../../src/authors.ts'
+import { defineGame, flags, grid, int, list, record, textField, toPlain } from '../../src/index.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
 import { SnapshotRing } from '../../src/world/snapshot-ring.ts'
 

@@ -1,4 +1,5 @@
 import { expectTypeOf, it } from 'vitest'
+import type { ShapeOf } from '../../src/definition/define-game.ts'
 import {
   defineGame,
   enumeration,
@@ -9,8 +10,7 @@ import {
   type ReadonlyWorldView,
   record,
   textField,
-} from '../../src/authors.ts'
-import type { ShapeOf } from '../../src/definition/define-game.ts'
+} from '../../src/index.ts'
 
 it('lists, records, texts and grids have the types that their declarations give', () => {
   const game = defineGame({

@@ -12,8 +12,8 @@ import {
   list,
   press,
   record,
-  type ShapeOf,
 } from '../../src/index.ts'
+import type { ShapeOf } from '../../src/internal.ts'
 
 const values = { target: entityRef(), stance: enumeration('calm', 'wild'), runs: bool(), friend: int(0, 16) }
 type Values = { target: EntityId; stance: 'calm' | 'wild'; runs: boolean; friend: number }

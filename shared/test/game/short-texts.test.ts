@@ -3,7 +3,7 @@ import { afterAll, describe, expect, it, vi } from 'vitest'
 
 async function load() {
   vi.resetModules()
-  return { ...(await import('../../src/authors.ts')), ...(await import('../../src/internal.ts')) }
+  return { ...(await import('../../src/index.ts')), ...(await import('../../src/internal.ts')) }
 }
 
 type Shared = Awaited<ReturnType<typeof load>>

@@ -6,23 +6,25 @@ import {
   angle,
   axis2,
   circle,
-  continueFrom,
-  copySnapshots,
   defineGame,
   entityRef,
   fixed,
   float32,
   int,
-  type JournalNote,
-  JournalStream,
   linear,
   press,
   SeededRandom,
+} from '@tickmesh/shared'
+import {
+  continueFrom,
+  copySnapshots,
+  type JournalNote,
+  JournalStream,
   Simulation,
   SnapshotRing,
   type StreamMode,
   type View,
-} from '@tickmesh/shared'
+} from '@tickmesh/shared/internal'
 
 interface Wind {
   force: number

@@ -1,14 +1,7 @@
 /** Tests journals of a bare simulation: which damage in a file is found, and how it is reported. */
 import { readFileSync } from 'node:fs'
-import {
-  ByteReader,
-  ByteWriter,
-  JournalError,
-  type JournalProblem,
-  NetError,
-  openJournal,
-  Replay,
-} from '@tickmesh/shared'
+import { JournalError, NetError, openJournal, Replay } from '@tickmesh/shared'
+import { ByteReader, ByteWriter, type JournalProblem } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'

@@ -1,19 +1,6 @@
 /** A small game, and a simulation of it that records a journal without a server. */
-import {
-  angle,
-  axis2,
-  circle,
-  defineGame,
-  entityRef,
-  fixed,
-  int,
-  type JournalNote,
-  JournalWriter,
-  press,
-  SeededRandom,
-  Simulation,
-  SnapshotRing,
-} from '@tickmesh/shared'
+import { angle, axis2, circle, defineGame, entityRef, fixed, int, press, SeededRandom } from '@tickmesh/shared'
+import { type JournalNote, JournalWriter, Simulation, SnapshotRing } from '@tickmesh/shared/internal'
 
 export function makeGame(id = 'sparks', hp = 100) {
   return defineGame({

@@ -1,17 +1,14 @@
 /** Tests copies of a match that follow its stream, and can continue the match from there. */
+
+import { defineGame, int, JournalError, press, SeededRandom } from '@tickmesh/shared'
 import {
   type CompiledGame,
   codeFingerprint,
-  defineGame,
-  int,
-  JournalError,
-  press,
   Replica,
-  SeededRandom,
   type Simulation,
   type SnapshotRing,
   type StreamMode,
-} from '@tickmesh/shared'
+} from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'

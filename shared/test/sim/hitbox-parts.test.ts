@@ -1,5 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, expectTypeOf, it } from 'vitest'
+import type { ShapeOf } from '../../src/definition/define-game.ts'
+import { codeFingerprint } from '../../src/game/fingerprint.ts'
+import type { UntypedEntity } from '../../src/game/untyped-definition.ts'
 import {
   angle,
   bool,
@@ -23,10 +26,7 @@ import {
   type StepContext,
   solidMesh,
   sphere,
-} from '../../src/authors.ts'
-import type { ShapeOf } from '../../src/definition/define-game.ts'
-import { codeFingerprint } from '../../src/game/fingerprint.ts'
-import type { UntypedEntity } from '../../src/game/untyped-definition.ts'
+} from '../../src/index.ts'
 import { Match } from './duel.ts'
 
 const place = fixed(-64, 64, 1 / 256)

@@ -1,6 +1,7 @@
 /** Checks that section 19 of PROTOCOL.md is complete: a decoder written from its text reads what the real encoder writes. */
 import { describe, expect, it } from 'vitest'
 import { rounds, searchRounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
+import type { CompiledGame } from '../../src/game/compiled-game.ts'
 import {
   angle,
   bool,
@@ -18,8 +19,7 @@ import {
   serverOnly,
   teamOnly,
   textField,
-} from '../../src/authors.ts'
-import type { CompiledGame } from '../../src/game/compiled-game.ts'
+} from '../../src/index.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
 import { SnapshotDecoder } from '../../src/wire/snapshots/snapshot-decoder.ts'
 import { SnapshotEncoder } from '../../src/wire/snapshots/snapshot-encoder.ts'

@@ -1,8 +1,7 @@
 /** Clients and servers of the last release and of this one play through stalls together. */
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
-import { Impairment } from '@tickmesh/shared'
-import { createLinkPair, type Link } from '@tickmesh/shared/internal'
+import { createLinkPair, Impairment, type Link } from '@tickmesh/shared/internal'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { FrozenLink } from '../../netcode/frozen-link.ts'
 import { folderOfRelease, LAST_RELEASE } from './peers.ts'

@@ -99,7 +99,7 @@ export class Clients {
   addBots(host: RoomHost, bots: Bots<Shape>, report: (error: unknown) => void): void {
     const { scheduler } = this.#lab
     const accept = (link: Link) => this.#switchboard.connect('bot', link)
-    const door = new Proxy(host.botDoor, {
+    const door = new Proxy(host.bots, {
       get(target, name) {
         const member = name === 'accept' ? accept : Reflect.get(target, name)
         return typeof member === 'function' ? member.bind(target) : member

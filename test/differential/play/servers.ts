@@ -61,7 +61,7 @@ export class Servers {
     const { host, links, isAlive } = this.#target?.url === url ? this.#target : this.#owner
     links.push(link)
     if (!isAlive) link.close(LOST)
-    else if (isBot) host.botDoor.accept(link)
+    else if (isBot) host.bots.accept(link)
     else host.accept(link)
   }
 

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
-import { parsePrior } from '@tickmesh/shared'
+import { parsePrior } from '@tickmesh/shared/internal'
 import { scratchFolder, target } from './archive.ts'
 
 const folder = scratchFolder()

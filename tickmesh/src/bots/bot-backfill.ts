@@ -5,7 +5,7 @@
  */
 
 import type { BotGateway, Room } from '@tickmesh/server/host'
-import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
+import { type Game, NetError, type Shape } from '@tickmesh/shared'
 import { serverDefaults } from '@tickmesh/shared/internal'
 import { atOnce } from './bot-controller.ts'
 import type { BotEnvironment } from './bot-environment.ts'

@@ -1,6 +1,6 @@
 /** Calls the game's `play` once per tick: for a server bot, or for a client of a bench or a check. */
 import type { FrameView, Room } from '@tickmesh/client'
-import { type Game, type InputSample, NetError, type Shape } from '@tickmesh/shared/authors'
+import { type Game, type InputSample, NetError, type Shape } from '@tickmesh/shared'
 import type { BotEnvironment } from './bot-environment.ts'
 import { BotPlayerFacade } from './bot-player-facade.ts'
 import type { BotPlayer, Bots } from './define-bots.ts'

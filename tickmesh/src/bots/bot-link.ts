@@ -3,7 +3,7 @@
  * attributes and messages keep up with its view even if several ticks run in a row.
  */
 import { readServerMessage } from '@tickmesh/client/internal'
-import type { CloseReason } from '@tickmesh/shared/authors'
+import type { CloseReason } from '@tickmesh/shared'
 import type { Lane, Link, LinkReceiver, Scheduler, ServerMessage } from '@tickmesh/shared/internal'
 
 interface BotEnd {

@@ -8,7 +8,7 @@ import {
   type RequestOptions,
   type Seat,
   type Shape,
-} from '@tickmesh/shared/authors'
+} from '@tickmesh/shared'
 import type { ReceivedValues, RequestName, SentValues } from '@tickmesh/shared/internal'
 import { failedState, type RequestState, WAITING } from '../client-state/request-state.ts'
 import type { BotEnvironment } from './bot-environment.ts'

@@ -8,7 +8,7 @@ import {
   undeclared,
 } from '@tickmesh/client/internal'
 import type { BotView } from '@tickmesh/server/host'
-import type { CloseReason, RequestOptions, Seat } from '@tickmesh/shared/authors'
+import type { CloseReason, RequestOptions, Seat } from '@tickmesh/shared'
 import { checkOptions, requestOf, type ServerMessage } from '@tickmesh/shared/internal'
 import type { BotEnvironment } from './bot-environment.ts'
 import type { BotLink } from './bot-link.ts'

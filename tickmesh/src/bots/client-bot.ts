@@ -1,7 +1,7 @@
 /** One bot: an ordinary client in the process of the server, whose inputs come from the game's `play`. */
 import { type ClientHost, joinOver, type Room } from '@tickmesh/client'
 import type { BotGateway } from '@tickmesh/server/host'
-import type { Game, Shape } from '@tickmesh/shared/authors'
+import type { Game, Shape } from '@tickmesh/shared'
 import { createLinkPair } from '@tickmesh/shared/internal'
 import { BotController } from './bot-controller.ts'
 import type { BotEnvironment } from './bot-environment.ts'

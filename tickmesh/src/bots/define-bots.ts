@@ -1,6 +1,6 @@
 import type { FrameView, Room } from '@tickmesh/client'
 import type { Room as RulesRoom } from '@tickmesh/server/rules'
-import type { AnswerOf, Game, InputSample, RequestOptions, Seat, Shape } from '@tickmesh/shared/authors'
+import type { AnswerOf, Game, InputSample, RequestOptions, Seat, Shape } from '@tickmesh/shared'
 import { checkOptions, type ReceivedValues, type RequestName, type SentValues } from '@tickmesh/shared/internal'
 import type { RequestState } from '../client-state/request-state.ts'
 

@@ -5,7 +5,7 @@
 import type { FrameView } from '@tickmesh/client'
 import { drawnOrigin } from '@tickmesh/client/internal'
 import type { BotGateway, BotView, DirectBotInput } from '@tickmesh/server/host'
-import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
+import { type Game, NetError, type Shape } from '@tickmesh/shared'
 import { PROTOCOL_VERSION, packControl } from '@tickmesh/shared/internal'
 import { BotController } from './bot-controller.ts'
 import type { BotEnvironment } from './bot-environment.ts'

@@ -1,5 +1,5 @@
 import type { GameWithRules } from '@tickmesh/server/rules'
-import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
+import { type Game, NetError, type Shape } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
 import type { Bots } from './define-bots.ts'
 

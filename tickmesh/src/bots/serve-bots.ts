@@ -1,5 +1,5 @@
 import type { BotGateway } from '@tickmesh/server/host'
-import type { Game, Shape } from '@tickmesh/shared/authors'
+import type { Game, Shape } from '@tickmesh/shared'
 import { realTime } from '../platform/real-time.ts'
 import { type BotKeeper, keepBots } from './bot-backfill.ts'
 import type { Bots } from './define-bots.ts'

@@ -1,8 +1,8 @@
 /** `serve` of `tickmesh/server`. The server's own package has no clients, and so no bots. */
 
-import { type Rules, type ServeOptions, type Server, serve as serveRooms } from '@tickmesh/server/authors'
+import { type Rules, type ServeOptions, type Server, serve as serveRooms } from '@tickmesh/server'
 import type { InnerOptions } from '@tickmesh/server/internal'
-import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
+import { type Game, NetError, type Shape } from '@tickmesh/shared'
 import type { Bots } from './define-bots.ts'
 import { gamesWithBots, type ServedGame } from './games-with-bots.ts'
 

@@ -1,6 +1,6 @@
 /** `tickmesh dev`: plays the game of this folder while you write it. */
 
-import { stopOnSignals } from '@tickmesh/server/authors'
+import { stopOnSignals } from '@tickmesh/server'
 import { isSlowDevice, SLOW_FRAME_MS } from '@tickmesh/shared/internal'
 import { renderUnicodeCompact } from 'uqr'
 import { createServer, type Plugin, type ViteDevServer } from 'vite'

@@ -1,8 +1,7 @@
 /** `tickmesh doctor`: says what will not work for players of the built game, with the flags of `tickmesh start`. */
 
-import { askDoctor } from '@tickmesh/server/advanced'
-import { settingsHelp } from '@tickmesh/server/authors'
-import { serverNeedsDatabase } from '@tickmesh/server/internal'
+import { settingsHelp } from '@tickmesh/server'
+import { askDoctor, serverNeedsDatabase } from '@tickmesh/server/internal'
 import { gamesOf } from '../project/game-module.ts'
 import { loadBuiltGame, startOptions } from '../project/load-built-game.ts'
 import { framedBy } from '../static-page/page-headers.ts'

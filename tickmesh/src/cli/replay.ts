@@ -2,8 +2,8 @@
  * `tickmesh replay FILE`: checks that each tick of a recording has the recorded result, and shows the match in the game's
  * page. Exit code 1: the file was refused, or a tick differs. Exit code 2: wrong arguments.
  */
-import { stopOnSignals } from '@tickmesh/server/authors'
-import { type Game, JournalError } from '@tickmesh/shared/authors'
+import { stopOnSignals } from '@tickmesh/server'
+import { type Game, JournalError } from '@tickmesh/shared'
 import { isRoomId } from '@tickmesh/shared/internal'
 import { FLAG, readArguments, readPort, TEXT } from '../commands/command-line.ts'
 import {

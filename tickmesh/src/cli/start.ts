@@ -1,5 +1,5 @@
 /** `tickmesh start`: serves the built game and its page on one port. It needs neither Vite nor the sources. */
-import { settingsHelp } from '@tickmesh/server/authors'
+import { settingsHelp } from '@tickmesh/server'
 import { installedVersion } from '../project/installed-package.ts'
 import { builtFolders, servedPage, startOptions } from '../project/load-built-game.ts'
 import { pageUrl } from '../project/page-url.ts'

@@ -26,11 +26,6 @@ const LONGEST_NAME = 214
 /** What all games get. With pnpm's file in a starter, Vite would take that folder for the root of this repository. */
 const TOOL_FILES = {
   '.gitignore': ['node_modules', '.yarn/install-state.gz', 'dist', '*.view.json', ...PRIVATE_FOR_GIT, ''].join('\n'),
-  '.vscode/settings.json': `{
-  // Suggests no inner names of Tickmesh, which are marked as deprecated.
-  "editor.suggest.showDeprecated": false
-}
-`,
   'pnpm-workspace.yaml': `# Only for pnpm, which fails unless it is told whether a package may run its install script.
 packages: []
 allowBuilds:

@@ -1,5 +1,5 @@
 /** A request as plain values, for code that cannot `await`: bots and React components. */
-import { NetError } from '@tickmesh/shared/authors'
+import { NetError } from '@tickmesh/shared'
 import { messageOf } from '@tickmesh/shared/internal'
 
 /** A request's state. Once it is no longer waiting, it has an `answer` or an `error`. */

@@ -1,7 +1,7 @@
 /** `roomAddress`: the page's address names the room, so that links invite, and Back and Forward work. */
 import type { Regions } from '@tickmesh/client'
 import { regionForLink } from '@tickmesh/client/internal'
-import { type LobbyPlace, NetError } from '@tickmesh/shared/authors'
+import { type LobbyPlace, NetError } from '@tickmesh/shared'
 import { checkOptions, isRegionalCode, isRoomId } from '@tickmesh/shared/internal'
 
 export interface RoomAddressOptions {

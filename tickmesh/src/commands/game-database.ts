@@ -1,7 +1,7 @@
 /** Finds the database of the game in this folder, for commands. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { readSettings, type ServeOptions } from '@tickmesh/server/authors'
+import { readSettings, type ServeOptions } from '@tickmesh/server'
 import { DEFAULT_DATABASE, readDatabase } from '@tickmesh/server/database'
 import { BUILT_GAME } from '../project/build-output-paths.ts'
 import { GAME_FILES, type GameModule } from '../project/game-module.ts'

@@ -1,6 +1,6 @@
 /** The errors of `readGltf`. */
 import type { Node } from '@gltf-transform/core'
-import { NetError } from '@tickmesh/shared/authors'
+import { NetError } from '@tickmesh/shared'
 
 export const EXPORT_AGAIN = 'Export it again. In Blender: File > Export > glTF 2.0.'
 export const NOT_SOLID = 'If it is only for the eye, give it the custom property solid: false.'

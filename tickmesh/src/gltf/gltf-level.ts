@@ -1,5 +1,5 @@
 /** What `readGltf` returns. All of it is plain data. */
-import type { LevelMesh, Platform } from '@tickmesh/shared/authors'
+import type { LevelMesh, Platform } from '@tickmesh/shared'
 
 /** An object of the scene, with or without a mesh. */
 export interface GltfObject {

@@ -1,7 +1,7 @@
 /** Reads the scene of a glTF file as a level. */
 
 import { type Accessor, type GLTF, MathUtils, type mat4, type Node, type Root, WebIO } from '@gltf-transform/core'
-import { NetError } from '@tickmesh/shared/authors'
+import { NetError } from '@tickmesh/shared'
 import { advise, checkOptions } from '@tickmesh/shared/internal'
 import { decompress } from './decompress.ts'
 import type { Files } from './external-files.ts'

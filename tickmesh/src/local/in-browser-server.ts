@@ -1,7 +1,7 @@
 /** A game server that runs in the page, and opens links to itself. */
 
 import { type HostOptions, type LogLine, needsDatabase, RoomHost, type Rules } from '@tickmesh/server/host'
-import type { Game, Shape } from '@tickmesh/shared/authors'
+import type { Game, Shape } from '@tickmesh/shared'
 import { createLinkPair, IN_DEVELOPMENT, type Link } from '@tickmesh/shared/internal'
 import { gamesWithBots } from '../bots/games-with-bots.ts'
 import { serveBots } from '../bots/serve-bots.ts'
@@ -43,7 +43,7 @@ export function pageServer<S extends Shape>(
   let host: RoomHost<S> | undefined
   const start = (saving?: Partial<HostOptions>): void => {
     host = new RoomHost(game, rules, { ...hostOptions, ...saving })
-    for (const one of gamesWithBots(all)) serveBots(one.game, host, one.bots)
+    for (const one of gamesWithBots(all)) serveBots(one.game, { botDoor: host.bots }, one.bots)
   }
   const loading = all.some(({ rules }) => needsDatabase(rules))
     ? import('./in-browser-saves.ts').then(({ pageSaves }) => start(pageSaves(parts)))
@@ -55,7 +55,7 @@ export function pageServer<S extends Shape>(
     await whenShown()
     return { ...common, ...(loading !== undefined && { auth: `player-${++accounts}` }) }
   }
-  const stopWatching = onShown(() => host?.thaw())
+  const stopWatching = onShown(() => host?.runner.lease.thaw())
   let links = 0
   const connect = (): Link => {
     const seed = 2 * links++

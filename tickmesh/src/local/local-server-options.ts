@@ -1,4 +1,4 @@
-import type { Shape } from '@tickmesh/shared/authors'
+import type { Shape } from '@tickmesh/shared'
 import type { Bots } from '../bots/define-bots.ts'
 import type { ServedGame } from '../bots/games-with-bots.ts'
 import type { LocalNetwork } from './simulated-network.ts'

@@ -2,7 +2,7 @@
 
 import { type JoinOptions, joinOver, type Room, type SpectateOptions, spectateOver } from '@tickmesh/client'
 import type { Rules, Room as ServerRoom } from '@tickmesh/server/rules'
-import type { Game, Shape } from '@tickmesh/shared/authors'
+import type { Game, Shape } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { pageHost } from './browser-host.ts'
 import { pageServer } from './in-browser-server.ts'

@@ -1,7 +1,7 @@
 import type { JoinOptions, Room } from '@tickmesh/client'
 import type { WrapJoins } from '@tickmesh/client/internal'
 import type { Rules } from '@tickmesh/server/rules'
-import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
+import { type Game, NetError, type Shape } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { localServer } from './local-server.ts'
 import type { LocalServerOptions } from './local-server-options.ts'

@@ -1,4 +1,4 @@
-import { Impairment } from '@tickmesh/shared/authors'
+import { Impairment } from '@tickmesh/shared/internal'
 
 /** The simulated network between the players and the in-browser server. By default it has no latency or loss. */
 export interface LocalNetwork {

@@ -1,5 +1,5 @@
 /** What game code does with bodies, the same for 2D and 3D. It checks the arguments, and finds the entity's physics. */
-import { NetError } from '@tickmesh/shared/authors'
+import { NetError } from '@tickmesh/shared'
 import { type Contact, checkStepOptions, FULL_TEXTS, PastView, type View, World } from '@tickmesh/shared/internal'
 import type { AnyVector } from './body-declarations.ts'
 import { lengthAt, RESTING } from './body-state.ts'

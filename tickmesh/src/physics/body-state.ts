@@ -2,7 +2,7 @@
  * The state of a body. All of it is in the entity's fields, so snapshots, rollbacks, journals and standbys need to know
  * nothing of physics. To compute with it, it is read into a Float64Array with these places, in 2D as in 3D.
  */
-import { angle, cos, fixed, int, sin } from '@tickmesh/shared/authors'
+import { angle, cos, fixed, int, sin } from '@tickmesh/shared'
 import { type AnyField, angleShift, FULL_TEXTS, ROUNDING } from '@tickmesh/shared/internal'
 import { wrong } from './check-declarations.ts'
 

@@ -1,5 +1,5 @@
 /** Where shapes are, and boxes around them. A box is six numbers: the least x, y and z, then the greatest. */
-import { cos, sin } from '@tickmesh/shared/authors'
+import { cos, sin } from '@tickmesh/shared'
 import type { AnyShape } from './body-declarations.ts'
 import { ANGLE, lengthAt, newState, POSITION, ROTATION, rotate } from './body-state.ts'
 

@@ -1,6 +1,6 @@
 /** Checks what authors declare for physics. A mistake throws BAD_DEFINITION, with its place and the remedy. */
 
-import { NetError } from '@tickmesh/shared/authors'
+import { NetError } from '@tickmesh/shared'
 import { hasOwn, isRecord, type UntypedEntity } from '@tickmesh/shared/internal'
 import type { AnyBodyOptions, AnyPhysicsOptions } from './body-declarations.ts'
 

@@ -2,7 +2,7 @@
  * The parts of a thing: each shape of a body, each segment of a line, each triangle of a mesh. A part has no dents, so its
  * corners and faces tell all that ghost-collision-filter.ts must know. Parts are numbered as in Rapier, and made when they are first needed.
  */
-import { cos, sin } from '@tickmesh/shared/authors'
+import { cos, sin } from '@tickmesh/shared'
 import type { AnyShape } from './body-declarations.ts'
 import { lengthAt, POSITION, rotate } from './body-state.ts'
 import { placementOf } from './bounds.ts'

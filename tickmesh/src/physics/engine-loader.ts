@@ -2,7 +2,7 @@
  * Rapier starts asynchronously, but a page's modules must not wait for it: many bundlers refuse a top-level `await`, or
  * hang on it. So `physics2d` and `physics3d` only begin to load Rapier, and `join`, `playLocally` and `serve` wait.
  */
-import { NetError } from '@tickmesh/shared/authors'
+import { NetError } from '@tickmesh/shared'
 import type { Engine } from './engine-interface.ts'
 
 /** The loaders of the entries that the program imports. It may define its game only after `physicsReady`. */

@@ -1,5 +1,5 @@
 /** The geometry of joints: where a body stands, how far its joint is torn, and where it must stand to close the joint. */
-import { atan2, clamp, cos, sin } from '@tickmesh/shared/authors'
+import { atan2, clamp, cos, sin } from '@tickmesh/shared'
 import type { AnyVector, Joint2, Joint3 } from './body-declarations.ts'
 
 export type Vector = readonly [x: number, y: number, z: number]

@@ -12,7 +12,7 @@
  * - A chain between two such bodies breaks at the body that was moved: the joint's field becomes `NO_ENTITY`.
  * - A body that is spawned far from its joint starts at the joint. A new spring between distant bodies pulls instead.
  */
-import { atan2 } from '@tickmesh/shared/authors'
+import { atan2 } from '@tickmesh/shared'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,

@@ -1,5 +1,5 @@
 /** One call of `physics2d` or `physics3d`: it makes the fields and bodies of a game, and adds them to its definition. */
-import { linear } from '@tickmesh/shared/authors'
+import { linear } from '@tickmesh/shared'
 import {
   type AnyField,
   type Body,

@@ -1,5 +1,5 @@
 /** Which packages of Rapier a game with bodies must install, and the errors if it has not. */
-import { NetError } from '@tickmesh/shared/authors'
+import { NetError } from '@tickmesh/shared'
 
 /** Other versions have other bindings and compute other results, so only these will do. */
 export const RAPIER_PACKAGES = {

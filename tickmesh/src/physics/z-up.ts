@@ -1,5 +1,5 @@
 /** Rapier's capsules and cylinders stand along y. This turns the shapes of a game with `up: 'z'`. */
-import { cos, sin } from '@tickmesh/shared/authors'
+import { cos, sin } from '@tickmesh/shared'
 import type { AnyShape, Shape3 } from './body-declarations.ts'
 
 /** Returns the body or the piece of scenery with shapes that stand along z, and whose `angle` is about z. */

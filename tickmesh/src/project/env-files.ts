@@ -1,7 +1,7 @@
 /** Which `.env` files a project has, and how the commands load them. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { loadEnvFiles } from '@tickmesh/server/authors'
+import { loadEnvFiles } from '@tickmesh/server'
 import { otherRuntime, processVariable } from '@tickmesh/server/internal'
 
 /** A file beside the built game. It has the paths of the `.env` files, because `start` cannot ask Vite. It has no values. */

@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Rules, ServeOptions, Server } from '@tickmesh/server/authors'
-import type { Game, Shape } from '@tickmesh/shared/authors'
+import type { Rules, ServeOptions, Server } from '@tickmesh/server'
+import type { Game, Shape } from '@tickmesh/shared'
 import { isRecord } from '@tickmesh/shared/internal'
 import type { Bots } from '../bots/define-bots.ts'
 import type { PageOptions } from '../static-page/page-headers.ts'

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, isAbsolute, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { readSettings, type ServeOptions, type Variables } from '@tickmesh/server/authors'
+import { readSettings, type ServeOptions, type Variables } from '@tickmesh/server'
 import { VERSION } from '@tickmesh/server/internal'
 import { BUILT_GAME, BUILT_PAGE, BUILT_SERVER, CODE_HASH, COPY_OF } from './build-output-paths.ts'
 import { loadBuiltEnv } from './env-files.ts'

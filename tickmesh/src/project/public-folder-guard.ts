@@ -1,7 +1,7 @@
 /** Keeps private files out of `tickmesh.clientDir`, which is public, and saved data out of `tickmesh.serverDir`. */
 import { readdirSync } from 'node:fs'
 import { join, posix, resolve, sep } from 'node:path'
-import type { ServeOptions } from '@tickmesh/server/authors'
+import type { ServeOptions } from '@tickmesh/server'
 import { DEFAULT_DATABASE, DEFAULT_JOURNAL_DIR } from '@tickmesh/server/internal'
 import { isHidden } from '../static-page/page-paths.ts'
 import { CODE_HASH } from './build-output-paths.ts'

@@ -1,6 +1,6 @@
 /** Decides whether `tickmesh start` keeps matches although no option says so, and in which folder. */
 import { join } from 'node:path'
-import { pinoLog, type ServeOptions } from '@tickmesh/server/authors'
+import { pinoLog, type ServeOptions } from '@tickmesh/server'
 import { DEFAULT_JOURNAL_DIR, type InnerOptions } from '@tickmesh/server/internal'
 import { messageOf } from '@tickmesh/shared/internal'
 import { lockJournals } from './journal-lock.ts'

@@ -1,6 +1,6 @@
 /** Lets a program of the author's own serve the built game, with all that `tickmesh start` gives it. */
 
-import type { ServeOptions, Server } from '@tickmesh/server/authors'
+import type { ServeOptions, Server } from '@tickmesh/server'
 import type { InnerOptions } from '@tickmesh/server/internal'
 import { framedBy } from '../static-page/page-headers.ts'
 import { servePage } from '../static-page/static-files.ts'

@@ -1,5 +1,5 @@
 /** Starts the server of a project's game, with its bots, and gives it to the game's `onServer`. */
-import type { ServeOptions, Server } from '@tickmesh/server/authors'
+import type { ServeOptions, Server } from '@tickmesh/server'
 import type { InnerOptions } from '@tickmesh/server/internal'
 import { serve } from '../bots/serve.ts'
 import { type GameModule, gamesOf } from './game-module.ts'

@@ -1,6 +1,6 @@
 /** Serves a built game and its page in this process, until a signal stops it. */
 
-import { type Server, stopOnSignals } from '@tickmesh/server/authors'
+import { type Server, stopOnSignals } from '@tickmesh/server'
 import type { InnerOptions } from '@tickmesh/server/internal'
 import type { PageOptions } from '../static-page/page-headers.ts'
 import type { GameModule } from './game-module.ts'

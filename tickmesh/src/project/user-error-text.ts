@@ -1,5 +1,5 @@
 import { addCommand } from '@tickmesh/server/internal'
-import { NetError } from '@tickmesh/shared/authors'
+import { NetError } from '@tickmesh/shared'
 import { ProjectError } from './project-error.ts'
 
 /** The text for an error that a user can mend. Undefined for other errors, which need their stack. */

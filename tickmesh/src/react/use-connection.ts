@@ -1,5 +1,5 @@
 /** Opens a connection when a component appears, and closes it when the component goes. */
-import { type CloseReason, NetError, retryOf } from '@tickmesh/shared/authors'
+import { type CloseReason, NetError, retryOf } from '@tickmesh/shared'
 import { useCallback, useEffect, useRef, useState } from 'react'
 
 interface Closable {

@@ -1,6 +1,6 @@
 /** Hooks for the lobby: rooms, people, the party and chat. */
 import { autoReload, type Lobby, type LobbyOptions, lobby, type Regions } from '@tickmesh/client'
-import type { Game, LobbyLine, LobbyParty, LobbyPerson, LobbyRoom, NetError, Shape } from '@tickmesh/shared/authors'
+import type { Game, LobbyLine, LobbyParty, LobbyPerson, LobbyRoom, NetError, Shape } from '@tickmesh/shared'
 import { useEffect } from 'react'
 import { useConnection } from './use-connection.ts'
 import { useExternalValue } from './use-external-value.ts'

@@ -1,6 +1,6 @@
 /** A hook that sends a request (RPC) and tracks its state. */
 import type { Room } from '@tickmesh/client'
-import { type AnswerOf, NetError, type RequestOptions, type Shape } from '@tickmesh/shared/authors'
+import { type AnswerOf, NetError, type RequestOptions, type Shape } from '@tickmesh/shared'
 import type { RequestName, SentValues } from '@tickmesh/shared/internal'
 import { useCallback, useRef, useState } from 'react'
 import { failedState, type RequestState, WAITING } from '../client-state/request-state.ts'

@@ -12,7 +12,7 @@ import {
   type RoomPlayer,
 } from '@tickmesh/client'
 import { TravelFollower } from '@tickmesh/client/journey'
-import { type Game, type NetError, retryOf, type Shape } from '@tickmesh/shared/authors'
+import { type Game, type NetError, retryOf, type Shape } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { useEffect, useMemo, useRef, useState } from 'react'
 import { useConnection } from './use-connection.ts'

@@ -1,6 +1,6 @@
 /** `useStatusLine`: shows the connection status in a line over the game. */
 import { type Room, type StatusLine, type StatusLineOptions, statusLine } from '@tickmesh/client'
-import type { Shape } from '@tickmesh/shared/authors'
+import type { Shape } from '@tickmesh/shared'
 import { useEffect, useRef, useState } from 'react'
 import type { JoinedRoom } from './use-room.ts'
 

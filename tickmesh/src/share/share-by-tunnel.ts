@@ -1,6 +1,6 @@
 /** `--share`: gives a game on this machine a public link, by a tunnel that ends at the gateway. */
 import { isIP } from 'node:net'
-import type { ServeOptions } from '@tickmesh/server/authors'
+import type { ServeOptions } from '@tickmesh/server'
 import { renderUnicodeCompact } from 'uqr'
 import { ProjectError } from '../project/project-error.ts'
 import type { PageOptions } from '../static-page/page-headers.ts'

@@ -1,5 +1,5 @@
 /** The page's one AudioContext. A build that does not use `audio` makes it only for the first sound. */
-import { NetError } from '@tickmesh/shared/authors'
+import { NetError } from '@tickmesh/shared'
 
 /** Where there is no sound, reading these throws. Tools read other names of each export, such as `then`. */
 const NEEDS_SOUND = /^(create|decodeAudioData|destination|resume|suspend)/

@@ -1,5 +1,5 @@
 /** Reads the list of sites that may show a page in an iframe. */
-import { NetError } from '@tickmesh/shared/authors'
+import { NetError } from '@tickmesh/shared'
 
 /** `*`, a scheme such as `https:`, or a host with or without scheme and port. Browsers match no path. */
 const SITE =

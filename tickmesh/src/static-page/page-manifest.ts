@@ -1,7 +1,7 @@
 /** What the build knows about a page, and a server cannot see in its files. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { NetError } from '@tickmesh/shared/authors'
+import { NetError } from '@tickmesh/shared'
 
 /** In the page's folder. Like all names that begin with a dot, it is never served. */
 export const MANIFEST_FILE = '.tickmesh.json'

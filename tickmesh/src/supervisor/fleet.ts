@@ -1,5 +1,5 @@
 /** The interface between a supervisor and its rolling updates. */
-import type { LogLine } from '@tickmesh/server/authors'
+import type { LogLine } from '@tickmesh/server'
 import type { Build } from './build-copies.ts'
 import type { ShardProcess } from './shard-process.ts'
 

@@ -1,6 +1,6 @@
 /** What a shard's process and the supervisor that started it say to each other. */
 
-import type { ClusterStatus, LogLevel, Stored } from '@tickmesh/server/authors'
+import type { ClusterStatus, LogLevel, Stored } from '@tickmesh/server'
 import type { ReleaseReport } from '@tickmesh/server/internal'
 import type { BuiltFolders } from '../project/load-built-game.ts'
 import type { PageOptions } from '../static-page/page-headers.ts'

@@ -5,7 +5,7 @@
 import { BlockList, isIP } from 'node:net'
 import { hostname, networkInterfaces } from 'node:os'
 import { join as pathOf } from 'node:path'
-import type { ServeOptions } from '@tickmesh/server/authors'
+import type { ServeOptions } from '@tickmesh/server'
 import {
   advertisedHost,
   CLUSTER_PORT,

@@ -1,7 +1,7 @@
 /** The options of a shard of `tickmesh start --shards`, which gets its players from the supervisor's port. */
 import type { Socket } from 'node:net'
 import { resolve } from 'node:path'
-import type { ServeOptions, Variables } from '@tickmesh/server/authors'
+import type { ServeOptions, Variables } from '@tickmesh/server'
 import {
   examineSettings,
   type InnerOptions,

@@ -1,9 +1,8 @@
 /** Reads `--shards` and `TICKMESH_SHARDS`, for `tickmesh start` and `tickmesh doctor`. */
 import { availableParallelism } from 'node:os'
 import { setImmediate } from 'node:timers/promises'
-import { takeFlags } from '@tickmesh/server/advanced'
-import { loadEnvFiles, type ServeOptions } from '@tickmesh/server/authors'
-import { examineSettings, memoryLimitsReader, otherRuntime, requireNode } from '@tickmesh/server/internal'
+import { loadEnvFiles, type ServeOptions } from '@tickmesh/server'
+import { examineSettings, memoryLimitsReader, otherRuntime, requireNode, takeFlags } from '@tickmesh/server/internal'
 import { builtVariable } from '../project/env-files.ts'
 import type { GameModule } from '../project/game-module.ts'
 import { builtFolders, loadToServe } from '../project/load-built-game.ts'

@@ -3,7 +3,7 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
-import type { Variables } from '@tickmesh/server/authors'
+import type { Variables } from '@tickmesh/server'
 import { messageOf } from '@tickmesh/shared/internal'
 import { killOnParentExit } from '../processes/kill-on-parent-exit.ts'
 import { ProcessRpc } from '../processes/process-rpc.ts'

@@ -1,6 +1,7 @@
 /** `--shard-url`: gives each shard of `tickmesh start --shards` a port of its own, on which its players play. */
-import { takeFlags } from '@tickmesh/server/advanced'
-import type { ServeOptions, Variables } from '@tickmesh/server/authors'
+
+import type { ServeOptions, Variables } from '@tickmesh/server'
+import { takeFlags } from '@tickmesh/server/internal'
 import { ProjectError } from '../project/project-error.ts'
 
 /** Leaves room for the ports of 24 shards during a release. */

@@ -1,5 +1,5 @@
 /** The shards of `tickmesh start --shards` as one server: one port, one log, one state of health, one set of metrics. */
-import { type Log, pinoLog } from '@tickmesh/server/authors'
+import { type Log, pinoLog } from '@tickmesh/server'
 import { gatherJournals } from '@tickmesh/server/internal'
 import { lockJournals } from '../project/journal-lock.ts'
 import { ProjectError } from '../project/project-error.ts'

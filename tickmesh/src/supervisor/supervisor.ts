@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
-import type { LogLine } from '@tickmesh/server/authors'
+import type { LogLine } from '@tickmesh/server'
 import { type Build, dropBuild } from './build-copies.ts'
 import type { Fleet } from './fleet.ts'
 import { InMemoryTieBreaker } from './in-memory-tie-breaker.ts'

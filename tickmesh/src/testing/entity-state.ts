@@ -8,7 +8,7 @@ import {
   type Seat,
   type Shape,
   toPlain,
-} from '@tickmesh/shared/authors'
+} from '@tickmesh/shared'
 import type { WithArrays } from '@tickmesh/shared/internal'
 
 /** An entity as a plain object: its id, its owner and its fields. */

@@ -4,7 +4,7 @@
  */
 import type { Room } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server/host'
-import type { Game, Shape } from '@tickmesh/shared/authors'
+import type { Game, Shape } from '@tickmesh/shared'
 import { wrapRuleTables } from './wrap-rule-tables.ts'
 
 type AnyFunction = (...args: never[]) => unknown

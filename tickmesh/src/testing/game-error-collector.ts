@@ -4,7 +4,7 @@
  */
 import type { JoinOverOptions } from '@tickmesh/client'
 import type { Log } from '@tickmesh/server/host'
-import type { Shape } from '@tickmesh/shared/authors'
+import type { Shape } from '@tickmesh/shared'
 
 /** Tests cause these on purpose, by cutting connections. */
 const OF_THE_TEST = new Set(['peer-dropped', 'timeline-shifted', 'overload', 'frozen'])

@@ -12,11 +12,12 @@ import {
   type Room,
   spectateOver,
 } from '@tickmesh/client'
-import { type HostOptions, needsDatabase, RoomHost, type Rules } from '@tickmesh/server/host'
+import { type BotGateway, type HostOptions, needsDatabase, RoomHost, type Rules } from '@tickmesh/server/host'
 import { accountFromAuth, MemoryStore, Saves, type Store } from '@tickmesh/server/memory-saves'
-import { type Game, Impairment, type ImpairmentOptions, NetError, SeededRandom, type Shape } from '@tickmesh/shared'
+import { type Game, type ImpairmentOptions, NetError, SeededRandom, type Shape } from '@tickmesh/shared'
 import {
   createLinkPair,
+  Impairment,
   impairLink,
   type Link,
   type NetworkTrace,
@@ -100,7 +101,8 @@ const SEEDS_APART = 1_000_003
 
 export class Lab<S extends Shape> {
   readonly scheduler = new VirtualScheduler()
-  readonly host: RoomHost<S>
+  /** Like a `Server`, it has `botDoor`, for programs that add bots to either. */
+  readonly host: RoomHost<S> & { readonly botDoor: BotGateway }
   /** What the game has saved. Without `authenticate`, a player's `auth` is its account: `player-1` and so on by default. */
   readonly database: MemoryStore
   /** Undefined if the game saves nothing. */
@@ -143,7 +145,7 @@ export class Lab<S extends Shape> {
     // With the same seed, a new effect could get the id of one that still waits for its answer.
     const hasAnswers = [{ rules }, ...(host.games ?? [])].some(({ rules }) => Reflect.has(rules, 'answers'))
     const hostSeed = hasAnswers ? seed + starts * SEEDS_APART : seed
-    this.host = new RoomHost(game, rules, {
+    const roomHost = new RoomHost(game, rules, {
       groupsTicks: false,
       ...host,
       ...saving,
@@ -151,6 +153,7 @@ export class Lab<S extends Shape> {
       seed: hostSeed,
       development,
     })
+    this.host = Object.assign(roomHost, { botDoor: roomHost.bots })
     this.realIoWaiter = new RealIoWaiter(this.host)
   }
 

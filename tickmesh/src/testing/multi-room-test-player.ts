@@ -1,7 +1,7 @@
 /** Follows the travels of one person in a test, as a page does, and keeps what the person has seen in each game. */
 import { type ClientHost, type FrameView, otherGame, type Room } from '@tickmesh/client'
 import { TravelFollower } from '@tickmesh/client/journey'
-import type { CloseReason, Game, InputSample, Shape } from '@tickmesh/shared/authors'
+import type { CloseReason, Game, InputSample, Shape } from '@tickmesh/shared'
 import { settingsOf } from '../bots/settings-of.ts'
 
 type Values = Readonly<Record<string, unknown>>

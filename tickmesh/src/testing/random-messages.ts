@@ -1,6 +1,6 @@
 /** Sends a game's messages to its rules with random values, which any client could do. */
 import type { Room } from '@tickmesh/client'
-import type { Game, SeededRandom, Shape } from '@tickmesh/shared/authors'
+import type { Game, SeededRandom, Shape } from '@tickmesh/shared'
 import { checkedSizeOf, fromRaw, type MessageField } from '@tickmesh/shared/internal'
 
 const LETTERS = [...'abc XYZ 012 <>&"\\/.-ßé漢🙂']

@@ -4,10 +4,8 @@
  */
 
 interface WaitingHost {
-  /** How many `async` functions of the game run. */
-  readonly runningHooks: number
-  /** For how many of them players wait. */
-  readonly awaitedHooks: number
+  /** How many `async` functions of the game run, and for how many of them players wait. */
+  readonly hooks: { readonly running: number; readonly awaited: number }
 }
 
 /** Players wait for a function at most as long as a server lets them. After that, tests go on at full speed. */
@@ -32,13 +30,13 @@ export class RealIoWaiter {
 
   /** Call this after each step of virtual time. Returns whether to call `pass` now. */
   isNeeded(): boolean {
-    const { runningHooks, awaitedHooks } = this.#host
-    this.#quietSteps = runningHooks === this.#running ? this.#quietSteps + 1 : 0
-    this.#running = runningHooks
-    if (awaitedHooks < this.#awaited) this.#awaitedMs = 0
-    this.#awaited = awaitedHooks
-    if (awaitedHooks > 0 && this.#awaitedMs < MAX_AWAITED_MS) return true
-    return runningHooks > 0 && this.#quietSteps > REAL_AFTER_STEPS && this.#quietSteps < REAL_STEPS
+    const { running, awaited } = this.#host.hooks
+    this.#quietSteps = running === this.#running ? this.#quietSteps + 1 : 0
+    this.#running = running
+    if (awaited < this.#awaited) this.#awaitedMs = 0
+    this.#awaited = awaited
+    if (awaited > 0 && this.#awaitedMs < MAX_AWAITED_MS) return true
+    return running > 0 && this.#quietSteps > REAL_AFTER_STEPS && this.#quietSteps < REAL_STEPS
   }
 
   /**
@@ -50,6 +48,6 @@ export class RealIoWaiter {
     this.#awaitedMs += awaited > 0 ? stepMs : 0
     const endMs = performance.now() + stepMs
     do await new Promise((resolve) => setTimeout(resolve, 0))
-    while (awaited > 0 && this.#host.awaitedHooks >= awaited && performance.now() < endMs)
+    while (awaited > 0 && this.#host.hooks.awaited >= awaited && performance.now() < endMs)
   }
 }

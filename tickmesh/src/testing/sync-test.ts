@@ -5,7 +5,7 @@
 
 import type { Room } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server/host'
-import { type Game, type InputSample, SeededRandom, type Shape } from '@tickmesh/shared/authors'
+import { type Game, type InputSample, SeededRandom, type Shape } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { BotController } from '../bots/bot-controller.ts'
 import type { Bots } from '../bots/define-bots.ts'

@@ -1,5 +1,5 @@
 /** One bot of a test match, to look at what it sees and does. */
-import type { EntityName, Game, InputSample, Seat, Shape } from '@tickmesh/shared/authors'
+import type { EntityName, Game, InputSample, Seat, Shape } from '@tickmesh/shared'
 import type { BotPlayer } from '../bots/define-bots.ts'
 import { type EntityState, entityStates, ownState } from './entity-state.ts'
 

@@ -1,16 +1,9 @@
 /** `testMatch`: a server and its players in one process, in virtual time, for an author's tests. */
 
-import type { Room, Rules, ServeOptions } from '@tickmesh/server/authors'
+import type { Room, Rules, ServeOptions } from '@tickmesh/server'
 import { roomsOf } from '@tickmesh/server/host'
 import { MemoryStore } from '@tickmesh/server/memory-saves'
-import {
-  type EntityName,
-  type Game,
-  type InputSample,
-  type Seat,
-  SeededRandom,
-  type Shape,
-} from '@tickmesh/shared/authors'
+import { type EntityName, type Game, type InputSample, type Seat, SeededRandom, type Shape } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { type InspectableBackfill, keepBots } from '../bots/bot-backfill.ts'
 import type { Bots } from '../bots/define-bots.ts'
@@ -121,8 +114,8 @@ export class TestMatch<S extends Shape> implements Play {
     const { host, scheduler } = this.#lab
     const random = new SeededRandom(seed)
     const setting = { scheduler, random: () => random.next(), report: this.#errors.add }
-    this.#bots = bots && keepBots(game, host.botDoor, bots, setting)
-    for (const other of gamesWithBots(games)) keepBots(other.game, host.botDoor, other.bots, setting)
+    this.#bots = bots && keepBots(game, host.bots, bots, setting)
+    for (const other of gamesWithBots(games)) keepBots(other.game, host.bots, other.bots, setting)
   }
 
   /**

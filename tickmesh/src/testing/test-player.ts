@@ -1,16 +1,7 @@
 /** One player of a test match: a real client with virtual time, and the inputs that the test gives it. */
 
 import type { JoinOptions, Room } from '@tickmesh/client'
-import type {
-  AnswerOf,
-  EntityName,
-  Game,
-  InputSample,
-  RecordOf,
-  RequestOptions,
-  Seat,
-  Shape,
-} from '@tickmesh/shared/authors'
+import type { AnswerOf, EntityName, Game, InputSample, RecordOf, RequestOptions, Seat, Shape } from '@tickmesh/shared'
 import type { PressArguments, PressKeys, ReceivedValues, RequestName, SentValues } from '@tickmesh/shared/internal'
 import { type EntityState, entityStates, ownState } from './entity-state.ts'
 import type { InterruptibleConnection } from './interruptible-connection.ts'

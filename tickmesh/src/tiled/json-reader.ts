@@ -1,5 +1,5 @@
 /** Reads the values of one JSON object, and names the place of each that is wrong. */
-import { NetError } from '@tickmesh/shared/authors'
+import { NetError } from '@tickmesh/shared'
 
 export const SAVE_AGAIN = 'Open the file in Tiled, and save it again.'
 /** Far above any map, and low enough that sums of such numbers stay finite. */

@@ -1,5 +1,5 @@
 /** The geometry between a map and its walls: the outlines of objects, moving them, and merging rectangles. */
-import { cos, sin } from '@tickmesh/shared/authors'
+import { cos, sin } from '@tickmesh/shared'
 import { placer } from './read-object.ts'
 import type { Point, TiledObject } from './tiled-map.ts'
 

@@ -1,5 +1,5 @@
 /** Reads one object of an object layer, or one collision shape of a tile. */
-import { cos, sin } from '@tickmesh/shared/authors'
+import { cos, sin } from '@tickmesh/shared'
 import type { JsonReader } from './json-reader.ts'
 import { plainMembers, readProperties } from './properties.ts'
 import type { Point, TiledObject, TiledProperties, TiledTileset } from './tiled-map.ts'

@@ -1,6 +1,6 @@
 /** Gives the obstacles of a layer in the two forms that games use: walls, and scenery for bodies. */
 
-import type { BoxWall, Wall } from '@tickmesh/shared/authors'
+import type { BoxWall, Wall } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
 import type { Line2, Scenery, Shape2, Surface } from '../physics/body-declarations.ts'
 import { mapError, shown } from './json-reader.ts'

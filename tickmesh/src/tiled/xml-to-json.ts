@@ -1,5 +1,5 @@
 /** Converts Tiled's XML files (.tmx, .tsx, .tx) to its JSON format. The JSON reader then validates the values. */
-import { NetError } from '@tickmesh/shared/authors'
+import { NetError } from '@tickmesh/shared'
 import { decoders } from '#tiled-decoders'
 import type { XmlElement } from './decoders.ts'
 import { mapError, SAVE_AGAIN, shown } from './json-reader.ts'

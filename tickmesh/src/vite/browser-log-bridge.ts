@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { posix } from 'node:path'
-import type { LogLine } from '@tickmesh/server/authors'
+import type { LogLine } from '@tickmesh/server'
 import type { ErrorPayload, HtmlTagDescriptor, ViteDevServer } from 'vite'
 import { NONCE } from './dev-headers.ts'
 import { type ExplainedError, ownPlaces } from './explain-error.ts'

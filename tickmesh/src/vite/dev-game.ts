@@ -1,7 +1,7 @@
 /** The game in a dev server: replaces its server after each edit, and tells the terminal and the pages. */
-import type { Log, LogLine } from '@tickmesh/server/authors'
+import type { Log, LogLine } from '@tickmesh/server'
 import { type CrashReport, type DevMatches, loadDevMatches } from '@tickmesh/server/internal'
-import { NetError } from '@tickmesh/shared/authors'
+import { NetError } from '@tickmesh/shared'
 import type { Plugin, ViteDevServer } from 'vite'
 import type { GameModule } from '../project/game-module.ts'
 import { BrowserLogBridge } from './browser-log-bridge.ts'

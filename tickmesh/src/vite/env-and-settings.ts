@@ -1,7 +1,7 @@
 /** Loads `.env` files and settings where Vite runs or builds a game. */
 import { url as inspectorUrl } from 'node:inspector'
 import { join, relative } from 'node:path'
-import { loadEnvFiles, readSettings, type ServeOptions } from '@tickmesh/server/authors'
+import { loadEnvFiles, readSettings, type ServeOptions } from '@tickmesh/server'
 import { messageOf } from '@tickmesh/shared/internal'
 import { normalizePath, type ResolvedConfig, type ViteDevServer } from 'vite'
 import { envFileNames } from '../project/env-files.ts'

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Game } from '@tickmesh/shared/authors'
+import type { Game } from '@tickmesh/shared'
 import { createServer, type DevEnvironment } from 'vite'
 import { type GameModule, isGame } from '../project/game-module.ts'
 import type { Resolve } from './collect-game-modules.ts'

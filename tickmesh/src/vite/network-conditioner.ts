@@ -2,9 +2,8 @@
  * The bad network of `tickmesh dev --rtt` and `--network`. It wraps the links of the game's server, so it slows
  * WebSockets and WebRTC alike, but neither the page's files nor Vite's reloads.
  */
-import type { ServeOptions } from '@tickmesh/server/authors'
-import { Impairment } from '@tickmesh/shared'
-import { impairLink, type Link } from '@tickmesh/shared/internal'
+import type { ServeOptions } from '@tickmesh/server'
+import { Impairment, impairLink, type Link } from '@tickmesh/shared/internal'
 import type { Plugin } from 'vite'
 import { realTime } from '../platform/real-time.ts'
 import { loadTrace } from '../traces/load-trace.ts'

@@ -2,7 +2,7 @@
  * Remembers the versions of the game that edits have replaced. A client of such a version often reconnects just before
  * its page reloads. The server refuses it, which is no problem of the game.
  */
-import type { LogLine } from '@tickmesh/server/authors'
+import type { LogLine } from '@tickmesh/server'
 import { mismatchOf } from '@tickmesh/server/internal'
 import { NEW_LEVEL, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { type GameModule, gamesOf } from '../project/game-module.ts'

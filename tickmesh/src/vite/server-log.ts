@@ -1,4 +1,4 @@
-import type { Log, LogLine } from '@tickmesh/server/authors'
+import type { Log, LogLine } from '@tickmesh/server'
 import type { Logger } from 'vite'
 import { ownPlaces } from './explain-error.ts'
 

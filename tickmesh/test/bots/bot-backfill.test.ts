@@ -38,8 +38,8 @@ function matchWith(bots: Bots<Shape>, itsRules = rules, log: (line: LogLine) => 
   const { scheduler } = lab
   const errors: unknown[] = []
   const report = (error: unknown) => void errors.push(error)
-  const keeper = keepBots(game, lab.host.botDoor, bots, { scheduler, random: () => 0.5, report })
-  return { lab, errors, keeper, count: () => lab.host.botDoor.count('main') }
+  const keeper = keepBots(game, lab.host.bots, bots, { scheduler, random: () => 0.5, report })
+  return { lab, errors, keeper, count: () => lab.host.bots.count('main') }
 }
 
 it('bots join a room with people until it has as many players as `fill`, and leave after the last person', async () => {
@@ -192,7 +192,7 @@ it('all bots leave at once when the server begins to stop, and the log reports n
   expect(count()).toEqual({ people: 1, bots: 2, reserved: 0 })
   lab.host.drain(30_000)
   expect(count()).toEqual({ people: 1, bots: 0, reserved: 0 })
-  expect(lab.host.people).toBe(1)
+  expect(lab.host.bots.people).toBe(1)
   await lab.run(2_000)
   expect(lab.host.stats.players).toBe(1)
   expect(notices).toEqual([{ kind: 'stopping', ms: 30_000, message: 'The server stops in 30 seconds.' }])
@@ -203,11 +203,12 @@ it('a bot that is just joining when the server begins to stop is not reported as
   const lines: LogLine[] = []
   const { lab, errors } = matchWith({ ...still, fill: 4 }, rules, (line) => lines.push(line))
   const joining = lab.join({ path })
-  await lab.runUntil(() => lab.host.sessionCount > 1, 1_000)
+  const sessions = () => [...lab.host.counts.transports.values()].reduce((sum, count) => sum + count, 0)
+  await lab.runUntil(() => sessions() > 1, 1_000)
   lab.host.drain(30_000)
   await joining.catch(() => {})
   await lab.run(1_000)
-  expect(lab.host.sessionCount).toBe(1)
+  expect(sessions()).toBe(1)
   expect(lines).toEqual([])
   expect(errors).toEqual([])
 })
@@ -282,11 +283,11 @@ it('a bot that sends a message in each tick is held back, stays in the room, and
   const lab = new Lab({ game: turns, rules, seed: 1 })
   const errors: unknown[] = []
   const report = (error: unknown) => void errors.push(error)
-  keepBots(turns, lab.host.botDoor, bots, { scheduler: lab.scheduler, random: () => 0.5, report })
+  keepBots(turns, lab.host.bots, bots, { scheduler: lab.scheduler, random: () => 0.5, report })
   await lab.join({ path })
   await lab.run(9_000)
   expect(got).toBe(100)
-  expect(lab.host.botDoor.count('main').bots).toBe(1)
+  expect(lab.host.bots.count('main').bots).toBe(1)
   expect(errors).toEqual([expect.objectContaining({ code: 'TOO_FAST' })])
   expect(String(errors[0])).toContain('more than 50 messages within 5 s, so "throwDice" was dropped')
 })
@@ -346,10 +347,10 @@ it('bots do not take the connections of people', async () => {
   const report = (error: unknown) => {
     throw error
   }
-  keepBots(game, lab.host.botDoor, still, { scheduler: lab.scheduler, random: () => 0.5, report })
+  keepBots(game, lab.host.bots, still, { scheduler: lab.scheduler, random: () => 0.5, report })
   await lab.join({ path })
   await lab.run(1_000)
-  expect(lab.host.botDoor.count('main').bots).toBe(2)
+  expect(lab.host.bots.count('main').bots).toBe(2)
   expect(lab.host.stats.connections).toBe(1)
   await lab.join({ path })
   await expect(lab.join({ path })).rejects.toThrow('2 connections, its maximum')

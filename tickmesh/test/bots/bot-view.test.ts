@@ -77,7 +77,7 @@ describe.each([
       },
     })
     const errors: unknown[] = []
-    keepBots(game, lab.host.botDoor, bots, { scheduler, random: () => 0.5, report: (error) => errors.push(error) })
+    keepBots(game, lab.host.bots, bots, { scheduler, random: () => 0.5, report: (error) => errors.push(error) })
     await lab.join({ path: { rttMs: 20 }, displayHz: 0 })
     await lab.run(2_000)
     const room = lab.host.runner.rooms.get('main')

@@ -1,4 +1,4 @@
-import { askDoctor } from '@tickmesh/server/advanced'
+import { askDoctor } from '@tickmesh/server/internal'
 import { defineGame, defineRules } from 'tickmesh'
 import { serve } from 'tickmesh/server'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'

@@ -1,6 +1,6 @@
 /** What the shards of `tickmesh cluster` get from its command line. */
 import { resolve } from 'node:path'
-import { readSettings, type Variables } from '@tickmesh/server/authors'
+import { readSettings, type Variables } from '@tickmesh/server'
 import { expect, it } from 'vitest'
 import { clusterLayout, localClusters } from '../../src/commands/cluster/cluster-layout.ts'
 import { readClusterSettings } from '../../src/commands/cluster/cluster-settings.ts'

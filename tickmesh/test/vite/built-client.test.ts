@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type ClientHost, joinOver, type Room } from '@tickmesh/client'
 import { RoomHost, type Rules } from '@tickmesh/server/host'
-import { defineGame, type Game, Impairment, type Shape } from '@tickmesh/shared'
-import { createLinkPair, type Link, requestOf, VirtualScheduler } from '@tickmesh/shared/internal'
+import { defineGame, type Game, type Shape } from '@tickmesh/shared'
+import { createLinkPair, Impairment, type Link, requestOf, VirtualScheduler } from '@tickmesh/shared/internal'
 import { createBuilder, type InlineConfig, mergeConfig, type Rolldown } from 'vite'
 import { afterAll, describe, expect, it, vi } from 'vitest'
 import { rotating, rounds } from '../../../scripts/rigs/rounds.ts'
@@ -33,7 +33,7 @@ const folder = mkdtempSync(join(tmpdir(), 'tickmesh-built-client-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 const pathOf = (file: string) => JSON.stringify(fileURLToPath(new URL(`../../../${file}`, import.meta.url)))
 const defineAny = defineGame as Client['define']
-const TICKMESH = pathOf('shared/src/authors.ts')
+const TICKMESH = pathOf('shared/src/index.ts')
 
 /** Writes a project whose game has these features, and loads it without a build. */
 async function project(features: readonly string[]): Promise<Project> {

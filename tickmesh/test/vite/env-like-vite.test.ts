@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { loadEnvFiles } from '@tickmesh/server/authors'
+import { loadEnvFiles } from '@tickmesh/server'
 import { loadEnv } from 'vite'
 import { afterAll, expect, it } from 'vitest'
 

@@ -1,5 +1,7 @@
 /** The features of the simulated game, as `--features` names them, and which of them a seed has. */
-import { hash32, SeededRandom } from '@tickmesh/shared'
+
+import { SeededRandom } from '@tickmesh/shared'
+import { hash32 } from '@tickmesh/shared/internal'
 
 /** The share of the seeds that have each feature. Those that cost much time, or leave little play, are rarer. */
 const SHARES = {

@@ -3,7 +3,7 @@
  * Sometimes it fails, before or after it has stored the effect. If an effect comes again with the same id, it is not
  * stored twice.
  */
-import type { TickTimer } from '@tickmesh/server/advanced'
+import type { TickTimer } from '@tickmesh/server/host'
 import type { SeededRandom } from '@tickmesh/shared'
 
 interface Effect {

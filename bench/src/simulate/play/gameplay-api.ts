@@ -1,8 +1,8 @@
 /** What simulated shards and faults need of the game that players play with the real client SDK. */
 
 import type { LogLine } from '@tickmesh/server'
-import type { RoomHost } from '@tickmesh/server/advanced'
 import type { HostedRoom, KeptHost, MoveOutcome, RoomEpoch } from '@tickmesh/server/cluster'
+import type { RoomHost } from '@tickmesh/server/host'
 import type { Saves } from '../../../../server/src/features/saves/saves.ts'
 import type { HostOptions } from '../../../../server/src/host/host-options.ts'
 import type { RoomKeeper } from '../../../../server/src/host/restart-persistence-api.ts'
@@ -17,7 +17,7 @@ import type { RoomFailures } from './room-failures.ts'
 export type KeptRoom = ReturnType<RoomHost['runner']['openRoom']>
 export type TickRecord = Parameters<HostedRoom['standby']['append']>[0]
 /** The host of any game. */
-export type PlayedHost = Pick<RoomHost, 'runner' | 'accept' | 'playOn' | 'holdSeats' | 'load' | 'game' | 'games'> & {
+export type PlayedHost = Pick<RoomHost, 'runner' | 'accept' | 'holdSeats' | 'game' | 'games'> & {
   readonly rooms: ReadonlyMap<string, { readonly tick: number }>
 }
 

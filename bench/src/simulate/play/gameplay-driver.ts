@@ -1,7 +1,7 @@
 /** Plays the simulated game with real clients during a run. It connects the run's features with shards and players. */
 import type { LogLine, Rules } from '@tickmesh/server'
-import { RoomHost } from '@tickmesh/server/advanced'
 import type { MoveOutcome } from '@tickmesh/server/cluster'
+import { RoomHost } from '@tickmesh/server/host'
 import { type CloseReason, type Game, NetError, type SeededRandom } from '@tickmesh/shared'
 import { Ranking } from '../../../../server/src/features/ranked/ranking.ts'
 import { Saves } from '../../../../server/src/features/saves/saves.ts'

@@ -2,7 +2,7 @@
  * The timers of a process on a simulated machine. They follow the machine's own clock and may fire late, but never
  * early. They wait while the process is frozen, and never fire once it has died.
  */
-import type { TickTimer } from '@tickmesh/server/advanced'
+import type { TickTimer } from '@tickmesh/server/host'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import type { ServerHome } from './gameplay-api.ts'
 

@@ -3,7 +3,6 @@
  * a match's owner to the simulation's checks.
  */
 import type { LogLine } from '@tickmesh/server'
-import type { RoomHost } from '@tickmesh/server/advanced'
 import {
   type ClusterNode,
   type HostedRoom,
@@ -14,6 +13,7 @@ import {
   RoomGate,
   type ShardCallbacks,
 } from '@tickmesh/server/cluster'
+import type { RoomHost } from '@tickmesh/server/host'
 import type { EpochTriple, Link } from '@tickmesh/shared/internal'
 import { RESTART_MS } from '../../../../server/src/host/restart-persistence-api.ts'
 import type { CrashLoopGuard } from '../../../../server/src/journal/crash-loop-guard.ts'
@@ -227,7 +227,7 @@ export class PlayedRooms {
   /** Lets the matches play on for `ms`, because this is the last shard of its version. */
   playOn(ms: number): void {
     this.#drains = 'playing on'
-    this.host.playOn(ms)
+    this.host.runner.playOn(ms)
     this.#hosted.drain(true)
   }
 
@@ -441,7 +441,7 @@ export class PlayedRooms {
       roomNamed: (id) => host.runner.roomNamed(id),
       formerFeeds: host.runner.formerFeeds,
       get load() {
-        return host.load
+        return host.runner.load
       },
     }
   }

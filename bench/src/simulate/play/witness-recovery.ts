@@ -1,5 +1,5 @@
 /** Lets the simulation's checks see a server's recovery from throws and crashes. Shards and single servers share this. */
-import type { TickTimer } from '@tickmesh/server/advanced'
+import type { TickTimer } from '@tickmesh/server/host'
 import type { RoomCopies } from '../../../../server/src/host/restart-persistence-api.ts'
 import { CrashLoopGuard, type CrashReporter } from '../../../../server/src/journal/crash-loop-guard.ts'
 import { roomOf } from '../../../../server/src/journal/culprits.ts'

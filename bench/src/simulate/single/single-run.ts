@@ -1,7 +1,8 @@
 /** Runs one simulation of a single server with `keepMatches`, which its host deploys, rolls back and kills. */
 
-import { hash32, SeededRandom } from '@tickmesh/shared'
+import { SeededRandom } from '@tickmesh/shared'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
+import { hash32 } from '@tickmesh/shared/internal'
 import { SimulatedNetwork } from '../../../../shared/test/network/simulated-network.ts'
 import { DiskFaults, hasCrashLoops, hasRestores } from '../disk-faults.ts'
 import { TROUBLE_MS } from '../disk-trouble.ts'

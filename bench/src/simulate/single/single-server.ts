@@ -1,7 +1,7 @@
 /** The process of a single server with `keepMatches`. It reports every tick, stop and resume to the simulation's checks. */
 import type { LogLine } from '@tickmesh/server'
-import type { RoomHost } from '@tickmesh/server/advanced'
 import type { RoomEpoch } from '@tickmesh/server/cluster'
+import type { RoomHost } from '@tickmesh/server/host'
 import { NetError } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import { CLUSTER_EVENTS, type NoteEvent } from '../../../../server/src/cluster/core/cluster-events.ts'

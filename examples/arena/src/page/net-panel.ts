@@ -5,7 +5,8 @@
  */
 import type { Room } from '@tickmesh/client'
 import { type BadNetwork, badNetwork, type NetGraph, netGraph } from '@tickmesh/client/netgraph'
-import { Impairment, type ImpairmentOptions, NetError } from '@tickmesh/shared'
+import { type ImpairmentOptions, NetError } from '@tickmesh/shared'
+import { Impairment } from '@tickmesh/shared/internal'
 import type { ArenaShape } from '../game.ts'
 
 const asked = { delay: 'delayMs', jitter: 'jitterMs', loss: 'loss', bandwidth: 'bandwidth' } as const

@@ -11,8 +11,8 @@
  * rejection sampling.
  */
 
-import { hash32, NetError } from '@tickmesh/shared'
-import { assert } from '@tickmesh/shared/internal'
+import { NetError } from '@tickmesh/shared'
+import { assert, hash32 } from '@tickmesh/shared/internal'
 import { firstNotBefore } from '../core/binary-search.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import type { Member, Membership } from '../membership/membership.ts'

@@ -141,11 +141,6 @@ export class Match {
     return seatsOf(this.listing, this.game.maxPlayers)
   }
 
-  /** @deprecated Use `watchedTicksOf`. */
-  get watchedTicks(): number {
-    return watchedTicksOf(this)
-  }
-
   begin(tick: number): void {
     this.tick = tick
     this.inTick = true

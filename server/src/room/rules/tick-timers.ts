@@ -3,8 +3,9 @@
  * steps of their tick. Timers that are due in the same tick run in the order in which they were started. A repeating
  * timer counts as started again each time it runs.
  */
-import { hash32, NetError } from '@tickmesh/shared'
-import { cutText, equalPlain } from '@tickmesh/shared/internal'
+
+import { NetError } from '@tickmesh/shared'
+import { cutText, equalPlain, hash32 } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import { LimitError } from '../api/limit-error.ts'
 import type { Timer } from '../api/rules-api.ts'

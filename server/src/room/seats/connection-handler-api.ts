@@ -12,8 +12,6 @@ export interface Participant {
   readonly roomId: string
   /** Keeps input messages until the room's next tick. Undefined for spectators, whose messages are read at once. */
   readonly inputQueue?: InputPacketQueue
-  /** @deprecated Use `inputQueue`. */
-  readonly arrived?: InputPacketQueue
   /** True if messages over this connection are ignored, because the player has left or has another connection. */
   readonly ended: boolean
   /** Call this when a message shows that the client has received its welcome. */

@@ -50,11 +50,6 @@ export class PlayerMessageHandler implements Participant {
     return this.parts.inputQueue
   }
 
-  /** @deprecated Use `inputQueue`. */
-  get arrived(): InputPacketQueue {
-    return this.inputQueue
-  }
-
   get ended(): boolean {
     const { connection } = this.player
     return connection.isEnding || connection.link !== this.link

@@ -134,7 +134,8 @@ export class RestartedShard extends RigNode {
       { ...options, ...saving, ...version.options?.(this) },
       rig.time,
     )
-    const { runner, upgrader } = this.server.host
+    const { runner, games } = this.server.host
+    const { upgrader } = games
     this.rooms = new HostedRooms({
       host: {
         openRoom: (...given) => runner.openRoom(...given),

@@ -5,14 +5,15 @@
 
 import { versionText } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
-import type { HostOptions, RoomHost } from '../../../src/advanced.ts'
 import { HostedRooms } from '../../../src/cluster/hosting/hosted-rooms.ts'
 import { RoomGate } from '../../../src/cluster/hosting/room-directory.ts'
 import type { CreateRequest, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
 import { DEFAULT_LIMITS } from '../../../src/connections/limits.ts'
 import { PerIpLimits } from '../../../src/connections/per-ip-limits.ts'
 import { otherVersion } from '../../../src/connections/version-mismatch.ts'
+import type { HostOptions } from '../../../src/host/host-options.ts'
 import type { PeerInfo } from '../../../src/host/peer-info.ts'
+import type { RoomHost } from '../../../src/host/room-host.ts'
 import { makeTickets, type Rules } from '../../../src/index.ts'
 import { type RawClient, TestServer } from '../../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../../test-game.ts'
@@ -90,7 +91,7 @@ function shard(options: Partial<HostOptions> = {}, rules: Partial<Rules<Walkers>
   }
   const host = server.host as unknown as RoomHost
   kept = new HostedRooms({
-    host,
+    host: host.runner,
     life: () => ({ lobby: lobby as never, standby: unprotected as never, view: undefined }),
     nowMs: () => server.scheduler.now(),
     mode: 'inputs',

@@ -2,7 +2,9 @@
  * Tests what happens if a member of the cluster sends absurd or almost valid messages. No message may make a node throw
  * or fill its memory.
  */
-import { hash32, SeededRandom } from '@tickmesh/shared'
+
+import { SeededRandom } from '@tickmesh/shared'
+import { hash32 } from '@tickmesh/shared/internal'
 import { expect, test } from 'vitest'
 import { isShardId } from '../../../src/cluster/core/shard-id.ts'
 import type { PeerEnvelope } from '../../../src/cluster/node/cluster-node-api.ts'

@@ -1,8 +1,8 @@
 /** Tests what the journal of a room contains, and what happens when the game or the recording fails. */
 import { defineGame, int, type Journal, openJournal, press, Replay } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
-import type { HostOptions } from '../../../src/advanced.ts'
 import type { Recording } from '../../../src/features/recording/journal-recorder.ts'
+import type { HostOptions } from '../../../src/host/host-options.ts'
 import type { Rules } from '../../../src/index.ts'
 import { TestServer } from '../../raw-client.ts'
 import { makeWalkers, type Walkers, walkerRules, walkers } from '../../test-game.ts'

@@ -1,7 +1,7 @@
 /** Starts a server with one room that has standbys. The test decides which ticks the standbys have. */
 import type { CloseReason } from '@tickmesh/shared'
-import type { HostOptions } from '../../../src/advanced.ts'
 import type { ServerRoom } from '../../../src/features/server-room.ts'
+import type { HostOptions } from '../../../src/host/host-options.ts'
 import type { Rules } from '../../../src/index.ts'
 import { unpackNotes } from '../../../src/room/backup/state-change-codec.ts'
 import type { StandbyMode, StandbyStream, TickRecord } from '../../../src/room/match/standby-stream.ts'

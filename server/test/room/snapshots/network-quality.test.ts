@@ -1,4 +1,5 @@
-import { Impairment, SeededRandom } from '@tickmesh/shared'
+import { SeededRandom } from '@tickmesh/shared'
+import { Impairment } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { NetworkQuality } from '../../../src/room/connection/network-quality.ts'
 

@@ -1,4 +1,4 @@
-import { Impairment } from '@tickmesh/shared'
+import { Impairment } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { TestServer } from '../../raw-client.ts'
 import { makeWalkers, walkerRules, walkers } from '../../test-game.ts'

@@ -1,13 +1,15 @@
 import { NetError } from '@tickmesh/shared'
 import { CONTROL, INPUT } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { type HostOptions, RoomHost } from '../../../src/advanced.ts'
 import {
   DelayedBroadcastLog,
   MAX_SAID_BYTES,
   MAX_SAID_MESSAGES,
 } from '../../../src/features/spectators/delayed-broadcast-log.ts'
-import { DEFAULT_SPECTATORS, type Rules } from '../../../src/index.ts'
+import { DEFAULT_SPECTATORS } from '../../../src/features/spectators/spectator-limits.ts'
+import type { HostOptions } from '../../../src/host/host-options.ts'
+import { RoomHost } from '../../../src/host/room-host.ts'
+import type { Rules } from '../../../src/index.ts'
 import { type RawClient, TestServer } from '../../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../../test-game.ts'
 

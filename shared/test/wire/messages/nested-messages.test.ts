@@ -2,6 +2,9 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { searchRounds } from '../../../../scripts/rigs/rounds.ts'
+import { hashText } from '../../../src/bytes/hash.ts'
+import type { CompiledMessage } from '../../../src/game/compiled-game.ts'
+import { checkedSizeOf } from '../../../src/game/message-size.ts'
 import {
   bool,
   bytes,
@@ -16,10 +19,7 @@ import {
   request,
   text,
   textField,
-} from '../../../src/authors.ts'
-import { hashText } from '../../../src/bytes/hash.ts'
-import type { CompiledMessage } from '../../../src/game/compiled-game.ts'
-import { checkedSizeOf } from '../../../src/game/message-size.ts'
+} from '../../../src/index.ts'
 import { PendingRequests } from '../../../src/requests/pending-requests.ts'
 import { describeGame, GAME_DESCRIPTION } from '../../../src/upgrade/schema-description.ts'
 import { decodeControl, encodeControl } from '../../../src/wire/messages/control-codec.ts'

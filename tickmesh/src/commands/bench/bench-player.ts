@@ -1,6 +1,6 @@
 /** Who plays in a bench: the game's bots, or random players. Both join as people do. */
 import type { JoinOptions, Room } from '@tickmesh/client'
-import { type InputSample, SeededRandom, type Shape } from '@tickmesh/shared/authors'
+import { type InputSample, SeededRandom, type Shape } from '@tickmesh/shared'
 import type { Scheduler } from '@tickmesh/shared/internal'
 import { BotController } from '../../bots/bot-controller.ts'
 import type { BotPlayer, Bots } from '../../bots/define-bots.ts'

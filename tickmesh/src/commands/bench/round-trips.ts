@@ -2,8 +2,7 @@
  * The round trips of a bench's players. A datagram snapshot builds on the newest one that its client has acknowledged.
  * So players with equal round trips share one encoding, and cost the server less than real players do.
  */
-import { Impairment } from '@tickmesh/shared/authors'
-import { impairLink, type Link, type Scheduler } from '@tickmesh/shared/internal'
+import { Impairment, impairLink, type Link, type Scheduler } from '@tickmesh/shared/internal'
 
 /** They differ by the default time between two snapshots. */
 export const ROUND_TRIPS_MS = [20, 70, 120] as const

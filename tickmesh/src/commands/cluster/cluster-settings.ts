@@ -1,9 +1,9 @@
 /** Reads the command line of `tickmesh cluster`. */
 
 import { resolve } from 'node:path'
-import { takeFlags } from '@tickmesh/server/advanced'
-import type { Variables } from '@tickmesh/server/authors'
+import type { Variables } from '@tickmesh/server'
 import { checkedPath, whyNoPath } from '@tickmesh/server/database'
+import { takeFlags } from '@tickmesh/server/internal'
 import { ProjectError } from '../../project/project-error.ts'
 import { readRegions, type SimulatedRegion } from '../../supervisor/simulated-regions.ts'
 import { FLAG, readCount, TEXT } from '../command-line.ts'

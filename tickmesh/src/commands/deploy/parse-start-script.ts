@@ -1,6 +1,5 @@
 /** Reads what the script `start` of package.json gives to `tickmesh start`. */
-import { takeFlags } from '@tickmesh/server/advanced'
-import { readFlags, SETTINGS, variableFor } from '@tickmesh/server/internal'
+import { readFlags, SETTINGS, takeFlags, variableFor } from '@tickmesh/server/internal'
 import { findCommand } from '../../project/package-file.ts'
 
 const OWN_FLAGS = { shards: { type: 'string' }, 'shard-url': { type: 'string' } } as const

@@ -1,6 +1,6 @@
 /** Decides what one server of the game needs on any host, from the project and the flags of `tickmesh deploy`. */
 
-import { readSettings } from '@tickmesh/server/authors'
+import { readSettings } from '@tickmesh/server'
 import { DEFAULT_DATABASE } from '@tickmesh/server/database'
 import { addCommand } from '@tickmesh/server/internal'
 import { ProjectError } from '../../project/project-error.ts'

@@ -1,6 +1,6 @@
 /** Reads what the files for a host must know about the game in this folder: its package, options and `.env` files. */
 import { existsSync } from 'node:fs'
-import { loadEnvFiles, readSettings, type ServeOptions } from '@tickmesh/server/authors'
+import { loadEnvFiles, readSettings, type ServeOptions } from '@tickmesh/server'
 import { namesInEnvFiles } from '@tickmesh/server/internal'
 import { resolveConfig } from 'vite'
 import { findGameFile } from '../../project/game-module.ts'

@@ -1,5 +1,5 @@
 /** Computes a recorded match again as fast as possible, and says what it contains. */
-import { type Game, type OpenOptions, openJournal, type ReplayPlayer } from '@tickmesh/shared/authors'
+import { type Game, type OpenOptions, openJournal, type ReplayPlayer } from '@tickmesh/shared'
 import { JournalVerifier } from '@tickmesh/shared/internal'
 import type { RecordingFile } from './recording-file.ts'
 

@@ -1,4 +1,4 @@
-import { type Game, JournalError, openJournal } from '@tickmesh/shared/authors'
+import { type Game, JournalError, openJournal } from '@tickmesh/shared'
 import type { GameModule } from '../../project/game-module.ts'
 
 /** The game of a project that a recording is of. If there is none, returns the first one, which then refuses the file. */

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { Game } from '@tickmesh/shared/authors'
+import type { Game } from '@tickmesh/shared'
 import { BUILT_GAME } from '../../project/build-output-paths.ts'
 import { loadBuiltEnv } from '../../project/env-files.ts'
 import { findGameFile, GAME_FILES, gameModule } from '../../project/game-module.ts'

@@ -1,7 +1,7 @@
 /** `checkGame`: finds mistakes in a game by reading its definition, and by playing a match with random players. */
 
 import type { GameWithRules, Rules } from '@tickmesh/server/host'
-import type { Game, Shape } from '@tickmesh/shared/authors'
+import type { Game, Shape } from '@tickmesh/shared'
 import { checkNamesOf, checkOptions, serverDefaults } from '@tickmesh/shared/internal'
 import type { Bots } from '../../bots/define-bots.ts'
 import { findIdleBlockers } from './find-room-idle-blockers.ts'

@@ -3,7 +3,7 @@
  * match finds many mistakes.
  */
 import type { Room, Rules } from '@tickmesh/server/host'
-import { type Game, NetError, type NetErrorCode, type Shape } from '@tickmesh/shared/authors'
+import { type Game, NetError, type NetErrorCode, type Shape } from '@tickmesh/shared'
 import { RowView, requestOf, serverDefaults } from '@tickmesh/shared/internal'
 import { wrapRuleTables } from '../wrap-rule-tables.ts'
 import type { ProblemCollector, Verdict } from './problem.ts'

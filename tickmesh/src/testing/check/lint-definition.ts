@@ -1,7 +1,7 @@
 /** Finds mistakes that show in the definition itself. */
 
 import type { Rules } from '@tickmesh/server/host'
-import type { Game } from '@tickmesh/shared/authors'
+import type { Game } from '@tickmesh/shared'
 import type { AnyField, CompiledEntity } from '@tickmesh/shared/internal'
 import { isGroundedFlag } from '@tickmesh/shared/internal'
 import type { ProblemCollector } from './problem.ts'

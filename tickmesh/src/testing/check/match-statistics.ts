@@ -3,7 +3,7 @@
 import type { RoomStats } from '@tickmesh/client'
 import { type CorrectionCount, topOwnCorrections } from '@tickmesh/client/internal'
 import type { Room } from '@tickmesh/server/host'
-import type { Game, Shape } from '@tickmesh/shared/authors'
+import type { Game, Shape } from '@tickmesh/shared'
 import { median } from '../statistics.ts'
 import type { Played } from './diagnose-dead-inputs.ts'
 import type { InstrumentedGame } from './instrumented-game.ts'

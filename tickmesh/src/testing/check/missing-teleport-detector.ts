@@ -1,5 +1,5 @@
 /** Finds entities that jump on the server without `teleported()`, so that a screen draws them on the way. */
-import type { Game } from '@tickmesh/shared/authors'
+import type { Game } from '@tickmesh/shared'
 import type { ProblemCollector } from './problem.ts'
 import { distance, distanceText, type PlacedType, type Point, stepsOf, type Trajectory } from './trajectories.ts'
 

@@ -1,7 +1,7 @@
 /** The match of `checkGame`. It does everything which can happen to a game: bad networks, lost players, late ones, and an end. */
 import type { Room } from '@tickmesh/client'
 import type { GameWithRules, LogLine, Rules } from '@tickmesh/server/host'
-import { type Game, type InputSample, NetError, SeededRandom, type Shape } from '@tickmesh/shared/authors'
+import { type Game, type InputSample, NetError, SeededRandom, type Shape } from '@tickmesh/shared'
 import type { World } from '@tickmesh/shared/internal'
 import { keepBots } from '../../bots/bot-backfill.ts'
 import { BotController } from '../../bots/bot-controller.ts'
@@ -183,7 +183,7 @@ export class RandomMatch {
   }
 
   #letBotsPlay(bots: Bots<Shape>): void {
-    keepBots(this.#watched.game, this.#lab.host.botDoor, bots, this.#setting)
+    keepBots(this.#watched.game, this.#lab.host.bots, bots, this.#setting)
   }
 
   #randomPlay(): { readonly sample: () => InputSample<Shape['inputs']> } {

@@ -1,5 +1,5 @@
 /** Finds entities that jump on a screen, while their path on the server is continuous. */
-import type { Game } from '@tickmesh/shared/authors'
+import type { Game } from '@tickmesh/shared'
 import type { ProblemCollector } from './problem.ts'
 import { distanceText, type PlacedType, stepsOf, type Trajectory } from './trajectories.ts'
 

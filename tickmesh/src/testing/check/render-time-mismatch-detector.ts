@@ -1,5 +1,5 @@
 /** Finds entities that stay together on the server, while a screen draws one in the present and one in the past. */
-import type { Game } from '@tickmesh/shared/authors'
+import type { Game } from '@tickmesh/shared'
 import type { ProblemCollector } from './problem.ts'
 import { distance, distanceText, minus, type Point, stepsOf, type Trajectory } from './trajectories.ts'
 

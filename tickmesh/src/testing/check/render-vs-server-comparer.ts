@@ -1,7 +1,7 @@
 /** Cuts what players' screens draw into short clips, and compares each with what the server had. */
 import type { Room } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server/host'
-import type { Game, Shape } from '@tickmesh/shared/authors'
+import type { Game, Shape } from '@tickmesh/shared'
 import type { World } from '@tickmesh/shared/internal'
 import { MissingTeleportDetector } from './missing-teleport-detector.ts'
 import type { ProblemCollector } from './problem.ts'

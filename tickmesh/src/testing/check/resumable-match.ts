@@ -1,6 +1,6 @@
 /** A match of `checkGame` that can be copied as for a restart, or that resumes from such a copy on a server of its own. */
 import type { Store } from '@tickmesh/server/memory-saves'
-import { SeededRandom, type Shape } from '@tickmesh/shared/authors'
+import { SeededRandom, type Shape } from '@tickmesh/shared'
 import { keepBots } from '../../bots/bot-backfill.ts'
 import type { Bots } from '../../bots/define-bots.ts'
 import { InstrumentedGame } from './instrumented-game.ts'
@@ -43,7 +43,7 @@ export class ResumableMatch {
     const random = new SeededRandom(seed)
     const play: Bots<Shape>['play'] = (...given) => (this.match.isHandsOff ? {} : bots.play(...given))
     const report = (error: unknown) => this.#problemCollector.threw('bots.play', error, verdict)
-    keepBots(game, host.botDoor, { ...bots, play }, { scheduler, random: () => random.next(), report })
+    keepBots(game, host.bots, { ...bots, play }, { scheduler, random: () => random.next(), report })
   }
 
   /** What the game's code has thrown so far. */

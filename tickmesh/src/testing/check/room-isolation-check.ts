@@ -3,7 +3,7 @@
  * rooms of a process share the variables of the game's modules.
  */
 import type { Rules } from '@tickmesh/server/host'
-import type { Game, Shape } from '@tickmesh/shared/authors'
+import type { Game, Shape } from '@tickmesh/shared'
 import type { Bots } from '../../bots/define-bots.ts'
 import { detectOtherRooms } from './find-state-outside-world.ts'
 import { guessOptions } from './generate-room-options.ts'

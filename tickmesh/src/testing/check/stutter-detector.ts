@@ -1,6 +1,6 @@
 /** Finds entities that move evenly on the server, but stop and dart on a screen. */
 import type { Rules } from '@tickmesh/server/host'
-import type { Game } from '@tickmesh/shared/authors'
+import type { Game } from '@tickmesh/shared'
 import type { ProblemCollector } from './problem.ts'
 import { type PlacedType, stepsOf, type Trajectory } from './trajectories.ts'
 

@@ -1,7 +1,7 @@
 /** A short match beside the main one of `checkGame`. Its errors are ignored, and its effects do nothing. */
 import type { JoinOverOptions, Room } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server/host'
-import { type Game, type InputSample, NetError, SeededRandom, type Shape } from '@tickmesh/shared/authors'
+import { type Game, type InputSample, NetError, SeededRandom, type Shape } from '@tickmesh/shared'
 import { PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { Lab, type LabOptions } from '../lab.ts'
 import { sendRandomMessages } from '../random-messages.ts'

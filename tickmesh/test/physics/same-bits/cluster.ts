@@ -1,9 +1,9 @@
 /** Three shards with the real code of a cluster, in virtual time. They can be killed and started again. */
 import { joinThrough } from '@tickmesh/client'
-import { RoomHost } from '@tickmesh/server/advanced'
 import { HostedRooms, RoomGate } from '@tickmesh/server/cluster'
-import { Impairment, NetError } from '@tickmesh/shared'
-import { createLinkPair } from '@tickmesh/shared/internal'
+import { RoomHost } from '@tickmesh/server/host'
+import { NetError } from '@tickmesh/shared'
+import { createLinkPair, Impairment } from '@tickmesh/shared/internal'
 import { FOUNDED_BY_THREE, NodesRig, RigNode, THREE } from '../../../../server/test/cluster/node/nodes-rig.ts'
 
 export const ROOM = 'main'

@@ -1,6 +1,6 @@
 /** Explains why a server did not let a player of a load test in. */
-import { DEFAULT_LIMITS } from '@tickmesh/server/authors'
-import type { CloseReason } from '@tickmesh/shared/authors'
+import { DEFAULT_LIMITS } from '@tickmesh/server/internal'
+import type { CloseReason } from '@tickmesh/shared'
 
 const MISMATCHES: ReadonlySet<string> = new Set([
   'SCHEMA_MISMATCH',

@@ -1,6 +1,5 @@
 /** Says whether a server runs out of CPU time or of memory first, from how its memory grew between two steps. */
-import { DEFAULT_LIMITS } from '@tickmesh/server/authors'
-import { bytesForRooms } from '@tickmesh/server/internal'
+import { bytesForRooms, DEFAULT_LIMITS } from '@tickmesh/server/internal'
 
 interface Measured {
   readonly playersPerCore: number | null

@@ -2,7 +2,7 @@
 import { performance } from 'node:perf_hooks'
 import { setTimeout as wait } from 'node:timers/promises'
 import { join, type Room } from '@tickmesh/client'
-import { type CloseReason, type Game, NetError, type Shape } from '@tickmesh/shared/authors'
+import { type CloseReason, type Game, NetError, type Shape } from '@tickmesh/shared'
 import { realTime } from '../../../platform/real-time.ts'
 import { percentile, sum } from '../../../testing/statistics.ts'
 import { benchPlayer, factsOf, type GameFacts, type PlayChoices } from '../bench-player.ts'

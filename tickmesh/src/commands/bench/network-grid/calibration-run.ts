@@ -1,6 +1,6 @@
 /** Plays an author's game briefly, to learn what it is, how fast it runs here, and how much memory it takes. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import type { CloseReason } from '@tickmesh/shared/authors'
+import type { CloseReason } from '@tickmesh/shared'
 import type { Link, LinkReceiver } from '@tickmesh/shared/internal'
 import type { GameModule } from '../../../project/game-module.ts'
 import { round } from '../../../testing/statistics.ts'

@@ -4,7 +4,7 @@
  */
 import type { Room } from '@tickmesh/client'
 import { JoinedRoom, RollbackPrediction } from '@tickmesh/client/internal'
-import type { Shape } from '@tickmesh/shared/authors'
+import type { Shape } from '@tickmesh/shared'
 import {
   COLUMN_ID,
   COLUMN_OWNER,

@@ -1,5 +1,5 @@
 /** Follows inputs from the moment of the key until screens show their tick. */
-import type { Game } from '@tickmesh/shared/authors'
+import type { Game } from '@tickmesh/shared'
 import { percentile, round } from '../../../testing/statistics.ts'
 import type { GameCell } from './game-result.ts'
 import type { Frame, PlayerRecorder, Probe } from './player-recorder.ts'

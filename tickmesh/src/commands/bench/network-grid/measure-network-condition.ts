@@ -1,6 +1,6 @@
 /** Plays an author's game on one network, and computes its figures. The same seed gives the same ones, but for CPU. */
 import type { RoomStats } from '@tickmesh/client'
-import { SeededRandom } from '@tickmesh/shared/authors'
+import { SeededRandom } from '@tickmesh/shared'
 import type { GameModule } from '../../../project/game-module.ts'
 import { ProjectError } from '../../../project/project-error.ts'
 import { percentile, round, sum } from '../../../testing/statistics.ts'

@@ -1,6 +1,6 @@
 /** Records what one player of a match in virtual time sends and sees. */
 import type { FrameInfo, FrameView, Room, RoomStats } from '@tickmesh/client'
-import type { Game, Shape } from '@tickmesh/shared/authors'
+import type { Game, Shape } from '@tickmesh/shared'
 import { predictsAll } from '@tickmesh/shared/internal'
 import { InputTrace } from '../input-trace.ts'
 import { CorrectionMeter } from './correction-meter.ts'

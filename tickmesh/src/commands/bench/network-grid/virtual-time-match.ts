@@ -1,6 +1,6 @@
 /** One room of an author's game with its players, on one network, in virtual time. */
 import type { Room } from '@tickmesh/client'
-import { type Game, NetError, type Shape } from '@tickmesh/shared/authors'
+import { type Game, NetError, type Shape } from '@tickmesh/shared'
 import type { GameModule } from '../../../project/game-module.ts'
 import { ProjectError } from '../../../project/project-error.ts'
 import { Lab, type LabPlayerOptions } from '../../../testing/lab.ts'

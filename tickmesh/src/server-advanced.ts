@@ -1,2 +1,0 @@
-/** `tickmesh/server/advanced`: the parts from which `serve` is built. */
-export * from '@tickmesh/server/advanced'

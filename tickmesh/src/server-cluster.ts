@@ -1,2 +1,0 @@
-/** `tickmesh/server/cluster`: the parts of a cluster. */
-export * from '@tickmesh/server/cluster'
