@@ -1,5 +1,5 @@
 /** With `--shards`, each shard has a folder of its own in the journal folder. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { ENDED_NAME } from './ended-journal-files.ts'
 import { ASIDE, BESIDE, ENDED_LEVEL, ENDING, LEVEL, SHARD_FOLDER } from './file-names.ts'
@@ -39,17 +39,20 @@ export function gatherJournals(dir: string, shards: number): void {
     .filter((number) => number > shards)
     .map((number) => ({ folder: journalFolder(dir, number), heir: heirOf(number) }))
   if (shards > 0) moves.push({ folder: dir, heir: heirOf(1) })
-  for (const { folder, heir } of moves) {
-    for (const place of [folder, heir]) if (existsSync(place)) reclaimJournals(REAL_DISK, place)
-    for (const name of readdirSync(folder)) {
-      if (name.endsWith(BESIDE)) rmSync(join(folder, name))
-      if (name.endsWith(ENDING)) settleLevel(REAL_DISK, join(folder, name.slice(0, -ENDING.length)))
-      const level = levelOf(name)
-      if (level === undefined) continue
-      const pathsIn = (place: string) => ({ journal: join(place, name), level: join(place, level) })
-      mkdirSync(heir, { recursive: true, mode: 0o700 })
-      moveIfBetter(pathsIn(folder), pathsIn(heir))
-    }
+  for (const { folder, heir } of moves) moveJournals(folder, heir)
+}
+
+/** Moves all journals into another folder. No process may write to either. */
+export function moveJournals(folder: string, heir: string): void {
+  for (const place of [folder, heir]) if (existsSync(place)) reclaimJournals(REAL_DISK, place)
+  for (const name of readdirSync(folder)) {
+    if (name.endsWith(BESIDE)) rmSync(join(folder, name))
+    if (name.endsWith(ENDING)) settleLevel(REAL_DISK, join(folder, name.slice(0, -ENDING.length)))
+    const level = levelOf(name)
+    if (level === undefined) continue
+    const pathsIn = (place: string) => ({ journal: join(place, name), level: join(place, level) })
+    mkdirSync(heir, { recursive: true, mode: 0o700 })
+    moveIfBetter(pathsIn(folder), pathsIn(heir))
   }
 }
 
@@ -71,8 +74,20 @@ function moveIfBetter(from: JournalPaths, to: JournalPaths): void {
 
 /** If the process dies in between, the next start moves the journal to its level. */
 function move(from: JournalPaths, to: JournalPaths): void {
-  if (existsSync(from.level)) renameSync(from.level, to.level)
-  renameSync(from.journal, to.journal)
+  if (existsSync(from.level)) moveFile(from.level, to.level)
+  moveFile(from.journal, to.journal)
+}
+
+function moveFile(from: string, to: string): void {
+  try {
+    renameSync(from, to)
+  } catch (error) {
+    if (!(error instanceof Error && 'code' in error && error.code === 'EXDEV')) throw error
+    // The folders are on two disks. The next start deletes half a copy, because of its ending.
+    copyFileSync(from, to + BESIDE)
+    renameSync(to + BESIDE, to)
+    rmSync(from)
+  }
 }
 
 /** A journal that cannot be read may be the newer one, so it is kept for the operator. */

@@ -5,8 +5,22 @@ import { ownFile } from '@tickmesh/server/internal'
 
 /** Holds the lock until the process ends. Rejects if the folder is read-only or in use. */
 export async function lockJournals(dir: string): Promise<void> {
+  process.once('exit', await lock(dir))
+}
+
+/** Holds the lock only while `work` runs. */
+export async function whileLocked(dir: string, work: () => void): Promise<void> {
+  const release = await lock(dir)
+  try {
+    work()
+  } finally {
+    release()
+  }
+}
+
+async function lock(dir: string): Promise<() => void> {
   const file = join(dir, 'server')
   mkdirSync(dir, { recursive: true, mode: 0o700 })
   appendFileSync(file, '', { mode: 0o600 })
-  process.once('exit', await ownFile(file, (socket) => socket.destroy(), 'another server uses it'))
+  return await ownFile(file, (socket) => socket.destroy(), 'another server uses it')
 }

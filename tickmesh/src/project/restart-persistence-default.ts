@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { pinoLog, type ServeOptions } from '@tickmesh/server'
 import { DEFAULT_JOURNAL_DIR, type InnerOptions } from '@tickmesh/server/internal'
 import { messageOf } from '@tickmesh/shared/internal'
+import { formerJournalDirOf, takeFormerJournals } from './former-journal-folder.ts'
 import { lockJournals } from './journal-lock.ts'
 
 /** Returns the options to add, if any. `isOneMachine`: `cluster` is that of `--shards`, without other machines. */
@@ -33,9 +34,13 @@ export async function withKeptMatches(given: ServeOptions): Promise<InnerOptions
   const options = { ...given, ...kept }
   // A single server locks its folder itself.
   if (kept === undefined || options.cluster === undefined) return options
-  const problem = await claimFolder(options.matchesDir)
-  if (problem === undefined) return options
-  const { logLevel, log = pinoLog(logLevel === undefined ? {} : { level: logLevel }) } = given
+  const { logLevel, log = (line) => pinoLog(logLevel === undefined ? {} : { level: logLevel })(line) } = given
+  const [dir, former] = [options.matchesDir, formerJournalDirOf(given)]
+  const problem = await claimFolder(dir)
+  if (problem === undefined) {
+    if (dir !== undefined && former !== undefined) await takeFormerJournals(former, dir, log)
+    return options
+  }
   const message = `this shard keeps no matches on disk, so they end if all shards stop at once: ${problem}. Give each shard a writable --data-dir of its own, or add --no-keep-matches.`
   log({ level: 'warn', event: 'journal-failed', message })
   return { ...given, keepMatches: false }

@@ -88,6 +88,8 @@ export interface MachineSettings {
   readonly hasTls: boolean
   readonly logLevel: LogLevel | undefined
   readonly journalDir: string | undefined
+  /** See former-journal-folder.ts. */
+  readonly formerJournalDir?: string | undefined
   /** With `--share`, the supervisor sends the page. */
   readonly page: PageOptions
   /** Whether the shards belong to a cluster of several machines. */

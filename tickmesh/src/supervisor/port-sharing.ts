@@ -10,6 +10,7 @@ import {
   type SharedPort,
 } from '@tickmesh/server/internal'
 import type { ProcessRpc } from '../processes/process-rpc.ts'
+import { formerJournalDirOf } from '../project/former-journal-folder.ts'
 import { startOptions } from '../project/load-built-game.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { keepByDefault } from '../project/restart-persistence-default.ts'
@@ -24,7 +25,10 @@ const ANSWER_MS = 10_000
 /** Options that only a cluster of several machines has, with their flags. */
 const FOR_MACHINES = { found: 'found', advertise: 'advertise', name: 'name', port: 'cluster-port' }
 
-type SharingOptions = ServeOptions & { readonly shardUrl: URL | undefined }
+type SharingOptions = ServeOptions & {
+  readonly shardUrl: URL | undefined
+  readonly formerJournalDir?: string | undefined
+}
 
 /** Reads flags and variables. Throws for settings that cannot work with `--shards`. */
 export function sharingOptions(own: ServeOptions, given: readonly string[], variables: Variables): SharingOptions {
@@ -59,8 +63,8 @@ export async function withSharedJournals(
   const dir = kept.keepMatches === true ? journalDirOf(kept) : undefined
   if (dir === undefined) return given
   if (!(await supervisor.ask('lockJournals', dir, ANSWER_MS))) return { ...given, keepMatches: false }
-  const { cluster } = kept
-  if (cluster === undefined || !isOneMachine) return kept
+  if (!isOneMachine) return { ...kept, formerJournalDir: formerJournalDirOf(given) }
+  const { cluster = { cluster: CLUSTER } } = kept
   return { ...kept, cluster: { ...cluster, standby: { ...cluster.standby, holders: cluster.standby?.holders ?? 0 } } }
 }
 
@@ -75,7 +79,7 @@ function asShard(own: ServeOptions): ServeOptions {
 
 /** Has the supervisor open its port, and returns the options for `serve`. `own` gets this shard's metrics. */
 export async function sharePort(
-  { shardUrl, ...options }: SharingOptions,
+  { shardUrl, formerJournalDir, ...options }: SharingOptions,
   ownPage: PageOptions,
   { number, sharing }: ShardRole,
   supervisor: ProcessRpc<SupervisorCalls>,
@@ -109,7 +113,7 @@ export async function sharePort(
     shards: sharing?.shards,
     port: await supervisor.ask(
       'setUp',
-      { port, host, hasTls, logLevel, journalDir, page, hasOtherMachines },
+      { port, host, hasTls, logLevel, journalDir, formerJournalDir, page, hasOtherMachines },
       ANSWER_MS,
     ),
     hasOtherMachines,

@@ -1,6 +1,7 @@
 /** The shards of `tickmesh start --shards` as one server: one port, one log, one state of health, one set of metrics. */
 import { type Log, pinoLog } from '@tickmesh/server'
 import { gatherJournals } from '@tickmesh/server/internal'
+import { takeFormerJournals } from '../project/former-journal-folder.ts'
 import { lockJournals } from '../project/journal-lock.ts'
 import { ProjectError } from '../project/project-error.ts'
 import type { BuiltPage } from '../share/share-by-tunnel.ts'
@@ -127,12 +128,14 @@ export class ShardedServer {
   }
 
   async #begin(settings: MachineSettings): Promise<number> {
-    const { logLevel, journalDir } = settings
+    const { logLevel, journalDir, formerJournalDir } = settings
     if (logLevel !== undefined) this.log = pinoLog({ level: logLevel })
     const port = await this.#gateway.open(settings, ({ message }) =>
       this.log({ level: 'error', event: 'accept-failed', message: `a connection was not accepted: ${message}` }),
     )
-    if (journalDir !== undefined) gatherJournals(journalDir, this.#options.shards)
+    if (journalDir === undefined) return port
+    if (formerJournalDir !== undefined) await takeFormerJournals(formerJournalDir, journalDir, this.log)
+    gatherJournals(journalDir, this.#options.shards)
     return port
   }
 

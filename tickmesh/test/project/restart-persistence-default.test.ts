@@ -1,65 +1,52 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { defineGame } from 'tickmesh'
 import { expect, it, onTestFinished } from 'vitest'
-import { gameModule } from '../../src/project/game-module.ts'
+import { formerJournalDirOf, takeFormerJournals } from '../../src/project/former-journal-folder.ts'
+import { lockJournals } from '../../src/project/journal-lock.ts'
 import { keepByDefault, withKeptMatches } from '../../src/project/restart-persistence-default.ts'
-import { sharingOptions, withEditionDefaults } from '../../src/supervisor/port-sharing.ts'
+import { sharingOptions, withSharedJournals } from '../../src/supervisor/port-sharing.ts'
 
-const of = (edition: number) =>
-  gameModule({ game: defineGame({ id: 'pond', edition, input: {}, entities: {} }), rules: {} }, 'game.ts')
 const ON_DISK = { keepMatches: true, keepsOnDiskOnly: true }
 
 it.each([
   [{}, false, ON_DISK],
   [{ deployment: 'live' }, false, { keepMatches: true, keepsOnDiskOnly: false }],
   [{ cluster: {} }, true, ON_DISK],
-  [{ cluster: {} }, false, undefined],
+  [{ cluster: {} }, false, ON_DISK],
   [{ cluster: { standby: { journalDir: 'matches' } } }, true, undefined],
   [{ keepMatches: false }, false, undefined],
   [{ keepMatches: true }, false, undefined],
   [{ agones: true }, false, undefined],
   [{ database: 'memory' }, false, undefined],
-])('in edition 3, a start with %j (--shards: %s) gets %j', (options, isOneMachine, added) => {
-  expect(keepByDefault(of(3), options as never, isOneMachine)).toEqual(added)
+])('a start with %j (--shards: %s) gets %j', (options, isOneMachine, added) => {
+  expect(keepByDefault(options as never, isOneMachine)).toEqual(added)
 })
 
 it.each([
-  [3, [], true, [true, 0]],
-  [3, ['--keep-matches'], true, [true, 0]],
-  [3, ['--standby=1'], true, [true, 1]],
-  [3, ['--no-keep-matches'], true, [false, undefined]],
-  [3, [], false, [false, undefined]],
-  [3, ['--keep-matches'], false, [false, undefined]],
-  [2, ['--keep-matches'], true, [true, undefined]],
-  [4, ['--join=127.0.0.1'], true, [undefined, undefined]],
-  [5, ['--join=127.0.0.1'], true, [true, undefined]],
-  [5, ['--join=127.0.0.1'], false, [false, undefined]],
-])(
-  'in edition %i, shards with %j (folder usable: %s) have keepMatches and holders %j',
-  async (edition, flags, isUsable, expected) => {
-    const options = await withEditionDefaults(sharingOptions({}, flags, {}), of(edition), {
-      ask: async () => isUsable,
-    } as never)
-    expect([options.keepMatches, options.cluster?.standby?.holders]).toEqual(expected)
-  },
-)
-
-it('a server with a game of an earlier edition keeps no matches by default', () => {
-  for (const module of [of(1), of(2), { ...of(3), games: [of(2)] }]) expect(keepByDefault(module, {})).toBeUndefined()
+  [[], true, [true, 0]],
+  [['--keep-matches'], true, [true, 0]],
+  [['--standby=1'], true, [true, 1]],
+  [['--no-keep-matches'], true, [false, undefined]],
+  [[], false, [false, undefined]],
+  [['--keep-matches'], false, [false, undefined]],
+  [['--join=127.0.0.1'], true, [true, undefined]],
+  [['--join=127.0.0.1'], false, [false, undefined]],
+])('shards with %j (folder usable: %s) have keepMatches and holders %j', async (flags, isUsable, expected) => {
+  const options = await withSharedJournals(sharingOptions({}, flags, {}), {
+    ask: async () => isUsable,
+  } as never)
+  expect([options.keepMatches, options.cluster?.standby?.holders]).toEqual(expected)
 })
 
 it.each([
-  [4, {}, undefined],
-  [5, {}, { ...ON_DISK, matchesDir: join('a', 'journals') }],
-  [5, { matchesDir: 'mine' }, { ...ON_DISK, matchesDir: 'mine' }],
-  [5, { keepMatches: true }, { matchesDir: join('a', 'journals') }],
-  [4, { keepMatches: true }, undefined],
-  [5, { keepMatches: false }, undefined],
-  [5, { agones: true }, undefined],
-])('in edition %i, a shard with a data folder and %j gets %j', (edition, options, added) => {
-  expect(keepByDefault(of(edition), { cluster: { cluster: 'c', dataDir: 'a' }, ...options })).toEqual(added)
+  [{}, { ...ON_DISK, matchesDir: join('a', 'journals') }],
+  [{ matchesDir: 'mine' }, { ...ON_DISK, matchesDir: 'mine' }],
+  [{ keepMatches: true }, { matchesDir: join('a', 'journals') }],
+  [{ keepMatches: false }, undefined],
+  [{ agones: true }, undefined],
+])('a shard with a data folder and %j gets %j', (options, added) => {
+  expect(keepByDefault({ cluster: { cluster: 'c', dataDir: 'a' }, ...options })).toEqual(added)
 })
 
 it('a shard whose folder is in use, unusable or not named warns, and keeps no matches', {
@@ -71,9 +58,44 @@ it('a shard whose folder is in use, unusable or not named warns, and keeps no ma
   const outcomes = []
   for (const name of ['a', 'b', 'a', 'file', undefined]) {
     const cluster = { cluster: 'c', ...(name && { dataDir: join(folder, name) }) }
-    const { keepMatches } = await withKeptMatches(of(5), { cluster, log: ({ message }) => outcomes.push(message) })
+    const { keepMatches } = await withKeptMatches({ cluster, log: ({ message }) => outcomes.push(message) })
     if (keepMatches) outcomes.push('kept')
   }
   const warnings = ['another server uses it', 'cannot use', 'no data folder']
   expect(outcomes).toEqual(['kept', 'kept', ...warnings.map((text) => expect.stringContaining(text))])
+})
+
+it.each([
+  [{ keepMatches: true }, 'data/journals'],
+  [{}, undefined],
+  [{ keepMatches: true, matchesDir: 'mine' }, undefined],
+  [{ keepMatches: true, cluster: { dataDir: 'a', standby: { journalDir: 'mine' } } }, undefined],
+])('with %j, a shard with a data folder looks for journals of 0.8.0 in %s', (options, dir) => {
+  expect(formerJournalDirOf({ cluster: { dataDir: 'a' }, ...options } as never)).toBe(dir)
+})
+
+function formerFolder() {
+  const folder = mkdtempSync(join(tmpdir(), 'tickmesh-former-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const [former, dir] = [join(folder, 'former'), join(folder, 'own')]
+  const files = ['den.journal', 'den.level', 'pit.1-2-3.ended', join('shard-2', 'cave.journal')]
+  mkdirSync(join(former, 'shard-2'), { recursive: true })
+  for (const name of files) writeFileSync(join(former, name), '')
+  const warnings = []
+  const take = () => takeFormerJournals(former, dir, ({ message }) => warnings.push(message))
+  const filesIn = (place) => files.filter((name) => readdirSync(place, { recursive: true }).includes(name))
+  return { former, dir, files, warnings, take, filesIn }
+}
+
+it('the journals of the former folder move into the data folder, each to its shard', async () => {
+  const { former, dir, files, warnings, take, filesIn } = formerFolder()
+  await take()
+  expect([filesIn(former), filesIn(dir), warnings]).toEqual([[], files, []])
+})
+
+it('a server that runs in the former folder keeps its journals', { tags: ['long'] }, async () => {
+  const { former, files, warnings, take, filesIn } = formerFolder()
+  await lockJournals(former)
+  await take()
+  expect([filesIn(former), warnings]).toEqual([files, [expect.stringContaining('another server uses it')]])
 })
