@@ -1,10 +1,9 @@
 /** The handler of an effect's answer runs exactly once within a match. In virtual time. */
 import { defineGame } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { CrashReplay } from '../../server/src/dev/crash-replay.ts'
 import { packCrash, unpackCrash } from '../../server/src/journal/crash-file.ts'
-import { GameCoverage } from '../../tickmesh/src/testing/game-coverage.ts'
 import { ResumeRig, WAYS, yardGame } from '../resume/resume-rig.ts'
 import { shopRig } from './shop-rig.ts'
 
@@ -157,7 +156,7 @@ describe('in a cluster', () => {
 })
 
 describe('without a database', () => {
-  const game = defineGame({ id: 'plain', edition: 5, tickRate: 10, input: {}, entities: {} })
+  const game = defineGame({ id: 'plain', tickRate: 10, input: {}, entities: {} })
 
   it('an answer wakes an idle room, and has its player until that has left', async () => {
     const [waiting, heard] = [[], []]
@@ -177,40 +176,5 @@ describe('without a database', () => {
       [2, undefined],
     ])
     await match.until(() => match.room.stats.isResting)
-  })
-
-  it('up to edition 4, rules may have an `answers` of their own', async () => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
-    const quiz = defineGame({ id: 'quiz', edition: 4, tickRate: 10, input: {}, entities: {} })
-    const called = []
-    const answers = { right: ['yes'], check: () => called.push('check'), post: () => called.push('own') }
-    for (const own of [answers, { post: async () => called.push('async') }, 0]) {
-      const { rules } = new GameCoverage(quiz, { effects: { post: () => void called.push('post') }, answers: own })
-      expect(rules.answers).toBe(own)
-      const match = testMatch(quiz, rules)
-      await match.join()
-      match.room.effect('post', null, { key: 'score' })
-      await match.run(300)
-    }
-    expect([called, warn.mock.calls.join()]).toEqual([Array(3).fill('post'), expect.stringContaining('answers.post')])
-    warn.mockRestore()
-  })
-
-  it('misuse gets an error, and queues nothing', async () => {
-    const calls = []
-    const effects = { ask: () => void calls.push('ask') }
-    expect(() => testMatch(game, { effects, answers: { aks() {} } })).toThrow('rules.answers.aks has no effect')
-    expect(() => testMatch(game, { effects, answers: { async ask() {} } })).toThrow('rules.answers.ask is async')
-    // Rules may have had data of this name.
-    testMatch(game, { answers: ['yes', 'no'] })
-    const match = testMatch(game, { effects, answers: { ask() {} } })
-    await match.join()
-    await match.join({ room: 'other' })
-    const stranger = match.roomOf(game, 'other').players.get(1)
-    expect(() => match.room.effect('ask', 1, { key: 'k' })).toThrow('cannot have a key')
-    for (const player of [stranger, 1, null, { ...match.room.players.get(1) }])
-      expect(() => match.room.effect('ask', 1, { player })).toThrow('no player of this room')
-    await match.run(300)
-    expect(calls).toEqual([])
   })
 })

@@ -7,7 +7,7 @@ const LONG = { tags: ['long'] }
 const SOLD = { swords: 4, gold: 10 }
 
 /** The fault is `hung`, `full` or `read-only`. A hung disk finishes its renames when it heals. */
-async function onBadDisk(edition, fault) {
+async function onBadDisk(fault) {
   const disk = { fault: undefined, hung: [], opened: 0 }
   const wrapDisk = (calls) => ({
     ...calls,
@@ -20,7 +20,7 @@ async function onBadDisk(edition, fault) {
       return calls.rename(...given)
     },
   })
-  const market = await marketRig({ edition, wrapDisk })
+  const market = await marketRig({ wrapDisk })
   const { rig, first, ann } = market
   rig.beforeWrite = (_server, what) => {
     if (disk.fault === 'read-only' || (disk.fault === 'full' && what.startsWith('write'))) throw new Error(disk.fault)
@@ -44,13 +44,12 @@ async function onBadDisk(edition, fault) {
 const [reconnects, joins] = [rotating(2), rotating(2)]
 
 describe.each([
-  ['hung', 2, 'journal-slow'],
-  ['hung', 4, 'journal-slow'],
-  ['full', 4, 'journal-failed'],
-  ['read-only', 3, 'journal-failed'],
-])('on a %s disk in edition %i', (fault, edition, event) => {
+  ['hung', 'journal-slow'],
+  ['full', 'journal-failed'],
+  ['read-only', 'journal-failed'],
+])('on a %s disk', (fault, event) => {
   it('answers and effects wait, while movement continues', async () => {
-    const { rig, first, ann, answers, booked, heal } = await onBadDisk(edition, fault)
+    const { rig, first, ann, answers, booked, heal } = await onBadDisk(fault)
     const before = ann.client.stats.frames
     await rig.run(1_000)
     expect(ann.client.stats.frames).toBeGreaterThan(before)
@@ -62,7 +61,7 @@ describe.each([
   })
 
   it.each(['kill', 'stop'])('a %s loses neither the match nor the waiting sale', LONG, async (how) => {
-    const { rig, first, start, ann, answers, booked, heal } = await onBadDisk(edition, fault)
+    const { rig, first, start, ann, answers, booked, heal } = await onBadDisk(fault)
     await first[how](3_000)
     heal()
     start()
@@ -71,7 +70,7 @@ describe.each([
   })
 
   it('a minute disconnects no player, and leaves no backlog', LONG, async () => {
-    const { rig, first, ann, disk, answers, heal } = await onBadDisk(edition, fault)
+    const { rig, first, ann, disk, answers, heal } = await onBadDisk(fault)
     await rig.run(60_000)
     disk.opened = 0
     heal()
@@ -81,7 +80,7 @@ describe.each([
   })
 
   it('a player who reconnects meanwhile keeps the seat', { ...LONG, meta: reconnects }, async () => {
-    const { rig, first, ann, answers, heal } = await onBadDisk(edition, fault)
+    const { rig, first, ann, answers, heal } = await onBadDisk(fault)
     first.links[0].close({ code: 'CONNECTION_LOST', message: '' })
     await rig.run(45_000)
     heal()
@@ -90,7 +89,7 @@ describe.each([
   })
 
   it('a join waits, and one that times out leaves no seat taken', { ...LONG, meta: joins }, async () => {
-    const { rig, first, enter, heal } = await onBadDisk(edition, fault)
+    const { rig, first, enter, heal } = await onBadDisk(fault)
     await expect(enter('bob')).rejects.toMatchObject({ code: 'TIMED_OUT' })
     rig.time.at(rig.time.now() + 2_000, heal)
     await enter('eve')
@@ -99,18 +98,8 @@ describe.each([
   })
 })
 
-it('on a full disk, edition 3 answers without its journal, and the match never jumps back', async () => {
-  const { rig, first, start, ann, answers, heal } = await onBadDisk(3, 'full')
-  expect(answers).toEqual([SOLD])
-  first.kill()
-  heal()
-  start()
-  await rig.run(5_000, () => ann.closed)
-  expect(ann.closed).toBe('RESUME_REFUSED')
-})
-
 it('the payouts of an ended match outlast a disk that is full for eleven minutes', LONG, async () => {
-  const { rig, ann, booked, heal } = await onBadDisk(4, 'full')
+  const { rig, ann, booked, heal } = await onBadDisk('full')
   ann.client.send('win', {})
   await rig.run(660_000)
   expect(booked()).toEqual([])
@@ -120,7 +109,7 @@ it('the payouts of an ended match outlast a disk that is full for eleven minutes
 })
 
 it('no room opens while 256 ended ones wait for the disk', LONG, async () => {
-  const { rig, first, heal } = await onBadDisk(4, 'hung')
+  const { rig, first, heal } = await onBadDisk('hung')
   const { runner } = first.host
   const rooms = Array.from({ length: 256 }, (_, at) => runner.openRoom(`pit-${at}`))
   await rig.run(3_000, () => rooms.every(({ match }) => match.tick > 0))
@@ -133,7 +122,7 @@ it('no room opens while 256 ended ones wait for the disk', LONG, async () => {
 
 describe.each(['hung', 'full'])('a stop on a %s disk', (fault) => {
   it('stores the match if the disk recovers in time', async () => {
-    const { rig, first, start, ann, heal } = await onBadDisk(3, fault)
+    const { rig, first, start, ann, heal } = await onBadDisk(fault)
     rig.time.at(rig.time.now() + 8_000, heal)
     expect(await rig.finish(first.keeper.stop(10_000))).toBe(true)
     first.kill()
@@ -142,7 +131,7 @@ describe.each(['hung', 'full'])('a stop on a %s disk', (fault) => {
   })
 
   it('fails when its time is over', async () => {
-    const { rig, first } = await onBadDisk(3, fault)
+    const { rig, first } = await onBadDisk(fault)
     const fromMs = rig.time.now()
     expect(await rig.finish(first.keeper.stop(5_000))).toBe(false)
     expect(rig.time.now() - fromMs).toBeCloseTo(5_000, -2)

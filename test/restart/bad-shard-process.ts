@@ -4,7 +4,6 @@ import { serve } from 'tickmesh/server'
 
 export const game = defineGame({
   id: 'faults',
-  edition: 5,
   tickRate: 10,
   snapshotRate: 10,
   input: {},

@@ -6,10 +6,10 @@ import { CrashCountFile, parseServerFile } from '../../server/src/journal/crash-
 import { goldRig } from './gold-rig.ts'
 
 /** A host that restarts the process. The effect `poison` exits it, and so does a tick while `bugs.exits` is set. */
-function crashing(edition = 4) {
+function crashing() {
   const servers = []
   const exit = () => servers.at(-1).exit()
-  const gold = goldRig({ edition })
+  const gold = goldRig()
   const { rig, rules, bugs } = gold
   Object.assign(rules, { effects: { ...rules.effects, poison: exit }, onTick: () => bugs.exits && exit() })
   servers.push(gold.start())
@@ -37,17 +37,14 @@ it('a later match in the same room is not blamed for the crash of an earlier one
   expect([crashes(), calls.filter((name) => name === 'onLeave').length, banked()]).toEqual([2, 2, 200])
 })
 
-it.each([3, 4])(
-  'an effect that exits the process is parked, and its match plays on, in edition %i',
-  async (edition) => {
-    const { run, enter, room, parked, banked, crashes } = crashing(edition)
-    const ann = await enter('ann')
-    room().effect('poison')
-    await run(3_000)
-    await ann.ask('sell')
-    expect([crashes(), parked(), banked(), await ann.ask('look')]).toEqual([1, 1, 10, { gold: 90 }])
-  },
-)
+it('an effect that exits the process is parked, and its match plays on', async () => {
+  const { run, enter, room, parked, banked, crashes } = crashing()
+  const ann = await enter('ann')
+  room().effect('poison')
+  await run(3_000)
+  await ann.ask('sell')
+  expect([crashes(), parked(), banked(), await ann.ask('look')]).toEqual([1, 1, 10, { gold: 90 }])
+})
 
 it('two such effects of an ended match do not take turns, and it is saved and paid', { tags: ['long'] }, async () => {
   const { run, enter, room, rules, bagOf, banked, crashes } = crashing()
@@ -67,7 +64,7 @@ it('a match that keeps queueing such effects ends with its saves', { tags: ['lon
   expect([crashes(), ann.client.open, await bagOf('ann')]).toEqual([3, false, 99])
 })
 
-it.each(['c', undefined])('the note on disk is readable both ways with 0.7.0, with the code %s', (code) => {
+it.each(['c', undefined])('a note that 0.7.0 has left on disk still blames its room, with the code %s', (code) => {
   const third = code ? '=c 5' : ''
   const dir = mkdtempSync(`${tmpdir()}/tickmesh-note-`)
   const open = () => {

@@ -3,7 +3,6 @@ import { defineGame, int } from 'tickmesh'
 import { playLocally } from 'tickmesh/local'
 import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it, vi } from 'vitest'
-import { unpackNotes } from '../../server/src/room/backup/state-change-codec.ts'
 import { customer, shopRig } from './shop-rig.ts'
 
 const LONG = { tags: ['long'] }
@@ -116,24 +115,20 @@ it('a handler that throws changes no character, and runs again only after a retr
   expect([await later(shop, 'cave'), bank.calls.length, mails.length]).toEqual([BOUGHT, 1, 1])
 })
 
-it('Tickmesh 0.7.0, which would save the price without its effect, knows no save of such a copy', async () => {
+it('a purchase that no save has is completed after a crash', async () => {
   let isCut = true
   const line = (store) => ({
     ask: (name, given, done) =>
       isCut && name === 'save' ? done({ ok: false, problem: 'away' }) : store.ask(name, given, done),
   })
   const { rig, first, start, ann, bank } = await shopRig({ line })
-  /** That release reads no `knownWithOutbox`. The database refuses a save that knows none. */
-  const knownToOlder = ({ host }) =>
-    unpackNotes(host.runner.roomNamed('den').backup.keyframe().session).findLast(([kind]) => kind === 'run')[2]
   await ann.ask('sell')
-  expect(knownToOlder(first)).toEqual([])
   first.kill()
   isCut = false
   bank.decide('paid')
-  const next = start()
+  start()
   await rig.run(2_500)
-  expect([await ann.ask('look'), knownToOlder(next).length]).toEqual([BOUGHT, 1])
+  expect(await ann.ask('look')).toEqual(BOUGHT)
 })
 
 it('a room that loses her character after an unsaved handler reverts, because her next room runs it again', async () => {
@@ -161,7 +156,7 @@ it('a room that loses her character after an unsaved handler reverts, because he
 
 describe('without a real database', () => {
   const entities = { purse: { fields: { gold: int(0, 99), swords: int(0, 99) } } }
-  const gameOf = (id) => defineGame({ id, edition: 5, tickRate: 10, input: {}, entities })
+  const gameOf = (id) => defineGame({ id, tickRate: 10, input: {}, entities })
   const [game, cave] = [gameOf('shop'), gameOf('cave')]
   const never = () => new Promise(() => {})
   const grant = (room, { player }) => void room.world.purse.ownedBy(player.seat).swords++

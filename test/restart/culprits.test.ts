@@ -1,4 +1,4 @@
-/** In edition 5, the retry after a throw leaves out what has thrown. In virtual time. */
+/** The retry after a throw leaves out what has thrown. In virtual time. */
 import { joinOver } from '@tickmesh/client'
 import { button, defineCharacter, defineGame, entityRef, int, press } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
@@ -14,7 +14,7 @@ const mistake = () => {
 }
 
 /** A hero pays in its step for what a command delivers. Clients predict the payment, and do not throw. */
-function shopGame(edition, bugs) {
+function shopGame(bugs) {
   const hero = {
     fields: { gold: int(0, 99), items: int(0, 99), age: int(0, 9_999) },
     step(one, { buy, dig }, ctx) {
@@ -33,18 +33,18 @@ function shopGame(edition, bugs) {
     },
   }
   return defineGame({
-    ...{ id: 'shop', edition, tickRate: 10, entities: { hero, monster } },
+    ...{ id: 'shop', tickRate: 10, entities: { hero, monster } },
     input: { buy: press({ item: int(0, 9) }), dig: button() },
     commands: { deliver: { to: entityRef(), item: int(0, 9) } },
     step: () => bugs.gameStep?.(),
   })
 }
 
-async function shop({ edition = 5, lasting = false, isDeployed = false, character, ...options } = {}) {
+async function shop({ lasting = false, isDeployed = false, character, ...options } = {}) {
   const rig = hostsRig({ census: new NoCoins(1) })
   const bugs = {}
   const rung = []
-  const game = shopGame(edition, bugs)
+  const game = shopGame(bugs)
   const rules = {
     lasting,
     character,
@@ -354,16 +354,12 @@ describe('code of the whole room', () => {
   })
 })
 
-it.each([{ edition: 4 }, { development: true }, { isEdited: true }])(
-  'nothing is dropped with %o',
-  LONG,
-  async (setting) => {
-    const { rig, room, drops, throws } = await shop(setting)
-    room().schedule('ring', 500, { bell: 'broken' })
-    await rig.run(5_000)
-    expect([drops(), throws()]).toEqual([[], setting.isEdited ? 1 : 3])
-  },
-)
+it.each([{ development: true }, { isEdited: true }])('nothing is dropped with %o', LONG, async (setting) => {
+  const { rig, room, drops, throws } = await shop(setting)
+  room().schedule('ring', 500, { bell: 'broken' })
+  await rig.run(5_000)
+  expect([drops(), throws()]).toEqual([[], setting.isEdited ? 1 : 3])
+})
 
 describe('after a deploy', () => {
   async function throwInRooms(setting, ids) {

@@ -8,13 +8,11 @@ import { notReady } from '../../server/src/operations/health-route.ts'
 import { clusterMetricsOf } from '../../server/src/shard/cluster-metrics.ts'
 import { RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'
 
-const gameOf = (edition) =>
-  defineGame({ id: 'rollout', edition, tickRate: 5, snapshotRate: 5, input: {}, entities: {} })
+const game = defineGame({ id: 'rollout', tickRate: 5, snapshotRate: 5, input: {}, entities: {} })
 const FAILING = 'the release is failing: 2 of 2 rooms have kept failing since the deploy'
 
 /** The first shards have suspended `rooms`. */
-function cluster(codes, failing, rooms = ['a', 'b'], { edition = 5, rules = {} } = {}) {
-  const game = gameOf(edition)
+function cluster(codes, failing, rooms = ['a', 'b'], { rules = {} } = {}) {
   const rig = new RestartRig(
     0,
     codes.map((code) => ({ game, rules, code })),
@@ -40,12 +38,6 @@ it('a failing shard is not ready while the former release runs, unless it answer
   const { readiness } = cluster(['new', 'old', 'old'], 1)
   expect(readiness()).toEqual([FAILING, 'ready', 'ready'])
   expect(readiness({ trouble: () => '' })).toEqual(['ready', 'ready', 'ready'])
-})
-
-it('a failing shard of edition 4 stays ready, and gets rooms', () => {
-  const { rig, readiness } = cluster(['new', 'old', 'old'], 1, undefined, { edition: 4 })
-  expect(readiness()).toEqual(['ready', 'ready', 'ready'])
-  expect(rig.shards[0].server.host.runner.load).toBeLessThan(0.5)
 })
 
 it('a new shard to which no match has come is not ready if its onCreate throws', () => {
@@ -79,7 +71,6 @@ it('the verdict outlasts the holds only during a rollout, and ends once most roo
   const release = new ReleaseHealth(
     () => now.healthy,
     () => now.ms,
-    true,
   )
   release.isRollingOut = () => now.isRollingOut
   const failsAfter = (changes) => Object.assign(now, changes) && release.failure !== undefined

@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest'
 import { goldRig } from './gold-rig.ts'
 
 /** Ann sells twice for 10 gold. The journal of the first server, whose disk is full afterwards, has only the first sale. */
-async function withOlderJournal(edition, between) {
-  const gold = goldRig({ edition, host: { sharesDatabase: true, hasVolume: false } })
+async function withOlderJournal(between) {
+  const gold = goldRig({ host: { sharesDatabase: true, hasVolume: false } })
   const { rig, start, enter } = gold
   const first = start()
   const ann = await enter('ann')
@@ -35,7 +35,7 @@ describe.each(['another volume', 'a stop on the full disk'])('after %s', (betwee
   it.each(['recovers', 'is killed', 'stops', 'is replaced'])(
     'no sale is lost or doubled if the server %s',
     async (end) => {
-      const { rig, start, first, ann, disk, banked } = await withOlderJournal(4, between)
+      const { rig, start, first, ann, disk, banked } = await withOlderJournal(between)
       const full = start({ volumeOf: first })
       await rig.run(8_000)
       if (end === 'stops') await full.stop()
@@ -45,22 +45,10 @@ describe.each(['another volume', 'a stop on the full disk'])('after %s', (betwee
       expect([await ann.ask('look'), banked(), count(rig, 'run-lost')]).toEqual([{ gold: 80 }, 20, 0])
     },
   )
-
-  it('edition 3 plays on without its journal, and never goes back to the older one', async () => {
-    const { rig, start, first, ann, disk } = await withOlderJournal(3, between)
-    const full = start({ volumeOf: first })
-    await rig.run(8_000, () => full.host.runner.rooms.size > 0)
-    expect(full.files.has('den')).toBe(false)
-    expect(await ann.ask('look')).toEqual({ gold: 80 })
-    full.kill()
-    disk.isFull = false
-    start({ volumeOf: first })
-    await expect(ann.ask('look')).rejects.toMatchObject({ code: 'RESUME_REFUSED' })
-  })
 })
 
 it('many clients make the server ask the database only once a second', async () => {
-  const { rig, start, first, game } = await withOlderJournal(4, 'another volume')
+  const { rig, start, first, game } = await withOlderJournal('another volume')
   start({ volumeOf: first })
   for (let at = 0; at < 30; at++) {
     void rig.enter(`guest-${at}`, 'den', game).catch(() => {})
@@ -69,34 +57,30 @@ it('many clients make the server ask the database only once a second', async () 
   expect(count(rig, 'handover-failed')).toBe(3)
 })
 
-it.each([3, 4])(
-  'in edition %i, a version that refuses the match does not resume the older journal',
-  async (edition) => {
-    const { rig, start, enter, definition, toServer, rules } = goldRig({
-      edition,
-      host: { sharesDatabase: true, hasVolume: false },
-    })
-    const entities = { clock: { fields: {} }, miner: { fields: { gold: int(0, 999) } } }
-    const [old, next] = ['old', 'next'].map((build) => ({
-      game: defineGame({ ...definition, build, entities, messages: { toServer } }),
-      rules: { ...rules, upgrade: build === 'next' },
-    }))
-    const first = start(old)
-    await enter('ann', 'den', old.game)
-    await first.stop()
-    const second = start(next)
-    await rig.finish(second.keeper.resumeStored())
-    await rig.run(6_000)
-    await second.stop()
-    let isFull = true
-    rig.beforeWrite = (_server, what) => {
-      if (isFull && what.startsWith('write')) throw new Error('full')
-    }
-    const rollback = start({ ...old, volumeOf: first })
-    void rollback.keeper.resumeStored().catch(() => {})
-    await rig.run(3_000)
-    isFull = false
-    await rig.finish(rollback.keeper.resumeStored())
-    expect([count(rig, 'match-not-resumed'), rollback.host.runner.rooms.size]).toEqual([1, 0])
-  },
-)
+it('a version that refuses the match does not resume the older journal', async () => {
+  const { rig, start, enter, definition, toServer, rules } = goldRig({
+    host: { sharesDatabase: true, hasVolume: false },
+  })
+  const entities = { clock: { fields: {} }, miner: { fields: { gold: int(0, 999) } } }
+  const [old, next] = ['old', 'next'].map((build) => ({
+    game: defineGame({ ...definition, build, entities, messages: { toServer } }),
+    rules: { ...rules, upgrade: build === 'next' },
+  }))
+  const first = start(old)
+  await enter('ann', 'den', old.game)
+  await first.stop()
+  const second = start(next)
+  await rig.finish(second.keeper.resumeStored())
+  await rig.run(6_000)
+  await second.stop()
+  let isFull = true
+  rig.beforeWrite = (_server, what) => {
+    if (isFull && what.startsWith('write')) throw new Error('full')
+  }
+  const rollback = start({ ...old, volumeOf: first })
+  void rollback.keeper.resumeStored().catch(() => {})
+  await rig.run(3_000)
+  isFull = false
+  await rig.finish(rollback.keeper.resumeStored())
+  expect([count(rig, 'match-not-resumed'), rollback.host.runner.rooms.size]).toEqual([1, 0])
+})

@@ -10,8 +10,8 @@ const MB = 2 ** 20
 const isLinux = process.platform === 'linux'
 
 /** Only 40 MB are free, so only the first room gets in. */
-async function fullServer(edition: 3 | 4, options: object = {}) {
-  const game = defineGame({ id: 'full', edition, input: {}, entities: {} })
+async function fullServer(options: object = {}) {
+  const game = defineGame({ id: 'full', input: {}, entities: {} })
   const limit = vi.spyOn(process, 'constrainedMemory').mockReturnValue(512 * MB)
   const free = vi.spyOn(process, 'availableMemory').mockReturnValue(40 * MB)
   const matchesDir = mkdtempSync(`${tmpdir()}/tickmesh-full-`)
@@ -33,7 +33,7 @@ async function fullServer(edition: 3 | 4, options: object = {}) {
 }
 
 it.runIf(isLinux)('the lobby, health check and metrics tell of full memory', async () => {
-  const { game, server, free, enter, get } = await fullServer(4)
+  const { game, server, free, enter, get } = await fullServer()
   const hall = await lobby(game, server.url)
   onTestFinished(() => hall.close())
   await expect(hall.create()).rejects.toThrow('no memory for another room')
@@ -49,11 +49,10 @@ it.runIf(isLinux)('the lobby, health check and metrics tell of full memory', asy
 })
 
 it.runIf(isLinux).each([
-  [3, {}, 'second'],
-  [3, { maxMemoryShare: 0.85 }, 'TOO_MANY_CONNECTIONS'],
-  [4, { maxMemoryShare: 1 }, 'second'],
-] as const)('edition %i with %j answers a new room with %s', { tags: ['long'] }, async (edition, options, answer) => {
-  const { server, enter } = await fullServer(edition, options)
+  [{}, 'TOO_MANY_CONNECTIONS'],
+  [{ maxMemoryShare: 1 }, 'second'],
+] as const)('a server with %j answers a new room with %s', { tags: ['long'] }, async (options, answer) => {
+  const { server, enter } = await fullServer(options)
   expect(server.limitsMemory).toBe(answer !== 'second')
   expect(await enter('second').catch(({ code }) => code)).toBe(answer)
 })

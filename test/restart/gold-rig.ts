@@ -12,7 +12,7 @@ export const KINDS = {
 const bag = defineCharacter({ initial: { gold: 100 } })
 const gold = int(0, 999)
 
-export function goldRig({ host = {}, edition = 4, rules: more = {} } = {}) {
+export function goldRig({ host = {}, rules: more = {} } = {}) {
   const rig = hostsRig({ census: new NoCoins(1), ...host })
   const bugs = { onTick: false, drift: 1, bankIsDown: false }
   const calls = []
@@ -22,7 +22,7 @@ export function goldRig({ host = {}, edition = 4, rules: more = {} } = {}) {
     step: (one) => void Object.assign(one, { time: (one.time + bugs.drift) % 1_000 }),
   }
   const toServer = { sell: request({}), pay: request({}), stash: request({}), look: request({}, { gold }), win: {} }
-  const definition = { id: 'gold', edition, tickRate: 10, input: {}, attributes: { room: { chest: 0 } } }
+  const definition = { id: 'gold', tickRate: 10, input: {}, attributes: { room: { chest: 0 } } }
   const game = defineGame({ ...definition, entities: { clock, miner: { fields: { gold } } }, messages: { toServer } })
   function add(room, player, amount) {
     if (more.savedFields) room.world.miner.ownedBy(player.seat).gold += amount

@@ -9,7 +9,6 @@ const LONG = { tags: ['long'] }
 /** Its world is too large for checkpoints, so each answer waits for a save. */
 const game = defineGame({
   id: 'vault',
-  edition: 5,
   tickRate: 10,
   input: {},
   entities: {},

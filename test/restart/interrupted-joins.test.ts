@@ -1,4 +1,4 @@
-/** An `async` `onJoin` that is interrupted runs again. Edition 5 refuses that if it has committed a stake. In virtual time. */
+/** An `async` `onJoin` that is interrupted runs again, unless it has committed a stake. In virtual time. */
 
 import { inspect } from 'node:util'
 import { joinThrough } from '@tickmesh/client'
@@ -13,9 +13,9 @@ const annOf = (room) => room.players.get(1)
 
 /** Bob's first `onJoin` calls `steps` one by one, and waits for the test after each. His later ones call `again`. */
 async function joining(steps, settings = {}) {
-  const { edition = 5, again = () => {}, onEffect = () => {}, more = {}, retries = false } = settings
+  const { again = () => {}, onEffect = () => {}, more = {}, retries = false } = settings
   const game = defineGame({
-    ...{ id: 'table', edition, tickRate: 10, input: {} },
+    ...{ id: 'table', tickRate: 10, input: {} },
     entities: { pot: { fields: { gold: int(0, 99) } } },
     grids: { floor: grid(2, 2, int(0, 9)) },
     messages: { toServer: { look: request({}, { gold: int(0, 99) }) } },
@@ -100,10 +100,10 @@ async function joining(steps, settings = {}) {
       rig.start({ game, rules })
       await rig.run(1_000)
     },
-    /** Lets Bob join again. Unless his client has retried, edition 5 may take this join for that retry. */
+    /** Lets Bob join again. Unless his client has retried, the server may take this join for that retry. */
     async gold() {
       const join = () => rig.join('bob', 'den', game)
-      const bob = await (retries || edition < 5 ? join() : join().catch(join))
+      const bob = await (retries ? join() : join().catch(join))
       return (await rig.finish(bob.request('look', {}))).gold
     },
   }
@@ -151,18 +151,16 @@ const pot = (room) => void room.world.pot.at(0).gold++
 let stamps = 0
 const stamp = (_room, player) => void purse.change(player, (own) => Object.assign(own, { seen: ++stamps }))
 const entryFee = (room, player) => void [give(player, -3), pot(room)]
-const retrying = (hook, edition, more) => joining([hook], { edition, again: hook, retries: true, ...more })
+const retrying = (hook) => joining([hook], { again: hook, retries: true })
 
-describe('in edition 5, one join of a client that retries', () => {
-  const [edition, fee] = [5, entryFee]
-  const join = (hook) => retrying(hook, edition)
+describe('one join of a client that retries', () => {
   const setGold = (room, player, gold) => pot(room) ?? purse.change(player, (own) => void Object.assign(own, { gold }))
 
   it.each(['throw', 'restart', 'deploy', 'kill', 'disconnect', 'timeout'])(
     'pays its fee once across a %s, and the next join is admitted',
     { tags: ['long'] },
     async (fault) => {
-      const table = await join(fee)
+      const table = await retrying(entryFee)
       await table[fault]()
       expect(await table.outcome()).toEqual(['JOIN_REFUSED', 1])
       expect([await table.gold(), table.room().forRules.world.pot.at(0).gold]).toEqual([4, 2])
@@ -183,38 +181,38 @@ describe('in edition 5, one join of a client that retries', () => {
       (room, player) => pot(room) ?? purse.change(player, (own) => void Object.assign(own, { n: (own.n ?? 0) + 1 })),
     ],
   ])('is refused after %s', { tags: ['long'] }, async (_, hook) => {
-    const table = await join(hook)
+    const table = await retrying(hook)
     await table.throw()
     expect(await table.outcome()).toEqual(['JOIN_REFUSED', 1])
   })
 
   it('pays its fee once if the hook rejects', async () => {
-    const table = await joining([fee, () => Promise.reject(new Error('a mistake'))], { edition, retries: true })
+    const table = await joining([entryFee, () => Promise.reject(new Error('a mistake'))], { retries: true })
     await table.goOn()
     expect(await table.outcome()).toEqual(['JOIN_REFUSED', 1])
   })
 
   it('is refused if the server has not noticed that its first connection is lost', async () => {
-    const table = await joining([fee], { edition })
+    const table = await joining([entryFee])
     await expect(table.rig.join('bob', 'den', table.game)).rejects.toMatchObject({ code: 'JOIN_REFUSED' })
   })
 
   it('is refused after a second throw, too', { tags: ['long'] }, async () => {
-    const table = await joining([fee], { edition })
+    const table = await joining([entryFee])
     await table.throw()
     await table.throw()
     await expect(table.rig.join('bob', 'den', table.game)).rejects.toMatchObject({ code: 'JOIN_REFUSED' })
   })
 
   it('may stamp a character of which it has read other properties', async () => {
-    const table = await join((room, player) => void [purse.of(player).gold, stamp(room, player), pot(room)])
+    const table = await retrying((room, player) => void [purse.of(player).gold, stamp(room, player), pot(room)])
     await table.throw()
     expect(await table.outcome()).toEqual(['joined', 2])
   })
 
   it('gets a character from `of` that works like plain data', async () => {
     const seen = []
-    const table = await join((room, player) => {
+    const table = await retrying((room, player) => {
       const own = purse.of(player)
       seen.push(structuredClone(own), inspect(own))
       player.setAttributes(own)
@@ -226,7 +224,7 @@ describe('in edition 5, one join of a client that retries', () => {
   })
 })
 
-describe.each([4, 5])('in edition %i, a client that retries', { tags: ['long'] }, (edition) => {
+describe('a client that retries', { tags: ['long'] }, () => {
   const book = (room) => room.effect('book', 'fee')
 
   it.each([
@@ -237,7 +235,7 @@ describe.each([4, 5])('in edition %i, a client that retries', { tags: ['long'] }
     ['a blind write and an effect', (room, player) => stamp(room, player) ?? book(room) ?? room.save(), 1],
     ['an effect, and a blind write after an await', async (room, player) => stamp(await book(room), player), 1],
   ])('is admitted without a warning if its first run has left %s behind', async (_, hook, effects) => {
-    const table = await retrying(hook, edition)
+    const table = await retrying(hook)
     await table.throw()
     expect(await table.outcome()).toEqual(['joined', 2])
     await table.rig.run(300)
@@ -248,48 +246,14 @@ describe.each([4, 5])('in edition %i, a client that retries', { tags: ['long'] }
     const client = { auth: 'visitor', guest: 'the secret of a browser' }
     const keyed = (room) => room.effect('book', 'prize', { key: 'guests' })
     const more = { character: undefined, messages: { look: () => ({ gold: 0 }) } }
-    const table = await joining([keyed], { edition, again: keyed, client, more })
+    const table = await joining([keyed], { again: keyed, client, more })
     await table.throw()
     expect(await table.outcome()).toEqual(['STALE_EPOCH', 1])
     const join = () => table.rig.join(client.auth, 'den', table.game, client)
-    if (edition === 5) await expect(join()).rejects.toMatchObject({ code: 'JOIN_REFUSED' })
+    await expect(join()).rejects.toMatchObject({ code: 'JOIN_REFUSED' })
     await join()
     await table.rig.run(300)
     expect(table.booked()).toEqual(['prize', 'prize'])
-  })
-})
-
-describe('before edition 5, a join that has committed a stake', { tags: ['long'] }, () => {
-  const guardedGift = (_room, player) =>
-    purse.change(player, (own) => void (own.isGifted || Object.assign(own, { isGifted: true, gold: own.gold + 50 })))
-  const warning = expect.stringContaining('rules.onJoin runs again for the account "bob"')
-
-  it.each([
-    [4, 'throw'],
-    [4, 'timeout'],
-    [4, 'kill'],
-    [3, 'deploy'],
-    [2, 'restart'],
-    [1, 'disconnect'],
-  ])('is retried with a warning, in edition %i across a %s', async (edition, fault) => {
-    const table = await retrying(guardedGift, edition)
-    await table[fault]()
-    expect(await table.outcome()).toEqual(['joined', 2])
-    expect([await table.gold(), table.warnings()]).toEqual([60, [warning]])
-  })
-
-  it('gives way to a second tab', async () => {
-    const table = await joining([entryFee], { edition: 4 })
-    expect([await table.gold(), await table.outcome()]).toEqual([7, ['REPLACED', 2]])
-  })
-
-  it.each([
-    ['INTERNAL', 'goOn'],
-    ['TIMED_OUT', 'timeout'],
-  ])('still fails with %s', async (code, fault) => {
-    const table = await joining([entryFee, () => Promise.reject(new Error('a mistake'))], { edition: 4 })
-    await table[fault]()
-    expect([await table.outcome(), await table.gold(), table.warnings()]).toEqual([[code, 1], 7, [warning]])
   })
 })
 
@@ -299,24 +263,23 @@ describe('an entry fee that `onLeave` refunds', () => {
   const wait = () => {}
 
   it.each([
-    ['before an await', 'throw', [pay], 5, 7],
-    ['between two awaits', 'restart', [wait, pay], 5, 7],
-    ['before an await', 'deploy', [pay], 5, 7],
-    ['beside an effect that answers', 'throw', [order], 5, 7],
-    ['not yet', 'throw', [wait], 5, 7],
-    ['before an await', 'throw', [pay], 4, 4],
-  ])('is paid %s, and a %s follows (%#)', { tags: ['long'] }, async (_, fault, steps, edition, gold) => {
+    ['before an await', 'throw', [pay]],
+    ['between two awaits', 'restart', [wait, pay]],
+    ['before an await', 'deploy', [pay]],
+    ['beside an effect that answers', 'throw', [order]],
+    ['not yet', 'throw', [wait]],
+  ])('is paid %s, and a %s follows (%#)', { tags: ['long'] }, async (_, fault, steps) => {
     const left = []
     function onLeave(_room, player) {
       left.push(player.identity)
       give(player, player.attributes.fee ?? 0)
     }
     const more = { onLeave, effects: { order() {} }, answers: { order() {} } }
-    const table = await joining(steps, { edition, again: pay, more: edition === 5 ? more : { onLeave } })
+    const table = await joining(steps, { again: pay, more })
     if (steps.length > 1) await table.goOn()
     await table[fault]()
-    expect(left).toEqual(edition === 5 && steps.at(-1) !== wait ? ['bob'] : [])
-    expect(await table.gold()).toBe(gold)
+    expect(left).toEqual(steps.at(-1) !== wait ? ['bob'] : [])
+    expect(await table.gold()).toBe(7)
   })
 })
 
@@ -330,12 +293,6 @@ describe('a gift before the first await', () => {
     expect(await table.gold()).toBe(20)
     await table.rig.run(300)
     expect(table.booked()).toEqual(['gift'])
-  })
-
-  it('is saved at once before edition 5, because the hook may not give it again', async () => {
-    const table = await joining([(_room, player) => give(player, 10)], { edition: 4 })
-    await table.throw()
-    expect(await table.gold()).toBe(20)
   })
 
   it('is dropped with its effect if the hook throws', async () => {
@@ -376,16 +333,16 @@ describe('the effect of an interrupted onJoin', { tags: ['long'] }, () => {
   const pay = (_room, player) => void give(player, -1)
 
   it.each([
-    ['keeps its id', 4, [fee], 1, 1],
-    ['keeps its id if it has a key', 4, [keyedFee], 1, 1],
-    ['keeps its id if it has a key', 5, [fee, keyedFee], 2, 1],
-    ["keeps its id beside the player's own entity", 4, [spawn, fee], 1, 2],
-    ["keeps its id beside the player's own entity", 5, [fee, spawn], 1, 2],
-    ['is a second trade beside a stake in the room', 4, [fee, stake], 2, 1],
-    ['is a second trade beside a price', 4, [pay, fee], 2, 1],
-  ])('%s, in edition %i', async (_, edition, calls, fees, pots) => {
+    ['counts once', [fee], 1, 1],
+    ['keeps its id if it has a key', [keyedFee], 1, 1],
+    ['keeps its id beside one that has a key', [fee, keyedFee], 2, 1],
+    ["keeps its id after the player's own entity", [spawn, fee], 1, 2],
+    ["keeps its id before the player's own entity", [fee, spawn], 1, 2],
+    ['is a second trade beside a stake in the room', [fee, stake], 2, 1],
+    ['is a second trade beside a price', [pay, keyedFee], 2, 1],
+  ])('%s', async (_, calls, fees, pots) => {
     const hook = (...given) => calls.map((call) => call(...given))
-    const table = await joining([hook], { edition, again: hook })
+    const table = await joining([hook], { again: hook })
     await table.throw()
     await table.gold()
     await table.rig.run(300)
@@ -393,7 +350,7 @@ describe('the effect of an interrupted onJoin', { tags: ['long'] }, () => {
   })
 
   it('gives its id to no join that comes much later', async () => {
-    const table = await joining([fee], { edition: 4, again: fee })
+    const table = await joining([keyedFee], { again: keyedFee })
     await table.throw()
     await table.rig.run(300_000)
     await table.gold()
@@ -402,7 +359,7 @@ describe('the effect of an interrupted onJoin', { tags: ['long'] }, () => {
   })
 
   it.each(['throw', 'restart', 'deploy'])('keeps its id across a %s, but not for the next stay', async (fault) => {
-    const table = await joining([fee], { edition: 4, again: fee })
+    const table = await joining([keyedFee], { again: keyedFee })
     await table[fault]()
     for (const fees of [1, 2]) {
       await table.gold()
@@ -412,18 +369,14 @@ describe('the effect of an interrupted onJoin', { tags: ['long'] }, () => {
   })
 })
 
-it.each([
-  [1, 0, 500],
-  [4, 0, 500],
-  [5, 5_000, 5_600],
-])('in edition %i, an onJoin that awaits its own effect takes %i to %i ms', async (edition, minMs, maxMs) => {
+it('an onJoin that awaits its own effect takes about five seconds', async () => {
   let onEffect = () => {}
   const step = (room) =>
     new Promise((resolve) => {
       onEffect = resolve
       room.effect('book', 'load')
     })
-  const { waitedMs } = await joining([step], { edition, onEffect: () => onEffect() })
-  expect(waitedMs).toBeGreaterThan(minMs)
-  expect(waitedMs).toBeLessThan(maxMs)
+  const { waitedMs } = await joining([step], { onEffect: () => onEffect() })
+  expect(waitedMs).toBeGreaterThan(5_000)
+  expect(waitedMs).toBeLessThan(5_600)
 })

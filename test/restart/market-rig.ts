@@ -18,7 +18,7 @@ export class NoCoins extends CoinCensus {
 
 const bag = defineCharacter({ initial: { swords: 5, gold: 0 } })
 
-export async function marketRig({ host = {}, edition = 4, rules: more = {}, ...options } = {}) {
+export async function marketRig({ host = {}, rules: more = {}, ...options } = {}) {
   const rig = hostsRig({ census: new NoCoins(1), ...host })
   /** How often each place is yet to throw. */
   const bugs = {}
@@ -44,7 +44,7 @@ export async function marketRig({ host = {}, edition = 4, rules: more = {}, ...o
   }
   const counts = { swords: int(0, 9), gold: int(0, 999) }
   const messages = { toServer: { sell: request({}, counts), look: request({}, counts), win: {} } }
-  const game = defineGame({ id: 'market', edition, tickRate: 10, input: {}, entities: { clock }, messages })
+  const game = defineGame({ id: 'market', tickRate: 10, input: {}, entities: { clock }, messages })
   const look = (_room, player) => ({ swords: bag.of(player).swords, gold: bag.of(player).gold })
   const rules = {
     character: bag,

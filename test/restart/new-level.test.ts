@@ -5,17 +5,16 @@ import { expect, it } from 'vitest'
 import { game, laneOf, RIGHT, rulesWith } from '../levels/lane-game.ts'
 import { hostsRig } from './hosts-rig.ts'
 
-const versionOf = (build: string, wall: number, edition: number) => ({
-  game: { ...game, build, edition },
+const versionOf = (build: string, wall: number) => ({
+  game: { ...game, build },
   rules: { ...rulesWith(() => laneOf(wall)), upgrade: { level: () => laneOf(wall) } },
 })
 
 it.each([
   ['reloads into its seat if the level has changed', 'new', 900, ['SCHEMA_MISMATCH'], 900],
-  ['of edition 4 joins as a new player if the level has changed', 'new', 900, ['RESUME_REFUSED'], 900, 4],
   ['stays if the level is the same', 'new', 800, [], 800],
   ['stays on the old level if the version is the same', 'old', 900, [], 800],
-])('a client %s', async (_, build, wall, expectedCodes, expectedWall, edition = 5) => {
+])('a client %s', async (_, build, wall, expectedCodes, expectedWall) => {
   const rig = hostsRig()
   const storage = new Map<string, string | undefined>()
   const page = {
@@ -27,7 +26,7 @@ it.each([
   }
   const options = { auth: 'visitor', sample: () => RIGHT }
   const loadPage = () => rig.finish(joinThrough(game, 'ws://lanes', { ...rig.clientHost(), page }, rig.dial, options))
-  const old = rig.start(versionOf('old', 800, edition))
+  const old = rig.start(versionOf('old', 800))
   const first = await loadPage()
   const playerId = first.players.get(1).id
   const codes: string[] = []
@@ -35,13 +34,13 @@ it.each([
   await rig.run(1_000)
   const { x } = first.debug.server.runner.at(0)
   await old.stop()
-  rig.start(versionOf(build, wall, edition))
+  rig.start(versionOf(build, wall))
   await rig.run(3_000)
 
   const room = first.open ? first : await loadPage()
   await rig.run(500)
   expect([codes, room.level.wall]).toEqual([expectedCodes, expectedWall])
-  expect(room.players.get(room.seat).id === playerId).toBe(edition === 5)
+  expect(room.players.get(room.seat).id).toBe(playerId)
   expect(room.players.size).toBe(1)
-  if (edition === 5) expect(room.debug.server.runner.at(0).x).toBeGreaterThan(x)
+  expect(room.debug.server.runner.at(0).x).toBeGreaterThan(x)
 })

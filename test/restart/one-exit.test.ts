@@ -3,6 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { goldRig, KINDS } from './gold-rig.ts'
 
 const LONG = { tags: ['long'] }
+/** Without a journal, too, a room then has no last good tick. */
+const NO_RETRIES = { rewindsRooms: false }
 
 describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
   const tags = kind === 'saved fields' ? {} : LONG
@@ -20,8 +22,8 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
   })
 
   it('a throw without a last good tick drops the pending effects of unsaved ticks only', tags, async () => {
-    const { rig, bugs, start, enter, bagOf, banked } = goldRig({ edition: 3, host: { keepsMatches: false }, rules })
-    const { host } = start()
+    const { rig, bugs, start, enter, bagOf, banked } = goldRig({ host: { keepsMatches: false }, rules })
+    const { host } = start(NO_RETRIES)
     const ann = await enter('ann')
     bugs.bankIsDown = true
     await ann.ask('sell')
@@ -34,14 +36,14 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
     expect([await bagOf('ann'), banked()]).toEqual(reverts ? [90, 10] : [0, 100])
   })
 
-  it('a throw in edition 3 undoes no answered sale if the room has a journal', tags, async () => {
-    const { rig, bugs, calls, start, enter, bagOf, banked } = goldRig({ edition: 3, rules })
+  it('a room that keeps throwing ends without undoing an answered sale', tags, async () => {
+    const { rig, bugs, calls, start, enter, bagOf, banked } = goldRig({ rules })
     start()
     await (await enter('ann')).ask('sell')
     bugs.onTick = true
-    await rig.run(3_000)
+    await rig.run(10_000, () => calls.includes('onDispose'))
     // The last hooks of a new `room` object may need what `onRestore` sets up.
-    expect(calls).toEqual(['onCreate', ...(reverts ? ['onRestore'] : []), 'onLeave', 'onDispose'])
+    expect(calls).toEqual(['onCreate', ...Array(3).fill('onRestore'), 'onLeave', 'onDispose'])
     expect([await bagOf('ann'), banked()]).toEqual([0, 100])
   })
 
@@ -81,10 +83,10 @@ it('a world that turns out too large in its last save reverts, and pays nothing'
 })
 
 it('a revert keeps the save that is under way, together with its effects', async () => {
-  const setting = { edition: 3, host: { keepsMatches: false }, rules: KINDS['saved fields'] }
+  const setting = { host: { keepsMatches: false }, rules: KINDS['saved fields'] }
   const { rig, bugs, start, enter, bagOf, banked } = goldRig(setting)
   let isCut = false
-  start({ line: (store) => ({ ask: (...asked) => isCut || store.ask(...asked) }) })
+  start({ ...NO_RETRIES, line: (store) => ({ ask: (...asked) => isCut || store.ask(...asked) }) })
   const ann = await enter('ann')
   isCut = bugs.bankIsDown = true
   await ann.ask('sell')
@@ -102,8 +104,8 @@ it('a revert also drops what an async onLeave queues later', async () => {
     room.effect('deposit', 100)
   }
   const rules = { ...KINDS['saved fields'], onLeave }
-  const { rig, bugs, start, enter, banked } = goldRig({ edition: 3, host: { keepsMatches: false }, rules })
-  start()
+  const { rig, bugs, start, enter, banked } = goldRig({ host: { keepsMatches: false }, rules })
+  start(NO_RETRIES)
   await (await enter('ann')).ask('stash')
   bugs.onTick = true
   await rig.run(3_000)
@@ -115,8 +117,8 @@ it.each([
   ['has no unsaved change', KINDS['saved fields']],
 ])('a room that %s still runs the effects of onLeave after a throw', async (_, more) => {
   const rules = { ...more, onLeave: (room) => room.effect('deposit', 7) }
-  const { rig, bugs, start, enter, banked } = goldRig({ edition: 3, host: { keepsMatches: false }, rules })
-  start()
+  const { rig, bugs, start, enter, banked } = goldRig({ host: { keepsMatches: false }, rules })
+  start(NO_RETRIES)
   await enter('ann')
   await rig.run(3_000)
   bugs.onTick = true

@@ -8,8 +8,8 @@ const LONG = { tags: ['long'] }
 const NO_JOURNALS = { keepsMatches: false }
 
 /** Ann is in the room "den", with 100 gold that `onLeave` banks. `fails` picks the requests that never arrive. */
-async function playing({ host = NO_JOURNALS, rules = {}, edition = 4, ...options } = {}) {
-  const gold = goldRig({ host, rules, edition })
+async function playing({ host = NO_JOURNALS, rules = {}, ...options } = {}) {
+  const gold = goldRig({ host, rules })
   const wire = { names: [], fails: (_name) => false }
   const line = (store) => ({
     ask(name, given, done) {
@@ -163,10 +163,10 @@ describe('an effect with a key', () => {
   })
 
   /** The next server starts while the outbox has an old write, and the database answers no request about the outbox. */
-  async function startedBlind(edition, { isRunning = false } = {}) {
+  async function startedBlind({ isRunning = false } = {}) {
     const writes = []
     const rules = { onLeave() {}, effects: { write: ({ data }) => void writes.push(data) } }
-    const match = await playing({ rules, edition })
+    const match = await playing({ rules })
     await match.first.stop()
     const claim = isRunning ? { claimer: 'dead', leaseMs: 15_000 } : undefined
     const row = { game: 'gold', room: 'den', name: 'write', origin: '' }
@@ -179,37 +179,28 @@ describe('an effect with a key', () => {
     const inn = next.host.rooms.get('inn')
     void inn.save().catch(() => {})
     inn.effect('write', 'new', { key: 'ann' })
-    return { ...match, writes, inn }
+    return { ...match, writes }
   }
 
   it.each([
     ['waits', false],
     ['a dead server has claimed', true],
   ])(
-    'waits only 5 s for a database that is away at the start, and replaces an older write that %s',
+    'waits for a database that is away at the start, and then follows an older write that %s',
     LONG,
     async (_, isRunning) => {
-      const { rig, wire, writes, inn, rows } = await startedBlind(4, { isRunning })
-      const loaded = inn.effectsDone('cy')
-      await rig.run(2_000)
+      const { rig, wire, writes, rows } = await startedBlind({ isRunning })
+      await rig.run(8_000)
       expect(writes).toEqual([])
-      await rig.run(3_500)
-      expect(writes).toEqual(['new'])
-      await rig.finish(loaded)
       wire.fails = () => false
-      await rig.run(25_000)
-      expect([writes, await rows()]).toEqual([['new', 'other'], []])
+      await rig.run(isRunning ? 25_000 : 3_000)
+      expect([writes.filter((write) => write !== 'other'), writes.length, await rows()]).toEqual([
+        ['old', 'new'],
+        3,
+        [],
+      ])
     },
   )
-
-  it('waits for that database for as long as it takes in edition 5', LONG, async () => {
-    const { rig, wire, writes } = await startedBlind(5)
-    await rig.run(8_000)
-    expect(writes).toEqual([])
-    wire.fails = () => false
-    await rig.run(3_000)
-    expect(writes).toEqual(['old', 'other', 'new'])
-  })
 
   it("is not replaced by another server's write that may be older", async () => {
     const [writes, state] = [[], { isDown: true }]

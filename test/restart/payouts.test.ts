@@ -1,4 +1,4 @@
-/** The end is a tick, and a copy acts only once it is accepted. So nothing is paid twice, in any edition. In virtual time. */
+/** The end is a tick, and a copy acts only once it is accepted. So nothing is paid twice. In virtual time. */
 import { describe, expect, it } from 'vitest'
 import { HOSTS, marketRig } from './market-rig.ts'
 
@@ -16,7 +16,7 @@ describe.each(Object.entries(ENDS))('a match that has been ended by %s', (_, end
     ['stop', 'a volume'],
     ['stop', 'PostgreSQL alone'],
   ])('runs no hook after a %s with %s, and its unanswered payouts keep their ids', async (how, name) => {
-    const market = await marketRig({ edition: 3, host: HOSTS[name] })
+    const market = await marketRig({ host: HOSTS[name] })
     const { rig, first, start, ann, backend, calls, booked, saved } = market
     await ann.ask('sell')
     backend.isDown = true
@@ -32,7 +32,7 @@ describe.each(Object.entries(ENDS))('a match that has been ended by %s', (_, end
 
   it('pays once and saves, whichever write the server dies at', LONG, async () => {
     for (let writes = 0; writes < 5; writes++) {
-      const market = await marketRig({ edition: 3 })
+      const market = await marketRig()
       const { rig, first, start, ann, booked, saved } = market
       await ann.ask('sell')
       await rig.run(300)
@@ -53,7 +53,7 @@ describe.each(Object.entries(ENDS))('a match that has been ended by %s', (_, end
 
 /** Ends the match, and then puts back the volume from before. */
 async function restored(setting, play = (ann) => ann.ask('sell')) {
-  const market = await marketRig({ edition: 3, ...setting })
+  const market = await marketRig({ ...setting })
   const { rig, first, ann, calls } = market
   await play(ann)
   await rig.run(3_000)

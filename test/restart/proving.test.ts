@@ -11,7 +11,6 @@ const HOSTS = {
 }
 const game = defineGame({
   id: 'count',
-  edition: 3,
   tickRate: 10,
   input: {},
   entities: {},

@@ -8,8 +8,8 @@ import { goldRig, KINDS } from './gold-rig.ts'
 const LONG = { tags: ['long'] }
 
 /** Ann sells for 10, pays Bob 5, and puts 1 into the chest. The server dies before it has saved or banked any of it. */
-async function crashed(rules, { drift = 1, strikes = 0, edition = 4 } = {}) {
-  const gold = goldRig({ edition, rules })
+async function crashed(rules, { drift = 1, strikes = 0 } = {}) {
+  const gold = goldRig({ rules })
   const { rig, bugs, calls, start, enter } = gold
   bugs.drift = drift
   let isCut = false
@@ -30,14 +30,11 @@ async function crashed(rules, { drift = 1, strikes = 0, edition = 4 } = {}) {
 const SAVED = [84, 105, 10]
 
 describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
-  it.each([
-    ['that is blamed again', { strikes: 2 }],
-    ['of edition 3 that is blamed once', { strikes: 1, edition: 3 }],
-  ])(
-    'a match %s is saved without its hooks, and its pending effect runs',
+  it(
+    'a match that is blamed again is saved without its hooks, and its pending effect runs',
     kind === 'saved fields' ? {} : LONG,
-    async (_, setting) => {
-      const { start, enter, audit, calls, rig } = await crashed(rules, setting)
+    async () => {
+      const { start, enter, audit, calls, rig } = await crashed(rules, { strikes: 2 })
       const { host } = start()
       expect([await audit(), calls, rig.events().includes('effects-given-up')]).toEqual([SAVED, [], false])
       await enter('cid')
@@ -227,12 +224,12 @@ const EXITS = [
   ['kicks', (room, player) => room.kick(player, 'Bye.'), 'KICKED'],
   ['closes the room', (room) => room.close(), 'ROOM_CLOSED'],
   ['travels', (room, player) => room.travel(player, { room: 'cave' }), 'TRAVEL'],
-].flatMap(([name, exit, code]) => [4, 5].map((edition) => [name, edition, exit, code]))
+]
 
 describe('a persistent world that grows', () => {
   /** `stash` also adds crates of about 16 kB each: as many as the next entry of `loads` says. */
-  async function playing(edition, loads, exit = (_room, _player) => {}, host = {}) {
-    const gold = goldRig({ edition, host, rules: { ...KINDS['a persistent world'], onLeave() {} } })
+  async function playing(loads, exit = (_room, _player) => {}, host = {}) {
+    const gold = goldRig({ host, rules: { ...KINDS['a persistent world'], onLeave() {} } })
     const { rig, definition, toServer, rules, start, enter } = gold
     const crate = { fields: { items: serverOnly(list(int(0, 2 ** 30), 4_000)) }, max: 400 }
     const entities = { clock: { fields: {} }, miner: { fields: { gold: int(0, 999) } }, crate }
@@ -252,25 +249,20 @@ describe('a persistent world that grows', () => {
   }
 
   it.each([
-    [4, 'goes on', undefined, 'ROOM_LOST'],
-    [5, 'closes the room', (room) => room.close(), 'ROOM_CLOSED'],
-  ])('beyond its limit gives no answer in edition %i, if the handler %s', LONG, async (edition, _, exit, code) => {
-    const { rig, game, ann, bagOf } = await playing(edition, [300], exit)
+    ['goes on', undefined, 'ROOM_LOST'],
+    ['closes the room', (room) => room.close(), 'ROOM_CLOSED'],
+  ])('beyond its limit gives no answer, if the handler %s', LONG, async (_, exit, code) => {
+    const { rig, game, ann, bagOf } = await playing([300], exit)
     const outcomes = settling(ann, 'stash')
     await rig.run(15_000, () => outcomes.length > 0)
     expect([outcomes, await bagOf('ann', game)]).toEqual([[code], 100])
   })
 
-  it.each([
-    [3, true],
-    [3, false],
-    [4, true],
-    [5, true],
-  ])(
-    'beyond its limit after an answer ends from the tick before: edition %i, synced %s',
+  it.each([true, false])(
+    'beyond its limit after an answer ends from the tick before: synced %s',
     LONG,
-    async (edition, syncsJournal) => {
-      const { rig, game, ann, bagOf, enter, first } = await playing(edition, [1, 300], undefined, { syncsJournal })
+    async (syncsJournal) => {
+      const { rig, game, ann, bagOf, enter, first } = await playing([1, 300], undefined, { syncsJournal })
       await ann.ask('stash')
       const outcomes = settling(ann, 'stash')
       await rig.run(15_000, () => outcomes.length > 0)
@@ -282,7 +274,7 @@ describe('a persistent world that grows', () => {
   )
 
   it('beyond its limit during an outage keeps the answers from before it was near', LONG, async () => {
-    const { rig, game, faults, ann, bagOf } = await playing(4, [1, 250, 5, 40])
+    const { rig, game, faults, ann, bagOf } = await playing([1, 250, 5, 40])
     faults.isCut = true
     await ann.ask('stash')
     const answered = []
@@ -298,14 +290,14 @@ describe('a persistent world that grows', () => {
     ['goes on', undefined],
     ['closes the room', (room) => room.close()],
   ])('beyond its limit gives no answer before an unsynced journal, if the handler %s', LONG, async (_, exit) => {
-    const { rig, game, ann, bagOf } = await playing(3, [300], exit, { syncsJournal: false })
+    const { rig, game, ann, bagOf } = await playing([300], exit, { syncsJournal: false })
     const answered = asking(ann, 'stash')
     await rig.run(8_000)
     expect([answered, await bagOf('ann', game)]).toEqual([[], 100])
   })
 
   it('quickly up to its limit keeps every answered request', LONG, async () => {
-    const { rig, game, ann, bagOf } = await playing(5, Array(12).fill(25))
+    const { rig, game, ann, bagOf } = await playing(Array(12).fill(25))
     let answers = 0
     for (; answers < 12; answers++) {
       const outcomes = settling(ann, 'stash')
@@ -320,7 +312,7 @@ describe('a persistent world that grows', () => {
     ['with a journal holds only the answer to a change', true, []],
     ['without a journal holds no answer', false, ['answered']],
   ])('near its limit %s', LONG, async (_, keepsMatches, ofChange) => {
-    const { rig, faults, ann } = await playing(4, [230], undefined, { keepsMatches })
+    const { rig, faults, ann } = await playing([230], undefined, { keepsMatches })
     await ann.ask('stash')
     await rig.run(12_000)
     faults.isCut = true
@@ -335,7 +327,7 @@ describe('a persistent world that grows', () => {
     const clear = (room) => {
       for (const crate of [...room.world.crate].slice(0, -50)) room.despawn(crate)
     }
-    const { rig, faults, ann } = await playing(4, Array(6).fill(50), clear)
+    const { rig, faults, ann } = await playing(Array(6).fill(50), clear)
     faults.isCut = true
     for (let i = 0; i < 6; i++) {
       const outcomes = settling(ann, 'stash')
@@ -347,9 +339,8 @@ describe('a persistent world that grows', () => {
 
 describe('the checkpoints of a persistent world with `opaque`', () => {
   /** `opaque` counts the ticks, and has `bytes` bytes. The database is cut off once Ann is in. */
-  async function playing({ edition = 4, bytes = 1, isCut = true, exit = (_room, _player) => {}, host = {} } = {}) {
+  async function playing({ bytes = 1, isCut = true, exit = (_room, _player) => {}, host = {} } = {}) {
     const gold = goldRig({
-      edition,
       host,
       rules: { ...KINDS['a persistent world'], ...KINDS['saved fields'], onLeave() {} },
     })
@@ -432,8 +423,8 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     expect(await audit()).toEqual([100, 40, 0])
   })
 
-  it.each([3, 4, 5])('stop if it is too large, and edition %i answers nothing before a save', LONG, async (edition) => {
-    const { rig, ann, banked, audit } = await playing({ edition, bytes: 300_000 })
+  it('stop if it is too large, and nothing is answered before a save', LONG, async () => {
+    const { rig, ann, banked, audit } = await playing({ bytes: 300_000 })
     const answered = asking(ann, 'sell')
     await rig.run(1_500)
     expect([answered, rig.events().includes('checkpoints-stopped'), banked()]).toEqual([[], true, 0])
@@ -454,8 +445,8 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
       return gold
     }
 
-    it.each([3, 4, 5])('keep those answers and their effects in edition %i', LONG, async (edition) => {
-      const { rig, bugs, audit } = await stopped({ edition })
+    it('keep those answers and their effects', LONG, async () => {
+      const { rig, bugs, audit } = await stopped()
       bugs.bankIsDown = false
       expect([await audit(), rig.events().includes('match-not-saved')]).toEqual([[89, 1, 10], false])
     })
@@ -497,13 +488,13 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     })
   })
 
-  describe.each(EXITS)('with a handler that answers and %s, in edition %i', (_, edition, exit, code) => {
+  describe.each(EXITS)('with a handler that answers and %s', (_, exit, code) => {
     it.each([
       ['carry the answer through an outage', { bytes: 1, isCut: true }, 'answered', 99],
       ['that have stopped leave the answer to a save', { bytes: 300_000, isCut: false }, 'answered', 99],
       ['that have stopped drop the answer in an outage', { bytes: 300_000, isCut: true }, code, 100],
     ])('%s', LONG, async (_, setting, outcome, gold) => {
-      const { rig, ann, audit } = await playing({ edition, exit, ...setting })
+      const { rig, ann, audit } = await playing({ exit, ...setting })
       const outcomes = settling(ann, 'stash')
       await rig.run(3_500, () => outcomes.length > 0)
       expect([outcomes, (await audit()).slice(0, 2)]).toEqual([[outcome], [gold, 100 - gold]])
@@ -528,7 +519,7 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
   })
 
   it('that have stopped drop a waiting answer when the server stops', LONG, async () => {
-    const { rig, first, ann } = await playing({ edition: 5, bytes: 300_000 })
+    const { rig, first, ann } = await playing({ bytes: 300_000 })
     const outcomes = settling(ann, 'stash')
     await rig.run(500)
     first.host.close()
@@ -552,9 +543,8 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     expect([outcomes, host.rooms.get('den').attributes.chest]).toEqual([['answered'], 1])
   })
 
-  it('that have stopped hold an answer that an unsynced journal brings back in edition 3', LONG, async () => {
+  it('that have stopped hold an answer that an unsynced journal brings back', LONG, async () => {
     const { rig, game, start, first, ann } = await playing({
-      edition: 3,
       bytes: 300_000,
       host: { syncsJournal: false },
     })
@@ -572,14 +562,14 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
   })
 
   it('that have stopped leave an answer to a save, which follows within a second', LONG, async () => {
-    const { rig, ann, audit } = await playing({ edition: 5, bytes: 300_000, isCut: false })
+    const { rig, ann, audit } = await playing({ bytes: 300_000, isCut: false })
     const answered = asking(ann, 'stash')
     await rig.run(1_500, () => answered.length > 0)
     expect([answered, await audit()]).toEqual([['stash'], [99, 1, 0]])
   })
 
   it('that have stopped hold an answer through a reconnect and a throw, until the database is back', LONG, async () => {
-    const { rig, bugs, faults, first, ann } = await playing({ edition: 5, bytes: 300_000 })
+    const { rig, bugs, faults, first, ann } = await playing({ bytes: 300_000 })
     const answered = asking(ann, 'stash')
     await rig.run(500)
     first.links[0].close({ code: 'CONNECTION_LOST', message: '' })
@@ -596,7 +586,7 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
   })
 
   it('are made at once for a burst of answers', LONG, async () => {
-    const { rig, ann } = await playing({ edition: 5, bytes: 100_000 })
+    const { rig, ann } = await playing({ bytes: 100_000 })
     const answered = []
     for (let i = 0; i < 10; i++) {
       asking(ann, 'stash', answered)
@@ -605,8 +595,8 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     }
   })
 
-  it.each([3, 4, 5])('that are delayed have every answer of edition %i', LONG, async (edition) => {
-    const { rig, ann, audit } = await playing({ edition, bytes: 100_000 })
+  it('that are delayed have every answer', LONG, async () => {
+    const { rig, ann, audit } = await playing({ bytes: 100_000 })
     const answered = []
     for (let i = 0; i < 20; i++) {
       asking(ann, 'stash', answered)

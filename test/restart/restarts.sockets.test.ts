@@ -170,13 +170,15 @@ it.each([
   expect(events()).toContain(event)
 })
 
-it('a match plays and saves while its journal cannot be written', async () => {
+it('a join waits while the journal cannot be written, and its match then plays and saves', async () => {
   const { start, matchesDir, events } = await machine()
   const server = await start()
   mkdirSync(`${matchesDir}/main.journal`)
-  expect(await (await play(server.url)).request('earn')).toEqual({ gold: 1 })
+  const joining = play(server.url)
+  await expect.poll(events, { timeout: 10_000 }).toContain('journal-failed')
+  rmSync(`${matchesDir}/main.journal`, { recursive: true })
+  expect(await (await joining).request('earn')).toEqual({ gold: 1 })
   await server.rooms.get('main').save()
-  expect(events()).toContain('journal-failed')
 })
 
 it('a second server on the same folder takes no match, and says why', LONG, async () => {

@@ -223,9 +223,11 @@ describe('shards', () => {
     expect(notes[heir.index]).toEqual({ crashes: 2 })
   })
 
-  it('a shard takes no copy of the room that crashed it, but runs its pending effects', async () => {
+  const blamedTwice = () => ({ crashes: 2, room: 'lake', suspect: 'lake' })
+
+  it('a shard takes no copy of the room that crashed it twice, but runs its pending effects', async () => {
     const version = drifting()
-    const { heir, lines, rig } = await failOver(version, { found: () => ({ crashes: 2, room: 'lake' }) })
+    const { heir, lines, rig } = await failOver(version, { found: blamedTwice })
     rig.run(4_000)
     expect([heir, givenUp(lines), version.drift.payments]).toEqual([undefined, [], 2])
   })
@@ -234,7 +236,7 @@ describe('shards', () => {
     const { game, rules } = drifting()
     const version = { game, rules: { ...rules, lasting: true } }
     const store = new MemoryStore(() => 0)
-    const { rig } = await failOver(version, { store, found: () => ({ crashes: 2, room: 'lake' }) }, (before) => {
+    const { rig } = await failOver(version, { store, found: blamedTwice }, (before) => {
       for (const { server } of before.shards) server.host.rooms.get('lake')?.setAttributes({ mayor: 'ann' })
       before.run(300)
     })
@@ -256,11 +258,8 @@ describe('shards', () => {
     const entities = { chest: { fields: { gems: int(0, 9) } }, hero: { fields: { gold: int(0, 9) } } }
 
     /** Ann takes two of the chest's three gems: one when she joins, and one when the server stops. */
-    async function restarted(
-      more = {},
-      { isSaved = true, beforeStop = (_room) => {}, meanwhile = () => {}, edition = 2 } = {},
-    ) {
-      const game = defineGame({ id: 'chests', edition, tickRate: 10, input: {}, entities })
+    async function restarted(more = {}, { isSaved = true, beforeStop = (_room) => {}, meanwhile = () => {} } = {}) {
+      const game = defineGame({ id: 'chests', tickRate: 10, input: {}, entities })
       const calls = []
       const take = (room, player) => {
         const [chest] = room.world.chest
@@ -331,7 +330,7 @@ describe('shards', () => {
         forRules.effect('ask', 'match')
         forRules.effect('ask', 'ann', { player: forRules.players.get(1) })
       }
-      await restarted(rules, { edition: 5, beforeStop, meanwhile: () => (isOpen = true) })
+      await restarted(rules, { beforeStop, meanwhile: () => (isOpen = true) })
       expect(heard.sort()).toEqual(['ann', 'match'])
     })
 

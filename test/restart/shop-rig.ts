@@ -55,7 +55,7 @@ export async function shopRig({ isOwned = true, rules: more = {}, ...options } =
     },
     ...more,
   }
-  const market = await marketRig({ edition: 5, rules, ...options })
+  const market = await marketRig({ rules, ...options })
   const buy = async (who = market.ann) => {
     const { length } = bank.calls
     await who.ask('sell')

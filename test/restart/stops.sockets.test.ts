@@ -13,7 +13,7 @@ vi.mock('../../server/src/platform/watchdog.ts', async (real) => ({ ...(await re
 
 const soon = (read) => expect.poll(read, { timeout: 30_000, interval: 20 })
 const messages = { toServer: { ping: request({}, {}) } }
-const gameAt = (tickRate) => defineGame({ id: 'prize', edition: 4, tickRate, input: {}, entities: {}, messages })
+const gameAt = (tickRate) => defineGame({ id: 'prize', tickRate, input: {}, entities: {}, messages })
 
 describe.each(['a single server', 'a shard'])('%s', (setUp) => {
   function machine() {

@@ -17,8 +17,8 @@ const refuse = (_room, player, bag) =>
   })
 
 /** Ann makes `calls` run in the hook that `install` sets. Returns her gold, the bank's, and what the log says of the hook. */
-async function outcome(calls, install, { edition = 5, kind = 'characters' } = {}) {
-  const { rig, rules, start, enter, bagOf, banked } = goldRig({ edition, rules: { ...KINDS[kind], onLeave() {} } })
+async function outcome(calls, install, { kind = 'characters' } = {}) {
+  const { rig, rules, start, enter, bagOf, banked } = goldRig({ rules: { ...KINDS[kind], onLeave() {} } })
   const act = install(rules, (room, player) => {
     for (const call of calls) call(room, player, rules.character)
   })
@@ -49,7 +49,7 @@ function inAnswer(rules, hook) {
 }
 const UNDONE = [100, 0, 'hook-undone']
 
-describe('in edition 5, a handler that throws loses its effects and character changes', () => {
+describe('a handler that throws loses its effects and character changes', () => {
   it.each([
     ['a request, before its price', [deposit, fail, pay], inRequest],
     ['a request whose change refuses', [deposit, refuse], inRequest],
@@ -115,9 +115,5 @@ describe('a hook keeps everything', () => {
         fail()
       })
     expect(await outcome([deposit, pay], install)).toEqual([90, 10, undefined])
-  })
-
-  it('before edition 5, where it may queue an audit entry and then refuse', async () => {
-    expect(await outcome([deposit, refuse], inRequest, { edition: 4 })).toEqual([100, 10, 'hook-half-done'])
   })
 })

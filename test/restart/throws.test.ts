@@ -171,7 +171,7 @@ describe('a room that keeps failing after a deploy', () => {
     const { rig, first, start, rules, ann, bugs } = await marketRig({ codeHash: 'good', host })
     await ann.ask('sell')
     await first.stop()
-    const withoutClock = defineGame({ id: 'market', edition: 4, tickRate: 10, input: {}, entities: {} })
+    const withoutClock = defineGame({ id: 'market', tickRate: 10, input: {}, entities: {} })
     bugs.onRestore = ALWAYS
     const bad = start({ codeHash: 'bad', game: withoutClock, rules: { ...rules, messages: {} } })
     await rig.finish(bad.keeper.ready())
@@ -191,11 +191,8 @@ describe('a room that keeps failing after a deploy', () => {
     expect(ann.closed).toBeUndefined()
   })
 
-  it.each([
-    [4, 5_000],
-    [2, 0],
-  ])('ends for a newcomer who needs that very room, in edition %i', LONG, async (edition, afterMs) => {
-    const { rig, enter, booked } = await failing({ edition, afterMs })
+  it('ends for a newcomer who needs that very room', LONG, async () => {
+    const { rig, enter, booked } = await failing()
     await expect(enter('bob')).rejects.toMatchObject({ code: 'NOT_READY' })
     await rig.run(2_500)
     expect([await (await enter('bob')).ask('look'), booked()]).toEqual([{ swords: 5, gold: 0 }, ALL_PAID])
@@ -214,7 +211,7 @@ describe('a room that keeps failing after a deploy', () => {
 
   it.each([
     ['the code is the same', { codeHash: 'good' }],
-    ['the code of an older edition is the same', { codeHash: 'good', edition: 3, afterMs: 0 }],
+    ['the code is the same, and fails at once', { codeHash: 'good', afterMs: 0 }],
     ['the deploy was over three minutes ago', { afterMs: 185_000 }],
   ])('is not suspended if %s', LONG, async (_, setting) => {
     const { ann, booked } = await failing(setting)

@@ -9,7 +9,7 @@ import { RestartedShard, RestartRig } from '../../server/test/cluster/hosting/re
 const HANG_MS = 5_000
 const RETURN_MS = returnMsOf(HANG_MS)
 const LONG = { tags: ['long'] }
-const game = defineGame({ id: 'faults', edition: 5, tickRate: 5, snapshotRate: 5, input: {}, entities: {} })
+const game = defineGame({ id: 'faults', tickRate: 5, snapshotRate: 5, input: {}, entities: {} })
 
 /**
  * Three shards. The room `bad` runs `fault` in each of `places`, once it is armed. The room `good` begins on the same shard.

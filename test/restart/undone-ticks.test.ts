@@ -88,10 +88,9 @@ describe('an undone tick', () => {
   })
 })
 
-describe.each([
-  ['without a journal', { host: { keepsMatches: false }, rewindsRooms: false }],
-  ['of an older edition', { edition: 2 }],
-])('a room %s that closes on a throw', (_, options) => {
+describe('a room without a last good tick that closes on a throw', () => {
+  const options = { host: { keepsMatches: false }, rewindsRooms: false }
+
   it.each([
     ['saves the toll, and lets the player travel', {}, ['TRAVEL', true, 10]],
     ['reverts the toll, and the travel with it', { lasting: true }, ['INTERNAL', false, 0]],

@@ -12,7 +12,7 @@ const LONG = { tags: ['long'] }
 const ALL_PAID = ['10 gold', 'result', 'sword']
 const SAVED = { swords: 4, gold: 0 }
 const messages = { toServer: { look: request({}, { swords: int(0, 9), gold: int(0, 999) }) } }
-const other = defineGame({ id: 'market', edition: 4, tickRate: 20, input: {}, entities: {}, messages })
+const other = defineGame({ id: 'market', tickRate: 20, input: {}, entities: {}, messages })
 
 /** The match ends while the backend and the saves are down. */
 async function unfinished(setting) {
@@ -94,15 +94,14 @@ describe('without a volume', () => {
     ['a server that dies at once', [['kill', 500]]],
     ['a server that waits for its full disk', [['stop', 8_000, full]]],
     ['a server that dies while it waits for its full disk', [['kill', 8_000, full]]],
-    ['a server that plays on with a full disk', [['stop', 8_000, full]], 3],
-  ])('a match whose room id is taken pays and saves after %s', LONG, async (_, between, edition = 4) => {
-    const { rig, first, start, enter, backend, booked, saved, setDown } = await unfinished({ host, edition })
+  ])('a match whose room id is taken pays and saves after %s', LONG, async (_, between) => {
+    const { rig, first, start, enter, backend, booked, saved, setDown } = await unfinished({ host })
     await enter('bob')
     await first.stop()
     for (const [how, ms, wrapDisk] of between) {
       const server = start({ wrapDisk })
       const ready = rig.finish(server.keeper.ready())
-      if (wrapDisk === full && edition === 4) await expect(ready).rejects.toMatchObject({ code: 'NOT_READY' })
+      if (wrapDisk === full) await expect(ready).rejects.toMatchObject({ code: 'NOT_READY' })
       else await ready
       await rig.run(ms)
       await server[how]()
@@ -233,7 +232,7 @@ describe('a version that cannot read the ended match', () => {
 })
 
 it.each(['den.journal', 'den.journal.lost'])(
-  'a stop lends a long unfinished match the name that 0.6.0 reads, and this release takes it back from %s',
+  'an unfinished match that 0.8.0 has lent to a rollback is taken back from %s',
   LONG,
   async (name) => {
     const { rig, first, start, backend, setDown } = await unfinished()
@@ -241,10 +240,11 @@ it.each(['den.journal', 'den.journal.lost'])(
     await rig.run(61_000)
     const ended = endedFiles(first)
     await first.stop()
-    expect([ended.length, endedFiles(first), files.has('den')]).toEqual([1, [], true])
+    expect([ended.length, [...files.keys()]]).toEqual([1, ended])
     setDown(false)
     const wrapDisk = (disk) => {
-      disk.renameSync('den.journal', name)
+      disk.writeFileSync(`${ended[0]}-lent`, new Uint8Array(0), { mode: 0o600 })
+      disk.renameSync(ended[0], name)
       return disk
     }
     const { keeper } = start({ wrapDisk })

@@ -15,7 +15,6 @@ it.each([
   const [bank, saved] = [new Map(), []]
   const game = defineGame({
     id: 'vault',
-    edition: 5,
     tickRate: 10,
     input: {},
     entities: {},

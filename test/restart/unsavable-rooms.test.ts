@@ -2,7 +2,6 @@
 /** A room whose own state cannot be saved is saved from its last record, with what it has answered and paid. In virtual time. */
 import { defineCharacter, defineGame, int, level, list, SeededRandom, serverOnly } from 'tickmesh'
 import { assert, describe, expect, it } from 'vitest'
-import { unpackNotes } from '../../server/src/room/backup/state-change-codec.ts'
 import { goldRig, KINDS } from './gold-rig.ts'
 
 const TOO_MANY_BYTES = 4_300_000
@@ -21,7 +20,6 @@ function addCrates(room, count) {
  * `onLeave` banks her bag, so an audit also shows whether the last hooks count.
  */
 async function answered({
-  edition = 4,
   hasOpaque = false,
   rules: more = {},
   isCut = false,
@@ -29,7 +27,7 @@ async function answered({
   hasLevel = false,
 } = {}) {
   const kinds = { ...KINDS['a persistent world'], ...KINDS['saved fields'] }
-  const gold = goldRig({ edition, rules: { ...kinds, ...more } })
+  const gold = goldRig({ rules: { ...kinds, ...more } })
   const { rig, definition, toServer, rules, bugs, enter } = gold
   const faults = { isAway: false, isCut: false, losesReplies: false, failsToSave: false, bytes: 1 }
   const due = []
@@ -102,8 +100,8 @@ const FAULTS = [
 ]
 
 describe.each(FAULTS)('when %s', (_, setting, cause) => {
-  it.each([3, 4, 5])('edition %i keeps what it has answered, and pays once', async (edition) => {
-    const gold = await answered({ edition, ...setting })
+  it('the room keeps what it has answered, and pays once', async () => {
+    const gold = await answered(setting)
     cause(gold)
     await gold.ended()
     expect(gold.calls).toContain('onLeave')
@@ -325,7 +323,7 @@ it.each([
   ['the room', () => ({})],
   ['a character', (player) => ({ player })],
 ])('an unsaved effect that answers to %s is handled once', async (_, optionsOf) => {
-  const gold = await answered({ edition: 5, hasOpaque: true, isCut: true, rules: { onLeave() {} } })
+  const gold = await answered({ hasOpaque: true, isCut: true, rules: { onLeave() {} } })
   const { rules, bugs, faults } = gold
   gold.first.kill()
   void gold.ann.client.leave()
@@ -378,15 +376,6 @@ it('a checkpoint is saved with its level', async () => {
   gold.faults.failsToSave = true
   await gold.ended()
   expect([await gold.audit(), gold.first.host.rooms.get('den').level]).toEqual([KEPT, { wall: 7 }])
-})
-
-it('Tickmesh 0.7.0, which would pay the effects without the fallback save, knows no save of such a copy', async () => {
-  const gold = await answered({ hasOpaque: true, isCut: true })
-  const { backup } = gold.first.host.runner.roomNamed('den')
-  gold.faults.bytes = TOO_MANY_BYTES
-  await gold.ended()
-  // That release reads no `knownWithOutbox`. The database refuses a save that knows none.
-  expect(unpackNotes(backup.copied().notes).findLast(([kind]) => kind === 'run')[2]).toEqual([])
 })
 
 it('a world with `upgrade.back` that passes the limit just before its server closes is saved from its checkpoint', async () => {

@@ -1,17 +1,15 @@
 /** Every state of a room's recovery against every event. */
 import { describe, expect, it } from 'vitest'
 import { DeployTracker } from '../../src/host/recovery/deploy-tracker.ts'
-import { decide } from '../../src/host/recovery/recovery-machine.ts'
+import { decide, isRefused } from '../../src/host/recovery/recovery-machine.ts'
 import type { Facts, RecoveryEvent, RecoveryState } from '../../src/host/recovery/recovery-states.ts'
 
 type Row = [facts: Partial<Facts>, changes: Record<string, string | undefined>]
 
-const FACTS: Facts = { afterThrow: 'resume', nowMs: 1_000, tick: 500, tickRate: 10, release: 'old', maySuspend: true }
+const FACTS: Facts = { nowMs: 1_000, tick: 500, tickRate: 10, release: 'old', maySuspend: true }
 const STATES: Record<string, RecoveryState> = {
   stored: { name: 'stored' },
   running: { name: 'running' },
-  resumed: { name: 'running', resumedTick: 480 },
-  proved: { name: 'running', resumedTick: 479 },
   once: { name: 'retrying', failures: 1, failedTick: 401 },
   twice: { name: 'retrying', failures: 2, failedTick: 401 },
   recovered: { name: 'retrying', failures: 2, failedTick: 400 },
@@ -24,7 +22,6 @@ const STATES: Record<string, RecoveryState> = {
 const EVENTS: Record<string, RecoveryEvent> = {
   arrived: { name: 'arrived', crash: undefined },
   blamed: { name: 'arrived', crash: 'blamed' },
-  again: { name: 'arrived', crash: 'blamed-again' },
   loop: { name: 'arrived', crash: 'loop' },
   threw: { name: 'threw', hasLastGood: true },
   broke: { name: 'threw', hasLastGood: false },
@@ -35,8 +32,10 @@ const EVENTS: Record<string, RecoveryEvent> = {
 }
 
 /** The outcome of each pair that changes anything. "bare" means without `onRestore`. */
-function table(facts: Partial<Facts>, states = Object.entries(STATES)) {
-  const pairs = states.flatMap((from) => Object.entries(EVENTS).map((event) => [...from, ...event] as const))
+function table(facts: Partial<Facts>) {
+  const pairs = Object.entries(STATES).flatMap((from) =>
+    Object.entries(EVENTS).map((event) => [...from, ...event] as const),
+  )
   return Object.fromEntries(
     pairs.flatMap(([from, before, name, event]) => {
       const { state, action } = decide(Object.freeze(before), event, { ...FACTS, ...facts })
@@ -51,12 +50,9 @@ function table(facts: Partial<Facts>, states = Object.entries(STATES)) {
   )
 }
 
-const ALL_EDITIONS = {
+const WITHOUT_DEPLOY = {
   'stored arrived': 'none running',
-  'stored again': 'refuse over',
   'running broke': 'close over',
-  'resumed broke': 'close over',
-  'proved broke': 'close over',
   'held newcomer': 'enter ending',
   'held wanted': 'enter ending',
   'held closed': 'enter ending',
@@ -68,14 +64,9 @@ const ALL_EDITIONS = {
   'ending broke': 'close over',
   'bare threw': 'close over',
   'bare broke': 'close over',
-}
-const WITHOUT_DEPLOY = {
-  ...ALL_EDITIONS,
   'stored blamed': 'enter ending bare',
   'stored loop': 'enter ending',
   'running threw': 'rewind retrying 1',
-  'resumed threw': 'rewind retrying 1',
-  'proved threw': 'rewind retrying 1',
   'once threw': 'rewind retrying 2',
   'once broke': 'close over',
   'twice threw': 'rewind ending',
@@ -87,7 +78,6 @@ const WITHOUT_DEPLOY = {
 
 it.each<Row>([
   [{ release: 'old' }, {}],
-  [{ release: 'maybe-old' }, {}],
   [{ release: 'maybe-new' }, { 'twice threw': 'rewind held' }],
   [
     { release: 'new' },
@@ -98,26 +88,9 @@ it.each<Row>([
   expect(table(facts)).toEqual({ ...WITHOUT_DEPLOY, ...changes })
 })
 
-it.each<Row>([
-  [{ release: 'new' }, {}],
-  [{ release: 'maybe-old' }, {}],
-  [{ release: 'old' }, { 'resumed threw': 'rewind ending' }],
-  [{ release: 'new', maySuspend: false }, { 'resumed threw': 'close over' }],
-  [
-    { release: 'new', afterThrow: 'suspend' },
-    { 'held newcomer': undefined, 'expired newcomer': undefined },
-  ],
-])('older editions never retry, with %j', (facts, changes) => {
-  const states = Object.entries(STATES).filter(([, { name }]) => name !== 'retrying')
-  expect(table({ afterThrow: 'close', ...facts }, states)).toEqual({
-    ...ALL_EDITIONS,
-    'stored blamed': 'refuse over',
-    'stored loop': 'refuse over',
-    'running threw': 'close over',
-    'resumed threw': 'rewind held',
-    'proved threw': 'close over',
-    ...changes,
-  })
+it('only the copy of a match that is blamed again is refused', () => {
+  const kinds = ['blamed', 'blamed-again', 'loop'] as const
+  expect(kinds.map((kind) => isRefused({ kind, strikes: 0, why: '' }))).toEqual([false, true, false])
 })
 
 it.each([
@@ -146,8 +119,8 @@ describe('a process', () => {
     ['its own code', 'b', { code: 'b', isStopped: true }, 'old', 'old'],
     ['its own code, which has crashed after its deploy', 'b', { code: 'b', deployedMs: 990_000 }, 'new', 'old'],
     ['its own code, long after its deploy', 'b', { code: 'b', deployedMs: 0 }, 'old', 'old'],
-    ['a stopped game that is not built', undefined, { isStopped: true }, 'new', 'maybe-old'],
-    ['a crashed game that is not built', undefined, {}, 'maybe-new', 'maybe-old'],
+    ['a stopped game that is not built', undefined, { isStopped: true }, 'new', 'old'],
+    ['a crashed game that is not built', undefined, {}, 'maybe-new', 'old'],
   ])('that gets a match from %s knows whether a rollback could help', (_, code, head, now, later) => {
     const deploys = new DeployTracker(code)
     deploys.arrived(head, false, 1_000_000)

@@ -177,16 +177,16 @@ describe('the seats stay', () => {
 })
 
 describe('a room that is listed as closed', () => {
-  const duels = (edition: 4 | 5) => defineGame({ id: 'duels', edition, maxPlayers: 4, input: {}, entities: {} })
+  const duels = defineGame({ id: 'duels', maxPlayers: 4, input: {}, entities: {} })
   const CLOSES_AT_TWO = {
     onJoin(room: Pick<Room<Walkers>, 'list'> & { readonly players: { readonly size: number } }) {
       if (room.players.size === 2) room.list({ state: 'closed' })
     },
   }
-  const serverOf = (edition: 4 | 5) => new TestServer(duels(edition), CLOSES_AT_TWO, { tickets })
+  const serverOf = () => new TestServer(duels, CLOSES_AT_TWO, { tickets })
 
   it('refuses newcomers, also those of the same tick and after a player has left, until it opens', async () => {
-    const server = serverOf(5)
+    const server = serverOf()
     const clients = await come(server, {}, {}, {})
     expect(clients.map(outcomeOf)).toEqual([1, 2, 'ROOM_FULL'])
     expect(clients[2]?.of('refused')[0]?.message).toContain('the room "main" is closed to new players')
@@ -199,7 +199,7 @@ describe('a room that is listed as closed', () => {
   })
 
   it('admits those whose seats were reserved before', async () => {
-    const server = serverOf(5)
+    const server = serverOf()
     const party = await server.host.reserveAll('main', ['ann', 'bob', 'cy'])
     const hellos = party.tickets.map((ticket) => ({ ticket }))
     expect(await outcomes(server, ...hellos.slice(0, 2))).toEqual([1, 2])
@@ -208,7 +208,7 @@ describe('a room that is listed as closed', () => {
   })
 
   it('stays locked in a stored copy', async () => {
-    const [old, next] = [serverOf(5), serverOf(5)]
+    const [old, next] = [serverOf(), serverOf()]
     const room = old.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby: line() })
     await come(old, {}, {})
     const replica = next.host.games.upgrader.upgrade(room.backup.keyframe('for-restart'))
@@ -219,7 +219,7 @@ describe('a room that is listed as closed', () => {
   const authenticate = ({ auth }: { readonly auth?: string | undefined }) => ({ id: auth })
 
   it('admits an account that has a seat or has just left, but not one that was kicked', async () => {
-    const server = new TestServer(duels(5), CLOSES_AT_TWO, { tickets, authenticate })
+    const server = new TestServer(duels, CLOSES_AT_TWO, { tickets, authenticate })
     const [ann] = await come(server, { auth: 'ann' }, { auth: 'bob' })
     expect(await outcomes(server, { ticket: await server.host.reserve({ room: 'main', identity: 'bob' }) })).toEqual([
       3,
@@ -243,8 +243,8 @@ describe('a room that is listed as closed', () => {
       if (locks) room.list({ state: 'closed' })
       await new Promise(() => {})
     }
-    const old = new TestServer(duels(5), { onJoin }, { authenticate })
-    const next = new TestServer(duels(5), {}, { authenticate })
+    const old = new TestServer(duels, { onJoin }, { authenticate })
+    const next = new TestServer(duels, {}, { authenticate })
     const room = old.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby: line() })
     await come(old, hello)
     room.forRules.list({ state: 'closed' })
@@ -254,11 +254,5 @@ describe('a room that is listed as closed', () => {
     const others = [{ auth: 'bob' }, {}, { guest: 'another secret' }]
     expect(await outcomes(next, ...others, hello)).toEqual(['ROOM_FULL', 'ROOM_FULL', 'ROOM_FULL', 1])
     expect(await outcomes(next, {})).toEqual(['ROOM_FULL'])
-  })
-
-  it('admits all in edition 4', async () => {
-    const server = serverOf(4)
-    expect(await outcomes(server, {}, {}, {})).toEqual([1, 2, 3])
-    expect(await outcomes(server, { ticket: await server.host.reserve({ room: 'main' }) })).toEqual([4])
   })
 })

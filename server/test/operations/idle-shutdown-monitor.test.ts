@@ -12,13 +12,11 @@ const UNUSED = {
 }
 
 function watching(use: object, keepsMatches = false) {
-  const state = { ...UNUSED, edition: 4, seats: 0, afterMs: undefined, ...use }
+  const state = { ...UNUSED, seats: 0, afterMs: undefined, ...use }
   const rooms = new Map([['main', { parts: { effects: state }, lifecycle: { calls: state } }]])
   const host = {
     stats: state,
     bots: state,
-
-    games: { all: [{ game: state }] },
     runner: { rooms, unfinished: state },
   }
   const watch = new IdleShutdownMonitor(
@@ -63,7 +61,7 @@ it("a parked player's seat lets the server sleep, but another player's does not"
   ])
 })
 
-it('parks clients by default only from edition 4 on, and an option wins', () => {
-  const uses = [{}, { edition: 3 }, { afterMs: 0 }, { edition: 3, afterMs: 7 }]
-  expect(uses.map((use) => watching(use).state.afterMs)).toEqual([300, undefined, 0, 7])
+it('parks clients by default, and an option wins', () => {
+  const uses = [{}, { afterMs: 0 }, { afterMs: 7 }]
+  expect(uses.map((use) => watching(use).state.afterMs)).toEqual([300, 0, 7])
 })

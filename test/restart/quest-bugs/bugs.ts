@@ -59,7 +59,6 @@ export const BUGS = [
   },
   {
     name: 'a held stick points in a direction that a table lacks',
-    sparesEditionFour: true,
     edits: [
       [
         'game.ts',
@@ -145,7 +144,6 @@ export const BUGS = [
   },
   {
     name: '`onLeave` tells a party that the player does not have',
-    sparesEditionFour: true,
     edits: [
       [
         'server.ts',

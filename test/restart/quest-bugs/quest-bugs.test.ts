@@ -16,12 +16,12 @@ const ROOT = join(import.meta.dirname, '../../..')
 const PLAY_MS = 60_000
 const MIN_PAUSE_MS = 150
 
-async function patchedQuest(bug, edition) {
-  const folder = join(ROOT, `test-output/quest-bugs/${BUGS.indexOf(bug)}-${edition}`)
+async function patchedQuest(bug) {
+  const folder = join(ROOT, `test-output/quest-bugs/${BUGS.indexOf(bug)}`)
   onTestFinished(() => rmSync(folder, { recursive: true }))
   for (const part of ['src', 'map', 'package.json'])
     cpSync(join(ROOT, 'examples/starters/quest', part), join(folder, part), { recursive: true })
-  for (const [file, text, replacement] of [...bug.edits, ['game.ts', /edition: \d+/, `edition: ${edition}`]]) {
+  for (const [file, text, replacement] of bug.edits) {
     const path = join(folder, 'src', file)
     const source = readFileSync(path, 'utf8')
     expect(source).toMatch(text)
@@ -30,8 +30,8 @@ async function patchedQuest(bug, edition) {
   return import(join(folder, 'src/server.ts'))
 }
 
-async function play(bug, edition) {
-  const { game, rules } = await patchedQuest(bug, edition)
+async function play(bug) {
+  const { game, rules } = await patchedQuest(bug)
   const rig = hostsRig({ census: new NoCoins(1) })
   const { host } = rig.start({ game, rules, rewindsRooms: true })
   const world = () => host.rooms.get('main')?.world
@@ -96,10 +96,9 @@ async function play(bug, edition) {
 }
 
 it.each(BUGS)('a bystander, if $name', { meta: rotating(10) }, async (bug) => {
-  const [fourth, fifth] = [await play(bug, 4), await play(bug, 5)]
-  process.stdout.write(`${bug.name}\n  4: ${JSON.stringify(fourth)}\n  5: ${JSON.stringify(fifth)}\n`)
-  expect(fourth.isThrownOut).toBe(!bug.sparesEditionFour)
-  expect(fifth.errors).toBeGreaterThan(0)
-  expect(fifth).toMatchObject({ keepsItems: true, isThrownOut: bug.endsMatch === true, keepsPlace: !bug.endsMatch })
-  expect(fifth.longestMs).toBeLessThan(2_000)
+  const cost = await play(bug)
+  process.stdout.write(`${bug.name}\n  ${JSON.stringify(cost)}\n`)
+  expect(cost.errors).toBeGreaterThan(0)
+  expect(cost).toMatchObject({ keepsItems: true, isThrownOut: bug.endsMatch === true, keepsPlace: !bug.endsMatch })
+  expect(cost.longestMs).toBeLessThan(2_000)
 })

@@ -6,7 +6,6 @@ const bag = defineCharacter({ initial: { crops: 0 } })
 
 export const game = defineGame({
   id: 'farm',
-  edition: 4,
   build: 'one',
   tickRate: 20,
   input: {},

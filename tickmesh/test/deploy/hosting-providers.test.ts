@@ -103,15 +103,14 @@ describe('--sleep', () => {
       expect(textOf(host(plan(SITE, own)))).toMatch(/SLEEP_AFTER_MS[^"]*"0"/)
   })
 
-  it.each([railway, render])('parks clients on %o, unless the edition or the author says otherwise', (host) => {
+  it.each([railway, render])('parks clients on %o, unless the author says otherwise', (host) => {
     const delay = (sleep: boolean, own: object) =>
       /PARK_AFTER_MS[^"]*"(\d+)"/.exec(textOf(host(plan({ sleep, postgres: true }, own))) ?? '')?.[1]
-    const parks = { parksByDefault: true }
-    const never = { ...parks, ...having({}, '--park-after-ms 0') }
+    const never = having({}, '--park-after-ms 0')
     // The author's own value is in the image.
     expect(never.settings.carried).toEqual({ TICKMESH_PARK_AFTER_MS: '0' })
-    expect([delay(true, parks), delay(true, never)]).toEqual(['900000', undefined])
-    expect([delay(false, parks), delay(true, {})]).toEqual([undefined, undefined])
+    expect([delay(true, {}), delay(true, never)]).toEqual(['900000', undefined])
+    expect(delay(false, {})).toBeUndefined()
   })
 
   it('is refused where it would lose saves, or save nothing', () => {
@@ -492,7 +491,7 @@ it.each([railway, render])('without a volume, a deployment has shards or keeps m
     expect(new Map(table).get('A release')).toContain('through PostgreSQL')
     expect(new Map(table).get('CPU')).not.toContain('For several')
   }
-  const { files } = host(plan({ postgres: true }, { ...having({}, '--shards 3'), keepsByDefault: true }))
+  const { files } = host(plan({ postgres: true }, having({}, '--shards 3')))
   expect(Object.values(files).join()).toMatch(/KEEP_MATCHES[^"]*"false"/)
   expect(() => withFlags('--shards 3 --keep-matches')).toThrow('cannot keep matches')
 })
@@ -506,13 +505,11 @@ it.each([
   const over = (existing?: string, flags = '') =>
     host(planOf(project(having({}, flags)), { ...SITE, postgres: true }, existing)).files[file]
   const earlier = over('TICKMESH_DRAIN_MS')
-  expect(earlier).not.toMatch(/KEEP_MATCHES|\bfit\b|\[mounts]|size = "performance/)
+  expect(earlier).toMatch(/KEEP_MATCHES[^"]*"false"/)
+  expect(earlier).not.toMatch(/\bfit\b|\[mounts]|size = "performance/)
   expect(over(earlier)).toBe(earlier)
-  expect(over(earlier, '--keep-matches')).toContain('TICKMESH_KEEP_MATCHES')
+  expect(over(earlier, '--keep-matches')).toMatch(/KEEP_MATCHES[^"]*"true"/)
   expect(over(over())).toBe(over())
-  const inEdition3 = (existing?: string) =>
-    host(planOf(project({ keepsByDefault: true }), { ...SITE, postgres: true }, existing)).files[file]
-  expect(inEdition3(inEdition3(earlier))).toMatch(/KEEP_MATCHES[^"]*"false"/)
 })
 
 describe.each([

@@ -7,14 +7,7 @@ const [OLD, NEW] = ['old', 'new'].map((folder) => ({ folder }))
  * Three shards with four rooms each. A drain deals a shard's rooms to the others, those of another build first.
  * `fails` says whether a room keeps failing on a build, and each room that arrives on `crashing` crashes its shard.
  */
-function playedFleet({
-  fails = () => false,
-  crashing,
-  newVersion = 'v1',
-  players = 1,
-  newReport = {},
-  edition = 5,
-} = {}) {
+function playedFleet({ fails = () => false, crashing, newVersion = 'v1', players = 1, newReport = {} } = {}) {
   const shards = new Map()
   const seen = { said: [], waitedMs: 0, crashes: 0, drainedOld: 0 }
   const start = (build, number = Math.max(0, ...shards.keys()) + 1, rooms = []) => {
@@ -25,7 +18,7 @@ function playedFleet({
       get pulse() {
         const failedRooms = rooms.filter((room) => fails(room, build)).length
         const tally = { failedRooms, healthyRooms: rooms.length - failedRooms, failedStarts: 0, hasStarted: false }
-        const release = edition < 5 ? undefined : { ...tally, saveFormat: '0', ...(build === NEW && newReport) }
+        const release = { ...tally, saveFormat: '0', ...(build === NEW && newReport) }
         const version = build === NEW ? newVersion : 'v1'
         return { knownMembers: 9, players: rooms.length * players, version, release }
       },
@@ -92,7 +85,6 @@ it.each([rollSideBySide, rollInTurn])('one room that a player breaks does not st
 
 it.each([
   ['a rollback, even if its rooms fail again', { fails: () => true }],
-  ['a roll of edition 4, even if it crashes', { edition: 4, crashing: NEW }],
   ['a roll without players', { players: 0 }],
 ])('nothing delays or undoes %s', async (_, setting) => {
   const { fleet, seen, builds } = playedFleet(setting)

@@ -1,5 +1,5 @@
 // @module-tag long
-/** `tickmesh start` with a game of edition 3, and no flag about its matches. */
+/** `tickmesh start` without a flag about its matches. */
 import { join } from 'tickmesh/client'
 import { expect, it, onTestFinished } from 'vitest'
 import { SampleProject } from '../cli/sample-project.ts'
@@ -10,7 +10,6 @@ it('a match survives restarts with and without shards, and a second server leave
 }, async () => {
   const project = SampleProject.light()
   onTestFinished(() => project.remove())
-  project.change('src/game.ts', "id: 'sample',", "id: 'sample', edition: 3,")
   project.change('src/game.ts', "greeting: 'hello'", 'greeting: room.attributes.greeting || String(room.random())')
   expect(await project.run('build').exited).toBe(0)
   const { game } = await import(`${project.folder}/src/game.ts`)

@@ -10,7 +10,6 @@ it.each([
   ['an empty shard beside a starting one', 299_000, empty, undefined],
   ['a debugged shard', Number.POSITIVE_INFINITY, debugged, busy],
   ['the sibling of a debugged shard', 39_000, busy, debugged],
-  ['a shard of 0.6.0', 16_000, {}, empty],
   ['a starting shard', 121_000, undefined, busy],
 ])('%s may be silent for %d ms', (_name, limitMs, pulse, sibling) => {
   expect(silenceLimitMs({ pulse }, [{ pulse }, { pulse: sibling }])).toBe(limitMs)

@@ -7,7 +7,7 @@ import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { isRunning } from '../../src/processes/is-process-running.ts'
 import { startBackend } from './backend.ts'
 import { documentedFlags } from './documented-set-ups.ts'
-import { gameIn } from './mine.ts'
+import { game } from './mine.ts'
 
 export const soon = (read) => expect.poll(read, { timeout: 90_000 })
 const KEY = Buffer.alloc(32, 1).toString('base64')
@@ -119,7 +119,6 @@ export async function deploymentOf(project, postgres, { drainMs = 100, source, a
       await Promise.all(stopping.map(({ exited }) => exited))
     },
     async enter(room) {
-      const game = gameIn(Number(project.variables.EDITION ?? 4))
       const player = await join(game, deployment.url, { room, auth: room, retryMs: 60_000 })
       onTestFinished(() => void player.leave())
       return player

@@ -11,31 +11,28 @@ const mistake = process.env.MISTAKE ?? 'none'
 const thrown = new Set<string>()
 const bag = defineCharacter({ initial: { gems: 0 } })
 
-export const gameIn = (edition: number) =>
-  defineGame({
-    id: 'mine',
-    edition,
-    build: 'one',
-    tickRate: 20,
-    input: {},
-    entities: {},
-    attributes: { room: { dug: 0, marks: 0, isDoomed: false } },
-    messages: {
-      toServer: {
-        dig: request({}, { dug: int(0, 999), gems: int(0, 999), pid: int(0, 2 ** 23) }),
-        mark: request({}, { marks: int(0, 999) }),
-        save: request({}, {}),
-        finish: {},
-        slip: {},
-        hang: {},
-        stall: {},
-        reject: {},
-        exit: {},
-        doom: {},
-      },
+export const game = defineGame({
+  id: 'mine',
+  build: 'one',
+  tickRate: 20,
+  input: {},
+  entities: {},
+  attributes: { room: { dug: 0, marks: 0, isDoomed: false } },
+  messages: {
+    toServer: {
+      dig: request({}, { dug: int(0, 999), gems: int(0, 999), pid: int(0, 2 ** 23) }),
+      mark: request({}, { marks: int(0, 999) }),
+      save: request({}, {}),
+      finish: {},
+      slip: {},
+      hang: {},
+      stall: {},
+      reject: {},
+      exit: {},
+      doom: {},
     },
-  })
-export const game = gameIn(Number(process.env.EDITION ?? 4))
+  },
+})
 
 function fail(room: string): never {
   thrown.add(room)
@@ -70,11 +67,13 @@ export const rules = defineRules(game, {
     doom: (room) => void room.schedule('doom', 500),
   },
   // A retry can drop a timer, but no match goes on without its `onTick`.
-  ...(mistake === 'doomThrows' && { onTick: (room) => void (room.attributes.isDoomed && fail(room.id)) }),
+  ...(['doomThrows', 'later'].includes(mistake) && {
+    onTick: (room) => void (room.attributes.isDoomed && fail(room.id)),
+  }),
   timers: {
     exit: () => process.exit(1),
     doom: (room) => (mistake === 'doomExits' ? process.exit(1) : room.setAttributes({ isDoomed: true })),
-    collapse: (room) => void (mistake === 'later' && fail(room.id)),
+    collapse: (room) => void (mistake === 'later' && room.setAttributes({ isDoomed: true })),
     slip: (room) => void (thrown.has(room.id) || fail(room.id)),
     hang() {
       for (;;) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50)

@@ -1,4 +1,4 @@
-/** A game, by default of edition 4, with `--keep-matches` meets each event in each set-up, with real processes, files and databases. */
+/** A game with `--keep-matches` meets each event in each set-up, with real processes, files and databases. */
 import { cpSync, rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { startPostgres } from '../../../test/stores/postgres-process.ts'
@@ -94,7 +94,6 @@ const EVENTS = [
   { name: 'a release that throws later, and its rollback', run: withBadRelease('later', 'restart') },
   {
     name: 'a rolling release that throws in onRestore, and its rollback',
-    edition: 5,
     only: ['a cluster'],
     drainMs: 30_000,
     async run(deployment, play) {
@@ -110,21 +109,18 @@ const EVENTS = [
   },
   {
     name: 'a rolling release that throws, and stops itself',
-    edition: 5,
     only: ['two shards', 'three shards'],
     drainMs: 30_000,
     run: withStoppedRoll('onRestore', /no further shard is replaced: \d of \d rooms have kept failing/),
   },
   {
     name: 'a rolling release that crashes, and stops itself',
-    edition: 5,
     only: ['three shards'],
     drainMs: 30_000,
     run: withStoppedRoll('exit', /no further shard is replaced: its shards have crashed/),
   },
   {
     name: 'a rolling release that hangs, and stops itself',
-    edition: 5,
     only: ['three shards'],
     drainMs: 30_000,
     run: withStoppedRoll('hang', /no further shard is replaced: its shards have crashed/),
@@ -201,12 +197,10 @@ export function survivalSuite(setUp, database, event) {
     beforeAll(() => prepare(database), 180_000)
     afterAll(() => Promise.all([project?.remove(), postgres?.end()]))
 
-    for (const { name, run, drainMs, edition = 4 } of EVENTS.filter(
+    for (const { name, run, drainMs } of EVENTS.filter(
       ({ name, only = setUps }) => only.includes(setUp) && name === (event ?? name),
     ))
       it(`keeps every match through ${name}`, async () => {
-        project.variables.EDITION = String(edition)
-        onTestFinished(() => void delete project.variables.EDITION)
         const play = await playing(database, setUp, drainMs)
         await run(play.deployment, play)
         await play.playToEnd()

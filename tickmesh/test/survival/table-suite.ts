@@ -1,5 +1,4 @@
-/** Runs one column of table-cells.ts, with real processes and a game of the newest edition. */
-import { EDITIONS } from '@tickmesh/shared/internal'
+/** Runs one column of table-cells.ts, with real processes. */
 import { afterAll, beforeAll, describe, it } from 'vitest'
 import { startPostgres } from '../../../test/stores/postgres-process.ts'
 import { SampleProject } from '../cli/sample-project.ts'
@@ -16,7 +15,6 @@ export function tableSuite(setUp) {
 
     beforeAll(async () => {
       project = SampleProject.light(undefined, ['pg'])
-      project.variables.EDITION = String(Object.keys(EDITIONS).at(-1))
       await release(project, 'none')
       postgres = await startPostgres([])
       await postgres.sql(`CREATE USER game PASSWORD 'secret'`)

@@ -11,7 +11,6 @@ const bag = defineCharacter({ initial: { gold: GOLD.first, swords: 0 } })
 
 export const game = defineGame({
   id: 'vault',
-  edition: 5,
   build: 'one',
   tickRate: 10,
   snapshotRate: 10,
