@@ -9,7 +9,7 @@ import type { SourceFile } from './source-file.ts'
 /** The files that lie directly in a layered folder come last, and may import all its layers. */
 const LAYERS = {
   'shared/src/': `platform errors names bytes math options time link level blocks fields presses collision game world
-    timers sim history wire requests collections definition diagnostics journal upgrade movement attachments watch mesh
+    timers sim history wire requests collections definition diagnostics attachments journal upgrade movement watch mesh
     lazy-rewind`,
   'client-sdk/src/': `platform connection browser clock-sync interpolation input events prediction play diagnostics api
     session room regions join lobby page replay netgraph`,

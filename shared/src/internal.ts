@@ -119,7 +119,7 @@ export { checkedSizeOf } from './game/message-size.ts'
 export type { HandlerResult, ReceivedValues, RequestName, SentValues } from './game/message-types.ts'
 export type { ParentField } from './game/parent-field.ts'
 export type { Body, BodyStepper, CompiledBody, CompiledPhysics, Contact } from './game/physics.ts'
-export { hasRevision, PHYSICS_REVISION, revisionNote, revisionOf } from './game/physics.ts'
+export { PHYSICS_REVISION, revisionNote, revisionOf } from './game/physics.ts'
 export { AXES, centreOf, fieldOrAxis, isPlacement } from './game/position.ts'
 export { predictsAll } from './game/predicts-all.ts'
 export type { Requests } from './game/rpc-types.ts'
@@ -153,8 +153,12 @@ export {
   RECORD_LEVEL,
   RECORD_SESSION,
   RECORD_TICK,
+  STEP_RULES,
   writeRecord,
 } from './journal/format.ts'
+export { bestForm, formsOf } from './journal/former-rules/former-forms.ts'
+export { isSchemaOf, isVersionOf } from './journal/former-rules/former-schema.ts'
+export { gameAsRecorded } from './journal/former-rules/game-as-recorded.ts'
 export type { JournalProblem } from './journal/journal-error.ts'
 export type { JournalNote } from './journal/journal-metadata.ts'
 export { JournalStream, STREAM_INPUTS, type StreamMode } from './journal/journal-stream.ts'
@@ -167,7 +171,7 @@ export {
   journalHead,
 } from './journal/journal-writer.ts'
 export { KeyframeEncoder, packBlocks } from './journal/keyframe-encoder.ts'
-export { gameAsRecorded, recordAt, recordsOf } from './journal/open-journal.ts'
+export { recordAt, recordsOf } from './journal/open-journal.ts'
 export { Replica, type ReplicaHead } from './journal/replica.ts'
 export { continueFrom, copySnapshots } from './journal/resume-simulation.ts'
 export { hashTick } from './journal/world-delta.ts'

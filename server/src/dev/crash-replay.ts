@@ -64,7 +64,7 @@ export class CrashReplay implements ReplayedMatch {
     const players = [...room.seats.reconnecting.missing]
     for (const player of players) room.seats.resume(player, STAND_IN)
     room.seats.reconnecting.cancel()
-    if (failedTick !== undefined && replica.isUpgraded) {
+    if (failedTick !== undefined && replica.isUpgraded && !replica.isFormer) {
       const message =
         "the game's version has changed since the crash, so the players' inputs and messages are not repeated. Check out the deployed version to repeat them."
       log({ level: 'warn', event: 'crash-upgraded', message, room: id })

@@ -48,7 +48,8 @@ export class HostedGames {
     this.upgrader = {
       isAllowed: this.all.some(({ upgrader }) => upgrader.isAllowed),
       withWayBack: (keyframe) => this.ofCopy(keyframe).upgrader.withWayBack(keyframe),
-      isNeeded: (keyframe) => this.ofCopy(keyframe).upgrader.isNeeded(keyframe),
+      allows: (keyframe) => this.ofCopy(keyframe).upgrader.allows(keyframe),
+      isNeeded: (keyframe, records) => this.ofCopy(keyframe).upgrader.isNeeded(keyframe, records),
       upgrade: (keyframe, records) => this.ofCopy(keyframe).upgrader.upgrade(keyframe, records),
     }
   }

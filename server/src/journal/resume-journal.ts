@@ -72,7 +72,7 @@ export function crashRefusal(
 
 function* replay(options: ResumeOptions, id: string, { keyframe, records }: StoredJournal): IncrementalWork<Upgraded> {
   const { host, upgrader } = options
-  const isUpgrade = upgrader?.isNeeded(keyframe) === true
+  const isUpgrade = upgrader?.isNeeded(keyframe, records) === true
   const replica = isUpgrade ? upgrader.upgrade(keyframe, records) : host.openReplica(keyframe)
   if (!isUpgrade) yield* replica.reading
   for (const record of isUpgrade ? [] : records) {

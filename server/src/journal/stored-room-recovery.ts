@@ -89,7 +89,7 @@ export class StoredRoomRecovery {
     const { id } = claim
     const orphan = store?.isOrphan?.(id) === true ? store.load(id) : undefined
     const needsUpgrade = orphan !== undefined && upgrader?.isNeeded(orphan.keyframe) === true
-    if (needsUpgrade && !upgrader.isAllowed && !hasEnded(replicaStatesOf(orphan))) return undefined
+    if (needsUpgrade && !upgrader.allows(orphan.keyframe) && !hasEnded(replicaStatesOf(orphan))) return undefined
     const offered = this.claimOf(id)
     const isNeeded = isOfEarlierCluster || orphan !== undefined || this.#isOnlyCopyOfEnd(id)
     if (chooseCopy([offered, claim]) !== offered) this.#offers.set(id, { claim, sinceMs: nowMs(), isNeeded })

@@ -1,5 +1,5 @@
 /** Names the code of a shard. A standby computes a room's ticks only if its name equals the owner's. Otherwise it gets their results. */
-import { type CompiledGame, codeFingerprint, hashText, hasRevision, revisionOf } from '@tickmesh/shared/internal'
+import { type CompiledGame, codeFingerprint, hashText, revisionOf } from '@tickmesh/shared/internal'
 
 /** With the revision, a name must still fit into the 128 characters that standbys accept. */
 const MAX_BEFORE_REVISION = 120
@@ -7,7 +7,7 @@ const MAX_BEFORE_REVISION = 120
 /** `given` is the option `standby.build`. It names the game's code, but does not change when Tickmesh's physics does. */
 export function standbyBuild(game: CompiledGame, given: string | undefined): string {
   const name = given ?? `${codeFingerprint(game)} ${game.build ?? ''}`.trim()
-  return hasRevision(game) ? `${name.slice(-MAX_BEFORE_REVISION)} p${revisionOf(game)}` : name
+  return `${name.slice(-MAX_BEFORE_REVISION)} p${revisionOf(game)}`
 }
 
 /** The names of several games are hashed, so that they fit. */

@@ -10,10 +10,8 @@ import type { AttachmentDisplay } from './render-frame-api.ts'
 import { TransformPropagator } from './transform-propagator.ts'
 
 export class AttachmentSystem extends HierarchyPredictionPolicy implements CompiledAttachments {
-  protected readonly Rewind = ChildLagCompensation
-
   carrierFor({ world, context, inputs }: Simulation): TransformPropagator {
-    context.observers.push(new this.Rewind(this, world, inputs))
+    context.observers.push(new ChildLagCompensation(this, world, inputs))
     return new TransformPropagator(
       this.schema,
       world,

@@ -1,6 +1,5 @@
 /** Lag compensation: puts the children of a rewound world on their parents, as the shooter's screen did. */
 
-import type { DrawnPresent } from '../sim/lag-compensation/drawn-present.ts'
 import { makePastWorld, type RewoundWorld } from '../sim/lag-compensation/rewound-world.ts'
 import type { SeenFrame } from '../sim/lag-compensation/seen-frame.ts'
 import type { StepObserver } from '../sim/step-observer.ts'
@@ -19,10 +18,8 @@ import type { WorldHierarchy } from './world-hierarchy.ts'
 export class ChildLagCompensation implements StepObserver {
   protected readonly policy: HierarchyPredictionPolicy
   protected readonly live: World
-  protected readonly inputs: TickInputs
-  /** How long before the tick of an input its screen was drawn. */
-  protected readonly frameTicks: number = FRAME_TICKS
-  protected readonly slides: MovingPlatformOffsets
+  readonly #inputs: TickInputs
+  readonly #slides: MovingPlatformOffsets
   /** For each entity's index: 1 once this view has placed it. */
   readonly #isPlaced: Uint8Array
   readonly #poseDelta = new PoseDelta()
@@ -30,18 +27,12 @@ export class ChildLagCompensation implements StepObserver {
   #drawn: World | undefined
   /** `loads` of the rewound world when its children were placed. Steps with the same view share that world. */
   #loads = -1
-  /** The view that was rewound last, and its seat. */
-  protected view: RewoundWorld | undefined
-  protected seat = 0
+  /** The seat whose view was rewound last. */
+  #seat = 0
 
-  constructor(
-    policy: HierarchyPredictionPolicy,
-    live: World,
-    inputs: TickInputs,
-    slides = new MovingPlatformOffsets(policy.schema),
-  ) {
-    this.inputs = inputs
-    this.slides = slides
+  constructor(policy: HierarchyPredictionPolicy, live: World, inputs: TickInputs) {
+    this.#inputs = inputs
+    this.#slides = new MovingPlatformOffsets(policy.schema)
     this.policy = policy
     this.live = live
     this.#isPlaced = new Uint8Array(policy.schema.total)
@@ -52,11 +43,10 @@ export class ChildLagCompensation implements StepObserver {
     const live = this.live
     if (moment === live) return seen
     const seat = this.policy.seatOf(viewer)
-    this.view = seen
-    this.seat = seat
+    this.#seat = seat
     if (this.#drawn === undefined) this.#drawChildren(seen)
     if (this.#loads !== moment.loads) {
-      this.placeChildren(seen)
+      this.placeChildren(seen, seat)
       this.#loads = moment.loads
     }
     if (!this.#knowsFrame(seat)) this.#align(viewer, seen, seat)
@@ -65,8 +55,8 @@ export class ChildLagCompensation implements StepObserver {
 
   /** True if the client has said at which time it drew its predicted entities. Journals lack that. */
   #knowsFrame(seat: number): boolean {
-    if ((this.inputs.frameLags[seat] ?? -1) < 0) return false
-    this.inputs.isRepeatable = false
+    if ((this.#inputs.frameLags[seat] ?? -1) < 0) return false
+    this.#inputs.isRepeatable = false
     return true
   }
 
@@ -84,17 +74,13 @@ export class ChildLagCompensation implements StepObserver {
   }
 
   /** Undefined if the client in `seat` draws by `parentRef` alone. A journal has the result of each tick that needs them. */
-  protected historiesFor(seat: number): ParentHistories | undefined {
-    const { isReplayed, drawsPast } = this.inputs
-    return isReplayed || drawsPast?.[seat] === 1 ? undefined : this.keptHistories(seat)
+  #historiesFor(seat: number): ParentHistories | undefined {
+    const { isReplayed, drawsPast } = this.#inputs
+    return isReplayed || drawsPast?.[seat] === 1 ? undefined : this.policy.historiesOf(this.live)
   }
 
-  protected keptHistories(_seat: number): ParentHistories | undefined {
-    return this.policy.historiesOf(this.live)
-  }
-
-  protected placeChildren(view: RewoundWorld): void {
-    const histories = this.historiesFor(this.seat)
+  protected placeChildren(view: RewoundWorld, seat: number): void {
+    const histories = this.#historiesFor(seat)
     const links = this.policy.linksOf(view.moment)
     const count = links.listAttachable(histories !== undefined)
     this.#isPlaced.fill(0)
@@ -119,10 +105,11 @@ export class ChildLagCompensation implements StepObserver {
 
   /** An entity has its place on its parent, and its jumps, from its own timeline. */
   #place(view: RewoundWorld, links: WorldHierarchy, at: number, histories: ParentHistories | undefined): void {
-    const { policy, slides } = this
+    const { policy } = this
+    const slides = this.#slides
     const seen = view.moment
     const frame = view.frame as SeenFrame
-    const { world, before, after } = frame.present as DrawnPresent
+    const { world, before, after } = frame.present
     const kind = policy.schema.kindAt(at)
     const id = links.idAt(at)
     const isPredicted = frame.timelineOf(kind.type, id, links.ownerAt(at)) === PREDICTED
@@ -137,12 +124,12 @@ export class ChildLagCompensation implements StepObserver {
     slides.tick = frame.viewTick
     if (isPredicted) slides.tick = frame.presentTick
     if (slides.add(isPredicted ? histories.present : histories.past, kind, seen.ints, at - kind.first, own, seen))
-      this.inputs.isRepeatable = false
+      this.#inputs.isRepeatable = false
   }
 
-  protected readonly liveIfAhead = (id: number): Int32Array | undefined => {
+  readonly #liveIfAhead = (id: number): Int32Array | undefined => {
     const parent = this.live.find(id)
-    return parent && this.policy.isRootAhead(parent, this.seat, this.live) ? this.live.ints : undefined
+    return parent && this.policy.isRootAhead(parent, this.#seat, this.live) ? this.live.ints : undefined
   }
 
   /** If the viewer's family is in the present, moves it so that the viewer is where its screen drew it. */
@@ -171,7 +158,7 @@ export class ChildLagCompensation implements StepObserver {
   /** Undefined if the entity's origin says where it was drawn. */
   #drawnRider(entity: View, { moment: seen, frame }: RewoundWorld, seat: number, out: World): View | undefined {
     if (seen === this.live || !this.#knowsFrame(seat)) return this.#seenRider(entity, seen, seat, out)
-    const present = ((frame as SeenFrame).present as DrawnPresent).world.ints
+    const present = (frame as SeenFrame).present.world.ints
     const kind = this.policy.schema.kindOf(present, entity.id)
     const row = kind === undefined || kind.refs.length === 0 ? -1 : rowIn(kind, seen.ints, entity.id)
     if (kind === undefined || row < 0) return undefined
@@ -198,14 +185,14 @@ export class ChildLagCompensation implements StepObserver {
   #seenRider(entity: View, seen: World, seat: number, out: World): View | undefined {
     const live = this.live
     const child = this.#seenChild(entity, seen, seat, out)
-    const history = this.historiesFor(seat)?.present
+    const history = this.#historiesFor(seat)?.present
     const at = this.policy.linksOf(live).indexOf(entity)
     if (history?.of(entity.id) === undefined || seen === live || at < 0) return child
     const kind = this.policy.schema.kindAt(at)
     if (child === undefined) copyRow(kind.type, live.ints, entity.row, out.ints, entity.row)
-    this.slides.tick = live.tick - live.game.inputDelayTicks - this.frameTicks
-    if (!this.slides.add(history, kind, out.ints, entity.row, live.ints, seen, this.liveIfAhead)) return child
-    this.inputs.isRepeatable = false
+    this.#slides.tick = live.tick - live.game.inputDelayTicks - FRAME_TICKS
+    if (!this.#slides.add(history, kind, out.ints, entity.row, live.ints, seen, this.#liveIfAhead)) return child
+    this.#inputs.isRepeatable = false
     return out.table(kind.type.index).viewAt(entity.row)
   }
 

@@ -39,7 +39,7 @@ export class ChildRenderPoses implements NearDrawing, Ride {
   readonly #display: AttachmentDisplay
   readonly #near: NearDrawing | undefined
   readonly #riders: PlatformRiderPoses
-  readonly #histories: ParentHistories | undefined
+  readonly #histories: ParentHistories
   readonly #fades: MovingPlatformOffsets
   /** The moments of `PAST` and `PRESENT`, in this frame and the last. */
   readonly #ticks = new Float64Array(2)
@@ -69,14 +69,14 @@ export class ChildRenderPoses implements NearDrawing, Ride {
   draw(world: World, frame: NearFrame, after: Int32Array): void {
     const { snapshots, playback, prediction } = this.#display
     const older = snapshots.find(playback.stamp.older)
-    if (older !== undefined) this.#histories?.past.note(older, playback.stamp.older)
+    if (older !== undefined) this.#histories.past.note(older, playback.stamp.older)
     const newer = snapshots.find(playback.stamp.newer)
-    if (newer !== undefined) this.#histories?.past.note(newer, playback.stamp.newer)
+    if (newer !== undefined) this.#histories.past.note(newer, playback.stamp.newer)
     this.#lastTicks.set(this.#ticks)
     this.#ticks[PAST] = playback.viewTick
     this.#ticks[PRESENT] = frame.drawnTick
-    this.#histories?.present.note(prediction.present, prediction.tick)
-    this.#histories?.present.note(after, prediction.tick + 1)
+    this.#histories.present.note(prediction.present, prediction.tick)
+    this.#histories.present.note(after, prediction.tick + 1)
     this.#near?.draw(world, frame, after)
     this.#riders.begin()
     this.#isDrawn.fill(0)
@@ -97,13 +97,13 @@ export class ChildRenderPoses implements NearDrawing, Ride {
     const id = links.idAt(at)
     const parentAt = links.parents[at] as number
     const last = this.#riders.lastRide(id)
-    if (parentAt < 0 && last === undefined && (this.#histories === undefined || links.ownerAt(at) === 0)) return
+    if (parentAt < 0 && last === undefined && links.ownerAt(at) === 0) return
     const lastParent = world.find(Math.abs(last?.support ?? 0))
     if (lastParent !== undefined) this.#drawEntity(links, links.indexOf(lastParent), after)
     if (parentAt >= 0) this.#drawEntity(links, parentAt, after)
     const view = present.table(kind.type.index).get(id)
     const isAhead = view !== undefined && this.#display.prediction.predicts(view, present)
-    const history = isAhead ? this.#histories?.present : this.#histories?.past
+    const history = isAhead ? this.#histories.present : this.#histories.past
     this.#drawFadingParents(links, history, id, isAhead ? PRESENT : PAST, after)
     this.#at = at
     this.#source = isAhead ? present.ints : past.ints

@@ -3,18 +3,13 @@
  * then puts each child on its parent: its place *on* the parent is from its own time, and the parent's place is as drawn.
  * Lag compensation, bots and kill cams do the same.
  */
-import {
-  COLUMN_ID,
-  type CompiledEntity,
-  type CompiledGame,
-  HEADER_COUNTS,
-  type PredictRule,
-} from '../game/compiled-game.ts'
+import { groundAxisOf, type Up } from '../fields/up-axis.ts'
+import { COLUMN_ID, type CompiledEntity, HEADER_COUNTS, type PredictRule } from '../game/compiled-game.ts'
 import { saveWorld } from '../world/copy-and-compare.ts'
 import type { Table, View, World } from '../world/world.ts'
 import {
   columnOf,
-  type HierarchySchema,
+  HierarchySchema,
   type HierarchyType,
   type ParentRefField,
   parentIdOf,
@@ -31,18 +26,17 @@ export class HierarchyPredictionPolicy {
   readonly schema: HierarchySchema
   readonly #given: PredictRule
   readonly ground: string
-  protected readonly History = ParentHistory
   readonly #links = new WeakMap<object, WorldHierarchy>()
   readonly #histories = new WeakMap<object, ParentHistories>()
   readonly #poseDelta = new PoseDelta()
   /** The world of the last `keepPlayback`. */
   played = new Int32Array(0)
 
-  constructor(schema: HierarchySchema, given: PredictRule, ground: string) {
-    this.schema = schema
+  constructor(entities: readonly CompiledEntity[], given: PredictRule, up: Up) {
+    this.schema = new HierarchySchema(entities, up)
     this.#given = given
-    this.ground = ground
-    this.code = JSON.stringify([schema.attachable.map(({ refs }) => refs), String(given)])
+    this.ground = groundAxisOf(up)
+    this.code = JSON.stringify([this.schema.attachable.map(({ refs }) => refs), String(given)])
     this.predict =
       given === 'all' || given === 'near'
         ? given
@@ -59,20 +53,17 @@ export class HierarchyPredictionPolicy {
   }
 
   /** Starts the histories that these simulated worlds share. */
-  keepHistories(worlds: readonly World[]): ParentHistories | undefined {
-    if (worlds[0] === undefined) return undefined
-    const histories = this.startHistories(this.schema.attachable, worlds[0].game)
+  keepHistories(worlds: readonly World[]): ParentHistories {
+    const { schema } = this
+    const { game } = worlds[0] as World
+    // With 'near', a free body is drawn at its own moment.
+    const played = schema.attachable.filter(({ type }) => this.#given !== 'near' || !game.physics?.bodies[type.index])
+    const histories = {
+      present: new ParentHistory(schema, schema.attachable, game, 1),
+      past: new ParentHistory(schema, played, game, game.ticksPerSnapshot),
+    }
     for (const world of worlds) this.#histories.set(world, histories)
     return histories
-  }
-
-  protected startHistories(kinds: readonly HierarchyType[], game: CompiledGame): ParentHistories {
-    // With 'near', a free body is drawn at its own moment.
-    const played = kinds.filter(({ type }) => this.#given !== 'near' || !game.physics?.bodies[type.index])
-    return {
-      present: new this.History(this.schema, kinds, game, 1),
-      past: new this.History(this.schema, played, game, game.ticksPerSnapshot),
-    }
   }
 
   historiesOf(live: object): ParentHistories | undefined {
@@ -149,13 +140,9 @@ export class HierarchyPredictionPolicy {
         const next = rowIn(kind, newer, columnOf(kind, COLUMN_ID, ints, row))
         if (next < 0 || parentIdOf(kind, newer, next) === ints[ref.offset + row]) continue
         ints[ref.offset + row] = 0
-        if (kind.grounded !== undefined && newer[kind.grounded + next] === 0) this.takeOff(ints, kind.grounded + row)
+        if (kind.grounded !== undefined && newer[kind.grounded + next] === 0) ints[kind.grounded + row] = 0
       }
     }
-  }
-
-  protected takeOff(ints: Int32Array, groundedAt: number): void {
-    ints[groundedAt] = 0
   }
 
   /** True if screens show this child on a new parent at once, like an item that a player picks up. Others slide there. */

@@ -97,7 +97,7 @@ export class KillCamSmoothing {
     }
     const histories = links.ownerAt(at) === 0 ? undefined : policy.historiesOf(this.#live)
     const history = isAhead ? histories?.present : histories?.past
-    if (world.game.defaults.rewindsPredicted) this.#jumps.snapshotTick = this.snapshotTick
+    this.#jumps.snapshotTick = this.snapshotTick
     this.#jumps.tick = isAhead ? this.presentTick : this.pastTick
     if (history !== undefined) this.#jumps.add(history, kind, world.ints, row, isAhead ? present : past, world)
     const isShifted =

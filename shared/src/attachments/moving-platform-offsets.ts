@@ -31,7 +31,7 @@ export class MovingPlatformOffsets {
   /** How far one parent shifts the entity. */
   readonly #byParent = new Float64Array(3)
   /** Each has a horizontal and a vertical share: how far a span has faded in, and the weight of the next parent. */
-  protected readonly progress = new Float64Array(2)
+  readonly #progress = new Float64Array(2)
   readonly #weights = new Float64Array(2)
 
   constructor(schema: HierarchySchema) {
@@ -76,7 +76,7 @@ export class MovingPlatformOffsets {
     const ownRow = spans === undefined ? -1 : rowIn(kind, own, id)
     if (history === undefined || spans === undefined || ownRow < 0) return false
     const { ints, end } = spans
-    const progress = this.progress.fill(0)
+    const progress = this.#progress.fill(0)
     const weights = this.#weights
     const teleports = teleportsOf(kind.type, out, row)
     let fades = false
@@ -84,7 +84,7 @@ export class MovingPlatformOffsets {
       if (ints[at + TELEPORTS] !== teleports) continue
       weights.set(progress)
       if (at + SPAN === end || ints[at + SPAN + TELEPORTS] !== teleports) progress.fill(1)
-      else this.fadeIn(ints, at, history.interval, kind, shown)
+      else this.#fadeIn(ints, at, history.interval, kind, shown)
       for (let n = 0; n < 2; n++) weights[n] = (progress[n] as number) - (weights[n] as number)
       this.#hash(ints[at + SINCE] as number)
       const other = ints[at + PARENT] as number
@@ -107,8 +107,8 @@ export class MovingPlatformOffsets {
   }
 
   /** Raises `progress` to that of the span at `at`. */
-  protected fadeIn(spans: Int32Array, at: number, interval: number, kind: HierarchyType, { game }: World): void {
-    const { progress } = this
+  #fadeIn(spans: Int32Array, at: number, interval: number, kind: HierarchyType, { game }: World): void {
+    const progress = this.#progress
     const tickMs = 1000 / game.tickRate
     let since = spans[at + SINCE] as number
     if (this.snapshotTick >= 0) since += (((this.snapshotTick - since) % interval) + interval) % interval

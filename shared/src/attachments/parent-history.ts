@@ -21,19 +21,15 @@ export const PARENT = 1
 export const TURNS = 2
 export const TELEPORTS = 3
 export const IN_AIR = 4
-/** The rest of a span is for `noteSpan`. */
-export const SPARE = 5
-export const SPAN = 10
+export const SPAN = 5
 
-/** The poses of an entity and of its parent, their horizontal distance, and the parent's radius. */
-export const DISTANCE = 2 * POSE_LENGTH
-const RADIUS = DISTANCE + 1
-export const measured = /* @__PURE__ */ new Float64Array(RADIUS + 1)
+/** The poses of an entity and of its parent, and then the parent's radius. */
+const RADIUS = 2 * POSE_LENGTH
+const measured = /* @__PURE__ */ new Float64Array(RADIUS + 1)
 
-export class ParentTickRanges {
+class ParentTickRanges {
   /** The newest span comes first. */
   readonly ints = new Int32Array(MAX_SPANS * SPAN)
-  readonly floats = new Float32Array(this.ints.buffer)
   end = 0
   notedTick = 0
 
@@ -96,17 +92,11 @@ export class ParentHistory {
     const isInAir = ref === undefined && kind.grounded !== undefined && world[kind.grounded + row] === 0
     const inAir = isInAir ? 1 : 0
     let parent = ref === undefined ? 0 : (world[ref.offset + row] as number)
-    if (continues && isInAir && this.keepsParent(ints, world)) parent = ints[PARENT] as number
+    if (continues && isInAir && this.#keepsParent(ints, world)) parent = ints[PARENT] as number
     const parentKind = this.#schema.kindOf(world, parent)
-    if (parentKind !== undefined) {
-      measure(kind, row, parentKind, rowIn(parentKind, world, parent), world)
-      if (isInAir && this.hasLeft(parentKind, kind, spans)) parent = 0
-    }
-    const stays = continues && ints[PARENT] === parent
-    const isSame = stays && ints[IN_AIR] === inAir
-    if (!isSame) ints.copyWithin(SPAN, 0)
-    this.noteSpan?.(spans, !isSame, stays, isInAir)
-    if (isSame) return
+    if (isInAir && parentKind && hasLeft(kind, row, parentKind, rowIn(parentKind, world, parent), world)) parent = 0
+    if (continues && ints[PARENT] === parent && ints[IN_AIR] === inAir) return
+    ints.copyWithin(SPAN, 0)
     ints[SINCE] = spans.end === 0 ? LONG_AGO : this.#tick
     ints[PARENT] = parent
     ints[TELEPORTS] = teleports
@@ -116,16 +106,8 @@ export class ParentHistory {
     if (parentKind !== undefined) this.parentTypes[parentKind.type.index] = 1
   }
 
-  /** True if the `measured` jump is no longer relative to its parent. */
-  protected hasLeft(_parent: HierarchyType, _kind: HierarchyType, _spans: ParentTickRanges): boolean {
-    return (measured[DISTANCE] as number) > (measured[RADIUS] as number)
-  }
-
-  /** A subclass can add to the newest span. A new one begins as a copy of the one before. */
-  protected noteSpan?(spans: ParentTickRanges, isNew: boolean, hasSameParent: boolean, isInAir: boolean): void
-
   /** A character that another has thrown must not follow the thrower's moves. */
-  protected keepsParent(newest: Int32Array, world: Int32Array): boolean {
+  #keepsParent(newest: Int32Array, world: Int32Array): boolean {
     if ((newest[IN_AIR] === 1 ? this.#tick - (newest[SINCE] as number) : 0) >= this.#maxJumpTicks) return false
     const parent = this.#schema.kindOf(world, newest[PARENT] as number)
     return parent !== undefined && parent.grounded === undefined
@@ -145,7 +127,16 @@ export class ParentHistory {
   }
 }
 
-function measure(kind: HierarchyType, row: number, parent: HierarchyType, parentRow: number, world: Int32Array): void {
+/** True if the entity is beyond the parent's `platformRadius`, so that its jump is no longer relative to the parent. */
+function hasLeft(
+  kind: HierarchyType,
+  row: number,
+  parent: HierarchyType,
+  parentRow: number,
+  world: Int32Array,
+): boolean {
+  const { platformRadius } = parent.type
+  if (platformRadius === undefined) return false
   kind.pose.read(world, row, false, measured)
   parent.pose.read(world, parentRow, false, measured, POSE_LENGTH)
   let squares = 0
@@ -153,11 +144,9 @@ function measure(kind: HierarchyType, row: number, parent: HierarchyType, parent
     const gap = (measured[axis] as number) - (measured[POSE_LENGTH + axis] as number)
     if (axis !== kind.pose.upAxis) squares += gap * gap
   }
-  measured[DISTANCE] = Math.sqrt(squares)
-  const { platformRadius } = parent.type
   if (typeof platformRadius === 'number') measured[RADIUS] = platformRadius
-  else if (platformRadius === undefined) measured[RADIUS] = Number.POSITIVE_INFINITY
   else readField(parent.radiusField, world, parentRow, measured, RADIUS)
+  return Math.sqrt(squares) > (measured[RADIUS] as number)
 }
 
 /** A screen sees each tick of what it predicts, but only the snapshots of the rest. */

@@ -1,13 +1,10 @@
 /** The field that attaches an entity to another. */
 import { checkOptions } from '#check-options'
 import { type EntityId, entityRef, type Field } from '../fields/field.ts'
-import { groundAxisOf, type Up } from '../fields/up-axis.ts'
+import type { Up } from '../fields/up-axis.ts'
 import type { CompiledEntity, PredictRule } from '../game/compiled-game.ts'
-import type { EditionDefaults } from '../game/editions.ts'
 import type { CompiledAttachments, ParentField } from '../game/parent-field.ts'
 import { AttachmentSystem } from './attachment-system.ts'
-import { HierarchySchema } from './hierarchy-schema.ts'
-import { olderAttachmentSystem } from './older-editions/choose-system.ts'
 
 /**
  * A field with the id of the entity's parent. It attaches an item to a hand, or a passenger to a van. `NO_ENTITY`
@@ -34,12 +31,6 @@ export function parentRef(
   return field
 }
 
-function attachmentsOf(
-  entities: readonly CompiledEntity[],
-  predict: PredictRule,
-  up: Up,
-  defaults: EditionDefaults,
-): CompiledAttachments {
-  const System = olderAttachmentSystem(defaults) ?? AttachmentSystem
-  return new System(new HierarchySchema(entities, up), predict, groundAxisOf(up))
+function attachmentsOf(entities: readonly CompiledEntity[], predict: PredictRule, up: Up): CompiledAttachments {
+  return new AttachmentSystem(entities, predict, up)
 }

@@ -11,7 +11,7 @@ import type { PoseFields } from './pose.ts'
 import type { AttachmentDisplay } from './render-frame-api.ts'
 
 /** After this time, 1/e of a slide is left. The display smooths corrections at the same rate. */
-export const SLIDE_MS = 80
+const SLIDE_MS = 80
 /** A slide counts as over after this time. */
 export const MAX_SLIDE_MS = 12 * SLIDE_MS
 
@@ -25,7 +25,7 @@ export interface RiderType {
   readonly easesIn?: boolean
 }
 
-/** Unless `slide` says otherwise, riders slide their floats in every edition. */
+/** Unless `slide` says otherwise, riders slide all their smooth fields. */
 export function slidesOnSupport({ sliding }: CompiledEntity, compiled: CompiledField): boolean {
   return compiled.field.slide ?? (compiled.field.smooth || sliding.includes(compiled))
 }

@@ -36,7 +36,7 @@ export class TransformPropagator implements Propagator {
   readonly #order: Int32Array
   readonly #depths: Int32Array
   readonly #waits: Uint8Array
-  protected readonly poseDelta = new PoseDelta()
+  readonly poseDelta = new PoseDelta()
   readonly #histories: ParentHistories | undefined
 
   /** The carrier fills the server's `histories`. A client's display fills its own. */
@@ -57,11 +57,10 @@ export class TransformPropagator implements Propagator {
   step(stepRows: (type: number, from: number, to: number) => void, stepBodies: () => void): void {
     const { kinds, attachable } = this.#schema
     const links = this.#links
-    const { ints, tick, game } = this.#world
+    const { ints, tick } = this.#world
     this.#note()
     this.#histories?.present.note(ints, tick - 1)
-    if (game.defaults.rewindsPredicted || (tick - 1) % game.ticksPerSnapshot === 0)
-      this.#histories?.past.note(ints, tick - 1)
+    this.#histories?.past.note(ints, tick - 1)
     const { count } = links
     this.#waits.fill(0)
     for (let n = 0; n < count; n++) {
@@ -121,9 +120,7 @@ export class TransformPropagator implements Propagator {
     }
     for (let axis = 0; axis < 3; axis++) {
       const field = child.pose.axes[axis]
-      if (field === undefined || ints[field.offset + row] === notes[at + PLACE + axis]) continue
-      this.onPlaced?.(child, row)
-      return
+      if (field !== undefined && ints[field.offset + row] !== notes[at + PLACE + axis]) return
     }
     const { from, to } = this.poseDelta
     parent.pose.read(ints, parentRow, notes[at + TURNS] === 1, to)
@@ -133,14 +130,9 @@ export class TransformPropagator implements Propagator {
       hasMoved ||= from[i] !== to[i]
     }
     if (!hasMoved) return
-    this.beforeFollow?.(child, parent, ints, row)
     child.pose.follow(parent.pose, ints, row, this.poseDelta, ints, row)
     table.places?.moved(row)
   }
-
-  /** A subclass can observe that game code has set a child's position, or that the child is about to follow. */
-  protected onPlaced?(child: HierarchyType, row: number): void
-  protected beforeFollow?(child: HierarchyType, parent: HierarchyType, ints: Int32Array, row: number): void
 
   #note(): void {
     const links = this.#links

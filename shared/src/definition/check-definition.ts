@@ -19,10 +19,9 @@ import type { AnyField, FieldKind } from '../fields/field.ts'
 import { isGroundedFlag } from '../fields/grounded-flag.ts'
 import type { Up } from '../fields/up-axis.ts'
 import { MAX_TICKS_PER_SNAPSHOT } from '../game/compiled-game.ts'
-import { EDITIONS, IMPLIED_EDITION } from '../game/editions.ts'
 import { type InputDefinition, toHeldInput } from '../game/input.ts'
 import type { MessageField } from '../game/message-field.ts'
-import { type AxisResolver, axisResolver, positionOption } from '../game/position.ts'
+import { type AxisResolver, axisResolver } from '../game/position.ts'
 import type { UntypedDefinition, UntypedEntity } from '../game/untyped-definition.ts'
 import { MAX_BUILD_NAME } from '../game/version.ts'
 import { hasOwn } from '../platform/has-own.ts'
@@ -140,11 +139,10 @@ function checkHead(definition: UntypedDefinition, tickRate: number, snapshotRate
 }
 
 function checkEdition({ id, edition }: UntypedDefinition): void {
-  if (edition === undefined || (typeof edition === 'number' && edition in EDITIONS)) return
-  const given = typeof edition === 'string' ? `the string "${edition}"` : String(edition)
+  if (edition === undefined || edition === 5) return
   throw definitionError([
-    `${id}.edition is ${given}, but this release of Tickmesh has the editions ${Object.keys(EDITIONS).join(', ')}.`,
-    'Name one of these numbers. If the game was written for a later edition, upgrade Tickmesh.',
+    `${id}.edition is ${typeof edition === 'string' ? `"${edition}"` : String(edition)}, but Tickmesh now has one behaviour, that of edition 5.`,
+    'Follow "Upgrading from editions 1 to 4" in node_modules/tickmesh/CHANGELOG.md, then delete this line.',
   ])
 }
 
@@ -213,7 +211,7 @@ function checkLevel(place: string, field: AnyField): void {
   }
 }
 
-function checkEntity(place: string, entity: UntypedEntity, { up, edition = IMPLIED_EDITION }: UntypedDefinition): void {
+function checkEntity(place: string, entity: UntypedEntity, { up }: UntypedDefinition): void {
   checkWhole(`${place}.max`, entity.max ?? 1, 1, MAX_ROWS)
   const fields = entriesOf(`${place}.fields`, entity.fields)
   checkCount(`${place}.fields`, fields.length, 0, MAX_FIELDS)
@@ -227,9 +225,8 @@ function checkEntity(place: string, entity: UntypedEntity, { up, edition = IMPLI
     checkField(`${place}.fields.${name}`, field)
     checkBlockField(`${place}.fields.${name}`, field)
   }
-  const declaresPositions = EDITIONS[edition]?.declaresPositions === true
-  if (positionOption(entity, declaresPositions) !== undefined) checkPosition(place, entity)
-  const resolve = axisResolver(entity, up, declaresPositions)
+  if (entity.position !== undefined) checkPosition(place, entity)
+  const resolve = axisResolver(entity, up)
   if (entity.hitbox !== undefined) checkHitbox(place, entity, entity.hitbox, resolve)
   checkIndex(place, entity, up, resolve)
   checkMotion(place, entity)

@@ -1,10 +1,9 @@
 /** Refuses the parts of a definition that cannot obey its option `up`. */
 import { definitionError } from '../fields/definition-assertions.ts'
-import { EDITIONS, IMPLIED_EDITION } from '../game/editions.ts'
 import { axisResolver } from '../game/position.ts'
 import type { UntypedDefinition, UntypedEntity } from '../game/untyped-definition.ts'
 
-export function checkUpAxis({ id, up, entities, edition = IMPLIED_EDITION }: UntypedDefinition): void {
+export function checkUpAxis({ id, up, entities }: UntypedDefinition): void {
   if (up === undefined) return
   if (up !== 'y' && up !== 'z')
     throw definitionError([
@@ -12,8 +11,7 @@ export function checkUpAxis({ id, up, entities, edition = IMPLIED_EDITION }: Unt
       "Give 'y' or 'z': the field that is the height in your 3D game.",
     ])
   const types = Object.entries(entities)
-  const declaresPositions = EDITIONS[edition]?.declaresPositions === true
-  const has = (axis: string) => types.some(([, type]) => type.fields[axisResolver(type, up, declaresPositions)(axis)])
+  const has = (axis: string) => types.some(([, type]) => type.fields[axisResolver(type, up)(axis)])
   if (up === 'y' && has('y') && !has('z'))
     throw definitionError([
       `${id}.up is 'y', so the ground is x and z, but no entity type has a field z.`,

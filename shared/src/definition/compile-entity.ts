@@ -6,7 +6,7 @@ import { isGroundedFlag } from '../fields/grounded-flag.ts'
 import type { Up } from '../fields/up-axis.ts'
 import type { PlatformField } from '../game/attachments.ts'
 import { BUILT_IN_COLUMNS, type CompiledEntity, type CompiledGame } from '../game/compiled-game.ts'
-import { AXES, type AxisResolver, axisResolver, positionOption, slidingFields } from '../game/position.ts'
+import { AXES, type AxisResolver, axisResolver, slidingFields } from '../game/position.ts'
 import type { UntypedEntity } from '../game/untyped-definition.ts'
 import { linearMotion, linearPairs } from './linear-motion.ts'
 
@@ -16,7 +16,6 @@ export function compileEntity(
   index: number,
   base: number,
   up: Up,
-  declaresPositions = false,
 ): CompiledEntity {
   const max = entity.max ?? 256
   const rows = max + 1
@@ -25,7 +24,7 @@ export function compileEntity(
     return { name, field, column, offset: base + column * rows }
   })
   const { motion } = entity
-  const resolve = axisResolver(entity, up, declaresPositions)
+  const resolve = axisResolver(entity, up)
   const linear = typeof motion === 'object' ? linearPairs(fields, motion) : []
   const type = {
     name,
@@ -36,7 +35,7 @@ export function compileEntity(
     columns: BUILT_IN_COLUMNS + fields.length,
     fields,
     position: AXES.map((axis) => fields.find(({ name }) => name === resolve(axis))),
-    namesPosition: positionOption(entity, declaresPositions) !== undefined,
+    namesPosition: entity.position !== undefined,
     hitbox: entity.hitbox && atPosition(entity.hitbox, resolve),
     grounded: fields.find(({ field }) => isGroundedFlag(field)),
     platformRadius: entity.platformRadius,
@@ -48,7 +47,7 @@ export function compileEntity(
     step: entity.step?.bind(entity),
     grid: entity.grid,
   }
-  return { ...type, sliding: slidingFields(type, declaresPositions) }
+  return { ...type, sliding: slidingFields(type) }
 }
 
 /** Types can share a hitbox, so one with other fields for its axes gets a copy. */

@@ -14,11 +14,7 @@ export interface CompiledInputs {
   readonly pressValues?: PressValuesCode
 }
 
-export function compileInputs(
-  inputs: Readonly<Record<string, InputDefinition>>,
-  seatRows: number,
-  fieldsAreSettings: boolean,
-): CompiledInputs {
+export function compileInputs(inputs: Readonly<Record<string, InputDefinition>>, seatRows: number): CompiledInputs {
   const levels: CompiledLevel[] = []
   const presses: DeclaredPress[] = []
   const sticks: number[] = []
@@ -31,12 +27,7 @@ export function compileInputs(
     }
     if (input.kind === 'level' && input.isStick === true) sticks.push(levels.length)
     const heldInput = toHeldInput(input)
-    const followsEdition = heldInput.isField === true && heldInput.isSetting === undefined
-    const kind = {
-      private: heldInput.private,
-      isSetting: heldInput.isSetting ?? (followsEdition && fieldsAreSettings),
-      followsEdition,
-    }
+    const kind = { private: heldInput.private, isSetting: heldInput.isSetting === true }
     for (const { name: part, field } of heldInput.parts)
       levels.push({ name, part, field, index: levels.length, shared: false, ...kind })
   }

@@ -10,13 +10,13 @@ import {
   type CompiledGame,
   type CompiledMessage,
   type CompiledRecord,
+  type FormerRules,
   HEADER_COUNTS,
   MAX_TICKS_PER_SNAPSHOT,
   SEAT_LEVELS,
 } from '../game/compiled-game.ts'
-import { EDITIONS, type EditionDefaults, IMPLIED_EDITION } from '../game/editions.ts'
+import { EDITIONS, type EditionDefaults } from '../game/editions.ts'
 import type { MessageField } from '../game/message-field.ts'
-import { withGroundedByName } from '../game/older-editions/grounded-by-name.ts'
 import { compileAttachments } from '../game/parent-field.ts'
 import type { TeamField, Teams } from '../game/teams.ts'
 import type { UntypedDefinition, UntypedEntity, UntypedRecords } from '../game/untyped-definition.ts'
@@ -28,36 +28,31 @@ import { definitionWarnings } from './definition-warnings.ts'
 const DEFAULT_TICK_RATE = 60
 const DEFAULT_SNAPSHOT_RATE = 20
 
-export function compileGame(given: UntypedDefinition): CompiledGame {
+/** With `former`, the definition is a changed copy of one that has passed the checks. */
+export function compileGame(given: UntypedDefinition, former?: FormerRules): CompiledGame {
   const { id, tickRate = DEFAULT_TICK_RATE, snapshotRate = usualSnapshotRate(tickRate), maxPlayers = 16 } = given
-  checkDefinition(given, tickRate, snapshotRate)
-  const { edition = IMPLIED_EDITION } = given
-  const defaults = EDITIONS[edition] as EditionDefaults
+  if (!former) checkDefinition(given, tickRate, snapshotRate)
   const definition = withBodies(given)
   const seatRows = maxPlayers + 1
-  const { levels, presses, sticks, pressValues } = compileInputs(definition.input, seatRows, defaults.fieldsAreSettings)
+  const { levels, presses, sticks, pressValues } = compileInputs(definition.input, seatRows)
   const inputWidth = levels.length + presses.length
   const types = Object.entries(definition.entities)
   for (const [name, grid] of Object.entries(definition.grids ?? {})) types.push([name, grid.entity()])
   const seatBase = HEADER_COUNTS + types.length
   const inputsEnd = seatBase + (SEAT_LEVELS + inputWidth) * seatRows
   const teams = teamsOf(types, inputsEnd, seatRows)
-  const { entities: declared, worldInts } = compileEntities(
-    types,
-    teams ? inputsEnd + seatRows : inputsEnd,
-    given.up,
-    defaults.declaresPositions,
-  )
-  const entities = defaults.declaresGrounded ? declared : declared.map(withGroundedByName)
+  const { entities, worldInts } = compileEntities(types, teams ? inputsEnd + seatRows : inputsEnd, given.up)
   checkWorldSize(id, worldInts)
   const physics = definition.compilePhysics?.(entities)
   // Clients that compute the bodies of other players need all that these players hold.
   const sharesAll = physics !== undefined && definition.predict !== 'own'
-  const attachments = compileAttachments(entities, definition.predict ?? 'own', given.up, defaults)
+  const attachments = compileAttachments(entities, definition.predict ?? 'own', given.up)
   const unhashed = {
     id,
-    edition,
-    defaults,
+    edition: 5,
+    defaults: EDITIONS[5] as EditionDefaults,
+    definition: given,
+    former,
     build: definition.build,
     tickRate,
     snapshotRate,
@@ -72,7 +67,7 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
     sticks,
     inputWidth,
     entities,
-    events: compileRecords(`${id}.events`, definition.events, defaults.recordsEmitters && { [EMITTER]: entityRef() }),
+    events: compileRecords(`${id}.events`, definition.events, { [EMITTER]: entityRef() }),
     commands: compileRecords(`${id}.commands`, definition.commands),
     toServer: compileRecords(`${id}.messages.toServer`, definition.messages?.toServer),
     toClient: compileRecords(`${id}.messages.toClient`, definition.messages?.toClient),
@@ -94,7 +89,7 @@ export function compileGame(given: UntypedDefinition): CompiledGame {
     worldInts,
   }
   if (CHECKS_DEFINITIONS) Object.assign(unhashed, { advice: definitionWarnings(given, unhashed) })
-  return Object.freeze({ ...unhashed, schemaHash: hashText(schemaText(unhashed)) })
+  return Object.freeze({ ...unhashed, schemaHash: schemaHashOf(unhashed) })
 }
 
 function teamsOf(types: readonly [string, UntypedEntity][], base: number, seatRows: number): Teams | undefined {
@@ -119,12 +114,11 @@ export function compileEntities(
   types: readonly [string, UntypedEntity][],
   tablesAt: number,
   up?: Up,
-  declaresPositions?: boolean,
 ): { entities: CompiledEntity[]; worldInts: number } {
   const entities: CompiledEntity[] = []
   let base = tablesAt
   for (const [name, entity] of types) {
-    const compiled = compileEntity(name, entity, entities.length, base, up, declaresPositions)
+    const compiled = compileEntity(name, entity, entities.length, base, up)
     entities.push(compiled)
     base += compiled.columns * compiled.rows
   }
@@ -134,7 +128,7 @@ export function compileEntities(
 function compileRecords<F>(
   place: string,
   records: UntypedRecords<F> | undefined,
-  hidden?: Record<string, F> | false,
+  hidden?: Record<string, F>,
 ): { name: string; index: number; fields: { name: string; field: F; place: string }[] }[] {
   return Object.entries(records ?? {}).map(([name, record], index) => ({
     name,
@@ -157,13 +151,13 @@ function fieldText(field: AnyField): unknown[] {
   return [kind, visibility, rawMin, rawMax, step, initial, smooth, ...names]
 }
 
-/** Everything that server and client must agree on to read each other's bytes. Functions are not part of it. */
-function schemaText(game: Omit<CompiledGame, 'schemaHash'>): string {
+/** Hashes everything that server and client must agree on to read each other's bytes. Functions are not part of it. */
+export function schemaHashOf(game: Omit<CompiledGame, 'schemaHash'>): number {
   const fields = (list: readonly { name: string; field: AnyField }[]) =>
     list.map(({ name, field }) => [name, fieldText(field)])
   const records = (list: readonly (CompiledRecord | CompiledMessage)[]) =>
     list.map((record) => [record.name, record.fields.map(({ name, field }) => [name, sentText(field)])])
-  return JSON.stringify([
+  const text = JSON.stringify([
     game.id,
     game.tickRate,
     game.snapshotRate,
@@ -183,4 +177,5 @@ function schemaText(game: Omit<CompiledGame, 'schemaHash'>): string {
     ...[game.events, game.commands, game.toServer, game.toClient].map(records),
     ...(game.level !== undefined ? ['level'] : []),
   ])
+  return hashText(text)
 }

@@ -151,10 +151,7 @@ export interface GameDefinition<
 > {
   /** A short name that never changes: a to z, 0 to 9 and `-`. Client and server must have the same. */
   readonly id: string
-  /**
-   * Chooses the game's defaults, so that an upgrade of Tickmesh does not change them. New games use 3. A game that
-   * names none has edition 2. `tickmesh check` says what another edition would change.
-   */
+  /** Has no effect, so leave it out. Any other value than 5 throws BAD_DEFINITION. */
   readonly edition?: number | undefined
   /**
    * Names this version of the steps, in at most 64 characters. A client can join only servers with the same name.
@@ -247,7 +244,6 @@ type None = Record<never, never>
  *
  *     export const game = defineGame({
  *       id: 'hello',
- *       edition: 5,
  *       input: { move: stick() },
  *       entities: {
  *         hero: {

@@ -1,10 +1,8 @@
-/** Finds mistakes in a definition that cannot be errors, because released games may have them. */
+/** Finds mistakes in a definition with which the game still runs. */
 import { unknownOptions } from '#check-options'
 import type { CompiledGame } from '../game/compiled-game.ts'
-import { positionOption } from '../game/position.ts'
 import type { UntypedDefinition } from '../game/untyped-definition.ts'
 import type { Advice } from '../options/usage-warning.ts'
-import { slideAdvice } from './older-editions/slide-advice.ts'
 
 const FEWEST_SNAPSHOTS = 10
 const MAX_SNAPSHOTS = 30
@@ -13,22 +11,11 @@ const GOOD_RATES = [20, 21, 19, 22, 18, 23, 17, 24, 16, 25, 15, 26, 27, 28, 29, 
 
 export function definitionWarnings(
   given: UntypedDefinition,
-  {
-    tickRate,
-    snapshotRate,
-    defaults,
-    entities,
-  }: Pick<CompiledGame, 'tickRate' | 'snapshotRate' | 'defaults' | 'entities'>,
+  { tickRate, snapshotRate }: Pick<CompiledGame, 'tickRate' | 'snapshotRate'>,
 ): Advice[] {
-  const laterOption = (name: string, holder: object) => {
-    const entity = name === 'position' ? Object.values(given.entities).find((type) => type === holder) : undefined
-    if (entity === undefined || positionOption(entity, defaults.declaresPositions) !== undefined) return undefined
-    return "Before edition 5, it must name a field for each axis, as in { x: 'left', y: 'top' }. Or remove it."
-  }
   return [
     ...(given.snapshotRate === undefined ? adviseOnRates(tickRate, snapshotRate) : []),
-    ...unknownOptions('defineGame', given, laterOption),
-    ...(defaults.declaresPositions ? [] : entities.flatMap(slideAdvice)),
+    ...unknownOptions('defineGame', given),
   ]
 }
 

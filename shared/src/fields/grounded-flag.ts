@@ -12,4 +12,4 @@ export function groundedFlag(initial = false): Field<boolean, 'public'> {
   return field
 }
 
-export const isGroundedFlag = (field: AnyField): boolean => 'isGroundedFlag' in field
+export const isGroundedFlag = (field: AnyField): boolean => 'isGroundedFlag' in field && field.isGroundedFlag === true

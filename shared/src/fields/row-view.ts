@@ -85,7 +85,7 @@ export interface ViewHost {
   readonly tick: number
   /** How often the world was settled or loaded. */
   readonly settles: number
-  /** @internal For edition 3: has the bit `1 << seat` for each seat of which the running step has read a press. */
+  /** @internal Has the bit `1 << seat` for each seat of which the running step has read a press. */
   pressesRead?: number
   /** The newest list or text that got a write which it could not carry out in full. */
   misused?: string | undefined

@@ -16,7 +16,7 @@ export interface CharacterDefinition<Data extends object> {
   readonly migrations?: readonly ((old: never) => object)[]
   /**
    * The character's entries in leaderboards: `({ name, gold }) => ({ name, scores: { richest: gold } })`. A score of `null`
-   * deletes the entry. Entries in other leaderboards stay, except in edition 1.
+   * deletes the entry. Entries in other leaderboards stay.
    */
   boards?(data: Frozen<Data>): { readonly name: string; readonly scores: Readonly<Record<string, number | null>> }
 }

@@ -133,8 +133,6 @@ export interface CompiledLevel {
   readonly private: boolean
   /** True if it keeps its value while inputs are missing. It is not part of the schema, because it changes no format. */
   readonly isSetting: boolean
-  /** True if the edition has decided `isSetting`. */
-  readonly followsEdition: boolean
 }
 
 export type { CompiledPress }
@@ -158,12 +156,26 @@ export type PredictRule =
   | 'all'
   | ((entity: object, seat: number, world: object, level: unknown) => boolean)
 
+/** How the steps of an old file differ from today's. Only `journal/former-rules` compiles a game with these, to replay it. */
+export interface FormerRules {
+  /** `ctx.random()` gives a press no numbers of its own. */
+  readonly rollsByTick?: true
+  /** `ctx.seenBy` leaves predicted entities at the view stamp. */
+  readonly rewindsToStamp?: true
+  /** `jumpsUphill` of `walk` is off by default. */
+  readonly jumpsFlat?: true
+}
+
 /** A game as Tickmesh runs it, with the defaults filled in. */
 export interface CompiledGame {
   readonly id: string
   readonly edition: number
   /** @internal The defaults of the edition. */
   readonly defaults: EditionDefaults
+  /** @internal What `defineGame` was given. Undefined if the game is known only by its description. */
+  readonly definition?: object
+  /** @internal Never set in the game of a room. */
+  readonly former?: FormerRules | undefined
   /** The name of this build, if it has one. Together with `schemaHash`, it is the game's version. */
   readonly build?: string | undefined
   readonly tickRate: number

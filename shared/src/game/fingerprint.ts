@@ -4,8 +4,6 @@
  */
 import { hashText } from '../bytes/hash.ts'
 import type { CompiledGame } from './compiled-game.ts'
-import { fieldNamedGrounded } from './older-editions/grounded-by-name.ts'
-import { hasRevision } from './physics.ts'
 import { AXES } from './position.ts'
 
 /**
@@ -15,21 +13,20 @@ import { AXES } from './position.ts'
  */
 export function codeFingerprint(game: CompiledGame): string {
   const code = [...game.code, ...(game.physics?.code ?? []), ...(game.up ? [game.up] : [])]
-  // Only these defaults change the result of a replayed tick.
-  if (hasRevision(game) && !game.defaults.jumpsUphill) code.push('jumpsUphill: false')
-  if (game.attachments && game.defaults.steadyRiders) code.push('steadyRiders')
-  if (game.presses.length > 0 && game.defaults.pressRolls === 'own') code.push('pressRolls')
+  // All that follows must stay as it is, or shards of consecutive releases take each other's code for another build.
+  if (game.attachments) code.push('steadyRiders')
+  if (game.presses.length > 0) code.push('pressRolls')
   if (game.attachments) code.push(game.attachments.code)
-  // Rewinds write a `groundedFlag`. It counts only if its name does not imply it, so released games keep their fingerprint.
-  for (const type of game.attachments ? game.entities : [])
-    if (type.grounded !== fieldNamedGrounded(type)) code.push(`${type.name} is grounded by ${type.grounded?.name}`)
+  // Rewinds write a `groundedFlag`.
+  for (const { name, grounded, fields } of game.attachments ? game.entities : [])
+    if (grounded !== fields.find((field) => field.name === 'grounded'))
+      code.push(`${name} is grounded by ${grounded?.name}`)
   // Other fields than x, y and z change what `within` and rays find.
   for (const { name, position } of game.entities)
     if (position.some((field, axis) => field && field.name !== AXES[axis]))
       code.push(`${name} is at ${position.map((field) => field?.name)}`)
   // `walk` writes a `platformRef`, which the schema does not tell from an `int`.
   if (game.platformRefs) code.push(JSON.stringify(game.platformRefs.fields))
-  // Hitboxes of one shape are left out, because released games must keep their fingerprint.
   const parts = game.entities.flatMap(({ hitbox }) => (hitbox?.kind === 'parts' ? JSON.stringify(hitbox) : []))
   const sources = [game.schemaHash, ...code, ...parts, game.predict, ...Object.values(game.opaque ?? {})].map(String)
   return hashText(JSON.stringify(sources)).toString(16).padStart(8, '0')

@@ -41,10 +41,8 @@ export interface HeldInput<Value = unknown, Private extends boolean = boolean> {
   readonly parts: readonly { readonly name: string; readonly field: AnyField }[]
   /** @internal True if `x` and `y` together have a length of at most 1. */
   readonly isStick?: boolean
-  /** @internal What `setting` or `effort` has declared. */
+  /** @internal True for a `setting`, and for a field type that is no `effort`. */
   readonly isSetting?: boolean
-  /** @internal True if the game has declared a field type, such as `int(0, 3)`. */
-  readonly isField?: boolean
   /** @internal */
   readonly valueType?: Value
 }
@@ -58,7 +56,7 @@ export interface Axis2 {
  * What a game can declare as an input: `press()`, `button()`, `stick()`, `axis()`, `axis2()`, and any public field
  * except `flags` and `float32`, such as `aim: angle(12)`, `weapon: int(0, 3)`, `pointerX: fixed(0, 1000, 1)` or `stance:
  * enumeration('stand', 'duck')`. All but `press()` keep their value until it changes. A stall releases buttons, sticks
- * and axes, and from edition 5 on keeps the values of fields: see `effort` and `setting`.
+ * and axes, and keeps the values of fields: see `effort` and `setting`.
  */
 export type InputDefinition = Press | HeldInput | Field<unknown, 'public'>
 
@@ -181,7 +179,7 @@ export function effort<Value>(input: HeldInput<Value, false> | Field<Value, 'pub
 
 /**
  * Declares an input as a setting, like a weapon or an aim: it keeps its value while the player is stalled, disconnected
- * or in another tab. From edition 5 on, a field is a setting anyway.
+ * or in another tab. A field is a setting anyway.
  *
  *     input: { lamp: setting(button()), throttle: setting(axis()) }
  */
@@ -193,5 +191,5 @@ export function toHeldInput<Value, Private extends boolean = false>(
   definition: HeldInput<Value, Private> | Field<Value, 'public'>,
 ): HeldInput<Value, Private | false> {
   if (definition.kind === 'level') return definition
-  return { kind: 'level', private: false, parts: [{ name: '', field: definition }], isField: true }
+  return { kind: 'level', private: false, parts: [{ name: '', field: definition }], isSetting: true }
 }

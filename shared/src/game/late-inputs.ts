@@ -15,5 +15,5 @@ export function lateInputObstacle(game: CompiledGame): LateInputObstacle | undef
 }
 
 export function runsLateInputs(game: CompiledGame): boolean {
-  return game.defaults.runsLateInputs && lateInputObstacle(game) === undefined
+  return lateInputObstacle(game) === undefined
 }

@@ -3,7 +3,6 @@
 import type { Up } from '../fields/up-axis.ts'
 import type { Attachments } from './attachments.ts'
 import type { CompiledEntity, PredictRule } from './compiled-game.ts'
-import type { EditionDefaults } from './editions.ts'
 
 /** `predict` is the game's, widened by what a player carries and steers. */
 export type CompiledAttachments = Attachments & { readonly predict: PredictRule }
@@ -12,12 +11,7 @@ export interface ParentField {
   readonly parent?: {
     readonly steers: boolean
     readonly turns: boolean
-    compile(
-      entities: readonly CompiledEntity[],
-      predict: PredictRule,
-      up: Up,
-      defaults: EditionDefaults,
-    ): CompiledAttachments
+    compile(entities: readonly CompiledEntity[], predict: PredictRule, up: Up): CompiledAttachments
   }
 }
 
@@ -25,12 +19,11 @@ export function compileAttachments(
   entities: readonly CompiledEntity[],
   predict: PredictRule,
   up: Up,
-  defaults: EditionDefaults,
 ): CompiledAttachments | undefined {
   for (const { fields } of entities)
     for (const { field } of fields) {
       const { parent } = field as ParentField
-      if (parent) return parent.compile(entities, predict, up, defaults)
+      if (parent) return parent.compile(entities, predict, up)
     }
   return undefined
 }

@@ -3,12 +3,10 @@
  * along with its bodies. So games without bodies load none of it.
  */
 import type { AnyField, EntityId } from '../fields/field.ts'
-import type { EditionDefaults } from './editions.ts'
-import { type GameParts, seemsToUsePhysics } from './older-editions/grounded-by-name.ts'
 
 /**
  * The newest revision of the physics. A fix that changes what a step computes applies only from a revision
- * on, so that older recordings still replay. A recording or a welcome that names no revision has revision 1.
+ * on, so that older recordings still replay. A file that names no revision has revision 1.
  */
 export const PHYSICS_REVISION = 5
 /** From this revision on, `walk` walks in creases, gets out of triangles, and jumps uphill. */
@@ -17,28 +15,15 @@ export const WALK_REVISION = 4
 /** The revision of the world whose step or motion is running, and otherwise the newest. `walk` may get any object. */
 export const running = { physicsRevision: PHYSICS_REVISION }
 
-interface RevisedGame extends GameParts {
-  readonly defaults: EditionDefaults
-}
-
-/** False only for some games of editions 1 to 3. These name no revision, and stay at 1. */
-export function hasRevision(game: RevisedGame): boolean {
-  return game.defaults.declaresGrounded || seemsToUsePhysics(game)
-}
-
-/** The revision that a game's new rooms use. Revision 5 changes only rigid bodies. */
-export function revisionOf(game: RevisedGame): number {
-  return game.physics && game.defaults.skipsLoneBodies ? PHYSICS_REVISION : hasRevision(game) ? 4 : 1
+/** The revision that a game's rooms use. Revision 5 changes only rigid bodies. */
+export function revisionOf(game: { readonly physics?: unknown }): number {
+  return game.physics ? PHYSICS_REVISION : WALK_REVISION
 }
 
 /** What the head of a journal and a welcome say of how a world's ticks are computed. */
-export function revisionNote(world: {
-  readonly game: RevisedGame
-  readonly physicsRevision: number
-  readonly mixesKeys?: boolean | undefined
-}) {
-  const { game, physicsRevision, mixesKeys } = world
-  return { ...(hasRevision(game) && { physicsRevision }), ...(mixesKeys === true && { mixesKeys }) }
+export function revisionNote(world: { readonly physicsRevision: number; readonly mixesKeys?: boolean | undefined }) {
+  const { physicsRevision, mixesKeys } = world
+  return { physicsRevision, ...(mixesKeys === true && { mixesKeys }) }
 }
 
 /** What `physics.body({ … })` returns. `Needs` has the names of the fields that its entity must have. */

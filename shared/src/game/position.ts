@@ -11,28 +11,13 @@ type Names = Readonly<Record<string, string | undefined>>
 /** Turns `x`, `y` or `z` into the name of the field that has this axis, or '' if none does. Other names stay. */
 export type AxisResolver = (name: string) => string
 
-/**
- * The option `position`. Before edition 5, a game may have a property of its own with this name, such as a spawn point. So
- * there, only an object that names a field for each of its axes is the option.
- */
-export function positionOption(
-  { position, fields, body }: UntypedEntity,
-  declaresPositions: boolean,
-): UntypedEntity['position'] {
-  const named = Object.entries<string>(Object(position))
-  const namesFields = !body && named.length > 0 && named.every(([axis, name]) => AXES.includes(axis) && fields[name])
-  return declaresPositions || namesFields ? position : undefined
-}
-
-/** From edition 5, a type without a field `x` takes the one that its hitbox or index names, and likewise `y` and `z`. */
-export function axisResolver(entity: UntypedEntity, up: Up, declaresPositions: boolean): AxisResolver {
-  const { fields, hitbox, index } = entity
-  const position = positionOption(entity, declaresPositions)
+/** Without the option `position`, a type that lacks a field `x` takes the one that its hitbox or index names, and likewise `y` and `z`. */
+export function axisResolver({ fields, position, hitbox, index }: UntypedEntity, up: Up): AxisResolver {
   const others = [hitbox, { x: index?.x, [groundAxisOf(up)]: index?.y }] as (Names | undefined)[]
   return (name) => {
     if (!AXES.includes(name)) return name
     if (position !== undefined) return (position as Names)[name] ?? ''
-    if (!declaresPositions || fields[name]) return name
+    if (fields[name]) return name
     return others.map((names) => names?.[name]).find((other) => other && !AXES.includes(other)) ?? name
   }
 }
@@ -62,13 +47,12 @@ export function fieldOrAxis({ fields, position }: CompiledEntity, name: string |
   return axis < 0 ? fields.find((field) => field.name === name) : position[axis]
 }
 
-export function slidingFields(type: Omit<CompiledEntity, 'sliding'>, onlyPoses: boolean): CompiledField[] {
+export function slidingFields(type: Omit<CompiledEntity, 'sliding'>): CompiledField[] {
   const { fields, hitbox, placeIndex } = type
   const hasQuaternion = fields.some(({ name }) => name === 'qw')
   return fields.filter((compiled) => {
     const { name, field } = compiled
     if (field.slide !== undefined) return field.slide
-    if (!onlyPoses) return field.smooth && field.kind !== 'float32'
     if (!field.smooth && field.kind !== 'int') return false
     const isTurn = field.kind === 'angle' || name === hitbox?.angle || (hasQuaternion && /^q[xyzw]$/.test(name))
     return isTurn || isPlacement(type, compiled) || name === placeIndex?.x || name === placeIndex?.y

@@ -14,7 +14,7 @@ export function versionText(schemaHash: number, build = ''): string {
   return build === '' ? hex(schemaHash) : hex(schemaHash) + hex(hashText(build))
 }
 
-/** A version without a build name fits every build of its schema. Earlier releases of Tickmesh have no build names. */
+/** A version without a build name fits every build of its schema. */
 export function versionsCompatible(a: string, b: string): boolean {
   return a.startsWith(b) || b.startsWith(a)
 }

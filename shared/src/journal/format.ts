@@ -20,8 +20,10 @@ import { crc32, signedCrc32 } from './crc32.ts'
 export const JOURNAL_MAGIC: readonly number[] = [0x89, 0x54, 0x4d, 0x4a, 0x0d, 0x0a, 0x1a, 0x0a]
 /** There is no format 3: the version has no checksum, and one wrong bit would turn 3 into 1 or 2. */
 export const JOURNAL_VERSION = 4
-/** The format of files without records of still ticks. Earlier releases read it, too. */
+/** The format of files without records of still ticks. */
 export const VERSION_WITHOUT_IDLE = 2
+/** Names the rules by which this release computes a tick. Each new file has it in its head. */
+export const STEP_RULES = 5
 
 export const RECORD_HEAD = 1
 export const RECORD_KEYFRAME = 2
@@ -53,7 +55,9 @@ export interface JournalHead {
   readonly room: string
   /** When the recording began, as a text for people. '' if it is not known. */
   readonly startedAt: string
-  /** Only if the game `hasRevision`: the revision of the physics that moved its bodies and walkers. */
+  /** `STEP_RULES`. An old file lacks it, so a reader must find its rules (former-rules). */
+  readonly stepRules?: number
+  /** The revision of the physics that moved its bodies and walkers; 1 if left out. */
   readonly physicsRevision?: number
   /** True in development: the ids of what steps spawn are mixed (spawn-key.ts). */
   readonly mixesKeys?: boolean

@@ -17,6 +17,7 @@ import {
   RECORD_KEYFRAME,
   RECORD_LEVEL,
   RECORD_TICK,
+  STEP_RULES,
 } from './format.ts'
 import type { JournalNote } from './journal-metadata.ts'
 import { JournalStream, type StreamMode } from './journal-stream.ts'
@@ -56,7 +57,7 @@ export function journalHead(
   about: Pick<JournalHead, 'historyTicks' | 'secretSeed' | 'room' | 'startedAt'>,
 ): JournalHead {
   const { id, schemaHash: schema, tickRate, worldInts } = game
-  return { game: id, schema, tickRate, worldInts, ...about, ...revisionNote(world) }
+  return { game: id, schema, tickRate, worldInts, ...about, stepRules: STEP_RULES, ...revisionNote(world) }
 }
 
 export function endRecord(tick: number, reason: string): JournalRecord {

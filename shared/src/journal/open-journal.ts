@@ -4,14 +4,12 @@
  */
 import { checkOptions } from '#check-options'
 import { ByteReader } from '../bytes/byte-reader.ts'
-import { stopShowingFields } from '../fields/enumerable-fields.ts'
 import type { CompiledGame } from '../game/compiled-game.ts'
-import { hasRevision, PHYSICS_REVISION } from '../game/physics.ts'
+import { PHYSICS_REVISION } from '../game/physics.ts'
 import { decodeControl } from '../wire/messages/control-codec.ts'
 import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-validator.ts'
 import { isObject } from '../wire/messages/plain-data.ts'
 import { maxSnapshots } from '../world/snapshot-ring.ts'
-import { World } from '../world/world.ts'
 import { crc32 } from './crc32.ts'
 import {
   JOURNAL_MAGIC,
@@ -24,6 +22,7 @@ import {
   RECORD_TICK,
   VERSION_WITHOUT_IDLE,
 } from './format.ts'
+import { isSchemaOf } from './former-rules/former-schema.ts'
 import { JournalError } from './journal-error.ts'
 import { STREAM_INPUTS, STREAM_STILL } from './journal-stream.ts'
 
@@ -175,21 +174,7 @@ export function recordAt({ bytes }: { readonly bytes: Uint8Array }, { kind, offs
   return whole
 }
 
-/**
- * Returns the game with which to compute the ticks. In the releases that recorded formats 1 and 2, a copy of an entity had
- * no fields, and steps may have computed with such a copy. Restart files, which have an `epoch`, still have format 2.
- * Lists and grids came later.
- */
-export function gameAsRecorded({ game, bytes, head }: Journal): CompiledGame {
-  if (versionOf(bytes) > VERSION_WITHOUT_IDLE || 'epoch' in head || game.blocks !== undefined) return game
-  // Each game object has classes of its own, so `game` stays as it is.
-  const world = new World({ ...game })
-  for (const view of [world.inputView(0), world.heldView(0), ...world.tables.map((table) => table.viewAt(0))])
-    stopShowingFields(view)
-  return world.game
-}
-
-function versionOf(bytes: Uint8Array): number {
+export function versionOf(bytes: Uint8Array): number {
   return (bytes[JOURNAL_MAGIC.length] ?? 0) | ((bytes[JOURNAL_MAGIC.length + 1] ?? 0) << 8)
 }
 
@@ -235,8 +220,8 @@ function readHead(bytes: Uint8Array, { offset, length }: RecordPlace, game: Comp
   const head = decoded.value
   if (head.game !== game.id)
     throw new JournalError('game', `the journal is from the game "${head.game}", not from "${game.id}".`, { offset })
-  if (head.schema === game.schemaHash && head.worldInts === game.worldInts && head.tickRate === game.tickRate)
-    return hasRevision(game) ? withRevision(head, offset) : head
+  if (isSchemaOf(game, head.schema) && head.worldInts === game.worldInts && head.tickRate === game.tickRate)
+    return withRevision(head, offset)
   const [theirs, ours] = [head.schema, game.schemaHash].map((hash) => hash.toString(16).padStart(8, '0'))
   const problem = `the journal is from another build of ${head.game}: it has schema ${theirs} and ${head.tickRate} ticks per second, but this build has schema ${ours} and ${game.tickRate}.`
   throw new JournalError('schema', problem, { offset })

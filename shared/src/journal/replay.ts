@@ -8,9 +8,10 @@ import { EVENT_KEY } from '../world/event-log.ts'
 import { readEvent } from '../world/event-values.ts'
 import { seatOfKey } from '../world/spawn-key.ts'
 import { World } from '../world/world.ts'
+import { gameAsRecorded, hidesFields } from './former-rules/game-as-recorded.ts'
 import { JournalError } from './journal-error.ts'
 import type { ReplayPlayer } from './journal-metadata.ts'
-import { gameAsRecorded, type Journal, type RecordPlace, recordAt } from './open-journal.ts'
+import { type Journal, type RecordPlace, recordAt } from './open-journal.ts'
 import { Replica } from './replica.ts'
 
 /** An event that the game emitted, such as a shot. */
@@ -32,7 +33,7 @@ export class Replay {
     this.replica = new Replica(gameAsRecorded(journal), journal.head, 'the journal')
     const { world } = this.replica.sim
     // Only the steps of an old recording get the entities of its time.
-    this.world = world.game === journal.game ? world : new World(journal.game)
+    this.world = hidesFields(journal) ? new World(journal.game) : world
     this.world.physicsRevision = world.physicsRevision
     this.world.level = world.level = journal.level
     this.load(this.keyframeAt(journal.firstTick))

@@ -44,7 +44,7 @@ export function resumeAfter(sim: Simulation, tick: number, progress: Int32Array)
 
 /**
  * Makes `sim` a copy of another simulation, which must have the same game and the same secret seed, and must be between
- * two ticks. Past snapshots are not copied: see `copySnapshots`. With `takes`, `other` loses its lists, texts and grids,
+ * two ticks. It keeps its own revision of the physics. Past snapshots are not copied: see `copySnapshots`. With `takes`, `other` loses its lists, texts and grids,
  * which is much quicker than copying them.
  */
 export function continueFrom(sim: Simulation, other: Simulation, takes = false): void {
@@ -55,7 +55,6 @@ export function continueFrom(sim: Simulation, other: Simulation, takes = false):
   else if (own && theirs) copyBlocks(own, theirs)
   sim.world.load(other.world.ints)
   sim.world.level = other.world.level
-  sim.world.physicsRevision = other.world.physicsRevision
   // From here on, a teleport counts as one.
   sim.settle()
   inputs.pressed.set(other.inputs.pressed)

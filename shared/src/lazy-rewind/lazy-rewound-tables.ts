@@ -78,10 +78,8 @@ export class LazyRewoundTables {
   fill(index: number): void {
     if (this.#states[index] === FILLED) return
     this.complete(index)
-    if (this.frame.present) {
-      this.frame.retimeTable(this.world.table(index).type, this.world)
-      this.#adopt()
-    }
+    this.frame.retimeTable(this.world.table(index).type, this.world)
+    this.#adopt()
     this.world.table(index).objects.follow(this.#before, this.world.ints)
     this.#states[index] = FILLED
   }

@@ -26,7 +26,7 @@ export function rewindAttachments(
   if ((tables.stamp[2] as number) > 0) hierarchyPredictionPolicy.mixed(world, tables.snapshot(0), tables.snapshot(1))
   for (let n = 0; n < kinds.length; n++) tables.complete((kinds[n] as HierarchyType).type.index)
   completeLinked(tables, hierarchyPredictionPolicy, live)
-  if (tables.frame.present) completeLinked(tables, hierarchyPredictionPolicy, tables.frame.present.world)
+  completeLinked(tables, hierarchyPredictionPolicy, tables.frame.present.world)
   const formerParents = hierarchyPredictionPolicy.historiesOf(live)?.present.parentTypes
   for (let n = 0; n < schema.kinds.length; n++) if (formerParents?.[n] === 1) tables.complete(n)
   completeParents(tables, schema, world)

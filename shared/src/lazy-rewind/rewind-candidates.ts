@@ -41,7 +41,7 @@ export class RewindCandidates {
     const { type, ids } = target
     // A released entity is at neither of the times that are searched here.
     let count = frame.hasReleased ? -1 : this.#gatherPlayback(queryVolume, out)
-    if (count < 0 || !frame.present || !frame.mayRetime(type, out, count)) return count
+    if (count < 0 || !frame.mayRetime(type, out, count)) return count
     count = frame.retimeRows(type, out, count)
     const present = frame.present.world.ints
     for (let row = 0; row < (present[HEADER_COUNTS + type.index] as number); row++) {

@@ -43,7 +43,7 @@ export class PlatformRiders implements Riders {
     this.#drawn.draw(this.#types)
   }
 
-  /** Earlier releases left riders in the past, so replays do. New journals have the result of a tick that moves one. */
+  /** A replay leaves riders in the past, because journals have the result of a tick that moves one. */
   rewind(seen: World, frame: SeenFrame, inputs: TickInputs): void {
     if (inputs.isReplayed || inputs.drawsPast?.[frame.seat] === 1 || seen.game.predict === 'all') return
     if (this.carryAll(seen, frame.stamp, frame.presentTick)) inputs.isRepeatable = false
@@ -149,7 +149,7 @@ function setStamp(older: number, newer: number, fraction: number): void {
 }
 
 /** Beyond the newest snapshot, both ticks of a stamp are the same, and its fraction counts whole ticks. */
-export function shownTick(): number {
+function shownTick(): number {
   const older = stamp[0] as number
   return older + (((stamp[1] as number) - older || FRACTION_ONE) * (stamp[2] as number)) / FRACTION_ONE
 }

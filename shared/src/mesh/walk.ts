@@ -14,7 +14,6 @@ import { World } from '../world/world.ts'
 import { CharacterController } from './character-controller.ts'
 import { cachedMove } from './character-move-cache.ts'
 import { CollisionMesh, type Solid } from './collision-mesh.ts'
-import { guessRiders } from './older-editions/guessed-riders.ts'
 import { recordSupport } from './record-support.ts'
 
 /** The fields that `walk` reads and writes. y is up, and the position is that of the feet. */
@@ -47,7 +46,7 @@ export interface WalkOptions {
   readonly gravity?: number
   /**
    * Raises `vy` for a jump up a slope or stairs, so that the jump clears them. On by default for an entity, whose range
-   * of `vy` limits the result. Off by default for a plain object, which has no range, and in edition 1.
+   * of `vy` limits the result. Off by default for a plain object, which has no range.
    */
   readonly jumpsUphill?: boolean
 }
@@ -81,7 +80,6 @@ export function walk(walker: Walker, dt: number, solid: Solid, options: WalkOpti
   readOptions(options)
   characterController.jumpsUphill =
     characterController.isRevised && (options.jumpsUphill ?? jumpsUphillByDefault(walker))
-  if (solid.platforms.length > 0) guessRiders(walker, solid, options)
   characterController.dt = dt
   readWalker(walker, solid)
   characterController.vy -= characterController.gravity * dt
@@ -104,7 +102,7 @@ export function walk(walker: Walker, dt: number, solid: Solid, options: WalkOpti
 }
 
 function jumpsUphillByDefault(walker: Walker): boolean {
-  return walker instanceof RowView && (!(walker.world instanceof World) || walker.world.game.defaults.jumpsUphill)
+  return walker instanceof RowView && !(walker.world instanceof World && walker.world.game.former?.jumpsFlat)
 }
 
 function refuse(problem: string, remedy: string): never {

@@ -13,11 +13,8 @@ export type Call = Exclude<keyof typeof KNOWN_OPTIONS, `${string}>${string}`>
 const HOMES = ['defineGame', 'defineRules', 'serve', 'join'] as const
 const MAX_LISTED = 13
 
-/** Returns a remedy if the property `name` of `holder` is an option only in a later edition. */
-type LaterOption = (name: string, holder: object) => string | undefined
-
 /** Also looks into the objects within `options`. */
-export function unknownOptions(call: Call, options: unknown, laterOption?: LaterOption): Advice[] {
+export function unknownOptions(call: Call, options: unknown): Advice[] {
   const found: Advice[] = []
   const visit = (value: unknown, key: string, path: string): void => {
     if (Array.isArray(value)) for (const item of value) visit(item, key, path)
@@ -25,15 +22,14 @@ export function unknownOptions(call: Call, options: unknown, laterOption?: Later
     if (known === undefined || !isLiteral(value)) return
     for (const name of Object.keys(value)) {
       const inner = `${key}>${known[0] === '*' ? '*' : name}`
-      const later = laterOption?.(name, value)
-      if (later === undefined && hasOwn(KNOWN_OPTIONS, inner)) visit(value[name], inner, `${path}${name}.`)
-      const isKnown = later === undefined && (known[0] === '*' || known.includes(name))
+      if (hasOwn(KNOWN_OPTIONS, inner)) visit(value[name], inner, `${path}${name}.`)
+      const isKnown = known[0] === '*' || known.includes(name)
       if (isKnown || value[name] === undefined || isAuthorsOwn(name, value)) continue
       found.push({
         code: 'UNKNOWN_OPTION',
         where: call === 'defineGame' ? path + name : `${call}.${path}${name}`,
         problem: `${path}${name} is no option of ${call}, so it does nothing.`,
-        remedy: later ?? remedyFor(name, known, value),
+        remedy: remedyFor(name, known, value),
       })
     }
   }

@@ -56,8 +56,7 @@ export interface NearRewind {
   readonly stamp: Int32Array
   readonly ticks: SnapshotSource
   readonly presentTick: number
-  /** Without it, the present is the tick before the running one. */
-  readonly present: { readonly world: World } | undefined
+  readonly present: { readonly world: World }
 }
 
 /** A prediction in which distant bodies are exact only as far as the screen draws them. */

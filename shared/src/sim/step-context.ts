@@ -16,7 +16,6 @@ import { makeKey, mixKey } from '../world/spawn-key.ts'
 import type { World } from '../world/world.ts'
 import { LagCompensation } from './lag-compensation/lag-compensation.ts'
 import type { RewoundWorld, SeatViews, SnapshotSource } from './lag-compensation/rewound-world.ts'
-import { type DrawnNumbers, rollTick } from './older-editions/roll-tick.ts'
 import type { StepGate } from './step-gate.ts'
 import type { StepObserver } from './step-observer.ts'
 import type { TickInputs } from './tick-inputs.ts'
@@ -64,8 +63,6 @@ export class SimulationContext {
   views: SeatViews | undefined
   /** On a server: the keys that new entities must not get, because something refers to an earlier entity by them. */
   referred: { has(key: number): boolean } | undefined
-  /** @internal */
-  drawn: DrawnNumbers | undefined
   /** @internal */
   gate: StepGate | undefined
   readonly commands: QueuedCommand[] = []
@@ -304,8 +301,7 @@ export class SimulationContext {
     const seat = this.seat || this.#readSeat
     let tick = this.#tick
     let first = 0
-    if (this.game.defaults.pressRolls !== 'own') tick = rollTick(this.#live, inputs, seat, tick, this.drawn)
-    else if (inputs.hasPress(seat)) {
+    if (inputs.hasPress(seat) && !this.game.former?.rollsByTick) {
       // No real tick is negative. The count tells apart presses that get the same tick, because they had to queue.
       tick = ~(tick - inputs.useLateTicks(seat))
       first = ((inputs.pressTotals[seat] ?? 0) & 0xff) << 20

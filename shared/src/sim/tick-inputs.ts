@@ -23,7 +23,7 @@ export class TickInputs {
   readonly lateTicks: Int32Array
   /** False if this tick's steps have used something that journals lack. Standbys and recordings then get its result. */
   isRepeatable = true
-  /** True if these inputs come from a journal, which an earlier release may have written. */
+  /** True if these inputs come from a journal. */
   isReplayed = false
   readonly stamps: Int32Array
   /**

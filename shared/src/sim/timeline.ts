@@ -91,7 +91,7 @@ export function surplusOf(past: Table, present: World, predicts: (entity: View, 
   const { index, max, base } = past.type
   const now = present.table(index)
   let surplus = past.count - max
-  if (surplus + now.count <= 0 || !present.game.defaults.rewindsPredicted) return 0
+  if (surplus + now.count <= 0) return 0
   for (let row = 0; row < now.count; row++)
     if (
       past.rowOf(present.ints[base + COLUMN_ID * past.type.rows + row] ?? 0) < 0 &&

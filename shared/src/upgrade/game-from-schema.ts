@@ -67,7 +67,6 @@ export function gameFromDescription(description: GameDescription): CompiledGame 
       shared: false,
       private: false,
       isSetting: false,
-      followsEdition: false,
     })),
     presses: PRESS_VALUES.place(
       presses.map((name, index) => ({

@@ -5,7 +5,7 @@
  */
 
 import type { CompiledGame } from '../game/compiled-game.ts'
-import { versionsCompatible, versionText } from '../game/version.ts'
+import { isSchemaOf, isVersionOf } from '../journal/former-rules/former-schema.ts'
 import { unpackDowngrade } from './downgrade.ts'
 import { NOTHING_ASIDE, type OrphanedData } from './orphaned-data.ts'
 import { describeGame, type GameDescription } from './schema-description.ts'
@@ -78,7 +78,7 @@ export class SchemaConversion {
     this.keepsEntities = this.lasts && rules?.keepEntities === true
     this.offered = aside ?? NOTHING_ASIDE
     this.aside = { tables: [], columns: [], grids: [], others: [] }
-    this.hasChanged = from.schema !== to.schemaHash
+    this.hasChanged = !isSchemaOf(to, from.schema)
     this.#own = own
   }
 
@@ -87,10 +87,8 @@ export class SchemaConversion {
   }
 
   /** The functions for what was set aside. What comes from this version needs none. */
-  functionsFor({ schema, build }: { readonly schema: number; readonly build: string }): UntypedUpgrade {
-    return versionsCompatible(versionText(schema, build), versionText(this.to.schemaHash, this.to.build))
-      ? {}
-      : this.#own
+  functionsFor(version: { readonly schema: number; readonly build: string }): UntypedUpgrade {
+    return isVersionOf(this.to, version) ? {} : this.#own
   }
 
   isDropped(place: string): boolean {

@@ -5,7 +5,6 @@
  * Past snapshots and events are left behind: pages reload, and see the match only from its next tick on.
  */
 
-import { serverDefaults } from '../game/editions.ts'
 import type { JournalNote } from '../journal/journal-metadata.ts'
 import type { Replica } from '../journal/replica.ts'
 import { progressWidth, resumeAfter, saveProgress } from '../journal/resume-simulation.ts'
@@ -33,10 +32,6 @@ export function* upgradeMatch(
 ): IncrementalWork {
   const { from, to } = conversion
   if (from.id !== to.id) throw new UpgradeRefusal(`it is a match of the game "${from.id}", not of "${to.id}"`)
-  if (from.tickRate !== to.tickRate && !serverDefaults(to).convertsTickRate)
-    throw new UpgradeRefusal(
-      `its tick rate is ${from.tickRate}, but now it is ${to.tickRate}. Keep \`tickRate: ${from.tickRate}\``,
-    )
   const { sim } = next
   yield* upgradeWorld(old.sim.world, sim.world, conversion)
   sim.world.tick = old.tick

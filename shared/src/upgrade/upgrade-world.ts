@@ -1,6 +1,7 @@
 /** Copies a world into one of another version of the game, by the names of inputs, entity types and grids. */
 
 import { type CompiledLevel, HEADER_COUNTS, SEAT_PRESENT } from '../game/compiled-game.ts'
+import { isSchemaOf } from '../journal/former-rules/former-schema.ts'
 import type { IncrementalWork } from '../time/incremental-work.ts'
 import { keepPacked } from '../wire/blocks/encode-blocks.ts'
 import { heldInputOffset, pressOffset } from '../world/input-view.ts'
@@ -26,10 +27,10 @@ export function* upgradeWorld(old: World, next: World, conversion: SchemaConvers
 /** True if all entities and grids stay as they are, as at most wakings. */
 function keepsTables({ from, to, functions, offered }: SchemaConversion): boolean {
   const converts = functions.otherEntities ?? Object.keys({ ...functions.entities, ...functions.grids })[0]
-  return from.schema === to.schemaHash && !converts && !(offered.tables[0] ?? offered.columns[0] ?? offered.grids[0])
+  return isSchemaOf(to, from.schema) && !converts && !(offered.tables[0] ?? offered.columns[0] ?? offered.grids[0])
 }
 
-/** The two games must have the same schema. */
+/** The two games must have the same tables. */
 function* copyTables(old: World, { game, ints, blocks }: World): IncrementalWork {
   for (const { index, base, columns, rows } of game.entities) {
     const count = old.ints[HEADER_COUNTS + index] ?? 0

@@ -40,8 +40,8 @@ export function lifetimeWindow({ ticksPerSnapshot }: CompiledGame): number {
 }
 
 /** Replays and kill cams have a world for each tick, so every spawn and despawn happens at the newer one. */
-export function perTickLifetimes(game: CompiledGame): Lifetimes | undefined {
-  return game.defaults.drawsLifetimes ? { game, isPerTick: true, find: () => AT_NEWER } : undefined
+export function perTickLifetimes(game: CompiledGame): Lifetimes {
+  return { game, isPerTick: true, find: () => AT_NEWER }
 }
 
 /** True if a `LifeEvent` can have a value for this field. */

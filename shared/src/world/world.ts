@@ -120,8 +120,6 @@ export class World implements TableHost {
   declare timerReads: TimerReads | undefined
   misused: string | undefined
   hasPlatforms: boolean | undefined
-  /** @internal Up to edition 4, `walk` sets this if its mesh has platforms. */
-  guessedRiders: Riders | undefined
   /** @internal Tells `interpolate` when the entities were spawned and despawned that it writes to this world. */
   lifetimes: Lifetimes | undefined
   /** @internal Set in the world of a server's `ctx.seenBy`, where a table may be empty until this is called for it. */
@@ -164,7 +162,7 @@ export class World implements TableHost {
 
   /** @internal Undefined unless entities may ride a mesh's platforms. */
   get riders(): Riders | undefined {
-    return this.guessedRiders ?? this.game.platformRefs?.ridersIn(this)
+    return this.game.platformRefs?.ridersIn(this)
   }
 
   get tick(): number {

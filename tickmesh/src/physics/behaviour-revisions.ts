@@ -1,6 +1,6 @@
 /**
  * Says which fixes apply. Without the fixes of a revision, a step must compute exactly what it computed in the revision
- * before, because recordings and running rooms of that revision depend on it (docs/internals/compatibility.md).
+ * before, because recordings and journals of that revision depend on it (docs/internals/compatibility.md).
  */
 import type { World } from '@tickmesh/shared/internal'
 
@@ -14,11 +14,6 @@ export function isMended(world: World): boolean {
 /** From revision 3 on, a body rests only while it lies on something that has not changed. */
 export function checksSupport(world: World): boolean {
   return world.physicsRevision >= 3
-}
-
-/** From revision 4 on, `predict: 'near'` draws and judges joined bodies at the same moment, if the edition does. */
-export function keepsJoinedTogether(world: World): boolean {
-  return world.physicsRevision >= 4 && world.game.defaults.drawsCarried
 }
 
 /** From revision 5 on, bodies that can touch nothing skip Rapier. */

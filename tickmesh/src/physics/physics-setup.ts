@@ -1,14 +1,6 @@
 /** One call of `physics2d` or `physics3d`: it makes the fields and bodies of a game, and adds them to its definition. */
 import { linear } from '@tickmesh/shared'
-import {
-  type AnyField,
-  type Body,
-  type CompiledEntity,
-  EDITIONS,
-  IMPLIED_EDITION,
-  type UntypedDefinition,
-  type UntypedEntity,
-} from '@tickmesh/shared/internal'
+import type { AnyField, Body, CompiledEntity, UntypedDefinition, UntypedEntity } from '@tickmesh/shared/internal'
 import type { AnyBodyOptions, AnyPhysicsOptions } from './body-declarations.ts'
 import { BodyStateCodec, bodyFields } from './body-state.ts'
 import { checkBody, checkOptions, checkScenery, wrong } from './check-declarations.ts'
@@ -74,7 +66,7 @@ export class PhysicsSetup {
   }
 
   #compile(
-    { id, entities, level, up, edition = IMPLIED_EDITION, tickRate = DEFAULT_TICK_RATE }: UntypedDefinition,
+    { id, entities, level, up, tickRate = DEFAULT_TICK_RATE }: UntypedDefinition,
     compiled: readonly CompiledEntity[],
   ): GamePhysics {
     const loader = this.#loader
@@ -108,7 +100,7 @@ export class PhysicsSetup {
         isOfLevel,
       )
       // The tree of a large mesh would delay the first tick.
-      if (EDITIONS[edition]?.skipsLoneBodies === true) model.sceneryTree.build()
+      model.sceneryTree.build()
       return model
     }
     const { version } = RAPIER_PACKAGES[loader.dimensions]

@@ -1,6 +1,13 @@
 /** Reads the world of a copy that cannot resume, with as little of the game's code as possible. */
-import { type CompiledGame, gameFromDescription, packedLevelOf, STREAM_INPUTS } from '@tickmesh/shared/internal'
+import {
+  type CompiledGame,
+  gameFromDescription,
+  isSchemaOf,
+  packedLevelOf,
+  STREAM_INPUTS,
+} from '@tickmesh/shared/internal'
 import type { CopiedWorld, MatchCopy } from '../../features/saves/rows-of-copy.ts'
+import { formOfCopy } from '../../room/backup/form-of-copy.ts'
 import { forOtherVersions, unpackHead } from '../../room/backup/keyframe-header.ts'
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
@@ -47,8 +54,10 @@ export function openCopy({ source, stateTables, strikes = 0 }: UnreadCopy, games
         throw new Error('only the steps of its version can compute its `opaque` state')
       return replay(gameFromDescription(head.definition))
     } catch (error) {
-      if (hosted === undefined || hosted.game.schemaHash !== head?.schema || strikes > MAX_STRIKES.replay) throw error
-      return replay(hosted.game)
+      if (hosted === undefined || strikes > MAX_STRIKES.replay) throw error
+      const form = formOfCopy(hosted.game, source.keyframe, source.records)
+      if (form === undefined) throw error
+      return replay(form)
     }
   }
 
@@ -56,7 +65,7 @@ export function openCopy({ source, stateTables, strikes = 0 }: UnreadCopy, games
     if (isDamaged || diverged !== undefined) throw new Error(`its ticks from ${diverged} on cannot be computed again`)
     // A standby gets no description, because it runs the same version.
     const described = head.definition === undefined && hosted !== undefined && forOtherVersions(game, hosted.rules)
-    const isOwn = hosted?.game.schemaHash === head.schema && hosted.game.build === head.buildName
+    const isOwn = hosted !== undefined && isSchemaOf(hosted.game, head.schema) && hosted.game.build === head.buildName
     const version = isOwn && strikes <= MAX_STRIKES.replay ? hosted : undefined
     return { head: { ...head, ...described }, match, version }
   }

@@ -17,6 +17,7 @@ import {
   record,
   revisionNote,
   SERVER_CONTROL_LIMITS,
+  STEP_RULES,
 } from '@tickmesh/shared/internal'
 import { functionsOf, type UntypedRules } from '../api/check-rules.ts'
 import type { Match } from '../match/match.ts'
@@ -49,7 +50,9 @@ export interface StandbyHead {
   readonly backTo?: string
   /** `rules.upgrade.renamedFrom`, so that an earlier build can undo the renames. */
   readonly renamedFrom?: RenamedFrom
-  /** Only if the game `hasRevision`: the revision of the physics that the room uses; 1 if left out. */
+  /** As in the head of a recording. */
+  readonly stepRules?: number
+  /** The revision of the physics that the room uses; 1 if left out. */
   readonly physicsRevision?: number
   /** True in development: the ids of what steps spawn are mixed (spawn-key.ts). */
   readonly mixesKeys?: boolean
@@ -86,6 +89,7 @@ export function headOf(
     worldInts: game.worldInts,
     historyTicks: use === 'for-upgrade' ? 1 : history.capacity,
     ...seeds,
+    stepRules: STEP_RULES,
     ...revisionNote(sim.world),
     created: (options.created ?? {}) as StandbyHead['created'],
     ...(use === 'for-standby' ? {} : forOtherVersions(game, rules)),
@@ -128,6 +132,7 @@ const readHead = readerOf(
     definition: readerOf(GAME_DESCRIPTION),
     backTo: optional(NAME),
     renamedFrom: optional(is((value): value is RenamedFrom => isRecord(value))),
+    stepRules: optional(COUNT),
     physicsRevision: optional(COUNT),
     mixesKeys: optional(is((value): value is boolean => typeof value === 'boolean')),
     restsUntil: optional(COUNT),

@@ -80,8 +80,7 @@ export class RoomReplica implements StandbyReplica {
     this.game = game
     this.clock = clock
     this.maxWaiting = Math.ceil((game.tickRate * MAX_WAITING_MS) / 1000)
-    // A shard with a later revision sends results instead of inputs, and the room continues here with the revision of
-    // this shard.
+    // A shard with a later revision sends results instead of inputs.
     const physicsRevision = Math.min(head.physicsRevision ?? 1, PHYSICS_REVISION)
     this.match =
       parts.match ??

@@ -9,19 +9,18 @@ import {
   type GameDescription,
   gameFromDescription,
   type IncrementalWork,
+  isVersionOf,
   KeyframeEncoder,
   packDowngrade,
   type RenamedFrom,
   Replica,
-  revisionNote,
   revisionOf,
   runToCompletion,
   SchemaConversion,
+  STEP_RULES,
   UpgradeRefusal,
   upgradeMatch,
   useLevel,
-  versionsCompatible,
-  versionText,
 } from '@tickmesh/shared/internal'
 import { HAS_SHARDS } from '#shards'
 import { functionsOf, savesProblem, type UntypedRules } from '../api/check-rules.ts'
@@ -29,6 +28,7 @@ import { AttributeSet } from '../match/attribute-set.ts'
 import type { Keyframe, TickRecord } from '../match/standby-stream.ts'
 import { forgetSaid, SESSIONS } from '../players/session-state.ts'
 import { asideAtTickRate, convertTickRate } from './convert-tick-rate.ts'
+import { formOfCopy } from './form-of-copy.ts'
 import { packHead, unpackHead } from './keyframe-header.ts'
 import { RoomReplica } from './room-replica.ts'
 import { packNotes } from './state-change-codec.ts'
@@ -84,16 +84,20 @@ export interface Upgrader {
   withWayBack(keyframe: Keyframe): MovingRoom
   /** Whether the rules let matches of other versions move on to this version. */
   readonly isAllowed: boolean
-  /** Whether a stored copy of a room is of another version, and must be converted. */
-  isNeeded(keyframe: Keyframe): boolean
+  /** Whether the rules let this copy move on, or need not, because it is of this version. */
+  allows(keyframe: Keyframe): boolean
+  /** Whether a stored copy of a room must be converted: it is of another version, or a former form has computed its `records`. */
+  isNeeded(keyframe: Keyframe, records?: readonly TickRecord[]): boolean
   /**
-   * The keyframe's head must have the description of its game. `records` are the ticks after it. Throws UpgradeRefusal if
+   * The head of another version's keyframe must have the description of its game. `records` are the ticks after it. Throws UpgradeRefusal if
    * the match does not fit, and another error if the copy is damaged.
    */
   upgrade(keyframe: MovingRoom, records?: readonly TickRecord[]): Upgraded
 }
 
 export type Upgraded = RoomReplica & {
+  /** True if only Tickmesh has changed since the copy was stored. */
+  readonly isFormer?: boolean | undefined
   /** The first tick whose replay with the new steps differed from the journal. */
   readonly divergedBeforeUpgrade?: number | undefined
   /** The keyframe from which the copy was converted, unless ticks have followed that. */
@@ -124,7 +128,9 @@ export function upgraderOf(next: NextVersion): Upgrader {
   return {
     withWayBack: (keyframe) => (HAS_SHARDS ? runToCompletion(addWayBack(next, keyframe)) : keyframe),
     isAllowed: allowsUpgrade(next),
-    isNeeded: (keyframe) => needsUpgrade(next.game, keyframe),
+    allows: (keyframe) => allowsUpgrade(next) || !isOfOtherVersion(next.game, keyframe),
+    isNeeded: (keyframe, records = []) =>
+      isOfOtherVersion(next.game, keyframe) || formOfCopy(next.game, keyframe, records)?.former !== undefined,
     upgrade(keyframe, records = []) {
       if (HAS_SHARDS) return upgradeRoom(next, keyframe, records)
       throw new UpgradeRefusal('a server in the browser cannot resume matches of other versions')
@@ -140,14 +146,11 @@ export function* addWayBack({ game, rules }: NextVersion, keyframe: Keyframe): I
   return { ...keyframe, back: packDowngrade(match, back) }
 }
 
-/** False if the keyframe does not describe its game, as in files of earlier releases of Tickmesh. */
-function needsUpgrade(game: CompiledGame, keyframe: MarkedKeyframe): boolean {
+/** False if the keyframe does not describe its game, as in restart files of 0.1.0. */
+function isOfOtherVersion(game: CompiledGame, keyframe: MarkedKeyframe): boolean {
   if (keyframe.isOutdated === true) return true
   const from = unpackHead(keyframe.about)?.definition
-  return (
-    from !== undefined &&
-    !versionsCompatible(versionText(from.schema, from.build), versionText(game.schemaHash, game.build))
-  )
+  return from !== undefined && !isVersionOf(game, from)
 }
 
 /** What a conversion needs to know of the version from which a copy comes. */
@@ -159,6 +162,8 @@ export interface Origin {
   readonly level?: Uint8Array | undefined
   /** True for a saved world. That of a running room lasts if its head says so. */
   readonly isSaved?: boolean
+  /** True for a match of this version that a former form has computed. It needs no permission, and no function of the rules. */
+  readonly isFormer?: boolean
   /** The tick after which the room goes on, if not that of the copy. */
   readonly tick?: number
 }
@@ -174,14 +179,18 @@ export function originOf(game: CompiledGame, keyframe: MovingRoom): Origin {
 }
 
 function upgradeRoom(next: NextVersion, keyframe: MovingRoom, records: readonly TickRecord[]): RoomReplica {
-  const origin = originOf(next.game, keyframe)
-  const { from } = origin
   // After a crash, the last ticks must be computed again. With the same schema, the new steps can do that.
-  const usesNewSteps = records.length > 0 && from.schema === next.game.schemaHash
-  const level =
-    usesNewSteps && runToCompletion(upgradeLevel(keyframe.level, from.build, next.game, functionsOf(next.rules)))?.bytes
+  const form = formOfCopy(next.game, keyframe, records)
+  const usesNewSteps = records.length > 0 && form !== undefined
+  const origin: Origin =
+    form?.former && !isOfOtherVersion(next.game, keyframe)
+      ? { from: describeGame(form), level: keyframe.level, isFormer: true }
+      : originOf(next.game, keyframe)
+  const { from } = origin
+  const own = origin.isFormer ? {} : functionsOf(next.rules)
+  const level = usesNewSteps && runToCompletion(upgradeLevel(keyframe.level, from.build, next.game, own))?.bytes
   const old = new RoomReplica(
-    usesNewSteps ? next.game : gameFromDescription(from),
+    usesNewSteps ? form : gameFromDescription(from),
     { ...keyframe, ...(level && { level }) },
     NO_CLOCK,
   )
@@ -193,6 +202,7 @@ function upgradeRoom(next: NextVersion, keyframe: MovingRoom, records: readonly 
   }
   const { head, match, stateTables, diverged } = old
   const before = {
+    isFormer: origin.isFormer,
     divergedBeforeUpgrade: diverged,
     original: records.length === 0 ? keyframe : undefined,
     unconverted:
@@ -210,11 +220,11 @@ export function* upgradeReplica(
   old: Pick<RoomReplica, 'head' | 'match' | 'stateTables'> & { readonly restsUntil?: number | undefined },
 ): IncrementalWork<RoomReplica> {
   const { game, rules } = next
-  const { from, back, isSaved = false, tick = old.match.tick } = origin
-  if (!(isSaved || allowsUpgrade(next))) throw new UpgradeRefusal(NO_UPGRADE)
+  const { from, back, isSaved = false, isFormer = false, tick = old.match.tick } = origin
+  if (!(isSaved || isFormer || allowsUpgrade(next))) throw new UpgradeRefusal(NO_UPGRADE)
   const { stateTables } = old
-  const own = functionsOf(rules)
-  const isCurrent = isSaved && isSameVersion(from, game)
+  const own = isFormer ? {} : functionsOf(rules)
+  const isCurrent = isFormer || (isSaved && isSameVersion(from, game))
   // Before its first tick, a room may have no level yet, and a persistent room has no world. `onCreate` then runs again.
   const aside = tick > 0 && (isSaved || old.head.saves?.world !== undefined) ? asideOf(stateTables) : undefined
   const factor = game.tickRate / from.tickRate
@@ -251,15 +261,13 @@ export function* upgradeReplica(
     buildName: _buildName,
     backTo: _backTo,
     renamedFrom: _renamedFrom,
-    physicsRevision: _revision,
     restsUntil: _restsUntil,
     ...head
   } = old.head
-  // All clients reload after an upgrade, so the room can change to the physics of the game's new rooms.
-  const physics = revisionNote({ game, physicsRevision: revisionOf(game) })
   const about = packHead({
     ...head,
-    ...physics,
+    stepRules: STEP_RULES,
+    physicsRevision: revisionOf(game),
     schema: game.schemaHash,
     worldInts: game.worldInts,
     tickRate: game.tickRate,
@@ -285,9 +293,7 @@ export function* upgradeReplica(
 /** Attributes are no part of the schema. */
 function isSameVersion(from: GameDescription, game: CompiledGame): boolean {
   const [before, now] = [from, describeGame(game)].map((of) => `${of.roomAttributes.map((one) => one.name + one.kind)}`)
-  return (
-    before === now && versionsCompatible(versionText(from.schema, from.build), versionText(game.schemaHash, game.build))
-  )
+  return before === now && isVersionOf(game, from)
 }
 
 /** Messages are packed with their number and fields. So new clients can read them if messages were at most appended. */

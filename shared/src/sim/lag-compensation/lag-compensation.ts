@@ -85,7 +85,7 @@ export class LagCompensation {
     frame.views?.addHidden?.(world, stamp)
     frame.moveBodies(world)
     for (let index = 0; index < world.tables.length; index++) frame.retimeTable(world.table(index).type, world)
-    if (frame.present) world.adopt()
+    world.adopt()
     world.follow(before)
   }
 }

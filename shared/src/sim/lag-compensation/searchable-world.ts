@@ -108,12 +108,11 @@ function shooterOf(
   const type = drawn instanceof RowView ? moment.byName[drawn.type]?.type : undefined
   if (type === undefined) return drawn
   const { hitbox, position } = type
-  const prefersXY = !moment.game.defaults.raysStartAtHitbox || hitbox?.dimensions !== dimensions
-  const start = position[0] && position[1] && prefersXY ? undefined : hitbox
+  const start = position[0] && position[1] && hitbox?.dimensions !== dimensions ? undefined : hitbox
   const x = start?.x ?? position[0]?.name ?? 'x'
   const y = start?.y ?? position[1]?.name ?? 'y'
   const z = start?.dimensions === 3 ? start.z : (position[2]?.name ?? 'z')
-  // Earlier releases always read x, y and z, so replays do. New journals have the result of a tick that reads others.
+  // A replay always reads x, y and z, because journals have the result of a tick that reads others.
   if ((x === 'x' && y === 'y' && z === 'z') || inputs?.isReplayed) return drawn
   if (inputs) inputs.isRepeatable = false
   shooter.id = drawn.id

@@ -34,8 +34,7 @@ export class SeenFrame {
   lifetimes: World['lifetimes']
   viewTick = 0.5
   presentTick = 0.5
-  /** Undefined in older editions, which leave predicted entities at the view stamp. */
-  readonly present: DrawnPresent | undefined
+  readonly present: DrawnPresent
   /** Has the result of each tick, which on a client is predicted. */
   readonly ticks: SnapshotSource
   /** False once the tick for which the frame was opened is over. */
@@ -58,14 +57,14 @@ export class SeenFrame {
   #added: Int32Array | undefined
 
   constructor(live: World, inputs: TickInputs, snapshots: SnapshotSource, ticks = snapshots) {
-    const { defaults, inputDelayTicks, predict, attachments } = live.game
+    const { inputDelayTicks, predict, attachments } = live.game
     this.#live = live
     this.#inputs = inputs
     this.#snapshots = snapshots
-    this.ticks = defaults.rewindsPredicted ? ticks : snapshots
+    this.ticks = ticks
     this.#usualLag = (1 + inputDelayTicks) * FRACTION_ONE
     this.#isByOwner = (predict === 'own' || predict === 'near') && !attachments
-    if (defaults.rewindsPredicted) this.present = new DrawnPresent(this.#makeWorld(), ticks)
+    this.present = new DrawnPresent(this.#makeWorld(), ticks)
   }
 
   #makeWorld(): World {
@@ -92,18 +91,17 @@ export class SeenFrame {
    * `queries` learns of a change while the last frame is still selected.
    */
   open(owner: number, given: SeatViews | undefined, queries?: { leaveView(): void }): 'missing' | 'same' | 'new' {
-    const { game, riders, tick } = this.#live
+    const { game, tick } = this.#live
     const { stamp } = this
     const { stamps } = this.#inputs
     const lag = this.#lagOf(owner)
     // With 'all', a frame has no playback, so the tick of its present stands in for it.
-    const isAll = game.predict === 'all' && this.present !== undefined && owner !== 0
+    const isAll = game.predict === 'all' && owner !== 0 && !game.former?.rewindsToStamp
     const older = isAll ? tick - Math.max(1, lag >> 8) : (stamps[owner * STAMP_WIDTH] ?? -1)
     const newer = isAll ? older : (stamps[owner * STAMP_WIDTH + 1] ?? -1)
     const fraction = isAll ? 0 : (stamps[owner * STAMP_WIDTH + 2] ?? 0)
     const views = isAll ? undefined : given
-    const isShared = !game.attachments && (isAll || !(this.present || views || riders || game.predict === 'near'))
-    const seat = isShared ? 0 : owner
+    const seat = isAll && !game.attachments ? 0 : owner
     if (lag !== this.#usualLag && game.predict !== 'own') this.#inputs.isRepeatable = false
     if (older < 0) return 'missing'
     const blends = this.#inputs.blends[owner]
@@ -127,7 +125,7 @@ export class SeenFrame {
     stamp[2] = fraction
     this.viewTick = this.presentTick = tick - lag / FRACTION_ONE
     if (!isAll) this.viewTick = older + pastOlder(older, newer, fraction) / FRACTION_ONE
-    if (this.present) this.#openPresent(this.present, playback)
+    this.#openPresent(playback)
     this.isCurrent = true
     return 'new'
   }
@@ -135,13 +133,13 @@ export class SeenFrame {
   /** Without a press, the frame counts as showing the last tick that the client had predicted. */
   #lagOf(seat: number): number {
     const inputs = this.#inputs
-    if (!this.present) return this.#usualLag
     const reported = inputs.frameLags[seat] ?? -1
     const lateTicks = inputs.hasPress(seat) ? (inputs.lateTicks[seat] ?? 0) : 0
     return (reported < 0 ? this.#usualLag : reported) + lateTicks * FRACTION_ONE
   }
 
-  #openPresent(present: DrawnPresent, playback: Int32Array): void {
+  #openPresent(playback: Int32Array): void {
+    const { present } = this
     const { game, level, releases } = this.#live
     if (!this.isCurrent) present.lag = -1
     present.moveTo(this.#tick, this.#lag, playback)
@@ -173,7 +171,8 @@ export class SeenFrame {
   /** False if the frame has interpolated these rows, and has predicted no other entity of their type. */
   mayRetime(type: CompiledEntity, ints: Int32Array, count: number): boolean {
     const { present } = this
-    if (!present || (this.#near && this.#live.game.physics?.bodies[type.index])) return false
+    const { former, physics } = this.#live.game
+    if (former?.rewindsToStamp || (this.#near && physics?.bodies[type.index])) return false
     const mayPredict = type.grid
       ? type.grid.predict
       : !this.#isByOwner || this.hasReleased || this.hasOwned(type, present) || hasOwner(type, ints, count)
@@ -201,7 +200,7 @@ export class SeenFrame {
 
   /** `lastOwner` is the entity's owner in playback. */
   timelineOf(type: CompiledEntity, id: number, lastOwner = 0): Timeline {
-    const row = (this.present as DrawnPresent).world.table(type.index).rowOf(id)
+    const row = this.present.world.table(type.index).rowOf(id)
     if (row >= 0) return this.timelineAt(type, row)
     if (type.grid) return INTERPOLATED
     const entity =
@@ -212,14 +211,14 @@ export class SeenFrame {
 
   /** Returns the timeline of a row of the present. */
   timelineAt(type: CompiledEntity, row: number): Timeline {
-    const { world } = this.present as DrawnPresent
+    const { world } = this.present
     if (type.grid) return PREDICTED
     const isOthers = this.#isByOwner && world.ints[type.base + COLUMN_OWNER * type.rows + row] !== this.seat
     return isOthers && !this.hasReleased ? INTERPOLATED : this.#ask(world.table(type.index).viewAt(row))
   }
 
   #ask(entity: View): Timeline {
-    return timelineOf(entity, this.seat, (this.present as DrawnPresent).world, this.#heldUntil(entity.id), this)
+    return timelineOf(entity, this.seat, this.present.world, this.#heldUntil(entity.id), this)
   }
 
   #heldUntil(id: number): number {
@@ -238,7 +237,7 @@ export class SeenFrame {
   }
 
   #sample(type: CompiledEntity, id: number, timeline: Timeline, out: Int32Array, to: number): boolean {
-    const { ints } = (this.present as DrawnPresent).world
+    const { ints } = this.present.world
     const row = rowById(type, ints, id)
     const tick = releasedTick(this.#heldUntil(id), this)
     if (timeline === RELEASED && tick < this.presentTick) {
@@ -254,7 +253,7 @@ export class SeenFrame {
 
   /** Sorts in the entities that are too young for playback. Returns the new count. */
   #addNew(type: CompiledEntity, ints: Int32Array, count: number): number {
-    const present = (this.present as DrawnPresent).world.ints
+    const present = this.present.world.ints
     const ids = type.base + COLUMN_ID * type.rows
     this.#added ??= new Int32Array(ints.length)
     const added = this.#added

@@ -34,7 +34,7 @@ const MIN_DISPLAY_HZ = 30
 
 /** Returns the lag that an origin reports, limited to what a display can have shown, or -1. */
 export function frameLagOf(origin: ShotOrigin | undefined, game: CompiledGame): number {
-  if (!origin || origin[origin.length - 2] !== FRAME_LAG_KEY || !game.defaults.rewindsPredicted) return -1
+  if (!origin || origin[origin.length - 2] !== FRAME_LAG_KEY) return -1
   const min = game.inputDelayTicks * FRACTION_ONE
   const max = min + (1 + Math.ceil(game.tickRate / MIN_DISPLAY_HZ)) * FRACTION_ONE
   return Math.max(min, Math.min(max, origin[origin.length - 1] ?? 0))

@@ -11,7 +11,6 @@ import {
   type NearFrame,
   type World,
 } from '@tickmesh/shared/internal'
-import { keepsJoinedTogether } from '../behaviour-revisions.ts'
 import { CoastingPlan, coastingPlans } from '../coasting-plan.ts'
 import { type BodyTable, BodyTrajectories, type NearType } from './body-trajectories.ts'
 import { DiscontinuityDetector } from './discontinuity-detector.ts'
@@ -43,7 +42,7 @@ export class PerBodyInterpolation implements NearDrawing {
   readonly #visualDepenetration: VisualDepenetration
   /** Undefined in a game without joints. */
   readonly #joints: JointGapCorrection | undefined
-  readonly #coasting: CoastingPlan | undefined
+  readonly #coasting: CoastingPlan
   #drawnMs = Number.NEGATIVE_INFINITY
   #drawnTick = 0
   #pastTick = 0
@@ -59,11 +58,10 @@ export class PerBodyInterpolation implements NearDrawing {
     this.#timeline = new SnapshotToPredictionTimeline(game.worldInts, new DiscontinuityDetector(types))
     this.#visualDepenetration = new VisualDepenetration(this.#timeline, this.#times)
     if (types.some(({ body }) => body.joints.length > 0)) this.#joints = new JointGapCorrection(types, this.#timeline)
-    if (game.defaults.coastsFarBodies) this.#coasting = new CoastingPlan(game, this.#bodyTrajectories)
+    this.#coasting = new CoastingPlan(game, this.#bodyTrajectories)
   }
 
-  partialFor(worlds: readonly World[], development: boolean): CoastingPlan | undefined {
-    if (this.#coasting === undefined) return undefined
+  partialFor(worlds: readonly World[], development: boolean): CoastingPlan {
     this.#coasting.isDiagnosed = development
     for (const world of worlds) coastingPlans.set(world, this.#coasting)
     return this.#coasting
@@ -76,8 +74,7 @@ export class PerBodyInterpolation implements NearDrawing {
     this.#fillTimeline(frame, next)
     bodies.list(this.#timeline, times.past, times.known, times.present, this.#isAhead)
     if (frame.screen !== undefined) claimAttached(bodies, frame.screen.present, this.#seat)
-    const countsJoints = keepsJoinedTogether(world)
-    if (countsJoints) groupJoined(bodies, next)
+    groupJoined(bodies, next)
     this.#predictionFalloff.choose(bodies, this.#seat, times.present - times.past)
     for (let n = 0; n < bodies.tables.length; n++)
       this.#drawTable(bodies.tables[n] as BodyTable<RenderedBody>, world.ints)
@@ -88,9 +85,9 @@ export class PerBodyInterpolation implements NearDrawing {
       body.soften(times, world.ints)
     }
     this.#visualDepenetration.separate(bodies, this.#seat, world.ints)
-    if (countsJoints) this.#joints?.close(bodies, this.#seat, world.ints)
+    this.#joints?.close(bodies, this.#seat, world.ints)
     for (let n = 0; n < bodies.count; n++) (bodies.all[n] as RenderedBody).remember(times)
-    if (this.#coasting !== undefined) this.#coasting.drawnTick = frame.prediction.tick
+    this.#coasting.drawnTick = frame.prediction.tick
     world.adopt()
   }
 

@@ -12,7 +12,6 @@ import {
   type TickInputs,
   type World,
 } from '@tickmesh/shared/internal'
-import { keepsJoinedTogether } from '../behaviour-revisions.ts'
 import { type BodyTable, BodyTrajectories, BodyTrajectory, type NearType } from './body-trajectories.ts'
 import { claimAttached, groupJoined } from './joint-groups.ts'
 import { PredictionFalloff } from './prediction-falloff.ts'
@@ -35,7 +34,7 @@ export class PerBodyLagCompensation implements NearLagCompensator {
 
   show(world: World, frame: NearRewind, live: World, inputs: TickInputs): void {
     const { seat, stamp, ticks } = frame
-    const drawn = frame.present?.world
+    const drawn = live.game.former?.rewindsToStamp ? undefined : frame.present.world
     const older = stamp[0] ?? 0
     const newer = stamp[1] ?? 0
     const past = (stamp[2] ?? 0) * (older === newer ? FRACTION_ONE : newer - older)
@@ -55,8 +54,8 @@ export class PerBodyLagCompensation implements NearLagCompensator {
     bodies.clear()
     bodies.list(timeline, past, timeline.momentOf(newer), present, never)
     claimAttached(bodies, drawn ?? live, seat)
-    // Earlier releases ignored joints here, so replays do. New journals have the result of a tick in which they count.
-    const countsJoints = keepsJoinedTogether(live) && !inputs.isReplayed && inputs.drawsPast?.[seat] !== 1
+    // A replay ignores joints, because journals have the result of a tick in which they count.
+    const countsJoints = !inputs.isReplayed && inputs.drawsPast?.[seat] !== 1
     if (countsJoints && groupJoined(bodies, timeline.worldAt(timeline.indexAt(present)))) inputs.isRepeatable = false
     this.#predictionFalloff.choose(bodies, seat, present - past)
     for (let n = 0; n < bodies.tables.length; n++) {
