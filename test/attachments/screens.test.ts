@@ -25,6 +25,9 @@ describe.each([20, 200])('at a round trip of %i ms', { meta: rotating(2) }, (rtt
       for (bob.move.x of [1, -1, 0]) await lab.run(300)
       ann.room.press('drive')
       bob.room.press('ride')
+      // Players slide onto their seats first.
+      await lab.run(1_000)
+      for (const { frames } of [ann, bob, cat, spectator]) frames.length = 0
       for (const [x, y] of [
         [1, 0],
         [0.7, 0.7],
