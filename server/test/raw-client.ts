@@ -7,6 +7,7 @@ import {
   BEAT,
   ByteReader,
   ByteWriter,
+  CLIENT_CAPABILITIES,
   CONTROL,
   type CompiledGame,
   createFrameHead,
@@ -17,6 +18,7 @@ import {
   decodeFrameHead,
   encodeMessage,
   epochTag,
+  FRAGMENT_ACK,
   type FrameHead,
   Impairment,
   INPUT,
@@ -28,10 +30,13 @@ import {
   PROVISIONAL_SNAPSHOT,
   packControl,
   parseServerMessage,
+  pressOffset,
   SERVER_CONTROL_LIMITS,
   type ServerMessage,
   SNAPSHOT,
+  SNAPSHOT_FRAGMENT,
   SnapshotDecoder,
+  SnapshotReassembler,
   SnapshotRing,
   TAGGED_SNAPSHOT,
   VirtualScheduler,
@@ -129,6 +134,8 @@ export class RawClient {
   private readonly reader = new ByteReader()
   private readonly presses: number[]
   private suspects = 0
+  private readonly pieces = new SnapshotReassembler()
+  private prior: Uint8Array | undefined
   private readonly builtOn = new Map<number, number>()
 
   constructor(game: CompiledGame, link: Link) {
@@ -183,7 +190,14 @@ export class RawClient {
 
   hello(more: object = {}): void {
     const { id, schemaHash } = this.game
-    this.control({ t: 'hello', protocol: PROTOCOL_VERSION, game: id, schema: schemaHash, ...more })
+    this.control({
+      t: 'hello',
+      protocol: PROTOCOL_VERSION,
+      game: id,
+      schema: schemaHash,
+      ...CLIENT_CAPABILITIES,
+      ...more,
+    })
   }
 
   say(message: string, values: Record<string, unknown>): void {
@@ -246,7 +260,15 @@ export class RawClient {
 
   private take(_lane: Lane, bytes: Uint8Array): void {
     this.received.push(bytes.slice())
-    if (bytes[0] === CONTROL) {
+    this.read(bytes)
+  }
+
+  private read(bytes: Uint8Array): void {
+    if (bytes[0] === SNAPSHOT_FRAGMENT) {
+      if ((bytes[1] ?? 0) & FRAGMENT_ACK) this.control({ t: 'took' })
+      const packet = this.pieces.add(bytes)
+      if (packet !== undefined) this.read(packet)
+    } else if (bytes[0] === CONTROL) {
       const decoded = decodeControl(bytes.subarray(1), SERVER_CONTROL_LIMITS)
       const parsed = decoded.ok ? parseServerMessage(decoded.value) : undefined
       if (parsed?.ok !== true)
@@ -273,18 +295,34 @@ export class RawClient {
     const { tick, baselineTick } = head
     const baseline = this.frames.find(baselineTick)
     const at = reader.position
-    const bodyBytes = head.bodyBytes < 0 ? reader.left : head.bodyBytes
+    const tailEnd = bytes.length - (head.lifetimeBytes ?? 0)
+    const bodyBytes = head.bodyBytes < 0 ? tailEnd - at : head.bodyBytes
+    if (head.prior > 0) this.prior = this.of('prior').at(-1)?.entries
     const out = new Int32Array(this.game.worldInts)
     const from = baselineTick < 0 ? tick : baselineTick
     const earlier = this.frames.find(this.builtOn.get(baselineTick) ?? -1)
-    let status = this.decoder.decodeBody(bytes, at, bodyBytes, baseline, from, tick, out, undefined, earlier)
+    let status = this.decoder.decodeBody(
+      bytes,
+      at,
+      bodyBytes,
+      baseline,
+      from,
+      tick,
+      out,
+      undefined,
+      earlier,
+      this.prior,
+    )
     const tailAt = at + bodyBytes
     const seat = this.welcome?.seat ?? 0
-    if (status === 'ok') status = this.decoder.decodeTail(bytes, tailAt, bytes.length - tailAt, seat, baseline, out)
+    if (status === 'ok') status = this.decoder.decodeTail(bytes, tailAt, tailEnd - tailAt, seat, baseline, out)
     this.heads.push(head)
     this.statuses.push(status)
     this.bodies.push(bytes.slice(at, at + bodyBytes))
     if (status !== 'ok') return
+    // A new player's presses count on from those of its seat.
+    if (this.newest < 0 && this.ring.newestTick < 0 && this.welcome?.resumed !== true)
+      for (const i of this.presses.keys()) this.presses[i] = out[pressOffset(this.game, i) + seat] ?? 0
     this.frames.put(tick, out)
     this.builtOn.set(tick, baselineTick)
     this.newest = tick

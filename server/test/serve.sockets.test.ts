@@ -1,7 +1,14 @@
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { CONTROL, decodeControl, encodeControl, PROTOCOL_VERSION, SNAPSHOT } from '@tickmesh/shared/internal'
+import {
+  CLIENT_CAPABILITIES,
+  CONTROL,
+  decodeControl,
+  encodeControl,
+  PROTOCOL_VERSION,
+  SNAPSHOT,
+} from '@tickmesh/shared/internal'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
@@ -70,7 +77,13 @@ function connect(url: string, headers: Record<string, string> = {}): Promise<Pee
 function control(message: object): Buffer {
   return Buffer.concat([Buffer.from([CONTROL]), encodeControl(message)])
 }
-const hello = { t: 'hello', protocol: PROTOCOL_VERSION, game: walkers.id, schema: walkers.schemaHash }
+const hello = {
+  t: 'hello',
+  ...CLIENT_CAPABILITIES,
+  protocol: PROTOCOL_VERSION,
+  game: walkers.id,
+  schema: walkers.schemaHash,
+}
 
 describe.each(['ws', 'uWebSockets.js'] as const)('a served game over %s', (name) => {
   beforeEach(() => {

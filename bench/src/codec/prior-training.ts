@@ -17,7 +17,6 @@ export class PriorTraining {
   private ackTick = -1
   private readonly connection = {
     link: { ordered: true },
-    client: { takesPriors: true },
     sendNow: (message: Uint8Array) => {
       this.priorBytes += message.length
     },

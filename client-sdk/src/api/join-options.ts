@@ -70,12 +70,12 @@ export interface JoinOptions<S extends Shape> {
   /**
    * The transport. `'auto'` joins by WebSocket, and switches to WebRTC in the background if the server offers it, and
    * the network loses packets. If WebRTC fails, the client falls back to a WebSocket, and tries again later. The default
-   * is `'auto'` for players from edition 3 on, and otherwise `'websocket'`.
+   * is `'auto'` for players, and `'websocket'` for spectators.
    */
   readonly link?: LinkChoice
   /**
    * With `link: 'auto'`, switches to WebRTC at once, and stays there even if no packets are lost. That costs the server
-   * more CPU time. False by default, but true before edition 5.
+   * more CPU time. False by default.
    */
   readonly preferWebRtc?: boolean
   /**
@@ -112,7 +112,7 @@ export interface JoinOptions<S extends Shape> {
   /**
    * Keeps the player's seat across a page reload. The client resumes as the same player if it joins from the same tab
    * within the server's grace period. Closing the tab also keeps the seat for that period. With `false`, closing or
-   * reloading the page leaves the room. True by default from edition 3 on.
+   * reloading the page leaves the room. True by default.
    *
    * A client that joins with a `ticket` and no `room`, as it did before, gets its seat back, whichever room the new
    * ticket names. Pass `room` too, to go to the ticket's room. In another room, the client joins as a new player.

@@ -120,7 +120,7 @@ export interface RoomStats {
   readonly eventsStale: number
   /**
    * Ticks whose events this client never received. After a reconnect, or if too many snapshots are lost, the server
-   * sends a complete snapshot, which contains no events. From edition 5 on, it still lists the player's own.
+   * sends a complete snapshot, which contains no events. It still lists the player's own.
    */
   readonly eventTicksUntold: number
   /** How overloaded the server says it is: 0 (not at all) to 3. */

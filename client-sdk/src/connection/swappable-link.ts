@@ -7,7 +7,6 @@ import type { Lane, Link } from '@tickmesh/shared/internal'
 export type LinkSender = Pick<Link, 'ordered' | 'send'> & {
   readonly movingMs?: number | undefined
   readonly also?: Link | undefined
-  readonly isSwitching?: boolean
 }
 
 /** A room's transport. `other` is a custom one, as in a test or a tool. */
@@ -24,7 +23,7 @@ export class SwappableLink implements LinkSender {
   /** The link that will replace this one, after a move or a switch of transports. It gets the inputs as well. */
   also: Link | undefined
   /** True if `also` leads to the same server, over the other transport. */
-  isSwitching = false
+  #isSwitching = false
   /** Local time at which the server last announced a move of the room. */
   movingMs: number | undefined
 
@@ -47,13 +46,13 @@ export class SwappableLink implements LinkSender {
    */
   switchTo(link: Link): void {
     this.also = link
-    this.isSwitching = true
+    this.#isSwitching = true
     this.ordered = false
   }
 
   dropSecond(): void {
     this.also = undefined
-    this.isSwitching = false
+    this.#isSwitching = false
     this.ordered = this.#link?.ordered ?? this.ordered
   }
 
@@ -64,6 +63,6 @@ export class SwappableLink implements LinkSender {
 
   send(lane: Lane, bytes: Uint8Array): void {
     this.#link?.send(lane, bytes)
-    if (lane === 'datagram') this.also?.send(this.isSwitching ? 'reliable' : lane, bytes)
+    if (lane === 'datagram') this.also?.send(this.#isSwitching ? 'reliable' : lane, bytes)
   }
 }

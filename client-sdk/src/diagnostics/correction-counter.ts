@@ -4,7 +4,6 @@ import {
   type CompiledField,
   type CompiledGame,
   SEAT_PRESENT,
-  serverDefaults,
   teleportsOf,
 } from '@tickmesh/shared/internal'
 import type { Report } from './dev-warning.ts'
@@ -45,13 +44,12 @@ export class CorrectionCounter {
   /** Whether the last snapshot corrected the player's position. */
   #wasMoved = false
   #moveTicks: number[] = []
-  #mayReport: boolean
+  #mayReport = true
 
   constructor(game: CompiledGame, seat: number, report: Report) {
     this.#game = game
     this.#seat = seat
     this.#report = report
-    this.#mayReport = serverDefaults(game).strictCheck
   }
 
   /** The most frequent come first. */

@@ -3,9 +3,6 @@
  * So those of predicted entities play at once, and the server's snapshots confirm or withdraw them. An event with another
  * outcome, such as "blocked" for "hit", is withdrawn and played again.
  *
- * Older editions do not record emitters. There, this player's events play at once, and those that only the server reports
- * wait for playback. Predicted events of others wait only with `predict: 'near'` or a `parentRef`.
- *
  * If the server dies, a standby server continues the match from the last tick that it has received. So an event is
  * final only when all standby servers have its tick.
  */
@@ -15,7 +12,6 @@ import {
   type EventSource,
   isAfterPress,
   type MissedEventsMessage,
-  type NearDrawing,
   pressOffset,
   seatOfKey,
 } from '@tickmesh/shared/internal'
@@ -47,8 +43,6 @@ interface Waiting {
   readonly tick: number
   /** True for this player's own events. */
   readonly own: boolean
-  /** In older editions: true if the event need not wait for playback, because the screen is ahead of it. */
-  readonly atOnce: boolean
 }
 
 /** At most this many events wait to be played. Beyond that, the oldest are dropped and counted. */
@@ -79,20 +73,13 @@ export class EventTracker {
   committedTick = -1
   /** Events before this tick are too old to play. */
   oldestTick = -1
-  #emitters: EmitterClock | undefined
-  /** In older editions with `predict: 'near'` or a `parentRef`, says which tick the screen shows where an event happens. */
-  #near: NearDrawing | undefined
+  /** Undefined for spectators, whose events all wait for playback. */
+  emitters: EmitterClock | undefined
 
   constructor(game: CompiledGame, listener: EventListener) {
     this.#game = game
     this.#listener = listener
     this.#known = new EventDeduplicator(game)
-  }
-
-  /** Sets the screen whose times the events follow. */
-  showOn({ emitters, near }: { emitters: EmitterClock | undefined; near: NearDrawing | undefined }): void {
-    this.#emitters = emitters
-    this.#near = near
   }
 
   beginPass(): void {
@@ -108,15 +95,14 @@ export class EventTracker {
   onSimulated(log: EventLog, first: number, last = first): void {
     const count = this.#known.findNew(log, first, last, false)
     // An emitter that has just become predicted may have earlier events that still wait.
-    if (count > 0 && this.#emitters) this.playUntil(-1)
+    if (count > 0) this.#playDeferred()
     for (let n = 0; n < count; n++) {
       const event = this.#known.takeNew(log, n, false)
       this.#known.add(event)
       this.predictedCount++
       const { name, values, tick } = event
       const own = this.#isOwn(event)
-      const waits = !own && (this.#emitters ? tick > this.#emitters.shownTickOf(event, own) : this.#near)
-      if (waits) this.#wait({ event, tick, own, atOnce: false })
+      if (!own && tick > this.#shownTickOf(event, own)) this.#wait({ event, tick, own })
       else this.#listener.onEvent(name, values, { predicted: true, own, tick })
     }
   }
@@ -136,7 +122,7 @@ export class EventTracker {
   /** True if the event comes from a press that the server has neither applied nor refused yet. */
   #awaitsPress(event: KnownEvent): boolean {
     const game = this.#game
-    if (!game.defaults.listsMissedEvents || !this.#isOwn(event)) return false
+    if (!this.#isOwn(event)) return false
     let total = 0
     for (let press = 0; press < game.presses.length; press++)
       total += this.snapshot?.[pressOffset(game, press) + this.seat] ?? 0
@@ -173,16 +159,10 @@ export class EventTracker {
 
   /** Plays the events that need not wait for playback. */
   #playDeferred(): void {
-    if (this.#emitters) return this.playUntil(-1)
-    let left = 0
-    for (const event of this.#waiting) {
-      if (event.atOnce && event.tick <= this.committedTick) this.#play(event)
-      else this.#waiting[left++] = event
-    }
-    this.#waiting.length = left
+    this.playUntil(-1)
   }
 
-  #play({ event, own, tick }: Waiting, viewTick = 0): void {
+  #play({ event, own, tick }: Waiting, viewTick: number): void {
     if (tick < Math.max(this.oldestTick, viewTick - this.#game.tickRate)) this.staleCount++
     else this.#listener.onEvent(event.name, event.values, { predicted: false, own, tick })
   }
@@ -220,8 +200,7 @@ export class EventTracker {
       if (mispredicted?.told === false) this.#withdraw(mispredicted)
       // The client may still simulate this tick. The event must not play again then.
       if (own || predict !== 'own') this.#known.add(event)
-      const atOnce = !this.#emitters && (own || (this.seat !== 0 && predict === 'all'))
-      this.#wait({ event, tick: event.tick, own, atOnce })
+      this.#wait({ event, tick: event.tick, own })
     }
   }
 
@@ -232,7 +211,7 @@ export class EventTracker {
    */
   withdraw(serverTick: number, isLate = false): void {
     const finalTick = Math.min(serverTick, this.committedTick)
-    const lateTicks = (this.#game.defaults.runsLateInputs ? MAX_INPUT_WAIT_S : 1) * this.#game.tickRate
+    const lateTicks = MAX_INPUT_WAIT_S * this.#game.tickRate
     for (const event of this.#known) {
       if (event.told) {
         if (event.tick < finalTick - MEMORY_TICKS) this.#known.delete(event)
@@ -265,12 +244,7 @@ export class EventTracker {
    */
   playUntil(viewTick: number): void {
     let left = 0
-    for (const event of this.#waiting) {
-      if ((this.#emitters || this.#near) && !event.atOnce) {
-        if (!this.#playIfShown(event, viewTick)) this.#waiting[left++] = event
-      } else if (event.atOnce || event.tick > Math.min(viewTick, this.committedTick)) this.#waiting[left++] = event
-      else this.#play(event, viewTick)
-    }
+    for (const event of this.#waiting) if (!this.#playIfShown(event, viewTick)) this.#waiting[left++] = event
     this.#waiting.length = left
   }
 
@@ -280,16 +254,14 @@ export class EventTracker {
     if (told ? tick > this.committedTick : !this.#known.isInPass(event)) return false
     const shownTick = this.#shownTickOf(event, own)
     // With a long input delay, predicted entities are behind playback. Their events wait, but not until they are stale.
-    const graceTicks = this.#emitters && shownTick >= 0 && !this.#isOver ? this.#game.tickRate / 2 : 0
+    const graceTicks = shownTick >= 0 && !this.#isOver ? this.#game.tickRate / 2 : 0
     if (tick > shownTick && tick > viewTick - graceTicks) return false
-    if (told) this.#play({ event, tick, own, atOnce: false }, viewTick)
+    if (told) this.#play({ event, tick, own }, viewTick)
     else this.#listener.onEvent(name, values, { predicted: true, own, tick })
     return true
   }
 
   #shownTickOf(event: KnownEvent, own: boolean): number {
-    return (
-      this.#emitters?.shownTickOf(event, own) ?? this.#near?.shownTickOf(seatOfKey(keyOf(event)), event.values) ?? -1
-    )
+    return this.emitters?.shownTickOf(event, own) ?? -1
   }
 }

@@ -56,8 +56,6 @@ export class InputSender {
   readonly changes: InputDeduplicator
   readonly origins: ShotOriginFilter
   readonly #late: LateInputTracker
-  /** True if the server on the current link has said that inputs may have origins. */
-  takesOrigins = false
   /** Local time at which the last message is sent again. */
   repeatMs = Number.POSITIVE_INFINITY
   readonly #link: LinkSender
@@ -219,14 +217,9 @@ export class InputSender {
     this.#send(tick, nowMs, 1)
   }
 
-  /** The server to which the room will move gets the same messages, and may know neither origins nor inputs that hold. */
-  get #sendsOrigins(): boolean {
-    return this.takesOrigins && (!this.#link.also || this.#link.isSwitching === true)
-  }
-
   /** Call this when the input of `tick` is made, before the tick is simulated. */
   made(tick: number, hasPress = false): void {
-    const mayShoot = this.origins.offer(tick, this.#sendsOrigins, hasPress)
+    const mayShoot = this.origins.offer(tick, hasPress)
     this.changes.decide(tick, this.needsFull || this.#link.also !== undefined, mayShoot || this.#batchStartTick >= 0)
   }
 
@@ -321,8 +314,9 @@ export class InputSender {
     head.ackHoldMs = nowMs - this.#receivedMs
     head.interpolationDelayMs = playback.delayMs
     head.needsFull = this.needsFull
+    // The server to which the room will move gets the same messages, and its link may not allow inputs that hold.
     head.holds = this.changes.holds && link.also === undefined
-    head.originBytes = !this.#sendsOrigins ? 0 : isOrdered ? ORDERED_ORIGIN_BYTES : DATAGRAM_ORIGIN_BYTES
+    head.originBytes = isOrdered ? ORDERED_ORIGIN_BYTES : DATAGRAM_ORIGIN_BYTES
     // An ordered link loses nothing, so a stall need not make each message repeat the values of all presses since.
     // But the next link must get the values that a stalled one may never deliver.
     const isDelivered = isOrdered && this.#late.waitTicks > 0 && !link.also && this.#confirmedTick >= 0

@@ -42,7 +42,7 @@ export class ShotOriginFilter {
    * Call this before `tick` is simulated. Returns true if its input must be sent, because it may shoot: for an input that is
    * left out, the server could only guess what the screen showed.
    */
-  offer(tick: number, isTaken: boolean, hasPress: boolean): boolean {
+  offer(tick: number, hasPress: boolean): boolean {
     const inputs = this.#inputs
     const slot = inputs.find(tick)
     const origin = inputs.origins[slot]
@@ -51,7 +51,7 @@ export class ShotOriginFilter {
     this.#hasPress = hasPress
     const isStill = tick - this.#movedTick > STILL_TICKS && isSameInput(inputs, tick, tick - 1)
     // The server knows only the game's input delay. It would not believe how far back a longer one draws the player.
-    if (!isTaken || isStill || this.#delayTicks > this.#game.inputDelayTicks) inputs.origins[slot] = undefined
+    if (isStill || this.#delayTicks > this.#game.inputDelayTicks) inputs.origins[slot] = undefined
     return !!inputs.origins[slot] && (tick < this.#heldFireUntil || this.#mayShootUnseen())
   }
 

@@ -35,7 +35,7 @@ export function drawnOrigin(drawn: World, seat: number, before: Int32Array, afte
         // After a correction, the entity slides, and may be drawn further away than the server would believe.
         const way = Math.abs(gapBetween(field, after[offset + rowAfter] ?? 0, from))
         const gap = gapBetween(field, shown, from)
-        // A float that does not slide is sent as it is drawn, as in earlier releases.
+        // A float that does not slide is sent as it is drawn.
         const isLimited = field.kind !== 'float32' || type.sliding.includes(compiled)
         origin ??= []
         origin.push(

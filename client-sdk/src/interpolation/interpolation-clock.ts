@@ -40,11 +40,6 @@ export class InterpolationClock {
   lastTick = Number.POSITIVE_INFINITY
   /** The quality bench puts a constant model here, as its baseline. */
   downlink = new DelayEstimator()
-  /**
-   * True on a server of an earlier release, which sends fewer snapshots for seconds whenever the round trip grows. The
-   * delay then covers those gaps only as far as lag compensation reaches.
-   */
-  expectsThinning = false
   readonly #tickMs: number
   readonly #intervalMs: number
   readonly #snapshotTicks: number[] = []
@@ -74,8 +69,7 @@ export class InterpolationClock {
     // If a snapshot seems to arrive well before its tick, the clock is wrong.
     if (nowMs - this.#firstMs < SETTLING_MS || !(latenessMs > -MAX_GAP_MS)) return
     // The extra snapshots of a lossy path can stop at any time, so they shorten no gap below the usual one.
-    let maxGapMs = Math.max(MAX_GAP_MS, 4 * this.#intervalMs)
-    if (this.expectsThinning) maxGapMs = Math.min(maxGapMs, this.downlink.limitMs - latenessMs)
+    const maxGapMs = Math.max(MAX_GAP_MS, 4 * this.#intervalMs)
     const coveredGapMs = Math.max(this.#intervalMs, Math.min(gapMs, maxGapMs))
     this.downlink.add(nowMs, Math.max(0, latenessMs) + coveredGapMs)
     this.#targetDelayMs = this.downlink.targetMs

@@ -51,7 +51,7 @@ export class PredictedToInterpolatedBlend implements Releases {
   has(type: CompiledEntity, id: number, wasPredicted: boolean): boolean {
     if (wasPredicted && this.#isLetGo(type, id)) {
       // The server knows the tick of a release, but not the time of the frame that first showed it.
-      this.#newest = this.#game.defaults.rewindsPredicted ? this.#lastHeldTick(id) : this.presentTick
+      this.#newest = this.#lastHeldTick(id)
       this.entities.set(id, { since: this.#newest, last: this.#lastTick, moment: this.presentTick })
     }
     return this.entities.has(id)

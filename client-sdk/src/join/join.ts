@@ -123,7 +123,7 @@ async function joinFromPage<S extends Shape>(
     const joining = joinFromPage(next, url, asked)
     return options.orAtHome?.(joining, next, asked) ?? joining
   }
-  const { link = game.defaults.link, resumeAfterReload = game.defaults.resumeAfterReload } = options
+  const { link = 'auto', resumeAfterReload = true } = options
   // A spectator has no seat to keep, and stays on a WebSocket unless it asks for another transport.
   const chosen = options.spectate ? options : { ...options, link, resumeAfterReload }
   const room = await withRefusalReason((open) =>

@@ -90,7 +90,7 @@ export function watching<S extends Shape>(options: SpectateOptions<S>) {
   }
 }
 
-/** With this, the server goes on where the spectator was, also if the room has moved. Older servers give no `watched`. */
+/** With this, the server goes on where the spectator was, also if the room has moved. */
 function back({ protocol: { messages, client } }: JoinedRoom): object {
   const { watched, heard } = messages
   return { watched: watched && [...watched, client.snapshots.newestTick], heard }

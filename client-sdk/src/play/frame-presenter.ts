@@ -33,7 +33,7 @@ export class FramePresenter {
   readonly prediction: RollbackPrediction
   /** Draws children, and the bodies of a game with `predict: 'near'`. Spectators see everything in the past, and have none. */
   readonly near: NearDrawing | undefined
-  /** Undefined for spectators, and unless the game's events record their emitters. */
+  /** Undefined for spectators, and in a game without events. */
   readonly emitters: EmitterClock | undefined
   /** The screen of another player. Undefined unless the game is `watchable`. */
   watched: WatchedScreen | undefined
@@ -64,7 +64,7 @@ export class FramePresenter {
       this.#partial = near?.partialFor?.(prediction.worlds, strict)
       const [live] = prediction.worlds
       this.near = game.attachments?.screenFor(this, near) ?? near
-      if (game.defaults.recordsEmitters && game.events.length > 0) this.emitters = new EmitterClock(game, this, near)
+      if (game.events.length > 0) this.emitters = new EmitterClock(game, this, near)
       this.screen.leaving = new PredictedToInterpolatedBlend(game, this)
       for (const world of prediction.worlds) world.releases = this.screen.leaving
       this.screen.drawBodies = (next) => {

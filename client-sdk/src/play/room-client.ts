@@ -114,7 +114,7 @@ export class RoomClient {
     })
     this.display = new FramePresenter(game, this.snapshots, this.prediction, smoothing, options.development)
     this.display.watched = watched
-    this.events?.showOn(this.display)
+    if (this.events) this.events.emitters = this.display.emitters
     this.#stall = new ConnectionStallNotifier(options.onStall)
     this.pressClock = new PressAgeClock(this.prediction.inputs, host, this.#tickMs)
     this.accumulator = new InputAccumulator(game, options.strictInputs ?? options.development)
@@ -126,7 +126,7 @@ export class RoomClient {
   }
 
   /** The welcome and later messages of the server say which inputs may be left out, and which may wait. */
-  get sender(): Pick<InputSender, 'changes' | 'takesOrigins' | 'batchTicks' | 'flush' | 'repeat' | 'needsFull'> {
+  get sender(): Pick<InputSender, 'changes' | 'batchTicks' | 'flush' | 'repeat' | 'needsFull'> {
     return this.#sender
   }
 

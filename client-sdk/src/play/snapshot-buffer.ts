@@ -45,9 +45,7 @@ export class SnapshotBuffer extends SnapshotRing {
   /** Undefined unless this client predicts more than its own entities. */
   remoteInputs: RemoteInputs | undefined
   readonly decoder: SnapshotDecoder
-  readonly lifetimes: Lifetimes | undefined
-  /** True if the welcome has `sendsLifetimes`. */
-  hasAllLifetimes = false
+  readonly lifetimes: Lifetimes
   /** The spawns and despawns that came with each snapshot. */
   readonly #lifeEvents = new Array<Map<number, LifeEvent> | undefined>(KEPT_TICKS)
   readonly #game: CompiledGame
@@ -65,12 +63,12 @@ export class SnapshotBuffer extends SnapshotRing {
     super(KEPT_TICKS, game)
     this.#game = game
     this.#seat = seat
-    if (game.defaults.drawsLifetimes)
-      this.lifetimes = {
-        game,
-        find: (_type, id, isSpawn, tick) =>
-          this.#lifeEvents[tick % KEPT_TICKS]?.get(id) ?? (this.hasAllLifetimes ? unlistedEvent(isSpawn) : undefined),
-      }
+    // A player's packets list all spawns and despawns, so any other entity that comes or goes lives for the whole interval.
+    this.lifetimes = {
+      game,
+      find: (_type, id, isSpawn, tick) =>
+        this.#lifeEvents[tick % KEPT_TICKS]?.get(id) ?? (seat !== 0 ? unlistedEvent(isSpawn) : undefined),
+    }
     this.newest = new Int32Array(game.worldInts)
     this.events = new EventLog(game, KEPT_TICKS)
     this.decoder = new SnapshotDecoder(game)

@@ -22,7 +22,6 @@ export class RemoteInputs {
   /** One bit for each input: those that steps have read, and those that the server on this link was asked for. */
   #readMask = 0
   #requestedMask = 0
-  #canRequest = false
   readonly #worlds: readonly World[]
   /** The bits of all inputs that the server can be asked for. */
   readonly #requestableMask: number
@@ -69,15 +68,13 @@ export class RemoteInputs {
   }
 
   /** Call this for each new link. The values stay until its server has answered, so that a held block does not flicker. */
-  linkReplaced(mayAsk: boolean): void {
-    this.#canRequest = mayAsk
+  linkReplaced(): void {
     this.#requestedMask = 0
-    if (!mayAsk) this.#reset()
   }
 
   /** Returns the message to send, if steps have read an input that the server was not asked for. */
   request(): object | undefined {
-    if (!this.#canRequest || this.#requestedMask === this.#readMask) return undefined
+    if (this.#requestedMask === this.#readMask) return undefined
     this.#requestedMask = this.#readMask
     return { t: 'held', inputs: this.#readMask >>> 0 }
   }

@@ -38,8 +38,6 @@ import {
   saveWorld,
   TICK_STAMP,
   timelineOf,
-  type UnpredictableEntities,
-  unpredictableEntitiesOf,
   usesOwnHeldInputs,
   type View,
   type World,
@@ -127,8 +125,6 @@ export class RollbackPrediction {
   readonly #nextInput: Int32Array
   readonly #events: EventTracker | undefined
   readonly #smoothing: PredictionOptions['smoothing']
-  /** Only in edition 3. */
-  readonly #unpredictable: UnpredictableEntities | undefined
   readonly #pressTickPredictor: PressTickPredictor
   /** The server refuses the presses of inputs up to this tick, if it has not applied them yet. */
   #refusedTick = -1
@@ -190,7 +186,6 @@ export class RollbackPrediction {
     }
     this.#sim.seat = seat
     this.#tentativeSim.seat = seat
-    this.#unpredictable = unpredictableEntitiesOf(this.#sim)
     // Physics bodies collide without querying the world, so remote entities cannot be skipped then.
     this.#skipRemotes(game.predict === 'own' && seat !== 0 && !game.physics)
     this.inputs = new InputRing(
@@ -214,12 +209,12 @@ export class RollbackPrediction {
     const syncTestTicks = options.syncTestTicks ?? (development ? 1 : 0)
     if (Test !== undefined && syncTestTicks > 0)
       this.#syncTest = new Test(this.#sim, this.history, syncTestTicks, { NetError, saveWorld, firstDifference })
-    if (game.defaults.rewindsPredicted) this.#shots = hitboxRewindOf(game)
+    this.#shots = hitboxRewindOf(game)
     const readsAll = game.predict === 'near' || this.#shots || syncTestTicks > 0
     this.#historyInterval = readsAll ? 1 : game.ticksPerSnapshot
   }
 
-  /** The worlds in which steps run. They need the room's level, and its revision of the physics. */
+  /** The worlds in which steps run. They need the room's level. */
   get worlds(): readonly World[] {
     return [this.#sim.world, this.#tentativeSim.world]
   }
@@ -244,7 +239,7 @@ export class RollbackPrediction {
 
   /** True if the screen draws this entity in the present. With 'near', it then moves each body to its own moment. */
   predicts(view: View, world: World): boolean {
-    return timelineOf(view, this.seat, world) === PREDICTED && !this.#unpredictable?.has(view.id)
+    return timelineOf(view, this.seat, world) === PREDICTED
   }
 
   /**
@@ -278,7 +273,7 @@ export class RollbackPrediction {
     this.#stepWithInputs(this.#sim, tick)
     if (this.#resimulateWithRemotes(this.#sim, tick)) return
     // A game without hitboxes needs each tick only once a step has called `ctx.seenBy`.
-    if (this.#sim.context.past && this.#game.defaults.rewindsPredicted) this.#historyInterval = 1
+    if (this.#sim.context.past) this.#historyInterval = 1
     // If `history` already has this tick, that copy is outdated, so replace it.
     if ((tick - this.#reconciledTick) % this.#historyInterval === 0 || this.history.find(tick) !== undefined)
       this.history.put(tick, this.#sim.world.ints)
@@ -461,7 +456,6 @@ export class RollbackPrediction {
     this.#reconciledTick = tick
     this.history.neededFrom = tick - SPARE_TICKS - this.inputDelayTicks
     const predicted = tick <= this.tick && !mustResimulate ? this.history.find(tick) : undefined
-    this.#unpredictable?.compare(confirmed, predicted, snapshot)
     if (predicted !== undefined && this.isAsPredicted(tick, predicted, snapshot)) {
       this.#events?.keepPass(tick)
       this.counts.skippedTicks += this.tick - tick

@@ -1,7 +1,14 @@
 /** Joins a room over an open link: says hello, and waits for the welcome and the first snapshot. */
 
 import { type Game, NetError, type Shape } from '@tickmesh/shared'
-import { checkOptions, FULL_TEXTS, IN_DEVELOPMENT, type Link, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import {
+  CLIENT_CAPABILITIES,
+  checkOptions,
+  FULL_TEXTS,
+  IN_DEVELOPMENT,
+  type Link,
+  PROTOCOL_VERSION,
+} from '@tickmesh/shared/internal'
 import { joinCancelled } from '../connection/join-cancelled.ts'
 import { JoinedRoom, type RoomJoins } from './joined-room.ts'
 
@@ -105,22 +112,8 @@ export function helloOf<S extends Shape>(
     protocol: PROTOCOL_VERSION,
     game: id,
     schema: schemaHash >>> 0,
-    holdsInputs: true,
-    countsOn: true,
-    countsWarnings: true,
-    takesPriors: true,
-    takesPieces: true,
-    takesRests: true,
-    takesGroups: true,
-    takesMissed: true,
-    resendsInputs: true,
-    drawsCarried: true,
-    ...(game.attachments && { slides: true }),
-    ...(game.defaults.drawsLifetimes && { takesLifetimes: true }),
+    ...CLIENT_CAPABILITIES,
     ...(game.watch && { takesWatch: true }),
-    followsQueries: true,
-    // Always sent, because `takesSwitch` in the welcome also says that a second connection causes no `onDisconnect`.
-    maySwitch: true,
     build,
     level: options.cachedLevel,
     script,

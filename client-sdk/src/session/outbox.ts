@@ -14,7 +14,7 @@ export class Outbox {
   constructor(session: Session, counts: NetcodeCounters, welcome: Welcome) {
     this.#session = session
     this.#counts = counts
-    this.kept = new ReliableSendQueue(welcome.tickRate, welcome.heard ?? 0, welcome.ahead)
+    this.kept = new ReliableSendQueue(welcome.heard, welcome.ahead)
   }
 
   control(message: object): void {

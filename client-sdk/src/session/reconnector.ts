@@ -52,9 +52,9 @@ export class Reconnector {
 
   /**
    * Dials until a server accepts the client, all refuse it, or `deadlineMs` passes. `tries` is the number of recent
-   * attempts: the more there were, the longer is the first wait. For `standbyOnlyMs`, only standbys are dialled.
+   * attempts: the more there were, the longer is the first wait.
    */
-  start(tries: number, deadlineMs: number, waitMs = this.#backoffMs(tries), standbyOnlyMs = 0): void {
+  start(tries: number, deadlineMs: number, waitMs = this.#backoffMs(tries)): void {
     const addresses = this.#addresses
     this.#deadlineMs = deadlineMs + addresses.restartMs
     this.#refusal = undefined
@@ -67,11 +67,7 @@ export class Reconnector {
       attempt: undefined,
       cancel: NOTHING,
     }))
-    for (const series of this.#series)
-      this.#scheduleRetry(
-        series,
-        addresses.standbys.includes(series.url ?? addresses.newest) ? waitMs : Math.max(waitMs, standbyOnlyMs),
-      )
+    for (const series of this.#series) this.#scheduleRetry(series, waitMs)
   }
 
   #backoffMs(tries: number): number {

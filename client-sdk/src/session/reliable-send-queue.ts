@@ -22,17 +22,11 @@ export class ReliableSendQueue {
   #sent = 0
   #sentBytes = 0
   #ahead: number
-  /**
-   * Older servers do not say how many messages may be sent ahead. They end the connection if more than 64 wait for one
-   * tick, or if more than 400 come in a second, with the inputs. They confirm messages four times a second.
-   */
-  readonly #usualAhead: number
 
   /** The server has applied `confirmed` messages of this client, and lets it send `ahead` before it confirms them. */
-  constructor(tickRate: number, confirmed: number, ahead?: number) {
-    this.#usualAhead = Math.max(40, Math.min(64, 100 - tickRate / 2))
+  constructor(confirmed = 0, ahead = 0) {
     this.#confirmed = confirmed
-    this.#ahead = ahead ?? this.#usualAhead
+    this.#ahead = ahead
   }
 
   /** Queues an encoded message. Throws TOO_FAST if too many wait already. */
@@ -59,8 +53,8 @@ export class ReliableSendQueue {
    * Continues on a new link. `count` is how many messages from this client the server has applied. The client keeps its
    * messages until `got` is called, because another server may take over and need them.
    */
-  resume(count: number, ahead?: number): void {
-    this.#ahead = ahead ?? this.#usualAhead
+  resume(count = 0, ahead = 0): void {
+    this.#ahead = ahead
     this.#confirmed = Math.min(this.#confirmed, count)
     this.#sent = Math.min(this.#kept.length, count - this.#confirmed)
     this.#sentBytes = sizeOf(this.#kept.slice(0, this.#sent))

@@ -20,8 +20,6 @@ export class RoomAttributes {
   #unlisted: Set<Seat> | undefined
   #hasChanged = false
   #cameOrLeft = false
-  /** How many players have got an id here, because an older server sends none. */
-  #named = 0
 
   constructor(welcome: Welcome) {
     this.replace(welcome)
@@ -33,7 +31,7 @@ export class RoomAttributes {
   }
 
   /** A new link's welcome replaces all attributes, because changes may have been missed. */
-  replace({ attributes, players, seat: own, playerId, ids = [[own, playerId]], connected }: Welcome): void {
+  replace({ attributes, players, ids, connected }: Welcome): void {
     const idOf = new Map(ids)
     const isConnected = new Map(connected)
     this.#setRoom(shareUnchanged(this.ofRoom, attributes))
@@ -73,8 +71,7 @@ export class RoomAttributes {
   #list(seat: Seat, attributes: Readonly<Record<string, unknown>>, id?: string, connected = true): void {
     const known = this.#players.get(seat)
     const now = shareUnchanged(known?.attributes, attributes)
-    // Without an id, somebody else may have got the seat meanwhile if they differ.
-    if (id === undefined ? now !== known?.attributes : id !== known?.id) this.#cameOrLeft = true
+    if (id !== known?.id) this.#cameOrLeft = true
     this.#set(seat, now, id, connected)
     this.#unlisted?.delete(seat)
   }
@@ -91,7 +88,7 @@ export class RoomAttributes {
     connected = this.#players.get(seat)?.connected ?? true,
   ): void {
     const known = this.#players.get(seat)
-    const id = newId ?? known?.id ?? `${seat}:${++this.#named}`
+    const id = newId ?? known?.id ?? ''
     if (known?.attributes === attributes && known.id === id && known.connected === connected) return
     if (known === undefined) this.#cameOrLeft = true
     this.#changeable().set(seat, { seat, id, connected, attributes })

@@ -93,10 +93,9 @@ export class RoomProtocol implements SessionRoom {
     this.notices = new ServerNotices(warn)
     this.messages = new GameMessageEncoder(game, welcome.said ?? 0, warn)
     this.#exchange = new ClockSyncPinger(host, clock, send)
-    const { preferWebRtc = !game.defaults.webRtcNeedsLoss } = options
-    const needsAdvisor = options.link === 'auto' && !preferWebRtc
+    const needsAdvisor = options.link === 'auto' && !options.preferWebRtc
     this.#loadAdvisor = needsAdvisor ? options.loadAdvisor : undefined
-    this.session = new Session(this, host, handshake, welcome, { ...options, preferWebRtc })
+    this.session = new Session(this, host, handshake, welcome, options)
     if (needsAdvisor && options.Advisor) this.session.advisor = new options.Advisor(game)
     this.client = new RoomClient(game, this.session.link, host, clock, options)
     this.outbox = new Outbox(this.session, this.client.counts, welcome)
@@ -275,18 +274,12 @@ export class RoomProtocol implements SessionRoom {
 
   /** Takes the settings of the server that has sent `welcome`. They can change when another server takes the room over. */
   #adaptTo(welcome: Welcome): void {
-    this.client.snapshots.remoteInputs?.linkReplaced(welcome.sendsHeld === true)
+    this.client.snapshots.remoteInputs?.linkReplaced()
     this.messages.watched = welcome.watched
     this.#protect()
     this.#adviseOn(welcome)
     this.client.sender.changes.isAllowed = welcome.holdsInputs === true
-    this.client.sender.takesOrigins = welcome.takesOrigins === true
-    const { snapshots, display, prediction } = this.client
-    snapshots.hasAllLifetimes = welcome.sendsLifetimes === true
-    display.playback.expectsThinning = this.#seat !== 0 && welcome.takesSwitch !== true
-    for (const user of [snapshots.decoder, ...display.screen.worlds, ...prediction.worlds])
-      user.physicsRevision = welcome.physicsRevision ?? 1
-    for (const world of prediction.worlds) world.mixesKeys = welcome.mixesKeys
+    for (const world of this.client.prediction.worlds) world.mixesKeys = welcome.mixesKeys
   }
 
   /** The advisor comes with the code for WebRTC. If that does not load, the client stays on its WebSocket, and tries again on its next connection. */
@@ -330,7 +323,7 @@ export class RoomProtocol implements SessionRoom {
     }
     this.#exchange.burst()
     this.messages.resume(welcome.said)
-    this.outbox.kept.resume(welcome.heard ?? 0, welcome.ahead)
+    this.outbox.kept.resume(welcome.heard, welcome.ahead)
     this.outbox.flush()
     if (this.loop.open) this.attributes.replace(welcome)
     return true

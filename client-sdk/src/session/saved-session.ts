@@ -105,7 +105,7 @@ export class SavedSession {
     return [key, `${key} more`].flatMap((key) => this.#page.read(key)?.split('\t') ?? [])
   }
 
-  /** The first session has a key of its own, which earlier releases also read and write. */
+  /** The first session has a key of its own, as in what earlier releases have stored. */
   #write(key: string, [first, ...more]: readonly string[]): void {
     this.#page.write(key, first)
     this.#page.write(`${key} more`, more.join('\t') || undefined)

@@ -117,8 +117,6 @@ export class Session {
   #aside: ReconnectAttempt | undefined
   #secret: string
   #graceMs: number
-  /** True if the server knows `switches` and `probes`. It then takes inputs on a second link before its welcome there. */
-  #takesSwitch: boolean
   /** True until a snapshot has arrived whole. On a slow path, the pieces of a level or of a large snapshot come seconds apart. */
   #isDownloading = true
   readonly #watches: boolean
@@ -161,7 +159,7 @@ export class Session {
       this.#options.hello({
         secret: this.#secret,
         prepare: purpose === 'prepare',
-        switches: purpose === 'better' && this.#takesSwitch,
+        switches: purpose === 'better' && !this.#watches,
         probes: this.#isTrying,
         keepsOld: this.#reconnecting && this.#handshake !== undefined,
       }),
@@ -169,7 +167,7 @@ export class Session {
     onGreeted: ({ plan }, link) => {
       // From now on, the room's server may close the old link. A standby may pass the hello on to it.
       if (plan.purpose !== 'prepare') this.#greeted = true
-      if (plan.purpose !== 'better' || !this.#takesSwitch) return
+      if (plan.purpose !== 'better' || this.#watches) return
       this.link.switchTo(link)
       this.#room.repeatInputs()
     },
@@ -191,7 +189,6 @@ export class Session {
     this.#secret = secretAfter(welcome, options.shown ?? '')
     this.#watches = welcome.seat === 0
     this.#graceMs = welcome.graceMs ?? 0
-    this.#takesSwitch = welcome.takesSwitch === true
     this.where.lacksWebRtc = welcome.lacksWebRtc === true
     this.#connectedMs = host.now()
     this.#silenceMs = options.silenceMs ?? DEFAULT_SILENCE_MS
@@ -229,14 +226,6 @@ export class Session {
 
   get #canDial(): boolean {
     return !this.#options.isOnlyLink && (this.#watches || this.#secret !== '')
-  }
-
-  /**
-   * True if the client may say hello to the room's server while its link may still work. Without `takesSwitch`, a server
-   * reports that to the rules as a disconnect. The rules do not learn of spectators.
-   */
-  get #mayDialAside(): boolean {
-    return this.#takesSwitch || this.#watches
   }
 
   /** True if the server reads what the client sends now. */
@@ -389,8 +378,7 @@ export class Session {
 
   #redial(waitMs?: number): void {
     const graceMs = this.#watches ? SPECTATOR_MS : this.#graceMs + SLACK_MS
-    const patienceMs = this.#isTrying && !this.#mayDialAside ? this.#patienceMs : 0
-    this.#reconnector.start(this.#attempts, this.#host.now() + (waitMs ?? 0) + graceMs, waitMs, patienceMs)
+    this.#reconnector.start(this.#attempts, this.#host.now() + (waitMs ?? 0) + graceMs, waitMs)
   }
 
   #waits(attempt: number, waitMs: number): void {
@@ -438,7 +426,6 @@ export class Session {
     old?.drop(NOT_NEEDED)
     this.#secret = secretAfter(welcome, this.#secret)
     this.#graceMs = welcome.graceMs ?? this.#graceMs
-    this.#takesSwitch = welcome.takesSwitch === true
     this.where.lacksWebRtc = welcome.lacksWebRtc === true
     this.link.use(handshake.link, handshake.kind)
     this.#greeted = false
@@ -458,7 +445,7 @@ export class Session {
 
   /** With `link: 'auto'`, plans the next try of the wanted transport, unless the client has it, or the server lacks it. */
   planSwitch(): void {
-    const maySwitch = this.#canDial && this.#mayDialAside && !this.where.lacksWebRtc
+    const maySwitch = this.#canDial && !this.where.lacksWebRtc
     if (this.link.ordered === this.#wantsWebRtc && maySwitch && this.isLinked) this.#switches?.start()
   }
 
@@ -472,13 +459,13 @@ export class Session {
 
   /**
    * A crashed shard's WebSockets close at once, but its data channels only fall silent. So overdue snapshots are reason
-   * enough to dial. A server with `takesSwitch` refuses that dial if the old link works.
+   * enough to dial. The server refuses a player's dial if the old link works.
    */
   #mayHaveCrashed(nowMs: number): boolean {
     const isBusy = this.#reconnecting || this.#isDownloading || this.#aside !== undefined
     // On a new link, the second snapshot can take a round trip.
     const isSettled = nowMs > Math.max(this.#connectedMs + SUSPECT_MS, this.#stalledMs + AFTER_STALL_MS)
-    return !this.link.ordered && this.#switches !== undefined && this.#takesSwitch && isSettled && !isBusy
+    return !this.link.ordered && this.#switches !== undefined && !this.#watches && isSettled && !isBusy
   }
 
   /**
@@ -488,9 +475,9 @@ export class Session {
   watch(nowMs: number, rests = false, isOverdue = false): number {
     this.#followAdvisor()
     if (this.#handshake === undefined || !this.#canRetry) return nowMs + POLL_MS
-    // An idle room without standbys sends a heartbeat only every two seconds. Only a server with `takesSwitch` can
-    // tell a client that its old link works, and only if the client has a seat.
-    const isSteady = this.where.isProtected || (this.#takesSwitch && !(rests || this.#watches || this.#isDownloading))
+    // An idle room without standbys sends a heartbeat only every two seconds. The server can tell a client that
+    // its old link works only if the client has a seat.
+    const isSteady = this.where.isProtected || !(rests || this.#watches || this.#isDownloading)
     if (!this.#reconnecting)
       this.#silence.limitTo(isSteady ? Math.min(this.#silenceMs, SUSPECT_MS) : this.#silenceMs, nowMs)
     const verdict = this.#silence.look(nowMs, rests)

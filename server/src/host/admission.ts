@@ -5,13 +5,14 @@
 
 import { NetError } from '@tickmesh/shared'
 import type { CompiledGame, HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
-import { hashText, NEW_LEVEL, packedLevelOf, serverDefaults, versionText } from '@tickmesh/shared/internal'
+import { hashText, NEW_LEVEL, packedLevelOf, versionText } from '@tickmesh/shared/internal'
 import { MAX_TICKET_MS, makeTickets } from '#tickets'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
 import type { Limits } from '../connections/limits.ts'
 import { DisconnectedPlayerIpSlot, type PerIpLimits } from '../connections/per-ip-limits.ts'
 import type { Ticket, Tickets, TicketsOptions } from '../connections/tickets.ts'
 import { UsedTickets } from '../connections/used-tickets.ts'
+import { hasCapabilities } from '../connections/version-mismatch.ts'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { SpectatorFeed } from '../features/spectators/spectator-feed.ts'
 import { checkDelay, type SpectatorLimits } from '../features/spectators/spectator-limits.ts'
@@ -294,8 +295,7 @@ export class Admission {
     refuseOtherGame(hello.game, room.id, room.match.game.id)
     this.bans.refuse(player.who.identity)
     this.runner.recovery?.refuseIfHeld(room, hello, false)
-    if (this.options.development === true || serverDefaults(room.match.game).refusesOldLevels)
-      refuseOldLevel(hello, room)
+    refuseOldLevel(hello, room)
     // A hello can wait for seconds until its room is here. The client may have given it up, and come back another way.
     const { askedMs = this.options.timer.nowMs() } = grant
     if (askedMs < (place.resumedMs ?? askedMs) && player.connection.isOpen)
@@ -305,7 +305,7 @@ export class Admission {
     const isSwitch = hello.switches === true && !player.connection.isEnding
     if (isSwitch && isInBurst(player, hello.heard)) throw new TransportSwitchDelay(player, this.options.timer)
     place.resumedMs = askedMs
-    player.connection.client = this.capabilitiesOf(hello, room.match.game)
+    player.connection.client = this.clientOf(hello, room.match.game)
     try {
       if (isSwitch) switchTransport(room, player, link, hello.heard)
       else room.seats.resume(player, link, hello.heard, hello.prepare === true)
@@ -323,7 +323,7 @@ export class Admission {
 
   /** Lets a new client continue as a player of a resumed match. */
   private takeOver(room: ServerRoom, player: ServerPlayer, hello: HelloMessage, link: Link): Participant {
-    player.connection.client = this.capabilitiesOf(hello, room.match.game)
+    player.connection.client = this.clientOf(hello, room.match.game)
     room.seats.resume(player, link)
     return new PlayerMessageHandler(room.parts, player, room.id, false)
   }
@@ -366,7 +366,7 @@ export class Admission {
         )
       throw noSeat(id, room.match)
     }
-    player.connection.client = this.capabilitiesOf(hello, room.match.game)
+    player.connection.client = this.clientOf(hello, room.match.game)
     this.resumeTokens.placed(player.id, { room, player, claim })
     return new PlayerMessageHandler(room.parts, player, room.id, false)
   }
@@ -384,25 +384,15 @@ export class Admission {
       )
   }
 
-  private capabilitiesOf(hello: HelloMessage, game: CompiledGame) {
-    const { holdsInputs, script, countsWarnings, takesPriors, takesPieces, takesRests, takesGroups } = hello
-    const hasOtherPage = script !== undefined && this.options.handleRequest?.hasFile?.(script) === false
+  private clientOf(hello: HelloMessage, game: CompiledGame) {
+    const { script } = hello
+    // The handshake has refused all other clients without capabilities.
+    const isDirectBot = !hasCapabilities(hello)
     return {
-      holdsInputs: holdsInputs === true,
-      countsOn: hello.countsOn === true,
-      countsWarnings: countsWarnings === true,
-      hasOtherPage,
-      takesPriors: takesPriors === true,
-      takesPieces: takesPieces === true,
-      takesLifetimes: hello.takesLifetimes === true,
-      takesMissed: hello.takesMissed === true,
-      takesRests: takesRests === true,
-      resendsInputs: hello.resendsInputs === true,
-      takesGroups: takesGroups === true,
+      isDirectBot,
+      resendsInputs: !isDirectBot,
+      hasOtherPage: script !== undefined && this.options.handleRequest?.hasFile?.(script) === false,
       takesWatch: hello.takesWatch === true,
-      drawsCarried: hello.drawsCarried === true,
-      slides: hello.slides === true,
-      maySwitch: hello.maySwitch === true,
       lacksWebRtc: this.options.lacksWebRtc === true,
       batchTicks: 1,
       hasReserve: false,
@@ -517,7 +507,7 @@ export class Admission {
     { identity }: AdmissionGrant,
   ): Participant {
     const spectator = feed.admit(link, { id: this.playerId(), identity }, hello)
-    spectator.player.connection.client = this.capabilitiesOf(hello, feed.game)
+    spectator.player.connection.client = this.clientOf(hello, feed.game)
     return spectator
   }
 }

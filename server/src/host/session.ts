@@ -167,7 +167,7 @@ export class Session implements LinkReceiver, InputReader {
     this.link.close(reason)
   }
 
-  /** Ends the connection until the client's next input. Older clients read only `KICKED`, and so do not reconnect. */
+  /** Ends the connection until the client's next input. */
   park(reason: CloseReason): void {
     this.closing = true
     this.send({ t: 'bye', code: 'KICKED', message: reason.message, parked: true })

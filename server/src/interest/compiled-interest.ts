@@ -16,7 +16,6 @@ import {
   maxSnapshots,
   predictsAll,
   type SnapshotLayout,
-  serverDefaults,
   type TypePlan,
 } from '@tickmesh/shared/internal'
 import { guarded, guardInterest, type InterestErrors, UNGUARDED } from './guard-interest.ts'
@@ -64,8 +63,7 @@ export interface InterestTable {
   readonly goesOn: boolean
   /**
    * For each of `plan.fields`: 1 if its changes are movement, which the default budget does not hold back while clients
-   * cannot extrapolate it. These are the position and the fields that clients interpolate. All 0 if the rule sets a budget,
-   * or the edition does not spare movement.
+   * cannot extrapolate it. These are the position and the fields that clients interpolate. All 0 if the rule sets a budget.
    */
   readonly movement: Uint8Array
 }
@@ -160,7 +158,7 @@ function isRoomState(plan: TypePlan, declared: Declared): boolean {
 }
 
 function tableOf(plan: TypePlan, first: number, declared: Declared): InterestTable {
-  const { game, rule, ground } = declared
+  const { rule, ground } = declared
   const [x, y] = [coordinateOf(plan, ground?.x), coordinateOf(plan, ground?.y)]
   const blocks = plan.type.fields.flatMap(({ field: { block: type, visibility }, offset }) =>
     type !== undefined && visibility === 'public' ? [{ offset, type }] : [],
@@ -191,7 +189,7 @@ function tableOf(plan: TypePlan, first: number, declared: Declared): InterestTab
     movement: Uint8Array.from(plan.fields, ({ offset }) => {
       const found = plan.type.fields.find((each) => each.offset === offset)
       const isMovement = found !== undefined && (found.field.smooth || found === x || found === y)
-      return Number(isMovement && rule.budgetBytesPerSecond === undefined && serverDefaults(game).budgetSparesMovement)
+      return Number(isMovement && rule.budgetBytesPerSecond === undefined)
     }),
   }
 }

@@ -6,12 +6,10 @@ import {
   COLUMN_FLAGS,
   COLUMN_ID,
   type CompiledEntity,
-  type CompiledGame,
   copyRow,
   FLAG_ASLEEP,
   findRow,
   HEADER_COUNTS,
-  layoutOf,
   MAX_EXTRAPOLATED_TICKS,
   mergeTable,
   moveEntity,
@@ -19,34 +17,21 @@ import {
   type SnapshotSource,
   type World,
 } from '@tickmesh/shared/internal'
-import { type CompiledInterest, compileInterest } from './compiled-interest.ts'
-import type { UntypedInterest } from './interest-api.ts'
+import type { CompiledInterest } from './compiled-interest.ts'
 
 /**
  * The types whose hidden entities can be hit. Games keep secrets in other types, so something must declare a place:
- * the type itself, or the interest's grid. Older editions take any field `x` for one.
+ * the type itself, or the interest's grid.
  */
-export function targetTypesOf(
-  { game, tables }: CompiledInterest,
-  declaresPositions = game.defaults.declaresPositions,
-): CompiledEntity[] {
+export function targetTypesOf({ tables }: CompiledInterest): CompiledEntity[] {
   return tables
     .filter(({ always, x, y, extent, plan: { type } }) => {
       if (always) return false
       if (extent || type.hitbox || type.placeIndex || type.grid) return true
       if (type.namesPosition && type.position.some(Boolean)) return true
-      return Boolean(declaresPositions ? x && y : (x ?? type.position[0]))
+      return Boolean(x && y)
     })
     .map(({ plan }) => plan.type)
-}
-
-/** Names the types whose hidden entities can be hit only in older editions. Throws if the rule is invalid. */
-export function undeclaredTargetTypes(game: CompiledGame, rule: UntypedInterest): string[] {
-  const setup = compileInterest(layoutOf(game), rule)
-  const declared = targetTypesOf(setup, true)
-  return targetTypesOf(setup, false)
-    .filter((type) => !declared.includes(type))
-    .map(({ name }) => name)
 }
 
 export class CulledHitTargets implements SeatViews {

@@ -6,13 +6,11 @@ import { findRow, HEADER_COUNTS, type SnapshotSource, type View, type World } fr
 import type { ClientInterest } from './client-interest.ts'
 import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
 import { EntityBoundsReader, readNumber } from './entity-bounds.ts'
-import type { GlobalEntityRelevancy } from './reads/older-editions/global-entity-relevancy.ts'
 import { Viewpoints } from './viewpoints.ts'
 
 interface OnlookerSources {
   readonly history: SnapshotSource
   readonly world: World
-  readonly roomState: GlobalEntityRelevancy | undefined
   room(): object
   warn(problem: string): void
 }
@@ -86,8 +84,7 @@ export class EntityViewers {
       const { seat, forRules } = player
       if (entity.owner === seat || teams?.together(this.sources.world.ints, seat, entity.owner)) return true
       if (ofParent?.includes(player) === false) return false
-      const isNeeded = entity.owner === 0 && this.sources.roomState?.isNeeded({ seat, forRules }, table)
-      if (isMeasured && !isNeeded && !this.isNear(seat, forRules, table, entity.id)) return false
+      if (isMeasured && !this.isNear(seat, forRules, table, entity.id)) return false
       return rule.visible === undefined || rule.visible(room, forRules, entity) === true
     })
   }

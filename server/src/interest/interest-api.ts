@@ -56,9 +56,6 @@ export interface InterestOf<S extends Shape, Room, Player> {
    * Players see what is near them: `{ radius: 900, around: ['hero'] }`. Set `grid`, `visible`, or both.
    *
    * An entity without a position is visible only to its owner, unless `always` or `extents` lists its type.
-   *
-   * Before edition 5, an unowned entity of a type with `max: 1` and no hitbox is also sent to any client that would
-   * mispredict without it, unless `visible` rejects it.
    */
   readonly grid?: {
     /**
@@ -151,7 +148,7 @@ export interface InterestOf<S extends Shape, Room, Player> {
    *
    * The default is 4,000. That default does not delay the entities that a client predicts, so it sets no limit with
    * `predict: 'all'` or `'near'`. Nor does it delay movement that a client cannot extrapolate, such as that of a type
-   * without `motion`, except in edition 1. Set a number to delay these, too.
+   * without `motion`. Set a number to delay these, too.
    */
   readonly budgetBytesPerSecond?: number
   /**

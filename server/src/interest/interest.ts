@@ -24,7 +24,6 @@ import { EventFilter } from './event-filter.ts'
 import { FilteredWorld } from './filtered-world.ts'
 import type { InterestErrors } from './guard-interest.ts'
 import type { UntypedInterest } from './interest-api.ts'
-import { type GlobalEntityRelevancy, inferGlobalState } from './reads/older-editions/global-entity-relevancy.ts'
 import { RewindCache } from './rewind-cache.ts'
 import { SnapshotBodyCache } from './snapshot-body-cache.ts'
 import { UpdatePrioritizer } from './update-prioritizer.ts'
@@ -60,8 +59,6 @@ export class Interest implements SeatViews {
    */
   readonly bodies: SnapshotBodyCache
   readonly onlookers: EntityViewers
-  /** Only in older editions, and only if an entity type can hold the state of the room. */
-  readonly roomState: GlobalEntityRelevancy | undefined
   private readonly filteredWorld: FilteredWorld
   private readonly history: InterestSources['history']
   private readonly deadReckoning: DeadReckoningCache
@@ -89,9 +86,7 @@ export class Interest implements SeatViews {
     this.plainTypes = Uint8Array.from(setup.tables, ({ plan, goesOn }) => (plan.moves && !goesOn ? 1 : 0))
     this.history = history
     this.deadReckoning = new DeadReckoningCache(setup, history, capacity, extrapolator)
-    const roomState = inferGlobalState(setup)
-    this.roomState = roomState
-    this.finder = new VisibleSetFinder(setup, world, () => sources.room(), warn, this.roomState)
+    this.finder = new VisibleSetFinder(setup, world, () => sources.room(), warn)
     this.prioritizer = new UpdatePrioritizer(setup, this.finder, this.deadReckoning, history)
     this.events = new EventFilter(setup, events, history, this.finder, watchedTicks)
     const past = this.viewsIn(history)
@@ -103,7 +98,7 @@ export class Interest implements SeatViews {
     this.bodies = new SnapshotBodyCache(setup.game.seatRows, this.finder, this.events)
     this.viewers = Array.from({ length: setup.game.seatRows }, () => undefined)
     if (sources.warnOfEyes !== undefined) this.eyes = new AmbiguousViewpointWarning(setup, sources.warnOfEyes)
-    this.onlookers = new EntityViewers(setup, { ...sources, warn, roomState }, this.viewers)
+    this.onlookers = new EntityViewers(setup, { ...sources, warn }, this.viewers)
   }
 
   /**

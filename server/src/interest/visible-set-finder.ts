@@ -10,7 +10,6 @@ import type { ClientInterest } from './client-interest.ts'
 import type { CompiledInterest } from './compiled-interest.ts'
 import { EntitiesByKey } from './entities-by-key.ts'
 import { addHierarchies, removeOrphans } from './hierarchy-visibility.ts'
-import type { GlobalEntityRelevancy } from './reads/older-editions/global-entity-relevancy.ts'
 import { SpatialGrid } from './spatial-grid.ts'
 import { Viewpoints } from './viewpoints.ts'
 import { VisibleChunkFinder } from './visible-chunk-finder.ts'
@@ -46,24 +45,16 @@ export class VisibleSetFinder {
   private world: World
   /** Made for the first `beginEarlier`. `ended` is a set of its entities. */
   private earlier: { readonly world: World; readonly ended: Int32Array } | undefined
-  private readonly globalEntityRelevancy: GlobalEntityRelevancy | undefined
   private readonly room: () => object
   /** Around which points the current client sees. */
   readonly centres: Viewpoints
 
-  constructor(
-    setup: CompiledInterest,
-    world: World,
-    room: () => object,
-    warn: (problem: string) => void,
-    globalEntityRelevancy?: GlobalEntityRelevancy,
-  ) {
+  constructor(setup: CompiledInterest, world: World, room: () => object, warn: (problem: string) => void) {
     const words = (setup.total + 31) >> 5
     this.setup = setup
     this.live = world
     this.world = world
     this.room = room
-    this.globalEntityRelevancy = globalEntityRelevancy
     this.centres = new Viewpoints(setup, warn)
     this.seen = new Int32Array(words)
     this.place = new Int32Array(setup.total)
@@ -142,7 +133,6 @@ export class VisibleSetFinder {
       }
       for (let n = 0; n < this.centres.count; n++) this.chunks?.mark(this.centres, n, viewer, seen)
     }
-    this.globalEntityRelevancy?.mark(viewer, this.world.ints, seen)
     const { teams } = this.setup.game
     if (this.links !== undefined) {
       // Teammates come first, so that their children are added, and `visible` is asked about those.

@@ -137,8 +137,8 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
     makeInterest(codecs, rules.interest, history, sim, () => hooks.room, options, watchedTicksOf(match))
   const readMonitor = monitorStepReads(sim, interest, () => hooks.room, options)
   if (interest?.setup.rule.visible !== undefined)
-    match.lifetimes?.secretTypes.set(interest.setup.tables.map(({ always }) => (always ? 0 : 1)))
-  const lifetimes = match.lifetimes && new PlayerLifetimes(match.lifetimes, history, interest)
+    match.lifetimes.secretTypes.set(interest.setup.tables.map(({ always }) => (always ? 0 : 1)))
+  const lifetimes = new PlayerLifetimes(match.lifetimes, history, interest)
   const missed = core.states.add(new MissedEvents(match, players, interest !== undefined, inputWaitMsOf(game, options)))
   const sources = { history, held: history.held, events: sim.events, world: sim.world, interest, lifetimes, missed }
   const replication = new Replication(game, codecs, sources, options, onPlainType)
@@ -151,7 +151,7 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
   const inbox = new MessageInbox(match, hooks, time, changes, options)
   // All clients learn when batching ends. In a game with secrets, that must not tell how many messages the others send.
   const ignoresMessages = rules.groupsTicks === true || rules.interest !== undefined || hasSecrets(game)
-  const batching = new TickBatching(batchTicks, time, players, ignoresMessages ? undefined : inbox, game)
+  const batching = new TickBatching(batchTicks, time, players, ignoresMessages ? undefined : inbox)
   const notifier = new RoomNotifier({ match, time, players, changes, features, batching }, options)
   core.states.add(notifier.announcement.kept)
   const commit = standby && new OutputCommit(standby, players)

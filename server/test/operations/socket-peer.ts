@@ -1,5 +1,6 @@
 /** A test client over a real WebSocket. It keeps all control messages, and counts frames. */
 import {
+  CLIENT_CAPABILITIES,
   CONTROL,
   type CompiledGame,
   decodeControl,
@@ -39,7 +40,14 @@ export class SocketPeer {
   /** Connects and sends a hello. Resolves when the server has welcomed or refused the client. */
   static async join(url: string, game: CompiledGame, more: object = {}): Promise<SocketPeer> {
     const peer = await SocketPeer.connect(url)
-    peer.say({ t: 'hello', protocol: PROTOCOL_VERSION, game: game.id, schema: game.schemaHash, ...more })
+    peer.say({
+      t: 'hello',
+      ...CLIENT_CAPABILITIES,
+      protocol: PROTOCOL_VERSION,
+      game: game.id,
+      schema: game.schemaHash,
+      ...more,
+    })
     await peer.until(() => peer.messages.some(({ t }) => t === 'welcome' || t === 'refused'))
     return peer
   }

@@ -4,6 +4,7 @@ import { makeGameCodecs } from '../../src/room/connection/game-codecs.ts'
 import { OutputCommit } from '../../src/room/connection/output-commit.ts'
 import type { RoomOptions } from '../../src/room/match/room-options.ts'
 import { RoomOutput } from '../../src/room/output/room-output.ts'
+import { PlayerLifetimes } from '../../src/room/snapshots/player-lifetimes.ts'
 import { Replication } from '../../src/room/snapshots/replication.ts'
 import { walkers } from '../test-game.ts'
 import { KeptLink, partsOf } from './parts-rig.ts'
@@ -13,7 +14,9 @@ function outputOf(more: Partial<RoomOptions>) {
   const parts = partsOf({}, { epoch: [1, 1, 1], ...more })
   const { seats, match, options, scheduler } = parts
   const commit = options.standby && new OutputCommit(options.standby, seats.players)
-  const sources = { history: match.history, held: match.history, events: match.sim.events, world: match.sim.world }
+  const { history, sim } = match
+  const lifetimes = new PlayerLifetimes(match.lifetimes, history, undefined)
+  const sources = { history, held: history, events: sim.events, world: sim.world, lifetimes }
   const replication = new Replication(walkers, makeGameCodecs(walkers), sources, options, () => {})
   const sending = { ...parts, players: seats.players, replication, commit }
   const output = new RoomOutput(sending, options)

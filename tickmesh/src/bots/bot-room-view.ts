@@ -37,7 +37,7 @@ export class BotRoomView {
     this.#setting = setting
     this.#attributes = new RoomAttributes(welcome)
     this.#messages = new GameMessageEncoder(view.world.game, welcome.said ?? 0)
-    this.#kept = new ReliableSendQueue(welcome.tickRate, welcome.heard ?? 0, welcome.ahead)
+    this.#kept = new ReliableSendQueue(welcome.heard, welcome.ahead)
   }
 
   get tick(): number {

@@ -56,8 +56,9 @@ export class DirectBot<S extends Shape> {
     this.#link?.close({ code: 'LEFT', message: 'The player left.' })
   }
 
+  /** The server recognizes a direct bot by a hello without capabilities. */
   #helloFor(room: string): Uint8Array {
-    const { id, schemaHash, build, watch } = this.#game
+    const { id, schemaHash, build } = this.#game
     return packControl({
       t: 'hello',
       protocol: PROTOCOL_VERSION,
@@ -66,8 +67,6 @@ export class DirectBot<S extends Shape> {
       build,
       room,
       create: true,
-      countsOn: true,
-      ...(watch && { takesWatch: true }),
       options: this.hands.options,
     })
   }

@@ -97,7 +97,7 @@ export class DebugPause {
     // The game's tab is hidden while the author looks at the console. Its timers may run once a minute, but it answers beats.
     if (nowMs - this.#askedMs >= ASK_MS) {
       this.#askedMs = nowMs
-      for (const { connection } of seats.players) if (connection.client.takesRests) connection.sendNow(ASKING_BEAT)
+      for (const { connection } of seats.players) if (!connection.client.isDirectBot) connection.sendNow(ASKING_BEAT)
     }
     this.#cancel = time.timer?.wakeAt(nowMs + FOLLOW_MS, () => this.#follow())
   }

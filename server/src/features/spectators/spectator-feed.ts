@@ -79,7 +79,7 @@ export class SpectatorFeed {
   private readonly notifier: RoomNotifier
   private readonly limits: SpectatorLimits
   private readonly past: DelayBuffer
-  private readonly lifetimes: DelayedLifetimes | undefined
+  private readonly lifetimes: DelayedLifetimes
   private readonly log: DelayedBroadcastLog
   private readonly audiences: Audience[] = []
   private readonly maxDelayTicks: number
@@ -108,7 +108,7 @@ export class SpectatorFeed {
     this.maxDelayTicks = this.ticksOf(limits.maxDelayMs)
     const ticks = this.maxDelayTicks + Math.max(MAX_WINDOW_TICKS, TREND_TICKS) + 2 * game.ticksPerSnapshot
     this.past = new DelayBuffer(sim, history, ticks)
-    this.lifetimes = lifetimes && new DelayedLifetimes(lifetimes, history, ticks)
+    this.lifetimes = new DelayedLifetimes(lifetimes, history, ticks)
     this.log = new DelayedBroadcastLog(game.roomAttributes)
     const { held, events, blocks } = this.past
     const world = {
@@ -116,9 +116,6 @@ export class SpectatorFeed {
       blocks,
       get level() {
         return sim.world.level
-      },
-      get physicsRevision() {
-        return sim.world.physicsRevision
       },
     }
     const sources = { history: this.past, held, events, world, lifetimes: this.lifetimes }
@@ -279,7 +276,7 @@ export class SpectatorFeed {
   keep(tick: number, from = tick): void {
     this.newestTick = tick
     for (let at = Math.max(from, tick - this.past.ticks + 1); at <= tick; at++) this.past.keep(at)
-    this.lifetimes?.keep(tick)
+    this.lifetimes.keep(tick)
   }
 
   /** Sends each spectator what it may see now. Call `keep` for this tick first. */

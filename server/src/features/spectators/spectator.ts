@@ -35,9 +35,8 @@ export class Spectator implements Participant {
   readonly player: ServerPlayer
   readonly roomId: string
   readonly delayTicks: number
-  /** How many of the game's messages it has got in all. Undefined for a new spectator, and for an older client. */
+  /** How many of the game's messages it has got in all. Undefined for a new spectator. */
   heard: number | undefined
-  /** Undefined also if it comes from an older server. */
   watched: SpectatedRoom | undefined
   /** Sequence number of the next entry of the log that this spectator has to get. */
   private nextEntry = 0

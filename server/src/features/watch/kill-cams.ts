@@ -1,7 +1,7 @@
 /** Implements `player.watch`: streams one player's view to another, live or as a kill cam. */
 
 import { NetError } from '@tickmesh/shared'
-import { checkOptions, serverDefaults } from '@tickmesh/shared/internal'
+import { checkOptions } from '@tickmesh/shared/internal'
 import type { Interest } from '../../interest/interest.ts'
 import type { WatchOptions } from '../../room/api/rules-api.ts'
 import type { GameCodecs } from '../../room/connection/game-codecs.ts'
@@ -9,20 +9,15 @@ import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import { LAST_TICK } from '../../room/lifecycle/room-close-policy.ts'
 import { type Match, watchedTicksOf } from '../../room/match/match.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
-import type { HookRunner } from '../../room/rules/hook-runner.ts'
-import type { TickTimers } from '../../room/rules/tick-timers.ts'
 import { WATCHES } from '../../room/state/kill-cam-state.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../../room/state/replicated-state-api.ts'
 import { ReplicatedTable } from '../../room/state/replicated-table.ts'
 import { KillCamStream, type Watch } from './kill-cam-stream.ts'
-import { KillCamDeadlines } from './older-editions/kill-cam-deadlines.ts'
 import { PlayerViewHistory, type Screen } from './player-view-history.ts'
 
 interface WatchesParts {
   readonly match: Match
   readonly players: readonly ServerPlayer[]
-  readonly hooks: HookRunner
-  readonly timers: TickTimers
 }
 
 export class KillCams implements RoomFeature, StateOwner {
@@ -33,19 +28,16 @@ export class KillCams implements RoomFeature, StateOwner {
   readonly #codecs: GameCodecs
   readonly #interest: Interest | undefined
   readonly #screens: PlayerViewHistory
-  readonly #deadlines: KillCamDeadlines | undefined
   readonly #streams: KillCamStream[] = []
   /** The first tick that has run in this process; -1: none yet. */
   #firstTick = -1
 
-  constructor({ match, players, hooks, timers }: WatchesParts, codecs: GameCodecs, interest: Interest | undefined) {
+  constructor({ match, players }: WatchesParts, codecs: GameCodecs, interest: Interest | undefined) {
     this.#match = match
     this.#players = players
     this.#codecs = codecs
     this.#interest = interest
     this.#screens = new PlayerViewHistory(match, watchedTicksOf(match), interest)
-    if (serverDefaults(match.game).watchAfterMove === 'endsWithCallback') this.#deadlines = new KillCamDeadlines(hooks)
-    timers.observer = this.#deadlines
   }
 
   get busyBecause(): string | undefined {
@@ -74,7 +66,6 @@ export class KillCams implements RoomFeature, StateOwner {
     const lastTick = from + Math.round((forMs * game.tickRate) / 1000)
     // Interest management decides which events a player gets when it sends the next snapshot.
     const ticksAgo = Math.max(game.ticksPerSnapshot, openTick - Math.max(from, this.#firstTickOf(watched)))
-    if (lastTick >= LAST_TICK) this.#deadlines?.watchBegan(watcher)
     this.#begin(watcher, { watched, msAgo: Math.ceil(msAgo), ticksAgo, secrets, lastTick })
   }
 
@@ -96,7 +87,7 @@ export class KillCams implements RoomFeature, StateOwner {
       watch.lastTick = lastTick
     } else {
       const firstTick = this.#firstTickOf(watched)
-      const screen = { seat: watched.seat, firstTick, viewer: undefined, ownEventsTo: -1, otherEventsTo: -1, gap: -1 }
+      const screen = { seat: watched.seat, firstTick, viewer: undefined, gap: -1 }
       this.#screens.release(watch)
       stream.watch = { ...screen, ...wanted }
     }
@@ -104,10 +95,7 @@ export class KillCams implements RoomFeature, StateOwner {
   }
 
   #keep(watcher: ServerPlayer, { watched, msAgo, ticksAgo, secrets, lastTick }: Omit<Watch, keyof Screen>): void {
-    if (serverDefaults(this.#match.game).watchAfterMove === 'ends') return
-    const endTick =
-      lastTick < LAST_TICK || this.#deadlines === undefined ? lastTick : this.#deadlines.tickOf(watcher) - ticksAgo
-    const limit = endTick < LAST_TICK ? Math.max(0, endTick) : undefined
+    const limit = lastTick < LAST_TICK ? Math.max(0, lastTick) : undefined
     this.#kept.set({ watcher: watcher.id, watched: watched.id, msAgo, ticksAgo, secrets, lastTick: limit })
   }
 
@@ -115,15 +103,9 @@ export class KillCams implements RoomFeature, StateOwner {
     this.#screens.release(stream.watch)
     stream.watch = undefined
     this.#kept.delete(stream.watcher.id)
-    this.#deadlines?.watchEnded(stream.watcher)
   }
 
   note(notes: StateNote[], which: 'all' | 'changes'): void {
-    if (this.#deadlines?.hasChanged) {
-      this.#deadlines.hasChanged = false
-      for (const { watcher, watch } of this.#streams)
-        if (watch !== undefined && watch.lastTick >= LAST_TICK) this.#keep(watcher, watch)
-    }
     this.#kept.note(notes, which)
   }
 
@@ -133,7 +115,6 @@ export class KillCams implements RoomFeature, StateOwner {
    */
   adopt({ stateTables }: ResumeContext): void {
     const { tick, game } = this.#match
-    if (serverDefaults(game).watchAfterMove === 'ends') return
     for (const { lastTick = Number.POSITIVE_INFINITY, msAgo, ticksAgo, secrets, ...ids } of stateTables.rowsOf(
       WATCHES,
     )) {

@@ -8,7 +8,6 @@ import {
   type CompiledGame,
   copyRow,
   copyWorld,
-  EVENT_KEY,
   type EventSource,
   FIRST_KEYED_ID,
   FRACTION_ONE,
@@ -36,7 +35,6 @@ import {
   SnapshotRing,
   STAMP_WIDTH,
   sampleRow,
-  seatOfKey,
   surplusOf,
   type Table,
   type Timeline,
@@ -61,11 +59,8 @@ export interface Screen {
   readonly firstTick: number
   /** With interest management: what the player was sent. It stays valid when the player has left. */
   viewer: ClientInterest | undefined
-  /** Which events have played. Made in the first frame, if the game records emitters. */
+  /** Which events have played. Made in the first frame. */
   events?: KillCamEvents
-  /** In older editions, the newest ticks whose events were shown: those that the player has caused, and the others. -1: none yet. */
-  ownEventsTo: number
-  otherEventsTo: number
   /** How far apart the moments are at which it draws its own entities and the others, in 256ths of a tick; -1: unknown. */
   gap: number
   /** From the first frame in which something can slide, until `release`. */
@@ -98,7 +93,7 @@ export class PlayerViewHistory implements EventSource {
   readonly #layout: SnapshotLayout
   readonly #sim: Simulation
   readonly #past: DelayBuffer
-  readonly #lifetimes: HistoryLifetimes | undefined
+  readonly #lifetimes: HistoryLifetimes
   readonly #stamps: SnapshotRing
   /** For each tick: the length of the origins of its shots, and the origins. */
   readonly #origins: RecordRing
@@ -138,7 +133,7 @@ export class PlayerViewHistory implements EventSource {
     this.#layout = layoutOf(game)
     this.#sim = sim
     this.#past = new DelayBuffer(sim, history, ticks, 'everything')
-    this.#lifetimes = lifetimes?.over(this.#past)
+    this.#lifetimes = lifetimes.over(this.#past)
     this.#stamps = new SnapshotRing(ticks, game.seatRows * WIDTH)
     this.#origins = new RecordRing(ticks)
     this.#interest = interest
@@ -194,7 +189,6 @@ export class PlayerViewHistory implements EventSource {
     this.#screen = screen
     this.#seen.lifetimes = stamps[at + DRAWS_LIFETIMES] === 1 ? this.#lifetimes : undefined
     this.#seen.level = this.#sim.world.level
-    this.#seen.physicsRevision = this.#sim.world.physicsRevision
     if (!this.#see(tick, stamps[at + OLDER] ?? -1, stamps[at + NEWER] ?? -1, stamps[at + FRACTION] ?? 0)) {
       let newest = tick
       while (!this.#see(tick, newest, newest, 0)) if (tick - --newest > MAX_WINDOW_TICKS) return false
@@ -347,8 +341,7 @@ export class PlayerViewHistory implements EventSource {
 
   /** With interest, the present of an entity may be a secret. That of an unowned one in the player's view is not. */
   #showsPresentOf(entity: View): boolean {
-    const { defaults, predict } = this.#game
-    if (this.#interest === undefined) return defaults.rewindsPredicted || predict !== 'near'
+    if (this.#interest === undefined) return true
     if (this.#newestSent === undefined || entity.owner !== 0) return false
     const { type } = this.#seen.byName[entity.type] as Table
     const row = rowById(type, this.#newestSent, entity.id)
@@ -356,8 +349,8 @@ export class PlayerViewHistory implements EventSource {
   }
 
   #findNewestSent(tick: number): Int32Array | undefined {
-    const { defaults, predict, ticksPerSnapshot } = this.#game
-    if (this.#interest === undefined || !defaults.rewindsPredicted || predict === 'own') return undefined
+    const { predict, ticksPerSnapshot } = this.#game
+    if (this.#interest === undefined || predict === 'own') return undefined
     let sent: Int32Array | undefined
     for (let at = tick; sent === undefined && at >= tick - ticksPerSnapshot; at--) sent = this.#snapshotOf(at)
     return sent
@@ -426,32 +419,15 @@ export class PlayerViewHistory implements EventSource {
     }
   }
 
-  /** In older editions, a client plays the events of its own player at once, and the others when playback shows their tick. */
   #listEvents(screen: Screen, tick: number): void {
     const decidedTo = screen.viewer?.heardTo ?? tick
     const ownTo = Math.min(decidedTo, tick)
     const isAllPresent = this.#game.predict === 'all' && this.#interest === undefined
     const otherTo = Math.min(decidedTo, isAllPresent ? tick : tick - Math.ceil(this.viewLag / FRACTION_ONE))
     this.#eventCount = 0
-    if (this.#game.defaults.recordsEmitters) {
-      this.#tick = tick
-      screen.events ??= new KillCamEvents(this.#game, this.#past.events, screen.seat)
-      screen.events.list(this.#eventFrame, screen.firstTick, otherTo, ownTo)
-      return
-    }
-    this.#addEvents(screen, true, screen.ownEventsTo < 0 ? ownTo - 1 : screen.ownEventsTo, ownTo)
-    this.#addEvents(screen, false, screen.otherEventsTo < 0 ? otherTo : screen.otherEventsTo, otherTo)
-    screen.ownEventsTo = Math.max(screen.ownEventsTo, ownTo)
-    screen.otherEventsTo = Math.max(screen.otherEventsTo, otherTo)
-  }
-
-  #addEvents({ seat, firstTick }: Screen, areOwn: boolean, after: number, to: number): void {
-    const { events } = this.#past
-    for (let tick = Math.max(after + 1, to - MAX_WINDOW_TICKS, firstTick); tick <= to; tick++) {
-      for (let n = 0; n < events.count(tick); n++)
-        if ((seatOfKey(events.ints[events.at(tick, n) + EVENT_KEY] ?? 0) === seat) === areOwn)
-          this.#addEvent(tick, n, areOwn)
-    }
+    this.#tick = tick
+    screen.events ??= new KillCamEvents(this.#game, this.#past.events, screen.seat)
+    screen.events.list(this.#eventFrame, screen.firstTick, otherTo, ownTo)
   }
 
   /** Returns false if the frame is full. */

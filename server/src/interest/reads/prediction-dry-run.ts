@@ -19,7 +19,6 @@ export class PredictionDryRun {
   private readonly server: Simulation
   private page: Simulation | undefined
   private seat = 0
-  private setInputs: ((client: Simulation) => void) | undefined
 
   constructor(server: Simulation) {
     this.server = server
@@ -32,9 +31,8 @@ export class PredictionDryRun {
     saveWorld(this.server.world, this.before)
   }
 
-  /** Chooses the client of the next runs. `setInputs` may replace the inputs that its player holds. */
-  playAs(seat: number, setInputs?: (client: Simulation) => void): void {
-    this.setInputs = setInputs
+  /** Chooses the client of the next runs. */
+  playAs(seat: number): void {
     this.seat = seat
   }
 
@@ -87,10 +85,8 @@ export class PredictionDryRun {
     this.commands = 0
     page.seat = seat
     page.world.level = world.level
-    page.world.physicsRevision = world.physicsRevision
     page.world.mixesKeys = world.mixesKeys
     page.world.load(from)
-    this.setInputs?.(page)
     // A client knows only the presses of its own player.
     const presses = game.presses.length
     page.inputs.pressed.set(inputs.pressed)

@@ -6,7 +6,7 @@
  * Two differences are right, because a client must not know what is hidden: a hit on a hidden target, and what happens to
  * an entity far from the player, such as a bullet that leaves the view.
  */
-import { COLUMN_ID, type CompiledEntity, type CompiledGame, copyWorld, serverDefaults } from '@tickmesh/shared/internal'
+import { COLUMN_ID, type CompiledEntity, type CompiledGame, copyWorld } from '@tickmesh/shared/internal'
 import type { CompiledInterest } from '../compiled-interest.ts'
 import { targetTypesOf } from '../culled-hit-targets.ts'
 import { type Counts, firstDifference, rowsOf } from './diff-predicted-state.ts'
@@ -121,9 +121,7 @@ export class UnreplicatedReadDetector {
 
   /** True if the part holds the state of the room, and clients may step unowned entities that read it. */
   private isUndeclaredGlobal(part: HiddenPart): boolean {
-    const { game } = this
-    if (game.predict === 'own' || serverDefaults(game).infersGlobalState) return false
-    return part.kind === 'entities' && part.table.isRoomState
+    return this.game.predict !== 'own' && part.kind === 'entities' && part.table.isRoomState
   }
 
   private isBody({ kind, type }: HiddenPart): boolean {

@@ -14,7 +14,6 @@ const DATAGRAM_WAIT_MS = 2_000
 /** The part of a `PlayerConnection` that is needed here. */
 interface Connection {
   readonly link: { readonly ordered: boolean }
-  readonly client: { readonly takesPriors: boolean }
   sendNow(message: Uint8Array): void
 }
 
@@ -44,7 +43,7 @@ export class CompressionPriorSwitcher {
   update(newest: LearnedPrior | undefined, connection: Connection, ackTick: number, tick: number, nowMs: number): void {
     if (this.state === 'settled') {
       // Waiting for the first acknowledgement keeps the prior out of the way of a client that joins or comes back.
-      if (newest === undefined || newest === this.sent || ackTick < 0 || !connection.client.takesPriors) return
+      if (newest === undefined || newest === this.sent || ackTick < 0) return
       connection.sendNow(newest.message)
       this.sent = newest
       this.number = nextPriorNumber(this.number)

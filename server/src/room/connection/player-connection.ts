@@ -26,40 +26,24 @@ export interface ConnectionOptions {
   readonly maxSilenceMs?: number | undefined
 }
 
-interface ClientCapabilities {
-  /** The client would like to send only the inputs that change. */
-  holdsInputs?: boolean
-  /** The client's press counters begin with those of its seat. */
-  countsOn?: boolean
-  countsWarnings: boolean
+interface ClientState {
+  /** A direct bot reads the room's history instead of snapshots, and sends no input messages. */
+  isDirectBot: boolean
+  /** The client sends late inputs again. False for a direct bot, and in a resumed room until the client is back. */
+  resendsInputs?: boolean
+  /** The client's page is not the one that this server serves, but most often an earlier version. */
   hasOtherPage: boolean
   /** The address from which the client connected last, for bans. */
   address?: string | undefined
-  takesPriors: boolean
-  takesPieces: boolean
-  takesRests: boolean
-  /** The client sends late inputs again, and does not reconcile with a guess of them. */
-  resendsInputs?: boolean
-  /** The client draws entities from their spawn to their despawn, if packets list those. Direct bots do not. */
-  takesLifetimes?: boolean
-  /** The client reads the list of events that a full snapshot skips. */
-  takesMissed?: boolean
-  /** The client can send the inputs of several ticks at once. */
-  takesGroups?: boolean
   /** The server has told the client to send the inputs of this many ticks at once. */
   batchTicks?: number
   /** Whether the client was last told to keep a reserve against lost batches. */
   hasReserve?: boolean
   /** The client can show the screen of another player. */
   takesWatch?: boolean
-  /** The client draws riders of mesh platforms and joined bodies with what carries them. Direct bots do not. */
-  drawsCarried?: boolean
-  /** The client slides a character onto a new parent in editions 1 and 2, too. */
-  slides?: boolean
-  /** The client may switch its transport during play. */
-  maySwitch?: boolean
   /** The server that has accepted this connection offers no WebRTC. */
   lacksWebRtc?: boolean
+  /** Sends the room's level, if the game has one. */
   level?: LevelSender | undefined
   /** The connection works, but the client may doubt that, because this server has just stood still. */
   mayDoubt?: boolean
@@ -104,7 +88,7 @@ export function travelReason(to: Travel): CloseReason {
   return reason
 }
 
-/** Tells a client why its connection ends, and closes it. A travel has the code KICKED, which older pages know. */
+/** Tells a client why its connection ends, and closes it. A travel has the code KICKED. */
 export function sendEnd(link: Link, t: 'bye' | 'refused', reason: CloseReason & { readonly region?: string }): void {
   const { region } = reason
   const to = DESTINATIONS.get(reason)
@@ -121,19 +105,7 @@ export class PlayerConnection {
   welcome: 'missing' | 'queued' | 'sent' = 'missing'
   /** Why the connection has ended, or will end after this tick. */
   endReason: CloseReason | undefined
-  /**
-   * `countsWarnings`: it counts warnings among the game's messages. `hasOtherPage`: its page is not the one that this
-   * server serves, but most often an earlier version. `takesPriors`: it can use the priors that the server learns.
-   * `level`: sends it the room's level, if the game has one.
-   * `takesPieces`: it can join snapshots that come in fragments. `takesRests`: it can go idle.
-   */
-  client: ClientCapabilities = {
-    countsWarnings: false,
-    hasOtherPage: false,
-    takesPriors: false,
-    takesPieces: false,
-    takesRests: false,
-  }
+  client: ClientState = { isDirectBot: false, hasOtherPage: false }
   bytesSent = 0
   readonly outbox: Outbox | undefined
   /** The game's messages to this player: how many there were, and the newest ones. */
@@ -220,9 +192,7 @@ export class PlayerConnection {
 
   /** Sends a warning of the game. If it is lost with its connection, it is sent again, like the game's messages. */
   warn(message: string): void {
-    const notice = { t: 'notice', kind: 'warning', message }
-    if (this.client.countsWarnings) this.sendMessage(packToClient({ ...notice, counted: true }))
-    else this.sendLater(packToClient(notice))
+    this.sendMessage(packToClient({ t: 'notice', kind: 'warning', message, counted: true }))
   }
 
   /**

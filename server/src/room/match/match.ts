@@ -14,7 +14,6 @@ import {
 } from '@tickmesh/shared/internal'
 import { firstListing, type KeptListing, seatsOf } from '../api/room-listing.ts'
 import { AttributeSet } from './attribute-set.ts'
-import { RngHistory } from './older-editions/rng-history.ts'
 import { ReleaseLog } from './release-log.ts'
 import type { RoomOptions } from './room-options.ts'
 import { ShotOriginValidator } from './shot-origin-validator.ts'
@@ -57,8 +56,7 @@ export class Match {
   readonly game: CompiledGame
   readonly sim: Simulation
   readonly history: WorldHistory
-  /** Undefined unless the edition draws entities from their spawn to their despawn. */
-  readonly lifetimes: HistoryLifetimes | undefined
+  readonly lifetimes: HistoryLifetimes
   readonly origins: ShotOriginValidator
   private readonly releases: ReleaseLog | undefined
   readonly random: SeededRandom
@@ -100,18 +98,15 @@ export class Match {
         return this.past.seenBy(owner, views)
       },
     }
-    if (game.defaults.drawsLifetimes) this.lifetimes = this.trackLifetimes()
+    this.lifetimes = this.trackLifetimes()
     this.sim.publicSeed = publicSeed
     this.sim.inputs.drawsPast = new Uint8Array(game.seatRows)
-    if (game.attachments !== undefined) this.sim.inputs.slides = new Uint8Array(game.seatRows)
-    if (game.presses.length > 0 && game.defaults.pressRolls === 'pressTickOnceRead')
-      this.sim.context.drawn = new RngHistory(this.sim, this.keptTicks)
     this.sim.world.mixesKeys = development
     if (game.entities.some(({ timers }) => timers)) this.sim.world.timerReads = { hasReadTimeLeft: false }
     this.sim.world.blocks?.keepFor(this.history.capacity)
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
     this.origins = new ShotOriginValidator(this)
-    if (game.defaults.rewindsPredicted && game.predict !== 'all')
+    if (game.predict !== 'all')
       this.sim.world.releases = this.releases = new ReleaseLog(this.sim, watchedTicksOf(this) || this.keptTicks)
     this.random = new SeededRandom(secretSeed)
     this.attributes = new AttributeSet(game.roomAttributes, 'room')

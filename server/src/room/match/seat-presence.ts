@@ -8,7 +8,6 @@ import {
 
 interface Presser {
   readonly seat: number
-  readonly connection: { readonly client: { readonly countsOn?: boolean } }
   readonly input: { readonly buffer: { readonly counters: Int32Array; readonly ring: InputRing } }
 }
 
@@ -24,11 +23,10 @@ export function setPresent(sim: Simulation, seat: number, present: boolean): voi
   world.ints[game.seatBase + SEAT_PRESENT * game.seatRows + seat] = present ? 1 : 0
 }
 
-/** Lets a new player's presses count on from those of its seat. If its client cannot do that, they begin at 0. */
-export function continuePresses({ game, world }: Simulation, { seat, connection, input }: Presser): void {
+/** Lets a new player's presses count on from those of its seat. */
+export function continuePresses({ game, world }: Simulation, { seat, input }: Presser): void {
   for (let press = 0; press < game.presses.length; press++) {
     const at = game.seatBase + (SEAT_LEVELS + game.levels.length + press) * game.seatRows + seat
-    if (connection.client.countsOn !== true) world.ints[at] = 0
     input.buffer.counters[press] = world.ints[at] ?? 0
   }
   input.buffer.ring.baseCounters.set(input.buffer.counters)

@@ -114,7 +114,7 @@ export class ShotOriginValidator {
     const { game, sim } = this.match
     if (!('origin' in origin)) sim.inputs.frameLags[seat] = frameLagOf(origin, game)
     // A direct bot has no input delay.
-    else if (game.inputDelayTicks > 0 && game.defaults.rewindsPredicted) sim.inputs.frameLags[seat] = FRACTION_ONE
+    else if (game.inputDelayTicks > 0) sim.inputs.frameLags[seat] = FRACTION_ONE
     this.claims[seat] = origin
     this.claimTicks[seat] = inputTick
   }

@@ -3,7 +3,7 @@
  * about the server.
  */
 
-import type { WelcomeMessage } from '@tickmesh/shared/internal'
+import { SERVER_CAPABILITIES, type WelcomeMessage } from '@tickmesh/shared/internal'
 import { packToClient } from '../connection/player-connection.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { Match } from '../match/match.ts'
@@ -71,16 +71,17 @@ export class RoomNotifier {
   /** Sends the welcome. `tick` is the next tick. `back` is given if the player has come back to its seat. */
   sendWelcome(player: ServerPlayer, tick: number, back?: Reconnect): void {
     const { match, time } = this.parts
-    const { graceMs, restartMs, standby } = this.options
+    const { graceMs, standby } = this.options
     const urls = standby?.urls ?? []
     const { connection, who, messages } = player
     const roster = this.changes.roster(tick, player)
     const keeps = back?.keepsToken === true
     if (keeps) who.pass?.keepSecret()
     const maxInputWaitMs = inputWaitMsOf(match.game, this.options)
-    const { maySwitch = false } = connection.client
-    const mayReturn = graceMs > 0 || restartMs !== undefined
-    const resume = (mayReturn || maySwitch) && !keeps ? (who.pass?.nextSecret() ?? '') : ''
+    const { isDirectBot, lacksWebRtc } = connection.client
+    // Even without a grace period, a client needs a token to switch its transport.
+    const needsToken = !isDirectBot || graceMs > 0 || this.options.restartMs !== undefined
+    const resume = needsToken && !keeps ? (who.pass?.nextSecret() ?? '') : ''
     const welcome: WelcomeMessage = {
       ...welcomeOf(this.options, match.sim.world, player, {
         attributes: match.attributes.known,
@@ -91,12 +92,10 @@ export class RoomNotifier {
       }),
       ...roster.first,
       resume,
-      ...(connection.client.holdsInputs && connection.link.ordered && { holdsInputs: true }),
-      takesOrigins: true,
-      ...(connection.client.resendsInputs && maxInputWaitMs > 0 && { maxInputWaitMs }),
-      ...(connection.client.takesLifetimes && match.lifetimes && { sendsLifetimes: true }),
-      ...(maySwitch && { takesSwitch: true }),
-      ...(maySwitch && connection.client.lacksWebRtc && { lacksWebRtc: true }),
+      ...(connection.link.ordered && { holdsInputs: true }),
+      ...SERVER_CAPABILITIES,
+      ...(maxInputWaitMs > 0 && { maxInputWaitMs }),
+      ...(lacksWebRtc && { lacksWebRtc }),
       ...(resume === '' && !keeps ? {} : { graceMs }),
       ...(urls.length === 0 ? {} : { standby: urls }),
       // `heard` is how many of the client's messages have arrived. The client sends only later ones again.

@@ -3,7 +3,7 @@
  * before the third has run. So the room runs all three when the third is due, and each client sends their inputs in one
  * message. The process then wakes up less often, and reads fewer messages. Decision 035 gives the reasons.
  */
-import { type CompiledGame, MAX_BATCH_TICKS, serverDefaults } from '@tickmesh/shared/internal'
+import { type CompiledGame, MAX_BATCH_TICKS } from '@tickmesh/shared/internal'
 import { packToClient } from '../connection/player-connection.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -58,17 +58,8 @@ export class TickBatching {
   /** Counts the game's messages. Undefined if the room has batches however many there are. */
   private readonly inbox: { readonly applied: number } | undefined
 
-  private readonly allowsDatagrams: boolean
-
   /** `size` is the number of ticks in a batch. With 1, the room never batches its ticks. */
-  constructor(
-    size: number,
-    time: RoomTickClock,
-    players: readonly ServerPlayer[],
-    inbox: TickBatching['inbox'],
-    game: CompiledGame,
-  ) {
-    this.allowsDatagrams = serverDefaults(game).batchesDatagrams || game.toServer.length + game.toClient.length === 0
+  constructor(size: number, time: RoomTickClock, players: readonly ServerPlayer[], inbox: TickBatching['inbox']) {
     this.size = size
     this.tickRate = time.handle.rate
     this.slowMs = (MAX_DELAY * 1000) / this.tickRate / (size - 1)
@@ -129,11 +120,7 @@ export class TickBatching {
     const { players } = this
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
-      if (
-        player?.connection.link.ordered === false &&
-        (!this.allowsDatagrams || player.snapshots.quality.hasMeasuredLoss)
-      )
-        return true
+      if (player?.connection.link.ordered === false && player.snapshots.quality.hasMeasuredLoss) return true
     }
     return false
   }
@@ -166,7 +153,7 @@ export class TickBatching {
       const { connection } = player
       const { client } = connection
       const hasReserve = givesReserves && !connection.link.ordered && player.snapshots.quality.wantsReserve
-      if (client.takesGroups !== true || (client.batchTicks === ticks && client.hasReserve === hasReserve)) continue
+      if (client.isDirectBot || (client.batchTicks === ticks && client.hasReserve === hasReserve)) continue
       client.batchTicks = ticks
       client.hasReserve = hasReserve
       // The next batch repeats a lost one, and is sent again half a tick later. The reserve lets both arrive in time.

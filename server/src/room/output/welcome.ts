@@ -41,8 +41,9 @@ export function welcomeOf(
     maxRewindMs,
     ...(epoch === undefined ? {} : { epoch }),
     ...(restartMs === undefined ? {} : { restartMs }),
-    ...(seat === 0 || ahead === undefined ? {} : { ahead }),
+    ...(seat === 0 ? {} : { ahead }),
     ...(created === undefined ? {} : { created }),
+    // Only the previous release reads this.
     ...(seat !== 0 && offersInputs(world.game) && { sendsHeld: true }),
     ...revisionNote(world),
   }

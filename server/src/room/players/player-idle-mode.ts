@@ -31,7 +31,7 @@ export function mayIdle(
     // A player who has woken a persistent room connected at tick 0.
     ackTick >= Math.max(idle.linkTick, firstTick - 1) + MEASURED_MS * ticksPerMs &&
     ackTick >= idle.answerTick &&
-    connection.client.takesRests &&
+    !connection.client.isDirectBot &&
     seated &&
     !connection.isEnding &&
     !wantsFull &&

@@ -83,7 +83,7 @@ export class PlayerTeams implements StateOwner {
     this.#kept.note(notes, which)
   }
 
-  /** Shards up to 0.3.0 do not note teams. The world's column or the roster has them then. */
+  /** Copies that were stored up to 0.3.0 have no notes of teams. The world's column or the roster has them then. */
   adopt({ stateTables }: ResumeContext): void {
     const { game, ints } = this.#world
     for (const player of this.#players) {

@@ -11,14 +11,13 @@ export interface IdentityNote {
   readonly options?: unknown
   readonly ticketId?: string
   readonly travelId?: string
-  /** True for a bot of the room's shard. Older shards do not say it. */
+  /** True for a bot of the room's shard. */
   readonly isBot?: boolean
   readonly botIndex?: number
-  /** The tick in which it got its seat. Older shards do not say it. */
+  /** The tick in which it got its seat. Old stored copies lack it. */
   readonly firstTick?: number
-  /** Two flags from the hello of its latest connection. The note is repeated when they change; older shards ignore that. */
+  /** Left out for a direct bot. */
   readonly drawsCarried?: boolean
-  readonly slides?: boolean
 }
 
 export interface AwayNote {
@@ -26,7 +25,7 @@ export interface AwayNote {
   readonly message: string
   /** Until when the player's seat is kept, in ms of cluster time. */
   readonly untilMs: number
-  /** The first tick without the player. Older shards do not send it. */
+  /** The first tick without the player. Old stored copies lack it. */
   readonly sinceTick?: number
 }
 
@@ -109,9 +108,6 @@ function apply(sessions: Map<unknown, ReplicatedSession>, note: SessionNote): vo
   const session = sessions.get(seat)
   if (note[0] === 'who' && session?.who.id !== note[2].id) sessions.set(seat, newSession(seat, note[2]))
   if (session === undefined) return
-  if (note[0] === 'who' && session.who.id === note[2].id)
-    for (const flag of ['drawsCarried', 'slides'] as const)
-      if (session.who[flag] !== note[2][flag]) session.who = { ...session.who, [flag]: note[2][flag] === true }
   if (note[0] === 'gone') sessions.delete(seat)
   if (note[0] === 'secrets') session.secrets = { known: note[2], newest: note[3] }
   if (note[0] === 'away') session.away = note[2]

@@ -1,7 +1,7 @@
 /** Before an upgrade, clients are paused. This says when their last inputs have arrived, because reloaded clients cannot send them again. */
 import type { ServerPlayer } from './player.ts'
 
-/** The longest wait. Clients of earlier releases never confirm the pause, and neither do those whose network is gone. */
+/** The longest wait. A client whose network is gone never confirms the pause. */
 const MAX_WAIT_MS = 1_000
 /** Over WebRTC, an input can be lost or come after the confirmation. The client repeats it within a round trip and this time. */
 const REPEAT_MS = 100

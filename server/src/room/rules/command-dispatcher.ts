@@ -59,7 +59,6 @@ export class CommandDispatcher {
       const command = commands[i]
       if (command === undefined) continue
       const { name } = game.commands[command.index] ?? { name: '' }
-      hookRunner.nextCall()
       hookRunner.changes.transactions.beginFinal()
       this.running = i
       try {

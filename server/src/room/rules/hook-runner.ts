@@ -24,8 +24,6 @@ export class HookRunner {
   /** True once this process has called `onCreate` or `onRestore` for the match. It then owes the last hooks. */
   hasBegun = false
   readonly calls = new PendingAsyncHooks()
-  /** Tells one call of the rules from the next. It wraps around, and so stays a small integer. */
-  callId = 0
   /** Gets each message of the game while a console looks at the room. `who` is a seat, or else names several players. */
   tap: ((way: 'from' | 'to', who: number | string, name: string, values: unknown) => void) | undefined = undefined
   private readonly options: RoomOptions
@@ -38,13 +36,8 @@ export class HookRunner {
     this.changes = new HookChanges(match, rules, options, (error) => this.failed('onJoin', error, undefined))
   }
 
-  nextCall(): void {
-    this.callId = (this.callId + 1) & 0x3fff_ffff
-  }
-
   onTick(): void {
     const { rules, room, checks } = this
-    this.nextCall()
     this.calls.hasEnded = false
     try {
       const result = rules.onTick?.(room)
@@ -71,7 +64,6 @@ export class HookRunner {
   /** Sets the player who causes the following hook calls. */
   callFor(stay: Stay | undefined): void {
     const { caller } = this.options
-    this.nextCall()
     if (caller !== undefined && caller.stay !== stay) caller.stay = stay
   }
 

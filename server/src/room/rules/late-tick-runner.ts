@@ -75,7 +75,7 @@ export class LateTickRunner {
     gate.seats.fill(undefined)
     for (let i = 0; i < players.length; i++) {
       const { seat, seated, input, connection } = players[i] as ServerPlayer
-      const isWaitedFor = seated && input.direct === undefined && connection.client.resendsInputs === true
+      const isWaitedFor = seated && connection.client.resendsInputs === true
       const open = input.waitFor(isWaitedFor ? this.maxWaitMs : 0, seat, sim)?.open
       if (open !== undefined) open.shownPresses = undefined
       gate.seats[seat] = open

@@ -19,14 +19,13 @@ export function resolveInputs(
 ): void {
   sim.inputs.clear()
   const { releases } = sim.world
-  const { drawsPast, slides, drawsLifetimes } = sim.inputs
+  const { drawsPast, drawsLifetimes } = sim.inputs
   for (let i = 0; i < players.length; i++) {
     const player = players[i]
     if (player === undefined || !player.seated) continue
-    if (drawsPast !== undefined) drawsPast[player.seat] = player.connection.client.drawsCarried === true ? 0 : 1
-    if (slides !== undefined) slides[player.seat] = player.connection.client.slides === true ? 1 : 0
-    if (drawsLifetimes !== undefined)
-      drawsLifetimes[player.seat] = player.connection.client.takesLifetimes === true ? 1 : 0
+    const { isDirectBot } = player.connection.client
+    if (drawsPast !== undefined) drawsPast[player.seat] = isDirectBot ? 1 : 0
+    if (drawsLifetimes !== undefined) drawsLifetimes[player.seat] = isDirectBot ? 0 : 1
     if (releases instanceof ReleaseLog) releases.isDirect[player.seat] = player.input.direct === undefined ? 0 : 1
     const inputTick = player.input.resolve(tick, player.seat, sim)
     culprits.filterPresses(player)

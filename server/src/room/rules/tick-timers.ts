@@ -32,18 +32,6 @@ interface Waiting extends NamedTimer {
   readonly run: () => unknown
 }
 
-/** A function of `room.after` or `room.every`. No copy of the room has it. */
-export type Callback = Readonly<Pick<Waiting, 'dueTick' | 'everyTicks' | 'run'>>
-
-export interface CallbackObserver {
-  /** `startedBy` is the callback that is running, if any. */
-  started(callback: Callback, startedBy: Callback | undefined): void
-  /** It has run, and has a new `dueTick`. */
-  repeated(callback: Callback): void
-  /** It has run for the last time, or was cancelled. */
-  ended(callback: Callback): void
-}
-
 /** Asked about each timer that is due. */
 export interface TimerFilter {
   /** True if the timer counts as run, without running. */
@@ -76,7 +64,6 @@ export const TIMERS = table<NamedTimer>({
 
 export class TickTimers implements StateOwner {
   readonly state = TIMERS
-  observer: CallbackObserver | undefined = undefined
   /** It stays if the timer throws. */
   running: Waiting | undefined = undefined
   /** Set while the room leaves out timers that have thrown. */
@@ -166,8 +153,6 @@ export class TickTimers implements StateOwner {
       this.running = next
       if (!isSkipped) this.perform(next)
       this.running = undefined
-      if (next.everyTicks > 0) this.observer?.repeated(next)
-      else this.observer?.ended(next)
     }
   }
 
@@ -179,7 +164,6 @@ export class TickTimers implements StateOwner {
 
   private perform(timer: Waiting): void {
     const { hookRunner } = this
-    hookRunner.nextCall()
     hookRunner.changes.transactions.beginFinal()
     try {
       const result = timer.run()
@@ -226,7 +210,6 @@ export class TickTimers implements StateOwner {
     this.hookRunner.changes.changed()
     this.insert(timer)
     if (id !== 0) this.named.set(timer)
-    else this.observer?.started(timer, this.running)
     return { cancel: () => this.cancel(timer) }
   }
 
@@ -239,7 +222,6 @@ export class TickTimers implements StateOwner {
     this.hookRunner.changes.changed()
     this.waiting.splice(at, 1)
     this.named.delete(timer.id)
-    this.observer?.ended(timer)
   }
 
   /** Rules may keep a `Timer` in a variable, while the match resumes in a new room of this process. */

@@ -41,8 +41,6 @@ interface Noted {
   /** Until when the player's seat is kept, on the room's clock; undefined: the player is connected. */
   awayUntilMs: number | undefined
   played: boolean
-  drawsCarried: boolean
-  slides: boolean
   applied: number
   said: number
 }
@@ -91,17 +89,7 @@ export class ReplicatedPlayerSessions implements StateOwner {
 
   #introduce(notes: StateNote[], player: ServerPlayer): Noted {
     notes.push(['who', player.seat, whoIs(player, this.#options.log)])
-    const { drawsCarried = false, slides = false } = player.connection.client
-    return {
-      player,
-      secretChanges: 0,
-      awayUntilMs: undefined,
-      played: false,
-      drawsCarried,
-      slides,
-      applied: 0,
-      said: 0,
-    }
+    return { player, secretChanges: 0, awayUntilMs: undefined, played: false, applied: 0, said: 0 }
   }
 
   /** Adds notes about what `known` lacks, and updates it. */
@@ -109,12 +97,6 @@ export class ReplicatedPlayerSessions implements StateOwner {
     const { player } = known
     const { seat, who, input, messages, connection } = player
     const { pass } = who
-    const { drawsCarried = false, slides = false } = connection.client
-    if (drawsCarried !== known.drawsCarried || slides !== known.slides) {
-      known.drawsCarried = drawsCarried
-      known.slides = slides
-      notes.push(['who', seat, whoIs(player, this.#options.log)])
-    }
     if (pass !== undefined && pass.secretChanges() !== known.secretChanges) {
       known.secretChanges = pass.secretChanges()
       const secrets = pass.secrets()
@@ -178,8 +160,7 @@ export class ReplicatedPlayerSessions implements StateOwner {
     }
     made = seats.restore(seat, newcomer, session, absence ?? undefined)
     // The inputs that came with the room may be used before the client's next hello.
-    made.connection.client.drawsCarried = who.drawsCarried === true
-    made.connection.client.slides = who.slides === true
+    made.connection.client.isDirectBot = who.isBot === true && who.drawsCarried !== true
     made.snapshots.firstTick = who.firstTick ?? match.tick
     const row = new Int32Array(match.game.inputWidth)
     readSeatRow(match.game, match.sim.world.ints, seat, row)
@@ -224,8 +205,7 @@ export function whoIs({ id, who, snapshots, connection }: ServerPlayer, log: Log
     ...(travelId === undefined ? {} : { travelId }),
     ...(isBot === true ? { isBot } : {}),
     ...(botIndex === undefined ? {} : { botIndex }),
-    ...(connection.client.drawsCarried === true ? { drawsCarried: true } : {}),
-    ...(connection.client.slides === true ? { slides: true } : {}),
+    ...(connection.client.isDirectBot ? {} : { drawsCarried: true }),
   }
 }
 

@@ -18,11 +18,11 @@ export interface ReplicationSources {
   /** The held buttons and directions of all players in past ticks. */
   readonly held: SnapshotSource
   readonly events: EventLog
-  /** Has the room's level, blocks and revision of the physics. */
-  readonly world: Pick<World, 'game' | 'level' | 'blocks' | 'physicsRevision'>
+  /** Has the room's level and blocks. */
+  readonly world: Pick<World, 'game' | 'level' | 'blocks'>
   /** Selects the part of the world that each client gets. Undefined: all clients get the whole world. */
   readonly interest?: Interest | undefined
-  readonly lifetimes?: LifetimeLists | undefined
+  readonly lifetimes: LifetimeLists
   /** Undefined for spectators, who predict no events. */
   readonly missed?: MissedEvents
 }
@@ -34,7 +34,6 @@ export class EncoderInput implements BodyInput {
   current: Int32Array = new Int32Array(0)
   tick = 0
   level: object | undefined
-  physicsRevision: number | undefined
   plainTypes: Uint8Array
   readonly events: EventSource
   readonly part: BodyPart | undefined

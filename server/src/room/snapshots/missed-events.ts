@@ -52,7 +52,7 @@ export class MissedEvents extends ReplicatedTable<MissedRow> {
   dueTick: number | undefined
   readonly #match: Match
   readonly #players: readonly ServerPlayer[]
-  readonly #isOn: boolean
+  readonly #hasEvents: boolean
   readonly #lateTicks: number
   readonly #listsOthers: boolean
   #newestEventTick = -1
@@ -61,15 +61,15 @@ export class MissedEvents extends ReplicatedTable<MissedRow> {
   constructor(match: Match, players: readonly ServerPlayer[], hasInterest: boolean, maxInputWaitMs: number) {
     super(MISSED_EVENTS)
     this.#lateTicks = Math.ceil(((maxInputWaitMs + LATE_MS) * match.game.tickRate) / 1000)
-    const { defaults, events, predict } = match.game
+    const { events, predict } = match.game
     this.#match = match
     this.#players = players
-    this.#isOn = defaults.listsMissedEvents && events.length > 0
+    this.#hasEvents = events.length > 0
     this.#listsOthers = predict !== 'own' && !hasInterest
   }
 
   endTick(tick: number): void {
-    if (!this.#isOn) return
+    if (!this.#hasEvents) return
     // A room that has just resumed has events in its log, and knows of no acknowledgement.
     const isFirst = this.#newestEventTick < 0
     if (isFirst || this.#match.sim.events.count(tick) > 0) {
@@ -106,11 +106,10 @@ export class MissedEvents extends ReplicatedTable<MissedRow> {
 
   /** Call this before a full snapshot of `tick` is sent. */
   send(player: ServerPlayer, tick: number): void {
-    const { connection } = player
-    if (!this.#isOn || connection.client.takesMissed !== true) return
+    if (!this.#hasEvents) return
     const { events, ownEnd, othersEnd } = this.#collect(player, tick)
     const message = { t: 'missed', tick, events: events.filter(([at = 0]) => at <= tick), ownEnd, othersEnd }
-    connection.sendNow(packToClient(message))
+    player.connection.sendNow(packToClient(message))
   }
 
   /** Returns the events up to `tick` that the player has not acknowledged. A list that is full keeps its oldest events. */

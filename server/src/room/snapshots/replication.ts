@@ -236,7 +236,6 @@ export class Replication {
     this.head.sendOffsetMs = nowMs - dueMs
     this.body.current = current
     this.body.level = this.world.level
-    this.body.physicsRevision = this.world.physicsRevision
     this.body.tick = tick
     if (this.interest !== undefined) return this.sendFilteredSnapshots(players, this.interest, nowMs)
     for (let i = 0; i < players.length; i++) {
@@ -325,7 +324,7 @@ export class Replication {
     const prior = model.snapshots.prior.entries
     const mayTeach =
       this.head.overload === 0 && (this.changingSnapshots === undefined || this.changingSnapshots > WAKING_SNAPSHOTS)
-    if (mayTeach && model.connection.client.takesPriors) this.learner?.see(body, nowMs)
+    if (mayTeach) this.learner?.see(body, nowMs)
     const end = this.writeBody(prior)
     for (let i = first; i < players.length; i++) {
       const player = players[i]
@@ -361,7 +360,6 @@ export class Replication {
 
   private writeLifetimes(player: ServerPlayer, at: number): number {
     const { lifetimes, memory } = this
-    if (lifetimes === undefined || player.connection.client.takesLifetimes !== true) return at
     const length = lifetimes.write(player, this.body)
     const { bytes } = lifetimes
     while (at + length > memory.bytes.length) memory.grow()
@@ -381,7 +379,7 @@ export class Replication {
     for (let i = 0; i < headBytes; i++) memory.bytes[start + i] = memory.head[i] ?? 0
     const lane = baselineTick === FULL || this.isLast ? 'reliable' : 'datagram'
     const isLarge = end - start > (baselineTick === FULL ? LARGE_FULL_BYTES : LARGE_BYTES)
-    if (player.snapshots.fragments?.isInUse === true || (isLarge && player.connection.client.takesPieces)) {
+    if (player.snapshots.fragments?.isInUse === true || isLarge) {
       this.keptBody ??= memory.bytes.slice(BODY_AT, bodyEnd)
       const parts = [memory.bytes.slice(start, BODY_AT), this.keptBody, memory.bytes.slice(bodyEnd, end)]
       this.addFragments(player, { tick: body.tick, parts, isLarge, madeMs: nowMs })

@@ -355,23 +355,3 @@ it('a journal that needs the way back of its version stays on disk', () => {
   expect([shard?.server.host.rooms.size, shard?.journals.unused]).toEqual([0, ['main']])
   expect(shard?.notes.join()).toContain('it needs `rules.upgrade.back`')
 })
-
-it.each(['drawsCarried', 'slides'] as const)(
-  "the next shard knows before a client's hello what its latest connection said about `%s`",
-  { tags: ['long'] },
-  (flag) => {
-    const { rig, old, players, owners, drain } = playing(version('new', {}, { upgrade: true }), OLD, {
-      [flag]: true,
-    })
-    const flagsOn = (shard: RestartedShard | undefined) =>
-      shard?.server.host.runner.rooms.get('main')?.seats.players.map(({ connection }) => connection.client[flag])
-    reload(old, players[1])
-    old.server.play([players[0]], 10)
-    expect(flagsOn(old)).toEqual([true, false])
-    drain()
-    rig.run(1_500)
-    const [owner] = owners()
-    expect(owner === old).toBe(false)
-    expect(flagsOn(owner)).toEqual([true, false])
-  },
-)

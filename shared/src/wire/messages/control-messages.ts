@@ -2,10 +2,11 @@
 
 import type { NetErrorCode } from '../../errors/error.ts'
 import type { AttributePatch } from './attribute-patch.ts'
+import type { ClientCapability } from './capabilities.ts'
 import type { PlainObject } from './plain-data.ts'
 import type { EpochTriple } from './room-epoch.ts'
 
-export interface HelloMessage {
+export interface HelloMessage extends Readonly<Partial<Record<ClientCapability, boolean>>> {
   readonly t: 'hello'
   readonly protocol: number
   /** The game's id. `schema` is the hash of its definition. The server compares both with its own. */
@@ -50,18 +51,10 @@ export interface HelloMessage {
   readonly keepsOld?: boolean
   /** With `keepsOld`: the silence is still short. The server refuses if it hears the client on the old connection. */
   readonly probes?: boolean
-  /** True if the client may switch its transport later. It then needs a resume token, even without a grace period. */
-  readonly maySwitch?: boolean
   /** The client tries another room after ROOM_FULL, so it need not end the suspension of this one. */
   readonly overflow?: boolean
   /** With `resume`: the client's connection works, and this one replaces it. Inputs follow before the welcome. */
   readonly switches?: boolean
-  /** True if the client's press counters begin with those of its seat in the first snapshot, and not at 0. */
-  readonly countsOn?: boolean
-  /** True if the client counts warnings in `heard`, too. The server then sends those again that were lost. */
-  readonly countsWarnings?: boolean
-  /** True if the client understands `prior` messages. */
-  readonly takesPriors?: boolean
   /**
    * The name of the client's script, such as `index-4f2a.js`. Bundlers put a hash of the code into it, so it identifies
    * clients of an earlier version.
@@ -73,28 +66,8 @@ export interface HelloMessage {
   readonly build?: string
   /** The `created` of an earlier welcome. Used only if the server has to create the room. */
   readonly created?: PlainObject
-  /** True if the client can join snapshots that come in pieces. */
-  readonly takesPieces?: boolean
-  /** The client reads the spawns and despawns at the end of a snapshot packet, and draws by them. */
-  readonly takesLifetimes?: boolean
-  /** True if the client understands `missed` messages. */
-  readonly takesMissed?: boolean
-  /** True if the client would like to send only the inputs that change. */
-  readonly holdsInputs?: boolean
-  /** True if the client sends late inputs again, and does not reconcile with a guess of them. */
-  readonly resendsInputs?: boolean
-  /** True if the client can go idle while the world is still. */
-  readonly takesRests?: boolean
-  /** True if the client understands `group` messages. */
-  readonly takesGroups?: boolean
-  /** True if the client can show the screen of another player. */
+  /** True if the client's game is `watchable`, which the schema hash does not cover. */
   readonly takesWatch?: boolean
-  /** True if the client draws riders of mesh platforms and joined bodies with what carries them. */
-  readonly drawsCarried?: boolean
-  /** True if the client slides a character onto a new parent in editions 1 and 2, too. */
-  readonly slides?: boolean
-  /** True if the client takes a query, such as `?shard=2`, in place of a shard's URL. */
-  readonly followsQueries?: boolean
   /** Which level the client has from an earlier connection to this room, and how many of its bytes. */
   readonly level?: readonly [hash: number, have: number]
 }
@@ -194,7 +167,7 @@ export interface WelcomeMessage {
    * Seat and attributes of the players, including the receiver. If there are many, the rest follow in `attr` messages.
    */
   readonly players: readonly (readonly [seat: number, attributes: PlainObject])[]
-  /** The ids of these players. Older servers leave it out. */
+  /** The ids of these players. */
   readonly ids?: readonly (readonly [seat: number, id: string])[]
   /** False for players whose connection is lost, and whose seat is kept. True if left out. */
   readonly connected?: readonly (readonly [seat: number, isConnected: boolean])[]
@@ -222,27 +195,16 @@ export interface WelcomeMessage {
   readonly watched?: readonly number[]
   /** Addresses of the servers that can continue the room if this one dies, best first. */
   readonly standby?: readonly string[]
-  /**
-   * How many game messages the client may send before the server confirms them. If left out, it is an older server,
-   * which ends the connection if more than 64 wait for one tick, or if more than 400 come in a second.
-   */
+  /** How many game messages the client may send before the server confirms them. Left out for spectators. */
   readonly ahead?: number
   /** The attributes with which the lobby made the room. Left out if there are none, and for spectators. */
   readonly created?: PlainObject
   /** True if the client's inputs may hold on this link, so that it can leave out unchanged ones. */
   readonly holdsInputs?: boolean
-  /** True if the client may send `held`. */
-  readonly sendsHeld?: boolean
-  /** Only if the game `hasRevision`: the revision of the physics that the room uses; 1 if left out. */
+  /** The revision of the physics that the room uses. Only the previous release reads it. */
   readonly physicsRevision?: number
   /** True in development: the ids of what steps spawn are mixed (spawn-key.ts). */
   readonly mixesKeys?: boolean
-  /** True if inputs may say where the screen drew the player. */
-  readonly takesOrigins?: boolean
-  /** Packets list all spawns and despawns, so any other entity that comes or goes lives for the whole interval. */
-  readonly sendsLifetimes?: boolean
-  /** The answer to `maySwitch`: the server understands a hello with `switches` or `probes`. */
-  readonly takesSwitch?: boolean
   /** @internal The server has WebRTC turned off, so the client need not try it. */
   readonly lacksWebRtc?: boolean
 }
@@ -306,7 +268,7 @@ export interface TickBatchMessage {
   readonly ticks: number
 }
 
-/** Where the rules have sent a player. It comes with the code KICKED, which older clients know. Parsers return TRAVEL. */
+/** Where the rules have sent a player. It comes with the code KICKED, for which parsers return TRAVEL. */
 export interface Travel {
   readonly game: string
   readonly room: string
@@ -338,7 +300,7 @@ export interface AttributesMessage {
   readonly tick: number
   readonly room?: AttributePatch
   readonly players?: readonly (readonly [seat: number, patch: AttributePatch | null])[]
-  /** The ids of new players. Older servers leave it out. */
+  /** The ids of new players. */
   readonly ids?: readonly (readonly [seat: number, id: string])[]
   /** Players who have lost their connection, or are back. New players are connected if they are not listed here. */
   readonly connected?: readonly (readonly [seat: number, isConnected: boolean])[]
@@ -377,7 +339,7 @@ export interface NoticeMessage {
    * `timeline` and `resumed`.
    */
   readonly epochMs?: number
-  /** True for a warning that counts as one of the game's messages, because the client asked for that in its hello. */
+  /** True for a warning that counts as one of the game's messages. */
   readonly counted?: boolean
 }
 

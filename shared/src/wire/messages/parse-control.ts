@@ -10,6 +10,7 @@ import { isErrorCode } from '../../link/close-codes.ts'
 import { hasOwn } from '../../platform/has-own.ts'
 import { PRIOR_ENTRY_BYTES } from '../snapshots/learned-prior.ts'
 import { isAttributePatch } from './attribute-patch.ts'
+import { CLIENT_CAPABILITIES, type ClientCapability } from './capabilities.ts'
 import type {
   ByeMessage,
   ClientMessage,
@@ -134,6 +135,7 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
   const flag: Demand = [optional(isBoolean), 'a boolean']
   const object: Demand = [optional(isPlainObject), 'a plain object']
   const textOf = (max: number): Demand => [optional(text(max)), `a string of up to ${max} characters`]
+  const capabilities = Object.fromEntries(Object.keys(CLIENT_CAPABILITIES).map((name) => [name, flag]))
   return {
     protocol: [whole(0, 0xffff), 'a whole number from 0 to 65535'],
     game: [isGameId, '1 to 40 of a-z, 0-9 and "-", and not begin with "-"'],
@@ -151,23 +153,10 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
     prepare: flag,
     keepsOld: flag,
     probes: flag,
-    maySwitch: flag,
     overflow: flag,
     switches: flag,
-    holdsInputs: flag,
-    countsOn: flag,
-    countsWarnings: flag,
-    takesPriors: flag,
-    takesPieces: flag,
-    takesLifetimes: flag,
-    resendsInputs: flag,
-    takesMissed: flag,
-    takesRests: flag,
-    takesGroups: flag,
+    ...(capabilities as Record<ClientCapability, Demand>),
     takesWatch: flag,
-    drawsCarried: flag,
-    slides: flag,
-    followsQueries: flag,
     development: flag,
     script: textOf(MAX_SCRIPT_LENGTH),
     build: textOf(MAX_BUILD_NAME),
@@ -266,12 +255,8 @@ const WELCOME: Checks<WelcomeMessage> = {
   standby: optional(isUrls),
   created: optional(isPlainObject),
   holdsInputs: optional(isBoolean),
-  sendsHeld: optional(isBoolean),
   physicsRevision: optional(isCount),
   mixesKeys: optional(isBoolean),
-  takesOrigins: optional(isBoolean),
-  sendsLifetimes: optional(isBoolean),
-  takesSwitch: optional(isBoolean),
   lacksWebRtc: optional(isBoolean),
 }
 /** The server checks the other properties when they come back in a hello. */

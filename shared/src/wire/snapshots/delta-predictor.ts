@@ -17,12 +17,10 @@ export class DeltaPredictor {
   readonly #scratch: World
   readonly #layout: SnapshotLayout
   readonly #dt: number
-  readonly #newestRevision: number
 
   constructor(layout: SnapshotLayout) {
     this.#layout = layout
     this.#scratch = new World(layout.game)
-    this.#newestRevision = this.#scratch.physicsRevision
     this.ints = this.#scratch.ints
     this.byMotion = new Uint8Array(layout.types.length)
     this.#dt = 1 / layout.game.tickRate
@@ -32,14 +30,7 @@ export class DeltaPredictor {
    * Copies the baseline, and moves its entities to the tick of the new snapshot. Types that are 0 in `byMotion` are not
    * moved.
    */
-  advance(
-    baseline: Int32Array,
-    timeline: HeldInputTimeline,
-    level: object | undefined,
-    revision = this.#newestRevision,
-    baselineTick = 0,
-  ): void {
-    this.#scratch.physicsRevision = revision
+  advance(baseline: Int32Array, timeline: HeldInputTimeline, level: object | undefined, baselineTick = 0): void {
     this.#scratch.level = level
     const { types } = this.#layout
     let any = false

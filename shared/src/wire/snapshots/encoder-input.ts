@@ -23,8 +23,6 @@ export interface BodyInput {
   readonly tick: number
   /** The level of the room, for `motion` functions. All rooms share the encoder, so it must not remember a level. */
   readonly level?: object | undefined
-  /** @internal The room's revision of the physics, for the same functions; that of a new room by default. */
-  readonly physicsRevision?: number | undefined
   /**
    * Returns the snapshot of a tick, from which the encoder reads the players' inputs. If there is none, the inputs
    * count as unchanged.

@@ -71,8 +71,6 @@ function scratchFor(layout: SnapshotLayout): Scratch {
 export class SnapshotDecoder {
   /** The level of the room, for `motion` functions. */
   level: object | undefined
-  /** @internal The room's revision of the physics, for the same functions; that of a new room by default. */
-  physicsRevision: number | undefined
   /** Has the lists, texts and grids of the decoded snapshots. Call its `age` with each snapshot that you keep. */
   readonly blocks: CollectionBlockStore | undefined
   /**
@@ -164,7 +162,7 @@ export class SnapshotDecoder {
     if (eventReader?.decode(decoder, table, age, events, baselineTick, tick) === false) return 'malformed'
     if (baseline !== undefined && timeline !== undefined) {
       for (let index = 0; index < layout.types.length; index++) this.#readPlain(index)
-      this.#deltaPredictor.advance(baseline, timeline, this.level, this.physicsRevision, baselineTick)
+      this.#deltaPredictor.advance(baseline, timeline, this.level, baselineTick)
     } else if (baseline !== undefined) copyWorld(layout.game, baseline, this.#predicted)
     for (let index = 0; index < layout.types.length; index++) {
       const plan = layout.types[index]

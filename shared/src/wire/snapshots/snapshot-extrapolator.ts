@@ -20,10 +20,10 @@ export class Extrapolator {
   private readonly layout: SnapshotLayout
   private readonly scratch: World
   private readonly dt: number
-  private readonly room: Pick<World, 'level' | 'physicsRevision'> | undefined
+  private readonly room: Pick<World, 'level'> | undefined
 
-  /** `room` has the level and the revision of the physics, for `motion` functions. */
-  constructor(layout: SnapshotLayout, room?: Pick<World, 'level' | 'physicsRevision'>) {
+  /** `room` has the level, for `motion` functions. */
+  constructor(layout: SnapshotLayout, room?: Pick<World, 'level'>) {
     this.room = room
     this.layout = layout
     this.scratch = new World(layout.game, { strict: false })
@@ -54,7 +54,6 @@ export class Extrapolator {
   private advanceByViews(memory: Int32Array, from: number, to: number, held: SnapshotSource, moves: Uint8Array): void {
     const { types } = this.layout
     this.scratch.level = this.room?.level
-    if (this.room !== undefined) this.scratch.physicsRevision = this.room.physicsRevision
     for (let tick = from + 1; tick <= to; tick++) {
       this.scratch.tick = tick
       const world = held.find(tick)

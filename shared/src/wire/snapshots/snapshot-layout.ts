@@ -125,7 +125,7 @@ export interface HeldInputPlan extends ValuePlan {
 
 export interface EventPlan {
   readonly fields: readonly FieldPlan[]
-  /** Where the emitter is in the event, or -1. It uses the models of `eventKey`, so a game's `prior` fits every edition. */
+  /** Where the emitter is in the event, or -1. It uses the models of `eventKey`. */
   readonly emitter: number
 }
 

@@ -1,6 +1,5 @@
 /** Moves entities by one tick, to predict the next snapshot. */
 import { FLAG_ASLEEP, HEADER_COUNTS } from '../../game/compiled-game.ts'
-import { running } from '../../game/physics.ts'
 import type { World } from '../../world/world.ts'
 import { linearTick } from './field-residuals.ts'
 import type { TypePlan } from './snapshot-layout.ts'
@@ -20,8 +19,6 @@ function moveByViews(plan: TypePlan, world: World, count: number, dt: number): v
   const { motion } = plan.type
   const table = world.table(plan.index)
   if (motion === undefined) return
-  const outer = running.physicsRevision
-  running.physicsRevision = world.physicsRevision
   let row = 0
   while (row < count) {
     try {
@@ -33,7 +30,6 @@ function moveByViews(plan: TypePlan, world: World, count: number, dt: number): v
       row++
     }
   }
-  running.physicsRevision = outer
 }
 
 export function moveLinear(plan: TypePlan, ints: Int32Array, count: number, dt: number): void {

@@ -77,7 +77,7 @@ export class SnapshotWriter {
     const known = input.part?.expected
     this.expected = known ?? this.expectation.ints
     if (baseline !== undefined && known === undefined)
-      this.expectation.advance(baseline, this.timeline, input.level, input.physicsRevision, input.baselineTick)
+      this.expectation.advance(baseline, this.timeline, input.level, input.baselineTick)
     for (let index = 0; index < layout.types.length; index++) this.writeTable(sink, age, index, input)
     const { blocks } = layout.game
     if (blocks !== undefined) {

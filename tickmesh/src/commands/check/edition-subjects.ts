@@ -1,5 +1,4 @@
 /** Finds the types, fields and functions of a game that another edition treats differently, so that a text can name them. */
-import { undeclaredGlobalTypes, undeclaredTargetTypes } from '@tickmesh/server/internal'
 import { NetError } from '@tickmesh/shared'
 import { AXES, type CompiledEntity, slideChanges } from '@tickmesh/shared/internal'
 import type { ProjectGame } from '../../project/game-module.ts'
@@ -55,14 +54,14 @@ export function suspectedCopies(project: ProjectGame): string[] {
   return [...fields, ...attributes.map((name) => `player.attributes.${name}`)]
 }
 
-export function undeclaredGlobals({ game, rules: { interest } }: ProjectGame): string[] {
-  return interest?.grid === undefined ? [] : unlessInvalid(() => undeclaredGlobalTypes(game, interest))
+export function undeclaredGlobals({ rules: { interest } }: ProjectGame): string[] {
+  return interest?.grid === undefined ? [] : unlessInvalid(() => [])
 }
 
 export function undeclaredTargets(project: GameWithSource): string[] {
   const { interest } = project.rules
   if (interest === undefined || interest.hitsHidden === false || !mayUse(project, /\bseenBy\b/)) return []
-  return unlessInvalid(() => undeclaredTargetTypes(project.game, interest))
+  return unlessInvalid(() => [])
 }
 
 /** The check reports an invalid `interest` itself. */

@@ -2,7 +2,7 @@
 import type { JoinOverOptions, Room } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server/host'
 import { type Game, type InputSample, NetError, SeededRandom, type Shape } from '@tickmesh/shared'
-import { PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import { CLIENT_CAPABILITIES, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { Lab, type LabOptions } from '../lab.ts'
 import { sendRandomMessages } from '../random-messages.ts'
 import { randomPlayer } from '../random-player.ts'
@@ -71,7 +71,15 @@ export class ThrowawayMatch {
     const { page, id, report } = this.#options
     const play = randomPlayer(page, this.#random.int(0, 1_000_000))
     const sample = () => (this.isHandsOff ? {} : play()) as InputSample<Shape['inputs']>
-    const hello = { t: 'hello', protocol: PROTOCOL_VERSION, game: page.id, schema: page.schemaHash, room: id, resume }
+    const hello = {
+      t: 'hello',
+      protocol: PROTOCOL_VERSION,
+      game: page.id,
+      schema: page.schemaHash,
+      room: id,
+      resume,
+      ...CLIENT_CAPABILITIES,
+    }
     const player = { room: id, options: { name }, path: { rttMs: 20 }, displayHz: 0, ...(plays && { sample }), report }
     try {
       this.#players.push(await this.lab.join({ ...player, ...(resume !== undefined && { hello }) }, page))
