@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 const place = fixed(0, 100, 1 / 16)
 
 function gameOf(hero: object, more: object = {}) {
-  return defineGame({ id: 'places', edition: 5, input: {}, entities: { hero: { fields: {}, ...hero } }, ...more })
+  return defineGame({ id: 'places', input: {}, entities: { hero: { fields: {}, ...hero } }, ...more })
 }
 
 const typeOf = (hero: object, more?: object) => gameOf(hero, more).entities[0] as CompiledEntity
@@ -14,36 +14,16 @@ const renamed = { left: place, top: place }
 const position = { x: 'left', y: 'top' }
 
 describe('the position of a type', () => {
-  it.each<[string, object, string, string]>([
-    ['x, y and z', { fields: { z: place, y: place, x: place } }, 'x y z', 'x y z'],
-    ['the option', { fields: { ...renamed, x: place, z: place }, position }, 'left top -', 'left top -'],
-    ['nothing with false', { fields: { x: place, y: place }, position: false }, '- - -', 'x y -'],
-    ['the names of a hitbox', { fields: renamed, hitbox: circle(1, position) }, 'left top -', '- - -'],
-    ['the names of an index', { fields: renamed, index: placeIndex(1, position) }, 'left top -', '- - -'],
-    [
-      'x and y before those',
-      { fields: { ...renamed, x: place, y: place }, hitbox: circle(1, position) },
-      'x y -',
-      'x y -',
-    ],
-  ])('is %s', (_, hero, newest, older) => {
-    expect(namesOf(typeOf(hero).position)).toBe(newest)
-    expect(namesOf(typeOf(hero, { edition: 4 }).position)).toBe(older)
+  it.each<[string, object, string]>([
+    ['x, y and z', { fields: { z: place, y: place, x: place } }, 'x y z'],
+    ['the option', { fields: { ...renamed, x: place, z: place }, position }, 'left top -'],
+    ['nothing with false', { fields: { x: place, y: place }, position: false }, '- - -'],
+    ['the names of a hitbox', { fields: renamed, hitbox: circle(1, position) }, 'left top -'],
+    ['the names of an index', { fields: renamed, index: placeIndex(1, position) }, 'left top -'],
+    ['x and y before those', { fields: { ...renamed, x: place, y: place }, hitbox: circle(1, position) }, 'x y -'],
+  ])('is %s', (_, hero, names) => {
+    expect(namesOf(typeOf(hero).position)).toBe(names)
   })
-
-  it.each([[{ x: 10, y: 20 }], [[1, 2]], ['goalie'], [{ left: 1 }], [false], [null], [() => 1]])(
-    "may be the game's own property %j before edition 5",
-    (own) => {
-      const hero = { fields: { x: place, y: place }, position: own, hitbox: circle(1) }
-      function step(this: typeof hero) {
-        return this.position
-      }
-      const { entities, advice } = gameOf({ ...hero, step }, { edition: 4 })
-      expect(entities[0]).toMatchObject({ namesPosition: false, hitbox: { x: 'x', y: 'y' } })
-      expect(advice).toEqual([])
-      expect(gameOf(hero, { edition: 4 }).advice).toMatchObject([{ where: 'entities.hero.position' }])
-    },
-  )
 
   it('places a hitbox and an index, and leaves a shared hitbox as it is', () => {
     const hitbox = circle(1)
@@ -88,15 +68,14 @@ describe('the position of a type', () => {
 
 describe('the fields that slide', () => {
   const turn = fixed(-1, 1, 1 / 1024)
-  it.each<[object, string, string]>([
-    [{ fields: { x: float32(), y: int(0, 9), vx: place, health: place, aim: angle(8) } }, 'x y aim', 'vx health aim'],
-    [{ fields: { qx: turn, qy: turn, qz: turn, qw: turn } }, 'qx qy qz qw', 'qx qy qz qw'],
-    [{ fields: { x: place, y: place, ...renamed }, hitbox: circle(1, position) }, 'x y left top', 'x y left top'],
-    [{ fields: { x: place, qx: place }, position: false }, '', 'x qx'],
-    [{ fields: { x: int(0, 9, { smooth: false }), y: fixed(0, 9, 1, { slide: false }) } }, '', ''],
-    [{ fields: { eye: float32({ slide: true }), size: int(0, 9, { slide: true }) } }, 'eye size', 'eye size'],
-  ])('of row %# are its pose in edition 5, and its smooth fields before', (hero, newest, older) => {
-    expect(namesOf(typeOf(hero).sliding)).toBe(newest)
-    expect(namesOf(typeOf(hero, { edition: 4 }).sliding)).toBe(older)
+  it.each<[object, string]>([
+    [{ fields: { x: float32(), y: int(0, 9), vx: place, health: place, aim: angle(8) } }, 'x y aim'],
+    [{ fields: { qx: turn, qy: turn, qz: turn, qw: turn } }, 'qx qy qz qw'],
+    [{ fields: { x: place, y: place, ...renamed }, hitbox: circle(1, position) }, 'x y left top'],
+    [{ fields: { x: place, qx: place }, position: false }, ''],
+    [{ fields: { x: int(0, 9, { smooth: false }), y: fixed(0, 9, 1, { slide: false }) } }, ''],
+    [{ fields: { eye: float32({ slide: true }), size: int(0, 9, { slide: true }) } }, 'eye size'],
+  ])('of row %# are its pose', (hero, names) => {
+    expect(namesOf(typeOf(hero).sliding)).toBe(names)
   })
 })

@@ -133,14 +133,15 @@ it('ctx.seenBy moves entities by the level, as a screen did that had no newer sn
         motion(box, _held, _dt, { push }) {
           box.x += push
         },
-        step: (box, _input, ctx) => void seen.push(ctx.seenBy(box).world.box.at(0).x),
       },
+      viewer: { fields: {}, step: (viewer, _input, ctx) => void seen.push(ctx.seenBy(viewer).world.box.at(0).x) },
     },
   })
   const snapshots = new SnapshotRing(4, game.worldInts)
   const sim = new Simulation(game, { side: 'server', development: true, snapshots })
   sim.world.level = { push: 7 }
-  sim.world.spawn(0, 1, 1)
+  sim.world.spawn(0, 1, 0)
+  sim.world.spawn(1, 2, 1)
   sim.settle()
   snapshots.put(0, sim.world.ints)
   sim.inputs.setStamp(1, 0, 0, 3)

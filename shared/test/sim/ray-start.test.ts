@@ -4,7 +4,7 @@ import type { CompiledGame } from '../../src/game/compiled-game.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
 
 /** The targets have a radius of 1, at (10, 20) and (10, 20, 30). */
-function range(hitbox: object | undefined, values: Record<string, number>, edition?: number) {
+function range(hitbox: object | undefined, values: Record<string, number>) {
   const fieldsOf = (names: string[]) => Object.fromEntries(names.map((name) => [name, int(0, 99)]))
   const fields = fieldsOf(['x', 'y', 'z'])
   const entities = {
@@ -12,7 +12,7 @@ function range(hitbox: object | undefined, values: Record<string, number>, editi
     disc: { fields, hitbox: circle(1) },
     ball: { fields, hitbox: sphere(1) },
   }
-  const game = defineGame({ id: 'range', edition, input: {}, entities } as never) as unknown as CompiledGame
+  const game = defineGame({ id: 'range', input: {}, entities } as never) as unknown as CompiledGame
   const { context } = new Simulation(game, { side: 'server', development: true, snapshots: { find: () => undefined } })
   for (const type of ['disc', 'ball']) context.spawn(type, { x: 10, y: 20, z: 30 })
   const gun = context.spawn('gun', values)
@@ -36,14 +36,6 @@ it.for<[string, 2 | 3, object | undefined, Record<string, number>]>([
   const hit = dimensions === 2 ? seen.raycast(gun, 0) : seen.raycast3(gun, 1, 0, 0)
   expect(hit).toMatchObject({ distance: 7, x: 9, y: 20 })
   expect(observed).toEqual([2, 20])
-})
-
-it.for<[string, object, Record<string, number>]>([
-  ['x and y, wherever the hitbox is', circle(1, { y: 'z' }), { x: 2, y: 20, z: 50 }],
-  ['the hitbox, if the entity has no x and y', circle(1, { x: 'a', y: 'b' }), { a: 2, b: 20 }],
-])('in edition 1, a ray starts at %s', ([, hitbox, values]) => {
-  const { gun, seen } = range(hitbox, values, 1)
-  expect(seen.raycast(gun, 0)).toMatchObject({ distance: 7, x: 9, y: 20 })
 })
 
 it('an origin, and a plain copy of the shooter, are read as x and y', () => {

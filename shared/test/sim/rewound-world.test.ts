@@ -101,7 +101,8 @@ describe('the world that a player saw', () => {
       [...(match.sim.context.seenBy(match.get(seat)).world as { player: Iterable<Actor> }).player][1]?.y
     match.sim.inputs.setStamp(1, 10, 13, 0)
     match.sim.inputs.setStamp(2, 20, 23, 0)
-    expect([y(1), y(2), y(1)]).toEqual([60, 70, 60])
+    // The runner has predicted itself, and so has seen itself after the last tick.
+    expect([y(1), y(2), y(1)]).toEqual([60, 78, 60])
     match.sim.inputs.setStamp(1, 10, 13, 128)
     expect(y(1)).toBe(61.5)
     match.history.put(10, match.history.find(13) as Int32Array)

@@ -133,7 +133,6 @@ it('functions get the old values and what has changed, and set what does not car
 const setsTooMuch: UntypedUpgrade = { entities: { hero: (_, hero) => Object.assign(hero, { hp: 51 }) } }
 
 it.each([
-  ['its tick rate is 60', () => upgraded({ tickRate: 30 })],
   ['seat 3 is in use', () => upgraded({ maxPlayers: 2 })],
   ['there are 2 entities of the type "hero"', () => upgraded({}, {}, {}, 1)],
   ['hero.hp is 90, which int(0, 50) cannot hold', () => upgraded({}, { entities: { hero() {} } }, { hp: int(0, 50) })],

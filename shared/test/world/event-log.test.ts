@@ -22,7 +22,7 @@ describe('the event log', () => {
     const second = log.add(5, 1, 0)
     expect(log.count(5)).toBe(2)
     expect([log.at(5, 0), log.at(5, 1)]).toEqual([first, second])
-    expect(Array.from(log.ints.subarray(first, first + log.stride))).toEqual([0, 77, 0, 9])
+    expect(Array.from(log.ints.subarray(first, first + log.stride))).toEqual([0, 77, 0, 9, 0])
     expect([log.ints[second + EVENT_INDEX], log.ints[second + EVENT_KEY]]).toEqual([1, 0])
   })
 

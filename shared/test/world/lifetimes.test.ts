@@ -11,7 +11,6 @@ import { World } from '../../src/world/world.ts'
 const MAX = 40
 const game = defineGame({
   id: 'lifetimes',
-  edition: 4,
   input: {},
   entities: { ball: { max: MAX, fields: { x: fixed(-9, 900, 1), vx: fixed(0, 600, 1) }, motion: linear(['x', 'vx']) } },
 })

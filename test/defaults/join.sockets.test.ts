@@ -1,11 +1,11 @@
-/** The defaults that `join` takes from the game's edition. */
+/** The defaults of `join`. */
 import { defineGame } from 'tickmesh'
 import { join } from 'tickmesh/client'
 import { serve } from 'tickmesh/server'
 import { expect, it, onTestFinished, vi } from 'vitest'
 
-async function served(edition, options = {}) {
-  const game = defineGame({ id: 'pond', edition, input: {}, entities: {} })
+async function served(options = {}) {
+  const game = defineGame({ id: 'pond', input: {}, entities: {} })
   const server = await serve(game, {}, { host: '127.0.0.1', port: 0, development: false, log: () => {}, ...options })
   onTestFinished(() => server.close())
   return async (given = {}) => {
@@ -15,9 +15,9 @@ async function served(edition, options = {}) {
   }
 }
 
-it('in edition 3, a player switches to WebRTC, unless it chooses a WebSocket', async () => {
-  const [joinOld, joinNew] = [await served(2, { webrtc: true }), await served(3, { webrtc: true })]
-  const rooms = [await joinOld(), await joinNew({ link: 'websocket' }), await joinNew({ link: undefined })]
+it('a player who prefers WebRTC switches to it, and others keep their WebSocket on a clean network', async () => {
+  const joinPond = await served({ webrtc: true })
+  const rooms = [await joinPond(), await joinPond({ link: 'websocket' }), await joinPond({ preferWebRtc: true })]
   await expect.poll(() => rooms[2].stats.link).toBe('webrtc')
   expect(rooms.map(({ stats }) => stats.link)).toEqual(['websocket', 'websocket', 'webrtc'])
 })
@@ -25,20 +25,19 @@ it('in edition 3, a player switches to WebRTC, unless it chooses a WebSocket', a
 it('a player does not try WebRTC on a server that has it turned off', async () => {
   const fetched = vi.spyOn(globalThis, 'fetch')
   onTestFinished(() => fetched.mockRestore())
-  const [joinWithout, joinWith] = [await served(3), await served(3, { webrtc: true })]
-  await joinWithout()
-  const later = await joinWith()
+  const [joinWithout, joinWith] = [await served(), await served({ webrtc: true })]
+  await joinWithout({ preferWebRtc: true })
+  const later = await joinWith({ preferWebRtc: true })
   await expect.poll(() => later.stats.link).toBe('webrtc')
   expect(new Set(fetched.mock.calls.map(([url]) => new URL(url).port)).size).toBe(1)
 })
 
 it.each([
-  [2, undefined, false],
-  [3, undefined, true],
-  [3, false, false],
-])('in edition %d with resumeAfterReload: %s, a reloaded page keeps its seat: %s', async (edition, resumes, isKept) => {
+  [undefined, true],
+  [false, false],
+])('with resumeAfterReload: %s, a reloaded page keeps its seat: %s', async (resumes, isKept) => {
   onTestFinished(() => vi.unstubAllGlobals())
-  const joinPond = await served(edition)
+  const joinPond = await served()
   const [window, storage] = [new EventTarget(), new Map()]
   vi.stubGlobal('document', { hidden: false, hasFocus: () => true })
   vi.stubGlobal('addEventListener', window.addEventListener.bind(window))
