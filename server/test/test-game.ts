@@ -6,6 +6,8 @@ import type { Rules } from '../src/index.ts'
 export interface Trace {
   readonly presses: { tick: number; owner: number; count: number; seen: number }[]
   throwAt: number
+  /** The walker whose `x` a press records as `seen`. Default: the shooter's own. */
+  target?: number | undefined
 }
 
 export function makeWalkers(trace: Trace = { presses: [], throwAt: -1 }, rates = { tickRate: 60, snapshotRate: 20 }) {
@@ -38,7 +40,7 @@ export function makeWalkers(trace: Trace = { presses: [], throwAt: -1 }, rates =
           if (input.fire === 0) return
           w.shots += input.fire
           w.ammo = Math.max(0, w.ammo - input.fire)
-          const seen = ctx.seenBy(w).world.walker.get(w.id)
+          const seen = ctx.seenBy(w).world.walker.get(trace.target ?? w.id)
           trace.presses.push({ tick: ctx.tick, owner: w.owner, count: input.fire, seen: seen?.x ?? Number.NaN })
           ctx.emit('shot', { by: w.id })
           ctx.command('score', { by: w.id, points: 5 })

@@ -7,7 +7,6 @@ import { describe, expect, it } from 'vitest'
 import { searchRounds } from '../../scripts/rigs/rounds.ts'
 import { readWorld } from '../../server/src/features/saves/stored-world.ts'
 import { dryRunWorld } from '../../server/src/features/saves/world-load-dry-run.ts'
-import { packNotes } from '../../server/src/room/backup/state-change-codec.ts'
 import { worldNotesOf } from '../../server/src/room/backup/upgrade-timers-and-effects.ts'
 import { ResumeRig } from './resume-rig.ts'
 
@@ -147,16 +146,16 @@ describe.each(SMALLER)('a version that cannot hold %s (%#)', (what, changes) => 
     const next = changed(changes)
     expect(cutsOf(next)).toEqual([`${what} aside`])
     const after = through(SAVED, next)
-    expect([after.version, dryRunWorld(next, after).verdict]).toEqual([2, 'same'])
+    expect([contents(next, after).hasAside, dryRunWorld(next, after).verdict]).toEqual([true, 'same'])
     const back = through(after, next, FIRST)
-    expect([back.version, contents(FIRST, back)]).toEqual([1, WHOLE])
+    expect(contents(FIRST, back)).toEqual(WHOLE)
   })
 
   it('deletes it if the rules say so, also later', { tags: ['long'] }, () => {
     const dropping = changed({ ...changes, upgrade: { dropped: [what.split(' ')[1]] } })
     for (const saved of [SAVED, through(SAVED, changed(changes))]) {
       expect(cutsOf(dropping, saved)).toEqual([`${what} dropped`])
-      expect(through(saved, dropping).version).toBe(1)
+      expect(contents(dropping, through(saved, dropping)).hasAside).toBe(false)
     }
   })
 })
@@ -409,11 +408,6 @@ it('only a real conversion makes the database keep the world as it was', async (
   expect(await namesOf(version({ upgrade: { level: () => ({ name: 'park' }) } }))).toEqual(new Set([undefined]))
   const chest = (_, next) => void next.gold++
   expect(await namesOf(changed({ upgrade: { entities: { chest } } }))).toEqual(new Set(['yard@two']))
-})
-
-it('earlier releases of Tickmesh, which skip wrapped notes, cannot overlook what is aside', () => {
-  const { stateTables } = readWorld(changed({ max: 1 }), SAVED)
-  expect(Buffer.from(packNotes(worldNotesOf(stateTables).slice(-1))).toString()).not.toContain('effect-done')
 })
 
 it.each([

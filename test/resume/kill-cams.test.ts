@@ -7,7 +7,7 @@ const PEEK_MS = 3_000
 const PEEK_TICKS = 60
 
 it.each(['move', 'failover', 'upgrade', 'restart'] as const)(
-  'after a %s, a watch continues, whatever callbacks were lost',
+  'a watch continues, whatever callbacks were lost: %s',
   async (way) => {
     const yard = new ResumeRig(WAYS[way].game)
     const { player: ann } = await yard.join('ann')
@@ -23,6 +23,6 @@ it.each(['move', 'failover', 'upgrade', 'restart'] as const)(
     expect(yard.room).not.toBe(room)
     for (let n = 0; n < 200 && yard.room.tick < endTick; n++) yard.rig.run(100)
     expect(yard.room.tick).toBeGreaterThanOrEqual(endTick)
-    expect(yard.room.players.get(ann.seat)?.watching?.seat).toBe(bob.seat)
+    expect(yard.room.players.get(ann.seat)?.watching).toBe(bob.seat)
   },
 )

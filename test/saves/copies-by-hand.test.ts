@@ -81,8 +81,8 @@ it.each(Object.entries(CUTS))('a trade of what %s has cut changes both sides or 
       Object.assign(from, rest)
       to.isNoble = true
     })
-  // The numbers of these fields are one below the saved ones.
-  const counts = /(range|text| x)$/.test(kind)
+  // A clamped number or a shortened text fails no change.
+  const counts = /range|text| x$/.test(kind)
   if (counts) trade()
   else expect(trade).toThrow('the character stays as it is')
   expect([character.of(ann.player), character.of(bob.player).isNoble]).toEqual([

@@ -221,18 +221,20 @@ describe('a change of a character', () => {
     expect(saved()).toMatchObject({ chest: [SWORD, add] })
   })
 
-  it('takes items of another shape, unless --strict is given, but no misspelt ones', async () => {
+  it('takes items of another shape with `strict: false`, but no misspelt ones', async () => {
     const { change, edits, done, saved } = operatorLab(declared, withAnn({ ...NEW, chest: [SWORD] }))
     for (const add of [{ item: 'axe', count: '1' }, { Item: 'axe' }])
-      await expect(change([{ path: 'chest', add }])).rejects.toThrow('force the change')
+      await expect(change([{ path: 'chest', add }], { strict: false })).rejects.toThrow('force the change')
     const task = { accounts: edits as never, id: 'ann', second: 'chest', flags: { add: '{"spell":"fire"}' } }
-    const strictly = { ...task, flags: { ...task.flags, strict: true } }
-    await expect(done(CHARACTER_VERBS.change.run(strictly))).rejects.toThrow('no property "spell"')
-    await done(CHARACTER_VERBS.change.run(task))
+    for (const flags of [task.flags, { ...task.flags, strict: true }])
+      await expect(done(CHARACTER_VERBS.change.run({ ...task, flags }))).rejects.toThrow('no property "spell"')
     const items = [{ spell: 'fire' }, { item: null, count: 'many' }, { ...SWORD, runes: [] }]
-    await change(items.slice(1).map((add) => ({ path: 'chest', add })))
+    await change(
+      items.map((add) => ({ path: 'chest', add })),
+      { strict: false },
+    )
     await change([{ path: 'chest', from: [SWORD, ...items], to: [] }])
-    await change([{ path: 'chest', add: 'key' }])
+    await change([{ path: 'chest', add: 'key' }], { strict: false })
     expect(saved()).toMatchObject({ chest: ['key'] })
   })
 

@@ -93,7 +93,7 @@ describe('player.awayMs', () => {
     expect(awayMs(second, 2)).toBeCloseTo(500, -2)
   })
 
-  it('starts at 0 after a takeover from an older shard, whose note lacks the tick', () => {
+  it('starts at 0 in a stored match whose note lacks the tick', () => {
     const { second, replica, run, awayMs, continueOnSecond } = setUp()
     const { untilMs = 0 } = replica.stateTables.of(SESSIONS).get(1)?.away ?? {}
     replica.stateTables.apply([['away', 1, { ...LOST, untilMs }]])

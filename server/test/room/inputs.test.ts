@@ -195,13 +195,18 @@ describe('a press', () => {
 })
 
 describe('the view stamp of a press', () => {
+  let rival: RawClient
   /** Plays for two seconds, so that the server can measure the client's delay. */
   function warm() {
     const all = setUp()
-    const { server, client } = all
+    const { server, client, trace, room } = all
+    // A client predicts its own walker, so only a rival's is rewound to the stamp.
+    rival = server.join()
+    const target = room()?.world.walker.ownedBy(2)
+    trace.target = target?.id
     client.interpolationDelayMs = 100
     for (let n = 0; n < 120; n++) step(server, client)
-    return all
+    return { ...all, target }
   }
   function stampAt(client: RawClient, view: number): [number, number, number] {
     const ticks = client.heads.map(({ tick }) => tick)
@@ -215,26 +220,27 @@ describe('the view stamp of a press', () => {
     // The client's screen shows the match as it was 6 ticks (100 ms) ago.
     const view = tick - 1 - 6 + shiftTicks
     client.input(tick, RIGHT, presses, stampAt(client, view))
+    rival.input(tick, RIGHT)
     server.run(TICK_MS)
     return view
   }
 
   it('that is possible is used to judge the shot', () => {
-    const { server, client, trace, room } = warm()
+    const { server, client, trace, room, target } = warm()
     const view = step(server, client, [1])
     expect(room()?.players.get(1)?.stats.clampedStamps).toBe(0)
     // The walker moves one unit per tick. So its position tells which tick the server used to judge the shot.
     const { tick = 0, seen = 0 } = trace.presses[0] ?? {}
-    const now = room()?.world.walker.at(0).x ?? 0
+    const now = target?.x ?? 0
     expect(now - seen).toBeCloseTo(tick - view, 1)
   })
 
   it('that is too old is clamped, counted and reported to the game', () => {
-    const { server, client, trace, suspicions, room } = warm()
+    const { server, client, trace, suspicions, room, target } = warm()
     step(server, client, [1], -15)
     expect(room()?.players.get(1)?.stats.clampedStamps).toBeGreaterThan(0)
     expect(suspicions).toContain('stamp-clamped')
-    const now = room()?.world.walker.at(0).x ?? 0
+    const now = target?.x ?? 0
     const back = now - (trace.presses[0]?.seen ?? 0)
     expect(back).toBeGreaterThan(6)
     expect(back).toBeLessThan(12)

@@ -10,12 +10,18 @@ const WELCOME = Uint8Array.of(0)
 function connected() {
   let nowMs = 0
   let number = 0
-  const standby = { heldTick: 1 }
+  let tick = 0
+  const standby = { heldTick: Number.POSITIVE_INFINITY }
   const receivers: { connection: PlayerConnection }[] = []
   const commit = new OutputCommit(standby as StandbyStream, receivers)
   const connection = new PlayerConnection(NO_LINK, { clock: { nowMs: () => nowMs }, commit, maxSilenceMs: 15_000 })
   receivers.push({ connection })
+  const endTick = () => {
+    commit.end(++tick)
+    commit.release()
+  }
   connection.sendWelcome(WELCOME, [])
+  endTick()
   return {
     connection,
     /** Sends `count` messages, each `afterMs` after the one before. */
@@ -23,10 +29,11 @@ function connected() {
       for (let n = 0; n < count; n++) {
         nowMs += afterMs
         connection.sendMessage(Uint8Array.of(++number))
+        endTick()
       }
     },
     setStandbyBehind(isBehind: boolean): void {
-      standby.heldTick = isBehind ? 0 : 1
+      standby.heldTick = isBehind ? tick : Number.POSITIVE_INFINITY
       commit.release()
     },
     /** Returns the first message that a new connection brings to a client that has `heard` messages. */
@@ -36,6 +43,7 @@ function connected() {
       connection.detach()
       connection.attach(link)
       connection.sendWelcome(WELCOME, [], heard)
+      endTick()
       return got[1]
     },
   }

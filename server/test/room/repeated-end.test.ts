@@ -1,4 +1,4 @@
-/** Releases up to 0.6.0 do not record that the last hooks have run, so this one runs them again. */
+/** An ended match that 0.6.0 or earlier stored does not say whether its last hooks have run, so they run again. */
 import { expect, it } from 'vitest'
 import { ReplicaStateTables } from '../../src/room/backup/replica-state-tables.ts'
 import { RepeatedEnd } from '../../src/room/effects/repeated-end.ts'

@@ -4,12 +4,15 @@ import { OutputCommit } from '../../../src/room/connection/output-commit.ts'
 import { EPOCH, LOST, protectedRoom } from './standby-rig.ts'
 
 describe('a room with standbys', () => {
-  it('sends everything at once while it has no standby to wait for', () => {
-    const { server, room, texts } = protectedRoom()
+  it('sends everything with its tick while it has no standby to wait for', () => {
+    const { server, room, texts, tick } = protectedRoom()
     const client = server.join()
     server.play([client], 30)
     room().broadcast('said', { text: 'a', seat: 0 })
     server.run(1)
+    // A throw could still undo the tick.
+    expect(texts(client)).toEqual([])
+    tick()
     expect(texts(client)).toEqual(['a'])
     expect(client.behinds.length).toBeGreaterThan(5)
     expect(client.behinds.every((behind) => behind === 0)).toBe(true)
@@ -55,6 +58,7 @@ describe('a room with standbys', () => {
     expect(commit.committedTick).toBe(last - 1)
     hold(last)
     expect(commit.committedTick).toBe(20)
+    commit.end(21)
     hold(21)
     expect(commit.committedTick).toBe(21)
   })
@@ -250,11 +254,11 @@ describe('a room with standbys', () => {
     server.run(100)
     const ended = core.match.tick
     expect(stream.records.at(-1)?.tick).toBe(ended)
-    expect(stream.notes().at(-1)).toEqual(['closing', 'Over.', 'due', false])
+    expect(stream.notes().at(-1)).toEqual(['closing', 'Over.', 'due'])
     expect(client.of('bye')).toEqual([])
     hold(ended)
     server.run(100)
-    expect([stream.notes().at(-1), client.of('bye')]).toEqual([['closing', 'Over.', 'ended', false], []])
+    expect([stream.notes().at(-1), client.of('bye')]).toEqual([['closing', 'Over.', 'ended'], []])
     hold(ended + 1)
     server.run(1)
     expect(client.of('bye')[0]).toMatchObject({ code: 'ROOM_CLOSED', message: 'Over.' })
@@ -265,7 +269,7 @@ describe('a room with standbys', () => {
     const { server, core, line: stream } = protectedRoom()
     server.run(1_200)
     expect(core.match.isOver).toBe(true)
-    expect(stream.notes().at(-1)).toEqual(['closing', expect.stringContaining('it was empty'), 'ended', false])
+    expect(stream.notes().at(-1)).toEqual(['closing', expect.stringContaining('it was empty'), 'ended'])
   })
 
   it('closes after about a second if no standby answers, but tells no client until one does', () => {

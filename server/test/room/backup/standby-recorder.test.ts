@@ -3,8 +3,11 @@ import { Replica } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { packHead, type StandbyHead, unpackHead } from '../../../src/room/backup/keyframe-header.ts'
+import { ReplicaStateTables } from '../../../src/room/backup/replica-state-tables.ts'
 import { packNotes, unpackNotes } from '../../../src/room/backup/state-change-codec.ts'
+import { CLOSING } from '../../../src/room/lifecycle/closing-state.ts'
 import type { StateNote } from '../../../src/room/state/replicated-state-api.ts'
+import { knownSavesOf, RUN } from '../../../src/room/state/save-session-state.ts'
 import { LOST, protectedRoom } from './standby-rig.ts'
 
 const kinds = (notes: readonly StateNote[]): string[] => notes.map(([kind]) => kind)
@@ -127,6 +130,26 @@ describe('records', () => {
       ['reserve', 1, 'ticket', untilMs + 7_000],
       ['unreserve', 1],
     ])
+  })
+})
+
+describe('a match that 0.8.0 has stored', () => {
+  it('loses the wrapper around its notes, and the timer that marks its end', () => {
+    const stored: StateNote[] = [
+      ['effect-done', '', 'fields', 1, '{}'],
+      ['closing', 'Over.', 'ended', true, 7],
+      ['timer', 0, 0, 0, 'ended under Tickmesh 0.7 or later', null],
+    ]
+    expect(unpackNotes(packNotes(stored))).toEqual([['fields', 1, '{}'], stored[1]])
+  })
+
+  it('keeps its known saves, and the tick of its last save', () => {
+    const tables = new ReplicaStateTables()
+    tables.apply([
+      ['run', 'one', [], null, 2, null, 7, ['a', 'b']],
+      ['closing', 'Over.', 'ended', true, 7],
+    ])
+    expect([tables.rowsOf(RUN).map(knownSavesOf), tables.rowsOf(CLOSING)[0]?.savedTick]).toEqual([[['a', 'b']], 7])
   })
 })
 
