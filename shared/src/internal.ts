@@ -294,7 +294,6 @@ export {
   nearPredictionOf,
   type PartialPrediction,
 } from './sim/near-prediction.ts'
-export { type UnpredictableEntities, unpredictableEntitiesOf } from './sim/older-editions/unpredictable-entities.ts'
 export { Simulation, type SimulationOptions } from './sim/simulation.ts'
 export { GAME_STEP, MAX_COMMANDS, type QueuedCommand, type SimulationContext } from './sim/step-context.ts'
 export type { StepGate } from './sim/step-gate.ts'

@@ -1,8 +1,7 @@
-/** Hides a field from clients. Each function brings the code that its fields need, so other games do not load it. */
+/** Hides a field from clients. A function brings the code that its fields need, so other games do not load it. */
 
 import type { Field } from '../fields/field.ts'
 import { type TeamField, Teams } from '../game/teams.ts'
-import { type HiddenField, UnpredictableEntities } from '../sim/older-editions/unpredictable-entities.ts'
 import { hideOnClients, type ServerField } from '../world/server-only-field.ts'
 
 /**
@@ -11,12 +10,7 @@ import { hideOnClients, type ServerField } from '../world/server-only-field.ts'
  *     fields: { ammo: ownerOnly(int(0, 99)) }
  */
 export function ownerOnly<Value>(field: Field<Value, 'public'>): Field<Value, 'owner'> {
-  const hidden: Field<Value, 'owner'> & HiddenField = {
-    ...field,
-    visibility: 'owner',
-    Unpredictable: UnpredictableEntities,
-  }
-  return hidden
+  return { ...field, visibility: 'owner' }
 }
 
 /**
@@ -34,11 +28,6 @@ export function serverOnly<Value>(field: Field<Value, 'public'>): Field<Value, '
  * owner, no player gets the field.
  */
 export function teamOnly<Value>(field: Field<Value, 'public'>): Field<Value, 'team'> {
-  const hidden: Field<Value, 'team'> & TeamField & HiddenField = {
-    ...field,
-    visibility: 'team',
-    Teams,
-    Unpredictable: UnpredictableEntities,
-  }
+  const hidden: Field<Value, 'team'> & TeamField = { ...field, visibility: 'team', Teams }
   return hidden
 }
