@@ -40,8 +40,6 @@ export interface FakeServerOptions {
   readonly graceMs?: number
   /** The attributes with which the lobby made the room. */
   readonly created?: Plain
-  /** If true, the welcome lacks `takesSwitch`. */
-  readonly isOlder?: boolean
 }
 
 export class FakeServer {
@@ -230,9 +228,10 @@ export class FakeServer {
       resume: player.secret,
       ...(resumed ? { resumed, heard: player.heard } : {}),
       graceMs,
-      ...(this.options.isOlder !== true && { takesSwitch: true }),
+      ahead: 256,
       attributes: this.options.roomAttributes ?? {},
       players: this.players.map(({ seat }) => [seat, { name: `p${seat}`, score: 0 }]),
+      ids: this.players.map(({ seat }) => [seat, `0000000${seat}`]),
       maxPlayers: game.maxPlayers,
       ...(this.options.created === undefined ? {} : { created: this.options.created }),
       ...(this.epoch === undefined ? {} : { epoch: this.epoch }),

@@ -188,7 +188,7 @@ describe('joining again', () => {
     const room = await lab.play()
     const again = await lab.settle(room.joinAgain())
     lab.stop()
-    // The next server says nothing about them, as it was made by a page of an earlier release.
+    // The next server says nothing about them, as its room was made without them.
     lab.start()
     await lab.settle(again.joinAgain())
     const last = lab.start()

@@ -16,101 +16,63 @@ describe('messages to the server', () => {
       { weight: 1, arbitrary: fc.constant('lose the link' as const) },
       { weight: 1, arbitrary: fc.constant('lose the server' as const) },
     )
-    const isOld = fc.boolean()
     fc.assert(
-      fc.property(fc.array(step, { maxLength: 300, size: 'max' }), fc.nat(9), isOld, (steps, before, isOld) => {
-        const ahead = isOld ? undefined : 5
-        const messages = new ReliableSendQueue(60, before, ahead)
-        let said = 0
-        let applied: number[] = []
-        let held = 0
-        let way: Uint8Array[] = []
-        const resume = () => {
-          way = []
-          messages.resume(before + applied.length, ahead)
-        }
-        for (const step of steps) {
-          if (step === 'say') messages.keep(bytesOf(said++))
-          else if (step === 'flush') way.push(...messages.take())
-          else if (step === 'arrive' && way.length > 0) applied.push(numberOf(way.shift()))
-          else if (step === 'hold') {
-            held = applied.length
-            messages.got(before + held)
-          } else if (step === 'lose the link') resume()
-          else if (step === 'lose the server') {
-            applied = applied.slice(0, held)
-            resume()
+      fc.property(
+        fc.array(step, { maxLength: 300, size: 'max' }),
+        fc.nat(9),
+        fc.constantFrom(5, 256),
+        (steps, before, ahead) => {
+          const messages = new ReliableSendQueue(before, ahead)
+          let said = 0
+          let applied: number[] = []
+          let held = 0
+          let way: Uint8Array[] = []
+          const resume = () => {
+            way = []
+            messages.resume(before + applied.length, ahead)
           }
-        }
-        resume()
-        for (let n = 0; n < 400; n++) {
-          applied.push(...messages.take().map(numberOf))
-          messages.got(before + applied.length)
-        }
-        expect(applied).toEqual(Array.from({ length: said }, (_, n) => n))
-      }),
+          for (const step of steps) {
+            if (step === 'say') messages.keep(bytesOf(said++))
+            else if (step === 'flush') way.push(...messages.take())
+            else if (step === 'arrive' && way.length > 0) applied.push(numberOf(way.shift()))
+            else if (step === 'hold') {
+              held = applied.length
+              messages.got(before + held)
+            } else if (step === 'lose the link') resume()
+            else if (step === 'lose the server') {
+              applied = applied.slice(0, held)
+              resume()
+            }
+          }
+          resume()
+          for (let n = 0; n < 400; n++) {
+            applied.push(...messages.take().map(numberOf))
+            messages.got(before + applied.length)
+          }
+          expect(applied).toEqual(Array.from({ length: said }, (_, n) => n))
+        },
+      ),
     )
   })
 
   it('are never dropped: above 16,384, or 4 MB, the next one is refused', () => {
-    const messages = new ReliableSendQueue(60, 0, 256)
+    const messages = new ReliableSendQueue(0, 256)
     for (let n = 0; n < 16_384; n++) messages.keep(bytesOf(n))
     expect(() => messages.keep(bytesOf(1))).toThrow(/TOO_FAST: 16384 messages wait/)
     expect(messages.takeAll().map(numberOf)).toEqual(Array.from({ length: 16_384 }, (_, n) => n))
     messages.got(1)
     messages.keep(bytesOf(1))
-    const large = new ReliableSendQueue(60, 0, 256)
+    const large = new ReliableSendQueue(0, 256)
     for (let n = 0; n < 256; n++) large.keep(new Uint8Array(16_384))
     expect(() => large.keep(bytesOf(1))).toThrow('TOO_FAST')
   })
 
   it('leave room for inputs on a slow connection', () => {
-    const messages = new ReliableSendQueue(60, 0, 256)
+    const messages = new ReliableSendQueue(0, 256)
     for (let n = 0; n < 1_000; n++) messages.keep(new Uint8Array(1_000))
     expect(messages.take()).toHaveLength(12)
     expect(messages.take()).toHaveLength(0)
     messages.got(10)
     expect(messages.take()).toHaveLength(10)
   })
-
-  for (const [tickRate, size] of [
-    [60, 30],
-    [240, 30],
-    [20, 4_000],
-  ] as const)
-    it(`of ${size} bytes keep the limits of older servers at ${tickRate} ticks a second`, { tags: ['long'] }, () => {
-      const messages = new ReliableSendQueue(tickRate, 0)
-      const count = size > 1_000 ? 300 : 5_000
-      for (let n = 0; n < count; n++) messages.keep(new Uint8Array(size))
-      // What an older server counts: buckets of 800 messages and 131,072 bytes, which fill slowly.
-      let [roomFor, bytesFor] = [800, 131_072]
-      const way: { readonly atMs: number; readonly count: number }[] = []
-      let applied = 0
-      let waiting = 0
-      let gotMs = 0
-      const tickMs = 1000 / tickRate
-      for (let nowMs = 0; applied < count; nowMs += tickMs) {
-        expect(nowMs).toBeLessThan(60_000)
-        roomFor = Math.min(800, roomFor + 0.4 * tickMs) - 1
-        bytesFor = Math.min(131_072, bytesFor + 65.536 * tickMs) - 60
-        const sent = messages.take().length
-        way.push({ atMs: nowMs + 50, count: sent })
-        // Every half a second, the network delivers all at once.
-        while (way[0] !== undefined && way[0].atMs <= nowMs && nowMs % 500 > 150) {
-          const arrived = way.shift()?.count ?? 0
-          waiting += arrived
-          roomFor -= arrived
-          bytesFor -= arrived * size
-        }
-        expect(waiting).toBeLessThanOrEqual(64)
-        expect(roomFor).toBeGreaterThan(0)
-        expect(bytesFor).toBeGreaterThan(0)
-        applied += waiting
-        waiting = 0
-        if (nowMs >= gotMs) {
-          gotMs += 250
-          messages.got(applied)
-        }
-      }
-    })
 })

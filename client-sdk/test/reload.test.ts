@@ -1,4 +1,5 @@
 import { NetError } from '@tickmesh/shared'
+import { CLIENT_CAPABILITIES } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { joinThrough } from '../src/index.ts'
 import { JoinedRoom } from '../src/room/joined-room.ts'
@@ -201,26 +202,15 @@ describe('the hello of a client', () => {
     expect(lab.server.hellos[0]).not.toHaveProperty('room')
     expect(Object.keys(lab.server.hellos[1] ?? {}).sort()).toEqual(
       [
-        'countsOn',
-        'countsWarnings',
+        ...Object.keys(CLIENT_CAPABILITIES),
         'create',
-        'drawsCarried',
-        'followsQueries',
         'game',
         'heard',
-        'holdsInputs',
-        'maySwitch',
         'protocol',
-        'resendsInputs',
         'resume',
         'room',
         'schema',
         't',
-        'takesGroups',
-        'takesMissed',
-        'takesPieces',
-        'takesPriors',
-        'takesRests',
       ].sort(),
     )
     expect(asked).toBe(1)

@@ -181,16 +181,6 @@ describe('the id and the connection of a player', () => {
     expect([shown(attributes), heard]).toEqual([['ann', 'dan'], ['players']])
     expect(attributes.players.get(1)).toBe(players.get(1))
   })
-
-  it('are made up by the page if an older server sends none, and differ for the next player in the seat', () => {
-    const attributes = new RoomAttributes(welcome())
-    expect(shown(attributes)).toEqual(['ann', '2:1'])
-    attributes.patch({ t: 'attr', tick: 1, players: [[2, { set: { name: 'Bob' } }]] })
-    expect(shown(attributes)).toEqual(['ann', '2:1'])
-    attributes.patch({ t: 'attr', tick: 2, players: [[2, null]] })
-    attributes.patch({ t: 'attr', tick: 2, players: [[2, { set: {} }]] })
-    expect(shown(attributes)).toEqual(['ann', '2:2'])
-  })
 })
 
 describe('a reconnect', () => {

@@ -303,13 +303,6 @@ describe('a client that is replaced', () => {
   })
 })
 
-it('a player stays on its WebSocket if the server would take a switch for a disconnect', async () => {
-  const lab = new PondLab({ graceMs: GRACE_MS, isOlder: true })
-  const { room, dials } = await lab.join({ fate: always('datagrams'), link: 'auto' })
-  await lab.run(1_500)
-  expect({ dials, link: room.stats.link }).toEqual({ dials: [], link: 'websocket' })
-})
-
 it('a client keeps trying to reconnect, whatever error an attempt fails with', async () => {
   let asked = 0
   const lab = new PondLab({ graceMs: GRACE_MS })

@@ -58,7 +58,6 @@ it('a shot that is fired during a switch starts where the player drew it, and hi
   const hits: boolean[] = []
   const game = defineGame({
     id: 'origins',
-    edition: 5,
     input: { strafe: axis(), fire: press({ aim: angle(16) }) },
     entities: {
       hero: {
@@ -121,6 +120,7 @@ describe('the switch to WebRTC delivers each message once', () => {
     let [dials, sent] = [0, 0]
     const room = await lab.join({
       link: 'auto',
+      preferWebRtc: true,
       ...(spectateMs === undefined ? { sample } : { spectateMs }),
       path: { rttMs: 100 },
       tapClient: (inner) => Object.assign(inner, { kind: inner.ordered ? 'websocket' : 'webrtc' }),

@@ -1,15 +1,14 @@
-/** From edition 5 on, `link: 'auto'` uses WebRTC only while packets are lost. */
+/** `link: 'auto'` uses WebRTC only while packets are lost. */
 import type { Link } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
 import { BATTERY, MigratingMatch } from '../cluster/migrating-match.ts'
-import { type Counted, gameOf, idleRules, rules } from './lossy-path/game.ts'
+import { type Counted, game, idleRules, rules } from './lossy-path/game.ts'
 
 const LONG = { tags: ['long'] }
 const STALL_MS = 200
 
 interface Setup {
-  readonly edition?: 4 | 5
   readonly preferWebRtc?: boolean
   readonly rttMs?: number
   readonly isIdle?: boolean
@@ -24,16 +23,7 @@ interface Setup {
   readonly graceMs?: number
 }
 
-async function play({
-  edition = 5,
-  preferWebRtc,
-  rttMs = 60,
-  isIdle,
-  spectateMs,
-  busy,
-  slower,
-  ...server
-}: Setup = {}) {
+async function play({ preferWebRtc, rttMs = 60, isIdle, spectateMs, busy, slower, ...server }: Setup = {}) {
   const told: string[] = []
   const awakeMs = (side: Setup['busy'], timeMs: number) =>
     side === busy && timeMs > 1_000 ? Math.max(timeMs, timeMs - (timeMs % 1_000) + 200) : timeMs
@@ -43,7 +33,7 @@ async function play({
   }
   const lab = new Lab<Counted>({
     ...server,
-    game: gameOf(edition),
+    game,
     rules: { ...(isIdle ? idleRules : rules), onDisconnect: () => void told.push('onDisconnect') },
     seed: 1,
     development: false,
@@ -135,8 +125,6 @@ describe('the choice of the transport', () => {
     [{ busy: 'client' }, []],
     [{ busy: 'server' }, []],
     [{ preferWebRtc: true }, ['webrtc']],
-    [{ edition: 4 }, ['webrtc']],
-    [{ edition: 4, preferWebRtc: false }, []],
   ])('on a clean path, with %o, takes the dials %j', LONG, async (setup, dials) => {
     const { lab, net } = await play(setup)
     await lab.run(25_000)

@@ -6,10 +6,9 @@ import { expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
 import { rotating } from '../../scripts/rigs/rounds.ts'
 
-const gameAt = (tickRate: number, snapshotRate: number, edition: 2 | 5 = 2) =>
+const gameAt = (tickRate: number, snapshotRate: number) =>
   defineGame({
     id: 'hidden',
-    edition,
     tickRate,
     snapshotRate,
     input: { move: axis(), fire: press() },
@@ -68,13 +67,14 @@ interface Setup {
   readonly link: 'websocket' | 'webrtc' | 'auto'
   readonly room: 'busy' | 'idle' | 'with a standby' | 'idle, with a standby'
   readonly throttleMs: number
-  readonly edition?: 5
+  /** With `auto`, the client switches to WebRTC only if it loses packets. */
+  readonly needsLoss?: true
 }
 
-async function hideAndShow({ rates, rttMs, link, room: kind, throttleMs, edition }: Setup, hiddenMs: number) {
+async function hideAndShow({ rates, rttMs, link, room: kind, throttleMs, needsLoss }: Setup, hiddenMs: number) {
   const told: string[] = []
   const lab = new TabLab({
-    game: gameAt(...rates, edition),
+    game: gameAt(...rates),
     seed: 1,
     development: false,
     spectators: {},
@@ -101,9 +101,10 @@ async function hideAndShow({ rates, rttMs, link, room: kind, throttleMs, edition
     const room = await lab.join({
       ...role,
       link,
+      preferWebRtc: !needsLoss,
       path: { rttMs, ordered: link !== 'webrtc' },
       redials({ better }) {
-        if (!better || edition === 5) told.push('dial')
+        if (!better || needsLoss) told.push('dial')
         // With `auto`, the tab is hidden before WebRTC has connected.
         const openMs = lab.scheduler.now() + 4_500
         return new Promise((open) => lab.scheduler.at(openMs, () => open({ rttMs, ordered: !better })))
@@ -144,7 +145,7 @@ const NEAR: Setup = { rates: [10, 10], rttMs: 2, link: 'websocket', room: 'busy'
 it('a hidden player and a hidden spectator stay connected without timers', () => hideAndShow(NEAR, 12_000))
 
 it.each([1_000, 60_000])('timers that run every %i ms are no reason to try WebRTC', { tags: ['long'] }, (throttleMs) =>
-  hideAndShow({ rates: [60, 20], rttMs: 40, link: 'auto', room: 'busy', throttleMs, edition: 5 }, 12_000),
+  hideAndShow({ rates: [60, 20], rttMs: 40, link: 'auto', room: 'busy', throttleMs, needsLoss: true }, 12_000),
 )
 
 const CHOICES: { [Name in keyof Setup]: readonly Setup[Name][] } = {

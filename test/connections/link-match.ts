@@ -67,6 +67,7 @@ export async function playOver(network: Network, link: 'auto' | 'websocket') {
   const sample = () => ({ strafe: Math.sign(Math.sin(scheduler.now() / 300)), look: Math.sin(scheduler.now() / 200) })
   const room = await lab.join({
     link,
+    preferWebRtc: true,
     path,
     sample,
     tapClient: (inner) => Object.assign(inner, { kind: inner.ordered ? 'websocket' : 'webrtc' }),

@@ -36,7 +36,7 @@ describe('a WebRTC link that dies in play', () => {
     relay = await startSignalRelay({ toPort: server.port, out: { seed: 1 }, in: { seed: 2 } })
     const url = `ws://127.0.0.1:${relay.port}${new URL(server.url).pathname}`
     const { sample } = pilot(3)
-    room = await join(duel, url, { link: 'auto', silenceMs: 600, sample, development: false })
+    room = await join(duel, url, { preferWebRtc: true, silenceMs: 600, sample, development: false })
     const { seat } = room
     await until(() => room.stats.link === 'webrtc')
     const closed: string[] = []

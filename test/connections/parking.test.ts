@@ -8,7 +8,6 @@ import { ClientParking } from '../../server/src/host/client-parking.ts'
 const PARK_MS = 2_000
 const game = defineGame({
   id: 'den',
-  edition: 4,
   tickRate: 20,
   input: { run: button(), jump: press() },
   entities: {},

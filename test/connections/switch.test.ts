@@ -74,6 +74,7 @@ async function play({ link = 'auto', rttMs = 80, hasInterest, isIdle, hasStandby
   const sample = () => ({ move: isIdle ? 0 : Math.sin(Math.floor(scheduler.now() / turnMs)) })
   const room = await lab.join({
     link,
+    preferWebRtc: true,
     sample,
     path: { rttMs },
     tapServer: (inner) => tap(inner, true),

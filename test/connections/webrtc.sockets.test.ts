@@ -14,7 +14,7 @@ afterEach(() => server?.close())
 
 it('a match runs over WebRTC, and ends with the reason that the server gives', { tags: ['long'] }, async () => {
   server = await serve(duel, duelRules, { host: '127.0.0.1', log: () => {}, webrtc: true })
-  const room = await join(duel, server.url, { link: 'auto' })
+  const room = await join(duel, server.url, { preferWebRtc: true })
   const ended = new Promise((resolve) => room.onClose(({ code }) => resolve(code)))
   expect(room.stats.link).toBe('websocket')
   await expect.poll(() => room.stats.link, { timeout: 10_000 }).toBe('webrtc')
@@ -33,7 +33,7 @@ it('players play by WebSocket if another program has the UDP port, and the log s
   const webrtc = { portRange: { begin: port, end: port } }
   server = await serve(duel, duelRules, { host: '127.0.0.1', log: (line) => lines.push(line), webrtc })
   expect(lines).toContainEqual(expect.objectContaining({ level: 'error', event: 'webrtc-failed' }))
-  const room = await join(duel, server.url, { link: 'auto' })
+  const room = await join(duel, server.url, { preferWebRtc: true })
   expect(room.stats.link).toBe('websocket')
   other.close()
 })

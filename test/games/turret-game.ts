@@ -3,10 +3,9 @@ import type { Rules } from '@tickmesh/server'
 import { angle, defineGame, int, press } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 
-export function makeTurrets(tickRate = 60, snapshotRate = 20, edition: 2 | 3 | 4 | 5 = 2) {
+export function makeTurrets(tickRate = 60, snapshotRate = 20) {
   return defineGame({
     id: 'turrets',
-    edition,
     tickRate,
     snapshotRate,
     maxPlayers: 6,

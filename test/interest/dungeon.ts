@@ -10,11 +10,9 @@ const speed = int(0, 500)
 function define(
   speedOf: (hero: never, ctx: never, use: number, run: boolean) => number | undefined,
   predict: 'own' | 'all',
-  edition: 2 | 4 | 5,
 ) {
   return defineGame({
     id: 'dungeon',
-    edition,
     predict,
     input: { use: press(), run: button() },
     grids: { mud: grid(500, 32, int(0, 500), { cellSize: 10 }) },
@@ -47,12 +45,7 @@ export type Speed = (
 export const NEAR = { grid: { x: 'x', y: 'y', radius: 300 } } as const
 
 /** Tile n is at x = 100 n, and the hero of seat n at x = 1,000 n. */
-export function dungeon(
-  speedOf: Speed,
-  interest: Interest<Dungeon> | null = NEAR,
-  predict: 'own' | 'all' = 'own',
-  edition: 2 | 4 | 5 = 2,
-) {
+export function dungeon(speedOf: Speed, interest: Interest<Dungeon> | null = NEAR, predict: 'own' | 'all' = 'own') {
   const rules: Rules<Dungeon> = {
     ...(interest && { interest }),
     onCreate(room) {
@@ -66,5 +59,5 @@ export function dungeon(
       room.spawn('hero', { owner: seat, x: 1000 * seat, goal: room.world.tile.at(31).id, mana: 90, mood: 90 })
     },
   }
-  return { game: define(speedOf, predict, edition), rules }
+  return { game: define(speedOf, predict), rules }
 }

@@ -27,7 +27,7 @@ function define(
 ) {
   return defineGame({
     id: 'bushes',
-    ...(predictsAll && { edition: 4, predict: () => true }),
+    ...(predictsAll && { predict: () => true }),
     input: { fire: press() },
     commands: { hit: { target: entityRef() } },
     grids: { rock: grid(200, 1, int(0, 1), { cellSize: 10 }) },

@@ -56,7 +56,7 @@ describe('a bullet that passes a distant player', () => {
     expect(seen).toEqual({ isShown: true, isHeard: true, warnings: [] })
   })
 
-  it('still shows the player with the rule of earlier releases, and development warns once', async () => {
+  it('still shows the player if the rule does not say which types see, and development warns once', async () => {
     const seen = await fire({ grid: { x: 'x', y: 'y', radius: 80 } })
     expect(seen).toEqual({ isShown: true, isHeard: true, warnings: [expect.stringContaining("around: ['hero']")] })
   })

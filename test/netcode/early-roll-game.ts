@@ -10,30 +10,27 @@ import { FrozenLink } from './frozen-link.ts'
 const MAX = 2 ** 30
 const number = int(0, MAX)
 
-export function earlyRollGame(edition: 1 | 2 | 3 | 4) {
-  return defineGame({
-    id: 'early-roll',
-    edition,
-    input: { fire: press() },
-    events: { shot: { spread: number } },
-    commands: { shot: { spread: number } },
-    entities: {
-      gun: {
-        fields: { spread: number, shots: number },
-        step(gun, input, ctx) {
-          gun.spread = Math.floor(ctx.random() * MAX)
-          if (!input.fire) return
-          gun.shots++
-          ctx.emit('shot', gun)
-          ctx.command('shot', gun)
-        },
+export const game = defineGame({
+  id: 'early-roll',
+  input: { fire: press() },
+  events: { shot: { spread: number } },
+  commands: { shot: { spread: number } },
+  entities: {
+    gun: {
+      fields: { spread: number, shots: number },
+      step(gun, input, ctx) {
+        gun.spread = Math.floor(ctx.random() * MAX)
+        if (!input.fire) return
+        gun.shots++
+        ctx.emit('shot', gun)
+        ctx.command('shot', gun)
       },
     },
-  })
-}
+  },
+})
 
 /** Fires eight times, four of them while the uplink is stalled. */
-export async function fireEarlyRolls(game: ReturnType<typeof earlyRollGame>) {
+export async function fireEarlyRolls() {
   const judged: number[] = []
   const shown: number[] = []
   const parts: Uint8Array[] = []

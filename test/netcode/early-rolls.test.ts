@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { openJournal, Replay } from '@tickmesh/shared'
 import { expect, it } from 'vitest'
-import { earlyRollGame, fireEarlyRolls } from './early-roll-game.ts'
+import { fireEarlyRolls, game } from './early-roll-game.ts'
 
 /** A replay throws if a tick's result differs from the recorded hash. */
-function replayedSpreads(recording: Uint8Array, game: ReturnType<typeof earlyRollGame>): unknown[] {
+function replayedSpreads(recording: Uint8Array): unknown[] {
   const replay = new Replay(openJournal(recording, game))
   const spreads: unknown[] = []
   while (replay.step())
@@ -13,22 +13,16 @@ function replayedSpreads(recording: Uint8Array, game: ReturnType<typeof earlyRol
   return spreads
 }
 
-it.for([
-  [1, false],
-  [2, true],
-  [3, false],
-  [4, true],
-] as const)('in edition %d, a roll before a late press is as predicted: %s', async ([edition, isPredicted]) => {
-  const game = earlyRollGame(edition)
-  const { judged, shown, recording } = await fireEarlyRolls(game)
+it('a roll before a late press is as predicted', async () => {
+  const { judged, shown, recording } = await fireEarlyRolls()
   expect(new Set(judged).size).toBe(8)
-  expect(String(shown) === String(judged)).toBe(isPredicted)
-  expect(replayedSpreads(recording, game)).toEqual(judged)
+  expect(shown).toEqual(judged)
+  expect(replayedSpreads(recording)).toEqual(judged)
 })
 
 it.for([1, 2, 3] as const)('a recording of edition %d from 0.6.0 replays with the rolls of that release', (edition) => {
   const recording = new Uint8Array(readFileSync(new URL(`early-roll-${edition}.tickmesh`, import.meta.url)))
-  expect(replayedSpreads(recording, earlyRollGame(edition))).toEqual([
+  expect(replayedSpreads(recording)).toEqual([
     319673483, 459326554, 548874403, 808917824, 389684806, 719156210, 688595227, 780508763,
   ])
 })

@@ -12,25 +12,22 @@ const held = { move: 1, run: true, steer: -1, lamp: true, weapon: 2, aim: Math.P
 const neutral = { move: 0, run: false, steer: 0, lamp: false, weapon: 1, aim: 0, scope: false }
 const settings = { ...neutral, lamp: true, weapon: 2, aim: Math.PI / 2, scope: true }
 
-const gameOf = (edition: 4 | 5) =>
-  defineGame({
-    id: 'armoury',
-    edition,
-    input: {
-      move: axis(),
-      run: button(),
-      steer: privateInput(effort(int(-1, 1))),
-      lamp: setting(button()),
-      weapon: int(0, 3, { initial: 1 }),
-      aim: angle(8),
-      scope: privateInput(bool()),
-    },
-    entities: {},
-  })
+const game = defineGame({
+  id: 'armoury',
+  input: {
+    move: axis(),
+    run: button(),
+    steer: privateInput(effort(int(-1, 1))),
+    lamp: setting(button()),
+    weapon: int(0, 3, { initial: 1 }),
+    aim: angle(8),
+    scope: privateInput(bool()),
+  },
+  entities: {},
+})
 
 /** One player who holds all inputs. `seen` returns what the server has for it. */
-async function play(edition: 4 | 5 = 5) {
-  const game = gameOf(edition)
+async function play() {
   const lab = new Lab({ game, rules: {}, seed: 1 })
   const page = { isAway: false, sample: (): Partial<typeof held> => held }
   const host = lab.clientHost.bind(lab)
@@ -49,25 +46,22 @@ async function play(edition: 4 | 5 = 5) {
   return { lab, page, uplink, room, join, seen }
 }
 
-describe.each([
-  [5, settings],
-  [4, { ...neutral, lamp: true }],
-] as const)('in edition %d', (edition, kept) => {
+describe('without inputs', () => {
   it('a stall releases efforts and keeps settings', async () => {
-    const { lab, uplink, seen } = await play(edition)
+    const { lab, uplink, seen } = await play()
     uplink.freeze()
     await lab.run(600)
-    expect(seen()).toEqual(kept)
+    expect(seen()).toEqual(settings)
     uplink.thaw()
     await lab.run(300)
     expect(seen()).toEqual(held)
   })
 
   it('a hidden tab does the same', async () => {
-    const { lab, page, seen } = await play(edition)
+    const { lab, page, seen } = await play()
     page.isAway = true
     await lab.run(300)
-    expect(seen()).toEqual(kept)
+    expect(seen()).toEqual(settings)
   })
 })
 
@@ -92,7 +86,6 @@ it('the next player on a seat gets none of its settings', async () => {
 
 const duel = defineGame({
   id: 'duel',
-  edition: 5,
   input: { run: button(), weapon: int(0, 3) },
   entities: {
     hero: {

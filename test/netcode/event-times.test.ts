@@ -25,7 +25,6 @@ const MAX_FRAMES_APART = 3
 const FUSE_TICKS = 30
 
 interface Setup {
-  readonly edition?: 4 | 5
   readonly predict?: 'own' | 'all' | ((entity: { readonly type: string }) => boolean)
   readonly inputDelayTicks?: number
   readonly isHidden?: boolean
@@ -35,10 +34,9 @@ interface Setup {
  * A pot whose fuse burns emits `ticked` halfway, and `broke` when it despawns.
  * Only a game that `carries` has a `parentRef`.
  */
-function potGame({ edition = 5, predict = 'own', inputDelayTicks = 0 }: Setup, carries: boolean) {
+function potGame({ predict = 'own', inputDelayTicks = 0 }: Setup, carries: boolean) {
   return defineGame({
     id: 'pots',
-    edition,
     predict,
     inputDelayTicks,
     maxPlayers: 3,
@@ -169,13 +167,6 @@ describe('an event plays when its emitter is drawn', () => {
     expect(own.played[1]?.values).toEqual({ x: expect.any(Number), y: 0 })
   })
 
-  it('but not in edition 4, where the event of a thrown item waits for playback', LONG, async () => {
-    const { room, own, play } = await start({ edition: 4 }, true)
-    room.spawn('pot', { x: 100 })
-    await play(['grab'], ['drop', 'light'])
-    expect(own.lateness[0]).toBeGreaterThan(2 * MAX_FRAMES_APART)
-  })
-
   it('for a child that is carried', LONG, async () => {
     const { room, own, other, play } = await start({}, true)
     room.spawn('pot', { x: 100 })
@@ -280,7 +271,6 @@ describe('an event plays when its emitter is drawn', () => {
     const body = physics.body({ shape: { kind: 'circle', radius: 1 } })
     const game = defineGame({
       id: 'bombs',
-      edition: 5,
       predict: 'near',
       input: {},
       events: { burst: { n: int(0, 1) } },

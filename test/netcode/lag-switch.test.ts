@@ -9,7 +9,6 @@ const RELOAD_TICKS = 10
 const count = int(0, 99_999)
 const game = defineGame({
   id: 'switch',
-  edition: 5,
   input: { run: axis(), trigger: button(), snipe: press() },
   commands: { shot: {}, hit: { target: entityRef() } },
   entities: {

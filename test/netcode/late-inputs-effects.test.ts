@@ -11,7 +11,6 @@ const nothing = () => {}
 function gameWith({ hero = nothing, pet = nothing, trap = nothing, world = nothing } = {}) {
   return defineGame({
     id: 'others',
-    edition: 5,
     input: { run: axis(), hold: button(), use: press({ kind: int(0, 99) }) },
     events: { rang: { n: count } },
     commands: { did: { kind: count } },

@@ -1,7 +1,7 @@
 // @module-tag long
-/** A player stalls in a room that uses another feature, or meets a peer of an earlier release. */
+/** A player stalls in a room that uses another feature. */
 import { openJournal } from '@tickmesh/shared'
-import { CONTROL, decodeControl, JournalVerifier, packControl } from '@tickmesh/shared/internal'
+import { JournalVerifier } from '@tickmesh/shared/internal'
 import { axis, circle, defineBots, defineCharacter, defineGame, fixed, int, press, watchable } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { keepPast, pastOf } from '../../server/src/features/console/replay-buffer-controller.ts'
@@ -15,7 +15,6 @@ const count = int(0, 9_999)
 function minerGame(more = {}) {
   return defineGame({
     id: 'miner',
-    edition: 5,
     input: { run: axis(), dig: press({ gold: int(0, 99) }) },
     events: { dug: { gold: count } },
     commands: { dug: { gold: count } },
@@ -212,7 +211,6 @@ it('shots in late ticks start and hit where they were drawn, and the console rec
   const shots = { server: [], client: [] }
   const game = defineGame({
     id: 'gallery',
-    edition: 5,
     input: { run: axis(), fire: press() },
     events: { bang: {} },
     entities: {
@@ -249,7 +247,6 @@ it("a player's own grenades are seen where it has predicted them, in late ticks 
   const seen = { server: new Map(), client: new Map() }
   const game = defineGame({
     id: 'grenades',
-    edition: 5,
     input: { toss: press() },
     entities: {
       hero: {
@@ -308,23 +305,10 @@ describe('an idle room', () => {
 })
 
 describe('late inputs are guessed for good, and their presses count once,', () => {
-  /** Lets a peer of 0.7.0 send its hello or welcome, which lacks a property. */
-  const without = (name) => (link) => {
-    const send = (lane, bytes) => {
-      const { [name]: found, ...rest } = (bytes[0] === CONTROL && decodeControl(bytes.subarray(1)).value) || {}
-      link.send(lane, found === undefined ? bytes : packControl(rest))
-    }
-    return { ordered: true, bufferedBytes: 0, send, attach: (to) => link.attach(to), close: (why) => link.close(why) }
-  }
-
-  it.each([
-    ['with maxInputWaitMs: 0', { server: { maxInputWaitMs: 0 } }],
-    ['in edition 4', { game: minerGame({ edition: 4 }) }],
-    ['if the client or the server does not know resendsInputs', { strips: 'resendsInputs' }],
-  ])('%s', async (_, { strips, ...options }) => {
+  it('with maxInputWaitMs: 0', async () => {
     const uplink = new FrozenLink(false)
-    const client = { tapClient: (link) => without(strips)(uplink.tap(link)) }
-    const { stall, result, drawnX } = await play({ ...options, client })
+    const client = { tapClient: uplink.tap }
+    const { stall, result, drawnX } = await play({ server: { maxInputWaitMs: 0 }, client })
     await stall(-6, 20, [uplink])
     const { x, corrections, ...rest } = await result(1_000)
     expect(rest).toMatchObject({ gold: 7, dug: [1, 2, 4], problems: [] })

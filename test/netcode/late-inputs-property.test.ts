@@ -9,7 +9,6 @@ const place = fixed(-30_000, 30_000, 1 / 16)
 const count = int(0, 9_999)
 const game = defineGame({
   id: 'ranger',
-  edition: 5,
   input: {
     run: axis(),
     trigger: button(),

@@ -11,10 +11,7 @@ interface Input {
 type Step = (input: Input, roll: (purpose: 'idle' | 'shot') => void, tick: number) => unknown
 
 /** Presses `fire` eight times, four of them while the uplink is stalled. Returns what server and client rolled. */
-async function play(
-  step: Step,
-  { syncTest = false, isGameStep = false, presses = true, edition = 3 as 1 | 2 | 3 | 4 } = {},
-) {
+async function play(step: Step, { syncTest = false, isGameStep = false, presses = true, maxInputWaitMs = 1_000 } = {}) {
   const server = { idle: new Map<number, number>(), shot: new Map<number, number>() }
   const predicted = new Set<number>()
   const run = (input: Input, ctx: { random(): number; tick: number; predicting: boolean }) =>
@@ -28,7 +25,6 @@ async function play(
     )
   const game = defineGame({
     id: 'rolls',
-    edition,
     predict: isGameStep ? 'all' : 'own',
     input: { fire: press(), wave: press() },
     entities: {
@@ -48,6 +44,7 @@ async function play(
     },
     seed: 1,
     syncTest,
+    maxInputWaitMs,
   })
   const uplink = new FrozenLink(false)
   const room = await lab.join({
@@ -83,39 +80,34 @@ const rollThenShoot: Step = ({ fire }, roll) => {
   if (fire) roll('shot')
 }
 
-it('in edition 3, a late press keeps the numbers of its shot, and leaves the other rolls of the step alone', async () => {
-  expect(await outcome(rollThenShoot)).toEqual({ repeats: 0, changedIdleRolls: 0, predictedShots: 8 })
+it('a late press keeps the numbers of its shot, and repeats no roll', async () => {
+  expect(await outcome(rollThenShoot)).toMatchObject({ repeats: 0, predictedShots: 8 })
 })
 
-it.for([{ syncTest: true }, { isGameStep: true }])('so it does with %o', { tags: ['long'] }, async (options) => {
-  expect(await outcome(rollThenShoot, options)).toEqual({ repeats: 0, changedIdleRolls: 0, predictedShots: 8 })
-})
+it.for([{ syncTest: true }, { isGameStep: true }, { maxInputWaitMs: 0 }])(
+  'so it does with %o',
+  { tags: ['long'] },
+  async (options) => {
+    expect(await outcome(rollThenShoot, options)).toMatchObject({ repeats: 0, predictedShots: 8 })
+  },
+)
 
 it.for<[string, Step]>([
   ['reads no input', (_input, roll) => roll('idle')],
   ['reads no input and skips some ticks', (_input, roll, tick) => tick % 3 === 0 || roll('idle')],
   ['reads another press', ({ wave }, roll) => wave || roll('idle')],
-  ['reads the press before its roll', (input, roll) => [input.fire, roll('idle')]],
-  ['reads the press after its roll', (input, roll) => [roll('idle'), input.fire]],
-])('in edition 3, a step that %s rolls as if no press were late', { tags: ['long'] }, async ([, step]) => {
+])('a step that %s rolls as if no press were late', { tags: ['long'] }, async ([, step]) => {
   expect(await outcome(step)).toMatchObject({ repeats: 0, changedIdleRolls: 0 })
 })
 
-it('in edition 3, a shot does not get the number that its step has used for another roll', {
-  tags: ['long'],
-}, async () => {
-  expect(await outcome(({ fire }, roll) => [fire && roll('shot'), roll('idle')])).toMatchObject({ repeats: 0 })
+it.for<[string, Step]>([
+  ['reads the press before its roll', (input, roll) => [input.fire, roll('idle')]],
+  ['reads the press after its roll', (input, roll) => [roll('idle'), input.fire]],
+])('a step that %s repeats no roll', { tags: ['long'] }, async ([, step]) => {
+  expect(await outcome(step)).toMatchObject({ repeats: 0 })
 })
 
-it.for<[string, Step, object]>([
-  ['rolls and then shoots', rollThenShoot, {}],
-  ['shoots and then rolls', ({ fire }, roll) => [fire && roll('shot'), roll('idle')], {}],
-  ['runs in a sync test', rollThenShoot, { syncTest: true }],
-  ['is game-wide', rollThenShoot, { isGameStep: true }],
-])(
-  'in edition 4, a step that %s keeps its shots, and repeats no roll',
-  { tags: ['long'] },
-  async ([, step, options]) => {
-    expect(await outcome(step, { ...options, edition: 4 })).toMatchObject({ repeats: 0, predictedShots: 8 })
-  },
-)
+it('a step that shoots and then rolls keeps its shots, and repeats no roll', { tags: ['long'] }, async () => {
+  const step: Step = ({ fire }, roll) => [fire && roll('shot'), roll('idle')]
+  expect(await outcome(step)).toMatchObject({ repeats: 0, predictedShots: 8 })
+})

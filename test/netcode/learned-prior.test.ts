@@ -8,15 +8,15 @@ import {
   decodeFrameHead,
   type Lane,
   type Link,
-  packControl,
 } from '@tickmesh/shared/internal'
 import { Lab, type LabOptions, type LabPlayerOptions, type Path } from 'tickmesh/testing/advanced'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { makeArena } from '../../bench/src/codec/arena-game.ts'
 import { measure } from '../../bench/src/codec/measure.ts'
 import { PriorTraining } from '../../bench/src/codec/prior-training.ts'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
+import { CompressionPriorLearner } from '../../server/src/room/connection/compression-prior-learner.ts'
 import { blankPrior } from '../../shared/src/wire/snapshots/compression-prior.ts'
 import { makeLayout } from '../../shared/src/wire/snapshots/snapshot-layout.ts'
 import { LinkSniffer } from '../../tickmesh/src/commands/bench/link-sniffer.ts'
@@ -34,14 +34,6 @@ function controlOf(bytes: Uint8Array): Record<string, unknown> {
 /** Returns a link that calls `send` instead of sending. */
 function intercepted(link: Link, send: (lane: Lane, bytes: Uint8Array) => void): Link {
   return Object.assign(new LinkSniffer(link, {}), { send })
-}
-
-/** Makes the client look like a page of the first release, which does not know learned priors. */
-function asOlderPage(link: Link): Link {
-  return intercepted(link, (lane, bytes) => {
-    const { takesPriors, ...hello } = controlOf(bytes)
-    link.send(lane, takesPriors === undefined ? bytes : packControl(hello))
-  })
 }
 
 class Client {
@@ -84,28 +76,30 @@ class Match {
     return client
   }
 
-  /** Plays for a while, and returns the bytes of frames that the first client got for each byte of the second. */
-  async compare(first: Client, second: Client): Promise<number> {
-    first.frameBytes = 0
-    second.frameBytes = 0
+  /** Plays for a while, and returns the bytes of frames that the client got. */
+  async measure(client: Client): Promise<number> {
+    client.frameBytes = 0
     await this.lab.run(3_000)
-    return first.frameBytes / second.frameBytes
+    return client.frameBytes
   }
 }
 
 describe('a prior that the server learns', () => {
-  it('makes frames smaller during the first match, while an older page in the room plays on without it', {
-    tags: ['long'],
-  }, async () => {
-    const match = new Match()
-    const [newer, older] = [await match.join(), await match.join({ tapClient: asOlderPage })]
-    await match.join()
-    expect(await match.compare(newer, older)).toBeGreaterThan(0.97)
-    await match.lab.run(LEARNING_MS)
-    expect(await match.compare(newer, older)).toBeLessThan(0.93)
-    expect(older.priorsMs).toEqual([])
-    newer.expectHealthy()
-    older.expectHealthy()
+  it('makes frames smaller during the first match', { tags: ['long'] }, async () => {
+    const play = async () => {
+      const match = new Match()
+      const [client] = [await match.join(), await match.join(), await match.join()]
+      const early = await match.measure(client)
+      await match.lab.run(LEARNING_MS)
+      const late = await match.measure(client)
+      client.expectHealthy()
+      return { early, late }
+    }
+    const learned = await play()
+    const learning = vi.spyOn(CompressionPriorLearner.prototype, 'see').mockImplementation(() => {})
+    const plain = await play().finally(() => learning.mockRestore())
+    expect(learned.early / plain.early).toBeGreaterThan(0.97)
+    expect(learned.late / plain.late).toBeLessThan(0.93)
   })
 
   it('is used in the next room at once, and again after a reconnect over another kind of link', {

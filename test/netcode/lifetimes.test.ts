@@ -21,7 +21,7 @@ const placesOf = (world: Bullets): Places =>
   Object.fromEntries(KINDS.flatMap((kind) => [...world[kind]].map(({ id, x }) => [id, x])))
 
 /** A bullet flies for `ticks`. In the last of them, it stops `short` of a whole tick's distance. */
-function makeRange(edition: number, snapshotRate = 20, short = 0) {
+function makeRange(snapshotRate = 20, short = 0) {
   const flights = new Map<number, { kind: Kind; from: number; to: number }>()
   const judged = new Map<number, { places: Places; found: number[] }>()
   const fields = { x: place, y: place, ticks: int(0, 99) }
@@ -32,7 +32,6 @@ function makeRange(edition: number, snapshotRate = 20, short = 0) {
   }
   const game = defineGame({
     id: 'range',
-    edition,
     snapshotRate,
     watch: watchable({ maxMsAgo: 2_000 }),
     input: { look: press({ frame: int(0, 9_999) }) },
@@ -84,14 +83,14 @@ type Range = ShapeOf<ReturnType<typeof makeRange>['game']>
 interface Setting {
   readonly rules?: Partial<Rules<Range>>
   readonly path?: { readonly ordered?: boolean; readonly loss?: number }
-  readonly viewer?: 'spectator' | 'kill cam' | 'idle player' | 'edition 3'
+  readonly viewer?: 'spectator' | 'kill cam' | 'idle player'
   readonly snapshotRate?: number
   readonly short?: number
 }
 
 /** The tables are mostly full, so new bullets take the rows of those that have just ended. */
 async function play({ rules, path, viewer, snapshotRate, short }: Setting) {
-  const { game, flights, judged } = makeRange(4, snapshotRate, short)
+  const { game, flights, judged } = makeRange(snapshotRate, short)
   const parts: Uint8Array[] = []
   const lab = new Lab<Range>({
     game,
@@ -118,7 +117,7 @@ async function play({ rules, path, viewer, snapshotRate, short }: Setting) {
     },
   })
   const options = { path: { rttMs: 60, ...path }, displayHz: 97 }
-  const player = await lab.join(options, viewer === 'edition 3' ? makeRange(3).game : game)
+  const player = await lab.join(options)
   let room = player
   if (viewer === 'spectator') room = await lab.join({ ...options, spectateMs: 500 })
   if (viewer === 'kill cam') room = await lab.join(options)
@@ -228,7 +227,6 @@ it.for<Setting>([
     path: { ordered: false, loss: 0.15 },
     rules: { interest: { grid: { ...grid, radius: 60 }, hitsHidden: false } },
   },
-  { viewer: 'edition 3' },
   { path: { ordered: false }, rules: { interest: { grid, budgetBytesPerSecond: 1_000, hitsHidden: false } } },
 ])('shots find them as they were drawn, with %j', LONG, async (setting) => {
   expectJudgedAsDrawn(await play(setting))

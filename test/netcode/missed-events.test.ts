@@ -13,10 +13,9 @@ const count = int(0, 9_999)
 const FUSE = 40
 
 /** Each event has a number, which the world counts. So the server's world says which events have happened. */
-function rangeOf(edition: 4 | 5 = 5, predict: Predict = 'own') {
+function rangeOf(predict: Predict = 'own') {
   const game = defineGame({
     id: 'range',
-    edition,
     predict,
     input: { fire: press(), lob: press(), trigger: button() },
     events: { shot: { n: count }, burst: { n: count }, blast: { n: count }, bell: { n: count } },
@@ -120,14 +119,8 @@ describe('after a reconnect', () => {
     expect([match.played, match.withdrawn]).toEqual([['shot 1', 'shot 2', 'shot 3', 'blast 1'], []])
   })
 
-  it('edition 4 withdraws nothing', async () => {
-    const match = await play(rangeOf(4))
-    await outage(match, 1_200)
-    expect([match.hero()?.shot, match.played.length, match.withdrawn]).toEqual([1, 4, []])
-  })
-
   it('what a lost shot has caused in an entity without an owner is withdrawn, too', async () => {
-    const match = await play(rangeOf(5, 'all'))
+    const match = await play(rangeOf('all'))
     await outage(match, 3_000)
     expect(match.played.filter((event) => event.startsWith('bell'))).toEqual(['bell 1', 'bell 2', 'bell 3'])
     expect(match.withdrawn.sort()).toEqual(['bell 2', 'bell 3', 'shot 2', 'shot 3'])
@@ -169,7 +162,6 @@ it.each([
 async function turretOutage(predict: Predict, ms: number) {
   const game = defineGame({
     id: 'turret',
-    edition: 5,
     predict,
     input: {},
     events: { spark: { n: count } },

@@ -1,6 +1,6 @@
 /** A page that predicts the steps of other players gets the held inputs that these steps read, and no others. */
 
-import { CONTROL, HELD_INPUTS, type Link, packControl } from '@tickmesh/shared/internal'
+import { HELD_INPUTS, type Link, packControl } from '@tickmesh/shared/internal'
 import { button, defineGame, defineRules, fixed, int, type Predict, privateInput, stick } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
@@ -155,13 +155,6 @@ describe('inputs that other players hold', () => {
     await bobsRoom.leave()
     await lab.run(500)
     expect(await watch(100)).toEqual(['guard undefined lean undefined plan undefined stance 1'])
-  })
-
-  it('are not asked of an earlier server, whose welcome does not offer them', async () => {
-    const rename = (bytes: Uint8Array) =>
-      Uint8Array.from(Buffer.from(Buffer.from(bytes).toString('latin1').replace('sendsHeld', 'otherName'), 'latin1'))
-    const { got, watch } = await start('all', { change: (bytes) => (bytes[0] === CONTROL ? rename(bytes) : bytes) })
-    expect([got, await watch(100)]).toEqual([[], [RELAXED]])
   })
 
   it.each([[[0, 2, 0]], [[0, 2, 0, 4]], [[0, 99, 0, 2]], [[0, 2, 99, 2]], [[]]])(

@@ -22,12 +22,11 @@ const place = fixed(0, 2000, 1 / 16)
 const position = { x: 'left', y: 'top' } as const
 
 /** A lone hero. A ball is predicted while its health is above 50. `frames` has the ball, or else the hero. */
-async function lone(edition: number, number: Field<number, 'public'>, walks = false) {
+async function lone(number: Field<number, 'public'>, walks = false) {
   const origins = { client: [] as number[], server: [] as number[] }
   const fields = { left: number, top: number, health: fixed(0, 100, 1 / 256, { initial: 100 }) }
   const game = defineGame({
     id: 'lone',
-    edition,
     input: { move: stick(), fire: press() },
     predict: (entity) => entity.type === 'hero' || entity.health > 50,
     entities: {
@@ -84,7 +83,7 @@ describe.each([
   ['int', int(0, 2000)],
 ])('with a position of %s', (_, number) => {
   it('a correction slides the position, and shows the health at once', async () => {
-    const { lab, hero, frames, healths, leap, advice } = await lone(5, number)
+    const { lab, hero, frames, healths, leap, advice } = await lone(number)
     Object.assign(hero, { left: 100, health: 0 })
     await lab.run(1_600)
     expect(healths()).toEqual([100, 0])
@@ -94,7 +93,7 @@ describe.each([
   })
 
   it('a switch to interpolation slides the position, but not the health', async () => {
-    const { lab, room, frames, healths, leap } = await lone(5, number)
+    const { lab, room, frames, healths, leap } = await lone(number)
     const ball = room.spawn('ball', {})
     await lab.run(500)
     frames.length = 0
@@ -107,7 +106,7 @@ describe.each([
   })
 
   it('the client and the server start a shot at the same place during a slide', async () => {
-    const { lab, hero, player, origins } = await lone(5, number, true)
+    const { lab, hero, player, origins } = await lone(number, true)
     hero.left += 300
     await lab.run(150)
     player.press('fire')
@@ -117,32 +116,11 @@ describe.each([
   })
 })
 
-describe('edition 4', () => {
-  it('slides the health, and says so in development', async () => {
-    const { lab, hero, healths, advice } = await lone(4, place)
-    for (const health of [50, 0]) {
-      hero.health = health
-      await lab.run(300)
-    }
-    expect(healths().length).toBeGreaterThan(20)
-    expect(advice).toContainEqual(expect.stringMatching(/health in "hero".*slide: false/))
-  })
-
-  it('lets a float32 jump, and says so in development', async () => {
-    const { lab, hero, leap, advice } = await lone(4, float32())
-    hero.left = 100
-    await lab.run(300)
-    expect(leap()).toBe(100)
-    expect(advice).toContainEqual(expect.stringMatching(/"hero" jumps.*left, top with float32/))
-  })
-})
-
 describe('a position under other names', () => {
   /** `x` and `y` are always 0, so a feature that reads them finds everything in one place. */
   const fields = { left: place, top: place, x: int(0, 9), y: int(0, 9) }
   const game = defineGame({
     id: 'renamed',
-    edition: 5,
     input: { fire: press() },
     events: { rang: { left: place, top: place } },
     entities: {

@@ -26,11 +26,10 @@ const DISPLAY_HZ = 144
 const WAY = 100
 const FRAME_WAY = (WAY * 60) / DISPLAY_HZ
 
-function makeGame(edition: 4 | 5 = 5, place = fixed(-100_000, 100_000, 1)) {
+function makeGame(place = fixed(-100_000, 100_000, 1)) {
   const shots = { client: [] as number[][], server: [] as number[][] }
   const game = defineGame({
     id: 'blends',
-    edition,
     tickRate: 60,
     snapshotRate: 20,
     input: { run: axis(), trigger: button(), fire: press({ y: int(-100_000, 100_000) }), dash: press() },
@@ -62,7 +61,6 @@ function makeGame(edition: 4 | 5 = 5, place = fixed(-100_000, 100_000, 1)) {
 type Shape = NonNullable<ReturnType<typeof makeGame>['game']['shape']>
 
 interface Options {
-  readonly edition?: 4 | 5
   readonly place?: Field<number, 'public'>
   readonly rules?: Rules<Shape>
   /** Changes each origin that the first player sends. */
@@ -70,8 +68,8 @@ interface Options {
 }
 
 /** The first player watches the second one run. */
-async function duel({ edition = 5, place, rules = {}, lie }: Options = {}) {
-  const { game, shots } = makeGame(edition, place)
+async function duel({ place, rules = {}, lie }: Options = {}) {
+  const { game, shots } = makeGame(place)
   const chunks: Uint8Array[] = []
   const lab = new Lab({
     game,
@@ -205,14 +203,6 @@ it('a held trigger finds a blended rival where it was drawn, and a recording rep
   seenYs.delete(0)
   expect(seenYs.size).toBeGreaterThan(10)
   expect(match.ys.slice(from - 1)).toEqual(expect.arrayContaining([...seenYs]))
-})
-
-it('edition 4 extrapolates by whole ticks, and lets a rival jump', async () => {
-  const match = await duel({ edition: 4 })
-  await match.turnInStall(match.downlink, 170)
-  expect(match.moves()).toContain(WAY)
-  await match.lab.run(200)
-  expect(longest(match.moves())).toBeGreaterThan(5 * WAY)
 })
 
 it('a dash is not blended on a connection without stalls', async () => {

@@ -18,7 +18,6 @@ import {
 import { checkGame } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { checkWithCopies } from '../../tickmesh/src/testing/check/check-game.ts'
 
 const place = fixed(0, 4000, 1 / 256)
@@ -26,7 +25,6 @@ const place = fixed(0, 4000, 1 / 256)
 interface Setup {
   readonly by: 'open' | 'goal' | 'plan' | 'path' | 'order' | 'run' | 'areTeammates'
   readonly predict?: 'own' | 'all' | ((entity: { owner: number }, seat: number) => boolean)
-  readonly edition?: number
   readonly isFloat?: boolean
   readonly hasHat?: boolean
   readonly areMates?: boolean
@@ -37,10 +35,9 @@ interface Setup {
 }
 
 /** Heroes start at 500, and walk to their goal at one unit a tick. */
-function lane({ by, predict = 'all', edition = 3, isFloat, hasHat, areMates, hasInterest, goal = 3000 }: Setup) {
+function lane({ by, predict = 'all', isFloat, hasHat, areMates, hasInterest, goal = 3000 }: Setup) {
   const game = defineGame({
     id: 'lane',
-    edition,
     predict,
     input: { run: privateInput(axis()), aim: axis() },
     entities: {
@@ -115,19 +112,10 @@ it.each<Setup>([
   { by: 'order' },
   { by: 'run' },
   { by: 'areTeammates' },
-])(
-  'in edition 3, a rival is drawn on its true path, and the secret is named: %o',
-  { tags: ['long'] },
-  async (setup) => {
-    const { warnings, errorAt, frames } = await play(setup)
-    expect(warnings).toEqual([expect.stringMatching(`^\\S+\\.${setup.by} .*wrong hero.x`)])
-    expect(errorAt('viewTick')).toBeLessThan(0.1)
-    if (setup.hasHat) expect(frames.at(-1)?.hat).toBeCloseTo(frames.at(-1)?.x ?? 0, 1)
-  },
-)
-
-it('in edition 3, a rival who stands at its hidden goal is drawn there', async () => {
-  expect((await play({ by: 'goal', goal: 500 })).frames.at(-1)?.x).toBeCloseTo(500, 1)
+])('the secret is named: %o', { tags: ['long'] }, async (setup) => {
+  const { warnings, frames } = await play(setup)
+  expect(warnings).toEqual([expect.stringMatching(`^\\S+\\.${setup.by} .*wrong hero.x`)])
+  if (setup.hasHat) expect(frames.at(-1)?.hat).toBeCloseTo(frames.at(-1)?.x ?? 0, 1)
 })
 
 it.each<Setup>([{ by: 'open' }, { by: 'plan', areMates: true }, { by: 'goal', predict: 'own' }])(
@@ -139,22 +127,18 @@ it.each<Setup>([{ by: 'open' }, { by: 'plan', areMates: true }, { by: 'goal', pr
   },
 )
 
-it.each([1, 2, 4])(
-  'edition %i names the secret, and draws what `predict` says',
-  { tags: ['long'], meta: rotating(3) },
-  async (edition) => {
-    for (const by of ['goal', 'plan', 'path'] as const) {
-      const { warnings, errorAt } = await play({ by, edition })
-      expect(warnings).toEqual([expect.stringContaining(`fields.${by} `)])
-      expect(errorAt('viewTick')).toBeGreaterThan(0.5)
-    }
-    const { warnings, errorAt } = await play({ by: 'goal', edition, predict: (hero, seat) => hero.owner === seat })
-    expect(warnings).toEqual([])
-    expect(errorAt('viewTick')).toBeLessThan(0.1)
-  },
-)
+it('a client draws what `predict` says, also of a rival with a secret', { tags: ['long'] }, async () => {
+  for (const by of ['goal', 'plan', 'path'] as const) {
+    const { warnings, errorAt } = await play({ by })
+    expect(warnings).toEqual([expect.stringContaining(`fields.${by} `)])
+    expect(errorAt('viewTick')).toBeGreaterThan(0.5)
+  }
+  const { warnings, errorAt } = await play({ by: 'goal', predict: (hero, seat) => hero.owner === seat })
+  expect(warnings).toEqual([])
+  expect(errorAt('viewTick')).toBeLessThan(0.1)
+})
 
-it('a rival who joins the team is predicted again, without a jump', { tags: ['long'] }, async () => {
+it('a rival who joins the team is predicted rightly, without a jump', { tags: ['long'] }, async () => {
   const { lab, room, errorAt, frames } = await play({ by: 'plan' })
   for (const player of room?.players.values() ?? []) player.team = 1
   await lab.run(4000)
@@ -175,7 +159,6 @@ it('a rival who turns and dashes is drawn the same with an unrelated hidden fiel
   const pathWith = async (hides: boolean) => {
     const game = defineGame({
       id: 'dash',
-      edition: 3,
       predict: 'all',
       input: { run: axis(), dash: press() },
       entities: {
@@ -203,43 +186,37 @@ it('a rival who turns and dashes is drawn the same with an unrelated hidden fiel
   expect(await pathWith(true)).toEqual(await pathWith(false))
 })
 
-it.each([
-  { edition: 2, gust: 1.2, recoveryMs: 0 },
-  { edition: 3, gust: 1.2, recoveryMs: 0 },
-  { edition: 2, gust: 3, recoveryMs: 0 },
-  { edition: 4, gust: 3, recoveryMs: 0 },
-  { edition: 3, gust: 3, recoveryMs: 2800 },
-])('a rival that the rules have held back is drawn in the present: %o', { tags: ['long'] }, async (setup) => {
-  const game = defineGame({
-    id: 'wind',
-    edition: setup.edition,
-    predict: 'all',
-    input: {},
-    entities: {
-      hero: {
-        fields: { x: place, y: place, ammo: ownerOnly(int(0, 9)) },
-        step(hero) {
-          hero.x += 3
+it.each([1.2, 3])(
+  'a rival that the rules have held back by %d a tick is drawn in the present',
+  { tags: ['long'] },
+  async (gust) => {
+    const game = defineGame({
+      id: 'wind',
+      predict: 'all',
+      input: {},
+      entities: {
+        hero: {
+          fields: { x: place, y: place, ammo: ownerOnly(int(0, 9)) },
+          step(hero) {
+            hero.x += 3
+          },
         },
       },
-    },
-  })
-  let wind = setup.gust
-  const rules = defineRules(game, {
-    onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat, x: room.world.hero.ownedBy(1)?.x ?? 9 }),
-    onTick(room) {
-      for (const hero of room.world.hero) hero.x -= wind
-    },
-  })
-  const lab = new Lab({ game, rules, seed: 1, development: false })
-  const player = { path: { rttMs: 100 }, report: () => {} }
-  const [ann] = [await lab.join(player), await lab.join(player)]
-  let gap = Number.NaN
-  ann.onFrame(({ hero }) => {
-    gap = Number(hero.ownedBy(1)?.x) - Number(hero.ownedBy(2)?.x)
-  })
-  await lab.run(2000)
-  wind = 0.01
-  await lab.run(setup.recoveryMs)
-  expect(Math.abs(gap)).toBeLessThan(1)
-})
+    })
+    const rules = defineRules(game, {
+      onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat, x: room.world.hero.ownedBy(1)?.x ?? 9 }),
+      onTick(room) {
+        for (const hero of room.world.hero) hero.x -= gust
+      },
+    })
+    const lab = new Lab({ game, rules, seed: 1, development: false })
+    const player = { path: { rttMs: 100 }, report: () => {} }
+    const [ann] = [await lab.join(player), await lab.join(player)]
+    let gap = Number.NaN
+    ann.onFrame(({ hero }) => {
+      gap = Number(hero.ownedBy(1)?.x) - Number(hero.ownedBy(2)?.x)
+    })
+    await lab.run(2000)
+    expect(Math.abs(gap)).toBeLessThan(1)
+  },
+)

@@ -13,7 +13,7 @@ import {
   Replay,
   sphere,
 } from '@tickmesh/shared'
-import { CONTROL, decodeControl, type Lane, type Link, packControl } from '@tickmesh/shared/internal'
+import type { Lane, Link } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { changingOrigins } from '../../bench/src/fights/modified-client.ts'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
@@ -186,17 +186,7 @@ describe('a ray starts where the screen drew the shooter', () => {
 })
 
 describe('a ray starts at the shooter itself', () => {
-  const asOlderServer = (link: Link): Link =>
-    Object.assign(new LinkSniffer(link, {}), {
-      send: (lane: Lane, bytes: Uint8Array) => {
-        const decoded = bytes[0] === CONTROL ? decodeControl(bytes.subarray(1)) : undefined
-        const { takesOrigins, ...welcome } = Object(decoded?.ok === true ? decoded.value : {})
-        link.send(lane, takesOrigins === undefined ? bytes : packControl(welcome))
-      },
-    })
-
   it.each<[string, Options]>([
-    ['if the server does not take origins', { tapServer: asOlderServer }],
     ['if the page has a longer input delay than the game', { pageDelayTicks: 5 }],
     ['if the shooter has teleported since the frame', { twist: 'teleport', displayHz: 0 }],
   ])('%s, and the page predicts that', { tags: ['long'] }, async (_, options) => {

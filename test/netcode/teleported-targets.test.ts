@@ -13,7 +13,6 @@ it.for([false, true])('a ship that wraps is still hit, and the hit says so; inte
   const results: unknown[][] = []
   const game = defineGame({
     id: 'wraps',
-    edition: 4,
     input: { fire: press() },
     entities: {
       gun: {

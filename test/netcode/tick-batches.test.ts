@@ -1,7 +1,7 @@
 /** A busy room runs its ticks in groups, and real clients send their inputs in groups. The match is the same. */
 import type { Room } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server'
-import { CONTROL, decodeControl, INPUT, type Lane, type Link, packControl } from '@tickmesh/shared/internal'
+import { CONTROL, INPUT, type Link } from '@tickmesh/shared/internal'
 import { Lab, type LabOptions, type LabPlayerOptions } from 'tickmesh/testing/advanced'
 import { describe, expect, it, vi } from 'vitest'
 import { LinkSniffer } from '../../tickmesh/src/commands/bench/link-sniffer.ts'
@@ -86,16 +86,6 @@ class Match {
       return { lateInputs, ownCorrections, starvedFrames }
     })
   }
-}
-
-/** Makes the client look like a page that does not know groups. */
-function asOlderPage(link: Link): Link {
-  const send = (lane: Lane, bytes: Uint8Array): void => {
-    const decoded = bytes[0] === CONTROL ? decodeControl(bytes.subarray(1)) : undefined
-    const { takesGroups, holdsInputs: _holds, ...hello } = Object(decoded?.ok === true ? decoded.value : {})
-    link.send(lane, takesGroups === undefined ? bytes : packControl(hello))
-  }
-  return Object.assign(new LinkSniffer(link, {}), { send })
 }
 
 describe('a room whose players aim all the time', () => {
@@ -247,15 +237,8 @@ describe('a room whose players aim all the time', () => {
     }
   })
 
-  it('has single ticks with any datagram player before edition 3, so that its messages do not wait', async () => {
-    const match = new Match()
-    await match.start({ path: { ...path, ordered: false }, displayHz: 60 })
-    await match.lab.run(5_000)
-    expect(await match.second()).toMatchObject({ wakes: 60 })
-  })
-
   it('keeps its groups for a player whose datagrams all arrive', async () => {
-    const match = new Match({}, { groupsTicks: true, game: makeTurrets(60, 20, 3) })
+    const match = new Match({}, { groupsTicks: true })
     await match.start({ path: { ...path, ordered: false }, displayHz: 60 })
     const { troubles } = match
     await match.lab.run(5_000)
@@ -264,7 +247,7 @@ describe('a room whose players aim all the time', () => {
   })
 
   it('has single ticks while a player loses datagrams, and no input is late when that player comes or goes', async () => {
-    const match = new Match({}, { groupsTicks: true, game: makeTurrets(60, 20, 3) })
+    const match = new Match({}, { groupsTicks: true })
     await match.start({ displayHz: 60 })
     const { troubles } = match
     const { room } = await match.join({ path: { ...path, ordered: false, loss: 0.2 } })
@@ -276,8 +259,8 @@ describe('a room whose players aim all the time', () => {
     expect(match.troubles.slice(0, 2)).toEqual(troubles)
   })
 
-  it.each([3, 4] as const)('batches despite loss on a busy server only from edition 4 on: %i', async (edition) => {
-    const match = new Match({}, { groupsTicks: true, game: makeTurrets(60, 20, edition) })
+  it('batches despite loss on a busy server', async () => {
+    const match = new Match({}, { groupsTicks: true })
     const { extras } = match.lab.host.runner.loop
     await match.join({ displayHz: 60 })
     const { room } = await match.join({ path: { ...path, ordered: false, loss: 0.05 } })
@@ -288,8 +271,8 @@ describe('a room whose players aim all the time', () => {
     const { leadMs } = room.stats
     extras.areAllowed = false
     await match.lab.run(1_500)
-    expect(await match.second()).toMatchObject(edition === 4 ? { wakes: 20, messages: [20, 40] } : single)
-    expect(room.stats.leadMs > leadMs + 45).toBe(edition === 4)
+    expect(await match.second()).toMatchObject({ wakes: 20, messages: [20, 40] })
+    expect(room.stats.leadMs).toBeGreaterThan(leadMs + 45)
     extras.areAllowed = true
     await match.lab.run(1_500)
     expect(await match.second()).toMatchObject(single)
@@ -298,7 +281,7 @@ describe('a room whose players aim all the time', () => {
   })
 
   it('sends no extra snapshots on a busy server, even with single ticks', async () => {
-    const match = new Match({ groupsTicks: false }, { game: makeTurrets(60, 20, 4) })
+    const match = new Match({ groupsTicks: false })
     let packets = 0
     const tapServer = (link: Link) =>
       new LinkSniffer(link, { onSend: (bytes) => void (bytes[0] !== CONTROL && packets++) })
@@ -312,14 +295,14 @@ describe('a room whose players aim all the time', () => {
     }
   })
 
-  it('takes single inputs from an older page, and few from a player who does not aim', { tags: ['long'] }, async () => {
+  it('takes few inputs from a player who does not aim', { tags: ['long'] }, async () => {
     const match = new Match()
-    await match.start({ tapClient: asOlderPage })
+    await match.start()
     const quiet = await match.join()
     quiet.aims = false
     await match.lab.run(SETTLE_MS)
     const { troubles } = match
-    expect(await match.second()).toEqual({ ticks: 60, wakes: 20, messages: [60, 20, 4] })
+    expect(await match.second()).toEqual({ ticks: 60, wakes: 20, messages: [20, 20, 4] })
     for (let n = 0; n < 6; n++) {
       quiet.room.press('fire')
       await match.lab.run(300 + TICK_MS)
@@ -413,18 +396,17 @@ describe('a room whose players aim all the time', () => {
 })
 
 it.each([
-  { edition: 2, share: 0.9, sheds: false },
-  { edition: 5, share: 0.9, sheds: false },
-  { edition: 5, share: 1.3, sheds: true },
+  { share: 0.9, sheds: false },
+  { share: 1.3, sheds: true },
 ] as const)(
-  'five rooms of edition $edition that need $share of a core shed snapshots: $sheds',
+  'five rooms that need $share of a core shed snapshots: $sheds',
   { tags: ['long'] },
-  async ({ edition, share, sheds }) => {
+  async ({ share, sheds }) => {
     let busyUntilMs = 0
     const onTick = (): void => {
       busyUntilMs = scheduler.now() + (share * TICK_MS) / 5
     }
-    const { lab } = new Match({ onTick }, { game: makeTurrets(60, 20, edition), groupsTicks: true })
+    const { lab } = new Match({ onTick }, { groupsTicks: true })
     const { scheduler } = lab
     const now = scheduler.now.bind(scheduler)
     scheduler.now = () => Math.max(now(), busyUntilMs)

@@ -8,7 +8,6 @@ import { scriptedMatch } from './late-inputs-rig.ts'
 
 const game = defineGame({
   id: 'walker',
-  edition: 5,
   input: { run: axis(), mark: press({ at: int(0, 9_999) }) },
   entities: {
     hero: {

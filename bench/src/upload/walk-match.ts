@@ -12,7 +12,7 @@ export type Style = (typeof STYLES)[number]
 
 export interface WalkerOptions extends Omit<LabPlayerOptions<Walk>, 'sample'> {
   readonly style: Style
-  /** True: the hello lacks `holdsInputs`, so the client sends each tick. */
+  /** True: the welcome lacks `holdsInputs`, so the client sends each tick. */
   readonly sendsAll?: boolean
 }
 
@@ -66,7 +66,7 @@ export class WalkMatch {
       const send = (lane: Lane, bytes: Uint8Array): void => {
         walker.bytes += bytes.length
         if (bytes[0] === INPUT) walker.inputMessages++
-        link.send(lane, sendsAll ? withoutHolding(bytes) : bytes)
+        link.send(lane, bytes)
       }
       return Object.assign(new LinkSniffer(link, {}), { send })
     }
@@ -74,7 +74,12 @@ export class WalkMatch {
       if (style === 'aims') walker.held.aim = (this.lab.scheduler.now() / 1000) % 3
       return walker.held
     }
-    walker.room = await this.lab.join({ ...options, sample, tapClient: count })
+    const tapServer = (outer: Link): Link => {
+      const link = options.tapServer?.(outer) ?? outer
+      const send = (lane: Lane, bytes: Uint8Array): void => link.send(lane, withoutHolding(bytes))
+      return sendsAll ? Object.assign(new LinkSniffer(link, {}), { send }) : link
+    }
+    walker.room = await this.lab.join({ ...options, sample, tapClient: count, tapServer })
     if (style !== 'nothing') this.#act(walker, style)
     return walker
   }

@@ -74,7 +74,7 @@ export class EventTracker {
   /** Events before this tick are too old to play. */
   oldestTick = -1
   /** Undefined for spectators, whose events all wait for playback. */
-  emitters: EmitterClock | undefined
+  emitters: Pick<EmitterClock, 'shownTickOf'> | undefined
 
   constructor(game: CompiledGame, listener: EventListener) {
     this.#game = game

@@ -1,5 +1,5 @@
 import { defineGame } from '@tickmesh/shared'
-import { type CompiledGame, EDITIONS, EventLog, pressOffset } from '@tickmesh/shared/internal'
+import { type CompiledGame, EventLog, pressOffset } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { EventDeduplicator } from '../../src/events/event-deduplicator.ts'
 import { EventTracker } from '../../src/events/event-tracker.ts'
@@ -26,6 +26,10 @@ function tracker(game: CompiledGame = pond) {
     onWithdrawn: (name, values) => heard.push(`${name} ${values.by} withdrawn`),
   })
   events.seat = SEAT
+  // The server has counted all presses, and the screen draws only the player's own entities in the present.
+  events.snapshot = new Int32Array(game.worldInts)
+  if (game.presses.length > 0) events.snapshot[pressOffset(game, 0) + SEAT] = 99
+  events.emitters = { shownTickOf: (_event, own) => (own || game.predict === 'all' ? 1_000 : -1) }
   const by = (n: number, seat?: number) => key(n, seat) % 1000
   return { heard, events, by }
 }
@@ -302,12 +306,11 @@ describe('events on a client', () => {
 })
 
 describe('a full snapshot with a list of missed events', () => {
-  const listing = { ...pond, defaults: { ...pond.defaults, ...EDITIONS[5] } }
   const NEVER = 2 ** 30
 
   /** The client has the snapshot of tick 3, and has predicted `event` for tick 10. The server lists nothing up to tick 100. */
   function afterGap(event: number) {
-    const { heard, events } = tracker(listing)
+    const { heard, events } = tracker()
     events.snapshot = new Int32Array(pond.worldInts)
     snapshot(events, 3, [[10, event]], [])
     events.onMissed({ t: 'missed', tick: 100, events: [], ownEnd: NEVER, othersEnd: 0 })
@@ -342,7 +345,7 @@ describe('a full snapshot with a list of missed events', () => {
 })
 
 describe('events that record their emitters', () => {
-  const game = defineGame({ id: 'bells', edition: 5, input: {}, events: { rang: {} }, entities: {} })
+  const game = defineGame({ id: 'bells', input: {}, events: { rang: {} }, entities: {} })
 
   /** Each event is a tick, a key and an emitter. */
   function rung(...events: readonly (readonly [number, number, number])[]): EventLog {

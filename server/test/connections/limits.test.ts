@@ -101,7 +101,7 @@ const CASES: Readonly<Record<keyof Limits, () => void>> = {
     expect(flood({ messageBurst: 50 }, 51, 0)).toBe('TOO_FAST')
   },
   bytesPerSecond() {
-    const server = hosting({ bytesPerSecond: 500, byteBurst: 200 })
+    const server = hosting({ bytesPerSecond: 500, byteBurst: 400 })
     const client = server.join()
     let sent = 0
     for (; client.closed === undefined && sent < 500; sent++) {
@@ -125,8 +125,8 @@ const CASES: Readonly<Record<keyof Limits, () => void>> = {
     expect(talk({ maxWaitingBytes: 1_000 }, 100)).toBe('TOO_FAST')
   },
   maxMessageBytes() {
-    expect(flood({ maxMessageBytes: 100 }, 1, 101)).toBe('TOO_LARGE')
-    expect(flood({ maxMessageBytes: 100 }, 1, 100)).toBe('MALFORMED')
+    expect(flood({ maxMessageBytes: 300 }, 1, 301)).toBe('TOO_LARGE')
+    expect(flood({ maxMessageBytes: 300 }, 1, 300)).toBe('MALFORMED')
   },
   maxBufferedBytes() {
     // Only real sockets have this limit, so ws-link.test.ts tests it. Check that the test there still exists.

@@ -493,9 +493,9 @@ describe('a resume token', () => {
     expect(newer.welcome?.resumed).toBe(true)
   })
 
-  it('is empty if there is no grace time, and for spectators', () => {
+  it('serves only to switch transports if there is no grace time, and is empty for spectators', () => {
     const server = new TestServer(walkers, walkerRules, { graceMs: 0, spectators: {} })
-    expect(server.join().welcome).toMatchObject({ resume: '' })
+    expect(server.join().welcome).toMatchObject({ resume: expect.stringContaining('.'), graceMs: 0 })
     const watcher = server.connect()
     watcher.hello({ spectate: 0 })
     server.run(100)

@@ -10,7 +10,14 @@ const number = fixed(-2000, 2000, 1 / 16)
 const game = defineGame({
   id: 'targets',
   input: {},
-  entities: { hare: { max: MAX, fields: { x: number, vx: number }, motion: linear(['x', 'vx']) } },
+  entities: {
+    hare: {
+      max: MAX,
+      fields: { x: number, y: number, vx: number },
+      position: { x: 'x', y: 'y' },
+      motion: linear(['x', 'vx']),
+    },
+  },
 })
 const setup = compileInterest(new SnapshotEncoder(game).layout, { visible: () => true })
 
@@ -51,20 +58,17 @@ it('keeps each entity as the page had it, and adds the others at the same moment
 })
 
 it.each([
-  [4, { visible: () => true }, 'deer hare coin dial card'],
-  [5, { visible: () => true }, 'deer hare'],
-  [4, { grid: { radius: 9, around: ['deer'] } }, 'deer hare coin dial card'],
-  [5, { grid: { radius: 9, around: ['deer'] } }, 'deer hare coin'],
-])('in edition %i with %j, shots hit the hidden %s', (edition, rule, names) => {
+  [{ visible: () => true }, 'deer hare'],
+  [{ grid: { radius: 9, around: ['deer'] } }, 'deer hare coin'],
+])('with %j, shots hit the hidden %s', (rule, names) => {
   const fields = { x: number, y: number }
   const entities = {
     deer: { fields, hitbox: circle(1) },
     hare: { fields, position: { x: 'x', y: 'y' } },
     coin: { fields },
     dial: { fields: { x: number } },
-    // Before edition 5, `false` is the game's own value.
     card: { fields, position: false },
   } as const
-  const { layout } = new SnapshotEncoder(defineGame({ id: 'secrets', edition, input: {}, entities }))
+  const { layout } = new SnapshotEncoder(defineGame({ id: 'secrets', input: {}, entities }))
   expect(targetTypesOf(compileInterest(layout, rule)).map(({ name }) => name)).toEqual(names.split(' '))
 })

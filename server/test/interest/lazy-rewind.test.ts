@@ -56,8 +56,8 @@ const predicting = Object.entries({
   all: 'all',
   chosen: ({ id }: { id: number }, seat: number) => id % 4 === seat,
 } as const).flatMap(([id, predict]) => [
-  defineGame({ id, edition: 4, maxPlayers: 3, predict, input: {}, entities }),
-  defineGame({ id: `${id}-attached`, edition: 4, maxPlayers: 3, predict, input: {}, entities: { ...entities, hat } }),
+  defineGame({ id, maxPlayers: 3, predict, input: {}, entities }),
+  defineGame({ id: `${id}-attached`, maxPlayers: 3, predict, input: {}, entities: { ...entities, hat } }),
 ])
 
 /** Entities come, go, move and teleport. Seat 0 has the room's world. The others lack entities, and have the rest a little off. */
@@ -139,7 +139,7 @@ function play({ context, inputs, world, game }: Simulation, seed: number): strin
     world.tick = 3
     context.begin(3)
     for (const seat of [1, 2, 3]) {
-      if (game.edition === 4) inputs.frameLags[seat] = pick(-1, -1, 100, 400)
+      inputs.frameLags[seat] = pick(-1, -1, 100, 400)
       const between = Math.floor(256 * random.next())
       const odd = pick<Stamp>([2, 2, 0], [2, 2, 5], [2, 3, 9], [-1, -1, 0])
       inputs.setStamp(seat, ...pick<Stamp>([0, 1, between], [1, 2, between], [0, 2, between], odd))
@@ -161,7 +161,7 @@ it.each(
     const open = roomOf(game, interest, seed)
     expect(play(open(true), seed)).toEqual(play(open(false), seed))
   })
-  fc.assert(property, { numRuns: rounds(game.edition === 4 ? 2 : 10, 150) })
+  fc.assert(property, { numRuns: rounds(game === plain || game === attached ? 10 : 2, 150) })
 })
 
 it.each(['none', 'shown', 'hidden'])(

@@ -6,6 +6,8 @@ import { makeWalkers, type Trace, type Walkers, walkerRules } from '../test-game
 const RIGHT = [127] as const
 const STILL = [0] as const
 const TICK_MS = 1000 / 60
+/** The server does not run a late input in its own tick. */
+const NO_WAIT = { maxInputWaitMs: 0 }
 
 function setUp(options = {}) {
   const trace: Trace = { presses: [], throwAt: -1 }
@@ -47,7 +49,7 @@ describe('the inputs of a player', () => {
   })
 
   it('take effect even if each arrives a little late', () => {
-    const { server, client, walker } = setUp()
+    const { server, client, walker } = setUp(NO_WAIT)
     const from = walker()?.x ?? 0
     for (let n = 0; n < 40; n++) {
       client.input(server.nextTick(client) - 2, RIGHT)
@@ -70,7 +72,7 @@ describe('the inputs of a player', () => {
   })
 
   it('are acknowledged in the frame head: which were used, how early they arrived, how many were late', () => {
-    const { server, client } = setUp()
+    const { server, client } = setUp(NO_WAIT)
     server.play([client], 30)
     const head = client.heads.at(-1)
     expect(head?.usedCount).toBe(3)
@@ -135,7 +137,7 @@ describe('a press', () => {
   })
 
   it('that arrives late is applied once, at the next tick', () => {
-    const { server, client, trace } = setUp()
+    const { server, client, trace } = setUp(NO_WAIT)
     const meant = server.nextTick(client)
     for (let n = 0; n < 6; n++) server.run(TICK_MS)
     client.input(meant, STILL, [1])

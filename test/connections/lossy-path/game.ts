@@ -5,25 +5,23 @@ import type { ShapeOf } from '@tickmesh/shared/internal'
 
 const n = int(0, 60_000)
 
-export const gameOf = (edition: 4 | 5) =>
-  defineGame({
-    id: 'lossy-path',
-    edition,
-    input: { move: axis(), fire: press() },
-    events: { ticked: { n } },
-    messages: { toServer: { say: { n } }, toClient: { said: { n } } },
-    entities: {
-      hero: {
-        fields: { x: fixed(-5_000, 5_000, 1 / 64), shots: n },
-        step(hero, { move, fire }) {
-          hero.x += move
-          hero.shots += fire
-        },
+export const game = defineGame({
+  id: 'lossy-path',
+  input: { move: axis(), fire: press() },
+  events: { ticked: { n } },
+  messages: { toServer: { say: { n } }, toClient: { said: { n } } },
+  entities: {
+    hero: {
+      fields: { x: fixed(-5_000, 5_000, 1 / 64), shots: n },
+      step(hero, { move, fire }) {
+        hero.x += move
+        hero.shots += fire
       },
     },
-  })
+  },
+})
 
-export type Counted = ShapeOf<ReturnType<typeof gameOf>>
+export type Counted = ShapeOf<typeof game>
 
 export const idleRules: Rules<Counted> = {
   onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }),

@@ -1,8 +1,8 @@
 /** A page that plays with the default transport. It presses and sends until `data-stop` is set, and reports the counts. */
 import { join } from '@tickmesh/client'
-import { gameOf } from './game.ts'
+import { game } from './game.ts'
 
-const room = await join(gameOf(5), '/tickmesh', { sample: () => ({ move: Math.sin(performance.now() / 100) }) })
+const room = await join(game, '/tickmesh', { sample: () => ({ move: Math.sin(performance.now() / 100) }) })
 const said: number[] = []
 let sent = 0
 room.onMessage('said', ({ n }) => said.push(n))

@@ -1,14 +1,14 @@
 /** A server with WebRTC, which runs in a network namespace of its own. */
 import { type Server, serve } from '@tickmesh/server'
 import { answerParent } from '../../../bench/src/parent.ts'
-import { type Counted, gameOf, rules } from './game.ts'
+import { type Counted, game, rules } from './game.ts'
 
 export type LossyServer = typeof functions
 
 let server: Server<Counted> | undefined
 
 async function listen({ host, files }: { host: string; files: Record<string, string> }): Promise<string> {
-  server = await serve(gameOf(5), rules, {
+  server = await serve(game, rules, {
     host,
     webrtc: true,
     development: false,

@@ -202,7 +202,7 @@ describe('a room with standbys', () => {
     const { server, hold } = protectedRoom()
     const client = server.join()
     hold()
-    server.play([client], 300)
+    server.play([client], 300, [127])
     expect(client.behinds.at(-1)).toBe(255)
   })
 

@@ -72,7 +72,7 @@ describe('replication', () => {
     const sentBefore = slow.heads.length
     const framesBefore = server.host.rooms.get('main')?.stats.framesSent ?? 0
     const quickBefore = quick.heads.length
-    server.play([slow, quick], 290)
+    server.play([slow, quick], 290, [127])
     const quickGot = quick.heads.length - quickBefore
     const sentToSlow = (server.host.rooms.get('main')?.stats.framesSent ?? 0) - framesBefore - quickGot
     expect(quickGot).toBeGreaterThan(90)

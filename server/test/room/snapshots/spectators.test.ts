@@ -236,7 +236,7 @@ describe('a spectator', () => {
     const playOn = (ticks: number) => {
       for (let n = 0; n < ticks; n++) {
         const next = (room()?.tick ?? 0) + 2
-        for (const client of [player, watcher]) client.input(next, [0])
+        for (const client of [player, watcher]) client.input(next, [127])
         server?.run(TICK_MS)
       }
     }
