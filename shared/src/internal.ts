@@ -272,11 +272,11 @@ export { PlaybackBlender, sameRow } from './sim/lag-compensation/playback-blende
 export {
   MAX_EXTRAPOLATED_TICKS,
   makePastWorld,
+  RewoundWorld,
   type SeatViews,
   type SnapshotSource,
   worldAtStamp,
 } from './sim/lag-compensation/rewound-world.ts'
-export { PastView } from './sim/lag-compensation/searchable-world.ts'
 export {
   FRAME_LAG_KEY,
   frameLagOf,

@@ -11,7 +11,6 @@ import {
   isCount,
   isEpochTriple,
   isRecord,
-  JOURNAL_VERSION,
   type JournalRecord,
   packRecords,
   RECORD_HEAD,
@@ -61,7 +60,7 @@ export function packRestartFile(
   const head = known?.key === key ? known.head : headRecord({ ...unpackHead(about), ...own })
   heads.set(about, { key, head })
   const later = ticks.flatMap((tick) => withSession(RECORD_TICK, tick))
-  return packRecords([head, ...wayBack, ...withSession(RECORD_KEYFRAME, now), ...later], JOURNAL_VERSION)
+  return packRecords([head, ...wayBack, ...withSession(RECORD_KEYFRAME, now), ...later])
 }
 
 export function packStopped({ id, epoch, journal, file }: StoppedRoom, levelHash: number | undefined): Uint8Array {

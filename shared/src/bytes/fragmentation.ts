@@ -1,6 +1,6 @@
 /**
  * Sends something large in fragments, and joins them again: levels, large snapshots, and keyframes for standbys. Each of these
- * has messages of its own, which released clients and shards know.
+ * has messages of its own.
  */
 
 /** Cuts fragments, and lets only a part be on its way at a time, so that no buffer overflows. It counts in bytes. */

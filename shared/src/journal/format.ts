@@ -20,7 +20,7 @@ import { crc32, signedCrc32 } from './crc32.ts'
 export const JOURNAL_MAGIC: readonly number[] = [0x89, 0x54, 0x4d, 0x4a, 0x0d, 0x0a, 0x1a, 0x0a]
 /** There is no format 3: the version has no checksum, and one wrong bit would turn 3 into 1 or 2. */
 export const JOURNAL_VERSION = 4
-/** The format of files without records of still ticks. */
+/** An older format, which has no records of still ticks. */
 export const VERSION_WITHOUT_IDLE = 2
 /** Names the rules by which this release computes a tick. Each new file has it in its head. */
 export const STEP_RULES = 5
@@ -84,15 +84,12 @@ export function writeRecord(
 }
 
 /** Returns the next bytes of a file. The head is the first record of a file, so the magic is written before it. */
-export function packRecords(records: readonly JournalRecord[], version = VERSION_WITHOUT_IDLE): Uint8Array {
-  return runToCompletion(packRecordsInSteps(records, version))
+export function packRecords(records: readonly JournalRecord[]): Uint8Array {
+  return runToCompletion(packRecordsInSteps(records))
 }
 
 /** Like `packRecords`, for a long file. */
-export function* packRecordsInSteps(
-  records: readonly JournalRecord[],
-  version = JOURNAL_VERSION,
-): IncrementalWork<Uint8Array> {
+export function* packRecordsInSteps(records: readonly JournalRecord[]): IncrementalWork<Uint8Array> {
   let max = JOURNAL_MAGIC.length + 2
   for (const { content } of records) max += content.length + RECORD_FRAME_BYTES
   const bytes = new Uint8Array(max)
@@ -101,7 +98,7 @@ export function* packRecordsInSteps(
     if (kind === RECORD_HEAD) {
       bytes.set(JOURNAL_MAGIC)
       writer.position = JOURNAL_MAGIC.length
-      writer.u16(version)
+      writer.u16(JOURNAL_VERSION)
     }
     const start = writer.position
     writer.u8(kind)

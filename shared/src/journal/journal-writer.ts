@@ -9,7 +9,6 @@ import { packedLevelOf } from '../world/load-level.ts'
 import type { SnapshotRing } from '../world/snapshot-ring.ts'
 import {
   headRecord,
-  JOURNAL_VERSION,
   type JournalHead,
   type JournalRecord,
   packRecords,
@@ -122,7 +121,7 @@ export class JournalWriter {
   /** Passes all records to the sink now. Call this before an idle period, so that a crash while idle loses no tick. */
   flush(): void {
     if (this.records.length === 0) return
-    this.options.sink.write(packRecords(this.records, JOURNAL_VERSION))
+    this.options.sink.write(packRecords(this.records))
     this.records = []
   }
 

@@ -26,7 +26,7 @@ export function codeWithoutRegion(region: string | undefined, typed: string, len
   return whole.startsWith(name) && isCode(code, length) ? code : undefined
 }
 
-/** Leaves out a region that is set apart, because a request has no space for a long name, and older shards know none. */
+/** Leaves out a region that is set apart, because a request has no space for a long name. */
 export function pastedPartyCode(typed: string): string {
   const last = pastedCode(
     typed

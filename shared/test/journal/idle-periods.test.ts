@@ -18,7 +18,7 @@ function repacked(bytes: Uint8Array, version: number, change = (_content: Uint8A
     if (place.stillTicks === 7) change(content)
     return { kind: place.kind, content }
   })
-  return packRecords(records, version)
+  return packRecords(records).fill(version, 8, 9)
 }
 
 describe('a journal of a room that rests', () => {

@@ -1,6 +1,6 @@
 /** What game code does with bodies, the same for 2D and 3D. It checks the arguments, and finds the entity's physics. */
 import { NetError } from '@tickmesh/shared'
-import { type Contact, checkStepOptions, FULL_TEXTS, PastView, type View, World } from '@tickmesh/shared/internal'
+import { type Contact, checkStepOptions, FULL_TEXTS, RewoundWorld, type View, World } from '@tickmesh/shared/internal'
 import type { AnyVector } from './body-declarations.ts'
 import { lengthAt, RESTING } from './body-state.ts'
 import type { BodyType } from './compiled-bodies.ts'
@@ -122,7 +122,7 @@ export function isResting(entity: object): boolean {
 
 export function raycast(from: object, dx: number, dy: number, dz: number, options = NO_OPTIONS): BodyHit | undefined {
   const { maxDistance = ENDLESS, in: seen } = options
-  if (seen !== undefined && !(seen instanceof PastView))
+  if (seen !== undefined && !(seen instanceof RewoundWorld))
     throw bad('the option `in` of physics.raycast is no seen world.', 'Give ctx.seenBy(player).')
   const world = worldOf('raycast', from, seen?.moment)
   if (FULL_TEXTS && world.strict) checkStepOptions('physics.raycast', options)

@@ -5,7 +5,7 @@
  * command, or if the player's steps get further with it than in the tick before.
  */
 import { cos, sin } from '@tickmesh/shared'
-import type { PastView, StepObserver, View } from '@tickmesh/shared/internal'
+import type { RewoundWorld, StepObserver, View } from '@tickmesh/shared/internal'
 import type { Match } from '../../room/match/match.ts'
 import { type Query, type Shot, targetsOf } from './shot-record.ts'
 
@@ -26,7 +26,7 @@ export class ShotRecorder implements StepObserver {
   readonly shots: Shot[] = []
   private readonly match: Match
   /** The one object that `seenBy` returns in this room. */
-  private seen: PastView | undefined
+  private seen: RewoundWorld | undefined
   /** Set from a look until the end of its step. */
   private shooter: View | undefined
   private effectsBefore = 0
@@ -65,7 +65,7 @@ export class ShotRecorder implements StepObserver {
     if (viewer !== this.shooter) this.stepEnded()
   }
 
-  rewound(seen: PastView): PastView {
+  rewound(seen: RewoundWorld): RewoundWorld {
     this.seen = seen
     if (this.shooter === undefined) this.effectsBefore = this.effects
     if (seen.viewer.owner > 0) this.shooter = seen.viewer
@@ -125,7 +125,7 @@ export class ShotRecorder implements StepObserver {
     return level > looks.levelBefore
   }
 
-  private addShot({ type, id, owner: seat }: View, seen: PastView): void {
+  private addShot({ type, id, owner: seat }: View, seen: RewoundWorld): void {
     const { tick, history } = this.match
     const real = history.find(tick - 1)
     const inTick = this.shots.slice(-MAX_IN_TICK).filter((shot) => shot.tick === tick)

@@ -29,11 +29,6 @@ export class SearchableWorld extends RewoundWorld {
     if (targets.length > 0) this.finder = new HitFinder(targets, present, this.teleportedSince)
   }
 
-  /** `instanceof PastView` is true of every result of `ctx.seenBy`, also in a game without hitboxes. */
-  static override [Symbol.hasInstance](value: unknown): boolean {
-    return value instanceof RewoundWorld
-  }
-
   #shooterOf(from: View, query: RayQuery, dimensions: 2 | 3): Shooter {
     if (query.origin) return from
     return shooterOf(this.originOf(from), this.moment, dimensions, this.#inputs)
@@ -72,13 +67,6 @@ export class SearchableWorld extends RewoundWorld {
     else this.#visit?.(id, type, part)
   }
 }
-
-/**
- * The released name. Its constructor makes a world with queries, and its type fits any result of `ctx.seenBy`.
- * @alias
- */
-export const PastView = SearchableWorld
-export type PastView = RewoundWorld
 
 export function hitboxTargetsOf(game: CompiledGame): Target[] {
   const targets: Target[] = []

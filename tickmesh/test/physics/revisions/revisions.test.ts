@@ -29,7 +29,8 @@ function replayToEnd(bytes: Uint8Array, game): Replay {
 
 function withRevision(bytes: Uint8Array, game, physicsRevision: unknown): Uint8Array {
   const [, ...rest] = [...recordsOf(bytes)].map((place) => ({ kind: place.kind, content: recordAt({ bytes }, place) }))
-  return packRecords([headRecord({ ...openJournal(bytes, game).head, physicsRevision }), ...rest], bytes[8])
+  const file = packRecords([headRecord({ ...openJournal(bytes, game).head, physicsRevision }), ...rest])
+  return file.fill(bytes[8], 8, 9)
 }
 
 describe.each([2, 3] as const)('a recording in %dD', (dimensions) => {
