@@ -156,7 +156,6 @@ export class Process implements Accused {
   }
 }
 
-function versionOf({ schemaHash, build }: CompiledGame): { schema: string; version?: string } {
-  if (build === undefined) return { schema: 'simulated' }
+function versionOf({ schemaHash, build }: CompiledGame): { schema: string; version: string } {
   return { schema: versionText(schemaHash), version: versionText(schemaHash, build) }
 }
