@@ -41,7 +41,10 @@ async function start({ options = {}, rules = {}, owner = 1, player = {} }) {
   return { lab, ann, judged, frames, room: lab.host.rooms.get('main') }
 }
 
-it('a press that arrives late is judged in its own frame', LONG, async () => {
+it.each([
+  ['in its own tick', {}, false],
+  ['in a later tick', { predict: (entity, seat) => entity.owner === seat }, true],
+])('a late press that runs %s is judged in its own frame', LONG, async (_, options, isLater) => {
   let held: (() => void)[] | undefined
   const tapClient = (link) => {
     const send = link.send.bind(link)
@@ -49,7 +52,7 @@ it('a press that arrives late is judged in its own frame', LONG, async () => {
       held ? held.push(send.bind(link, channel, bytes.slice())) > 0 : send(channel, bytes)
     return link
   }
-  const { lab, ann, judged, frames } = await start({ player: { tapClient } })
+  const { lab, ann, judged, frames } = await start({ options, player: { tapClient } })
   const aimed = frames.at(-1)
   held = []
   ann.press('fire')
@@ -57,7 +60,7 @@ it('a press that arrives late is judged in its own frame', LONG, async () => {
   for (const send of held) send()
   held = undefined
   await lab.run(200)
-  expect(judged[0].tick).toBeGreaterThan(aimed.tick + 5)
+  expect(judged[0].tick > aimed.tick + 5).toBe(isLater)
   expect(judged[0].xs[2]).toBeCloseTo(aimed.xs[2], 1)
 })
 
