@@ -133,7 +133,7 @@ it.each([
   ['a single server', 1],
   ['a cluster', 2],
 ])('on %s, overflow, quick match and the list respect a locked room', { tags: ['long'] }, async (_, count) => {
-  const game = defineGame({ id: 'locks', edition: 5, maxPlayers: 8, input: {}, entities: {} })
+  const game = defineGame({ id: 'locks', maxPlayers: 8, input: {}, entities: {} })
   const rules = defineRules(game, {
     onJoin: (room) => room.list({ state: room.players.size >= 2 ? 'closed' : 'open' }),
   })
@@ -164,7 +164,7 @@ it.each([
 })
 
 it('in a cluster without keys, `find` leads a player back into its locked room', { tags: ['long'] }, async () => {
-  const game = defineGame({ id: 'locks', edition: 5, maxPlayers: 8, input: {}, entities: {} })
+  const game = defineGame({ id: 'locks', maxPlayers: 8, input: {}, entities: {} })
   const rules = defineRules(game, { onJoin: (room) => room.list({ state: 'closed' }) })
   const cluster = { cluster: 'test', name: 'a', port: 0, found: 'alone' as const }
   const server = await serve(game, rules, { ...PLAIN, cluster, authenticate: ({ auth }) => auth })

@@ -27,7 +27,7 @@ async function start(name: string, build: string): Promise<Server<Walkers>> {
   const join = shards.flatMap(({ cluster }) => cluster?.address ?? [])
   const shard = await serve(
     { ...walkers, build },
-    { ...walkerRules, onDrain: (room, _ms, { newVersion }) => drains.push(`${room.id} ${newVersion}`) },
+    { ...walkerRules, upgrade: false, onDrain: (room, _ms, { newVersion }) => drains.push(`${room.id} ${newVersion}`) },
     {
       ...{ host: '127.0.0.1', log: () => {}, spectators: {}, handleRequest: pageOf(build) },
       cluster: {

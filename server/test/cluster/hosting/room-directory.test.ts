@@ -21,7 +21,7 @@ import { type Walkers, walkerRules, walkers } from '../../test-game.ts'
 const epoch = { generation: 7, view: 3, k: 1 }
 const url = 'ws://10.0.0.4:8081/tickmesh'
 const PATIENCE_MS = 3_000
-const schema = versionText(walkers.schemaHash)
+const version = versionText(walkers.schemaHash)
 
 /**
  * A shard with a fake cluster. `answers` says what the cluster knows about each room. A room without an answer does not
@@ -125,7 +125,7 @@ it('admits players to its own rooms without asking the cluster, and asks the clu
   const near = shard()
   const first = await come(near, { room: 'den' })
   expect(first.welcome).toMatchObject({ roomId: 'den', epoch: [7, 3, 1] })
-  expect(near.created).toEqual([{ id: 'den', schema }])
+  expect(near.created).toEqual([{ id: 'den', version }])
   const { asked } = near.state
   const second = await come(near, { room: 'den', create: false })
   expect(second.welcome?.seat).toBe(2)
@@ -138,7 +138,7 @@ it('admits players to its own rooms without asking the cluster, and asks the clu
 it('asks the cluster for a room with the attributes that a returning player remembers', async () => {
   const near = shard({ lobby: { enter: () => ({ send() {}, close() {} }) } })
   const { welcome } = await come(near, { room: 'den', created: { mode: 'quick' } })
-  expect(near.created).toEqual([{ id: 'den', schema, attributes: { mode: 'quick' } }])
+  expect(near.created).toEqual([{ id: 'den', version, attributes: { mode: 'quick' } }])
   expect(welcome?.created).toEqual({ mode: 'quick' })
 })
 
@@ -153,7 +153,7 @@ it('players with another build of the game get to its shards, and are refused if
   expect((await come(near, { room: 'ours', ...theirs })).closed?.code).toBe('SCHEMA_MISMATCH')
   near.refusal.answer = place('new')
   expect((await come(near, { room: 'new', ...theirs })).closed?.code).toBe('MOVED')
-  expect(near.created.at(-1)).toEqual({ id: 'new', schema: '0000beef' })
+  expect(near.created.at(-1)).toEqual({ id: 'new', version: '0000beef' })
   near.refusal.answer = { kind: 'unknown', why: 'no shard runs it', code: 'SCHEMA_MISMATCH' }
   const refused = await come(near, { room: 'newer', ...theirs })
   expect(refused.of('refused')[0]).toMatchObject({

@@ -77,9 +77,9 @@ export class Rig {
         isSingleton: () => this.singleton === shardId,
         singleton: () => this.singleton,
         versionOf: (of) => this.schemas.get(of),
-        create: ({ schema = 'new' }, _nowMs, done) => {
+        create: ({ version = 'new' }, _nowMs, done) => {
           this.creating.push(() => {
-            if (schema !== 'new') return done({ kind: 'unknown', why: 'outdated', code: 'SCHEMA_MISMATCH' })
+            if (version !== 'new') return done({ kind: 'unknown', why: 'outdated', code: 'SCHEMA_MISMATCH' })
             const id = `made-${++this.created}`
             this.rooms.set(id, 0)
             done({ kind: 'there', place: { id, owner: B, url: 'ws://b', epoch: { generation: 1, view: 1, k: 1 } } })

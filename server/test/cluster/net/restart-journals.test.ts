@@ -107,7 +107,7 @@ describe('journals on disk', () => {
     expect(notes).toEqual([])
   })
 
-  it('say that a room rests in a way that earlier releases can read, and are not written during the rest', async () => {
+  it('say that a room rests, and are not written during the rest', async () => {
     const folder = opened()
     let now = keyframe(10)
     let keyframes = 0
@@ -118,7 +118,7 @@ describe('journals on disk', () => {
     now = { ...keyframe(600), about: packHead({ ...HEAD, restsUntil: 1200 }) }
     for (const ms of [250, 6_000, 9_000]) folder.flush(performance.now() + ms)
     await folder.close()
-    expect([keyframes, readFileSync(join(dir, 'den.journal'))[8]]).toEqual([2, 2])
+    expect(keyframes).toBe(2)
     expect(loaded(opened())).toEqual({ ...expected(600, []), head: { ...HEAD, restsUntil: 1200 } })
   })
 

@@ -71,25 +71,22 @@ it('a journal is created only once the lease is back, and output waits for that'
   await store.close()
 })
 
-it.each([true, false])(
-  'a lease that returns just after it has stopped a write is no disk fault (waitsForDisk: %s)',
-  async (waitsForDisk) => {
-    const { state, store, dir, disk, note } = twoShards().owner
-    state.hasLease = false
-    disk.rm = (path, options) => {
-      state.hasLease = true
-      return REAL_DISK.rm(path, options)
-    }
-    const journal = store.began('den', EPOCH, () => RUNNING, false, waitsForDisk)
-    const synced = journal.sync()?.then(() => readdirSync(dir))
-    while (journal.file.jobs > 0) await journal.file.last
-    expect([state.hasLease, journal.health]).toEqual([true, 'failed'])
-    store.flush(disk.clock.now() + 2_000)
-    expect(await synced).toEqual(['den.journal'])
-    await store.close()
-    expect(note).not.toHaveBeenCalled()
-  },
-)
+it('a lease that returns just after it has stopped a write is no disk fault', async () => {
+  const { state, store, dir, disk, note } = twoShards().owner
+  state.hasLease = false
+  disk.rm = (path, options) => {
+    state.hasLease = true
+    return REAL_DISK.rm(path, options)
+  }
+  const journal = store.began('den', EPOCH, () => RUNNING)
+  const synced = journal.sync()?.then(() => readdirSync(dir))
+  while (journal.file.jobs > 0) await journal.file.last
+  expect([state.hasLease, journal.health]).toEqual([true, 'failed'])
+  store.flush(disk.clock.now() + 2_000)
+  expect(await synced).toEqual(['den.journal'])
+  await store.close()
+  expect(note).not.toHaveBeenCalled()
+})
 
 it('a returning shard reports a match as ownerless only while its journal is in its folder', () => {
   const { owner, takeOver } = twoShards()
