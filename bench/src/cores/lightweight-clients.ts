@@ -10,7 +10,6 @@ import { type Wire, WirePlayer, wireOf } from '../players/wire-player.ts'
 import { LossySocket } from './lossy-socket.ts'
 import { randomHands } from './random-inputs.ts'
 
-const AS_A_PAGE = { takesPriors: true, takesPieces: true, takesGroups: true, followsQueries: true, drawsCarried: true }
 /** These players do not adapt their lead, so it is long enough for a busy server. */
 const LEAD_SECONDS = 0.1
 /** A server lets only a few WebRTC offers of one address wait. */
@@ -38,7 +37,7 @@ export class LightweightClients extends Swarm<WirePlayer> {
     this.#hasLoss = onWebRtc > 0 && hasLoss
     this.#wire = {
       ...wireOf(game),
-      hello: { ...AS_A_PAGE, create: true, guest: '' },
+      hello: { create: true, guest: '' },
       leadTicks: Math.ceil(LEAD_SECONDS * game.tickRate),
       // `randomHands` writes them.
       hasViewStamps: false,

@@ -100,7 +100,7 @@ export const lagSwitch: Attack = {
   everyMs: TICK_MS,
   lifeMs: 10_000,
   begin({ socket, player, room }) {
-    socket.frame(helloBytes({ room, resendsInputs: true }))
+    socket.frame(helloBytes({ room }))
     const withheld: Uint8Array[] = []
     return (n) => {
       if (!player.welcomed) return

@@ -22,7 +22,6 @@
 import { randomUUID } from 'node:crypto'
 import { cpus } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
-import { SnapshotDecoder } from '@tickmesh/shared/internal'
 import { busyMeter, clientsProblem } from '../../../tickmesh/src/commands/bench/client-load.ts'
 import { type ServerChild, startServerChild } from '../child.ts'
 import { type Spent, stopwatch } from '../cpu-time.ts'
@@ -106,9 +105,8 @@ interface Measured {
 
 async function measure(server: ServerChild<InterestServer>, plan: Plan): Promise<Measured> {
   const game = makeInterestGame(plan)
-  const wire = { ...wireOf(game), hello: { takesGroups: true }, leadTicks: 3, viewDelayMs: 75, hasViewStamps: false }
-  const decoder = new SnapshotDecoder(game)
-  const samples = Array.from({ length: plan.sampled }, () => new SnapshotSampler(game, decoder))
+  const wire = { ...wireOf(game), hello: {}, leadTicks: 3, viewDelayMs: 75, hasViewStamps: false }
+  const samples = Array.from({ length: plan.sampled }, () => new SnapshotSampler(game))
   const swarm = new Swarm<WirePlayer>(TICK_RATE)
   try {
     await swarm.join(

@@ -1,5 +1,6 @@
 /** Decodes all frames of one player, as a real client does, and keeps them for comparison with the server's state. */
-import { type CompiledGame, type FrameHead, type SnapshotDecoder, SnapshotRing } from '@tickmesh/shared/internal'
+import type { CompiledGame } from '@tickmesh/shared/internal'
+import { SnapshotBuffer } from '../../../client-sdk/src/play/snapshot-buffer.ts'
 import { entityCount } from './world-rows.ts'
 
 export interface ShownFrame {
@@ -7,9 +8,6 @@ export interface ShownFrame {
   readonly arrivedMs: number
   readonly world: Int32Array
 }
-
-/** This many decoded snapshots are kept, because later ones contain only the differences from one of them. */
-const KEPT_FRAMES = 128
 
 export class SnapshotSampler {
   seat = 0
@@ -19,45 +17,35 @@ export class SnapshotSampler {
   /** The total number of entities in all snapshots that were added to `shown`. */
   entitiesShown = 0
   framesShown = 0
-  private readonly game: CompiledGame
-  private readonly decoder: SnapshotDecoder
-  private readonly frames: SnapshotRing
-  private readonly builtOn = new Map<number, number>()
+  readonly #game: CompiledGame
+  #snapshots: SnapshotBuffer | undefined
 
-  /** All samples can share one decoder, because it remembers nothing between snapshots. */
-  constructor(game: CompiledGame, decoder: SnapshotDecoder) {
-    this.game = game
-    this.decoder = decoder
-    this.frames = new SnapshotRing(KEPT_FRAMES, game.worldInts)
+  constructor(game: CompiledGame) {
+    this.#game = game
   }
 
-  /**
-   * Decodes a snapshot message. `bytes[at]` is the first byte after the header, and `bytes[to - 1]` the last byte of
-   * the message. Returns a description of the problem, or undefined.
-   */
-  take(head: FrameHead, bytes: Uint8Array, at: number, to: number, seat: number): string | undefined {
-    const { tick, baselineTick } = head
-    const { frames, decoder, builtOn } = this
+  welcome(seat: number): void {
     this.seat = seat
-    const baseline = frames.find(baselineTick)
-    if (baselineTick >= 0 && baseline === undefined)
-      return `the frame of tick ${tick} needs the frame of tick ${baselineTick}, which this client does not have. The server may only build on frames that the client acknowledged.`
-    const bodyBytes = head.bodyBytes < 0 ? to - at : head.bodyBytes
-    const from = baselineTick < 0 ? tick : baselineTick
-    const earlier = frames.find(builtOn.get(baselineTick) ?? -1)
-    const out = new Int32Array(this.game.worldInts)
-    let status = decoder.decodeBody(bytes, at, bodyBytes, baseline, from, tick, out, undefined, earlier)
-    const tailAt = at + bodyBytes
-    if (status === 'ok') status = decoder.decodeTail(bytes, tailAt, to - tailAt, seat, baseline, out)
+    this.#snapshots = new SnapshotBuffer(this.#game, seat)
+  }
+
+  addPrior(entries: Uint8Array): void {
+    this.#snapshots?.addPrior(entries)
+  }
+
+  /** Decodes a snapshot message. Returns a description of the problem, or undefined. */
+  take(message: Uint8Array): string | undefined {
+    const snapshots = this.#snapshots
+    if (snapshots === undefined) return 'a snapshot has arrived before the welcome.'
+    const status = snapshots.readHead(message) ? snapshots.decode(message) : 'malformed'
+    const { tick } = snapshots.head
     if (status !== 'ok')
       return `the frame of tick ${tick} could not be decoded (${status}). Client and server must use the same game definition.`
-    frames.put(tick, out)
-    builtOn.set(tick, baselineTick)
-    builtOn.delete(tick - 2 * KEPT_FRAMES)
     if (!this.keep) return undefined
+    const world = snapshots.newest.slice()
     this.framesShown++
-    this.entitiesShown += entityCount(this.game, out)
-    this.shown.push({ tick, arrivedMs: performance.now(), world: out })
+    this.entitiesShown += entityCount(this.#game, world)
+    this.shown.push({ tick, arrivedMs: performance.now(), world })
     return undefined
   }
 }

@@ -38,7 +38,7 @@ export function wireOf(game: CompiledGame) {
     game,
     codec: new InputCodec(game),
     head: createInputHead(game),
-    hello: { create: true, takesPriors: true } as object,
+    hello: { create: true } as object,
     /** How far ahead of the newest snapshot the inputs are. */
     leadTicks: 2,
     viewDelayMs: (VIEW_TICKS * 1000) / game.tickRate,
@@ -78,13 +78,12 @@ export class WirePlayer extends RawPlayer {
   readonly #snapshot = createFrameHead()
   readonly #acks: DelayedAcks
   #snapshotMs = 0
-  #seat = 0
   #groupTicks = 1
   #sentTick = -1
 
   constructor(wire: Wire, { port, seed, path = '/tickmesh', sample, ...own }: Place) {
     const { game } = wire
-    const hello = helloOf(game, { holdsInputs: true, ...wire.hello, ...own })
+    const hello = helloOf(game, { ...wire.hello, ...own })
     super(port, path, new InputGenerator(seed, game.tickRate), hello, wire.datagramSocket ?? wire.orderedSocket)
     this.#wire = wire
     this.#sample = sample
@@ -98,9 +97,9 @@ export class WirePlayer extends RawPlayer {
     if (bytes[from] === LEVEL_PIECE) this.#acknowledgePiece(Buffer.from(bytes.subarray(from, to)))
     if (!isSnapshot(bytes[from])) return
     const head = this.#snapshot
-    const bodyAt = readHead(this.#wire.game, head, bytes, from)
-    if (bodyAt < 0) return this.onEnd('a snapshot is malformed. Client and server must use the same game definition.')
-    const problem = this.#sample?.take(head, bytes, bodyAt, to, this.#seat)
+    if (readHead(this.#wire.game, head, bytes, from) < 0)
+      return this.onEnd('a snapshot is malformed. Client and server must use the same game definition.')
+    const problem = this.#sample?.take(bytes.subarray(from, to))
     if (problem !== undefined) return this.onEnd(problem)
     if (head.usedMask >>> 0 !== 2 ** head.usedCount - 1) this.lateStates++
     this.#snapshotMs = performance.now()
@@ -121,8 +120,9 @@ export class WirePlayer extends RawPlayer {
   #control(bytes: Uint8Array): void {
     const decoded = decodeControl(bytes)
     if (!decoded.ok) return
-    const { t, seat, ticks, message } = decoded.value as Readonly<Record<string, unknown>>
-    if (t === 'welcome') this.#seat = Number(seat)
+    const { t, seat, ticks, entries, message } = decoded.value as Readonly<Record<string, unknown>>
+    if (t === 'welcome') this.#sample?.welcome(Number(seat))
+    else if (t === 'prior' && entries instanceof Uint8Array) this.#sample?.addPrior(entries.slice())
     else if (t === 'group') this.#groupTicks = Number(ticks)
     else if (t === 'moved') this.isRedirected = true
     else if (t === 'refused' || t === 'bye') this.onEnd(`${t}: ${message}`)

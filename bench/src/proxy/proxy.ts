@@ -103,7 +103,6 @@ function crowdAt(port: number, certificate: string): Crowd {
   }
   const wire = {
     ...wireOf(makeLoadGame(ticks, PLAYERS_PER_ROOM, states)),
-    hello: { create: true, takesPriors: true, takesGroups: true },
     leadTicks: LEAD_TICKS,
     orderedSocket,
   }

@@ -7,6 +7,7 @@ import { type HostOptions, RoomHost } from '@tickmesh/server/host'
 import type { CloseReason } from '@tickmesh/shared'
 import {
   ByteWriter,
+  CLIENT_CAPABILITIES,
   CONTROL,
   type CompiledGame,
   createInputHead,
@@ -153,8 +154,7 @@ export class ServerRoom {
       schema: game.schemaHash >>> 0,
       room,
       create: true,
-      resendsInputs: true,
-      takesLifetimes: true,
+      ...CLIENT_CAPABILITIES,
       ...(level && { level: [level.hash, level.bytes.length] }),
     }
     link.receiver?.onMessage('reliable', Uint8Array.of(CONTROL, ...encodeControl(hello)))

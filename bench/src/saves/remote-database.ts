@@ -63,7 +63,7 @@ export async function measureFar({ built, rooms, roundTripMs, connections, joins
     ends.push(renewals.stop)
     const crowd = new Swarm<WirePlayer>(HZ)
     ends.push(() => crowd.end())
-    const wire = { ...wireOf(game), hello: { create: true, takesPriors: true, guest: '' } }
+    const wire = { ...wireOf(game), hello: { create: true, guest: '' } }
     const roomOf = (at: number) => `market-${at % rooms}`
     await crowd.join(
       rooms * SEATS,

@@ -85,7 +85,7 @@ async function wake(version: 1 | 2) {
   const host = hostOf(version)
   const { room, stallMs, tookMs } = await open(host, 'main')
   await wait(200)
-  const hello = helloOf(room.match.game, { room: 'main', takesPieces: true })
+  const hello = helloOf(room.match.game, { room: 'main' })
   let receiver: LinkReceiver | undefined
   const attach = (given: LinkReceiver) => {
     receiver = given
