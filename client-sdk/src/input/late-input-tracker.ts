@@ -44,6 +44,11 @@ export class LateInputTracker {
     if (this.waitTicks > 0) this.releaseTick = sentTick + Math.floor((REPEAT_MS * this.#game.tickRate) / 1000) + 1
   }
 
+  /** The server needs no input of an idle player. So a guess before the idle period and one after it are not in a row. */
+  idled(): void {
+    this.#firstGuessTick = Number.POSITIVE_INFINITY
+  }
+
   /** `inputTick` is the newest input that the snapshot has. */
   onSnapshot(tick: number, inputTick: number, inputs: InputRing): void {
     const { tickRate } = this.#game

@@ -490,6 +490,7 @@ export class RoomClient {
     idle.inputTick = prediction.inputTick
     this.#sender.changes.mustSend(idle.inputTick)
     this.#sender.onInputAck(idle.inputTick)
+    this.#late.idled()
   }
 
   /** After an outage, lets the server refuse the presses that it may have missed. Otherwise it would apply them now. */
