@@ -59,6 +59,7 @@ async function play(link: 'auto' | 'websocket', hasStandby = false) {
   const sample = () => ({ move: { x: Math.cos(scheduler.now() / 300), y: 0 }, aim: Math.PI / 2 })
   const joining = joinOver(duel.makeDuel(), connect(true), lab.clientHost(60), {
     link,
+    preferWebRtc: true,
     sample,
     development: false,
     redial: ({ better, url }) =>
@@ -83,7 +84,7 @@ async function play(link: 'auto' | 'websocket', hasStandby = false) {
 }
 
 describe.runIf(hasLastRelease)('with the last release', () => {
-  it("link: 'auto' ends up on WebRTC, and the rules learn of no disconnect", async () => {
+  it('preferWebRtc ends up on WebRTC, and the rules learn of no disconnect', async () => {
     const { room, told } = await play('auto')
     expect({ told, link: room.stats.link }).toEqual({ told: [], link: 'webrtc' })
   })

@@ -1,5 +1,6 @@
 import { type LobbyPlace, NetError } from '@tickmesh/shared'
 import {
+  CLIENT_CAPABILITIES,
   CONTROL,
   createLinkPair,
   decodeControl,
@@ -540,7 +541,14 @@ it('a client with a banned address or identity can neither join a room nor open 
     const [near, far] = createLinkPair(server.scheduler)
     server.host.accept(far, { address })
     const client = new Visitor(near)
-    client.send({ protocol: PROTOCOL_VERSION, game: walkers.id, schema: walkers.schemaHash, create: true, ...hello })
+    client.send({
+      ...CLIENT_CAPABILITIES,
+      protocol: PROTOCOL_VERSION,
+      game: walkers.id,
+      schema: walkers.schemaHash,
+      create: true,
+      ...hello,
+    })
     for (let n = 0; n < 4; n++) {
       server.run(20)
       await new Promise((resolve) => setImmediate(resolve))

@@ -1,7 +1,7 @@
 /** Clients and servers of the last release and of this one play through stalls together. */
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
-import { createLinkPair, Impairment, type Link } from '@tickmesh/shared/internal'
+import { CONTROL, createLinkPair, decodeControl, Impairment, type Link } from '@tickmesh/shared/internal'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { FrozenLink } from '../../netcode/frozen-link.ts'
 import { folderOfRelease, LAST_RELEASE } from './peers.ts'
@@ -29,10 +29,11 @@ async function play(server: Side, client: Side, ordered: boolean) {
   const delay = () => new Impairment({ delayMs: 20 })
   const [near, far] = createLinkPair(lab.scheduler, delay(), delay(), { ordered })
   const [uplink, downlink] = [new FrozenLink(!ordered), new FrozenLink(!ordered)]
-  const fromServer: string[] = []
+  const fromServer: unknown[] = []
   const serverEnd = downlink.tap(far)
   const send: Link['send'] = (lane, bytes) => {
-    fromServer.push(Buffer.from(bytes).toString('latin1'))
+    // The order of a control message's fields does not matter.
+    fromServer.push(bytes[0] === CONTROL ? decodeControl(bytes.slice(1)) : Buffer.from(bytes).toString('hex'))
     serverEnd.send(lane, bytes)
   }
   lab.host.accept({ ...serverEnd, send })
@@ -74,7 +75,7 @@ export function playsThroughStalls(): void {
       before = await play(release, release, ordered)
     }, 120_000)
 
-    it('its client gets the same bytes from both servers', async () => {
+    it('its client gets the same messages from both servers', async () => {
       expect(await play(TODAY, release, ordered)).toEqual(before)
     })
 
