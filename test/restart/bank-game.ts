@@ -1,13 +1,13 @@
-/** A game that pays at its end, and also runs on 0.6.0. Files in `folder` close its bank, and make its ticks throw. */
+/** A game that pays at its end, and also runs on the last release. Files in `folder` close its bank, and make its ticks throw. */
 import { appendFileSync, existsSync, rmSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import { defineCharacter, defineGame, defineRules, int, request } from 'tickmesh'
 
 const purse = defineCharacter({ initial: { gold: 0 } })
 
-export function bankGame(folder: string, edition: 3 | 4 = 3) {
+export function bankGame(folder: string) {
   const messages = { toServer: { earn: request({ gold: int(0, 99) }, { gold: int(0, 999) }), finish: {} } }
-  const game = defineGame({ id: 'bank', edition, tickRate: 10, input: {}, entities: {}, messages })
+  const game = defineGame({ id: 'bank', edition: 5, tickRate: 10, input: {}, entities: {}, messages })
   const rules = defineRules(game, {
     character: purse,
     onTick({ id }) {

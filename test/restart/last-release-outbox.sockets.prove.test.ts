@@ -1,18 +1,16 @@
-/** Real processes roll back to 0.7.0 while the outbox has payouts and pending answers, and then upgrade again. */
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+/** Real processes roll back to the last release while the outbox has payouts and pending answers, and then upgrade again. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, resolve } from 'node:path'
 import { join } from 'tickmesh/client'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { hasLastRelease, RELEASE_0_7, unpackRelease } from '../cluster/last-release/release-sources.ts'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { hasLastRelease } from '../cluster/last-release/release-sources.ts'
 import { asGuest, startBuilt } from '../stored/mine-server.ts'
 import { startPostgres } from '../stores/postgres-process.ts'
+import { LAST, roots, THIS, useLastRelease } from './last-release-rig.ts'
 import { shopGame } from './shop-game.ts'
 
 const PATIENCE = { timeout: 45_000, interval: 250 }
 const GAME = 'test/restart/shop-game.ts'
-/** The checkout of each release, under the edition that it runs. */
-const roots = { 4: '', 5: resolve(import.meta.dirname, '../..') }
 
 async function shopRig(database) {
   const folder = mkdtempSync(`${tmpdir()}/tickmesh-shop-`)
@@ -26,18 +24,18 @@ async function shopRig(database) {
     await postgres?.end()
     rmSync(folder, { recursive: true })
   })
-  async function start(edition) {
-    const source = `import { shopGame } from '${roots[edition]}/${GAME}'
-      export const { game, rules, options } = shopGame('${folder}', ${edition})`
+  async function start(release) {
+    const source = `import { shopGame } from '${roots[release]}/${GAME}'
+      export const { game, rules, options } = shopGame('${folder}')`
     mkdirSync(`${folder}/volume/dist/server`, { recursive: true })
-    writeFileSync(`${folder}/volume/dist/server/code-hash.txt`, `edition-${edition}`)
-    const server = startBuilt(`${folder}/volume`, source, flags, roots[edition])
+    writeFileSync(`${folder}/volume/dist/server/code-hash.txt`, release.replaceAll(' ', '-'))
+    const server = startBuilt(`${folder}/volume`, source, flags, roots[release])
     servers.push(server)
     const url = await server.url()
     async function enter(name, room) {
       // A kill leaves characters locked for a while.
       const options = { ...asGuest(name), room }
-      const client = await vi.waitFor(() => join(shopGame(folder, edition).game, url, options), PATIENCE)
+      const client = await vi.waitFor(() => join(shopGame(folder).game, url, options), PATIENCE)
       onTestFinished(() => void client.leave())
       return { client, ask: (request) => client.request(request, {}, { timeoutMs: 30_000 }) }
     }
@@ -50,13 +48,8 @@ async function shopRig(database) {
   }
 }
 
-describe.skipIf(!hasLastRelease)('a rollback to 0.7.0 and the next upgrade', { timeout: 180_000 }, () => {
-  beforeAll(() => {
-    roots[4] = unpackRelease(RELEASE_0_7, 'package.json', 'test/package.json')
-    mkdirSync(dirname(`${roots[4]}/${GAME}`), { recursive: true })
-    copyFileSync(`${roots[5]}/${GAME}`, `${roots[4]}/${GAME}`)
-  })
-  afterAll(() => rmSync(dirname(roots[4]), { recursive: true }))
+describe.skipIf(!hasLastRelease)('a rollback to the last release and the next upgrade', { timeout: 180_000 }, () => {
+  useLastRelease(GAME)
 
   it.each([
     ['SQLite', 'SIGTERM'],
@@ -66,7 +59,7 @@ describe.skipIf(!hasLastRelease)('a rollback to 0.7.0 and the next upgrade', { t
   ])('deliver each payout and each answer once, on %s after %s', async (database, signal) => {
     const { start, linesOf, openBank } = await shopRig(database)
     const asked = () => [...new Set(linesOf('asked'))]
-    const first = await start(5)
+    const first = await start(THIS)
     const names = ['stays', 'leaves', 'wins']
     const [stays, leaves, wins] = await Promise.all(
       names.map((name) => first.enter(name, name === 'wins' ? 'den' : 'pit')),
@@ -80,20 +73,18 @@ describe.skipIf(!hasLastRelease)('a rollback to 0.7.0 and the next upgrade', { t
     void stays.client.leave()
 
     openBank()
-    const old = await start(4)
+    const old = await start(LAST)
     const back = await Promise.all(names.map((name) => old.enter(name, 'hall')))
-    const unanswered = [20, 19, 19].map((gold) => ({ gold, swords: 0 }))
-    expect(await Promise.all(back.map(({ ask }) => ask('look')))).toEqual(unanswered)
+    const lookOf = (players) => () => Promise.all(players.map(({ ask }) => ask('look')))
+    await expect.poll(lookOf(back), PATIENCE).toEqual([20, 19, 19].map((gold) => ({ gold, swords: 1 })))
     await back[0].ask('tip')
     for (const { client } of back) await client.leave()
     await expect.poll(() => asked().length, PATIENCE).toBe(6)
     await old.stop('SIGTERM')
 
-    const upgraded = await start(5)
-    const again = await Promise.all(names.map((name) => upgraded.enter(name, 'inn')))
-    const look = () => Promise.all(again.map(({ ask }) => ask('look')))
+    const upgraded = await start(THIS)
+    const look = lookOf(await Promise.all(names.map((name) => upgraded.enter(name, 'inn'))))
     const bought = Array(3).fill({ gold: 19, swords: 1 })
-    await expect.poll(look, PATIENCE).toEqual(bought)
     await expect.poll(() => [...new Set(linesOf('paid'))], PATIENCE).toEqual(asked())
     expect(asked().map((line) => line.split(' ')[0])).toEqual(['sword', 'sword', 'sword', 'tip', 'tip', 'tip'])
     expect(await look()).toEqual(bought)

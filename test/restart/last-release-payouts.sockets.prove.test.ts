@@ -1,29 +1,19 @@
-/** Real processes of earlier releases and of this code take each other's matches, with payouts in flight. */
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+/** Real processes of the last release and of this code take each other's matches, with payouts in flight. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, resolve } from 'node:path'
 import { join } from 'tickmesh/client'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { freePort, freePorts } from '../../scripts/rigs/free-ports.ts'
-import { hasLastRelease, RELEASE_0_6, RELEASE_0_7, unpackRelease } from '../cluster/last-release/release-sources.ts'
+import { hasLastRelease } from '../cluster/last-release/release-sources.ts'
 import { asGuest, startBuilt } from '../stored/mine-server.ts'
 import { startPostgres } from '../stores/postgres-process.ts'
 import { bankGame } from './bank-game.ts'
+import { LAST, roots, THIS, useLastRelease } from './last-release-rig.ts'
 
 const PATIENCE = { timeout: 45_000 }
 const GAME = 'test/restart/bank-game.ts'
-const roots = { '0.6.0': '', '0.7.0': '', 'this code': resolve(import.meta.dirname, '../..') }
 
 type Player = Awaited<ReturnType<Awaited<ReturnType<typeof bankRig>>['enter']>>
-
-function useRelease(name, commit) {
-  beforeAll(() => {
-    roots[name] = unpackRelease(commit, 'package.json', 'test/package.json')
-    mkdirSync(dirname(`${roots[name]}/${GAME}`), { recursive: true })
-    copyFileSync(`${roots['this code']}/${GAME}`, `${roots[name]}/${GAME}`)
-  })
-  afterAll(() => rmSync(dirname(roots[name]), { recursive: true }))
-}
 
 async function bankRig(flags = []) {
   const folder = mkdtempSync(`${tmpdir()}/tickmesh-bank-`)
@@ -37,14 +27,12 @@ async function bankRig(flags = []) {
     await Promise.all(servers.map((server) => server.stop('SIGKILL')))
     rmSync(folder, { recursive: true })
   })
-  async function start(
-    release,
-    { edition = 3, code = `edition-${edition}`, volume = 'a', more = [`--port=${port}`] } = {},
-  ) {
+  async function start(release, { volume = 'a', more = [`--port=${port}`] } = {}) {
     const source = `import { bankGame } from '${roots[release]}/${GAME}'
-      export const { game, rules, options } = bankGame('${folder}', ${edition})`
+      export const { game, rules, options } = bankGame('${folder}')`
     mkdirSync(`${folder}/${volume}/dist/server`, { recursive: true })
-    writeFileSync(`${folder}/${volume}/dist/server/code-hash.txt`, code)
+    // A build's hash includes Tickmesh, so each release is other code.
+    writeFileSync(`${folder}/${volume}/dist/server/code-hash.txt`, release.replaceAll(' ', '-'))
     const server = startBuilt(`${folder}/${volume}`, source, ['--drain-ms=5000', ...flags, ...more], roots[release])
     servers.push(server)
     await server.url()
@@ -72,9 +60,9 @@ async function database() {
   return `--database=postgres://admin@127.0.0.1:${postgres.port}/postgres?sslmode=disable`
 }
 
-async function mixedCluster(from, to, flags = []) {
+async function mixedCluster(from, to) {
   const [seed, ...others] = await freePorts(3)
-  const rig = await bankRig(['--cluster=bank', '--data-dir=data/cluster', await database(), ...flags])
+  const rig = await bankRig(['--cluster=bank', '--data-dir=data/cluster', await database()])
   const shard = (release, port, ...more) =>
     rig.start(release, { volume: `${port}`, more: [`--name=s${port}`, `--cluster-port=${port}`, ...more] })
   const first = await shard(from, seed)
@@ -85,22 +73,18 @@ async function mixedCluster(from, to, flags = []) {
     const isSafe = expect.arrayContaining(['tickmesh_cluster_members 3', 'tickmesh_cluster_rooms_unsafe 0'])
     await expect.poll(read, PATIENCE).toEqual(isSafe)
   }
-  return { rig, first, addStandbys, restart: (release) => shard(release, seed, `--join=127.0.0.1:${others[0]}`) }
+  return { rig, first, addStandbys }
 }
 
-/**
- * One match runs on after a player has left, and another ends. Then `replace` ends their server. An earlier release ignores
- * the outbox, so after a rollback, `upgrade` must bring this code back.
- */
-async function playThrough({ enter, untilAsked, expectPaidOnce }, { replace, prepare, upgrade }) {
+/** One match runs on after a player has left, and another ends. Then `replace` ends their server. */
+async function playThrough({ enter, untilAsked, expectPaidOnce }, { replace, prepare }) {
   const [stays, leaves, wins] = await Promise.all(['pit', 'pit', 'den', 'den'].map((room, at) => enter(room, at + 1)))
   await prepare?.()
   await leaves.client.leave()
   wins.client.send('finish', {})
   await untilAsked(3)
-  const next = await replace()
+  await replace()
   expect(await stays.earn(10)).toBe(11)
-  await upgrade?.(next)
   await expectPaidOnce('2', '3', '4')
   expect((await enter('hall', 3, 0)).gold).toBe(0)
   await stays.client.leave()
@@ -108,11 +92,11 @@ async function playThrough({ enter, untilAsked, expectPaidOnce }, { replace, pre
 }
 
 describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 }, () => {
-  useRelease('0.6.0', RELEASE_0_6)
+  useLastRelease(GAME)
 
   describe.each([
-    ['0.6.0', 'this code'],
-    ['this code', '0.6.0'],
+    [LAST, THIS],
+    [THIS, LAST],
   ])('from %s to %s', (from, to) => {
     describe.each(['SIGTERM', 'SIGKILL'])('after %s', (signal) => {
       it.each([
@@ -123,45 +107,24 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
         const first = await rig.start(from)
         await playThrough(rig, {
           replace: () => first.stop(signal).then(() => rig.start(to)),
-          upgrade: (old) => to === '0.6.0' && old.stop('SIGTERM').then(() => rig.start(from)),
         })
       })
 
       it('of a shard in a mixed cluster', async () => {
-        const { rig, first, addStandbys, restart } = await mixedCluster(from, to)
+        const { rig, first, addStandbys } = await mixedCluster(from, to)
         await playThrough(rig, {
           prepare: addStandbys,
           replace: () => first.stop(signal),
-          upgrade: () => to === '0.6.0' && restart(from),
         })
       })
     })
   })
 
-  it.each(['SIGTERM', 'SIGKILL'])(
-    'although a standby of 0.6.0 refuses the end: the next upgrade pays, after %s',
-    async (signal) => {
-      const { rig, first, addStandbys, restart } = await mixedCluster('this code', '0.6.0', ['--keep-matches'])
-      const { client } = await rig.enter('mint', 1)
-      await addStandbys()
-      client.send('finish', {})
-      await rig.untilAsked(2)
-      await expect.poll(first.output, PATIENCE).toContain('the answer is lost')
-      await first.stop(signal)
-      const old = await restart('0.6.0')
-      await rig.enter('hall', 2)
-      await old.stop('SIGTERM')
-      await restart('this code')
-      await rig.expectPaidOnce('1', 'result')
-    },
-  )
-
   it('in a rollback without a volume', async () => {
     const rig = await bankRig([await database()])
-    const first = await rig.start('this code')
+    const first = await rig.start(THIS)
     await playThrough(rig, {
-      replace: () => first.stop('SIGTERM').then(() => rig.start('0.6.0', { volume: 'b' })),
-      upgrade: (old) => old.stop('SIGTERM').then(() => rig.start('this code', { volume: 'c' })),
+      replace: () => first.stop('SIGTERM').then(() => rig.start(LAST, { volume: 'b' })),
     })
   })
 
@@ -171,8 +134,8 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
     ['SIGTERM', ['--shards=2']],
   ])('in a rollback of suspended and retrying matches that began after the deploy: %s %j', async (signal, flags) => {
     const { folder, touch, output, start, enter, expectPaidOnce } = await bankRig(flags)
-    await (await start('0.6.0')).stop('SIGTERM')
-    const bad = await start('this code', { edition: 4 })
+    await (await start(LAST)).stop('SIGTERM')
+    const bad = await start(THIS)
     const players = [await enter('suspended', 1), await enter('retrying', 2)]
     touch('suspended.bug')
     await expect.poll(output, PATIENCE).toContain('is held for a rollback')
@@ -180,35 +143,29 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
     await expect.poll(output, PATIENCE).toMatch(/retrying\S+ resumes from/)
     await bad.stop(signal)
     rmSync(`${folder}/suspended.bug`)
-    await start('0.6.0')
+    await start(LAST)
     for (const { client, earn } of players) await earn(10).then(() => client.leave())
     await expectPaidOnce('11', '12')
   })
 
   it.each([
-    ['one volume', 'SIGKILL', 'a', 'a'],
-    ['no volume', 'SIGTERM', 'b', 'c'],
-  ])(
-    'although 0.6.0 would repeat an effect of onDispose: the next upgrade pays, with %s',
-    async (_, signal, second, third) => {
-      const { start, enter, untilAsked, expectPaidOnce } = await bankRig(second === 'a' ? [] : [await database()])
-      const first = await start('this code')
-      const { client } = await enter('mint', 1)
-      client.send('finish', {})
-      await untilAsked(2)
-      await first.stop(signal)
-      const old = await start('0.6.0', { volume: second })
-      const visitor = await enter('hall', 2)
-      await old.stop('SIGTERM')
-      await start('this code', { volume: third })
-      await visitor.earn(0)
-      await expectPaidOnce('1', 'result')
-    },
-  )
+    ['one volume', 'SIGKILL', 'a'],
+    ['no volume', 'SIGTERM', 'b'],
+  ])('for an effect of onDispose, in a rollback with %s', async (_, signal, second) => {
+    const { start, enter, untilAsked, expectPaidOnce } = await bankRig(second === 'a' ? [] : [await database()])
+    const first = await start(THIS)
+    const { client } = await enter('mint', 1)
+    client.send('finish', {})
+    await untilAsked(2)
+    await first.stop(signal)
+    await start(LAST, { volume: second })
+    await enter('hall', 2)
+    await expectPaidOnce('1', 'result')
+  })
 })
 
-describe.skipIf(!hasLastRelease)('0.7.0, this code, 0.7.0 again, and a last upgrade', { timeout: 420_000 }, () => {
-  useRelease('0.7.0', RELEASE_0_7)
+describe.skipIf(!hasLastRelease)('a deploy, its rollback, and a last upgrade', { timeout: 420_000 }, () => {
+  useLastRelease(GAME)
 
   describe.each([
     ['one server with SQLite', async () => []],
@@ -220,10 +177,8 @@ describe.skipIf(!hasLastRelease)('0.7.0, this code, 0.7.0 again, and a last upgr
       ['SIGKILL', 'the last upgrade'],
     ])('after %s, if the bank is down until %s', async (signal, bankReturns) => {
       const { folder, linesOf, start, enter, untilAsked, expectPaidOnce } = await bankRig(await flagsOf())
-      // A build's hash includes Tickmesh, so each release is other code.
-      const deploy = (release) => start(release, { edition: 4, code: release.replace(/\W/g, '-') })
       const payoutsIn = (name) => linesOf(name).map((line) => line.split(' ')[0])
-      const [players, due, dueInRelease] = [[], [], []]
+      const [players, due] = [[], []]
       const seat = async (room) => {
         const player = await enter(room, players.length + 1)
         players.push(player)
@@ -242,8 +197,8 @@ describe.skipIf(!hasLastRelease)('0.7.0, this code, 0.7.0 again, and a last upgr
       }
 
       let veteran: Player | undefined
-      for (const [at, release] of ['0.7.0', 'this code', '0.7.0'].entries()) {
-        const server = await deploy(release)
+      for (const [at, release] of [LAST, THIS, LAST].entries()) {
+        const server = await start(release)
         veteran ??= await seat('pit')
         expect(await veteran.earn(30)).toBe(31 + 30 * at)
         await settleInherited()
@@ -254,20 +209,16 @@ describe.skipIf(!hasLastRelease)('0.7.0, this code, 0.7.0 again, and a last upgr
         owe(leaver.gold, winner.gold, 'result')
         inherited = { leaver: await seat('pit'), winner: await seat(`den-${at}`) }
         await untilAsked(due.length)
-        dueInRelease.push(due.slice(dueInRelease.flat().length))
         expect(linesOf('paid')).toEqual([])
         if (at === 2 && bankReturns === 'the rollback') {
           rmSync(`${folder}/closed`)
-          await expect.poll(() => payoutsIn('paid'), PATIENCE).toEqual(expect.arrayContaining(dueInRelease[2]))
-          // 0.7.0 ignores the outbox, so the last upgrade has rows to deliver.
-          expect(linesOf('paid').length).toBeLessThan(due.length)
+          await expect.poll(() => payoutsIn('paid'), PATIENCE).toEqual(due.toSorted())
         }
         await server.stop(signal)
-        // 0.7.0 logs the effects of its ended matches as given up, although their journals stay.
-        if (release === 'this code') expect(server.output()).not.toContain('given up')
+        expect(server.output()).not.toContain('given up')
       }
 
-      const last = await deploy('this code')
+      const last = await start(THIS)
       await settleInherited()
       expect(await veteran.earn(0)).toBe(91)
       await veteran.client.leave()

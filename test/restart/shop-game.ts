@@ -1,13 +1,13 @@
-/** A shop that also runs on 0.7.0, in edition 4 and without its handler. Its bank fails while `folder` has the file "closed". */
+/** A shop that also runs on the last release. Its bank fails while `folder` has the file "closed". */
 import { appendFileSync, existsSync } from 'node:fs'
 import { defineCharacter, defineGame, defineRules, int, request } from 'tickmesh'
 
 const bag = defineCharacter({ initial: { gold: 30, swords: 0, tip: 0 } })
 
-export function shopGame(folder: string, edition: 4 | 5) {
+export function shopGame(folder: string) {
   const look = request({}, { gold: int(0, 99), swords: int(0, 9) })
   const messages = { toServer: { look, buy: request({}), tip: request({}), finish: {} } }
-  const game = defineGame({ id: 'shop', edition, tickRate: 10, input: {}, entities: {}, messages })
+  const game = defineGame({ id: 'shop', edition: 5, tickRate: 10, input: {}, entities: {}, messages })
   function bank({ id, data }) {
     appendFileSync(`${folder}/asked`, `${data} ${id}\n`)
     if (existsSync(`${folder}/closed`)) throw new Error('the answer is lost')
@@ -34,7 +34,7 @@ export function shopGame(folder: string, edition: 4 | 5) {
       bag.change(player, (own) => void Object.assign(own, { tip: 0 }))
     },
     effects: { charge: bank, pay: bank },
-    ...(edition === 5 && { answers }),
+    answers,
   })
   return { game, rules, options: { limits: { maxBusyShare: 1 } } }
 }
