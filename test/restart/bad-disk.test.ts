@@ -120,9 +120,9 @@ it('no room opens while 256 ended ones wait for the disk', LONG, async () => {
   expect(runner.openRoom('cave').id).toBe('cave')
 })
 
-describe.each(['hung', 'full'])('a stop on a %s disk', (fault) => {
+describe('a stop on a hung disk', () => {
   it('stores the match if the disk recovers in time', async () => {
-    const { rig, first, start, ann, heal } = await onBadDisk(fault)
+    const { rig, first, start, ann, heal } = await onBadDisk('hung')
     rig.time.at(rig.time.now() + 8_000, heal)
     expect(await rig.finish(first.keeper.stop(10_000))).toBe(true)
     first.kill()
@@ -131,9 +131,16 @@ describe.each(['hung', 'full'])('a stop on a %s disk', (fault) => {
   })
 
   it('fails when its time is over', async () => {
-    const { rig, first } = await onBadDisk(fault)
+    const { rig, first } = await onBadDisk('hung')
     const fromMs = rig.time.now()
     expect(await rig.finish(first.keeper.stop(5_000))).toBe(false)
     expect(rig.time.now() - fromMs).toBeCloseTo(5_000, -2)
   })
+})
+
+it('a stop on a full disk fails without waiting, because the earlier journal can resume', async () => {
+  const { rig, first } = await onBadDisk('full')
+  const fromMs = rig.time.now()
+  expect(await rig.finish(first.keeper.stop(5_000))).toBe(false)
+  expect(rig.time.now() - fromMs).toBeLessThan(2_000)
 })

@@ -7,7 +7,7 @@ const ALL_PAID = ['10 gold', 'result', 'sword']
 const ENDS = {
   'the rules': ({ ann }) => ann.client.send('win', {}),
   'an operator': ({ first }) => first.host.runner.closeRoom('den', { code: 'ROOM_CLOSED', message: 'Closed.' }),
-  'a throw': ({ bugs }) => Object.assign(bugs, { step: 1 }),
+  'a throw': ({ bugs }) => Object.assign(bugs, { onTick: 1, onRestore: Number.POSITIVE_INFINITY }),
 }
 
 describe.each(Object.entries(ENDS))('a match that has been ended by %s', (_, end) => {
@@ -21,7 +21,9 @@ describe.each(Object.entries(ENDS))('a match that has been ended by %s', (_, end
     await ann.ask('sell')
     backend.isDown = true
     end(market)
-    await rig.run(500)
+    await rig.run(10_000, () => calls.includes('onDispose'))
+    await rig.run(400)
+    calls.splice(0, calls.indexOf('onLeave'))
     await first[how]()
     backend.isDown = false
     start()

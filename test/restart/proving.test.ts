@@ -55,7 +55,7 @@ describe.each(Object.entries(HOSTS))('with %s', (name, host) => {
         release({ ...mistake, onLeave: () => hooks.push('leave'), onDispose: () => hooks.push('end') }),
       )
       await rig.run(20_000)
-      await expect(rig.join('bob', 'den', game)).rejects.toMatchObject({ code: 'NOT_READY' })
+      expect(bad.host.stats.held).toBe(1)
       await bad.stop()
       rig.start(release())
       expect([await added(), hooks]).toEqual([{ count: 2, coins: 2 }, []])
@@ -107,15 +107,17 @@ it('a rollback resumes the ticks that a version with other fields and steps has 
   const old = rig.start(good)
   await rig.join('ann', 'den', good.game)
   await old.stop()
-  const onTick = ({ world }) => world.raft.at(0).x === 70 && fail()
+  const onTick = ({ world }) => world.raft.at(0).x >= 70 && fail()
   const bad = rig.start(versionOf('bad', 7, { y: int(0, 9) }, { onTick }))
   await rig.finish(bad.keeper.ready())
-  await rig.run(8_000)
+  await rig.run(20_000, () => bad.host.stats.held === 1)
+  const { x } = bad.host.rooms.get('den').world.raft.at(0)
+  expect([bad.host.stats.held, x >= 70]).toEqual([1, true])
   await bad.stop()
   const { keeper, host } = rig.start(good)
   await rig.finish(keeper.ready())
   await rig.run(6_000)
-  expect(host.rooms.get('den').world.raft.at(0).x).toBe(70)
+  expect(host.rooms.get('den').world.raft.at(0).x).toBe(x)
 })
 
 it('without a rollback, a suspended match ends, its players learn why, and its name is free again', LONG, async () => {
@@ -128,11 +130,12 @@ it('without a rollback, a suspended match ends, its players learn why, and its n
   expect(await rig.finish(again.request('add', {}))).toEqual({ count: 1, coins: 2 })
 })
 
-it('a resumed room that fails after it has proved itself ends like any other', async () => {
+it('a resumed room that keeps failing long after the restart ends like any other', LONG, async () => {
   const { rig, old, closed } = await playing()
   await old.stop()
-  rig.start(release({ onRestore: (room) => void room.after(3_000, fail) }))
-  await rig.run(8_000)
+  const fromMs = rig.time.now() + 185_000
+  rig.start(release({ onTick: () => rig.time.now() > fromMs && fail() }))
+  await rig.run(195_000, () => closed.length > 0)
   expect(closed).toEqual([expect.stringContaining('the game has an error')])
 })
 

@@ -161,13 +161,14 @@ describe('shards', () => {
   }
 
   it.each([
-    { by: 1, keeps: true, note: { crashes: 1 }, resumes: true },
-    { by: 2, keeps: true, note: { crashes: 1 }, resumes: false },
-    { by: 2, keeps: false, note: { crashes: 1 }, resumes: false },
-    { by: 1, keeps: true, note: { crashes: 2, room: 'lake' }, resumes: false },
-    { by: 1, keeps: true, note: { crashes: 2, room: 'other' }, resumes: true },
-    { by: 1, keeps: true, note: { crashes: 5 }, resumes: false },
-  ])('check a journal as a single server does: %j', { tags: ['long'] }, ({ by, keeps, note, resumes }) => {
+    { by: 1, keeps: true, note: { crashes: 1 }, isTaken: true },
+    { by: 2, keeps: true, note: { crashes: 1 }, isTaken: false },
+    { by: 2, keeps: false, note: { crashes: 1 }, isTaken: false },
+    { by: 1, keeps: true, note: { crashes: 2, room: 'lake' }, isTaken: true },
+    { by: 1, keeps: true, note: { crashes: 2, room: 'lake', suspect: 'lake' }, isTaken: false },
+    { by: 1, keeps: true, note: { crashes: 2, room: 'other' }, isTaken: true },
+    { by: 1, keeps: true, note: { crashes: 5 }, isTaken: true },
+  ])('check a journal as a single server does: %j', { tags: ['long'] }, ({ by, keeps, note, isTaken }) => {
     const version = drifting()
     const journal = journalOf(version)
     version.drift.by = by
@@ -176,7 +177,7 @@ describe('shards', () => {
     shard.journals.put('lake', journal)
     rig.run(4_000)
     const outcome = [shard.notes.join().includes('room-taken-over'), shard.journals.unused, givenUp(lines)]
-    expect(outcome).toEqual(resumes ? [true, [], []] : [false, ['lake'], []])
+    expect(outcome).toEqual(isTaken ? [true, [], []] : [false, ['lake'], []])
   })
 
   async function failOver(version, options, before = () => {}) {

@@ -110,12 +110,12 @@ it.each([
 ])(
   'a room that waits for a rollback blocks no key, and overwrites nothing after a %s (it threw %s)',
   async (how, when) => {
-    const { rig, first, start, ann, enter, calls, begun, throwIn } = await writing({ codeHash: 'good' })
+    const { rig, first, start, ann, enter, calls, begun, bugs, throwIn } = await writing({ codeHash: 'good' })
     await ann.ask('look')
     await first.stop()
     const bad = start({ codeHash: 'bad', wallMs: () => rig.time.now() })
-    if (when === 'later') await rig.run(3_000)
-    await throwIn(bad, 3)
+    if (when === 'later') await rig.run(3_000).then(() => throwIn(bad, 3))
+    else bugs.onRestore = 3
     await enter('bob', 'bank')
     await rig.run(10_000, () => rig.events().includes('room-held'))
     const bank = bad.host.rooms.get('bank')

@@ -26,12 +26,14 @@ describe.each([
       await rig.run(1_000)
       const { tick, world } = first.host.rooms.get('den')
       const { before, after, marks } = world.clock.at(0)
-      expect([before, after, marks.length]).toEqual([tick, tick, 2])
+      // The retry leaves the step out.
+      const steps = place === 'step' ? tick - 1 : tick
+      expect([before, after, marks.length]).toEqual([steps, steps, 2])
       expect([booked(), calls, ann.closed]).toEqual([['sword', 'sword'], ['onRestore'], undefined])
     },
   )
 
-  it.each([{ step: ALWAYS }, { onTick: 1, onRestore: ALWAYS }])(
+  it.each([{ onTick: ALWAYS }, { onTick: 1, onRestore: ALWAYS }])(
     'a room that keeps failing ends with its saves and payouts: %o',
     tags,
     async (mistakes) => {
@@ -39,7 +41,7 @@ describe.each([
       await ann.ask('sell')
       Object.assign(bugs, mistakes)
       await rig.run(20_000, () => booked().length === 3 && ann.closed)
-      Object.assign(bugs, { step: 0, onRestore: 0 })
+      Object.assign(bugs, { onTick: 0, onRestore: 0 })
       expect([ann.closed, booked(), await saved()]).toEqual(['INTERNAL', ALL_PAID, { swords: 4, gold: 0 }])
     },
   )

@@ -473,9 +473,8 @@ it.each([compose, fly, railway, render])(
       expect(text.includes('/game/data')).toBe(hasVolume)
       expect(new Map(table).get('A crash')).toContain(hasVolume ? 'continue' : 'end')
     }
-    expect(JSON.stringify(host(plan(SITE, { options: { cluster: { cluster: 'boats' } } })))).not.toContain(
-      'KEEP_MATCHES',
-    )
+    const { files } = host(plan(SITE, { options: { cluster: { cluster: 'boats' } } }))
+    expect(Object.values(files).join()).toMatch(/KEEP_MATCHES[^"]*"false"/)
   },
 )
 
@@ -483,7 +482,7 @@ it.each([railway, render])('without a volume, a deployment has shards or keeps m
   const withFlags = (flags: string) => host(plan({ postgres: true }, having({}, flags)))
   for (const shards of ['1', '3', 'auto', 'fit']) {
     const { files, table } = withFlags(`--shards ${shards}`)
-    expect(Object.values(files).join()).not.toContain('KEEP_MATCHES')
+    expect(Object.values(files).join()).toMatch(/KEEP_MATCHES[^"]*"false"/)
     expect(new Map(table).get('A release')).toMatch(/^Running matches end within/)
   }
   for (const { files, table } of [withFlags(''), withFlags('--shards OFF')]) {
@@ -491,8 +490,6 @@ it.each([railway, render])('without a volume, a deployment has shards or keeps m
     expect(new Map(table).get('A release')).toContain('through PostgreSQL')
     expect(new Map(table).get('CPU')).not.toContain('For several')
   }
-  const { files } = host(plan({ postgres: true }, having({}, '--shards 3')))
-  expect(Object.values(files).join()).toMatch(/KEEP_MATCHES[^"]*"false"/)
   expect(() => withFlags('--shards 3 --keep-matches')).toThrow('cannot keep matches')
 })
 
