@@ -144,3 +144,22 @@ it('a stop on a full disk fails without waiting, because the earlier journal can
   expect(await rig.finish(first.keeper.stop(5_000))).toBe(false)
   expect(rig.time.now() - fromMs).toBeLessThan(2_000)
 })
+
+it('a match whose journal 0.8.0 has emptied on a full disk does not resume, and its player keeps the last save', async () => {
+  const { rig, first, start, ann, saved } = await marketRig()
+  await ann.ask('sell')
+  await first.stop()
+  const wrapDisk = (disk) => {
+    disk.truncateSync('den.journal')
+    return disk
+  }
+  start({ wrapDisk })
+  await rig.run(20_000, () => ann.closed)
+  expect([ann.closed, rig.events().includes('journal-damaged'), first.files.has('den')]).toEqual([
+    'RESUME_REFUSED',
+    true,
+    false,
+  ])
+  await rig.run(16_000)
+  expect(await saved()).toEqual(SOLD)
+})

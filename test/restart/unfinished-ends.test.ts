@@ -3,8 +3,11 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { defineGame, int, request } from 'tickmesh'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { packStopped, readRestartFile } from '../../server/src/journal/restart-file.ts'
 import { RestartJournals } from '../../server/src/journal/restart-journals.ts'
 import { collectMatches } from '../../server/src/keep-matches-across-restarts.ts'
+import { packNotes, unpackNotes } from '../../server/src/room/backup/state-change-codec.ts'
+import { CLOSING } from '../../server/src/room/lifecycle/closing-state.ts'
 import { Database } from '../../server/src/store/database.ts'
 import { HOSTS, marketRig } from './market-rig.ts'
 
@@ -254,3 +257,25 @@ it.each(['den.journal', 'den.journal.lost'])(
     expect([backend.answered.size, files.size]).toEqual([3, 0])
   },
 )
+
+it.each([
+  ['is finished if 0.6.0 had to refuse it', true, 3],
+  ['stays aside otherwise', undefined, 0],
+])('an ended match that lies aside %s', async (_, barsOlderReleases, payouts) => {
+  const { rig, first, start, backend, setDown } = await unfinished()
+  await first.stop()
+  setDown(false)
+  const wrapDisk = (disk) => {
+    const [name] = disk.readdirSync('.')
+    const { epoch, journal } = readRestartFile(disk.readFileSync(name))
+    const last = journal.records.at(-1) ?? journal.keyframe
+    const end = CLOSING.noteOf({ message: 'Closed.', stage: 'ended', barsOlderReleases })
+    last.session = packNotes([...unpackNotes(last.session), end])
+    disk.rmSync(name, { force: true, recursive: true })
+    disk.writeFileSync('den.journal.lost', packStopped({ id: 'den', epoch, journal }, undefined), { mode: 0o600 })
+    return disk
+  }
+  await rig.finish(start({ wrapDisk }).keeper.ready())
+  await rig.run(3_000)
+  expect(backend.answered.size).toBe(payouts)
+})

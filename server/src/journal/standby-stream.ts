@@ -13,8 +13,10 @@ import type { JournalProgress, JournalStore } from './journal-store.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
 
 /** A room whose ticks are sent to standbys. */
-export type StreamedRoom = Pick<ServerRoom, 'match' | 'backup' | 'notifier' | 'committed' | 'parts' | 'saves'> &
-  Partial<Pick<ServerRoom, 'closePolicy' | 'ending'>>
+export type StreamedRoom = Pick<
+  ServerRoom,
+  'match' | 'backup' | 'notifier' | 'committed' | 'parts' | 'saves' | 'ending'
+>
 
 /** The value of `heldTick` if no tick has reached all standbys yet. */
 export const NOT_YET = -1

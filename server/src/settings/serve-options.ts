@@ -154,7 +154,7 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
   /**
    * Lets matches survive a deploy or a crash. The server writes journals, stops without a drain, and the next server
    * resumes the matches: from the same folder, or through a shared PostgreSQL. Off by default, except under
-   * `tickmesh start` from edition 3 on. That default uses only the folder, unless `deployment` is set.
+   * `tickmesh start`. That default uses only the folder, unless `deployment` is set.
    */
   readonly keepMatches?: boolean
   /** The folder for the journals of `keepMatches`; `data/journals` by default. */

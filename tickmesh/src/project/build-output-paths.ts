@@ -10,5 +10,5 @@ export const BROWSER_BUNDLE = 'tickmesh.js'
 export const BUILT_SERVER = 'dist/server'
 /** The file in that folder with the exports of `src/server.ts` or `src/game.ts`. */
 export const BUILT_GAME = 'game.mjs'
-/** The file in that folder with a hash of all the server's code. Builds up to 0.6.0 lack it. */
+/** The file in that folder with a hash of all the server's code. */
 export const CODE_HASH = 'code-hash.txt'
