@@ -6,13 +6,13 @@ import { Lab } from '../../bench/src/lab/lab.ts'
 import { rotating } from '../../scripts/rigs/rounds.ts'
 import { LateServer } from './late-server.ts'
 
-async function start(ordered: boolean) {
+async function start(ordered: boolean, server: { maxInputWaitMs?: number } = {}) {
   /** Where the target was at each shot: on the shooter's screen, and in the server's rewound world. */
   const targetX = { drawn: [] as number[], rewound: [] as number[] }
   const game = makeDuel((shooter, predicting, seen) => {
     for (const { id, x } of seen) if (!predicting && id !== shooter.id) targetX.rewound.push(x)
   })
-  const lab = new Lab({ game, rules: duelRules, seed: 5, development: false })
+  const lab = new Lab({ game, rules: duelRules, seed: 5, development: false, ...server })
   const { scheduler } = lab
   const line = { up: 0, down: 0, stalledUntilMs: 0 }
   const queued = (link: Link, way: 'up' | 'down'): Link => {
@@ -103,7 +103,8 @@ describe.each([
   })
 
   it('on a client whose frames take 30 ms', async () => {
-    const { lab, room, mainThread } = await start(ordered)
+    // A server that waits does not count an input that is only a little late.
+    const { lab, room, mainThread } = await start(ordered, { maxInputWaitMs: 0 })
     const draw = async (frames: number) => {
       for (let frame = 0; frame < frames; frame++) {
         await mainThread.standsStill(() => lab.run(30))

@@ -30,7 +30,7 @@ export const game = defineGame({
 })
 
 /** Fires eight times, four of them while the uplink is stalled. */
-export async function fireEarlyRolls() {
+export async function fireEarlyRolls(options: { maxInputWaitMs?: number } = {}) {
   const judged: number[] = []
   const shown: number[] = []
   const parts: Uint8Array[] = []
@@ -41,6 +41,7 @@ export async function fireEarlyRolls() {
       commands: { shot: (_room, { spread }) => void judged.push(spread) },
     },
     seed: 1,
+    ...options,
     record: () => ({ sink: { write: (bytes) => void parts.push(bytes), end() {} }, startedAt: '' }),
   })
   const uplink = new FrozenLink(false)

@@ -14,10 +14,15 @@ function replayedSpreads(recording: Uint8Array): unknown[] {
 }
 
 it('a roll before a late press is as predicted', async () => {
-  const { judged, shown, recording } = await fireEarlyRolls()
+  const { judged, shown } = await fireEarlyRolls()
   expect(new Set(judged).size).toBe(8)
   expect(shown).toEqual(judged)
-  expect(replayedSpreads(recording)).toEqual(judged)
+})
+
+it('so it is if the press runs in a later tick, also in a replay', async () => {
+  const { judged, shown, recording } = await fireEarlyRolls({ maxInputWaitMs: 0 })
+  expect(new Set(judged).size).toBe(8)
+  expect([shown, replayedSpreads(recording)]).toEqual([judged, judged])
 })
 
 it.for([1, 2, 3] as const)('a recording of edition %d from 0.6.0 replays with the rolls of that release', (edition) => {

@@ -57,12 +57,14 @@ describe('of 300 clicks', () => {
 
 describe('presses that the network holds up for 400 ms', () => {
   it.each([
-    ['arrive together over a WebSocket', true, false],
-    ['are all lost as datagrams', false, false],
-    ['wait for a new connection', true, true],
-  ])('keep their values and their order if they %s', async (_how, ordered, isCut) => {
+    ['arrive together over a WebSocket', true, false, {}],
+    ['are all lost as datagrams, and the server does not wait', false, false, { maxInputWaitMs: 0 }],
+    // The client sends the lost inputs again up to 140 ms after the outage. The first press is then 540 ms old.
+    ['are all lost as datagrams, and sent again', false, false, { maxRewindMs: 600 }],
+    ['wait for a new connection', true, true, {}],
+  ])('keep their values and their order if they %s', async (_how, ordered, isCut, server) => {
     const { rules, went } = watchClicks()
-    const lab = new Lab<Clicks>({ game: clicks, rules, seed: 1 })
+    const lab = new Lab<Clicks>({ game: clicks, rules, seed: 1, ...server })
     const path = { rttMs: 20, ordered }
     const uplink = new FrozenLink(!ordered)
     let first: Link | undefined

@@ -25,11 +25,27 @@ export class PressTickPredictor {
     return inputs.find(first)
   }
 
-  /** Applies the new presses of the input at `row[at]` for `tick`, with the age of the oldest. Returns their number. */
+  /**
+   * Applies the new presses of the input at `row[at]` for `tick`, and returns their number. A tick that is only drawn may
+   * apply those of several inputs. It takes the age of the last press, and so shows that press's random numbers.
+   */
   apply(sim: Simulation, tick: number, row: Int32Array, at: number): number {
-    const slot = this.slotFor(tick, sim.world.ints)
-    sim.inputs.lateTicks[this.#seat] = slot < 0 ? 0 : tick - (this.#inputs.ticks[slot] ?? tick)
-    return sim.applyPresses(this.#seat, row, at, false, this.#inputs.pressLog)
+    const inputs = this.#inputs
+    let pressTick = inputs.ticks[this.slotFor(tick, sim.world.ints)] ?? tick
+    const count = sim.applyPresses(this.#seat, row, at, false, inputs.pressLog)
+    while (pressTick < tick && this.#totalAt(pressTick) < (sim.inputs.pressTotals[this.#seat] ?? 0)) pressTick++
+    sim.inputs.lateTicks[this.#seat] = tick - pressTick
+    return count
+  }
+
+  /** The sum of the press counters in the input of `tick`, or 0 if there is none. */
+  #totalAt(tick: number): number {
+    const inputs = this.#inputs
+    const slot = inputs.find(tick)
+    let total = 0
+    for (let press = 0; slot >= 0 && press < inputs.presses; press++)
+      total += inputs.rows[inputs.rowOffset(slot) + inputs.levels + press] ?? 0
+    return total
   }
 
   /** Returns the first kind of press whose counter is higher in this input than in `world`, or -1. */

@@ -152,7 +152,7 @@ describe('events on a client', () => {
   })
 
   it("marks only predictions of the player's own seat as own", () => {
-    const { heard, events, by } = tracker()
+    const { heard, events, by } = tracker({ ...pond, predict: 'all' })
     events.onSimulated(logOf([10, key(1, 3)]), 10)
     expect(heard).toEqual([`fired ${by(1, 3)} predicted other 10`])
   })
@@ -261,7 +261,7 @@ describe('events on a client', () => {
   })
 
   it('plays a shot of another player once if it happens some ticks later than predicted', () => {
-    const { heard, events } = tracker()
+    const { heard, events } = tracker({ ...pond, predict: 'all' })
     const byTick = (tick: number) => 2 ** 30 + 2 * 2 ** 19 + tick * 16
     const emit = (tick: number) => {
       const log = logOf([tick, byTick(tick)])

@@ -158,7 +158,7 @@ export function vectors(): Map<string, string> {
   const hex = (bytes: Uint8Array) => [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join(' ')
   const all = frames()
   const [full, quiet, shot] = traces(all)
-  const hello = { t: 'hello', protocol: 4, game: 'tiny', schema: tiny.schemaHash, room: 'main' }
+  const hello = { t: 'hello', protocol: 4, game: 'tiny', schema: tiny.schemaHash, room: 'main', takesLifetimes: true }
   const welcome = {
     t: 'welcome',
     seat: 1,
@@ -169,10 +169,12 @@ export function vectors(): Map<string, string> {
     tick: 98,
     seed: 77,
     playerId: '00ab12cd',
-    resume: '',
+    resume: '00ab12cd.s',
     attributes: {},
     players: [[1, {}]],
+    ids: [[1, '00ab12cd']],
     maxPlayers: 2,
+    ahead: 256,
   }
   const prepare = { create: false, resume: '00ab12cd.s', epoch: EPOCH, heard: 3, prepare: true }
   const quietFrame = all[1] ?? new Uint8Array()

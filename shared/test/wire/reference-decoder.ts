@@ -276,11 +276,12 @@ export class Stranger {
       const index = stream.symbol(bitsFor(game.events.length), models.eventIndex)
       const { fields } = at(game.events, index)
       const key = this.tell('unkeyed', stream.bit(models.unkeyed)) === 1 ? 0 : this.readKey(models.eventKey, 0, when)
-      const values = fields.map(({ name, field }, n) => {
+      const values = fields.slice(0, -1).map(({ name, field }, n) => {
         const raw = this.value(field, at(at(models.events, index), n), field.initial)
         need(inRange(field, raw), 'the value of an event')
         return this.tell(name, raw)
       })
+      values.push(this.tell('emitter', this.readKey(models.eventKey, -1, when)))
       events.push({ tick: when, index, key, values })
     }
     return events
@@ -290,7 +291,7 @@ export class Stranger {
     const { stream } = this
     if (this.tell('keyed', stream.bit(models.keyed)) === 0) {
       const id = before + 1 + this.tell('gap', stream.residual(models.gap))
-      need(id >= 1 && id < 2 ** 30, 'an id')
+      need(id > before && id < 2 ** 30, 'an id')
       return id
     }
     if (this.tell('foreign', stream.bit(models.foreign)) === 1) return 2 ** 30 + stream.direct(30)

@@ -349,7 +349,7 @@ export function dealModels(game: GameText) {
       moved: shared.residual(1),
       changed: age.flags(4, 0.5),
     }))
-  const events = game.events.map((event) => event.fields.map(() => shared.residual(0.7)))
+  const events = game.events.map((event) => event.fields.slice(0, -1).map(() => shared.residual(0.7)))
   const rest = {
     seed: shared.residual(0.05),
     anyPresence: shared.flags(1, 0.05),

@@ -216,7 +216,7 @@ export type LobbyServerMessage =
     }
   /** The current state of your party, or null if you are in none. */
   | { readonly t: 'party-is'; readonly party: LobbyParty | null }
-  /** Whether the client should load a new version of the game. Clients of earlier releases ignore this message. */
+  /** Whether the client should load a new version of the game. */
   | { readonly t: 'version'; readonly outdated: boolean }
   /** The leader of your party found a match, and this is your seat. */
   | { readonly t: 'called'; readonly place: LobbyPlace }
