@@ -283,8 +283,9 @@ export class RawClient {
       const isProvisional = bytes[0] === PROVISIONAL_SNAPSHOT
       this.behinds.push(isProvisional ? (bytes[2] ?? 0) : 0)
       this.takeFrame(bytes, isProvisional ? 3 : isTagged ? 2 : 1)
-    } else if (bytes[0] !== BEAT || this.of('rest').length === 0)
-      throw new Error(`the server sent a message of the unknown kind ${bytes[0]}`)
+    } else if (bytes[0] !== BEAT) throw new Error(`the server sent a message of the unknown kind ${bytes[0]}`)
+    // A room that the console has paused sends beats that ask for an answer.
+    else if (bytes.length === 1 && this.of('rest').length === 0) throw new Error('only an idle client gets plain beats')
   }
 
   private takeFrame(bytes: Uint8Array, headAt: number): void {

@@ -174,7 +174,7 @@ describe('the issuers of the database', () => {
     [[{ ...b, storedAs: 'a' }], ['a'], []],
     [[{ ...b, ignoredIssuers: ['a'] }], ['a'], []],
     [[b], ['a', 'b'], ['lacks the issuer "a"']],
-    [[b], undefined, ['supervisor is too old']],
+    [[b], undefined, ['schema is too old']],
   ])('let %j start with %j', async (logins, stored, warnings) => {
     expect((await open(logins, async () => stored)).lines).toEqual(
       warnings.map((text) => expect.stringContaining(text)),

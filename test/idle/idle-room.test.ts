@@ -156,9 +156,12 @@ describe('a resting player', () => {
   ])('is seen to press as soon as one who never rests, over %s', { tags: ['long'] }, async (_, path) => {
     // With losses, the mean of fewer presses is too uncertain.
     const hops = path === LOSSY ? 60 : rounds(15, 60)
-    const meanMs: number[] = []
-    for (const more of [{}, { rests: false }]) {
-      const { lab, join, work, room, logged } = await tableWith(more)
+    // With losses, the difference of the two means still varies by about 4 ms from seed to seed.
+    const seeds = path === LOSSY ? rounds(4, 12) : 1
+    const meanMs = [0, 0]
+    for (let run = 0; run < 2 * seeds; run++) {
+      const more = run % 2 === 0 ? {} : { rests: false }
+      const { lab, join, work, room, logged } = await tableWith(more, { seed: 1 + (run >> 1) })
       const [ben, cy] = [await join({ path }), await join({ path, displayHz: 60 })]
       const seenMs: number[] = []
       cy.onFrame((view) => {
@@ -177,7 +180,7 @@ describe('a resting player', () => {
         await work(1_000)
         sumMs += seenMs[hop]
       }
-      meanMs.push(sumMs / hops)
+      meanMs[run % 2] += sumMs / hops / seeds
       expect(room.players.get(ben.seat).stats).toMatchObject({ refusedPresses: 0, inventedAcks: 0, ignoredInputs: 0 })
       for (const { client } of [ben, cy])
         expect(client.counts).toMatchObject({ checkFailures: 0, stalls: 0, resyncs: 0 })

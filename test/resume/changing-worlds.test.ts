@@ -256,10 +256,13 @@ it.each([
     { attributes: { room: { mayor: 0 } } },
     { roomAttributes: (_, next) => Object.assign(next, { mayor: 1 }) },
   ],
-  ['Keep `tickRate: 20`', { tickRate: 40 }, {}, { tickRate: 20 }],
-])('a change that needs the author is refused, and the way out works: %s (%#)', (way, changes, upgrade, more = {}) => {
+])('a change that needs the author is refused, and the way out works: %s (%#)', (way, changes, upgrade) => {
   expect(dryRunWorld(changed(changes), SAVED)).toEqual({ verdict: 'refused', cause: expect.stringContaining(way) })
-  expect(cutsOf(changed({ ...changes, upgrade, ...more }))).toEqual([])
+  expect(cutsOf(changed({ ...changes, upgrade }))).toEqual([])
+})
+
+it('another tick rate needs nothing of the author', () => {
+  expect(cutsOf(changed({ tickRate: 40 }))).toEqual([])
 })
 
 it('too much to set aside is refused, until the rules drop or rename it', { tags: ['long'] }, async () => {

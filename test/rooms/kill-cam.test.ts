@@ -95,12 +95,17 @@ function heroesOf({ hero }: Room<Shape>['debug']['server']) {
   return [...hero].map(({ owner, y, trail, ammo, diary, life }) => ({ owner, y, trail: [...trail], ammo, diary, life }))
 }
 
-async function play(count: number, rules: Rules<Shape> = {}, options: Partial<LabPlayerOptions<Shape>> = {}) {
+async function play(
+  count: number,
+  rules: Rules<Shape> = {},
+  options: Partial<LabPlayerOptions<Shape>> = {},
+  host: { maxInputWaitMs?: number } = {},
+) {
   let server: Parameters<NonNullable<Rules<Shape>['onCreate']>>[0] | undefined
   const onCreate: Rules<Shape>['onCreate'] = (room) => {
     server = room
   }
-  const lab = new Lab<Shape>({ game, rules: { ...joining, ...rules, onCreate }, seed: 1, development: false })
+  const lab = new Lab<Shape>({ game, rules: { ...joining, ...rules, onCreate }, seed: 1, development: false, ...host })
   const join = async (more: Partial<LabPlayerOptions<Shape>> = {}, own = game) =>
     new Page(await lab.join({ path: { rttMs: 60 }, displayHz: 30, ...more }, own))
   const first = await join(options)
@@ -133,14 +138,15 @@ describe('watching another player', () => {
     expect(first.frames.at(-1)?.heroes[0]).toMatchObject({ owner: 1, ammo: 11 })
   })
 
-  it('shows two late shots in a frame each, although the server ran them in consecutive ticks', LONG, async () => {
+  /** Returns the view ticks at which a player has fired twice during an outage, and those of the frames that show it. */
+  async function watchLateShots(host: { maxInputWaitMs?: number }) {
     let isCut = false
     const tapClient = (link: Link): Link => {
       const send = link.send.bind(link)
       link.send = (lane, bytes) => void (isCut || send(lane, bytes))
       return link
     }
-    const { lab, first, join, player } = await play(1, {}, { displayHz: 10 })
+    const { lab, first, join, player } = await play(1, {}, { displayHz: 10 }, host)
     const killer = await join({ path: { rttMs: 60, ordered: false }, displayHz: 60, tapClient })
     await lab.run(1_000)
     const aimed: unknown[] = []
@@ -156,7 +162,16 @@ describe('watching another player', () => {
     first.room.onEvent('shot', (_, { watched }) => void (watched && shownIn.push(first.frames.length)))
     player(1).watch(player(2), { msAgo: 1_000 })
     await lab.run(1_200)
-    expect(shownIn.map((frame) => first.frames[frame]?.viewTick)).toEqual(aimed)
+    return { aimed, shown: shownIn.map((frame) => first.frames[frame]?.viewTick) }
+  }
+
+  it('shows two late shots in a frame each, if the server ran them in consecutive ticks', LONG, async () => {
+    const { aimed, shown } = await watchLateShots({ maxInputWaitMs: 0 })
+    expect(shown).toEqual(aimed)
+  })
+
+  it('shows each late shot that has run in its own tick', LONG, async () => {
+    expect((await watchLateShots({})).shown).toHaveLength(2)
   })
 
   it('plays the events that the watched player gets, in place of those near the watcher', LONG, async () => {
