@@ -1,4 +1,4 @@
-import { defineCharacter, int, toPlain } from 'tickmesh'
+import { defineCharacter, defineGame, int, toPlain } from 'tickmesh'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { ReplicatedTruncations } from '../../server/src/features/saves/replicated-truncations.ts'
 import { ResumeRig } from '../resume/resume-rig.ts'
@@ -154,6 +154,14 @@ const inHp: KnightRules = {
 }
 const inAttribute: KnightRules = { ...inHp, onJoin: (_, player) => player.setAttributes({ gold: 1_000 } as never) }
 const fame = defineCharacter({ initial: NEW, migrations: [(old: object) => ({ ...old, fame: 5 })] })
+const squires = defineGame({
+  id: 'knights',
+  build: 'two',
+  tickRate: 20,
+  maxPlayers: 4,
+  input: {},
+  entities: { squire: { fields: { gold: int(0, 999) } } },
+})
 const withGems = defineCharacter({ initial: { ...NEW, gems: 5 } })
 
 it('a match stays, and loses nothing, if a saved field cannot hold its value', { tags: ['long'] }, async () => {
@@ -173,6 +181,7 @@ it.each([
   ['knight.gold looks like a copy', byHand(), declared, knights(), RICH, 30],
   ['knight.home looks like a copy', byHand(), byHand(), knights(NARROWED['an unknown part'], 'two'), RICH, 0],
   ['knight.gems looks like a copy', byHand(), byHand(withGems), knights({ gems: int(0, 9) }, 'two'), RICH, 0],
+  ['squire.gold looks like a copy', byHand(), { character }, squires, RICH, 0],
   ['knight.hp looks like a copy', inHp, { ...inHp, character: fame }, knights(), { ...NEW, fame: 50 }, 0],
   ['attributes.gold looks like a copy', inAttribute, { ...inAttribute, character: tenth }, knights(), RICH, 0],
 ])(

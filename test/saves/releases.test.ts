@@ -3,7 +3,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { rounds, searchRounds } from '../../scripts/rigs/rounds.ts'
-import { CHANGES, play, step } from './releases/steps.ts'
+import { CHANGES, play, stepOf } from './releases/steps.ts'
 import { STYLES } from './releases/version.ts'
 
 const OF_PLAYERS = ['player: loaded', 'player: unfit', 'match: moved on', 'match: ended']
@@ -16,12 +16,20 @@ const ALL_OUTCOMES = [
   ...STYLES.flatMap((style) => OF_PLAYERS.map((what) => `${what}, ${style}`)),
   ...CHANGES.map(({ change, kind }) => `${change} ${kind}`),
 ]
-/** A short search would miss this. */
-const RARE_EDIT = { change: 'add', kind: 'grid', at: 0, isCareful: false } as const
+/** A short search would miss these. */
+const RARE_EDITS = (['grid', 'part'] as const).map(
+  (kind) => ({ change: 'add', kind, at: 0, isCareful: false }) as const,
+)
 
 it.each([
   ['a migration of gold', 'declared', { change: 'rescale', kind: 'purse' }, { change: 'rename', kind: 'type' }],
-  ['a new item', 'copied in each tick', { change: 'add', kind: 'item' }, { change: 'rename', kind: 'grid' }],
+  ['a new item', 'declared', { change: 'add', kind: 'item' }, { change: 'rename', kind: 'grid' }],
+  [
+    'a migration of fame',
+    'copied in each tick',
+    { change: 'rescale', kind: 'property' },
+    { change: 'rename', kind: 'grid' },
+  ],
 ] as const)(
   'nothing is lost by %s, a rename in the world, and their rollback, with belongings that are %s',
   async (_, style, ofPlayers, ofWorld) => {
@@ -30,19 +38,17 @@ it.each([
   },
 )
 
-it('a match stays if its new type of hero cannot hold what the rules copy by hand', async () => {
-  const does = (['hero', 'item'] as const).map((kind) => ({ change: 'rename', kind, at: 0, isCareful: false }) as const)
-  await play('copied in each tick', [{ does, travel: 'ahead', hasGifts: false }], () => {})
-})
-
 it('nothing is lost by any sequence of releases and rollbacks', async () => {
   const met: string[] = []
-  const steps = fc.array(step, { minLength: 1, maxLength: 5 })
-  await play('declared', [{ does: [RARE_EDIT], travel: 'ahead', hasGifts: true }], (what) => met.push(what))
-  await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...STYLES), steps, (style, drawn) => play(style, drawn, (what) => met.push(what))),
-    { numRuns: searchRounds(6, 30, 300), unbiased: true },
-  )
+  await play('declared', [{ does: RARE_EDITS, travel: 'ahead', hasGifts: true }], (what) => met.push(what))
+  for (const style of STYLES) {
+    const steps = fc.array(stepOf(style), { minLength: 1, maxLength: 5 })
+    const numRuns = style === 'declared' ? searchRounds(4, 24, 200) : searchRounds(1, 6, 50)
+    await fc.assert(
+      fc.asyncProperty(steps, (drawn) => play(style, drawn, (what) => met.push(what))),
+      { numRuns, unbiased: true },
+    )
+  }
   const isRare = (what: string) => met.filter((one) => one.startsWith(what)).length < searchRounds(1, 1, 5)
   expect((rounds(0, 1) === 0 ? OUTCOMES : ALL_OUTCOMES).filter(isRare)).toEqual([])
 })

@@ -7,8 +7,8 @@ export interface Save {
   readonly data: Data
 }
 
-/** Returns the save in this release. Undefined if it is newer, or if the release cannot hold all of it, unless `mayBeCut`. */
-export function loaded(design: Design, save: Save | undefined, mayBeCut = false): Save | undefined {
+/** Returns the save in this release. Undefined if it is newer, or if the release cannot hold all of it. */
+export function loaded(design: Design, save: Save | undefined): Save | undefined {
   const { things, migrations } = design
   if (save === undefined) return { version: migrations.length, data: initialOf(design) }
   if (save.version > migrations.length) return undefined
@@ -23,11 +23,8 @@ export function loaded(design: Design, save: Save | undefined, mayBeCut = false)
       ({ item, ...rest }) => items.includes(String(item)) && Object.keys(rest).every((one) => parts.includes(one)),
     )
   const blank = Object.fromEntries(parts.map((name) => [name, 0]))
-  if (!mayBeCut && !(purseFits && bagFits)) return undefined
-  return {
-    version: migrations.length,
-    data: { ...data, bag: bagFits ? bag.map((one) => ({ ...blank, ...one })) : bag },
-  }
+  if (!purseFits || !bagFits) return undefined
+  return { version: migrations.length, data: { ...data, bag: bag.map((one) => ({ ...blank, ...one })) } }
 }
 
 /** What changes in a character that gets the most of each number, and the newest item. */

@@ -112,12 +112,9 @@ export class DeployScenario {
     const page = await site.join(account, room)
     const save = loaded(site.version.design, this.#saves.get(account))
     this.#count(`player: ${save === undefined ? 'unfit' : 'loaded'}, ${this.#style}`)
-    // Rules that copy by hand let the player in. The fields are cut then, but the save must stay whole.
-    const whole = save ?? loaded(site.version.design, this.#saves.get(account), this.#style !== 'declared')
-    expect(page.closed?.code, `${account} joins (${page.closed?.message})`).toBe(whole ? undefined : 'JOIN_REFUSED')
+    expect(page.closed?.code, `${account} joins (${page.closed?.message})`).toBe(save ? undefined : 'JOIN_REFUSED')
     if (page.welcome?.resume) this.#resumeTokens.set(account, page.welcome.resume)
     if (save !== undefined) return void this.#saves.set(account, save)
-    if (whole !== undefined) this.#saves.set(account, whole)
     this.#fleet.rig.run(300)
     this.#leave(site, account)
   }
@@ -129,8 +126,7 @@ export class DeployScenario {
     const hasMoved = old.move(id, next)
     if (seated.length > 0) this.#count(`match: ${hasMoved ? 'moved on' : 'ended'}, ${this.#style}`)
     if (!hasMoved) {
-      const mayEnd =
-        this.#style !== 'declared' || seated.length === 0 || saves.includes(undefined) || this.#worlds.has(id)
+      const mayEnd = seated.length === 0 || saves.includes(undefined) || this.#worlds.has(id)
       expect(mayEnd, `the match in ${id} ends with a reason`).toBe(true)
       old.close(id)
       for (const account of seated) this.#checkStored(account)
