@@ -165,7 +165,7 @@ function repeat(
         sim.setLevels(seat, Int32Array.from(row), 0)
         sim.applyPresses(seat, Int32Array.from(row), 0, true)
       }
-      for (const [at, name] of INPUT_ARRAYS.entries()) sim.inputs[name]?.set(inputs[at] ?? [])
+      for (const [at, name] of INPUT_ARRAYS.entries()) if (name) sim.inputs[name].set(inputs[at] ?? [])
       if (parts.interest !== undefined) restoreSentViews(parts.interest, seats.players, views)
       if (late !== undefined) parts.lateTicks?.repeatFailure(late)
       stepper.step(tick)

@@ -75,8 +75,8 @@ export class ChildLagCompensation implements StepObserver {
 
   /** Undefined if the client in `seat` draws by `parentRef` alone. A journal has the result of each tick that needs them. */
   #historiesFor(seat: number): ParentHistories | undefined {
-    const { isReplayed, drawsPast } = this.#inputs
-    return isReplayed || drawsPast?.[seat] === 1 ? undefined : this.policy.historiesOf(this.live)
+    const { isReplayed, isDirectBot } = this.#inputs
+    return isReplayed || isDirectBot[seat] === 1 ? undefined : this.policy.historiesOf(this.live)
   }
 
   protected placeChildren(view: RewoundWorld, seat: number): void {

@@ -45,7 +45,7 @@ export class PlatformRiders implements Riders {
 
   /** A replay leaves riders in the past, because journals have the result of a tick that moves one. */
   rewind(seen: World, frame: SeenFrame, inputs: TickInputs): void {
-    if (inputs.isReplayed || inputs.drawsPast?.[frame.seat] === 1 || seen.game.predict === 'all') return
+    if (inputs.isReplayed || inputs.isDirectBot[frame.seat] === 1 || seen.game.predict === 'all') return
     if (this.carryAll(seen, frame.stamp, frame.presentTick)) inputs.isRepeatable = false
   }
 

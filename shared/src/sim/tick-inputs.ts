@@ -32,14 +32,12 @@ export class TickInputs {
    */
   readonly frameLags: Int32Array
   /**
-   * On a server: 1 for each seat whose client leaves riders of platforms and joined bodies in the past. Journals lack
-   * this: a replay judges all seats that way, and has the result of each tick in which a seat was judged otherwise.
+   * On a server: 1 for each seat with a direct bot. It sees riders of platforms and joined bodies in the past, and knows
+   * no `lifetimes`. Journals lack this: a replay judges all seats that way, and has the result of each tick in which a
+   * seat was judged otherwise.
    */
-  drawsPast: Uint8Array | undefined
-  /** By seat: 1 if the client's hello has `slides`. */
-  slides: Uint8Array | undefined
-  /** On a server: 1 for each seat whose client draws by `lifetimes`. Journals lack both. */
-  drawsLifetimes: Uint8Array | undefined
+  readonly isDirectBot: Uint8Array
+  /** Only on a server. */
   lifetimes: Lifetimes | undefined
   /** Where screens drew their own players. On a server, `onOrigin` adds what it believes of each entity that shoots. */
   origins: ShotOrigin | undefined
@@ -55,6 +53,7 @@ export class TickInputs {
     this.pressed = new Int32Array(game.seatRows * (this.#presses + values))
     this.pressTotals = new Int32Array(game.seatRows)
     this.lateTicks = new Int32Array(game.seatRows)
+    this.isDirectBot = new Uint8Array(game.seatRows)
     this.frameLags = new Int32Array(game.seatRows).fill(-1)
     this.stamps = new Int32Array(game.seatRows * STAMP_WIDTH).fill(-1)
   }
@@ -81,7 +80,7 @@ export class TickInputs {
   }
 
   lifetimesOf(seat: number): Lifetimes | undefined {
-    return this.drawsLifetimes?.[seat] === 1 ? this.lifetimes : undefined
+    return seat === 0 || this.isDirectBot[seat] === 1 ? undefined : this.lifetimes
   }
 
   hasPress(seat: number): boolean {

@@ -67,16 +67,15 @@ export interface Screen {
   slides?: KillCamSmoothing | undefined
 }
 
-/** What is kept for each seat and tick: the view stamp, 1 if the player has pressed something, and how its client draws. */
+/** What is kept for each seat and tick: the view stamp, 1 if the player has pressed something, and 1 for a direct bot. */
 const OLDER = 0
 const NEWER = 1
 const FRACTION = 2
 const PRESSED = 3
-const DRAWS_PAST = 4
-const DRAWS_LIFETIMES = 5
+const IS_DIRECT_BOT = 4
 /** How long before the tick the screen drew predicted entities, if a press has reported that; else -1. */
-const FRAME_LAG = 6
-const WIDTH = 7
+const FRAME_LAG = 5
+const WIDTH = 6
 /** An entity that moves by fewer steps of a field in a tick does not show well when it was drawn. */
 const MIN_WAY = 8
 
@@ -171,10 +170,8 @@ export class PlayerViewHistory implements EventSource {
       const lag = inputs.hasPress(seat) ? (inputs.frameLags[seat] ?? -1) : -1
       if (lag >= 0) row[seat * WIDTH + FRAME_LAG] = lag + (inputs.lateTicks[seat] ?? 0) * FRACTION_ONE
     }
-    for (let seat = 1; seat < this.#game.seatRows; seat++) {
-      row[seat * WIDTH + DRAWS_PAST] = inputs.drawsPast?.[seat] ?? 0
-      row[seat * WIDTH + DRAWS_LIFETIMES] = inputs.drawsLifetimes?.[seat] ?? 0
-    }
+    for (let seat = 1; seat < this.#game.seatRows; seat++)
+      row[seat * WIDTH + IS_DIRECT_BOT] = inputs.isDirectBot[seat] ?? 0
   }
 
   /**
@@ -187,7 +184,8 @@ export class PlayerViewHistory implements EventSource {
     if (truth === undefined || stamps === undefined) return false
     const at = screen.seat * WIDTH
     this.#screen = screen
-    this.#seen.lifetimes = stamps[at + DRAWS_LIFETIMES] === 1 ? this.#lifetimes : undefined
+    const isDirectBot = stamps[at + IS_DIRECT_BOT] === 1
+    this.#seen.lifetimes = isDirectBot ? undefined : this.#lifetimes
     this.#seen.level = this.#sim.world.level
     if (!this.#see(tick, stamps[at + OLDER] ?? -1, stamps[at + NEWER] ?? -1, stamps[at + FRACTION] ?? 0)) {
       let newest = tick
@@ -197,8 +195,8 @@ export class PlayerViewHistory implements EventSource {
     this.#estimateOwnLag(screen, stamps[at + FRAME_LAG] ?? -1)
     this.#times.viewTick = tick - this.viewLag / FRACTION_ONE
     this.#times.presentTick = tick - this.ownLag / FRACTION_ONE
-    if (stamps[at + DRAWS_PAST] === 1) this.#platforms.fill(0)
-    const played = stamps[at + DRAWS_PAST] === 1 ? this.#seen.ints : this.#carryRiders(tick)
+    if (isDirectBot) this.#platforms.fill(0)
+    const played = isDirectBot ? this.#seen.ints : this.#carryRiders(tick)
     copyWorld(this.#game, truth, this.#present.ints)
     this.#present.adopt()
     this.#present.level = this.#seen.level

@@ -28,15 +28,15 @@ export interface CrashKeeper {
   keep(room: string, cause: string, report: () => CrashReport): unknown
 }
 
-/** The arrays of `TickInputs` that a step can read. */
+/** The arrays of `TickInputs` that a step can read. Crash files store them by position, and two positions are unused. */
 export const INPUT_ARRAYS = [
   'pressed',
   'pressTotals',
   'lateTicks',
   'stamps',
-  'drawsPast',
-  'slides',
-  'drawsLifetimes',
+  'isDirectBot',
+  undefined,
+  undefined,
   'frameLags',
 ] as const
 
@@ -95,7 +95,7 @@ function failedTickOf(
     players,
     messages: parts.inbox.ofTick.map(({ player, index, values }) => ({ seat: player.seat, index, values })),
     ...(parts.answers && { answers: [...parts.answers.ofTick] }),
-    inputs: hasInputs ? INPUT_ARRAYS.map((name) => [...(sim.inputs[name] ?? [])]) : [],
+    inputs: hasInputs ? INPUT_ARRAYS.map((name) => (name ? [...sim.inputs[name]] : [])) : [],
     ...(late && { late }),
     ...(hasInputs && parts.interest && { views: sentViewsOf(parts.interest, seats.players, sim.inputs.stamps) }),
   }

@@ -100,7 +100,6 @@ export class Match {
     }
     this.lifetimes = this.trackLifetimes()
     this.sim.publicSeed = publicSeed
-    this.sim.inputs.drawsPast = new Uint8Array(game.seatRows)
     this.sim.world.mixesKeys = development
     if (game.entities.some(({ timers }) => timers)) this.sim.world.timerReads = { hasReadTimeLeft: false }
     this.sim.world.blocks?.keepFor(this.history.capacity)
@@ -119,7 +118,6 @@ export class Match {
     const despawns = game.entities.map((type) => new DespawnLog(type, Math.max(history.capacity, watchedTicksOf(this))))
     const lifetimes = new HistoryLifetimes(game, history, despawns)
     world.onDespawn = (index, row) => despawns[index]?.add(this.openTick, world.ints, row)
-    inputs.drawsLifetimes = new Uint8Array(game.seatRows)
     inputs.lifetimes = {
       game,
       find(type, id, isSpawn, tick) {

@@ -9,8 +9,6 @@ import type { Releases, Simulation } from '@tickmesh/shared/internal'
 const KEPT_HISTORIES = 5
 
 export class ReleaseLog implements Releases {
-  /** For each seat: 1 if it has a direct bot, which sees a released entity in playback at once. */
-  readonly isDirect: Uint8Array
   readonly #sim: Simulation
   readonly #keptTicks: number
   /** For each seat and entity id, the last tick at whose end the seat held the entity. The oldest release comes first. */
@@ -23,7 +21,6 @@ export class ReleaseLog implements Releases {
   constructor(sim: Simulation, historyTicks: number) {
     this.#sim = sim
     this.#keptTicks = KEPT_HISTORIES * historyTicks
-    this.isDirect = new Uint8Array(sim.game.seatRows)
     this.#newest = new Int32Array(sim.game.seatRows).fill(-1)
   }
 
@@ -64,7 +61,8 @@ export class ReleaseLog implements Releases {
   }
 
   #add(id: number, seat: number): void {
-    if (seat === 0 || this.isDirect[seat] === 1) return
+    // A direct bot sees a released entity in playback at once.
+    if (seat === 0 || this.#sim.inputs.isDirectBot[seat] === 1) return
     const tick = this.#sim.world.tick - 1
     this.#ticks[seat] ??= new Map()
     const ticks = this.#ticks[seat]

@@ -6,7 +6,6 @@
 import { SUSPICION_KINDS } from '../api/cheat-suspicion-kinds.ts'
 import type { Suspicion } from '../api/rules-api.ts'
 import type { Match } from '../match/match.ts'
-import { ReleaseLog } from '../match/release-log.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { CulpritFilter } from './culprit-filter.ts'
 import type { HookRunner } from './hook-runner.ts'
@@ -18,15 +17,10 @@ export function resolveInputs(
   culprits: CulpritFilter,
 ): void {
   sim.inputs.clear()
-  const { releases } = sim.world
-  const { drawsPast, drawsLifetimes } = sim.inputs
   for (let i = 0; i < players.length; i++) {
     const player = players[i]
     if (player === undefined || !player.seated) continue
-    const { isDirectBot } = player.connection.client
-    if (drawsPast !== undefined) drawsPast[player.seat] = isDirectBot ? 1 : 0
-    if (drawsLifetimes !== undefined) drawsLifetimes[player.seat] = isDirectBot ? 0 : 1
-    if (releases instanceof ReleaseLog) releases.isDirect[player.seat] = player.input.direct === undefined ? 0 : 1
+    sim.inputs.isDirectBot[player.seat] = player.connection.client.isDirectBot ? 1 : 0
     const inputTick = player.input.resolve(tick, player.seat, sim)
     culprits.filterPresses(player)
     origins.claim(player.seat, player.input.buffer.ring, inputTick, player.input.direct)

@@ -55,7 +55,7 @@ export class PerBodyLagCompensation implements NearLagCompensator {
     bodies.list(timeline, past, timeline.momentOf(newer), present, never)
     claimAttached(bodies, drawn ?? live, seat)
     // A replay ignores joints, because journals have the result of a tick in which they count.
-    const countsJoints = !inputs.isReplayed && inputs.drawsPast?.[seat] !== 1
+    const countsJoints = !inputs.isReplayed && inputs.isDirectBot[seat] !== 1
     if (countsJoints && groupJoined(bodies, timeline.worldAt(timeline.indexAt(present)))) inputs.isRepeatable = false
     this.#predictionFalloff.choose(bodies, seat, present - past)
     for (let n = 0; n < bodies.tables.length; n++) {
