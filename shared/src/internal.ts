@@ -30,7 +30,6 @@ export type { Measure, Part } from './collision/hitbox.ts'
 export { isRequestable } from './definition/compile-input.ts'
 export type { OpaqueState, ShapeOf } from './definition/define-game.ts'
 export { heldInputsReadBy } from './definition/detect-motion-inputs.ts'
-export { slideChanges } from './definition/older-editions/slide-advice.ts'
 export {
   describeDifferenceAt,
   describeEffects,
@@ -43,7 +42,6 @@ export { nameWithSameWords, nearestName } from './errors/did-you-mean.ts'
 export { assert, messageOf } from './errors/error.ts'
 export { usageError } from './errors/usage-error.ts'
 export type { AnyField } from './fields/field.ts'
-export { isGroundedFlag } from './fields/grounded-flag.ts'
 export { angleShift, fromRaw, ROUNDING, toRaw } from './fields/quantize.ts'
 export type { Releases } from './fields/row-view.ts'
 export {

@@ -30,7 +30,7 @@ it('an entity of several types narrows by its type', () => {
   expectTypeOf(foe.type === 'bat' ? foe.wings : foe.tail).toBeNumber()
 })
 
-it('a ViewOf stays usable after all its types are excluded, as in earlier releases', () => {
+it('a ViewOf stays usable after all its types are excluded', () => {
   if (view.type !== 'bat' && view.type !== 'rat') expectTypeOf(view.x).toBeNumber()
 })
 
@@ -46,7 +46,7 @@ it('functions that are generic in the name keep their types', () => {
   expectTypeOf(read(bat, 'wings') + widen(bat).x + drawnX(bat) + ownerOf(bat)).toBeNumber()
 })
 
-it("the parameter of `remove` can give the type of `entityObjects`' objects, as in earlier releases", () => {
+it("the parameter of `remove` can give the type of `entityObjects`' objects", () => {
   type Drawn = { trail: number[]; label: string | null }
   const bats = entityObjects({
     create: (_bat: EntityOf<typeof game, 'bat'>) => ({ trail: [], label: null }),

@@ -20,18 +20,10 @@ const SIZE = { radius: 0.4, height: 1.8 }
 const HILL = merged(floor(), ramp(50, 30))
 
 /** Returns the hero after each tick. The match throws at the first value that is out of range. */
-async function play(
-  caller: string,
-  mesh: LevelMesh,
-  start: Partial<Walker>,
-  vx: number,
-  options: WalkOptions = SIZE,
-  edition?: number,
-) {
+async function play(caller: string, mesh: LevelMesh, start: Partial<Walker>, vx: number, options: WalkOptions = SIZE) {
   const solid = solidMesh(mesh)
   const game = defineGame({
     id: 'ranges',
-    edition,
     up: 'y',
     level: level(),
     input: { jump: press() },
@@ -84,11 +76,6 @@ describe.each(['motion', 'step', 'rules'])('walk in the %s', (caller) => {
   it('starts a jump uphill as on flat ground with `jumpsUphill: false`', async () => {
     const track = await play(caller, HILL, { x: -1 }, 7, { ...SIZE, jumpsUphill: false })
     expect(takeOff(track)).toBeCloseTo(FLAT_TAKE_OFF)
-  })
-
-  it('starts a jump uphill as on flat ground in edition 1, unless `jumpsUphill` is true', async () => {
-    expect(takeOff(await play(caller, HILL, { x: -1 }, 7, SIZE, 1))).toBeCloseTo(FLAT_TAKE_OFF)
-    expect(takeOff(await play(caller, HILL, { x: -1 }, 7, { ...SIZE, jumpsUphill: true }, 1))).toBe(8)
   })
 
   it('keeps a character in the range of its position if the way out of a wall is beyond it', async () => {

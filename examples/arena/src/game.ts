@@ -40,7 +40,6 @@ const weapon = enumeration('rifle', 'rocket')
 
 export const arena = defineGame({
   id: 'arena',
-  edition: 5,
   tickRate: TICK_RATE,
   snapshotRate: SNAPSHOT_RATE,
   maxPlayers: MAX_PLAYERS,

@@ -40,7 +40,7 @@ it('a shard takes all options of a server, and how many bots play', () => {
   })
 })
 
-it('a shard keeps the flags of earlier releases', () => {
+it('a shard has the flags that deployments pass', () => {
   const flags = [
     ...[
       'port',

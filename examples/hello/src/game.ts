@@ -2,7 +2,6 @@ import { axis2, defineGame, fixed } from '@tickmesh/shared'
 
 export const hello = defineGame({
   id: 'hello',
-  edition: 5,
   tickRate: 60,
   snapshotRate: 20,
   input: { move: axis2() },

@@ -6,7 +6,6 @@
 
 import type { BotGateway, Room } from '@tickmesh/server/host'
 import { type Game, NetError, type Shape } from '@tickmesh/shared'
-import { serverDefaults } from '@tickmesh/shared/internal'
 import { atOnce } from './bot-controller.ts'
 import type { BotEnvironment } from './bot-environment.ts'
 import { ClientBot } from './client-bot.ts'
@@ -134,7 +133,7 @@ class BotBackfill<S extends Shape> implements InspectableBackfill<S> {
   }
 
   private send(id: string, room: RoomBots<S>, index = freeIndex(room)): void {
-    const Kind = (this.bots.direct ?? serverDefaults(this.game).directBots) ? DirectBot : ClientBot
+    const Kind = this.bots.direct === false ? ClientBot : DirectBot
     const bot = new Kind(this.game, this.bots, index, this.setting)
     room.bots.push(bot)
     const forget = (): void => {

@@ -57,7 +57,7 @@ export interface Bots<S extends Shape> {
   readonly fill: number
   /**
    * If true, bots read the room directly instead of each running a client, which saves CPU. `play` then counts towards
-   * the room's tick, the room does not go idle, and bots have no input delay. True by default from edition 3 on.
+   * the room's tick, the room does not go idle, and bots have no input delay. True by default.
    */
   readonly direct?: boolean
   /** Plain data for `onJoin`, where it is `player.options`; `{ name: 'Bot 1', bot: true }` by default. */

@@ -3,9 +3,8 @@
 import { readFileSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
 import { styleText } from 'node:util'
-import { checkOptions, serverDefaults } from '@tickmesh/shared/internal'
+import { checkOptions } from '@tickmesh/shared/internal'
 import { CapturedFunctionDetector } from '../commands/check/captured-function-detector.ts'
-import { type EditionChange, effectLines, offeredEditions } from '../commands/check/edition-changes.ts'
 import { type LateInputPath, lateInputPath, lateInputText } from '../commands/check/late-input-path.ts'
 import { adviseOnMath } from '../commands/check/lint-deterministic-math.ts'
 import { adviseOnKeys, adviseOnSource, readSource } from '../commands/check/lint-sources.ts'
@@ -23,15 +22,6 @@ import { type LoadedGame, loadGame } from '../vite/load-game.ts'
 /** A problem as the command prints it. */
 type Finding = Omit<PlacedProblem, 'stack'>
 
-/** What another edition would change for the game with this id. */
-type Offer = EditionChange & { readonly game: string }
-
-/** What the command says about each game, besides its problems. */
-interface Facts {
-  readonly editions: Offer[]
-  readonly lateInputs: LateInputPath[]
-}
-
 const UNCAUGHT = 'Catch the error. In the rules, await each promise, and use room.schedule instead of setTimeout.'
 
 export async function run(args: readonly string[]): Promise<number> {
@@ -48,19 +38,19 @@ export async function run(args: readonly string[]): Promise<number> {
     }
     process.on('uncaughtException', add).on('unhandledRejection', add)
   })
-  const facts: Facts = { editions: [], lateInputs: [] }
+  const lateInputs: LateInputPath[] = []
   const [ofTypes, ofPlay] = await Promise.all([
     findTypeErrors(root),
-    withUnknownOptions('error', () => check(root, seconds, roomOptions, uncaught, facts)),
+    withUnknownOptions('error', () => check(root, seconds, roomOptions, uncaught, lateInputs)),
   ])
   // Node reports an unhandled rejection only between two turns of the event loop, and a short match needs none.
   await setImmediate()
   const ofGame = withLateErrors(ofPlay, late.list).map((problem) => findingOf(problem, root))
   const findings = [...withoutRepeats(ofGame), ...ofTypes].sort(errorsFirst)
   const ok = findings.every(({ level }) => level !== 'error')
-  if (values.json === true) console.log(JSON.stringify({ ok, problems: findings, ...facts }))
+  if (values.json === true) console.log(JSON.stringify({ ok, problems: findings, lateInputs }))
   else {
-    const texts = [...facts.editions.map(offerText), ...facts.lateInputs.map(lateInputText), ...findings.map(textOf)]
+    const texts = [...lateInputs.map(lateInputText), ...findings.map(textOf)]
     const isClean = findings.every(({ level }) => level === 'note')
     const verdict = isClean ? ' The other checks found no problem.' : ''
     if (ofTypes.some(({ code }) => code === 'NO_TYPE_CHECK'))
@@ -71,13 +61,13 @@ export async function run(args: readonly string[]): Promise<number> {
   return ok ? 0 : 1
 }
 
-/** Adds to the facts once the game has loaded. */
+/** Adds to `lateInputs` once the game has loaded. */
 async function check(
   root: string,
   seconds: number,
   roomOptions: readonly RoomOptions[],
   uncaught: Promise<undefined>,
-  { editions, lateInputs }: Facts,
+  lateInputs: LateInputPath[],
 ): Promise<readonly Problem[]> {
   const captured = new CapturedFunctionDetector()
   let game: LoadedGame | undefined
@@ -97,17 +87,14 @@ async function check(
     const attributes = all.flatMap(({ game }) => Object.keys({ ...game.roomAttributes, ...game.playerAttributes }))
     const problems = [...adviseOnSource(files, attributes), ...adviseOnKeys(await read(sourceFiles(root)))]
     problems.push(...(await adviseOnMath(root, game.files, game.resolve)))
-    const source = files.map(({ text }) => text).join('\n')
     for (const [at, one] of all.entries()) {
-      for (const change of offeredEditions({ ...one, source })) editions.push({ game: one.game.id, ...change })
       const forServer = async () => gamesOf(await game.forServer())[at] ?? one
       const copies = at === 0 ? game : { forServer, forPage: async () => (await forServer()).game }
       const checked = { ...one, games: all.filter((_, other) => other !== at) }
       const changed = new Set<string>()
       const found = await checkWithCopies(checked, copies, { seconds, source: sourceOf(root), roomOptions, changed })
-      const path = lateInputPath(one.game, game.options.maxInputWaitMs, changed)
-      if (path !== undefined) lateInputs.push(path)
-      for (const problem of [...captured.take(serverDefaults(one.game).strictCheck ? 'error' : 'warning'), ...found])
+      lateInputs.push(lateInputPath(one.game, game.options.maxInputWaitMs, changed))
+      for (const problem of [...captured.take(), ...found])
         problems.push(all.length === 1 ? problem : { ...problem, where: `${one.game.id}: ${problem.where}` })
     }
     return problems
@@ -155,13 +142,6 @@ function findingOf({ stack, ...problem }: Problem, root: string): Finding {
   error.stack = stack
   const [place = ''] = explainError(error, root).stack.split('\n')
   return place === '' ? problem : { ...problem, place: place.replace(/^\s*at /, '') }
-}
-
-function offerText(offer: Offer): string {
-  const { game, from, to } = offer
-  const purpose = to < from ? 'If it was written for Tickmesh 0.4.0, set' : 'For the best defaults, set'
-  const head = `"${game}" has edition ${from}. ${purpose} \`edition: ${to}\` in defineGame. That changes:`
-  return [head, ...effectLines(offer)].join('\n')
 }
 
 function textOf({ level, code, where, place, message, remedy }: Finding): string {

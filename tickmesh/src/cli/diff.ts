@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { styleText } from 'node:util'
 import type { GameChange } from '../commands/check/compare-games.ts'
 import { type Comparison, compareVersions, type DeployImpact, untyped } from '../commands/check/compare-versions.ts'
-import { type EditionChange, editionChange, effectLines } from '../commands/check/edition-changes.ts'
 import { FLAG, readArguments, TEXT } from '../commands/command-line.ts'
 import { DATABASE_FLAGS, findDatabase } from '../commands/game-database.ts'
 import { gameOfRecording } from '../commands/recordings/find-game-for-recording.ts'
@@ -79,10 +78,8 @@ async function compareGame(old: ProjectGame, next: ProjectGame, { files, touches
   const recordings = files && (await tryRecordings(old, next, files))
   const ok = comparison.release.obstacles.length === 0 && (recordings?.failures.length ?? 0) === 0
   const builds = { old: old.game.build ?? '', new: next.game.build ?? '' }
-  const [from, to] = [old.game.edition, next.game.edition]
-  const edition = from === to ? undefined : editionChange(next, from, to)
-  const lines = [...textOf(comparison, builds, edition, touchesRows), ...(recordings ? trialText(recordings) : [])]
-  return { ok, json: { builds, edition, ...comparison, recordings }, lines, saves: comparison.saves }
+  const lines = [...textOf(comparison, builds, touchesRows), ...(recordings ? trialText(recordings) : [])]
+  return { ok, json: { builds, ...comparison, recordings }, lines, saves: comparison.saves }
 }
 
 const ONLY = { added: 'It is new.', removed: 'It is gone. Running matches end on their version.' }
@@ -139,27 +136,22 @@ async function tryRecordings(old: ProjectGame, { game, rules }: ProjectGame, fil
   return trial
 }
 
-function textOf(
-  comparison: Comparison,
-  builds: { old: string; new: string },
-  edition: EditionChange | undefined,
-  touchesRows: boolean,
-): string[] {
+function textOf(comparison: Comparison, builds: { old: string; new: string }, touchesRows: boolean): string[] {
   const { changes, release, rollback, notUndone, saves } = comparison
-  const isUnnoticed =
-    release.matches === 'go-on' && changes.length + saves.release.length === 0 && !touchesRows && !edition
+  const isUnnoticed = release.matches === 'go-on' && changes.length + saves.release.length === 0 && !touchesRows
   const named = (build: string) => (build === '' ? 'no name' : build)
   const head = builds.old === builds.new ? named(builds.new) : `${named(builds.old)} → ${named(builds.new)}`
-  const lacksUpgrade = ({ matches, obstacles }: DeployImpact) => matches === 'end' && obstacles.length === 0
+  const forbidsUpgrade = ({ matches, obstacles }: DeployImpact) => matches === 'end' && obstacles.length === 0
   return [
     `Build: ${head}`,
-    ...(edition ? [`Edition: ${edition.from} → ${edition.to}, which changes:`, ...effectLines(edition)] : []),
     ...(changes.length === 0 ? ['No field, input, message or attribute has changed.'] : changes.map(changeText)),
     '',
     ...(isUnnoticed ? [styleText('green', `Release: ${UNNOTICED}`)] : outlookText('Release', release, 'rules.upgrade')),
-    ...(lacksUpgrade(release) ? ['  To let them move on, add `upgrade: true` to the rules.'] : []),
+    ...(forbidsUpgrade(release) ? ['  To let them move on, remove `upgrade: false` from the rules.'] : []),
     ...(rollback.matches === 'go-on' ? [] : outlookText('Rollback', rollback, 'rules.upgrade.back')),
-    ...(lacksUpgrade(rollback) ? ["  They cannot move back, because the old version's rules have no `upgrade`."] : []),
+    ...(forbidsUpgrade(rollback)
+      ? ["  They cannot move back, because the old version's rules have `upgrade: false`."]
+      : []),
     ...notUndone.map(
       (name) => `  The values of ${name} may be wrong afterwards, because rules.upgrade.back.${name} is missing.`,
     ),

@@ -73,7 +73,6 @@ export function copyStarter(starter: Starter, target: string): void {
     mkdirSync(dirname(join(target, name)), { recursive: true })
     copyFileSync(from, join(target, name))
   }
-  mkdirSync(join(target, '.vscode'), { recursive: true })
   for (const [name, text] of Object.entries(TOOL_FILES)) writeFileSync(join(target, name), text)
   const notes = join(dirname(starter.folder), 'AGENTS.md')
   if (existsSync(notes)) copyFileSync(notes, join(target, 'AGENTS.md'))

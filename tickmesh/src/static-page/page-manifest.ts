@@ -17,7 +17,7 @@ export interface PageManifest {
   readonly hashed: readonly string[]
 }
 
-/** Earlier releases and other bundlers write no manifest. Then no file counts as hashed. */
+/** Other bundlers write no manifest. Then no file counts as hashed. */
 export function readManifest(folder: string): PageManifest {
   const file = join(folder, MANIFEST_FILE)
   if (!existsSync(file)) {

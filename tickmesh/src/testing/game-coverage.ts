@@ -17,7 +17,7 @@ export class GameCoverage<S extends Shape> {
 
   constructor(game: Game<S>, rules: Rules<S>) {
     this.#game = game
-    const tables = wrapRuleTables(game, rules, (table, name, run) => this.#noted(`rules.${table}.${name}`, run))
+    const tables = wrapRuleTables(rules, (table, name, run) => this.#noted(`rules.${table}.${name}`, run))
     this.rules = Object.assign(Object.create(Object.getPrototypeOf(rules)), rules, tables)
     for (const { name } of game.events) this.#unreached.add(`events.${name}`)
     for (const { name } of game.toClient) this.#unreached.add(`messages.toClient.${name}`)

@@ -80,7 +80,7 @@ export class TestPlayer<S extends Shape> {
     this.#person.held = { ...this.#person.held, ...inputs }
   }
 
-  /** Releases the player's efforts, such as buttons and sticks. Its settings stay, such as an aim from edition 5 on. */
+  /** Releases the player's efforts, such as buttons and sticks. Its settings stay, such as an aim. */
   release(): void {
     this.#person.release()
   }

@@ -4,7 +4,6 @@
  */
 
 import { relative } from 'node:path'
-import { checkOptions } from '@tickmesh/shared/internal'
 import type { DevEnvironment, HotUpdateOptions, Plugin, UserConfig, ViteDevServer } from 'vite'
 import { GAME_FILES } from '../project/game-module.ts'
 import { ownClient } from '../project/own-client.ts'
@@ -43,17 +42,11 @@ import { checkViteVersion, VITE_MAJOR } from './vite-version.ts'
 import { writeCodeHash } from './write-code-hash.ts'
 import { writeManifest } from './write-manifest.ts'
 
-export interface PluginOptions {
-  /** @deprecated Has no effect: a build always contains the same client as `tickmesh dev`. */
-  readonly shrink?: boolean
-}
-
 const NAME = 'tickmesh'
 
 /** Runs your game server inside Vite's dev server. `tickmesh dev` adds this plugin automatically. */
-export function tickmesh(options: PluginOptions = {}): Plugin {
+export function tickmesh(): Plugin {
   checkViteVersion()
-  checkOptions('tickmesh', options)
   let game: DevGame | undefined
   let math: DeterministicMathHoister | undefined
   /** When Vite restarts, it makes the new server before it closes the old one. */

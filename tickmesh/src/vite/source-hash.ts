@@ -6,7 +6,6 @@
 import { createHash } from 'node:crypto'
 import type { ResolvedConfig } from 'vite'
 import type { SharedModule } from './collect-game-modules.ts'
-import { withoutImpliedEdition } from './older-editions/strip-default-edition.ts'
 
 const HASH_DIGITS = 12
 
@@ -20,7 +19,7 @@ export async function sourceHash(
   const ids = new Set([entry])
   for (const id of ids) {
     const { text, imports } = await read(id)
-    texts.push(withoutImpliedEdition(text))
+    texts.push(text)
     for (const imported of imports) ids.add(imported)
   }
   const code = texts.join('\n')

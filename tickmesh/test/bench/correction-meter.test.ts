@@ -22,9 +22,9 @@ async function watch<S extends Shape>(game: Game<S>, rules: Rules<S>) {
   return { player, world, seen }
 }
 
-function yard(predict: 'own' | 'all', edition: 4 | 5 = 5) {
+function yard(predict: 'own' | 'all') {
   const fields = { x: fixed(0, 100, 1 / 4), y: float32(), health: int(0, 9), on: parentRef() }
-  const game = defineGame({ id: 'yard', edition, predict, input: {}, entities: { thing: { fields, max: 2 } } })
+  const game = defineGame({ id: 'yard', predict, input: {}, entities: { thing: { fields, max: 2 } } })
   const rules = defineRules(game, {
     onJoin(room, { seat }) {
       room.spawn('thing', { owner: seat })
@@ -34,8 +34,8 @@ function yard(predict: 'own' | 'all', edition: 4 | 5 = 5) {
   return watch(game, rules)
 }
 
-it.each([4, 5] as const)('in edition %i, a push is visible, but new health and a teleport are not', async (edition) => {
-  const { player, world, seen } = await yard('own', edition)
+it('a push is visible, but new health and a teleport are not', async () => {
+  const { player, world, seen } = await yard('own')
   const me = world.thing.at(0)
   expect(await seen(() => Object.assign(me, { x: 3, y: 4 }))).toEqual([{ own: 5, others: 0 }])
   expect(await seen(() => Object.assign(me, { health: 9 }))).toEqual([])
@@ -51,7 +51,7 @@ it('another entity counts apart from the own ones, and only if it is drawn from 
 
 it('a position with other names than x and y counts', async () => {
   const thing = { fields: { left: int(0, 99), top: int(0, 99) }, position: { x: 'left', y: 'top' } } as const
-  const game = defineGame({ id: 'sheet', edition: 5, input: {}, entities: { thing } })
+  const game = defineGame({ id: 'sheet', input: {}, entities: { thing } })
   const rules = defineRules(game, { onJoin: (room, { seat }) => void room.spawn('thing', { owner: seat }) })
   const { world, seen } = await watch(game, rules)
   expect(await seen(() => Object.assign(world.thing.at(0), { left: 6, top: 8 }))).toEqual([{ own: 10, others: 0 }])
@@ -68,7 +68,7 @@ it('a passenger counts only by its move on the vehicle', async () => {
 it("with predict: 'near', a body within reach counts, and a distant one does not", { tags: ['long'] }, async () => {
   const physics = physics2d({ reach: 100, topSpeed: 10 })
   const ball = { fields: physics.fields, body: physics.body({ shape: { kind: 'circle', radius: 1 } }), max: 3 }
-  const game = defineGame({ id: 'balls', edition: 5, predict: 'near', input: {}, entities: { ball } })
+  const game = defineGame({ id: 'balls', predict: 'near', input: {}, entities: { ball } })
   const rules = defineRules(game, {
     onJoin(room, { seat }) {
       room.spawn('ball', { owner: seat })

@@ -30,7 +30,7 @@ it('bench finds that a game waits for the server, and a comparison shows what pr
   expect(before.advice.map(({ setting }) => setting)).toEqual(['predict', 'snapshotRate: 30'])
 
   project.change(GAME, '1 / 256) } }', '1 / 256) }, step(dot, { move }) { dot.x = 50 + move.x } }')
-  // As Tickmesh 0.7.0 wrote it, whose bots had no round trip.
+  // A stored result may lack the round trips.
   project.write({ 'result.json': JSON.stringify({ ...before, roundTripsMs: undefined }) })
   const after = await bench('--compare', 'result.json', '--html', 'report.html')
   expect(after.cells[0]?.pressToScreenMs).toBeLessThan(17)

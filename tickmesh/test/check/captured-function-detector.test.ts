@@ -6,7 +6,7 @@ import { CapturedFunctionDetector } from '../../src/commands/check/captured-func
 async function load(code: string) {
   const detector = new CapturedFunctionDetector()
   const f: (x: number) => number = await detector.whileLoading(async () => new Function(`${code}; return f`)())
-  return { f, named: () => detector.take('error').map(({ message }) => message.split(' ')[0]) }
+  return { f, named: () => detector.take().map(({ message }) => message.split(' ')[0]) }
 }
 
 it.each([

@@ -27,8 +27,7 @@ it('tickmesh check names the author’s line, and fails if there is an error', a
   expect(code).toBe(1)
   expect(JSON.parse(output)).toMatchObject({
     ok: false,
-    lateInputs: [],
-    editions: [{ from: 2, to: 5, effects: expect.arrayContaining([expect.stringContaining('`upgrade: false`')]) }],
+    lateInputs: [{ runInOwnTicks: true }],
     problems: [
       { code: 'NON_DETERMINISTIC', where: 'entities.dot.step', place: expect.stringMatching(/^src\/game\.ts:14:/) },
       { code: 'OUT_OF_RANGE', where: 'entities.dot.step', place: expect.stringMatching(/^src\/game\.ts:13:/) },
@@ -79,7 +78,6 @@ it('tickmesh check says how late inputs run, and does not give the all-clear wit
   const project = new SampleProject(new URL('sharing-game', import.meta.url))
   onTestFinished(() => project.remove())
   project.change('src/game.ts', 'speed = Number(room.options.speed ?? 1)', 'void room')
-  project.change('src/game.ts', 'defineGame({', 'defineGame({ edition: 5,')
   project.change('src/game.ts', 'motion(dot', 'step(dot')
   const { code, output } = await tickmesh(project.folder, 'check', '--seconds', '1')
   expect([code, output]).toEqual([0, expect.stringMatching(/The check is incomplete.* found no problem/)])
@@ -100,7 +98,7 @@ it('tickmesh check names the file that imports a package for browsers', async ()
   expect([code, output]).toEqual([1, expect.stringMatching(/src\/hero\.ts: .*"engine" needs a browser/)])
 })
 
-it('before edition 4, tickmesh check only warns of a captured Math.cos, and of a map that a restart empties', async () => {
+it('tickmesh check fails at a captured Math.cos, and at a map that a restart empties', async () => {
   const project = new SampleProject(new URL('sharing-game', import.meta.url))
   onTestFinished(() => project.remove())
   project.change('src/game.ts', 'let speed = 1', 'const { cos } = Math, logs = new Map()')
@@ -109,8 +107,8 @@ it('before edition 4, tickmesh check only warns of a captured Math.cos, and of a
   project.change('src/game.ts', 'speed = Number(room.options.speed ?? 1)', rules)
   const { code, output } = await tickmesh(project.folder, 'check', '--json', '--seconds', '1')
   expect(JSON.parse(output).problems.slice(0, 2)).toMatchObject([
-    { code: 'NON_DETERMINISTIC', place: expect.stringMatching(/^src\/game\.ts:13:/) },
-    { code: 'THROWS_AFTER_RESUME', place: expect.stringMatching(/^src\/game\.ts:21:/) },
+    { level: 'error', code: 'NON_DETERMINISTIC', place: expect.stringMatching(/^src\/game\.ts:13:/) },
+    { level: 'error', code: 'THROWS_AFTER_RESUME', place: expect.stringMatching(/^src\/game\.ts:21:/) },
   ])
-  expect(code).toBe(0)
+  expect(code).toBe(1)
 })

@@ -19,7 +19,7 @@ const KEEPS = { upgrade: true, timers: { round() {} } }
 
 it.each([
   ['the same build', version('a', {}), 'go-on', []],
-  ['another build without `upgrade`', version('b', {}), 'end', []],
+  ['another build with `upgrade: false`', version('b', { upgrade: false }), 'end', []],
   ['a wider field', version('b', KEEPS, { most: 200 }), 'move-on', []],
   ['a narrower field', version('b', KEEPS, { most: 5 }), 'some-move-on', ['entities.dot.hp']],
   [
@@ -30,7 +30,7 @@ it.each([
   ],
   ['fewer entities', version('b', KEEPS, { max: 4 }), 'some-move-on', ['entities.dot.max']],
   ['a timer less', version('b', { upgrade: true }), 'some-move-on', ['rules.timers.round']],
-  ['another tick rate', version('b', KEEPS, { tickRate: 40 }), 'end', ['tickRate']],
+  ['another tick rate', version('b', KEEPS, { tickRate: 40 }), 'move-on', []],
 ])('says what happens to matches at a release with %s', (_, next, matches, places) => {
   const { release } = compareVersions(OLD, next)
   expect([release.matches, release.obstacles.map(({ place }) => place)]).toEqual([matches, places])

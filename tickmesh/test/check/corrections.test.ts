@@ -9,7 +9,6 @@ type Cause = 'current' | 'speed' | 'cargo' | 'teleport' | 'drift'
 function river(cause: Cause) {
   const game = defineGame({
     id: 'river',
-    edition: 4,
     tickRate: 10,
     snapshotRate: 10,
     input: {},

@@ -12,10 +12,10 @@ const game = defineGame({
 
 it.each([
   ['onCreate', 'closes the room', 'closes the room'],
-  ['onTick', 'closes the room', 'goes on'],
+  ['onTick', 'rewinds the room', 'goes on'],
   ['onJoin', 'JOIN_REFUSED', 'JOIN_REFUSED'],
   ['onDisconnect', 'goes on', 'goes on'],
-  ['timers.end', 'closes the room', 'goes on'],
+  ['timers.end', 'rewinds the room', 'goes on'],
   ['messages.say', 'removes the sender', 'goes on'],
   ['messages.buy', 'REQUEST_REFUSED', 'REQUEST_REFUSED'],
 ])('the remedy for %s says what follows if it throws, and if it rejects', async (place, ...outcomes) => {

@@ -4,12 +4,8 @@ import { lateInputPath, lateInputText } from '../../src/commands/check/late-inpu
 import { checkGame, checkWithCopies } from '../../src/testing/check/check-game.ts'
 
 const place = { x: fixed(-500, 500, 1 / 64), y: fixed(-500, 500, 1 / 64) }
-const gameWith = (more) => defineGame({ id: 'pond', edition: 5, input: {}, entities: {}, ...more })
+const gameWith = (more) => defineGame({ id: 'pond', input: {}, entities: {}, ...more })
 const pathOf = (more, maxInputWaitMs?: number) => lateInputPath(gameWith(more), maxInputWaitMs, new Set())
-
-it('says nothing about late inputs before edition 5', () => {
-  expect(pathOf({ edition: 4 })).toBeUndefined()
-})
 
 it.each([
   ['predict', { predict: 'all' }, undefined],

@@ -51,10 +51,9 @@ it('a room in development warns once', async () => {
 
 const place = fixed(0, 99, 1 / 16)
 
-async function positionRemedies(edition: number, hero: object, coin: object = {}) {
+async function positionRemedies(hero: object, coin: object = {}) {
   const game = defineGame({
     id: 'places',
-    edition,
     input: {},
     entities: {
       hero: {
@@ -74,20 +73,16 @@ async function positionRemedies(edition: number, hero: object, coin: object = {}
 }
 
 it('check says which position to declare, for sliding and for hidden targets', { tags: ['long'] }, async () => {
-  expect(await positionRemedies(5, {})).toEqual([
+  expect(await positionRemedies({})).toEqual([
     expect.stringContaining("position: { x: 'posX', y: 'posY' }"),
     expect.stringContaining("position: { x: 'x', y: 'y' }"),
   ])
-  expect(await positionRemedies(5, { position: { x: 'posX', y: 'posY' } }, { position: { x: 'x', y: 'y' } })).toEqual(
-    [],
-  )
-  expect(await positionRemedies(5, { position: false }, { position: false })).toEqual([])
-  expect(await positionRemedies(4, {})).toEqual([])
+  expect(await positionRemedies({ position: { x: 'posX', y: 'posY' } }, { position: { x: 'x', y: 'y' } })).toEqual([])
+  expect(await positionRemedies({ position: false }, { position: false })).toEqual([])
 })
 
 const roar = defineGame({
   id: 'roar',
-  edition: 4,
   input: {},
   entities: {
     beast: {

@@ -1,4 +1,15 @@
-import { bool, defineGame, defineRules, fixed, int, type LevelMesh, platformRef, solidMesh, walk } from 'tickmesh'
+import {
+  bool,
+  defineGame,
+  defineRules,
+  fixed,
+  int,
+  type LevelMesh,
+  parentRef,
+  platformRef,
+  solidMesh,
+  walk,
+} from 'tickmesh'
 import { expect, it } from 'vitest'
 import { checkGame } from '../../src/testing/check/check-game.ts'
 
@@ -13,7 +24,17 @@ function problemsOf(mesh: LevelMesh, clock?: (tick: number) => number) {
     input: {},
     entities: {
       rider: {
-        fields: { x: n, y: n, z: n, vx: n, vy: n, vz: n, grounded: bool(), tick: int(0, 2 ** 31 - 1) },
+        fields: {
+          x: n,
+          y: n,
+          z: n,
+          vx: n,
+          vy: n,
+          vz: n,
+          grounded: bool(),
+          tick: int(0, 2 ** 31 - 1),
+          on: platformRef(),
+        },
         motion: (rider, _held, dt) => walk(rider, dt, solidMesh(mesh), { radius: 0.4, height: 1.8 }),
         step(rider, _input, ctx) {
           if (clock) rider.tick = clock(ctx.tick)
@@ -36,17 +57,13 @@ it('walkers may share any clock', async () => {
 })
 
 it.each([
-  [5, {}, ['PLATFORM_NOT_DECLARED']],
-  [5, { on: platformRef() }, []],
-  [4, {}, ['GROUNDED_NOT_DECLARED']],
-] as const)(
-  'in edition %i, a walker with a `tick` is told what to declare',
-  { tags: ['long'] },
-  async (edition, more, codes) => {
-    const n = fixed(-64, 64, 1 / 256)
-    const fields = { x: n, y: n, z: n, vx: n, vy: n, vz: n, grounded: bool(), tick: int(0, 99), ...more }
-    const game = defineGame({ id: 'lifts', edition, input: {}, entities: { rider: { fields } } })
-    const problems = await checkGame({ game, rules: defineRules(game, {}) }, { seconds: 0.1 })
-    expect(problems.map(({ code }) => code).filter((code) => code.endsWith('_DECLARED'))).toEqual(codes)
-  },
-)
+  ['no reference', {}, ['PLATFORM_NOT_DECLARED']],
+  ['a platformRef', { on: platformRef() }, []],
+  ['a platformRef and a parentRef', { on: platformRef(), parent: parentRef() }, ['GROUNDED_NOT_DECLARED']],
+] as const)('a walker with a `tick` and %s is told what to declare', { tags: ['long'] }, async (_, more, codes) => {
+  const n = fixed(-64, 64, 1 / 256)
+  const fields = { x: n, y: n, z: n, vx: n, vy: n, vz: n, grounded: bool(), tick: int(0, 99), ...more }
+  const game = defineGame({ id: 'lifts', input: {}, entities: { rider: { fields } } })
+  const problems = await checkGame({ game, rules: defineRules(game, {}) }, { seconds: 0.1 })
+  expect(problems.map(({ code }) => code).filter((code) => code.endsWith('_DECLARED'))).toEqual(codes)
+})

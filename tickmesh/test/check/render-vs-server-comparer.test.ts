@@ -1,6 +1,5 @@
 /** What `tickmesh check` says about the screens: each faulty game beside its fixed twin. */
 import {
-  circle,
   defineGame,
   defineRules,
   entityRef,
@@ -240,10 +239,9 @@ describe('an entity that jumps on the server', () => {
 })
 
 /** Each player's hero boards and leaves a ferry that clients draw in the past. */
-function boarding(edition: 2 | 3) {
+function boarding() {
   const game = defineGame({
     id: 'boarding',
-    edition,
     maxPlayers: 2,
     input: {},
     entities: {
@@ -263,45 +261,30 @@ function boarding(edition: 2 | 3) {
   return { game, rules }
 }
 
-it('a jump that only a screen has is reported, and a slide is not', async () => {
-  expect(await findings(boarding(2))).toMatchObject(warning('JUMPS_ON_SCREEN', 'hero', 'edition: 5'))
-  expect(await findings(boarding(3))).toEqual([])
+it('a slide onto a parent is not reported', async () => {
+  expect(await findings(boarding())).toEqual([])
 })
 
-it.each([
-  ['its own drone', 3, 1, undefined, undefined, true],
-  ['a drone that a function selects', 2, 0, () => true, undefined, true],
-  ['an interpolated drone', 3, 0, undefined, undefined, false],
-  ['other types', 3, 1, undefined, ['hero'], false],
-  ['its own drone', 4, 1, undefined, undefined, false],
-] as const)(
-  'a shot at %s in edition %i is reported only if it misses',
-  { tags: ['long'] },
-  async (_, edition, owner, predict, types, warns) => {
-    const moving = { fields: { ...at, vx: place }, hitbox: circle(5), motion: linear(['x', 'vx']) }
-    const game = defineGame({
-      id: 'drones',
-      edition,
-      tickRate: 20,
-      maxPlayers: 1,
-      ...(predict && { predict }),
-      input: {},
-      entities: {
-        hero: {
-          ...moving,
-          step(hero, _input, ctx) {
-            ctx.move(hero)
-            ctx.seenBy(hero).raycast(hero, 0, types && { types })
-          },
-        },
-        drone: moving,
-      },
-    })
-    const rules = defineRules(game, {
-      onJoin: (room, { seat }) =>
-        void [room.spawn('hero', { owner: seat, vx: 9 }), room.spawn('drone', { owner, vx: 20 })],
-    })
-    const found = (await findings({ game, rules })).filter(({ code }) => code === 'PREDICTED_TARGET')
-    expect(found).toMatchObject(warns ? warning('PREDICTED_TARGET', 'drone.hitbox', 'edition: 5') : [])
-  },
-)
+/** Only the rules move the hero, so each snapshot of a gust corrects its client. */
+function gusts(slide: boolean) {
+  const game = defineGame({
+    id: 'gusts',
+    snapshotRate: 10,
+    maxPlayers: 2,
+    input: {},
+    entities: { hero: { fields: { x: float32({ slide }), y: float32({ slide }) }, step: () => {} } },
+  })
+  const rules = defineRules(game, {
+    onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat, y: 50 * seat }),
+    onTick(room) {
+      for (const hero of room.world.hero) if (room.tick % 40 < 12) hero.x += 1
+    },
+  })
+  return { game, rules }
+}
+
+it('a jump that only a screen has is reported, and a slide is not', async () => {
+  const jumpsIn = async (played: object) => (await findings(played)).filter(({ code }) => code === 'JUMPS_ON_SCREEN')
+  expect(await jumpsIn(gusts(false))).toMatchObject(warning('JUMPS_ON_SCREEN', 'hero', 'slide: true'))
+  expect(await jumpsIn(gusts(true))).toEqual([])
+})

@@ -3,10 +3,9 @@ import { describe, expect, it } from 'vitest'
 import { type CheckedGame, checkGame } from '../../src/testing/check/check-game.ts'
 import { findResumeProblems } from '../../src/testing/check/resume-check.ts'
 
-function farm(edition: 3 | 4, tickRate: number) {
+function farm(tickRate: number) {
   return defineGame({
     id: 'farm',
-    edition,
     tickRate,
     snapshotRate: 10,
     input: {},
@@ -20,9 +19,9 @@ type Room = Parameters<NonNullable<Farm['onTick']>>[0]
 /** `kept` stands for a variable of the game's module. */
 type Module = (kept: Map<unknown, number>) => Partial<Farm>
 
-function load(module: Module, edition: 3 | 4 = 4, tickRate = 10) {
+function load(module: Module, tickRate = 10) {
   const rules = { messages: { wave() {} }, ...module(new Map()) }
-  return { game: farm(edition, tickRate), rules } as unknown as CheckedGame<Shape>
+  return { game: farm(tickRate), rules } as unknown as CheckedGame<Shape>
 }
 
 function check(fresh: () => CheckedGame<Shape>) {
@@ -30,8 +29,8 @@ function check(fresh: () => CheckedGame<Shape>) {
   return findResumeProblems({ copies, seed: 1, seconds: 4, roomOptions: undefined })
 }
 
-async function found(module: Module, edition?: 3 | 4) {
-  return (await check(() => load(module, edition))).map(({ level, code, where }) => `${level} ${code} ${where}`)
+async function found(module: Module) {
+  return (await check(() => load(module))).map(({ level, code, where }) => `${level} ${code} ${where}`)
 }
 
 function need(value: unknown): void {
@@ -49,7 +48,7 @@ const milking: Module = (kept) => ({
   },
 })
 
-it('a throw after a resume is an error with its stack and the cure, and a warning before edition 4', async () => {
+it('a throw after a resume is an error with its stack and the cure', async () => {
   expect(await check(() => load(throwing))).toMatchObject([
     {
       level: 'error',
@@ -58,7 +57,6 @@ it('a throw after a resume is an error with its stack and the cure, and a warnin
       stack: expect.stringContaining('resume-check.test.ts'),
     },
   ])
-  expect(await found(throwing, 3)).toEqual(['warning THROWS_AFTER_RESUME rules.onTick'])
 })
 
 describe('a resumed match', { tags: ['long'] }, () => {
@@ -157,8 +155,8 @@ describe('a resumed match', { tags: ['long'] }, () => {
       onRestore: (room) => (lastTick = room.tick + 17),
     })
     // The first run only learns the tick.
-    await check(() => load(coasting, 4, 60))
-    expect(await check(() => load(coasting, 4, 60))).toEqual([])
+    await check(() => load(coasting, 60))
+    expect(await check(() => load(coasting, 60))).toEqual([])
   })
 
   it('has its bots', async () => {
@@ -174,8 +172,7 @@ describe('a resumed match', { tags: ['long'] }, () => {
     expect(problems).toMatchObject([{ code: 'THROWS_AFTER_RESUME', where: 'bots.play' }])
   })
 
-  it('is part of checkGame only from edition 4 on', async () => {
+  it('is part of checkGame', async () => {
     expect(await checkGame(load(throwing), { seconds: 1 })).toMatchObject([{ code: 'THROWS_AFTER_RESUME' }])
-    expect(await checkGame(load(throwing, 3), { seconds: 1 })).toEqual([])
   })
 })

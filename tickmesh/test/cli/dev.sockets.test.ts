@@ -16,8 +16,8 @@ function newProject(): SampleProject {
 }
 
 /** Joins the game through Vite's port, and returns what the rules say to a new player. */
-async function greeting(address: string): Promise<string> {
-  const room = await join(game, `${address.replace('http', 'ws')}tickmesh`)
+async function greeting(address: string, id = 'main'): Promise<string> {
+  const room = await join(game, `${address.replace('http', 'ws')}tickmesh`, { room: id })
   try {
     await expect.poll(() => room.attributes.greeting, { timeout: 10_000 }).not.toBe('')
     return room.attributes.greeting
@@ -42,10 +42,11 @@ describe('tickmesh dev', () => {
 
     project.change('src/game.ts', "'hello' })", "'hello' ]")
     await dev.prints(/src\/game\.ts:15:\d+: .*Expected/)
-    expect(await greeting(address)).toBe('hello')
+    // The running match waits for the fix.
+    expect(await greeting(address, 'other')).toBe('hello')
 
     project.change('src/game.ts', "'hello' ]", "'good day' })")
-    await dev.prints(/starting its server anew/)
+    await dev.prints(/The game has changed/)
     expect(await greeting(address)).toBe('good day')
     expect(await (await session(consoleAddress)).json()).toMatchObject({ rights: ['read', 'change', 'dev'] })
 

@@ -44,7 +44,6 @@ it('compares with a git revision, names the missing function, and leaves nothing
   git('commit', '--quiet', '--no-gpg-sign', '--message', 'First')
   expect((await diff('HEAD')).text).toContain('players notice nothing')
   project.change('src/game.ts', 'fixed(0, 100, 1 / 256)', 'fixed(0, 50, 1 / 256), y: fixed(0, 1, 1)')
-  project.change('src/game.ts', '  onJoin', '  upgrade: true,\n  onJoin')
   const before = [git('status', '--short'), readdirSync(project.folder)]
   const { code, text } = await diff('HEAD')
   expect(text).toContain('added   entities.dot.y')
@@ -60,7 +59,7 @@ it('compares with a dist folder, and tries recordings', async () => {
   await match.join()
   await match.run(1_000)
   writeFileSync(join(project.folder, 'one.tickmesh'), match.recording())
-  project.change('src/game.ts', '  onJoin', '  upgrade: true,\n  onJoin')
+  project.change('src/game.ts', 'export const game', '// Another build.\nexport const game')
   const { code, text } = await diff('dist', '--json', '--recordings', '.')
   expect([code, JSON.parse(text)]).toMatchObject([
     0,
@@ -68,21 +67,24 @@ it('compares with a dist folder, and tries recordings', async () => {
       ok: true,
       changes: [],
       release: { matches: 'move-on' },
-      rollback: { matches: 'end' },
+      rollback: { matches: 'move-on' },
       recordings: { tried: 10 },
     },
   ])
 })
 
-it('finds no change in naming the edition that a game has, and says what another one changes', async () => {
+it('finds no change in the same code, and says that `upgrade: false` ends matches', async () => {
   copyBuild()
-  project.change('src/game.ts', "  id: 'sample',\n", "  id: 'sample',\n  edition: 2,\n")
   expect(await diff('dist')).toEqual({ code: 0, text: expect.stringContaining('players notice nothing') })
-  project.change('src/game.ts', 'edition: 2', 'edition: 3')
-  const { code, text } = await diff('dist')
-  expect(text).toMatch(/Edition: 2 → 3, which changes:\n {2}Bots read the room directly/)
-  expect(text).toContain('Release: running matches move on.')
-  expect(code).toBe(0)
+  project.change('src/game.ts', '  onJoin', '  upgrade: false,\n  onJoin')
+  expect((await diff('dist')).text).toMatch(/Release: running matches end.*\n.*remove `upgrade: false`/)
+})
+
+it('says what to do about an old version that `defineGame` refuses for its `edition`', async () => {
+  const old = new SampleProject()
+  onTestFinished(() => old.remove())
+  old.change('src/game.ts', "  id: 'sample',\n", "  id: 'sample',\n  edition: 4,\n")
+  expect(await diff(old.folder)).toEqual({ code: 1, text: expect.stringContaining('delete `edition` there') })
 })
 
 it('says what the old version may be if it finds none', async () => {

@@ -8,9 +8,9 @@ vi.setConfig({ testTimeout: 120_000 })
 const PATIENT = { timeoutMs: 20_000 }
 const RULES = 'src/server.ts'
 
-const LANDS = { id: 'lands', edition: 5, level: level<{ size: number }>(), input: {}, entities: {} } as const
+const LANDS = { id: 'lands', level: level<{ size: number }>(), input: {}, entities: {} } as const
 const LANDS_GAME = `import { defineGame, int, level } from 'tickmesh'
-  export const game = defineGame({ id: 'lands', edition: 5, level: level(), input: {}, entities: {} })`
+  export const game = defineGame({ id: 'lands', level: level(), input: {}, entities: {} })`
 const LANDS_RULES = `import { readFileSync } from 'node:fs'
   import { defineRules } from 'tickmesh'
   import { readTiled } from 'tickmesh/tiled'

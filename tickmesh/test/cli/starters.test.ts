@@ -44,7 +44,7 @@ describe('the starters', () => {
       ]),
     )
     for (const name of ['node_modules', 'dist']) expect(existsSync(join(target, name))).toBe(false)
-    for (const name of ['src/game.ts', 'pnpm-workspace.yaml', '.yarnrc.yml', '.vscode/settings.json'])
+    for (const name of ['src/game.ts', 'pnpm-workspace.yaml', '.yarnrc.yml'])
       expect(existsSync(join(target, name))).toBe(true)
   })
 

@@ -124,18 +124,6 @@ it('refuses to write into packages, and says what is missing', async () => {
   }
 })
 
-it.each(['imports', 'declares', 'ignores'])(
-  'keeps prom-client only if the game uses it: a game that %s it',
-  async (use) => {
-    install('tickmesh', { name: 'tickmesh', dependencies: named('prom-client') })
-    install('prom-client')
-    if (use === 'imports') write('dist/server/game.mjs', 'import { Gauge } from "prom-client";')
-    if (use === 'declares') dependOn('prom-client')
-    await run(['out'], root)
-    expect(existsSync(join(root, 'out/node_modules/prom-client'))).toBe(use !== 'ignores')
-  },
-)
-
 function gameInWorkspace(): string {
   write('package.json', '{ "workspaces": ["apps/*", "libs/*"] }')
   write('apps/game/package.json', JSON.stringify({ dependencies: named('tickmesh', 'own', 'math') }))

@@ -35,7 +35,7 @@ const FILES = {
       return Math.round(new Phaser.Math.Vector2(length(), 0).rotate(Math.acos(turn.w)).x)
     }
     const dot = { fields: { x: int(0, 100) }, step(dot) { dot.x = probe() } }
-    export const game = defineGame({ id: 'turning', edition: 4, input: {}, entities: { dot }, attributes: { room: { x: 0 } } })`,
+    export const game = defineGame({ id: 'turning', input: {}, entities: { dot }, attributes: { room: { x: 0 } } })`,
   'src/rules.js': `export const rules = {
       onJoin(room, { seat }) { room.spawn('dot', { owner: seat }) },
       onTick(room) { for (const { x } of room.world.dot) if (x > room.attributes.x) room.setAttributes({ x }) },

@@ -26,7 +26,7 @@ const FILES = {
 </map>`,
   'src/game.ts': `import { defineGame, level } from 'tickmesh'
 import type { TiledMap } from 'tickmesh/tiled'
-export const game = defineGame({ id: 'caves', edition: 5, level: level<TiledMap>(), input: {}, entities: {} })`,
+export const game = defineGame({ id: 'caves', level: level<TiledMap>(), input: {}, entities: {} })`,
   'src/server.ts': `import { readFileSync } from 'node:fs'
 import { defineRules } from 'tickmesh'
 import { readTiled } from 'tickmesh/tiled'

@@ -1,7 +1,6 @@
 import { defineGame, int } from 'tickmesh'
 
 const shape = {
-  edition: 4,
   input: {},
   entities: { ball: { fields: { x: int(0, 9) } } },
   messages: { toServer: { ping: {}, travel: {} }, toClient: { pong: {} } },

@@ -47,7 +47,7 @@ describe('a page that handles a message', () => {
     expect(ann.room.attributes).toEqual({ log: ['player 2'] })
   })
 
-  it('finds a new entity only when the screen shows it, and then gets the event about it', async () => {
+  it('finds a new entity only when the screen shows it, and gets the event about it in that frame', async () => {
     const match = testMatch(game, defineRules(game, {}))
     const ann = await match.join()
     const seen: string[] = []
@@ -58,6 +58,7 @@ describe('a page that handles a message', () => {
     })
     let isThere = false
     ann.room.onFrame((view) => {
+      if (seen.at(-1) === 'event of it') seen.push('frame')
       if (id !== 0 && !isThere && view.find(id) !== undefined) seen.push('entity')
       isThere = id !== 0 && view.find(id) !== undefined
     })
@@ -66,6 +67,6 @@ describe('a page that handles a message', () => {
     match.room.emit('appeared', { chest: chest.id })
     match.room.broadcast('said', { text: 'look', seat: 0, chest: chest.id })
     await match.run(500)
-    expect(seen).toEqual(['message', 'entity', 'event of it'])
+    expect(seen).toEqual(['message', 'event of it', 'frame', 'entity'])
   })
 })

@@ -13,7 +13,7 @@ import { rotating, rounds } from '../../../scripts/rigs/rounds.ts'
 import { blankPrior } from '../../../shared/src/wire/snapshots/compression-prior.ts'
 import { makeLayout } from '../../../shared/src/wire/snapshots/snapshot-layout.ts'
 import { BUILT_GAME, BUILT_SERVER } from '../../src/project/build-output-paths.ts'
-import { type PluginOptions, tickmesh } from '../../src/vite/plugin.ts'
+import { tickmesh } from '../../src/vite/plugin.ts'
 import { GAME_ENVIRONMENT } from '../../src/vite/server-environment.ts'
 import { FEATURES, gameSource } from './feature-games.ts'
 
@@ -49,7 +49,6 @@ async function project(features: readonly string[]): Promise<Project> {
 }
 
 interface Setup {
-  readonly options?: PluginOptions
   readonly config?: InlineConfig
   /** Further code of the page. */
   readonly more?: string
@@ -58,7 +57,7 @@ interface Setup {
 }
 
 /** Builds a page that exports its client. Returns the code of all its chunks, and a function that runs the page. */
-async function build(root: string, { options, config = {}, more = '', files = {} }: Setup = {}) {
+async function build(root: string, { config = {}, more = '', files = {} }: Setup = {}) {
   const page = `
     export { game } from './game.js'
     export { defineGame as define } from ${TICKMESH}
@@ -71,7 +70,7 @@ async function build(root: string, { options, config = {}, more = '', files = {}
   const input = join(root, 'src/page.js')
   const output = { name: 'page', entryFileNames: '[name].mjs', chunkFileNames: '[name]-[hash].mjs' }
   const rolldownOptions = { input, preserveEntrySignatures: 'strict', output }
-  const usual = { root, plugins: [tickmesh(options)], logLevel: 'error', build: { rolldownOptions } }
+  const usual = { root, plugins: [tickmesh()], logLevel: 'error', build: { rolldownOptions } }
   vi.stubEnv('NODE_ENV', 'production')
   try {
     const builder = await createBuilder(mergeConfig(usual, config))
@@ -201,12 +200,6 @@ describe('a production build', { timeout: 60_000 }, () => {
     const sources = await project(['angles', 'events', 'messages', 'motion', 'presses', 'seenBy', 'spawns'])
     const game = page.define(sources.definition)
     expect(await play({ ...page, game }, sources)).toEqual(await play(sources, sources))
-  })
-
-  it('is the same with either value of the deprecated option `shrink`', { tags: ['long'] }, async () => {
-    const { root } = await project([])
-    const codeWith = async (shrink: boolean) => (await build(root, { options: { shrink } })).code
-    expect(await codeWith(false)).toBe(await codeWith(true))
   })
 })
 

@@ -117,16 +117,6 @@ async function expectAnotherName(changes: Files): Promise<void> {
   expect(server).toBe(page)
 }
 
-it('naming the edition that the game already has keeps the name, and another edition does not', {
-  tags: ['long'],
-}, async () => {
-  const gameIn = (edition: number) => ({
-    'src/game.ts': gameWith().replace("id: 'named', ", `$&edition: ${edition}, `),
-  })
-  expect(await namesOf(gameIn(2))).toEqual([first, first])
-  await expectAnotherName(gameIn(1))
-})
-
 it('a change of a file that the game imports through another gives another name', () =>
   expectAnotherName({ 'src/speed.ts': SPEED.replace('3', '4') }))
 

@@ -32,7 +32,6 @@ const metres = fixed(-60, 60, 1 / 1024)
 
 export const game = defineGame({
   id: 'crates',
-  edition: 5,
   up: 'y',
   tickRate: 60,
   snapshotRate: 20,

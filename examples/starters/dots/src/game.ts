@@ -31,7 +31,6 @@ function speedOf(weight: number): number {
 /** What exists, and how it moves. The server and all pages run this. */
 export const game = defineGame({
   id: 'dots',
-  edition: 5,
   // What a player can do: steer.
   input: { move: stick() },
   // Moments that pages show or play. `by` is the seat of the player who ate.

@@ -15,7 +15,6 @@ const physics = physics2d({ unitsPerMetre: 100, reach: 800, topSpeed: 2000, scen
 
 export const game = defineGame({
   id: 'football',
-  edition: 5,
   tickRate: 60,
   snapshotRate: 20,
   maxPlayers: 10,

@@ -35,7 +35,6 @@ export const NAME_LENGTH = 32
 
 export const game = defineGame({
   id: 'land',
-  edition: 5,
   tickRate: 30,
   snapshotRate: 15,
   maxPlayers: SEATS,

@@ -35,7 +35,6 @@ export interface ChatLine {
 
 export const game = defineGame({
   id: 'party',
-  edition: 5,
   tickRate: 60,
   snapshotRate: 20,
   maxPlayers: SEATS,

@@ -51,7 +51,6 @@ export const NAME_LENGTH = 24
 
 export const game = defineGame({
   id: 'quest',
-  edition: 5,
   tickRate: SECOND,
   maxPlayers: 24,
   level: level<TiledMap>(),

@@ -48,7 +48,6 @@ export const cones = [
 
 export const game = defineGame({
   id: 'racers',
-  edition: 5,
   tickRate: TICKS,
   snapshotRate: 20,
   maxPlayers: SEATS,

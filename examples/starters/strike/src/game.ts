@@ -53,7 +53,6 @@ const [team, seat, weapon] = [enumeration(...TEAMS), int(0, 255), enumeration('r
 
 export const game = defineGame({
   id: 'strike',
-  edition: 5,
   up: 'y',
   maxPlayers: 12,
   level: level<GltfLevel>(),

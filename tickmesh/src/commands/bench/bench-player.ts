@@ -31,7 +31,7 @@ export interface GameFacts {
   readonly needsBots?: boolean
   readonly tickRate: number
   readonly snapshotRate: number
-  /** The round trips that the players get in turn, except those on a measured network. Results of 0.7.0 lack it. */
+  /** The round trips that the players get in turn, except those on a measured network. Stored results may lack it. */
   readonly roundTripsMs?: readonly number[]
 }
 

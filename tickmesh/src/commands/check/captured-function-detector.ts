@@ -21,9 +21,9 @@ export class CapturedFunctionDetector {
   }
 
   /** Returns what steps have called since the last time. */
-  take(level: Problem['level']): readonly Problem[] {
+  take(): readonly Problem[] {
     const problemCollector = new ProblemCollector()
-    for (const error of this.#refusals.values()) problemCollector.threw('step', error, { level, remedy: '' })
+    for (const error of this.#refusals.values()) problemCollector.threw('step', error, { level: 'error', remedy: '' })
     this.#refusals.clear()
     return problemCollector.list
   }

@@ -34,7 +34,7 @@ export interface GameChange {
 
 type Difference = Omit<GameChange, 'place' | 'kind'>
 
-export function compareGames(old: GameDescription, next: GameDescription, convertsTickRate = false): GameChange[] {
+export function compareGames(old: GameDescription, next: GameDescription): GameChange[] {
   const asNamed = (name: string) => ({ name })
   const records = (['events', 'commands', 'toServer', 'toClient'] as const).flatMap((list) =>
     compareLists(list.startsWith('to') ? `messages.${list}` : list, old[list], next[list], compareRecords),
@@ -47,7 +47,7 @@ export function compareGames(old: GameDescription, next: GameDescription, conver
   })
   return [
     ...compareValues('id', old.id, next.id, 'none'),
-    ...compareValues('tickRate', old.tickRate, next.tickRate, convertsTickRate ? 'all' : 'none'),
+    ...compareValues('tickRate', old.tickRate, next.tickRate, 'all'),
     ...compareValues('snapshotRate', old.snapshotRate, next.snapshotRate, 'all'),
     ...compareValues('maxPlayers', old.maxPlayers, next.maxPlayers, next.maxPlayers < old.maxPlayers ? 'some' : 'all'),
     ...compareLists('input', old.levels, next.levels, (a, b, place) => compareFields(a, b, place, undefined)),

@@ -5,7 +5,6 @@ import {
   namesOf,
   placeIn,
   SchemaRenames,
-  serverDefaults,
   type UntypedDowngrade,
   type UntypedUpgrade,
   versionsCompatible,
@@ -29,12 +28,12 @@ type Version = Pick<GameModule, 'game' | 'rules'>
 export interface DeployImpact {
   /**
    * - `go-on`: it is the same version, so no page reloads
-   * - `end`: the rules have no `upgrade`, or no match can fit. Matches end on their version, and players reload then
+   * - `end`: the rules have `upgrade: false`, or no match can fit. Matches end on their version, and players reload then
    * - `move-on`: players reload at once, and are back in their seats
    * - `some-move-on`: those that fit
    */
   readonly matches: 'go-on' | 'end' | 'move-on' | 'some-move-on'
-  /** The changes that keep matches from moving on, although the version is the same, or the rules have `upgrade`. */
+  /** The changes that keep matches from moving on, although the version is the same, or the rules allow upgrades. */
   readonly obstacles: readonly GameChange[]
   /** The functions that would remove obstacles, such as `rules.upgrade.entities.player`. */
   readonly missing: readonly string[]
@@ -85,10 +84,7 @@ function changesOf(from: Version, to: Version): GameChange[] {
       return [...(place === placeIn(now, name) ? [] : [own]), ...renamedIn(placeIn(was, name), place)]
     })
   const lists = ['', 'roomAttributes', 'playerAttributes', 'timers', 'effects']
-  const changes = [
-    ...lists.flatMap((list) => renamedIn(list)),
-    ...compareGames(renames.game(old), next, serverDefaults(to.game).convertsTickRate),
-  ]
+  const changes = [...lists.flatMap((list) => renamedIn(list)), ...compareGames(renames.game(old), next)]
   if (changes.length === 0 && from.game.schemaHash !== to.game.schemaHash)
     changes.push({ place: 'schema', kind: 'changed', detail: 'the order of names, `motion` or `prior`', fits: 'all' })
   for (const list of ['timers', 'effects'] as const)

@@ -20,13 +20,12 @@ const REASONS: Readonly<Record<Obstacle, string>> = {
   maxInputWaitMs: 'its server has `maxInputWaitMs: 0`',
 }
 
-/** Undefined if the game's edition guesses all late inputs. `changed` has fields of players' entities, as `type.field`. */
+/** `changed` has fields of players' entities, as `type.field`. */
 export function lateInputPath(
   game: CompiledGame,
   maxInputWaitMs: number | undefined,
   changed: ReadonlySet<string>,
-): LateInputPath | undefined {
-  if (!game.defaults.runsLateInputs) return undefined
+): LateInputPath {
   const obstacle = lateInputObstacle(game) ?? (maxInputWaitMs === 0 ? 'maxInputWaitMs' : undefined)
   if (obstacle !== undefined) return { game: game.id, runInOwnTicks: false, obstacle, withoutMotion: [] }
   const withoutMotion = placedTypes(game)

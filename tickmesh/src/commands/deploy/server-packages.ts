@@ -10,8 +10,6 @@ import { readPackageFile } from '../../project/package-file.ts'
 
 /** Tickmesh's server loads its other optional peers on demand. */
 const PEERS_OUTSIDE_SERVER = ['react', 'vite']
-/** Tickmesh never loads this dependency. It stays because earlier games may import it without declaring it. */
-const UNUSED_DEPENDENCY = 'prom-client'
 /** The bundler writes each static import on one line. */
 const IMPORTED_PACKAGE = /(?<=^(?:import|(?:import|export) .* from) ["'])(?:@[\w.-]+\/)?\w[\w.-]*(?=["'/])/gm
 
@@ -54,8 +52,6 @@ function neededBy(folder: string): string[] {
       ? !PEERS_OUTSIDE_SERVER.includes(peer)
       : !manifest.peerDependenciesMeta?.[peer]?.optional,
   )
-  const names = Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies }).filter(
-    (name) => manifest.name !== 'tickmesh' || name !== UNUSED_DEPENDENCY,
-  )
+  const names = Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies })
   return [...names, ...peers].filter((name) => !name.startsWith('@types/'))
 }

@@ -2,7 +2,7 @@
 
 import type { GameWithRules, Rules } from '@tickmesh/server/host'
 import type { Game, Shape } from '@tickmesh/shared'
-import { checkNamesOf, checkOptions, serverDefaults } from '@tickmesh/shared/internal'
+import { checkNamesOf, checkOptions } from '@tickmesh/shared/internal'
 import type { Bots } from '../../bots/define-bots.ts'
 import { findIdleBlockers } from './find-room-idle-blockers.ts'
 import { findServerVariable, findUnsentState } from './find-state-outside-world.ts'
@@ -111,7 +111,7 @@ export async function checkWithCopies(
     const { moments } = match
     if (!isBroken && moments.length > 0)
       await findOutsideState(game, { copies, seed, roomOptions, source, moments }, problemCollector)
-    if ((isCommand || serverDefaults(game).strictCheck) && moments.length > 0 && !problemCollector.hasErrors)
+    if (moments.length > 0 && !problemCollector.hasErrors)
       for (const problem of await findResumeProblems({ copies, seed, seconds, roomOptions: roomOptions[0] }))
         if (notes || problem.level !== 'note') problemCollector.add(problem)
     if (isCommand && !problemCollector.hasErrors) {

@@ -4,7 +4,7 @@
  */
 import type { Room, Rules } from '@tickmesh/server/host'
 import { type Game, NetError, type NetErrorCode, type Shape } from '@tickmesh/shared'
-import { RowView, requestOf, serverDefaults } from '@tickmesh/shared/internal'
+import { RowView, requestOf } from '@tickmesh/shared/internal'
 import { wrapRuleTables } from '../wrap-rule-tables.ts'
 import type { ProblemCollector, Verdict } from './problem.ts'
 
@@ -86,7 +86,7 @@ export class InstrumentedGame {
         this.afterOnTick?.(room)
         return result
       }
-    const tables = wrapRuleTables(this.game, rules, (table, name, run) => {
+    const tables = wrapRuleTables(rules, (table, name, run) => {
       const refusal = table === 'messages' && this.#requests.has(name) ? 'REQUEST_REFUSED' : undefined
       return table === 'effects' ? run : this.#instrumentedRule(`rules.${table}.${name}`, run, refusal)
     })
@@ -107,7 +107,7 @@ export class InstrumentedGame {
   #instrumentedRule(where: string, run: AnyFunction, refusal?: NetErrorCode): AnyFunction {
     const failed = (error: unknown, isAsync = true): void => {
       if (refusal !== undefined && (error as { readonly code?: unknown } | null)?.code === refusal) throw error
-      this.#threw(where, error, outcomeOf(this.game, where, refusal, isAsync))
+      this.#threw(where, error, outcomeOf(where, refusal, isAsync))
       // Otherwise the server would also report that the answer is missing.
       if (refusal === 'REQUEST_REFUSED') throw new NetError(refusal, 'The function failed.')
     }
@@ -138,7 +138,7 @@ export class InstrumentedGame {
       )
     } catch (error) {
       if (endsGuess(error)) throw error
-      this.#threw(where, error, outcomeOfTick(this.game))
+      this.#threw(where, error, OUTCOME_OF_TICK)
     }
   }
 
@@ -184,19 +184,15 @@ function endsGuess(error: unknown): boolean {
   return error instanceof Error && error.message.startsWith('Tickmesh ends this step')
 }
 
-function outcomeOfTick(game: Game): string {
-  return serverDefaults(game).afterThrow === 'resume'
-    ? 'rewinds the room, and ends it if it keeps failing.'
-    : 'closes the room.'
-}
+const OUTCOME_OF_TICK = 'rewinds the room, and ends it if it keeps failing.'
 
 /** What the server does about an error of the rules: see the table in docs/manual/hook-timing.md. */
-function outcomeOf(game: Game, where: string, refusal: NetErrorCode | undefined, isAsync: boolean): string {
+function outcomeOf(where: string, refusal: NetErrorCode | undefined, isAsync: boolean): string {
   if (refusal !== undefined)
     return `${refusal === 'JOIN_REFUSED' ? 'keeps the player out' : 'fails the request'}. To refuse on purpose, throw new NetError('${refusal}', why).`
   if (where === 'rules.onCreate') return 'closes the room.'
-  if (where === 'rules.onRestore') return outcomeOfTick(game)
-  if (!isAsync && /^rules\.(onTick|onDrain|timers|commands)/.test(where)) return outcomeOfTick(game)
+  if (where === 'rules.onRestore') return OUTCOME_OF_TICK
+  if (!isAsync && /^rules\.(onTick|onDrain|timers|commands)/.test(where)) return OUTCOME_OF_TICK
   return !isAsync && where.startsWith('rules.messages.') ? 'removes the sender.' : 'is logged, and the match goes on.'
 }
 

@@ -3,7 +3,6 @@
 import type { Rules } from '@tickmesh/server/host'
 import type { Game } from '@tickmesh/shared'
 import type { AnyField, CompiledEntity } from '@tickmesh/shared/internal'
-import { isGroundedFlag } from '@tickmesh/shared/internal'
 import type { ProblemCollector } from './problem.ts'
 
 export const COMMENTS_AND_TEXTS = /\/\*[\s\S]*?\*\/|\/\/.*|'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|`(?:\\.|[^`\\])*`/g
@@ -19,17 +18,15 @@ export function adviseOnDefinition(game: Game, rules: Rules, problemCollector: P
     if (code === 'SNAPSHOT_RATE' || code === 'POSITION_JUMPS') problemCollector.warn(code, where, problem, remedy)
     if (code === 'VALUE_SLIDES') problemCollector.add({ level: 'note', code, where, message: problem, remedy })
   }
-  const guessesRiders = !game.defaults.declaresRiders && game.platformRefs === undefined
   for (const entity of game.entities) {
-    if (!guessesRiders && lacksPlatformRef(entity, game))
+    if (lacksPlatformRef(entity, game))
       problemCollector.warn(
         'PLATFORM_NOT_DECLARED',
         `entities.${entity.name}.fields`,
         `This type has no platformRef, so other players see a "${entity.name}" lag behind the moving platform that it rides.`,
         'Add the field platform: platformRef(), which walk sets.',
       )
-    const readsFlag = guessesRiders || game.attachments !== undefined
-    if (readsFlag && isUndeclaredRider(entity, game) && entity.grounded === undefined)
+    if (game.attachments !== undefined && hasPlainGrounded(entity))
       problemCollector.warn(
         'GROUNDED_NOT_DECLARED',
         `entities.${entity.name}.fields.grounded`,
@@ -93,18 +90,12 @@ function adviseOnCode({ name, index }: CompiledEntity, game: Game, problemCollec
   }
 }
 
-/** True if a plain field `grounded` seems meant for moving platforms. `walk` needs a field `tick` only for those. */
-export function isUndeclaredRider(
-  { fields }: Game['entities'][number],
-  { attachments }: Pick<Game, 'attachments'>,
-): boolean {
-  if (fields.some(({ field }) => isGroundedFlag(field))) return false
-  const names = fields.map(({ name }) => name)
-  return names.includes('grounded') && (attachments !== undefined || names.includes('tick'))
+function hasPlainGrounded({ fields, grounded }: CompiledEntity): boolean {
+  return grounded === undefined && fields.some(({ name }) => name === 'grounded')
 }
 
 /** True if a type has the fields that `walk` needs on moving platforms, but none in which to record its platform. */
-export function lacksPlatformRef({ name, fields }: Game['entities'][number], { platformRefs }: Game): boolean {
+function lacksPlatformRef({ name, fields }: CompiledEntity, { platformRefs }: Game): boolean {
   const mayRide = RIDER_FIELDS.every((needed) => fields.some((field) => field.name === needed))
   return mayRide && platformRefs?.fields[name] === undefined
 }

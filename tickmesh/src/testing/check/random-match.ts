@@ -18,7 +18,6 @@ import { adviseOnBounds } from './lint-field-ranges.ts'
 import { adviseOnRounding } from './lint-quantization-loss.ts'
 import { addLoggedProblem } from './logged-problems.ts'
 import { MatchStatistics } from './match-statistics.ts'
-import { watchPredictedTargets } from './predicted-target-detector.ts'
 import type { ProblemCollector, Verdict } from './problem.ts'
 import { RenderVsServerComparer } from './render-vs-server-comparer.ts'
 import type { RoomOptions } from './throwaway-match.ts'
@@ -114,7 +113,6 @@ export class RandomMatch {
     const [first, second, third] = this.#players
     if (first === undefined) return
     const sim = this.#lab.host.runner.rooms.get('main')?.match.sim
-    if (screens && sim !== undefined) watchPredictedTargets(sim, this.#problemCollector)
     if (sim !== undefined) watchUndeclaredTargets(sim, this.#watched.rules, this.#problemCollector)
     if (bots !== undefined) this.#letBotsPlay(bots)
     await this.#run(part, record)

@@ -9,13 +9,11 @@ const JUMP_FACTOR = 3
 const MIN_CLIPS = 2
 
 export class RenderJumpDetector {
-  readonly #game: Game
   readonly #ticksPerFrame: number
   /** For each type, the longest jump of each clip that had one. */
   readonly #jumps = new Map<PlacedType, number[]>()
 
   constructor(game: Game, displayHz: number) {
-    this.#game = game
     this.#ticksPerFrame = Math.max(1, game.tickRate / displayHz)
   }
 
@@ -52,8 +50,6 @@ export class RenderJumpDetector {
     const float = of.axes.find(({ field }) => field.kind === 'float32')
     if (float !== undefined && !of.type.sliding.some(({ name }) => name === float.name))
       return `This float32 does not slide. Declare ${of.type.name}.${float.name} with { slide: true }, or with fixed(...).`
-    if (isAttachable(of) && !this.#game.defaults.steadyRiders)
-      return 'It snaps onto a parent that is drawn at another time. With `edition: 5` in defineGame, it slides there.'
     return 'Call teleported() only where clients predict it rightly. If `interest` delays its updates, raise interest.budgetBytesPerSecond.'
   }
 }

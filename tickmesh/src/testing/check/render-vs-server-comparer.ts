@@ -70,7 +70,7 @@ export class RenderVsServerComparer {
     this.#fadeTicks = Math.ceil(FADE_SECONDS * game.tickRate)
     this.#server = new ServerPositionHistory(this.#types, game.tickRate)
     this.#serverWorld = serverWorld
-    this.#catchUpTicks = game.edition < 5 ? 0 : CATCH_UP_SECONDS * game.tickRate
+    this.#catchUpTicks = CATCH_UP_SECONDS * game.tickRate
     this.#tests = [
       new RenderTimeMismatchDetector(game),
       new StutterDetector(game, rules, DISPLAY_HZ),
@@ -121,7 +121,7 @@ export class RenderVsServerComparer {
 
   /** Call this when an outage ends. The late inputs then move that player in one tick, which is no fault of the game. */
   outageEnded(): void {
-    if (this.#catchUpTicks > 0) this.#reconnectTick = this.#serverWorld()?.tick
+    this.#reconnectTick = this.#serverWorld()?.tick
   }
 
   #showsCatchUp({ firstTick, lastTick }: Clip): boolean {

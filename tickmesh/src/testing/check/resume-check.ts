@@ -2,7 +2,6 @@
  * Rehearses a restart. It copies a running match, and resumes the copy in freshly loaded modules. The original plays on,
  * and shows what should have happened. While the two are compared, their players and bots make no inputs.
  */
-import { serverDefaults } from '@tickmesh/shared/internal'
 import { ActivityLog } from './activity-log.ts'
 import { findLostCallbacks, TimerLog } from './lost-callbacks.ts'
 import type { Problem } from './problem.ts'
@@ -40,7 +39,6 @@ const ENDED_EARLY: Problem = {
   remedy: 'Unless the rules close a resumed room on purpose, pass --room-options with which it lasts longer.',
 }
 
-/** Before edition 4, all are warnings. */
 export async function findResumeProblems(options: ResumeCheckOptions): Promise<Problem[]> {
   const { copies, seed, seconds, roomOptions } = options
   const original = (await playOriginal(options, seconds / 2)) ?? (await playOriginal(options, 0))
@@ -67,9 +65,7 @@ export async function findResumeProblems(options: ResumeCheckOptions): Promise<P
   }
   const unrelated = resumed.errors.length > 0 ? await errorsWithoutRestart(options) : []
   const thrown = resumed.errors.filter(({ where }) => !unrelated.some((error) => error.where === where))
-  const problems = thrown.length > 0 ? thrown.map(throwProblem) : stopped
-  if (serverDefaults(code.game).strictCheck) return problems
-  return problems.map((problem) => (problem.level === 'error' ? { ...problem, level: 'warning' } : problem))
+  return thrown.length > 0 ? thrown.map(throwProblem) : stopped
 }
 
 /** Undefined if the match is over before it is copied. */

@@ -8,7 +8,6 @@ const NUMBERS: readonly string[] = ['int', 'fixed', 'float32']
 
 /** Warns of a type that moves in fields with other names than `x`, `y` and `z`. They jump at each correction. */
 export function adviseOnPositions(game: CompiledGame, { interest }: Rules, problems: ProblemCollector): void {
-  if (!game.defaults.declaresPositions) return
   for (const type of game.entities) {
     if (type.namesPosition || type.position.some(Boolean) || !(type.step || type.motion)) continue
     const [first, second] = likelyPositionOf(type, [interest?.grid?.x, interest?.grid?.y]) ?? []
@@ -38,7 +37,6 @@ function likelyPositionOf(type: CompiledEntity, ofGrid: readonly (string | undef
 
 /** Warns if a step reads a table of `ctx.seenBy` that lacks hidden entities only because no position is declared. */
 export function watchUndeclaredTargets({ game, context }: Simulation, rules: Rules, problems: ProblemCollector): void {
-  if (!game.defaults.declaresPositions) return
   const hidden = context.views?.hidden
   const always: readonly string[] = rules.interest?.always ?? []
   const suspects = game.entities.filter(

@@ -176,8 +176,8 @@ function linkAdvice(cells: readonly GameCell[]): Advice[] {
     if (rtc === undefined || troubleOf(rtc) > troubleOf(socket) / 2) continue
     const text =
       `With WebRTC, late inputs go ${fromTo(socket.lateInputsPct, rtc.lateInputsPct, 1)} %, and starved frames ` +
-      `${fromTo(socket.starvationPct, rtc.starvationPct, 1)} %. Start the server with --webrtc. Before edition 3, also pass this to \`join\`. `
-    return [{ setting: "link: 'auto'", text: `${text}Compared with ${networkName(socket)}.` }]
+      `${fromTo(socket.starvationPct, rtc.starvationPct, 1)} %. Start the server with --webrtc. `
+    return [{ setting: '--webrtc', text: `${text}Compared with ${networkName(socket)}.` }]
   }
   return []
 }

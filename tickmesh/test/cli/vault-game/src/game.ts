@@ -2,7 +2,6 @@ import { defineGame, int, press, request, serverOnly, stick } from 'tickmesh'
 
 export const game = defineGame({
   id: 'vault',
-  edition: 4,
   tickRate: 20,
   input: { move: stick(), dig: press() },
   entities: {

@@ -31,7 +31,6 @@ function breakBricksAbove(hero, ctx) {
 
 export const game = defineGame({
   id: 'bricks',
-  edition: 4,
   maxPlayers: 4,
   input: { run: axis(), jump: press() },
   grids: { tiles: grid(WIDTH / TILE, HEIGHT / TILE, int(EMPTY, LEDGE, { initial: EMPTY }), { cellSize: TILE }) },
