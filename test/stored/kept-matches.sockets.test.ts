@@ -11,9 +11,9 @@ import { restoreDump, restoreTab, rotatingReleasesSince, unpackStored } from './
 
 const PATIENCE = { timeout: 30_000 }
 
-async function expectResumed(release: string, folder: string, flags: readonly string[], hasEndedMatch: boolean) {
-  const { game } = mineOf(release)
-  const server = startMine(folder, release, flags)
+async function expectResumed(folder: string, flags: readonly string[], hasEndedMatch: boolean) {
+  const { game } = mineOf()
+  const server = startMine(folder, flags)
   onTestFinished(() => server.stop('SIGKILL'))
   const url = await server.url()
   restoreTab(folder, url)
@@ -54,6 +54,6 @@ for (const { release, options } of rotatingReleasesSince('0.5.0', SET_UPS.length
         database === 'PostgreSQL' && (await restoreDump(postgres ?? skip(), readFileSync(`${folder}/dump.sql`)))
       // Before 0.7.0, a handover leaves ended matches to the old server.
       const hasEndedMatch = name !== 'handover' || !['0.5.0', '0.6.0'].includes(release)
-      await expectResumed(release, folder, url ? [...flags, `--database=${url}`] : flags, hasEndedMatch)
+      await expectResumed(folder, url ? [...flags, `--database=${url}`] : flags, hasEndedMatch)
     })
   })

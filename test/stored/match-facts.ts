@@ -1,4 +1,4 @@
-/** What a release has read from a match of the games in `MATCH_GAMES`. The recorder runs this code on old releases, too. */
+/** What a release has read from a match in its folder `matches`. The recorders run this code on old releases, too. */
 import { type Game, openJournal, Replay, type Rules } from 'tickmesh'
 
 /** The build name with which the matches were recorded. */
@@ -10,10 +10,13 @@ export interface Program {
   readonly rules: Rules
 }
 
-/** `options` go into `defineGame`. A release loads only the games whose features it has. */
-export async function loadProgram(name: string, options: object): Promise<Program> {
+/**
+ * `options` go into `defineGame`. With `hasBug`, a press of `fail` makes a step throw. The import is dynamic, because an old
+ * release lacks the features of some games.
+ */
+export async function loadProgram(name: string, options: object, hasBug = true): Promise<Program> {
   const { programWith } = await import(`./games/${name}.ts`)
-  const program: Program = programWith(options)
+  const program: Program = programWith(options, hasBug)
   await program.game.physics?.loading?.()
   return program
 }

@@ -9,7 +9,7 @@ import { LIGHT_LOAD_FLAGS } from '../../scripts/rigs/source-flags.ts'
 const ROOT = join(import.meta.dirname, '../..')
 const GAME = new URL('games/mine.ts', import.meta.url)
 
-const SHARD = ['--cluster=mine', '--name=shard-1', '--cluster-port=0', '--data-dir=data/cluster', '--standby=0']
+export const SHARD = ['--cluster=mine', '--name=shard-1', '--cluster-port=0', '--data-dir=data/cluster', '--standby=0']
 
 /** Each has an archive `kept-<name>`. That of the handover has only the database, and no volume. */
 export const SET_UPS = [
@@ -24,9 +24,9 @@ export const SET_UPS = [
 
 export const asGuest = (name: string) => ({ guest: `the-secret-of-the-guest-${name}`, retryMs: 60_000 })
 
-export function startMine(folder: string, release: string, flags: readonly string[], pays = true) {
+export function startMine(folder: string, flags: readonly string[], pays = true) {
   const source = `import { mineOf } from ${JSON.stringify(GAME)}
-    export const { game, rules, options } = mineOf('${release}', ${pays})`
+    export const { game, rules, options } = mineOf(${pays})`
   return startBuilt(folder, source, flags)
 }
 

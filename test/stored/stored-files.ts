@@ -1,6 +1,6 @@
 /** The files in `releases`. Each was written by the release that its folder names, and must never change. */
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
@@ -22,6 +22,12 @@ export function releasesSince(first: string): string[] {
 export function rotatingReleasesSince(first: string, turns?: number) {
   const meta = rotating(turns)
   return releasesSince(first).map((release, at, all) => ({ release, options: at < all.length - 1 ? { meta } : {} }))
+}
+
+/** The names in a folder that only some releases have. */
+export function listStored(folder: string): { release: string; name: string }[] {
+  const releases = releasesSince('0.1.0').filter((release) => existsSync(join(ROOT, release, folder)))
+  return releases.flatMap((release) => readdirSync(join(ROOT, release, folder)).map((name) => ({ release, name })))
 }
 
 export function readStored(release: string, name: string): Buffer {

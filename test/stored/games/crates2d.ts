@@ -7,7 +7,7 @@ import { physics2d } from 'tickmesh/physics2d'
 const sum = int(0, 1_000_000)
 const points = [-9, 9, 9, -9, -9].map((x, at) => ({ x, y: at === 2 || at === 3 ? 9 : -9 }))
 
-export function programWith(options: object) {
+export function programWith(options: object, hasBug: boolean) {
   const physics = physics2d({ gravity: { x: 0, y: -10 }, scenery: [{ shape: { kind: 'line', points } }] })
   const round = { kind: 'circle', radius: 0.4 } as const
   const game = defineGame({
@@ -26,7 +26,7 @@ export function programWith(options: object) {
         hitbox: circle(0.4),
         onContact: (hero) => void hero.bumps++,
         step(hero, { move, act, jump, fail }, ctx) {
-          if (fail && !ctx.predicting) throw new Error(`seat ${hero.owner} failed in tick ${ctx.tick}`)
+          if (hasBug && fail && !ctx.predicting) throw new Error(`seat ${hero.owner} failed in tick ${ctx.tick}`)
           physics.force(hero, 60 * move.x, 10 * move.y)
           if (jump && hero.y < -7) physics.impulse(hero, 0, 15)
           if (!act || ctx.tick % 3 !== 0) return

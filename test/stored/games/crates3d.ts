@@ -7,7 +7,7 @@ import { physics3d } from 'tickmesh/physics3d'
 
 const floor = { kind: 'box', width: 200, height: 1, depth: 200, at: { x: 0, y: -0.5, z: 0 } } as const
 
-export function programWith(options: object) {
+export function programWith(options: object, hasBug: boolean) {
   const physics = physics3d({ scenery: [{ shape: floor }] })
   const round = { kind: 'sphere', radius: 0.4 } as const
   const box = { kind: 'box', width: 1, height: 1, depth: 1 } as const
@@ -26,7 +26,7 @@ export function programWith(options: object) {
         body: physics.body({ shape: round, mass: 3, friction: 0.5, drag: 0.5 }),
         onContact: (hero, _contact, ctx) => ctx.emit('bumped', { hero: hero.id }),
         step(hero, { move, jump, fail }, ctx) {
-          if (fail && !ctx.predicting) throw new Error(`seat ${hero.owner} failed in tick ${ctx.tick}`)
+          if (hasBug && fail && !ctx.predicting) throw new Error(`seat ${hero.owner} failed in tick ${ctx.tick}`)
           physics.force(hero, 30 * move.x - 8 * hero.x, 0, 30 * move.y - 8 * hero.z)
           if (jump && hero.y < 0.5) physics.impulse(hero, 0, 12, 0)
         },

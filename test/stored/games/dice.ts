@@ -4,7 +4,7 @@ import { defineGame, defineRules, entityRef, fixed, int, press, stick } from 'ti
 const place = fixed(-64, 64, 1 / 256)
 const roll = int(0, 1_000_000)
 
-export function programWith(options: object) {
+export function programWith(options: object, hasBug: boolean) {
   const game = defineGame({
     ...options,
     id: 'dice',
@@ -18,7 +18,7 @@ export function programWith(options: object) {
         max: 4,
         fields: { x: place, y: place, early: roll, sum: roll },
         step(hero, { move, act, jump, fail }, ctx) {
-          if (fail && !ctx.predicting) throw new Error(`seat ${hero.owner} failed in tick ${ctx.tick}`)
+          if (hasBug && fail && !ctx.predicting) throw new Error(`seat ${hero.owner} failed in tick ${ctx.tick}`)
           hero.x += move.x / 8
           hero.y += move.y / 8
           // Every fourth tick draws a number before any press matters.

@@ -26,7 +26,7 @@ const sum = int(0, 1_000_000)
 const add = (total: number, value: number) => (total + Math.floor(Math.abs(value) * 256)) % 1_000_000
 
 /** With `isPredicted`, every client predicts the raft, and the game has an event. */
-export function ferryWith(options: object, isPredicted: boolean) {
+export function ferryWith(options: object, hasBug: boolean, isPredicted: boolean) {
   const game = defineGame({
     ...options,
     id: 'ferry',
@@ -63,7 +63,7 @@ export function ferryWith(options: object, isPredicted: boolean) {
         },
         hitbox: circle(1),
         step(sailor, { move, act, jump, fail }, ctx) {
-          if (fail && !ctx.predicting) throw new Error(`seat ${sailor.owner} failed in tick ${ctx.tick}`)
+          if (hasBug && fail && !ctx.predicting) throw new Error(`seat ${sailor.owner} failed in tick ${ctx.tick}`)
           const raft = ctx.world.raft.at(0)
           // The third sailor only rides.
           if (sailor.owner !== 3) {
@@ -113,4 +113,4 @@ export function ferryWith(options: object, isPredicted: boolean) {
   return { game, rules }
 }
 
-export const programWith = (options: object) => ferryWith(options, false)
+export const programWith = (options: object, hasBug: boolean) => ferryWith(options, hasBug, false)

@@ -8,7 +8,7 @@ const place = fixed(-64, 64, 1 / 256)
 const sum = int(0, 1_000_000)
 const add = (total: number, value: number) => (total + Math.floor(Math.abs(value) * 256)) % 1_000_000
 
-export function programWith(options: object) {
+export function programWith(options: object, hasBug: boolean) {
   const game = defineGame({
     ...options,
     id: 'gallery',
@@ -22,7 +22,7 @@ export function programWith(options: object) {
         fields: { x: place, y: place, chestX: place, chestY: place, ranges: sum, near: sum, darts: sum, food: sum },
         hitbox: circle(1, { x: 'chestX', y: 'chestY' }),
         step(hero, { move, act, jump, fail }, ctx) {
-          if (fail && !ctx.predicting) throw new Error(`seat ${hero.owner} failed in tick ${ctx.tick}`)
+          if (hasBug && fail && !ctx.predicting) throw new Error(`seat ${hero.owner} failed in tick ${ctx.tick}`)
           hero.x += move.x / 8 - hero.x / 64
           hero.y += move.y / 8 - hero.y / 64
           hero.chestX = hero.x + 0.25

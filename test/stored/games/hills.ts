@@ -39,7 +39,7 @@ const mesh: LevelMesh = {
   platforms: [{ ...strip(deck, 12), path: [0, 0, 0, 0, 3, 9, 1, 0, 6, 0, 0, 0] }],
 }
 
-export function programWith(options: object) {
+export function programWith(options: object, hasBug: boolean) {
   const game = defineGame({
     ...options,
     id: 'hills',
@@ -62,7 +62,7 @@ export function programWith(options: object) {
           walk(hero, dt, solidMesh(arena), { radius: 0.4, height: 1.8 })
         },
         step(hero, { act, jump, fail }, ctx) {
-          if (fail && !ctx.predicting) throw new Error(`seat ${hero.owner} failed in tick ${ctx.tick}`)
+          if (hasBug && fail && !ctx.predicting) throw new Error(`seat ${hero.owner} failed in tick ${ctx.tick}`)
           if (jump && hero.grounded) hero.vy = 4
           hero.tick = ctx.tick
           ctx.move(hero)

@@ -4,10 +4,9 @@ import { defineCharacter, defineGame, defineRules, int, request } from 'tickmesh
 const miner = defineCharacter({ initial: { gold: 0 } })
 
 /** Each payout prints a line. Unless the bank `pays`, it then fails, and stays pending. */
-export function mineOf(release: string, pays = true) {
+export function mineOf(pays = true) {
   const game = defineGame({
     id: 'mine',
-    ...(release !== '0.5.0' && { edition: 3 as const }),
     tickRate: 20,
     input: {},
     attributes: { room: { holes: 0, shifts: 0 } },

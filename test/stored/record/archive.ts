@@ -6,11 +6,10 @@ import { join, resolve } from 'node:path'
 
 export const target = resolve(process.argv[2] ?? '')
 
-export function scratchFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'tickmesh-record-'))
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
-  return folder
-}
+const scratch = mkdtempSync(join(tmpdir(), 'tickmesh-record-'))
+process.once('exit', () => rmSync(scratch, { recursive: true, force: true }))
+
+export const scratchFolder = () => mkdtempSync(join(scratch, 'folder-'))
 
 export function archive(folder: string, name: string): void {
   const flags = ['--owner=0', '--group=0', '--numeric-owner', '--exclude=dist']

@@ -4,21 +4,19 @@
  */
 import { execFileSync } from 'node:child_process'
 import { rmSync, writeFileSync } from 'node:fs'
-import { basename } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { join } from 'tickmesh/client'
 import { startPostgres } from '../../stores/postgres-process.ts'
 import { openTab } from '../browser-tab.ts'
 import { mineOf } from '../games/mine.ts'
 import { asGuest, SET_UPS, startMine } from '../mine-server.ts'
-import { archive, scratchFolder, target } from './archive.ts'
+import { archive, scratchFolder } from './archive.ts'
 
-const release = basename(target)
-const { game } = mineOf(release)
+const { game } = mineOf()
 
 async function playUntil(signal: NodeJS.Signals, flags: readonly string[]): Promise<string> {
   const folder = scratchFolder()
-  const server = startMine(folder, release, [...flags, '--drain-ms=3000'], false)
+  const server = startMine(folder, [...flags, '--drain-ms=3000'], false)
   const url = await server.url()
   const tab = openTab(url)
   Object.assign(globalThis, tab.globals)

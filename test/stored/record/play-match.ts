@@ -3,8 +3,8 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { cos, SeededRandom, type Shape, sin } from 'tickmesh'
-import { Lab } from 'tickmesh/testing/advanced'
-import type { MatchFacts, Program } from '../match-facts.ts'
+import type { Lab } from 'tickmesh/testing/advanced'
+import type { MatchFacts } from '../match-facts.ts'
 import { target } from './archive.ts'
 
 /** The first has late presses, and the second loses datagrams. */
@@ -15,20 +15,14 @@ const PATHS = [
 ]
 const TURN_MS = 50
 
-export function labOf({ game, rules }: Program, options: object = {}) {
-  const recordings: Buffer[][] = []
-  const record = () => {
-    const parts: Buffer[] = []
-    recordings.push(parts)
-    return { sink: { write: (bytes: Uint8Array) => void parts.push(Buffer.from(bytes)), end() {} }, startedAt: '' }
+/** `record` is the option of a lab. A room that resumes after a throw is not recorded again. */
+export function recorder() {
+  const parts: Buffer[] = []
+  const sink = { write: (bytes: Uint8Array) => void parts.push(Buffer.from(bytes)), end() {} }
+  return {
+    record: () => (parts.length === 0 ? { sink, startedAt: '' } : undefined),
+    recorded: () => Buffer.concat(parts),
   }
-  const lab = new Lab<Shape>({ game, rules, seed: 1, development: false, record, log() {}, ...options })
-  /** A room that resumes after a throw begins another recording. */
-  const endRecording = () => {
-    lab.host.close()
-    return Buffer.concat(recordings[0] ?? [])
-  }
-  return { lab, endRecording }
 }
 
 /** Returns the clients, which stay in the room. */
@@ -53,10 +47,10 @@ export async function play(lab: Lab<Shape>, ms: number) {
 export function storeMatch(name: string, files: Iterable<[string, Uint8Array]>, facts: MatchFacts): void {
   const folder = join(target, 'matches', name)
   mkdirSync(folder, { recursive: true })
-  for (const [file, bytes] of files)
-    writeFileSync(
-      join(folder, file.endsWith('.crash') ? file : `${file}.gz`),
-      file.endsWith('.crash') ? bytes : gzipSync(bytes),
-    )
+  for (const [file, bytes] of files) {
+    // A crash file is compressed already.
+    if (file.endsWith('.crash')) writeFileSync(join(folder, file), bytes)
+    else writeFileSync(join(folder, `${file}.gz`), gzipSync(bytes))
+  }
   writeFileSync(join(folder, 'facts.json.gz'), gzipSync(JSON.stringify(facts)))
 }

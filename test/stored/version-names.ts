@@ -1,0 +1,88 @@
+/**
+ * The names by which pages, shards and stored matches tell one version of a game from another. Stored values belong to
+ * these games, so they must not change.
+ */
+import { codeFingerprint } from '@tickmesh/shared/internal'
+import * as tickmesh from 'tickmesh'
+import { physics2d } from 'tickmesh/physics2d'
+import { physics3d } from 'tickmesh/physics3d'
+import { standbyBuild } from '../../server/src/shard/standby-build-id.ts'
+import { sourceHash } from '../../tickmesh/src/vite/source-hash.ts'
+
+const { angle, bool, circle, entityRef, fixed, groundedFlag, int, parentRef, parts, platformRef, press } = tickmesh
+
+/** A fingerprint has the text of each function, which would otherwise depend on the compiler. */
+const code = (text: string) => Object.assign(() => {}, { toString: () => text })
+
+const place = fixed(-64, 64, 1 / 256)
+const flat = { x: place, y: place }
+const step = code('step')
+const walker = { ...flat, z: place, vx: place, vy: place, vz: place, tick: int(0, 2 ** 31 - 1) }
+
+function bodies(physics: { fields: object; body(options: never): object }, kind: string): object {
+  const body = physics.body({ shape: { kind, radius: 1 }, mass: 2 } as never)
+  return { entities: { ball: { fields: physics.fields, body, step, onContact: code('onContact') } } }
+}
+
+const GAMES: Readonly<Record<string, () => object>> = {
+  plain: () => ({ entities: { hero: { fields: flat, step } } }),
+  presses: () => ({ input: { fire: press({ aim: angle(10) }) }, entities: { hero: { fields: flat, step } } }),
+  events: () => ({ events: { hit: { by: entityRef() }, rang: {} }, step, entities: {} }),
+  positions: () => ({
+    entities: {
+      bird: { fields: { left: place, top: place }, hitbox: circle(1, { x: 'left', y: 'top' }) },
+      crumb: { fields: { a: place, b: place }, index: tickmesh.placeIndex(4, { x: 'a', y: 'b' }) },
+      ghost: { fields: { u: place, v: place }, position: { x: 'u', y: 'v' } },
+      giant: { fields: flat, hitbox: parts({ head: circle(1, { at: { y: 2 } }), body: circle(2) }) },
+    },
+  }),
+  attachments: () => ({
+    input: { jump: press() },
+    entities: {
+      raft: { fields: { ...flat, heading: angle(12) }, platformRadius: 4, step },
+      sailor: { fields: { ...flat, deck: parentRef({ turns: true, steers: true }), grounded: groundedFlag() }, step },
+      diver: { fields: { ...flat, deck: parentRef(), isDry: groundedFlag() } },
+      pot: { fields: { ...flat, carrier: parentRef(), grounded: bool() } },
+    },
+  }),
+  walk: () => ({
+    up: 'y',
+    level: tickmesh.level(),
+    entities: {
+      hero: { fields: { ...walker, grounded: groundedFlag(), on: platformRef() }, motion: code('motion'), step },
+    },
+  }),
+  bodies2d: () => ({ predict: 'near', ...bodies(physics2d(), 'circle') }),
+  bodies3d: () => bodies(physics3d(), 'sphere'),
+}
+
+const MODULES: Readonly<Record<string, (line: string) => string>> = {
+  'game.ts': (line) =>
+    `import { defineGame } from 'tickmesh'\nimport { entities } from './entities.ts'\n\nexport const game = defineGame({\n  id: 'named',\n${line}  input: {},\n  entities,\n})\n`,
+  'entities.ts': () => 'export const entities = { hero: { max: MAX_HEROES, fields: {} } }\n',
+}
+
+/** `options` go into `defineGame`. */
+export function namesOfGames(options: object) {
+  const named = Object.entries(GAMES).map(([name, definition]) => {
+    const define = (more: object) => {
+      const game = tickmesh.defineGame({ id: name, input: {}, ...definition(), ...options, ...more } as never)
+      // With attachments, `predict` is a function of Tickmesh, whose spaces depend on the compiler.
+      return { ...game, predict: String(game.predict).replace(/\s/g, '') as 'own' }
+    }
+    const game = define({})
+    const standbyBuilds = [
+      standbyBuild(game, undefined),
+      standbyBuild(define({ build: 'b1' }), undefined),
+      standbyBuild(game, 'given'),
+    ]
+    return [name, { schemaHash: game.schemaHash, codeFingerprint: codeFingerprint(game), standbyBuilds }]
+  })
+  return Object.fromEntries(named)
+}
+
+/** The name that a build gives a game with this line in `defineGame`. */
+export function buildNameWith(line: string): Promise<string> {
+  const read = async (id: string) => ({ text: MODULES[id]?.(line) ?? '', imports: ['entities.ts'] })
+  return sourceHash('game.ts', read, { env: {}, define: { MAX_HEROES: '4' } })
+}
