@@ -10,11 +10,6 @@ export interface Difference {
 
 const NOTHING = 'nothing'
 
-/** Returns a state's value in a tick. */
-export function stateAt({ states }: Trace, field: string, tick: number): string {
-  return states[field]?.findLast(([since]) => since <= tick)?.[1] ?? NOTHING
-}
-
 export function exactDifferences(before: Trace, now: Trace): Difference[][] {
   return [...inSeries(before.states, now.states, true), ...inSeries(before.logs, now.logs, false)]
 }

@@ -10,24 +10,12 @@ const MATCH: Match = {
   network: 'clean',
   calmMs: 3000,
   resumes: [],
-  keepsMatches: true,
   seconds: 5,
   development: false,
 }
 
 function traceOf(parts: Partial<Trace>): Trace {
-  return {
-    states: {},
-    logs: {},
-    bytes: {},
-    drawn: {},
-    skippedTicks: [],
-    clampedTicks: [],
-    resumes: [],
-    views: {},
-    calmUntilTick: 200,
-    ...parts,
-  }
+  return { states: {}, logs: {}, bytes: {}, drawn: {}, resumes: [], calmUntilTick: 200, ...parts }
 }
 
 /** One value for each tick, from tick 1. */

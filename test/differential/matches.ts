@@ -2,14 +2,6 @@
 import { SeededRandom } from 'tickmesh'
 import { type Match, NETWORKS, RESUMES } from './play/match.ts'
 
-/** What a release can play. */
-export interface Abilities {
-  /** The traits that it does not have, and perhaps `keepMatches`. */
-  readonly lacking?: readonly string[]
-  /** The edition of its generated games, if it knows editions. */
-  readonly namedEdition?: number
-}
-
 /** Traits that come together, and then their variants. */
 type Choice = readonly [traits: string, ...variants: string[]]
 
@@ -18,7 +10,7 @@ const MOVEMENTS: readonly Choice[] = [
   ['walks gully'],
   ['walks ramps'],
   ['body2d', 'joints'],
-  ['walks platform'],
+  ['walks platform', 'platform-ref'],
   ['glides', 'float-positions'],
   ['body3d', 'joints'],
   ['walks stairs'],
@@ -46,7 +38,7 @@ const CHANCE = 0.5
 const NETWORK_NAMES = Object.keys(NETWORKS) as Match['network'][]
 
 /** The first resume comes at any moment of the unrest, so it may find a player away. */
-function conditions(seed: number, calmSeconds: number, resumeCount: number, { lacking = [] }: Abilities) {
+function conditions(seed: number, calmSeconds: number, resumeCount: number) {
   const network = NETWORK_NAMES[seed % NETWORK_NAMES.length] ?? 'clean'
   const calmMs = calmSeconds * 1000
   const firstMs = calmMs + 5 * new SeededRandom(seed).int(120, 360)
@@ -55,20 +47,11 @@ function conditions(seed: number, calmSeconds: number, resumeCount: number, { la
     atMs: firstMs + at * UNREST_SECONDS * 1000,
   }))
   const seconds = calmSeconds + UNREST_SECONDS * (1 + resumeCount)
-  return {
-    seed,
-    network,
-    calmMs,
-    resumes,
-    keepsMatches: !lacking.includes('keepMatches'),
-    seconds,
-    development: seed % 4 === 0,
-  }
+  return { seed, network, calmMs, resumes, seconds, development: seed % 4 === 0 }
 }
 
 /** Consecutive seeds take the movements, networks and resumes in turn. */
-export function generatedMatch(seed: number, release: Abilities): Match {
-  const { lacking = [], namedEdition: edition } = release
+export function generatedMatch(seed: number): Match {
   const random = new SeededRandom(seed)
   const byChance = () => random.next() < CHANCE
   const chosen = [
@@ -81,15 +64,14 @@ export function generatedMatch(seed: number, release: Abilities): Match {
   const resumeCount = seed % 8 === 7 ? 0 : traits.includes('crowd') ? 1 : 2
   return {
     game: 'generated',
-    edition,
-    traits: [...new Set(traits)].filter((name) => !lacking.includes(name)),
-    ...conditions(seed, 4, resumeCount, release),
+    traits: [...new Set(traits)],
+    ...conditions(seed, 4, resumeCount),
   }
 }
 
 /** Some starters begin with a countdown, so they play longer than recipes. */
-export function releasedMatch(game: string, seed: number, release: Abilities): Match {
-  return { game, traits: [], ...conditions(seed, game.startsWith('starters/') ? 10 : 4, seed % 2, release) }
+export function releasedMatch(game: string, seed: number): Match {
+  return { game, traits: [], ...conditions(seed, game.startsWith('starters/') ? 10 : 4, seed % 2) }
 }
 
 export function describeMatch({ game, traits, seed, network, resumes, development }: Match): string {

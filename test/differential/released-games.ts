@@ -27,11 +27,9 @@ export async function unpackGames(commit: string): Promise<{ folder: string; gam
 }
 
 /** Returns a new copy of the games within `target`. There they import that folder's packages. */
-export function copyGames(folder: string, target: string, edition?: number): string {
+export function copyGames(folder: string, target: string): string {
   const copy = mkdtempSync(join(target, 'games-'))
   cpSync(join(folder, 'examples'), copy, { recursive: true })
-  if (edition !== undefined)
-    editSources(copy, (code) => code.replaceAll('defineGame({', `defineGame({ edition: ${edition},`))
   return copy
 }
 

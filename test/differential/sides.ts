@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll } from 'vitest'
 import { FOR_SHORT_RUNS } from '../../scripts/rigs/source-flags.ts'
-import { folderOfRelease, forkPeer } from '../cluster/last-release/peers.ts'
+import { folderOfRelease, forkPeer, LAST_RELEASE } from '../cluster/last-release/peers.ts'
 import type { Job, Match, Played, Trace } from './play/match.ts'
 import { copyGames, unpackGames } from './released-games.ts'
 
@@ -25,44 +25,37 @@ export interface Sides {
   play(match: Match): Promise<Traces>
 }
 
-interface NewerSide {
-  /** Today's code by default. */
-  readonly commit?: string
-  /** Is added to each game. */
-  readonly edition?: number | undefined
-}
-
 /** Call this in a `describe`. The processes end with it. */
-export async function startSides(release: string, { commit, edition }: NewerSide = {}): Promise<Sides> {
-  const { folder, games } = await unpackGames(release)
+export async function startSides(): Promise<Sides> {
+  const { folder, games } = await unpackGames(LAST_RELEASE)
+  const release = folderOfRelease(LAST_RELEASE)
   const older = forkPeer(programIn(release), [], FLAGS)
-  const newer = forkPeer(commit === undefined ? join(HERE, 'play/main.ts') : programIn(commit), [], FLAGS)
+  const newer = forkPeer(join(HERE, 'play/main.ts'), [], FLAGS)
   afterAll(() => {
     older.kill()
     newer.kill()
   })
-  const newerFolder = commit === undefined ? folder : folderOfRelease(commit)
   // Each mode has a copy of the games, so that their modules are in the same state for all three.
   const copies = {
-    record: copyGames(folder, folderOfRelease(release)),
-    replay: copyGames(folder, newerFolder, edition),
-    live: copyGames(folder, newerFolder, edition),
+    record: copyGames(folder, release),
+    replay: copyGames(folder, folder),
+    live: copyGames(folder, folder),
   }
   return {
     games,
     async play(match) {
       const job = (mode: Job['mode']): Job => ({ match, mode, games: copies[mode] })
       const { trace, recording } = await older.call<Played>('play', job('record'))
-      const replay = await newer.call<Played>('play', { ...job('replay'), edition, recording })
-      const live = await newer.call<Played>('play', { ...job('live'), edition, recording })
+      const replay = await newer.call<Played>('play', { ...job('replay'), recording })
+      const live = await newer.call<Played>('play', { ...job('live'), recording })
       return { release: trace, replay: replay.trace, live: live.trace }
     },
   }
 }
 
 /** Copies the program beside a release's packages, so that it imports those. */
-function programIn(commit: string): string {
-  const folder = join(folderOfRelease(commit), 'test/differential')
+function programIn(release: string): string {
+  const folder = join(release, 'test/differential')
   for (const part of ['play', 'generated']) cpSync(join(HERE, part), join(folder, part), { recursive: true })
   return join(folder, 'play/main.ts')
 }

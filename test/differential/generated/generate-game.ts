@@ -28,7 +28,8 @@ const TRAITS = {
 }
 const ROUND_MS = 500
 
-export async function generateGame({ traits: names, seed }: Match, edition: number | undefined): Promise<Program> {
+/** `options` go into `defineGame`. */
+export async function generateGame({ traits: names, seed }: Match, options: object): Promise<Program> {
   const random = new SeededRandom(seed)
   const has = (name: string) => names.includes(name)
   const is3d = has('walks') || has('body3d')
@@ -37,7 +38,6 @@ export async function generateGame({ traits: names, seed }: Match, edition: numb
     random,
     has,
     is3d,
-    views: {},
     position: { x: place, y: place, ...(is3d && { z: place }) },
     at: (x, across, height = 0) => (is3d ? { x, y: height, z: across } : { x, y: across }),
   }
@@ -46,13 +46,13 @@ export async function generateGame({ traits: names, seed }: Match, edition: numb
   const { game, hero, entities, rules } = traits.reduce(merge)
   const definition = {
     ...game,
-    ...(edition !== undefined && { edition }),
+    ...options,
     id: 'generated',
     snapshotRate: oneOf(random, [15, 20, 30]),
     attributes: { room: { luck: 0, round: 0, pulse: 0, notice: 0, gems: '', minted: 0 } },
     entities: { hero, ...entities },
   }
-  return { game: defineGame(definition as never), rules: rules as never, views: setting.views }
+  return { game: defineGame(definition as never), rules: rules as never }
 }
 
 /** Has all the hooks that run in these matches, so that their order is in the trace. */

@@ -1,5 +1,17 @@
 /** The traits that move a hero without a body. */
-import { bool, clamp, fixed, int, type LevelMesh, level, linear, press, solidMesh, walk } from 'tickmesh'
+import {
+  clamp,
+  fixed,
+  groundedFlag,
+  int,
+  type LevelMesh,
+  level,
+  linear,
+  platformRef,
+  press,
+  solidMesh,
+  walk,
+} from 'tickmesh'
 import { oneOf, type Setting, type Trait } from './trait.ts'
 
 const speed = fixed(-64, 64, 1 / 1024)
@@ -59,7 +71,15 @@ export function walks(setting: Setting): Trait {
   return {
     game: { up: 'y', level: level<LevelMesh>(), input: { jump: press() } },
     hero: {
-      fields: { ...position, vx: speed, vy: speed, vz: speed, grounded: bool(), tick: int(0, 2 ** 31 - 1) },
+      fields: {
+        ...position,
+        vx: speed,
+        vy: speed,
+        vz: speed,
+        grounded: groundedFlag(),
+        tick: int(0, 2 ** 31 - 1),
+        ...(has('platform-ref') && { platform: platformRef() }),
+      },
       motion(hero, { move }, dt, arena) {
         // On a platform, a slow walk leaves most of the movement to the platform.
         hero.vx = move.x * (has('platform') ? 1 : top)

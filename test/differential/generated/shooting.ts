@@ -31,7 +31,7 @@ function hitboxOf({ random, is3d }: Setting, fields?: { x: 'chestX'; y: 'chestY'
 }
 
 export function rays(setting: Setting): Trait {
-  const { has, is3d, at, views } = setting
+  const { has, is3d, at } = setting
   const isNamed = has('named-hitbox')
   return {
     game: {
@@ -41,7 +41,6 @@ export function rays(setting: Setting): Trait {
     },
     hero: {
       fields: {
-        shot: int(0, 2 ** 20),
         range: exact,
         viewTick: fixed(-1, 4096, 1 / 1024),
         near: int(0, 100),
@@ -55,9 +54,6 @@ export function rays(setting: Setting): Trait {
         const seen = ctx.seenBy(hero)
         const hit = is3d ? seen.raycast3(hero, cos(fire.aim), 0, sin(fire.aim)) : seen.raycast(hero, fire.aim)
         hero.viewTick = seen.tick
-        // Seat and aim identify a shot on both client and server.
-        hero.shot = 10_000 * hero.owner + Math.round(1000 * fire.aim)
-        if (ctx.predicting) views[hero.shot] = [...(views[hero.shot] ?? []), seen.tick]
         seen.within(hero.x, hero.y, 5, () => void hero.near++, is3d ? hero.z : undefined)
         if (hit === undefined) return
         hero.range = hit.distance

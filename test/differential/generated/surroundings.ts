@@ -1,11 +1,9 @@
 /** The traits about what is around a hero: attached entities, and interest management. */
-import * as tickmesh from 'tickmesh'
-import { cos, NO_ENTITY, press, sin } from 'tickmesh'
+import { cos, NO_ENTITY, parentRef, press, sin } from 'tickmesh'
 import type { Setting, Trait } from './trait.ts'
 
 export function attachments({ random, position, at }: Setting): Trait {
-  // A named import would fail to link on a release without attachments.
-  const carrier = tickmesh.parentRef({ turns: random.next() < 0.5 })
+  const carrier = parentRef({ turns: random.next() < 0.5 })
   return {
     game: { input: { grab: press() } },
     hero: {

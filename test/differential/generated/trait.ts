@@ -1,7 +1,6 @@
 /** A generated game is a hero with some traits. Each trait adds inputs, fields, entities and rules. */
 import type { EntityDefinition, EntityId, Field, LevelMesh, List, Rules, SeededRandom, Shape } from 'tickmesh'
 import type { HeldInput, Press, PressWithValues } from '../../../shared/src/game/input.ts'
-import type { Trace } from '../play/match.ts'
 
 type Of<Value, Name extends string> = Record<Name, Field<Value, 'public'>>
 type Placed = Of<number, 'x' | 'y' | 'z' | 'vx' | 'vy' | 'vz'>
@@ -15,7 +14,7 @@ export interface Generated extends Shape {
   }
   readonly entities: {
     hero: Body &
-      Of<number, 'tick' | 'bumps' | 'chestX' | 'chestY' | 'shot' | 'range' | 'viewTick' | 'near' | 'gold' | 'gems'> &
+      Of<number, 'tick' | 'bumps' | 'chestX' | 'chestY' | 'range' | 'viewTick' | 'near' | 'gold' | 'gems'> &
       Of<number, 'tickRoll' | 'earlyRoll' | 'pressRoll' | 'secretRoll' | 'whole' | 'coarse' | 'turn' | 'real'> &
       Of<boolean, 'grounded' | 'isOn'> &
       Of<string, 'mood' | 'label'> &
@@ -55,7 +54,6 @@ export interface Setting {
   readonly random: SeededRandom
   readonly has: (trait: string) => boolean
   readonly is3d: boolean
-  readonly views: Trace['views']
   /** The position fields of anything but a body. */
   readonly position: object
   /** A position on the ground, or in 3D at a height above it. */

@@ -6,8 +6,9 @@ import { generateGame } from '../generated/generate-game.ts'
 import type { Job } from './match.ts'
 import { type Program, playMatch } from './play-match.ts'
 
-async function programOf({ match, games, edition }: Job): Promise<Program> {
-  if (match.game === 'generated') return generateGame(match, match.edition ?? edition)
+async function programOf({ match, games, mode }: Job): Promise<Program> {
+  // Only with this option does the last release play as today's code does without it.
+  if (match.game === 'generated') return generateGame(match, mode === 'record' ? { edition: 5 } : {})
   const server = join(games, match.game, 'src/server.ts')
   return import(pathToFileURL(existsSync(server) ? server : join(server, '../game.ts')).href)
 }

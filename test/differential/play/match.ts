@@ -17,16 +17,12 @@ export interface Match {
   readonly game: string
   /** What a generated game is made of. Empty for other games. */
   readonly traits: readonly string[]
-  /** The edition that a generated game names on both sides. */
-  readonly edition?: number | undefined
   readonly seed: number
   readonly network: keyof typeof NETWORKS
   /** Until this time, no player leaves or loses its connection. */
   readonly calmMs: number
   /** When each server stops running the match, and how that resumes on the next. */
   readonly resumes: readonly { readonly how: Resume; readonly atMs: number }[]
-  /** With `keepMatches`, a restarted room waits longer for its players than with `--journal-dir`. */
-  readonly keepsMatches: boolean
   readonly seconds: number
   readonly development: boolean
 }
@@ -43,12 +39,6 @@ export interface Trace {
   readonly bytes: Series<number>
   /** The mean of each second. */
   readonly drawn: Series<number>
-  /** The ticks in which the server sent a player no snapshot, because of congestion. They are not compared. */
-  readonly skippedTicks: number[]
-  /** The ticks by which the server had clamped another view stamp. They are not compared. */
-  readonly clampedTicks: number[]
-  /** The view ticks with which the live clients predicted their shots, by `hero.shot`. They are not compared. */
-  readonly views: Record<number, number[]>
   /** For each resume: the last tick before it, and how many players were connected at once after it. */
   readonly resumes: { readonly tick: number; players: number }[]
   /** The tick at `calmMs`. */
@@ -79,8 +69,6 @@ export interface Job {
   readonly match: Match
   /** The folder that `match.game` is in. */
   readonly games: string
-  /** For a generated game. The others have it in their files. */
-  readonly edition?: number | undefined
   /** `replay`: the server gets the recorded arrivals. `live`: one player has this side's client instead. */
   readonly mode: 'record' | 'replay' | 'live'
   readonly recording?: Recording | undefined

@@ -1,4 +1,4 @@
-/** Plays one match in virtual time, and returns its trace. This code runs on releases too, so it uses only what they have. */
+/** Plays one match in virtual time, and returns its trace. This code runs on the last release too, so it uses only what that has. */
 import { setImmediate } from 'node:timers/promises'
 import type { Room } from '@tickmesh/client'
 import { accountFromAuth } from '@tickmesh/server/memory-saves'
@@ -15,8 +15,6 @@ export interface Program {
   readonly game: Game
   readonly rules: Rules
   readonly bots?: Bots<Shape>
-  /** A generated game fills this while it is played. */
-  readonly views?: Trace['views']
 }
 
 /** Arrivals wait for the end of a step. Longer steps would make inputs late on a clean network. */
@@ -35,24 +33,11 @@ const isPlayer = (client: string) => !isBot(client) && !client.startsWith('spect
 /** Drawing is costly, so only one player has a screen. */
 const hasScreen = (client: string) => client.startsWith('ann')
 
-export async function playMatch(
-  { game, rules, bots, views = {} }: Program,
-  { match, mode, recording }: Job,
-): Promise<Played> {
+export async function playMatch({ game, rules, bots }: Program, { match, mode, recording }: Job): Promise<Played> {
   await physicsReady()
   const endMs = match.seconds * 1000
   const { calmMs } = match
-  const trace: Trace = {
-    states: {},
-    logs: {},
-    bytes: {},
-    drawn: {},
-    skippedTicks: [],
-    clampedTicks: [],
-    resumes: [],
-    views,
-    calmUntilTick: 0,
-  }
+  const trace: Trace = { states: {}, logs: {}, bytes: {}, drawn: {}, resumes: [], calmUntilTick: 0 }
   const server = new ServerRecorder(game, trace)
   const screens = new RenderRecorder(game)
   // Screens are compared only during the calm.

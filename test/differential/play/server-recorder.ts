@@ -18,8 +18,6 @@ export class ServerRecorder {
   tick = 0
   readonly #game: Game
   readonly #trace: Trace
-  #framesSkipped = 0
-  #clampedStamps = 0
 
   constructor(game: Game, trace: Trace) {
     this.#game = game
@@ -56,12 +54,6 @@ export class ServerRecorder {
     this.#noteChange('attributes', Object.keys(room.attributes))
     const resume = this.#trace.resumes.at(-1)
     if (resume) resume.players = Math.max(resume.players, players.filter((one) => one.connected && !one.isBot).length)
-    const { framesSkipped } = room.stats
-    if (framesSkipped > this.#framesSkipped) this.#trace.skippedTicks.push(room.tick)
-    this.#framesSkipped = framesSkipped
-    const clampedStamps = players.reduce((sum, { stats }) => sum + stats.clampedStamps, 0)
-    if (clampedStamps > this.#clampedStamps) this.#trace.clampedTicks.push(room.tick)
-    this.#clampedStamps = clampedStamps
   }
 
   #readGrids(world: object): void {

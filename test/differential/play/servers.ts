@@ -85,7 +85,7 @@ export class Servers {
     if (how !== 'migration') this.#kill(from)
 
     await this.#wait(DOWN_MS[how])
-    const about = { ...this.#roomOn(to), isRestarted: isRestarted && this.#options.match.keepsMatches }
+    const about = { ...this.#roomOn(to), isRestarted }
     this.#owner = to
     to.host.runner.restoreRoom(ROOM, about, replica, pendingInputs)
     if (how === 'migration') from.host.runner.handOver(ROOM, { url: to.url, epoch: about.epoch })
