@@ -239,6 +239,7 @@ describe('a room whose shard died', () => {
     expect(wrong.closed?.code).toBe('RESUME_REFUSED')
     shards.run(1_000)
     const again = shards.resume(two)
+    shards.run(TICK_MS)
     expect(again.welcome).toMatchObject({ resumed: true, seat: 2 })
     // The inputs prove that the client has received its new resume token. So the old token becomes invalid.
     play(shards, [again], 5)
@@ -283,21 +284,24 @@ describe('a room whose shard died', () => {
   it('judges a view stamp from before the failure against exactly that snapshot', () => {
     const shards = twoShards()
     const { first, second, trace } = shards
-    const client = first.join()
+    const [client, rival] = [first.join(), first.join()]
     shards.run(0)
     const x = new Map<number, number>()
     for (let n = 0; n < 60; n++) {
-      play(shards, [client], 1, [100])
-      for (const walker of shards.room(first).world.walker) x.set(shards.core.match.tick, walker.x)
+      play(shards, [client, rival], 1, [100])
+      const target = shards.room(first).world.walker.ownedBy(2)
+      trace.target = target?.id
+      x.set(shards.core.match.tick, target?.x ?? 0)
     }
     const core = takeOver(shards)
     const tick = core.match.tick
     const again = shards.resume(client)
+    shards.resume(rival).input(tick + 1, [100])
     const seen = tick - 9
     again.interpolationDelayMs = 100
     again.input(tick + 1, [100], [1], [seen, seen, 0])
     shards.run(200)
-    expect(shotsOf(shards, second)).toEqual([1])
+    expect(shotsOf(shards, second)).toEqual([1, 0])
     expect(shards.room(second).players.get(1)?.stats.clampedStamps).toBe(0)
     expect(trace.presses.map(({ tick: at, seen: there }) => [at, there])).toEqual([[tick + 1, x.get(seen)]])
     expect(new Set(x.values()).size).toBeGreaterThan(50)
@@ -314,6 +318,8 @@ describe('a room whose shard died', () => {
     expect(client.of('msg')).toHaveLength(3)
     takeOver(shards)
     const again = shards.resume(client, { heard: 1 })
+    // They wait for the room's first tick here.
+    shards.run(400)
     expect(again.of('msg').map(({ v }) => v[0])).toEqual(['b', 'c'])
     expect(again.welcome?.heard).toBe(3)
   })
@@ -605,6 +611,7 @@ describe('a planned move', () => {
     early.link.close({ code: 'CONNECTION_LOST', message: 'gone' })
     first.run(50)
     const again = shards.resume(client)
+    first.run(TICK_MS)
     expect([again.closed, again.welcome?.resumed]).toEqual([undefined, true])
   })
 

@@ -6,7 +6,7 @@ import { createServer as createTlsServer } from 'node:tls'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { Keyring } from '../../src/cluster/net/keyring.ts'
 import { PEER_TLS } from '../../src/cluster/net/peer-stream.ts'
-import { CONSOLE_STREAM, PLAYER_STREAM, ProxyDialer } from '../../src/cluster/net/proxy-dialer.ts'
+import { CONSOLE_STREAM, ProxyDialer } from '../../src/cluster/net/proxy-dialer.ts'
 import { type LogLine, serve } from '../../src/index.ts'
 import type { InnerOptions } from '../../src/internal.ts'
 import { ACTIONS } from '../../src/operations/dashboard/admin-action-table.ts'
@@ -155,18 +155,15 @@ it('each shard shows the whole cluster, and names a shard that has other tokens'
   expect(reasons).toContainEqual(expect.stringContaining('the shard b does not know your token'))
 })
 
-it.each([
-  ['runs an earlier release', PLAYER_STREAM],
-  ['did not answer. It may have acted', CONSOLE_STREAM],
-])('the operator learns that a shard %s', async (problem, protocol) => {
+it('the operator learns that a shard which did not answer may have acted', async () => {
   const keyring = new Keyring('door', [])
   const pskCallback = () => keyring.streamKeys()[0]?.psk ?? null
-  const other = createTlsServer({ ...PEER_TLS, ALPNProtocols: [protocol], pskCallback }, (socket) => {
+  const other = createTlsServer({ ...PEER_TLS, ALPNProtocols: [CONSOLE_STREAM], pskCallback }, (socket) => {
     socket.on('error', () => {}).on('data', () => socket.end('{"result":'))
   })
   await once(other.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void other.close())
   const member = { name: 'b', address: `127.0.0.1:${Object(other.address()).port}` }
   const calls = new ConsoleRpc(new ProxyDialer(keyring), () => [])
-  await expect(calls.ask(member, '{}')).rejects.toThrow(`the shard b ${problem}`)
+  await expect(calls.ask(member, '{}')).rejects.toThrow('the shard b did not answer. It may have acted')
 })

@@ -23,7 +23,7 @@ const failing = vi.hoisted(() => (module: Record<string, unknown>, names: readon
 })
 vi.mock('node:fs', async (real) => failing(await real(), ['writeSync', 'rmSync', 'renameSync', 'truncateSync'], false))
 vi.mock('node:fs/promises', async (real) =>
-  failing(await real(), ['open', 'appendFile', 'writeFile', 'rename', 'rm', 'truncate'], true),
+  failing(await real(), ['open', 'appendFile', 'writeFile', 'rename', 'rm'], true),
 )
 
 const EPOCH = { generation: 7, view: 3, k: 2 }
@@ -102,35 +102,32 @@ describe('a sync', () => {
 })
 
 describe('a full disk', () => {
-  it('leaves no journal from which the match would jump back, and both servers say so', async () => {
-    const { tick } = await running()
-    fail('ENOSPC', ...FULL)
-    await tick()
-    expect(ticksFound()).toEqual([])
-    expect(notes).toEqual([
-      expect.stringMatching(/^journal-failed: .*ENOSPC.*a crash would end them\. The disk is full/),
-      expect.stringMatching(/^journal-damaged: the match in the room "den" does not resume/),
-    ])
-    expect(readdirSync(dir)).toEqual([])
-  })
+  it.each([FULL, ['open'], ['rename']].map((names) => [names]))(
+    'makes output wait and keeps the old file, until a retry works: %j',
+    async (names) => {
+      const { folder, tick } = await running()
+      fail('ENOSPC', ...names)
+      folder.flush(performance.now() + 60_000)
+      const written = tick()
+      await expect
+        .poll(() => notes)
+        .toEqual([expect.stringMatching(/^journal-failed: .*ENOSPC.*wait for the disk\. The disk is full/)])
+      expect([await Promise.race([written, 'waits']), readdirSync(dir), ticksFound()]).toEqual([
+        'waits',
+        ['den.journal'],
+        [0],
+      ])
+      faults.clear()
+      folder.flush(performance.now() + 120_000)
+      await written
+      expect(folder.unsaved).toBe(0)
+    },
+  )
 
-  it.each(['open', 'rename'])('does the same if `%s` fails for the next file', async (name) => {
-    const { folder, tick } = await running()
-    fail('ENOSPC', name)
-    folder.flush(performance.now() + 60_000)
-    await tick()
+  it('that has made 0.8.0 empty a journal resumes no match from it, and says so', () => {
+    writeFileSync(join(dir, 'den.journal'), '')
     expect([ticksFound(), readdirSync(dir)]).toEqual([[], []])
-  })
-
-  it('lets output wait for the journal again from the first retry on', async () => {
-    const { folder, tick } = await running()
-    fail('ENOSPC', ...FULL)
-    folder.flush(performance.now() + 60_000)
-    await folder.sync?.('den')
-    faults.clear()
-    folder.flush(performance.now() + 120_000)
-    await tick()
-    expect([ticksFound(), folder.unsaved]).toEqual([[1], 0])
+    expect(notes).toEqual([expect.stringMatching(/^journal-damaged: the match in the room "den" does not resume/)])
   })
 
   it('at a stop keeps the old file, if that has all ticks', async () => {
@@ -146,7 +143,7 @@ describe('a full disk', () => {
 describe('a folder that', () => {
   it('has become read-only makes output wait, because its journal could still resume', async () => {
     const { folder, tick } = await running()
-    fail('EROFS', ...FULL, 'truncate', 'truncateSync', 'rm')
+    fail('EROFS', ...FULL, 'truncateSync', 'rm')
     const written = tick()
     await expect.poll(() => notes).toEqual([expect.stringMatching(/den\.journal: EROFS.*wait for the disk/)])
     expect([await Promise.race([written, 'waits']), ticksFound()]).toEqual(['waits', [0]])
@@ -159,8 +156,7 @@ describe('a folder that', () => {
     const { folder } = await running()
     await rm(dir, { recursive: true })
     folder.flush(performance.now() + 60_000)
-    await folder.sync?.('den')
-    expect(notes).toEqual([expect.stringMatching(/ENOENT.*The folder is gone/)])
+    await expect.poll(() => notes).toEqual([expect.stringMatching(/ENOENT.*The folder is gone/)])
     mkdirSync(dir)
     folder.flush(performance.now() + 120_000)
     await folder.sync?.('den')
