@@ -323,8 +323,8 @@ export class RoomRunner {
     }
     const { saves } = this.options
     if (readsLater) this.parts.slicedJobs.start(replica.reading)
-    // The room would look at this again, but its players would have to stop for that.
-    else if (saves !== undefined) new saves.ArrivingCharacters({ game, rules }, replica).checkCopies()
+    // This throws if a character cannot be loaded. The room would notice that, too, but only after its players have stopped.
+    else if (saves !== undefined) new saves.ArrivingCharacters({ game, rules }, replica)
     return replica
   }
 

@@ -289,13 +289,13 @@ describe('a spectator that', () => {
     expect([player.closed, other.closed]).toEqual([undefined, undefined])
   })
 
-  it('comes from an older server, or is an older page, is told to skip no message', () => {
+  it('comes without `watched`, or without `heard`, is told to skip no message', () => {
     const server = served({})
     server.join()
-    const [newer, older] = [server.connect(), watch(server, 0)]
-    newer.hello({ room: 'main', spectate: 0, heard: 7 })
+    const [counting, plain] = [server.connect(), watch(server, 0)]
+    counting.hello({ room: 'main', spectate: 0, heard: 7 })
     server.run(50)
-    expect([newer.welcome?.said, newer.welcome?.watched?.[2], older.welcome?.said]).toEqual([7, -7, undefined])
+    expect([counting.welcome?.said, counting.welcome?.watched?.[2], plain.welcome?.said]).toEqual([7, -7, undefined])
   })
 
   it('comes back with wrong numbers still gets frames, and harms no match', () => {
