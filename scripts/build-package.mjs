@@ -10,7 +10,6 @@ import { createRequire } from 'node:module'
 import { dirname, join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { declarationProblems } from './package/declaration-problems.mjs'
-import { withInnerNamesDeprecated } from './package/inner-names.mjs'
 import { NO_INFER_FILES, portableDeclarations } from './package/portable-declarations.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -79,16 +78,11 @@ function copyCompiled(folder) {
         return `${quote}${target.startsWith('.') ? target : `./${target}`}${quote}`
       })
     mkdirSync(dirname(join(lib, path)), { recursive: true })
-    writeFileSync(join(lib, path), name.endsWith('.d.ts') ? packedDeclarations(path.split(sep).join('/'), text) : text)
+    const packed = name.endsWith('.d.ts')
+      ? portableDeclarations(path.split(sep).join('/'), text, manifest.imports)
+      : text
+    writeFileSync(join(lib, path), packed)
   }
-}
-
-/**
- * @param {string} path from `lib`, with `/` between folders
- * @param {string} text
- */
-function packedDeclarations(path, text) {
-  return portableDeclarations(path, withInnerNamesDeprecated(path, text), manifest.imports)
 }
 
 function writeNoInfer() {

@@ -1,4 +1,4 @@
-/** The public interface of `@tickmesh/client`. The net graph has an entry of its own: `@tickmesh/client/netgraph`. */
+/** `tickmesh/client` publishes these, but for those that bring a transport of their own. The net graph has an entry of its own: `@tickmesh/client/netgraph`. */
 export { type Retry, retryOf } from '@tickmesh/shared'
 export type { IceServer, IceServers, IceServersOption } from '@tickmesh/shared/internal'
 export { type CellWatch, watchCells } from '@tickmesh/shared/internal'

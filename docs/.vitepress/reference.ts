@@ -21,7 +21,7 @@ interface Entry {
 }
 
 /** These are for the framework's own tools, not for authors, or export nothing. */
-const LEFT_OUT = /\/(advanced|cluster|deterministic-math)$/
+const LEFT_OUT = /\/(advanced|deterministic-math)$/
 /** The site shows this many characters of a line of code. The sources have longer ones. */
 const WIDTH = 74
 

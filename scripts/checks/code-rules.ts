@@ -150,7 +150,7 @@ const rules: readonly Rule[] = [
     check: importsAgainstTheOrder,
   },
   {
-    name: 'no class has more than 20 public members, but for those of authors and the deprecated ones',
+    name: 'no class has more than 20 public members, but for those of authors',
     check: (files) => largeTypes(files.filter(({ path }) => sources.test(path))),
   },
   { name: 'the ways through the code in ARCHITECTURE.md name functions that exist', check: outdatedWalks },
@@ -166,7 +166,7 @@ const rules: readonly Rule[] = [
     check: () => packageFieldProblems(root),
   },
   {
-    name: 'the packages export the names in public-names.txt, and each is marked as inner or is in the docs',
+    name: 'the package exports the names in public-names.txt, and each is in the docs',
     check: () => publicNameProblems(root),
   },
   {

@@ -13,35 +13,29 @@ import {
   type Type,
   TypeFlags,
 } from 'typescript/unstable/sync'
+import { UNPUBLISHED_ENTRY } from '../package/package-fields.ts'
 
 /**
  * For each entry, such as `tickmesh/client`, its names: `value join`, `type Room`, and members such as `type Room.send`.
  * A class is a value and a type. A union has the members of all its parts, and a string counts as a member.
  */
-export type Names = ReadonlyMap<string, ReadonlyMap<string, Mark>>
-/** Names are `inner` if they are marked `@internal` or `@deprecated`, or are members of such a type. */
-export type Mark = 'inner' | 'for authors'
+export type Names = ReadonlyMap<string, ReadonlySet<string>>
 
 const HIDDEN = ModifierFlags.Private | ModifierFlags.Protected
 
-/** `folders` are the folders of the packages in `root`. All names of an entry that is not for authors are inner ones. */
-export function exportedNames(
-  root: string,
-  folders: readonly string[],
-  isForAuthors: (entry: string) => boolean,
-): Names {
+/** Returns the names of the published entries, but for those that are marked `@internal`. */
+export function exportedNames(root: string): Names {
   const read = (checker: Checker, modules: ReadonlyMap<string, Named>) =>
-    new Map([...modules].map(([entry, module]) => [entry, namesOf(checker, module, isForAuthors(entry))]))
-  return readEntries(root, folders, read)
+    new Map([...modules].map(([entry, module]) => [entry, namesOf(checker, module)]))
+  return readEntries(root, read)
 }
 
-/** Gives `read` the module of each entry, while the compiler runs. */
+/** Gives `read` the module of each published entry, while the compiler runs. */
 export function readEntries<Result>(
   root: string,
-  folders: readonly string[],
   read: (checker: Checker, modules: ReadonlyMap<string, Named>) => Result,
 ): Result {
-  const entries = folders.flatMap((folder) => entriesOf(join(root, folder)))
+  const entries = entriesOf(join(root, 'tickmesh'))
   // The compiler reads this project from memory. The file does not exist.
   const config = join(root, 'tsconfig.entries.json')
   const text = JSON.stringify({
@@ -69,29 +63,25 @@ export function readEntries<Result>(
   }
 }
 
-/** Returns each entry of a package, with its source file. */
+/** Returns each published entry of a package, with its source file. */
 function entriesOf(folder: string): (readonly [string, string])[] {
   const manifest: { name: string; exports: Record<string, { source: string }> } = JSON.parse(
     readFileSync(join(folder, 'package.json'), 'utf8'),
   )
-  return Object.entries(manifest.exports).map(([path, { source }]) => [
-    `${manifest.name}${path.slice(1)}`,
-    join(folder, source),
-  ])
+  return Object.entries(manifest.exports)
+    .filter(([path]) => path !== UNPUBLISHED_ENTRY)
+    .map(([path, { source }]) => [`${manifest.name}${path.slice(1)}`, join(folder, source)])
 }
 
-function namesOf(checker: Checker, module: Named, isForAuthors: boolean): Map<string, Mark> {
-  const names = new Map<string, Mark>()
-  const isMarked = (symbol: Named | undefined) =>
-    symbol?.getJsDocTags(checker).some(({ name }) => name === 'internal' || name === 'deprecated') === true
+function namesOf(checker: Checker, module: Named): Set<string> {
+  const names = new Set<string>()
+  const isInternal = (symbol: Named | undefined) =>
+    symbol?.getJsDocTags(checker).some(({ name }) => name === 'internal') === true
   const add = (name: string, symbol: Named, type: Type | undefined) => {
-    const isInner = !isForAuthors || isMarked(symbol)
-    names.set(name, isInner ? 'inner' : 'for authors')
-    for (const [member, declared] of type === undefined ? [] : membersOf(checker, type)) {
-      const key = `${name}.${member}`
-      // Several parts of a union may have this member. Authors see it unless all of them mark it.
-      if (names.get(key) !== 'for authors') names.set(key, isInner || isMarked(declared) ? 'inner' : 'for authors')
-    }
+    if (isInternal(symbol)) return
+    names.add(name)
+    for (const [member, declared] of type === undefined ? [] : membersOf(checker, type))
+      if (!isInternal(declared)) names.add(`${name}.${member}`)
   }
   const values = checker.getTypeOfSymbol(module)
   for (const exported of checker.getExportsOfModule(module)) {

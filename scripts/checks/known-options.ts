@@ -31,14 +31,13 @@ const SHARED: Readonly<Record<string, RegExp>> = {
   'accounts.history': /^characterEdits\.history$/,
   'accounts.change': /^characterEdits\.change$/,
   'accounts.goBack': /^characterEdits\.goBack$/,
-  lobby: /^(lobbyOver|useLobby)$/,
+  lobby: /^useLobby$/,
   useRoom: /^useRooms$/,
   moveBox: /^separateBoxes\b/,
   controls: /^useControls$/,
   statusLine: /^useStatusLine$/,
   playRecording: /^replayOnJoin$/,
   badNetwork: /^badNetwork\.change$/,
-  Impairment: /^impairment\.change$/,
   'room.request': /\.(request|ask)$/,
   'ctx.raycast': /^(seenWorld|stepContext)\.raycast3?$/,
   'physics.raycast': /^physics[23]\.raycast$/,
@@ -49,9 +48,8 @@ const SHARED: Readonly<Record<string, RegExp>> = {
 /** What Tickmesh's own code passes to public functions, beside their options. */
 const INNER: Readonly<Record<string, string>> = {
   join: 'carried',
-  joinOver: 'strictInputs hello wrapJoins',
-  spectateOver: 'strictInputs report sample options',
-  connectWebSocket: 'link iceServers webrtcTimeoutMs',
+  joinOver: 'strictInputs hello wrapJoins prediction redial report',
+  spectateOver: 'strictInputs redial report sample options',
   openJournal: 'rank',
   makeTickets: 'required',
 }
@@ -60,10 +58,10 @@ const INNER: Readonly<Record<string, string>> = {
 export function knownOptions(root: string): Map<string, Set<string>> {
   const reader = (checker: Checker, modules: ReadonlyMap<string, Named>) => {
     const table = new OptionsReader(checker)
-    for (const [entry, module] of modules) if (!/advanced|cluster/.test(entry)) table.readModule(module)
+    for (const module of modules.values()) table.readModule(module)
     return table.known
   }
-  const known = readEntries(root, ['tickmesh'], reader)
+  const known = readEntries(root, reader)
   for (const [call, names] of Object.entries(INNER)) for (const name of names.split(' ')) known.get(call)?.add(name)
   return known
 }

@@ -1,14 +1,12 @@
 /**
  * Finds large files and classes. Large files are warnings, not errors: a reviewer decides whether a file has more than
- * one job. Only what authors use may have more than 20 public members, and the old names in `deprecated.ts`.
+ * one job. Only what authors use may have more than 20 public members.
  */
 import { parseAst } from 'vite'
 import type { SourceFile } from './source-file.ts'
 
 const MAX_LINES = 600
 const MAX_PUBLIC_MEMBERS = 20
-/** Matches the comment of a deprecated getter. An alias adds no job to its class, so it counts as private. */
-const OLD_NAME = /(?<=^ {2})\/\*\* @deprecated Use `[\w.]+`\. \*\/\s+(?=get )/gm
 /** The objects that game authors get: a world, a list, a step's context, rooms and the lobby. */
 const FOR_AUTHORS: ReadonlySet<string> = new Set([
   'World',
@@ -67,9 +65,6 @@ export function largeFiles(files: readonly SourceFile[]): string[] {
 
 export function largeTypes(files: readonly SourceFile[]): string[] {
   return files
-    .filter(({ path }) => path.endsWith('.ts') && !path.endsWith('/deprecated.ts'))
-    .flatMap(({ path, lines }) => {
-      const code = lines.join('\n').replaceAll(OLD_NAME, 'private ')
-      return largeClasses(parseAst(code, { lang: 'ts' }), path)
-    })
+    .filter(({ path }) => path.endsWith('.ts'))
+    .flatMap(({ path, lines }) => largeClasses(parseAst(lines.join('\n'), { lang: 'ts' }), path))
 }

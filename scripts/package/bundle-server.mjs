@@ -19,10 +19,7 @@ const INLINED = /^(?:openskill|uqr)$/
  */
 function entryFiles(root) {
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
-  const files = readdirSync(join(root, 'lib/tickmesh/dist'))
-  return [...JSON.stringify(exports).matchAll(/dist\/([^"*]+)(\*?)\.js"/g)].flatMap(([, name = '', star]) =>
-    star ? files.filter((file) => file.startsWith(name) && file.endsWith('.js')) : [`${name}.js`],
-  )
+  return JSON.stringify(exports).match(/(?<=dist\/)[^"]+\.js(?=")/g) ?? []
 }
 
 /**

@@ -21,6 +21,8 @@ interface Manifest {
 }
 
 const PACKED = ['shared', 'client-sdk', 'server', 'tickmesh']
+/** The entry of the workspace `tickmesh` that only a checkout has, for our tests and benchmarks. */
+export const UNPUBLISHED_ENTRY = './testing/advanced'
 const VERSION_FILE = 'server/src/platform/version.ts'
 /** Workspaces outside the package have the version 0.0.0. */
 const VERSION_COPY = /(?<=VERSION = '|"(?:version|tickmesh|@tickmesh\/\w+)": ")(?!0\.0\.0)\d[^'"]*/g
@@ -38,15 +40,6 @@ function packed(folder: string, target: Target): Target {
 
 function allPacked(folder: string, targets: Readonly<Record<string, Target>> = {}): Record<string, Target> {
   return Object.fromEntries(Object.entries(targets).map(([name, target]) => [name, packed(folder, target)]))
-}
-
-/**
- * Writes the entries that games do not need as patterns, such as `./server/*` for `server-*.js`. They resolve as before,
- * but TypeScript 6 and 7 find no files for such a pattern when they collect names to suggest. So an author who types
- * `Lobby` is not offered the cluster's class.
- */
-function withPatterns(exports: Readonly<Record<string, Target>>): Record<string, Target> {
-  return JSON.parse(JSON.stringify(exports).replaceAll(/\b(advanced|cluster)\b/g, '*'))
 }
 
 /** With `moduleResolution: node`, TypeScript ignores `exports`, and reads these two fields instead. */
@@ -71,7 +64,7 @@ function packageFields(root: string): Required<Manifest> {
   const dependencies = Object.entries(all('dependencies') as Versions).filter(
     ([name]) => !name.startsWith('@tickmesh/'),
   )
-  const exports = withPatterns(allPacked('tickmesh', manifestOf(root, 'tickmesh').exports))
+  const { [UNPUBLISHED_ENTRY]: _, ...exports } = allPacked('tickmesh', manifestOf(root, 'tickmesh').exports)
   return {
     exports,
     ...typesWithoutExports(exports),

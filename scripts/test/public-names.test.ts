@@ -1,10 +1,9 @@
-/** Tests the list of public names with the real compiler, on four tiny packages. */
+/** Tests the list of public names with the real compiler, on a tiny package. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { addPublicNames, publicNameProblems } from '../checks/public-names.ts'
-import { withInnerNamesDeprecated } from '../package/inner-names.mjs'
 
 const manifest = (name: string, sources: Record<string, string>) =>
   JSON.stringify({
@@ -17,18 +16,19 @@ const FILES = {
   'docs/guide/index.md':
     'Prose does not count: kick. `room.send()`, `Room.open`, `leave`\n```\nCode: full, no room\n```',
   'docs/recipes/index.md': '',
-  'docs/operations/index.md': '',
+  'docs/operations/index.md': '`Shard`, `name`, `port`',
   'docs/manual/imports.md': '## tickmesh\n`join`, `Room`',
   'tickmesh/tsconfig.json': '{ "compilerOptions": { "lib": ["ES5"], "types": [], "target": "ES2023" } }',
-  'tickmesh/package.json': manifest('tickmesh', { '.': './index.ts', './server/cluster': './cluster.ts' }),
+  'tickmesh/package.json': manifest('tickmesh', {
+    '.': './index.ts',
+    './server': './server.ts',
+    './testing/advanced': './lab.ts',
+  }),
   'tickmesh/index.ts': "export * from './join'\nexport { Room } from './room'",
   'tickmesh/join.ts': "export function join() {}\nexport type Code = 'full' | 'no room'",
   'tickmesh/room.ts': 'export class Room extends Error { static open() {}; send() {}; private seat = 0; #tick = 0 }',
-  'tickmesh/cluster.ts': 'export interface Shard { name: string }',
-  'shared/package.json': manifest('@tickmesh/shared', { './internal': './internal.ts' }),
-  'shared/internal.ts': 'export const inner = 1',
-  'server/package.json': manifest('@tickmesh/server', {}),
-  'client-sdk/package.json': manifest('@tickmesh/client', {}),
+  'tickmesh/server.ts': 'export interface Shard { name: string }',
+  'tickmesh/lab.ts': 'export interface Shard { name: string }',
 }
 
 let root = ''
@@ -54,7 +54,7 @@ it('the list has the values, types and public members of each public entry', { t
     'value Room: open',
     'value join',
     '',
-    '[tickmesh/server/cluster]',
+    '[tickmesh/server]',
     'type Shard: name',
   ])
   expect(publicNameProblems(root)).toEqual([])
@@ -65,13 +65,7 @@ it.each([
   ['tickmesh: the type Code is gone', 'tickmesh/join.ts', 'export type', 'type'],
   ['tickmesh: the value Room is gone', 'tickmesh/index.ts', 'export {', 'export type {'],
   ['tickmesh: the type Room.send is gone', 'tickmesh/room.ts', 'send', 'private send'],
-  [
-    'tickmesh/server/cluster: the entry is gone',
-    'tickmesh/package.json',
-    ',"./server/cluster":{"source":"./cluster.ts"}',
-    '',
-  ],
-  ['tickmesh/server/cluster: the type Voter is new, but', 'tickmesh/cluster.ts', '}', '}\nexport type Voter = 1'],
+  ['tickmesh/server: the entry is gone', 'tickmesh/package.json', ',"./server":{"source":"./server.ts"}', ''],
   ['tickmesh: the type Room.send is public, but no page', 'docs/guide/index.md', 'room.send()', 'room.sender'],
   ['imports.md lacks `leave`', 'tickmesh/join.ts', '{}', '{}\nexport function leave() {}'],
   ['imports.md lists `join`, which', 'tickmesh/join.ts', 'export', '/** @internal */\nexport'],
@@ -88,18 +82,17 @@ it.each([
 )
 
 it.each([
-  [
-    'tickmesh: the value kick is new',
-    'tickmesh/join.ts',
-    '{}',
-    '{}\n/** @internal */\nexport const kick = { all: true }',
-  ],
-  ['tickmesh/server/cluster: the type Shard.port is new', 'tickmesh/cluster.ts', '{', '{ port: number;'],
-  ['@tickmesh/shared/maps: the entry is new', 'shared/package.json', './internal', './maps'],
+  ['tickmesh/server: the type Shard.port is new', 'tickmesh/server.ts', '{', '{ port: number;'],
+  ['tickmesh/maps: the entry is new', 'tickmesh/package.json', './testing/advanced', './maps'],
 ] as const)('the check says "%s" until the list is updated', { tags: ['long'] }, (message, file, from, to) => {
   change(file, from, to)
   expect(publicNameProblems(root)).toEqual([expect.stringMatching(`${message}.*npm run names`)])
   expect(addPublicNames(root)).toEqual([])
+  expect(publicNameProblems(root)).toEqual([])
+})
+
+it('a name that is marked @internal needs no mention, and is not listed', { tags: ['long'] }, () => {
+  change('tickmesh/join.ts', '{}', '{}\n/** @internal */\nexport const kick = { all: true }')
   expect(publicNameProblems(root)).toEqual([])
 })
 
@@ -109,7 +102,7 @@ it('a new member needs a mention or a mark, and neither `npm run names` nor a li
   const refusal = [expect.stringMatching(/^tickmesh: the type Room.kick is public, but no page mentions it.*@internal/)]
   change('tickmesh/room.ts', 'send', 'kick() {};\n/** @internal */\nmute() {}; send')
   expect(addPublicNames(root)).toEqual(refusal)
-  change('public-names.txt', 'send', 'kick, mute, send')
+  change('public-names.txt', 'send', 'kick, send')
   expect(publicNameProblems(root)).toEqual(refusal)
 })
 
@@ -121,15 +114,4 @@ it('a name that is older than that rule keeps its "?" until a page mentions it',
   change('docs/guide/index.md', 'kick', '`room.kick`')
   expect(addPublicNames(root)).toEqual([])
   expect(read('public-names.txt')).toContain('type Room: kick, send')
-})
-
-it("the package's types call marked names deprecated, and all names of the cluster's entry", () => {
-  const deprecated = (path: string, text: string) =>
-    [...withInnerNamesDeprecated(path, text).matchAll(/@deprecated [^/]*\/\s+(?:type )?(\w+)/g)].map(([, name]) => name)
-  const members =
-    '/** @internal Raw. */\nrawMin: 1\n/** Public. */\nnames: 1\n/**\n * Raw.\n * @internal\n */\nrawMax: 1'
-  expect(deprecated('shared/dist/field.d.ts', members)).toEqual(['rawMin', 'rawMax'])
-  const lists = "export { Swim, type Life, } from './a.ts';\nexport type { View } from './b.ts';"
-  expect(deprecated('server/dist/cluster/index.d.ts', lists)).toEqual(['Swim', 'Life', 'View'])
-  expect(deprecated('server/dist/authors.d.ts', lists)).toEqual([])
 })

@@ -44,8 +44,9 @@ import {
 } from '@tickmesh/shared/internal'
 import { asyncCallContext } from '../src/async-call-context.ts'
 import type { HostOptions } from '../src/host/host-options.ts'
+import type { PeerInfo } from '../src/host/peer-info.ts'
 import { RoomHost } from '../src/host/room-host.ts'
-import type { LogLine, PeerInfo, Rules } from '../src/index.ts'
+import type { LogLine, Rules } from '../src/index.ts'
 
 export class TestServer<S extends Shape> {
   readonly scheduler: VirtualScheduler

@@ -6,14 +6,7 @@
 import type { CloseReason } from '@tickmesh/shared'
 import { NetError } from '@tickmesh/shared'
 import type { Lane, Link, LinkReceiver, Scheduler } from '@tickmesh/shared/internal'
-import {
-  checkOptions,
-  FULL_TEXTS,
-  fromWebSocketClose,
-  messageOf,
-  POISON,
-  toWebSocketClose,
-} from '@tickmesh/shared/internal'
+import { FULL_TEXTS, fromWebSocketClose, messageOf, POISON, toWebSocketClose } from '@tickmesh/shared/internal'
 import { openWebSocket } from '#websocket'
 import { atOrAbort } from '../platform/abortable-timer.ts'
 import { remedyFor } from './connect-error-hints.ts'
@@ -45,7 +38,6 @@ const MAX_EARLY = 16
  * @internal
  */
 export function connectWebSocket(url: string, options: ConnectOptions): Promise<WebSocketLink> {
-  checkOptions('connectWebSocket', options)
   const { scheduler, signal, timeoutMs = 10_000 } = options
   return new Promise((resolve, reject) => {
     if (signal?.aborted) return reject(joinCancelled())

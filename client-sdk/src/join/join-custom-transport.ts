@@ -58,7 +58,6 @@ export function joinThrough<S extends Shape>(
   open: Dial,
   options: JoinOptions<S> = {},
 ): Promise<Room<S>> {
-  checkOptions('joinThrough', options)
   const { development = false, syncTestTicks = development ? 1 : 0 } = options
   const ordered = { ...withJoinOrder(options), Advisor: TransportAdvisor }
   const full = development || syncTestTicks > 0 ? { ...ordered, SyncTest: ClientSyncTest } : ordered

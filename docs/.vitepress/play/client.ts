@@ -3,6 +3,7 @@
  * Each frame has classes of its own, so `instanceof` fails for what another frame has made. That is why each player runs
  * its own client, and gets only bytes from the stage.
  */
+import { joinOver, spectateOver } from '@tickmesh/client'
 import type { Link } from '@tickmesh/shared/internal'
 import type { Game, Shape } from 'tickmesh'
 import * as client from '../../../tickmesh/src/client.ts'
@@ -13,12 +14,12 @@ export * from '../../../tickmesh/src/client.ts'
 
 export async function join<S extends Shape>(game: Game<S>, _url: string, options?: client.JoinOptions<S>) {
   const usual = await prepare()
-  return client.joinOver(game, stage().connect(), pageHost(), { ...usual, ...options })
+  return joinOver(game, stage().connect(), pageHost(), { ...usual, ...options })
 }
 
 export const spectate: typeof client.spectate = async (game, _url, options) => {
   const usual = await prepare()
-  return client.spectateOver(game, stage().connect(), pageHost(), { ...usual, ...options })
+  return spectateOver(game, stage().connect(), pageHost(), { ...usual, ...options })
 }
 
 export const keepPlaying: typeof client.keepPlaying = (game, _where, options, play) =>

@@ -8,12 +8,12 @@ import { promisify } from 'node:util'
 import { build, type Plugin } from 'vite'
 import { buildExample } from '../../build-example.ts'
 
-/** The entries of the package `tickmesh` that have what examples import from the workspaces. */
-const PUBLIC_ENTRIES: Readonly<Record<string, string>> = {
+/** Where the package `tickmesh` has what examples import from the workspaces. */
+const IN_PACKAGE: Readonly<Record<string, string>> = {
   tickmesh: 'tickmesh',
   '@tickmesh/shared': 'tickmesh',
   '@tickmesh/server': 'tickmesh/server',
-  '@tickmesh/server/advanced': 'tickmesh/server/advanced',
+  '@tickmesh/server/internal': '../../../lib/server/dist/internal.js',
   'tickmesh/server': 'tickmesh/server',
 }
 
@@ -22,7 +22,7 @@ const importTickmesh: Plugin = {
   enforce: 'pre',
   resolveId(source) {
     const inner = /\/tickmesh\/src\/(.*)\.ts$/.exec(source)?.[1]
-    const id = inner === undefined ? PUBLIC_ENTRIES[source] : `../../../lib/tickmesh/dist/${inner}.js`
+    const id = inner === undefined ? IN_PACKAGE[source] : `../../../lib/tickmesh/dist/${inner}.js`
     return id === undefined ? undefined : { id, external: true }
   },
 }

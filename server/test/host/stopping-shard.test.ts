@@ -7,7 +7,7 @@ import type {
   RoomDirectory,
   RoomLookupResult,
 } from '../../src/connections/room-directory.ts'
-import type { PeerInfo } from '../../src/index.ts'
+import type { PeerInfo } from '../../src/host/peer-info.ts'
 import { RawClient, TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'
 

@@ -1,4 +1,4 @@
-/** Earlier releases wrote their metrics with prom-client. The tests that run those releases need that package, too. */
+/** prom-client is the reference for the text format. */
 import { Counter, Gauge, Registry } from 'prom-client'
 import { expect, it } from 'vitest'
 import { METRICS_CONTENT_TYPE, metricText } from '../../src/operations/prometheus-format.ts'

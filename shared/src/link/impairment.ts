@@ -3,7 +3,6 @@
  * numbers, and no clock. Ordered packets never overtake each other and are never lost: as with TCP, a loss delays all
  * packets behind it.
  */
-import { checkOptions } from '#check-options'
 import { NetError } from '../errors/error.ts'
 import type { DelayTrace } from './network-trace.ts'
 import { OutageSchedule } from './outage-schedule.ts'
@@ -107,7 +106,6 @@ export class Impairment {
   #lastTracedMs = 0
 
   constructor(options: ImpairmentOptions = {}) {
-    checkOptions('Impairment', options)
     const { seed = 1, ...rest } = options
     this.#random = seed | 0
     this.#freezes = new OutageSchedule(seed)
@@ -123,7 +121,6 @@ export class Impairment {
    * wait for as long as the bytes that are already in the queue take at the new bandwidth.
    */
   change(options: ImpairmentChange, nowMs?: number): void {
-    checkOptions('Impairment', options)
     const backlogBytes = nowMs === undefined ? 0 : this.#backlogBytes(nowMs)
     this.#set({ ...this.#options, ...options })
     if (nowMs !== undefined) this.#freeAtMs = nowMs + backlogBytes / this.#bytesPerMs

@@ -1,6 +1,5 @@
 // `npm run names` writes this file from the types: see scripts/checks/known-options.ts.
 export const KNOWN_OPTIONS = {
-  'Impairment': 'bandwidth delayMs duplicate freezeEveryMs freezeMs jitterMs jitterShape loss lossBurst queueBytes reorder reorderMs retransmitMs seed',
   'a 2D hitbox': 'angle at x y',
   'a 2D hitbox>at': 'x y',
   'a 2D hitbox>at>x': 'field plus times',
@@ -22,7 +21,6 @@ export const KNOWN_OPTIONS = {
   'checkGame': 'notes roomOptions seconds seed source',
   'checkGame.checked': 'bots game games rules',
   'checkGame.checked>games': 'game rules',
-  'connectWebSocket': 'iceServers link maxBufferedBytes maxMessageBytes scheduler signal timeoutMs webrtcTimeoutMs',
   'controls': 'buttons element gamepadIndex keys look stick',
   'controls>buttons': '*',
   'controls>buttons>*': 'gamepad keys label mouse touch',
@@ -52,8 +50,6 @@ export const KNOWN_OPTIONS = {
   'join>iceServers': 'credential urls username',
   'joinOver': 'auth development guest hello iceServers inputDelayTicks link localPlayer maxRollbackTicks onRetry options overflow prediction preferWebRtc redial region report resumeAfterReload retryMs room sample signal silenceMs strictInputs syncTestTicks ticket timeoutMs wrapJoins wrapLink',
   'joinOver>iceServers': 'credential urls username',
-  'joinThrough': 'auth development guest iceServers inputDelayTicks link localPlayer maxRollbackTicks onRetry options overflow preferWebRtc region resumeAfterReload retryMs room sample signal silenceMs syncTestTicks ticket timeoutMs wrapLink',
-  'joinThrough>iceServers': 'credential urls username',
   'keepPlaying': 'auth development games guest iceServers inputDelayTicks link localPlayer maxRollbackTicks onRetry options overflow preferWebRtc region reloadWhen resumeAfterReload retryMs room sample signal silenceMs syncTestTicks texts ticket timeoutMs wrapLink',
   'keepPlaying>games': 'game options play',
   'keepPlaying>games>options': 'inputDelayTicks maxRollbackTicks sample',

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import type { Log, ServeOptions } from '@tickmesh/server/authors'
+import type { Log, ServeOptions } from '@tickmesh/server'
 import { DEFAULT_JOURNAL_DIR, moveJournals, SHARD_FOLDER } from '@tickmesh/server/internal'
 import { messageOf } from '@tickmesh/shared/internal'
 import { whileLocked } from './journal-lock.ts'

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { repository, run } from './commands.ts'
 import { putTarball } from './packed-package.ts'
 
-const ENTRIES = ['', '/client', '/server', '/server/cluster', '/netgraph', '/testing', '/local', '/controls']
+const ENTRIES = ['', '/client', '/server', '/netgraph', '/testing', '/local', '/controls']
 const INDEX = 'lib/tickmesh/dist/index.js'
 
 it('a git URL gives the same package as the tarball', async () => {

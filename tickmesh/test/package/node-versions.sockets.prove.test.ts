@@ -25,7 +25,7 @@ afterAll(() => packed.remove())
 
 /** A built game that says where its Tickmesh comes from, and visits its own server. */
 const BUILT_GAME = `import { defineGame } from 'tickmesh'
-for (const name of ['client', 'server', 'server/advanced', 'testing', 'testing/advanced', 'local', 'tiled'])
+for (const name of ['client', 'server', 'testing', 'local', 'tiled'])
   await import('tickmesh/' + name)
 if (!String(Math.sin).includes('native')) throw new Error('Math was replaced without the import')
 await import('tickmesh/deterministic-math')
