@@ -323,6 +323,7 @@ export class RoomClient {
     events?.onServer(snapshots.events, tick, events.committedTick)
     this.#late.onSnapshot(tick, Math.max(newestInputTick, this.idle.inputTick), prediction.inputs)
     const isGuess = this.#late.isGuess(tick)
+    if (!isGuess) snapshots.confirmedTick = tick
     if (isGuess || this.inSync(nowMs)) prediction.onSnapshot(tick, snapshots.newest)
     events?.withdraw(tick, isGuess || prediction.isLate)
     this.runTicks(nowMs)

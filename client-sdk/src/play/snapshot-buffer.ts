@@ -35,8 +35,8 @@ export class SnapshotBuffer extends SnapshotRing {
   readonly head = createFrameHead()
   /** How many ticks the standby servers were behind when the last message was sent. */
   behind = 0
-  /** Like `newestTick`, but without the snapshots that an idle client assumes. */
-  decodedTick = -1
+  /** Like `newestTick`, but without the snapshots that an idle client assumes, and those that guess the player's entities. */
+  confirmedTick = -1
   /** The newest snapshot, and the events since its baseline. */
   readonly newest: Int32Array
   readonly events: EventLog
@@ -156,7 +156,6 @@ export class SnapshotBuffer extends SnapshotRing {
     this.blocks?.age(newest, Math.min(tick - this.newestTick, this.#game.ticksPerSnapshot))
     this.remoteInputs?.writeTo(newest)
     this.put(tick, newest)
-    this.decodedTick = tick
     return 'ok'
   }
 
@@ -168,7 +167,7 @@ export class SnapshotBuffer extends SnapshotRing {
 
   override clear(afterTick?: number): void {
     super.clear(afterTick)
-    this.decodedTick = Math.min(this.decodedTick, this.newestTick)
+    this.confirmedTick = Math.min(this.confirmedTick, this.newestTick)
     this.#seenHeaderTicks.fill(-1)
   }
 }

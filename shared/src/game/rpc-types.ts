@@ -15,7 +15,7 @@ export interface RequestOptions {
 }
 
 export interface RpcRoom {
-  readonly client: { readonly snapshots: { readonly decodedTick: number } }
+  readonly client: { readonly snapshots: { readonly confirmedTick: number; readonly newestTick: number } }
   /** `count`: how many messages the player has sent in all. */
   readonly protocol: { readonly outbox: { readonly kept: { readonly count: number } } }
   send(name: string, values: Values): void

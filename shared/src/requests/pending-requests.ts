@@ -58,7 +58,11 @@ export class PendingRequests implements Requests {
         else resolve(result)
       }
       const waiting: Waiting = { name, answer, place, settle }
-      const cancelTimer = this.#host.at(this.#host.now() + timeoutMs, () => settle(timedOut(name, timeoutMs)))
+      const cancelTimer = this.#host.at(this.#host.now() + timeoutMs, () => {
+        // The snapshots since the answer may all have been guesses. The request has not failed then.
+        const { reply } = waiting
+        settle(reply && reply.tick <= this.#room.client.snapshots.newestTick ? reply.result : timedOut(name, timeoutMs))
+      })
       // No snapshot comes after the end, so an answer need not wait for one any longer.
       const unsubscribe = this.#room.onClose(({ code, message }) =>
         settle(waiting.reply?.result ?? new NetError(code, message)),
@@ -88,9 +92,9 @@ export class PendingRequests implements Requests {
 
   settleShown(): void {
     if (this.#waiting.size === 0) return
-    const { decodedTick } = this.#room.client.snapshots
+    const { confirmedTick } = this.#room.client.snapshots
     for (const { reply, settle } of this.#waiting.values())
-      if (reply !== undefined && reply.tick <= decodedTick) settle(reply.result)
+      if (reply !== undefined && reply.tick <= confirmedTick) settle(reply.result)
   }
 }
 

@@ -27,7 +27,7 @@ export class BotRoomView {
   readonly #kept: ReliableSendQueue
   readonly #closeListeners = new OneShotListeners<[reason: CloseReason]>()
   /** An answer waits until the view shows the tick of its effects. */
-  readonly #shown = { decodedTick: -1 }
+  readonly #shown = { confirmedTick: -1, newestTick: -1 }
 
   constructor(welcome: Welcome, view: BotView, setting: BotEnvironment) {
     this.id = welcome.roomId
@@ -78,7 +78,7 @@ export class BotRoomView {
 
   /** Settles the requests whose effects the view shows, and sends as many messages as the server is ready for. */
   endTick(link: BotLink): void {
-    this.#shown.decodedTick = this.tick
+    this.#shown.confirmedTick = this.#shown.newestTick = this.tick
     this.#messages.requests?.settleShown()
     if (this.#kept.isOwing(true)) for (const bytes of this.#kept.take()) link.sendToServer(bytes)
   }

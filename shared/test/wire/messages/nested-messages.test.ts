@@ -116,7 +116,7 @@ describe('a message with four levels of lists and records', () => {
 test('a damaged answer never throws: its request gets values that fit, fails, or waits on', async () => {
   const { answerCoding } = request(fields, fields)['#']
   const room = {
-    client: { snapshots: { decodedTick: 2 ** 53 } },
+    client: { snapshots: { confirmedTick: 2 ** 53, newestTick: 2 ** 53 } },
     protocol: { outbox: { kept: { count: 0 } } },
     send: () => {},
     onClose: () => () => {},
