@@ -47,10 +47,17 @@ async function play(cause: Cause, hasCompany = false, loss = 0) {
   const match = testMatch(game, rules, { network: { rttMs: 200, loss, link: 'webrtc' } })
   const { room } = await match.join()
   if (hasCompany) await match.join()
+  // Until the input lead has settled, the client skips guessed snapshots, and errors spread to other fields.
+  await match.run(7_000)
+  const early = { own: room.stats.ownCorrections, counts: room.debug.corrections }
   await match.run(14_000)
-  const own = room.stats.ownCorrections
+  const own = room.stats.ownCorrections - early.own
+  const counts = room.debug.corrections.flatMap(({ field, count, own }) => {
+    const before = early.counts.find((one) => one.field === field) ?? { count: 0, own: 0 }
+    return count === before.count ? [] : { field, count: count - before.count, own: own - before.own }
+  })
   expect(own).toBeGreaterThan(10)
-  return { own, counts: room.debug.corrections, warnings: warn.mock.calls.flat().filter((text) => /lone/.test(text)) }
+  return { own, counts, warnings: warn.mock.calls.flat().filter((text) => /lone/.test(text)) }
 }
 
 it('a correction counts for the field that differed in the snapshot, and a lone player is warned once', async () => {

@@ -86,10 +86,10 @@ describe('tickmesh dev', () => {
     await expect.poll(() => greeting(address), { timeout: 20_000 }).toBe('second')
     project.write({ 'maps/map.json': '{ "tileset": "new.txt" }' })
     await dev.prints(/ENOENT.*new\.txt/)
-    expect(await greeting(address)).toBe('second')
+    expect(await greeting(address, 'other')).toBe('second')
     project.write({ 'maps/new.txt': 'third' })
     await expect.poll(() => greeting(address), { timeout: 20_000 }).toBe('third')
-    expect(dev.text().match(/starting its server anew/g)).toHaveLength(2)
+    expect(dev.text().match(/The game has changed/g)).toHaveLength(2)
   })
 
   it('delays WebSockets and WebRTC by --rtt, also after a change, and with the plugin in the configuration', {
@@ -108,7 +108,7 @@ describe('tickmesh dev', () => {
       await expect.poll(() => room.stats.rttMs).toBeGreaterThan(290)
       await room.leave()
       project.change('src/game.ts', 'import', '// One more line.\nimport')
-      await dev.prints(/starting its server anew/)
+      await dev.prints(/The game has changed/)
     }
   })
 
@@ -123,7 +123,7 @@ describe('tickmesh dev', () => {
       const [, line] = await dev.prints(/no goal\s+at src\/game\.ts:(\d+)/)
       expect(Number(line)).toBe(project.lineOf(game, 'no goal'))
       project.change(game, 'import', '// One more line.\nimport')
-      await dev.prints(/starting its server anew/)
+      await dev.prints(/The game has changed/)
     }
   })
 })

@@ -10,12 +10,7 @@ import { carryOut } from '../../../scripts/rigs/carried-out-dockerfile.ts'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
 import { skipWebGl } from '../../../scripts/rigs/skip-webgl.ts'
-import {
-  hasLastRelease,
-  LAST_RELEASE,
-  RELEASE_0_6,
-  unpackRelease,
-} from '../../../test/cluster/last-release/release-sources.ts'
+import { hasLastRelease, LAST_RELEASE, unpackRelease } from '../../../test/cluster/last-release/release-sources.ts'
 import { repository, run, Servers } from './commands.ts'
 import { otherProgram } from './other-programs.ts'
 import { OwnRegistry } from './own-registry.ts'
@@ -169,10 +164,11 @@ it.each([
 it.skipIf(!hasLastRelease)(
   'a game of the last release upgrades, and an open tab keeps its match and seat',
   async () => {
-    // Until the version is raised, neither npm nor the log can tell today's package from that of 0.7.0.
-    const commit = version === '0.7.0' ? RELEASE_0_6 : LAST_RELEASE
-    const release = unpackRelease(commit, 'package.json', 'bin', 'examples/starters')
+    const release = unpackRelease(LAST_RELEASE, 'package.json', 'bin', 'examples/starters')
     onTestFinished(() => rm(dirname(release), { recursive: true }))
+    // Until today's version is raised, neither npm nor the log could tell the two packages apart.
+    const files = ['package.json', 'server/src/platform/version.ts']
+    await run(release, ['sed', '-i', `/"version"\\|VERSION/s/${version}/0.0.1/`, ...files])
     await run(release, ['node', 'scripts/build-package.mjs'])
     await run(release, ['npm', 'pack', '--silent', '--ignore-scripts'])
     const game = join(folder, 'old')
