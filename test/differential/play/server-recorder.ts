@@ -94,12 +94,12 @@ export class ServerRecorder {
     if (t === 'bye' || t === 'refused') this.note(`end of ${client}`, code)
   }
 
-  /** The data of a persistent room is left out, because it also has the release's own bookkeeping. */
+  /** A persistent room's data and format are the release's own bookkeeping. The world that they give is compared later. */
   readonly tapDatabase = (store: Store): Store => ({
     ask: (name, given, done) => {
       if (name === 'save')
         for (const { key, content } of (given as Given<'save'>).rows)
-          if (content) this.note(`save ${key}`, [content.version, key.startsWith('room:') || content.data])
+          if (content) this.note(`save ${key}`, key.startsWith('room:') || [content.version, content.data])
       store.ask(name, given, done)
     },
   })
