@@ -88,15 +88,6 @@ export {
   TELEPORT_MASK,
   TELEPORT_UNIT,
 } from './game/compiled-game.ts'
-export {
-  EDITIONS,
-  type EditionDefaults,
-  IMPLIED_EDITION,
-  SERVER_EDITIONS,
-  type ServerDefaults,
-  type ServerOnlyDefaults,
-  serverDefaults,
-} from './game/editions.ts'
 export { codeFingerprint } from './game/fingerprint.ts'
 export type {
   AnyView,

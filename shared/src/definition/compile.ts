@@ -15,7 +15,6 @@ import {
   MAX_TICKS_PER_SNAPSHOT,
   SEAT_LEVELS,
 } from '../game/compiled-game.ts'
-import { EDITIONS, type EditionDefaults } from '../game/editions.ts'
 import type { MessageField } from '../game/message-field.ts'
 import { compileAttachments } from '../game/parent-field.ts'
 import type { TeamField, Teams } from '../game/teams.ts'
@@ -49,8 +48,6 @@ export function compileGame(given: UntypedDefinition, former?: FormerRules): Com
   const attachments = compileAttachments(entities, definition.predict ?? 'own', given.up)
   const unhashed = {
     id,
-    edition: 5,
-    defaults: EDITIONS[5] as EditionDefaults,
     definition: given,
     former,
     build: definition.build,

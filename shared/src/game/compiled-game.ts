@@ -23,7 +23,6 @@ import type { LevelDeclaration } from '../level/level.ts'
 import type { Advice } from '../options/usage-warning.ts'
 import type { CompiledPress, PressValuesCode } from '../presses/compiled-press.ts'
 import type { Attachments, PlatformRefs } from './attachments.ts'
-import type { EditionDefaults } from './editions.ts'
 import type { WatchDeclaration } from './kill-cam-declaration.ts'
 import type { MessageField } from './message-field.ts'
 import type { CompiledPhysics } from './physics.ts'
@@ -169,9 +168,6 @@ export interface FormerRules {
 /** A game as Tickmesh runs it, with the defaults filled in. */
 export interface CompiledGame {
   readonly id: string
-  readonly edition: number
-  /** @internal The defaults of the edition. */
-  readonly defaults: EditionDefaults
   /** @internal What `defineGame` was given. Undefined if the game is known only by its description. */
   readonly definition?: object
   /** @internal Never set in the game of a room. */

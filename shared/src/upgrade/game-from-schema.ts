@@ -7,7 +7,6 @@ import { compileEntities } from '../definition/compile.ts'
 import { compileBlocks } from '../definition/compile-entity.ts'
 import { type AnyField, type Field, int } from '../fields/field.ts'
 import { type CompiledGame, HEADER_COUNTS, SEAT_LEVELS } from '../game/compiled-game.ts'
-import { EDITIONS, type EditionDefaults, IMPLIED_EDITION } from '../game/editions.ts'
 import { Teams } from '../game/teams.ts'
 import type { UntypedEntity } from '../game/untyped-definition.ts'
 import { PRESS_VALUES } from '../presses/press-payloads.ts'
@@ -54,9 +53,6 @@ export function gameFromDescription(description: GameDescription): CompiledGame 
       teams,
       worldInts,
     },
-    // It runs no steps or rules, so its defaults decide nothing.
-    edition: IMPLIED_EDITION,
-    defaults: EDITIONS[IMPLIED_EDITION] as EditionDefaults,
     blocks: compileBlocks(entities),
     ticksPerSnapshot: tickRate / snapshotRate,
     levels: levels.map(({ name, field }, index) => ({
