@@ -250,7 +250,7 @@ describe('a player who loses the connection', () => {
   })
 
   it('can be kicked before the end of its link is reported', () => {
-    const { server, calls, room } = start()
+    const { server, calls, room } = start({ maxInputWaitMs: 0 })
     const [near, far] = createLinkPair(server.scheduler)
     const late: Link = {
       ordered: true,

@@ -81,10 +81,7 @@ export class BaselineSelector {
       if (outstandingMs > expectedMs + (isFull ? 2 * this.snapshotMs : SILENCE_MS)) {
         // Ticks do not run while the server stands still, and cannot read acknowledgements.
         const ranMs = (tick - sent.after(ackTick)) * this.tickMs
-        // If snapshots keep their rate through an outage, `sent` forgets the first unacknowledged ones.
-        const isForgotten = ackTick > snapshots.idle.linkTick && !sent.has(ackTick)
-        const stuckMs = isForgotten ? (tick - ackTick) * this.tickMs : Math.min(outstandingMs, ranMs)
-        if (stuckMs > this.options.stuckMs) {
+        if (Math.min(outstandingMs, ranMs) > this.options.stuckMs) {
           connection.end({
             code: 'TOO_SLOW',
             message: `The client acknowledged no snapshot for ${this.options.stuckMs} ms. It reconnects by itself.`,
