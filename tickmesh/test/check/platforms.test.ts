@@ -33,7 +33,7 @@ function problemsOf(mesh: LevelMesh, clock?: (tick: number) => number) {
           vz: n,
           grounded: bool(),
           tick: int(0, 2 ** 31 - 1),
-          on: platformRef(),
+          on: platformRef(() => mesh),
         },
         motion: (rider, _held, dt) => walk(rider, dt, solidMesh(mesh), { radius: 0.4, height: 1.8 }),
         step(rider, _input, ctx) {
