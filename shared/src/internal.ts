@@ -28,15 +28,10 @@ export { hashStep, hashText } from './bytes/hash.ts'
 export { type CellWatch, watchCells } from './collections/cell-change-tracker.ts'
 export type { Measure, Part } from './collision/hitbox.ts'
 export { isRequestable } from './definition/compile-input.ts'
-export type { OpaqueState, ShapeOf } from './definition/define-game.ts'
+export type { ShapeOf } from './definition/define-game.ts'
 export { heldInputsReadBy } from './definition/detect-motion-inputs.ts'
-export {
-  describeDifferenceAt,
-  describeEffects,
-  explainDifference,
-  notDeterministic,
-} from './diagnostics/describe-difference.ts'
-export { describeDifference, SyncTest } from './diagnostics/sync-test.ts'
+export { describeDifferenceAt, describeEffects, explainDifference } from './diagnostics/describe-difference.ts'
+export { SyncTest } from './diagnostics/sync-test.ts'
 export { whyNotIdle } from './diagnostics/why-not-idle.ts'
 export { nameWithSameWords, nearestName } from './errors/did-you-mean.ts'
 export { assert, messageOf } from './errors/error.ts'
@@ -75,9 +70,7 @@ export {
   type CompiledField,
   type CompiledGame,
   type CompiledLevel,
-  type CompiledMessage,
   type CompiledPress,
-  type CompiledRecord,
   FLAG_ASLEEP,
   FLAG_DEAD,
   HEADER_COUNTS,
@@ -92,17 +85,14 @@ export { codeFingerprint } from './game/fingerprint.ts'
 export type {
   AnyView,
   Attributes,
-  EntityTable,
   GridName,
-  HeldView,
   InitOf,
   PressArguments,
   PressKeys,
   ReadonlyAnyView,
-  ReadonlyEntityView,
 } from './game/inferred-types.ts'
 export type { WatchedScreen } from './game/kill-cam-declaration.ts'
-export { type LateInputObstacle, lateInputObstacle, runsLateInputs } from './game/late-inputs.ts'
+export { lateInputObstacle, runsLateInputs } from './game/late-inputs.ts'
 export type { MessageField, RequestField } from './game/message-field.ts'
 export { checkedSizeOf } from './game/message-size.ts'
 export type { HandlerResult, ReceivedValues, RequestName, SentValues } from './game/message-types.ts'
@@ -131,7 +121,6 @@ export { WorldHistory } from './history/world-history.ts'
 export { crc32 } from './journal/crc32.ts'
 export {
   headRecord,
-  JOURNAL_VERSION,
   type JournalHead,
   type JournalRecord,
   packRecords,
@@ -152,16 +141,10 @@ export type { JournalProblem } from './journal/journal-error.ts'
 export type { JournalNote } from './journal/journal-metadata.ts'
 export { JournalStream, STREAM_INPUTS, type StreamMode } from './journal/journal-stream.ts'
 export { JournalVerifier } from './journal/journal-verifier.ts'
-export {
-  endRecord,
-  type JournalSink,
-  JournalWriter,
-  type JournalWriterOptions,
-  journalHead,
-} from './journal/journal-writer.ts'
+export { endRecord, type JournalSink, JournalWriter, journalHead } from './journal/journal-writer.ts'
 export { KeyframeEncoder, packBlocks } from './journal/keyframe-encoder.ts'
 export { recordAt, recordsOf } from './journal/open-journal.ts'
-export { Replica, type ReplicaHead } from './journal/replica.ts'
+export { Replica } from './journal/replica.ts'
 export { continueFrom, copySnapshots } from './journal/resume-simulation.ts'
 export { hashTick } from './journal/world-delta.ts'
 export { LazyLagCompensation } from './lazy-rewind/lazy-lag-compensation.ts'
@@ -185,7 +168,7 @@ export {
   DataChannelLink,
   MAX_CHANNEL_MESSAGE_BYTES,
 } from './link/data-channel-link.ts'
-export { DelayLine, type DelayLineOptions } from './link/delay-line.ts'
+export { DelayLine } from './link/delay-line.ts'
 export {
   type IceServer,
   type IceServers,
@@ -193,10 +176,10 @@ export {
   type NativeIceServer,
   nativeIceServers,
 } from './link/ice-servers.ts'
-export { impairLink, type LinkImpairments } from './link/impaired-link.ts'
+export { impairLink } from './link/impaired-link.ts'
 export { Impairment, type ImpairmentChange } from './link/impairment.ts'
 export type { Lane, Link, LinkReceiver } from './link/link.ts'
-export { createLinkPair, type LinkPairOptions } from './link/memory-link.ts'
+export { createLinkPair } from './link/memory-link.ts'
 export {
   type NativeChannelEvents,
   type NativeChannelPeer,
@@ -283,8 +266,8 @@ export {
   nearPredictionOf,
   type PartialPrediction,
 } from './sim/near-prediction.ts'
-export { Simulation, type SimulationOptions } from './sim/simulation.ts'
-export { GAME_STEP, MAX_COMMANDS, type QueuedCommand, type SimulationContext } from './sim/step-context.ts'
+export { Simulation } from './sim/simulation.ts'
+export { GAME_STEP, MAX_COMMANDS, type SimulationContext } from './sim/step-context.ts'
 export type { StepGate } from './sim/step-gate.ts'
 export type { StepObserver } from './sim/step-observer.ts'
 export { STAMP_WIDTH, type TickInputs } from './sim/tick-inputs.ts'
@@ -300,10 +283,9 @@ export {
   timelineOf,
 } from './sim/timeline.ts'
 export { ClockDiscipline } from './time/clock-discipline.ts'
-export { type ClockEstimate, ClockFilter } from './time/clock-filter.ts'
+export { ClockFilter } from './time/clock-filter.ts'
 export { type IncrementalWork, runToCompletion } from './time/incremental-work.ts'
 export { PeerClock } from './time/peer-clock.ts'
-export { WindowedQuantile } from './time/quantile.ts'
 export type { Cancel, Scheduler } from './time/scheduler.ts'
 export { isSlowDevice, SLOW_DISPLAY_HZ, SLOW_FRAME_MS, slowScheduler } from './time/slow-device.ts'
 export { VirtualScheduler } from './time/virtual-scheduler.ts'
@@ -329,7 +311,6 @@ export {
 } from './upgrade/schema-description.ts'
 export { namesOf, placeIn, type RenamedFrom, renamesProblem, SchemaRenames } from './upgrade/schema-renames.ts'
 export { isOtherKind } from './upgrade/upgrade-attributes.ts'
-export { refuseSeat } from './upgrade/upgrade-entities.ts'
 export { upgradeMatch } from './upgrade/upgrade-match.ts'
 export {
   callConvert,
@@ -363,11 +344,9 @@ export { type AttributePatch, applyPatch, diffAttributes } from './wire/messages
 export { CLIENT_CAPABILITIES, SERVER_CAPABILITIES } from './wire/messages/capabilities.ts'
 export { decodeControl, encodeControl } from './wire/messages/control-codec.ts'
 export type {
-  AttributesMessage,
   ClientMessage,
   HelloMessage,
   MissedEventsMessage,
-  MovedMessage,
   ServerMessage,
   Travel,
   WelcomeMessage,
@@ -380,13 +359,10 @@ export {
   type LobbyClientMessage,
   type LobbyHello,
   type LobbyListName,
-  type LobbyRoomState,
   type LobbyServerMessage,
   MAX_BOARD_ENTRIES,
-  MAX_LOBBY_NAME,
   MAX_LOBBY_TEXT,
   parseLobbyClientMessage,
-  parseLobbyFilter,
   parseLobbyHello,
   roomOrder,
 } from './wire/messages/lobby-messages.ts'
@@ -446,7 +422,7 @@ export { copyPlain, equalPlain, isPlainObject, type PlainObject, plainProblem } 
 export { type EpochTriple, epochTag, isEpochTriple, isStaleEpoch, NO_TAG } from './wire/messages/room-epoch.ts'
 export { cutText, wellFormed } from './wire/messages/well-formed-unicode.ts'
 export { BandwidthProfiler } from './wire/snapshots/bandwidth-profiler.ts'
-export { blankPrior, parsePrior } from './wire/snapshots/compression-prior.ts'
+export { parsePrior } from './wire/snapshots/compression-prior.ts'
 export type { BodyInput, BodyPart } from './wire/snapshots/encoder-input.ts'
 export { linearTick } from './wire/snapshots/field-residuals.ts'
 export { nextPriorNumber, PRIOR_ENTRY_BYTES } from './wire/snapshots/learned-prior.ts'
@@ -496,7 +472,6 @@ export {
   lerpRow,
   mergeTable,
   shiftRaw,
-  wrapIfAngle,
 } from './world/interpolation.ts'
 export { type LifeEvent, type Lifetimes, lifetimeWindow, perTickLifetimes, unlistedEvent } from './world/lifetimes.ts'
 export { packedLevelOf, useLevel } from './world/load-level.ts'

@@ -14,6 +14,7 @@ export const EDITS = new Map([
 ])
 
 interface Installed {
+  '../../client-sdk/dist/index': typeof import('@tickmesh/client')
   client: typeof import('../../../tickmesh/src/client.ts')
   'commands/bench/bench-player': typeof import('../../../tickmesh/src/commands/bench/bench-player.ts')
   'commands/bench/load-game-in-worker': typeof import('../../../tickmesh/src/commands/bench/load-game-in-worker.ts')

@@ -24,7 +24,7 @@ export class TabPlayer extends Player {
 
   /** Loads the page with the newest build, and joins. */
   async load(starter: StarterGame, place: { url: string; room: string; index: number; seed: number }): Promise<void> {
-    const { joinThrough, connectWebSocket } = await starter.import('client')
+    const { joinThrough, connectWebSocket } = await starter.import('../../client-sdk/dist/index')
     const { benchPlayer } = await starter.import('commands/bench/bench-player')
     const module = await starter.newestBuild()
     // As in a load test, clients do not predict, because they share the cores with the server.

@@ -49,10 +49,10 @@ async function play(cause: Cause, hasCompany = false, loss = 0) {
   if (hasCompany) await match.join()
   // Until the input lead has settled, the client skips guessed snapshots, and errors spread to other fields.
   await match.run(7_000)
-  const early = { own: room.stats.ownCorrections, counts: room.debug.corrections }
+  const early = { own: room.stats.ownCorrections, counts: room.debug.corrections ?? [] }
   await match.run(14_000)
   const own = room.stats.ownCorrections - early.own
-  const counts = room.debug.corrections.flatMap(({ field, count, own }) => {
+  const counts = room.debug.corrections?.flatMap(({ field, count, own }) => {
     const before = early.counts.find((one) => one.field === field) ?? { count: 0, own: 0 }
     return count === before.count ? [] : { field, count: count - before.count, own: own - before.own }
   })

@@ -144,7 +144,7 @@ describe('a resumed match', { tags: ['long'] }, () => {
   })
 
   it('gets only a note if onRestore closes it', async () => {
-    const problems = await found(() => ({ onCreate: startDays, onRestore: (room) => room.close() }), 3)
+    const problems = await found(() => ({ onCreate: startDays, onRestore: (room) => room.close() }))
     expect(problems).toEqual(['note NOT_REACHED rules.onRestore'])
   })
 
