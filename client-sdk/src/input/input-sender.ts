@@ -72,6 +72,8 @@ export class InputSender {
   /** The oldest input that waits for the end of its batch; -1: none. */
   #batchStartTick = -1
   #ackedInputTick = -1
+  /** `#ackedInputTick` when the backlog was last due. */
+  #backlogAckTick = -1
   /** The uplink's shortest queue since it last grew. */
   #queueMs = QUEUE_STEP_MS
   #lastWaitedMs = 0
@@ -204,7 +206,11 @@ export class InputSender {
     return from
   }
 
-  #sendBacklog(tick: number, nowMs: number): void {
+  #sendBacklog(tick: number, nowMs: number, isThrottled: boolean): void {
+    const isStuck = this.#ackedInputTick === this.#backlogAckTick
+    this.#backlogAckTick = this.#ackedInputTick
+    // Behind a queue, acknowledgements are late, but they advance. At a gap they stop, and the server waits.
+    if (isThrottled && !isStuck) return
     // On a long path, many inputs are unacknowledged, although none is missing.
     if (this.#receivedTick - this.#ackedInputTick <= BACKLOG_TICKS) return
     const from = this.#inputFrom(Math.max(this.#ackedInputTick + 1, tick - this.#late.waitTicks))
@@ -244,8 +250,9 @@ export class InputSender {
     // The server would take a shorter gap for a loss.
     if (tick % THROTTLED_TICKS === 0)
       this.#isThrottled = !this.#link.ordered && this.#receivedTick < this.#throttledUntil
-    if (this.#link.ordered || isThrottled) return
-    if (waits && tick % BACKLOG_TICKS === 0) this.#sendBacklog(tick, nowMs)
+    if (this.#link.ordered || late.isCutOff) return
+    if (waits && tick % BACKLOG_TICKS === 0) this.#sendBacklog(tick, nowMs, isThrottled)
+    if (isThrottled) return
     // Repeats could flood a narrow uplink before the first report of its queue arrives.
     if (this.#replacedTick >= 0 && tick < this.#replacedTick + this.#tickRate) return
     const tickMs = 1000 / this.#tickRate

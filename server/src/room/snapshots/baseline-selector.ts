@@ -96,7 +96,11 @@ export class BaselineSelector {
     if (quality.thinning > 0 && sinceSentMs < this.thinnedMs(quality.thinning, ordered)) return this.skip(snapshots)
     const baseline = snapshots.wantsFull ? FULL : ordered ? lastSentTick : ackTick
     if (this.isUsableBaseline(baseline, tick)) return baseline
-    return nowMs - snapshots.lastFull.atMs < 1000 / this.options.fullFramesPerSecond ? this.skip(snapshots) : FULL
+    const sinceFullMs = nowMs - snapshots.lastFull.atMs
+    if (sinceFullMs < 1000 / this.options.fullFramesPerSecond) return this.skip(snapshots)
+    if (snapshots.wantsFull || ordered || this.mayLackOnlyUplink(player)) return FULL
+    // A queue has outdated the baseline. Full snapshots at their usual rate could keep it from draining.
+    return 2 * sinceFullMs < nowMs - sent.firstSentAfter(ackTick) ? this.skip(snapshots) : FULL
   }
 
   /** True if the client still got its snapshots in time when it sent the newest input that has arrived. */
