@@ -20,7 +20,7 @@ import type { CompiledGame, ShapeOf } from '@tickmesh/shared/internal'
 const place = () => fixed(-1024, 1024, 1 / 256)
 const speed = () => fixed(-256, 256, 1 / 1024)
 
-export function makePond(predict: Predict = 'own', tickRate = 60, maxShots = 64) {
+export function makePond(predict: Predict = 'own', tickRate = 60, maxShots = 64, hasHitbox = true) {
   return defineGame({
     id: 'pond',
     tickRate,
@@ -35,7 +35,7 @@ export function makePond(predict: Predict = 'own', tickRate = 60, maxShots = 64)
       boat: {
         max: 16,
         fields: { x: place(), y: place(), vx: speed(), vy: speed(), shots: ownerOnly(int(0, 1000, { initial: 1000 })) },
-        hitbox: circle(8),
+        ...(hasHitbox && { hitbox: circle(8) }),
         motion(boat, held, dt) {
           boat.vx = held.move.x * 120
           boat.vy = held.move.y * 120

@@ -117,7 +117,8 @@ describe('400 monsters without a motion', () => {
     }
     const match = testMatch(game, rules, { network: { rttMs: 100, loss, link: loss > 0 ? 'webrtc' : 'websocket' } })
     const ann = await match.join()
-    await match.run(2000)
+    // The samples lie midway between the arrivals of two snapshots.
+    await match.run(2025)
     const speeds: number[] = []
     const drawn = new Set<string>()
     ann.room.onFrame((view) => void drawn.add(placesOf(view.monster)))

@@ -83,13 +83,14 @@ describe.each([
   })
 
   it.each(['up', 'down'] as const)(
-    "1.5 s after another device's %sload begins, and after it ends",
+    "soon after another device's %sload begins, and after it ends",
     { tags: ['long'] },
     async (way) => {
       const { lab, line, expectNormalPlay } = await start(ordered)
       for (const queueMs of [140, 0]) {
         line[way] = queueMs
-        await lab.run(1_500)
+        // The lead takes a longer uplink for a stall for 2 s.
+        await lab.run(way === 'up' ? 3_000 : 1_500)
         await expectNormalPlay(2_000)
       }
     },

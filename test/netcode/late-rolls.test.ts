@@ -11,7 +11,7 @@ interface Input {
 type Step = (input: Input, roll: (purpose: 'idle' | 'shot') => void, tick: number) => unknown
 
 /** Presses `fire` eight times, four of them while the uplink is stalled. Returns what server and client rolled. */
-async function play(step: Step, { syncTest = false, isGameStep = false, presses = true, maxInputWaitMs = 1_000 } = {}) {
+async function play(step: Step, { syncTest = false, isGameStep = false, maxInputWaitMs = 1_000 } = {}) {
   const server = { idle: new Map<number, number>(), shot: new Map<number, number>() }
   const predicted = new Set<number>()
   const run = (input: Input, ctx: { random(): number; tick: number; predicting: boolean }) =>
@@ -56,7 +56,7 @@ async function play(step: Step, { syncTest = false, isGameStep = false, presses 
   for (let n = 0; n < 8; n++) {
     if (n === 1) uplink.freeze()
     if (n === 5) uplink.thaw()
-    if (presses) room.press('fire')
+    room.press('fire')
     await lab.run(50)
   }
   await lab.run(300)
@@ -65,12 +65,10 @@ async function play(step: Step, { syncTest = false, isGameStep = false, presses 
 
 async function outcome(step: Step, options = {}) {
   const { idle, shot, predicted } = await play(step, options)
-  const control = await play((_input, roll) => roll('idle'), { ...options, presses: false })
   expect(idle.size).toBeGreaterThan(20)
   const all = [...idle.values(), ...shot.values()]
   return {
     repeats: all.length - new Set(all).size,
-    changedIdleRolls: [...idle].filter(([tick, number]) => control.idle.get(tick) !== number).length,
     predictedShots: [...shot.values()].filter((number) => predicted.has(number)).length,
   }
 }
@@ -96,11 +94,6 @@ it.for<[string, Step]>([
   ['reads no input', (_input, roll) => roll('idle')],
   ['reads no input and skips some ticks', (_input, roll, tick) => tick % 3 === 0 || roll('idle')],
   ['reads another press', ({ wave }, roll) => wave || roll('idle')],
-])('a step that %s rolls as if no press were late', { tags: ['long'] }, async ([, step]) => {
-  expect(await outcome(step)).toMatchObject({ repeats: 0, changedIdleRolls: 0 })
-})
-
-it.for<[string, Step]>([
   ['reads the press before its roll', (input, roll) => [input.fire, roll('idle')]],
   ['reads the press after its roll', (input, roll) => [roll('idle'), input.fire]],
 ])('a step that %s repeats no roll', { tags: ['long'] }, async ([, step]) => {

@@ -12,14 +12,14 @@ const SNAPSHOT_MS = 50
 const MAX_ADDED_MS = 4
 const PRESSES = 20
 
-async function start(tickRate: number) {
+async function start(tickRate: number, maxInputWaitMs = 1_000) {
   /** How late the timers of the server, and of the player who presses, fire. */
   const lateMs = { server: 0, page: 0 }
   const timersOf = (who: keyof typeof lateMs) => (run: () => void) => (): void => {
     if (lateMs[who] === 0) run()
     else scheduler.at(scheduler.now() + lateMs[who], run)
   }
-  const options = { rules: turretRules, seed: 1, development: false, groupsTicks: true }
+  const options = { rules: turretRules, seed: 1, development: false, groupsTicks: true, maxInputWaitMs }
   const lab = new Lab({ ...options, game: makeTurrets(tickRate), tapTimer: timersOf('server') })
   const { scheduler } = lab
   const player = { path: { rttMs: RTT_MS }, displayHz: 0, sample: () => ({ aim: (scheduler.now() / 500) % 3 }) }
@@ -58,18 +58,23 @@ describe.each([60, 20])('at %i Hz, others see a press almost as early as possibl
     await expectLeastLatency()
   })
 
-  it('five seconds after the page and the server have stuttered for a second', { tags: ['long'] }, async () => {
-    const { lab, lateMs, presser, viewer, expectLeastLatency } = await start(tickRate)
-    await lab.run(1_000)
-    for (const who of ['server', 'page'] as const) {
-      lateMs[who] = 30
-      await lab.run(500)
-      lateMs[who] = 0
-    }
-    expect(presser.stats.lateInputs).toBeGreaterThan(0)
-    expect(viewer.stats.interpolationDelayMs).toBeGreaterThan(RTT_MS / 2 + SNAPSHOT_MS + 10)
-    await lab.run(5_000)
-    await expectLeastLatency()
-    expect(viewer.stats.interpolationDelayMs).toBeLessThan(RTT_MS / 2 + SNAPSHOT_MS + MAX_ADDED_MS)
-  })
+  it.each([0, 1_000])(
+    'five seconds after the page and the server have stuttered for a second, with a wait of %i ms',
+    { tags: ['long'] },
+    async (waitMs) => {
+      const { lab, lateMs, presser, viewer, expectLeastLatency } = await start(tickRate, waitMs)
+      await lab.run(1_000)
+      for (const who of ['server', 'page'] as const) {
+        lateMs[who] = 30
+        await lab.run(500)
+        lateMs[who] = 0
+      }
+      // A server that waits does not count an input that is only a little late.
+      expect(presser.stats.lateInputs > 0).toBe(waitMs === 0)
+      expect(viewer.stats.interpolationDelayMs).toBeGreaterThan(RTT_MS / 2 + SNAPSHOT_MS + 10)
+      await lab.run(5_000)
+      await expectLeastLatency()
+      expect(viewer.stats.interpolationDelayMs).toBeLessThan(RTT_MS / 2 + SNAPSHOT_MS + MAX_ADDED_MS)
+    },
+  )
 })

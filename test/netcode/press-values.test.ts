@@ -13,9 +13,9 @@ const CLICKS = 300
 const AIM_STEP = (2 * Math.PI) / 4_096
 
 /** Clicks every 150 ms: with values, and with a held goal and a held aim beside plain presses. */
-async function clickAway(path: Path, seed: number) {
+async function clickAway(path: Path, seed: number, server: { maxInputWaitMs?: number } = {}) {
   const { rules, went, walked, fired } = watchClicks()
-  const lab = new Lab<Clicks>({ game: clicks, rules, seed, development: false })
+  const lab = new Lab<Clicks>({ game: clicks, rules, seed, development: false, ...server })
   let goal = 0
   const room = await lab.join({ path, displayHz: 0, sample: () => ({ goal, aim: goal * AIM_STEP }) })
   await lab.run(2_000)
@@ -51,7 +51,13 @@ describe('of 300 clicks', () => {
     const { went, lost } = await clickAway({ rttMs: 100, ...path }, 1)
     expect(went).toEqual(placesUpTo(CLICKS).filter(({ x }) => went.some((click) => click.x === x)))
     expect(went.length + lost).toBe(CLICKS)
-    expect(lost).toBeLessThan(path.ordered && path.loss > 0.01 ? 10 : 1)
+    // After a gap in the datagrams, later presses wait until the client has filled it.
+    expect(lost).toBeLessThan(path.loss > (path.ordered ? 0.01 : 0.05) ? 10 : 1)
+  })
+
+  it('none is refused at 30 % loss if the server does not wait for gaps', { tags: ['long'] }, async () => {
+    const { went } = await clickAway({ rttMs: 100, ordered: false, loss: 0.3, jitterMs: 100 }, 1, { maxInputWaitMs: 0 })
+    expect(went).toEqual(placesUpTo(CLICKS))
   })
 })
 

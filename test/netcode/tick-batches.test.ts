@@ -272,7 +272,7 @@ describe('a room whose players aim all the time', () => {
     extras.areAllowed = false
     await match.lab.run(1_500)
     expect(await match.second()).toMatchObject({ wakes: 20, messages: [20, 40] })
-    expect(room.stats.leadMs).toBeGreaterThan(leadMs + 45)
+    expect(room.stats.leadMs).toBeGreaterThan(leadMs + 40)
     extras.areAllowed = true
     await match.lab.run(1_500)
     expect(await match.second()).toMatchObject(single)

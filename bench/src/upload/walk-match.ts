@@ -21,7 +21,7 @@ export class Walker {
   /** The payload of all messages that the client has sent. */
   bytes = 0
   inputMessages = 0
-  /** For each tick, what the client's first run of it saw, and what the server's run saw. */
+  /** For each tick, what the client's first run of it saw, and what the server's last run saw. */
   readonly predictedViews = new Map<number, number>()
   readonly serverViews = new Map<number, number>()
   #room: Room<Walk> | undefined
@@ -52,7 +52,7 @@ export class WalkMatch {
     const game = makeWalk((seat, tick, predicting, seen) => {
       const walker = this.walkers[seat - 1]
       const views = predicting ? walker?.predictedViews : walker?.serverViews
-      if (views?.has(tick) === false) views.set(tick, seen)
+      if (!predicting || !views?.has(tick)) views?.set(tick, seen)
     }, tickRate)
     this.lab = new Lab<Walk>({ game, rules: walkRules, seed, development })
     this.#random = new SeededRandom(seed)

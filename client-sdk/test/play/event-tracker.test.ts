@@ -29,7 +29,7 @@ function tracker(game: CompiledGame = pond) {
   // The server has counted all presses, and the screen draws only the player's own entities in the present.
   events.snapshot = new Int32Array(game.worldInts)
   if (game.presses.length > 0) events.snapshot[pressOffset(game, 0) + SEAT] = 99
-  events.emitters = { shownTickOf: (_event, own) => (own || game.predict === 'all' ? 1_000 : -1) }
+  events.emitters = { shownTickOf: (_event, own) => (own || game.predict === 'all' ? Number.POSITIVE_INFINITY : -1) }
   const by = (n: number, seat?: number) => key(n, seat) % 1000
   return { heard, events, by }
 }

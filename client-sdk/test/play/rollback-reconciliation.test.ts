@@ -80,10 +80,10 @@ describe('prediction', () => {
   })
 
   it.each([3, 4])(
-    'keeps few results of a large world, and a correction %i ticks after a snapshot slides',
+    'keeps few results of a large world without hitboxes, and a correction %i ticks after a snapshot slides',
     { tags: ['long'] },
     async (ticks) => {
-      const game = makePond('own', 60, 16_000)
+      const game = makePond('own', 60, 16_000, false)
       const lab = new PondLab({}, game)
       const { client, link } = await lab.join({ development: false })
       await lab.run(500)

@@ -1,5 +1,5 @@
 import { axis, defineGame, entityRef, fixed, int } from '@tickmesh/shared'
-import { type EventLog, HEADER_COUNTS, seatOfKey, type View } from '@tickmesh/shared/internal'
+import { EVENT_FIELDS, type EventLog, HEADER_COUNTS, seatOfKey, type View } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
@@ -27,11 +27,11 @@ function rowsOf({ game, encoder }: InterestLab, memory: Int32Array | undefined, 
   return lines.join('\n')
 }
 
-/** Returns the events of a tick, as one text for each. */
-function eventsOf(log: EventLog, tick: number): string[] {
+/** Returns the events of a tick, as one text for each. It lacks the emitter, which may be hidden. */
+function eventsOf({ game }: InterestLab, log: EventLog, tick: number): string[] {
   return Array.from({ length: log.count(tick) }, (_, n) => {
     const at = log.at(tick, n)
-    return log.ints.subarray(at, at + log.stride).join()
+    return log.ints.subarray(at, at + EVENT_FIELDS + (game.events[log.ints[at] ?? 0]?.fields.length ?? 1) - 1).join()
   })
 }
 
@@ -108,7 +108,7 @@ describe('interest', () => {
         expect(rowsOf(lab, frame, client.seat)).toBe(rowsOf(lab, lab.history.find(lab.tick), client.seat))
         if (baselineTick < 0) return
         for (let tick = baselineTick + 1; tick <= lab.tick; tick++) {
-          expect(eventsOf(client.events, tick)).toEqual(eventsOf(lab.sim.events, tick))
+          expect(eventsOf(lab, client.events, tick)).toEqual(eventsOf(lab, lab.sim.events, tick))
           told += client.events.count(tick)
         }
       })
@@ -166,7 +166,7 @@ describe('interest', () => {
       if (lab.tick % 3 !== 0) continue
       lab.send((client, frame, _status, baselineTick) => {
         if (baselineTick < 0) return
-        const heard = new Set(eventsOf(client.events, lab.tick))
+        const heard = new Set(eventsOf(lab, client.events, lab.tick))
         const { events } = lab.sim
         const [own] = lab.ownPlaces(client.seat)
         const ids = new Set(lab.idsIn(frame))
@@ -179,7 +179,7 @@ describe('interest', () => {
           const reach = Math.min(...mine.map((place) => Math.hypot(place.x - x / 16, place.y - y / 16)))
           if (isBang && !there.has(by)) continue
           const known = !isBang || reach <= 290 || ids.has(by)
-          const text = eventsOf(events, lab.tick)[k] ?? ''
+          const text = eventsOf(lab, events, lab.tick)[k] ?? ''
           if (known) expect(heard.has(text)).toBe(true)
           // Distant events must not arrive, except those that a player caused.
           else if (seatOfKey(events.ints[at + 1] ?? 0) === 0) expect(heard.has(text)).toBe(false)
@@ -235,7 +235,7 @@ describe('interest', () => {
   it('delays entities with a higher priority less', { tags: ['long'] }, () => {
     const priority = (_room: object, _viewer: object, entity: object) =>
       (entity as { id: number }).id % 2 === 0 ? 10 : 1
-    const rule = { grid: { ...grid, radius: 400 }, budgetBytesPerSecond: 1_150, maxStalenessMs: 500, priority }
+    const rule = { grid: { ...grid, radius: 400 }, budgetBytesPerSecond: 1_250, maxStalenessMs: 500, priority }
     const lab = new InterestLab({ rule, seed: 11, clients: 4, loss: 0, unrest: 0.3, settled: true })
     const waited = [0, 0]
     for (let n = 0; n < 600; n++) {

@@ -11,7 +11,7 @@ const game = defineGame({
 
 function playing(ticks: number) {
   const server = new TestServer(game, { onCreate: (room) => void room.spawn('lamp') })
-  const client = server.join('main', {}, { takesRests: true })
+  const client = server.join('main')
   for (let n = 0; n < ticks && client.of('rest').length === 0; n++) server.play([client], 1)
   return { server, client }
 }
@@ -20,7 +20,7 @@ describe.each([true, false])('after a switch to a transport with ordered: %s', (
   function switched(server: ReturnType<typeof playing>['server'], old: RawClient): RawClient {
     const client = server.connect({}, undefined, ordered)
     client.newest = old.newest
-    client.hello({ room: 'main', resume: old.welcome?.resume, switches: true, takesRests: true })
+    client.hello({ room: 'main', resume: old.welcome?.resume, switches: true })
     server.run(100)
     expect([client.welcome?.seat, old.closed?.code]).toEqual([1, 'REPLACED'])
     return client

@@ -10,6 +10,7 @@ const query = new URLSearchParams(location.search)
 const url = query.get('url') ?? `ws://${location.host}/tickmesh`
 const room = await join(duel, url, {
   link: (query.get('link') ?? 'auto') as LinkChoice,
+  preferWebRtc: true,
   ...(query.has('turn') ? { iceServers: () => fetch('/turn').then((answer) => answer.json()) } : {}),
   sample: () => ({ move: { x: 1, y: 0 } }),
 })
