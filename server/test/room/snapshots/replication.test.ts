@@ -168,7 +168,7 @@ describe('replication', () => {
     const room = () => server?.host.rooms.get('main')
     const playOn = (ticks: number) => {
       for (let n = 0; n < ticks; n++) {
-        client.input((room()?.tick ?? 0) + 2, [0])
+        client.input((room()?.tick ?? 0) + 2, [127])
         server?.run(TICK_MS)
       }
     }
