@@ -12,8 +12,9 @@ import { PlayerTrace } from '../src/quality/player-trace.ts'
 import { targetsOf } from '../src/quality/targets.ts'
 
 const CLEAN: Condition = { rttMs: 100, jitterMs: 0, lossPct: 0, link: 'datagram' }
+const BAD: Condition = { rttMs: 200, jitterMs: 50, lossPct: 5, link: 'datagram' }
 
-async function cell(condition: Condition, seed = 1, seconds = 12, warmUpSeconds = 8) {
+async function cell(condition: Condition, seed = 1, seconds = 12, warmUpSeconds = 8, runsLateInputs = true) {
   const traces = await playCell({
     condition,
     jitterShape: 'uniform',
@@ -22,6 +23,7 @@ async function cell(condition: Condition, seed = 1, seconds = 12, warmUpSeconds 
     warmUpSeconds,
     seconds,
     displayHz: 60,
+    runsLateInputs,
   })
   return measureCell(condition, traces)
 }
@@ -75,7 +77,15 @@ describe('a cell of the quality bench', () => {
   })
 
   it('stays playable on a bad network: shots are judged as seen, and every correction has a reason', async () => {
-    const bad = await cell({ rttMs: 200, jitterMs: 50, lossPct: 5, link: 'datagram' }, 2, 20)
+    const bad = await cell(BAD, 2, 20)
+    expect(bad).toMatchObject({ unexplainedCorrections: 0, hitAgreementPct: 100, pressToScreenP99Frames: 1 })
+    expect(bad.disturbedHitAgreementPct).toBeGreaterThan(97)
+    expect(bad.shotsCompared + bad.disturbedShots).toBeGreaterThan(100)
+    expect(bad.excessLeadMs).toBeLessThan(0)
+  })
+
+  it('does so too if late inputs are guessed for good, and its buffers then make them rare', async () => {
+    const bad = await cell(BAD, 2, 20, 8, false)
     expect(bad).toMatchObject({ unexplainedCorrections: 0, hitAgreementPct: 100, pressToScreenP99Frames: 1 })
     expect(bad.shotsCompared).toBeGreaterThan(50)
     // In a run of only 20 seconds, one burst of losses weighs much. So these limits are wider than the bench's targets.

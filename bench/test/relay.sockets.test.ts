@@ -64,7 +64,7 @@ describe('the TCP relay', () => {
     ends.push(() => server.close())
     const problems: string[] = []
     const relay = await relayTo(server.port, { onProblem: (problem) => problems.push(problem) })
-    const room = await join(duel, `ws://${host}:${relay.port}/tickmesh`, { link: 'auto' })
+    const room = await join(duel, `ws://${host}:${relay.port}/tickmesh`, { link: 'auto', preferWebRtc: true })
     ends.push(() => room.leave())
     await expect.poll(() => problems[0], { timeout: 10_000 }).toContain('WebRTC')
     expect(room.stats.link).toBe('websocket')

@@ -6,9 +6,9 @@
  * A shot compares the killer's frame at the click with the frame in which the kill cam plays the shot's event. Any other
  * frame is compared with the killer's two frames around the same `viewTick`.
  *
- * If a burst of losses makes inputs late, the server moves the killer by a guess, and judges its shots from there until the
- * client has been corrected. The kill cam shows the server's version. So shots around late inputs have rows of their own,
- * and every shot is also compared with the ray that the server cast.
+ * A late click runs in its own tick, but the kill cam plays its event in the tick in which it arrived, with that tick's aim
+ * and view. So shots around late inputs have rows of their own, and every shot is also compared with the server's ray.
+ * The kill cam also lacks the blends with which the killer drew a victim whose own inputs were late.
  */
 import type { FrameView } from '@tickmesh/client'
 import { angle, axis, cos, defineGame, fixed, int, press, SeededRandom, sin, sphere, watchable } from '@tickmesh/shared'
@@ -41,7 +41,7 @@ const game = defineGame({
   watch: watchable({ maxMsAgo: MS_AGO }),
   input: { strafe: axis(), ...aim, click: press({ ...aim, shotNumber }) },
   events: { shot: { shotNumber } },
-  commands: { hit: {}, cast: { shotNumber, ...aim, headZ: place } },
+  commands: { hit: {}, cast: { shotNumber, ...aim, headZ: place, tick: int(0, 1e9) } },
   entities: {
     player: {
       max: 2,
@@ -58,7 +58,7 @@ const game = defineGame({
         ctx.emit('shot', { shotNumber: input.click.shotNumber })
         const seen = ctx.seenBy(player)
         const headZ = (seen.world.player.ownedBy(VICTIM)?.z ?? 0) - seen.self.z
-        ctx.command('cast', { shotNumber: input.click.shotNumber, yaw, pitch, headZ })
+        ctx.command('cast', { shotNumber: input.click.shotNumber, yaw, pitch, headZ, tick: ctx.tick })
         const hit = seen.raycast3(player, cos(yaw) * cos(pitch), sin(pitch), sin(yaw) * cos(pitch))
         if (hit) ctx.command('hit')
       },
@@ -79,6 +79,8 @@ interface Click {
   readonly drawn: Crosshair | undefined
   /** The crosshair of the server's ray. */
   cast?: Omit<Crosshair, 'viewTick'>
+  /** True if the click arrived after its tick, and the server ran that tick again. */
+  isLate?: boolean
 }
 
 interface Result {
@@ -115,9 +117,11 @@ function labOf(seed: number, clicks: readonly Click[]) {
     rules: {
       onJoin: (room, { seat }) => void room.spawn('player', { owner: seat, x: DISTANCE * seat }),
       commands: {
-        cast(_, { shotNumber, yaw, pitch, headZ }) {
+        cast(room, { shotNumber, yaw, pitch, headZ, tick }) {
           const [click, distance] = [clicks[shotNumber], Math.hypot(DISTANCE, headZ)]
-          if (click) click.cast = { beside: (yaw - Math.atan2(headZ, DISTANCE)) * distance, above: pitch * distance }
+          if (click === undefined) return
+          click.cast = { beside: (yaw - Math.atan2(headZ, DISTANCE)) * distance, above: pitch * distance }
+          click.isLate = tick < room.tick
         },
         hit({ players }) {
           const victim = players.get(VICTIM)
@@ -198,7 +202,8 @@ async function play(condition: Condition, displayHz: number, seconds: number, se
     result.shots.push({
       fromKiller: apartCm(click?.drawn, shown),
       fromServer: apartCm(click?.cast, shown),
-      isAroundLate: late.atMs.some((atMs) => click && Math.abs(atMs - click.atMs) <= AROUND_LATE_MS),
+      isAroundLate:
+        click?.isLate === true || late.atMs.some((atMs) => click && Math.abs(atMs - click.atMs) <= AROUND_LATE_MS),
     })
 }
 
@@ -227,6 +232,12 @@ export async function measure({ seed, isQuick }: FightSettings): Promise<FightRo
       {
         what: `${name}: shots around late inputs, over ${GOAL_CM} cm off`,
         value: off.length,
+        unit: '',
+        of: shots.length,
+      },
+      {
+        what: `${name}: all shots over ${GOAL_CM} cm off`,
+        value: fromKiller.filter((cm) => cm > GOAL_CM).length,
         unit: '',
         of: shots.length,
       },

@@ -11,7 +11,7 @@ export interface PressRecord {
   leftMs: number
   /** When the first message with the press reached the server. */
   arrivedMs: number
-  /** The tick in which the server applied the press. -1 if it has not done so. */
+  /** The first tick whose snapshot can show the press. -1 until the server has applied it. */
   tick: number
   computedMs: number
   /** When the first snapshot with the press was sent to the other player. */

@@ -35,7 +35,8 @@ export class PressTracer {
     this.now = now
     // Seats are numbered from 1 in the order of joining.
     this.game = makeLatencyGame((seat, newest, count, tick) => {
-      this.player(seat - 1).log.computed(newest, count, tick, now())
+      // A late press runs in a past tick, but only the snapshots that are still to be sent can show it.
+      this.player(seat - 1).log.computed(newest, count, Math.max(tick, this.serverTick + 1), now())
     })
     const followed = (): Followed => ({
       log: new PressLog(),

@@ -33,12 +33,14 @@ export interface BrawlWitness {
   onClamped(seat: number, tick: number): void
 }
 
-export function makeBrawl(onShot: ShotWitness) {
+/** A `predict` function makes the server guess late inputs for good, even if it chooses what `'own'` does. */
+export function makeBrawl(onShot: ShotWitness, runsLateInputs = true) {
   return defineGame({
     id: 'brawl',
     tickRate: 60,
     snapshotRate: 20,
     maxPlayers: 16,
+    predict: runsLateInputs ? 'own' : (entity, seat) => entity.owner === seat,
     input: { move: axis2(), aim: angle(12), fire: press(), rocket: press() },
     events: { exploded: { rocket: entityRef(), x: place(ARENA_SIZE), y: place(ARENA_SIZE) } },
     commands: {

@@ -20,6 +20,7 @@ export interface CellSettings {
   readonly warmUpSeconds: number
   readonly seconds: number
   readonly displayHz: number
+  readonly runsLateInputs: boolean
 }
 
 export interface CellTraces {
@@ -85,7 +86,7 @@ class Cell {
     this.game = makeBrawl((shooter, predicting, tick, hit) => {
       if (predicting) this.computed.set(shooter.owner, { tick, aim: shooter.aim })
       else if (this.measuring) this.trace(shooter.owner)?.judged.set(tick, hit)
-    })
+    }, settings.runsLateInputs)
     this.tickMs = 1000 / this.game.tickRate
     const rules = brawlRules({
       onTick: (tick) => this.onTick(tick),

@@ -6,6 +6,8 @@
 import type { GridCell, GridResult } from '../../../tickmesh/src/commands/bench/network-grid/grid-result.ts'
 
 export interface QualityCell extends GridCell {
+  /** True if the server ran late inputs in their own ticks. The buffers then do not try to avoid them. */
+  readonly runsLateInputs?: boolean
   /** Clients estimate the server's clock. This is the median error of their estimates. */
   readonly clockErrorP50Ms: number
   readonly clockErrorP99Ms: number

@@ -6,6 +6,7 @@
  *     --grid full           96 network conditions (default), or small: 12
  *     --only "datagram 100 50 5, ordered 40 0 0"   only these: link, round trip, jitter, loss
  *     --jitter-shape        uniform (default) or exponential
+ *     --guessed             the server guesses late inputs for good, as in a game with bodies, so buffers cover stalls
  *     --warm-up 10          seconds before the measurement of each condition
  *     --seconds 60          seconds that are measured per condition; 30 in the small grid
  *     --players 8           players in the game
@@ -79,6 +80,7 @@ function planOf(args: readonly string[]) {
   const given = readOptions(args, {
     ...DELIVERY,
     game: option.text,
+    guessed: option.flag,
     jitterShape: JITTER_SHAPE,
     processes: option.number(availableParallelism(), 1, 64),
     seed: SEED,
@@ -93,7 +95,15 @@ function planOf(args: readonly string[]) {
   const { only, grid = 'full', jitterShape, seed, players, displayHz } = given
   const conditions = only === undefined ? gridOf(grid) : only.split(',').map(conditionOf)
   const seconds = given.seconds ?? (grid === 'small' ? 30 : 60)
-  const settings = { jitterShape, seed, players, warmUpSeconds: given.warmUp, seconds, displayHz }
+  const settings = {
+    jitterShape,
+    seed,
+    players,
+    warmUpSeconds: given.warmUp,
+    seconds,
+    displayHz,
+    runsLateInputs: !given.guessed,
+  }
   const tasks = conditions.map((condition): CellTask => {
     const withSeries = only !== undefined || hasSeries(condition)
     return { settings: { ...settings, condition }, withSeries }

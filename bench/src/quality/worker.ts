@@ -13,7 +13,7 @@ export type PlayCell = typeof play
 async function play({ settings, withSeries }: CellTask) {
   const traces = await playCell(settings)
   const series = withSeries ? seriesOf(settings.condition, traces) : undefined
-  return { cell: measureCell(settings.condition, traces), series }
+  return { cell: { ...measureCell(settings.condition, traces), runsLateInputs: settings.runsLateInputs }, series }
 }
 
 answerParent({ play })

@@ -15,6 +15,11 @@ export interface QualityFigure extends MappedFigure<QualityCell> {
 
 const onDatagrams = (cell: QualityCell) => cell.link === 'datagram' && cell.jitterMs <= 50 && cell.lossPct <= 5
 const DATAGRAMS = 'datagrams, jitter to 50 ms, loss to 5 %'
+/** Only these buffers try to cover every delay. */
+const WITH_LONG_BUFFERS = {
+  where: `${DATAGRAMS}, with --guessed`,
+  covers: (cell: QualityCell) => onDatagrams(cell) && cell.runsLateInputs !== true,
+}
 
 export const QUALITY_FIGURES: readonly QualityFigure[] = [
   {
@@ -39,7 +44,7 @@ export const QUALITY_FIGURES: readonly QualityFigure[] = [
     id: 'lateInputs',
     group: 'Inputs',
     about: 'Inputs that arrived after their tick was computed, or never.',
-    target: { limit: 1, where: DATAGRAMS, covers: onDatagrams },
+    target: { limit: 1, ...WITH_LONG_BUFFERS },
   },
   {
     ...fieldFigure<QualityCell>('excessLeadMs', 'Excess lead', 'ms', 1, [1, 0.1]),
@@ -61,7 +66,7 @@ export const QUALITY_FIGURES: readonly QualityFigure[] = [
     id: 'starvation',
     group: 'Snapshots',
     about: 'Display frames that were extrapolated because the next snapshot had not arrived.',
-    target: { limit: 1, where: DATAGRAMS, covers: onDatagrams },
+    target: { limit: 1, ...WITH_LONG_BUFFERS },
   },
   {
     ...fieldFigure<QualityCell>('longestGapMs', 'Longest gap', 'ms', 0, [50, 0.25]),
