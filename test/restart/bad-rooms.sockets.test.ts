@@ -40,8 +40,10 @@ async function expectEndsAlone(fault, crashes) {
   const { start } = machine()
   for (let crash = 0; crash < crashes; crash++) expect(await start('onTick', fault).ended).toBe(1)
   const { text } = start()
-  await soon(text).toContain('1 of 2 matches')
-  expect(text()).toContain('match-not-resumed bad')
+  await soon(text).toContain('2 of 2 matches')
+  expect(text().match(/^room-failed .*/gm)).toEqual([
+    expect.stringMatching(/^room-failed bad .* ends from its last good tick/),
+  ])
 }
 
 it('a room whose tick exits ends alone after crash 1', () => expectEndsAlone('exits', 1))

@@ -15,5 +15,5 @@ process.on('message', async (digs: number) => {
     room.press('dig')
     for (const { holes } = seen; seen.holes === holes; seen = await look()) await wait(50)
   }
-  process.send?.({ ...seen, seat: room.seat })
+  process.send?.(seen)
 })

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { freePort } from '../../scripts/rigs/free-ports.ts'
+import { freePort, freePortsInARow } from '../../scripts/rigs/free-ports.ts'
 import { hasLastRelease } from '../cluster/last-release/release-sources.ts'
 import { asGuest, startBuilt } from '../stored/mine-server.ts'
 import { startPostgres } from '../stores/postgres-process.ts'
@@ -60,7 +60,7 @@ async function campRig(namesEdition, flags = []) {
 
 /** All gold comes from the room's holes. */
 function expectWhole(rooms, holes) {
-  expect(rooms).toEqual(rooms.map(({ depth }) => ({ seat: 1, holes, depth, gold: depth })))
+  expect(rooms).toEqual(rooms.map(({ depth }) => ({ holes, depth, gold: depth })))
 }
 
 /** The last release plays a game without an edition until `signal`. Then this code takes over, and the pages reload. */
@@ -116,12 +116,17 @@ describe.skipIf(!hasLastRelease)('a deploy in mid-match', { timeout: 240_000 }, 
     ['--shards', ['--shards=2']],
     ['--data-dir', ['--cluster=camp', '--name=a', '--cluster-port=0', '--data-dir=data/a']],
     ['--journal-dir', ['--cluster=camp', '--name=a', '--cluster-port=0', '--data-dir=data/a', '--journal-dir=kept']],
-    ['--shards, --authority and --data-dir', ['--shards=2', '--authority=URL', '--data-dir=data/a']],
+    [
+      '--shards, --authority and --data-dir',
+      ['--shards=2', '--authority=URL', '--cluster-port=PORT', '--data-dir=data/a'],
+    ],
   ])('finds the journals of a game without an edition, with %s', async (_, flags) => {
     const postgres = await startPostgres([])
     onTestFinished(() => postgres.end())
     const url = `postgres://admin@127.0.0.1:${postgres.port}/postgres?sslmode=disable`
-    const { server } = await upgraded('SIGTERM', [`--database=${url}`, ...flags.map((flag) => flag.replace('URL', url))])
+    const port = await freePortsInARow(2)
+    const given = flags.map((flag) => flag.replace('URL', url).replace('PORT', `${port}`))
+    const { server } = await upgraded('SIGTERM', [`--database=${url}`, ...given])
     await server.stop('SIGTERM')
   })
 })

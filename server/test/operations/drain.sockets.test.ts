@@ -104,7 +104,8 @@ describe('a signal to stop', () => {
   it('lets a game end its match early, and also works if the game throws or never finishes', async () => {
     const [ends, throws, waits] = await Promise.all([
       GameProcess.start(20_000, 'ends-match'),
-      GameProcess.start(20_000, 'throws'),
+      // The room resumes after the throw, so only the timeout ends it.
+      GameProcess.start(500, 'throws'),
       GameProcess.start(500, 'never-resolves'),
     ])
     for (const game of [ends, throws, waits]) {
