@@ -14,10 +14,10 @@ it('measures each figure of three shards, also of earlier releases, and writes t
     rmSync(folder, { recursive: true })
   })
   const page = join(folder, 'growth.html')
-  await run(['--shards', '3', '--json', '--html', page, '--builds', hasLastRelease ? 'this,last,22f92827' : 'this'])
+  await run(['--shards', '3', '--json', '--html', page, '--builds', hasLastRelease ? 'this,last' : 'this'])
 
   const { runs }: { runs: ScaleRun[] } = JSON.parse(log.mock.lastCall?.[0])
-  expect(runs).toHaveLength(hasLastRelease ? 3 : 1)
+  expect(runs).toHaveLength(hasLastRelease ? 2 : 1)
   for (const { figures } of runs) {
     expect(FIGURE_NAMES.filter((name) => typeof figures[name] !== 'number')).toEqual([])
     expect(figures).toMatchObject({ lostAtDeath: 0, lostAtUpdate: 0 })

@@ -26,7 +26,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   'detect-motion-inputs.ts': ['const known ='],
   'quantize.ts': ['return usageError('],
   'row-view.ts': ['const REASONS'],
-  'step-read-monitor.ts': ['new UnreplicatedReadDetector('],
+  'step-read-monitor.ts': ['!development) return'],
   'websocket-link.ts': ['remedy + cause', 'socket.onerror =', 'bytes.fill(POISON)'],
 }
 

@@ -85,7 +85,7 @@ async function play({ crates = 16, pileX = 40, loss = 0, development = false }: 
 
 /** Without a plan, the client solves every body. */
 async function playExactly(setup: Setup) {
-  const plan = vi.spyOn(PerBodyInterpolation.prototype, 'partialFor').mockReturnValue(undefined)
+  const plan = vi.spyOn(PerBodyInterpolation.prototype, 'partialFor').mockReturnValue(undefined as never)
   return play(setup).finally(() => plan.mockRestore())
 }
 

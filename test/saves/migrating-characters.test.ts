@@ -188,7 +188,7 @@ it.each([
   'a match moves, and the server warns, if %s (%#)',
   { tags: ['long'] },
   async (cause, first, next, game, data, found) => {
-    const { yard, knight, hasMoved } = await release(first, next, game, data)
+    const { yard, knight, hasMoved } = await release(first, next, game as ReturnType<typeof knights>, data)
     if (found > 0) knight().gold += found
     yard.move()
     expect(hasMoved()).toBe(true)

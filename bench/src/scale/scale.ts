@@ -6,12 +6,7 @@ import { cpSync, rmSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import {
-  hasLastRelease,
-  LAST_RELEASE,
-  RELEASE_0_4,
-  unpackRelease,
-} from '../../../test/cluster/last-release/release-sources.ts'
+import { hasLastRelease, LAST_RELEASE, unpackRelease } from '../../../test/cluster/last-release/release-sources.ts'
 import { html } from '../../../tickmesh/src/commands/bench/report-page/safe-html.ts'
 import { Child } from '../child.ts'
 import { option, readOptions } from '../options.ts'
@@ -22,11 +17,10 @@ import { type Figures, rowsOf, type ScaleRun } from './scale-result.ts'
 
 const SIZES = [3, 10, 30, 100]
 const PHASES = ['steady', 'join', 'death', 'update', 'calls', 'ranked', 'crowd'] as const
-const RELEASES = { last: LAST_RELEASE, '22f92827': RELEASE_0_4 }
 const OPTIONS = {
   shards: option.number(undefined, 3, 200),
   only: option.list(PHASES),
-  builds: option.list(['this', 'last', '22f92827'], ['this']),
+  builds: option.list(['this', 'last'], ['this']),
   html: option.text,
   profile: option.text,
 }
@@ -41,12 +35,8 @@ export async function run(args: readonly string[]): Promise<void> {
   const flags = options.profile === undefined ? FLAGS : [...FLAGS, '--cpu-prof', `--cpu-prof-dir=${options.profile}`]
   const builds = new Map<string, URL>()
   if (options.builds.includes('this')) builds.set('this build', new URL('./', import.meta.url))
-  const releases: string[] = []
-  for (const name of options.builds.filter((build) => build !== 'this')) {
-    const release = benchOn(RELEASES[name])
-    releases.push(release)
-    builds.set(RELEASES[name].slice(0, 8), pathToFileURL(join(release, 'bench/src/scale/')))
-  }
+  const release = options.builds.includes('last') ? benchOn(LAST_RELEASE) : undefined
+  if (release !== undefined) builds.set(LAST_RELEASE.slice(0, 8), pathToFileURL(join(release, 'bench/src/scale/')))
   heading('scale: real cluster nodes in virtual time, without games and sockets')
   const runs: ScaleRun[] = []
   try {
@@ -57,7 +47,7 @@ export async function run(args: readonly string[]): Promise<void> {
         runs.push({ build, ...size, figures: await measure(child, build, size, options.only) })
       }
   } finally {
-    for (const release of releases) rmSync(dirname(release), { recursive: true, force: true })
+    if (release !== undefined) rmSync(dirname(release), { recursive: true, force: true })
   }
   table(rowsOf(runs))
   if (options.html !== undefined) await writePage(options.html, runs)

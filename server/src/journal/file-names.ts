@@ -15,7 +15,7 @@ export const FINISHED = `.finished${ASIDE}`
 export const ENDED = '.ended'
 /** These two are added to the name of an ended journal. reclaim-lent-journals.ts reads the second. */
 export const ENDED_LEVEL = '-level'
-export const LENT = '-lent'
+const LENT = '-lent'
 export const CRASH = '.crash'
 export const GIVEN_UP_EFFECTS = 'given-up-effects.jsonl'
 /** With `--shards`, each shard has such a folder in the journal folder. */

@@ -29,7 +29,7 @@ function mixFloat(a: number, b: number, fraction: number): number {
   return floatBits(from + ((floatOfBits(b) - from) * fraction) / FRACTION_ONE)
 }
 
-export function wrapIfAngle(field: AnyField, raw: number): number {
+function wrapIfAngle(field: AnyField, raw: number): number {
   return field.kind === 'angle' ? wrapRawAngle(field, raw) : raw
 }
 

@@ -10,11 +10,8 @@ import { extract, unpackRelease } from './release-sources.ts'
 export {
   hasLastRelease,
   LAST_RELEASE,
-  RELEASE_0_4,
-  RELEASE_0_5,
   RELEASE_0_6,
   RELEASE_0_7,
-  RELEASE_0_8,
   RELEASES,
 } from './release-sources.ts'
 

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os'
 import { dirname, join, posix } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-export const RELEASE_0_4 = '22f92827a4a6b2ec9401b455c015e8f630fd9b3a'
-export const RELEASE_0_5 = 'be14f7d30274598b3f38e19d747232a168438e34'
+const RELEASE_0_4 = '22f92827a4a6b2ec9401b455c015e8f630fd9b3a'
+const RELEASE_0_5 = 'be14f7d30274598b3f38e19d747232a168438e34'
 export const RELEASE_0_6 = 'aa38c00e6987fa1b4f6b84d500fc91bedb4aea61'
 export const RELEASE_0_7 = '5d2c130fd0f8bd9564b258613756f1249a908d6c'
-export const RELEASE_0_8 = '91ca59f0c2133081f2d0c1b653438960c7a23aed'
+const RELEASE_0_8 = '91ca59f0c2133081f2d0c1b653438960c7a23aed'
 /** The releases whose stored data tests produce and open, the oldest first. Add each new one. */
 export const RELEASES = [RELEASE_0_4, RELEASE_0_5, RELEASE_0_6, RELEASE_0_7, RELEASE_0_8]
 /** The only release whose pages, shards and supervisors work beside today's. */

@@ -81,9 +81,10 @@ function formerFolder() {
   const files = ['den.journal', 'den.level', 'pit.1-2-3.ended', join('shard-2', 'cave.journal')]
   mkdirSync(join(former, 'shard-2'), { recursive: true })
   for (const name of files) writeFileSync(join(former, name), '')
-  const warnings = []
+  const warnings: string[] = []
   const take = () => takeFormerJournals(former, dir, ({ message }) => warnings.push(message))
-  const filesIn = (place) => files.filter((name) => readdirSync(place, { recursive: true }).includes(name))
+  const filesIn = (place: string) =>
+    files.filter((name) => readdirSync(place, { recursive: true, encoding: 'utf8' }).includes(name))
   return { former, dir, files, warnings, take, filesIn }
 }
 

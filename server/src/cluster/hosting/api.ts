@@ -38,7 +38,7 @@ export interface HostedRoom {
 /** What the cluster uses of a room. */
 export type HostedServerRoom = Pick<
   ServerRoom,
-  'match' | 'seats' | 'notifier' | 'backup' | 'lifecycle' | 'committed' | 'saves' | 'parts'
+  'match' | 'seats' | 'notifier' | 'backup' | 'lifecycle' | 'committed' | 'saves' | 'parts' | 'ending'
 >
 
 /** The room host of this server, which creates, restores and closes rooms. */

@@ -36,9 +36,6 @@ export interface MigrationsOptions {
   readonly memory?: MigrationState
 }
 
-/** What a shard calls, besides running the protocol. */
-export type MigrationsApi = Omit<Migrations, keyof Protocol<MigrationMessage> | 'inLine' | 'stranded'>
-
 export class Migrations implements Protocol<MigrationMessage> {
   readonly #context: MigrationContext
   readonly #out: OutgoingMigrations

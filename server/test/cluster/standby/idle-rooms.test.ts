@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { searchSeeds } from '../../../../scripts/rigs/rounds.ts'
 import { lifeOf } from '../ownership/test-membership.ts'
-import { BAD, Rig, type RigOptions, TICK_MS } from './standby-rig.ts'
+import { BAD, Rig, type RigOptions } from './standby-rig.ts'
 
 /** Opens a room that rests for 9.6 s after each tick. */
 function resting(shards: number, options: Partial<RigOptions> = {}) {

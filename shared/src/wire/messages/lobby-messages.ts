@@ -222,7 +222,7 @@ export type LobbyServerMessage =
   | { readonly t: 'called'; readonly place: LobbyPlace }
 
 export const MAX_BOARD_ENTRIES = 100
-export const MAX_LOBBY_NAME = 32
+const MAX_LOBBY_NAME = 32
 export const MAX_LOBBY_TEXT = 300
 const MAX_FILTER_ATTRIBUTES = 16
 const MAX_VALUE_LENGTH = 64
