@@ -41,7 +41,7 @@ it('a match that no other shard can continue plays on until its shard stops', as
   }
   const [first, second] = await Promise.all([
     serve(old, { onCreate: (room) => void room.spawn('boat', { x: 0 }) }, optionsOf(HOSTS[0])),
-    serve(newer, {}, optionsOf(HOSTS[1])),
+    serve(newer, { upgrade: false }, optionsOf(HOSTS[1])),
   ])
   ends.push(() => Promise.all([first.close(), second.close()]))
   const members = () => [first, second].map((shard) => shard.cluster?.status()?.views.view?.members.length)
