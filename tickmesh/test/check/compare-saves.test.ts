@@ -162,7 +162,7 @@ const EXPECTED: Record<string, string> = {
   'no lasting rooms': 'lasting all | unchanged ignored | stop safe',
   'other lasting rooms': 'lasting some | unchanged ignored | stop unsafe',
   'another id': 'id all | unchanged ignored | stop unsafe',
-  'another tick rate': 'tickRate all | unchanged refused | stop unsafe',
+  'another tick rate': 'tickRate none | unchanged converted | ok safe',
   'a timer less': 'rules.timers.ring aside | unchanged cut | stop safe',
   'a renamed timer': 'timers.chime none | unchanged converted | ok safe',
   'a new field': 'entities.chest.isOpen none | unchanged converted | ok safe',

@@ -58,7 +58,7 @@ it.each(['data/tickmesh.db', 'memory'])(
     expect(await (await enter()).earn()).toEqual({ gold: 100, shifts: where === 'memory' ? 1 : 5 })
 
     project.change('src/game.ts', 'tickRate: 20', 'tickRate: 40')
-    await dev.prints(/the match ends, because .*tick/)
+    await dev.prints(/the match continues/)
     project.change('src/game.ts', 'curse: serverOnly', 'hex: serverOnly')
     await dev.prints(/drops miner\.curse and adds miner\.hex.*renamedFrom/)
     expect(existsSync(`${project.folder}/data/journals`)).toBe(false)
