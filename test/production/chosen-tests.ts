@@ -39,4 +39,5 @@ export const LEFT_OUT: readonly string[] = [
   'survive a kill',
   'a reloaded page does not take the answers',
   'an upgrade keeps answers',
+  'is checked for travel into a game that it lacks',
 ]
