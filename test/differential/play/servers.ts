@@ -127,7 +127,8 @@ export class Servers {
         scheduler.at(timeMs, () => {
           if (!server.isAlive) return
           run()
-          afterTimer(host)
+          // A late client can open another room of this name on a server that has handed the match over.
+          if (server === this.#owner) afterTimer(host)
         }),
     }
     const life = { isAlive: true }
