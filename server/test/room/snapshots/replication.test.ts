@@ -160,9 +160,9 @@ describe('replication', () => {
       },
     })
     const client = server.join()
-    server.play([client], 60)
+    server.play([client], 60, [127])
     const before = client.heads.length
-    server.play([client], 60)
+    server.play([client], 60, [127])
     const calm = client.heads.length - before
     costMs = 15
     const room = () => server?.host.rooms.get('main')
