@@ -267,9 +267,10 @@ it.each(['move', 'kill'] as const)('respawns and a death in steps survive a %s',
   })
   const rules: object = { character: purse, savedFields }
   const resumeRig = new ResumeRig(game, rules, { game, rules })
-  const { player } = await resumeRig.join('ann')
+  const { client, player } = await resumeRig.join('ann')
   resumeRig.room.spawn('hero', { owner: player.seat })
-  resumeRig.rig.run(600)
+  // The steps of a silent player would wait for its inputs.
+  resumeRig.owner?.server.play([client], 12)
   resumeRig[way]()
   expect(toPlain(resumeRig.room.spawn('hero', { owner: player.seat }))).toMatchObject({ gold: 9, bag: { length: 9 } })
   expect(resumeRig.log).not.toMatch(/differ|determin/)
