@@ -65,7 +65,7 @@ interface CharacterUpgrade {
   keep(stateTables: RoomReplica['stateTables']): void
 }
 
-const NO_UPGRADE = 'the rules have no `upgrade`'
+const NO_UPGRADE = 'the rules have `upgrade: false`'
 /** Converting takes no time that a caller could limit. */
 const NO_CLOCK = { nowMs: () => 0 }
 

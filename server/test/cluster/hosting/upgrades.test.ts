@@ -342,7 +342,7 @@ it('after a crash, a build with the same schema computes the last ticks itself, 
 })
 
 it.each([
-  ['the rules have no `upgrade`', {}, 0],
+  ['the rules have `upgrade: false`', { upgrade: false }, 0],
   ['can only be computed with the code of its version', { upgrade: true }, 5],
 ])('a journal of another version stays on disk if %s', { tags: ['long'] }, (why, rules, ticks) => {
   const shard = restarted(version('new', {}, rules), ticks)
