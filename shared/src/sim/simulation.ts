@@ -23,7 +23,7 @@ import { EventLog } from '../world/event-log.ts'
 import { moveEntity } from '../world/extrapolation.ts'
 import { heldInputOffset, pressOffset } from '../world/input-view.ts'
 import type { Table } from '../world/table.ts'
-import { World } from '../world/world.ts'
+import { FIRST_KEYED_ID, World } from '../world/world.ts'
 import type { DeterminismGuard } from './determinism-guard.ts'
 import type { SnapshotSource } from './lag-compensation/rewound-world.ts'
 import { type QueuedCommand, SimulationContext } from './step-context.ts'
@@ -273,7 +273,10 @@ export class Simulation {
       if (context.skips?.(id, owner)) continue
       context.stepping = id
       const view = views[row] ?? table.viewAt(row)
-      if (gate?.takes(owner, id)) gate.step(type, view)
+      // This is no method of the gate, because V8 would inline that instead of the step's setters, which then allocate.
+      const open = gate?.seats[owner]
+      const isGated = gate?.isWatching || (open !== undefined && (open.kind !== 'final' || id >= FIRST_KEYED_ID))
+      if (isGated) gate?.step(type, view)
       else if (!type.step || (this.#predicting && view.locked !== UNLOCKED)) {
         if (!body) moveEntity(world, type, view, context.dt)
       } else {

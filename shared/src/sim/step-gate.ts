@@ -11,8 +11,11 @@ export interface StepGate {
   /** Called before and after the entities of a tick step. */
   begin(): void
   end(): void
-  /** If true, the simulation calls `step` in place of the entity's own function. */
-  takes(owner: number, id: number): boolean
+  /** By seat: how its entities step in this tick. Undefined for a seat whose inputs the server does not wait for. */
+  readonly seats: readonly ({ readonly kind: string } | undefined)[]
+  /** True while every entity must step through the gate. */
+  readonly isWatching: boolean
+  /** Replaces the entity's own function while the gate watches, in a tick that is not `final`, and for what a seat has spawned. */
   step(type: CompiledEntity, entity: View): void
   /** Called when a step is the first of the room to get other entities. */
   watchOthers(): void

@@ -40,10 +40,10 @@ export class OpenTickGate implements StepGate {
   presentTick = 0
   /** True once a step has called `ctx.inputOf` for another seat than its own. */
   isAskedForInputs = false
+  /** True while all entities but the stepping one are `WATCHED`. */
+  isWatching = false
   private readonly sim: Simulation
   private readonly readers: InputReaders
-  /** True while all entities but the stepping one are `WATCHED`. */
-  private isWatching = false
   /** The open ticks to which the running step belongs, and its entity. */
   private running: OpenTicks | undefined = undefined
   private stepping: View | undefined = undefined
@@ -100,12 +100,6 @@ export class OpenTickGate implements StepGate {
         if (view?.locked === before) view.locked = world.viewsLocked
       }
     }
-  }
-
-  takes(owner: number, id: number): boolean {
-    if (this.isWatching) return true
-    const open = this.seats[owner]
-    return open !== undefined && (open.kind !== 'final' || id >= FIRST_KEYED_ID)
   }
 
   step(type: CompiledEntity, view: View): void {
