@@ -106,6 +106,23 @@ for (const { title, release, name, read, facts, load, options } of MATCHES)
       },
     )
 
+    if (name === 'dice' || name === 'hills-edition-1')
+      it("the rules' `upgrade` converts its match only in another build", options, async () => {
+        const callsIn = async (build: string) => {
+          const { game, rules } = await load(build)
+          let calls = 0
+          function level(old: object) {
+            calls++
+            return old
+          }
+          const upgrade = { entities: { hero: () => void calls++ }, level }
+          await resume({ game, rules: { ...rules, upgrade } } as Program, journalFiles())
+          return calls
+        }
+        expect(await callsIn(BUILD)).toBe(0)
+        expect(await callsIn('edited')).toBeGreaterThan(0)
+      })
+
     it("a killed server's match resumes whole in another build", { tags: ['long'] }, async () => {
       expect((await resume(await load('edited'), journalFiles())).restored).toEqual(killed)
     })

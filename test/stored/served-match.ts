@@ -1,4 +1,5 @@
 /** Runs the game `dice`, which has events, with `tickmesh start` of this checkout. */
+import assert from 'node:assert'
 import { setTimeout as wait } from 'node:timers/promises'
 import { join } from 'tickmesh/client'
 import type { Room } from 'tickmesh/server'
@@ -33,7 +34,9 @@ export async function servedProgram({ definition, lasting }: Served) {
   const onRestore = (room: Room) =>
     void process.stdout.write(`restored ${JSON.stringify(momentOf(game, room, room.world))}\n`)
   const options = { graceMs: 120_000, limits: { maxBusyShare: 1 } }
-  return { game, rules: { ...rules, lasting, onRestore }, options }
+  // The build stays the same, so this must never run.
+  const upgrade = { entities: { bell: () => assert.fail('the world was converted') } }
+  return { game, rules: { ...rules, lasting, onRestore, upgrade }, options }
 }
 
 export function startServed(folder: string, served: Served) {
