@@ -1,7 +1,6 @@
 /** Tests that matches come back after a restart of all shards, however long it takes to compute their ticks again. */
 import { runToCompletion } from '@tickmesh/shared/internal'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import type { KeptHost } from '../../../src/cluster/hosting/api.ts'
 import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
 import { RoomCopies } from '../../../src/cluster/standby/room-copies.ts'
 import { RoomsAwaitingResume } from '../../../src/journal/rooms-awaiting-resume.ts'
@@ -67,7 +66,7 @@ it('a match that cannot continue from memory continues from its journal', () => 
   const store = new TestJournals()
   const notes: string[] = []
   const rooms = new RoomsAwaitingResume({
-    host: host as unknown as KeptHost,
+    host: host.runner,
     refused: (id) => notes.push(id),
     store,
   })
