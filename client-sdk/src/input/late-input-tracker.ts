@@ -70,6 +70,10 @@ export class LateInputTracker {
     return this.#guessedTicks[tick % KEPT_TICKS] === tick
   }
 
+  confirm(tick: number): void {
+    this.#guessedTicks[tick % KEPT_TICKS] = -1
+  }
+
   /** The server cannot take back an effect of a held input. So one does not hold while it may cause any, as in automatic fire. */
   mayCauseEffect(tick: number, inputs: InputRing): boolean {
     const { levels, tickRate } = this.#game

@@ -265,11 +265,9 @@ export class RoomProtocol implements SessionRoom {
     if (notice.counted !== true || this.messages.count()) this.notices.receive(notice)
   }
 
-  /** The server sends no snapshot after that of `tick`, because the world is still. */
   #onIdle(tick: number): void {
-    const { idle, sender } = this.client
-    if (!idle.begin(tick) || sender.needsFull) idle.end(tick)
-    this.client.events?.committed(tick)
+    this.client.onIdle(tick)
+    this.messages.requests?.settleShown()
   }
 
   /** Takes the settings of the server that has sent `welcome`. They can change when another server takes the room over. */
