@@ -26,7 +26,8 @@ describe('a planned move', () => {
   it.each([
     ['never stops the screen', 1, false],
     ['never stops the screen', 75, false],
-    ['stops the screen, but reports no stall,', 150, true],
+    ['never stops the screen', 200, false],
+    ['stops the screen, and reports a stall,', 300, true],
   ])('%s if the handoff takes %i ms', { tags: ['long'] }, async (_name, handoffMs, stands) => {
     const match = new MigratingMatch(BATTERY, { seed: 1, rttMs: 4, players: 1, handoffMs })
     await match.join()
@@ -41,7 +42,7 @@ describe('a planned move', () => {
     await match.move()
     await match.run(1_000)
     expect(match.players[0]?.stats.moves).toBe(1)
-    expect(reports).toEqual([])
+    expect(reports.length > 0).toBe(stands)
     expect(viewTicks.length).toBeGreaterThan(50)
     expect(viewTicks.some((tick, at) => tick === viewTicks[at - 1])).toBe(stands)
   })

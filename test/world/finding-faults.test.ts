@@ -3,7 +3,7 @@ import { defineGame, grid, int, list, record, serverOnly, textField } from 'tick
 import { checkGame, syncTest } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
-import { counters, Faults } from './counters.ts'
+import { counters, countOn, Faults } from './counters.ts'
 
 /** A game whose step writes a number that it keeps outside of the world. */
 function careless(write) {
@@ -32,7 +32,12 @@ it.each([
 
 it('the sync test finds nothing in a game that changes all its blocks in each tick', async () => {
   const { game, rules } = counters(new Faults())
-  const { difference, rollbacks } = await syncTest(game, rules, { seconds: 4, players: 2 })
+  const onTick = (room) => {
+    rules.onTick(room)
+    // No client predicts this.
+    if (room.tick % 20 === 0) for (const counter of room.world.counter) countOn(counter)
+  }
+  const { difference, rollbacks } = await syncTest(game, { ...rules, onTick }, { seconds: 4, players: 2 })
   expect(difference).toBeUndefined()
   expect(rollbacks).toBeGreaterThan(0)
 })

@@ -180,13 +180,13 @@ describe('the limits of one connection', () => {
       fc.property(bytes, fc.boolean(), (garbage, joined) => {
         const bad = joined ? server.join() : server.connect()
         bad.link.send('reliable', garbage)
-        server.play([good], 2)
+        server.play([good], 2, [127])
         if (bad.closed === undefined) bad.link.close({ code: 'LEFT', message: '' })
         else {
           dropped++
           expect(['MALFORMED', 'TOO_LARGE', 'LEFT']).toContain(bad.closed.code)
         }
-        server.play([good], 2)
+        server.play([good], 2, [-127])
       }),
       { numRuns: 150, seed: 5 },
     )

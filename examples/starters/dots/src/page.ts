@@ -15,7 +15,7 @@ pen.font = 'bold 26px system-ui'
 // `move` follows the keys, a gamepad or the stick on a phone.
 const { move } = controls()
 
-/** Returns the player's inputs. Tickmesh calls it in each tick. */
+/** Returns the player's inputs. Tickmesh calls it at least once in each tick. */
 function sample() {
   return { move }
 }

@@ -256,8 +256,8 @@ it('a match continues on its version if the conversion fails only after the room
   expect(countersOf(old)[0]?.shots).toBe(1)
 })
 
-it('a match stays where it is if the other version has no `upgrade`', { tags: ['long'] }, () => {
-  const { rig, old, owners, drain } = playing(version('new', {}))
+it('a match stays where it is if the other version has `upgrade: false`', { tags: ['long'] }, () => {
+  const { rig, old, owners, drain } = playing(version('new', {}, { upgrade: false }))
   drain()
   rig.run(3_000)
   expect([owners(), old.node.moves.counts.aborted]).toEqual([[old], 0])
@@ -322,8 +322,11 @@ function restarted(next: Version, ticks: number, first = OLD) {
   const records: Parameters<typeof old.journals.record>[1][] = []
   old.journals.record = (_, record) => void records.push(record)
   const keyframe = old.server.host.runner.roomNamed('main')?.backup.keyframe('for-restart')
-  players[0].input(old.server.nextTick(players[0]), [0], [1])
-  old.server.run(100)
+  // With every input in time, the journal has inputs. Of a guessed tick, it would have the result.
+  for (let n = 0; n < 6; n++) {
+    players[0].input(old.server.nextTick(players[0]), [0], [n === 0 ? 1 : 0])
+    old.server.play([players[1]], 1)
+  }
   const rig = new RestartRig(0, [next, next, next])
   const [shard] = rig.shards
   if (keyframe !== undefined) shard?.journals.put('main', { keyframe, records: records.slice(0, ticks) })

@@ -179,8 +179,8 @@ function moveMessages(membership: View): PartBody[] {
 function others(a: string): PartBody[] {
   const seeker = { players: [{ id: 'x', identity: {} }], attributes: {}, skill: 1 }
   const calls = [
-    { k: 'call', id: 1, method: 'match', body: seeker },
-    { k: 'call', id: 2, method: 'seats', body: { room: 'r1', players: seeker.players } },
+    { k: 'call', id: 1, oldest: 1, waitMs: 5_000, method: 'match', body: seeker },
+    { k: 'call', id: 2, oldest: 1, waitMs: 5_000, method: 'seats', body: { room: 'r1', players: seeker.players } },
     { k: 'reply', id: 1, code: 'X', body: 'y' },
     { k: 'reply', id: 1, body: { tickets: [1] } },
   ]
