@@ -129,6 +129,8 @@ async function hideAndShow({ rates, rttMs, link, room: kind, throttleMs, needsLo
   player.press('fire')
   await lab.run(1_500)
   expect({ told, shots: hero()?.shots }).toEqual({ told: [], shots: 1 })
+  // The lead follows the least delay of eight slots, which take 2.4 s at 10 Hz. Until then, inputs can be 3 ms late.
+  await lab.run(1_000)
   const { lateInputs } = player.stats
   const frames = [player, spectator].map(({ stats }) => stats.frames)
   await lab.run(1_000)
