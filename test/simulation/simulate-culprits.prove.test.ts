@@ -15,7 +15,7 @@ const REPEATING = {
 } as const
 
 it('keeps all matches, gold and secrets through bugs that repeat', SLOW, async () => {
-  const { violations, lastEvents, culprits } = await runSimulation({ ...REPEATING, seed: 3, minutes: 0.65 })
+  const { violations, lastEvents, culprits } = await runSimulation({ ...REPEATING, seed: 1, minutes: 0.65 })
   expect(violations, lastEvents.join('\n')).toEqual([])
   for (const [name, count] of Object.entries(culprits ?? { culprits: 0 })) expect(count, name).toBeGreaterThan(0)
 })
