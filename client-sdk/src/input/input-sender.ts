@@ -72,8 +72,8 @@ export class InputSender {
   /** The oldest input that waits for the end of its batch; -1: none. */
   #batchStartTick = -1
   #ackedInputTick = -1
-  /** `#ackedInputTick` when the backlog was last due. */
-  #backlogAckTick = -1
+  /** True if the server has reported a gap in its inputs since the backlog was last due. */
+  #hasGap = false
   /** The uplink's shortest queue since it last grew. */
   #queueMs = QUEUE_STEP_MS
   #lastWaitedMs = 0
@@ -108,8 +108,10 @@ export class InputSender {
     this.#encoder = new InputEncoder(game)
   }
 
-  /** The server has the inputs up to `tick`, so they need not be sent again. */
-  onInputAck(tick: number): void {
+  /** The server has the inputs up to `tick`, so they need not be sent again. `echo` is that of the snapshot's header. */
+  onInputAck(tick: number, echo = -1): void {
+    // An echo has 8 bits. If it is ahead, a later message has arrived without the inputs in between.
+    if (echo >= 0) this.#hasGap = ((echo - tick) << 24) >> 24 > 0
     if (tick > this.#ackedInputTick) this.#ackedInputTick = tick
     // Only an input that was made for this link proves that the server there has the values of earlier presses.
     if (tick > this.#replacedTick) this.#confirmedTick = tick
@@ -207,10 +209,9 @@ export class InputSender {
   }
 
   #sendBacklog(tick: number, nowMs: number, isThrottled: boolean): void {
-    const isStuck = this.#ackedInputTick === this.#backlogAckTick
-    this.#backlogAckTick = this.#ackedInputTick
-    // Behind a queue, acknowledgements are late, but they advance. At a gap they stop, and the server waits.
-    if (isThrottled && !isStuck) return
+    // Behind a queue, inputs are only late, and copies would lengthen it. At a gap, the server waits for them.
+    if (isThrottled && !this.#hasGap) return
+    this.#hasGap = false
     // On a long path, many inputs are unacknowledged, although none is missing.
     if (this.#receivedTick - this.#ackedInputTick <= BACKLOG_TICKS) return
     const from = this.#inputFrom(Math.max(this.#ackedInputTick + 1, tick - this.#late.waitTicks))

@@ -305,7 +305,7 @@ export class RoomClient {
     }
     countSnapshotHeader(counts, head, this.#game.snapshotRate)
     if (head.followsTakeBack) this.display.screen.blends?.onTakenBack(head.tick)
-    sender.onInputAck(head.newestInputTick)
+    sender.onInputAck(head.newestInputTick, head.echo)
     if (!Number.isNaN(head.marginMs)) {
       counts.marginMs = head.marginMs
       const leadMs = sender.sent.leadUpTo(head.newestInputTick, this.#clock)
