@@ -282,8 +282,8 @@ it(
   'players over WebRTC play on after a move and after a kill',
   async () => {
     const cluster = await RelayShards.start({ webrtc: true })
-    const player = await cluster.join('den', cluster.named('a').status.url, { link: 'auto' })
-    const other = await cluster.join('den', cluster.named('b').status.url, { link: 'auto' })
+    const player = await cluster.join('den', cluster.named('a').status.url, { link: 'auto', preferWebRtc: true })
+    const other = await cluster.join('den', cluster.named('b').status.url, { link: 'auto', preferWebRtc: true })
     const onWebRtc = () => eventually('WebRTC', () => [player, other].every(({ stats }) => stats.link === 'webrtc'))
     await onWebRtc()
     await cluster.settled(['den'])

@@ -29,7 +29,7 @@ const VISITS = {
     await room.leave()
   },
   async switched() {
-    const room = await enter(0, { link: 'auto' })
+    const room = await enter(0, { link: 'auto', preferWebRtc: true })
     const untilMs = performance.now() + SWITCH_MS
     while (room.stats.link !== 'webrtc' && performance.now() < untilMs) await wait(10)
     const { link } = room.stats

@@ -20,7 +20,7 @@ it('a wrong option or a taken port gets one line, and rubbish or a broken build 
     [['--shards'], 'needs a value'],
     [['--shards=2', '--prot', '1'], 'Did you mean --port?'],
     [['--shards=2', '--name', 'a'], '--name does not work with --shards'],
-    [['--shards=2', '--host=127.0.0.1', '--port', port], 'choose another port'],
+    [['--shards=2', '--no-keep-matches', '--host=127.0.0.1', '--port', port], 'choose another port'],
   ] as const) {
     const wrong = project.run('start', ...flags)
     expect(await wrong.exited).toBe(1)
