@@ -126,7 +126,7 @@ export class RoomClient {
   }
 
   /** The welcome and later messages of the server say which inputs may be left out, and which may wait. */
-  get sender(): Pick<InputSender, 'changes' | 'batchTicks' | 'flush' | 'repeat'> {
+  get sender(): Pick<InputSender, 'changes' | 'batchTicks' | 'flush' | 'repeat' | 'needsFull'> {
     return this.#sender
   }
 
@@ -248,19 +248,6 @@ export class RoomClient {
     if (result !== 'no-baseline') counts.checkFailures++
     this.#requestFullSnapshot(nowMs)
     return true
-  }
-
-  /** The server sends no snapshot after that of `tick`, because the world is still. */
-  onIdle(tick: number): void {
-    const { idle, snapshots } = this
-    if (!idle.begin(tick) || this.#sender.needsFull) idle.end(tick)
-    this.events?.committed(tick)
-    const { newestTick } = snapshots
-    if (!idle.isOn || !this.#late.isGuess(newestTick)) return
-    // The input has stayed the same, so the guess was right. No later snapshot would say so.
-    this.#late.confirm(newestTick)
-    this.prediction.onSnapshot(newestTick, snapshots.newest)
-    snapshots.confirmedTick = newestTick
   }
 
   #advanceIdle(nowMs: number): void {

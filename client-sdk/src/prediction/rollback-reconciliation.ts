@@ -432,9 +432,10 @@ export class RollbackPrediction {
     return this.#resimulateWithRemotes(sim, this.tick) ? this.tentative(accumulator, shown, partial) : sim.world.ints
   }
 
-  /** Reconciles the prediction with a snapshot. Then the caller must confirm or withdraw events. */
-  onSnapshot(tick: number, snapshot: Int32Array): void {
+  /** Reconciles the prediction with a snapshot. Then the caller must confirm or withdraw events. A guess counts only if it `wasRight`. */
+  onSnapshot(tick: number, snapshot: Int32Array, wasRight = false): void {
     this.#snapshotTick = tick
+    if (wasRight) this.#late.confirm(tick)
     if (this.#late.isGuess(tick)) return
     if (this.inputs.newestTick < 0) this.#resumePressCounters(snapshot)
     if (tick > this.tick && tick <= this.inputTick && this.tick >= 0) return

@@ -265,8 +265,16 @@ export class RoomProtocol implements SessionRoom {
     if (notice.counted !== true || this.messages.count()) this.notices.receive(notice)
   }
 
+  /** The server sends no snapshot after that of `tick`, because the world is still. */
   #onIdle(tick: number): void {
-    this.client.onIdle(tick)
+    const { idle, sender, snapshots, prediction, events } = this.client
+    if (!idle.begin(tick) || sender.needsFull) idle.end(tick)
+    events?.committed(tick)
+    const { newestTick, confirmedTick } = snapshots
+    if (!idle.isOn || newestTick > tick || newestTick <= confirmedTick) return
+    // The newest snapshot was a guess. The input has stayed the same, so it was right, but no later snapshot would say so.
+    prediction.onSnapshot(newestTick, snapshots.newest, true)
+    snapshots.confirmedTick = newestTick
     this.messages.requests?.settleShown()
   }
 
