@@ -11,7 +11,7 @@ export interface StepGate {
   /** Called before and after the entities of a tick step. */
   begin(): void
   end(): void
-  /** By seat: how its entities step in this tick. Undefined for a seat whose inputs the server does not wait for. */
+  /** Indexed by seat. `kind` is `final` unless a late input may undo this tick. Undefined if the server never waits for the seat. */
   readonly seats: readonly ({ readonly kind: string } | undefined)[]
   /** True while every entity must step through the gate. */
   readonly isWatching: boolean

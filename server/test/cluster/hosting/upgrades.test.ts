@@ -322,7 +322,7 @@ function restarted(next: Version, ticks: number, first = OLD) {
   const records: Parameters<typeof old.journals.record>[1][] = []
   old.journals.record = (_, record) => void records.push(record)
   const keyframe = old.server.host.runner.roomNamed('main')?.backup.keyframe('for-restart')
-  // With every input in time, the journal has inputs. Of a guessed tick, it would have the result.
+  // Both players send each input in time. The journal stores a guessed tick as a state, which any version can read.
   for (let n = 0; n < 6; n++) {
     players[0].input(old.server.nextTick(players[0]), [0], [n === 0 ? 1 : 0])
     old.server.play([players[1]], 1)

@@ -30,7 +30,7 @@ export class DriftingAttachments extends AttachmentSystem {
   }
 }
 
-/** Of the entities that a screen predicted, this takes only parents and children from the present. */
+/** Copies the parents and children that the shooter predicted from the live world. Other entities stay rewound. */
 class LiveFamilyLagCompensation extends ChildLagCompensation {
   /** If true, others' entities are where the screen's present had them: between its playback and the running tick. */
   rewindsToFrame = true
