@@ -16,12 +16,15 @@ const LOST = { code: 'CONNECTION_LOST', message: '' } as const
 /** Longer than a room waits for pages that reload. */
 const SETTLED_MS = 11_000
 
-/** The first three serve a match that cannot resume: see refused-matches.test.ts. interrupted-joins.test.ts covers `PAID_JOINS`. */
+/** The first three serve a match that cannot resume: see refused-matches.test.ts. interrupted-joins.test.ts covers `UNFINISHED_JOINS`. */
 const {
   NEWER_FIELDS: _,
   WORLD_CHECKPOINT: _world,
   FALLBACK: _fallback,
-  PAID_JOINS: _joins,
+  UNFINISHED_JOINS: _joins,
+  // No room has these any more.
+  JOIN_EFFECTS: _joinEffects,
+  JOIN_STAKES: _joinStakes,
   ...OTHER_STATES
 } = ROOM_STATES
 /** These need late inputs or a throw. Their tests are in world/timer-fields.test.ts. */
@@ -57,27 +60,6 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
       yard.rig.run(way === 'waking' ? 35_000 : SETTLED_MS + 3_000)
       expect([yard.calls[0], yard.core.core.effects.size]).toEqual(['post a', 0])
     }
-  },
-  async JOIN_EFFECTS(yard) {
-    /** Returns the id of the effect of a join that never ends. */
-    function queue(newId: string) {
-      const { effectIds } = yard.core.core.hooks.changes.joins
-      const stay = { seat: 2 }
-      effectIds.begin(stay, 'bob')
-      return effectIds.queue(stay, 'post', (id = newId) => id)
-    }
-    yard.core.time.handle.wake()
-    queue('first')
-    return (isKept) => expect(queue('second')).toBe(isKept ? 'first' : 'second')
-  },
-  async JOIN_STAKES(yard) {
-    const stakesOf = () => yard.core.core.hooks.changes.joins.stakes
-    const player = { id: 'first', stay: {}, who: { identity: 'bob' } }
-    yard.core.time.handle.wake()
-    stakesOf().begin(player)
-    stakesOf().keepOpen(player.stay)
-    stakesOf().add(player.stay)
-    return (isKept) => expect([1, 2].map(() => stakesOf().refuses(player.who))).toEqual([isKept, false])
   },
   async ASIDE(yard) {
     // A version with the timer `chime` has left this.

@@ -42,10 +42,10 @@ import { LeftOutTimerReaders } from './rules/left-out-timer-readers.ts'
 import { RulesDiagnostics } from './rules/rules-diagnostics.ts'
 import { TickTimers, type TimersOptions } from './rules/tick-timers.ts'
 import { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
-import { PaidJoins } from './seats/paid-joins.ts'
 import { type PlayersOptions, ReplicatedPlayerSessions } from './seats/replicated-player-sessions.ts'
 import { ReplicatedReservations } from './seats/replicated-reservations.ts'
 import { Seats } from './seats/seats.ts'
+import { UnfinishedJoins } from './seats/unfinished-joins.ts'
 import { MissedEvents } from './snapshots/missed-events.ts'
 import { PlayerLifetimes } from './snapshots/player-lifetimes.ts'
 import { hasSecrets } from './snapshots/public-state.ts'
@@ -98,8 +98,6 @@ export function assembleCore(
   const answers = states.add(
     rules.answers && new EffectAnswers({ match, hooks, effects, players, handle: time.handle }, options),
   )
-  states.add(hooks.changes.joins.effectIds)
-  states.add(hooks.changes.joins.stakes)
   states.add(new LobbyListingState(match))
   states.add(new RandomGeneratorState(match))
   states.add(closingState(closePolicy))
@@ -187,7 +185,7 @@ export function assemblePlayers(core: CoreParts, traffic: TrafficParts, options:
   )
   const transfers = states.add(new OutgoingPlayerTransfers(match.game.id, players, output, options))
   states.add(transfers.due)
-  if (hooks.rules.onLeave !== undefined) states.add(new PaidJoins({ match, seats, features, log: options.log }))
+  if (hooks.rules.onLeave !== undefined) states.add(new UnfinishedJoins({ match, seats, features, log: options.log }))
   states.add(new ReplicatedPlayerSessions({ match, time, hooks, seats }, options))
   states.add(idleTimeState(match, players))
   states.add(new ReplicatedReservations(seats.free.reservations, time))

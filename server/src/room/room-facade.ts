@@ -17,7 +17,6 @@ import type { TickHandle } from '../tick/tick-loop.ts'
 import { handlesAnswer } from './api/check-rules.ts'
 import { type CheckedData, checkedData, checkedKey } from './api/check-timer-and-effect-data.ts'
 import { optionsForRules } from './api/creation-options.ts'
-import type { Stay } from './api/departed-player-guard.ts'
 import { withinLimits } from './api/limit-error.ts'
 import { checkedListing, isLocked, type RoomListing, withSeats } from './api/room-listing.ts'
 import type { Destination, Player, Ranked, RoomStats, Timer } from './api/rules-api.ts'
@@ -103,7 +102,6 @@ export class RoomFacade {
   /** The parts, for a call that changes the room. It may come at any time, so the room may be idle. */
   get #awake(): RulesParts {
     this.#parts.handle.wake()
-    this.#parts.hooks.changes.joins.changed()
     return this.#parts
   }
 
@@ -254,18 +252,14 @@ export class RoomFacade {
     options: { readonly key?: string | undefined; readonly player?: unknown } = {},
   ): void {
     if (this.#options.development) checkOptions('room.effect', options)
-    const { hooks, match } = this.#parts
+    const { hooks } = this.#parts
     const checked = checkedData('effects', hooks.rules.effects, name, data)
     const key = options.key === undefined ? undefined : checkedKey(options.key)
     const { player } = options
     if (handlesAnswer(hooks.rules, name)) this.#parts.answers?.check(name, options)
-    const caller = match.inTick ? hooks.changes.joins.entered : hooks.lateCalls.callingStay
-    const queue = () => this.#queueEffect(name, checked, key, player, caller)
-    // The hook may wait for an effect with a key, which also has to keep its place among those of that key.
-    if (key === undefined && hooks.changes.joins.defer(queue)) return
     const { answers, effects } = this.#parts
     const sizeBefore = effects.size
-    const id = queue()
+    const id = this.#queueEffect(name, checked, key, player)
     if (id === undefined) return
     hooks.changes.transactions.add({ undo: () => (answers ? answers.drop(id) : effects.answering.withdraw(id)) })
     if (key === undefined) answers?.queued(id)
@@ -273,18 +267,11 @@ export class RoomFacade {
     else if (effects.size === sizeBefore) hooks.changes.transactions.bind()
   }
 
-  #queueEffect(name: string, checked: CheckedData, key: string | undefined, player: unknown, caller: Stay | undefined) {
+  #queueEffect(name: string, checked: CheckedData, key: string | undefined, player: unknown) {
     const { effects, answers, hooks, match } = this.#awake
-    if (answers !== undefined && handlesAnswer(hooks.rules, name)) {
-      // Each run of a join gets its own answer.
-      hooks.changes.joins.effectIds.changed(caller, 0)
-      hooks.changes.joins.stakes.add(caller)
-      return answers.add(name, checked, { key, player })
-    }
+    if (answers !== undefined && handlesAnswer(hooks.rules, name)) return answers.add(name, checked, { key, player })
     if (player !== undefined && this.#options.development) advise(noHandler(name))
-    const add = (repeats?: string) =>
-      effects.add(match.openTick, name, checked, key, repeats ? { repeats } : match.occasion)
-    return match.occasion === undefined ? hooks.changes.joins.effectIds.queue(caller, name, add) : add()
+    return effects.add(match.openTick, name, checked, key, match.occasion)
   }
 
   effectsDone(key: string): Promise<void> {
@@ -300,7 +287,6 @@ export class RoomFacade {
         'this room has nothing to save.',
         'Give the rules a `character`, or make it `lasting`.',
       )
-    this.#parts.hooks.changes.joins.changed()
     const saved = saves.whenSaved()
     // Rules may call this without waiting. A failure must not end the process then.
     saved.catch(() => {})

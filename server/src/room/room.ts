@@ -243,7 +243,6 @@ export class CoreRoom implements TickedRoom {
     culprits.endTick()
     backup.endTick(tick)
     match.inTick = false
-    if (hooks.changes.joins.needsWatch) hooks.changes.writes.start()
     output.endTick(tick)
     this.core.guard.throwIfFailed()
     this.runEffects()

@@ -6,7 +6,6 @@ import type { ServerPlayer } from '../../room/players/player.ts'
 import type { HookChanges } from '../../room/rules/hook-changes.ts'
 import type { Hold } from '../../store/store-api.ts'
 import { type CharacterData, CharacterRefusal, type Definition, packCharacter, type Values } from './character-data.ts'
-import type { JoinReads } from './join-reads.ts'
 import type { SaveSession } from './save-session.ts'
 import type { Owner } from './saved-field-sync.ts'
 import { type Copier, TruncatedValueTracker } from './truncated-value-tracker.ts'
@@ -29,8 +28,6 @@ const explained = new WeakSet<Definition>()
 export class LoadedCharacter implements Owner, Copier {
   readonly player: ServerPlayer
   readonly cuts = new TruncatedValueTracker()
-  /** Set while an `onJoin` that is declared `async` runs for this player. */
-  joinReads: JoinReads | undefined
   data: CharacterData
   isLeft = false
   isWritten = false
@@ -40,8 +37,6 @@ export class LoadedCharacter implements Owner, Copier {
   readonly key: string | undefined
   readonly #parts: SlotParts
   #refusal: CharacterRefusal | undefined
-  /** True if a change since the last write could count twice, should `onJoin` run again. */
-  #hasStake = false
 
   constructor(player: ServerPlayer, key: string | undefined, data: CharacterData, parts: SlotParts) {
     this.player = player
@@ -58,7 +53,6 @@ export class LoadedCharacter implements Owner, Copier {
   set(data: CharacterData): boolean {
     if (data.content.data === this.data.content.data) return false
     const before = Object.keys(this.data.content.boards?.scores ?? {})
-    this.#hasStake ||= this.joinReads?.isBlindWrite(this.value, data.value) !== true
     this.data = data
     this.checkBoards(before)
     this.#write()
@@ -67,20 +61,12 @@ export class LoadedCharacter implements Owner, Copier {
 
   /** Makes a save of the character due at once, even if its data is the same. */
   saveNow(): void {
-    this.#parts.hooks.changes.joins.commit(this.player.stay)
     this.#write(0)
   }
 
-  readonly #write = (withinMs?: number): void => {
-    if (this.#parts.hooks.changes.joins.defer(this.#write, this.player.stay)) return
+  #write(withinMs?: number): void {
     this.loaded = undefined
     if (this.key === undefined) return
-    // The write outlasts an interrupted join, even if it is the joining player's own.
-    if (this.#hasStake) {
-      this.#parts.hooks.changes.joins.effectIds.changed(this.player.stay, 0)
-      this.#parts.hooks.changes.joins.stakes.add(this.player.stay)
-    }
-    this.#hasStake = false
     this.#parts.run.write(this.key, this.data.content, withinMs)
     this.isWritten = true
     this.#parts.onWritten()
@@ -111,7 +97,6 @@ export class LoadedCharacter implements Owner, Copier {
   }
 
   joined(): NetError | undefined {
-    this.joinReads = undefined
     if (this.#refusal !== undefined) return this.#refusal
     if (this.loaded?.isChanged === true) this.#write()
     this.loaded = undefined
@@ -132,7 +117,6 @@ export class LoadedCharacter implements Owner, Copier {
 
   leave(): void {
     this.isLeft = true
-    this.joinReads = undefined
     if (this.loaded !== undefined) this.#parts.run.add(this.loaded)
     this.loaded = undefined
   }

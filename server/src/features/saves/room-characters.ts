@@ -1,13 +1,7 @@
 /** The characters of a room's players: loads each before `onJoin`, lets the rules change it, and frees it after `onLeave`. */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import {
-  CHARACTERS,
-  type CharacterAccess,
-  equalPlain,
-  isAsyncFunction,
-  type WriteObserver,
-} from '@tickmesh/shared/internal'
+import { CHARACTERS, type CharacterAccess, equalPlain, type WriteObserver } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import type { Log } from '../../log/log-line.ts'
 import { LateCallError } from '../../room/api/departed-player-guard.ts'
@@ -28,7 +22,6 @@ import {
   unpackCharacter,
   type Values,
 } from './character-data.ts'
-import { JoinReads } from './join-reads.ts'
 import { LoadedCharacter, refusedLine, type SlotParts } from './loaded-character.ts'
 import type { OwnedEffects } from './owned-effects.ts'
 import { ReplicatedTruncations } from './replicated-truncations.ts'
@@ -178,8 +171,6 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const slot = this.#slots.get(forRules)
     if (slot === undefined) return
     this.belongings?.add(seat, slot)
-    const { hooks, fields } = this.#parts
-    if (isAsyncFunction(hooks.rules.onJoin)) slot.joinReads = new JoinReads(fields.map(({ name }) => name))
   }
 
   confirmJoin({ forRules }: ServerPlayer): NetError | undefined {
@@ -246,8 +237,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   read(player: object): object {
-    const { joinReads, value } = this.#refreshed(player)
-    return joinReads?.view(value) ?? value
+    return this.#refreshed(player).value
   }
 
   change(players: readonly object[], edit: (...data: never[]) => unknown): unknown {
@@ -260,9 +250,6 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const edits = slots.map((slot): Edit => {
       const copy = JSON.parse(slot.data.json)
       const guard = slot.cuts.all.size > 0 ? new SaveTruncationGuard(slot, copy) : undefined
-      // The guard has its own trackers on the copy.
-      if (guard === undefined) slot.joinReads?.beginEdit(copy)
-      else slot.joinReads?.addAll(slot.value)
       return { slot, before: slot.value, copy, guard }
     })
     this.#isEditing = true
@@ -272,7 +259,6 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
         result.then(undefined, () => {})
         wrong('the function of change is async.', 'Wait first, and then call change.')
       }
-      for (const slot of slots) slot.joinReads?.endEdit()
       const changed = edits.map((one) => ({ slot: one.slot, data: this.#packEdit(one) }))
       for (const { slot, data } of changed) this.#commitEdit(slot, data)
       return result
@@ -282,15 +268,9 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   #commitEdit(slot: LoadedCharacter, data: CharacterData): void {
-    const { transactions, joins } = this.#parts.hooks.changes
+    const { transactions } = this.#parts.hooks.changes
     const before = slot.data
     if (!this.#set(slot, data)) return
-    const caller = joins.entered ?? this.#parts.hooks.lateCalls.callingStay
-    // A change of the joining player's own character may still wait, so it counts when it is written.
-    if (slot.player.stay !== caller && slot.joinReads?.isBlindWrite(before.value, data.value) !== true) {
-      joins.changedState(0)
-      joins.stakes.add(caller)
-    }
     transactions.add({
       target: slot,
       isLatest: () => !slot.isLeft && this.#refreshed(slot.player.forRules).data === data,

@@ -11,7 +11,7 @@ export interface Stay {
   /** Wakes the player's room. Undefined for spectators. */
   readonly wakeRoom?: (() => void) | undefined
   /** The room's `HookChanges`. Undefined for spectators. */
-  readonly changes?: { readonly joins: { changed(): void }; changed(seat: number): void } | undefined
+  readonly changes?: { changed(seat: number): void } | undefined
   /**
    * - here: the player is in the room, is joining, or may still come back.
    * - leaving: the player has left for good, but `onLeave` is not over yet.

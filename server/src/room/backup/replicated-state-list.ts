@@ -10,15 +10,14 @@ import { SESSIONS } from '../players/session-state.ts'
 import { LEFT_OUT_READERS } from '../rules/left-out-timer-readers.ts'
 import { TIMERS } from '../rules/tick-timers.ts'
 import { DEPARTURES, DUE_TRAVELS } from '../seats/outgoing-player-transfers.ts'
-import { PAID_JOINS } from '../seats/paid-joins-state.ts'
 import { RESERVATIONS } from '../seats/replicated-reservations.ts'
+import { UNFINISHED_JOINS } from '../seats/unfinished-joins-state.ts'
 import { MISSED_EVENTS } from '../snapshots/missed-events.ts'
-import { JOIN_EFFECTS } from '../state/join-effects-state.ts'
-import { JOIN_STAKES } from '../state/join-stakes-state.ts'
 import { WATCHES } from '../state/kill-cam-state.ts'
 import { ASIDE } from '../state/orphaned-data-state.ts'
 import { OWNED_EFFECTS } from '../state/owned-effects-state.ts'
 import type { RoomState } from '../state/replicated-state-api.ts'
+import { JOIN_EFFECTS, JOIN_STAKES } from '../state/retired-states.ts'
 import { FALLBACK, NEWER_FIELDS, RUN, SAVED_ROWS, WORLD_CHECKPOINT } from '../state/save-session-state.ts'
 import { TRUNCATED_COPIES } from '../state/truncated-copies-state.ts'
 
@@ -30,7 +29,7 @@ export const ROOM_STATES = {
   JOIN_EFFECTS,
   JOIN_STAKES,
   ASIDE,
-  PAID_JOINS,
+  UNFINISHED_JOINS,
   SESSIONS,
   TEAMS,
   IDLE_TIMES,

@@ -46,7 +46,6 @@ export class EffectIds {
   }
 
   on(occasion: Occasion, name: string): string {
-    if ('repeats' in occasion) return occasion.repeats
     if (occasion !== this.#occasion) this.#countOf.clear()
     this.#occasion = occasion
     const count = this.#countOf.get(name) ?? 0

@@ -12,7 +12,6 @@ import { type CheckedData, packedBytes } from '../api/check-timer-and-effect-dat
 import type { Effect, EffectFunctions } from '../api/side-effect-api.ts'
 import type { Occasion } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
-import { JOIN_EFFECTS } from '../state/join-effects-state.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable } from '../state/replicated-table.ts'
 import { type Answering, type AnsweringCalls, resultOwner } from './answering-calls.ts'
@@ -131,7 +130,6 @@ export class SideEffectQueue implements StateOwner {
     const { id: room, log } = this.options
     if (this.stopped !== undefined) return void log(givenUpLine(room, { name, data }, this.stopped))
     if (this.isRepeat(tick, name, data)) return undefined
-    if (occasion !== undefined && 'repeats' in occasion && this.effects.get(occasion.repeats)) return undefined
     const replaced = this.replacedBy(tick, name, key)
     this.refuseIfFull(name, data, bytes, replaced)
     if (replaced !== undefined) this.finish(replaced)
@@ -197,7 +195,6 @@ export class SideEffectQueue implements StateOwner {
 
   adopt({ stateTables, match }: Pick<ResumeContext, 'stateTables'> & Partial<ResumeContext>): void {
     this.resumedTick = match?.tick
-    for (const { id } of stateTables.rowsOf(JOIN_EFFECTS)) this.ids.inherit(id)
     for (const effect of stateTables.rowsOf(EFFECTS)) {
       this.ids.inherit(effect.id)
       const kept = this.keep(effect, packedBytes(effect.data))

@@ -44,8 +44,6 @@ export type Occasion =
       readonly awaitsSave?: boolean
     }
   | { readonly answer: string }
-  /** An `onJoin` runs again, and queues the effect that had this id in its interrupted run. */
-  | { readonly repeats: string }
 
 /** How many ticks the room keeps for `player.watch`; 0 if the game is not `watchable`. */
 export function watchedTicksOf({ game: { watch, tickRate }, history }: Match): number {

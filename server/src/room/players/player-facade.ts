@@ -75,7 +75,6 @@ export class PlayerFacade implements Player {
     const { who, stay } = player.#parts
     stay.wakeRoom?.()
     stay.lateCalls?.check(who.id, stay, call)
-    stay.changes?.joins.changed()
   }
 
   /** Each room has one guard, so it also tells whose player this is, even after the player has left. */

@@ -3,23 +3,19 @@ import type { UntypedRules } from '../api/check-rules.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import { HookTransactions } from './hook-transactions.ts'
-import { JoinTransactions } from './join-transactions.ts'
 import { WorldWriteWatch } from './world-write-watch.ts'
 
 export class HookChanges {
-  readonly joins: JoinTransactions
   readonly transactions: HookTransactions
   readonly writes: WorldWriteWatch
 
-  constructor(match: Match, rules: UntypedRules, options: RoomOptions, onJoinError: (error: unknown) => void) {
-    this.writes = new WorldWriteWatch(match.sim.world, (seat) => this.changed(seat))
-    this.joins = new JoinTransactions(match, this.writes, options, onJoinError)
+  constructor(match: Match, rules: UntypedRules, options: RoomOptions) {
+    this.writes = new WorldWriteWatch(match.sim.world, () => this.changed())
     this.transactions = new HookTransactions(match, rules, this.writes, options)
   }
 
-  /** Call this when the rules change the room's state, other than a character. `seat` is its owner, if it has one. */
-  changed(seat = 0): void {
+  /** Call this when the rules change the room's state, other than a character. */
+  changed(_seat = 0): void {
     this.transactions.bind()
-    this.joins.changedState(seat)
   }
 }

@@ -33,7 +33,7 @@ export class HookRunner {
     this.checks = checks
     this.options = options
     this.lateCalls = new DepartedPlayerGuard(options)
-    this.changes = new HookChanges(match, rules, options, (error) => this.failed('onJoin', error, undefined))
+    this.changes = new HookChanges(match, rules, options)
   }
 
   onTick(): void {

@@ -23,8 +23,6 @@ interface JoinOutcome {
 
 /** After this time, the player is refused. Clients wait for 15 s, so they still learn the reason. */
 const MAX_JOIN_MS = 10_000
-/** After this time, a join's effects wait no longer, because it may be waiting for one of them. */
-const MAX_ATOMIC_MS = 5_000
 
 export class PendingJoins {
   private joins: Join[] = []
@@ -51,7 +49,6 @@ export class PendingJoins {
   add(player: ServerPlayer, result: PromiseLike<unknown>, nowMs: number): void {
     const join: Join = { player, untilMs: nowMs + MAX_JOIN_MS, isDone: false, owesLeave: false, error: undefined }
     this.joins.push(join)
-    this.hookRunner.changes.joins.stakes.keepOpen(player.stay)
     player.stay.isJoining = true
     player.stay.runningHooks++
     const done = (error?: unknown): void => {
@@ -64,8 +61,6 @@ export class PendingJoins {
     this.hookRunner.count(result).then(
       () => done(),
       (error: unknown) => {
-        if (this.hookRunner.changes.joins.abort(player.stay))
-          this.hookRunner.changes.transactions.report('onJoin', 'undone')
         done(error ?? new Error('rules.onJoin was rejected without a reason'))
         // The player has left, so there is no refusal that could log the error.
         if (!player.connection.isOpen) this.hookRunner.failed('onJoin', error, player)
@@ -81,7 +76,6 @@ export class PendingJoins {
   /** Call this when a player leaves. Returns whether its `onJoin` was not over yet. */
   remove(player: ServerPlayer): boolean {
     const count = this.joins.length
-    this.hookRunner.changes.joins.end(player.stay)
     this.joins = this.joins.filter((join) => join.player !== player)
     return this.joins.length < count
   }
@@ -91,7 +85,6 @@ export class PendingJoins {
     const { outcome } = this
     // `remove` makes a new list, so this loop still sees everybody, in the order in which they came.
     for (const join of this.joins) {
-      if (nowMs >= join.untilMs - MAX_JOIN_MS + MAX_ATOMIC_MS) this.hookRunner.changes.joins.commit(join.player.stay)
       // If the connection has ended, the player leaves as soon as that is reported.
       if (!join.player.connection.isOpen || (!join.isDone && nowMs < join.untilMs)) continue
       const { player, isDone, error } = join

@@ -26,7 +26,6 @@ import type { PlayerTeams } from '../players/player-team.ts'
 import type { Newcomer } from '../players/resume-token.ts'
 import type { ReplicatedSession } from '../players/session-state.ts'
 import type { HookRunner } from '../rules/hook-runner.ts'
-import { notRepeated } from '../rules/join-stakes.ts'
 import { DisconnectedPlayers, type Disconnection } from './disconnected-players.ts'
 import { PendingJoins } from './pending-joins.ts'
 import { ReconnectingPlayers } from './reconnecting-players.ts'
@@ -96,17 +95,9 @@ export class Seats {
     this.free = new SeatAllocator(match, players, options.clock, hooks.lateCalls)
   }
 
-  /**
-   * Gives a newcomer a seat. `onJoin` runs in the next tick. Returns undefined if the room is full or locked. Throws a
-   * NetError for the retry of a join that has committed a stake, before a full room can send it to another one.
-   */
+  /** Gives a newcomer a seat. `onJoin` runs in the next tick. Returns undefined if the room is full or locked. */
   admit(link: Link, newcomer: Newcomer): ServerPlayer | undefined {
     this.parts.time.handle.markActive()
-    if (this.parts.hooks.changes.joins.stakes.refuses(newcomer)) {
-      this.parts.time.handle.wake()
-      newcomer.pass?.gone(false)
-      throw notRepeated()
-    }
     const reserved = this.free.reservedFor(newcomer)
     if (reserved === undefined && this.free.locksOut(newcomer)) return undefined
     const seat = reserved?.seat ?? this.free.freeSeat(newcomer.wantedSeat)
@@ -307,12 +298,10 @@ export class Seats {
   private callOnJoin(player: ServerPlayer | undefined): void {
     if (player === undefined || !player.connection.isOpen) return
     const { match, hooks } = this.parts
-    const { joins, transactions } = hooks.changes
-    // Since `admit`, a persistent room may have loaded its stakes, or the first run may have ended.
-    const isRetry = joins.stakes.refuses(player.who)
-    if (isRetry || !this.free.mayKeep(player, this.joining)) {
+    const { transactions } = hooks.changes
+    if (!this.free.mayKeep(player, this.joining)) {
       player.stay.state = 'gone'
-      return player.connection.end((isRetry ? notRepeated() : noSeat(this.options.id, match)).reason)
+      return player.connection.end(noSeat(this.options.id, match).reason)
     }
     setPresent(match.sim, player.seat, true)
     continuePresses(match.sim, player)
@@ -324,7 +313,7 @@ export class Seats {
     const call = () => rules.onJoin?.(room, player.forRules)
     if (!isAsyncFunction(rules.onJoin) && rules.onJoin !== undefined) transactions.begin()
     try {
-      const result = joins.run(player, rules, call)
+      const result = call()
       transactions.returned(result, '', 'onJoin', player.stay)
       if (isThenable(result)) {
         this.hideFromRules(player)
@@ -353,7 +342,7 @@ export class Seats {
     if (reason.code === 'INTERNAL' && player.who.isBot !== true) this.options.onJoinSettled?.(true)
     // A player whose `onJoin` took too long is asked to try again, so its seat stays reserved.
     if (reason.code !== 'TIMED_OUT') this.free.releaseFor(player)
-    player.connection.end(this.parts.hooks.changes.joins.stakes.fail(player, reason))
+    player.connection.end(reason)
   }
 
   private welcome(player: ServerPlayer): void {
@@ -362,7 +351,6 @@ export class Seats {
     if (refusal !== undefined) return this.refuse(player, refusal)
     const { seat, reservation } = player
     player.hasSat = true
-    this.parts.hooks.changes.joins.stakes.end(player)
     if (reservation !== undefined && this.free.reservations.get(seat) === reservation)
       this.free.reservations.delete(seat)
     this.parts.notifier.changes.joined(player)
@@ -392,7 +380,6 @@ export class Seats {
     const owesLeave = seated || this.pendingJoins.owesLeave(player)
     const wasJoining = this.pendingJoins.remove(player)
     const reason = leaveReason ?? { code: 'CONNECTION_LOST', message: 'The connection ended.' }
-    this.parts.hooks.changes.joins.stakes.end(player, reason.code)
     this.parts.features.emit('beforeLeave', reason)
     this.parts.inbox.finish(player)
     player.seated = false
@@ -446,8 +433,6 @@ export class Seats {
   end(reason: CloseReason, callsRules = true): void {
     const { changes } = this.parts.notifier
     for (const player of this.players) {
-      this.parts.hooks.changes.joins.commit(player.stay)
-      this.parts.hooks.changes.joins.stakes.end(player, (player.leaveReason ?? reason).code)
       player.stay.state = 'leaving'
       const owesLeave = player.seated || this.pendingJoins.owesLeave(player)
       if (owesLeave && callsRules) this.callOnLeave(player, player.leaveReason ?? reason)

@@ -4,13 +4,13 @@ import { type IdentityNote, isWho } from '../players/session-state.ts'
 import { table } from '../state/replicated-table.ts'
 import { isSeat } from '../state/state-change-validators.ts'
 
-export interface PaidJoin {
+export interface UnfinishedJoin {
   readonly seat: number
   readonly who: IdentityNote
   readonly attributes: Readonly<Record<string, unknown>>
 }
 
-export const PAID_JOINS = table<PaidJoin>({
+export const UNFINISHED_JOINS = table<UnfinishedJoin>({
   kind: 'paid-join',
   lasts: 'session',
   fields: { seat: is(isSeat), who: is(isWho), attributes: is(isRecord) },

@@ -10,11 +10,11 @@ import { isPresent } from '../match/seat-presence.ts'
 import { newSession } from '../players/session-state.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable } from '../state/replicated-table.ts'
-import { PAID_JOINS } from './paid-joins-state.ts'
 import { whoIs } from './replicated-player-sessions.ts'
 import type { Seats } from './seats.ts'
+import { UNFINISHED_JOINS } from './unfinished-joins-state.ts'
 
-interface PaidJoinsParts {
+interface UnfinishedJoinsParts {
   readonly match: Match
   readonly seats: Seats
   readonly features: FeatureRegistry
@@ -23,12 +23,12 @@ interface PaidJoinsParts {
 
 const INTERRUPTED: CloseReason = { code: 'ROOM_LOST', message: 'The room was interrupted during this join.' }
 
-export class PaidJoins implements StateOwner {
-  readonly state = PAID_JOINS
-  readonly #table = new ReplicatedTable(PAID_JOINS)
-  readonly #parts: PaidJoinsParts
+export class UnfinishedJoins implements StateOwner {
+  readonly state = UNFINISHED_JOINS
+  readonly #table = new ReplicatedTable(UNFINISHED_JOINS)
+  readonly #parts: UnfinishedJoinsParts
 
-  constructor(parts: PaidJoinsParts) {
+  constructor(parts: UnfinishedJoinsParts) {
     this.#parts = parts
   }
 
@@ -54,7 +54,7 @@ export class PaidJoins implements StateOwner {
 
   adopt({ stateTables, conversion }: ResumeContext): void {
     const { match, seats } = this.#parts
-    for (const { seat, who, attributes } of stateTables.rowsOf(PAID_JOINS)) {
+    for (const { seat, who, attributes } of stateTables.rowsOf(UNFINISHED_JOINS)) {
       if (seat > match.game.maxPlayers || !isPresent(match.sim, seat)) continue
       const player = seats.restore(seat, who, newSession(seat, who), undefined)
       // Its ticket stays valid, and `keepEntities` does not apply.
