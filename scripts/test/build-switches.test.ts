@@ -15,7 +15,7 @@ it.each([
 })
 
 it.each([
-  'if (FULL_TEXTS) world.watchWrite?.(view)',
+  'if (FULL_TEXTS) world.onEffect?.(view)',
   'function refuse() { if (FULL_TEXTS && isGone) return false }',
   'if (FULL_TEXTS) { checkName(name); count++ }',
   'if (FULL_TEXTS) checkName(name); else count++',

@@ -49,7 +49,6 @@ export {
   UNLOCKED,
   WATCHED,
   type WorldObserver,
-  type WriteObserver,
 } from './fields/row-view.ts'
 export { printAsPlain } from './fields/to-plain.ts'
 export { groundAxisOf } from './fields/up-axis.ts'

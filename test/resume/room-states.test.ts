@@ -168,15 +168,6 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
     return (isKept) =>
       expect([1, 2].map((seat) => yard.room.players.get(seat)?.watching)).toEqual([isKept ? 2 : undefined, undefined])
   },
-  async TRUNCATED_COPIES(yard) {
-    const setGold = (gold: number) => purse.change(yard.room.players.get(1), (data) => Object.assign(data, { gold }))
-    setGold(50)
-    yard.room.spawn('box', { owner: 1, size: 50 })
-    return (isKept) => {
-      if (isKept) setGold(9)
-      expect(yard.log.includes('copy its gold into box.size')).toBe(isKept)
-    }
-  },
 }
 
 async function goOn(way: keyof typeof WAYS, give: Case, game = WAYS[way].game, changes = {}) {

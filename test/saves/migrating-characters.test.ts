@@ -1,6 +1,5 @@
 import { defineCharacter, defineGame, int, toPlain } from 'tickmesh'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { ReplicatedTruncations } from '../../server/src/features/saves/replicated-truncations.ts'
 import { ResumeRig } from '../resume/resume-rig.ts'
 import { ALL, knights, MENDABLE, NARROWED, NEW, RICH, store, stored } from './knights.ts'
 import { byHand, character, declared, type KnightRoom, type KnightRules } from './knights-lab.ts'

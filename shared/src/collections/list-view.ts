@@ -108,7 +108,6 @@ class ListView implements List<unknown> {
     const { length } = this
     const { width, max } = this.#column.type
     const count = items.length
-    if (length + count > max) this.#view.world.watchWrite?.(this.#view, this.#column.place, items, 'full')
     if (!this.#has(index, length + 1) || length + count > max) return false
     // In development, a wrong item throws before the list has changed.
     if (this.#view.world.strict) for (let n = 0; n < count; n++) this.#convert(items[n])
@@ -135,7 +134,6 @@ class ListView implements List<unknown> {
   update(index: number, changes: unknown): void {
     if (!this.#has(index, this.length)) return
     const { type, place } = this.#column
-    this.#view.world.watchWrite?.(this.#view, place, changes, 'item')
     const { words } = blockOf(this.#view, this.#column)
     this.#put(index, type.items.convert(changes, this.#view.world.strict, place, words, index * type.width))
   }
@@ -166,9 +164,6 @@ class ListView implements List<unknown> {
     if (items === this) return
     const { type } = this.#column
     const all = Array.isArray(items) ? items : this.#arrayOf(items)
-    // The arrays of a character are frozen.
-    if (all.length > type.max || Object.isFrozen(all))
-      this.#view.world.watchWrite?.(this.#view, this.#column.place, all)
     if (all.length > type.max) tooLong(this.#view, this.#column, all.length, 'items')
     const count = Math.min(all.length, type.max)
     // In development, a wrong item throws before the list has changed.
@@ -186,7 +181,6 @@ class ListView implements List<unknown> {
   #convert(item: unknown): Int32Array {
     // In development, `convert` throws, unless any value fits.
     if (item === undefined) this.#view.world.misused = this.#column.place
-    this.#view.world.watchWrite?.(this.#view, this.#column.place, item, 'item')
     return this.#column.type.items.convert(item, this.#view.world.strict, this.#column.place)
   }
 

@@ -22,7 +22,6 @@ export function defineRecord(proto: object, name: string, column: ListColumn, ma
     block: column.type,
     make: (source) => recordOf(source, accessors),
     assign(_, value, view) {
-      view.world.watchWrite?.(view, column.place, value)
       const words = column.type.items.convert(value, view.world.strict, column.place, blockOf(view, column).words)
       draftOf(view, column, 1)?.words.set(words)
     },
@@ -48,7 +47,6 @@ function accessorsOf(column: ListColumn): PropertyDescriptorMap {
       },
       set(this: RecordView, value: unknown) {
         const view = this[GET_VIEW]()
-        view.world.watchWrite?.(view, place, value)
         const raw = toRaw(field, value, view.world.strict, place)
         const draft = draftOf(view, column, 1)
         if (draft !== undefined) draft.words[at] = raw

@@ -19,7 +19,6 @@ export function defineText(proto: object, name: string, column: ListColumn): voi
     },
     set(this: RowView, value: unknown) {
       if (!this.locked && value === read(this)) return
-      this.world.watchWrite?.(this, place, value)
       if (typeof value !== 'string')
         return misuse(this, place, FULL_TEXTS && [`${place} was set to ${String(value)}.`, 'Give a string.'])
       if (value.length > type.max) tooLong(this, column, value.length, 'UTF-16 code units')

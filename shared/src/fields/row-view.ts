@@ -49,9 +49,6 @@ const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> 
     }
   : {}
 
-/** `value` is for the field at `place`, or one `item` of it. `full`: the list has no room for an item. */
-export type WriteObserver = (view: RowView, place: string, value: unknown, how?: 'item' | 'full') => void
-
 /** Lets the server follow a world's entities at the moment of each change, in rules and in steps. */
 export interface WorldObserver {
   /** A new entity has got the values that were given to `spawn`. */
@@ -91,8 +88,6 @@ export interface ViewHost {
   misused?: string | undefined
   /** In development, `walk` sets this if its mesh has platforms. */
   hasPlatforms?: boolean | undefined
-  /** Only on servers, also that of an offline game. It gets the writes that may be clamped, cut or replaced. */
-  readonly watchWrite?: WriteObserver | undefined
   /** @internal */
   readonly onEffect?: ((written?: RowView) => void) | undefined
   /** @internal */

@@ -118,7 +118,7 @@ function writeInRange(view: RowView, numbers: Float64Array): boolean {
   for (let index = 0; index < NAMES.length; index++) {
     const raw = (numbers[index] as number) / (columns.steps[index] as number) + ROUNDING - ROUNDING
     const clamped = Math.min(Math.max(raw, columns.min[index] as number), columns.max[index] as number)
-    if (clamped !== raw && (!view.world.clamping || view.world.watchWrite !== undefined)) return false
+    if (clamped !== raw && !view.world.clamping) return false
     view.ints[(columns.offsets[index] as number) + view.row] = clamped
     columns.onWrites[index]?.(view)
   }

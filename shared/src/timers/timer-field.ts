@@ -109,7 +109,6 @@ function write(view: View, column: TimerColumn): void {
   const world = view.world as World
   const seconds = value[0] as number
   const isInRange = seconds >= 0 && seconds < maxSeconds + MS / 2
-  if (!isInRange) world.watchWrite?.(view, place, seconds)
   if (view.locked && refuse(view, place)) return
   if (!isInRange && world.strict && (!world.clamping || Number.isNaN(seconds)))
     throw rangeError(field, place, 'was set to', seconds)

@@ -62,10 +62,7 @@ function writeRarely(view: RowView, { place, field, offset }: Column, raw: numbe
 function writeNumber(view: RowView, column: NumberColumn): void {
   const raw = (column.written[0] as number) / column.step + ROUNDING - ROUNDING
   if (!view.locked && raw >= column.rawMin && raw <= column.rawMax) view.ints[column.offset + view.row] = raw
-  else {
-    view.world.watchWrite?.(view, column.place, column.written[0])
-    writeRarely(view, column, raw)
-  }
+  else writeRarely(view, column, raw)
 }
 
 function writeNumberThen(onWrite: (view: RowView) => void): typeof writeNumber {
@@ -169,7 +166,6 @@ function defineEnumeration(proto: object, name: string, { place, field, offset }
     set(this: RowView, value: string) {
       if (this.locked && refuse(this, place)) return
       const raw = rawOf.get(value)
-      if (raw === undefined) this.world.watchWrite?.(this, place, value)
       if (raw !== undefined) store(this, offset, raw)
       else if (this.world.strict) {
         throw usageError(
@@ -216,7 +212,6 @@ function defineFlags(proto: object, name: string, { place, field, offset }: Colu
     offset,
     make: (source) => new Flags(source),
     assign(_, value: Readonly<Record<string, boolean | undefined>>, view) {
-      view.world.watchWrite?.(view, place, value)
       let bits = view.ints[offset + view.row] ?? 0
       for (let bit = 0; bit < field.names.length; bit++) {
         const wanted = value[field.names[bit] ?? '']

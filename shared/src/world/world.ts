@@ -8,7 +8,7 @@ import { FULL_TEXTS } from '#texts'
 import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import { hashInts } from '../bytes/hash.ts'
 import { usageError } from '../errors/usage-error.ts'
-import { type Releases, type RowView, UNLOCKED, type WorldObserver, type WriteObserver } from '../fields/row-view.ts'
+import { type Releases, type RowView, UNLOCKED, type WorldObserver } from '../fields/row-view.ts'
 import type { TimerReads } from '../fields/timer-hooks.ts'
 import type { Riders } from '../game/attachments.ts'
 import {
@@ -105,7 +105,6 @@ export class World implements TableHost {
   settles = 0
   /** @internal */
   pressesRead = 0
-  watchWrite: WriteObserver | undefined
   /** @internal If set, steps get these views of the inputs, by seat, which note what is read. */
   observedInputs: readonly PlayerInputView[] | undefined
   /** @internal */

@@ -3,7 +3,7 @@
  * player who was offline: from the fields that the match saved into its data, through the migrations, into the new fields.
  */
 import { toPlain } from '@tickmesh/shared'
-import { type SchemaConversion, UpgradeRefusal } from '@tickmesh/shared/internal'
+import { type Replica, type SchemaConversion, UpgradeRefusal } from '@tickmesh/shared/internal'
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import { SESSIONS } from '../../room/players/session-state.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
@@ -20,23 +20,22 @@ import { storedValueOf } from './check-field-value.ts'
 import { savedValuesOf } from './saved-field-sync.ts'
 import { type SavedField, type SavingGame, savedFieldsOf } from './saved-fields.ts'
 import { readStored, storedText } from './stored-character.ts'
-import { type Arriving, ATTRIBUTES, type CopiedMatch, suspectedCopy } from './suspected-copy.ts'
-import { valueAt } from './traverse-character-data.ts'
 
 export class ArrivingCharacters {
   /** The players' characters, by key. A character stays here after its player has left, until a save frees it. */
   readonly characters = new Map<string, CharacterData>()
-  readonly #bySeat = new Map<number, Arriving>()
+  readonly #bySeat = new Map<number, CharacterData>()
   readonly #next: SavingGame
-  readonly #match: CopiedMatch
   readonly #fields: readonly SavedField[]
   /** The fields that the match has saved so far. */
   readonly #saved: NonNullable<SavingGame['rules']['savedFields']>
 
   /** Only reads the copy. Throws UpgradeRefusal. */
-  constructor(next: SavingGame, { match, stateTables }: { readonly match: CopiedMatch; readonly stateTables: Rows }) {
+  constructor(
+    next: SavingGame,
+    { match, stateTables }: { readonly match: Pick<Replica, 'sim'>; readonly stateTables: Rows },
+  ) {
     this.#next = next
-    this.#match = match
     this.#fields = savedFieldsOf(next)
     this.#saved = stateTables.rowsOf(RUN)[0]?.savedFields ?? {}
     const definition = next.rules.character?.definition
@@ -53,9 +52,8 @@ export class ArrivingCharacters {
       }
       const before = { ...stored.data, ...savedValuesOf(match.sim, this.#saved, seat) }
       const after = migrated(definition, version, storedText(before, stored.removed), this.#fields)
-      const isMigrated = after.content.version !== version
       this.characters.set(key, after)
-      this.#bySeat.set(seat, { before, after, isMigrated })
+      this.#bySeat.set(seat, after)
     }
   }
 
@@ -76,9 +74,9 @@ export class ArrivingCharacters {
         seats.add(old.owner)
         // A persistent world sets aside only what was not read. These values live on in the character.
         for (const name of savedBefore) toPlain(old[name])
-        const data = this.#bySeat.get(Number(old.owner))?.after.value ?? initial
+        const data = this.#bySeat.get(Number(old.owner))?.value ?? initial
         const values = () =>
-          Object.fromEntries(fields.map(({ name, field }) => [name, storedValueOf(field, valueAt(data, [name]))]))
+          Object.fromEntries(fields.map(({ name, field }) => [name, storedValueOf(field, Object(data)[name])]))
         const result = convert?.(old, Object.assign(next, values()), ...rest)
         Object.assign(next, values())
         return result
@@ -86,24 +84,6 @@ export class ArrivingCharacters {
     }
     conversion.functions = { ...functions, entities }
     return this
-  }
-
-  /**
-   * Rules that copy by hand would write a field or an attribute over the character. Returns a warning if something looks
-   * like such a copy. Pass the converted match.
-   */
-  checkCopies(match = this.#match): string | undefined {
-    const { game } = this.#next
-    const wasSaved = new Set(Object.values(this.#saved).flat())
-    const isSaved = new Set(this.#fields.map(({ name }) => name))
-    const place = suspectedCopy({ game, from: this.#match, to: match, wasSaved, isSaved }, this.#bySeat)
-    if (place === undefined) return undefined
-    const { type, name } = place
-    const remedy =
-      type === ATTRIBUTES
-        ? 'move it into a field of the same name as the saved property, and declare that in rules.savedFields'
-        : `give it the name of the saved property, and declare it in the rules: savedFields: { ${type}: ['${name}'] }`
-    return `${type}.${name} looks like a copy of a player's character, and the two differ under the new rules. If the rules copy it back, it overwrites the converted character. In that case, ${remedy}. Otherwise, nothing is wrong.`
   }
 
   /** Puts the converted characters into the copy, whose fields are converted, too. */

@@ -1,13 +1,5 @@
 /** Says whether a field can hold a plain value, and what it then holds. */
-import {
-  type AnyField,
-  equalPlain,
-  fromRaw,
-  isRecord,
-  type ListBlockType,
-  toRaw,
-  wellFormed,
-} from '@tickmesh/shared/internal'
+import { type AnyField, fromRaw, isRecord, type ListBlockType, toRaw, wellFormed } from '@tickmesh/shared/internal'
 
 /** The innermost value that its field cannot hold. */
 export interface Misfit {
@@ -52,12 +44,7 @@ export function misfitOf(field: AnyField, name: string, value: unknown, mayRound
   return undefined
 }
 
-export function misfitOfItem(
-  { items }: ListBlockType,
-  name: string,
-  item: unknown,
-  mayRound: boolean,
-): Misfit | undefined {
+function misfitOfItem({ items }: ListBlockType, name: string, item: unknown, mayRound: boolean): Misfit | undefined {
   const { parts } = items
   if (!items.isRecord) return parts[0] && misfitOf(parts[0].field, name, item, mayRound)
   if (!isRecord(item)) return misfit(name, item, 'is no object')
@@ -127,13 +114,6 @@ export function storedValueOf(field: AnyField, value: unknown): unknown {
     return items.isRecord ? Object.fromEntries(parts) : parts[0]?.[1]
   }
   return field.kind === 'record' ? storedItem(value) : Array.isArray(value) ? value.map(storedItem) : []
-}
-
-/** True if `value` is what the field has after it got `saved`. */
-export function isTruncationOf(saved: unknown, value: unknown, field: AnyField): boolean {
-  if (field.kind === 'textField') return value !== '' && String(saved).startsWith(String(value))
-  const stored = storedValueOf(field, saved)
-  return equalPlain(value, Array.isArray(stored) ? stored.slice(0, listTypeOf(field)?.max) : stored)
 }
 
 /** The most bytes that the field's value can take as JSON, with its name. */

@@ -1,14 +1,13 @@
 /** The character of one player, from its load until the player has left. */
 
-import type { CloseReason, NetError } from '@tickmesh/shared'
+import type { CloseReason } from '@tickmesh/shared'
 import type { Log, LogLine } from '../../log/log-line.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { HookChanges } from '../../room/rules/hook-changes.ts'
 import type { Hold } from '../../store/store-api.ts'
-import { type CharacterData, CharacterRefusal, type Definition, packCharacter, type Values } from './character-data.ts'
+import { type CharacterData, type Definition, packCharacter, type Values } from './character-data.ts'
 import type { SaveSession } from './save-session.ts'
 import type { Owner } from './saved-field-sync.ts'
-import { type Copier, TruncatedValueTracker } from './truncated-value-tracker.ts'
 
 export interface SlotParts {
   readonly definition: Definition
@@ -25,9 +24,8 @@ export interface SlotParts {
 /** The characters for which the log has explained that scores stay. */
 const explained = new WeakSet<Definition>()
 
-export class LoadedCharacter implements Owner, Copier {
+export class LoadedCharacter implements Owner {
   readonly player: ServerPlayer
-  readonly cuts = new TruncatedValueTracker()
   data: CharacterData
   isLeft = false
   isWritten = false
@@ -36,7 +34,6 @@ export class LoadedCharacter implements Owner, Copier {
   /** Undefined for a bot, whose character is not saved. */
   readonly key: string | undefined
   readonly #parts: SlotParts
-  #refusal: CharacterRefusal | undefined
 
   constructor(player: ServerPlayer, key: string | undefined, data: CharacterData, parts: SlotParts) {
     this.player = player
@@ -96,23 +93,9 @@ export class LoadedCharacter implements Owner, Copier {
     return this.player.seated
   }
 
-  joined(): NetError | undefined {
-    if (this.#refusal !== undefined) return this.#refusal
+  joined(): void {
     if (this.loaded?.isChanged === true) this.#write()
     this.loaded = undefined
-    return undefined
-  }
-
-  suspect(cause: string): void {
-    if (this.key === undefined) return
-    this.#parts.warn('character-may-be-cut', `the row "${this.key}" has lost data if ${cause}.`)
-  }
-
-  refuse(cause: string): void {
-    if (this.#refusal !== undefined || this.key === undefined) return
-    this.#refusal = new CharacterRefusal(cause)
-    this.#parts.log(refusedLine(this.key, this.player, this.#refusal))
-    if (this.player.hasSat) this.#parts.dismiss(this.player, this.#refusal.reason)
   }
 
   leave(): void {

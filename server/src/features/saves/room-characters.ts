@@ -1,11 +1,10 @@
 /** The characters of a room's players: loads each before `onJoin`, lets the rules change it, and frees it after `onLeave`. */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import { CHARACTERS, type CharacterAccess, equalPlain, type WriteObserver } from '@tickmesh/shared/internal'
+import { CHARACTERS, type CharacterAccess, equalPlain } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import type { Log } from '../../log/log-line.ts'
 import { LateCallError } from '../../room/api/departed-player-guard.ts'
-import { LimitError } from '../../room/api/limit-error.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
@@ -24,12 +23,9 @@ import {
 } from './character-data.ts'
 import { LoadedCharacter, refusedLine, type SlotParts } from './loaded-character.ts'
 import type { OwnedEffects } from './owned-effects.ts'
-import { ReplicatedTruncations } from './replicated-truncations.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
-import { SaveTruncationGuard } from './save-truncation-guard.ts'
 import { SavedFieldSync } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
-import { trackCopies } from './truncated-value-tracker.ts'
 
 export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
   readonly room: string
@@ -45,7 +41,6 @@ interface Edit {
   readonly slot: LoadedCharacter
   readonly before: Values
   readonly copy: Record<string, unknown>
-  readonly guard: SaveTruncationGuard | undefined
 }
 
 const REPLACED: CloseReason = {
@@ -63,7 +58,6 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   readonly definition: Definition
   /** Undefined if the rules have no saved fields. */
   readonly belongings: SavedFieldSync | undefined
-  readonly truncations: ReplicatedTruncations
   readonly #parts: CharacterParts & SlotParts
   /** By the `player` of the rules. A slot outlasts the stay, so that an `async` `onLeave` can still read it. */
   readonly #slots = new WeakMap<object, LoadedCharacter>()
@@ -71,7 +65,6 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   /** By key: the players who have their character, and those who wait for it. */
   readonly #holders = new Map<string, ServerPlayer>()
   readonly #waiting = new Map<string, ServerPlayer>()
-  readonly #watch: WriteObserver
   #isEditing = false
 
   constructor(definition: Definition, parts: CharacterParts) {
@@ -79,9 +72,6 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     this.definition = definition
     this.#parts = { ...parts, definition, warn: onceInRoom(log) }
     this.belongings = fields.length === 0 ? undefined : new SavedFieldSync(match, fields, this.#parts.warn)
-    this.truncations = new ReplicatedTruncations(match.sim.world, (seat) => this.#copierOf(seat))
-    this.#watch = trackCopies(match.game, (seat) => this.#copierOf(seat))
-    match.sim.world.watchWrite = this.#watch
   }
 
   /** Undefined if the identity has no account. */
@@ -161,7 +151,6 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const slot = new LoadedCharacter(player, key, data, this.#parts)
     this.#slots.set(forRules, slot)
     this.#bySeat[seat] = slot
-    this.truncations.track(seat, slot)
     Object.defineProperty(forRules, CHARACTERS, { value: this })
     if (key !== undefined) this.#holders.set(key, player)
     return slot
@@ -174,7 +163,8 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   confirmJoin({ forRules }: ServerPlayer): NetError | undefined {
-    return this.#slots.get(forRules)?.joined()
+    this.#slots.get(forRules)?.joined()
+    return undefined
   }
 
   left(player: ServerPlayer): void {
@@ -215,21 +205,12 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     for (const key of characters.keys()) if (!this.#holders.has(key)) this.#parts.run.release(key)
   }
 
-  /** A bot has no save to protect. */
-  #copierOf(seat: number): LoadedCharacter | undefined {
-    const slot = this.#bySeat[seat]
-    return slot?.player.who.isBot ? undefined : slot
-  }
-
-  /** Steps cannot read characters, so what they clamp is no copy. */
   beforeSteps(): void {
     this.belongings?.beforeSteps()
-    this.#parts.match.sim.world.watchWrite = undefined
   }
 
   afterSteps(): void {
     this.belongings?.afterSteps()
-    this.#parts.match.sim.world.watchWrite = this.#watch
   }
 
   beforeStore(): void {
@@ -249,8 +230,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     if (this.#isEditing) wrong('change was called within change.', 'Pass all players to one call.')
     const edits = slots.map((slot): Edit => {
       const copy = JSON.parse(slot.data.json)
-      const guard = slot.cuts.all.size > 0 ? new SaveTruncationGuard(slot, copy) : undefined
-      return { slot, before: slot.value, copy, guard }
+      return { slot, before: slot.value, copy }
     })
     this.#isEditing = true
     try {
@@ -288,16 +268,8 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     return true
   }
 
-  #packEdit({ slot, before, copy, guard }: Edit): CharacterData {
-    const { fields, match } = this.#parts
-    const losses = guard?.losses(match.sim.world, slot.player.seat) ?? []
-    const fatal = losses.find(({ failsChange }) => failsChange)
-    if (fatal !== undefined) {
-      // Nothing that this player does could be saved any more.
-      slot.refuse(fatal.cause)
-      throw new LimitError('OUT_OF_RANGE', `the character stays as it is, because ${fatal.cause}.`)
-    }
-    for (const { cause } of losses) slot.suspect(cause)
+  #packEdit({ slot, before, copy }: Edit): CharacterData {
+    const { fields } = this.#parts
     // The function may have changed the entity, too.
     const now = this.#refreshed(slot.player.forRules).value
     for (const { name, type } of fields) {

@@ -236,11 +236,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   /** Throws if this server cannot read a character of the copy. */
   adopt({ stateTables, match, conversion, late }: ResumeContext): void {
     const { game } = this.#parts.match
-    const arriving = new ArrivingCharacters({ game, rules: this.#parts.rules }, { match, stateTables })
-    const { characters } = arriving
-    const message = arriving.checkCopies() ?? conversion?.copyWarning
-    const { log, id } = this.#parts.options
-    if (message !== undefined) log({ level: 'warn', event: 'character-may-be-copied', message, room: id })
+    const { characters } = new ArrivingCharacters({ game, rules: this.#parts.rules }, { match, stateTables })
     const awaitedMs = this.#parts.feed?.awaitedMs ?? 0
     this.#awaitedTick = match.tick + (awaitedMs * this.#parts.handle.rate) / 1000
     const rows = stateTables.of(SAVED_ROWS)

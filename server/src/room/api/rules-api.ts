@@ -650,16 +650,6 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   /**
    * The fields of a player's entity that are part of its `character`: `{ hero: ['gold', 'bag'] }`. They get the saved values
    * when the entity is spawned, and what rules, steps and commands do to them is saved. Each must be in `initial`, too.
-   *
-   * If your rules copy a character into fields or attributes by hand, the server guards only what it can see:
-   *
-   * - A field of the player's entity may be unable to hold a copy. If `change` writes a clamped number or a shortened
-   *   string back, the server logs `character-may-be-cut`.
-   * - If it would lose an item, a flag or an enumeration value that way, `change` throws, and the player is removed.
-   * - If a deploy would make a property differ from a field or attribute with the same name or value, the server logs
-   *   `character-may-be-copied`.
-   *
-   * It does not see rounding, or values that you compute from the character.
    */
   readonly savedFields?: { readonly [Name in EntityName<S>]?: readonly (keyof S['entities'][Name] & string)[] }
   /**

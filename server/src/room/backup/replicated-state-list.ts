@@ -19,7 +19,6 @@ import { OWNED_EFFECTS } from '../state/owned-effects-state.ts'
 import type { RoomState } from '../state/replicated-state-api.ts'
 import { JOIN_EFFECTS, JOIN_STAKES } from '../state/retired-states.ts'
 import { FALLBACK, NEWER_FIELDS, RUN, SAVED_ROWS, WORLD_CHECKPOINT } from '../state/save-session-state.ts'
-import { TRUNCATED_COPIES } from '../state/truncated-copies-state.ts'
 
 export const ROOM_STATES = {
   LISTING,
@@ -45,7 +44,6 @@ export const ROOM_STATES = {
   DUE_TRAVELS,
   ANNOUNCEMENT,
   WATCHES,
-  TRUNCATED_COPIES,
   // These stay last, because their owners read the notes of the others.
   WORLD_CHECKPOINT,
   FALLBACK,

@@ -61,7 +61,6 @@ export interface NextVersion {
 /** The part that saved characters play in an upgrade. */
 interface CharacterUpgrade {
   addTo(conversion: SchemaConversion): this
-  checkCopies(converted: Replica): string | undefined
   keep(stateTables: RoomReplica['stateTables']): void
 }
 
@@ -281,10 +280,9 @@ export function* upgradeReplica(
   if (!readsOldMessages(from, conversion.described)) stateTables.rowsOf(SESSIONS).forEach(forgetSaid)
   const keyframe = { tick, about, journal: new Uint8Array(0), session: packNotes([]), ...(level && { level }) }
   const replica = new RoomReplica(game, keyframe, NO_CLOCK, { stateTables, match })
-  const copyWarning = characters?.checkCopies(replica.match)
   characters?.keep(stateTables)
   replica.isUpgraded = true
-  replica.conversion = { hasChanged: conversion.hasChanged, cuts: conversion.cuts, copyWarning }
+  replica.conversion = { hasChanged: conversion.hasChanged, cuts: conversion.cuts }
   // At another tick rate, the room finds its next deadline anew.
   replica.restsUntil = factor === 1 ? old.restsUntil : undefined
   return replica

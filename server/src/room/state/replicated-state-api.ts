@@ -41,8 +41,6 @@ export interface ConversionReport {
   /** False if the world has the same schema and content as before. */
   readonly hasChanged: boolean
   readonly cuts: readonly ConversionOutcome[]
-  /** Names what looks like a copy of a character, and now differs from it. */
-  readonly copyWarning?: string | undefined
 }
 
 /** What a new room gets from the room before it. */
