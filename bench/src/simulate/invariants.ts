@@ -39,16 +39,16 @@ export class Invariants {
   /** The last events before the first violation. */
   lastEvents: readonly string[] = []
   acts = 0
+  readonly nowMs: () => number
   opens = 0
   readonly #rooms = new Map<string, RoomRecord>()
   readonly #views = new Map<string, string>()
   readonly #singletons = new Set<Accused>()
   readonly #trace: Trace
-  readonly #now: () => number
 
   constructor(trace: Trace, now: () => number) {
     this.#trace = trace
-    this.#now = now
+    this.nowMs = now
   }
 
   get viewCount(): number {
@@ -58,8 +58,8 @@ export class Invariants {
   accuse(rule: string, what: string): void {
     if (this.violations.length >= MAX_VIOLATIONS) return
     if (this.violations.length === 0) this.lastEvents = this.#trace.last(60)
-    this.violations.push({ rule, atMs: this.#now(), what })
-    this.#trace.add(this.#now(), `VIOLATION ${rule}`, -1, what)
+    this.violations.push({ rule, atMs: this.nowMs(), what })
+    this.#trace.add(this.nowMs(), `VIOLATION ${rule}`, -1, what)
   }
 
   opened(shard: Accused, id: string, epoch: RoomEpoch): void {
@@ -114,7 +114,7 @@ export class Invariants {
   }
 
   singletonStarts(shard: Accused): void {
-    this.#trace.add(this.#now(), 'starts the cluster-wide job', shard.index)
+    this.#trace.add(this.nowMs(), 'starts the cluster-wide job', shard.index)
     for (const other of this.#singletons) {
       if (other.runsSingleton()) {
         this.accuse(
@@ -145,7 +145,7 @@ export class Invariants {
     if (room.runners.size < 2) return
     for (const [other, epoch] of room.runners) {
       if (other === shard || !this.#isValid(other)) continue
-      const left = (other.leaseEndTrueMs() - this.#now()).toFixed(1)
+      const left = (other.leaseEndTrueMs() - this.nowMs()).toFixed(1)
       this.accuse(
         'room runs on two shards',
         `${id}: shards ${shard.index} (${shard.shardId}) and ${other.index} (${other.shardId}, ${epochText(epoch)}, lease for another ${left} ms)`,
@@ -154,7 +154,7 @@ export class Invariants {
   }
 
   #isValid(shard: Accused): boolean {
-    return shard.leaseEndTrueMs() > this.#now()
+    return shard.leaseEndTrueMs() > this.nowMs()
   }
 
   #room(id: string): RoomRecord {

@@ -7,6 +7,7 @@ import { SILENT_MS } from '../../../server/src/features/saves/save-lock-timeout.
 import type { OutboxEntry } from '../../../server/src/store/outbox-api.ts'
 import type { Answer, Given, Operation, Store } from '../../../server/src/store/store-api.ts'
 import { type CoinCensus, READ_ROWS, type SavedRow } from '../saves/coins/coin-census.ts'
+import { OutboxClaims } from './outbox-claims.ts'
 import type { ServerHome } from './play/gameplay-api.ts'
 import type { SimEnvironment } from './sim-environment.ts'
 import { StoreConnection } from './store-connection.ts'
@@ -25,6 +26,7 @@ const BROKEN = { ok: false, problem: 'the connection broke' } as const
 export class SimDatabase {
   readonly line: StoreConnection
   readonly census: CoinCensus
+  readonly claims: OutboxClaims
   /** The results of ranked matches that have changed ratings. */
   readonly results: Given<'rate'>[] = []
   readonly counts = { transactions: 0, saves: 0, savesFenced: 0, runsDeleted: 0, restores: 0 }
@@ -34,8 +36,8 @@ export class SimDatabase {
   readonly deleted = new Set<string>()
   /** Runs of which a restored backup may lack saves. */
   readonly undone = new Set<string>()
-  /** When a backup was last restored. */
-  restoredMs = Number.NEGATIVE_INFINITY
+  /** When each backup was restored, and its rows. */
+  readonly restores: Backup[] = []
   /** Runs whose newest save was refused. */
   readonly refused = new Set<string>()
   /** For each run: when it has last been sent a save. */
@@ -44,6 +46,7 @@ export class SimDatabase {
   readonly #around: Around
   readonly #random: SeededRandom
   #clockAheadMs = 0
+  #clockJumpedMs = Number.NEGATIVE_INFINITY
 
   constructor(open: OpenSqlite, census: CoinCensus, around: Around, random: SeededRandom) {
     this.census = census
@@ -53,6 +56,7 @@ export class SimDatabase {
     let ids = 0
     const nowMs = () => Math.floor(around.time.now() + this.#clockAheadMs)
     this.#sqlite = new SqliteStore(open(':memory:'), { nowMs, drawId: () => `run-${++ids}` })
+    this.claims = new OutboxClaims(this.#sqlite)
     this.#sqlite.query(census.firstRows)
     this.#countCoins()
   }
@@ -78,9 +82,14 @@ export class SimDatabase {
   link(machine: ServerHome): Store {
     const { boot, index } = machine
     const store = this.#around.rules.saves.store(this.#sqlite, machine.build)
+    const wasCutOff = (sinceMs: number): boolean =>
+      machine.boot !== boot ||
+      machine.process === undefined ||
+      Math.max(this.#clockJumpedMs, this.line.troubledMs.get(index) ?? -1, machine.stoodStillMs ?? -1) >= sinceMs
     return {
       ask: (name, given, done) => {
         if (machine.boot !== boot) return
+        if (name === 'claimEffects') this.claims.addClaimer((given as Given<'claimEffects'>).claimer, wasCutOff)
         this.line.carry(
           index,
           () => this.#serve(store, index, name, given),
@@ -96,7 +105,7 @@ export class SimDatabase {
   restore({ atMs, rows }: Backup): void {
     const sqlite = this.#sqlite
     this.counts.restores++
-    this.restoredMs = this.#around.time.now()
+    this.restores.push({ atMs: this.#around.time.now(), rows })
     for (const run of this.#runs()) this.undone.add(run)
     for (const [run, savedMs] of this.#savedMs) if (savedMs >= atMs) this.undone.add(run)
     sqlite.query('DELETE FROM tickmesh_saved')
@@ -121,7 +130,10 @@ export class SimDatabase {
 
   #serve<Name extends Operation>(store: Store, machine: number, name: Name, given: Given<Name>): Answer<Name> {
     const { invariants, time, trace } = this.#around
-    if (this.#random.next() < this.line.weather.clockJumps) this.#clockAheadMs += SILENT_MS
+    if (this.#random.next() < this.line.weather.clockJumps) {
+      this.#clockAheadMs += SILENT_MS
+      this.#clockJumpedMs = time.now()
+    }
     const mayDelete = name === 'take' && (given as Given<'take'>).silentMs !== undefined
     const runs = mayDelete ? this.#runs() : []
     const scores = name === 'rate' ? this.#scores() : ''
@@ -141,7 +153,9 @@ export class SimDatabase {
     const left = mayDelete ? this.#runs() : []
     for (const run of runs) if (!left.includes(run)) this.counts.runsDeleted = this.deleted.add(run).size
     trace.add(time.now(), `database, ${name}:`, machine, JSON.stringify([given, answer], withoutData))
-    if (!FREQUENT_READS.has(name)) this.#countCoins()
+    if (FREQUENT_READS.has(name)) return answer
+    this.#countCoins()
+    this.claims.read(time.now())
     return answer
   }
 

@@ -30,6 +30,8 @@ export class StoreConnection {
   weather: StoreWeather = { ...FAIR }
   /** The store's outages of the moment. While it `refuses`, requests fail at once. Otherwise they get no answer. */
   readonly #outages = new Set<{ readonly refuses: boolean; readonly machine: number | undefined }>()
+  /** For each machine: when a request or an answer was last lost, delayed or doubled. */
+  readonly troubledMs = new Map<number, number>()
   readonly #time: VirtualScheduler
   readonly #random: SeededRandom
 
@@ -53,12 +55,15 @@ export class StoreConnection {
   /** Calls `serve` when a request arrives. `deliver` gets the answer, or undefined if the connection breaks. */
   carry<Answer>(machine: number, serve: () => Answer, deliver: (answer: Answer | undefined) => void): void {
     const [time, random] = [this.#time, this.#random]
+    const noteTrouble = () => this.troubledMs.set(machine, time.now())
     const fail = (refuses: boolean) => {
+      noteTrouble()
       if (refuses) this.#later(() => deliver(undefined))
     }
     const travel = (lostShare: number, arrive: () => void) =>
       this.#later(() => {
         const outage = [...this.#outages].find((one) => (one.machine ?? machine) === machine)
+        if (this.weather.delayMs > 0) noteTrouble()
         if (outage !== undefined) fail(outage.refuses)
         else if (random.next() < lostShare) fail(random.next() < 0.5)
         else arrive()
@@ -66,7 +71,11 @@ export class StoreConnection {
     travel(this.weather.lostRequests, () => {
       const answer = serve()
       const { doubled, lostAnswers } = this.weather
-      if (doubled > 0 && random.next() < doubled) time.at(time.now() + DOUBLED_WITHIN_MS * random.next() ** 2, serve)
+      if (doubled > 0 && random.next() < doubled)
+        time.at(time.now() + DOUBLED_WITHIN_MS * random.next() ** 2, () => {
+          noteTrouble()
+          serve()
+        })
       travel(lostAnswers, () => deliver(answer))
     })
   }

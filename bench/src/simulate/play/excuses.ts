@@ -6,7 +6,7 @@
  * - `match`: a match with a journal does not resume.
  * - `saves`: an answered action is not in the database.
  * - `payouts`: a payout never reaches the backend.
- * - `gold`: of a tick's save and its effect, only one happens.
+ * - `gold`: of a lost tick's save and its effect, only one happens. gold-audit.ts checks that the event has cost that very tick.
  */
 type Loss = 'ticks' | 'match' | 'saves' | 'payouts' | 'gold'
 
@@ -39,13 +39,27 @@ export function matchKey(room: string, publicSeed: number): string {
 }
 
 export class Excuses {
-  readonly #byMatch = new Map<string, Set<Excuse>>()
+  readonly #all: { readonly match: string; readonly excuse: Excuse; readonly atMs: number }[] = []
+  readonly #nowMs: () => number
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs
+  }
 
   add(match: string, excuse: Excuse): void {
-    this.#byMatch.set(match, (this.#byMatch.get(match) ?? new Set<Excuse>()).add(excuse))
+    this.#all.push({ match, excuse, atMs: this.#nowMs() })
   }
 
   for(match: string, loss: Loss): Excuse | undefined {
-    return [...(this.#byMatch.get(match) ?? [])].find((excuse) => EXCUSES[excuse].some((one) => one === loss))
+    return this.#matching(match, loss)[0]?.excuse
+  }
+
+  /** When each event that excuses this loss has happened. */
+  timesOf(match: string, loss: Loss): number[] {
+    return this.#matching(match, loss).map(({ atMs }) => atMs)
+  }
+
+  #matching(match: string, loss: Loss) {
+    return this.#all.filter((one) => one.match === match && EXCUSES[one.excuse].some((other) => other === loss))
   }
 }

@@ -31,6 +31,10 @@ export interface ServerHome {
   readonly build: BuildName | undefined
   /** Tells apart the releases of one build, which differ only in their server code. */
   readonly patch: number
+  /** Undefined from a crash until the next start. */
+  readonly process: object | undefined
+  /** When its process has last stood still. */
+  readonly stoodStillMs?: number
   accept(what: () => void): void
 }
 

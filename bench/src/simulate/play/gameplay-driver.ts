@@ -22,6 +22,7 @@ import type { GameplayApi, HostGround, RoomWitness } from './gameplay-api.ts'
 import type { Match } from './match.ts'
 import { matchWitness } from './match-observer.ts'
 import { isLeftBehind, ownerOf } from './owners.ts'
+import { ParkedEffects } from './parked-effects.ts'
 import type { PlayedMachine } from './played-machine.ts'
 import { type PlayerGround, type PlayerOptions, SimPlayer } from './player.ts'
 import { RunFeatureContext, type StageOptions } from './run-feature-context.ts'
@@ -42,7 +43,6 @@ export interface PlayOptions extends StageOptions, PlayerOptions, Pick<SimEnviro
   route?(): PlayedMachine
 }
 
-const OPERATOR_MS = 1_000
 const PLAYERS = 4
 
 export class GameplayDriver implements GameplayApi, PlayerGround {
@@ -54,6 +54,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
   readonly byName = new Map<FeatureName | 'core', Feature[]>()
   readonly moves: Record<MoveOutcome, number> = { moved: 0, refused: 0, aborted: 0, unknown: 0 }
   readonly replayed = { ticks: 0, mismatches: 0 }
+  readonly #parked: ParkedEffects
   readonly #snapshotRate: 10 | 20
   readonly #games = new Map<BuildName | undefined, Game<Sim>>()
   #rules: Rules<Sim> | undefined
@@ -63,6 +64,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     this.options = options
     this.stage = new RunFeatureContext(options, random)
     this.#snapshotRate = random.next() < 0.5 ? 10 : 20
+    this.#parked = new ParkedEffects(this.stage)
     this.witness = matchWitness(this.stage)
     this.diskTrouble = new DiskTrouble(time, options.trace)
     this.lines = new ClientConnections({
@@ -110,23 +112,14 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
 
   expects(line: LogLine): boolean {
     const { features, failures, matches } = this.stage
+    if (line.event === 'effect-parked') return this.#parked.explain(line.message)
     const isExcused = ({ key }: Match) => line.message.includes(key) && matches.excuses.for(key, 'payouts')
-    if ((line.event === 'effects-given-up' || line.event === 'effect-parked') && matches.all.some(isExcused))
-      return true
-    if (line.event === 'effect-parked' && this.#retryParked(line.message)) return true
-    if (line.event === 'match-not-saved') return matches.excuses.for(failures.unread, 'gold') !== undefined
+    if (line.event === 'effects-given-up') return matches.all.some(isExcused)
+    if (line.event === 'match-not-saved')
+      return matches.excuses.for(failures.finishedUnread.at(-1) ?? '', 'gold') !== undefined
     // The external service and the database fail on purpose.
     const events = ['effect-failed', 'database-away', ...features.flatMap(({ expectedErrors = [] }) => expectedErrors)]
     return events.includes(line.event) || failures.explain(line)
-  }
-
-  /** Random crashes, or a database whose clock runs ahead, can park a payout. An operator then retries it. */
-  #retryParked(message: string): boolean {
-    const { time, database, isGentle } = this.stage
-    const id = /^rules\.effects\.pay \((\S+)\) .* processes in a row have died/.exec(message)?.[1]
-    if (id === undefined || isGentle) return false
-    time.at(time.now() + OPERATOR_MS, () => database?.retryEffect(id))
-    return true
   }
 
   get rooms(): string[] {
@@ -151,7 +144,9 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
       Object.assign(options, { saves, authenticate: ({ auth }: { readonly auth: unknown }) => auth })
     }
     if (shard.keeperFor !== undefined) options.keeper = shard.keeperFor(options.saves)
-    this.#rules = merge(this.stage.features.map((feature) => feature.rules?.(shard))) as Rules<Sim>
+    const rules = merge(this.stage.features.map((feature) => feature.rules?.(shard))) as Rules<Sim>
+    const effects = rules.effects && this.#parked.watch(rules.effects, machine)
+    this.#rules = { ...rules, ...(effects && { effects }) }
     const host = new RoomHost<Sim>(this.gameOf(machine.build), this.#rules, options)
     watchUnreadEnds(host, this.stage)
     return host

@@ -20,6 +20,7 @@ export interface Transfer {
   readonly kind: 'deposit' | 'fee' | 'toll' | 'order'
   readonly gold: number
   readonly atMs: number
+  readonly tick: number
   readonly account: string
   readonly player: string
   /** See `matchKey`. */
@@ -38,6 +39,8 @@ export interface Holdings {
 
 export interface Finding {
   readonly transfer: Transfer
+  /** `unsaved`: the bags lack the transfer, but its effect exists. `undelivered`: the reverse. `repeated`: one of them has it twice. */
+  readonly kind: 'unsaved' | 'undelivered' | 'repeated'
   readonly problem: string
 }
 
@@ -65,10 +68,11 @@ export class GoldLedger {
     return this.transfers.flatMap((transfer) => {
       const { serial, kind, gold, account, match } = transfer
       const [left, arrived] = [timesIn(taken, serial), timesIn(booked, serial) || timesIn(outbox, serial)]
-      if (left === arrived) return []
+      if (left === arrived && left <= 1) return []
       const outcome = `${Math.abs(arrived - left) * gold} gold ${arrived > left ? 'too much' : 'missing'}`
       const counts = `left the bag ${left} times, and is in the bank or the outbox ${arrived} times`
-      return { transfer, problem: `${outcome}: ${kind} ${serial} of ${account} in ${match} ${counts}` }
+      const found = Math.max(left, arrived) > 1 ? 'repeated' : arrived > left ? 'unsaved' : 'undelivered'
+      return { transfer, kind: found, problem: `${outcome}: ${kind} ${serial} of ${account} in ${match} ${counts}` }
     })
   }
 
@@ -80,7 +84,8 @@ export class GoldLedger {
       const { serial, kind, account, match } = transfer
       const [done, due] = [timesIn(handled, serial), timesIn(outbox, serial)]
       if (kind !== 'order' || done + due === 1 || done + timesIn(taken, serial) === 0) return []
-      return { transfer, problem: `order ${serial} of ${account} in ${match} has ${done} answers, and awaits ${due}` }
+      const problem = `order ${serial} of ${account} in ${match} has ${done} answers, and awaits ${due}`
+      return { transfer, kind: done + due > 1 ? 'repeated' : 'undelivered', problem }
     })
   }
 

@@ -14,7 +14,7 @@ export class Matches {
   /** How often a match has lost ticks that were final, and the ids that those matches had in the database. */
   setBacks = 0
   readonly runsSetBack = new Set<string>()
-  readonly excuses = new Excuses()
+  readonly excuses: Excuses
   readonly keepsMatches: boolean
   readonly #invariants: Invariants
   readonly #whoHasIt: (room: string, match: Match) => string | undefined
@@ -31,6 +31,7 @@ export class Matches {
       this.setBacks++
       onSetBack(room)
     }
+    this.excuses = new Excuses(invariants.nowMs)
     this.keepsMatches = keepsMatches
     this.#invariants = invariants
     this.#whoHasIt = whoHasIt
@@ -51,15 +52,11 @@ export class Matches {
 
   /** Why the match with this key need not pay. Ask this after the faults. */
   excuseForPayouts(key: string, isOwned: (room: string) => boolean): Excuse | undefined {
-    return this.#hasLostAllCopies(key, isOwned) ? 'lost match' : this.excuses.for(key, 'payouts')
+    return this.hasLostAllCopies(key, isOwned) ? 'lost match' : this.excuses.for(key, 'payouts')
   }
 
-  /** Why the saves and the effects of this match may disagree. A journal that is refused but not lost is no reason. */
-  excuseForGold(key: string, isOwned: (room: string) => boolean): Excuse | undefined {
-    return this.#hasLostAllCopies(key, isOwned) ? 'lost match' : this.excuses.for(key, 'gold')
-  }
-
-  #hasLostAllCopies(key: string, isOwned: (room: string) => boolean): boolean {
+  /** Ask this after the faults. A journal that is refused is not lost. */
+  hasLostAllCopies(key: string, isOwned: (room: string) => boolean): boolean {
     if (this.keepsMatches) return false
     const { room = '', over } = this.withKey(key) ?? {}
     // A cluster reports a lost room only if a shard remembers it.

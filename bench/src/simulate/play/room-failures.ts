@@ -17,8 +17,10 @@ export class RoomFailures {
   readonly doomed = new Set<string>()
   /** Clients and standbys run steps, too. This is set only during the tick of an owner. */
   inStep: (() => void) | undefined
-  /** The key of the match that a server has last finished without a room. */
-  unread = ''
+  /** The keys of the matches that a server has finished without a room. */
+  readonly finishedUnread: string[] = []
+  /** The ids of the effects that crash their process on purpose. */
+  readonly poisoned = new Set<string>()
   /** For each machine, a function that simulates `process.exit`: its crash guard records the running match or effect as the cause. */
   readonly exits = new Map<number, () => void>()
   /** Called when a machine begins to pay, so that a crash can follow. */

@@ -33,7 +33,7 @@ export function watchUnreadEnds({ runner: { recovery } }: PlayedHost, { matches,
     const key = head === undefined ? '' : matchKey(id, head.publicSeed)
     if (matches.of(id)?.key === key && hasEnded(stateTables)) matches.ended(id, 'ended')
     matches.withKey(key)?.finishedAt('head' in source ? source.tick : (source.records.at(-1) ?? source.keyframe).tick)
-    failures.unread = key
+    failures.finishedUnread.push(key)
     return real.call(recovery, id, copy)
   })()
 }

@@ -90,9 +90,10 @@ export const bank: MakeFeature = (stage) => {
   const state: Bank = { ...parts, mayFail, mayThrowSoon, poison: undefined }
 
   return {
-    // The trial parks an effect, and checks that no other stays behind.
-    expectedErrors: ['effect-parked'],
-    began: (core) => void cores.set(core.forRules, core),
+    began(core) {
+      cores.set(core.forRules, core)
+      audit.resumed(matchKey(core.id, core.match.seeds.publicSeed), core.match.tick)
+    },
     rules: (shard) => bankRules(stage, state, shard),
     play(page) {
       const { room, id } = page
@@ -127,7 +128,7 @@ function bankRules(stage: FeatureContext, bank: Bank, { machine, options: { time
     if (core === undefined) return
     const [account, gold] = [String(player.identity), GOLD[kind]]
     const match = matchKey(room.id, core.match.seeds.publicSeed)
-    const where = { match, run: core.saves?.run.id ?? '', atMs: time.now() }
+    const where = { match, run: core.saves?.run.id ?? '', atMs: time.now(), tick: core.match.openTick }
     const serial = ledger.add({ kind, gold, account, player: player.id, ...where })
     character.change(player, (own) => {
       const { bag = FIRST_GOLD, transfers = [] } = own as Wallet
@@ -167,7 +168,9 @@ function bankRules(stage: FeatureContext, bank: Bank, { machine, options: { time
     effects: {
       transfer(effect) {
         failures.onPayout(machine.index)
-        return bank.poison?.(Number(effect.data), machine) ?? backend.carryOut(effect, timer)
+        const crash = bank.poison?.(Number(effect.data), machine)
+        if (crash !== undefined) failures.poisoned.add(effect.id)
+        return crash ?? backend.carryOut(effect, timer)
       },
       async order(effect) {
         await backend.carryOut(effect, timer)

@@ -2,7 +2,7 @@
  * Calls all players to one ranked match after the other. The rules end each in one of three ways, and the database must
  * count the right result, once.
  */
-import type { Room } from '@tickmesh/server'
+import type { Player, Room } from '@tickmesh/server'
 import { drawMatchId } from '../../../../../server/src/features/ranked/ranking.ts'
 import type { Roster } from '../../../../../server/src/features/ranked/roster.ts'
 import { MATCH_ID, RATE_EFFECT, ROSTER } from '../../../../../server/src/room/api/ranked-reserved-names.ts'
@@ -16,6 +16,7 @@ const LOOK_MS = 2_500
 const PLAY_MS = 3_000
 const CLOSE_MS = 1_500
 
+const isWinner = (player: Player<Sim>): boolean => teamOf(indexOf(player)) === teamOf(0)
 export const isRanked = (room: string): boolean => MATCH_ID.test(room)
 
 export const ranked: MakeFeature = (stage) => {
@@ -35,6 +36,8 @@ export const ranked: MakeFeature = (stage) => {
   const endings = new Map<Match | undefined, (typeof ENDINGS)[number] | 'by itself'>()
   const endTicks = new Map<Match | undefined, number>()
   const forfeitTicks = new Map<Match | undefined, number>()
+  /** The tick in which a match was closed with a loser still there or all winners away, or in which its last winner has left. */
+  const undecidedTicks = new Map<Match | undefined, number>()
   const counts = { called: 0, rated: 0 }
 
   function call(): void {
@@ -72,17 +75,30 @@ export const ranked: MakeFeature = (stage) => {
     }
   }
 
+  function close(room: Room<Sim>): void {
+    const seated = [...room.players.values()]
+    const isDecided = seated.every(isWinner) && seated.some(({ connected }) => connected)
+    if (!isDecided) undecidedTicks.set(stage.matches.of(room.id), room.tick)
+    room.close()
+  }
+
   return {
     began({ id, match: { tick } }) {
       // A throw or a failover has undone the tick of the ending, or of the forfeit.
       const match = stage.matches.of(id)
       if (tick < (endTicks.get(match) ?? 0)) endings.delete(match)
       if (tick < (forfeitTicks.get(match) ?? 0)) forfeitTicks.delete(match)
+      if (tick < (undecidedTicks.get(match) ?? 0)) undecidedTicks.delete(match)
     },
     rules: () => ({
       onRankedStart: (room) => void room.schedule('end', PLAY_MS),
+      onLeave({ id, tick, players }, player, { code }) {
+        const isLast = [...players.values()].every((other) => other === player || !isWinner(other))
+        if (isRanked(id) && code !== 'ROOM_CLOSED' && isWinner(player) && isLast)
+          undecidedTicks.set(stage.matches.of(id), tick)
+      },
       onForfeit: ({ id, tick }) => void forfeitTicks.set(stage.matches.of(id), tick),
-      timers: { end, close: (room) => room.close() },
+      timers: { end, close },
     }),
     whatIsWrong: () => [
       ...stage.running().flatMap(({ id }) => (isRanked(id) ? `${id} has not ended` : [])),
@@ -102,7 +118,7 @@ export const ranked: MakeFeature = (stage) => {
           continue
         // Faults can hold a kick back until the room closes. They can also cut the last team off, as can its reload.
         const mayBeAway = !stage.isGentle || match.continued.upgrade > 0
-        if (ending === 'kick one team' && !forfeitTicks.has(match) && mayBeAway) continue
+        if (ending === 'kick one team' && !forfeitTicks.has(match) && mayBeAway && undecidedTicks.has(match)) continue
         if (ending === 'kick all' ? gain !== undefined : gain === undefined || gain <= 0)
           stage.accuse('wrong rating', `${room} ended by "${ending}", and player 0 has gained ${gain}`)
       }
