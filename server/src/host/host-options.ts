@@ -239,9 +239,9 @@ export interface HostCounts {
   readonly turnedAway?: number
   /** How often a room's code has thrown, or was blamed for a crash. */
   readonly roomFailures?: number
-  /** @internal How often a room has resumed without the timer, press, step or `onTick` that threw. */
+  /** @internal How many of these throws were those of a timer, step, command or `onTick`. */
   readonly droppedCulprits?: number
-  /** @internal How often an interest function has thrown in production. */
+  /** @internal How often an interest function has thrown. */
   readonly interestErrors?: number
 }
 

@@ -78,8 +78,8 @@ export function countsOfHost(
     allowsExtras: loop.extras.areAllowed,
     busyShare: loop.headroom.cpu.busyShare,
     turnedAway: joinQueue.refused,
-    roomFailures: recovery?.failures ?? 0,
-    droppedCulprits: recovery?.drops ?? 0,
+    roomFailures: recovery === undefined ? 0 : recovery.failures + recovery.undone.count,
+    droppedCulprits: recovery?.undone.countOfTicks ?? 0,
     interestErrors: recovery?.interestErrors ?? 0,
   }
 }

@@ -11,6 +11,7 @@ import { ServerRoom } from '../features/server-room.ts'
 import { failureLine } from '../log/game-error-log-line.ts'
 import type { GameplayCounters } from '../log/gameplay-counters.ts'
 import type { Log } from '../log/log-line.ts'
+import type { ThrownCall } from '../log/thrown-call.ts'
 import type { Room } from '../room/api/rules-api.ts'
 import { roomOffsetMs } from '../room/backup/clock-after-resume.ts'
 import { refuseIncompatible } from '../room/backup/resume-room.ts'
@@ -91,7 +92,7 @@ export class RoomRunner {
   readonly rooms = new Map<string, ServerRoom>()
   readonly unfinished: ClosingRooms
   readonly formerFeeds: DrainingSpectatorFeeds
-  /** Undefined in a browser, where a throw closes the room. */
+  /** Undefined in a browser, where an error that the room cannot undo closes it. */
   readonly recovery: RoomRecovery | undefined
   readonly loop: TickLoop
   readonly lease: LeaseMonitor
@@ -278,7 +279,7 @@ export class RoomRunner {
       ...cluster,
       serverEffects: this.options.crashReplay?.skip({ ...rules.effects, ...ranking }) ?? ranking,
       boards: this.options.saves?.boards,
-      mayContainError: (error: unknown) => this.recovery?.mayContainError(room, error) !== false,
+      onThrow: (call: ThrownCall) => this.recovery?.undid(room, call),
       countInterestError: () => void (this.recovery && this.recovery.interestErrors++),
       onJoinSettled: (hasThrown: boolean) => this.recovery?.joinSettled(room, hasThrown),
       release: this.recovery?.deploys.recorded,

@@ -1,6 +1,7 @@
 /** Logs the errors of one room's interest functions, and decides whether its match can go on with them. */
 import { failureLine } from '../log/game-error-log-line.ts'
 import type { Log } from '../log/log-line.ts'
+import type { ThrownCall } from '../log/thrown-call.ts'
 import type { InterestErrors, InterestFunction } from './guard-interest.ts'
 
 /** Each error takes some µs. More than these in one tick would slow down the other rooms, so they fail this one. */
@@ -19,8 +20,7 @@ const OUTCOMES: Record<InterestFunction, string> = {
 export interface InterestErrorOptions {
   readonly id: string
   readonly log: Log
-  readonly development: boolean
-  readonly mayContainError?: ((error: unknown) => boolean) | undefined
+  readonly onThrow?: ((call: ThrownCall) => void) | undefined
   readonly countInterestError?: (() => void) | undefined
 }
 
@@ -39,12 +39,8 @@ export class InterestErrorLog implements InterestErrors {
   threw(name: InterestFunction, error: unknown): void {
     if (this.#tick !== this.#world.tick) this.#countInTick = 0
     this.#tick = this.#world.tick
-    // An author must not overlook the error.
-    if (this.#options.development || ++this.#countInTick > MAX_PER_TICK) throw error
-    this.#options.countInterestError?.()
-    if (!this.#isDue(name)) return
-    if (this.#options.mayContainError?.(error) === false) throw error
-    this.#log(name, error)
+    if (++this.#countInTick > MAX_PER_TICK) throw error
+    this.rejected(name, error)
   }
 
   rejected(name: InterestFunction, error: unknown): void {
@@ -60,9 +56,10 @@ export class InterestErrorLog implements InterestErrors {
 
   #log(name: InterestFunction, error: unknown): void {
     this.#loggedTicks.set(name, this.#world.tick)
-    const { id, log } = this.#options
+    const { id, log, onThrow } = this.#options
     const place = name === 'predict' ? "the game's predict" : `rules.interest.${name}`
     const problem = `${place} failed, so ${OUTCOMES[name]}. The match continues, but fix the function. A room logs this once a minute. The cause`
     log(failureLine('interest-failed', problem, error, { room: id }))
+    onThrow?.({ name: `interest.${name}`, error })
   }
 }

@@ -25,7 +25,7 @@ export function makeInterest(
   history: SnapshotRing,
   sim: Simulation,
   room: () => object,
-  options: InterestErrorOptions,
+  options: InterestErrorOptions & { readonly development: boolean },
   watchedTicks = 0,
 ): Interest {
   const { id, log, development } = options

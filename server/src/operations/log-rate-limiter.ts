@@ -1,10 +1,10 @@
 /**
  * Limits how much clients can make the server log. Of each kind of line (level, event and code) the first 5 per second
- * are logged, and the rest are counted. Operators' actions, dropped culprits and effects that were given up are all
+ * are logged, and the rest are counted. Operators' actions, failed answers and effects that were given up are all
  * logged, because there may be no other record of them.
  */
 import type { Log, LogLine } from '../log/log-line.ts'
-import { ANSWER_FAILED, CULPRIT_DROPPED, GIVEN_UP, STALE } from '../room/effects/side-effect-errors.ts'
+import { ANSWER_FAILED, GIVEN_UP, STALE } from '../room/effects/side-effect-errors.ts'
 import { OPERATOR_ACTION } from '../store/audit-log.ts'
 
 export interface LogLimitClock {
@@ -26,7 +26,7 @@ interface Kind {
   newest: LogLine
 }
 
-const NEVER_SUPPRESSED = new Set([GIVEN_UP, STALE, ANSWER_FAILED, CULPRIT_DROPPED, OPERATOR_ACTION])
+const NEVER_SUPPRESSED = new Set([GIVEN_UP, STALE, ANSWER_FAILED, OPERATOR_ACTION])
 
 export class LogRateLimiter {
   private readonly kinds = new Map<string, Kind>()

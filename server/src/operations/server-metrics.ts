@@ -198,7 +198,7 @@ function hostMetrics({
     ['tickmesh_rooms_held', 'Rooms that keep failing after a deploy, and wait for its rollback.', stats.held ?? 0],
     [
       'tickmesh_rooms_failing',
-      'Rooms that have thrown, and not run for 10 s since. Held rooms do not count.',
+      'Rooms whose ticks have thrown within the last 10 s. Held rooms do not count.',
       stats.failing ?? 0,
     ],
     [
@@ -208,7 +208,7 @@ function hostMetrics({
     ],
     [
       'tickmesh_culprits_dropped_total',
-      'How often a room resumed without the timer, press, step or onTick that threw.',
+      'How often a timer, step, command or onTick threw, and was undone.',
       counts.droppedCulprits ?? 0,
     ],
     ['tickmesh_interest_errors_total', 'How often an interest function threw.', counts.interestErrors ?? 0],

@@ -72,7 +72,7 @@ export class CoreRoom implements TickedRoom {
   readonly forRules: Room
   /** What the connections of players and the console reach. */
   readonly parts: SeatParts &
-    Pick<CoreParts, 'hooks' | 'timers' | 'effects' | 'answers' | 'lateTicks' | 'culprits'> &
+    Pick<CoreParts, 'guard' | 'hooks' | 'timers' | 'effects' | 'answers' | 'lateTicks' | 'culprits'> &
     Pick<TrafficParts, 'interest' | 'output'>
   protected readonly core: CoreParts
   protected readonly traffic: TrafficParts
@@ -138,6 +138,7 @@ export class CoreRoom implements TickedRoom {
       inbox,
       replication,
       codecs,
+      guard,
       hooks,
       timers,
       effects,

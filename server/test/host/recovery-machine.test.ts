@@ -94,20 +94,20 @@ it('only the copy of a match that is blamed again is refused', () => {
 })
 
 it.each([
-  ['contained', 'new', 'rewind retrying 2'],
-  ['widespread', 'old', 'rewind retrying 2'],
-  ['widespread', 'new', 'rewind held, and then enter retrying'],
-  ['futile', 'new', 'rewind held, and then enter ending'],
-  ['futile', 'old', 'rewind ending'],
-] as const)('after two failures, a drop that is %s in a release that is %s leads to: %s', (drop, release, outcome) => {
-  const before = { name: 'retrying', failures: 2, failedTick: 401 } as const
-  const { state, action } = decide(before, { name: 'threw', hasLastGood: true, drop }, { ...FACTS, release })
+  [{ name: 'suspected' }, 'old', 'none retrying 1'],
+  [{ name: 'suspected' }, 'edited', 'none retrying 1'],
+  [{ name: 'suspected' }, 'new', 'rewind held, and then enter retrying'],
+  [{ name: 'threw', hasLastGood: true, isFutile: true }, 'new', 'rewind held, and then enter ending'],
+  [{ name: 'threw', hasLastGood: true, isFutile: true }, 'old', 'rewind ending'],
+] as const)('after one failure, %j in a release that is %s leads to: %s', (event, release, outcome) => {
+  const before = { name: 'retrying', failures: 1, failedTick: 401 } as const
+  const { state, action } = decide(before, event, { ...FACTS, release })
   const later = decide(state, { name: 'time' }, { ...FACTS, nowMs: 200_000 })
   const then = later.action === 'none' ? '' : `, and then ${later.action} ${later.state.name}`
   expect(`${action} ${state.name}${'failures' in state ? ` ${state.failures}` : ''}${then}`).toBe(outcome)
 })
 
-it('a new player does not end a held match that can go on without its culprit', () => {
+it('a new player does not end a held match that can play on', () => {
   const held = { name: 'held', untilMs: 9_000, mayRestore: true, mayResume: true } as const
   expect(decide(held, { name: 'newcomer' }, FACTS)).toMatchObject({ state: { name: 'retrying' }, action: 'enter' })
 })

@@ -1,7 +1,8 @@
-/** What an author needs to repeat a room's failure: its last good state, and what its players did in the next tick. */
+/** What an author needs to repeat a throw: its last good state, and what its players did in the next tick. */
 
 import type { ServerRoom } from '../../features/server-room.ts'
 import { type SentView, sentViewsOf } from '../../interest/sent-views.ts'
+import { errorOf } from '../../log/game-error-log-line.ts'
 import { packNotes, unpackNotes } from '../../room/backup/state-change-codec.ts'
 import { readSeatRow } from '../../room/match/seat-presence.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
@@ -56,7 +57,11 @@ export interface FailedTick {
 /** With these notes, a reader could take a seat or repeat a payout. Messages to clients may have tickets. */
 const LEFT_OUT = new Set(['secrets', 'said', 'effect', 'owned-effect', 'reserve', 'travel', 'due-travel'])
 
-/** Call this before anything else reads the room's last good tick, which clears the inputs. */
+export function causeOf(error: unknown): string {
+  return (error instanceof Error && errorOf(error).stack) || errorOf(error).message
+}
+
+/** For an error in a tick, whose inputs must still be as they were at the throw. It leaves the room as it is. */
 export function crashReportOf(room: ServerRoom, cause: string, keptOfIdentity?: readonly string[]): CrashReport {
   const identities = new CrashIdentities(keptOfIdentity)
   const failedTick = failedTickOf(room, identities)
@@ -65,7 +70,7 @@ export function crashReportOf(room: ServerRoom, cause: string, keptOfIdentity?: 
   return { ...reportOf(room.id, cause, keyframe, identities), ...(isInTick && { failedTick }) }
 }
 
-/** For an error after which the room goes on. Call this between two ticks. */
+/** For an error outside a tick, after which the room goes on. */
 export function liveReportOf(room: ServerRoom, cause: string, keptOfIdentity?: readonly string[]): CrashReport {
   return reportOf(room.id, cause, room.backup.keyframe('for-restart'), new CrashIdentities(keptOfIdentity))
 }

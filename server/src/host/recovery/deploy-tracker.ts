@@ -1,4 +1,5 @@
 /** Learns whether this process's code is new. Each copy, journal folder and handover records the code that has used it. */
+import { hashText } from '@tickmesh/shared/internal'
 import type { StandbyHead } from '../../room/backup/keyframe-header.ts'
 import type { RecordedRelease } from '../../room/match/room-options.ts'
 import { isOldBug, recordOf, withBugs } from './known-bugs.ts'
@@ -34,10 +35,11 @@ export class DeployTracker {
   }
 
   /** Records a throw. Returns whether it may be this release's fault: false if the bug is known to be older. */
-  threw(bug: number, wallMs: number): boolean {
+  threw(name: string, wallMs: number): boolean {
     const { recorded } = this
     const { code, bugs } = recorded
     if (code === undefined) return true
+    const bug = hashText(name) >>> 0
     recorded.bugs = withBugs(bugs, [recordOf(bug, code, this.release(wallMs, 0) === 'new')])
     return !isOldBug(recorded.bugs, bug, code)
   }

@@ -5,7 +5,8 @@
  *     stored ─arrived→ running ─threw→ retrying ─keeps failing──────────→ ending → over
  *                         ↑──────10 s─────┘ └─after a deploy→ suspended ─┘
  *
- * A retry that leaves out the culprit does not count as a failure, unless drop-policy.ts calls it futile.
+ * Most throws never get here, because their room undoes them in place. These do: those of `onCreate`, `onRestore`,
+ * `opaque` and Tickmesh's own code, and a world that is too large.
  */
 import {
   type Crash,
@@ -36,6 +37,11 @@ export function decide(state: RecoveryState, event: RecoveryEvent, facts: Facts)
       return state.name === 'stored' ? arrived(event, facts) : unchanged
     case 'threw':
       return threw(state, event, facts) ?? unchanged
+    case 'suspected':
+      if (state.name !== 'running' && state.name !== 'retrying') return unchanged
+      return mayRollBack(facts)
+        ? { state: { ...suspended(facts, true), mayResume: true }, action: 'rewind' }
+        : unchanged
     case 'newcomer':
     case 'row-wanted':
       if (state.name !== 'held') return unchanged
@@ -63,21 +69,20 @@ function arrived({ crash }: Event<'arrived'>, facts: Facts): Decision {
   }
 }
 
-function threw(state: RecoveryState, { hasLastGood, drop }: Event<'threw'>, facts: Facts): Decision | undefined {
+function threw(state: RecoveryState, { hasLastGood, isFutile }: Event<'threw'>, facts: Facts): Decision | undefined {
   // No code of the game runs in these states.
   if (state.name === 'stored' || state.name === 'held' || state.name === 'over') return undefined
   if (!hasLastGood || (state.name === 'ending' && !state.mayRestore)) return { state: OVER, action: 'close' }
   if (state.name === 'ending') return { state: ending(false), action: 'rewind' }
   if (facts.release === 'edited' && facts.maySuspend) return { state: suspended(facts, true), action: 'rewind' }
   const failures = state.name === 'retrying' && !hasRecovered(state, facts) ? state.failures : 0
-  const mayRollBack = facts.maySuspend && (facts.release === 'new' || facts.release === 'maybe-new')
-  // Drops must not hide a bad release.
-  if (drop === 'widespread' && mayRollBack)
-    return { state: { ...suspended(facts, true), mayResume: true }, action: 'rewind' }
-  if (drop === 'contained' || drop === 'widespread') return { state: retrying(failures, facts), action: 'rewind' }
-  if (drop === undefined && failures + 1 < MAX_FAILURES)
+  if (isFutile !== true && failures + 1 < MAX_FAILURES)
     return { state: retrying(failures + 1, facts), action: 'rewind' }
-  return { state: mayRollBack ? suspended(facts, true) : ending(true), action: 'rewind' }
+  return { state: mayRollBack(facts) ? suspended(facts, true) : ending(true), action: 'rewind' }
+}
+
+function mayRollBack({ maySuspend, release }: Facts): boolean {
+  return maySuspend && (release === 'new' || release === 'maybe-new')
 }
 
 function retrying(failures: number, { tick }: Facts): RecoveryState {

@@ -9,12 +9,12 @@ export type RecoveryState =
   /** A copy that has not resumed yet. */
   | { readonly name: 'stored' }
   | { readonly name: 'running' }
-  /** It has thrown, and runs again from its last good tick. `failures` counts the throws for which nothing was dropped. */
+  /** It has thrown, and runs again from its last good tick. `failures` counts the throws in a row. */
   | { readonly name: 'retrying'; readonly failures: number; readonly failedTick: number }
   /**
    * It is suspended: it waits at its last good tick for a rollback, and runs no code of the game. Its clients keep
-   * reconnecting. The console, logs and metrics call this state `held`. If it `mayResume`, it
-   * could run without its culprit, and does so if no rollback comes.
+   * reconnecting. The console, logs and metrics call this state `held`. If it `mayResume`, its
+   * throws were undone in place, so it plays on if no rollback comes.
    */
   | { readonly name: 'held'; readonly untilMs: number; readonly mayRestore: boolean; readonly mayResume?: true }
   /** It ends from its last good tick, with its saves and payouts. If it `mayRestore`, `onRestore` runs first. */
@@ -30,18 +30,15 @@ export interface Crash {
   readonly why: string
 }
 
-/**
- * What dropping the culprit of a throw would achieve.
- * - `contained`: the match can go on without it.
- * - `widespread`: so it can, but such throws are frequent, or hit many rooms or most of this room's players.
- * - `futile`: the room has dropped too much, or cannot do without this culprit.
- */
-export type DropVerdict = 'contained' | 'widespread' | 'futile'
-
 export type RecoveryEvent =
   | { readonly name: 'arrived'; readonly crash: Crash['kind'] | undefined }
-  /** A room has no last good tick before it has completed one, or if nothing records its ticks. */
-  | { readonly name: 'threw'; readonly hasLastGood: boolean; readonly drop?: DropVerdict | undefined }
+  /**
+   * An error that the room cannot undo in place. A room has no last good tick before it has completed one, or if nothing
+   * records its ticks. `isFutile` is true if a retry would meet the same error.
+   */
+  | { readonly name: 'threw'; readonly hasLastGood: boolean; readonly isFutile?: boolean }
+  /** The room undoes its throws in place, but they point to the release. */
+  | { readonly name: 'suspected' }
   /** A new player needs this very room. */
   | { readonly name: 'newcomer' }
   /** Another room, or an operator, needs a character that this room has locked. */

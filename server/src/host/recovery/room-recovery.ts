@@ -1,45 +1,33 @@
 /**
- * Keeps each room's state of recovery, and does what recovery-machine.ts decides. A room that has thrown is replaced by a
- * new one from its last good tick, as after a crash. The new room has the same epoch, journal and standbys. A
- * suspended room is such a room that does not tick, so a stop stores it, and a drain moves it, like any other.
+ * Keeps each room's state of recovery, and does what recovery-machine.ts decides. A room that cannot undo a throw in place
+ * is replaced by a new one from its last good tick, as after a crash. The new room has the same epoch, journal and standbys.
+ * A suspended room is such a room that does not tick, so a stop stores it, and a drain moves it, like any other.
  */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import type { HelloMessage } from '@tickmesh/shared/internal'
 import type { Saves } from '../../features/saves/saves.ts'
 import type { ServerRoom } from '../../features/server-room.ts'
-import { errorOf, failureLine } from '../../log/game-error-log-line.ts'
+import { failureLine } from '../../log/game-error-log-line.ts'
 import type { Log } from '../../log/log-line.ts'
+import type { ThrownCall } from '../../log/thrown-call.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import { WorldTooLarge } from '../../room/backup/upgrade-timers-and-effects.ts'
 import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
 import type { PendingRoomWork } from '../../room/room.ts'
-import { oneOffTimerOf } from '../../room/rules/culprit.ts'
-import type { Drop } from '../../room/rules/culprit-filter.ts'
 import { RESTART_WAIT_MS } from '../../room/seats/reconnecting-players.ts'
-import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { ClosingRooms } from '../closing-rooms.ts'
 import type { HostedGames } from '../hosted-games.ts'
 import type { RoomCopies } from '../restart-persistence-api.ts'
-import { type CrashKeeper, crashReportOf, liveReportOf } from './crash-report.ts'
+import { causeOf, crashReportOf } from './crash-report.ts'
 import { DeployTracker } from './deploy-tracker.ts'
-import { dropLine } from './drop-log-line.ts'
-import { judgeDrop, nextDrop } from './drop-policy.ts'
-import { DroppingRooms } from './dropping-rooms.ts'
 import { endWithoutWorld } from './ending-without-world.ts'
-import { bugOf } from './known-bugs.ts'
 import { decide, RECOVERED_SECONDS } from './recovery-machine.ts'
-import {
-  type Crash,
-  type Decision,
-  type DropVerdict,
-  type RecoveryEvent,
-  type RecoveryState,
-  ROLLBACK_MS,
-} from './recovery-states.ts'
+import { type Crash, type Decision, type RecoveryEvent, type RecoveryState, ROLLBACK_MS } from './recovery-states.ts'
 import { ReleaseHealth } from './release-health.ts'
+import { type UndoneCallOptions, UndoneCalls } from './undone-calls.ts'
 import type { UnreadCopy } from './unread-copy.ts'
 
 /** What recovery asks of the rooms of the process. */
@@ -58,16 +46,12 @@ export interface RecoveryHost {
 }
 
 /** A part of `HostOptions`, which pure code cannot import. */
-interface RecoveryOptions extends Pick<RoomOptions, 'caller' | 'restartMs'> {
-  readonly timer: TickTimer
+interface RecoveryOptions extends Pick<RoomOptions, 'caller' | 'restartMs'>, UndoneCallOptions {
   readonly saves?: Saves | undefined
   readonly codeHash?: string | undefined
   readonly clusterMs?: (() => number) | undefined
   readonly wallMs?: (() => number) | undefined
   readonly isEdited?: boolean
-  readonly development?: boolean
-  readonly crashFolder?: CrashKeeper | undefined
-  readonly crashIdentity?: readonly string[]
 }
 
 export const GAME_ERROR: CloseReason = {
@@ -92,15 +76,15 @@ const SUSPENSION_ENDS: Partial<Record<RecoveryEvent['name'], string>> = {
 export class RoomRecovery {
   readonly deploys: DeployTracker
   readonly release: ReleaseHealth
-  /** How often a room's code has thrown, or has been blamed for a crash. */
+  readonly undone: UndoneCalls
+  /** How often a room was replaced or closed because of an error, or was blamed for a crash. */
   failures = 0
-  /** How often a retry has left out a culprit. */
-  drops = 0
-  /** How often an interest function has thrown in production. */
+  /** How often an interest function has thrown. */
   interestErrors = 0
-  readonly #dropping = new DroppingRooms()
-  /** The rooms that `mayContainError` has made fail. */
-  readonly #widespread = new WeakSet<ServerRoom>()
+  /** The rooms that stop after their tick, to be held. */
+  readonly #suspected = new WeakSet<ServerRoom>()
+  /** The rooms that were held although they could play on. Each is held only once. */
+  readonly #onceHeld = new WeakSet<ServerRoom>()
   readonly #host: RecoveryHost
   readonly #options: RecoveryOptions
   readonly #log: Log
@@ -114,6 +98,7 @@ export class RoomRecovery {
     this.#log = log
     this.#startedMs = options.timer.nowMs()
     this.deploys = new DeployTracker(options.codeHash)
+    this.undone = new UndoneCalls(options, host.rooms, (bug) => this.deploys.threw(bug, this.#wallMs))
     const isHealthy = (room: ServerRoom) => hasPeople(room) && this.troubleOf(room) === undefined
     this.release = new ReleaseHealth(
       () => [...host.rooms.values()].filter(isHealthy).length,
@@ -128,7 +113,7 @@ export class RoomRecovery {
   /** What metrics and the console call the room's state, unless it is healthy. */
   troubleOf(room: ServerRoom): 'held' | 'failing' | undefined {
     const { name } = this.stateOf(room)
-    return name === 'held' ? name : name === 'running' ? undefined : 'failing'
+    return name === 'held' ? name : name === 'running' && !this.undone.isFailing(room) ? undefined : 'failing'
   }
 
   /** Call this when an operator has closed the room. A suspended room would run no tick that could end it. */
@@ -170,32 +155,38 @@ export class RoomRecovery {
     this.#enter(room, state)
   }
 
-  /** Returns false if the caller must close the room. */
+  /** Hears of a throw after which the room goes on. If that points to a new release, the room is held after its tick. */
+  undid(room: ServerRoom, call: ThrownCall): void {
+    if (!this.undone.add(room, call) || this.#onceHeld.has(room) || !this.#canGoBack(room)) return
+    if (this.#decide(room, { name: 'suspected' }).action === 'none') return
+    this.#suspected.add(room)
+    room.parts.guard.failAfterTick(call.error)
+  }
+
+  #canGoBack(room: ServerRoom): boolean {
+    return this.#host.copiesOf(room) !== undefined && room.backup.hasLastGood
+  }
+
+  /** Hears of an error that has ended a tick. Returns false if the caller must close the room. */
   threw(room: ServerRoom, error: unknown): boolean {
-    const { id, match, backup } = room
-    const canGoBack = this.#host.copiesOf(room) !== undefined && backup.canGoBack
-    const { drop, verdict } = (canGoBack && this.#planDrop(room, error)) || {}
-    // A culprit in a saved world would close the room each time that it wakes.
-    const hasLastGood = canGoBack && (backup.hasLastGood || drop !== undefined)
-    const ofError = error instanceof WorldTooLarge ? 'futile' : verdict
-    const reach = this.#widespread.has(room) ? 'widespread' : ofError
-    const { state, action } = this.#decide(room, { name: 'threw', hasLastGood, drop: reach })
-    this.failures++
+    const { id, match } = room
+    const hasLastGood = this.#canGoBack(room)
+    const hold = hasLastGood && this.#suspected.has(room) ? this.#decide(room, { name: 'suspected' }) : undefined
+    const isHold = hold?.action === 'rewind'
+    const isFutile = error instanceof WorldTooLarge
+    const { state, action } = isHold ? hold : this.#decide(room, { name: 'threw', hasLastGood, isFutile })
     if (state.name === 'ending' || state.name === 'over') this.#endedByError(room)
-    if (hasLastGood) this.#report(room, causeOf(error))
+    // `undone` has counted and reported the throw that leads to a hold.
+    if (!isHold) this.failures++
+    if (hasLastGood && !isHold) this.#report(room, causeOf(error))
     const replica = action === 'rewind' ? this.#lastGoodOf(room) : undefined
     if (replica === undefined) return false
     const outcome = state.name === 'held' && this.#options.isEdited ? 'waits for your next edit' : OUTCOMES[state.name]
     const problem = `the room "${id}" ${outcome}, because its code threw an error at tick ${match.tick}. Fix the code that the stack names. The cause`
     this.#log(failureLine('room-failed', problem, error, { room: id }))
-    const random = match.random.state()
     const next = this.#host.replace(room, replica)
     if (next === undefined) return true
-    const { drops } = room.parts.culprits
-    const isDropped = drop !== undefined && (state.name === 'retrying' || (state.name === 'held' && state.mayResume))
-    if (isDropped || drops.length > 0)
-      next.parts.culprits.leaveOut(isDropped ? [...drops, drop] : drops, random, this.#logDrop.bind(this, next))
-    if (state.name === 'retrying' && isDropped) this.#logRetry(room, drop)
+    if (isHold) this.#onceHeld.add(next)
     this.#enter(next, state)
     return true
   }
@@ -225,55 +216,6 @@ export class RoomRecovery {
     // A shard without a journal learns of its deploy only when the first match arrives.
     if (uptimeMs < ROLLBACK_MS && this.release.isRollingOut()) return true
     return this.deploys.release(this.#wallMs, uptimeMs) === 'new'
-  }
-
-  /** Call this when a room could go on after an error, without a retry. False if it should wait for a rollback instead. */
-  mayContainError(room: ServerRoom, error: unknown): boolean {
-    if (this.deploys.threw(bugOf('interest', error), this.#wallMs) && this.#holdsForError(room)) return false
-    const { crashFolder, crashIdentity, timer } = this.#options
-    if (crashFolder === undefined) return true
-    // The room is in the middle of a snapshot.
-    timer.wakeAt(timer.nowMs(), () => {
-      if (room.match.isOver || !room.backup.hasLastGood) return
-      const cause = causeOf(error)
-      crashFolder.keep(room.id, cause, () => liveReportOf(room, cause, crashIdentity))
-    })
-    return true
-  }
-
-  #holdsForError(room: ServerRoom): boolean {
-    this.#dropping.add(room.id, this.#options.timer.nowMs())
-    if (!this.#dropping.areMany(this.#host.rooms.size) || !room.backup.hasLastGood) return false
-    if (this.#decide(room, { name: 'threw', hasLastGood: true, drop: 'widespread' }).state.name !== 'held') return false
-    this.#widespread.add(room)
-    return true
-  }
-
-  #planDrop({ id, match, seats, parts }: ServerRoom, error: unknown): { drop: Drop; verdict: DropVerdict } | undefined {
-    const { isEdited, development, timer } = this.#options
-    // While the author develops or tests, a bug must not go unnoticed.
-    if (isEdited === true || development === true) return undefined
-    const culprit = parts.culprits.find()
-    if (culprit === undefined) return undefined
-    const { drops } = parts.culprits
-    const moment = { tick: match.tick, tickRate: match.game.tickRate }
-    const drop = nextDrop(culprit, drops, moment)
-    const verdict = judgeDrop(drop, drops, moment, seats.players.filter(({ who }) => who.isBot !== true).length)
-    // The room's own verdict stands, because a release can make a rare old bug constant.
-    if (!this.deploys.threw(bugOf(culprit, error), this.#wallMs)) return { drop, verdict }
-    this.#dropping.add(id, timer.nowMs())
-    const isWidespread = verdict === 'contained' && this.#dropping.areMany(this.#host.rooms.size)
-    return { drop, verdict: isWidespread ? 'widespread' : verdict }
-  }
-
-  /** A timer of `room.schedule` is logged when it is really deleted, so that the author does not deliver it twice. */
-  #logRetry(room: ServerRoom, drop: Drop): void {
-    if (oneOffTimerOf(drop.culprit) === undefined) this.#logDrop(room, drop)
-  }
-
-  #logDrop({ id, match }: ServerRoom, drop: Drop): void {
-    this.drops++
-    this.#log(dropLine(id, drop, match.game.tickRate))
   }
 
   /** Throws if the room is suspended. A new player who can take no other room ends its match, and soon gets a new one. */
@@ -310,8 +252,6 @@ export class RoomRecovery {
     if (action === 'none') return this.#keep(room, state)
     const message = `the held room "${room.id}" ${OUTCOMES[state.name]}, because ${SUSPENSION_ENDS[event.name]}.`
     this.#log({ level: 'warn', event: 'hold-ended', message, room: room.id })
-    const drop = room.parts.culprits.drops.at(-1)
-    if (state.name === 'retrying' && drop !== undefined) this.#logRetry(room, drop)
     this.#enter(room, state)
     // The players learn why their match ends, if they are back in time.
     if (room.time.state === 'waiting') room.lifecycle.waitForPlayers(RESTART_WAIT_MS)
@@ -371,10 +311,6 @@ export class RoomRecovery {
     const { clusterMs, wallMs = clusterMs, timer } = this.#options
     return wallMs?.() ?? timer.nowMs()
   }
-}
-
-function causeOf(error: unknown): string {
-  return (error instanceof Error && errorOf(error).stack) || errorOf(error).message
 }
 
 function hasPeople({ seats }: ServerRoom): boolean {

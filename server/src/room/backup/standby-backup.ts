@@ -21,7 +21,6 @@ export class StandbyBackup {
   private tick = 0
   /** Set if the room is idle after the running tick. */
   private restsUntil: number | undefined
-  private hasWoken = false
 
   constructor(parts: CopiedParts) {
     this.parts = parts
@@ -32,7 +31,6 @@ export class StandbyBackup {
   woke(): void {
     const { match } = this.parts
     if (match.tick === 0) return
-    this.hasWoken = true
     match.stepper = this.stepper
     this.record()
   }
@@ -78,12 +76,7 @@ export class StandbyBackup {
     return this.tick > 0 && this.standby?.isWhole === true
   }
 
-  /** Like `hasLastGood`, but the world with which a persistent room has woken counts, too. */
-  get canGoBack(): boolean {
-    return (this.tick > 0 || this.hasWoken) && this.standby?.isWhole === true
-  }
-
-  /** The room as it was before the tick that has thrown. */
+  /** The room as it was after its last complete tick. It may be in the middle of the next. */
   lastGood(use: KeyframeUse = 'for-standby'): Keyframe {
     return this.stream.lastGood(use)
   }

@@ -207,11 +207,21 @@ export class StandbyRecorder implements Stepper {
     return head === undefined ? keyframe : { ...keyframe, about: packHead({ ...head, hasOldOpaque }) }
   }
 
-  /** Like `keyframe`, after a tick has thrown. Only a game's `opaque` keeps what that tick's steps have done. */
+  /** Like `keyframe`, in a tick that has thrown. Only a game's `opaque` keeps what that tick's steps have done. */
   lastGood(use: KeyframeUse): Keyframe {
-    this.parts.match.sim.inputs.clear()
+    // The tick may go on, so it gets back its inputs, which the keyframe must not have.
+    const { pressed, stamps } = this.parts.match.sim.inputs
+    const kept = { pressed: pressed.slice(), stamps: stamps.slice(), restsUntil: this.restsUntil }
+    pressed.fill(0)
+    stamps.fill(-1)
     this.restsUntil = undefined
-    return this.keyframeWith(use, this.sessionLog.pack())
+    try {
+      return this.keyframeWith(use, this.sessionLog.pack())
+    } finally {
+      pressed.set(kept.pressed)
+      stamps.set(kept.stamps)
+      this.restsUntil = kept.restsUntil
+    }
   }
 
   private keyframeWith(use: KeyframeUse, session: Uint8Array, onOpaqueError?: (error: unknown) => void): Keyframe {

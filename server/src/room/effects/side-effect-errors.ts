@@ -8,18 +8,12 @@ import type { PendingEffect } from './replicated-side-effects.ts'
 export const GIVEN_UP = 'effects-given-up'
 export const STALE = 'effects-stale'
 export const ANSWER_FAILED = 'answer-failed'
-export const CULPRIT_DROPPED = 'culprit-dropped'
 
 type LostEffect = Pick<PendingEffect, 'name' | 'data' | 'key'> & { readonly id?: string }
 
 const lostEffects = new WeakMap<LogLine, object>()
 
-/** Adds `record` to the file of given-up effects when `line` is logged. The line's message must contain " Its data: ". */
-export function keepWhole(line: LogLine, record: object): void {
-  lostEffects.set(line, record)
-}
-
-/** The effect or timer that this line reports, as a private file keeps it. Undefined for other lines. */
+/** The effect that this line reports, as a private file keeps it. Undefined for other lines. */
 export function lostEffectOf(line: LogLine): object | undefined {
   return lostEffects.get(line)
 }
@@ -28,7 +22,7 @@ export function lostEffectOf(line: LogLine): object | undefined {
 function lostLine(head: Omit<LogLine, 'message'>, { id, name, key, data = null }: LostEffect, fate: string): LogLine {
   const which = id === undefined ? name : `${name} (${id})`
   const line = { ...head, message: `rules.effects.${which} ${fate} Its data: ${JSON.stringify(data)}` }
-  keepWhole(line, { id, name, key, data, fate })
+  lostEffects.set(line, { id, name, key, data, fate })
   return line
 }
 

@@ -31,6 +31,11 @@ export class RoomGuard {
   caught(error: unknown): void {
     if (this.#match.isOver) return this.#log(error)
     if (this.#match.inTick) throw error
+    this.failAfterTick(error)
+  }
+
+  /** Lets a running tick end first, so that it becomes the last good one. */
+  failAfterTick(error: unknown): void {
     if (this.#failure !== undefined) return
     this.#failure = { error }
     this.#handle.wake()

@@ -1,6 +1,7 @@
 import type { CloseReason } from '@tickmesh/shared'
 import { type CompiledGame, type EpochTriple, runsLateInputs } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
+import type { ThrownCall } from '../../log/thrown-call.ts'
 import type { SnapshotExtras } from '../../tick/snapshot-extras.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { TimeSlicedJobs } from '../../tick/time-sliced-jobs.ts'
@@ -60,8 +61,8 @@ export interface RoomOptions {
   readonly isRestarted?: boolean
   /** True if the room replaces one that has thrown, and has its standbys and journal. */
   readonly isRewound?: boolean
-  /** Asked when an interest function has thrown. False if the room must fail instead of going on without its answer. */
-  readonly mayContainError?: ((error: unknown) => boolean) | undefined
+  /** Hears of each throw after which the room goes on. Of an interest function's, it hears once a minute. */
+  readonly onThrow?: ((call: ThrownCall) => void) | undefined
   readonly countInterestError?: (() => void) | undefined
   /** Called when a person has joined, or was refused because `onJoin` has thrown. */
   readonly onJoinSettled?: ((hasThrown: boolean) => void) | undefined

@@ -1,4 +1,4 @@
-/** Counts the rooms of this process that have dropped a culprit lately. Many at once point to the release. */
+/** Counts the rooms of this process that have thrown lately. Many at once point to the release. */
 import { ROLLBACK_MS } from './recovery-states.ts'
 
 /** One bad room, or an old and rare bug on a large server, is no reason to stop matches. */
@@ -7,8 +7,8 @@ const MIN_SHARE = 0.2
 /** Beyond it, the oldest are forgotten. */
 const MAX_KEPT = 10_000
 
-export class DroppingRooms {
-  /** Maps each room id to the time of its last drop, oldest first. */
+export class ThrowingRooms {
+  /** Maps each room id to the time of its last throw, oldest first. */
   readonly #lastMs = new Map<string, number>()
 
   add(id: string, nowMs: number): void {

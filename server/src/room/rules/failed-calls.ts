@@ -1,0 +1,82 @@
+/** Hears of each call of the game's code that has thrown and was undone. It logs the error, and tells the host. */
+import { NetError } from '@tickmesh/shared'
+import { failureLine } from '../../log/game-error-log-line.ts'
+import { RepeatFilter } from '../../log/repeat-filter.ts'
+import { bugOf, kindOf, type ThrownCall } from '../../log/thrown-call.ts'
+import { LateCallError } from '../api/departed-player-guard.ts'
+import { ANSWER_FAILED } from '../effects/side-effect-errors.ts'
+import type { RoomOptions } from '../match/room-options.ts'
+
+export interface FailureDetails {
+  /** The id of the timer or the entity. It tells one broken timer or entity from a broken release. */
+  readonly culprit?: number | undefined
+  /** A sentence that says what happens next, instead of the usual one. */
+  readonly outcome?: string | undefined
+}
+
+interface Kind {
+  readonly event: string
+  readonly outcome: string
+  /** The code of the error with which such a function refuses on purpose. */
+  readonly refusal?: string
+}
+
+const WAITS = 'after a wait that doubles with each throw, up to 10 s.'
+const HOOK: Kind = { event: 'hook-failed', outcome: 'The match continues.' }
+const STEP: Kind = { event: 'step-failed', outcome: `The match continues, and it runs again ${WAITS}` }
+const KINDS: Readonly<Record<string, Kind>> = {
+  messages: { event: 'message-rule-failed', outcome: 'The sender keeps its seat.', refusal: 'REQUEST_REFUSED' },
+  onJoin: {
+    event: 'join-rule-failed',
+    outcome: 'The player was refused. To refuse on purpose, throw a NetError with the code JOIN_REFUSED.',
+    refusal: 'JOIN_REFUSED',
+  },
+  answers: { ...HOOK, event: ANSWER_FAILED },
+  onTick: { ...STEP, event: HOOK.event },
+  timers: { ...HOOK, outcome: `The timer stays, and runs again ${WAITS}` },
+  commands: { ...HOOK, outcome: 'The match continues without the step that has sent it.' },
+  entities: STEP,
+  step: STEP,
+}
+
+export class FailedCalls {
+  /** How many calls have thrown. Refusals do not count. */
+  count = 0
+  readonly #options: Pick<RoomOptions, 'id' | 'log' | 'clock' | 'development' | 'onThrow'>
+  readonly #repeats = new RepeatFilter()
+
+  constructor(options: RoomOptions) {
+    this.#options = options
+  }
+
+  add(name: string, error: unknown, player: string | undefined, { culprit, outcome }: FailureDetails = {}): void {
+    const { id, log, onThrow } = this.#options
+    const call = { name, error, player, culprit }
+    const kind = KINDS[kindOf(call)] ?? HOOK
+    const where = { room: id, ...(player !== undefined && { player }) }
+    if (error instanceof LateCallError)
+      return log({
+        level: 'info',
+        event: 'hook-too-late',
+        message: `rules.${name} ended early: ${error.text}`,
+        ...where,
+      })
+    if (error instanceof NetError && error.code === kind.refusal) return
+    this.count++
+    const note = this.#noteOfRepeats(call, kind)
+    if (note !== undefined) {
+      const problem = `${kind === STEP ? "the game's " : 'rules.'}${name} threw an error, and was undone. ${outcome ?? kind.outcome}${note} Fix the function. The cause`
+      log(failureLine(kind.event, problem, error, where))
+    }
+    onThrow?.(call)
+  }
+
+  /** Returns undefined if this throw gets no log line. */
+  #noteOfRepeats(call: ThrownCall, { event }: Kind): string | undefined {
+    // A test must fail at each throw. The line of an answer may be the only record of that answer.
+    if (this.#options.development || event === ANSWER_FAILED) return ''
+    const repeats = this.#repeats.pass(`${call.player} ${bugOf(call)}`, this.#options.clock.nowMs())
+    if (repeats === undefined) return undefined
+    return ` A room logs this once a minute${repeats === 0 ? '' : `, and has left out ${repeats} since the last line`}.`
+  }
+}
