@@ -9,7 +9,6 @@ import { Server as TlsServer } from 'node:tls'
 import type { Game, Shape } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import { checkOptions } from '@tickmesh/shared/internal'
-import { asyncCallContext } from './async-call-context.ts'
 import { uselessOrigins } from './connections/allowed-origins.ts'
 import { ConnectionGuard, type ConnectionGuardOptions, type RequestSource } from './connections/connection-guard.ts'
 import { DEFAULT_LIMITS, type Limits, limitsAddresses } from './connections/limits.ts'
@@ -238,7 +237,6 @@ async function openRooms<S extends Shape>(
     loginCheck,
     parking,
     keepPast,
-    caller: asyncCallContext,
     development,
     syncTest: options.syncTest ?? development,
     log,

@@ -42,7 +42,6 @@ import {
   VirtualScheduler,
   type WelcomeMessage,
 } from '@tickmesh/shared/internal'
-import { asyncCallContext } from '../src/async-call-context.ts'
 import type { HostOptions } from '../src/host/host-options.ts'
 import type { PeerInfo } from '../src/host/peer-info.ts'
 import { RoomHost } from '../src/host/room-host.ts'
@@ -65,7 +64,6 @@ export class TestServer<S extends Shape> {
         wakeAt: (timeMs, run) => scheduler.at(timeMs - this.spentMs, run),
       },
       seed: 1,
-      caller: asyncCallContext,
       log: (line) => this.lines.push(line),
       ...options,
     })

@@ -38,14 +38,15 @@ export { assert, messageOf } from './errors/error.ts'
 export { usageError } from './errors/usage-error.ts'
 export type { AnyField } from './fields/field.ts'
 export { angleShift, fromRaw, ROUNDING, toRaw } from './fields/quantize.ts'
-export type { Releases } from './fields/row-view.ts'
+export type { Releases, WorldUndo } from './fields/row-view.ts'
 export {
+  isRefused,
   LOCKED_GONE,
   LOCKED_IDLE,
   LOCKED_SHOWN,
   OBSERVED,
+  phase,
   RowView,
-  refuse,
   UNLOCKED,
   WATCHED,
   type WorldObserver,
@@ -73,6 +74,7 @@ export {
   FLAG_ASLEEP,
   FLAG_DEAD,
   HEADER_COUNTS,
+  HEADER_NEXT_ID,
   HEADER_SEED,
   HEADER_TICK,
   SEAT_LEVELS,

@@ -2,6 +2,7 @@
 
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
+import { caller } from '#caller'
 import type { Authenticate } from '../connections/authentication.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import type { RoomDirectory } from '../connections/room-directory.ts'
@@ -11,7 +12,6 @@ import type { Saves } from '../features/saves/saves.ts'
 import { type SpectatorLimits, spectatorLimits } from '../features/spectators/spectator-limits.ts'
 import type { GameplayCounters } from '../log/gameplay-counters.ts'
 import type { Log } from '../log/log-line.ts'
-import type { Caller } from '../room/api/departed-player-guard.ts'
 import type { GameWithRules } from '../room/api/game-with-rules.ts'
 import type { StandbyBackup } from '../room/backup/standby-backup.ts'
 import type { CrashBlame } from '../room/effects/effect-calls.ts'
@@ -131,11 +131,6 @@ export interface HostOptions {
   readonly log?: Log
   /** The server's database. Rules that save need it. */
   readonly saves?: Saves | undefined
-  /**
-   * Remembers for which player the rules run, so that their `async` functions cannot change what belongs to the next
-   * player on the same seat. `serve` sets it. Without it, this is noticed only while the seat is empty.
-   */
-  readonly caller?: Caller
   /**
    * On a shard of a cluster: finds the shard that runs a room. With this option, joining creates no room on this
    * server: the cluster chooses a shard, and calls `openRoom` on that shard.
@@ -278,7 +273,7 @@ export function roomSettings(options: HostOptions) {
     groupsTicks: options.groupsTicks ?? true,
     build: options.build,
     mayAct: options.mayAct,
-    caller: options.caller,
+    caller,
     saves: options.saves,
     onEffectsDone: (id: string) => {
       options.keeper?.ended(id)

@@ -102,6 +102,7 @@ export class RoomFacade {
   /** The parts, for a call that changes the room. It may come at any time, so the room may be idle. */
   get #awake(): RulesParts {
     this.#parts.handle.wake()
+    this.#parts.match.transaction.enter()
     return this.#parts
   }
 
@@ -124,12 +125,10 @@ export class RoomFacade {
 
   setLevel(data: unknown): void {
     setLevel(this.#awake.match, data)
-    this.#parts.hooks.changes.changed()
   }
 
   setAttributes(patch: Values): void {
     this.#awake.match.attributes.merge(patch)
-    this.#parts.hooks.changes.changed()
   }
 
   list(listing: RoomListing): void {
@@ -138,7 +137,6 @@ export class RoomFacade {
     const wasLocked = isLocked(match)
     match.listing = checkedListing(match.listing, listing)
     if (isLocked(match) !== wasLocked) seats.free.followLock(seats.pendingJoins.players)
-    this.#parts.hooks.changes.changed()
   }
 
   get seats(): number {
@@ -148,7 +146,6 @@ export class RoomFacade {
   setSeats(count: number): void {
     const { match, seats } = this.#awake
     match.listing = withSeats(match.listing, count, match.game.maxPlayers)
-    this.#parts.hooks.changes.changed()
     // These seats were reserved while a slow `onCreate` ran. The room has never had them.
     if (match.tick === 0) seats.free.releaseAbove(count)
   }
@@ -167,14 +164,12 @@ export class RoomFacade {
     }
     const owner = (fields.owner ?? 0) as number
     if (owner > 0 && !match.inTick && !match.isOver) seats.free.refuseLateOwner(owner)
-    this.#parts.hooks.changes.changed(owner)
     return world.initialize(world.spawnByRules(table.type.index, world.takeId(), owner), fields)
   }
 
   despawn(entity: View): void {
     const { world } = this.#awake.match.sim
     checkOwnEntity(world, entity, 'room.despawn')
-    this.#parts.hooks.changes.changed(entity.owner)
     world.despawn(entity)
   }
 
@@ -261,10 +256,8 @@ export class RoomFacade {
     const sizeBefore = effects.size
     const id = this.#queueEffect(name, checked, key, player)
     if (id === undefined) return
-    hooks.changes.transactions.add({ undo: () => (answers ? answers.drop(id) : effects.answering.withdraw(id)) })
+    this.#parts.match.transaction.onUndo(() => (answers ? answers.drop(id) : effects.answering.withdraw(id)))
     if (key === undefined) answers?.queued(id)
-    // The effect has replaced an earlier one with its key.
-    else if (effects.size === sizeBefore) hooks.changes.transactions.bind()
   }
 
   #queueEffect(name: string, checked: CheckedData, key: string | undefined, player: unknown) {
@@ -307,7 +300,6 @@ export class RoomFacade {
 
   rate(places: readonly number[]): boolean {
     const isRated = this.#awake.features.services.ranked?.rate(places) ?? false
-    if (isRated) this.#parts.hooks.changes.changed()
     return isRated
   }
 
@@ -325,7 +317,6 @@ export class RoomFacade {
     // Between two ticks, what the player has sent arrived before the kick, so it still counts.
     if (kicked !== undefined && match.inTick) kicked.messages.areIgnored = true
     if (kicked !== undefined) output.dismissOnceFinal(kicked, { code: 'KICKED', message })
-    this.#parts.hooks.changes.changed()
     handle.markActive()
   }
 
@@ -334,7 +325,6 @@ export class RoomFacade {
     const leaving = this.#addressed(player, 'room.travel')
     const { match, transfers, handle } = this.#awake
     if (leaving === undefined || match.isOver || !transfers.begin(leaving, destination)) return false
-    this.#parts.hooks.changes.changed()
     if (match.inTick) leaving.messages.areIgnored = true
     handle.markActive()
     return true
@@ -342,7 +332,6 @@ export class RoomFacade {
 
   close(message = 'The game closed the room.'): void {
     this.#awake.closePolicy.reason = { code: 'ROOM_CLOSED', message }
-    this.#parts.hooks.changes.changed()
     this.#awake.handle.markActive()
   }
 

@@ -155,6 +155,7 @@ export class CoreRoom implements TickedRoom {
   /** Called by the tick loop when a tick is due. `lateMs` is how long ago that was. */
   tick(tick: number, lateMs: number, isShortOfTime = false): void {
     if (this.match.isOver) return
+    this.core.hooks.endStretches()
     this.core.guard.throwIfFailed()
     const { saves } = this.core.features.services
     if (saves?.isWaking === true) return this.wake(saves, lateMs)
@@ -195,8 +196,6 @@ export class CoreRoom implements TickedRoom {
     const { seats, transfers } = this.seating
     const { idle, backup } = this
     const startMs = time.nowMs()
-    // A function for one player may have woken this room, and Node would take the tick for a part of it.
-    hooks.callFor(undefined)
     time.pace.lateMs = lateMs
 
     // The input messages that have arrived since the last tick are read now.
@@ -215,7 +214,6 @@ export class CoreRoom implements TickedRoom {
     culprits.removePlayers(output)
     timers.run(tick)
     this.reportDrain()
-    hooks.changes.writes.stop()
     culprits.onTick()
     features.emit('afterRules')
     match.sim.settle()
@@ -274,10 +272,10 @@ export class CoreRoom implements TickedRoom {
     if (this.lifecycle.isHeld) return
     // An effect that began after the last tick waits for the next one, also if the room needs no standby.
     const save = this.core.features.services.saves?.run
-    const decidedTick = (this.core.hooks.changes.transactions.undecidedTick ?? this.match.tick + 1) - 1
+    const { tick } = this.match
     const savedTick = save === undefined ? undefined : (save.ticks.saved ?? -1)
     const safeTick = save?.world?.holdsEffects === true ? savedTick : undefined
-    const acceptedTick = Math.min(decidedTick, save?.acceptedTick ?? decidedTick, safeTick ?? decidedTick)
+    const acceptedTick = Math.min(tick, save?.acceptedTick ?? tick, safeTick ?? tick)
     this.core.effects.run(Math.min(standby?.heldTick ?? acceptedTick, acceptedTick), this.time.nowMs(), savedTick)
   }
 
@@ -327,6 +325,7 @@ export class CoreRoom implements TickedRoom {
   close(reason: CloseReason, isStopping = false): PendingRoomWork {
     const { id, core, traffic, seats, backup, options } = this
     const { match, time, hooks, effects, features } = core
+    hooks.endStretches()
     time.handle.wake()
     this.lifecycle.cancel(isStopping)
     features.emit('closing', reason)
@@ -342,6 +341,7 @@ export class CoreRoom implements TickedRoom {
 
   /** Drops the room without calling the rules, because another shard runs it now, or because it is lost. */
   abandon(reason: CloseReason): void {
+    this.core.hooks.endStretches()
     this.idle.end(this.match.tick)
     this.core.guard.end()
     this.match.isOver = true

@@ -2,7 +2,7 @@
 import { FULL_TEXTS } from '#texts'
 import type { CollectionBlock } from '../blocks/collection-block.ts'
 import { type Explanation, usageError } from '../errors/usage-error.ts'
-import { mirrorOf, type RowView, refuse, type ViewHost } from '../fields/row-view.ts'
+import { isRefused, mirrorOf, type RowView, type ViewHost } from '../fields/row-view.ts'
 import type { ListColumn } from '../wire/blocks/list-block-type.ts'
 
 export function blockOf(view: RowView, { offset, type }: ListColumn): CollectionBlock {
@@ -19,7 +19,7 @@ export function draftOf(
   count: number,
 ): CollectionBlock | undefined {
   const { blocks } = view.world
-  if ((view.locked && refuse(view, place, 'changed')) || blocks === undefined) return undefined
+  if (isRefused(view, place, 'changed') || blocks === undefined) return undefined
   const mirror = mirrorOf(view, offset)
   const draft = blocks.write(view.ints, offset + view.row, type)
   if (mirror !== undefined) blocks.share(draft, mirror.ints, offset + mirror.row)

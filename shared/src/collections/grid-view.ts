@@ -5,7 +5,7 @@ import type { Grid } from '../blocks/collection-types.ts'
 import { usageError } from '../errors/usage-error.ts'
 import { addHidden } from '../fields/enumerable-fields.ts'
 import { fromRaw, toRaw } from '../fields/quantize.ts'
-import { refuse } from '../fields/row-view.ts'
+import { phase, refuse } from '../fields/row-view.ts'
 import { type CompiledGrid, HEADER_COUNTS } from '../game/compiled-game.ts'
 import type { GridChunkType } from '../wire/blocks/grid-chunk-type.ts'
 import { findRow } from '../world/entity-rows.ts'
@@ -100,7 +100,8 @@ export class GridView implements Grid<unknown> {
     const index = this.#indexOf(x, y)
     if (row < 0 || chunk.read(this.#blockAt(row).words, index) === stored) return
     this.#world.onEffect?.()
-    const { blocks, ints } = this.#world
+    const { blocks, ints, undo } = this.#world
+    if (!phase.isInSteps) undo?.writingRow(this.#table.type.index, row)
     if (blocks !== undefined) chunk.write(blocks.write(ints, this.#handles + row, chunk).words, index, stored)
   }
 

@@ -65,6 +65,17 @@ export interface WorldObserver {
   loaded(): void
 }
 
+/** A server's log of what its rules are about to change in a world, so that a call that throws can be undone. */
+export interface WorldUndo {
+  writing(view: RowView): void
+  writingRow(table: number, row: number): void
+  spawning(table: number, row: number): void
+  takingId(): void
+}
+
+/** `isInSteps` is true while a simulation of this process runs steps. Their writes are not logged one by one. */
+export const phase = { isInSteps: false }
+
 export interface ViewHost {
   readonly ints: Int32Array
   readonly floats: Float32Array
@@ -91,6 +102,8 @@ export interface ViewHost {
   /** @internal */
   readonly onEffect?: ((written?: RowView) => void) | undefined
   /** @internal */
+  readonly undo?: WorldUndo | undefined
+  /** @internal */
   readonly observer?: WorldObserver | undefined
   /** @internal */
   readonly releases?: Releases | undefined
@@ -113,6 +126,8 @@ export class RowView {
   declare locked: number
   declare readonly world: ViewHost
   declare readonly _parts: object[]
+  /** Only an entity has a type. */
+  declare readonly _type: { readonly index: number } | undefined
 
   constructor(world: ViewHost, row: number, makers: readonly PartMaker[], locked = UNLOCKED) {
     addHidden(this, { ints: world.ints, floats: world.floats, row, locked, world, _parts: [] })
@@ -125,6 +140,17 @@ if (FULL_TEXTS) printAsPlain(RowView.prototype)
 /** Call this before a field is written. Returns the row that must get the same write, if there is one. */
 export function mirrorOf(view: RowView, offset: number): RowView | undefined {
   return view.locked ? view.world.observer?.writing(view, offset) : undefined
+}
+
+/** Call this before each write of game code to a row. */
+export function noteWrite(view: RowView): void {
+  if (!phase.isInSteps) view.world.undo?.writing(view)
+}
+
+/** Calls `noteWrite`, and `refuse` if the row is read-only. Returns true if the write must not happen. */
+export function isRefused(view: RowView, place: string, action?: string): boolean {
+  noteWrite(view)
+  return view.locked !== UNLOCKED && refuse(view, place, action)
 }
 
 /**

@@ -4,7 +4,7 @@
  * same result on every machine.
  */
 import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
-import { LOCKED_NOT_PREDICTED, UNLOCKED } from '../fields/row-view.ts'
+import { LOCKED_NOT_PREDICTED, phase, UNLOCKED } from '../fields/row-view.ts'
 import type { Propagator } from '../game/attachments.ts'
 import {
   COLUMN_FLAGS,
@@ -191,12 +191,15 @@ export class Simulation {
   /** @internal Calls a function that runs steps. */
   runSteps(steps: () => void): void {
     const outer = running.physicsRevision
+    const wasInSteps = phase.isInSteps
     running.physicsRevision = this.world.physicsRevision
+    phase.isInSteps = true
     try {
       if (this.#guard) this.#guard.run(steps, this.world)
       else steps()
     } finally {
       running.physicsRevision = outer
+      phase.isInSteps = wasInSteps
     }
   }
 

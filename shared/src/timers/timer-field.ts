@@ -4,7 +4,7 @@ import type { BlockPlace } from '../fields/block-field-hooks.ts'
 import { definitionError } from '../fields/definition-assertions.ts'
 import { type AnyField, type Field, int } from '../fields/field.ts'
 import { rangeError } from '../fields/quantize.ts'
-import { LOCKED_IDLE, mirrorOf, refuse } from '../fields/row-view.ts'
+import { isRefused, LOCKED_IDLE, mirrorOf } from '../fields/row-view.ts'
 import type { CompiledEntity } from '../game/compiled-game.ts'
 import { FRACTION_ONE } from '../world/interpolation.ts'
 import type { View, World } from '../world/world.ts'
@@ -109,7 +109,7 @@ function write(view: View, column: TimerColumn): void {
   const world = view.world as World
   const seconds = value[0] as number
   const isInRange = seconds >= 0 && seconds < maxSeconds + MS / 2
-  if (view.locked && refuse(view, place)) return
+  if (isRefused(view, place)) return
   if (!isInRange && world.strict && (!world.clamping || Number.isNaN(seconds)))
     throw rangeError(field, place, 'was set to', seconds)
   if (Number.isNaN(seconds)) return

@@ -5,7 +5,7 @@
  * field again, and is used again, so that a step that assigns in each tick allocates nothing.
  */
 import type { AnyField } from '../fields/field.ts'
-import { type PartMaker, RowView, refuse } from '../fields/row-view.ts'
+import { isRefused, type PartMaker, RowView } from '../fields/row-view.ts'
 
 /** A field keeps this many objects for later use. More assignments in one tick make new ones. */
 const MAX_SPARES = 8
@@ -85,7 +85,7 @@ export function defineObjectField<Shown extends object>(
     },
     set(this: RowView, value: never) {
       const current = this._parts[part] as CompoundFieldView<Shown>
-      if (value === current.shown || (this.locked && refuse(this, field.place))) return
+      if (value === current.shown || isRefused(this, field.place)) return
       if (current.isHandedOut) this._parts[part] = current.replace(field, value)
       else field.assign(current.shown, value, this)
     },

@@ -18,16 +18,16 @@ export class DespawnLog {
     this.#width = COLUMNS + type.columns
   }
 
-  /** If the entity is despawned twice in a tick, the first time counts. */
+  /** A second record of an entity in one tick replaces the first, whose despawn was undone. */
   add(tick: number, world: Int32Array, row: number): void {
     const { base, rows, columns } = this.#type
     const id = world[base + COLUMN_ID * rows + row] as number
-    if (this.find(tick, id) >= 0) return
-    if (this.#end === this.ints.length) this.#makeRoom(tick)
+    const isNew = this.find(tick, id) < 0
+    if (isNew && this.#end === this.ints.length) this.#makeRoom(tick)
     const { ints } = this
     const at = this.#firstFrom(tick, id)
-    if (at < this.#end) ints.copyWithin(at + this.#width, at, this.#end)
-    this.#end += this.#width
+    if (isNew && at < this.#end) ints.copyWithin(at + this.#width, at, this.#end)
+    if (isNew) this.#end += this.#width
     ints[at] = tick
     for (let column = 0; column < columns; column++)
       ints[at + COLUMNS + column] = world[base + column * rows + row] as number

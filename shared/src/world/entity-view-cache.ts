@@ -75,6 +75,12 @@ export class EntityViewCache {
     return view
   }
 
+  /** Gives a row its former object again, because the spawn that took the row is undone. */
+  putBack(view: View, row: number): void {
+    place(view, this.#world, row)
+    this.#put(view)
+  }
+
   #put(view: View): void {
     const { views } = this
     while (views.length < view.row) views.push(undefined)

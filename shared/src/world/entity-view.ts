@@ -1,7 +1,8 @@
 /** Makes the classes of entity objects: the fields of an entity type, and the properties that every entity has. */
 import { FULL_TEXTS } from '#texts'
 import { usageError } from '../errors/usage-error.ts'
-import { type PartMaker, RowView, refuse, type ViewHost } from '../fields/row-view.ts'
+import { addHidden } from '../fields/enumerable-fields.ts'
+import { isRefused, type PartMaker, RowView, type ViewHost } from '../fields/row-view.ts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -60,6 +61,7 @@ function unchanging(name: string, get: (this: RowView) => unknown): PropertyDesc
 function defineIdentity(proto: object, entity: CompiledEntity): void {
   const idOffset = entity.base + COLUMN_ID * entity.rows
   const ownerOffset = entity.base + COLUMN_OWNER * entity.rows
+  const ownerPlace = `${entity.name}.owner`
   Object.defineProperties(proto, {
     id: unchanging('id', function (this: RowView) {
       return this.ints[idOffset + this.row]
@@ -71,10 +73,10 @@ function defineIdentity(proto: object, entity: CompiledEntity): void {
         return this.ints[ownerOffset + this.row]
       },
       set(this: View, seat: number) {
-        if (this.locked && refuse(this, `${entity.name}.owner`)) return
+        if (isRefused(this, ownerPlace)) return
         const before = this.owner
         if (seat !== before) this.world.onEffect?.()
-        this.ints[ownerOffset + this.row] = checkedSeat(this.world, seat, `${entity.name}.owner`)
+        this.ints[ownerOffset + this.row] = checkedSeat(this.world, seat, ownerPlace)
         if (seat === before) return
         this.world.observer?.lost(this, before)
         this.world.releases?.givenAway?.(this.id, before)
@@ -85,6 +87,7 @@ function defineIdentity(proto: object, entity: CompiledEntity): void {
 
 function defineState(proto: object, entity: CompiledEntity): void {
   const flagsOffset = entity.base + COLUMN_FLAGS * entity.rows
+  const [asleepPlace, teleportPlace] = [`${entity.name}.asleep`, `${entity.name}.teleported()`]
   Object.defineProperties(proto, {
     alive: unchanging('alive', function (this: RowView) {
       return ((this.ints[flagsOffset + this.row] ?? 0) & FLAG_DEAD) === 0
@@ -95,14 +98,14 @@ function defineState(proto: object, entity: CompiledEntity): void {
         return ((this.ints[flagsOffset + this.row] ?? 0) & FLAG_ASLEEP) !== 0
       },
       set(this: RowView, value: boolean) {
-        if (this.locked && refuse(this, `${entity.name}.asleep`)) return
+        if (isRefused(this, asleepPlace)) return
         const flags = this.ints[flagsOffset + this.row] ?? 0
         this.ints[flagsOffset + this.row] = value ? flags | FLAG_ASLEEP : flags & ~FLAG_ASLEEP
       },
     },
     teleported: {
       value(this: RowView) {
-        if (this.locked && refuse(this, `${entity.name}.teleported()`, 'called')) return
+        if (isRefused(this, teleportPlace, 'called')) return
         const flags = this.ints[flagsOffset + this.row] ?? 0
         this.ints[flagsOffset + this.row] = (flags & ~TELEPORT_MASK) | ((flags + TELEPORT_UNIT) & TELEPORT_MASK)
       },
@@ -117,6 +120,7 @@ export function makeViewClass(entity: CompiledEntity): ViewClass {
       super(world, row, makers)
     }
   }
+  addHidden(EntityRow.prototype, { _type: entity })
   defineIdentity(EntityRow.prototype, entity)
   defineState(EntityRow.prototype, entity)
   for (const { name, field, offset } of entity.fields) {

@@ -11,7 +11,7 @@ import { usageError } from '../errors/usage-error.ts'
 import { addHidden, showFields } from '../fields/enumerable-fields.ts'
 import type { AnyField } from '../fields/field.ts'
 import { angleShift, fitsFloat, ROUNDING, rangeError } from '../fields/quantize.ts'
-import { mirrorOf, type PartMaker, type RowView, refuse } from '../fields/row-view.ts'
+import { isRefused, mirrorOf, noteWrite, type PartMaker, type RowView } from '../fields/row-view.ts'
 import { printAsPlain } from '../fields/to-plain.ts'
 import { defineObjectField, type FieldSource } from './compound-field-view.ts'
 import type { ServerField } from './server-only-field.ts'
@@ -51,7 +51,7 @@ function store(view: RowView, offset: number, raw: number): void {
 
 /** Handles the rare cases of a write: the entity is read-only, or the value is out of range or not a number. */
 function writeRarely(view: RowView, { place, field, offset }: Column, raw: number): void {
-  if (view.locked && refuse(view, place)) return
+  if (isRefused(view, place)) return
   if (raw >= field.rawMin && raw <= field.rawMax) return store(view, offset, raw)
   if (view.world.strict && !(view.world.clamping && !Number.isNaN(raw)))
     throw rangeError(field, place, 'was set to', raw * field.step)
@@ -61,6 +61,7 @@ function writeRarely(view: RowView, { place, field, offset }: Column, raw: numbe
 
 function writeNumber(view: RowView, column: NumberColumn): void {
   const raw = (column.written[0] as number) / column.step + ROUNDING - ROUNDING
+  noteWrite(view)
   if (!view.locked && raw >= column.rawMin && raw <= column.rawMax) view.ints[column.offset + view.row] = raw
   else writeRarely(view, column, raw)
 }
@@ -103,7 +104,7 @@ function accessors(
 
 function writeAngleRarely(view: RowView, column: NumberColumn, value: number): void {
   const { place, field, offset, step, shift } = column
-  if (view.locked && refuse(view, place)) return
+  if (isRefused(view, place)) return
   const raw = value / step + ROUNDING - ROUNDING
   if (raw - raw === 0) store(view, offset, (raw << shift) >> shift)
   else if (view.world.strict) throw rangeError(field, place, 'was set to', value)
@@ -112,6 +113,7 @@ function writeAngleRarely(view: RowView, column: NumberColumn, value: number): v
 function writeAngle(view: RowView, column: NumberColumn): void {
   const value = column.written[0] as number
   const raw = value / column.step + ROUNDING - ROUNDING
+  noteWrite(view)
   if (!view.locked && raw - raw === 0) view.ints[column.offset + view.row] = (raw << column.shift) >> column.shift
   else writeAngleRarely(view, column, value)
 }
@@ -128,8 +130,7 @@ function defineBool(proto: object, name: string, { place, offset }: Column): voi
       return this.ints[offset + this.row] === 1
     },
     set(this: RowView, value: boolean) {
-      if (!this.locked) this.ints[offset + this.row] = value ? 1 : 0
-      else if (!refuse(this, place)) store(this, offset, value ? 1 : 0)
+      if (!isRefused(this, place)) store(this, offset, value ? 1 : 0)
     },
   })
 }
@@ -146,7 +147,7 @@ function defineFloat(proto: object, name: string, { place, field, offset, onWrit
       return this.floats[offset + this.row]
     },
     set(this: RowView, value: number) {
-      if (this.locked && refuse(this, place)) return
+      if (isRefused(this, place)) return
       if (this.locked) mirrorFloat(this, offset, value)
       if (fitsFloat(value)) this.floats[offset + this.row] = value
       else if (this.world.strict) throw rangeError(field, place, 'was set to', value)
@@ -164,7 +165,7 @@ function defineEnumeration(proto: object, name: string, { place, field, offset }
       return names[this.ints[offset + this.row] ?? 0]
     },
     set(this: RowView, value: string) {
-      if (this.locked && refuse(this, place)) return
+      if (isRefused(this, place)) return
       const raw = rawOf.get(value)
       if (raw !== undefined) store(this, offset, raw)
       else if (this.world.strict) {
@@ -193,6 +194,7 @@ function defineFlags(proto: object, name: string, { place, field, offset }: Colu
   if (FULL_TEXTS) printAsPlain(Flags.prototype)
   field.names.forEach((flag, bit) => {
     const mask = 1 << bit
+    const flagPlace = `${place}.${flag}`
     Object.defineProperty(Flags.prototype, flag, {
       enumerable: true,
       get(this: FlagSet) {
@@ -201,7 +203,7 @@ function defineFlags(proto: object, name: string, { place, field, offset }: Colu
       },
       set(this: FlagSet, value: boolean) {
         const { view } = this._source
-        if (view.locked && refuse(view, `${place}.${flag}`)) return
+        if (isRefused(view, flagPlace)) return
         const bits = view.ints[offset + view.row] ?? 0
         store(view, offset, value ? bits | mask : bits & ~mask)
       },

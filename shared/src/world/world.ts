@@ -8,7 +8,15 @@ import { FULL_TEXTS } from '#texts'
 import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import { hashInts } from '../bytes/hash.ts'
 import { usageError } from '../errors/usage-error.ts'
-import { type Releases, type RowView, UNLOCKED, type WorldObserver } from '../fields/row-view.ts'
+import {
+  noteWrite,
+  phase,
+  type Releases,
+  type RowView,
+  UNLOCKED,
+  type WorldObserver,
+  type WorldUndo,
+} from '../fields/row-view.ts'
 import type { TimerReads } from '../fields/timer-hooks.ts'
 import type { Riders } from '../game/attachments.ts'
 import {
@@ -111,6 +119,8 @@ export class World implements TableHost {
   observer: WorldObserver | undefined
   /** @internal Called before an event, a command, a step's spawn or despawn, and a write to an owner, a grid or a `WATCHED` entity. */
   onEffect: ((written?: RowView) => void) | undefined
+  /** @internal Set in the world of a server's room. */
+  undo: WorldUndo | undefined
   /** @internal A server notes here where each entity ends. */
   onDespawn: ((typeIndex: number, row: number) => void) | undefined
   /** @internal Set in the simulated worlds of rooms and players. */
@@ -210,6 +220,7 @@ export class World implements TableHost {
 
   /** Returns an unused id below FIRST_KEYED_ID. */
   takeId(): number {
+    if (!phase.isInSteps) this.undo?.takingId()
     for (;;) {
       const id = this.ints[HEADER_NEXT_ID] ?? 1
       this.ints[HEADER_NEXT_ID] = id + 1 >= FIRST_KEYED_ID ? 1 : id + 1
@@ -246,6 +257,7 @@ export class World implements TableHost {
     const { type } = table
     const seat = checkedSeat(this, owner, `${type.name}.owner`)
     const row = table.count
+    if (!phase.isInSteps) this.undo?.spawning(typeIndex, row)
     if (row < type.max) {
       this.ints[HEADER_COUNTS + typeIndex] = row + 1
     } else {
@@ -265,6 +277,7 @@ export class World implements TableHost {
     if (row < 0) return this.spawn(typeIndex, id, owner)
     const seat = checkedSeat(this, owner, `${table.type.name}.owner`)
     this.seal()
+    this.undo?.spawning(typeIndex, row)
     table.reuseRow(row)
     this.#settled[typeIndex] = Math.min(row, this.settledCount(typeIndex))
     return this.#spawnAt(table, row, id, seat)
@@ -310,9 +323,11 @@ export class World implements TableHost {
     const table = this.byName[view.type]
     if (table === undefined || view.ints !== this.ints) return
     const at = table.type.base + COLUMN_FLAGS * table.type.rows + view.row
+    const wasAlive = view.alive
+    noteWrite(view)
     this.ints[at] = (this.ints[at] ?? 0) | FLAG_DEAD
     this.#dirty[table.type.index] = 1
-    this.onDespawn?.(table.type.index, view.row)
+    if (wasAlive) this.onDespawn?.(table.type.index, view.row)
     this.observer?.lost(view, view.owner)
   }
 

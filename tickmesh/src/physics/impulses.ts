@@ -1,5 +1,5 @@
 /** Changes the speeds of a body by an impulse. It writes the fields at once, so nothing waits outside of the world. */
-import { refuse, type View, type World } from '@tickmesh/shared/internal'
+import { isRefused, type View, type World } from '@tickmesh/shared/internal'
 import { isMended } from './behaviour-revisions.ts'
 import { isZeroAt, MOVING, newState, POSITION, rotate, SPIN, VELOCITY } from './body-state.ts'
 import type { BodyType, Model } from './compiled-bodies.ts'
@@ -29,7 +29,7 @@ export class Impulses {
     const { linear, angular } = this
     const state = this.#state
     if (type.mode !== DYNAMIC || (isZeroAt(linear, 0) && isZeroAt(angular, 0))) return
-    if (entity.locked !== 0 && refuse(entity, type.name, 'pushed')) return
+    if (isRefused(entity, type.name, 'pushed')) return
     this.#model.codec.read(entity.ints, type.offsets, entity.row, state)
     for (let axis = 0; axis < 3; axis++)
       state[VELOCITY + axis] = (state[VELOCITY + axis] ?? 0) + (linear[axis] ?? 0) / type.solid.mass

@@ -12,7 +12,14 @@ import {
   type Room,
   spectateOver,
 } from '@tickmesh/client'
-import { type BotGateway, type HostOptions, needsDatabase, RoomHost, type Rules } from '@tickmesh/server/host'
+import {
+  type BotGateway,
+  type HostOptions,
+  needsDatabase,
+  openStretches,
+  RoomHost,
+  type Rules,
+} from '@tickmesh/server/host'
 import { accountFromAuth, MemoryStore, Saves, type Store } from '@tickmesh/server/memory-saves'
 import { type Game, type ImpairmentOptions, NetError, SeededRandom, type Shape } from '@tickmesh/shared'
 import {
@@ -168,7 +175,8 @@ export class Lab<S extends Shape> {
     const end = this.scheduler.now() + maxMs
     while (this.scheduler.now() < end && !isDone()) {
       this.scheduler.runUntil(Math.min(end, this.scheduler.now() + STEP_MS))
-      await Promise.resolve()
+      do await Promise.resolve()
+      while (openStretches.count > 0)
       if (this.realIoWaiter.isNeeded()) await this.realIoWaiter.pass(STEP_MS)
     }
   }

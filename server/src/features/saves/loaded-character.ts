@@ -3,7 +3,6 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { Log, LogLine } from '../../log/log-line.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
-import type { HookChanges } from '../../room/rules/hook-changes.ts'
 import type { Hold } from '../../store/store-api.ts'
 import { type CharacterData, type Definition, packCharacter, type Values } from './character-data.ts'
 import type { SaveSession } from './save-session.ts'
@@ -12,7 +11,6 @@ import type { Owner } from './saved-field-sync.ts'
 export interface SlotParts {
   readonly definition: Definition
   readonly run: SaveSession
-  readonly hooks: { readonly changes: HookChanges }
   readonly log: Log
   warn(event: string, message: string): void
   /** Called when a row has got new content. */

@@ -30,7 +30,7 @@ import type { SavedField } from './saved-fields.ts'
 export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
   readonly room: string
   readonly match: Match
-  readonly hooks: SlotParts['hooks'] & Pick<HookRunner, 'lateCalls' | 'rules'>
+  readonly hooks: Pick<HookRunner, 'lateCalls' | 'rules'>
   readonly fields: readonly SavedField[]
   readonly loads: SaveRowLoader
   readonly owned: OwnedEffects
@@ -227,6 +227,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     if (slots.some(({ isLeft }) => isLeft) || state === 'ending' || state === 'over') throw new LateCallError('change')
     // Two copies of one character would let a player trade with itself, and keep both sides.
     if (new Set(slots).size < slots.length) wrong('change got the same player twice.', 'Check that the players differ.')
+    this.#parts.match.transaction.enter()
     if (this.#isEditing) wrong('change was called within change.', 'Pass all players to one call.')
     const edits = slots.map((slot): Edit => {
       const copy = JSON.parse(slot.data.json)
@@ -248,23 +249,17 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   #commitEdit(slot: LoadedCharacter, data: CharacterData): void {
-    const { transactions } = this.#parts.hooks.changes
     const before = slot.data
     if (!this.#set(slot, data)) return
-    transactions.add({
-      target: slot,
-      isLatest: () => !slot.isLeft && this.#refreshed(slot.player.forRules).data === data,
-      undo: () => void this.#set(slot, before),
-    })
+    const { transaction } = this.#parts.match
+    transaction.changedSavedData()
+    transaction.onUndo(() => void this.#set(slot, before))
   }
 
   /** Returns false if the data is the same. */
   #set(slot: LoadedCharacter, data: CharacterData): boolean {
-    const { transactions } = this.#parts.hooks.changes
     if (!slot.set(data)) return false
-    transactions.isWritingCharacter = true
     this.belongings?.write(slot.player.seat)
-    transactions.isWritingCharacter = false
     return true
   }
 

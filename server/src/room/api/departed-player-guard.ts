@@ -10,8 +10,6 @@ export interface Stay {
   readonly lateCalls: DepartedPlayerGuard | undefined
   /** Wakes the player's room. Undefined for spectators. */
   readonly wakeRoom?: (() => void) | undefined
-  /** The room's `HookChanges`. Undefined for spectators. */
-  readonly changes?: { changed(seat: number): void } | undefined
   /**
    * - here: the player is in the room, is joining, or may still come back.
    * - leaving: the player has left for good, but `onLeave` is not over yet.
@@ -23,9 +21,21 @@ export interface Stay {
   runningHooks: number
 }
 
-/** Knows for which player the running code of the rules was called, also after an `await`. */
+/** One call of the rules. */
+export interface CallContext {
+  readonly matchId: string
+  /** The player whom the call is about. */
+  readonly stay: Stay | undefined
+  /** True until the promise that the function has returned is settled. */
+  isWaiting: boolean
+}
+
+export type PromiseState = 'pending' | 'fulfilled' | 'rejected'
+
+/** Knows to which call the running code of the rules belongs, also after an `await`. */
 export interface Caller {
-  stay: Stay | undefined
+  context: CallContext | undefined
+  stateOf(promise: PromiseLike<unknown>): PromiseState
   /** Call this with a match's id before its rules, and without one after them. A hang or a crash is blamed on that match. */
   running(match?: string): void
 }
@@ -70,7 +80,7 @@ export class DepartedPlayerGuard {
   /** Call this when the rules do something for a player. If it has left, ends its `onJoin`, or warns in development. */
   check(player: string, stay: Stay, call: string): void {
     if (stay.state !== 'gone') return
-    if (stay.isJoining && this.caller?.stay === stay) throw new LateCallError(call)
+    if (stay.isJoining && this.caller?.context?.stay === stay) throw new LateCallError(call)
     if (!this.development || this.warned.has(call)) return
     this.warned.add(call)
     const message = `${call} did nothing, because the player has left. After an \`await\` and in timers, look at \`player.hasLeft\` first.`
@@ -79,7 +89,7 @@ export class DepartedPlayerGuard {
 
   /** Returns the stay of the player for whom the rules run now, if it is in this room. */
   get callingStay(): Stay | undefined {
-    const stay = this.caller?.stay
+    const stay = this.caller?.context?.stay
     return stay?.lateCalls === this ? stay : undefined
   }
 }

@@ -17,6 +17,7 @@ import { AttributeSet } from './attribute-set.ts'
 import { ReleaseLog } from './release-log.ts'
 import type { RoomOptions } from './room-options.ts'
 import { ShotOriginValidator } from './shot-origin-validator.ts'
+import { Transaction } from './transaction.ts'
 
 const MAX_BLOCK_BYTES = 256 * 1024 * 1024
 
@@ -53,6 +54,7 @@ export function watchedTicksOf({ game: { watch, tickRate }, history }: Match): n
 export class Match {
   readonly game: CompiledGame
   readonly sim: Simulation
+  readonly transaction: Transaction
   readonly history: WorldHistory
   readonly lifetimes: HistoryLifetimes
   readonly origins: ShotOriginValidator
@@ -89,6 +91,7 @@ export class Match {
     const guard = development ? new DeterminismGuard() : undefined
     const events = new PackedEventLog(game)
     this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, events, secretSeed })
+    this.transaction = new Transaction(this.sim.world)
     this.sim.context.past = {
       forget: () => this.past?.forget(),
       seenBy: (owner, views) => {
@@ -104,7 +107,7 @@ export class Match {
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
     this.origins = new ShotOriginValidator(this)
     if (game.predict !== 'all')
-      this.sim.world.releases = this.releases = new ReleaseLog(this.sim, watchedTicksOf(this) || this.keptTicks)
+      this.sim.world.releases = this.releases = new ReleaseLog(this, watchedTicksOf(this) || this.keptTicks)
     this.random = new SeededRandom(secretSeed)
     this.attributes = new AttributeSet(game.roomAttributes, 'room')
     this.listing = firstListing(created)

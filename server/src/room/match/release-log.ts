@@ -4,12 +4,14 @@
  * the result of each tick that uses it.
  */
 import type { Releases, Simulation } from '@tickmesh/shared/internal'
+import type { Transaction } from './transaction.ts'
 
 /** A release takes five times the view lag, which is less than the stored history. */
 const KEPT_HISTORIES = 5
 
 export class ReleaseLog implements Releases {
   readonly #sim: Simulation
+  readonly #transaction: Transaction
   readonly #keptTicks: number
   /** For each seat and entity id, the last tick at whose end the seat held the entity. The oldest release comes first. */
   readonly #ticks: (Map<number, number> | undefined)[] = []
@@ -18,8 +20,9 @@ export class ReleaseLog implements Releases {
   readonly #controlled: number[] = []
   #controlledEnd = 0
 
-  constructor(sim: Simulation, historyTicks: number) {
+  constructor({ sim, transaction }: { sim: Simulation; transaction: Transaction }, historyTicks: number) {
     this.#sim = sim
+    this.#transaction = transaction
     this.#keptTicks = KEPT_HISTORIES * historyTicks
     this.#newest = new Int32Array(sim.game.seatRows).fill(-1)
   }
@@ -66,6 +69,12 @@ export class ReleaseLog implements Releases {
     const tick = this.#sim.world.tick - 1
     this.#ticks[seat] ??= new Map()
     const ticks = this.#ticks[seat]
+    const [before, newest] = [ticks.get(id), this.newestOf(seat)]
+    this.#transaction.onUndo(() => {
+      this.#newest[seat] = newest
+      if (before === undefined) ticks.delete(id)
+      else ticks.set(id, before)
+    })
     ticks.delete(id)
     for (const [old, heldUntil] of ticks) {
       if (heldUntil > tick - this.#keptTicks) break

@@ -5,9 +5,6 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { isAsyncFunction, requestOf } from '@tickmesh/shared/internal'
-import { isThenable } from '../../log/catch-game-errors.ts'
-import { failureLine } from '../../log/game-error-log-line.ts'
-import { LimitError } from '../api/limit-error.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
@@ -229,8 +226,8 @@ export class MessageInbox {
   }
 
   private call(player: ServerPlayer, index: number, values: Readonly<Record<string, unknown>>): void {
-    const { hookRunner, options } = this
-    const { rules, room, checks } = hookRunner
+    const { hookRunner } = this
+    const { rules, room } = hookRunner
     const declared = this.match.game.toServer[index]
     const name = declared?.name ?? ''
     hookRunner.tap?.('from', player.seat, name, values)
@@ -238,33 +235,7 @@ export class MessageInbox {
     if (request !== undefined) return this.rpcResponder.handle(player, name, request, values)
     const handle = rules.messages?.[name]
     if (!handle) return this.warnOfUnhandled(name)
-    const before = hookRunner.enter(player)
-    hookRunner.changes.transactions.begin()
-    try {
-      const result = handle.call(rules.messages, room, player.forRules, values)
-      hookRunner.changes.transactions.returned(result, 'messages.', name, player.stay)
-      if (isThenable(result)) hookRunner.watch(result, `messages.${name}`, player)
-    } catch (error) {
-      hookRunner.changes.transactions.threw('messages.', name)
-      if (error instanceof LimitError) return checks.caught(`messages.${name}`, error, player.id)
-      // If the game's function throws, only the sender loses its seat. The match continues for all others.
-      const where = { room: options.id, player: player.id }
-      options.log(
-        failureLine(
-          'message-rule-failed',
-          `rules.messages.${name} threw an error, so the sender was disconnected. Fix the function. The cause`,
-          error,
-          where,
-        ),
-      )
-      player.messages.areIgnored = true
-      player.connection.end({
-        code: 'INTERNAL',
-        message: `The game's server code failed on the message "${name}". Join again.`,
-      })
-    } finally {
-      hookRunner.exit(before)
-    }
+    hookRunner.call(`messages.${name}`, player, () => handle.call(rules.messages, room, player.forRules, values))
   }
 
   private warnOfUnhandled(name: string): void {

@@ -13,7 +13,6 @@ import {
 } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import { errorOf } from '../../log/game-error-log-line.ts'
-import { LimitError } from '../api/limit-error.ts'
 import { packToClient } from '../connection/player-connection.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -55,26 +54,30 @@ export class RpcResponder {
     const asked = { player, name, request, number }
     // A client's own limit does not count the requests that have timed out, and other clients may have no limit.
     if (player.messages.unanswered >= MAX_WAITING_REQUESTS) return this.send(asked, TOO_MANY)
-    const before = hookRunner.enter(player)
-    hookRunner.changes.transactions.begin()
+    const run = () => hookRunner.rules.messages?.[name]?.(hookRunner.room, player.forRules, values)
+    let send = (): void => {}
+    const finish = (result: unknown): void => {
+      send = this.answer(asked, result)
+    }
     try {
-      const result = hookRunner.rules.messages?.[name]?.(hookRunner.room, player.forRules, values)
-      hookRunner.changes.transactions.returned(result, 'messages.', name, player.stay)
-      if (isThenable(result)) hookRunner.watch(this.answerLater(asked, result), `messages.${name}`, player)
-      else this.answer(asked, result)
+      const result = hookRunner.transact(player, run, { finish })
+      if (!isThenable(result)) return send()
+      hookRunner.watch(
+        this.answerLater(asked, result, () => send()),
+        `messages.${name}`,
+        player,
+      )
     } catch (error) {
-      hookRunner.changes.transactions.threw('messages.', name)
       this.fail(asked, error)
-    } finally {
-      hookRunner.exit(before)
     }
   }
 
-  private async answerLater(asked: Asked, result: PromiseLike<unknown>): Promise<void> {
+  private async answerLater(asked: Asked, call: PromiseLike<unknown>, send: () => void): Promise<void> {
     const { messages } = asked.player
     messages.unanswered++
     try {
-      this.answer(asked, await result)
+      await call
+      send()
     } catch (error) {
       this.fail(asked, error)
     } finally {
@@ -82,11 +85,11 @@ export class RpcResponder {
     }
   }
 
-  /** Throws if the result does not match the declared answer. */
-  private answer(asked: Asked, result: unknown): void {
+  /** Returns a function that sends the result. Throws if that does not match the declared answer. */
+  private answer(asked: Asked, result: unknown): () => void {
     const { name, request, player } = asked
     // A function that has found its player gone may return anything.
-    if (!this.canReach(player)) return
+    if (!this.canReach(player)) return () => {}
     const names = Object.keys(request.answer)
     if (names.length > 0 && result === undefined)
       throw new NetError(
@@ -94,8 +97,11 @@ export class RpcResponder {
         `rules.messages.${name} returned no answer.`,
         `Return { ${names.join(', ')} }, or throw new NetError('REQUEST_REFUSED', why).`,
       )
-    this.send(asked, ANSWERED, names.length === 0 ? [] : request.answerCoding.encode(result, `${name}.answer`))
-    this.hookRunner.tap?.('to', player.seat, `${name} (answer)`, names.length === 0 ? undefined : result)
+    const content = names.length === 0 ? [] : request.answerCoding.encode(result, `${name}.answer`)
+    return () => {
+      this.send(asked, ANSWERED, content)
+      this.hookRunner.tap?.('to', player.seat, `${name} (answer)`, names.length === 0 ? undefined : result)
+    }
   }
 
   /** Only a refusal reaches the client with its text. Any other error may contain secrets, and goes to the log. */
@@ -104,8 +110,7 @@ export class RpcResponder {
     this.hookRunner.tap?.('to', player.seat, `${name} (error)`, errorOf(error).message)
     if (error instanceof NetError && error.code === 'REQUEST_REFUSED')
       return this.send(asked, REFUSED, cutText(String(error.text), MAX_REFUSAL_LENGTH))
-    if (error instanceof LimitError) this.hookRunner.checks.caught(`messages.${name}`, error, player.id)
-    else this.hookRunner.failed(`messages.${name}`, error, player)
+    this.hookRunner.failed(`messages.${name}`, error, player)
     this.send(asked, FAILED)
   }
 

@@ -97,7 +97,6 @@ export class PlayerFacade implements Player {
   set team(team: number) {
     PlayerFacade.checkPresence(this, 'player.team')
     this.#teams?.set(this.#parts, team)
-    this.#parts.stay.changes?.changed(this.seat)
   }
 
   get watching(): number | undefined {
@@ -138,7 +137,6 @@ export class PlayerFacade implements Player {
   setAttributes(patch: Readonly<Record<string, unknown>>): void {
     PlayerFacade.checkPresence(this, 'player.setAttributes')
     this.#parts.attributes.merge(patch)
-    this.#parts.stay.changes?.changed(this.seat)
   }
 
   get stats(): PlayerStats {

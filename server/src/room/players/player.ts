@@ -25,8 +25,6 @@ export interface PlayerOptions extends PlayerInputOptions, ConnectionOptions {
   readonly watches?: PlayerWatches | undefined
   /** Undefined for spectators. */
   readonly wakeRoom?: () => void
-  /** Undefined for spectators. */
-  readonly changes?: Stay['changes']
 }
 
 export class ServerPlayer {
@@ -72,7 +70,6 @@ export class ServerPlayer {
       seat,
       lateCalls: options.lateCalls,
       wakeRoom: options.wakeRoom,
-      changes: options.changes,
       state: 'here',
       isJoining: false,
       runningHooks: 0,

@@ -41,7 +41,10 @@ export class CommandDispatcher {
       )
     }
     if (this.inCommands) sim.context.emit(name, fields)
-    else if (!isOver) this.events.push({ name, fields: { ...fields } })
+    else if (!isOver) {
+      this.events.push({ name, fields: { ...fields } })
+      this.match.transaction.onUndo(() => this.events.pop())
+    }
   }
 
   /** Calls the game's server code for each command of this tick. Call this after the steps of each tick. */
@@ -59,15 +62,12 @@ export class CommandDispatcher {
       const command = commands[i]
       if (command === undefined) continue
       const { name } = game.commands[command.index] ?? { name: '' }
-      hookRunner.changes.transactions.beginFinal()
       this.running = i
       try {
-        const result = rules.commands?.[name]?.(room, command.values)
-        hookRunner.changes.transactions.returned(result, 'commands.', name)
+        const result = hookRunner.transact(undefined, () => rules.commands?.[name]?.(room, command.values))
         if (isThenable(result)) hookRunner.watch(result, `commands.${name}`)
       } catch (error) {
         checks.caught(`commands.${name}`, error)
-        hookRunner.changes.transactions.threw('commands.', name)
       }
     }
     this.running = -1

@@ -158,17 +158,12 @@ export class EffectAnswers implements StateOwner {
     this.ofTick.push({ name, data, answer, seat: player?.seat ?? 0 })
     this.#queuedByHandler = queued
     match.occasion = { answer: id }
-    const before = hooks.enter(player)
-    // The caller of a handler that is parked undoes its changes.
-    if (fate === 'dropped') hooks.changes.transactions.beginFinal()
     try {
       const given = { id, data: copyPlain(data), player: player?.forRules, ...unpackAnswer(answer) }
-      const result = hooks.rules.answers?.[name]?.(hooks.room, given)
-      hooks.changes.transactions.returned(result, 'answers.', name, player?.stay)
+      const result = hooks.transact(player, () => hooks.rules.answers?.[name]?.(hooks.room, given))
       if (isThenable(result)) hooks.watch(result, `answers.${name}`, player)
       return true
     } catch (error) {
-      hooks.changes.transactions.threw('answers.', name)
       if (fate === 'parked') for (const queuedId of queued) this.drop(queuedId)
       const outcome =
         fate === 'parked' ? PARKED : `It does not run again for this answer: ${cutText(answer, MAX_LOGGED)}.`
@@ -177,7 +172,6 @@ export class EffectAnswers implements StateOwner {
       this.#options.log(failureLine(ANSWER_FAILED, problem, error, where))
       return false
     } finally {
-      hooks.exit(before)
       match.occasion = undefined
       this.#queuedByHandler = undefined
     }

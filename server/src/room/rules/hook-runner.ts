@@ -1,24 +1,36 @@
 /**
- * Calls the game's server code, its rules. Their functions may be `async`, for example to wait for a database. The tick
- * does not wait for them. If such a function fails later, the log says so, and the match goes on.
+ * Calls the game's server code, its rules. Each call is a transaction: if it throws, it has changed nothing, and the match
+ * goes on. A function may be `async`, for example to wait for a database. The tick does not wait for it.
  */
+import { isAsyncFunction } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import type { UntypedRules } from '../api/check-rules.ts'
-import { DepartedPlayerGuard, LateCallError, type Stay } from '../api/departed-player-guard.ts'
+import { type CallContext, DepartedPlayerGuard, LateCallError } from '../api/departed-player-guard.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
-import { HookChanges } from './hook-changes.ts'
+import { AsyncCall } from './async-call.ts'
+import { AsyncStretches } from './async-stretches.ts'
+import { BackOff } from './back-off.ts'
 import { PendingAsyncHooks } from './pending-async-hooks.ts'
 import type { RulesDiagnostics } from './rules-diagnostics.ts'
+
+interface CallOptions {
+  /** Pass the game's function if it runs in most ticks. Its calls are then followed past an `await` only if it is `async`. */
+  readonly frequent?: object | undefined
+  /** Gets the function's result, as a part of its transaction. */
+  readonly finish?: (result: unknown) => void
+}
+
+/** The frequent functions that have returned a promise. */
+const seenAsync = new WeakSet<object>()
 
 export class HookRunner {
   readonly rules: UntypedRules
   room: object = {}
   readonly checks: RulesDiagnostics
   readonly lateCalls: DepartedPlayerGuard
-  readonly changes: HookChanges
   /** True once another `room` object runs the match, here or in another process. */
   isElsewhere = false
   /** True once this process has called `onCreate` or `onRestore` for the match. It then owes the last hooks. */
@@ -27,59 +39,109 @@ export class HookRunner {
   /** Gets each message of the game while a console looks at the room. `who` is a seat, or else names several players. */
   tap: ((way: 'from' | 'to', who: number | string, name: string, values: unknown) => void) | undefined = undefined
   private readonly options: RoomOptions
+  private readonly match: Match
+  private readonly stretches: AsyncStretches
+  private readonly backOff: BackOff<'onTick'>
+  private readonly ofOnTick: CallOptions
+  private readonly runOnTick = (): unknown => this.rules.onTick?.(this.room)
 
   constructor(rules: UntypedRules, checks: RulesDiagnostics, options: RoomOptions, match: Match) {
     this.rules = rules
     this.checks = checks
     this.options = options
     this.lateCalls = new DepartedPlayerGuard(options)
-    this.changes = new HookChanges(match, rules, options)
+    this.match = match
+    this.stretches = new AsyncStretches(match, options.caller)
+    this.backOff = new BackOff(match.game.tickRate)
+    this.ofOnTick = { frequent: rules.onTick }
   }
 
-  onTick(): void {
-    const { rules, room, checks } = this
-    this.calls.hasEnded = false
+  /**
+   * Runs one call of the rules, about `player` if there is one. Returns its result, or undoes it and throws its error.
+   * For a function that returns a promise, the result is an `AsyncCall`.
+   */
+  transact(player: ServerPlayer | undefined, run: () => unknown, options?: CallOptions): unknown {
+    const { stretches, lateCalls } = this
+    const { transaction } = this.match
+    const { caller } = this.options
+    const frequent = options?.frequent
+    const isFollowed = caller !== undefined && (!frequent || seenAsync.has(frequent) || isAsyncFunction(frequent))
+    const context = isFollowed ? { matchId: lateCalls.matchId, stay: player?.stay, isWaiting: false } : undefined
+    const outer = caller?.context
+    if (stretches.running === 0) stretches.close()
+    const { changes, hasUnsavedChange } = transaction
+    transaction.begin()
+    transaction.hasUnsavedChange = false
+    caller?.running(lateCalls.matchId)
+    this.setContext(context)
+    stretches.running++
     try {
-      const result = rules.onTick?.(room)
-      if (isThenable(result)) checks.repeated(rules, this.ended(result, 'onTick'), () => 'rules.onTick')
+      const result = run()
+      if (isThenable(result)) {
+        if (frequent !== undefined) seenAsync.add(frequent)
+        return stretches.endFirst(result, context, transaction.changes !== changes, options?.finish)
+      }
+      options?.finish?.(result)
+      transaction.commit()
+      return result
     } catch (error) {
-      checks.caught('onTick', error)
+      transaction.rollBack()
+      throw error
+    } finally {
+      stretches.running--
+      transaction.hasUnsavedChange = hasUnsavedChange
+      this.setContext(outer)
+      caller?.running()
     }
   }
 
-  /** Call this before a function about a player, to recognize its late calls. Pass the result to `exit` after it. */
-  enter(player: ServerPlayer | undefined): Stay | undefined {
+  /** Call this before the room is changed by anything but its rules, as by a tick or its end. */
+  endStretches(): void {
+    if (this.stretches.running > 0) return
+    this.stretches.close()
+    // A call may have woken this room, and Node would take what follows for a part of it.
+    this.setContext(undefined)
+  }
+
+  private setContext(context: CallContext | undefined): void {
     const { caller } = this.options
-    const before = caller?.stay
-    caller?.running(this.lateCalls.matchId)
-    this.callFor(player?.stay)
-    return before
+    if (caller !== undefined && caller.context !== context) caller.context = context
   }
 
-  exit(before: Stay | undefined): void {
-    this.callFor(before)
-    this.options.caller?.running()
-  }
-
-  /** Sets the player who causes the following hook calls. */
-  callFor(stay: Stay | undefined): void {
-    const { caller } = this.options
-    if (caller !== undefined && caller.stay !== stay) caller.stay = stay
-  }
-
-  /** Calls a function such as `onLeave`, without which the match can go on. If it throws, that is only logged. */
-  call(name: string, player: ServerPlayer | undefined, run: (rules: UntypedRules, room: object) => unknown): void {
-    const before = this.enter(player)
-    this.changes.transactions.beginFinal()
+  onTick(): void {
+    const { rules, backOff } = this
+    const { tick } = this.match
+    this.calls.hasEnded = false
+    if (rules.onTick === undefined || backOff.waits('onTick', tick)) return
     try {
-      const result = run(this.rules, this.room)
-      this.changes.transactions.returned(result, '', name, player?.stay)
+      const result = this.transact(undefined, this.runOnTick, this.ofOnTick)
+      if (result instanceof AsyncCall) this.followOnTick(result)
+      else backOff.forget('onTick')
+    } catch (error) {
+      backOff.threw('onTick', tick)
+      this.failed('onTick', error, undefined)
+    }
+  }
+
+  private followOnTick(call: AsyncCall): void {
+    const { backOff, match } = this
+    const done = this.ended(call, 'onTick')
+    const { hasFailed } = call
+    if (hasFailed) backOff.threw('onTick', match.tick)
+    void done.then(() => {
+      if (!call.hasFailed) backOff.forget('onTick')
+      else if (!hasFailed) backOff.threw('onTick', match.tick)
+    })
+    this.checks.repeated(this.rules, done, () => 'rules.onTick')
+  }
+
+  /** Calls a function such as `onLeave`, whose occasion does not return. If it throws, it is undone and reported. */
+  call(name: string, player: ServerPlayer | undefined, run: (rules: UntypedRules, room: object) => unknown): void {
+    try {
+      const result = this.transact(player, () => run(this.rules, this.room))
       if (isThenable(result)) this.watch(result, name, player)
     } catch (error) {
-      this.changes.transactions.threw('', name)
       this.failed(name, error, player)
-    } finally {
-      this.exit(before)
     }
   }
 

@@ -164,17 +164,14 @@ export class TickTimers implements StateOwner {
 
   private perform(timer: Waiting): void {
     const { hookRunner } = this
-    hookRunner.changes.transactions.beginFinal()
     try {
-      const result = timer.run()
-      hookRunner.changes.transactions.returned(result, timer.id === 0 ? UNNAMED : 'timers.', timer.name)
+      const result = hookRunner.transact(undefined, timer.run)
       if (!isThenable(result)) return
       const done = hookRunner.ended(result, nameOf(timer))
       if (timer.everyTicks > 0) hookRunner.checks.repeated(timer, done, () => functionOf(timer))
     } catch (error) {
       // Any other error than a limit undoes the whole tick.
       hookRunner.checks.caught(nameOf(timer), error)
-      hookRunner.changes.transactions.threw('', nameOf(timer))
     }
   }
 
@@ -207,7 +204,6 @@ export class TickTimers implements StateOwner {
       )
     }
     const timer = { id, dueTick, everyTicks, name, data, run }
-    this.hookRunner.changes.changed()
     this.insert(timer)
     if (id !== 0) this.named.set(timer)
     return { cancel: () => this.cancel(timer) }
@@ -219,7 +215,6 @@ export class TickTimers implements StateOwner {
     if (this.phase === 'kept') return this.cancelInNextRoom(timer)
     // Standbys learn of it with a tick.
     this.room.wake()
-    this.hookRunner.changes.changed()
     this.waiting.splice(at, 1)
     this.named.delete(timer.id)
   }

@@ -5,7 +5,6 @@
 
 import type { CloseReason } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
-import { isAsyncFunction } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import { turnedAway } from '../../log/game-error-log-line.ts'
 import { zeroGameplayCounters } from '../../log/gameplay-counters.ts'
@@ -124,7 +123,6 @@ export class Seats {
       teams: this.parts.teams,
       watches: this.parts.features.services.watches,
       wakeRoom,
-      changes: hooks.changes,
     }
     const player = new ServerPlayer(game, seat, who, link, options)
     this.players.push(player)
@@ -298,7 +296,6 @@ export class Seats {
   private callOnJoin(player: ServerPlayer | undefined): void {
     if (player === undefined || !player.connection.isOpen) return
     const { match, hooks } = this.parts
-    const { transactions } = hooks.changes
     if (!this.free.mayKeep(player, this.joining)) {
       player.stay.state = 'gone'
       return player.connection.end(noSeat(this.options.id, match).reason)
@@ -308,23 +305,16 @@ export class Seats {
     this.parts.teams.enter(player)
     this.parts.features.emit('beforeJoin', player)
     this.showToRules(player)
-    const before = hooks.enter(player)
     const { rules, room } = hooks
-    const call = () => rules.onJoin?.(room, player.forRules)
-    if (!isAsyncFunction(rules.onJoin) && rules.onJoin !== undefined) transactions.begin()
     try {
-      const result = call()
-      transactions.returned(result, '', 'onJoin', player.stay)
+      const result = hooks.transact(player, () => rules.onJoin?.(room, player.forRules))
       if (isThenable(result)) {
         this.hideFromRules(player)
         this.pendingJoins.add(player, result, this.ranMs)
         return this.free.followLock([player])
       }
     } catch (error) {
-      transactions.threw('', 'onJoin')
       return this.refuse(player, error)
-    } finally {
-      hooks.exit(before)
     }
     this.welcome(player)
   }

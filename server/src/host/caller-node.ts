@@ -1,0 +1,57 @@
+/** Remembers which call of the rules runs. Node passes that on to all code after an `await`. Browsers get `caller-browser.ts`. */
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { inspect } from 'node:util'
+import { executingRoomTracker } from '../platform/executing-room-tracker.ts'
+import type { CallContext, Caller, PromiseState } from '../room/api/departed-player-guard.ts'
+
+const CHECK_AFTER_MS = 1_000
+const BRIEF = { depth: 0, customInspect: false, colors: false, maxStringLength: 0 }
+
+/**
+ * Before Node 24, an enabled storage makes each timer and each read from a socket slower. So it is disabled soon after
+ * the rules were called, unless one of their functions is still waiting.
+ */
+export class NodeCaller implements Caller {
+  readonly #storage = new AsyncLocalStorage<CallContext | undefined>()
+  /** The calls since the last check. */
+  #called: CallContext[] = []
+  /** True once a check has found a waiting function. Tracking one that never ends would keep its room in memory. */
+  #staysEnabled = false
+
+  get context(): CallContext | undefined {
+    return this.#storage.getStore()
+  }
+
+  set context(context: CallContext | undefined) {
+    this.#storage.enterWith(context)
+    if (context === undefined || this.#staysEnabled) return
+    if (this.#called.length === 0) setTimeout(() => this.#check(), CHECK_AFTER_MS).unref()
+    this.#called.push(context)
+  }
+
+  running(match?: string): void {
+    executingRoomTracker.running(match)
+  }
+
+  /** The language tells a promise's state only in a later microtask, and a tick cannot wait for that. */
+  stateOf(promise: PromiseLike<unknown>): PromiseState {
+    if (!(promise instanceof Promise)) return 'pending'
+    const [, state = 'fulfilled'] = /^[^{]*\{\s*<(pending|rejected)>/.exec(inspect(promise, BRIEF)) ?? []
+    return state as PromiseState
+  }
+
+  #check(): void {
+    this.#staysEnabled = this.#called.some(({ isWaiting }) => isWaiting)
+    this.#called = []
+    if (!this.#staysEnabled) this.#storage.disable()
+  }
+}
+
+/** All servers of the process share this caller: in Node 20, each further storage makes every promise slower. */
+export const caller: Caller | undefined = new NodeCaller()
+
+executingRoomTracker.ofAsyncHook = () => {
+  const context = caller.context
+  // A socket or timer keeps the context of the call that created it, long after that call has ended.
+  return context?.isWaiting === true ? context.matchId : undefined
+}

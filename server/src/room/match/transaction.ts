@@ -1,0 +1,103 @@
+/**
+ * Makes a call of the game's code all or nothing. Whatever the rules can change records here how it is undone, or
+ * waits here until the call has ended. Transactions nest: the commit of an inner one hands its entries to the outer.
+ */
+import type { World } from '@tickmesh/shared/internal'
+import { WorldUndoLog } from './world-undo-log.ts'
+
+type Action = () => void
+
+export class Transaction {
+  readonly world: WorldUndoLog
+  /** Counts the changes, so that a call can tell whether it has made any. */
+  changes = 0
+  /** True if saved data has changed since this was reset, or since `room.save()` was called. */
+  hasUnsavedChange = false
+  /** Set while `async` functions wait. It opens the transaction of the one that goes on, or throws. */
+  beforeChange: Action | undefined = undefined
+  readonly #undos: Action[] = []
+  readonly #held: Action[] = []
+  readonly #finishers: Action[] = []
+  /** For each open transaction: the lengths of `#undos`, of `#held` and of the world's log at its start. */
+  readonly #starts: number[] = []
+  #depth = 0
+  /** What an undo or a held action writes belongs to no call. */
+  #isEnding = false
+
+  constructor(world: World) {
+    this.world = new WorldUndoLog(world, this)
+  }
+
+  /** How many transactions are open. */
+  get depth(): number {
+    return this.#depth
+  }
+
+  begin(): void {
+    this.finish()
+    const at = 3 * this.#depth++
+    this.#starts[at] = this.#undos.length
+    this.#starts[at + 1] = this.#held.length
+    this.#starts[at + 2] = this.world.mark()
+  }
+
+  /** Call this before a change. Returns false if it belongs to no call, and so counts at once. */
+  enter(): boolean {
+    if (this.#isEnding) return false
+    this.beforeChange?.()
+    this.changes++
+    return this.#depth > 0
+  }
+
+  /** A rollback restores the world first, and then calls these functions, newest first. */
+  onUndo(undo: Action): void {
+    if (this.#depth > 0 && !this.#isEnding) this.#undos.push(undo)
+  }
+
+  /** Holds output until the outermost commit. `action` must not throw. */
+  onCommit(action: Action): void {
+    if (this.#depth > 0 && !this.#isEnding) this.#held.push(action)
+    else action()
+  }
+
+  /** Runs `finisher` before the open transaction commits, or an inner one begins. If it throws, the call fails. */
+  beforeEnd(finisher: Action): void {
+    this.#finishers.push(finisher)
+  }
+
+  changedSavedData(): void {
+    if (this.#depth > 0 && !this.#isEnding) this.hasUnsavedChange = true
+  }
+
+  /** Runs the functions of `beforeEnd`. */
+  finish(): void {
+    while (this.#finishers.length > 0) this.#finishers.shift()?.()
+  }
+
+  /** If this throws, the transaction is still open. Call `rollBack` then. */
+  commit(): void {
+    this.finish()
+    if (--this.#depth > 0) return void this.world.mark()
+    this.world.clear()
+    if (this.#undos.length > 0) this.#undos.length = 0
+    if (this.#held.length > 0) this.#end(this.#held.splice(0))
+  }
+
+  rollBack(): void {
+    const at = 3 * --this.#depth
+    const [undos = 0, held = 0, world = 0] = this.#starts.slice(at)
+    this.#finishers.length = 0
+    this.#held.length = held
+    this.#end([() => this.world.undoTo(world), ...this.#undos.splice(undos).reverse()])
+  }
+
+  #end(actions: readonly Action[]): void {
+    const wasEnding = this.#isEnding
+    this.#isEnding = true
+    try {
+      for (const action of actions) action()
+    } finally {
+      this.#isEnding = wasEnding
+    }
+  }
+}

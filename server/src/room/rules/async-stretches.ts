@@ -1,0 +1,187 @@
+/**
+ * Makes each stretch between two `await`s of the rules a transaction. The first change after an `await` opens it. It ends
+ * when its function does, or when the promises that were ready have had their turn: the function then waits again.
+ *
+ * Stretches of several functions can alternate before the first is known to be over. They then nest, and a failure also
+ * fails the functions that have built on it.
+ */
+import { NetError } from '@tickmesh/shared'
+import type { CallContext, Caller } from '../api/departed-player-guard.ts'
+import type { Match } from '../match/match.ts'
+import { AsyncCall } from './async-call.ts'
+
+/** A result or an error passes this many turns of promises on its way out of nested `async` functions. */
+const TURNS = 30
+
+/** How many rooms of this process have an open stretch. Virtual time must not pass meanwhile. */
+export const openStretches = { count: 0 }
+
+export class AsyncStretches {
+  /** How many calls of the rules are on the stack. */
+  running = 0
+  readonly #match: Match
+  readonly #caller: Caller | undefined
+  readonly #pending = new Set<AsyncCall>()
+  readonly #byContext = new WeakMap<CallContext, AsyncCall>()
+  /** The function of each open transaction, outermost first. */
+  readonly #open: AsyncCall[] = []
+  #turnsLeft = 0
+  readonly #beforeChange = (): void => this.#enter()
+
+  constructor(match: Match, caller: Caller | undefined) {
+    this.#match = match
+    this.#caller = caller
+  }
+
+  /**
+   * Ends the transaction of a function that has just returned a promise. `finish` gets the function's result, as a part
+   * of its last stretch.
+   */
+  endFirst(
+    promise: PromiseLike<unknown>,
+    context: CallContext | undefined,
+    hasChanged: boolean,
+    finish?: (result: unknown) => void,
+  ): AsyncCall {
+    const { transaction } = this.#match
+    const call = new AsyncCall(promise, context)
+    const state = hasChanged ? this.#caller?.stateOf(promise) : undefined
+    this.#follow(call, finish)
+    try {
+      if (state !== 'rejected') transaction.finish()
+      if (state === 'pending' && transaction.hasUnsavedChange) throw awaitedAfterChange()
+    } catch (error) {
+      call.fail(error)
+    }
+    call.hasFailed ||= state === 'rejected'
+    call.hasCommitted = hasChanged && !call.hasFailed
+    if (call.hasFailed) transaction.rollBack()
+    else transaction.commit()
+    return call
+  }
+
+  #follow(call: AsyncCall, finish: ((result: unknown) => void) | undefined): void {
+    const { transaction } = this.#match
+    const { context } = call
+    this.#pending.add(call)
+    transaction.beforeChange = this.#beforeChange
+    if (context !== undefined) {
+      this.#byContext.set(context, call)
+      context.isWaiting = true
+    }
+    const end = (): void => {
+      if (context !== undefined) context.isWaiting = false
+      this.#pending.delete(call)
+      if (this.#pending.size === 0) transaction.beforeChange = undefined
+      if (!this.#open.includes(call)) call.succeed()
+      else if (this.#open.every(({ outcome }) => outcome !== undefined)) this.close()
+    }
+    Promise.resolve(call.promise)
+      .then((value) => {
+        call.outcome = { value }
+        if (!call.hasFailed) finish?.(value)
+      })
+      .catch((error: unknown) => this.#fail(call, error))
+      .then(end)
+  }
+
+  #enter(): void {
+    if (this.running > 0 || this.#match.inTick) return
+    const context = this.#caller?.context
+    const call = context?.isWaiting === true ? this.#byContext.get(context) : undefined
+    if (call === undefined) return this.#enterUnknown()
+    if (call !== this.#open.at(-1)) this.#endKnown()
+    if (call.hasFailed) throw call.error ?? builtOnFailure()
+    if (call !== this.#open.at(-1)) {
+      const { transaction } = this.#match
+      transaction.begin()
+      transaction.hasUnsavedChange = call.hasUnsavedChange
+      this.#open.push(call)
+    }
+    const isCounting = this.#turnsLeft > 0
+    this.#turnsLeft = TURNS
+    if (!isCounting) void this.#closeWhenQuiet()
+  }
+
+  /** The change counts at once, unless it may come from a function whose first stretch is undone. */
+  #enterUnknown(): void {
+    this.close()
+    for (const { hasFailed, context, error } of this.#pending)
+      if (hasFailed && context === undefined && error !== undefined) throw error
+  }
+
+  async #closeWhenQuiet(): Promise<void> {
+    openStretches.count++
+    while (--this.#turnsLeft > 0) await undefined
+    openStretches.count--
+    this.#endKnown()
+    const waiting = this.#open.find(({ outcome, hasUnsavedChange }) => outcome === undefined && hasUnsavedChange)
+    if (waiting !== undefined) this.#fail(waiting, awaitedAfterChange())
+    this.close()
+  }
+
+  /** Ends what has thrown, and commits the rest. Call this before other code changes the room. */
+  close(): void {
+    if (this.#open.length === 0) return
+    this.#endKnown()
+    this.#commitAll()
+  }
+
+  /** Ends the newest stretch, if its function is known to be over. */
+  #endKnown(): void {
+    const call = this.#open.at(-1)
+    if (call === undefined) return
+    const { transaction } = this.#match
+    const state = this.#caller?.stateOf(call.promise)
+    call.hasUnsavedChange = transaction.hasUnsavedChange
+    if (state === 'rejected') return this.#undo(call)
+    try {
+      transaction.finish()
+    } catch (error) {
+      return this.#fail(call, error)
+    }
+    if (state === 'fulfilled' && this.#open.every((other) => other === call)) this.#commitAll()
+  }
+
+  #commitAll(): void {
+    for (const call of this.#open.splice(0)) {
+      this.#match.transaction.commit()
+      call.hasCommitted = true
+      call.hasUnsavedChange = false
+      if (!this.#pending.has(call)) call.succeed()
+    }
+  }
+
+  #fail(call: AsyncCall, error: unknown): void {
+    this.#undo(call)
+    call.fail(error)
+  }
+
+  #undo(call: AsyncCall): void {
+    const { transaction } = this.#match
+    call.hasFailed = true
+    while (this.#open.includes(call)) {
+      const newest = this.#open.at(-1) as AsyncCall
+      this.#open.pop()
+      transaction.rollBack()
+      if (newest !== call) this.#fail(newest, builtOnFailure())
+    }
+    transaction.hasUnsavedChange = this.#open.at(-1)?.hasUnsavedChange ?? false
+  }
+}
+
+function awaitedAfterChange(): NetError {
+  return new NetError(
+    'BAD_STATE',
+    'the function changed a character or a saved field, and then awaited. A crash during the wait would leave half of its work, so the change is undone.',
+    'Make all such changes after the last `await`, or `await room.save()` right after them. To take a price before a call to your backend, queue an effect that answers: see `rules.answers`.',
+  )
+}
+
+function builtOnFailure(): NetError {
+  return new NetError(
+    'BAD_STATE',
+    'the function is undone, because it went on together with another `async` function that has failed.',
+    'Fix that function. The log has its error, too.',
+  )
+}
