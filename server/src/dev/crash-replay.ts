@@ -90,11 +90,12 @@ export class CrashReplay implements ReplayedMatch {
   async play(): Promise<'passed' | 'failed' | 'not-paused'> {
     const room = this.#room
     if (room?.lifecycle.pause === undefined) return 'not-paused'
-    const { match } = room
+    const { match, parts } = room
     const { tick } = match
+    const { count } = parts.hooks.failures
     room.lifecycle.pause.end()
     while (!match.isOver && match.tick === tick) await pause(this.#server.timer, POLL_MS)
-    return match.isOver ? 'failed' : 'passed'
+    return match.isOver || parts.hooks.failures.count > count ? 'failed' : 'passed'
   }
 
   admit: ReplayedMatch['admit'] = ({ game, spectate }, takeOver) => {

@@ -21,7 +21,7 @@ export async function readCrash(file: string | undefined, seat: string | undefin
     report.failedTick === undefined
       ? "The file has no inputs, because the failure was not an error in one of the room's ticks."
       : 'The next tick gets the same inputs, messages, joins and leaves.',
-    'Module variables, room.after, room.every and pending async work are lost, and onRestore runs first.',
+    'Module variables and pending async work are lost, and onRestore runs first.',
     'No effect runs, and saves stay in memory. Each edit goes back to the paused match.',
     'To set breakpoints, attach your editor or chrome://inspect to the debugger.',
   ]

@@ -32,7 +32,7 @@ export const DEV_COMMAND = 'tickmesh:dev-command'
 export const SAVING_MS = 200
 const OUTCOMES = {
   passed: 'The tick has run without an error.',
-  failed: 'The match has stopped.',
+  failed: 'The tick has thrown.',
   'not-paused': 'The match is not paused.',
 }
 const UNCAUGHT =

@@ -12,11 +12,12 @@ const game = defineGame({
 
 it.each([
   ['onCreate', 'closes the room', 'closes the room'],
-  ['onTick', 'rewinds the room', 'goes on'],
+  ['onTick', 'undoes its call', 'undoes its call'],
+  ['onRestore', 'rewinds the room', 'rewinds the room'],
   ['onJoin', 'JOIN_REFUSED', 'JOIN_REFUSED'],
   ['onDisconnect', 'goes on', 'goes on'],
-  ['timers.end', 'rewinds the room', 'goes on'],
-  ['messages.say', 'removes the sender', 'goes on'],
+  ['timers.end', 'undoes its call', 'undoes its call'],
+  ['messages.say', 'undoes its call', 'undoes its call'],
   ['messages.buy', 'REQUEST_REFUSED', 'REQUEST_REFUSED'],
 ])('the remedy for %s says what follows if it throws, and if it rejects', async (place, ...outcomes) => {
   const [first = '', second] = place.split('.')

@@ -4,15 +4,15 @@
  */
 import { isAsyncFunction } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
-import { failureLine } from '../../log/game-error-log-line.ts'
 import type { UntypedRules } from '../api/check-rules.ts'
-import { type CallContext, DepartedPlayerGuard, LateCallError } from '../api/departed-player-guard.ts'
+import { type CallContext, DepartedPlayerGuard } from '../api/departed-player-guard.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { AsyncCall } from './async-call.ts'
 import { AsyncStretches } from './async-stretches.ts'
 import { BackOff } from './back-off.ts'
+import { FailedCalls, type FailureDetails } from './failed-calls.ts'
 import { PendingAsyncHooks } from './pending-async-hooks.ts'
 import type { RulesDiagnostics } from './rules-diagnostics.ts'
 
@@ -31,6 +31,7 @@ export class HookRunner {
   room: object = {}
   readonly checks: RulesDiagnostics
   readonly lateCalls: DepartedPlayerGuard
+  readonly failures: FailedCalls
   /** True once another `room` object runs the match, here or in another process. */
   isElsewhere = false
   /** True once this process has called `onCreate` or `onRestore` for the match. It then owes the last hooks. */
@@ -50,6 +51,7 @@ export class HookRunner {
     this.checks = checks
     this.options = options
     this.lateCalls = new DepartedPlayerGuard(options)
+    this.failures = new FailedCalls(options)
     this.match = match
     this.stretches = new AsyncStretches(match, options.caller)
     this.backOff = new BackOff(match.game.tickRate)
@@ -168,30 +170,14 @@ export class HookRunner {
     return this.calls.add(result, this.options.clock.nowMs())
   }
 
-  failed(name: string, error: unknown, player: ServerPlayer | undefined): void {
-    const { log } = this.options
-    const where = this.where(player)
-    if (error instanceof LateCallError)
-      return log({
-        level: 'info',
-        event: 'hook-too-late',
-        message: `rules.${name} ended early: ${error.text}`,
-        ...where,
-      })
-    const event = name === 'onJoin' ? 'join-rule-failed' : isMessage(name) ? 'message-rule-failed' : 'hook-failed'
-    log(failureLine(event, `rules.${name} failed. The match continues, but fix the function. The cause`, error, where))
+  /** Reports a call that was undone. Within a tick, its crash file takes the inputs as they are now. */
+  failed(name: string, error: unknown, player: ServerPlayer | undefined, details?: FailureDetails): void {
+    this.failures.add(name, error, player?.id, details)
   }
 
   private tooLate(name: string, player: ServerPlayer | undefined): void {
-    const message = `the room was replaced while rules.${name} was waiting, because of a throw, a stop or a migration. What the function did to the room after that is lost. Use room.effect for what must not get lost.`
-    this.options.log({ level: 'warn', event: 'hook-outlived-room', message, ...this.where(player) })
+    const message = `the room was replaced while rules.${name} was waiting, because of an error, a stop or a migration. What the function did to the room after that is lost. Use room.effect for what must not get lost.`
+    const { id: room, log } = this.options
+    log({ level: 'warn', event: 'hook-outlived-room', message, room, ...(player && { player: player.id }) })
   }
-
-  private where(player: ServerPlayer | undefined): { room: string; player?: string } {
-    return { room: this.options.id, ...(player === undefined ? {} : { player: player.id }) }
-  }
-}
-
-function isMessage(name: string): boolean {
-  return name.startsWith('messages.')
 }

@@ -1,5 +1,5 @@
 /** The hooks about a room's stay in this process. They may run outside a tick, and are about no player. */
-import { callGuarded, isThenable } from '../../log/catch-game-errors.ts'
+import { callGuarded } from '../../log/catch-game-errors.ts'
 import type { Caller } from '../api/departed-player-guard.ts'
 import type { HookRunner } from './hook-runner.ts'
 
@@ -27,13 +27,7 @@ export class LifecycleHooks {
   }
 
   onDrain(ms: number, newVersion: boolean): void {
-    const hooks = this.#hooks
-    try {
-      const result = this.#asRoom(() => hooks.rules.onDrain?.(hooks.room, ms, { newVersion }))
-      if (isThenable(result)) hooks.watch(result, 'onDrain')
-    } catch (error) {
-      hooks.checks.caught('onDrain', error)
-    }
+    this.#hooks.call('onDrain', undefined, (rules, room) => rules.onDrain?.(room, ms, { newVersion }))
   }
 
   /** Call this when the room has closed, or is dropped. */

@@ -1,12 +1,12 @@
 /**
- * Wraps a game's functions, to see what they do in a match. An error is noted and does not end the match, so that one
- * match finds many mistakes.
+ * Wraps a game's functions, to see what they do in a match. An error is noted, and the server undoes its call as in
+ * production. No error ends the match or keeps its players out, so that one match finds many mistakes.
  */
 import type { Room, Rules } from '@tickmesh/server/host'
-import { type Game, NetError, type NetErrorCode, type Shape } from '@tickmesh/shared'
+import type { Game, NetErrorCode, Shape } from '@tickmesh/shared'
 import { RowView, requestOf } from '@tickmesh/shared/internal'
 import { wrapRuleTables } from '../wrap-rule-tables.ts'
-import type { ProblemCollector, Verdict } from './problem.ts'
+import { NotedError, type ProblemCollector, type Verdict } from './problem.ts'
 
 type AnyFunction = (...args: never[]) => unknown
 type Motion = (entity: object, held: object, dt: number, level?: unknown) => void
@@ -16,6 +16,7 @@ const HOOKS = [
   ...['onCreate', 'onRestore', 'onTick', 'onDrain', 'onDispose', 'onUnload', 'onRankedStart', 'onForfeit'],
   ...['onJoin', 'onLeave', 'onDisconnect', 'onReconnect', 'onSuspicion'],
 ]
+const NEEDED_TO_PLAY = new Set(['rules.onCreate', 'rules.onRestore', 'rules.onJoin'])
 const MEND: Verdict = { level: 'error', remedy: 'Fix the code that threw this error.' }
 
 export class InstrumentedGame {
@@ -51,7 +52,7 @@ export class InstrumentedGame {
         step &&
         ((world, ctx) =>
           this.#timedStep(ctx as Context, () =>
-            this.#note('step', () => step(world, this.#instrumentContext(ctx as Context))),
+            this.#note('step', isOnServer(ctx as Context), () => step(world, this.#instrumentContext(ctx as Context))),
           )),
     }
     this.rules = this.#instrumentRules(rules)
@@ -61,7 +62,7 @@ export class InstrumentedGame {
     const where = `entities.${type}.step`
     return (entity, input, ctx) =>
       this.#timedStep(ctx as Context, () =>
-        this.#note(where, () =>
+        this.#note(where, isOnServer(ctx as Context), () =>
           step(entity, this.#instrumentInput(input, type), this.#instrumentContext(ctx as Context)),
         ),
       )
@@ -99,17 +100,16 @@ export class InstrumentedGame {
     return (entity, held, dt, level) => {
       // The server also tries motions with sample values, and expects an error from one that reads the level.
       if (!(entity instanceof RowView)) return motion(entity, held, dt, level)
-      this.#note(where, () => motion(entity, this.#instrumentInput(held, type), dt, level))
+      this.#note(where, false, () => motion(entity, this.#instrumentInput(held, type), dt, level))
     }
   }
 
   /** The function may throw an error with the code `refusal`, which is no mistake. */
   #instrumentedRule(where: string, run: AnyFunction, refusal?: NetErrorCode): AnyFunction {
-    const failed = (error: unknown, isAsync = true): void => {
+    const failed = (error: unknown): void => {
       if (refusal !== undefined && (error as { readonly code?: unknown } | null)?.code === refusal) throw error
-      this.#threw(where, error, outcomeOf(where, refusal, isAsync))
-      // Otherwise the server would also report that the answer is missing.
-      if (refusal === 'REQUEST_REFUSED') throw new NetError(refusal, 'The function failed.')
+      this.#threw(where, error, outcomeOf(where, refusal))
+      if (!NEEDED_TO_PLAY.has(where)) throw new NotedError()
     }
     return (...args) => {
       const startMs = this.#now()
@@ -117,15 +117,15 @@ export class InstrumentedGame {
         const result = run(...args)
         return result instanceof Promise ? result.catch(failed) : result
       } catch (error) {
-        return failed(error, false)
+        return failed(error)
       } finally {
         this.serverMs += this.#now() - startMs
       }
     }
   }
 
-  /** Calls a step or motion. */
-  #note(where: string, run: () => unknown): void {
+  /** Calls a step or motion. Only the server can undo it. */
+  #note(where: string, mayThrow: boolean, run: () => unknown): void {
     try {
       const result = run()
       if (!(result instanceof Promise)) return
@@ -138,7 +138,8 @@ export class InstrumentedGame {
       )
     } catch (error) {
       if (endsGuess(error)) throw error
-      this.#threw(where, error, OUTCOME_OF_TICK)
+      this.#threw(where, error, UNDONE)
+      if (mayThrow) throw new NotedError()
     }
   }
 
@@ -184,16 +185,18 @@ function endsGuess(error: unknown): boolean {
   return error instanceof Error && error.message.startsWith('Tickmesh ends this step')
 }
 
-const OUTCOME_OF_TICK = 'rewinds the room, and ends it if it keeps failing.'
+function isOnServer({ predicting }: Context): boolean {
+  return !predicting
+}
+
+const UNDONE = 'undoes its call, and the match goes on.'
 
 /** What the server does about an error of the rules: see the table in docs/manual/hook-timing.md. */
-function outcomeOf(where: string, refusal: NetErrorCode | undefined, isAsync: boolean): string {
+function outcomeOf(where: string, refusal: NetErrorCode | undefined): string {
   if (refusal !== undefined)
     return `${refusal === 'JOIN_REFUSED' ? 'keeps the player out' : 'fails the request'}. To refuse on purpose, throw new NetError('${refusal}', why).`
   if (where === 'rules.onCreate') return 'closes the room.'
-  if (where === 'rules.onRestore') return OUTCOME_OF_TICK
-  if (!isAsync && /^rules\.(onTick|onDrain|timers|commands)/.test(where)) return OUTCOME_OF_TICK
-  return !isAsync && where.startsWith('rules.messages.') ? 'removes the sender.' : 'is logged, and the match goes on.'
+  return where === 'rules.onRestore' ? 'rewinds the room, and ends it if it keeps failing.' : UNDONE
 }
 
 interface Context {

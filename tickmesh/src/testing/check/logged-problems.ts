@@ -1,6 +1,6 @@
 /** Makes problems of what the server logs: errors that it catches itself, and differences that it finds. */
 import type { LogLine } from '@tickmesh/server/host'
-import type { ProblemCollector } from './problem.ts'
+import { NotedError, type ProblemCollector } from './problem.ts'
 
 /** Where the cause of the server's log lines is. */
 const PLACES: Readonly<Record<string, string>> = { 'effect-failed': 'rules.effects', 'room-failed': 'step' }
@@ -17,7 +17,7 @@ const WARNINGS: Readonly<Record<string, { readonly code: string; readonly where?
   'command-dropped': { code: 'LIMIT_REACHED', where: 'commands' },
 }
 
-export function addLoggedProblem({ event, message, stack }: LogLine, problemCollector: ProblemCollector): void {
+export function addLoggedProblem({ event, message, stack, error }: LogLine, problemCollector: ProblemCollector): void {
   const type = /"(\w+)"/.exec(message)?.[1]
   if (event === 'hidden-read' || event === 'hidden-guess')
     return problemCollector.add({
@@ -50,9 +50,17 @@ export function addLoggedProblem({ event, message, stack }: LogLine, problemColl
       message: `The motion of "${type}" gives another result on a client than on the server.`,
       remedy: 'Let it use only its arguments, and constants. Keep what changes in fields of the entity.',
     })
-  if (stack === undefined) return
+  if (stack === undefined || error instanceof NotedError) return
   const [, code = 'ERROR', text = message] = /\b([A-Z]+_[A-Z_]+): (.*)$/s.exec(message) ?? []
-  problemCollector.add({ level: 'error', code, where: PLACES[event] ?? 'match', message: text, remedy: '', stack })
+  const [, undone] = /^(?:the game's )?(\S+) threw an error, and was undone/.exec(message) ?? []
+  problemCollector.add({
+    level: 'error',
+    code,
+    where: undone ?? PLACES[event] ?? 'match',
+    message: text,
+    remedy: '',
+    stack,
+  })
 }
 
 /** The first `count` sentences of a warning say what is wrong. The others are the remedy. */

@@ -23,6 +23,9 @@ export interface PlacedProblem extends Problem {
 
 export type Verdict = Pick<Problem, 'level' | 'remedy'>
 
+/** Stands for an error that is among the problems already. It makes the server undo the call. */
+export class NotedError extends Error {}
+
 const MAX = 100
 /** How many error texts to remember. The stack of a remembered error is not read again, because that is slow. */
 const MAX_KNOWN = 10_000
