@@ -12,12 +12,13 @@ export function familyOf({ kind }: FieldDescription): string {
 
 /**
  * Returns the raw value that means in `to` what `raw` means in `from`, or undefined if there is none. Flags are like
- * fields of their own: added ones are off, and removed ones go.
+ * fields of their own: added ones are off, and removed ones go. A timer is shortened to its new maximum.
  */
 export function convertValue(from: FieldDescription, to: FieldDescription, raw: number): number | undefined {
   const family = familyOf(from)
   if (family !== familyOf(to)) return undefined
   if (from.kind === 'float32' && to.kind === 'float32') return raw
+  if (family === 'timer') return Math.min(raw, to.rawMax)
   const value = fromRaw(from, raw)
   const carried = toRaw(to, value, false, '')
   if (family === 'flags') return carried

@@ -116,7 +116,7 @@ export function unpackCharacter(
     }
     refuseRenamed(fields, data as object, initial)
     const fills = Object.entries(initial).map(([name, one]) => [name, stored.removed.includes(name) ? undefined : one])
-    const whole: Values = { ...Object.fromEntries(fills), ...(data as object) }
+    const whole: Values = { ...Object.fromEntries(fills), ...(data as object), ...shortenedTimers(fields, data as Values) }
     const loaded = packCharacter(definition, fitted(fields, whole, stored.data), stored.removed)
     // Saved fields may still grow.
     checkSize(loaded.content.data, MAX_LOADED_BYTES - (fields.length > 0 ? MAX_BYTES : 0))
@@ -126,6 +126,15 @@ export function unpackCharacter(
     const cause = error instanceof NetError ? error.text : errorOf(error).message
     throw new CharacterRefusal(`its version ${version} does not fit this server (${cause})`)
   }
+}
+
+/** A wait is no belonging: a version that allows less of it shortens it. */
+function shortenedTimers(fields: readonly SavedField[], data: Values): Values {
+  const timers = fields.flatMap(({ name, field }) => {
+    const [seconds, maxSeconds] = [data[name], field.rawMax * field.step]
+    return field.kind === 'timer' && typeof seconds === 'number' && seconds > maxSeconds ? [[name, maxSeconds]] : []
+  })
+  return Object.fromEntries(timers)
 }
 
 /** `renamedFrom` converts only worlds. Without a migration, each player would begin anew with the value of `initial`. */
