@@ -51,6 +51,7 @@ export {
   WATCHED,
   type WorldObserver,
 } from './fields/row-view.ts'
+export type { TimerReads } from './fields/timer-hooks.ts'
 export { printAsPlain } from './fields/to-plain.ts'
 export { groundAxisOf } from './fields/up-axis.ts'
 export type { Hierarchy } from './game/attachments.ts'
@@ -121,6 +122,7 @@ export { TickCache } from './history/tick-cache.ts'
 export { WorldHistory } from './history/world-history.ts'
 export { crc32 } from './journal/crc32.ts'
 export {
+  FORMER_STEP_RULES,
   headRecord,
   type JournalHead,
   type JournalRecord,
@@ -291,6 +293,8 @@ export type { Cancel, Scheduler } from './time/scheduler.ts'
 export { isSlowDevice, SLOW_DISPLAY_HZ, SLOW_FRAME_MS, slowScheduler } from './time/slow-device.ts'
 export { VirtualScheduler } from './time/virtual-scheduler.ts'
 export { ticksUntilTimerEnds } from './timers/next-timer-end.ts'
+export { noteSavedEnd, unseenEndOf } from './timers/saved-timer.ts'
+export { isMark } from './timers/seen-timer.ts'
 export { ticksUntilEnd } from './timers/stored-timer.ts'
 export { convertibleShare, fieldText, isSameField } from './upgrade/convert-value.ts'
 export { packDowngrade } from './upgrade/downgrade.ts'

@@ -25,10 +25,8 @@ const {
   // No room has these any more.
   JOIN_EFFECTS: _joinEffects,
   JOIN_STAKES: _joinStakes,
-  ...OTHER_STATES
+  ...ADOPTED_STATES
 } = ROOM_STATES
-/** These need late inputs or a throw. Their tests are in world/timer-fields.test.ts. */
-const { MISSED_TIMERS: _timers, LEFT_OUT_READERS: _readers, ...ADOPTED_STATES } = OTHER_STATES
 
 const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
   async LISTING(yard) {

@@ -1,6 +1,6 @@
 /** Builds the parts of a room in three groups, and gives each part the others that it uses. */
 
-import type { CompiledGame, View } from '@tickmesh/shared/internal'
+import type { CompiledGame } from '@tickmesh/shared/internal'
 import { makeInterest, staleTicksOf } from '../interest/make-interest.ts'
 import { monitorStepReads } from '../interest/reads/step-read-monitor.ts'
 import { plainTypeLine } from '../log/game-error-log-line.ts'
@@ -38,7 +38,6 @@ import { EffectAnswers } from './rules/effect-answers.ts'
 import { EntityIdReuseGuard } from './rules/entity-id-reuse-guard.ts'
 import { HookRunner } from './rules/hook-runner.ts'
 import { LateTickRunner } from './rules/late-tick-runner.ts'
-import { LeftOutTimerReaders } from './rules/left-out-timer-readers.ts'
 import { RulesDiagnostics } from './rules/rules-diagnostics.ts'
 import { TickTimers, type TimersOptions } from './rules/tick-timers.ts'
 import { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
@@ -84,14 +83,7 @@ export function assembleCore(
   const waitMs = inputWaitMsOf(game, options)
   const lateTicks = waitMs > 0 ? new LateTickRunner(match, features, events, waitMs) : undefined
   const timers = states.add(new TickTimers(game.tickRate, hooks, time.handle, options))
-  const { timerReads } = match.sim.world
-  const missedTimers = states.add(timerReads && lateTicks?.missedTimers)
-  const timerReaders = states.add(timerReads && new LeftOutTimerReaders(match, missedTimers))
-  const culprits = new CulpritFilter({ match, players, hooks, timers, events, timerReaders })
-  if (timerReads !== undefined)
-    timerReads.hasMissed = (entity, offset, endTick, tick) =>
-      missedTimers?.has(culprits.timerReader, entity as View, offset, endTick, tick) === true ||
-      timerReaders?.hasMissed(culprits.timerReader, endTick, tick) === true
+  const culprits = new CulpritFilter({ match, players, hooks, timers, events })
   const { serverEffects } = options
   const ofRules = effectFunctionsOf(rules)
   const effects = states.add(new SideEffectQueue(serverEffects ? { ...ofRules, ...serverEffects } : ofRules, options))

@@ -40,7 +40,7 @@ export function compileEntity(
     grounded: fields.find(({ field }) => isGroundedFlag(field)),
     platformRadius: entity.platformRadius,
     placeIndex: entity.index?.on(up, resolve),
-    timers: fields.find(({ field }) => field.timer)?.field.timer?.compile({ fields, index, base, rows }),
+    timers: fields.find(({ field }) => field.timer)?.field.timer?.compile({ name, fields, index, base, rows }),
     motion:
       typeof motion === 'object' ? linearMotion(fields, linear) : (motion?.bind(entity) as CompiledEntity['motion']),
     linear,

@@ -12,20 +12,28 @@ export interface TimerHooks {
   readonly rawMax: number
   /** Defines the property through which game code reaches the field. */
   define(proto: object, name: string, where: BlockPlace): void
-  /** `type` has the `fields`, `index`, `base` and `rows` of a `CompiledEntity`. */
+  /** `type` has the `name`, `fields`, `index`, `base` and `rows` of a `CompiledEntity`. */
   compile(type: object): EntityTimers
+}
+
+export interface TimerColumn extends BlockPlace {
+  /** True once this process knows that the game calls `ranOut` for the field. */
+  isAwaited: boolean
 }
 
 /** The timers of one entity type. */
 export interface EntityTimers {
   /** Where each timer's column starts in a world's memory. */
   readonly offsets: readonly number[]
-  /** The same by the field's name. */
-  readonly offsetsByName: ReadonlyMap<string, number>
+  /** By the field's name. */
+  readonly columns: ReadonlyMap<string, TimerColumn>
   /** True if one of the row's timers runs out in the world's tick. */
   endsNow(ints: Int32Array, row: number): boolean
-  /** Pauses the timers of entities that are asleep, and resumes the others. `tick` is the last one that has run. */
-  followSleep(ints: Int32Array, tick: number): void
+  /**
+   * Pauses the timers of entities that are asleep, and resumes the others. `tick` is the last one that has run. Returns
+   * true if it has also taken the tick out of an aged mark.
+   */
+  beginTick(ints: Int32Array, tick: number): boolean
   /**
    * Gives row `to` of `out` the time left at the moment `fraction`/256 of the way from world `a` to world `b`. Either can
    * be the newer one. `rowB` is -1 if `b` lacks the entity.
@@ -49,8 +57,10 @@ export interface EntityTimers {
 export interface TimerReads {
   /** Set when game code reads the time left of a running timer. */
   hasReadTimeLeft: boolean
-  /** True if the code that runs in `tick` has missed this timer's earlier `endTick`, because of a late input or a throw. */
-  hasMissed?: ((entity: RowView, offset: number, endTick: number, tick: number) => boolean) | undefined
+  /** True unless a step or a command is running. */
+  isInRules(): boolean
+  /** A step or a command has marked a timer's end as seen. */
+  seenBySteps(): void
   /** Set while the commands of a late tick run. The world then has the present tick. */
   late?: LateTimerClock | undefined
 }

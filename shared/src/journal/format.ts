@@ -23,7 +23,9 @@ export const JOURNAL_VERSION = 4
 /** An older format, which has no records of still ticks. */
 export const VERSION_WITHOUT_IDLE = 2
 /** Names the rules by which this release computes a tick. Each new file has it in its head. */
-export const STEP_RULES = 5
+export const STEP_RULES = 6
+/** The rules of a file that names none. Its edition may be even older (former-rules). */
+export const FORMER_STEP_RULES = 5
 
 export const RECORD_HEAD = 1
 export const RECORD_KEYFRAME = 2
@@ -55,7 +57,7 @@ export interface JournalHead {
   readonly room: string
   /** When the recording began, as a text for people. '' if it is not known. */
   readonly startedAt: string
-  /** `STEP_RULES`. An old file lacks it, so a reader must find its rules (former-rules). */
+  /** `STEP_RULES`; `FORMER_STEP_RULES` if left out. */
   readonly stepRules?: number
   /** The revision of the physics that moved its bodies and walkers; 1 if left out. */
   readonly physicsRevision?: number

@@ -12,6 +12,7 @@ import { isObject } from '../wire/messages/plain-data.ts'
 import { maxSnapshots } from '../world/snapshot-ring.ts'
 import { crc32 } from './crc32.ts'
 import {
+  FORMER_STEP_RULES,
   JOURNAL_MAGIC,
   JOURNAL_VERSION,
   type JournalHead,
@@ -228,8 +229,8 @@ function readHead(bytes: Uint8Array, { offset, length }: RecordPlace, game: Comp
 }
 
 function withRevision(head: JournalHead, offset: number): JournalHead {
-  const { physicsRevision = 1 } = head
-  if (physicsRevision <= PHYSICS_REVISION) return { ...head, physicsRevision }
+  const { physicsRevision = 1, stepRules = FORMER_STEP_RULES } = head
+  if (physicsRevision <= PHYSICS_REVISION) return { ...head, physicsRevision, stepRules }
   const problem = `the journal has revision ${physicsRevision} of the physics, but this program computes revisions 1 to ${PHYSICS_REVISION}.`
   throw new JournalError('version', problem, { offset })
 }

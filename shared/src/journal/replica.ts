@@ -15,6 +15,7 @@ import { EVENT_FIELDS, type EventLog } from '../world/event-log.ts'
 import { pressOffset } from '../world/input-view.ts'
 import { rememberWorld } from '../world/scratch-world-copy.ts'
 import { SnapshotRing } from '../world/snapshot-ring.ts'
+import { FORMER_STEP_RULES } from './format.ts'
 import { JournalError } from './journal-error.ts'
 import { JournalMetadata, type JournalNote, unpackNote } from './journal-metadata.ts'
 import { STREAM_INPUTS, STREAM_STATES, STREAM_STILL } from './journal-stream.ts'
@@ -24,6 +25,8 @@ import { hashTick, settleAll, WorldDeltaReader } from './world-delta.ts'
 export interface ReplicaHead {
   readonly historyTicks: number
   readonly secretSeed: number
+  /** By default today's. */
+  readonly stepRules?: number
   /** By default the newest one. */
   readonly physicsRevision?: number
   /** True in development: the ids of what steps spawn are mixed (spawn-key.ts). */
@@ -85,6 +88,7 @@ export class Replica {
       events: storage?.events,
     })
     if (head.physicsRevision !== undefined) this.sim.world.physicsRevision = head.physicsRevision
+    if (head.stepRules === FORMER_STEP_RULES) this.sim.world.instantEndsUntil = Number.POSITIVE_INFINITY
     this.sim.world.mixesKeys = head.mixesKeys === true
     this.sim.inputs.isReplayed = true
     this.differences = new WorldDeltaReader(game, this.sim.world.blocks)

@@ -5,6 +5,7 @@ import type { Simulation } from '../sim/simulation.ts'
 import type { SimulationContext } from '../sim/step-context.ts'
 import { EVENT_INDEX, EVENT_KEY, type EventLog } from '../world/event-log.ts'
 import type { SnapshotRing } from '../world/snapshot-ring.ts'
+import { markFormerEnds } from './former-rules/former-timer-ends.ts'
 
 export function progressWidth(game: CompiledGame): number {
   return 3 + game.events.length
@@ -44,7 +45,7 @@ export function resumeAfter(sim: Simulation, tick: number, progress: Int32Array)
 
 /**
  * Makes `sim` a copy of another simulation, which must have the same game and the same secret seed, and must be between
- * two ticks. It keeps its own revision of the physics. Past snapshots are not copied: see `copySnapshots`. With `takes`, `other` loses its lists, texts and grids,
+ * two ticks. It keeps its own step rules and revision of the physics. Past snapshots are not copied: see `copySnapshots`. With `takes`, `other` loses its lists, texts and grids,
  * which is much quicker than copying them.
  */
 export function continueFrom(sim: Simulation, other: Simulation, takes = false): void {
@@ -54,6 +55,7 @@ export function continueFrom(sim: Simulation, other: Simulation, takes = false):
   if (own && theirs && takes) own.swap(theirs)
   else if (own && theirs) copyBlocks(own, theirs)
   sim.world.load(other.world.ints)
+  markFormerEnds(sim.world, other.world)
   sim.world.level = other.world.level
   // From here on, a teleport counts as one.
   sim.settle()

@@ -10,6 +10,7 @@ import {
   COLUMN_FLAGS,
   COLUMN_ID,
   COLUMN_OWNER,
+  type CompiledEntity,
   type CompiledGame,
   FLAG_ASLEEP,
   FLAG_DEAD,
@@ -178,7 +179,7 @@ export class Simulation {
     this.world.tick = tick
     const { entities } = this.game
     for (let index = 0; index < entities.length; index++)
-      entities[index]?.timers?.followSleep(this.world.ints, tick - 1)
+      if (entities[index]?.timers?.beginTick(this.world.ints, tick - 1)) this.inputs.isRepeatable = false
     this.events.begin(tick, this.gate?.lateEvents)
     this.context.begin(tick)
     this.runSteps(this.#stepAll)
@@ -268,8 +269,7 @@ export class Simulation {
     const { attachments } = this.game
     for (let row = from; row < to; row++) {
       const stopped = (ints[flags + row] ?? 0) & (FLAG_ASLEEP | FLAG_DEAD)
-      // An entity that an earlier step of this tick has put to sleep must still see its timer run out.
-      if (stopped && !(stopped === FLAG_ASLEEP && type.step && type.timers?.endsNow(ints, row))) continue
+      if (stopped && !(stopped === FLAG_ASLEEP && type.step && this.#stepsAsleep(type, row))) continue
       const owner = ints[owners + row] ?? 0
       if (context.skipsOthers && owner !== this.seat) continue
       const id = ints[ids + row] ?? 0
@@ -291,6 +291,15 @@ export class Simulation {
       }
     }
     context.stepping = 0
+  }
+
+  /** By the former rule of timers, an entity that is put to sleep in a timer's last tick still runs its step. */
+  #stepsAsleep({ timers }: CompiledEntity, row: number): boolean {
+    const { ints, tick, instantEndsUntil = 0 } = this.world
+    if (!timers?.endsNow(ints, row)) return false
+    // After a rollback, the previous release must not compute this tick.
+    if (tick > instantEndsUntil) this.inputs.isRepeatable = false
+    return tick <= instantEndsUntil
   }
 }
 

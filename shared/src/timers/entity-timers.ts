@@ -1,7 +1,8 @@
 /** Converts the timers of one entity type between their stored forms, for sleep, interpolation and extrapolation. */
-import type { EntityTimers } from '../fields/timer-hooks.ts'
+import type { EntityTimers, TimerColumn } from '../fields/timer-hooks.ts'
 import { COLUMN_FLAGS, type CompiledEntity, FLAG_ASLEEP, HEADER_COUNTS, HEADER_TICK } from '../game/compiled-game.ts'
 import { FRACTION_ONE } from '../world/interpolation.ts'
+import { isAgedMark, isMark, withoutTick } from './seen-timer.ts'
 import { heldTimer, isHeld, startedTimer, ticksUntilEnd, timeLeft } from './stored-timer.ts'
 
 /** If the time left differs by more between two worlds, the timer was restarted or cancelled, and is not interpolated. */
@@ -9,13 +10,16 @@ const MAX_GAP = 64 * FRACTION_ONE
 
 export class TableTimers implements EntityTimers {
   readonly offsets: readonly number[]
-  readonly offsetsByName: ReadonlyMap<string, number>
+  readonly columns: ReadonlyMap<string, TimerColumn>
   readonly #countAt: number
   readonly #flagsAt: number
 
-  constructor({ fields, index, base, rows }: CompiledEntity) {
-    this.offsetsByName = new Map(fields.filter(({ field }) => field.timer).map(({ name, offset }) => [name, offset]))
-    this.offsets = [...this.offsetsByName.values()]
+  constructor({ name: type, fields, index, base, rows }: CompiledEntity) {
+    const timers = fields.filter(({ field }) => field.timer)
+    this.columns = new Map(
+      timers.map(({ name, offset }) => [name, { place: `${type}.${name}`, offset, isAwaited: false }]),
+    )
+    this.offsets = timers.map(({ offset }) => offset)
     this.#countAt = HEADER_COUNTS + index
     this.#flagsAt = base + COLUMN_FLAGS * rows
   }
@@ -30,19 +34,25 @@ export class TableTimers implements EntityTimers {
     return false
   }
 
-  followSleep(ints: Int32Array, tick: number): void {
+  beginTick(ints: Int32Array, tick: number): boolean {
     const { offsets } = this
+    let hasAged = false
     const count = ints[this.#countAt] as number
     for (let n = 0; n < offsets.length; n++) {
       const offset = offsets[n] as number
       for (let row = 0; row < count; row++) {
         const stored = ints[offset + row] as number
         if (stored === 0) continue
+        if (isAgedMark(stored, tick)) {
+          ints[offset + row] = withoutTick(stored)
+          hasAged = true
+        }
         const isAsleep = this.#isAsleep(ints, row)
         if (isAsleep ? ticksUntilEnd(stored, tick) > 0 : isHeld(stored))
           ints[offset + row] = startedTimer(Math.ceil(timeLeft(stored, tick) / FRACTION_ONE), tick, isAsleep)
       }
     }
+    return hasAged
   }
 
   interpolate(
@@ -70,7 +80,8 @@ export class TableTimers implements EntityTimers {
           left += Math.round((change * fraction) / FRACTION_ONE)
       } else if (passed >= 0) left -= passed
       // A timer that the older world lacks shows at once, but never with more time than it was started with.
-      else if (stored === other && stored !== 0) left = ((stored - tickA) | 0) * FRACTION_ONE - passed
+      else if (stored === other && stored !== 0 && !isMark(stored))
+        left = ((stored - tickA) | 0) * FRACTION_ONE - passed
       out[offset + to] = heldTimer(left)
     }
   }
@@ -82,7 +93,8 @@ export class TableTimers implements EntityTimers {
       const at = (offsets[n] as number) + row
       const stored = ints[at] as number
       if (stored === 0) continue
-      ints[at] = heldTimer((isHeld(stored) ? timeLeft(stored, tick) : ((stored - tick) | 0) * FRACTION_ONE) - passed)
+      const left = isHeld(stored) ? timeLeft(stored, tick) : ((stored - tick) | 0) * FRACTION_ONE
+      ints[at] = isMark(stored) ? 0 : heldTimer(left - passed)
     }
   }
 

@@ -1,9 +1,10 @@
-/** Tells game code the one tick in which a timer runs out. */
+/** Tells game code once that a timer has run out. */
 import { FULL_TEXTS } from '#texts'
 import { usageError } from '../errors/usage-error.ts'
-import { LOCKED_IDLE, LOCKED_PAST, LOCKED_SHOWN, RowView } from '../fields/row-view.ts'
+import { isRefused, LOCKED_IDLE, LOCKED_PAST, LOCKED_SHOWN, RowView, UNLOCKED } from '../fields/row-view.ts'
 import { hasOwn } from '../platform/has-own.ts'
 import type { View, World } from '../world/world.ts'
+import { hasEnded, markSeen, RULES, STEPS, seeingIn, seenBy } from './seen-timer.ts'
 
 /** The names of an entity's `timer` fields. */
 type TimerName<Entity> = {
@@ -12,8 +13,9 @@ type TimerName<Entity> = {
   string
 
 /**
- * True in the one tick in which a `timer` field runs out, unless it was cancelled or started again. Call it in a step or
- * in the rules. Clients read the time left, or get an event.
+ * True in the first tick in which you ask after a `timer` field has run out, unless it was cancelled or started again. The
+ * end waits until then. Steps with their commands see it once, and so do the other rules. Clients read the time left, or
+ * get an event.
  *
  *     step(bomb, _input, ctx) {
  *       if (ranOut(bomb, 'fuse')) ctx.despawn(bomb)
@@ -23,8 +25,8 @@ export function ranOut<Entity extends { readonly id: number }>(entity: Entity, n
   if (!(entity instanceof RowView)) throw notSimulated(name, 'a copy of an entity, or in a motion')
   const view = entity as RowView as View
   const world = view.world as World
-  const offset = world.byName[view.type]?.type.timers?.offsetsByName.get(name)
-  if (offset === undefined)
+  const column = world.byName[view.type]?.type.timers?.columns.get(name)
+  if (column === undefined)
     throw usageError(
       'BAD_ARGUMENT',
       `ranOut(${view.type}, ${name})`,
@@ -37,10 +39,20 @@ export function ranOut<Entity extends { readonly id: number }>(entity: Entity, n
   // The getter of a server-only field throws on a client.
   if (world.strict && world.hidesServerFields && !hasOwn(view, name)) Reflect.get(view, name)
   if (view.locked === LOCKED_IDLE) world.wake?.()
-  const endTick = view.ints[offset + view.row] as number
-  const tick = world.timerReads?.late?.tick ?? world.tick
-  if (endTick <= 0 || endTick > tick) return false
-  return endTick === tick || world.timerReads?.hasMissed?.(view, offset, endTick, tick) === true
+  column.isAwaited = true
+  const at = column.offset + view.row
+  const stored = view.ints[at] as number
+  const { timerReads, instantEndsUntil = 0 } = world
+  const tick = timerReads?.late?.tick ?? world.tick
+  if (!hasEnded(stored, tick)) return false
+  const reader = timerReads?.isInRules() ? RULES : STEPS
+  if ((seenBy(stored) & reader) !== 0) return (seeingIn(stored, tick) & reader) !== 0
+  // An end that gets no mark must not be reported twice. A client cannot mark what it does not predict.
+  if (view.locked > UNLOCKED || !view.alive || (stored > 0 && stored <= instantEndsUntil)) return stored === tick
+  if (isRefused(view, column.place)) return false
+  view.ints[at] = markSeen(stored, reader, tick)
+  if (reader === STEPS) timerReads?.seenBySteps()
+  return true
 }
 
 function notSimulated(name: string, what: string): Error {

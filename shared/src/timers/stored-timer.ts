@@ -2,13 +2,15 @@
  * The forms of a timer in a world's memory.
  *
  * - 0: never started, or cancelled.
- * - An *end tick*, as an unsigned integer. It does not change while the timer runs, nor after it has run out.
+ * - An *end tick*, as an unsigned integer. It does not change while the timer runs, nor when it runs out.
+ * - A *mark*, once `ranOut` has reported the end (seen-timer.ts).
  * - A *held* time left, from -1 to -2^30. It does not depend on the world's tick. A sleeping entity has this form. So do
  *   drawn and rewound worlds, whose entities are of different moments.
  *
  * Times are in 256ths of a tick, like the fractions of interpolation.
  */
 import { FRACTION_ONE } from '../world/interpolation.ts'
+import { isMark } from './seen-timer.ts'
 
 /** A held time has fractions up to this many ticks, and is in whole ticks above. */
 const FINE_TICKS = 2 ** 21
@@ -20,7 +22,7 @@ export function isHeld(stored: number): boolean {
 
 /** Returns 0 unless the timer has an end tick after `tick`. */
 export function ticksUntilEnd(stored: number, tick: number): number {
-  return stored === 0 || isHeld(stored) ? 0 : Math.max(0, (stored - tick) | 0)
+  return stored === 0 || isHeld(stored) || isMark(stored) ? 0 : Math.max(0, (stored - tick) | 0)
 }
 
 export function timeLeft(stored: number, tick: number): number {

@@ -21,7 +21,7 @@ export type TimerSeconds = number & {
 const MAX_SECONDS = 604_800
 const MS = 0.001
 
-interface TimerColumn extends BlockPlace {
+interface TimerAccess extends BlockPlace {
   readonly field: AnyField
   readonly maxSeconds: number
   /** Carries the number to and from the accessors. V8 might allocate memory for an argument or a result. */
@@ -74,7 +74,7 @@ function neverInlined(access: typeof read): typeof read {
 }
 
 /** The accessors use only these parameters, so that V8 always inlines them, as in field-accessors.ts. */
-function accessors(get: typeof read, set: typeof write, column: TimerColumn, value: Float64Array): PropertyDescriptor {
+function accessors(get: typeof read, set: typeof write, column: TimerAccess, value: Float64Array): PropertyDescriptor {
   return {
     enumerable: true,
     get(this: View) {
@@ -92,7 +92,7 @@ function tickOf(view: View, world: World): number {
   return world.timerReads?.late?.tickOf(view) ?? world.tick
 }
 
-function read(view: View, { offset, maxSeconds, value }: TimerColumn): void {
+function read(view: View, { offset, maxSeconds, value }: TimerAccess): void {
   const world = view.world as World
   const stored = view.ints[offset + view.row] as number
   if (world.timerReads !== undefined && ticksUntilEnd(stored, tickOf(view, world)) > 0) {
@@ -104,7 +104,7 @@ function read(view: View, { offset, maxSeconds, value }: TimerColumn): void {
   value[0] = Math.min(maxSeconds, timeLeft(stored, tickOf(view, world)) / (FRACTION_ONE * world.game.tickRate))
 }
 
-function write(view: View, column: TimerColumn): void {
+function write(view: View, column: TimerAccess): void {
   const { place, offset, field, maxSeconds, value } = column
   const world = view.world as World
   const seconds = value[0] as number

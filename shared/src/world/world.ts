@@ -127,6 +127,11 @@ export class World implements TableHost {
   releases: Releases | undefined
   /** @internal Set in the world of a server's room, if its game has timers. */
   declare timerReads: TimerReads | undefined
+  /**
+   * @internal A timer's end up to this tick lasts only one tick, and gets no mark. That is the rule of the previous
+   * release, so it is set only in replicas of its files, and in clients of its servers.
+   */
+  instantEndsUntil: number | undefined
   misused: string | undefined
   hasPlatforms: boolean | undefined
   /** @internal Tells `interpolate` when the entities were spawned and despawned that it writes to this world. */

@@ -3,7 +3,7 @@
  * only when it is read or saved, so a tick allocates nothing, even if they always change.
  */
 import { toPlain } from '@tickmesh/shared'
-import { equalPlain, type Simulation } from '@tickmesh/shared/internal'
+import { equalPlain, noteSavedEnd, type Simulation, unseenEndOf, type View } from '@tickmesh/shared/internal'
 import type { Match } from '../../room/match/match.ts'
 import { isPresent } from '../../room/match/seat-presence.ts'
 import type { SavedFieldNames } from '../../room/state/save-session-state.ts'
@@ -57,7 +57,7 @@ export class SavedFieldSync {
     const values: Record<string, unknown> = {}
     for (const { type, name } of this.#fields) {
       const entity = this.#sim.world.byName[type.name]?.ownedBy(seat)
-      if (entity !== undefined) values[name] = toPlain(Reflect.get(entity, name))
+      if (entity !== undefined) values[name] = savedValueOf(entity, name)
     }
     owner.take(values)
     this.add(seat, owner)
@@ -77,7 +77,7 @@ export class SavedFieldSync {
     this.#changedTicks[seat] = 0
     const values: Record<string, unknown> = {}
     for (const { holder, fields } of this.#holdingsOf(seat))
-      for (const { name } of fields) values[name] = toPlain(Reflect.get(holder, name))
+      for (const { name } of fields) values[name] = savedValueOf(holder, name)
     for (const holding of this.#holdingsOf(seat)) holding.markTaken()
     this.#owners[seat]?.take(values)
   }
@@ -91,7 +91,7 @@ export class SavedFieldSync {
   newerValuesOf(seat: number): Values {
     const values: Record<string, unknown> = {}
     for (const { holder, newerFields } of this.#holdingsOf(seat))
-      for (const { name } of newerFields) values[name] = toPlain(Reflect.get(holder, name))
+      for (const { name } of newerFields) values[name] = savedValueOf(holder, name)
     return values
   }
 
@@ -105,8 +105,10 @@ export class SavedFieldSync {
   write(seat: number): void {
     const values = this.#owners[seat]?.value ?? {}
     for (const { holder, fields } of this.#holdingsOf(seat))
-      for (const { name } of fields)
-        if (!equalPlain(toPlain(Reflect.get(holder, name)), values[name])) Reflect.set(holder, name, values[name])
+      for (const { name } of fields) {
+        noteSavedEnd(holder, name, values[name])
+        if (!equalPlain(savedValueOf(holder, name), values[name])) Reflect.set(holder, name, values[name])
+      }
     this.#hasChanged(seat)
     for (const holding of this.#holdingsOf(seat)) holding.markTaken()
   }
@@ -153,12 +155,16 @@ export class SavedFieldSync {
   }
 }
 
+function savedValueOf(holder: View, name: string): unknown {
+  return unseenEndOf(holder, name) ?? toPlain(Reflect.get(holder, name))
+}
+
 /** The values of a seat's saved fields. Those of an entity that the player lacks are in its row. */
 export function savedValuesOf({ world }: Simulation, savedFields: SavedFieldNames, seat: number) {
   const values: Record<string, unknown> = {}
   for (const [type, names = []] of Object.entries(savedFields)) {
     const entity = world.byName[type]?.ownedBy(seat)
-    if (entity !== undefined) for (const name of names) values[name] = toPlain(Reflect.get(entity, name))
+    if (entity !== undefined) for (const name of names) values[name] = savedValueOf(entity, name)
   }
   return values
 }

@@ -1,13 +1,11 @@
 /** All states of a room. A new room adopts them in this order, so a part may use those above it. */
 import { EFFECTS } from '../effects/replicated-side-effects.ts'
-import { MISSED_TIMERS } from '../late-inputs/missed-timers.ts'
 import { CLOSING } from '../lifecycle/closing-state.ts'
 import { LISTING, RANDOM } from '../match/replicated-match-state.ts'
 import { ANNOUNCEMENT } from '../output/admin-announcement.ts'
 import { TEAMS } from '../players/player-team.ts'
 import { IDLE_TIMES } from '../players/replicated-afk-time.ts'
 import { SESSIONS } from '../players/session-state.ts'
-import { LEFT_OUT_READERS } from '../rules/left-out-timer-readers.ts'
 import { TIMERS } from '../rules/tick-timers.ts'
 import { DEPARTURES, DUE_TRAVELS } from '../seats/outgoing-player-transfers.ts'
 import { RESERVATIONS } from '../seats/replicated-reservations.ts'
@@ -33,8 +31,6 @@ export const ROOM_STATES = {
   TEAMS,
   IDLE_TIMES,
   MISSED_EVENTS,
-  MISSED_TIMERS,
-  LEFT_OUT_READERS,
   RUN,
   SAVED_ROWS,
   OWNED_EFFECTS,

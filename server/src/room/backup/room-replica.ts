@@ -9,6 +9,7 @@
 import { NetError } from '@tickmesh/shared'
 import {
   type CompiledGame,
+  FORMER_STEP_RULES,
   type IncrementalWork,
   maxSnapshots,
   PackedEventLog,
@@ -84,7 +85,7 @@ export class RoomReplica implements StandbyReplica {
     const physicsRevision = Math.min(head.physicsRevision ?? 1, PHYSICS_REVISION)
     this.match =
       parts.match ??
-      new Replica(game, { ...head, physicsRevision }, undefined, {
+      new Replica(game, { ...head, physicsRevision, stepRules: head.stepRules ?? FORMER_STEP_RULES }, undefined, {
         history: new WorldHistory(head.historyTicks, game),
         events: new PackedEventLog(game),
       })

@@ -20,7 +20,6 @@ import {
   WATCHED,
 } from '@tickmesh/shared/internal'
 import { InputReaders } from './input-readers.ts'
-import { MissedTimers } from './missed-timers.ts'
 import type { OpenTicks } from './open-ticks.ts'
 import type { PredictedTicks } from './predicted-ticks.ts'
 import type { SavedEntity } from './saved-entity.ts'
@@ -32,7 +31,6 @@ export class OpenTickGate implements StepGate {
   /** By seat. Undefined for a seat whose inputs the server does not wait for. */
   readonly seats: (OpenTicks | undefined)[]
   readonly predictedTicks: PredictedTicks
-  readonly missedTimers: MissedTimers
   lateEvents = 0
   /** True if a step has had an effect since this was last cleared. */
   hadEffect = false
@@ -57,7 +55,6 @@ export class OpenTickGate implements StepGate {
     this.predictedTicks = predictedTicks
     this.seats = Array.from({ length: sim.game.seatRows })
     this.readers = new InputReaders(sim)
-    this.missedTimers = new MissedTimers(sim, this.seats)
     sim.gate = sim.context.gate = this
     sim.world.onEffect = (entity) => this.onEffect(entity as View | undefined)
   }
@@ -134,13 +131,8 @@ export class OpenTickGate implements StepGate {
     open.prepare(entity)
     // Journals lack the kind of a tick, so standbys and recordings get the result of a guess.
     if (open.kind === 'guessed') inputs.isRepeatable = false
-    const onlyMoves = open.kind === 'guessed' && type.motion !== undefined
-    if (onlyMoves) moveEntity(world, type, view, context.dt)
+    if (open.kind === 'guessed' && type.motion !== undefined) moveEntity(world, type, view, context.dt)
     else this.runWatched(open, entity)
-    if (onlyMoves || this.isGuessEnded) {
-      entity.steps.noteSkipped(world.tick)
-      this.missedTimers.lastIrregularTick = this.presentTick
-    }
     world.seal()
     open.noteStep(entity, world.tick)
   }

@@ -43,7 +43,6 @@ export class PredictedTicks implements SnapshotSource {
       if (entity.fromTick > tick + 1) continue
       entity.extendPath(tick, this.keptTicks)
       if (entity.caughtUpTick < 0) this.entities[this.count++] = entity
-      if (entity.caughtUpTick !== presentTick) entity.steps.firstLateTick = tick
       entity.caughtUpTick = presentTick
     }
   }

@@ -5,10 +5,10 @@ import {
   type CompiledEntity,
   type CompiledField,
   hashStep,
+  isMark,
   type View,
   type World,
 } from '@tickmesh/shared/internal'
-import { IrregularSteps } from './irregular-steps.ts'
 
 export class SavedEntity {
   readonly type: CompiledEntity
@@ -23,7 +23,6 @@ export class SavedEntity {
   isMerged = false
   /** The room's tick in which it last ran late ticks; -1: that was long ago. */
   caughtUpTick = -1
-  readonly steps: IrregularSteps
   /** The entity's columns before its first open tick, then as its own steps last left them. */
   private readonly saved: Int32Array
   private readonly last: Int32Array
@@ -38,7 +37,6 @@ export class SavedEntity {
     this.saved = new Int32Array(type.columns)
     this.last = new Int32Array(type.columns)
     this.changed = new Uint8Array(type.columns)
-    this.steps = new IrregularSteps(type)
   }
 
   belongsTo(seat: number): boolean {
@@ -53,7 +51,6 @@ export class SavedEntity {
       this.saved[column] = this.last[column] = ints[base + column * rows + row] ?? 0
       this.changed[column] = 0
     }
-    this.steps.save()
     this.isSaved = true
   }
 
@@ -70,6 +67,8 @@ export class SavedEntity {
       if (value === this.last[column]) continue
       // After a teleport, such as a respawn, earlier inputs must not run from the new place.
       if (this.changed[column] === 1 || column < BUILT_IN_COLUMNS) isMerged = false
+      // Code that has seen a timer's end builds on the ticks that led to it.
+      if (isMark(value) && this.type.timers?.offsets.includes(base + column * rows)) isMerged = false
       this.saved[column] = this.last[column] = value
     }
     return isMerged
@@ -128,7 +127,6 @@ export class SavedEntity {
 
   /** Takes back all open ticks. */
   restore(world: World): void {
-    this.steps.restore(this.last)
     this.load(this.saved, world)
   }
 

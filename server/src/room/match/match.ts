@@ -8,8 +8,10 @@ import {
   HistoryLifetimes,
   LazyLagCompensation,
   PackedEventLog,
+  phase,
   Simulation,
   SyncTest,
+  type TimerReads,
   WorldHistory,
 } from '@tickmesh/shared/internal'
 import { firstListing, type KeptListing, seatsOf } from '../api/room-listing.ts'
@@ -102,7 +104,7 @@ export class Match {
     this.lifetimes = this.trackLifetimes()
     this.sim.publicSeed = publicSeed
     this.sim.world.mixesKeys = development
-    if (game.entities.some(({ timers }) => timers)) this.sim.world.timerReads = { hasReadTimeLeft: false }
+    if (game.entities.some(({ timers }) => timers)) this.sim.world.timerReads = this.followTimerReads()
     this.sim.world.blocks?.keepFor(this.history.capacity)
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
     this.origins = new ShotOriginValidator(this)
@@ -111,6 +113,19 @@ export class Match {
     this.random = new SeededRandom(secretSeed)
     this.attributes = new AttributeSet(game.roomAttributes, 'room')
     this.listing = firstListing(created)
+  }
+
+  private followTimerReads(): TimerReads {
+    const { world, inputs } = this.sim
+    return {
+      hasReadTimeLeft: false,
+      // Commands run after the steps, when the world has the room's tick.
+      isInRules: () => !phase.isInSteps && !(this.inTick && world.tick === this.tick),
+      seenBySteps() {
+        // After a rollback, the previous release must not compute this tick.
+        inputs.isRepeatable = false
+      },
+    }
   }
 
   private trackLifetimes(): HistoryLifetimes {

@@ -45,6 +45,7 @@ export function welcomeOf(
     ...(created === undefined ? {} : { created }),
     // Only the previous release reads this.
     ...(seat !== 0 && offersInputs(world.game) && { sendsHeld: true }),
+    ...(world.timerReads && { marksTimers: true }),
     ...revisionNote(world),
   }
 }

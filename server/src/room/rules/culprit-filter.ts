@@ -9,7 +9,6 @@ import { hasEntity, type OpenTicks } from '../late-inputs/open-ticks.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { type Culprit, findCulprit, oneOffTimerOf, playerKeyOf, type RunningParts, timerKeyOf } from './culprit.ts'
 import type { HookRunner } from './hook-runner.ts'
-import { type LeftOutTimerReaders, ON_TICK } from './left-out-timer-readers.ts'
 import type { TickTimers, TimerFilter } from './tick-timers.ts'
 
 export interface Drop {
@@ -39,8 +38,6 @@ export interface Drop {
 interface FilterParts extends RunningParts {
   readonly hooks: HookRunner
   readonly timers: TickTimers
-  /** Undefined in a game without `timer` fields. */
-  readonly timerReaders: LeftOutTimerReaders | undefined
 }
 
 interface Dismisser {
@@ -129,7 +126,6 @@ export class CulpritFilter {
 
   /** Call this before the tick is copied, so that no crash can lose a timer without a report. */
   endTick(): void {
-    this.#parts.timerReaders?.endTick()
     while (this.#deleted.length > 0) this.#onDeleted?.(this.#deleted.shift() as Drop)
   }
 
@@ -221,7 +217,6 @@ export class CulpritFilter {
     // A replay would run the step, so it needs the result of this tick.
     inputs.isRepeatable = false
     context.unsteady = 'a step is left out after a throw'
-    this.#parts.timerReaders?.noteLeftOut(entity)
     if (this.#uncountedSeats[owner] === 1) this.#countMissedPresses(owner)
     return true
   }
@@ -253,15 +248,8 @@ export class CulpritFilter {
     return false
   }
 
-  /** The id under which the running code reads `timer` fields. A command reads them as the step that has sent it. */
-  get timerReader(): number {
-    const { match, events } = this.#parts
-    if (this.#isInOnTick) return ON_TICK
-    return events.running < 0 ? match.sim.context.stepping : (events.senders[2 * events.running] ?? 0)
-  }
-
   onTick(): void {
-    if (this.#skipsOnTick) return this.#parts.timerReaders?.noteLeftOut(ON_TICK)
+    if (this.#skipsOnTick) return
     this.#isInOnTick = true
     this.#parts.hooks.onTick()
     this.#isInOnTick = false

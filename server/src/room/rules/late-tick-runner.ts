@@ -5,7 +5,6 @@
 import { EVENT_INDEX, EVENT_KEY, isKeyOfTick, type View } from '@tickmesh/shared/internal'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import { copyLateEntity, type LateEntityCopy, loadLateEntity } from '../late-inputs/late-entity-copy.ts'
-import type { MissedTimers } from '../late-inputs/missed-timers.ts'
 import { OpenTickGate } from '../late-inputs/open-tick-gate.ts'
 import { OpenTicks, sortForSteps } from '../late-inputs/open-ticks.ts'
 import { PredictedTicks } from '../late-inputs/predicted-ticks.ts'
@@ -51,10 +50,6 @@ export class LateTickRunner {
     this.gate = new OpenTickGate(match.sim, new PredictedTicks(match.sim, match.history, match.origins.pathTicks))
     this.counts = new Int32Array(match.game.entities.length)
     match.origins.latePath = (entity, tick) => this.pathOf(entity, tick)
-  }
-
-  get missedTimers(): MissedTimers {
-    return this.gate.missedTimers
   }
 
   private pathOf(view: View, tick: number): Int32Array | undefined {
@@ -111,7 +106,6 @@ export class LateTickRunner {
     sim.inputs.isRepeatable = false
     sim.events.begin(presentTick, gate.lateEvents)
     this.firstTick = fromTick
-    gate.missedTimers.lastIrregularTick = presentTick
     for (let tick = fromTick; tick < presentTick && !match.isOver; tick++) {
       sim.inputs.clear()
       origins.claim(seat, input.buffer.ring, input.resolveTick(tick, seat, sim))
@@ -220,8 +214,7 @@ export class LateTickRunner {
       const entity = open.entities[i] as SavedEntity
       if (entity.fromTick > world.tick || !entity.belongsTo(open.seat)) continue
       const { type, view } = entity
-      // As in the present tick, an entity that has just been put to sleep still sees its timer run out.
-      if (view.asleep && !(type.step && type.timers?.endsNow(world.ints, view.row))) continue
+      if (view.asleep) continue
       if (context.skips?.(view.id, open.seat)) continue
       context.stepping = view.id
       this.gate.step(type, view)

@@ -1,7 +1,7 @@
 /**
  * Releases up to 0.8.0 computed a tick by one of five editions, and their files do not say by which. Edition 5 is the game
- * itself. This compiles its definition as the other four did, into its *former forms*. They only replay files: no room
- * runs one.
+ * itself, except for the ends of timers (former-timer-ends.ts). This compiles its definition as the other four did, into
+ * its *former forms*. They only replay files: no room runs one.
  */
 import type { AttachmentSystem } from '../../attachments/attachment-system.ts'
 import { compileGame } from '../../definition/compile.ts'
@@ -10,6 +10,7 @@ import { isGroundedFlag } from '../../fields/grounded-flag.ts'
 import type { CompiledGame, FormerRules } from '../../game/compiled-game.ts'
 import type { ParentField } from '../../game/parent-field.ts'
 import type { UntypedDefinition, UntypedEntity } from '../../game/untyped-definition.ts'
+import { FORMER_STEP_RULES } from '../format.ts'
 import { DriftingAttachments, LiveFamilyAttachments } from './former-attachments.ts'
 import { isSchemaOf, withFormerSchema } from './former-schema.ts'
 
@@ -38,8 +39,8 @@ interface FileHead {
 }
 
 /** Returns the forms of `game` that can have written the file, today's first. There is none if the schema is another. */
-export function formsOf(game: CompiledGame, { schema, stepRules }: FileHead): CompiledGame[] {
-  const forms = stepRules === undefined && isSchemaOf(game, schema) ? [game, ...formerFormsOf(game)] : [game]
+export function formsOf(game: CompiledGame, { schema, stepRules = FORMER_STEP_RULES }: FileHead): CompiledGame[] {
+  const forms = stepRules === FORMER_STEP_RULES && isSchemaOf(game, schema) ? [game, ...formerFormsOf(game)] : [game]
   return forms.filter(({ schemaHash }) => schemaHash === schema)
 }
 

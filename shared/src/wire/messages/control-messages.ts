@@ -205,6 +205,8 @@ export interface WelcomeMessage {
   readonly physicsRevision?: number
   /** True in development: the ids of what steps spawn are mixed (spawn-key.ts). */
   readonly mixesKeys?: boolean
+  /** In a game with timers: `ranOut` marks the ends that it reports. The previous release leaves this out. */
+  readonly marksTimers?: boolean
   /** @internal The server has WebRTC turned off, so the client need not try it. */
   readonly lacksWebRtc?: boolean
 }

@@ -257,6 +257,7 @@ const WELCOME: Checks<WelcomeMessage> = {
   holdsInputs: optional(isBoolean),
   physicsRevision: optional(isCount),
   mixesKeys: optional(isBoolean),
+  marksTimers: optional(isBoolean),
   lacksWebRtc: optional(isBoolean),
 }
 /** The server checks the other properties when they come back in a hello. */
