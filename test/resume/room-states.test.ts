@@ -260,7 +260,10 @@ it('a ranked match from a shard that notes no teams keeps those of its roster wi
   const lab = new Lab({ game: yardGame({ hasTeams: true }), rules: {}, seed: 1 })
   const { world } = lab.host.runner.openRoom('main').match.sim
   const player = { seat: 1, who: {}, stay: { state: 'here' } }
-  const teams = new PlayerTeams(world, [player], () => ({ teamOf: () => 2 }), { id: 'main', log: () => {} })
+  const teams = new PlayerTeams({ sim: { world } }, [player], () => ({ teamOf: () => 2 }), {
+    id: 'main',
+    log: () => {},
+  })
   teams.adopt({ stateTables: new ReplicaStateTables() })
   expect([teams.of(player), world.game.teams?.of(world.ints, 1)]).toEqual([2, 2])
 })

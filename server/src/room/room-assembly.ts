@@ -169,7 +169,7 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
 export function assemblePlayers(core: CoreParts, traffic: TrafficParts, options: AssemblyOptions) {
   const { states, features, players, match, time, hooks } = core
   const { inputQueue, inbox, notifier, commit, output } = traffic
-  const teams = states.add(new PlayerTeams(match.sim.world, players, () => features.services.ranked, options))
+  const teams = states.add(new PlayerTeams(match, players, () => features.services.ranked, options))
   const seats = new Seats(
     players,
     { match, time, hooks, inputQueue, inbox, notifier, commit, teams, features },

@@ -15,7 +15,7 @@ import type { LeaderboardCache } from '../store/leaderboard-cache.ts'
 import { noLeaderboards } from '../store/leaderboards-unavailable.ts'
 import type { TickHandle } from '../tick/tick-loop.ts'
 import { handlesAnswer } from './api/check-rules.ts'
-import { type CheckedData, checkedData, checkedKey } from './api/check-timer-and-effect-data.ts'
+import { checkedData, checkedKey } from './api/check-timer-and-effect-data.ts'
 import { optionsForRules } from './api/creation-options.ts'
 import { withinLimits } from './api/limit-error.ts'
 import { checkedListing, isLocked, type RoomListing, withSeats } from './api/room-listing.ts'
@@ -29,11 +29,13 @@ import { levelOf, setLevel } from './match/room-level.ts'
 import type { RoomOptions } from './match/room-options.ts'
 import type { RoomOutput } from './output/room-output.ts'
 import type { AttributeBroadcast } from './players/attribute-broadcast.ts'
+import { dismissAtCommit } from './players/dismiss-at-commit.ts'
 import type { ServerPlayer } from './players/player.ts'
 import { PlayerFacade } from './players/player-facade.ts'
 import { checkOwnEntity, typeOfLive } from './rules/check-entity-argument.ts'
 import type { CommandDispatcher } from './rules/command-dispatcher.ts'
 import type { EffectAnswers } from './rules/effect-answers.ts'
+import { HeldEffects } from './rules/held-effects.ts'
 import type { HookRunner } from './rules/hook-runner.ts'
 import type { TickTimers } from './rules/tick-timers.ts'
 import type { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
@@ -82,11 +84,13 @@ export class RoomFacade {
   readonly players: ReadonlyMap<number, Player>
   readonly options: Values
   readonly #parts: RulesParts
+  readonly #heldEffects: HeldEffects
   readonly #options: RoomOptions & EffectsOptions
   #warned = false
 
   constructor(parts: RulesParts, options: RoomOptions & EffectsOptions) {
     this.#parts = parts
+    this.#heldEffects = new HeldEffects(parts.match.transaction)
     this.#options = options
     this.id = options.id
     this.options = optionsForRules(options.created)
@@ -135,8 +139,9 @@ export class RoomFacade {
     if (this.#options.development) checkOptions('room.list', listing)
     const { match, seats } = this.#awake
     const wasLocked = isLocked(match)
-    match.listing = checkedListing(match.listing, listing)
-    if (isLocked(match) !== wasLocked) seats.free.followLock(seats.pendingJoins.players)
+    match.relist(checkedListing(match.listing, listing))
+    if (isLocked(match) !== wasLocked)
+      match.transaction.onCommit(() => seats.free.followLock(seats.pendingJoins.players))
   }
 
   get seats(): number {
@@ -145,9 +150,9 @@ export class RoomFacade {
 
   setSeats(count: number): void {
     const { match, seats } = this.#awake
-    match.listing = withSeats(match.listing, count, match.game.maxPlayers)
+    match.relist(withSeats(match.listing, count, match.game.maxPlayers))
     // These seats were reserved while a slow `onCreate` ran. The room has never had them.
-    if (match.tick === 0) seats.free.releaseAbove(count)
+    if (match.tick === 0) match.transaction.onCommit(() => seats.free.releaseAbove(count))
   }
 
   spawn(type: string, fields: Values = {}): View {
@@ -189,32 +194,39 @@ export class RoomFacade {
         'Use room.send(player, name, values), or room.broadcast.',
       )
     const bytes = this.#pack(message, values)
-    const to = this.#addressed(player, 'room.send')
-    to?.connection.sendMessage(bytes)
-    if (to !== undefined) this.#parts.hooks.tap?.('to', to.seat, message, values)
+    this.#tell(player, 'room.send', ({ connection, seat }) => {
+      connection.sendMessage(bytes)
+      this.#parts.hooks.tap?.('to', seat, message, values)
+    })
   }
 
   broadcast(message: string, values?: Values, options?: { readonly except?: unknown }): void {
     if (options?.except !== undefined && this.#options.development) advise(NO_EXCEPT)
     const bytes = this.#pack(message, values)
-    const { changes, seats, features } = this.#awake
-    changes.tellAll()
-    for (const { seated, connection } of seats.players) if (seated) connection.sendMessage(bytes)
-    features.emit('broadcast', bytes)
-    this.#parts.hooks.tap?.('to', 'all', message, values)
+    const seated = this.#awake.seats.players.filter((player) => player.seated)
+    this.#sendToAll(seated, bytes, () => this.#parts.hooks.tap?.('to', 'all', message, values))
   }
 
   sendToViewers(entity: View, message: string, values?: Values): void {
     const bytes = this.#pack(message, values)
-    const { match, changes, seats, features, onlookers } = this.#awake
+    const { match, seats, hooks, onlookers } = this.#awake
     const { index, max } = typeOfLive(match.sim.world, entity, 'room.sendToViewers')
     // `spawn` returns this row if the table is full. No client ever gets it.
     if (entity.row === max) return
     const seated = seats.players.filter((player) => player.seated)
-    changes.tellAll()
-    for (const { connection } of onlookers?.among(seated, index, entity) ?? seated) connection.sendMessage(bytes)
-    features.emit('broadcast', bytes)
-    this.#parts.hooks.tap?.('to', `viewers of entity ${entity.id}`, message, values)
+    const viewers = [...(onlookers?.among(seated, index, entity) ?? seated)]
+    this.#sendToAll(viewers, bytes, () => hooks.tap?.('to', `viewers of entity ${entity.id}`, message, values))
+  }
+
+  /** Spectators get the message, too. */
+  #sendToAll(players: readonly ServerPlayer[], bytes: Uint8Array, tap: () => void): void {
+    const { match, changes, features } = this.#parts
+    match.transaction.onCommit(() => {
+      changes.tellAll()
+      for (const { connection } of players) connection.sendMessage(bytes)
+      features.emit('broadcast', bytes)
+      tap()
+    })
   }
 
   after(ms: number, run: () => void): Timer {
@@ -247,29 +259,35 @@ export class RoomFacade {
     options: { readonly key?: string | undefined; readonly player?: unknown } = {},
   ): void {
     if (this.#options.development) checkOptions('room.effect', options)
-    const { hooks } = this.#parts
+    const { hooks, effects, answers, match } = this.#awake
+    const { occasion } = match
+    const held = this.#heldEffects
     const checked = checkedData('effects', hooks.rules.effects, name, data)
     const key = options.key === undefined ? undefined : checkedKey(options.key)
-    const { player } = options
-    if (handlesAnswer(hooks.rules, name)) this.#parts.answers?.check(name, options)
-    const { answers, effects } = this.#parts
-    const sizeBefore = effects.size
-    const id = this.#queueEffect(name, checked, key, player)
-    if (id === undefined) return
-    this.#parts.match.transaction.onUndo(() => (answers ? answers.drop(id) : effects.answering.withdraw(id)))
-    if (key === undefined) answers?.queued(id)
-  }
-
-  #queueEffect(name: string, checked: CheckedData, key: string | undefined, player: unknown) {
-    const { effects, answers, hooks, match } = this.#awake
-    if (answers !== undefined && handlesAnswer(hooks.rules, name)) return answers.add(name, checked, { key, player })
-    if (player !== undefined && this.#options.development) advise(noHandler(name))
-    return effects.add(match.openTick, name, checked, key, match.occasion)
+    const answering = handlesAnswer(hooks.rules, name) ? answers?.prepare(name, checked, options, held.all) : undefined
+    if (answering === undefined && options.player !== undefined && this.#options.development) advise(noHandler(name))
+    effects.refuseIfFull({ tick: match.openTick, name, key }, checked, held)
+    const queue = answering?.queue ?? (() => effects.add(match.openTick, name, checked, key, occasion))
+    held.hold(checked, answering?.asker, queue)
   }
 
   effectsDone(key: string): Promise<void> {
     const [{ effectKeys, timer }, checked] = [this.#options, checkedKey(key)]
-    return effectKeys === undefined || timer === undefined ? Promise.resolve() : effectKeys.done(checked, timer)
+    if (effectKeys === undefined || timer === undefined) return Promise.resolve()
+    return this.#afterCommit(() => effectKeys.done(checked, timer))
+  }
+
+  /** Begins a wait when the running call commits, so that the wait covers its changes. */
+  #afterCommit(wait: () => Promise<void>): Promise<void> {
+    const { transaction } = this.#parts.match
+    transaction.enter()
+    const done = new Promise<void>((resolve, reject) => {
+      transaction.onCommit(() => void wait().then(resolve, reject))
+      transaction.onUndo(() => reject(new NetError('BAD_STATE', 'the call that waited for this is undone.', '')))
+    })
+    // Rules may call this without waiting. A failure must not end the process then.
+    done.catch(() => {})
+    return done
   }
 
   save(): Promise<void> {
@@ -280,9 +298,8 @@ export class RoomFacade {
         'this room has nothing to save.',
         'Give the rules a `character`, or make it `lasting`.',
       )
-    const saved = saves.whenSaved()
-    // Rules may call this without waiting. A failure must not end the process then.
-    saved.catch(() => {})
+    const saved = this.#afterCommit(() => saves.whenSaved())
+    this.#parts.match.transaction.hasUnsavedChange = false
     return saved
   }
 
@@ -308,31 +325,39 @@ export class RoomFacade {
   }
 
   warn(player: Player, message: string): void {
-    this.#addressed(player, 'room.warn')?.connection.warn(message)
+    this.#tell(player, 'room.warn', ({ connection }) => connection.warn(message))
   }
 
   kick(player: Player, message: string): void {
-    const kicked = this.#addressed(player, 'room.kick')
-    const { match, output, handle } = this.#awake
-    // Between two ticks, what the player has sent arrived before the kick, so it still counts.
-    if (kicked !== undefined && match.inTick) kicked.messages.areIgnored = true
-    if (kicked !== undefined) output.dismissOnceFinal(kicked, { code: 'KICKED', message })
-    handle.markActive()
+    const kicked = this.#tell(player, 'room.kick', (leaving) => this.#ignoreMessages(leaving))
+    if (kicked === undefined) return
+    const { match, output } = this.#parts
+    const reason = { code: 'KICKED', message } as const
+    dismissAtCommit(match.transaction, kicked, reason, () => output.dismissOnceFinal(kicked, reason))
   }
 
   travel(player: Player, destination: Destination): boolean {
     if (this.#options.development) checkOptions('room.travel', destination)
-    const leaving = this.#addressed(player, 'room.travel')
-    const { match, transfers, handle } = this.#awake
-    if (leaving === undefined || match.isOver || !transfers.begin(leaving, destination)) return false
-    if (match.inTick) leaving.messages.areIgnored = true
-    handle.markActive()
+    const leaving = this.#tell(player, 'room.travel')
+    const { match, transfers } = this.#parts
+    if (leaving === undefined || match.isOver || !transfers.begin(leaving, destination, match.transaction)) return false
+    match.transaction.onCommit(() => this.#ignoreMessages(leaving))
     return true
   }
 
+  #ignoreMessages({ messages }: ServerPlayer): void {
+    const { match, handle } = this.#parts
+    // Between two ticks, what the player has sent arrived before it had to leave, so it still counts.
+    if (match.inTick) messages.areIgnored = true
+    handle.markActive()
+  }
+
   close(message = 'The game closed the room.'): void {
-    this.#awake.closePolicy.reason = { code: 'ROOM_CLOSED', message }
-    this.#awake.handle.markActive()
+    const { closePolicy, match, handle } = this.#awake
+    match.transaction.onCommit(() => {
+      closePolicy.reason = { code: 'ROOM_CLOSED', message }
+      handle.markActive()
+    })
   }
 
   #schedule(name: string, ms: number, data: unknown, again: boolean): Timer {
@@ -351,12 +376,16 @@ export class RoomFacade {
     log({ level: 'warn', event: 'timer-does-not-survive', message, room: this.id })
   }
 
-  /** Finds the player for a message, and first sends it everything that has changed before this message. */
-  #addressed(player: Player, call: string): ServerPlayer | undefined {
+  /** Finds a player. When the call commits, it gets the attributes that have changed, and then `send` runs. */
+  #tell(player: Player, call: string, send?: (to: ServerPlayer) => void): ServerPlayer | undefined {
     PlayerFacade.checkPresence(player, call)
-    const { seats, changes } = this.#awake
+    const { seats, changes, match } = this.#awake
     const found = seats.players.find(({ forRules }) => forRules === player)
-    if (found !== undefined) changes.tell(found)
+    if (found === undefined) return undefined
+    match.transaction.onCommit(() => {
+      changes.tell(found)
+      send?.(found)
+    })
     return found
   }
 

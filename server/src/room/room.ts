@@ -115,7 +115,7 @@ export class CoreRoom implements TickedRoom {
       features,
       closePolicy,
     })
-    const lifecycleHooks = new LifecycleHooks(hooks, options.caller)
+    const lifecycleHooks = new LifecycleHooks(hooks)
     this.lifecycleHooks = lifecycleHooks
     this.lifecycle = new Lifecycle(
       { match, time, hooks, lifecycleHooks, seats, inputQueue, output, notifier, features, idle },

@@ -101,7 +101,7 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   const inbox = new MessageInbox(match, hooks, time, changes, options)
   const notifier = new RoomNotifier({ match, time, players, changes, features }, options)
   const inputQueue = new InputPacketQueue(4, options.clock)
-  const teams = new PlayerTeams(match.sim.world, players, () => undefined, options)
+  const teams = new PlayerTeams(match, players, () => undefined, options)
   const seats = new Seats(
     players,
     { match, time, hooks, inputQueue, inbox, notifier, teams, features, commit: undefined },

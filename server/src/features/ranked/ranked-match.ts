@@ -115,7 +115,7 @@ export class RankedMatch implements RoomFeature {
     if (!isRated || state === 'over' || team === this.teamOf(identity)) return undefined
     if (state === 'playing' && !this.#isStarting) return 'refused'
     const at = this.#members.findIndex(({ account }) => account === accountOf(identity))
-    match.listing = { ...match.listing, dealt: this.#teams.with(at, team) }
+    match.relist({ ...match.listing, dealt: this.#teams.with(at, team) })
     return 'dealt'
   }
 
@@ -226,15 +226,17 @@ export class RankedMatch implements RoomFeature {
       hasLeft: !present.includes(account),
     }))
     const data = { id, queue, places: [...places], players } satisfies Outcome
-    effects.add(match.openTick, RATE_EFFECT, { data, bytes: packedBytes(data) })
+    match.transaction.onCommit(() => effects.add(match.openTick, RATE_EFFECT, { data, bytes: packedBytes(data) }))
     this.#enter('over')
   }
 
   /** Standbys get the state with the listing. */
   #enter(ranked: Ranked['state']): void {
     const { match } = this.#parts
-    this.#forfeit = undefined
-    match.listing = rankedListing(match.listing, ranked)
+    match.transaction.onCommit(() => {
+      this.#forfeit = undefined
+    })
+    match.relist(rankedListing(match.listing, ranked))
   }
 }
 

@@ -7,6 +7,7 @@ import { handlesAnswer, renamedEffect, type UntypedRules } from '../../room/api/
 import { packedBytes } from '../../room/api/check-timer-and-effect-data.ts'
 import { LateCallError } from '../../room/api/departed-player-guard.ts'
 import { LimitError } from '../../room/api/limit-error.ts'
+import type { HeldEffect } from '../../room/effects/answering-calls.ts'
 import { PackedAnswer } from '../../room/effects/packed-answer.ts'
 import type { PendingEffect } from '../../room/effects/replicated-side-effects.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
@@ -24,7 +25,6 @@ import type { SaveSession } from './save-session.ts'
 export interface CharacterAnswersParts {
   readonly match: Match
   readonly rules: UntypedRules
-  readonly players: readonly { readonly forRules: object }[]
   readonly effects: SideEffectQueue
   readonly answers: EffectAnswers
   readonly handle: { wake(): void }
@@ -49,6 +49,8 @@ export class CharacterAnswers implements OwnedAnswers {
   readonly #skipped = new Set<string>()
   /** Whether the next tick must look at the effects. */
   #isDue = true
+  /** The effect whose handler runs. That may queue another in its place, even if the player has as many as allowed. */
+  #handling: string | undefined
 
   constructor(parts: CharacterAnswersParts) {
     this.#parts = parts
@@ -59,25 +61,30 @@ export class CharacterAnswers implements OwnedAnswers {
     return this.#isDue ? 'an answer has arrived' : undefined
   }
 
-  of(player: object, name: string): { add(effect: PendingEffect): void } | undefined {
+  of(player: object, name: string, held: readonly HeldEffect[]): { add(effect: PendingEffect): void } | undefined {
     const { characters, run, match, options } = this.#parts
     const slot = characters.slotOf(player)
     const owner = slot?.key
     if (slot === undefined || owner === undefined) return undefined
     if (slot.isLeft || run.state === 'ending' || run.state === 'over') throw new LateCallError('room.effect')
-    this.#refuseIfFull(owner, name)
+    this.#refuseIfFull(owner, name, player, held)
     const place = { owner, game: match.game.id, room: options.id }
     return { add: ({ id, data }) => this.#save(slot, { ...place, id, name, data, stage: 'new' }) }
   }
 
-  #refuseIfFull(owner: string, name: string): void {
+  #refuseIfFull(owner: string, name: string, player: object, held: readonly HeldEffect[]): void {
     const { owned, outbox } = this.#parts
     if (outbox.isMissing) throw cannotQueue(name, 'the database has no outbox: see "outbox-missing" in the log')
     const { all } = owned
-    if (all.filter((effect) => effect.owner === owner && effect.stage !== 'handled').length >= MAX_OF_CHARACTER)
+    const isAwaited = ({ id, stage }: CharacterEffect) => stage !== 'handled' && id !== this.#handling
+    const own = all.filter((effect) => effect.owner === owner && isAwaited(effect))
+    if (own.length + held.filter(({ asker }) => asker === player).length >= MAX_OF_CHARACTER)
       throw cannotQueue(name, `its player already waits for ${MAX_OF_CHARACTER} answers`)
-    const unsaved = all.filter(({ stage }) => stage === 'new')
-    const bytes = unsaved.reduce((sum, effect) => sum + packedBytes(effect.data), 0)
+    const unsaved = [
+      ...all.filter(({ stage }) => stage === 'new').map(({ data }) => packedBytes(data)),
+      ...held.filter(({ asker }) => asker !== undefined).map(({ bytes }) => bytes),
+    ]
+    const bytes = unsaved.reduce((sum, one) => sum + one, 0)
     if (unsaved.length >= MAX_UNSAVED || bytes >= MAX_UNSAVED_BYTES)
       throw cannotQueue(name, `${unsaved.length} effects of this room, with ${bytes} bytes, wait for the database`)
   }
@@ -85,15 +92,6 @@ export class CharacterAnswers implements OwnedAnswers {
   #save(slot: LoadedCharacter, effect: CharacterEffect): void {
     this.#parts.owned.set(effect)
     slot.saveNow()
-  }
-
-  drop(id: string): void {
-    const { owned, characters, match } = this.#parts
-    const effect = owned.all.find((one) => one.id === id)
-    const slot = effect && characters.holderOf(effect.owner)
-    // Once its tick is over, a save may have the effect.
-    if (effect === undefined || slot === undefined || match.inTick) owned.delete(id)
-    else this.#save(slot, { ...effect, stage: 'handled', data: null })
   }
 
   run(): void {
@@ -137,28 +135,11 @@ export class CharacterAnswers implements OwnedAnswers {
   }
 
   #handle(slot: LoadedCharacter, effect: CharacterEffect & { readonly answer: string }): void {
-    const { answers, owned } = this.#parts
-    const undo = this.#checkpoint()
-    // The handler may queue another effect in its place, even if the player has as many as allowed.
-    owned.set({ ...effect, stage: 'handled' })
-    if (answers.handle(effect, slot.player, 'parked'))
-      return this.#save(slot, { ...effect, stage: 'handled', data: null, answer: undefined })
-    undo()
-    // Its other changes stay, such as a spawned entity. Another run would repeat them, so an operator decides.
-    this.#save(slot, { ...effect, stage: 'failed', isParked: true })
-  }
-
-  /** Returns a function that sets all characters, and their saved fields, back to how they are now. */
-  #checkpoint(): () => void {
-    const { characters, players } = this.#parts
-    const { belongings } = characters
-    belongings?.refreshAll()
-    const slots = players.flatMap(({ forRules }) => characters.slotOf(forRules) ?? [])
-    const before = slots.map((slot) => ({ slot, data: slot.data }))
-    return () => {
-      belongings?.refreshAll()
-      for (const { slot, data } of before) if (slot.set(data)) belongings?.write(slot.player.seat)
-    }
+    this.#handling = effect.id
+    const isHandled = this.#parts.answers.handle(effect, slot.player)
+    this.#handling = undefined
+    if (isHandled) this.#save(slot, { ...effect, stage: 'handled', data: null, answer: undefined })
+    else this.#isDue = true
   }
 
   #lookNextTick(): void {
@@ -203,6 +184,6 @@ function storingResult(database: Store, id: string): (result: unknown) => void {
 }
 
 function cannotQueue(name: string, why: string): LimitError {
-  const remedy = 'Call room.effect before you take the price, so that the player can try again later.'
+  const remedy = 'The player can try again later.'
   return new LimitError('BAD_STATE', `the effect "${name}" cannot be queued, because ${why}.`, remedy)
 }

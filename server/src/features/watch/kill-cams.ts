@@ -29,6 +29,8 @@ export class KillCams implements RoomFeature, StateOwner {
   readonly #interest: Interest | undefined
   readonly #screens: PlayerViewHistory
   readonly #streams: KillCamStream[] = []
+  /** The watches that the running call has set. They begin when it commits. */
+  readonly #held: { readonly player: object; readonly seat: number | undefined }[] = []
   /** The first tick that has run in this process; -1: none yet. */
   #firstTick = -1
 
@@ -46,19 +48,33 @@ export class KillCams implements RoomFeature, StateOwner {
 
   /** Returns the seat that this `player` of the rules watches. */
   seatWatchedBy(player: object): number | undefined {
-    return this.#streams.find(({ watcher }) => watcher.forRules === player)?.watch?.seat
+    const held = this.#held.findLast((one) => one.player === player)
+    return (held ?? this.#streams.find(({ watcher }) => watcher.forRules === player)?.watch)?.seat
   }
 
   /** Both players are objects of the rules. If `other` is undefined or has left, the watch ends. */
   set(player: object, other: object | undefined, options: WatchOptions): void {
     if (this.#match.sim.world.strict) checkOptions('player.watch', options)
-    const { game, openTick } = this.#match
+    const { game, transaction } = this.#match
     const { msAgo = 0, forMs = msAgo || Number.POSITIVE_INFINITY, secrets = false } = options
     checkWatch(msAgo, forMs, secrets, game.watch?.maxMsAgo ?? 0)
     const watcher = this.#players.find(({ forRules }) => forRules === player)
     const watched = this.#players.find(({ forRules, seated }) => forRules === other && seated)
+    if (watcher === undefined) return
+    transaction.enter()
+    this.#held.push({ player, seat: watched?.seat })
+    transaction.onUndo(() => this.#held.pop())
+    transaction.onCommit(() => {
+      this.#held.pop()
+      this.#change(watcher, watched, { msAgo, forMs, secrets })
+    })
+  }
+
+  #change(watcher: ServerPlayer, watched: ServerPlayer | undefined, options: Required<WatchOptions>): void {
+    const { game, openTick } = this.#match
+    const { msAgo, forMs, secrets } = options
     const stream = this.#streams.find((known) => known.watcher === watcher)
-    if (watcher === undefined || watched === undefined) {
+    if (watched === undefined) {
       if (stream !== undefined) this.#end(stream)
       return
     }

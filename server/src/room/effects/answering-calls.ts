@@ -1,5 +1,4 @@
 /** What the queue offers for effects that answer. Another part keeps those and copies them, and the queue only makes their calls. */
-import type { CheckedData } from '../api/check-timer-and-effect-data.ts'
 import type { Occasion } from '../match/match.ts'
 import type { CallOwner } from './effect-calls.ts'
 import type { PendingEffect } from './replicated-side-effects.ts'
@@ -11,9 +10,15 @@ export interface Answering {
   readonly room?: string
 }
 
+/** An effect whose call of the rules has not ended yet. `asker` is the player who gets its answer. */
+export interface HeldEffect {
+  readonly asker: object | undefined
+  readonly bytes: number
+}
+
 export interface AnsweringCalls {
-  /** Gives a new effect its id, but does not queue it. Throws BAD_STATE if too many effects are unfinished. */
-  draw(tick: number, name: string, checked: CheckedData, occasion: Occasion | undefined): PendingEffect
+  /** Gives a new effect its id, but does not queue it. */
+  draw(tick: number, name: string, data: unknown, occasion: Occasion | undefined): PendingEffect
   /** Calls the effect's function once its tick is final, until a call succeeds. */
   start(effect: PendingEffect, answering: Answering): void
   /** Removes an effect, even an ordinary one. A running call cannot be stopped, and `onLateResult` gets its result. */

@@ -14,7 +14,7 @@ import type { Occasion } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable } from '../state/replicated-table.ts'
-import { type Answering, type AnsweringCalls, resultOwner } from './answering-calls.ts'
+import { type Answering, type AnsweringCalls, type HeldEffect, resultOwner } from './answering-calls.ts'
 import type { CallOutcome } from './effect-calls.ts'
 import { EffectIds } from './effect-ids.ts'
 import type { EffectHandover, EndedEffect, EndedEffects } from './effect-outbox.ts'
@@ -74,10 +74,7 @@ export class SideEffectQueue implements StateOwner {
     dropFromCopies: (effect) => this.dropFromCopies(effect),
   }
   readonly answering: AnsweringCalls = {
-    draw: (tick, name, { data, bytes }, occasion) => {
-      this.refuseIfFull(name, data, bytes, undefined)
-      return this.draw(tick, name, data, occasion)
-    },
+    draw: (tick, name, data, occasion) => this.draw(tick, name, data, occasion),
     start: (effect, answering) => {
       if (this.stopped === undefined) this.keep(effect, packedBytes(effect.data), answering)
     },
@@ -125,13 +122,12 @@ export class SideEffectQueue implements StateOwner {
     return this.effects.size
   }
 
-  /** Returns the id, if it keeps the effect. Throws BAD_STATE if too many are unfinished. Do not change `data` later. */
+  /** Returns the id, if it keeps the effect. Call `refuseIfFull` first, and do not change `data` later. */
   add(tick: number, name: string, { data, bytes }: CheckedData, key?: string, occasion?: Occasion): string | undefined {
     const { id: room, log } = this.options
     if (this.stopped !== undefined) return void log(givenUpLine(room, { name, data }, this.stopped))
     if (this.isRepeat(tick, name, data)) return undefined
     const replaced = this.replacedBy(tick, name, key)
-    this.refuseIfFull(name, data, bytes, replaced)
     if (replaced !== undefined) this.finish(replaced)
     const effect = { ...this.draw(tick, name, data, occasion), key }
     this.keep(effect, bytes).account = occasion !== undefined && 'account' in occasion ? occasion.account : undefined
@@ -226,9 +222,15 @@ export class SideEffectQueue implements StateOwner {
     return waiting.length > 3 ? waiting[1] : undefined
   }
 
-  private refuseIfFull(name: string, data: unknown, bytes: number, replaced: UnfinishedEffect | undefined): void {
-    const isFull = replaced === undefined && this.effects.size >= MAX_PENDING
-    if (!isFull && this.bytes - (replaced?.bytes ?? 0) + bytes <= MAX_PENDING_BYTES) return
+  /** Throws BAD_STATE if too many effects are unfinished for this one, beside those that are `held` for the same call. */
+  refuseIfFull(
+    { tick, name, key }: Pick<PendingEffect, 'tick' | 'name' | 'key'>,
+    { data, bytes }: CheckedData,
+    held: { readonly all: readonly HeldEffect[]; readonly bytes: number },
+  ): void {
+    const replaced = this.replacedBy(tick, name, key)
+    const isFull = replaced === undefined && this.effects.size + held.all.length >= MAX_PENDING
+    if (!isFull && this.bytes + held.bytes - (replaced?.bytes ?? 0) + bytes <= MAX_PENDING_BYTES) return
     const how = isFull ? `${MAX_PENDING}` : `${MAX_PENDING_BYTES / 2 ** 20} MiB of`
     const [oldest] = this.effects.values()
     const error = tooManyEffects(name, how, oldest, this.nowMs - (this.keys.calls.startedMs(oldest?.id ?? '') ?? 0))
@@ -422,7 +424,7 @@ export class SideEffectQueue implements StateOwner {
   /** Drops all effects, because another room continues the match. Functions that already run cannot be stopped. */
   stop(): void {
     this.stopped =
-      'a throw, a stop or a migration replaced the room while the function that asked for it was waiting. Call room.effect before the first await'
+      'a stop or a migration replaced the room while the function that asked for it was waiting. Call room.effect before the first await'
     this.clear()
     this.endIfDone()
   }

@@ -2,6 +2,7 @@
 import type { CloseReason, NetError } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Ranked } from '../api/rules-api.ts'
+import type { HeldEffect } from '../effects/answering-calls.ts'
 import type { CarriedEffects } from '../effects/effect-outbox.ts'
 import type { PendingEffect } from '../effects/replicated-side-effects.ts'
 import type { BroadcastChange } from '../players/attribute-changes.ts'
@@ -140,9 +141,7 @@ export interface LastSaveControl {
 /** The effects that answer to players with a character. They are saved with that character. */
 export interface OwnedAnswers extends RoomFeature {
   /** Undefined if the player has no saved character. Throws if the character cannot take another effect. */
-  of(player: object, name: string): { add(effect: PendingEffect): void } | undefined
-  /** Withdraws an effect that has not started. */
-  drop(id: string): void
+  of(player: object, name: string, held: readonly HeldEffect[]): { add(effect: PendingEffect): void } | undefined
   /** Runs the handlers that are due. */
   run(): void
 }

@@ -150,6 +150,15 @@ export class Match {
     return seatsOf(this.listing, this.game.maxPlayers)
   }
 
+  /** Replaces the listing, as a part of the running call of the rules. */
+  relist(listing: KeptListing | undefined): void {
+    const before = this.listing
+    this.listing = listing
+    this.transaction.onUndo(() => {
+      this.listing = before
+    })
+  }
+
   begin(tick: number): void {
     this.tick = tick
     this.inTick = true

@@ -6,6 +6,7 @@ import { NetError } from '@tickmesh/shared'
 import { is, MAX_TEAM, type World } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
 import type { Stay } from '../api/departed-player-guard.ts'
+import type { Transaction } from '../match/transaction.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable, table } from '../state/replicated-table.ts'
 import { isName, isSeat } from '../state/state-change-validators.ts'
@@ -55,16 +56,18 @@ export class PlayerTeams implements StateOwner {
   readonly #teams = new WeakMap<TeamMember, number>()
   readonly #warned = new Set<string>()
   readonly #world: World
+  readonly #transaction: Transaction
   readonly #ranked: () => RatedTeams | undefined
   readonly #options: { readonly id: string; readonly log: Log }
 
   constructor(
-    world: World,
+    { sim, transaction }: { readonly sim: { readonly world: World }; readonly transaction: Transaction },
     players: readonly TeamMember[],
     ranked: () => RatedTeams | undefined,
     options: { readonly id: string; readonly log: Log },
   ) {
-    this.#world = world
+    this.#world = sim.world
+    this.#transaction = transaction
     this.#players = players
     this.#ranked = ranked
     this.#options = options
@@ -105,10 +108,13 @@ export class PlayerTeams implements StateOwner {
         `Use a whole number from 1 to ${MAX_TEAM}, or 0 for no team.`,
       )
     }
+    this.#transaction.enter()
     if (!isShared) this.#warn('team-not-shared')
     const change = player.stay.state === 'gone' ? undefined : this.#ranked()?.changeTeam(player.who.identity, team)
     if (change === 'refused') return this.#warn('ranked-team-kept')
     if (change === 'dealt') this.#warn('ranked-teams-dealt')
+    const before = this.#teams.get(player) ?? 0
+    this.#transaction.onUndo(() => this.#put(player, before))
     this.#put(player, team)
   }
 

@@ -76,7 +76,7 @@ export class AsyncStretches {
       if (!this.#open.includes(call)) call.succeed()
       else if (this.#open.every(({ outcome }) => outcome !== undefined)) this.close()
     }
-    Promise.resolve(call.promise)
+    void Promise.resolve(call.promise)
       .then((value) => {
         call.outcome = { value }
         if (!call.hasFailed) finish?.(value)
@@ -161,8 +161,7 @@ export class AsyncStretches {
     const { transaction } = this.#match
     call.hasFailed = true
     while (this.#open.includes(call)) {
-      const newest = this.#open.at(-1) as AsyncCall
-      this.#open.pop()
+      const newest = this.#open.pop() as AsyncCall
       transaction.rollBack()
       if (newest !== call) this.#fail(newest, builtOnFailure())
     }

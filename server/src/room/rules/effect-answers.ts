@@ -7,12 +7,10 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { copyPlain, cutText } from '@tickmesh/shared/internal'
-import { isThenable } from '../../log/catch-game-errors.ts'
-import { failureLine } from '../../log/game-error-log-line.ts'
 import type { CheckedData } from '../api/check-timer-and-effect-data.ts'
+import type { HeldEffect } from '../effects/answering-calls.ts'
 import { PackedAnswer, unpackAnswer } from '../effects/packed-answer.ts'
 import { EFFECTS, type PendingEffect } from '../effects/replicated-side-effects.ts'
-import { ANSWER_FAILED } from '../effects/side-effect-errors.ts'
 import type { SideEffectQueue } from '../effects/side-effect-queue.ts'
 import type { OwnedAnswers } from '../extension/room-feature.ts'
 import type { Match } from '../match/match.ts'
@@ -21,6 +19,8 @@ import type { ServerPlayer } from '../players/player.ts'
 import { PlayerFacade } from '../players/player-facade.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable } from '../state/replicated-table.ts'
+import { AsyncCall } from './async-call.ts'
+import { BackOff } from './back-off.ts'
 import type { HookRunner } from './hook-runner.ts'
 
 export interface AnswersParts {
@@ -39,8 +39,6 @@ export type HandledAnswer = Omit<AnsweredEffect, 'id'> & { readonly seat: number
 
 type AnswerOptions = { readonly key?: unknown; readonly player?: unknown }
 
-const PARKED =
-  'Its changes to characters are undone, and the answer is parked. After "tickmesh effects retry" with that id, the function runs again when the player next joins.'
 /** How much of an answer, and how many effects, a log line has. */
 const MAX_LOGGED = 1_000
 const MAX_NAMED = 10
@@ -58,13 +56,14 @@ export class EffectAnswers implements StateOwner {
   readonly #awaited = new ReplicatedTable(EFFECTS)
   /** The effects whose handlers are due, in the order of their answers. */
   readonly #arrived = new Set<AnsweredEffect>()
-  /** The effects that the running handler has queued. */
-  #queuedByHandler: string[] | undefined
+  /** By the effect's id. */
+  readonly #backOff: BackOff<string>
   #hasEnded = false
 
   constructor(parts: AnswersParts, options: RoomOptions) {
     this.#parts = parts
     this.#options = options
+    this.#backOff = new BackOff(parts.match.game.tickRate)
   }
 
   get revision(): number {
@@ -75,22 +74,20 @@ export class EffectAnswers implements StateOwner {
     return this.#arrived.size > 0 ? 'an answer has arrived' : undefined
   }
 
-  /** Throws if `add` would. An `async` `onJoin` adds its effects later, but must hear of that before it takes a price. */
-  check(name: string, { key, player }: AnswerOptions) {
+  /** Checks an effect that answers. Returns its player, and the function that queues it. */
+  prepare(name: string, checked: CheckedData, { key, player }: AnswerOptions, held: readonly HeldEffect[]) {
+    const { match, effects, hooks } = this.#parts
+    const { occasion } = match
     if (key !== undefined) throw hasKey(name)
     const asker = this.#askerOf(name, player)
-    return { asker, owned: asker && this.owned?.of(asker, name) }
-  }
-
-  /** Queues an effect that answers, and returns its id. Throws before it changes anything. */
-  add(name: string, checked: CheckedData, options: AnswerOptions): string | undefined {
-    const { match, effects } = this.#parts
-    const { asker, owned } = this.check(name, options)
-    if (this.#hasEnded || this.#parts.hooks.isElsewhere) return effects.add(match.openTick, name, checked)
-    const effect = effects.answering.draw(match.openTick, name, checked, match.occasion)
-    if (owned !== undefined) owned.add(effect)
-    else this.#await({ ...effect, answerTo: asker?.id ?? '' })
-    return effect.id
+    const owned = asker && this.owned?.of(asker, name, held)
+    const queue = (): void => {
+      if (this.#hasEnded || hooks.isElsewhere) return void effects.add(match.openTick, name, checked)
+      const effect = effects.answering.draw(match.openTick, name, checked.data, occasion)
+      if (owned !== undefined) owned.add(effect)
+      else this.#await({ ...effect, answerTo: asker?.id ?? '' })
+    }
+    return { asker, queue }
   }
 
   #askerOf(name: string, player: unknown): PlayerFacade | undefined {
@@ -101,11 +98,6 @@ export class EffectAnswers implements StateOwner {
       `the \`player\` of the effect "${name}" is no player of this room.`,
       'Pass the `player` that your function has got, or one of `room.players`.',
     )
-  }
-
-  /** Call this with each new effect that may be dropped if the running handler throws. */
-  queued(id: string): void {
-    this.#queuedByHandler?.push(id)
   }
 
   #await(effect: PendingEffect): void {
@@ -133,7 +125,7 @@ export class EffectAnswers implements StateOwner {
   #repeat(): void {
     for (const { seat, ...effect } of this.repeated.splice(0)) {
       const player = this.#parts.players.find((other) => other.seat === seat)
-      this.handle({ ...effect, id: 'crash-file' }, player, 'dropped')
+      this.handle({ ...effect, id: 'crash-file' }, player)
     }
   }
 
@@ -141,47 +133,33 @@ export class EffectAnswers implements StateOwner {
     const answerTo = this.#awaited.get(effect.id)?.answerTo
     const player = this.#parts.players.find(({ id }) => id === answerTo)
     // The player's `async` `onJoin` still runs.
-    if (player?.seated === false) return
+    if (player?.seated === false || !this.handle(effect, player)) return
     this.#arrived.delete(effect)
     this.#awaited.delete(effect.id)
-    this.handle(effect, player, 'dropped')
   }
 
-  /**
-   * Calls a handler, and returns false if it throws. `fate` says what the caller then does with the answer. If it is
-   * `parked`, the handler may run again, so the effects that it has queued are dropped.
-   */
-  handle(effect: AnsweredEffect, player: ServerPlayer | undefined, fate: 'parked' | 'dropped'): boolean {
+  /** Calls a handler, unless it has thrown lately. Returns false if the answer is not handled, so that it stays due. */
+  handle({ id, name, data, answer }: AnsweredEffect, player: ServerPlayer | undefined): boolean {
     const { match, hooks } = this.#parts
-    const { id, name, data, answer } = effect
-    const queued: string[] = []
+    if (this.#backOff.waits(id, match.tick) && !match.isOver) return false
     this.ofTick.push({ name, data, answer, seat: player?.seat ?? 0 })
-    this.#queuedByHandler = queued
     match.occasion = { answer: id }
     try {
       const given = { id, data: copyPlain(data), player: player?.forRules, ...unpackAnswer(answer) }
       const result = hooks.transact(player, () => hooks.rules.answers?.[name]?.(hooks.room, given))
-      if (isThenable(result)) hooks.watch(result, `answers.${name}`, player)
-      return true
+      if (result instanceof AsyncCall) hooks.watch(result, `answers.${name}`, player)
+      if (!(result instanceof AsyncCall && result.hasFailed)) {
+        this.#backOff.forget(id)
+        return true
+      }
     } catch (error) {
-      if (fate === 'parked') for (const queuedId of queued) this.drop(queuedId)
-      const outcome =
-        fate === 'parked' ? PARKED : `It does not run again for this answer: ${cutText(answer, MAX_LOGGED)}.`
-      const problem = `rules.answers.${name} threw an error for the effect ${id}. ${outcome} Fix the function. The cause`
-      const where = { room: this.#options.id, ...(player && { player: player.id }) }
-      this.#options.log(failureLine(ANSWER_FAILED, problem, error, where))
-      return false
+      const outcome = `It runs again later for the effect ${id}, whose answer is ${cutText(answer, MAX_LOGGED)}.`
+      hooks.failed(`answers.${name}`, error, player, { outcome })
     } finally {
       match.occasion = undefined
-      this.#queuedByHandler = undefined
     }
-  }
-
-  /** Withdraws an effect that has not started. */
-  drop(id: string): void {
-    this.#parts.effects.answering.withdraw(id)
-    this.#awaited.delete(id)
-    this.owned?.drop(id)
+    this.#backOff.threw(id, match.tick)
+    return false
   }
 
   /**

@@ -63,7 +63,7 @@ export class FailedCalls {
       })
     if (error instanceof NetError && error.code === kind.refusal) return
     this.count++
-    const note = this.#noteOfRepeats(call, kind)
+    const note = this.#noteOfRepeats(call, kind.event === ANSWER_FAILED ? outcome : call.player)
     if (note !== undefined) {
       const problem = `${kind === STEP ? "the game's " : 'rules.'}${name} threw an error, and was undone. ${outcome ?? kind.outcome}${note} Fix the function. The cause`
       log(failureLine(kind.event, problem, error, where))
@@ -71,11 +71,11 @@ export class FailedCalls {
     onThrow?.(call)
   }
 
-  /** Returns undefined if this throw gets no log line. */
-  #noteOfRepeats(call: ThrownCall, { event }: Kind): string | undefined {
-    // A test must fail at each throw. The line of an answer may be the only record of that answer.
-    if (this.#options.development || event === ANSWER_FAILED) return ''
-    const repeats = this.#repeats.pass(`${call.player} ${bugOf(call)}`, this.#options.clock.nowMs())
+  /** Returns undefined if this throw gets no log line. Each `subject`, a player or an answer, has its own lines. */
+  #noteOfRepeats(call: ThrownCall, subject: string | undefined): string | undefined {
+    // A test must fail at each throw.
+    if (this.#options.development) return ''
+    const repeats = this.#repeats.pass(`${subject} ${bugOf(call)}`, this.#options.clock.nowMs())
     if (repeats === undefined) return undefined
     return ` A room logs this once a minute${repeats === 0 ? '' : `, and has left out ${repeats} since the last line`}.`
   }

@@ -6,7 +6,9 @@ import { is, isRecord, isTravel, type Travel } from '@tickmesh/shared/internal'
 import type { Destination } from '../api/rules-api.ts'
 import { RECONNECTABLE_CODES, travelReason } from '../connection/player-connection.ts'
 import type { RoomOptions } from '../match/room-options.ts'
+import type { Transaction } from '../match/transaction.ts'
 import type { RoomOutput } from '../output/room-output.ts'
+import { dismissAtCommit } from '../players/dismiss-at-commit.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Newcomer, SecretHashes } from '../players/resume-token.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
@@ -78,15 +80,16 @@ export class OutgoingPlayerTransfers implements StateOwner {
   }
 
   /** See `room.travel`. */
-  begin(player: ServerPlayer, destination: Destination): boolean {
+  begin(player: ServerPlayer, destination: Destination, transaction: Transaction): boolean {
     const { travels, id: room } = this.#options
     if (!isStaying(player) || this.due.get(player.id) !== undefined || this.#newlyDue.has(player.id)) return false
     const to = travels?.book(player.who, { game: this.#game, room }, destination)
     if (to === undefined) return false
     if (isArriving(player)) {
       this.#newlyDue.set(player.id, to)
-      this.#output.whenTravelIsFinal(() => travels?.reserve(to))
-    } else this.#depart(player, to)
+      transaction.onUndo(() => this.#newlyDue.delete(player.id))
+      transaction.onCommit(() => this.#output.whenTravelIsFinal(() => travels?.reserve(to)))
+    } else dismissAtCommit(transaction, player, travelReason(to), () => this.#depart(player, to))
     return true
   }
 
