@@ -43,13 +43,13 @@ describe.each([
     }
   })
 
-  it('counts once if the room throws while the call runs, and again in the tick of the handler', async () => {
+  it('counts once if the room fails while the call runs, and again in the tick of the handler', async () => {
     const shop = await shopRig({ isOwned })
     const { rig, ann, bank, buy, bugs, handled, mails } = shop
     await buy()
-    bugs.onTick = 1
+    bugs.tick = 1
     await rig.run(1_000)
-    shop.afterGrant = () => Object.assign(bugs, { step: handled.length === 1 ? 1 : 0 })
+    shop.afterGrant = () => Object.assign(bugs, { tick: handled.length === 1 ? 1 : 0 })
     bank.decide('paid')
     await rig.run(2_000)
     expect([await ann.ask('look'), handled.length, bank.ids().length, mails.length]).toEqual([BOUGHT, 2, 1, 1])

@@ -1,5 +1,7 @@
 /** A game in which gold is in a bag, in a room's chest, or in a backend's bank. Ann and Bob begin with 100 each. */
+
 import { defineCharacter, defineGame, int, request } from 'tickmesh'
+import { failTick } from '../../server/test/room/fail-tick.ts'
 import { hostsRig } from './hosts-rig.ts'
 import { NoCoins } from './market-rig.ts'
 
@@ -14,7 +16,7 @@ const gold = int(0, 999)
 
 export function goldRig({ host = {}, rules: more = {} } = {}) {
   const rig = hostsRig({ census: new NoCoins(1), ...host })
-  const bugs = { onTick: false, drift: 1, bankIsDown: false }
+  const bugs = { tick: false, drift: 1, bankIsDown: false }
   const calls = []
   const bank = new Map()
   const clock = {
@@ -38,7 +40,7 @@ export function goldRig({ host = {}, rules: more = {} } = {}) {
     onRestore: (room) => note('onRestore', room),
     onJoin: (room, { seat }) => void room.spawn('miner', { owner: seat }),
     onTick({ id }) {
-      if (bugs.onTick && id === 'den') throw new Error('a mistake')
+      if (bugs.tick && id === 'den') failTick()
     },
     messages: {
       sell(room, player) {

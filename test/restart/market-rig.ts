@@ -1,6 +1,8 @@
 /** A game in which players sell swords to a backend, and are paid their gold when they leave. It throws where a test says. */
+
 import { defineCharacter, defineGame, int, list, request } from 'tickmesh'
 import { CoinCensus } from '../../bench/src/saves/coins/coin-census.ts'
+import { failTick } from '../../server/test/room/fail-tick.ts'
 import { hostsRig } from './hosts-rig.ts'
 
 export const HOSTS = {
@@ -20,7 +22,7 @@ const bag = defineCharacter({ initial: { swords: 5, gold: 0 } })
 
 export async function marketRig({ host = {}, rules: more = {}, ...options } = {}) {
   const rig = hostsRig({ census: new NoCoins(1), ...host })
-  /** How often each place is yet to throw. */
+  /** How often each place is yet to throw. `tick` stands for an error that the room cannot undo in place. */
   const bugs = {}
   const calls = []
   const at = (place) => {
@@ -53,7 +55,10 @@ export async function marketRig({ host = {}, rules: more = {}, ...options } = {}
       room.scheduleEvery('bell', 100)
     },
     onRestore: () => at('onRestore'),
-    onTick: () => at('onTick'),
+    onTick() {
+      if (bugs.tick-- > 0) failTick()
+      at('onTick')
+    },
     timers: { bell: () => at('timer') },
     messages: {
       look,

@@ -14,7 +14,7 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
     const world = { ...rules, onCreate: () => new Promise((resolve) => rig.time.at(rig.time.now() + 300, resolve)) }
     const { rig, bugs, calls, start, enter, bagOf, banked } = goldRig({ rules: world })
     start()
-    bugs.onTick = true
+    bugs.tick = true
     await expect(enter('ann')).rejects.toMatchObject({ code: 'INTERNAL' })
     await rig.run(2_000)
     expect(calls).toEqual(['onLeave', 'onDispose'])
@@ -29,7 +29,7 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
     await ann.ask('sell')
     await rig.finish(host.rooms.get('den').save())
     await ann.ask('sell')
-    bugs.onTick = true
+    bugs.tick = true
     await rig.run(300)
     bugs.bankIsDown = false
     await rig.run(5_000)
@@ -40,7 +40,7 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
     const { rig, bugs, calls, start, enter, bagOf, banked } = goldRig({ rules })
     start()
     await (await enter('ann')).ask('sell')
-    bugs.onTick = true
+    bugs.tick = true
     await rig.run(10_000, () => calls.includes('onDispose'))
     // The last hooks of a new `room` object may need what `onRestore` sets up.
     expect(calls).toEqual(['onCreate', ...Array(3).fill('onRestore'), 'onLeave', 'onDispose'])
@@ -91,7 +91,7 @@ it('a revert keeps the save that is under way, together with its effects', async
   isCut = bugs.bankIsDown = true
   await ann.ask('sell')
   await rig.run(2_500)
-  bugs.onTick = true
+  bugs.tick = true
   await rig.run(300)
   isCut = bugs.bankIsDown = false
   await rig.run(10_000)
@@ -107,7 +107,7 @@ it('a revert also drops what an async onLeave queues later', async () => {
   const { rig, bugs, start, enter, banked } = goldRig({ host: { keepsMatches: false }, rules })
   start(NO_RETRIES)
   await (await enter('ann')).ask('stash')
-  bugs.onTick = true
+  bugs.tick = true
   await rig.run(3_000)
   expect([banked(), rig.events().at(-1)]).toEqual([0, 'effects-dropped'])
 })
@@ -121,7 +121,7 @@ it.each([
   start(NO_RETRIES)
   await enter('ann')
   await rig.run(3_000)
-  bugs.onTick = true
+  bugs.tick = true
   await rig.run(500)
   expect(banked()).toBe(7)
 })

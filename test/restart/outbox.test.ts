@@ -369,9 +369,9 @@ describe('a player who leaves a running match', () => {
     const { rig, first, start, wire, bugs, banked, bagOf } = await leaving((name) => name === 'save', { host: {} })
     if (fault === 'a kill') first.kill()
     if (fault === 'a kill') start()
-    bugs.onTick = fault === 'a throw'
+    bugs.tick = fault === 'a throw'
     await rig.run(100)
-    bugs.onTick = false
+    bugs.tick = false
     await rig.run(1_000)
     expect(banked()).toBe(0)
     wire.fails = () => false

@@ -7,7 +7,7 @@ const ALL_PAID = ['10 gold', 'result', 'sword']
 const ENDS = {
   'the rules': ({ ann }) => ann.client.send('win', {}),
   'an operator': ({ first }) => first.host.runner.closeRoom('den', { code: 'ROOM_CLOSED', message: 'Closed.' }),
-  'a throw': ({ bugs }) => Object.assign(bugs, { onTick: 1, onRestore: Number.POSITIVE_INFINITY }),
+  'a throw': ({ bugs }) => Object.assign(bugs, { tick: 1, onRestore: Number.POSITIVE_INFINITY }),
 }
 
 describe.each(Object.entries(ENDS))('a match that has been ended by %s', (_, end) => {

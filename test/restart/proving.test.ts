@@ -1,6 +1,8 @@
 /** A stored match survives until a server has really resumed it, and its players wait for no other. In virtual time. */
+
 import { defineCharacter, defineGame, int, request } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
+import { failTick } from '../../server/test/room/fail-tick.ts'
 import { hostsRig } from './hosts-rig.ts'
 
 const LONG = { tags: ['long'] }
@@ -43,7 +45,10 @@ describe.each(Object.entries(HOSTS))('with %s', (name, host) => {
     ['throws in onRestore', { onRestore: fail }],
     ['rejects in onRestore', { onRestore: async () => fail() }],
     ['throws in the first tick', { onTick: fail }],
-    ['throws a second later', { onRestore: (room) => void room.after(1_000, fail) }],
+    [
+      'throws in its timers a second later',
+      { timers: { fail }, onRestore: (room) => void Array.from({ length: 10 }, () => room.schedule('fail', 1_000)) },
+    ],
   ])(
     'a match plays on after the rollback of a release that %s',
     name === 'a volume' ? {} : LONG,
@@ -57,7 +62,7 @@ describe.each(Object.entries(HOSTS))('with %s', (name, host) => {
       await rig.run(20_000)
       expect(bad.host.stats.held).toBe(1)
       await bad.stop()
-      rig.start(release())
+      rig.start(release({ timers: { fail() {} } }))
       expect([await added(), hooks]).toEqual([{ count: 2, coins: 2 }, []])
     },
   )
@@ -134,7 +139,7 @@ it('a resumed room that keeps failing long after the restart ends like any other
   const { rig, old, closed } = await playing()
   await old.stop()
   const fromMs = rig.time.now() + 185_000
-  rig.start(release({ onTick: () => rig.time.now() > fromMs && fail() }))
+  rig.start(release({ onTick: () => rig.time.now() > fromMs && failTick() }))
   await rig.run(195_000, () => closed.length > 0)
   expect(closed).toEqual([expect.stringContaining('the game has an error')])
 })

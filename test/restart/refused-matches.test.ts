@@ -453,9 +453,9 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
 
     it('keep them through a throw and a restart', LONG, async () => {
       const { rig, bugs, game, start, first, audit } = await stopped()
-      bugs.onTick = true
+      bugs.tick = true
       await rig.run(100)
-      bugs.onTick = false
+      bugs.tick = false
       await rig.run(1_000)
       first.kill()
       const refusesSaves = (store) => ({ ask: (...asked) => asked[0] === 'save' || store.ask(...asked) })
@@ -575,9 +575,9 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     first.links[0].close({ code: 'CONNECTION_LOST', message: '' })
     await rig.run(1_500)
     expect([answered, ann.client.connection.state, ann.client.stats.reconnects]).toEqual([[], 'connected', 1])
-    bugs.onTick = true
+    bugs.tick = true
     await rig.run(100)
-    bugs.onTick = false
+    bugs.tick = false
     await rig.run(1_000)
     expect([answered, rig.events().includes('room-failed')]).toEqual([[], true])
     faults.isCut = false

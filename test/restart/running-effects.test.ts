@@ -1,6 +1,8 @@
 /** Running calls of effects and their keys belong to the process, and outlive a room that throws. In virtual time. */
+
 import { expect, it } from 'vitest'
 import { DevMatches } from '../../server/src/dev/dev-matches.ts'
+import { failTick } from '../../server/test/room/fail-tick.ts'
 import { marketRig } from './market-rig.ts'
 
 /** Each request writes the next version. The backend ignores ids, and answers when the test says so. */
@@ -25,11 +27,11 @@ async function writing(options = {}) {
     ...market,
     calls,
     begun: () => calls.map(({ data }) => data),
-    /** Lets the room "den" throw, and no other. */
+    /** Lets the room "den" fail, and no other. */
     throwIn({ host }, times = 1) {
       const before = host.runner.roomNamed('den')
       market.rules.onTick = (room) => {
-        if (room.id === 'den' && times-- > 0) throw new Error('a mistake')
+        if (room.id === 'den' && times-- > 0) failTick()
       }
       return rig.run(1_000, () => host.runner.roomNamed('den') !== before)
     },

@@ -37,9 +37,9 @@ async function deployed(setting = {}) {
     ...{ ...market, host },
     act: (name, args = {}) => ACTIONS[name].run(args, { ...context, room: host.runner.roomNamed('den') }),
     async hold() {
-      bugs.onTick = Number.POSITIVE_INFINITY
+      bugs.tick = Number.POSITIVE_INFINITY
       await rig.run(10_000, () => rig.events().includes('room-held'))
-      bugs.onTick = 0
+      bugs.tick = 0
     },
     rollBack: () => stop().then(() => market.start()),
   }
@@ -132,7 +132,7 @@ describe('rooms that fail before their first tick', { tags: ['long'] }, () => {
     const onTick = ({ id }) => void (id === 'den' || JSON.parse('a mistake'))
     const { rig, host, enter } = await deployed({ rules: { onTick } })
     for (const room of ['pit', 'cave']) await enter('bob', room).catch(() => {})
-    await rig.run(500)
+    await rig.run(3_000)
     expect(host.runner.recovery.release.failure).toBeDefined()
   })
 })

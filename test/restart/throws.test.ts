@@ -1,4 +1,4 @@
-/** A throw is a crash of one room, and a bad release destroys no journal. In virtual time. */
+/** A throw is undone in place, any other error is a crash of one room, and a bad release destroys no journal. In virtual time. */
 import { gunzipSync } from 'node:zlib'
 import { defineGame } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
@@ -15,8 +15,8 @@ describe.each([
   ['without a journal', { host: { keepsMatches: false } }, {}],
   ['in a persistent world', { rules: { lasting: true } }, LONG],
 ])('%s', (_, setting, tags) => {
-  it.each(PLACES)(
-    'a throw in %s undoes its own tick and no other, and a sale in that tick happens once',
+  it.each([...PLACES, 'tick'])(
+    'after an error in %s, a sale in the same tick has happened once',
     tags,
     async (place) => {
       const { rig, first, ann, bugs, calls, booked } = await marketRig(setting)
@@ -26,14 +26,17 @@ describe.each([
       await rig.run(1_000)
       const { tick, world } = first.host.rooms.get('den')
       const { before, after, marks } = world.clock.at(0)
-      // The retry leaves the step out.
       const steps = place === 'step' ? tick - 1 : tick
       expect([before, after, marks.length]).toEqual([steps, steps, 2])
-      expect([booked(), calls, ann.closed]).toEqual([['sword', 'sword'], ['onRestore'], undefined])
+      expect([booked(), calls, ann.closed]).toEqual([
+        ['sword', 'sword'],
+        place === 'tick' ? ['onRestore'] : [],
+        undefined,
+      ])
     },
   )
 
-  it.each([{ onTick: ALWAYS }, { onTick: 1, onRestore: ALWAYS }])(
+  it.each([{ tick: ALWAYS }, { tick: 1, onRestore: ALWAYS }])(
     'a room that keeps failing ends with its saves and payouts: %o',
     tags,
     async (mistakes) => {
@@ -41,17 +44,17 @@ describe.each([
       await ann.ask('sell')
       Object.assign(bugs, mistakes)
       await rig.run(20_000, () => booked().length === 3 && ann.closed)
-      Object.assign(bugs, { onTick: 0, onRestore: 0 })
+      Object.assign(bugs, { tick: 0, onRestore: 0 })
       expect([ann.closed, booked(), await saved()]).toEqual(['INTERNAL', ALL_PAID, { swords: 4, gold: 0 }])
     },
   )
 })
 
-it('a room that throws now and then plays on, and its journal follows it', LONG, async () => {
+it('a room that fails now and then plays on, and its journal follows it', LONG, async () => {
   const { rig, first, start, ann, bugs } = await marketRig()
   for (let round = 0; round < 4; round++) {
     await rig.run(12_000)
-    bugs.afterSale = { step: 2 }
+    bugs.afterSale = { tick: 2 }
     await ann.ask('sell')
   }
   first.kill()
@@ -59,10 +62,10 @@ it('a room that throws now and then plays on, and its journal follows it', LONG,
   expect(await ann.ask('look')).toEqual({ swords: 1, gold: 40 })
 })
 
-it('a stop right after a throw saves the answered sale, in case the match cannot resume', async () => {
+it('a stop right after a failure saves the answered sale, in case the match cannot resume', async () => {
   const { rig, first, ann, bugs } = await marketRig()
   await ann.ask('sell')
-  bugs.onTick = 1
+  bugs.tick = 1
   await rig.run(1_000, () => rig.events().includes('room-failed'))
   await first.stop()
   expect(rig.database.rows.map(({ data }) => data).join()).toContain('"gold":10')
@@ -113,7 +116,7 @@ it.each([
   },
 )
 
-/** Deploys a release whose ticks begin to throw after `afterMs`. */
+/** Deploys a release whose ticks begin to fail after `afterMs`. */
 async function failing({ afterMs = 5_000, codeHash = 'bad', ...setting } = {}) {
   const market = await marketRig({ codeHash: 'good', ...setting })
   const { rig, first, start, ann, bugs } = market
@@ -121,9 +124,9 @@ async function failing({ afterMs = 5_000, codeHash = 'bad', ...setting } = {}) {
   await first.stop()
   const bad = start({ codeHash })
   await rig.run(afterMs)
-  bugs.onTick = ALWAYS
+  bugs.tick = ALWAYS
   await rig.run(8_000)
-  bugs.onTick = 0
+  bugs.tick = 0
   return { ...market, bad }
 }
 

@@ -1,14 +1,16 @@
 /** Nothing of a tick leaves its room before the tick is final, and hooks meet throws and stops. In virtual time. */
+
 import { defineCharacter } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { ListingPublisher } from '../../server/src/cluster/hosting/listing-publisher.ts'
+import { failTick } from '../../server/test/room/fail-tick.ts'
 import { marketRig } from './market-rig.ts'
 
 const bag = defineCharacter({ initial: { swords: 5, gold: 0 } })
 const look = (_room, player) => ({ ...bag.of(player) })
 const give = (player, gold) => bag.change(player, (own) => Object.assign(own, { gold: own.gold + gold }))
 
-/** Only the room "den" throws. */
+/** Only the room "den" fails. */
 async function den(more = {}, options = {}) {
   const next = { call: undefined }
   const onTick = (room) => {
@@ -28,7 +30,7 @@ async function den(more = {}, options = {}) {
       const failing = room()
       next.call = (forRules) => {
         before(forRules)
-        throw new Error('a mistake')
+        failTick()
       }
       return rig.run(1_000, () => room() !== failing)
     },

@@ -291,9 +291,9 @@ describe.each(Object.keys(SET_UPS))('with %s, an interest function that keeps th
     expect(await seenAfter(place)).toEqual(expected)
   })
 
-  it('fails its room in development', { tags: ['long'] }, async () => {
-    const { isSameRoom, events } = await seenAfter('visible', { development: true })
-    expect([isSameRoom, events[0]]).toEqual([false, 'room-failed'])
+  it('does the same in development', { tags: ['long'] }, async () => {
+    const expected = { isSameRoom: true, seen: [1, 0], events: ['interest-failed'] }
+    expect(await seenAfter('visible', { development: true })).toEqual(expected)
   })
 })
 
@@ -370,7 +370,7 @@ it.each(Object.keys(SET_UPS))(
 )
 
 it('a throw in a snapshot that a standby has released costs its room one retry', { tags: ['long'] }, async () => {
-  const match = await faultyMatch('standbys', 'visible', 'throws', ALWAYS, { development: true })
+  const match = await faultyMatch('standbys', 'motion in a snapshot', 'throws', ALWAYS, { hasInterest: false })
   const ann = await match.join('ann', 'main')
   await match.run(500)
   const { match: failing } = match.main()

@@ -6,6 +6,7 @@ import { expect, it } from 'vitest'
 import { readWorld } from '../../server/src/features/saves/stored-world.ts'
 import type { LogLine } from '../../server/src/log/log-line.ts'
 import type { Content, Store } from '../../server/src/store/store-api.ts'
+import { failTick } from '../../server/test/room/fail-tick.ts'
 import { coinsIn, drop, GoldAuditor, type TownRoom, type TownRules, town, townGame, townRules } from './town.ts'
 
 type Options = Partial<Omit<LabOptions<never>, 'game' | 'rules'>> & { game?: typeof town; rules?: TownRules }
@@ -104,7 +105,7 @@ it('the last save has what onLeave does when the server stops', async () => {
   expect([coinsIn(room()), watch.gold, watch.totals]).toEqual([[3, 1], 6, [10]])
 })
 
-it('a room whose code throws writes nothing more, and frees its rows at once', async () => {
+it('a room that fails writes nothing more, and frees its rows at once', async () => {
   const { lab, join, room, watch } = await withCoin()
   void room().save()
   await lab.run(100)
@@ -112,7 +113,7 @@ it('a room whose code throws writes nothing more, and frees its rows at once', a
   room().after(1, () => {
     room().spawn('coin', { worth: 5 })
     saved = room().save()
-    throw new Error('before the gold was taken')
+    failTick('before the gold was taken')
   })
   await lab.run(100)
   await expect(saved).rejects.toThrow('cannot be confirmed')

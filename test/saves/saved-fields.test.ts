@@ -2,6 +2,7 @@ import { bool, defineCharacter, defineGame, defineRules, entityRef, fixed, int, 
 import { testMatch } from 'tickmesh/testing'
 import { expect, it } from 'vitest'
 import { dryRunCharacter } from '../../server/src/features/saves/character-load-dry-run.ts'
+import { failTick } from '../../server/test/room/fail-tick.ts'
 import { knights, MENDABLE, NARROWED, NEW, RICH, stack, stored, storedRow } from './knights.ts'
 import { character, declared, type KnightRoom, knightsLab, withAnn } from './knights-lab.ts'
 
@@ -163,7 +164,7 @@ it('an onJoin that throws loses nothing, and an error that closes the room saves
       onTick({ world }) {
         if (fails !== 'tick') return
         world.knight.at(0).gold = 0
-        throw new Error('half done')
+        failTick('half done')
       },
     },
     withAnn(RICH),

@@ -74,7 +74,7 @@ describe('a draining server', () => {
     expect(told).toHaveLength(2)
   })
 
-  it('closes only the room whose onDrain throws', () => {
+  it('logs an onDrain that throws, and its room plays on', () => {
     const server = new TestServer(walkers, {
       ...walkerRules,
       onDrain(room) {
@@ -85,8 +85,8 @@ describe('a draining server', () => {
     server.join('good')
     server.host.drain(5_000)
     server.run(100)
-    expect([...server.host.rooms.keys()]).toEqual(['good'])
-    expect(server.lines.find(({ event }) => event === 'room-failed')?.room).toBe('bad')
+    expect([...server.host.rooms.keys()]).toEqual(['bad', 'good'])
+    expect(server.lines.find(({ event }) => event === 'hook-failed')?.room).toBe('bad')
   })
 })
 

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { Room, Rules } from '../../src/index.ts'
 import { TestServer } from '../raw-client.ts'
 import { makeWalkers, type Walkers, walkerRules, walkers } from '../test-game.ts'
+import { failTick } from './fail-tick.ts'
 
 function withRules(rules: Partial<Rules<Walkers>>, options = {}) {
   return new TestServer(walkers, { ...walkerRules, ...rules } as Rules<Walkers>, options)
@@ -87,21 +88,24 @@ describe('a room', () => {
     expect(server.scheduler.pending).toBe(0)
   })
 
-  it('is closed if its step throws, with the stack in the log, and other rooms go on', () => {
+  it('plays on if its step throws, with the stack in the log', () => {
     const trace = { presses: [], throwAt: -1 }
     const server = new TestServer(makeWalkers(trace), walkerRules)
-    const [one, two] = [server.join('one'), server.join('two')]
-    // Both rooms run the same game. The one that reaches this tick first is closed.
-    trace.throwAt = Math.max(...[...server.host.rooms.values()].map(({ tick }) => tick)) + 3
-    while (server.host.rooms.size === 2) server.play([one, two], 1)
-    trace.throwAt = -1
-    server.play([one, two], 10)
-    const [ended, other] = server.host.rooms.has('one') ? [two, one] : [one, two]
-    expect(ended.closed?.code).toBe('INTERNAL')
-    expect(other.closed).toBeUndefined()
-    const line = server.lines.find(({ event }) => event === 'room-failed')
+    const one = server.join('one')
+    trace.throwAt = (server.host.rooms.get('one')?.tick ?? 0) + 3
+    server.play([one], 10)
+    expect(one.closed).toBeUndefined()
+    const line = server.lines.find(({ event }) => event === 'step-failed')
     expect(line?.message).toContain('the game is broken')
     expect(line?.stack).toContain('test-game.ts')
+  })
+
+  it('is closed by an error that it cannot undo, and other rooms go on', () => {
+    const server = withRules({ onTick: ({ id, tick }) => void (id === 'one' && tick > 30 && failTick('a defect')) })
+    const [one, two] = [server.join('one'), server.join('two')]
+    server.play([one, two], 60)
+    expect([one.closed?.code, two.closed]).toEqual(['INTERNAL', undefined])
+    expect(server.lines.find(({ event }) => event === 'room-failed')?.message).toContain('a defect')
   })
 
   it('closes and kicks when its rules ask for it', () => {

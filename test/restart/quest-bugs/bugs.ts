@@ -127,7 +127,6 @@ export const BUGS = [
   },
   {
     name: '`onTick` measures the distance to a seller who has left',
-    endsMatch: true,
     edits: [
       [
         'server.ts',

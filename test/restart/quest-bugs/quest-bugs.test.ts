@@ -83,7 +83,7 @@ async function play(bug) {
   if (isThrownOut) await rig.run(100)
   const after = back && heroOf(back) && belongingsOf(back)
   return {
-    errors: rig.events().filter((event) => event === 'room-failed' || event === 'hook-failed').length,
+    errors: rig.events().filter((event) => event === 'step-failed' || event === 'hook-failed').length,
     pauses: pauses.length,
     longestMs: Math.max(0, ...pauses),
     totalMs: pauses.reduce((sum, ms) => sum + ms, 0),
@@ -99,6 +99,5 @@ it.each(BUGS)('a bystander, if $name', { meta: rotating(10) }, async (bug) => {
   const cost = await play(bug)
   process.stdout.write(`${bug.name}\n  ${JSON.stringify(cost)}\n`)
   expect(cost.errors).toBeGreaterThan(0)
-  expect(cost).toMatchObject({ keepsItems: true, isThrownOut: bug.endsMatch === true, keepsPlace: !bug.endsMatch })
-  expect(cost.longestMs).toBeLessThan(2_000)
+  expect(cost).toMatchObject({ pauses: 0, keepsItems: true, isThrownOut: false, keepsPlace: true })
 })

@@ -53,7 +53,14 @@ async function openCrash(provoke: Provoke) {
   const [, address = ''] = await dev.prints(/machine: +(http:\S+)/)
   await dev.prints(/paused before tick \d+\. .* seats 1, 2\./)
   const press = (key: string) => dev.process.stdin?.write(`${key}\n`)
-  return { project, dev, file, press, failure: logged('room-failed'), url: `${address.replace('http', 'ws')}tickmesh` }
+  return {
+    project,
+    dev,
+    file,
+    press,
+    failure: lines.find(({ error }) => error),
+    url: `${address.replace('http', 'ws')}tickmesh`,
+  }
 }
 
 it('a step throws again with the same inputs, and its author plays on after the fix', async () => {
@@ -100,8 +107,9 @@ it.each<[string, Provoke, string]>([
 ])('the %s that has led to the failure happens again', async (kind, provoke, error) => {
   const { dev, press, failure } = await openCrash(provoke)
   press('c')
-  const [again] = await dev.prints(/at tick \d+\. Fix.*/)
+  const [again] = await dev.prints(/The cause: .*/)
   expect(again).toContain(error)
+  expect(failure?.message).toContain(again)
   // A resumed room loads a character only after its first save.
-  if (kind !== 'join') expect(failure?.message).toContain(again)
+  if (kind !== 'join') await dev.prints(/The tick has thrown/)
 })

@@ -26,7 +26,7 @@ it("shows the server's errors in the overlay until they are mended, and the page
   await shows(/ReferenceError: missing/)
 
   server("onTick() { throw new Error('no ball') },")
-  await shows(/was closed.*no ball[\s\S]*src\/server\.ts:5:[\s\S]*> +5 \| onTick/)
+  await shows(/was undone.*no ball[\s\S]*src\/server\.ts:5:[\s\S]*> +5 \| onTick/)
   // This page joins no room, so it causes no error itself.
   own.write({ 'later.html': '<!doctype html><title>Later</title>' })
   const later = await browser.newPage()

@@ -99,7 +99,7 @@ it('bots play in the page', async () => {
   await room.leave()
 })
 
-it('an error in the rules ends the room, and is shown with its stack', async () => {
+it('an error in the rules is shown with its stack, and the match goes on', async () => {
   const show = vi.spyOn(console, 'error').mockImplementation(() => {})
   const broken = defineRules(game, {
     ...rules,
@@ -108,7 +108,9 @@ it('an error in the rules ends the room, and is shown with its stack', async () 
     },
   })
   const room = await playLocally(game, broken)
-  expect(await ended(room)).toBe('INTERNAL')
+  await vi.waitUntil(() => show.mock.calls.length > 2, { timeout: 10_000 })
+  expect(room.open).toBe(true)
+  await room.leave()
   expect(show.mock.calls.flat().join()).toMatch(/onTick broke[\s\S]*local-server\.test\.ts/)
 })
 

@@ -78,7 +78,7 @@ async function playThroughRareThrow(url: string): Promise<Page> {
   const page = await open(`${url}/?name=Ann`)
   await soon(joins).toBe(6)
   await dropPotion(page, 1)
-  await soon(() => packed.output()).toContain('resumes from its last good tick')
+  await soon(() => packed.output()).toContain('rules.onTick threw an error, and was undone')
   await expectToPlay(page, 'Still here')
   expect([await potions(page), joins()]).toEqual([1, 6])
   return page

@@ -73,7 +73,7 @@ it('keeps all gold on three shards through a bad release and its rollback', { ti
   await soon(inOutbox).toEqual(['deposit of bob', 'sword of bob', 'sword of cem'])
   await expectAllGold()
 
-  // In the bad release, each of Bob's visits ends in its room's first tick, and one deposit crashes its process.
+  // In the bad release, each of Bob's visits fails after its toll, in its room's first tick, and one deposit crashes its process.
   await deployment.roll('bad')
   for (let visit = 0; visit < VISITS; visit++) await expect(enter('bob', `cave-${visit}`, 0)).rejects.toThrow()
   expect(text()).toContain('a mistake in the first tick')

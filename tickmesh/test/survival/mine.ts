@@ -66,7 +66,7 @@ export const rules = defineRules(game, {
     exit: (room) => void room.schedule('exit', 500),
     doom: (room) => void room.schedule('doom', 500),
   },
-  // A retry can drop a timer, but no match goes on without its `onTick`.
+  // One broken timer does not point to the release, but an `onTick` that keeps throwing does.
   ...(['doomThrows', 'later'].includes(mistake) && {
     onTick: (room) => void (room.attributes.isDoomed && fail(room.id)),
   }),

@@ -44,9 +44,11 @@ export const rules = defineRules(game, {
   savedFields: { miner: ['gold'] },
   // The first player is waiting by then, and so joins in the first tick.
   onCreate: () => new Promise((resolve) => setTimeout(resolve, 500)),
-  onJoin: (room, { seat }) => void room.spawn('miner', { owner: seat }),
-  onTick(room) {
-    if (mistake === 'bad' && room.tick <= 1) throw new Error('a mistake in the first tick')
+  onJoin(room, player) {
+    room.spawn('miner', { owner: player.seat })
+    if (mistake !== 'bad' || room.tick > 1) return
+    pay(room, player, 'toll')
+    throw new Error('a mistake in the first tick')
   },
   onLeave: (room, player) => pay(room, player, 'deposit'),
   messages: {

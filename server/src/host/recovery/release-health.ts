@@ -2,7 +2,7 @@
 import { ROLLBACK_MS } from './recovery-states.ts'
 
 export interface ReleaseTally {
-  /** Rooms with people that were suspended, or ended by an error. */
+  /** Rooms with people that were suspended, keep throwing, or were ended by an error. */
   readonly failedRooms: number
   /** Rooms with people that run without trouble. */
   readonly healthyRooms: number
@@ -46,6 +46,10 @@ export class ReleaseHealth {
   /** Returns whether the release is failing because of this room, and was not before. */
   failed(id: string, stage: 'match' | 'start'): boolean {
     if (stage === 'start' && this.#hasStarted) return false
+    if (this.#failed[stage].has(id)) {
+      this.#lastFailureMs = this.#nowMs()
+      return false
+    }
     const wasFailing = this.failure !== undefined
     if (this.#failed[stage].size < MAX_FAILED_ROOMS) this.#failed[stage].add(id)
     this.#lastFailureMs = this.#nowMs()

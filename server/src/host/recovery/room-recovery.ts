@@ -157,10 +157,11 @@ export class RoomRecovery {
 
   /** Hears of a throw after which the room goes on. If that points to a new release, the room is held after its tick. */
   undid(room: ServerRoom, call: ThrownCall): void {
-    if (!this.undone.add(room, call) || this.#onceHeld.has(room) || !this.#canGoBack(room)) return
-    if (this.#decide(room, { name: 'suspected' }).action === 'none') return
-    this.#suspected.add(room)
-    room.parts.guard.failAfterTick(call.error)
+    if (!this.undone.add(room, call) || this.#onceHeld.has(room)) return
+    if (this.#canGoBack(room) && this.#decide(room, { name: 'suspected' }).action === 'rewind') {
+      this.#suspected.add(room)
+      room.parts.guard.failAfterTick(call.error)
+    } else if (hasPeople(room) && this.#isReleaseNew) this.#countFailure(room.id, 'match')
   }
 
   #canGoBack(room: ServerRoom): boolean {

@@ -1,4 +1,5 @@
 /** Tests what the journal of a room contains, and what happens when the game or the recording fails. */
+
 import { defineGame, int, type Journal, openJournal, press, Replay } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import type { Recording } from '../../../src/features/recording/journal-recorder.ts'
@@ -6,6 +7,7 @@ import type { HostOptions } from '../../../src/host/host-options.ts'
 import type { Rules } from '../../../src/index.ts'
 import { TestServer } from '../../raw-client.ts'
 import { makeWalkers, type Walkers, walkerRules, walkers } from '../../test-game.ts'
+import { failTick } from '../fail-tick.ts'
 
 /** Starts a server that records the journal of each room in memory. */
 function recorded(rules: Partial<Rules<Walkers>> = {}, options: Partial<HostOptions> = {}, game = walkers) {
@@ -153,16 +155,13 @@ describe('a recorded room', () => {
     expect(replay.epochMs).toBeGreaterThan(tickZeroMs)
   })
 
-  it('has a complete journal up to the tick before the game threw, and the journal says why it ends', () => {
-    const trace = { presses: [], throwAt: 60 }
-    const game = makeWalkers(trace)
-    const { server, journal } = recorded({}, {}, game)
+  it('has a complete journal up to the tick before its room failed, and the journal says why it ends', () => {
+    const { server, journal } = recorded({ onTick: ({ tick }) => void (tick === 60 && failTick()) })
     server.join()
     server.run(2_000)
     expect(server.host.rooms.size).toBe(0)
     expect(journal().lastTick).toBe(59)
     expect(journal().endReason).toMatch(/^INTERNAL: /)
-    trace.throwAt = -1
     expect(replayed(journal()).tick).toBe(59)
   })
 

@@ -1,0 +1,146 @@
+/** Throws that are undone in place still hold a new release for its rollback, if they point to it. In virtual time. */
+import { describe, expect, it } from 'vitest'
+import { throwingRig } from './throwing-rig.ts'
+
+const LONG = { tags: ['long'] }
+const times = (count, run) => Array.from({ length: count }, run)
+
+const OF_THE_RELEASE = {
+  onTick: ({ bugs }) => bugs.always.add('onTick'),
+  "the game's step": ({ bugs }) => bugs.always.add('step'),
+  'ten timers': ({ room }) => times(10, () => room().schedule('bomb', 300)),
+  'the steps of ten monsters': ({ room, bugs }) =>
+    bugs.always.add('monster') && times(10, () => room().spawn('monster', {})),
+  'the steps of most players'({ ann, bob }) {
+    for (const player of [ann, bob]) player.held = { dig: true }
+  },
+}
+const OF_ONE = {
+  'its messages': ({ ann }) => times(50, () => ann.client.send('say', { word: 1 })),
+  'a timer that its message has started': ({ ann }) => ann.client.send('plant', {}),
+  'its held button': ({ ann }) => Object.assign(ann, { held: { dig: true } }),
+}
+
+describe('in one room', () => {
+  const rows = Object.entries(OF_THE_RELEASE)
+
+  it.each(rows)('a release that keeps throwing in %s is held, and its rollback plays on', async (_, provoke) => {
+    const scene = await throwingRig({ isDeployed: true })
+    const { rig, host, bugs, deploy, ann, bob } = scene
+    provoke(scene)
+    await rig.run(5_000, () => host().stats.held === 1)
+    expect(host().stats.held).toBe(1)
+    bugs.isFixed = true
+    await deploy('good')
+    await bob.ping()
+    expect([ann.closed, host().stats.held]).toEqual([undefined, 0])
+  })
+
+  it.each(rows)('an old bug in %s holds nothing, neither before a deploy nor after it', LONG, async (_, provoke) => {
+    const scene = await throwingRig()
+    provoke(scene)
+    await scene.rig.run(5_000)
+    await scene.deploy('next')
+    await scene.rig.run(25_000)
+    await scene.bob.ping()
+    expect(scene.rig.events()).not.toContain('room-held')
+  })
+
+  it('a release that makes a rare old bug constant is held', async () => {
+    const { rig, host, bugs, deploy, errors } = await throwingRig()
+    bugs.always.add('onTick')
+    await rig.run(1_000, () => errors().length > 0)
+    bugs.always.clear()
+    await deploy('bad')
+    bugs.always.add('onTick')
+    await rig.run(5_000, () => host().stats.held === 1)
+    expect(host().stats.held).toBe(1)
+  })
+
+  it.each(Object.entries(OF_ONE))('one player holds nothing by %s', LONG, async (_, provoke) => {
+    const scene = await throwingRig({ isDeployed: true })
+    provoke(scene)
+    await scene.rig.run(70_000)
+    expect([scene.errors().length > 0, scene.rig.events().includes('room-held')]).toEqual([true, false])
+  })
+
+  it('a new player ends the hold for good, and the match plays on', LONG, async () => {
+    const { rig, host, bugs, enter, bob } = await throwingRig({ isDeployed: true })
+    bugs.always.add('onTick')
+    await rig.run(5_000, () => host().stats.held === 1)
+    await expect(enter('cid')).rejects.toMatchObject({ code: 'NOT_READY' })
+    await rig.run(15_000)
+    await (await enter('cid')).ping()
+    await bob.ping()
+    expect(rig.events().filter((event) => event === 'room-held')).toHaveLength(1)
+  })
+})
+
+describe('in several rooms', { tags: ['long'] }, () => {
+  const slip = ({ client }) => client.press('slip')
+
+  async function throwIn({ rig, enter, host }, ids, provoke = slip) {
+    const players = []
+    for (const id of ids) players.push(await enter(id, id))
+    await rig.run(500)
+    for (const player of players) {
+      provoke(player)
+      await rig.run(1_000)
+    }
+    return { last: players.at(-1), held: host().stats.held }
+  }
+
+  it.each([
+    [true, 'ab', 0],
+    [true, 'abcd', 2],
+    [false, 'abcd', 0],
+  ])('after a deploy (%s), of the rooms %s whose step throws once, %i are held', async (isDeployed, ids, count) => {
+    expect((await throwIn(await throwingRig({ isDeployed }), ids)).held).toBe(count)
+  })
+
+  it('bad messages hold no room, and do not count against the release', async () => {
+    const scene = await throwingRig({ isDeployed: true })
+    const { held } = await throwIn(scene, 'abcd', ({ client }) => times(20, () => client.send('say', { word: 1 })))
+    expect([held, scene.host().runner.recovery.release.failure]).toEqual([0, undefined])
+  })
+
+  it.each([
+    ['that the last release had holds no room', false, ['next'], 0],
+    ['that a rollback still has holds no room', true, ['good'], 0],
+    ['that was old holds no room after a rollback', false, ['next', 'good'], 0],
+    ['that only this release has had still holds rooms after a restart', true, ['bad'], 1],
+  ])('a bug %s', async (_, isDeployed, codes, count) => {
+    const scene = await throwingRig({ isDeployed })
+    await throwIn(scene, 'abc')
+    for (const codeHash of codes) {
+      await scene.deploy(codeHash)
+      await scene.rig.run(3_000)
+    }
+    expect((await throwIn(scene, 'def')).held).toBe(count)
+  })
+
+  it('a room that has waited in vain plays on', async () => {
+    const scene = await throwingRig({ isDeployed: true })
+    const { last, held } = await throwIn(scene, 'abc')
+    await scene.rig.run(200_000, () => scene.rig.events().includes('hold-ended'))
+    await last.ping()
+    expect([held, scene.host().stats.held, last.closed]).toEqual([1, 0, undefined])
+  })
+
+  it('a held room whose character is needed elsewhere plays on', async () => {
+    const scene = await throwingRig({ isDeployed: true, hasCharacters: true })
+    const { last, held } = await throwIn(scene, 'abc')
+    const room = () => scene.host().rooms.get('c')
+    const { tick } = room()
+    await scene.enter('c', 'a')
+    expect([held, scene.host().stats.held, last.closed, room().tick > tick]).toEqual([1, 0, 'REPLACED', true])
+  })
+
+  it('a release counts as failing even if its rooms cannot be held', async () => {
+    const { rig, host, bugs, enter } = await throwingRig({ isDeployed: true, restartMs: undefined })
+    await enter('cid', 'other')
+    bugs.always.add('onTick')
+    await rig.run(5_000)
+    expect([host().stats.held, host().runner.recovery.release.failure]).toEqual([0, expect.stringContaining('2 of 2')])
+  })
+})
