@@ -38,7 +38,7 @@ groups:
         expr: tickmesh_rooms_held > 0
         labels: { severity: page }
         annotations:
-          summary: "{{ $value }} rooms of {{ $labels.instance }} keep failing since a deploy, and their matches end within 3 minutes."
+          summary: "{{ $value }} rooms of {{ $labels.instance }} keep failing since a deploy, and wait at most 3 minutes for a rollback."
           action: Roll back now, and the matches continue. The lines "room-failed" of its log have the error.
 
       - alert: TickmeshReleaseFailing
@@ -46,14 +46,14 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "Most rooms of {{ $labels.instance }} have kept failing since a deploy."
-          action: Stop the rollout, and roll back. The lines "room-failed" of its log have the error.
+          action: Stop the rollout, and roll back. The lines "room-failed", "hook-failed" and "step-failed" of its log have the error.
 
       - alert: TickmeshRoomsFailing
         expr: increase(tickmesh_room_failures_total[5m]) > 0
         labels: { severity: ticket }
         annotations:
           summary: "The game's code failed {{ $value | humanize }} times on {{ $labels.instance }} in 5 minutes."
-          action: The lines "room-failed" of its log have the stack, and say whether each match resumed or ended. The lines "culprit-dropped" say which timers, presses or steps were left out.
+          action: Read the lines of its log whose event ends in "-failed". They have the stack, and say whether the call was undone, or the match resumed or ended.
 
       - alert: TickmeshMemoryFull
         # A full server opens a room whenever one has ended, so the gauge flaps.

@@ -13,7 +13,7 @@ export function bankGame(folder: string) {
     onTick({ id }) {
       if (!existsSync(`${folder}/${id}.bug`)) return
       if (id === 'retrying') rmSync(`${folder}/${id}.bug`)
-      throw new Error('a mistake')
+      throw new Error(`a mistake in ${id}`)
     },
     messages: {
       earn(_room, player, { gold }) {

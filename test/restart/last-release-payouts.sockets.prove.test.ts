@@ -132,7 +132,7 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
     ['SIGTERM', []],
     ['SIGKILL', []],
     ['SIGTERM', ['--shards=2']],
-  ])('in a rollback of suspended and retrying matches that began after the deploy: %s %j', async (signal, flags) => {
+  ])('in a rollback of matches that are suspended or have just thrown, and began after the deploy: %s %j', async (signal, flags) => {
     const { folder, touch, output, start, enter, expectPaidOnce } = await bankRig(flags)
     await (await start(LAST)).stop('SIGTERM')
     const bad = await start(THIS)
@@ -140,7 +140,7 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
     touch('suspended.bug')
     await expect.poll(output, PATIENCE).toContain('is held for a rollback')
     touch('retrying.bug')
-    await expect.poll(output, PATIENCE).toMatch(/retrying\S+ resumes from/)
+    await expect.poll(output, PATIENCE).toMatch(/a mistake in retrying/)
     await bad.stop(signal)
     rmSync(`${folder}/suspended.bug`)
     await start(LAST)

@@ -54,7 +54,7 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
   [/^starting/, 'Run this again in a few seconds.'],
   [/^(draining|closed)/, 'It is about to end. Start it again, unless another server takes its place.'],
   [/^not in the cluster/, 'Start the other shards, and fix the problems that this check reports for them.'],
-  [/^the release is failing/, 'Roll back. The lines "room-failed" of its log have the error.'],
+  [/^the release is failing/, 'Roll back. Its log has the error, in the lines whose event ends in "-failed".'],
   [/^full/, 'Raise --max-connections if the machine has time for more players, or add a server.'],
   [
     /^overloaded/,

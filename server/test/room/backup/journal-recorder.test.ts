@@ -6,7 +6,7 @@ import type { Recording } from '../../../src/features/recording/journal-recorder
 import type { HostOptions } from '../../../src/host/host-options.ts'
 import type { Rules } from '../../../src/index.ts'
 import { TestServer } from '../../raw-client.ts'
-import { makeWalkers, type Walkers, walkerRules, walkers } from '../../test-game.ts'
+import { type Walkers, walkerRules, walkers } from '../../test-game.ts'
 import { failTick } from '../fail-tick.ts'
 
 /** Starts a server that records the journal of each room in memory. */
