@@ -20,6 +20,7 @@ export {
 export { parts } from './definition/hitbox-parts.ts'
 export { box, box3, capsule, capsule3, circle, sphere } from './definition/hitbox-shapes.ts'
 export { bytes, text } from './definition/message-field-types.ts'
+export { saturates } from './definition/saturates.ts'
 export { ownerOnly, serverOnly, teamOnly } from './definition/visibility-modifiers.ts'
 export { NetError, type NetErrorCode } from './errors/error.ts'
 export {

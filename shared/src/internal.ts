@@ -54,6 +54,7 @@ export {
 export type { TimerReads } from './fields/timer-hooks.ts'
 export { printAsPlain } from './fields/to-plain.ts'
 export { groundAxisOf } from './fields/up-axis.ts'
+export { refuses, type WritePolicy } from './fields/write-policy.ts'
 export type { Hierarchy } from './game/attachments.ts'
 export {
   CHARACTERS,
@@ -463,7 +464,14 @@ export { compactTable } from './world/compact-table.ts'
 export { copyWorld, firstDifference, isSameWorld, liveInts, saveWorld, tablesBase } from './world/copy-and-compare.ts'
 export { DespawnLog } from './world/despawn-log.ts'
 export { clearRows, copyRow, findRow, gatherRows, teleportsOf } from './world/entity-rows.ts'
-export { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, EventLog } from './world/event-log.ts'
+export {
+  EVENT_FIELDS,
+  EVENT_INDEX,
+  EVENT_KEY,
+  EventLog,
+  LISTED_EVENTS,
+  MAX_EVENTS_PER_TICK,
+} from './world/event-log.ts'
 export { EMITTER, emitterOf, readEvent } from './world/event-values.ts'
 export { advanceByMotion, moveEntity } from './world/extrapolation.ts'
 export { HistoryLifetimes } from './world/history-lifetimes.ts'

@@ -45,8 +45,9 @@ interface Waiting {
   readonly own: boolean
 }
 
-/** At most this many events wait to be played. Beyond that, the oldest are dropped and counted. */
-const MAX_WAITING = 512
+/** While more events than this wait to be played, as on a hidden page, those older than `MAX_WAIT_S` are only counted. */
+const MANY_WAITING = 512
+const MAX_WAIT_S = 3
 /** How long an event is remembered after the server confirmed it, in ticks. */
 const MEMORY_TICKS = 600
 /** No server waits this long for a late input. */
@@ -55,7 +56,7 @@ const MAX_INPUT_WAIT_S = 10
 export class EventTracker {
   predictedCount = 0
   withdrawnCount = 0
-  /** Events that were dropped, because they were too old or too many were waiting. */
+  /** Events that were dropped, because they were too old. */
   staleCount = 0
   /** Ticks whose events this client never received. */
   untoldTicks = 0
@@ -108,11 +109,14 @@ export class EventTracker {
   }
 
   #wait(waiting: Waiting): void {
-    if (this.#waiting.length >= MAX_WAITING) {
-      this.#waiting.shift()
-      this.staleCount++
-    }
-    this.#waiting.push(waiting)
+    const all = this.#waiting
+    const oldestTick = waiting.tick - MAX_WAIT_S * this.#game.tickRate
+    all.push(waiting)
+    if (all.length <= MANY_WAITING || (all[0] as Waiting).tick >= oldestTick) return
+    this.staleCount += all.splice(
+      0,
+      all.findIndex(({ tick }) => tick >= oldestTick),
+    ).length
   }
 
   #isOwn(event: KnownEvent): boolean {

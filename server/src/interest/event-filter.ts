@@ -16,12 +16,13 @@ import {
   emitterOf,
   findRow,
   HEADER_COUNTS,
+  MAX_EVENTS_PER_TICK,
   MAX_WINDOW_TICKS,
   readEvent,
   type SnapshotSource,
   seatOfKey,
 } from '@tickmesh/shared/internal'
-import { addBit, hasBit } from './bit-set.ts'
+import { hasBit } from './bit-set.ts'
 import type { ClientInterest } from './client-interest.ts'
 import type { CompiledInterest } from './compiled-interest.ts'
 import type { VisibleSetFinder } from './visible-set-finder.ts'
@@ -31,6 +32,8 @@ import type { VisibleSetFinder } from './visible-set-finder.ts'
  * last `MAX_WINDOW_TICKS` ticks.
  */
 const KEPT_TICKS = 2 * MAX_WINDOW_TICKS
+/** A message has room for this many events, until one needs more. */
+const FIRST_EVENTS = MAX_EVENTS_PER_TICK
 
 interface EventPlace {
   /** Indices of the event's fields that refer to an entity. */
@@ -69,8 +72,8 @@ function placesOf(game: CompiledGame, setup: CompiledInterest): EventPlace[] {
 export class EventFilter implements EventSource {
   /** The log's memory, as of the last `show`. */
   ints: Int32Array
-  /** The length of the array `ClientInterest.events`. */
-  readonly viewerInts: number
+  /** For how many ticks `ClientInterest.events` must have room. */
+  readonly keptTicks: number
   /** The same memory as `ints`, to read `float32` fields. */
   private floats: Float32Array
   private readonly setup: CompiledInterest
@@ -78,12 +81,10 @@ export class EventFilter implements EventSource {
   private readonly history: SnapshotSource
   private readonly finder: VisibleSetFinder
   private readonly places: readonly EventPlace[]
-  private readonly words: number
-  private readonly keptTicks: number
   /** For each event in the current snapshot message: its index in `ints`. */
-  private readonly starts: Int32Array
+  private starts = new Int32Array(FIRST_EVENTS)
   /** For each of those events: 1 if its emitter is hidden from the client. */
-  private readonly anonymous: Uint8Array
+  private anonymous = new Uint8Array(FIRST_EVENTS)
   private readonly before = new Int32Array(MAX_WINDOW_TICKS + 2)
   private firstTick = 0
   private lastTick = -1
@@ -103,10 +104,6 @@ export class EventFilter implements EventSource {
     this.history = history
     this.finder = finder
     this.places = placesOf(setup.game, setup)
-    this.words = (log.maxPerTick + 31) >> 5
-    this.viewerInts = this.keptTicks * this.words
-    this.starts = new Int32Array(MAX_WINDOW_TICKS * log.maxPerTick)
-    this.anonymous = new Uint8Array(this.starts.length)
   }
 
   count(tick: number): number {
@@ -146,7 +143,7 @@ export class EventFilter implements EventSource {
    * entity: 1 if the client sees the entity after this message.
    */
   show(viewer: ClientInterest, from: number, to: number, current: Int32Array, told: Int32Array): void {
-    const { log, words, before } = this
+    const { log, before } = this
     if (this.ints !== log.ints) {
       this.ints = log.ints
       this.floats = new Float32Array(log.ints.buffer)
@@ -159,10 +156,10 @@ export class EventFilter implements EventSource {
     let kept = 0
     before[0] = 0
     for (let tick = from + 1; tick <= to; tick++) {
-      const slot = (tick % this.keptTicks) * words
       const count = log.count(tick)
+      if (kept + count > this.starts.length) this.grow()
       for (let n = 0; n < count; n++) {
-        if (!hasBit(viewer.events, slot * 32 + n)) continue
+        if (!viewer.events.has(tick, n)) continue
         const emitter = emitterOf(this.setup.game, log.ints, log.at(tick, n))
         const place = emitter === 0 ? -1 : this.placeOf(emitter, current)
         this.anonymous[kept] = place >= 0 && !hasBit(told, place) ? 1 : 0
@@ -172,27 +169,32 @@ export class EventFilter implements EventSource {
     }
   }
 
+  /** Makes room for the events of one more tick. */
+  private grow(): void {
+    const { starts, anonymous } = this
+    this.starts = new Int32Array(2 * starts.length)
+    this.starts.set(starts)
+    this.anonymous = new Uint8Array(2 * starts.length)
+    this.anonymous.set(anonymous)
+  }
+
   /** Returns whether the client has got the `n`th event of a tick. */
   wasHeard({ heardTo, events }: ClientInterest, tick: number, n: number): boolean {
-    const { keptTicks, words } = this
-    return tick <= heardTo && tick > heardTo - keptTicks && hasBit(events, (tick % keptTicks) * words * 32 + n)
+    return tick <= heardTo && tick > heardTo - this.keptTicks && events.has(tick, n)
   }
 
   /** The client gets none of the events up to `to` that it has not got yet. */
   private skipTo(viewer: ClientInterest, to: number): void {
-    const { keptTicks, words } = this
-    for (let tick = Math.max(viewer.heardTo, to - keptTicks) + 1; tick <= to; tick++)
-      viewer.events.fill(0, (tick % keptTicks) * words, ((tick % keptTicks) + 1) * words)
+    for (let tick = Math.max(viewer.heardTo, to - this.keptTicks) + 1; tick <= to; tick++) viewer.events.clear(tick)
     viewer.heardTo = to
   }
 
   private decide(viewer: ClientInterest, tick: number, now: number, current: Int32Array, told: Int32Array): void {
-    const { log, words } = this
-    const slot = (tick % this.keptTicks) * words
+    const { log } = this
     const count = log.count(tick)
-    for (let word = 0; word < words; word++) viewer.events[slot + word] = 0
+    viewer.events.clear(tick)
     for (let n = 0; n < count; n++) {
-      if (this.isFor(viewer, log.at(tick, n), tick, now, current, told)) addBit(viewer.events, slot * 32 + n)
+      if (this.isFor(viewer, log.at(tick, n), tick, now, current, told)) viewer.events.add(tick, n)
     }
   }
 

@@ -108,7 +108,7 @@ export class Interest implements SeatViews {
   viewer(seat: number, forRules: object, fresh: boolean): ClientInterest {
     const known = this.viewers[seat]
     if (known !== undefined && !fresh) return known
-    const viewer = new ClientInterest(this.setup, seat, forRules, this.events.viewerInts, this.watchedTicks)
+    const viewer = new ClientInterest(this.setup, seat, forRules, this.events.keptTicks, this.watchedTicks)
     this.viewers[seat] = viewer
     this.rewindCache.forget(seat)
     return viewer

@@ -97,9 +97,9 @@ const PLAY_METRICS: Readonly<Record<keyof GameplayCounters, Described>> = {
   ignoredInputs: ['tickmesh_inputs_ignored_total', 'Inputs for ticks that were too far ahead or too long ago.'],
   refusedPresses: ['tickmesh_presses_refused_total', 'Button presses that arrived too late to be applied.'],
   clampedStamps: ['tickmesh_stamps_clamped_total', 'Impossible view stamps, which were clamped.'],
-  droppedEvents: ['tickmesh_events_dropped_total', 'Events of games that exceeded a limit.'],
-  droppedCommands: ['tickmesh_commands_dropped_total', 'Commands of games that exceeded a limit.'],
-  overflows: ['tickmesh_entities_overflowed_total', 'Entities that did not fit into the table of their type.'],
+  droppedEvents: ['tickmesh_events_dropped_total', 'Events that threw, because their tick was full.'],
+  droppedCommands: ['tickmesh_commands_dropped_total', 'Commands that threw, because their tick was full.'],
+  overflows: ['tickmesh_entities_overflowed_total', 'Spawns that threw, because their type was at its max.'],
 }
 
 type ClusterNumber = Exclude<

@@ -8,6 +8,7 @@ import {
   FULL_TEXTS,
   nameHabits,
   type PlainObject,
+  type Table,
   type View,
 } from '@tickmesh/shared/internal'
 import type { EntityViewers } from '../interest/entity-viewers.ts'
@@ -158,18 +159,29 @@ export class RoomFacade {
   spawn(type: string, fields: Values = {}): View {
     const { match, seats } = this.#awake
     const { world } = match.sim
-    const table = world.byName[type]
-    if (table?.type === undefined) {
-      const declared = Object.keys(world.byName).join(', ')
-      throw new NetError(
-        'BAD_ARGUMENT',
-        `there is no entity type "${type}".`,
-        `Use a type that the game declares: ${declared}.`,
-      )
-    }
+    if (!this.canSpawn(type)) match.writes.refuseOverflow('spawn', type)
     const owner = (fields.owner ?? 0) as number
     if (owner > 0 && !match.inTick && !match.isOver) seats.free.refuseLateOwner(owner)
-    return world.initialize(world.spawnByRules(table.type.index, world.takeId(), owner), fields)
+    return world.initialize(world.spawnByRules(this.#tableOf(type).type.index, world.takeId(), owner), fields)
+  }
+
+  canSpawn(type: string, count = 1): boolean {
+    const table = this.#tableOf(type)
+    let free = table.type.max - table.count
+    // The rules can reuse the rows of entities that were despawned in this tick.
+    for (let row = table.count - 1; row >= 0 && free < count; row--) if (!table.livesAt(row)) free++
+    return free >= count
+  }
+
+  #tableOf(type: string): Table {
+    const { byName } = this.#parts.match.sim.world
+    const table = byName[type]
+    if (table?.type !== undefined) return table
+    throw new NetError(
+      'BAD_ARGUMENT',
+      `there is no entity type "${type}".`,
+      `Use a type that the game declares: ${Object.keys(byName).join(', ')}.`,
+    )
   }
 
   despawn(entity: View): void {
@@ -210,9 +222,7 @@ export class RoomFacade {
   sendToViewers(entity: View, message: string, values?: Values): void {
     const bytes = this.#pack(message, values)
     const { match, seats, hooks, onlookers } = this.#awake
-    const { index, max } = typeOfLive(match.sim.world, entity, 'room.sendToViewers')
-    // `spawn` returns this row if the table is full. No client ever gets it.
-    if (entity.row === max) return
+    const { index } = typeOfLive(match.sim.world, entity, 'room.sendToViewers')
     const seated = seats.players.filter((player) => player.seated)
     const viewers = [...(onlookers?.among(seated, index, entity) ?? seated)]
     this.#sendToAll(viewers, bytes, () => hooks.tap?.('to', `viewers of entity ${entity.id}`, message, values))

@@ -6,13 +6,13 @@ import type { Seats } from './seats/seats.ts'
 import type { ReplicationCounts } from './snapshots/replication.ts'
 
 export function statsOf(
-  { sim, tick }: Match,
+  { sim, tick, writes }: Match,
   { pace, handle }: RoomTickClock,
   seats: Seats,
   frames: ReplicationCounts,
   { spectators }: Services,
 ): RoomStats {
-  const { world, events, context } = sim
+  const { world } = sim
   return {
     tick: Math.max(tick, handle.lastIdleTick),
     isResting: handle.lastIdleTick >= 0,
@@ -27,8 +27,8 @@ export function statsOf(
     tickDurationMeanMs: pace.durationMeanMs,
     skippedTicks: handle.skippedTicks,
     ...frames,
-    droppedEvents: events.dropped,
-    droppedCommands: context.droppedCommands,
-    overflows: world.overflows,
+    droppedEvents: writes.overflows.event,
+    droppedCommands: writes.overflows.command,
+    overflows: writes.overflows.spawn,
   }
 }

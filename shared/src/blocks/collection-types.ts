@@ -25,14 +25,14 @@ export interface ReadonlyList<Item> extends Iterable<Item> {
 }
 
 /**
- * A list in a field of an entity. A wrong index throws in development, and changes nothing in production.
+ * A list in a field of an entity. A wrong index or value throws, and changes nothing.
  *
  * - `=` copies the items. A list that you read before the `=` keeps the old items until the tick ends, so `[a.hand,
  *   b.hand] = [b.hand, a.hand]` swaps. Records and flags do the same.
  * - In JavaScript, `hand[0]`, `length = 0` and the methods of arrays work, too, but they are slower. `Array.isArray`
  *   and `Object.keys` need `toArray()`.
- * - In production, a value out of range is clamped. The server logs `write-not-whole` if a write to a list or string is
- *   lost.
+ * - In production, a step's wrong write to a list that is not saved does not throw. It is clamped, cut or ignored, and
+ *   the server logs `write-not-whole` if an item is lost.
  */
 export interface List<Item> extends ReadonlyList<Item> {
   /** Adds items at the end. Returns false, and adds none, if they do not all fit. */
@@ -50,10 +50,7 @@ export interface List<Item> extends ReadonlyList<Item> {
   /** Removes the first item, and returns it. */
   shift(): Item | undefined
   clear(): void
-  /**
-   * Replaces all items: `hero.path.assign([4, 5, 6])`. Passing too many items throws in development, and truncates the
-   * list in production.
-   */
+  /** Replaces all items: `hero.path.assign([4, 5, 6])`. Too many items throw. */
   assign(items: Iterable<ItemInit<Item>>): void
 }
 

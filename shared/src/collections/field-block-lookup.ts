@@ -3,6 +3,7 @@ import { FULL_TEXTS } from '#texts'
 import type { CollectionBlock } from '../blocks/collection-block.ts'
 import { type Explanation, usageError } from '../errors/usage-error.ts'
 import { isRefused, mirrorOf, type RowView, type ViewHost } from '../fields/row-view.ts'
+import { refuses } from '../fields/write-policy.ts'
 import type { ListColumn } from '../wire/blocks/list-block-type.ts'
 
 export function blockOf(view: RowView, { offset, type }: ListColumn): CollectionBlock {
@@ -28,12 +29,12 @@ export function draftOf(
 }
 
 interface Writer {
-  readonly world: Pick<ViewHost, 'strict' | 'misused'>
+  readonly world: Pick<ViewHost, 'strict' | 'policy' | 'misused'>
 }
 
-/** Throws OUT_OF_RANGE in development. In production the match goes on, and the server logs the place. */
+/** Throws OUT_OF_RANGE if the world refuses the write. Otherwise the step goes on, and the server logs the place. */
 export function misuse({ world }: Writer, place: string, explanation: Explanation): void {
-  if (world.strict) throw usageError('OUT_OF_RANGE', place, explanation)
+  if (refuses(world, place)) throw usageError('OUT_OF_RANGE', place, explanation)
   world.misused = place
 }
 
@@ -43,7 +44,7 @@ export function tooLong(view: Writer, { place, type }: ListColumn, length: numbe
     place,
     FULL_TEXTS && [
       `${place} was set to ${length} ${unit}, but it holds at most ${type.max}.`,
-      'Shorten the value, or declare a greater length.',
+      `Shorten the value, or declare a greater length.${unit === 'items' ? '' : ' With saturates(…), the field cuts it.'}`,
     ],
   )
 }

@@ -6,6 +6,7 @@ import { usageError } from '../errors/usage-error.ts'
 import { addHidden } from '../fields/enumerable-fields.ts'
 import { fromRaw, toRaw } from '../fields/quantize.ts'
 import { phase, refuse } from '../fields/row-view.ts'
+import { refuses } from '../fields/write-policy.ts'
 import { type CompiledGrid, HEADER_COUNTS } from '../game/compiled-game.ts'
 import type { GridChunkType } from '../wire/blocks/grid-chunk-type.ts'
 import { findRow } from '../world/entity-rows.ts'
@@ -57,7 +58,9 @@ export class GridView implements Grid<unknown> {
   }
 
   set(x: number, y: number, value: unknown): void {
-    if (this.#mayWrite()) this.#put(x, y, this.#stored(value))
+    if (!this.#mayWrite()) return
+    this.#check(x, y, 'set(x, y, value)')
+    this.#put(x, y, this.#stored(value))
   }
 
   fill(x: number, y: number, width: number, height: number, value: unknown): void {
@@ -85,7 +88,7 @@ export class GridView implements Grid<unknown> {
 
   #stored(value: unknown): number {
     const { cell } = this.chunk
-    return toRaw(cell, value, this.#world.strict, this.#table.type.name) - cell.rawMin
+    return toRaw(cell, value, this.#world, this.#table.type.name) - cell.rawMin
   }
 
   #mayWrite(): boolean {
@@ -114,7 +117,7 @@ export class GridView implements Grid<unknown> {
   /** The row of the chunk that has this cell, or -1. */
   #rowAt(x: number, y: number, ints = this.#world.ints): number {
     if (!(x >= 0 && x < this.width && y >= 0 && y < this.height)) {
-      this.#check(x, y, 'get(x, y), has(x, y) or set(x, y, value)')
+      if (this.#world.strict) this.#check(x, y, 'get(x, y) or has(x, y)')
       return -1
     }
     const { shift } = this.chunk
@@ -132,10 +135,10 @@ export class GridView implements Grid<unknown> {
     return row < 0 || blocks === undefined ? this.chunk.blank : blocks.read(ints[this.#handles + row] ?? 0, this.chunk)
   }
 
-  /** In development, a coordinate that is no number throws. In production, its cell is outside of the grid. */
+  /** A coordinate that is no number throws if the world refuses it. Otherwise its cell is outside of the grid. */
   #check(x: unknown, y: unknown, call: string): void {
-    if (!this.#world.strict || (isNumber(x) && isNumber(y))) return
     const { name } = this.#table.type
+    if ((isNumber(x) && isNumber(y)) || !refuses(this.#world, name)) return
     throw usageError(
       'BAD_ARGUMENT',
       name,

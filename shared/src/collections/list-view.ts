@@ -4,6 +4,7 @@ import type { List } from '../blocks/collection-types.ts'
 import { usageError } from '../errors/usage-error.ts'
 import { type PartMaker, type RowView, refuse } from '../fields/row-view.ts'
 import { actAsArray, NOT_PLAIN } from '../fields/to-plain.ts'
+import { isGuarded } from '../fields/write-policy.ts'
 import type { ListColumn } from '../wire/blocks/list-block-type.ts'
 import { defineObjectField, type FieldSource } from '../world/compound-field-view.ts'
 import { indexProxy } from './array-index-proxy.ts'
@@ -37,6 +38,10 @@ class ListView implements List<unknown> {
 
   get #view(): RowView {
     return this.#source.view
+  }
+
+  get #isGuarded(): boolean {
+    return isGuarded(this.#view.world, this.#column.place)
   }
 
   get [Symbol.isConcatSpreadable](): boolean {
@@ -109,8 +114,8 @@ class ListView implements List<unknown> {
     const { width, max } = this.#column.type
     const count = items.length
     if (!this.#has(index, length + 1) || length + count > max) return false
-    // In development, a wrong item throws before the list has changed.
-    if (this.#view.world.strict) for (let n = 0; n < count; n++) this.#convert(items[n])
+    // A wrong item throws before the list has changed.
+    if (this.#isGuarded) for (let n = 0; n < count; n++) this.#convert(items[n])
     const draft = draftOf(this.#view, this.#column, length + count)
     draft?.words.copyWithin((index + count) * width, index * width, length * width)
     for (let n = 0; n < count; n++) draft?.words.set(this.#convert(items[n]), (index + n) * width)
@@ -135,7 +140,7 @@ class ListView implements List<unknown> {
     if (!this.#has(index, this.length)) return
     const { type, place } = this.#column
     const { words } = blockOf(this.#view, this.#column)
-    this.#put(index, type.items.convert(changes, this.#view.world.strict, place, words, index * type.width))
+    this.#put(index, type.items.convert(changes, this.#view.world, place, words, index * type.width))
   }
 
   removeAt(index: number): unknown {
@@ -166,8 +171,8 @@ class ListView implements List<unknown> {
     const all = Array.isArray(items) ? items : this.#arrayOf(items)
     if (all.length > type.max) tooLong(this.#view, this.#column, all.length, 'items')
     const count = Math.min(all.length, type.max)
-    // In development, a wrong item throws before the list has changed.
-    if (this.#view.world.strict) for (const item of all) this.#convert(item)
+    // A wrong item throws before the list has changed.
+    if (this.#isGuarded) for (let n = 0; n < all.length; n++) this.#convert(all[n])
     const draft = draftOf(this.#view, this.#column, count)
     for (let index = 0; index < count; index++) draft?.words.set(this.#convert(all[index]), index * type.width)
   }
@@ -179,9 +184,10 @@ class ListView implements List<unknown> {
   }
 
   #convert(item: unknown): Int32Array {
-    // In development, `convert` throws, unless any value fits.
-    if (item === undefined) this.#view.world.misused = this.#column.place
-    return this.#column.type.items.convert(item, this.#view.world.strict, this.#column.place)
+    const { world } = this.#view
+    const words = this.#column.type.items.convert(item, world, this.#column.place)
+    if (item === undefined) world.misused = this.#column.place
+    return words
   }
 
   #put(index: number, words: Int32Array): void {

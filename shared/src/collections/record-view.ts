@@ -22,7 +22,7 @@ export function defineRecord(proto: object, name: string, column: ListColumn, ma
     block: column.type,
     make: (source) => recordOf(source, accessors),
     assign(_, value, view) {
-      const words = column.type.items.convert(value, view.world.strict, column.place, blockOf(view, column).words)
+      const words = column.type.items.convert(value, view.world, column.place, blockOf(view, column).words)
       draftOf(view, column, 1)?.words.set(words)
     },
   })
@@ -39,7 +39,6 @@ function recordOf(source: FieldSource, accessors: PropertyDescriptorMap): object
 function accessorsOf(column: ListColumn): PropertyDescriptorMap {
   const accessors: PropertyDescriptorMap = {}
   for (const [at, { name, field }] of column.type.items.parts.entries()) {
-    const place = `${column.place}.${name}`
     accessors[name] = {
       enumerable: true,
       get(this: RecordView) {
@@ -47,7 +46,7 @@ function accessorsOf(column: ListColumn): PropertyDescriptorMap {
       },
       set(this: RecordView, value: unknown) {
         const view = this[GET_VIEW]()
-        const raw = toRaw(field, value, view.world.strict, place)
+        const raw = toRaw(field, value, view.world, column.place, name)
         const draft = draftOf(view, column, 1)
         if (draft !== undefined) draft.words[at] = raw
       },

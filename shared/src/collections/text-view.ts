@@ -21,7 +21,7 @@ export function defineText(proto: object, name: string, column: ListColumn): voi
       if (!this.locked && value === read(this)) return
       if (typeof value !== 'string')
         return misuse(this, place, FULL_TEXTS && [`${place} was set to ${String(value)}.`, 'Give a string.'])
-      if (value.length > type.max) tooLong(this, column, value.length, 'UTF-16 code units')
+      if (value.length > type.max && !column.saturates) tooLong(this, column, value.length, 'UTF-16 code units')
       const text = cutText(value, type.max)
       const draft = draftOf(this, column, text.length)
       if (draft === undefined) return

@@ -9,6 +9,8 @@ export interface BlockPlace {
   readonly place: string
   /** Where the field's handles start in a world's memory. */
   readonly offset: number
+  /** True if the field clamps or cuts what does not fit. */
+  readonly saturates?: boolean | undefined
 }
 
 export interface BlockFieldHooks extends BlockType {

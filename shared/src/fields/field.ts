@@ -54,6 +54,8 @@ export interface Field<Value = unknown, V extends Visibility = Visibility> {
   readonly smooth: boolean
   /** @internal Whether the value slides after a correction. Undefined if that follows from the field's role. */
   readonly slide?: boolean | undefined
+  /** @internal True if a value that is too small, too large or too long is clamped, and never throws. */
+  readonly saturates?: boolean
   /** The names of an enumeration's values, or of the flags. */
   readonly names: readonly string[]
   /** @internal Set for a list, a record or a text. The raw value is then the handle of a block, and has no range. */

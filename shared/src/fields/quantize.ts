@@ -7,6 +7,7 @@ import { FULL_TEXTS } from '#texts'
 import { NetError } from '../errors/error.ts'
 import { usageError } from '../errors/usage-error.ts'
 import type { AnyField } from './field.ts'
+import { refuses, type WriteJudge } from './write-policy.ts'
 
 const scratch = new Float32Array(1)
 const scratchBits = new Int32Array(scratch.buffer)
@@ -47,19 +48,18 @@ function flagBits(field: AnyField, value: unknown): number {
   return raw
 }
 
-function enumerationIndex(field: AnyField, value: unknown, strict: boolean, place: string): number {
-  const raw = field.names.indexOf(String(value))
-  if (raw >= 0) return raw
-  if (!strict) return field.initial
-  throw usageError(
+function unknownName({ names }: AnyField, place: string, value: unknown): NetError {
+  return usageError(
     'OUT_OF_RANGE',
     `${place} = ${String(value)}`,
     FULL_TEXTS && [
       `${place} is "${String(value)}", which is not one of its names.`,
-      `Use one of: ${field.names.join(', ')}.`,
+      `Use one of: ${names.join(', ')}.`,
     ],
   )
 }
+
+const CLAMP_IT = "Check or clamp the value first, widen the field's range, or let the field clamp: saturates(…)."
 
 /** A field whose range the author did not write says how to change the range. */
 type RangedField = AnyField & { readonly remedy?: string }
@@ -69,7 +69,9 @@ export function rangeError(field: RangedField, place: string, verb: string, valu
   if (!FULL_TEXTS) return usageError('OUT_OF_RANGE', `${place} = ${String(value)}`, false)
   const open = field.kind === 'angle' || field.kind === 'float32'
   const range = open ? 'only finite numbers' : `${field.rawMin * field.step} to ${field.rawMax * field.step}`
-  let remedy = open ? 'Set a finite number.' : (field.remedy ?? "Correct the value, or widen the field's range.")
+  let remedy = open
+    ? 'Set a finite number.'
+    : (field.remedy ?? (field.kind === 'entityRef' ? 'Set an `id`, or NO_ENTITY.' : CLAMP_IT))
   if (Number.isNaN(value))
     remedy =
       'Something that it was computed from is missing or not a number: look for a misspelt name. The third argument of a motion is dt, but that of a step is ctx, which has ctx.dt.'
@@ -78,28 +80,34 @@ export function rangeError(field: RangedField, place: string, verb: string, valu
 
 /**
  * Converts a value to the field's raw integer, rounded to its step and clamped to its range. If a number field gets
- * something else, or an enumeration gets an unknown name, the result is the field's initial value. With `strict`, these
- * cases and numbers out of range throw OUT_OF_RANGE instead, naming `place`.
+ * something else, or an enumeration gets an unknown name, the result is the field's initial value. If `judge` refuses
+ * them, these cases and numbers out of range throw OUT_OF_RANGE instead, naming `place` and the `part` of a record.
  */
-export function toRaw(field: AnyField, value: unknown, strict: boolean, place: string): number {
+export function toRaw(field: AnyField, value: unknown, judge: WriteJudge | boolean, place: string, part = ''): number {
   if (field.kind === 'bool') return value ? 1 : 0
   if (field.kind === 'flags') return flagBits(field, value)
-  if (field.kind === 'enumeration') return enumerationIndex(field, value, strict, place)
   const number = typeof value === 'number' ? value : Number.NaN
-  if (field.kind === 'float32') {
+  let fallback = field.initial
+  if (field.kind === 'enumeration') {
+    const raw = field.names.indexOf(String(value))
+    if (raw >= 0) return raw
+  } else if (field.kind === 'float32') {
     if (fitsFloat(number)) return floatBits(number)
-    if (strict) throw rangeError(field, place, 'is', value)
-    return field.initial
+  } else {
+    const raw = number / field.step + ROUNDING - ROUNDING
+    if (field.kind === 'angle' && Number.isFinite(raw)) {
+      const shift = angleShift(field)
+      return (raw << shift) >> shift
+    }
+    if (raw >= field.rawMin && raw <= field.rawMax) return raw
+    if (!Number.isNaN(raw) && field.kind !== 'angle') {
+      fallback = raw < field.rawMin ? field.rawMin : field.rawMax
+      if (field.saturates) return fallback
+    }
   }
-  const raw = number / field.step + ROUNDING - ROUNDING
-  if (field.kind === 'angle' && Number.isFinite(raw)) {
-    const shift = angleShift(field)
-    return (raw << shift) >> shift
-  }
-  if (raw >= field.rawMin && raw <= field.rawMax) return raw
-  if (strict) throw rangeError(field, place, 'is', value)
-  if (Number.isNaN(raw) || field.kind === 'angle') return field.initial
-  return raw < field.rawMin ? field.rawMin : field.rawMax
+  if (!refuses(judge, place)) return fallback
+  const name = part === '' ? place : `${place}.${part}`
+  throw field.kind === 'enumeration' ? unknownName(field, name, value) : rangeError(field, name, 'is', value)
 }
 
 /** Converts a field's raw integer to the value that game code sees. */

@@ -8,6 +8,7 @@ import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import { NetError } from '../errors/error.ts'
 import { addHidden, showFields } from './enumerable-fields.ts'
 import { printAsPlain } from './to-plain.ts'
+import { refuses, type WriteJudge } from './write-policy.ts'
 
 /**
  * Reasons why a row (an entity, or a player's inputs) is read-only. UNLOCKED must be 0, because setters test
@@ -25,8 +26,10 @@ export const LOCKED_IDLE = 6
 export const OBSERVED = -1
 /** The row is writable, but each write is first reported to the world's `onEffect`. */
 export const WATCHED = -2
+/** A room has despawned the entity in this tick. Only steps may still write it, and none of its saved fields. */
+export const DESPAWNED = -3
 
-/** Production builds leave out the reasons, because only the checks of development need them. */
+/** Built clients leave out the reasons. */
 const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> = FULL_TEXTS
   ? {
       [LOCKED_NOT_PREDICTED]: [
@@ -44,7 +47,7 @@ const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> 
       ],
       [LOCKED_GONE]: [
         'this entity is gone: it was despawned, or its room has ended',
-        'Check `alive` before you use an entity that you have kept, also after an `await`. Or keep its `id`, and call room.find(id). In a step or motion, do not use setTimeout: use a timer(…) field.',
+        'Write it before the despawn. Check `alive` before you use an entity that you have kept, also after an `await`. Or keep its `id`, and call room.find(id). In a step or motion, do not use setTimeout: use a timer(…) field.',
       ],
     }
   : {}
@@ -76,11 +79,9 @@ export interface WorldUndo {
 /** `isInSteps` is true while a simulation of this process runs steps. Their writes are not logged one by one. */
 export const phase = { isInSteps: false }
 
-export interface ViewHost {
+export interface ViewHost extends WriteJudge {
   readonly ints: Int32Array
   readonly floats: Float32Array
-  /** True in development: a value that is out of range, or a write that is not allowed, throws an error. */
-  readonly strict: boolean
   /** True while a `motion` runs or `walk` writes: values that leave a field's range are clamped, even in development. */
   readonly clamping: boolean
   /** True on clients, which do not know server-only fields. */
@@ -154,8 +155,8 @@ export function isRefused(view: RowView, place: string, action?: string): boolea
 }
 
 /**
- * Handles an attempt to write to a read-only entity or input: throws READ_ONLY in development, and does nothing in
- * production. `place` is a name such as `player.x`. Returns false if the write may happen after all.
+ * Handles an attempt to write to a read-only entity or input: throws READ_ONLY if the world refuses it, and else does
+ * nothing. `place` is a name such as `player.x`. Returns false if the write may happen after all.
  */
 export function refuse(view: RowView, place: string, action = 'written'): boolean {
   if (FULL_TEXTS && !(view instanceof RowView))
@@ -164,11 +165,15 @@ export function refuse(view: RowView, place: string, action = 'written'): boolea
       `${place} was ${action}, but it is only a copy.`,
       'Get the entity itself by its `id`.',
     )
-  if (view.locked < UNLOCKED) view.world.onEffect?.(view)
-  if (view.locked === LOCKED_IDLE) view.world.wake?.()
-  if (view.locked === LOCKED_GONE && !view.world.strict) return !view.world.observer?.acceptsLateWrite(view, place)
-  if (!(view.locked > UNLOCKED && view.world.strict)) return view.locked > UNLOCKED
-  const [why, remedy] = REASONS[view.locked] ?? ['it is read-only', '']
+  const { world } = view
+  const isDespawned = view.locked < UNLOCKED && (view as { alive?: boolean }).alive === false
+  // The despawn was undone.
+  if (view.locked === DESPAWNED && !isDespawned) view.locked = Math.min(UNLOCKED, world.viewsLocked)
+  if (view.locked < UNLOCKED) world.onEffect?.(view)
+  if (view.locked === LOCKED_IDLE) world.wake?.()
+  const isReadOnly = isDespawned ? world.policy?.guards(place) === true : view.locked > UNLOCKED
+  if (!isReadOnly || !refuses(world, place)) return isReadOnly
+  const [why, remedy] = REASONS[isDespawned ? LOCKED_GONE : view.locked] ?? ['it is read-only', '']
   throw new NetError('READ_ONLY', `${place} was ${action}, but ${why}.`, remedy)
 }
 

@@ -352,26 +352,33 @@ export interface StepContext<S extends Shape> {
   /**
    * Emits an event, such as a shot or an explosion, for clients to show and play. The player's own client plays it
    * immediately, and withdraws it if the server does not confirm it. It never plays twice. Clients predict the first 16
-   * events of each kind per player and tick; further events arrive from the server.
+   * events of each kind per player and tick; further events arrive from the server. A tick has room for 1,024 events, and
+   * the next one throws TOO_LARGE.
    */
   emit<Name extends keyof S['events'] & string>(name: Name, fields?: InitOf<S['events'][Name]>): void
   /**
    * Asks the game's server code to do something that only the server can decide, such as scoring. Does nothing on a
-   * client.
+   * client. Throws for a value that does not fit its field, and beyond 4,096 commands in a tick.
    */
   command<Name extends keyof S['commands'] & string>(name: Name, fields?: InitOf<S['commands'][Name]>): void
   /**
    * Creates an entity, whose first step is in the next tick. Fields that you leave out get their initial values. By
    * default it has the owner of the entity being stepped, and no owner if the game's own `step` spawns it.
    *
-   * To find the entity in a later step, store its `id` in an `entityRef()` field. If there are `max` entities of
-   * this type already, none is created, and writing to the object has no effect. Clients predict the first 16 spawns
-   * per player and tick.
+   * To find the entity in a later step, store its `id` in an `entityRef()` field. Clients predict the first 16 spawns
+   * per player and tick. If there are `max` entities of this type already, the server throws TOO_LARGE: ask `canSpawn`.
    */
   spawn<Name extends EntityName<S>>(
     type: Name,
     fields?: InitOf<S['entities'][Name]> & { readonly owner?: Seat },
   ): ViewOf<S, Name>
+  /**
+   * True if `count` more entities of this type fit below its `max`; 1 by default. One that was despawned in this tick still
+   * takes its place. A client counts only the entities that it sees.
+   *
+   *     if (fire && ctx.canSpawn('bullet')) ctx.spawn('bullet', { x: ship.x, y: ship.y })
+   */
+  canSpawn(type: EntityName<S>, count?: number): boolean
   despawn(entity: EntityBase): void
   /**
    * Lag compensation: the world rewound to what the entity's owner saw when making this input. Use it for hit

@@ -1,45 +1,33 @@
-/**
- * An `EventLog` whose memory follows the events that it has. `add` may move all events and replace `ints`, so read `ints`
- * and `at` again after it.
- */
+/** An `EventLog` whose memory follows the events that it has, also when they become fewer. */
 import type { CompiledGame } from '../game/compiled-game.ts'
 import { EventLog } from '../world/event-log.ts'
 
 const MIN_EVENTS = 256
 
 export class PackedEventLog extends EventLog {
-  declare ints: Int32Array
   /** For each tick's slot: the position of its first event. The others follow without gaps. Positions count events. */
   readonly #starts: Int32Array
-  /** For each slot: the tick that has begun in it last. Only that tick may move the slot's start. */
-  readonly #ticks: Int32Array
   /** For each position: the tick that has written it. */
   #writers = new Int32Array(0)
   #end = 0
   #begunTicks = 0
 
-  constructor(game: CompiledGame, historyTicks = 128, maxPerTick?: number) {
-    super(game, historyTicks, maxPerTick, 0)
+  constructor(game: CompiledGame, historyTicks = 128) {
+    super(game, historyTicks, 0)
     this.#starts = new Int32Array(historyTicks)
-    this.#ticks = new Int32Array(historyTicks).fill(-1)
   }
 
   override begin(tick: number, kept = 0): void {
     super.begin(tick, kept)
-    this.#ticks[tick % this.historyTicks] = tick
     this.#begunTicks = (this.#begunTicks + 1) % this.historyTicks
     // After a burst, it could take very long until the log is full again.
-    if (this.#begunTicks === 0 && this.#writers.length > MIN_EVENTS) this.#makeRoom(0)
+    if (this.#begunTicks === 0 && this.#writers.length > MIN_EVENTS) this.#compact(0)
   }
 
-  override add(tick: number, eventIndex: number, key: number): number {
-    const count = this.count(tick)
-    if (this.#ticks[tick % this.historyTicks] === tick && count < this.maxPerTick) {
-      if (this.#end + count >= this.#writers.length) this.#makeRoom(count + 1)
-      if (this.#startOf(tick) + count !== this.#end) this.#moveToEnd(tick)
-      this.#writers[this.#end++] = tick
-    }
-    return super.add(tick, eventIndex, key)
+  protected override makeRoom(tick: number, count: number): void {
+    if (this.#end + count >= this.#writers.length) this.#compact(count + 1)
+    if (this.#startOf(tick) + count !== this.#end) this.#moveToEnd(tick)
+    this.#writers[this.#end++] = tick
   }
 
   override at(tick: number, n: number): number {
@@ -58,7 +46,7 @@ export class PackedEventLog extends EventLog {
   }
 
   /** Closes the gaps that old ticks have left. Resizes the log if it would then be nearly full, or mostly empty. */
-  #makeRoom(events: number): void {
+  #compact(events: number): void {
     const { ints, stride } = this
     const writers = this.#writers
     const end = this.#end

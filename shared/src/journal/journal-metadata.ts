@@ -7,7 +7,11 @@ import { type AttributePatch, applyPatch, isAttributePatch } from '../wire/messa
 import { decodeControl, encodeControl } from '../wire/messages/control-codec.ts'
 import { SERVER_CONTROL_LIMITS } from '../wire/messages/msgpack-validator.ts'
 
+/** Events of a tick, as integers of the event log. See journal-events.ts. */
+export type EventsNote = readonly [kind: 'attr', seat: 0, patch: AttributePatch, tick: number, ints: readonly number[]]
+
 export type JournalNote =
+  | EventsNote
   /** A player joined. Its attributes follow in another note. */
   | readonly [kind: 'join', seat: Seat, id: string]
   | readonly [kind: 'leave', seat: Seat]
@@ -30,13 +34,15 @@ export function packNote(note: JournalNote): Uint8Array {
 export function unpackNote(bytes: Uint8Array): JournalNote | undefined {
   const decoded = decodeControl(bytes, SERVER_CONTROL_LIMITS)
   if (!decoded.ok || !Array.isArray(decoded.value)) return undefined
-  const [kind, first, second]: unknown[] = decoded.value
+  const [kind, first, second, tick, ints]: unknown[] = decoded.value
   if (kind === 'epoch') return typeof first === 'number' && Number.isFinite(first) ? [kind, first] : undefined
   if (typeof first !== 'number' || !Number.isInteger(first) || first < 0) return undefined
   if (kind === 'join') return typeof second === 'string' ? [kind, first, second] : undefined
   if (kind === 'leave') return [kind, first]
-  if (kind === 'attr') return isAttributePatch(second) ? [kind, first, second] : undefined
-  return undefined
+  if (kind !== 'attr' || !isAttributePatch(second)) return undefined
+  if (tick === undefined) return [kind, first, second]
+  const isEvents = typeof tick === 'number' && Array.isArray(ints) && ints.every(Number.isInteger)
+  return isEvents ? [kind, 0, second, tick, ints] : undefined
 }
 
 /** Applies notes in order, and keeps the players and attributes that result. */

@@ -12,8 +12,9 @@ import { type CompiledGame, HEADER_TICK } from '../game/compiled-game.ts'
 import type { Simulation } from '../sim/simulation.ts'
 import { STAMP_WIDTH } from '../sim/tick-inputs.ts'
 import { saveWorld } from '../world/copy-and-compare.ts'
-import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY } from '../world/event-log.ts'
+import { LISTED_EVENTS } from '../world/event-log.ts'
 import type { SnapshotRing } from '../world/snapshot-ring.ts'
+import { eventsNoteOf, writeEvents } from './journal-events.ts'
 import { type JournalNote, packNote } from './journal-metadata.ts'
 import { progressWidth, saveProgress } from './resume-simulation.ts'
 import { hashTickSigned, settleAll, writeWorldDelta } from './world-delta.ts'
@@ -123,13 +124,16 @@ export class JournalStream {
   draftTick(notes: readonly JournalNote[], wanted: StreamMode, needsOpaque: boolean): number {
     const { game, sim, ended, before, after, writer } = this
     const { tick, ints } = sim.world
-    const mode = sim.inputs.isRepeatable && this.watchesSteps ? wanted : 'states'
+    const isRepeatable = sim.inputs.isRepeatable && sim.events.count(tick) <= LISTED_EVENTS
+    const mode = isRepeatable && this.watchesSteps ? wanted : 'states'
     const hasInputs = mode === 'inputs' && !this.opaqueIsOld
     const isOpaqueDue = needsOpaque || mode === 'inputs' || tick % game.tickRate === 0
     const hasOpaque = !hasInputs && game.opaque !== undefined && isOpaqueDue
     if (!hasInputs) this.opaqueIsOld = game.opaque !== undefined && !hasOpaque
     const opaque = hasOpaque ? [this.saveOpaque()] : NO_BLOBS
-    const packed = notes.length === 0 ? NO_BLOBS : notes.map(packNote)
+    const eventsNote = eventsNoteOf(sim, tick)
+    const all = eventsNote === undefined ? notes : [...notes, eventsNote]
+    const packed = all.length === 0 ? NO_BLOBS : all.map(packNote)
     const hash = hashTickSigned(sim, tick)
     if (hasInputs) settleAll(game, after)
     this.swapProgress()
@@ -143,7 +147,7 @@ export class JournalStream {
       if (hasInputs) this.writeWorld(writer, ended, before)
       this.writePlayers(writer)
       this.writeWorld(writer, hasInputs ? after : ended, ints)
-      this.writeEvents(writer, tick, hasInputs ? this.stepEvents : 0)
+      writeEvents(writer, sim, tick, hasInputs ? this.stepEvents : 0)
       writeBlobs(writer, packed)
       writer.u32(hash)
       if (!hasInputs) writeBlobs(writer, opaque)
@@ -199,7 +203,7 @@ export class JournalStream {
     onOpaqueError?: (error: unknown) => void,
   ): Uint8Array {
     const { history, endedTick, ended } = this
-    const rest = this.afterWorld(notes, onOpaqueError)
+    const rest = this.afterWorld([...notes, ...this.pastEventsNotes()], onOpaqueError)
     return this.pack((writer) => {
       writer.varint(endedTick)
       this.writeWorld(writer, this.nothing, ended)
@@ -234,6 +238,12 @@ export class JournalStream {
     })
   }
 
+  /** The notes with the past events that a keyframe cannot list. @internal */
+  pastEventsNotes(): JournalNote[] {
+    const notes = this.eventTicks().map((tick) => eventsNoteOf(this.sim, tick))
+    return notes.filter((note) => note !== undefined)
+  }
+
   /** Returns the world at the end of an earlier tick, or undefined if that tick is too old. */
   stateAt(tick: number): Uint8Array | undefined {
     const snapshot = this.history.find(tick)
@@ -241,7 +251,7 @@ export class JournalStream {
     return this.pack((writer) => {
       writer.varint(tick)
       this.writeWorld(writer, this.nothing, snapshot)
-      this.writeEvents(writer, tick, 0)
+      writeEvents(writer, this.sim, tick, 0)
     })
   }
 
@@ -319,28 +329,18 @@ export class JournalStream {
   }
 
   private writeEventLog(writer: ByteWriter): void {
-    const { events } = this.sim
-    for (let at = this.endedTick; at > this.endedTick - events.historyTicks && at >= 0; at--) {
-      if (events.count(at) === 0) continue
-      writer.varint(this.endedTick - at + 1)
-      this.writeEvents(writer, at, 0)
+    for (const tick of this.eventTicks()) {
+      writer.varint(this.endedTick - tick + 1)
+      writeEvents(writer, this.sim, tick, 0)
     }
     writer.u8(0)
   }
 
-  private writeEvents(writer: ByteWriter, tick: number, from: number): void {
-    const { game } = this
+  /** The ticks of the log that have events, newest first. */
+  private eventTicks(): number[] {
     const { events } = this.sim
-    const count = events.count(tick)
-    writer.varint(count - from)
-    for (let n = from; n < count; n++) {
-      const at = events.at(tick, n)
-      const index = events.ints[at + EVENT_INDEX] ?? 0
-      writer.varint(index)
-      writer.varint(events.ints[at + EVENT_KEY] ?? 0)
-      const fields = game.events[index]?.fields.length ?? 0
-      for (let i = 0; i < fields; i++) writer.signedVarint(events.ints[at + EVENT_FIELDS + i] ?? 0)
-    }
+    const ticks = Array.from({ length: events.historyTicks }, (_, age) => this.endedTick - age)
+    return ticks.filter((tick) => tick >= 0 && events.count(tick) > 0)
   }
 
   private writeProgress(writer: ByteWriter): void {

@@ -40,7 +40,7 @@ export class KeyframeEncoder {
   /** Like `capture`, for a recording: the result equals `JournalStream.keyframe` with one snapshot. */
   keyframe(notes: readonly JournalNote[]): IncrementalWork<Uint8Array> {
     this.#stream.begin()
-    return this.#pack(this.#stream.afterWorld(notes), true)
+    return this.#pack(this.#stream.afterWorld([...notes, ...this.#stream.pastEventsNotes()]), true)
   }
 
   *#pack(rest: Uint8Array, withSnapshot: boolean): IncrementalWork<Uint8Array> {

@@ -11,13 +11,14 @@ import type { CompiledGame, CompiledPress } from '../game/compiled-game.ts'
 import { Simulation } from '../sim/simulation.ts'
 import { type IncrementalWork, runToCompletion } from '../time/incremental-work.ts'
 import { liveInts } from '../world/copy-and-compare.ts'
-import { EVENT_FIELDS, type EventLog } from '../world/event-log.ts'
+import type { EventLog } from '../world/event-log.ts'
 import { pressOffset } from '../world/input-view.ts'
 import { rememberWorld } from '../world/scratch-world-copy.ts'
 import { SnapshotRing } from '../world/snapshot-ring.ts'
 import { FORMER_STEP_RULES } from './format.ts'
 import { JournalError } from './journal-error.ts'
-import { JournalMetadata, type JournalNote, unpackNote } from './journal-metadata.ts'
+import { addNotedEvents, listedCount, readEvents } from './journal-events.ts'
+import { type EventsNote, JournalMetadata, type JournalNote, unpackNote } from './journal-metadata.ts'
 import { STREAM_INPUTS, STREAM_STATES, STREAM_STILL } from './journal-stream.ts'
 import { progressWidth, resumeAfter } from './resume-simulation.ts'
 import { hashTick, settleAll, WorldDeltaReader } from './world-delta.ts'
@@ -57,6 +58,8 @@ export class Replica {
   private readonly differences: WorldDeltaReader
   private readonly scratch: Int32Array
   private readonly progress: Int32Array
+  /** Notes that are read, and whose events the log still lacks. */
+  private readonly eventsNotes: EventsNote[] = []
   private computedTick = 0
   /** `apply` throws this error until a keyframe is loaded. */
   private failure: JournalError | undefined
@@ -119,6 +122,7 @@ export class Replica {
     this.computedTick = this.readPlace(offset)
     this.diverged = false
     book.clear()
+    this.eventsNotes.length = 0
     history.clear()
     sim.events.clear()
     try {
@@ -141,6 +145,7 @@ export class Replica {
       this.loadOpaque(opaque)
       this.readPlayers()
       this.readEventLog()
+      this.addNotedEvents()
       this.readProgress()
     })
     this.failure = undefined
@@ -178,6 +183,7 @@ export class Replica {
       else this.takeResult(tick)
       this.readEvents(tick)
       this.readNotes()
+      this.addNotedEvents()
       const expected = reader.u32()
       if (!reader.ok) throw this.damaged('it ends too early')
       sim.world.tick = tick
@@ -235,9 +241,11 @@ export class Replica {
     const from = events.at(tick, 0)
     const mine = events.ints.slice(from, from + events.count(tick) * events.stride)
     const count = events.count(tick)
+    const listed = mine.subarray(0, listedCount(sim, tick) * events.stride)
     events.begin(tick)
     this.readEvents(tick)
-    const isSame = events.count(tick) === count && mine.every((int, at) => int === events.ints[events.at(tick, 0) + at])
+    const theirs = events.ints.subarray(events.at(tick, 0), events.at(tick, events.count(tick)))
+    const isSame = theirs.length === listed.length && listed.every((int, at) => int === theirs[at])
     events.begin(tick)
     for (let n = 0; n < count; n++) events.add(tick, 0, 0)
     if (count > 0) events.ints.set(mine, events.at(tick, 0))
@@ -413,20 +421,15 @@ export class Replica {
   }
 
   private readEvents(tick: number): void {
-    const { reader, game } = this
-    const { events } = this.sim
-    const count = reader.varint()
-    if (!reader.ok || count > events.maxPerTick) throw this.damaged('the events cannot be read')
-    for (let n = 0; n < count; n++) {
-      const event = game.events[reader.varint()]
-      const key = reader.varint()
-      if (event === undefined || !reader.ok) throw this.damaged(`event ${n + 1} of ${count} is invalid`)
-      const at = events.add(tick, event.index, key | 0)
-      for (let i = 0; i < event.fields.length; i++) {
-        const raw = reader.signedVarint()
-        if (at >= 0) events.ints[at + EVENT_FIELDS + i] = raw
-      }
-    }
+    const problem = readEvents(this.reader, this.sim, tick)
+    if (problem !== undefined) throw this.damaged(problem)
+  }
+
+  /** Call this after the listed events are read. */
+  private addNotedEvents(): void {
+    const { eventsNotes } = this
+    for (let note = eventsNotes.pop(); note !== undefined; note = eventsNotes.pop())
+      if (!addNotedEvents(this.sim, note)) throw this.damaged('the events in a note cannot be read')
   }
 
   private readNotes(): void {
@@ -439,6 +442,7 @@ export class Replica {
       const note = unpackNote(reader.raw(reader.varint()))
       if (!reader.ok || note === undefined || !book.apply(note))
         throw this.damaged(`change ${n + 1} of players and attributes is invalid, or contradicts an earlier one`)
+      if (note.length === 5) this.eventsNotes.push(note)
     }
   }
 

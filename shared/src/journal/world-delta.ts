@@ -25,6 +25,7 @@ import type { Simulation } from '../sim/simulation.ts'
 import type { IncrementalWork } from '../time/incremental-work.ts'
 import { compactTable } from '../world/compact-table.ts'
 import { tablesBase } from '../world/copy-and-compare.ts'
+import { LISTED_EVENTS } from '../world/event-log.ts'
 import { CollectionDeltaReader, writeBlocks } from './collection-delta.ts'
 
 export function writeWorldDelta(
@@ -175,7 +176,7 @@ export function settleAll(game: CompiledGame, ints: Int32Array): void {
   }
 }
 
-/** Returns the hash of a tick. It covers all events of the tick, and the world at its end. */
+/** Returns the hash of a tick. It covers the listed events of the tick, and the world at its end. */
 export function hashTick(sim: Simulation, tick: number): number {
   return hashTickSigned(sim, tick) >>> 0
 }
@@ -183,7 +184,7 @@ export function hashTick(sim: Simulation, tick: number): number {
 /** The same bits as a signed number, which V8 can return without allocating memory. */
 export function hashTickSigned({ game, world, events }: Simulation, tick: number): number {
   const from = events.at(tick, 0)
-  const length = events.count(tick) * events.stride
+  const length = Math.min(events.count(tick), LISTED_EVENTS) * events.stride
   return hashWorld(game, world, hashFinishSigned(hashSteps(0, events.ints, from, from + length), length * 4))
 }
 

@@ -9,11 +9,11 @@ import type { CompiledGame, CompiledRecord } from '../game/compiled-game.ts'
 import { predictsAll } from '../game/predicts-all.ts'
 import { hashRandom } from '../math/random.ts'
 import type { View } from '../world/entity-view.ts'
-import { EVENT_FIELDS, type EventLog } from '../world/event-log.ts'
+import { EVENT_FIELDS, type EventLog, LISTED_EVENTS, MAX_EVENTS_PER_TICK } from '../world/event-log.ts'
 import { emitterOffset } from '../world/event-values.ts'
 import { moveEntity } from '../world/extrapolation.ts'
 import { makeKey, mixKey } from '../world/spawn-key.ts'
-import type { World } from '../world/world.ts'
+import type { Table, World } from '../world/world.ts'
 import { LagCompensation } from './lag-compensation/lag-compensation.ts'
 import type { RewoundWorld, SeatViews, SnapshotSource } from './lag-compensation/rewound-world.ts'
 import type { StepGate } from './step-gate.ts'
@@ -36,7 +36,7 @@ export interface QueuedCommand {
 const DRAWS = FULL_TEXTS ? 'a step draws a random number' : 'a step'
 const NO_VALUES: Values = Object.freeze({})
 
-/** Maximum number of commands in one tick. Further ones are dropped. */
+/** Maximum number of commands in one tick. */
 export const MAX_COMMANDS = 4096
 
 /** Stands for the game's own `step` in place of an entity's id. */
@@ -73,7 +73,6 @@ export class SimulationContext {
   declare stepping: number
   /** @internal Set while a server leaves out steps that have thrown. */
   declare skips: ((entity: number, owner: number) => boolean) | undefined
-  droppedCommands = 0
   /** @internal */
   readonly observers: StepObserver[] = []
   readonly game: CompiledGame
@@ -98,6 +97,8 @@ export class SimulationContext {
   readonly #live: World
   readonly #inputs: TickInputs
   readonly #events: EventLog
+  /** The raw values of the event that is being emitted. */
+  readonly #raws: Int32Array
   readonly #options: ContextOptions
   /** @internal Made when a step first needs it. A room sets its own. */
   past: Pick<LagCompensation, keyof LagCompensation> | undefined
@@ -109,6 +110,7 @@ export class SimulationContext {
     this.#live = live
     this.#inputs = inputs
     this.#events = events
+    this.#raws = new Int32Array(events.stride)
     this.#options = options
     this.predicting = options.predicting
     this.dt = 1 / this.game.tickRate
@@ -226,22 +228,38 @@ export class SimulationContext {
   }
 
   emit(name: string, values: Values = NO_VALUES): void {
+    const event = this.#convertEvent(name, values)
+    const events = this.#events
+    const { policy } = this.#live
+    this.#live.onEffect?.()
+    const count = events.count(this.#eventTick)
+    if (policy && count + policy.waitingEvents() >= MAX_EVENTS_PER_TICK) policy.refuseOverflow('event', name)
+    const key = this.#nextKey(this.emitted, event.index)
+    if (this.#inputs.isReplayed && count >= LISTED_EVENTS) return
+    const at = events.add(this.#eventTick, event.index, key)
+    if (at < 0) return
+    for (let i = 0; i < event.fields.length; i++) events.ints[at + EVENT_FIELDS + i] = this.#raws[i] ?? 0
+    const emitter = emitterOffset(event)
+    if (emitter >= 0) events.ints[at + emitter] = Math.max(0, this.entityId)
+  }
+
+  /** @internal Returns an event's values as clients will get them. Throws like `emit` for one that does not fit. */
+  checkedEvent(name: string, values: Values): Values {
+    const { fields } = this.#convertEvent(name, values)
+    return Object.fromEntries(fields.map(({ name, field }, i) => [name, fromRaw(field, this.#raws[i] ?? 0)]))
+  }
+
+  /** Fills `#raws`, so that a wrong value throws before the event is in the log. */
+  #convertEvent(name: string, values: Values): CompiledRecord {
     const event = this.#eventIndex.get(name)
     if (event === undefined) throw unknown('event', name, this.game.events)
-    this.#live.onEffect?.()
-    const at = this.#events.add(this.#eventTick, event.index, this.#nextKey(this.emitted, event.index))
-    if (at < 0) return
-    for (let i = 0; i < event.fields.length; i++) {
-      const declared = event.fields[i]
-      if (declared !== undefined) this.#events.ints[at + EVENT_FIELDS + i] = this.#rawOf(declared, values)
-    }
-    const emitter = emitterOffset(event)
-    if (emitter >= 0) this.#events.ints[at + emitter] = Math.max(0, this.entityId)
+    for (let i = 0; i < event.fields.length; i++) this.#raws[i] = this.#rawOf(event.fields[i] as RecordField, values)
+    return event
   }
 
   #rawOf({ name, field, place }: RecordField, values: Values): number {
     const value = values[name]
-    return value === undefined ? field.initial : toRaw(field, value, this.#options.strict, place)
+    return value === undefined ? field.initial : toRaw(field, value, this.#live, place)
   }
 
   command(name: string, values: Values = NO_VALUES): void {
@@ -251,7 +269,7 @@ export class SimulationContext {
     for (let i = 0; i < this.observers.length; i++) this.observers[i]?.commanded?.(command.fields, values)
     if (this.predicting) return
     if (this.commands.length >= MAX_COMMANDS) {
-      this.droppedCommands++
+      this.#live.policy?.refuseOverflow('command', name)
       return
     }
     const rounded: Record<string, unknown> = {}
@@ -261,10 +279,21 @@ export class SimulationContext {
     this.commands.push({ index: command.index, values: rounded })
   }
 
-  spawn(name: string, fields: Values & { readonly owner?: unknown } = NO_VALUES): View {
+  canSpawn(name: string, count = 1): boolean {
+    const table = this.#tableNamed(name)
+    return table.count + count <= table.type.max
+  }
+
+  #tableNamed(name: string): Table {
     const table = this.#live.byName[name]
     if (table?.type === undefined) throw unknown('entity type', name, this.game.entities)
+    return table
+  }
+
+  spawn(name: string, fields: Values & { readonly owner?: unknown } = NO_VALUES): View {
+    const table = this.#tableNamed(name)
     this.#live.onEffect?.()
+    if (table.count >= table.type.max) this.#live.policy?.refuseOverflow('spawn', name)
     let key = this.#nextKey(this.spawned, 0)
     if (this.#live.mixesKeys) key = mixKey(key)
     const id = key !== 0 && !this.#live.has(key) && !this.referred?.has(key) ? key : this.#live.takeId()

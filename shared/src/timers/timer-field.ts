@@ -5,6 +5,7 @@ import { definitionError } from '../fields/definition-assertions.ts'
 import { type AnyField, type Field, int } from '../fields/field.ts'
 import { rangeError } from '../fields/quantize.ts'
 import { isRefused, LOCKED_IDLE, mirrorOf } from '../fields/row-view.ts'
+import { refuses } from '../fields/write-policy.ts'
 import type { CompiledEntity } from '../game/compiled-game.ts'
 import { FRACTION_ONE } from '../world/interpolation.ts'
 import type { View, World } from '../world/world.ts'
@@ -54,9 +55,9 @@ export function timer(maxSeconds: number): Field<TimerSeconds, 'public'> {
     timer: {
       rawMin: -(2 ** 31),
       rawMax: 2 ** 31 - 1,
-      define(proto, name, { place, offset }) {
+      define(proto, name, { place, offset, saturates }) {
         const value = new Float64Array(1)
-        const column = { place, offset, field, maxSeconds: maxMs / 1000, value }
+        const column = { place, offset, saturates, field, maxSeconds: maxMs / 1000, value }
         Object.defineProperty(proto, name, accessors(neverInlined(read), neverInlined(write), column, value))
       },
       compile: (type) => new TableTimers(type as CompiledEntity),
@@ -110,8 +111,8 @@ function write(view: View, column: TimerAccess): void {
   const seconds = value[0] as number
   const isInRange = seconds >= 0 && seconds < maxSeconds + MS / 2
   if (isRefused(view, place)) return
-  if (!isInRange && world.strict && (!world.clamping || Number.isNaN(seconds)))
-    throw rangeError(field, place, 'was set to', seconds)
+  const clamps = (world.clamping || column.saturates === true) && !Number.isNaN(seconds)
+  if (!isInRange && !clamps && refuses(world, place)) throw rangeError(field, place, 'was set to', seconds)
   if (Number.isNaN(seconds)) return
   const ticks = ticksOf(Math.min(maxSeconds, seconds), world.game.tickRate)
   const stored = startedTimer(ticks, tickOf(view, world), view.asleep)

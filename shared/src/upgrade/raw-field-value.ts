@@ -13,7 +13,7 @@ import {
 } from '../game/compiled-game.ts'
 import { heldTimer, ticksOf, timeLeft } from '../timers/stored-timer.ts'
 import type { ListBlockType } from '../wire/blocks/list-block-type.ts'
-import { wellFormed } from '../wire/messages/well-formed-unicode.ts'
+import { cutText, wellFormed } from '../wire/messages/well-formed-unicode.ts'
 import { FRACTION_ONE } from '../world/interpolation.ts'
 import type { World } from '../world/world.ts'
 import { convertValue, familyOf } from './convert-value.ts'
@@ -122,6 +122,8 @@ export function plainOf(field: FieldDescription, raw: Raw): unknown {
   return field.kind === 'record' ? all[0] : all
 }
 
+const STRICT = { strict: true }
+
 /** The reverse of `plainOf`. Throws a NetError that names `place` if the value does not fit. */
 export function rawOf(field: AnyField, value: unknown, place: string): Raw {
   if (field.block === undefined) return toRaw(field, value, true, place)
@@ -134,10 +136,11 @@ export function rawOf(field: AnyField, value: unknown, place: string): Raw {
       `${place} is ${String(value)}, but must be ${isText ? 'a string' : 'an array'}.`,
       '',
     )
-  const all = isText ? codeUnits(String(value)) : kind === 'record' ? [value] : (value as unknown[])
+  const text = field.saturates ? cutText(String(value), type.max) : value
+  const all = isText ? codeUnits(String(text)) : kind === 'record' ? [value] : (value as unknown[])
   if (all.length > type.max)
-    tooLong({ world: { strict: true } }, { place, type, offset: 0 }, all.length, isText ? 'UTF-16 code units' : 'items')
-  return all.flatMap((item) => [...type.items.convert(item, true, place)])
+    tooLong({ world: STRICT }, { place, type, offset: 0 }, all.length, isText ? 'UTF-16 code units' : 'items')
+  return all.flatMap((item) => [...type.items.convert(item, STRICT, place)])
 }
 
 function codeUnits(text: string): number[] {

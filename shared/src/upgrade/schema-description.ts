@@ -23,7 +23,7 @@ import {
   where,
 } from '../wire/messages/message-validators.ts'
 
-export interface FieldDescription extends Omit<AnyField, 'valueType' | 'block' | 'timer' | 'slide'> {
+export interface FieldDescription extends Omit<AnyField, 'saturates' | 'valueType' | 'block' | 'timer' | 'slide'> {
   /** For a list, a record or a text: how many items it holds, and their fields. A single value has the name ''. */
   readonly max?: number | undefined
   readonly parts?: readonly NamedField[] | undefined

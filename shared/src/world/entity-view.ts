@@ -3,6 +3,7 @@ import { FULL_TEXTS } from '#texts'
 import { usageError } from '../errors/usage-error.ts'
 import { addHidden } from '../fields/enumerable-fields.ts'
 import { isRefused, type PartMaker, RowView, type ViewHost } from '../fields/row-view.ts'
+import { refuses } from '../fields/write-policy.ts'
 import {
   COLUMN_FLAGS,
   COLUMN_ID,
@@ -27,11 +28,11 @@ export type View = RowView & {
 export type ViewClass = new (world: ViewHost, row: number) => View
 
 /**
- * Returns a valid seat number as it is. An invalid one throws in development, and becomes 0 (no player) in production.
+ * Returns a valid seat number as it is. An invalid one throws if the world refuses it, or else becomes 0 (no player).
  */
 export function checkedSeat(world: ViewHost, seat: number, place: string): number {
   if (seat >= 0 && seat <= world.lastSeat && Number.isInteger(seat)) return seat
-  if (!world.strict) return 0
+  if (!refuses(world, place)) return 0
   throw usageError(
     'OUT_OF_RANGE',
     place,

@@ -13,6 +13,7 @@ import type { AnyField } from '../fields/field.ts'
 import { angleShift, fitsFloat, ROUNDING, rangeError } from '../fields/quantize.ts'
 import { isRefused, mirrorOf, noteWrite, type PartMaker, type RowView } from '../fields/row-view.ts'
 import { printAsPlain } from '../fields/to-plain.ts'
+import { refuses } from '../fields/write-policy.ts'
 import { defineObjectField, type FieldSource } from './compound-field-view.ts'
 import type { ServerField } from './server-only-field.ts'
 
@@ -53,8 +54,8 @@ function store(view: RowView, offset: number, raw: number): void {
 function writeRarely(view: RowView, { place, field, offset }: Column, raw: number): void {
   if (isRefused(view, place)) return
   if (raw >= field.rawMin && raw <= field.rawMax) return store(view, offset, raw)
-  if (view.world.strict && !(view.world.clamping && !Number.isNaN(raw)))
-    throw rangeError(field, place, 'was set to', raw * field.step)
+  const clamps = (view.world.clamping || field.saturates === true) && !Number.isNaN(raw)
+  if (!clamps && refuses(view.world, place)) throw rangeError(field, place, 'was set to', raw * field.step)
   if (raw < field.rawMin) store(view, offset, field.rawMin)
   else if (raw > field.rawMax) store(view, offset, field.rawMax)
 }
@@ -107,7 +108,7 @@ function writeAngleRarely(view: RowView, column: NumberColumn, value: number): v
   if (isRefused(view, place)) return
   const raw = value / step + ROUNDING - ROUNDING
   if (raw - raw === 0) store(view, offset, (raw << shift) >> shift)
-  else if (view.world.strict) throw rangeError(field, place, 'was set to', value)
+  else if (refuses(view.world, place)) throw rangeError(field, place, 'was set to', value)
 }
 
 function writeAngle(view: RowView, column: NumberColumn): void {
@@ -150,7 +151,7 @@ function defineFloat(proto: object, name: string, { place, field, offset, onWrit
       if (isRefused(this, place)) return
       if (this.locked) mirrorFloat(this, offset, value)
       if (fitsFloat(value)) this.floats[offset + this.row] = value
-      else if (this.world.strict) throw rangeError(field, place, 'was set to', value)
+      else if (refuses(this.world, place)) throw rangeError(field, place, 'was set to', value)
       onWrite?.(this)
     },
   })
@@ -168,7 +169,7 @@ function defineEnumeration(proto: object, name: string, { place, field, offset }
       if (isRefused(this, place)) return
       const raw = rawOf.get(value)
       if (raw !== undefined) store(this, offset, raw)
-      else if (this.world.strict) {
+      else if (refuses(this.world, place)) {
         throw usageError(
           'OUT_OF_RANGE',
           place,
@@ -237,7 +238,7 @@ export function defineFieldAccessor(
   offset: number,
   onWrite?: Column['onWrite'],
 ): void {
-  const column = { place, field, offset, onWrite }
+  const column = { place, field, offset, onWrite, saturates: field.saturates }
   const { hide } = field as ServerField
   const target = hide ? {} : proto
   if (field.block !== undefined) field.block.define(target, name, column, makers)

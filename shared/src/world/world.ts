@@ -9,6 +9,7 @@ import type { CollectionBlockStore } from '../blocks/collection-block-store.ts'
 import { hashInts } from '../bytes/hash.ts'
 import { usageError } from '../errors/usage-error.ts'
 import {
+  DESPAWNED,
   noteWrite,
   phase,
   type Releases,
@@ -18,6 +19,7 @@ import {
   type WorldUndo,
 } from '../fields/row-view.ts'
 import type { TimerReads } from '../fields/timer-hooks.ts'
+import { isGuarded, type WritePolicy } from '../fields/write-policy.ts'
 import type { Riders } from '../game/attachments.ts'
 import {
   COLUMN_FLAGS,
@@ -33,6 +35,7 @@ import {
   HEADER_TICK,
 } from '../game/compiled-game.ts'
 import { revisionOf } from '../game/physics.ts'
+import { hasOwn } from '../platform/has-own.ts'
 import { compactTable } from './compact-table.ts'
 import { copyWorld } from './copy-and-compare.ts'
 import { checkedSeat, makeViewClass, type View, type ViewClass } from './entity-view.ts'
@@ -121,6 +124,8 @@ export class World implements TableHost {
   onEffect: ((written?: RowView) => void) | undefined
   /** @internal Set in the world of a server's room. */
   undo: WorldUndo | undefined
+  /** @internal Set in the world of a room. */
+  policy: WritePolicy | undefined
   /** @internal A server notes here where each entity ends. */
   onDespawn: ((typeIndex: number, row: number) => void) | undefined
   /** @internal Set in the simulated worlds of rooms and players. */
@@ -138,10 +143,6 @@ export class World implements TableHost {
   lifetimes: Lifetimes | undefined
   /** @internal Set in the world of a server's `ctx.seenBy`, where a table may be empty until this is called for it. */
   rewindTable: ((index: number) => void) | undefined
-  /** Number of spawns that failed because the table was full. */
-  overflows = 0
-  /** For each entity type, the number of spawns that failed. */
-  readonly overflowsOf: Int32Array
   readonly #settled: Int32Array
   readonly #dirty: Uint8Array
   readonly #inputViews: PlayerInputView[] = []
@@ -158,7 +159,6 @@ export class World implements TableHost {
     this.viewsLocked = options.viewsLocked ?? UNLOCKED
     this.lastSeat = game.maxPlayers
     this.blocks = options.blocks
-    this.overflowsOf = new Int32Array(game.entities.length)
     this.#settled = new Int32Array(game.entities.length)
     this.#dirty = new Uint8Array(game.entities.length)
     const classes = viewClasses(game)
@@ -254,8 +254,8 @@ export class World implements TableHost {
 
   /**
    * Adds an entity with its initial values. If there are already `max` entities of this type, nothing is spawned: the
-   * returned object belongs to no entity, and `overflows` is counted up. Entities that were despawned in this tick still
-   * count. Steps rely on this: replays of older recordings compute them again.
+   * returned object belongs to no entity. Entities that were despawned in this tick still count. A room refuses such a
+   * spawn before it gets here, but predictions and replays of older recordings do not.
    */
   spawn(typeIndex: number, id: number, owner: number): View {
     const table = this.table(typeIndex)
@@ -263,12 +263,7 @@ export class World implements TableHost {
     const seat = checkedSeat(this, owner, `${type.name}.owner`)
     const row = table.count
     if (!phase.isInSteps) this.undo?.spawning(typeIndex, row)
-    if (row < type.max) {
-      this.ints[HEADER_COUNTS + typeIndex] = row + 1
-    } else {
-      this.overflows++
-      this.overflowsOf[typeIndex] = (this.overflowsOf[typeIndex] ?? 0) + 1
-    }
+    if (row < type.max) this.ints[HEADER_COUNTS + typeIndex] = row + 1
     return this.#spawnAt(table, row, id, seat)
   }
 
@@ -298,13 +293,13 @@ export class World implements TableHost {
   }
 
   /**
-   * Sets several fields. Unknown names throw in development, and are ignored in production. `values` may be another
+   * Sets several fields. Unknown names throw, except in the steps of production. `values` may be another
    * entity, or a copy of an entity.
    */
   assign(view: View, values: Values): void {
     const { type } = this.byName[view.type] as Table
     const target = view as unknown as Record<string, unknown>
-    if (FULL_TEXTS && this.strict) checkNames(type, values, this.game)
+    if (isGuarded(this, type.name)) checkNames(type, values, this.game)
     for (let i = 0; i < type.fields.length; i++) {
       const { name, field } = type.fields[i] as CompiledField
       if (this.hidesServerFields && field.visibility === 'server') continue
@@ -332,6 +327,7 @@ export class World implements TableHost {
     noteWrite(view)
     this.ints[at] = (this.ints[at] ?? 0) | FLAG_DEAD
     this.#dirty[table.type.index] = 1
+    if (this.policy) view.locked = DESPAWNED
     if (wasAlive) this.onDespawn?.(table.type.index, view.row)
     this.observer?.lost(view, view.owner)
   }
@@ -417,14 +413,18 @@ function clearRow(ints: Int32Array, type: CompiledEntity, row: number, id: numbe
   }
 }
 
+function hasField({ fields }: CompiledEntity, name: string): boolean {
+  for (let i = 0; i < fields.length; i++) if (fields[i]?.name === name) return true
+  return false
+}
+
 /** A copy of an entity may also have what every entity has, and the fields of its own type. */
 function checkNames(type: CompiledEntity, values: Values, game: CompiledGame): void {
-  const source = game.entities.find(({ name }) => name === values.type)
-  const isCopy = source !== undefined || typeof values.alive === 'boolean'
-  for (const name of Object.keys(values)) {
-    const hasName = (field: CompiledField) => field.name === name
-    if (name === 'owner' || type.fields.some(hasName)) continue
-    if (isCopy && (['id', 'type', 'alive', 'asleep'].includes(name) || source?.fields.some(hasName))) continue
+  for (const name in values) {
+    if (name === 'owner' || hasField(type, name) || !hasOwn(values, name)) continue
+    const source = game.entities.find((one) => one.name === values.type)
+    const isCopy = source !== undefined || typeof values.alive === 'boolean'
+    if (isCopy && (['id', 'type', 'alive', 'asleep'].includes(name) || (source && hasField(source, name)))) continue
     throw usageError(
       'BAD_ARGUMENT',
       `${type.name}.${name}`,

@@ -1,6 +1,14 @@
 /** What game code does with bodies, the same for 2D and 3D. It checks the arguments, and finds the entity's physics. */
 import { NetError } from '@tickmesh/shared'
-import { type Contact, checkStepOptions, FULL_TEXTS, RewoundWorld, type View, World } from '@tickmesh/shared/internal'
+import {
+  type Contact,
+  checkStepOptions,
+  FULL_TEXTS,
+  RewoundWorld,
+  refuses,
+  type View,
+  World,
+} from '@tickmesh/shared/internal'
 import type { AnyVector } from './body-declarations.ts'
 import { lengthAt, RESTING } from './body-state.ts'
 import type { BodyType } from './compiled-bodies.ts'
@@ -53,13 +61,13 @@ function typeOf(call: string, world: World, entity: object): BodyType {
   throw bad(`physics.${call} got a ${type}, which has no body.`, 'Give the entity a `body` in defineGame.')
 }
 
-/** Returns false if a number is missing or not finite. In development, that throws an error. */
+/** Returns false if a number is missing or not finite. That throws, except in the steps of production. */
 function fill(call: string, world: World, vector: Float64Array, at: number, x: number, y: number, z: number): boolean {
   vector[at] = x
   vector[at + 1] = y
   vector[at + 2] = z
   if (Number.isFinite(lengthAt(vector, at))) return true
-  if (world.strict)
+  if (refuses(world, call))
     throw bad(`physics.${call} got a number that is missing or not finite.`, 'Check what it was computed from.')
   return false
 }

@@ -36,6 +36,7 @@ export class SavedFieldSync {
   constructor(match: Match, fields: readonly SavedField[], warn: Warn) {
     this.#sim = match.sim
     this.#fields = fields
+    for (const field of fields) match.writes.addSavedField(field.type.name, field)
     this.#changedTicks = new Int32Array(match.game.seatRows)
     this.#savedFieldTransfers = new SavedFieldTransfers(match, warn)
     match.sim.world.observer = this.#savedFieldTransfers

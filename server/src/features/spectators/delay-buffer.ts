@@ -59,7 +59,7 @@ export class DelayBuffer {
     this.history = history
     this.window = new HistoryWindow(history.packed, ticks, keeps, (tick, world) => this.readHandles(tick, world))
     this.held = this.window.held
-    this.events = new PackedEventLog(game, ticks, sim.events.maxPerTick)
+    this.events = new PackedEventLog(game, ticks)
     this.handles = new RecordRing(game.blocks === undefined ? 1 : Math.ceil(ticks / this.everyTicks))
   }
 
@@ -155,7 +155,6 @@ export class DelayBuffer {
     for (let n = 0; n < count; n++) {
       const at = from.at(tick, n)
       const into = to.add(tick, from.ints[at + EVENT_INDEX] ?? 0, from.ints[at + EVENT_KEY] ?? 0)
-      if (into < 0) return
       for (let i = 0; i < from.stride; i++) to.ints[into + i] = from.ints[at + i] ?? 0
     }
   }

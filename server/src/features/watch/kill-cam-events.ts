@@ -7,7 +7,7 @@ import {
   MAX_WINDOW_TICKS,
   seatOfKey,
 } from '@tickmesh/shared/internal'
-import { addBit, hasBit } from '../../interest/bit-set.ts'
+import { EventBits } from '../../interest/event-bits.ts'
 
 /** The frame that is being composed. */
 export interface EventFrame {
@@ -24,9 +24,8 @@ export class KillCamEvents {
   readonly #game: CompiledGame
   readonly #log: EventLog
   readonly #seat: number
-  readonly #words: number
   /** One bit for each event of the last ticks: 1 if it has played. */
-  readonly #played: Int32Array
+  readonly #played = new EventBits(KEPT_TICKS)
   #newestTick = -1
   /** All events up to this tick have played. */
   #doneTick = -1
@@ -35,8 +34,6 @@ export class KillCamEvents {
     this.#game = game
     this.#log = log
     this.#seat = seat
-    this.#words = (log.maxPerTick + 31) >> 5
-    this.#played = new Int32Array(KEPT_TICKS * this.#words)
   }
 
   /** Adds the due events of the ticks from `firstTick` to `tick`. All up to `viewTick` are due. */
@@ -46,13 +43,12 @@ export class KillCamEvents {
     if (isFirstFrame) this.#doneTick = Math.min(viewTick, tick - 1)
     const from = Math.max(firstTick, this.#doneTick + 1, viewTick - MAX_WINDOW_TICKS, tick - KEPT_TICKS + 1, 0)
     for (let at = from; at <= tick; at++) {
-      const word = (at % KEPT_TICKS) * this.#words
       if (at > this.#newestTick) {
-        this.#played.fill(0, word, word + this.#words)
+        this.#played.clear(at)
         this.#newestTick = at
       }
       for (let n = 0; n < log.count(at); n++) {
-        if (hasBit(this.#played, word * 32 + n)) continue
+        if (this.#played.has(at, n)) continue
         const start = log.at(at, n)
         const isOwn = seatOfKey(log.ints[start + EVENT_KEY] ?? 0) === this.#seat
         if (at > viewTick && at > frame.shownTickOf(emitterOf(this.#game, log.ints, start), isOwn)) continue
@@ -60,7 +56,7 @@ export class KillCamEvents {
         const isOver = isFirstFrame && at < tick
         // The next frame gets the events that do not fit.
         if (!isOver && !frame.addEvent(at, n, isOwn)) return
-        addBit(this.#played, word * 32 + n)
+        this.#played.add(at, n)
       }
     }
     this.#doneTick = Math.max(this.#doneTick, viewTick)

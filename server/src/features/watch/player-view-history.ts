@@ -20,6 +20,7 @@ import {
   KillCamSmoothing,
   layoutOf,
   lerpRow,
+  MAX_EVENTS_PER_TICK,
   MAX_ORIGIN_INTS,
   MAX_WINDOW_TICKS,
   makePastWorld,
@@ -112,7 +113,7 @@ export class PlayerViewHistory implements EventSource {
   readonly #mixed: Int32Array
   /** For each entity type: where the fields are that a screen draws between two ticks. */
   readonly #drawnFields: readonly (readonly number[])[]
-  readonly #eventStarts: Int32Array
+  readonly #eventStarts: number[] = []
   readonly #unusedSlides: KillCamSmoothing[] = []
   readonly #times = { viewTick: 0.5, presentTick: 0.5 }
   #isLagKnown = false
@@ -145,7 +146,6 @@ export class PlayerViewHistory implements EventSource {
     this.#platforms = new Int32Array(game.worldInts)
     this.#mixed = new Int32Array(game.worldInts)
     this.#drawnFields = game.entities.map(drawnFieldsOf)
-    this.#eventStarts = new Int32Array(this.#past.events.maxPerTick)
   }
 
   /** The memory of the events. */
@@ -432,7 +432,7 @@ export class PlayerViewHistory implements EventSource {
   #addEvent(tick: number, n: number, isOwn: boolean): boolean {
     const { viewer } = this.#screen as Screen
     if (viewer !== undefined && !this.#interest?.events.wasHeard(viewer, tick, n)) return true
-    if (this.#eventCount === this.#eventStarts.length) return false
+    if (this.#eventCount === MAX_EVENTS_PER_TICK) return false
     this.#eventStarts[this.#eventCount++] = this.#past.events.at(tick, n)
     this.acts ||= isOwn
     return true

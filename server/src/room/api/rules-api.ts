@@ -87,9 +87,11 @@ export interface RoomStats {
    * How often a snapshot was encoded. One encoding can serve several players, so this can be less than `framesSent`.
    */
   readonly bodiesEncoded: number
+  /** How often an event has thrown, because its tick was full. */
   readonly droppedEvents: number
+  /** The same for commands. */
   readonly droppedCommands: number
-  /** How often an entity could not be created, because its type already had as many as its `max` allows. */
+  /** How often a spawn has thrown, because its type already had as many as its `max` allows. */
   readonly overflows: number
 }
 
@@ -342,20 +344,22 @@ export interface Room<S extends Shape = Shape> {
    */
   setSeats(count: number): void
   /**
-   * Creates an entity. It takes part in all steps that run after this call. If there are already as many entities of
-   * this type as its `max` allows, you get an object that no client will ever see, and the server logs a warning once
-   * per room. You may keep the object: it always refers to this entity, and `alive` is false once it is despawned.
+   * Creates an entity. It takes part in all steps that run after this call. Throws TOO_LARGE if there are already as
+   * many entities of this type as its `max` allows: ask `canSpawn`.
+   * You may keep the object: it always refers to this entity, and `alive` is false once it is despawned.
    */
   spawn<Name extends EntityName<S>>(
     type: Name,
     fields?: InitOf<S['entities'][Name]> & { readonly owner?: Seat },
   ): ViewOf<S, Name>
-  /** Removes an entity. `spawn` can reuse its slot immediately. */
+  /** True if `count` more entities of this type fit below its `max`; 1 by default. */
+  canSpawn(type: EntityName<S>, count?: number): boolean
+  /** Removes an entity. `spawn` can reuse its slot immediately. From now on, a write to the entity throws READ_ONLY. */
   despawn(entity: EntityBase): void
   find(id: EntityId): AnyView<S> | undefined
   /**
    * Sends an event to the players. With `rules.interest`, a player gets only events that concern what it sees. A player
-   * who is just joining does not get the event.
+   * who is just joining does not get the event. Throws for a value that does not fit, and beyond 1,024 events in a tick.
    */
   emit<Name extends keyof S['events'] & string>(event: Name, fields?: InitOf<S['events'][Name]>): void
   /**

@@ -4,7 +4,13 @@
  *
  * A lag switch could hide a peek in each wait. So a wait beyond `FREE_MS` draws on a credit, which returns slowly.
  */
-import { type InputMessageHead, MAX_RECORDS, NEUTRAL_HOLD_MS, type Simulation } from '@tickmesh/shared/internal'
+import {
+  type InputMessageHead,
+  LISTED_EVENTS,
+  MAX_RECORDS,
+  NEUTRAL_HOLD_MS,
+  type Simulation,
+} from '@tickmesh/shared/internal'
 import { OpenTicks } from '../late-inputs/open-ticks.ts'
 import { readSeatRow } from '../match/seat-presence.ts'
 import { type CheatSuspicionCounters, INPUT_WITHHELD } from './cheat-suspicion-counters.ts'
@@ -156,8 +162,8 @@ export class InputWait {
   private isFinal(tick: number): boolean {
     const { events } = this.sim
     if (this.buffer.ring.newestTick < 0) return true
-    // A tick has room for only so many events. The remaining late ticks run with the next one.
-    const isFull = this.open.isCatchingUp && 2 * events.count(this.presentTick) > events.maxPerTick
+    // Late ticks leave most of the room for events to the present tick. The remaining late ticks run with the next one.
+    const isFull = this.open.isCatchingUp && 2 * events.count(this.presentTick) > LISTED_EVENTS
     return !isFull && !this.open.hasGuess && (this.hasGivenUp || tick <= this.knownTick)
   }
 

@@ -18,6 +18,7 @@ import { firstListing, type KeptListing, seatsOf } from '../api/room-listing.ts'
 import { AttributeSet } from './attribute-set.ts'
 import { ReleaseLog } from './release-log.ts'
 import type { RoomOptions } from './room-options.ts'
+import { RoomWritePolicy } from './room-write-policy.ts'
 import { ShotOriginValidator } from './shot-origin-validator.ts'
 import { Transaction } from './transaction.ts'
 
@@ -57,6 +58,7 @@ export class Match {
   readonly game: CompiledGame
   readonly sim: Simulation
   readonly transaction: Transaction
+  readonly writes: RoomWritePolicy
   readonly history: WorldHistory
   readonly lifetimes: HistoryLifetimes
   readonly origins: ShotOriginValidator
@@ -94,6 +96,7 @@ export class Match {
     const events = new PackedEventLog(game)
     this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, events, secretSeed })
     this.transaction = new Transaction(this.sim.world)
+    this.sim.world.policy = this.writes = new RoomWritePolicy(this.sim)
     this.sim.context.past = {
       forget: () => this.past?.forget(),
       seenBy: (owner, views) => {

@@ -13,9 +13,9 @@ export function typeOfLive(world: World, entity: View | undefined, call: string)
   )
 }
 
-/** Throws for a copy of an entity. In development, also throws for an entity of another room. */
+/** Throws for a copy of an entity, and for an entity of another room. */
 export function checkOwnEntity(world: World, entity: View, call: string): void {
-  if (entity.world === world || (entity.world !== undefined && !world.strict)) return
+  if (entity.world === world) return
   throw new NetError(
     'BAD_ARGUMENT',
     `${call} got ${entity.world === undefined ? 'a copy of an entity' : 'an entity of another room'}.`,

@@ -3,6 +3,7 @@
  * class passes the commands to the game's server code, and adds the events that this code emits to the tick.
  */
 import { NetError } from '@tickmesh/shared'
+import { MAX_EVENTS_PER_TICK } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import type { Match } from '../match/match.ts'
 import type { HookRunner } from './hook-runner.ts'
@@ -21,6 +22,7 @@ export class CommandDispatcher {
     this.match = match
     this.hookRunner = hookRunner
     const { context, game } = match.sim
+    match.writes.waitingEvents = () => this.events.length
     if (game.commands.length === 0) return
     const commanded = () => {
       const at = 2 * context.commands.length
@@ -42,7 +44,10 @@ export class CommandDispatcher {
     }
     if (this.inCommands) sim.context.emit(name, fields)
     else if (!isOver) {
-      this.events.push({ name, fields: { ...fields } })
+      const checked = sim.context.checkedEvent(name, fields)
+      if (sim.events.count(this.match.openTick) + this.events.length >= MAX_EVENTS_PER_TICK)
+        this.match.writes.refuseOverflow('event', name)
+      this.events.push({ name, fields: checked })
       this.match.transaction.onUndo(() => this.events.pop())
     }
   }
@@ -54,8 +59,9 @@ export class CommandDispatcher {
     const { sim } = this.match
     this.inCommands = true
     if (this.events.length > 0) {
-      for (const { name, fields } of this.events) sim.context.emit(name, fields)
+      const { events } = this
       this.events = []
+      for (const { name, fields } of events) sim.context.emit(name, fields)
     }
     const { commands, game } = sim
     for (let i = 0; i < commands.length; i++) {

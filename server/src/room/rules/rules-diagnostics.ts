@@ -3,7 +3,7 @@
  * development also attributes that it writes or declares wrongly, and functions that are called while their last call
  * still waits.
  */
-import { type AttributePatch, type CompiledGame, equalPlain, FULL_TEXTS, MAX_COMMANDS } from '@tickmesh/shared/internal'
+import { type AttributePatch, type CompiledGame, equalPlain, FULL_TEXTS } from '@tickmesh/shared/internal'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import { LimitError } from '../api/limit-error.ts'
 import type { AttributeSet } from '../match/attribute-set.ts'
@@ -19,9 +19,8 @@ export class RulesDiagnostics {
   private readonly game: CompiledGame
   private readonly options: RoomOptions
   private readonly overlaps: AsyncHookOverlapDetector | undefined
-  /** What was logged: the names of places, and entity types. */
-  private readonly logged = new Set<string | object>()
-  private overflows = 0
+  /** What was logged: the names of places. */
+  private readonly logged = new Set<string>()
 
   constructor(game: CompiledGame, options: RoomOptions) {
     const { id, log, development } = options
@@ -40,14 +39,7 @@ export class RulesDiagnostics {
   }
 
   endTick({ sim, attributes }: Match, players: readonly ServerPlayer[]): void {
-    const { world, events, context } = sim
-    if (world.overflows !== this.overflows) {
-      this.overflows = world.overflows
-      this.warnOfEntities(world.overflowsOf)
-    }
-    if (world.misused !== undefined) this.warnOfWrite(world)
-    if (events.dropped > 0) this.warnOfEvent(events.droppedIndex, events.maxPerTick)
-    if (context.droppedCommands > 0) this.warnOfCommands()
+    if (sim.world.misused !== undefined) this.warnOfWrite(sim.world)
     this.checkAttributes(attributes)
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
@@ -83,18 +75,6 @@ export class RulesDiagnostics {
     this.overlaps?.add(of, done, name)
   }
 
-  private warnOfEntities(overflowsOf: ArrayLike<number>): void {
-    for (const type of this.game.entities) {
-      const { name, index, max } = type
-      if (overflowsOf[index] === 0 || this.logged.has(type)) continue
-      this.warn(
-        type,
-        'entity-not-spawned',
-        `an entity "${name}" was not spawned, because there were already ${max}, and its \`max\` is ${max}. Raise \`max\` in defineGame, or despawn one earlier. In a step, one that was despawned in the same tick still counts.`,
-      )
-    }
-  }
-
   private warnOfWrite(world: Match['sim']['world']): void {
     const { misused: place = '' } = world
     world.misused = undefined
@@ -102,25 +82,7 @@ export class RulesDiagnostics {
     this.warn(
       place,
       'write-not-whole',
-      `${place} got a wrong index, a missing value, or more than it holds, so a write was ignored or cut. Check \`length\` first. In development, an error names the line.`,
-    )
-  }
-
-  private warnOfEvent(index: number, max: number): void {
-    if (this.logged.has('events')) return
-    this.warn(
-      'events',
-      'event-dropped',
-      `an event "${this.game.events[index]?.name}" was dropped, because a tick has room for ${max} events. Emit fewer at once, such as one event for several hits, or spread them over several ticks.`,
-    )
-  }
-
-  private warnOfCommands(): void {
-    if (this.logged.has('commands')) return
-    this.warn(
-      'commands',
-      'command-dropped',
-      `commands of steps were dropped, because a tick has room for ${MAX_COMMANDS}. Send one command for several changes, or make the changes in the rules.`,
+      `${place} got a wrong index, a missing value, or more than it holds, so a step's write was ignored or cut. Check \`length\` first. In development, an error names the line.`,
     )
   }
 
@@ -164,7 +126,7 @@ export class RulesDiagnostics {
   }
 
   /** Logs a problem, unless a problem at the same place was logged before. */
-  private warn(place: string | object, event: string, message: string): void {
+  private warn(place: string, event: string, message: string): void {
     if (this.logged.has(place)) return
     this.logged.add(place)
     this.options.log({ level: 'warn', event, message, room: this.options.id })

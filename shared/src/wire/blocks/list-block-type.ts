@@ -58,8 +58,8 @@ export class ListBlockType implements BlockFieldHooks {
     return [this.max, this.items.parts.map(({ name, field }) => [name, textOf(field as never)])]
   }
 
-  define(proto: object, name: string, { place, offset }: BlockPlace, makers: PartMaker[]): void {
-    this.#define(proto, name, { place, offset, type: this }, makers)
+  define(proto: object, name: string, { place, offset, saturates }: BlockPlace, makers: PartMaker[]): void {
+    this.#define(proto, name, { place, offset, saturates, type: this }, makers)
   }
 
   compile(tables: readonly BlockTable[]): CollectionFieldRegistry {

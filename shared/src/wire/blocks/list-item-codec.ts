@@ -4,6 +4,8 @@ import { hashSteps } from '../../bytes/hash.ts'
 import { usageError } from '../../errors/usage-error.ts'
 import type { AnyField } from '../../fields/field.ts'
 import { fromRaw, toRaw } from '../../fields/quantize.ts'
+import { isGuarded, type WriteJudge } from '../../fields/write-policy.ts'
+import { hasOwn } from '../../platform/has-own.ts'
 
 export interface ItemPart {
   /** Empty if the item is a single value. */
@@ -21,11 +23,13 @@ export class ListItemCodec {
   readonly initial: Int32Array
   /** Where `convert` puts the words of an item. */
   readonly converted: Int32Array
+  readonly #names: readonly string[]
   readonly #records: (object | undefined)[] = []
   #recordWords: Int32Array | undefined
 
   constructor(parts: readonly ItemPart[]) {
     this.parts = parts
+    this.#names = parts.map(({ name }) => name)
     this.isRecord = parts[0]?.name !== ''
     this.initial = Int32Array.from(parts, ({ field }) => field?.initial)
     this.converted = new Int32Array(parts.length)
@@ -63,25 +67,26 @@ export class ListItemCodec {
   }
 
   /** Fills `converted` with an item. The parts that a record leaves out are taken from `rest`, from `at` on. */
-  convert(item: unknown, strict: boolean, place: string, rest = this.initial, at = 0): Int32Array {
+  convert(item: unknown, judge: WriteJudge, place: string, rest = this.initial, at = 0): Int32Array {
     const { parts, converted } = this
-    if (strict && this.isRecord) this.#checkRecord(item, place)
+    if (this.isRecord && isGuarded(judge, place)) this.#checkRecord(item, judge, place)
     for (let n = 0; n < parts.length; n++) {
       const { name, field } = parts[n] as ItemPart
       const value = this.isRecord ? (item as Record<string, unknown> | undefined)?.[name] : item
       const isLeftOut = this.isRecord && value === undefined
-      converted[n] = isLeftOut
-        ? (rest[at + n] ?? 0)
-        : toRaw(field, value, strict, strict && this.isRecord ? `${place}.${name}` : place)
+      converted[n] = isLeftOut ? (rest[at + n] ?? 0) : toRaw(field, value, judge, place, name)
     }
     return converted
   }
 
-  #checkRecord(item: unknown, place: string): void {
-    const names = this.parts.map(({ name }) => name)
+  /** Allocates nothing for a valid record, because steps write to saved lists. */
+  #checkRecord(item: unknown, judge: WriteJudge, place: string): void {
+    const names = this.#names
     const isObject = typeof item === 'object' && item !== null
-    const unknown = isObject ? Object.keys(item).find((name) => !names.includes(name)) : undefined
+    let unknown: string | undefined
+    if (isObject) for (const name in item) if (!names.includes(name) && hasOwn(item, name)) unknown ??= name
     if (isObject && unknown === undefined) return
+    judge.policy?.noteRefusal()
     throw usageError(
       'BAD_ARGUMENT',
       place,

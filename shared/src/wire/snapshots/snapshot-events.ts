@@ -4,9 +4,9 @@ import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
 import { hashStep } from '../../bytes/hash.ts'
 import type { RangeDecoder } from '../../bytes/range-coder.ts'
 import { decodeResidual, decodeSymbol, encodeResidual, encodeSymbol } from '../../bytes/residual-coder.ts'
-import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, type EventLog } from '../../world/event-log.ts'
+import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, type EventLog, MAX_EVENTS_PER_TICK } from '../../world/event-log.ts'
 import { decodeValue, encodeValue, inRange } from './field-residuals.ts'
-import { MAX_EVENTS_PER_TICK, type SnapshotLayout } from './snapshot-layout.ts'
+import type { SnapshotLayout } from './snapshot-layout.ts'
 import { decodeKey, encodeKey } from './spawn-key-codec.ts'
 
 /** Where the encoder finds events: a log of all of them, or only those that a client may know of. */
@@ -34,7 +34,7 @@ export function encodeEvents(
   let last = from + 1
   let some = 0
   for (let tick = from + 1; tick <= to && log !== undefined; tick++) {
-    const count = Math.min(log.count(tick), MAX_EVENTS_PER_TICK)
+    const count = log.count(tick)
     for (let n = 0; n < count; n++) {
       sink.encodeBit(models, age + layout.moreEvents + some, 1)
       encodeResidual(sink, models, layout.eventTick, tick - last)
@@ -88,8 +88,8 @@ export class EventReader {
   }
 
   /**
-   * Decodes the events after tick `from`, up to `to`, and replaces those in the log. If a tick of the log is full,
-   * further events are dropped. Returns false if the data is invalid.
+   * Decodes the events after tick `from`, up to `to`, and replaces those in the log. Returns false if the data is
+   * invalid.
    */
   decode(
     decoder: RangeDecoder,

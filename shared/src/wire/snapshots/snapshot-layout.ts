@@ -29,7 +29,6 @@ export const MAX_WINDOW_TICKS = 64
  */
 export const AGE_CLASSES = 3
 export const TREND_BITS = 2
-export const MAX_EVENTS_PER_TICK = 1024
 
 /**
  * How the difference between a value and its prediction is computed:

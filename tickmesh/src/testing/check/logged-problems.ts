@@ -13,8 +13,6 @@ const WARNINGS: Readonly<Record<string, { readonly code: string; readonly where?
   'attributes-nearly-full': { code: 'LIMIT_REACHED' },
   'saved-field-given': { code: 'IGNORED_VALUE', where: 'rules.savedFields' },
   'team-not-shared': { code: 'IGNORED_VALUE' },
-  'event-dropped': { code: 'LIMIT_REACHED', where: 'events' },
-  'command-dropped': { code: 'LIMIT_REACHED', where: 'commands' },
 }
 
 export function addLoggedProblem({ event, message, stack, error }: LogLine, problemCollector: ProblemCollector): void {
@@ -33,13 +31,6 @@ export function addLoggedProblem({ event, message, stack, error }: LogLine, prob
       level: 'warning',
       where: message.split(' ')[0] ?? 'rules',
       ...warning,
-      ...split(message, 1),
-    })
-  if (event === 'entity-not-spawned')
-    return problemCollector.add({
-      level: 'warning',
-      code: 'TOO_MANY_ENTITIES',
-      where: `entities.${type}`,
       ...split(message, 1),
     })
   if (event === 'motion-disagrees')
