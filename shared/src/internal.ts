@@ -44,6 +44,7 @@ export {
   LOCKED_GONE,
   LOCKED_IDLE,
   LOCKED_SHOWN,
+  noteWrite,
   OBSERVED,
   phase,
   RowView,

@@ -102,12 +102,6 @@ export class CollectionBlockStore {
     return draft
   }
 
-  /** Lets a second field show a draft, until that field is written itself. */
-  share(draft: CollectionBlock, ints: Int32Array, at: number): void {
-    draft.mirror = { ints, at }
-    ints[at] = draft.handle
-  }
-
   /** Makes a draft that belongs to no world. End it with `finish` or `drop`. */
   copy(block: CollectionBlock): CollectionBlock {
     const draft = this.#unused ?? this.#addSlot()
@@ -143,12 +137,10 @@ export class CollectionBlockStore {
   seal(): void {
     for (let n = 0; n < this.#draftCount; n++) {
       const draft = this.#drafts[n] as CollectionBlock
-      const { home, at, handle, mirror } = draft
+      const { home, at, handle } = draft
       // Otherwise the world was loaded anew, or another entity has taken the row.
       if (home?.[at] === handle) home[at] = this.finish(draft)
       else this.drop(draft)
-      if (mirror?.ints[mirror.at] === handle) mirror.ints[mirror.at] = home?.[at] ?? 0
-      draft.mirror = undefined
     }
     this.#draftCount = 0
   }

@@ -57,8 +57,6 @@ export class CollectionBlock {
   /** For a draft in a world: the world's memory, and the index of the draft's handle in it. */
   home: Int32Array | undefined = undefined
   at = 0
-  /** A second field that shows this draft. */
-  mirror: { readonly ints: Int32Array; readonly at: number } | undefined = undefined
   /** When a world last had this block, by the clock of its store. */
   seenAt = 0
   /** The next block in the same bucket of the store. */

@@ -2,7 +2,7 @@
 import { FULL_TEXTS } from '#texts'
 import type { CollectionBlock } from '../blocks/collection-block.ts'
 import { type Explanation, usageError } from '../errors/usage-error.ts'
-import { isRefused, mirrorOf, type RowView, type ViewHost } from '../fields/row-view.ts'
+import { isRefused, type RowView, type ViewHost } from '../fields/row-view.ts'
 import { refuses } from '../fields/write-policy.ts'
 import type { ListColumn } from '../wire/blocks/list-block-type.ts'
 
@@ -21,9 +21,7 @@ export function draftOf(
 ): CollectionBlock | undefined {
   const { blocks } = view.world
   if (isRefused(view, place, 'changed') || blocks === undefined) return undefined
-  const mirror = mirrorOf(view, offset)
   const draft = blocks.write(view.ints, offset + view.row, type)
-  if (mirror !== undefined) blocks.share(draft, mirror.ints, offset + mirror.row)
   blocks.resize(draft, count * type.width)
   return draft
 }

@@ -22,7 +22,7 @@ export const LOCKED_SHOWN = 4
 export const LOCKED_GONE = 5
 /** The room is idle. A write wakes it, and is then carried out. */
 export const LOCKED_IDLE = 6
-/** The row is writable, but its writes take the slow path of locked rows, and the world's observer sees them. */
+/** The row is writable, but its writes take the slow path of locked rows, so `onFieldWrite` gets those of steps, too. */
 export const OBSERVED = -1
 /** The row is writable, but each write is first reported to the world's `onEffect`. */
 export const WATCHED = -2
@@ -58,10 +58,6 @@ export interface WorldObserver {
   spawned(entity: RowView, given: Readonly<Record<string, unknown>>): void
   /** An entity of `seat` was despawned, or has another owner now. */
   lost(entity: RowView, seat: number): void
-  /** In production: true if a write to an entity that is gone still counts. `writing` is then called for it. */
-  acceptsLateWrite(entity: RowView, place: string): boolean
-  /** A field of an `OBSERVED` entity is about to be written. Returns another entity that gets the same write, if any. */
-  writing(entity: RowView, offset: number): RowView | undefined
   /** Despawned entities are gone, and the others are sorted by id. */
   settled(): void
   /** A snapshot has replaced the world. */
@@ -103,6 +99,8 @@ export interface ViewHost extends WriteJudge {
   /** @internal */
   readonly onEffect?: ((written?: RowView) => void) | undefined
   /** @internal */
+  readonly onFieldWrite?: ((view: RowView, place: string) => void) | undefined
+  /** @internal */
   readonly undo?: WorldUndo | undefined
   /** @internal */
   readonly observer?: WorldObserver | undefined
@@ -138,19 +136,16 @@ export class RowView {
 }
 if (FULL_TEXTS) printAsPlain(RowView.prototype)
 
-/** Call this before a field is written. Returns the row that must get the same write, if there is one. */
-export function mirrorOf(view: RowView, offset: number): RowView | undefined {
-  return view.locked ? view.world.observer?.writing(view, offset) : undefined
-}
-
-/** Call this before each write of game code to a row. */
-export function noteWrite(view: RowView): void {
-  if (!phase.isInSteps) view.world.undo?.writing(view)
+/** Call this before each write of game code to a row. `place` names the field, if it is one. */
+export function noteWrite(view: RowView, place?: string): void {
+  if (phase.isInSteps) return
+  view.world.undo?.writing(view)
+  if (place !== undefined) view.world.onFieldWrite?.(view, place)
 }
 
 /** Calls `noteWrite`, and `refuse` if the row is read-only. Returns true if the write must not happen. */
 export function isRefused(view: RowView, place: string, action?: string): boolean {
-  noteWrite(view)
+  noteWrite(view, place)
   return view.locked !== UNLOCKED && refuse(view, place, action)
 }
 
@@ -170,6 +165,7 @@ export function refuse(view: RowView, place: string, action = 'written'): boolea
   // The despawn was undone.
   if (view.locked === DESPAWNED && !isDespawned) view.locked = Math.min(UNLOCKED, world.viewsLocked)
   if (view.locked < UNLOCKED) world.onEffect?.(view)
+  if (view.locked === OBSERVED && phase.isInSteps) world.onFieldWrite?.(view, place)
   if (view.locked === LOCKED_IDLE) world.wake?.()
   const isReadOnly = isDespawned ? world.policy?.guards(place) === true : view.locked > UNLOCKED
   if (!isReadOnly || !refuses(world, place)) return isReadOnly

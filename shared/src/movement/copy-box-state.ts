@@ -4,7 +4,7 @@
  */
 
 import { ROUNDING } from '../fields/quantize.ts'
-import { noteWrite, RowView } from '../fields/row-view.ts'
+import { phase, RowView } from '../fields/row-view.ts'
 import type { CompiledField, CompiledGame } from '../game/compiled-game.ts'
 
 export interface PlacedBox {
@@ -114,8 +114,8 @@ export function writeBox(box: MovingBox, numbers: Float64Array): void {
 /** Returns false if the accessors must write the numbers, because they report one that is out of range. */
 function writeInRange(view: RowView, numbers: Float64Array): boolean {
   const columns = columnsOf(view)
-  if (columns.count < NAMES.length) return false
-  noteWrite(view)
+  // A room notes each write of its rules.
+  if (columns.count < NAMES.length || (!phase.isInSteps && view.world.undo !== undefined)) return false
   for (let index = 0; index < NAMES.length; index++) {
     const raw = (numbers[index] as number) / (columns.steps[index] as number) + ROUNDING - ROUNDING
     const clamped = Math.min(Math.max(raw, columns.min[index] as number), columns.max[index] as number)

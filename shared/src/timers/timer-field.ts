@@ -4,7 +4,7 @@ import type { BlockPlace } from '../fields/block-field-hooks.ts'
 import { definitionError } from '../fields/definition-assertions.ts'
 import { type AnyField, type Field, int } from '../fields/field.ts'
 import { rangeError } from '../fields/quantize.ts'
-import { isRefused, LOCKED_IDLE, mirrorOf } from '../fields/row-view.ts'
+import { isRefused, LOCKED_IDLE } from '../fields/row-view.ts'
 import { refuses } from '../fields/write-policy.ts'
 import type { CompiledEntity } from '../game/compiled-game.ts'
 import { FRACTION_ONE } from '../world/interpolation.ts'
@@ -116,7 +116,5 @@ function write(view: View, column: TimerAccess): void {
   if (Number.isNaN(seconds)) return
   const ticks = ticksOf(Math.min(maxSeconds, seconds), world.game.tickRate)
   const stored = startedTimer(ticks, tickOf(view, world), view.asleep)
-  const mirror = mirrorOf(view, offset)
-  if (mirror !== undefined) mirror.ints[offset + mirror.row] = stored
   view.ints[offset + view.row] = stored
 }

@@ -11,7 +11,7 @@ import { usageError } from '../errors/usage-error.ts'
 import { addHidden, showFields } from '../fields/enumerable-fields.ts'
 import type { AnyField } from '../fields/field.ts'
 import { angleShift, fitsFloat, ROUNDING, rangeError } from '../fields/quantize.ts'
-import { isRefused, mirrorOf, noteWrite, type PartMaker, type RowView } from '../fields/row-view.ts'
+import { isRefused, noteWrite, type PartMaker, type RowView } from '../fields/row-view.ts'
 import { printAsPlain } from '../fields/to-plain.ts'
 import { refuses } from '../fields/write-policy.ts'
 import { defineObjectField, type FieldSource } from './compound-field-view.ts'
@@ -45,8 +45,6 @@ function numberColumn({ place, field, offset }: Column, shift: number): NumberCo
 }
 
 function store(view: RowView, offset: number, raw: number): void {
-  const mirror = mirrorOf(view, offset)
-  if (mirror !== undefined) mirror.ints[offset + mirror.row] = raw
   view.ints[offset + view.row] = raw
 }
 
@@ -62,7 +60,7 @@ function writeRarely(view: RowView, { place, field, offset }: Column, raw: numbe
 
 function writeNumber(view: RowView, column: NumberColumn): void {
   const raw = (column.written[0] as number) / column.step + ROUNDING - ROUNDING
-  noteWrite(view)
+  noteWrite(view, column.place)
   if (!view.locked && raw >= column.rawMin && raw <= column.rawMax) view.ints[column.offset + view.row] = raw
   else writeRarely(view, column, raw)
 }
@@ -114,7 +112,7 @@ function writeAngleRarely(view: RowView, column: NumberColumn, value: number): v
 function writeAngle(view: RowView, column: NumberColumn): void {
   const value = column.written[0] as number
   const raw = value / column.step + ROUNDING - ROUNDING
-  noteWrite(view)
+  noteWrite(view, column.place)
   if (!view.locked && raw - raw === 0) view.ints[column.offset + view.row] = (raw << column.shift) >> column.shift
   else writeAngleRarely(view, column, value)
 }
@@ -136,11 +134,6 @@ function defineBool(proto: object, name: string, { place, offset }: Column): voi
   })
 }
 
-function mirrorFloat(view: RowView, offset: number, value: number): void {
-  const mirror = mirrorOf(view, offset)
-  if (mirror !== undefined && fitsFloat(value)) mirror.floats[offset + mirror.row] = value
-}
-
 function defineFloat(proto: object, name: string, { place, field, offset, onWrite }: Column): void {
   Object.defineProperty(proto, name, {
     enumerable: true,
@@ -149,7 +142,6 @@ function defineFloat(proto: object, name: string, { place, field, offset, onWrit
     },
     set(this: RowView, value: number) {
       if (isRefused(this, place)) return
-      if (this.locked) mirrorFloat(this, offset, value)
       if (fitsFloat(value)) this.floats[offset + this.row] = value
       else if (refuses(this.world, place)) throw rangeError(field, place, 'was set to', value)
       onWrite?.(this)

@@ -1,7 +1,7 @@
 /** The characters of a room's players: loads each before `onJoin`, lets the rules change it, and frees it after `onLeave`. */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import { CHARACTERS, type CharacterAccess, equalPlain } from '@tickmesh/shared/internal'
+import { CHARACTERS, type CharacterAccess, equalPlain, type View } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import type { Log } from '../../log/log-line.ts'
 import { LateCallError } from '../../room/api/departed-player-guard.ts'
@@ -71,7 +71,8 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const { match, fields, log } = parts
     this.definition = definition
     this.#parts = { ...parts, definition, warn: onceInRoom(log) }
-    this.belongings = fields.length === 0 ? undefined : new SavedFieldSync(match, fields, this.#parts.warn)
+    this.belongings = fields.length === 0 ? undefined : new SavedFieldSync(match, fields)
+    match.sim.world.onFieldWrite = (entity, place) => void this.belongings?.writing(entity as View, place)
   }
 
   /** Undefined if the identity has no account. */

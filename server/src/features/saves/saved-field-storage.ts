@@ -1,5 +1,6 @@
 /** One player's saved fields of one entity type. At each moment, exactly one object holds their values. */
-import { type Table, ticksUntilEnd, type View, type World } from '@tickmesh/shared/internal'
+import { noteWrite, type Table, ticksUntilEnd, type View, type World } from '@tickmesh/shared/internal'
+import type { Transaction } from '../../room/match/transaction.ts'
 import type { SavedField } from './saved-fields.ts'
 
 export class SavedFieldStorage {
@@ -11,9 +12,12 @@ export class SavedFieldStorage {
   holder: View
   /** True if the holder must be checked again after the table is sorted, because `ownedBy` may then return another entity. */
   isUnsettled = false
+  /** True if the values have moved since the world was settled. */
+  hasMoved = false
   /** True if the vault may have values that the character lacks. */
   isNewInVault = false
   readonly #world: World
+  readonly #transaction: Transaction
   /** For each of `fields`: its encoded value when `hasChanged` last ran, which the next call compares with. */
   readonly #raws: Int32Array
   /** For each of `fields`: 1 if its value has changed since it was last copied into the character (`markTaken`). */
@@ -21,8 +25,9 @@ export class SavedFieldStorage {
   /** The world's tick when `hasChanged` last ran. */
   #tick = 0
 
-  constructor(world: World, table: Table, seat: number, fields: readonly SavedField[]) {
+  constructor(world: World, transaction: Transaction, table: Table, seat: number, fields: readonly SavedField[]) {
     this.#world = world
+    this.#transaction = transaction
     this.table = table
     this.seat = seat
     this.fields = fields.filter(({ type }) => type === table.type)
@@ -32,52 +37,87 @@ export class SavedFieldStorage {
     this.holder = this.vault
   }
 
-  /** `place` is a name such as `hero.gold` or `hero.marks.brave`. */
-  fieldAt(place: string): SavedField | undefined {
-    const [, wanted] = place.split('.')
-    return this.fields.find(({ name }) => name === wanted)
+  /** Lets the open transaction restore all but the rows of entities, which the world restores. */
+  keepForUndo(): void {
+    if (this.#transaction.depth === 0) return
+    this.#world.seal()
+    const { holder, isNewInVault, vault, fields } = this
+    const [raws, isNewer, tick] = [this.#raws.slice(), this.#isNewer.slice(), this.#tick]
+    const inVault = fields.map(({ offset }) => rawOf(vault, offset))
+    this.#transaction.onUndo(() => {
+      this.#hold(holder, inVault)
+      this.isNewInVault = isNewInVault
+      this.#raws.set(raws)
+      this.#isNewer.set(isNewer)
+      this.#tick = tick
+    })
   }
 
-  /** With `leavesCopy`, game code can still read the values on the previous holder. */
-  moveTo(next: View, leavesCopy = false): void {
+  /** The previous holder still shows the values, until `empty` is called for it. */
+  moveTo(next: View): void {
     const { holder, fields, table } = this
     if (next === holder) return
-    this.#world.seal()
+    this.keepForUndo()
+    this.#beforeWrite(next)
     for (let at = 0; at < fields.length; at++) {
       const { offset } = fields[at] as SavedField
       next.ints[offset + next.row] = rawOf(holder, offset)
     }
-    if (!leavesCopy) this.empty(holder)
-    table.places?.moved(next.row)
+    if (next !== this.vault) table.places?.moved(next.row)
     this.holder = next
+    this.hasMoved = true
     this.isNewInVault = next === this.vault
   }
 
   /** Resets the saved fields of an entity that stays in the world. */
   empty(entity: View): void {
-    if (!entity.alive) return
+    if (!entity.alive || entity === this.vault) return
+    this.#beforeWrite(entity)
     for (const { offset, field } of this.fields) entity.ints[offset + entity.row] = field.initial
     this.table.places?.moved(entity.row)
   }
 
+  #beforeWrite(entity: View): void {
+    this.#world.seal()
+    if (this.#transaction.depth > 0) noteWrite(entity)
+  }
+
+  /** The first of `fields` in which an entity has another value than the player. */
+  differing(entity: View, fields: readonly SavedField[]): SavedField | undefined {
+    this.#world.seal()
+    return fields.find(({ offset }) => rawOf(entity, offset) !== rawOf(this.holder, offset))
+  }
+
+  /** Whether `hasChanged` would return true. */
+  get isChanged(): boolean {
+    this.#world.seal()
+    for (let at = 0; at < this.fields.length; at++) if (this.#differsAt(at)) return true
+    return false
+  }
+
   /** Call this in each tick: it also keeps the vault's lists and strings from being recycled. */
   hasChanged(): boolean {
-    const { tick } = this.#world
     let hasChanged = false
-    // Sealed lists, records and strings are equal if their handles are.
     this.#world.seal()
     for (let at = 0; at < this.fields.length; at++) {
       const { offset, field } = this.fields[at] as SavedField
       const raw = rawOf(this.holder, offset)
       if (field.block !== undefined) this.#world.blocks?.keep(raw)
-      const hasCountedDown = field.timer !== undefined && tick !== this.#tick && ticksUntilEnd(raw, this.#tick) > 0
-      if (raw === this.#raws[at] && !hasCountedDown) continue
+      if (!this.#differsAt(at)) continue
       hasChanged = true
       this.#raws[at] = raw
       this.#isNewer[at] = 1
     }
-    this.#tick = tick
+    this.#tick = this.#world.tick
     return hasChanged
+  }
+
+  /** Sealed lists, records and strings are equal if their handles are. */
+  #differsAt(at: number): boolean {
+    const { offset, field } = this.fields[at] as SavedField
+    const raw = rawOf(this.holder, offset)
+    if (raw !== this.#raws[at]) return true
+    return field.timer !== undefined && this.#world.tick !== this.#tick && ticksUntilEnd(raw, this.#tick) > 0
   }
 
   /** Call this when the character has the values of all fields. */
@@ -92,11 +132,15 @@ export class SavedFieldStorage {
 
   /** The world has gone back to a moment in which `holder` had the values. The vault goes back to the last `hasChanged`. */
   rollBack(holder: View): void {
+    this.#hold(holder, this.#raws)
+  }
+
+  #hold(holder: View, inVault: ArrayLike<number>): void {
     this.holder = holder
-    for (const [at, { offset }] of this.fields.entries()) this.vault.ints[offset + this.vault.row] = this.#raws[at] ?? 0
+    for (const [at, { offset }] of this.fields.entries()) this.vault.ints[offset + this.vault.row] = inVault[at] ?? 0
   }
 }
 
-export function rawOf({ ints, row }: View, offset: number): number {
+function rawOf({ ints, row }: View, offset: number): number {
   return ints[offset + row] ?? 0
 }

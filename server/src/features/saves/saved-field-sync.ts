@@ -6,10 +6,11 @@ import { toPlain } from '@tickmesh/shared'
 import { equalPlain, noteSavedEnd, type Simulation, unseenEndOf, type View } from '@tickmesh/shared/internal'
 import type { Match } from '../../room/match/match.ts'
 import { isPresent } from '../../room/match/seat-presence.ts'
+import type { Transaction } from '../../room/match/transaction.ts'
 import type { SavedFieldNames } from '../../room/state/save-session-state.ts'
 import type { Values } from './character-data.ts'
 import { SavedFieldStorage } from './saved-field-storage.ts'
-import { SavedFieldTransfers, type Warn } from './saved-field-transfers.ts'
+import { SavedFieldTransfers } from './saved-field-transfers.ts'
 import type { SavedField } from './saved-fields.ts'
 
 /** A player's character. */
@@ -26,6 +27,7 @@ const NONE: readonly SavedFieldStorage[] = []
 
 export class SavedFieldSync {
   readonly #sim: Simulation
+  readonly #transaction: Transaction
   readonly #fields: readonly SavedField[]
   readonly #savedFieldTransfers: SavedFieldTransfers
   /** By seat. */
@@ -33,12 +35,13 @@ export class SavedFieldSync {
   /** By seat: the tick of the newest change that the character lacks, or 0. */
   readonly #changedTicks: Int32Array
 
-  constructor(match: Match, fields: readonly SavedField[], warn: Warn) {
+  constructor(match: Match, fields: readonly SavedField[]) {
     this.#sim = match.sim
+    this.#transaction = match.transaction
     this.#fields = fields
     for (const field of fields) match.writes.addSavedField(field.type.name, field)
     this.#changedTicks = new Int32Array(match.game.seatRows)
-    this.#savedFieldTransfers = new SavedFieldTransfers(match, warn)
+    this.#savedFieldTransfers = new SavedFieldTransfers(match, fields)
     match.sim.world.observer = this.#savedFieldTransfers
   }
 
@@ -47,7 +50,7 @@ export class SavedFieldSync {
     const tables = new Set(this.#fields.map(({ type }) => world.table(type.index)))
     this.#owners[seat] = owner
     this.#savedFieldTransfers.holdings[seat] = [...tables].map(
-      (table) => new SavedFieldStorage(world, table, seat, this.#fields),
+      (table) => new SavedFieldStorage(world, this.#transaction, table, seat, this.#fields),
     )
     this.write(seat)
     for (const holding of this.#holdingsOf(seat)) this.#savedFieldTransfers.follow(holding)
@@ -67,14 +70,16 @@ export class SavedFieldSync {
   /** The character gets the last values. With `empties`, an entity that stays loses them. */
   remove(seat: number, empties: boolean): void {
     this.refresh(seat)
-    if (empties) for (const holding of this.#holdingsOf(seat)) holding.moveTo(holding.vault)
+    if (empties) for (const holding of this.#holdingsOf(seat)) holding.empty(holding.holder)
     this.#owners[seat] = undefined
     this.#savedFieldTransfers.holdings[seat] = undefined
   }
 
   /** Gives the fields' values to the character. Call this before a character is used. */
   refresh(seat: number): void {
-    if (!this.#hasChanged(seat) && this.#changedTicks[seat] === 0) return
+    if (!this.#isChanged(seat)) return
+    this.#keepForUndo(seat)
+    this.#hasChanged(seat)
     this.#changedTicks[seat] = 0
     const values: Record<string, unknown> = {}
     for (const { holder, fields } of this.#holdingsOf(seat))
@@ -105,6 +110,7 @@ export class SavedFieldSync {
   /** Gives the character's values to the fields. */
   write(seat: number): void {
     const values = this.#owners[seat]?.value ?? {}
+    this.#keepForUndo(seat)
     for (const { holder, fields } of this.#holdingsOf(seat))
       for (const { name } of fields) {
         noteSavedEnd(holder, name, values[name])
@@ -114,13 +120,18 @@ export class SavedFieldSync {
     for (const holding of this.#holdingsOf(seat)) holding.markTaken()
   }
 
+  /** Game code is about to write a field. Returns whether it is a saved one. */
+  writing(entity: View, place: string): boolean {
+    return this.#savedFieldTransfers.writing(entity, place)
+  }
+
   beforeSteps(): void {
     for (let seat = 1; seat < this.#owners.length; seat++) this.#refreshVaults(seat)
-    this.#savedFieldTransfers.setInSteps(true)
+    this.#savedFieldTransfers.isInSteps = true
   }
 
   afterSteps(): void {
-    this.#savedFieldTransfers.setInSteps(false)
+    this.#savedFieldTransfers.isInSteps = false
   }
 
   /** Call this before the tick's snapshot is stored. */
@@ -142,6 +153,22 @@ export class SavedFieldSync {
       if (holding.isNewInVault) this.refresh(seat)
       holding.isNewInVault = false
     }
+  }
+
+  #keepForUndo(seat: number): void {
+    if (this.#transaction.depth === 0) return
+    for (const holding of this.#holdingsOf(seat)) holding.keepForUndo()
+    const tick = this.#changedTicks[seat] ?? 0
+    this.#transaction.onUndo(() => {
+      this.#changedTicks[seat] = tick
+    })
+  }
+
+  /** Whether the character lacks a value. Unlike `#hasChanged`, this changes nothing. */
+  #isChanged(seat: number): boolean {
+    const holdings = this.#holdingsOf(seat)
+    for (let n = 0; n < holdings.length; n++) if (holdings[n]?.isChanged) return true
+    return this.#changedTicks[seat] !== 0
   }
 
   #hasChanged(seat: number): boolean {

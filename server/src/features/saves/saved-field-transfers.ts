@@ -1,109 +1,79 @@
 /**
  * Keeps each player's saved fields in the entity that `ownedBy(seat)` returns, by moving them at the moment of a spawn,
- * despawn or change of owner. This never touches a character, because steps must not run the game's `boards`.
+ * despawn or change of owner. A write that would miss the player's values throws. This never touches a character,
+ * because steps must not run the game's `boards`.
  */
-import { LOCKED_GONE, OBSERVED, UNLOCKED, type View, type WorldObserver } from '@tickmesh/shared/internal'
+import { NetError } from '@tickmesh/shared'
+import { OBSERVED, phase, UNLOCKED, type View, type WorldObserver } from '@tickmesh/shared/internal'
 import type { Match } from '../../room/match/match.ts'
 import { isPresent } from '../../room/match/seat-presence.ts'
 import type { Values } from './character-data.ts'
-import { rawOf, type SavedFieldStorage } from './saved-field-storage.ts'
+import type { SavedFieldStorage } from './saved-field-storage.ts'
 import type { SavedField } from './saved-fields.ts'
 
-export type Warn = (event: keyof typeof PROBLEMS, message: string) => void
-
-/** A previous holder with a copy of the values, or a new entity. Observed until the world settles. */
-interface Observed {
-  readonly holding: SavedFieldStorage
-  /** Only for a new entity: the saved fields that game code has set. */
-  readonly set?: Set<SavedField>
-}
-
-const PROBLEMS = {
-  'saved-field-given':
-    "was set on a new entity, but a saved field gets the character's value. Despawn the player's old entity first, and set the field after the spawn, or in `initial`.",
-  'saved-field-moved':
-    "was written on an entity that no longer holds its player's value, so that player keeps the value, and loot taken from it is duplicated. Write it before the despawn or change of owner, in `onLeave`, or on the entity that ownedBy(seat) returns now.",
-}
+/** An entity that the running call, or the steps of this tick, could mistake for the holder of a player's values. */
+type Observed =
+  /** It has held the values, and still shows them. */
+  | { readonly kind: 'former'; readonly holding: SavedFieldStorage }
+  /** It was spawned beside the holder, and game code has set these fields. */
+  | { readonly kind: 'new'; readonly holding: SavedFieldStorage; readonly written: readonly SavedField[] }
 
 export class SavedFieldTransfers implements WorldObserver {
   /** Indexed by seat: the player's saved fields, with one `SavedFieldStorage` for each entity type that has any. */
   readonly holdings: (readonly SavedFieldStorage[] | undefined)[] = []
+  /** Unlike `phase.isInSteps`, this is still true while the world settles after the steps. */
+  isInSteps = false
   readonly #match: Match
-  readonly #warn: Warn
+  /** By the names of writes, such as `hero.gold` or `hero.marks.brave`. */
+  readonly #fields = new Map<string, SavedField>()
   readonly #observed = new Map<View, Observed>()
-  readonly #despawned = new WeakMap<View, SavedFieldStorage>()
   #isUnsettled = false
-  #isInSteps = false
-  #warning: Parameters<Warn> | undefined
 
-  constructor(match: Match, warn: Warn) {
+  constructor(match: Match, fields: readonly SavedField[]) {
     this.#match = match
-    this.#warn = warn
-  }
-
-  setInSteps(isInSteps: boolean): void {
-    this.#isInSteps = isInSteps
-    if (this.#warning !== undefined) this.#warn(...this.#warning)
-    this.#warning = undefined
+    for (const saved of fields) {
+      const place = `${saved.type.name}.${saved.name}`
+      this.#fields.set(place, saved)
+      if (saved.field.kind === 'flags')
+        for (const flag of saved.field.names) this.#fields.set(`${place}.${flag}`, saved)
+    }
   }
 
   spawned(entity: View, given: Values): void {
     const holding = this.#holdingOf(entity, entity.owner)
     if (holding === undefined) return
-    const fields = holding.fields.filter(({ name }) => given[name] !== undefined)
-    this.#observe(entity, { holding, set: new Set(fields) })
-    this.follow(holding)
+    const written = holding.fields.filter(({ name }) => given[name] !== undefined)
+    this.#observe(entity, { kind: 'new', holding, written })
+    const overwritten = this.follow(holding)
+    refuseOverwritten(overwritten ?? (takesOver(entity, holding) ? holding.differing(entity, written) : undefined))
   }
 
   lost(entity: View, seat: number): void {
-    this.follow(this.#holdingOf(entity, seat))
-    this.follow(this.#holdingOf(entity, entity.owner))
+    const overwritten = this.follow(this.#holdingOf(entity, seat))
+    refuseOverwritten(this.follow(this.#holdingOf(entity, entity.owner)) ?? overwritten)
   }
 
-  acceptsLateWrite(entity: View, place: string): boolean {
-    const holding = this.#despawned.get(entity)
-    const field = holding?.fieldAt(place)
-    if (holding === undefined || field === undefined) return false
-    const { offset } = field
-    if (this.#isCurrent(entity, holding) && rawOf(entity, offset) === rawOf(holding.holder, offset)) {
-      if (entity.world.viewsLocked) entity.world.wake?.()
-      if (this.#isInSteps) this.#match.sim.inputs.isRepeatable = false
-      return true
-    }
-    // Otherwise the outdated value could be looted again and again.
-    entity.ints[offset + entity.row] = field.field.initial
-    this.#report('saved-field-moved', field)
-    return false
-  }
-
-  /** A write to a previous holder also goes to the present holder, unless it would undo a newer write. */
-  writing(entity: View, offset: number): View | undefined {
+  /** Game code is about to write a field. Returns whether it is a saved one. */
+  writing(entity: View, place: string): boolean {
+    const field = this.#fields.get(place)
+    if (field === undefined) return false
     const observed = this.#observed.get(entity)
-    const holding = observed?.holding ?? this.#despawned.get(entity)
-    const field = holding?.fields.find((one) => one.offset === offset)
-    if (holding === undefined || field === undefined) return undefined
-    if (observed?.set !== undefined) return void observed.set.add(field)
-    if (!this.#isCurrent(entity, holding)) return void this.#report('saved-field-moved', field)
-    const isStale = rawOf(entity, offset) !== rawOf(holding.holder, offset)
-    // Rules may move a value by hand, as in `fresh.gold = old.gold; old.gold = 0`.
-    if (isStale || this.#observed.get(holding.holder)?.set?.has(field))
-      return void this.#report('saved-field-moved', field)
-    holding.table.places?.moved(holding.holder.row)
-    holding.isNewInVault = holding.holder === holding.vault
-    return holding.holder
-  }
-
-  /** False once the player has left, or the match is over here. */
-  #isCurrent(entity: View, savedFieldStorage: SavedFieldStorage): boolean {
-    const hasEnded = this.#match.isOver && entity.locked === LOCKED_GONE
-    return !hasEnded && this.#holdingOf(entity, savedFieldStorage.seat) === savedFieldStorage
+    // A motion only moves the entity, which may have lost its owner earlier in these steps.
+    if (entity.world.clamping && entity.alive && observed !== undefined) return true
+    if (observed?.kind === 'former' || !entity.alive) throw missedPlayer(field, entity)
+    if (observed === undefined) {
+      if (entity === this.#holdingOf(entity, entity.owner)?.holder) this.#match.transaction.changedSavedData()
+    } else if (takesOver(entity, observed.holding)) refuseOverwritten(field)
+    else if (!observed.written.includes(field))
+      this.#observe(entity, { ...observed, written: [...observed.written, field] })
+    return true
   }
 
   settled(): void {
     this.#endChanges(false)
   }
 
-  /** The sync test undoes the steps of each tick, and runs them again. */
+  /** The steps of this tick are undone, and run again. */
   loaded(): void {
     this.#endChanges(true)
   }
@@ -115,53 +85,62 @@ export class SavedFieldTransfers implements WorldObserver {
       for (let n = 0; all !== undefined && n < all.length; n++) {
         const holding = all[n] as SavedFieldStorage
         if (!holding.isUnsettled) continue
-        if (isUndone) holding.rollBack(this.#holderFor(holding))
-        else this.follow(holding)
-        holding.isUnsettled = false
+        if (!isUndone) this.follow(holding)
+        else if (holding.hasMoved) holding.rollBack(this.#holderFor(holding))
+        holding.isUnsettled = holding.hasMoved = false
       }
     }
     this.#isUnsettled = false
-    if (this.#observed.size === 0) return
-    this.#match.sim.world.seal()
-    for (const [entity, { holding, set }] of this.#observed) {
-      if (set === undefined && !isUndone) holding.empty(entity)
-      entity.locked = entity.alive ? UNLOCKED : LOCKED_GONE
-    }
-    this.#observed.clear()
+    this.#endObserving(isUndone)
   }
 
-  follow(holding: SavedFieldStorage | undefined): void {
-    if (holding === undefined) return
+  /** From now on, a former holder is an ordinary entity with initial values. */
+  #endObserving(isUndone: boolean): void {
+    if (this.#observed.size === 0) return
+    for (const [entity, { kind, holding }] of this.#observed) {
+      if (kind === 'former' && !isUndone) holding.empty(entity)
+      this.#observe(entity, undefined)
+    }
+  }
+
+  readonly #endCall = (): void => this.#endObserving(false)
+
+  /** Moves the values to the entity that must have them now. Returns a field whose write is lost by that. */
+  follow(holding: SavedFieldStorage | undefined): SavedField | undefined {
+    if (holding === undefined) return undefined
     holding.isUnsettled = true
     this.#isUnsettled = true
     const { holder, vault } = holding
     const next = this.#holderFor(holding)
-    if (next === holder) return
+    if (next === holder) return undefined
     // Standbys and replays compute steps without characters, so they need the result of this tick.
-    if (this.#isInSteps && (holder.alive || next !== vault)) this.#match.sim.inputs.isRepeatable = false
-    if (!holder.alive) this.#despawned.set(holder, holding)
-    const isLost = holder !== vault && (!holder.alive || holder.owner !== holding.seat)
-    if (isLost) this.#observe(holder, { holding })
+    if ((this.isInSteps || phase.isInSteps) && (holder.alive || next !== vault))
+      this.#match.sim.inputs.isRepeatable = false
     const observed = this.#observed.get(next)
-    const set = observed?.holding === holding ? observed.set : undefined
-    if (set === undefined && this.#observed.delete(next)) next.locked = Math.min(UNLOCKED, next.world.viewsLocked)
-    this.#match.sim.world.seal()
-    for (const field of set ?? [])
-      if (rawOf(next, field.offset) !== rawOf(holder, field.offset) && set?.delete(field))
-        this.#report('saved-field-given', field)
-    holding.moveTo(next, isLost)
+    const isNew = observed?.kind === 'new' && observed.holding === holding
+    const overwritten = isNew ? holding.differing(next, observed.written) : undefined
+    this.#observe(next, undefined)
+    if (holder !== vault) this.#observe(holder, { kind: 'former', holding })
+    holding.moveTo(next)
+    return overwritten
   }
 
-  #report(event: keyof typeof PROBLEMS, { type, name }: SavedField): void {
-    const message = `${type.name}.${name} ${PROBLEMS[event]}`
-    // A log reads the clock, which steps must not do.
-    if (this.#isInSteps) this.#warning = [event, message]
-    else this.#warn(event, message)
+  #observe(entity: View, observed: Observed | undefined): void {
+    const before = this.#observed.get(entity)
+    if (before === observed) return
+    const { transaction } = this.#match
+    this.#setObserved(entity, observed)
+    if (transaction.depth === 0) return
+    transaction.onUndo(() => this.#setObserved(entity, before))
+    if (observed !== undefined && !this.isInSteps && !phase.isInSteps) transaction.onCommit(this.#endCall)
   }
 
-  #observe(entity: View, observed: Observed): void {
-    entity.locked = OBSERVED
-    this.#observed.set(entity, observed)
+  #setObserved(entity: View, observed: Observed | undefined): void {
+    if (observed === undefined) this.#observed.delete(entity)
+    else this.#observed.set(entity, observed)
+    // An entity that is gone stays locked.
+    if (entity.locked > UNLOCKED) return
+    entity.locked = observed === undefined ? Math.min(UNLOCKED, entity.world.viewsLocked) : OBSERVED
   }
 
   #holderFor({ table, seat, vault }: SavedFieldStorage): View {
@@ -173,4 +152,27 @@ export class SavedFieldTransfers implements WorldObserver {
     for (let n = 0; all !== undefined && n < all.length; n++) if (all[n]?.table.type.name === type) return all[n]
     return undefined
   }
+}
+
+/** True if a new entity becomes the holder when the world sorts it in by its id. No call could be undone then. */
+function takesOver(entity: View, { seat, holder }: SavedFieldStorage): boolean {
+  return entity.owner === seat && entity.id < holder.id
+}
+
+function missedPlayer({ type, name }: SavedField, { alive }: View): NetError {
+  return new NetError(
+    'READ_ONLY',
+    `the saved field ${type.name}.${name} was written, but this entity ${alive ? "no longer holds its player's values" : 'is despawned'}.`,
+    `Take the loot before the despawn or change of owner, or in \`onLeave\`. Later, write to world.${type.name}.ownedBy(seat), or call the character's \`change\`.`,
+  )
+}
+
+function refuseOverwritten(field: SavedField | undefined): void {
+  if (field === undefined) return
+  const { type, name } = field
+  throw new NetError(
+    'READ_ONLY',
+    `the saved field ${type.name}.${name} was set for a new entity, but its player's value would overwrite it.`,
+    `Leave ${name} out of \`spawn\`: a new player's value comes from the character's \`initial\`. To change it, despawn the player's old entity, spawn the new one, and then set the field.`,
+  )
 }

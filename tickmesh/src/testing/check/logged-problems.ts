@@ -11,7 +11,6 @@ const WARNINGS: Readonly<Record<string, { readonly code: string; readonly where?
   'attribute-not-set': { code: 'ATTRIBUTE_NOT_SET' },
   'attribute-not-as-declared': { code: 'WRONG_ATTRIBUTE' },
   'attributes-nearly-full': { code: 'LIMIT_REACHED' },
-  'saved-field-given': { code: 'IGNORED_VALUE', where: 'rules.savedFields' },
   'team-not-shared': { code: 'IGNORED_VALUE' },
 }
 
