@@ -214,6 +214,7 @@ export {
   safeLine,
   withoutInvisible,
 } from './names/sanitize-text.ts'
+export { CLOSURE_TIMERS } from './options/other-framework-hints.ts'
 export { adviceForTimer } from './options/set-timeout-warning.ts'
 export type { Advice } from './options/usage-warning.ts'
 export { hasOwn } from './platform/has-own.ts'

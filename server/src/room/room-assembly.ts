@@ -82,7 +82,7 @@ export function assembleCore(
   const events = new CommandDispatcher(match, hooks)
   const waitMs = inputWaitMsOf(game, options)
   const lateTicks = waitMs > 0 ? new LateTickRunner(match, features, events, waitMs) : undefined
-  const timers = states.add(new TickTimers(game.tickRate, hooks, time.handle, options))
+  const timers = states.add(new TickTimers(match, hooks, time.handle, options))
   const culprits = new CulpritFilter({ match, players, hooks, timers, events })
   const { serverEffects } = options
   const ofRules = effectFunctionsOf(rules)

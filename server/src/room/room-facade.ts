@@ -87,7 +87,6 @@ export class RoomFacade {
   readonly #parts: RulesParts
   readonly #heldEffects: HeldEffects
   readonly #options: RoomOptions & EffectsOptions
-  #warned = false
 
   constructor(parts: RulesParts, options: RoomOptions & EffectsOptions) {
     this.#parts = parts
@@ -239,16 +238,6 @@ export class RoomFacade {
     })
   }
 
-  after(ms: number, run: () => void): Timer {
-    this.#warnOfClosure()
-    return this.#awake.timers.after(this.tick, ms, run)
-  }
-
-  every(ms: number, run: () => void): Timer {
-    this.#warnOfClosure()
-    return this.#awake.timers.every(this.tick, ms, run)
-  }
-
   schedule(name: string, ms: number, data?: unknown): Timer {
     return this.#schedule(name, ms, data, false)
   }
@@ -374,16 +363,6 @@ export class RoomFacade {
     const { timers, hooks } = this.#awake
     const { data: plain } = checkedData('timers', hooks.rules.timers, name, data)
     return timers.schedule(this.tick, ms, again, name, plain)
-  }
-
-  /** Warns once that another process could not continue the timers of `after` and `every`. */
-  #warnOfClosure(): void {
-    const { development, standby, restartMs, log } = this.#options
-    if (this.#warned || (restartMs === undefined && (!development || standby === undefined))) return
-    this.#warned = true
-    const message =
-      'the callbacks of room.after and room.every are lost when this match resumes after a crash, a deploy or an error. Use room.schedule with a function in rules.timers instead, or start them again in onRestore.'
-    log({ level: 'warn', event: 'timer-does-not-survive', message, room: this.id })
   }
 
   /** Finds a player. When the call commits, it gets the attributes that have changed, and then `send` runs. */

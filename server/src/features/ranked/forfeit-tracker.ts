@@ -37,7 +37,7 @@ export class ForfeitTracker {
     this.#sinceTick = tick
     this.#sureTick = tick + Math.round((waitMs * game.tickRate) / 1000)
     // This ends an idle period of the room.
-    parts.timers.after(tick, waitMs, () => {})
+    parts.timers.setAlarm(tick, waitMs, () => {})
   }
 
   isWon(tick: number): boolean {

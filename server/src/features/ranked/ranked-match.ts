@@ -76,7 +76,7 @@ export class RankedMatch implements RoomFeature {
     match.listing = { ...match.listing, seats: this.#members.length }
     this.#enter(teams.length === 0 ? 'over' : 'waiting')
     // This counts from tick 0, so it is also right in a room that another shard has begun.
-    timers.after(0, ARRIVAL_MS, () => {
+    timers.setAlarm(0, ARRIVAL_MS, () => {
       if (this.forRules.state !== 'waiting') return
       this.#enter('over')
       parts.closePolicy.reason ??= CALLED_OFF
@@ -139,7 +139,7 @@ export class RankedMatch implements RoomFeature {
     }
     // A kicked player has left the match, even while it still has its seat.
     if (!this.#changingTab.has(account) && earlier.connection.endReason?.code !== 'KICKED')
-      this.#changingTab.set(account, timers.after(match.tick, CHANGE_TAB_MS, giveUp))
+      this.#changingTab.set(account, timers.setAlarm(match.tick, CHANGE_TAB_MS, giveUp))
     throw new NetError('NOT_READY', 'your other tab still has the seat, and leaves it now.', 'Try again in a second.')
   }
 

@@ -31,7 +31,7 @@ import type { EffectRules } from './side-effect-api.ts'
 /** A timer that the game's server code has started. */
 export interface Timer {
   /**
-   * Stops the timer. This is harmless if it has already run. A named timer may migrate to another process, which lacks
+   * Stops the timer. This is harmless if it has already run. A timer may migrate to another process, which lacks
    * this object. Use `room.unschedule` to stop it there too.
    */
   cancel(): void
@@ -211,7 +211,6 @@ export interface Player<S extends Shape = Shape> {
    *   picture freezes while the watched player has no connection.
    * - A watch continues after a live migration, a failover or an upgrade. The replay buffer starts empty there, so a
    *   delayed watch pauses for `msAgo`. If less than `msAgo` is left to show, as in a kill cam, it ends.
-   * - Callbacks of `room.after` and `room.every` are lost there. So end a watch with `forMs` or `room.schedule`.
    * - A watch sends a snapshot per tick, at most 128 KiB a second. Delivery is reliable, so a lost packet briefly
    *   freezes the picture.
    * - Remote entities that the watched client predicted appear with the view lag, if the game has `interest` or
@@ -389,19 +388,13 @@ export interface Room<S extends Shape = Shape> {
     message: Name,
     values: SentValues<S['toClient'][Name]>,
   ): void
+  /** @internal The compiler's error for a call shows what to write instead. */
+  readonly after?: { readonly 'Use room.schedule(name, ms, data), with a function in rules.timers': never }
+  /** @internal */
+  readonly every?: { readonly 'Use room.scheduleEvery(name, ms, data), with a function in rules.timers': never }
   /**
-   * Runs a function once, `ms` from now, rounded to whole ticks and at least one tick later. The timer is lost if
-   * another shard takes the room over. Use `schedule` for a timer that survives this.
-   */
-  after(ms: number, run: () => unknown): Timer
-  /**
-   * Runs a function every `ms`. The timer is lost if another shard takes the room over. Use `scheduleEvery` for a timer
-   * that survives this.
-   */
-  every(ms: number, run: () => unknown): Timer
-  /**
-   * Runs `rules.timers[name]` with `data` once, `ms` from now. Unlike timers from `after`, this one survives if another
-   * shard takes the room over. `data` is plain data of at most 1 kB, packed.
+   * Runs `rules.timers[name]` with `data` once, `ms` from now, rounded to whole ticks and at least one tick later. The
+   * timer survives a crash, a deploy and a throw of its function. `data` is plain data of at most 1 kB, packed.
    */
   schedule(name: string, ms: number, data?: unknown): Timer
   /** Like `schedule`, but runs the function every `ms`. */
@@ -577,7 +570,7 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   /**
    * Runs instead of `onCreate`, before the first tick, when a persistent room (`lasting`) wakes or a room resumes from
    * another shard. The world, players, attributes, named timers and `random` continue unchanged. Variables of your
-   * rules and timers from `after` and `every` are lost, so set them up again here.
+   * rules are lost, so set them up again here.
    */
   onRestore?(room: Room<S>): unknown
   /**

@@ -153,7 +153,12 @@ export class HookRunner {
   }
 
   /** Like `watch`. Resolves when the function is over, even if it has failed. */
-  ended(result: PromiseLike<unknown>, name: string, player?: ServerPlayer): Promise<void> {
+  ended(
+    result: PromiseLike<unknown>,
+    name: string,
+    player?: ServerPlayer,
+    detailsOf?: () => FailureDetails,
+  ): Promise<void> {
     if (player !== undefined) player.stay.runningHooks++
     const done = (): void => {
       if (player !== undefined) player.stay.runningHooks--
@@ -161,7 +166,7 @@ export class HookRunner {
     }
     return this.count(result).then(done, (error: unknown) => {
       done()
-      this.failed(name, error, player)
+      this.failed(name, error, player, detailsOf?.())
     })
   }
 

@@ -1,18 +1,19 @@
 /**
  * The timers of a room. They count ticks, not clock time, so they stop while the room is paused. Timers run before the
  * steps of their tick. Timers that are due in the same tick run in the order in which they were started. A repeating
- * timer counts as started again each time it runs.
+ * timer counts as started again each time it runs, and so does a timer that has thrown.
  */
 
 import { NetError } from '@tickmesh/shared'
-import { cutText, equalPlain, hash32 } from '@tickmesh/shared/internal'
-import { isThenable } from '../../log/catch-game-errors.ts'
-import { LimitError } from '../api/limit-error.ts'
+import { copyPlain, equalPlain, hash32 } from '@tickmesh/shared/internal'
 import type { Timer } from '../api/rules-api.ts'
+import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable, table } from '../state/replicated-table.ts'
 import { ANY_DATA, COUNT, NAME } from '../state/state-change-validators.ts'
+import { AsyncCall } from './async-call.ts'
+import { BackOff } from './back-off.ts'
 import type { HookRunner } from './hook-runner.ts'
 
 /** A timer that runs a function of `rules.timers`. */
@@ -26,18 +27,16 @@ export interface NamedTimer {
   readonly data: unknown
 }
 
-/** A function of `room.after` or `room.every` has the id 0, and no name. */
-interface Waiting extends NamedTimer {
+interface LiveTimer extends NamedTimer {
   dueTick: number
   readonly run: () => unknown
+  readonly callOptions: { readonly frequent: object | undefined }
 }
 
-/** Asked about each timer that is due. */
-export interface TimerFilter {
-  /** True if the timer counts as run, without running. */
-  skips(timer: NamedTimer): boolean
-  /** The first tick in which the timer may run. */
-  earliestTick(timer: NamedTimer): number
+/** A deadline of Tickmesh's own code. It is in no copy of the room, so its owner must set it again there. */
+interface Alarm {
+  readonly dueTick: number
+  readonly run: () => void
 }
 
 export interface TimersOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'log'> {
@@ -47,9 +46,7 @@ export interface TimersOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | '
 
 /** Standbys keep the timers, too. */
 const MAX_TIMERS = 10_000
-/** What the log calls a function that `room.after` or `room.every` has got. */
-const UNNAMED = 'timers (a function of room.after or room.every)'
-const NO_NAME = { id: 0, name: '', data: null }
+const NOT_REPEATED = 'What it did before an `await` stays, so this run is not repeated.'
 
 export const TIMERS = table<NamedTimer>({
   kind: 'timer',
@@ -64,115 +61,183 @@ export const TIMERS = table<NamedTimer>({
 
 export class TickTimers implements StateOwner {
   readonly state = TIMERS
-  /** It stays if the timer throws. */
-  running: Waiting | undefined = undefined
-  /** Set while the room leaves out timers that have thrown. */
-  filter: TimerFilter | undefined = undefined
-  /** All timers, sorted by when they are due. The next timer is at the end. */
-  private readonly waiting: Waiting[] = []
-  private readonly named = new ReplicatedTable<NamedTimer, Waiting>(TIMERS)
-  private readonly tickRate: number
-  private readonly hookRunner: HookRunner
+  /** Sorted by when they are due. The next timer is at the end. */
+  private readonly waiting: LiveTimer[] = []
+  /** One-off timers whose `async` function waits, and has changed nothing yet. They stay in the copies. */
+  private readonly awaited = new Map<LiveTimer, AsyncCall>()
+  /** The timers in `waiting` and `awaited`. */
+  private readonly byId = new Map<number, LiveTimer>()
+  /** What the copies have. A call's changes get here when it commits, so an undo cannot reorder the copies. */
+  private readonly rows = new ReplicatedTable<NamedTimer, LiveTimer>(TIMERS)
+  /** The `async` functions that have ended since the last tick. They wait for the next, when no transaction is open. */
+  private readonly ended: { readonly timer: LiveTimer; readonly call: AsyncCall }[] = []
+  private readonly alarms = new Set<Alarm>()
+  private readonly backOff: BackOff<LiveTimer>
+  private readonly match: Match
+  private readonly hooks: HookRunner
   private readonly room: { wake(): void }
   private readonly options: TimersOptions
   private draws = 0
-  /** `kept`: the room has stopped here, but its named timers go on in its copy or its saved world. */
+  /** `kept`: the room has stopped here, but its timers go on in its copy or its saved world. */
   private phase: 'running' | 'kept' | 'ended' = 'running'
 
-  constructor(tickRate: number, hookRunner: HookRunner, room: { wake(): void }, options: TimersOptions) {
+  constructor(match: Match, hooks: HookRunner, room: { wake(): void }, options: TimersOptions) {
+    this.match = match
+    this.hooks = hooks
     this.room = room
-    this.tickRate = tickRate
-    this.hookRunner = hookRunner
     this.options = options
+    this.backOff = new BackOff(match.game.tickRate)
   }
 
   get dueTick(): number | undefined {
-    return this.waiting.at(-1)?.dueTick
+    let first = this.waiting.at(-1)?.dueTick
+    if (this.alarms.size > 0) for (const { dueTick } of this.alarms) first = Math.min(dueTick, first ?? dueTick)
+    return first
   }
 
   /** How many timers wait, and the `max` that are due first. */
   upcoming(max: number): { count: number; next: NamedTimer[] } {
-    const next = this.waiting.slice(-max).map((timer) => ({ ...timer, name: timer.name || `${timer.run}` }))
-    return { count: this.waiting.length, next: next.reverse() }
+    return { count: this.waiting.length, next: this.waiting.slice(-max).reverse() }
   }
 
   get revision(): number {
-    return this.named.revision
+    return this.rows.revision
   }
 
-  after(nowTick: number, ms: number, run: () => void): Timer {
-    return this.start({ ...NO_NAME, dueTick: nowTick + this.ticksOf(ms), everyTicks: 0 }, run)
-  }
-
-  every(nowTick: number, ms: number, run: () => void): Timer {
-    const everyTicks = this.ticksOf(ms)
-    return this.start({ ...NO_NAME, dueTick: nowTick + everyTicks, everyTicks }, run)
+  /** Runs code of Tickmesh `ms` after `fromTick`, and wakes the room for it. No rollback takes an alarm back. */
+  setAlarm(fromTick: number, ms: number, run: () => void): Timer {
+    const alarm = { dueTick: fromTick + this.ticksOf(ms), run }
+    this.alarms.add(alarm)
+    return { cancel: () => void this.alarms.delete(alarm) }
   }
 
   schedule(nowTick: number, ms: number, again: boolean, name: string, data: unknown): Timer {
+    const { transaction } = this.match
     const ticks = this.ticksOf(ms)
+    if (this.phase !== 'running') return { cancel() {} }
+    transaction.enter()
+    if (this.byId.size >= MAX_TIMERS) {
+      throw new NetError(
+        'BAD_STATE',
+        `this room already has ${MAX_TIMERS} timers, so it cannot start another one.`,
+        'Cancel timers that are not needed any more.',
+      )
+    }
+    const { draws } = this
     let id = 0
-    while (id === 0 || this.named.get(id) !== undefined)
-      id = hash32(this.options.publicSeed, nowTick, this.draws++, 0) >>> 1
-    return this.startNamed({ id, dueTick: nowTick + ticks, everyTicks: again ? ticks : 0, name, data })
+    while (id === 0 || this.byId.has(id)) id = hash32(this.options.publicSeed, nowTick, this.draws++, 0) >>> 1
+    const timer = this.add({ id, dueTick: nowTick + ticks, everyTicks: again ? ticks : 0, name, data })
+    transaction.onCommit(() => this.rows.set(timer))
+    transaction.onUndo(() => {
+      this.waiting.splice(this.waiting.indexOf(timer), 1)
+      this.byId.delete(id)
+      this.draws = draws
+    })
+    return { cancel: () => this.cancel(timer) }
   }
 
   /** See `room.unschedule`. */
   unschedule(name: string, data: unknown): boolean {
-    const isMeant = (timer: Waiting) => timer.name === name && (data === undefined || equalPlain(timer.data, data))
-    const meant = [...this.named.values()].filter(isMeant)
+    const isMeant = (timer: LiveTimer) => timer.name === name && (data === undefined || equalPlain(timer.data, data))
+    const meant = [...this.byId.values()].filter(isMeant)
+    const wasWaiting = meant.some((timer) => !this.awaited.has(timer))
     for (const timer of meant) this.cancel(timer)
-    return meant.length > 0
+    return wasWaiting
   }
 
   /** Copies keep the timers in the order of their notes, which must be that in which they run. */
   note(notes: StateNote[], which: 'all' | 'changes'): void {
-    if (which === 'changes') return this.named.note(notes, which)
-    for (const timer of this.waiting.toReversed()) if (timer.id !== 0) notes.push(TIMERS.noteOf(timer))
+    this.dropCommitted()
+    if (which === 'changes') return this.rows.note(notes, which)
+    for (const timer of [...this.awaited.keys(), ...this.waiting.toReversed()]) notes.push(TIMERS.noteOf(timer))
   }
 
   /** Overdue timers run in the next tick. */
   adopt({ stateTables }: ResumeContext): void {
-    for (const timer of stateTables.rowsOf(TIMERS)) this.startNamed(timer)
+    for (const timer of stateTables.rowsOf(TIMERS)) this.rows.set(this.add(timer))
     this.options.adoptedTimers?.set(this.options.id, this)
   }
 
   run(tick: number): void {
+    if (this.alarms.size > 0 && this.phase === 'running') this.runAlarms(tick)
+    if (this.ended.length > 0) for (const { timer, call } of this.ended.splice(0)) this.settle(timer, call, tick - 1)
     while (this.phase === 'running') {
       const next = this.waiting.at(-1)
       if (next === undefined || next.dueTick > tick) return
       this.waiting.pop()
-      const isSkipped = this.filter?.skips(next) === true
-      const earliestTick = this.filter?.earliestTick(next) ?? tick
-      if (!isSkipped && earliestTick > tick) {
-        this.requeue(next, earliestTick)
-        continue
-      }
-      if (next.everyTicks > 0) this.requeue(next, next.dueTick + next.everyTicks)
-      else this.named.delete(next.id)
-      this.running = next
-      if (!isSkipped) this.perform(next)
-      this.running = undefined
+      if (next.everyTicks > 0) this.requeue(next, tick + next.everyTicks)
+      else this.forget(next)
+      this.perform(next)
     }
   }
 
-  private requeue(timer: Waiting, dueTick: number): void {
+  private runAlarms(tick: number): void {
+    for (const alarm of this.alarms) if (alarm.dueTick <= tick && this.alarms.delete(alarm)) alarm.run()
+  }
+
+  private perform(timer: LiveTimer): void {
+    try {
+      const result = this.hooks.transact(undefined, timer.run, timer.callOptions)
+      if (result instanceof AsyncCall) this.follow(timer, result)
+      else this.backOff.forget(timer)
+    } catch (error) {
+      this.hooks.failed(`timers.${timer.name}`, error, undefined, { culprit: timer.id })
+      if (timer.everyTicks === 0) this.keep(timer)
+      this.retry(timer, this.match.tick)
+    }
+  }
+
+  /** An `async` function can run again as long as none of its changes is committed. */
+  private follow(timer: LiveTimer, call: AsyncCall): void {
+    const name = `timers.${timer.name}`
+    const detailsOf = () => ({ culprit: timer.id, outcome: call.hasCommitted ? NOT_REPEATED : undefined })
+    const done = this.hooks.ended(call, name, undefined, detailsOf)
+    if (timer.everyTicks > 0) this.hooks.checks.repeated(timer, done, () => `rules.${name}`)
+    else if (!call.hasCommitted) {
+      this.keep(timer)
+      this.awaited.set(timer, call)
+    }
+    void done.then(() => {
+      if (this.phase !== 'running') return
+      this.room.wake()
+      this.ended.push({ timer, call })
+    })
+  }
+
+  private settle(timer: LiveTimer, call: AsyncCall, lastTick: number): void {
+    const wasAwaited = this.awaited.delete(timer)
+    const isCancelled = this.byId.get(timer.id) !== timer
+    if (call.hasFailed && !call.hasCommitted && !isCancelled) return this.retry(timer, lastTick)
+    this.backOff.forget(timer)
+    if (wasAwaited) this.forget(timer)
+  }
+
+  /** No copy may have both a timer and what it has changed. */
+  private dropCommitted(): void {
+    if (this.awaited.size === 0) return
+    for (const [timer, call] of this.awaited) if (call.hasCommitted && this.awaited.delete(timer)) this.forget(timer)
+  }
+
+  private retry(timer: LiveTimer, failedTick: number): void {
+    const at = this.waiting.indexOf(timer)
+    if (at >= 0) this.waiting.splice(at, 1)
+    this.requeue(timer, this.backOff.threw(timer, failedTick))
+  }
+
+  private requeue(timer: LiveTimer, dueTick: number): void {
     timer.dueTick = dueTick
     this.insert(timer)
-    if (timer.id !== 0) this.named.touch(timer.id)
+    this.rows.touch(timer.id)
   }
 
-  private perform(timer: Waiting): void {
-    const { hookRunner } = this
-    try {
-      const result = hookRunner.transact(undefined, timer.run)
-      if (!isThenable(result)) return
-      const done = hookRunner.ended(result, nameOf(timer))
-      if (timer.everyTicks > 0) hookRunner.checks.repeated(timer, done, () => functionOf(timer))
-    } catch (error) {
-      // Any other error than a limit undoes the whole tick.
-      hookRunner.checks.caught(nameOf(timer), error)
-    }
+  private keep(timer: LiveTimer): void {
+    this.byId.set(timer.id, timer)
+    this.rows.set(timer)
+  }
+
+  private forget({ id }: LiveTimer): void {
+    this.byId.delete(id)
+    this.rows.delete(id)
   }
 
   /** Runs no more timers, because the room has stopped here. `goesOn`: the match continues elsewhere, or later. */
@@ -186,52 +251,55 @@ export class TickTimers implements StateOwner {
     if (!(ms >= 0 && ms <= 2 ** 31)) {
       throw new NetError('BAD_ARGUMENT', `a timer cannot wait ${ms} ms.`, 'Use 0 to 2,147,483,648 ms.')
     }
-    return Math.max(1, Math.round((ms * this.tickRate) / 1000))
+    return Math.max(1, Math.round((ms * this.match.game.tickRate) / 1000))
   }
 
-  private startNamed(timer: NamedTimer): Timer {
-    const { hookRunner } = this
-    return this.start(timer, () => hookRunner.rules.timers?.[timer.name]?.(hookRunner.room, timer.data))
-  }
-
-  private start({ id, dueTick, everyTicks, name, data }: NamedTimer, run: () => unknown): Timer {
-    if (this.phase !== 'running') return { cancel() {} }
-    if (this.waiting.length >= MAX_TIMERS) {
-      throw new LimitError(
-        'BAD_STATE',
-        `this room already has ${MAX_TIMERS} timers, so it cannot start another one.`,
-        'Cancel timers that are not needed any more.',
-      )
-    }
-    const timer = { id, dueTick, everyTicks, name, data, run }
+  private add({ id, dueTick, everyTicks, name, data }: NamedTimer): LiveTimer {
+    const { hooks } = this
+    // Each run gets its own copy of the data, which it may change.
+    const run = () => hooks.rules.timers?.[name]?.(hooks.room, copyPlain(data ?? null))
+    const timer = { id, dueTick, everyTicks, name, data, run, callOptions: { frequent: hooks.rules.timers?.[name] } }
     this.insert(timer)
-    if (id !== 0) this.named.set(timer)
-    return { cancel: () => this.cancel(timer) }
+    this.byId.set(id, timer)
+    return timer
   }
 
-  private cancel(timer: Waiting): void {
-    const at = this.waiting.indexOf(timer)
-    if (at < 0 || this.phase === 'ended') return
+  private cancel(timer: LiveTimer): void {
+    const { transaction } = this.match
+    if (this.byId.get(timer.id) !== timer || this.phase === 'ended') return
     if (this.phase === 'kept') return this.cancelInNextRoom(timer)
     // Standbys learn of it with a tick.
     this.room.wake()
-    this.waiting.splice(at, 1)
-    this.named.delete(timer.id)
+    transaction.enter()
+    // Entering may have undone the call that started the timer.
+    if (!this.byId.delete(timer.id)) return
+    const at = this.waiting.indexOf(timer)
+    const call = this.awaited.get(timer)
+    if (at >= 0) this.waiting.splice(at, 1)
+    this.awaited.delete(timer)
+    transaction.onCommit(() => {
+      this.rows.delete(timer.id)
+      this.backOff.forget(timer)
+    })
+    transaction.onUndo(() => {
+      this.byId.set(timer.id, timer)
+      if (at >= 0) this.waiting.splice(at, 0, timer)
+      if (call !== undefined) this.awaited.set(timer, call)
+    })
   }
 
   /** Rules may keep a `Timer` in a variable, while the match resumes in a new room of this process. */
-  private cancelInNextRoom({ id, name }: Waiting): void {
-    if (id === 0) return
+  private cancelInNextRoom({ id, name }: LiveTimer): void {
     const { id: room, adoptedTimers, log } = this.options
     const next = adoptedTimers?.get(room)
-    const timer = next?.named.get(id)
+    const timer = next?.byId.get(id)
     if (timer !== undefined) next?.cancel(timer)
     if (next !== undefined) return
     const message = `cancel() cannot stop the timer "${name}", because its room sleeps or runs in another process. Call room.unschedule("${name}") in a function of the rules instead.`
     log({ level: 'error', event: 'timer-not-cancelled', message, room })
   }
 
-  private insert(timer: Waiting): void {
+  private insert(timer: LiveTimer): void {
     const { waiting } = this
     let low = 0
     let high = waiting.length
@@ -244,14 +312,4 @@ export class TickTimers implements StateOwner {
     while (low > 0 && waiting[low - 1]?.dueTick === timer.dueTick) low--
     waiting.splice(low, 0, timer)
   }
-}
-
-function nameOf({ id, name }: Waiting): string {
-  return id === 0 ? UNNAMED : `timers.${name}`
-}
-
-/** Names the function of a timer for the log. If it has no name, returns how its code begins. */
-function functionOf({ id, name, run }: Waiting): string {
-  if (id !== 0) return `rules.timers.${name}`
-  return run.name === '' ? `the function of room.every that begins with "${cutText(`${run}`, 60)}"` : `${run.name}()`
 }

@@ -63,7 +63,7 @@ The first visitor waits for its start. Saves and persistent worlds are kept, but
 function release({ keepsMatches }: Plan, host: HostFacts): string {
   if (!keepsMatches) return host.release
   const how = host.lacksVolume ? 'move to the new container through PostgreSQL' : 'pause until the new container is up'
-  return `Matches ${how}, and continue.\nIf the new version cannot continue them, they end. "tickmesh diff" tells you beforehand.\nCallbacks of room.after and room.every are lost, so use room.schedule.`
+  return `Matches ${how}, and continue.\nIf the new version cannot continue them, they end. "tickmesh diff" tells you beforehand.`
 }
 
 function crash({ keepsMatches }: Plan, { lacksVolume }: HostFacts): string {

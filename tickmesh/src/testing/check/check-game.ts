@@ -6,6 +6,7 @@ import { checkNamesOf, checkOptions } from '@tickmesh/shared/internal'
 import type { Bots } from '../../bots/define-bots.ts'
 import { findIdleBlockers } from './find-room-idle-blockers.ts'
 import { findServerVariable, findUnsentState } from './find-state-outside-world.ts'
+import { adviseOnClosureTimers } from './lint-closure-timers.ts'
 import { adviseOnDefinition, USES_DATE } from './lint-definition.ts'
 import { adviseOnSavedTicks } from './lint-saved-ticks.ts'
 import { type Problem, ProblemCollector } from './problem.ts'
@@ -90,6 +91,7 @@ export async function checkWithCopies(
   adviseOnDefinition(game, rules, problemCollector)
   adviseOnPositions(game, rules, problemCollector)
   adviseOnSavedTicks(game, rules, options.source, problemCollector)
+  adviseOnClosureTimers(rules, options.source)
   let where = 'rules'
   try {
     // The match gets wrapped hooks, so its server cannot read their code.

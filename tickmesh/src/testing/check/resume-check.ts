@@ -3,7 +3,6 @@
  * and shows what should have happened. While the two are compared, their players and bots make no inputs.
  */
 import { ActivityLog } from './activity-log.ts'
-import { findLostCallbacks, TimerLog } from './lost-callbacks.ts'
 import type { Problem } from './problem.ts'
 import { type MatchCopy, ResumableMatch } from './resumable-match.ts'
 import type { Copies } from './room-isolation-check.ts'
@@ -19,9 +18,6 @@ interface ResumeCheckOptions {
 
 interface Original {
   readonly copy: MatchCopy
-  /** The timers of the whole match, and those that were waiting when it was copied. */
-  readonly timers: TimerLog
-  readonly pending: TimerLog
   readonly activity: ActivityLog
 }
 
@@ -46,18 +42,15 @@ export async function findResumeProblems(options: ResumeCheckOptions): Promise<P
   const code = await copies.forServer()
   const resumed = new ResumableMatch(code, seed + 1, roomOptions)
   const { match } = resumed
-  const timers = new TimerLog()
   const stopped: Problem[] = []
   try {
     match.isHandsOff = true
     await resumed.resume(original.copy)
-    const activity = await observe(match, seconds, timers, original.activity.ids)
+    const activity = await observe(match, seconds, original.activity.ids)
     // The rules may close a room that they cannot restore.
     if (match.room === undefined) stopped.push(ENDED_EARLY)
     else {
-      stopped.push(...findLostCallbacks(original, timers, code.rules.onRestore !== undefined))
-      // A lost callback is the likely cause of whatever stops.
-      if (stopped.length === 0) stopped.push(...original.activity.missingIn(activity).map(stopProblem))
+      stopped.push(...original.activity.missingIn(activity).map(stopProblem))
       await playFreely(match, seconds)
     }
   } finally {
@@ -72,17 +65,15 @@ export async function findResumeProblems(options: ResumeCheckOptions): Promise<P
 async function playOriginal(options: ResumeCheckOptions, copyAfterS: number): Promise<Original | undefined> {
   const original = new ResumableMatch(await options.copies.forServer(), options.seed, options.roomOptions)
   const { match } = original
-  const [timers, pending] = [new TimerLog(), new TimerLog()]
   try {
     await original.open()
-    await match.run(copyAfterS, 1, timers.look)
+    await match.run(copyAfterS, 1)
     match.isHandsOff = true
-    await match.run(SETTLE_S, 0, timers.look)
+    await match.run(SETTLE_S, 0)
     const copy = original.copy()
     if (copy === undefined || match.room === undefined) return undefined
-    pending.look(match.room)
-    const activity = await observe(match, options.seconds, timers, ActivityLog.idsIn(match.room))
-    return { copy, timers, pending, activity }
+    const activity = await observe(match, options.seconds, ActivityLog.idsIn(match.room))
+    return { copy, activity }
   } finally {
     await end(match)
   }
@@ -107,14 +98,10 @@ async function playFreely(match: ThrowawayMatch, seconds: number): Promise<void>
   await match.run(seconds / 5, MANY_MESSAGES)
 }
 
-async function observe(match: ThrowawayMatch, seconds: number, timers: TimerLog, ids: ReadonlySet<number>) {
+async function observe(match: ThrowawayMatch, seconds: number, ids: ReadonlySet<number>) {
   const activity = new ActivityLog(ids)
-  if (match.room !== undefined) timers.look(match.room)
-  await match.run(SETTLE_S, 0, timers.look)
-  await match.run(Math.min(seconds, MAX_COMPARED_S), 0, (room) => {
-    timers.look(room)
-    activity.look(room)
-  })
+  await match.run(SETTLE_S, 0)
+  await match.run(Math.min(seconds, MAX_COMPARED_S), 0, (room) => activity.look(room))
   return activity
 }
 
