@@ -72,7 +72,7 @@ describe.each([
   })
 })
 
-it("a match's answer whose handler throws is logged, and the match goes on", async () => {
+it("a match's answer whose handler throws is undone and logged, and runs again until it succeeds", async () => {
   const shop = await shopRig({ isOwned: false })
   shop.afterGrant = () => JSON.parse('')
   shop.bank.decide('paid')
@@ -81,7 +81,10 @@ it("a match's answer whose handler throws is logged, and the match goes on", asy
   expect(shop.rig.lines.filter(({ level }) => level === 'error')).toMatchObject([
     { event: 'answer-failed', message: expect.stringMatching(`${shop.bank.ids()[0]}.*{"result":"paid"}`) },
   ])
-  expect(await shop.ann.ask('look')).toEqual(BOUGHT)
+  expect([await shop.ann.ask('look'), shop.mails]).toEqual([{ swords: 0, gold: 20 }, []])
+  shop.afterGrant = () => {}
+  await shop.rig.run(3_000)
+  expect([await shop.ann.ask('look'), shop.bank.calls.length, shop.mails.length]).toEqual([BOUGHT, 1, 1])
 })
 
 it('the effect of a match that has ended runs on through a kill, and a refusal ends it', async () => {

@@ -96,7 +96,7 @@ it('a match that is lost without a journal, at any moment, leaves her the gold o
   expect(outcomes.size).toBe(2)
 })
 
-it('a handler that throws changes no character, and runs again only after a retry, without another call', async () => {
+it('a handler that throws changes nothing, and runs again until it succeeds, also after a crash', async () => {
   const shop = await shopRig()
   const { rig, first, start, ann, bank, mails, handled } = shop
   shop.afterGrant = () => JSON.parse('')
@@ -105,14 +105,13 @@ it('a handler that throws changes no character, and runs again only after a retr
   await rig.run(1_500)
   expect([await ann.ask('look'), mails]).toEqual([{ swords: 0, gold: 20 }, []])
   expect(rig.lines.filter(({ level }) => level === 'error')).toMatchObject([{ event: 'answer-failed' }])
+  expect([handled.length > 3, handled.length < 10, bank.calls.length]).toEqual([true, true, 1])
   first.kill()
-  const { host } = start()
+  start()
   await rig.run(2_000)
   shop.afterGrant = () => {}
-  expect([await later(shop), handled.length]).toEqual([{ swords: 0, gold: 20 }, 1])
-  const retry = (ids) => rig.finish(host.options.saves.database.request('retryEffects', { ids }))
-  expect([await retry(), await retry(bank.ids())]).toEqual([[], bank.ids()])
-  expect([await later(shop, 'cave'), bank.calls.length, mails.length]).toEqual([BOUGHT, 1, 1])
+  expect([await later(shop), await later(shop, 'cave')]).toEqual([BOUGHT, BOUGHT])
+  expect([bank.calls.length, mails.length]).toEqual([1, 1])
 })
 
 it('a purchase that no save has is completed after a crash', async () => {

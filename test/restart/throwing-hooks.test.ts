@@ -16,7 +16,7 @@ const refuse = (_room, player, bag) =>
     throw new NetError('REQUEST_REFUSED', 'Too dear.')
   })
 
-/** Ann makes `calls` run in the hook that `install` sets. Returns her gold, the bank's, and what the log says of the hook. */
+/** Ann makes `calls` run in the hook that `install` sets. Returns her gold and the bank's. */
 async function outcome(calls, install, { kind = 'characters' } = {}) {
   const { rig, rules, start, enter, bagOf, banked } = goldRig({ rules: { ...KINDS[kind], onLeave() {} } })
   const act = install(rules, (room, player) => {
@@ -28,12 +28,15 @@ async function outcome(calls, install, { kind = 'characters' } = {}) {
   await rig.run(500)
   void ann.client.leave()
   await rig.run(500)
-  return [await bagOf('ann'), banked(), rig.events().find((event) => /^hook-(undone|half)/.test(event))]
+  return [await bagOf('ann'), banked()]
 }
 
 const inRequest = ({ messages }, hook) => void Object.assign(messages, { sell: hook })
 const inAsyncRequest = (rules, hook) => inRequest(rules, async (...given) => hook(...given))
-const inTimer = (rules, hook) => inRequest(rules, (room, player) => void room.after(0, () => hook(room, player)))
+function inTimer(rules, hook) {
+  rules.timers = { later: (room) => hook(room, room.players.get(1)) }
+  inRequest(rules, (room) => void room.schedule('later', 0))
+}
 function inMessage({ messages }, hook) {
   messages.win = hook
   return (client) => client.send('win', {})
@@ -47,7 +50,7 @@ function inAnswer(rules, hook) {
   rules.answers = { ask: (room) => hook(room, room.players.get(1)) }
   inRequest(rules, (room) => room.effect('ask', null))
 }
-const UNDONE = [100, 0, 'hook-undone']
+const UNDONE = [100, 0]
 
 describe('a handler that throws loses its effects and character changes', () => {
   it.each([
@@ -85,35 +88,38 @@ describe('a handler that throws loses its effects and character changes', () => 
   })
 })
 
-describe('a hook keeps everything', () => {
+describe('a hook that throws loses them, too', () => {
   it.each([
     ['an attribute', stash],
     ['a field', (room) => void room.world.clock.at(0).time++],
     ['a new entity', (room) => room.spawn('clock', {})],
     ["a player's attribute", (_room, player) => player.setAttributes({ sword: true })],
-  ])('if it may have bought %s', async (_, buy) => {
-    expect(await outcome([pay, buy, fail], inRequest)).toEqual([90, 0, 'hook-half-done'])
+  ])('if it has bought %s', async (_, buy) => {
+    expect(await outcome([pay, buy, fail], inRequest)).toEqual(UNDONE)
   })
 
   it.each([
-    ['a timer that reaches a limit', inTimer],
+    ['a timer', inTimer],
     ['onLeave', inOnLeave],
     ["the handler of a match's answer", inAnswer],
-  ])('if it would not run again: %s', async (_, install) => {
-    expect(await outcome([deposit, overflow], install)).toEqual([100, 10, 'hook-half-done'])
+  ])('if it is %s that reaches a limit', async (_, install) => {
+    expect(await outcome([deposit, overflow], install)).toEqual(UNDONE)
   })
 
-  it('if its effect has replaced another', async () => {
-    expect(await outcome([keyed, keyed, keyed, pay, fail], inRequest)).toEqual([90, 10, 'hook-half-done'])
+  it('if its effect would have replaced another', async () => {
+    expect(await outcome([keyed, keyed, keyed, pay, fail], inRequest)).toEqual(UNDONE)
   })
 
-  it('if it throws after an await', async () => {
+  it('if it awaits after its change', async () => {
     const install = (rules, hook) =>
       inRequest(rules, async (...given) => {
         hook(...given)
         await null
-        fail()
       })
-    expect(await outcome([deposit, pay], install)).toEqual([90, 10, undefined])
+    expect(await outcome([deposit, pay], install)).toEqual(UNDONE)
   })
+})
+
+it('a hook that does not throw keeps them', async () => {
+  expect(await outcome([deposit, pay], inRequest)).toEqual([90, 10])
 })

@@ -41,7 +41,7 @@ const LIMITS = {
 
 const PLACES = {
   onTick: (reach) => ({ onTick: reach }),
-  'a timer': (reach) => ({ onCreate: (room) => void room.every(50, () => reach(room)) }),
+  'a timer': (reach) => ({ onCreate: (room) => void room.scheduleEvery('loot', 50), timers: { loot: reach } }),
   'a command': (reach) => ({ onCreate: (room) => void room.spawn('chest'), commands: { loot: reach } }),
   'a message': (reach) => ({ messages: { loot: reach } }),
 }
@@ -68,17 +68,17 @@ describe.each([0, 1, 2, 3])('in turn %i, a player reaches', { meta: rotating() }
       PLACES[place]((room) => room.players.has(2) && reach(room, room.players.get(2))),
     )
     expect(areOpen).toEqual([true, true])
-    expect(lines).toEqual([expect.stringMatching(new RegExp(`^limit-reached.*${text}`))])
+    expect(lines).toEqual([expect.stringMatching(new RegExp(`^(hook|message-rule)-failed.*was undone.*${text}`))])
     expect(hero.of(bob).bag).toEqual([])
   })
 })
 
-it('a list that loses a write in production is named in the log, once', async () => {
-  const onTick = (room) => (room.world.chest.ownedBy(0) ?? room.spawn('chest')).items.assign([1, 2, 3])
-  expect((await play({ onTick })).lines).toEqual([expect.stringMatching(/^write-not-whole: chest\.items/)])
+it('a list that cannot take a write in production undoes the call, and is named in the log', async () => {
+  const onTick = (room) => room.spawn('chest').items.assign([1, 2, 3])
+  expect((await play({ onTick })).lines).toEqual([expect.stringMatching(/^hook-failed: .*chest\.items/)])
 })
 
-it('a mistake that no player has caused still ends the room', async () => {
+it('a mistake that no player has caused is an ordinary throw, too', async () => {
   const onTick = (room) => room.players.has(2) && room.setAttributes({ scores: new Date(0) })
-  await expect(play({ onTick })).rejects.toThrow('The match is over')
+  expect(await play({ onTick })).toMatchObject({ areOpen: [true, true], lines: [expect.stringMatching(/^hook-failed/)] })
 })

@@ -228,6 +228,7 @@ export class CoreRoom implements TickedRoom {
     readMonitor?.afterSteps(seats.players)
     features.emit('afterSteps')
     events.run()
+    this.core.guard.throwIfFailed()
     features.emit('beforeStore')
     match.store()
     const wasSlow = time.nowMs() - startMs > batching.slowMs

@@ -36,7 +36,7 @@ it('an entity that was kept over an await is still the same, and writing to one 
   const line = server.lines.find(({ event }) => event === 'message-rule-failed')
   expect(line?.message).toContain('walker.x was written, but this entity is gone')
   expect(line?.message).toContain('room.find(id)')
-  expect([...room.world.walker].map(({ x }) => x)).toEqual([9])
+  expect([...room.world.walker].map(({ x }) => x)).toEqual([0])
 })
 
 it('an entity that stays in its place can be kept', () => {

@@ -8,17 +8,17 @@ const game = defineGame({ id: 'long', tickRate: 20, maxPlayers: 2, input: {}, en
 type Long = NonNullable<typeof game.shape>
 
 it.each<[string, NonNullable<Rules<Long>['onTick']>]>([
-  ['timers', (room) => void Array.from({ length: 4_000 }, () => room.after(3_600_000, () => {}))],
+  ['timers', (room) => void Array.from({ length: 4_000 }, () => room.schedule('later', 3_600_000))],
   ['effects', (room) => void Array.from({ length: 1_500 }, () => room.effect('save', room.tick))],
 ])('too many %s in `onTick` do not end the match, and the log says so once', (_what, onTick) => {
   const effects = { save: () => new Promise<void>(() => {}) }
-  const server = new TestServer(game, { onTick, effects })
+  const server = new TestServer(game, { onTick, effects, timers: { later() {} } }, { development: false })
   const client = server.join()
   server.play([client], 10)
   expect(client.closed).toBeUndefined()
   expect(server.host.rooms.get('main')?.players.size).toBe(1)
-  const reached = server.lines.filter(({ event }) => event === 'limit-reached')
+  const reached = server.lines.filter(({ event }) => event === 'hook-failed')
   expect(reached.map(({ message }) => message)).toEqual([
-    expect.stringMatching(/rules\.onTick reached a limit.*already has/),
+    expect.stringMatching(/rules\.onTick threw an error, and was undone.*already has/),
   ])
 })

@@ -209,7 +209,7 @@ describe('a running room', () => {
     expect(two.of('msg').map(({ v }) => v)).toEqual([['hello', 1]])
   })
 
-  it('drops the player whose message makes a rule throw, and no other', () => {
+  it('keeps the player whose message makes a rule throw', () => {
     const server = withRules({
       messages: {
         say() {
@@ -220,8 +220,7 @@ describe('a running room', () => {
     const [one, two] = [server.join(), server.join()]
     one.say('say', { text: 'x' })
     server.play([one, two], 5)
-    expect(one.closed?.code).toBe('INTERNAL')
-    expect(two.closed).toBeUndefined()
+    expect([one.closed, two.closed]).toEqual([undefined, undefined])
     expect(server.lines.some(({ event, stack }) => event === 'message-rule-failed' && stack?.includes('oops'))).toBe(
       true,
     )

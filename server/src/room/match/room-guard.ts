@@ -29,8 +29,13 @@ export class RoomGuard {
 
   /** Call this in a `catch`. While a tick changes the world, it throws the error again, so that the tick is undone. */
   caught(error: unknown): void {
+    if (this.#match.inTick && !this.#match.isOver) throw error
+    this.failLater(error)
+  }
+
+  /** For a caller that must not throw, even in a tick. That tick fails before its copies get it. */
+  failLater(error: unknown): void {
     if (this.#match.isOver) return this.#log(error)
-    if (this.#match.inTick) throw error
     this.failAfterTick(error)
   }
 

@@ -15,6 +15,8 @@ export class Transaction {
   hasUnsavedChange = false
   /** Set while `async` functions wait. It opens the transaction of the one that goes on, or throws. */
   beforeChange: Action | undefined = undefined
+  /** Gets the error if an undo or a held action throws. The call is then neither done nor undone, so the room must fail. */
+  onFault: ((error: unknown) => void) | undefined = undefined
   readonly #undos: Action[] = []
   readonly #held: Action[] = []
   readonly #finishers: Action[] = []
@@ -54,7 +56,7 @@ export class Transaction {
     if (this.#depth > 0 && !this.#isEnding) this.#undos.push(undo)
   }
 
-  /** Holds output until the outermost commit. `action` must not throw. */
+  /** Holds output until the outermost commit. */
   onCommit(action: Action): void {
     if (this.#depth > 0 && !this.#isEnding) this.#held.push(action)
     else action()
@@ -96,8 +98,9 @@ export class Transaction {
     this.#isEnding = true
     try {
       for (const action of actions) action()
-    } finally {
-      this.#isEnding = wasEnding
+    } catch (error) {
+      this.onFault?.(error)
     }
+    this.#isEnding = wasEnding
   }
 }
