@@ -27,7 +27,7 @@ const OTHERS: readonly Choice[] = [
 /** What a resume must carry over. These are drawn more often, because faults need several of them at once. */
 const CARRIED: readonly Choice[] = [
   ['timers'],
-  ['watches', 'ends-by-forMs', 'ends-by-schedule', 'ends-by-after'],
+  ['watches', 'ends-by-forMs', 'ends-by-schedule'],
   ['saves trades', 'narrow-field'],
   ['late-presses'],
 ]

@@ -82,8 +82,12 @@ describe('a still room', () => {
         {
           ...more,
           onCreate(room) {
-            room.after(7_777, () => seen.push(['after', room.tick, room.players.get(1).idleMs]))
-            room.every(12_345, () => seen.push(['every', room.tick, room.players.get(1)?.awayMs]))
+            room.schedule('once', 7_777)
+            room.scheduleEvery('again', 12_345)
+          },
+          timers: {
+            once: (room) => seen.push(['after', room.tick, room.players.get(1).idleMs]),
+            again: (room) => seen.push(['every', room.tick, room.players.get(1)?.awayMs]),
           },
           onLeave: (room) => seen.push(['left', room.tick]),
           onDispose: (room) => seen.push(['ended', room.tick]),
@@ -121,15 +125,13 @@ describe('code outside of a tick wakes the room', () => {
       (_, room) => room.players.get(1).setAttributes({ score: 1 }),
       (_, page) => page.players.get(1).attributes.score === 1,
     ],
-    [
-      'a timer',
-      (_, room) => room.after(1, () => room.setAttributes({ said: 1 })),
-      (_, page) => page.attributes.said === 1,
-    ],
+    ['a timer', (_, room) => room.schedule('say', 1), (_, page) => page.attributes.said === 1],
     ['a kick', (_, room) => room.kick(room.players.get(1), 'Go.'), (_, page) => !page.open],
     ['the end', (_, room) => room.close(), (_, page) => !page.open],
   ])('by %s', { tags: ['long'] }, async (_, change, hasArrived) => {
-    const { ann, work, timeUntil, room } = await tableWith()
+    const { ann, work, timeUntil, room } = await tableWith({
+      timers: { say: (room) => room.setAttributes({ said: 1 }) },
+    })
     const pawn = room.world.pawn.at(0)
     await work(3_500)
     expect(room.stats.isResting).toBe(true)

@@ -50,15 +50,16 @@ async function labAt(tick: number, more = {}) {
 
 /** Walks and fires, rests with a key held, and is woken. The tick `middle` comes at `middleMs`. */
 async function playAround(middle: number, middleMs: number, ordered: boolean, more: object) {
-  const { lab, lines } = await labAt(middle - (middleMs * 60) / 1000, more)
+  const counts = { events: 0, timers: 0, answers: 0 }
+  const timers = { count: () => counts.timers++ }
+  const { lab, lines } = await labAt(middle - (middleMs * 60) / 1000, { ...more, timers })
   const path = { rttMs: 83, ordered }
   const page = await lab.join({ path, displayHz: 60, sample: () => ({ right: true }) })
   const watcher = await lab.join({ path, displayHz: 0, spectateMs: 500 })
   const room = lab.host.rooms.get('main')
   expect(middle - room.tick).toBeLessThan((middleMs * 60) / 1000)
-  const counts = { events: 0, timers: 0, answers: 0 }
   page.onEvent('fired', () => counts.events++)
-  room.every(1_000, () => counts.timers++)
+  room.scheduleEvery('count', 1_000)
   for (let n = 0; n < 8; n++) {
     page.press('fire')
     void page.request('ask').then(() => counts.answers++)

@@ -102,17 +102,21 @@ async function play({ rules, path, viewer, snapshotRate, short }: Setting) {
       ...rules,
       onJoin(room, player) {
         room.spawn('hero', { owner: player.seat, x: MUZZLE })
-        if (player.seat === 2)
-          return void room.after(2_500, () => player.watch(room.players.get(1), { msAgo: 2_000, forMs: 9_000 }))
-        const fire = (kind: Kind) => {
-          if (room.world[kind].count === 3) return
-          // Briefer bullets need an extra snapshot. Spectators get none, and with `visible` it leaves out other new entities.
-          const ticks = (viewer === 'spectator' || rules?.interest?.visible ? 4 : 2) + Math.floor(room.random() * 14)
-          // Timers run before the steps, so the bullet reaches the muzzle in this tick.
-          const { id } = room.spawn(kind, { x: MUZZLE - PER_TICK, ticks })
-          flights.set(id, { kind, from: room.tick, to: room.tick + ticks - 1 })
-        }
-        room.every(viewer === 'idle player' ? 3_017 : 34, () => KINDS.forEach(fire))
+        if (player.seat === 2) room.schedule('watch', 2_500)
+        else room.scheduleEvery('fire', viewer === 'idle player' ? 3_017 : 34)
+      },
+      timers: {
+        watch: ({ players }) => players.get(2).watch(players.get(1), { msAgo: 2_000, forMs: 9_000 }),
+        fire(room) {
+          for (const kind of KINDS) {
+            if (room.world[kind].count === 3) continue
+            // Briefer bullets need an extra snapshot. Spectators get none, and with `visible` it leaves out other new entities.
+            const ticks = (viewer === 'spectator' || rules?.interest?.visible ? 4 : 2) + Math.floor(room.random() * 14)
+            // Timers run before the steps, so the bullet reaches the muzzle in this tick.
+            const { id } = room.spawn(kind, { x: MUZZLE - PER_TICK, ticks })
+            flights.set(id, { kind, from: room.tick, to: room.tick + ticks - 1 })
+          }
+        },
       },
     },
   })

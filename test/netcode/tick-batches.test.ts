@@ -120,9 +120,10 @@ describe('a room whose players aim all the time', () => {
         messages: {
           say(room, _player, { number }) {
             log.push(`${room.tick}: message ${number}`)
-            room.after(10 * number, () => log.push(`${room.tick}: timer ${number}`))
+            room.schedule('note', 10 * number, number)
           },
         },
+        timers: { note: ({ tick }, number) => void log.push(`${tick}: timer ${number}`) },
       })
       const [ada] = await match.start()
       // Each time, the player joins and leaves in another tick of a group. It leaves shortly after a press.

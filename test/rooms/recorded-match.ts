@@ -78,15 +78,25 @@ export type Recorded = ShapeOf<typeof recorded>
 
 const recordedRules: Rules<Recorded> = {
   onCreate(room) {
-    room.every(300, () => {
+    room.scheduleEvery('drop', 300)
+    room.scheduleEvery('round', 4000)
+  },
+  timers: {
+    drop(room) {
+      if (room.world.crate.count === 4) return
       const crate = room.spawn('crate', { x: room.random() * SIZE, y: 10 })
       room.emit('dropped', { x: crate.x })
-      room.after(1500, () => {
-        const there = room.find(crate.id)
-        if (there !== undefined) room.despawn(there)
-      })
-    })
-    room.every(4000, () => room.setAttributes({ round: room.attributes.round + 1 }))
+      room.schedule('clear', 1500, crate.id)
+    },
+    clear(room, id) {
+      const there = room.find(Number(id))
+      if (there !== undefined) room.despawn(there)
+    },
+    round: (room) => room.setAttributes({ round: room.attributes.round + 1 }),
+    respawn(room, seat) {
+      const owner = Number(seat)
+      if (room.players.has(owner)) room.spawn('player', { owner, x: room.random() * SIZE, y: room.random() * SIZE })
+    },
   },
   onJoin(room, player) {
     player.setAttributes({ name: `P${player.seat}` })
@@ -105,9 +115,7 @@ const recordedRules: Rules<Recorded> = {
       const { owner } = victim
       room.emit('died', { who: victim.id })
       room.despawn(victim)
-      room.after(700, () => {
-        if (room.players.has(owner)) room.spawn('player', { owner, x: room.random() * SIZE, y: room.random() * SIZE })
-      })
+      room.schedule('respawn', 700, owner)
     },
   },
   messages: {

@@ -106,15 +106,16 @@ it('the last save has what onLeave does when the server stops', async () => {
 })
 
 it('a room that fails writes nothing more, and frees its rows at once', async () => {
-  const { lab, join, room, watch } = await withCoin()
-  void room().save()
-  await lab.run(100)
   let saved: Promise<void> | undefined
-  room().after(1, () => {
+  const fail = () => {
     room().spawn('coin', { worth: 5 })
     saved = room().save()
     failTick('before the gold was taken')
-  })
+  }
+  const { lab, join, room, watch } = await withCoin({ timers: { fail } })
+  void room().save()
+  await lab.run(100)
+  room().schedule('fail', 1)
   await lab.run(100)
   await expect(saved).rejects.toThrow('cannot be confirmed')
   await join()

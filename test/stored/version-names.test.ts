@@ -6,8 +6,13 @@ import { buildNameWith, namesOfGames } from './version-names.ts'
 describe.each(releasesSince('0.8.0'))('a game keeps what %s has computed', (release) => {
   const { games, buildNames } = JSON.parse(readStored(release, 'version-names.json').toString())
 
-  it.each([{ edition: 5 }, {}])('its schema hash, code fingerprint and standby build, with %j', (options) => {
-    expect(namesOfGames(options)).toEqual(games)
+  it.each([{ edition: 5 }, {}])('its schema hash and code fingerprint, with %j', (options) => {
+    // A standby of that release has other step rules, so it must get a room's results instead of its inputs.
+    const expected = Object.entries<{ standbyBuilds: string[] }>(games).map(([name, stored]) => [
+      name,
+      { ...stored, standbyBuilds: stored.standbyBuilds.map((build) => `${build} s6`) },
+    ])
+    expect(namesOfGames(options)).toEqual(Object.fromEntries(expected))
   })
 
   it('its build name, as long as its source stays', async () => {

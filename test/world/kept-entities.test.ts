@@ -24,14 +24,15 @@ describe.each(MODES)('in $mode, a kept entity', ({ development }) => {
   })
 
   it('takes its flags, lists and records along to another row', async () => {
-    const { lab, room } = await playQuarry(development)
-    const [before, rock, after] = [room.spawn('rock'), room.spawn('rock', ROCK), room.spawn('rock')]
-    const { marks, ores, home } = rock
-    room.after(200, () => {
+    const change = () => {
       marks.hot = true
       ores.push(5)
       home.x = 9
-    })
+    }
+    const { lab, room } = await playQuarry(development, { timers: { change } })
+    const [before, rock, after] = [room.spawn('rock'), room.spawn('rock', ROCK), room.spawn('rock')]
+    const { marks, ores, home } = rock
+    room.schedule('change', 200)
     room.despawn(before)
     await lab.run(400)
     expect(toPlain(rock)).toMatchObject({ marks: { wet: true, hot: true }, ores: [3, 4, 5], home: { x: 9 } })

@@ -22,8 +22,9 @@ const server = await serve(
       say(`onDrain ${room.id} ${ms}`)
       if (mode === 'never-resolves') return new Promise<void>(() => {}) as unknown as undefined
       if (mode === 'throws') throw new Error('the game cannot end')
-      if (mode === 'ends-match') room.after(50, () => room.close('The match is over.'))
+      if (mode === 'ends-match') room.schedule('end', 50)
     },
+    timers: { end: (room) => room.close('The match is over.') },
     onLeave(room, player, { code }) {
       say(`onLeave ${room.id} ${player.seat} ${code}`)
       if (mode === 'database-away') room.effect('save', player.seat)

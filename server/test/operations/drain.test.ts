@@ -57,8 +57,9 @@ describe('a draining server', () => {
       onDrain(room: Room<Walkers>, ms) {
         told.push(`${room.id} ${ms}`)
         room.broadcast('said', { text: 'last round', seat: 0 })
-        room.after(500, () => room.close('The match is over.'))
+        room.schedule('end', 500)
       },
+      timers: { end: (room) => room.close('The match is over.') },
     }
     const server = new TestServer(walkers, rules)
     const [a, b] = [server.join('a'), server.join('b')]

@@ -72,7 +72,8 @@ it('a server whose empty rooms lose ticks stays ready and says so, and these roo
     walkers,
     {
       ...walkerRules,
-      onCreate: (room) => void room.after(500, () => void timersRun++),
+      onCreate: (room) => void room.schedule('count', 500),
+      timers: { count: () => void timersRun++ },
       onTick: () => machine.work(20),
     },
     { timer: machine, seed: 1, log: (line) => lines.push(line) },

@@ -261,9 +261,8 @@ describe('other async functions of the rules', () => {
     two.say('say', { text: 'hi' })
     await step()
     room().schedule('note', 1)
-    room().after(1, fail)
     await step()
-    expect(names()).toEqual(['messages.say', 'timers.note', 'timers'])
+    expect(names()).toEqual(['messages.say', 'timers.note'])
     expect(errors()[0]).toMatchObject({ event: 'message-rule-failed', room: 'main', player: two.welcome?.playerId })
     expect(errors()[0]?.stack).toContain('no database')
     one.input(server.nextTick(one), [0], [1])
@@ -323,20 +322,13 @@ describe('an async function that is called again while it still waits', () => {
   it('is named once in the log, in development', async () => {
     const slow = (load: () => Promise<void>): Partial<Rules<Walkers>> => ({
       onCreate(room) {
-        const saveScores = () => load()
-        room.every(50, saveScores)
-        room.every(50, async () => await load())
+        room.scheduleEvery('saveScores', 50)
         room.scheduleEvery('note', 50)
       },
       onTick: load,
-      timers: { note: load },
+      timers: { note: load, saveScores: async () => await load() },
     })
-    expect(await warnings(true, slow)).toEqual([
-      'rules.onTick',
-      'saveScores()',
-      'the function of room.every that begins with "async () => await load()"',
-      'rules.timers.note',
-    ])
+    expect(await warnings(true, slow)).toEqual(['rules.onTick', 'rules.timers.saveScores', 'rules.timers.note'])
     expect(await warnings(false, slow)).toEqual([])
   })
 
@@ -344,10 +336,10 @@ describe('an async function that is called again while it still waits', () => {
     const quick = (load: () => Promise<void>): Partial<Rules<Walkers>> => ({
       onCreate(room) {
         for (let ms = 20; ms < 200; ms += 20) room.schedule('note', ms)
-        room.every(50, () => Promise.resolve())
+        room.scheduleEvery('quick', 50)
       },
       onTick: () => Promise.resolve(),
-      timers: { note: load },
+      timers: { note: load, quick: () => Promise.resolve() },
     })
     expect(await warnings(true, quick)).toEqual([])
   })
@@ -366,6 +358,16 @@ describe('what rules do for a player who has left', () => {
           room.send(player, 'said', { text: 'bye', seat: 0 })
           late.push(player)
         },
+        timers: {
+          haunt(room) {
+            for (const gone of late) {
+              gone.setAttributes({ points: 8 })
+              room.send(gone, 'said', { text: 'late', seat: 0 })
+              room.warn(gone, 'late')
+              room.kick(gone, 'late')
+            }
+          },
+        },
       }),
       { development: true },
     )
@@ -377,14 +379,7 @@ describe('what rules do for a player who has left', () => {
     const warnings = () => server.lines.filter(({ event }) => event === 'player-has-left')
     server.play([one], 20 * 60)
     expect([calls.at(-2), player?.hasLeft, warnings()]).toEqual(['hasLeft in onLeave: true', true, []])
-    room().every(20, () => {
-      for (const gone of late) {
-        gone.setAttributes({ points: 8 })
-        room().send(gone, 'said', { text: 'late', seat: 0 })
-        room().warn(gone, 'late')
-        room().kick(gone, 'late')
-      }
-    })
+    room().scheduleEvery('haunt', 20)
     server.play([one], 10)
     expect(warnings().map(({ level, message }) => [level, message.split(' ')[0]])).toEqual([
       ['warn', 'player.setAttributes'],

@@ -36,9 +36,10 @@ it('a full chat ends no match and removes no player when a message, a timer or `
     onTick: (room) => {
       if (room.attributes.chat.length === FULL.length) room.setAttributes({ winner: LINE })
     },
+    timers: { win: (room) => room.setAttributes({ winner: LINE }) },
   })
   room.setAttributes({ chat: FULL })
-  room.after(50, () => room.setAttributes({ winner: LINE }))
+  room.schedule('win', 50)
   clients[1].say('say', { line: LINE })
   server.play(clients, 10)
   expect(room.players.size).toBe(2)

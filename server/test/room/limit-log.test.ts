@@ -141,8 +141,9 @@ it('a warning about entities of the type `player` does not hide one about the at
     onJoin(room, player) {
       room.spawn('player', { x: 1 })
       room.spawn('player', { x: 2 })
-      room.after(100, () => player.setAttributes({ notes: 'x'.repeat(5_000) }))
+      room.schedule('note', 100, player.seat)
     },
+    timers: { note: (room, seat) => room.players.get(Number(seat))?.setAttributes({ notes: 'x'.repeat(5_000) }) },
   })
   server.play([server.join()], 20)
   const events = server.lines.map(({ event }) => event)

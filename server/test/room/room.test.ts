@@ -170,16 +170,20 @@ describe('mistakes in rules, in development', () => {
 
 describe('a running room', () => {
   it('runs timers in order, once or repeatedly, until they are cancelled', () => {
+    let again: { cancel(): void } | undefined
     const runs: string[] = []
     const server = withRules({
       onCreate(room) {
-        room.after(100, () => runs.push(`once ${room.tick}`))
-        room.after(100, () => runs.push(`second ${room.tick}`))
-        const again = room.every(50, () => {
-          runs.push(`again ${room.tick}`)
-          if (room.tick >= 9) again.cancel()
-        })
-        room.after(100, () => runs.push('never')).cancel()
+        room.schedule('note', 100, 'once')
+        room.schedule('note', 100, 'second')
+        again = room.scheduleEvery('note', 50, 'again')
+        room.schedule('note', 100, 'never').cancel()
+      },
+      timers: {
+        note(room, text) {
+          runs.push(`${text} ${room.tick}`)
+          if (room.tick >= 9) again?.cancel()
+        },
       },
     })
     server.join()

@@ -394,12 +394,9 @@ describe('a named timer', () => {
     expect(ran).toEqual(names)
   })
 
-  it('is refused if it has no rule; timers with functions cause one warning', () => {
-    const { server, room } = protectedRoom({ timers: {} }, { development: true })
+  it('is refused if it has no rule', () => {
+    const { room } = protectedRoom({ timers: {} }, { development: true })
     expect(() => room().schedule('gone', 1)).toThrow(/rules\.timers\.gone/)
-    room().after(1, () => {})
-    room().every(1, () => {})
-    expect(server.lines.filter(({ event }) => event === 'timer-does-not-survive')).toHaveLength(1)
   })
 })
 

@@ -6,14 +6,16 @@ export function timers({ random }: Setting): Trait {
   const [bellMs, noticeMs, pulseMs] = [random.int(300, 1500), random.int(600, 1200), random.int(150, 450)]
   return {
     rules: {
-      onCreate: (room) => room.every(pulseMs, () => room.setAttributes({ pulse: room.tick })),
+      onCreate: (room) => room.scheduleEvery('pulse', pulseMs),
       timers: {
         round(room) {
           const round = Number(room.attributes.round)
           room.schedule('bell', bellMs, round)
           if (round % 3 === 0) room.unschedule('bell', round - 1)
-          room.after(noticeMs, () => room.setAttributes({ notice: round }))
+          room.schedule('notice', noticeMs, round)
         },
+        pulse: (room) => room.setAttributes({ pulse: room.tick }),
+        notice: (room, round) => room.setAttributes({ notice: Number(round) }),
         bell: (room, round) => room.effect('post', { round }),
       },
       effects: { post() {} },
@@ -24,7 +26,7 @@ export function timers({ random }: Setting): Trait {
 /** Players take turns to watch the next one. The first seat never does, because its screen is measured. */
 export function watches({ random, has }: Setting): Trait {
   const [forMs, msAgo] = [random.int(600, 1400), oneOf(random, [0, 0, 500])]
-  const endings = ['next turn', ...['forMs', 'schedule', 'after'].filter((name) => has(`ends-by-${name}`))]
+  const endings = ['next turn', ...['forMs', 'schedule'].filter((name) => has(`ends-by-${name}`))]
   return {
     game: { watch: watchable({ maxMsAgo: 1000 }) },
     rules: {
@@ -37,7 +39,6 @@ export function watches({ random, has }: Setting): Trait {
           const ending = endings[Math.floor(room.random() * endings.length)]
           player.watch(other, { msAgo, ...(ending === 'forMs' && { forMs }) })
           if (ending === 'schedule') room.schedule('unwatch', forMs, seat)
-          if (ending === 'after') room.after(forMs, () => room.players.get(seat)?.watch(undefined))
         },
         unwatch: (room, seat) => room.players.get(Number(seat))?.watch(undefined),
       },

@@ -38,7 +38,6 @@ function need(value: unknown): void {
 }
 
 const nextDay = (room: Room) => room.setAttributes({ day: room.attributes.day + 1 })
-const startDays = (room: Room) => void room.every(500, () => nextDay(room))
 const throwing: Module = (kept) => ({ onCreate: (room) => kept.set(room, 1), onTick: (room) => need(kept.get(room)) })
 const milking: Module = (kept) => ({
   onCreate: (room) => kept.set(room.spawn('cow', {}).id, 1),
@@ -92,45 +91,12 @@ describe('a resumed match', { tags: ['long'] }, () => {
     expect(await found(module)).toEqual([`warning STOPS_AFTER_RESUME ${where}`])
   })
 
-  it.each<[string, Partial<Farm>, string]>([
-    ['a repeating callback', { onCreate: startDays }, 'error CALLBACK_LOST room.every'],
-    ['one that onRestore forgets', { onCreate: startDays, onRestore() {} }, 'warning CALLBACK_LOST room.every'],
-    [
-      'the end of a long round',
-      { onCreate: (room) => room.after(600_000, () => room.close()) },
-      'warning CALLBACK_LOST room.after',
-    ],
-    [
-      'a countdown, at another moment',
-      { onCreate: (room) => room.after(1_500, () => nextDay(room)) },
-      'warning CALLBACK_LOST room.after',
-    ],
-    [
-      'one of two',
-      { onCreate: (room) => [startDays(room), room.after(9_000, () => room.close())], onRestore: startDays },
-      'warning CALLBACK_LOST room.after',
-    ],
-  ])('loses %s', async (_, rules, problem) => {
-    expect(await found(() => rules)).toEqual([problem])
-  })
-
   it.each<[string, Module]>([
     [
       'rebuilds its map',
       (kept) => ({ ...milking(kept), onRestore: ({ world }) => [...world.cow].map(({ id }) => kept.set(id, 1)) }),
     ],
-    ['restarts its callback', () => ({ onCreate: startDays, onRestore: startDays })],
-    [
-      'restarts it with other code',
-      () => ({ onCreate: startDays, onRestore: (same) => same.every(500, () => nextDay(same)) }),
-    ],
-    [
-      'restarts it after an await',
-      () => ({ onCreate: startDays, onRestore: (room) => new Promise(setImmediate).then(() => startDays(room)) }),
-    ],
-    ['restarts it in onTick', (kept) => ({ onTick: (room) => kept.has(room) || [kept.set(room, 1), startDays(room)] })],
-    ['has named timers', () => ({ timers: { nextDay }, onCreate: (room) => room.scheduleEvery('nextDay', 500) })],
-    ['defers work by one tick', () => ({ onJoin: (room) => room.after(0, () => nextDay(room)) })],
+    ['has timers', () => ({ timers: { nextDay }, onCreate: (room) => room.scheduleEvery('nextDay', 500) })],
     ['throws without a restart, too', () => ({ onDispose: () => need(undefined) })],
   ])('has no finding if it %s', async (_, module) => {
     expect(await found(module)).toEqual([])
@@ -144,7 +110,7 @@ describe('a resumed match', { tags: ['long'] }, () => {
   })
 
   it('gets only a note if onRestore closes it', async () => {
-    const problems = await found(() => ({ onCreate: startDays, onRestore: (room) => room.close() }))
+    const problems = await found(() => ({ onRestore: (room) => room.close() }))
     expect(problems).toEqual(['note NOT_REACHED rules.onRestore'])
   })
 

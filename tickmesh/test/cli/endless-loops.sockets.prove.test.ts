@@ -49,7 +49,7 @@ it('one match outlives a loop in each kind of place', async () => {
   const places = [
     ['step(miner, { move, dig }) {', LOOP, GAME],
     [TICK, LOOP],
-    [TICK, `if (room.tick % 20 === 0) room.after(0.1, () => {${LOOP}})`],
+    [TICK, `if (room.tick % 20 === 0) room.schedule('spin', 0.1) }, timers: { spin() {${LOOP}} }, onUnload(room) {`],
     [TICK, `if (room.tick % 20 === 0) setTimeout(() => {${LOOP}})`],
     [TICK, `if (room.tick % 20 === 0) void (async () => { await 0;${LOOP}})()`],
     [TICK, 'void (async () => {\nwhile (WAGE) await 0 // here\n})()'],

@@ -86,7 +86,9 @@ export const FEATURES: Readonly<Record<string, Pieces>> = {
   },
   watch: {
     game: 'watch: t.watchable({ maxMsAgo: 500 }),',
-    join: 'room.after(1_000, () => player.watch(room.players.get(3 - player.seat), { msAgo: 500, forMs: 2_000 }));',
+    join: "room.schedule('watch', 1_000, player.seat);",
+    rules:
+      'timers: { watch: ({ players }, seat) => players.get(seat)?.watch(players.get(3 - seat), { msAgo: 500, forMs: 2_000 }) },',
   },
   within: {
     dot: 'index: t.placeIndex(600),',

@@ -29,7 +29,6 @@ it('everything that rules can do works after an await, and standbys and recordin
           of.setAttributes({ round: 2 })
           of.send(player, 'said', { text: 'done', seat: 0 })
           of.broadcast('said', { text: 'all', seat: 0 })
-          of.after(20, () => ran.push('after'))
           of.schedule('ring', 40)
           of.effect('save', of.random() < 2)
         },
@@ -50,7 +49,7 @@ it('everything that rules can do works after an await, and standbys and recordin
     [2, 0, 0],
     [1, 3, 4],
   ])
-  expect(ran.sort()).toEqual(['after', 'effect', 'timer'])
+  expect(ran.sort()).toEqual(['effect', 'timer'])
   expect([texts(one), texts(two)]).toEqual([['done', 'all'], ['all']])
   expect(two.of('attr').at(-1)).toMatchObject({ room: { set: { round: 2 } }, players: [[1, { set: { points: 9 } }]] })
 
@@ -81,6 +80,7 @@ it('everything that rules can do works after an await, and standbys and recordin
 it('everything that rules do after the room has ended does no harm', async () => {
   const done: string[] = []
   const { server, room } = protectedRoom({
+    timers: { ring: () => void done.push('timer') },
     async onLeave(of, player) {
       await Promise.resolve()
       const walker = of.spawn('walker', { owner: player.seat })
@@ -92,8 +92,8 @@ it('everything that rules do after the room has ended does no harm', async () =>
       of.broadcast('said', { text: 'late', seat: 0 })
       of.warn(player, 'late')
       of.kick(player, 'late')
-      of.after(0, () => done.push('timer')).cancel()
-      of.every(0, () => done.push('timer'))
+      of.schedule('ring', 0).cancel()
+      of.scheduleEvery('ring', 0)
       of.list({ state: 'closed' })
       of.close()
       done.push('all')

@@ -158,7 +158,7 @@ describe('a stored room', () => {
 
 it("a standby's build names the revision of the physics", () => {
   const { game } = makeWorkshop(2)
-  expect([standbyBuild(game, 'v7'), standbyBuild(ravine.game, 'v7')]).toEqual(['v7 p5', 'v7 p4'])
+  expect([standbyBuild(game, 'v7'), standbyBuild(ravine.game, 'v7')]).toEqual(['v7 p5 s6', 'v7 p4 s6'])
   expect(standbyBuild(game, undefined)).not.toBe(codeFingerprint(game))
   expect(standbyBuild(game, 'v'.repeat(128)).length).toBeLessThanOrEqual(128)
 })
