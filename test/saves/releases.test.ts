@@ -3,7 +3,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { rounds, searchRounds } from '../../scripts/rigs/rounds.ts'
-import { CHANGES, play, stepOf } from './releases/steps.ts'
+import { CHANGES, play, step } from './releases/steps.ts'
 import { STYLES } from './releases/version.ts'
 
 const OF_PLAYERS = ['player: loaded', 'player: unfit', 'match: moved on', 'match: ended']
@@ -23,6 +23,7 @@ const RARE_EDITS = (['grid', 'part'] as const).map(
 
 it.each([
   ['a migration of gold', 'declared', { change: 'rescale', kind: 'purse' }, { change: 'rename', kind: 'type' }],
+  ['a new item', 'copied in each tick', { change: 'add', kind: 'item' }, { change: 'rename', kind: 'grid' }],
   ['a new item', 'declared', { change: 'add', kind: 'item' }, { change: 'rename', kind: 'grid' }],
   [
     'a migration of fame',
@@ -38,12 +39,17 @@ it.each([
   },
 )
 
+it('a match stays if its new type of hero cannot hold what the rules copy by hand', async () => {
+  const does = (['hero', 'item'] as const).map((kind) => ({ change: 'rename', kind, at: 0, isCareful: false }) as const)
+  await play('copied in each tick', [{ does, travel: 'ahead', hasGifts: false }], () => {})
+})
+
 it('nothing is lost by any sequence of releases and rollbacks', async () => {
   const met: string[] = []
   await play('declared', [{ does: RARE_EDITS, travel: 'ahead', hasGifts: true }], (what) => met.push(what))
+  const steps = fc.array(step, { minLength: 1, maxLength: 5 })
   for (const style of STYLES) {
-    const steps = fc.array(stepOf(style), { minLength: 1, maxLength: 5 })
-    const numRuns = style === 'declared' ? searchRounds(4, 24, 200) : searchRounds(1, 6, 50)
+    const numRuns = style === 'declared' ? searchRounds(4, 24, 200) : searchRounds(2, 10, 100)
     await fc.assert(
       fc.asyncProperty(steps, (drawn) => play(style, drawn, (what) => met.push(what))),
       { numRuns, unbiased: true },

@@ -56,6 +56,7 @@ export class ServerRoom extends CoreRoom {
     const saves = features.add(states.add(options.saves?.forRoom(parts)))
     features.add(saves?.characters)
     features.add(this.core.answers?.owned)
+    states.add(saves?.characters?.copies)
     for (const part of saves?.fallbackStates ?? []) states.add(part)
     const ranked = features.add(options.saves?.ranking?.forRoom(options, parts))
 

@@ -165,7 +165,7 @@ export function refuse(view: RowView, place: string, action = 'written'): boolea
   // The despawn was undone.
   if (view.locked === DESPAWNED && !isDespawned) view.locked = Math.min(UNLOCKED, world.viewsLocked)
   if (view.locked < UNLOCKED) world.onEffect?.(view)
-  if (view.locked === OBSERVED && phase.isInSteps) world.onFieldWrite?.(view, place)
+  if ((view.locked === OBSERVED || isDespawned) && phase.isInSteps) world.onFieldWrite?.(view, place)
   if (view.locked === LOCKED_IDLE) world.wake?.()
   const isReadOnly = isDespawned ? world.policy?.guards(place) === true : view.locked > UNLOCKED
   if (!isReadOnly || !refuses(world, place)) return isReadOnly

@@ -39,7 +39,7 @@ export const KNOWN_OPTIONS = {
   'defineRules>interest>extents': '*',
   'defineRules>interest>extents>*': 'depth height width',
   'defineRules>interest>grid': 'around cell leaveRadius radius x y',
-  'defineRules>upgrade': 'back dropped entities grids level playerAttributes renamedFrom roomAttributes',
+  'defineRules>upgrade': 'back dropped entities grids keepCopies level playerAttributes renamedFrom roomAttributes',
   'defineRules>upgrade>back': 'entities grids playerAttributes roomAttributes to',
   'entityObjects': 'create remove update',
   'fixed': 'initial slide smooth',

@@ -122,7 +122,7 @@ export class World implements TableHost {
   observer: WorldObserver | undefined
   /** @internal Called before an event, a command, a step's spawn or despawn, and a write to an owner, a grid or a `WATCHED` entity. */
   onEffect: ((written?: RowView) => void) | undefined
-  /** @internal Called before the rules write a field, and before a step writes one of an `OBSERVED` entity. It may throw. */
+  /** @internal Called before the rules write a field, and before a step writes one of a despawned or `OBSERVED` entity. It may throw. */
   onFieldWrite: ((view: RowView, place: string) => void) | undefined
   /** @internal Set in the world of a server's room. */
   undo: WorldUndo | undefined

@@ -6,7 +6,7 @@
  */
 import { expect } from 'vitest'
 import { giftsFor, loaded, type Save } from './character-model.ts'
-import type { Design } from './design.ts'
+import { type Design, declared } from './design.ts'
 import { Fleet, type Site } from './fleet.ts'
 import { LASTING, type Style, TIMER_MS, versionOf } from './version.ts'
 import { WorldModel } from './world-model.ts'
@@ -112,7 +112,10 @@ export class DeployScenario {
     const page = await site.join(account, room)
     const save = loaded(site.version.design, this.#saves.get(account))
     this.#count(`player: ${save === undefined ? 'unfit' : 'loaded'}, ${this.#style}`)
-    expect(page.closed?.code, `${account} joins (${page.closed?.message})`).toBe(save ? undefined : 'JOIN_REFUSED')
+    // A copy by hand that does not fit makes `onJoin` throw.
+    const isNewer = (this.#saves.get(account)?.version ?? 0) > site.version.design.migrations.length
+    const refusal = this.#style === 'declared' || isNewer ? 'JOIN_REFUSED' : 'INTERNAL'
+    expect(page.closed?.code, `${account} joins (${page.closed?.message})`).toBe(save ? undefined : refusal)
     if (page.welcome?.resume) this.#resumeTokens.set(account, page.welcome.resume)
     if (save !== undefined) return void this.#saves.set(account, save)
     this.#fleet.rig.run(300)
@@ -126,7 +129,8 @@ export class DeployScenario {
     const hasMoved = old.move(id, next)
     if (seated.length > 0) this.#count(`match: ${hasMoved ? 'moved on' : 'ended'}, ${this.#style}`)
     if (!hasMoved) {
-      const mayEnd = seated.length === 0 || saves.includes(undefined) || this.#worlds.has(id)
+      const mayEnd =
+        this.#partsCopies(old, next) || seated.length === 0 || saves.includes(undefined) || this.#worlds.has(id)
       expect(mayEnd, `the match in ${id} ends with a reason`).toBe(true)
       old.close(id)
       for (const account of seated) this.#checkStored(account)
@@ -141,6 +145,15 @@ export class DeployScenario {
       expect(page.welcome?.resumed, `${account} is back in the seat (${page.closed?.message})`).toBe(true)
       if (page.welcome?.resume) this.#resumeTokens.set(account, page.welcome.resume)
     }
+  }
+
+  /** Whether the release migrates the characters or changes the hero, while the rules have copies by hand. */
+  #partsCopies(...sites: Site[]): boolean {
+    const [before, after] = sites.map(({ version: { design } }) => {
+      const ids = declared(design.things, 'hero', 'purse', 'part').map(({ id }) => id)
+      return `${design.migrations.length} ${ids}`
+    })
+    return this.#style !== 'declared' && before !== after
   }
 
   #travel(from: Site): void {

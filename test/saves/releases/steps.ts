@@ -1,7 +1,7 @@
 /** Draws releases and rollbacks, and plays them. */
 import fc from 'fast-check'
 import { DeployScenario, TRAVELS, type Travel } from './deploy-scenario.ts'
-import { EDITS, type Edit, edited, FIRST, type Kind } from './design.ts'
+import { EDITS, type Edit, edited, FIRST } from './design.ts'
 import type { Style } from './version.ts'
 
 interface Step {
@@ -15,23 +15,17 @@ interface Step {
 export const CHANGES = Object.entries(EDITS).flatMap(([change, kinds]) =>
   kinds.map((kind) => ({ change, kind }) as Edit),
 )
-/** A copy by hand can overwrite a save if its field changes, and the server only warns. So those games keep these. */
-const COPIED: readonly Kind[] = ['hero', 'purse', 'bag', 'item', 'part']
-
-export function stepOf(style: Style) {
-  const changes = CHANGES.filter(({ kind }) => style === 'declared' || !COPIED.includes(kind))
-  const edit = fc
-    .record({ what: fc.constantFrom(...changes), at: fc.nat(3), isCareful: fc.boolean() })
-    .map(({ what, at, isCareful }) => ({ ...what, at, isCareful }))
-  return fc.record({
-    does: fc.oneof(
-      { arbitrary: fc.array(edit, { minLength: 1, maxLength: 3 }), weight: 2 },
-      { arbitrary: fc.integer({ min: 1, max: 2 }), weight: 1 },
-    ),
-    travel: fc.constantFrom(...TRAVELS),
-    hasGifts: fc.constantFrom(false, true, true),
-  })
-}
+const edit = fc
+  .record({ what: fc.constantFrom(...CHANGES), at: fc.nat(3), isCareful: fc.boolean() })
+  .map(({ what, at, isCareful }) => ({ ...what, at, isCareful }))
+export const step = fc.record({
+  does: fc.oneof(
+    { arbitrary: fc.array(edit, { minLength: 1, maxLength: 3 }), weight: 2 },
+    { arbitrary: fc.integer({ min: 1, max: 2 }), weight: 1 },
+  ),
+  travel: fc.constantFrom(...TRAVELS),
+  hasGifts: fc.constantFrom(false, true, true),
+})
 
 /** Each release builds on the newest one, also after a rollback. In the end, the first one returns, and then the newest. */
 export async function play(style: Style, steps: readonly Step[], count: (what: string) => void): Promise<void> {

@@ -12,6 +12,7 @@ import type { HookRunner } from '../../room/rules/hook-runner.ts'
 import type { SavedRow } from '../../room/state/save-session-state.ts'
 import { accountOf } from '../../store/account.ts'
 import { hasScores } from '../../store/leaderboard-cache.ts'
+import { CharacterCopies } from './character-copies.ts'
 import {
   type CharacterData,
   characterKey,
@@ -58,6 +59,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   readonly definition: Definition
   /** Undefined if the rules have no saved fields. */
   readonly belongings: SavedFieldSync | undefined
+  readonly copies: CharacterCopies
   readonly #parts: CharacterParts & SlotParts
   /** By the `player` of the rules. A slot outlasts the stay, so that an `async` `onLeave` can still read it. */
   readonly #slots = new WeakMap<object, LoadedCharacter>()
@@ -72,7 +74,11 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     this.definition = definition
     this.#parts = { ...parts, definition, warn: onceInRoom(log) }
     this.belongings = fields.length === 0 ? undefined : new SavedFieldSync(match, fields)
-    match.sim.world.onFieldWrite = (entity, place) => void this.belongings?.writing(entity as View, place)
+    this.copies = new CharacterCopies(match)
+    match.transaction.onAttributeWrite = () => this.copies.noteWrite()
+    match.sim.world.onFieldWrite = (entity, place) => {
+      if (this.belongings?.writing(entity as View, place) !== true) this.copies.noteWrite()
+    }
   }
 
   /** Undefined if the identity has no account. */
@@ -152,6 +158,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const slot = new LoadedCharacter(player, key, data, this.#parts)
     this.#slots.set(forRules, slot)
     this.#bySeat[seat] = slot
+    this.copies.reset(seat)
     Object.defineProperty(forRules, CHARACTERS, { value: this })
     if (key !== undefined) this.#holders.set(key, player)
     return slot
@@ -283,7 +290,9 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const slot =
       this.#slots.get(player) ??
       wrong('change got something that is no player of this room.', 'Pass only players of one room.')
-    if (!slot.isLeft) this.belongings?.refresh(slot.player.seat)
+    if (slot.isLeft) return slot
+    this.copies.noteUse(slot.player.seat)
+    this.belongings?.refresh(slot.player.seat)
     return slot
   }
 }

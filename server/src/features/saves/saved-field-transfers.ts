@@ -44,13 +44,14 @@ export class SavedFieldTransfers implements WorldObserver {
     if (holding === undefined) return
     const written = holding.fields.filter(({ name }) => given[name] !== undefined)
     this.#observe(entity, { kind: 'new', holding, written })
-    const overwritten = this.follow(holding)
-    refuseOverwritten(overwritten ?? (takesOver(entity, holding) ? holding.differing(entity, written) : undefined))
+    const field = this.follow(holding) ?? (takesOver(entity, holding) ? holding.differing(entity, written) : undefined)
+    if (field !== undefined) this.#refuse(overwritten(field))
   }
 
   lost(entity: View, seat: number): void {
-    const overwritten = this.follow(this.#holdingOf(entity, seat))
-    refuseOverwritten(this.follow(this.#holdingOf(entity, entity.owner)) ?? overwritten)
+    const ofOldOwner = this.follow(this.#holdingOf(entity, seat))
+    const field = this.follow(this.#holdingOf(entity, entity.owner)) ?? ofOldOwner
+    if (field !== undefined) this.#refuse(overwritten(field))
   }
 
   /** Game code is about to write a field. Returns whether it is a saved one. */
@@ -59,14 +60,19 @@ export class SavedFieldTransfers implements WorldObserver {
     if (field === undefined) return false
     const observed = this.#observed.get(entity)
     // A motion only moves the entity, which may have lost its owner earlier in these steps.
-    if (entity.world.clamping && entity.alive && observed !== undefined) return true
-    if (observed?.kind === 'former' || !entity.alive) throw missedPlayer(field, entity)
+    if (entity.world.clamping && observed !== undefined) return true
+    if (observed?.kind === 'former' || !entity.alive) this.#refuse(missedPlayer(field, entity))
     if (observed === undefined) {
       if (entity === this.#holdingOf(entity, entity.owner)?.holder) this.#match.transaction.changedSavedData()
-    } else if (takesOver(entity, observed.holding)) refuseOverwritten(field)
+    } else if (takesOver(entity, observed.holding)) this.#refuse(overwritten(field))
     else if (!observed.written.includes(field))
       this.#observe(entity, { ...observed, written: [...observed.written, field] })
     return true
+  }
+
+  #refuse(error: NetError): never {
+    this.#match.sim.world.policy?.noteRefusal()
+    throw error
   }
 
   settled(): void {
@@ -118,11 +124,11 @@ export class SavedFieldTransfers implements WorldObserver {
       this.#match.sim.inputs.isRepeatable = false
     const observed = this.#observed.get(next)
     const isNew = observed?.kind === 'new' && observed.holding === holding
-    const overwritten = isNew ? holding.differing(next, observed.written) : undefined
+    const lostWrite = isNew ? holding.differing(next, observed.written) : undefined
     this.#observe(next, undefined)
-    if (holder !== vault) this.#observe(holder, { kind: 'former', holding })
+    if (holder !== vault && holder.alive) this.#observe(holder, { kind: 'former', holding })
     holding.moveTo(next)
-    return overwritten
+    return lostWrite
   }
 
   #observe(entity: View, observed: Observed | undefined): void {
@@ -138,8 +144,8 @@ export class SavedFieldTransfers implements WorldObserver {
   #setObserved(entity: View, observed: Observed | undefined): void {
     if (observed === undefined) this.#observed.delete(entity)
     else this.#observed.set(entity, observed)
-    // An entity that is gone stays locked.
-    if (entity.locked > UNLOCKED) return
+    // A despawned entity stays locked.
+    if (!entity.alive || entity.locked > UNLOCKED) return
     entity.locked = observed === undefined ? Math.min(UNLOCKED, entity.world.viewsLocked) : OBSERVED
   }
 
@@ -167,10 +173,8 @@ function missedPlayer({ type, name }: SavedField, { alive }: View): NetError {
   )
 }
 
-function refuseOverwritten(field: SavedField | undefined): void {
-  if (field === undefined) return
-  const { type, name } = field
-  throw new NetError(
+function overwritten({ type, name }: SavedField): NetError {
+  return new NetError(
     'READ_ONLY',
     `the saved field ${type.name}.${name} was set for a new entity, but its player's value would overwrite it.`,
     `Leave ${name} out of \`spawn\`: a new player's value comes from the character's \`initial\`. To change it, despawn the player's old entity, spawn the new one, and then set the field.`,

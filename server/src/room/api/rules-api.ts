@@ -647,6 +647,9 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   /**
    * The fields of a player's entity that are part of its `character`: `{ hero: ['gold', 'bag'] }`. They get the saved values
    * when the entity is spawned, and what rules, steps and commands do to them is saved. Each must be in `initial`, too.
+   *
+   * Loot an entity before you despawn it or change its owner: a later write to a saved field throws. Do not copy a
+   * character into other fields by hand, because a deploy cannot convert such copies: see `upgrade.keepCopies`.
    */
   readonly savedFields?: { readonly [Name in EntityName<S>]?: readonly (keyof S['entities'][Name] & string)[] }
   /**

@@ -11,6 +11,7 @@ import { DEPARTURES, DUE_TRAVELS } from '../seats/outgoing-player-transfers.ts'
 import { RESERVATIONS } from '../seats/replicated-reservations.ts'
 import { UNFINISHED_JOINS } from '../seats/unfinished-joins-state.ts'
 import { MISSED_EVENTS } from '../snapshots/missed-events.ts'
+import { CHARACTER_COPIES } from '../state/character-copies-state.ts'
 import { WATCHES } from '../state/kill-cam-state.ts'
 import { ASIDE } from '../state/orphaned-data-state.ts'
 import { OWNED_EFFECTS } from '../state/owned-effects-state.ts'
@@ -40,6 +41,7 @@ export const ROOM_STATES = {
   DUE_TRAVELS,
   ANNOUNCEMENT,
   WATCHES,
+  CHARACTER_COPIES,
   // These stay last, because their owners read the notes of the others.
   WORLD_CHECKPOINT,
   FALLBACK,

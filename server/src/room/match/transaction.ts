@@ -11,6 +11,10 @@ export class Transaction {
   readonly world: WorldUndoLog
   /** Counts the changes, so that a call can tell whether it has made any. */
   changes = 0
+  /** Numbers the calls, and the times between them. While an `async` function waits, all calls share its number. */
+  call = 0
+  /** Called when the rules write an attribute. */
+  onAttributeWrite: Action | undefined = undefined
   /** True if saved data has changed since this was reset, or since `room.save()` was called. */
   hasUnsavedChange = false
   /** Set while `async` functions wait. It opens the transaction of the one that goes on, or throws. */
@@ -37,6 +41,7 @@ export class Transaction {
 
   begin(): void {
     this.finish()
+    this.#countCall()
     const at = 3 * this.#depth++
     this.#starts[at] = this.#undos.length
     this.#starts[at + 1] = this.#held.length
@@ -80,6 +85,7 @@ export class Transaction {
   commit(): void {
     this.finish()
     if (--this.#depth > 0) return void this.world.mark()
+    this.#countCall()
     this.world.clear()
     if (this.#undos.length > 0) this.#undos.length = 0
     if (this.#held.length > 0) this.#end(this.#held.splice(0))
@@ -88,9 +94,14 @@ export class Transaction {
   rollBack(): void {
     const at = 3 * --this.#depth
     const [undos = 0, held = 0, world = 0] = this.#starts.slice(at)
+    this.#countCall()
     this.#finishers.length = 0
     this.#held.length = held
     this.#end([() => this.world.undoTo(world), ...this.#undos.splice(undos).reverse()])
+  }
+
+  #countCall(): void {
+    if (this.#depth === 0 && this.beforeChange === undefined) this.call++
   }
 
   #end(actions: readonly Action[]): void {

@@ -93,9 +93,9 @@ function migrationChanges({ from, to, isRollback }: VersionTransition, name: str
   const remedy = isRollback
     ? `Release the old code with this migration and one that undoes it, or give up their progress with "tickmesh undo ${name}@${old.length} --reset".`
     : 'Keep the migration, and add one that undoes it.'
-  const copies = to.rules.savedFields
+  const copies = Object(to.rules.upgrade).keepCopies
     ? ''
-    : ' A match that has a copy of a changed value in a field stays on the old build.'
+    : ' A match whose rules may have copied a character by hand stays on the old build, unless rules.upgrade.keepCopies is true.'
   return (old.length > next.length ? old : next).flatMap((_, at) => {
     const place = `character.migrations[${at}]`
     if (at >= old.length) return said('added', place, 'none', `Each character is converted when it is loaded.${copies}`)
