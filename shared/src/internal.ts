@@ -273,7 +273,7 @@ export {
   type PartialPrediction,
 } from './sim/near-prediction.ts'
 export { Simulation } from './sim/simulation.ts'
-export { GAME_STEP, MAX_COMMANDS, type SimulationContext } from './sim/step-context.ts'
+export { GAME_STEP, MAX_COMMANDS, type QueuedCommand, type SimulationContext } from './sim/step-context.ts'
 export type { StepGate } from './sim/step-gate.ts'
 export type { StepObserver } from './sim/step-observer.ts'
 export { STAMP_WIDTH, type TickInputs } from './sim/tick-inputs.ts'
@@ -475,7 +475,7 @@ export {
   MAX_EVENTS_PER_TICK,
 } from './world/event-log.ts'
 export { EMITTER, emitterOf, readEvent } from './world/event-values.ts'
-export { advanceByMotion, moveEntity } from './world/extrapolation.ts'
+export { advanceByMotion, extrapolateEntity, moveEntity } from './world/extrapolation.ts'
 export { HistoryLifetimes } from './world/history-lifetimes.ts'
 export { heldInputOffset, type PlayerInputView, pressOffset, releaseEfforts } from './world/input-view.ts'
 export {

@@ -84,6 +84,7 @@ export class RoomClient {
   #lateTick = -1
   #noticeDueMs = Number.POSITIVE_INFINITY
   #isOver = false
+  #hasThrown = false
   /** Without a display, frames go on from this time although no new tick has run. */
   #nextFrameMs = 0
 
@@ -111,6 +112,7 @@ export class RoomClient {
       late: this.#late,
       blocks: this.snapshots.blocks,
       onOrigin: (entity: View) => entity.owner === options.seat && this.#sender.origins.use(entity),
+      onThrow: options.development ? undefined : (error) => this.#warnOfThrow(error),
     })
     this.display = new FramePresenter(game, this.snapshots, this.prediction, smoothing, options.development)
     this.display.watched = watched
@@ -123,6 +125,11 @@ export class RoomClient {
     this.idle = new IdleMode(game, link, this.snapshots, this.display.playback, this.prediction.inputs)
     this.#sender = new InputSender(game, link, options.seat, this.display, this.counts, this.#late)
     this.#useInputWait(options.maxInputWaitMs ?? 0)
+  }
+
+  #warnOfThrow(error: unknown): void {
+    if (!this.#hasThrown) this.#host.warn?.(`a predicted step threw an error. The game goes on. ${error}`)
+    this.#hasThrown = true
   }
 
   /** The welcome and later messages of the server say which inputs may be left out, and which may wait. */

@@ -90,6 +90,8 @@ export interface PredictionOptions {
   readonly SyncTest?: typeof ClientSyncTest | undefined
   /** Called when a step asks where the screen drew an entity. */
   readonly onOrigin?: (entity: View) => void
+  /** Gets what a predicted step has thrown. The tick goes on, and the server's snapshot corrects it. */
+  readonly onThrow?: ((error: unknown) => void) | undefined
 }
 
 const MAX_INPUT_DELAY_TICKS = 30
@@ -177,6 +179,7 @@ export class RollbackPrediction {
     this.#tentativeSim = new Simulation(game, { ...simulation, eventTicks: 1 })
     options.blocks?.pin(this.#sim.world.ints)
     this.#sim.inputs.onOrigin = options.onOrigin
+    if (options.onThrow) this.#sim.context.onThrow = this.#tentativeSim.context.onThrow = options.onThrow
     const { world, context, inputs } = this.#sim
     const { late = new LateInputTracker(game) } = options
     this.#late = late

@@ -144,10 +144,8 @@ function hideClients({ match, seats }: ServerRoom): void {
 }
 
 /** Lets the room's next tick get the same messages, answers, joins, leaves and inputs. */
-function repeat(
-  { match, seats, parts }: ServerRoom,
-  { players, messages, answers = [], inputs, late, views = [] }: FailedTick,
-): void {
+function repeat(room: ServerRoom, { players, messages, answers = [], inputs, late, views = [] }: FailedTick): void {
+  const { match, seats, parts } = room
   const before = [...seats.players]
   parts.inbox.repeated = messages.flatMap((message) =>
     before.filter(({ seat }) => seat === message.seat).map((player) => ({ ...message, player })),
@@ -158,18 +156,15 @@ function repeat(
     if (!before.some(({ id }) => id === who.id)) seats.admit(STAND_IN, { ...who, wantedSeat: seat })
   for (const player of seats.players) player.changeTick = 0
   if (inputs.length === 0) return
-  const { stepper, sim } = match
-  match.stepper = {
-    step(tick) {
-      match.stepper = stepper
-      for (const { seat, row } of players) {
-        sim.setLevels(seat, Int32Array.from(row), 0)
-        sim.applyPresses(seat, Int32Array.from(row), 0, true)
-      }
-      for (const [at, name] of INPUT_ARRAYS.entries()) if (name) sim.inputs[name].set(inputs[at] ?? [])
-      if (parts.interest !== undefined) restoreSentViews(parts.interest, seats.players, views)
-      if (late !== undefined) parts.lateTicks?.repeatFailure(late)
-      stepper.step(tick)
-    },
+  const { sim } = match
+  room.beforeSteps = () => {
+    room.beforeSteps = undefined
+    for (const { seat, row } of players) {
+      sim.setLevels(seat, Int32Array.from(row), 0)
+      sim.applyPresses(seat, Int32Array.from(row), 0, true)
+    }
+    for (const [at, name] of INPUT_ARRAYS.entries()) if (name) sim.inputs[name].set(inputs[at] ?? [])
+    if (parts.interest !== undefined) restoreSentViews(parts.interest, seats.players, views)
+    if (late !== undefined) parts.lateTicks?.repeatFailure(late)
   }
 }

@@ -7,12 +7,12 @@ import {
   COLUMN_ID,
   type CompiledEntity,
   copyRow,
+  extrapolateEntity,
   FLAG_ASLEEP,
   findRow,
   HEADER_COUNTS,
   MAX_EXTRAPOLATED_TICKS,
   mergeTable,
-  moveEntity,
   type SeatViews,
   type SnapshotSource,
   type World,
@@ -123,6 +123,6 @@ function goOn(past: World, type: CompiledEntity, row: number, ticks: number): vo
   const entity = past.table(type.index).viewAt(row)
   for (let tick = 0; tick < ticks; tick++) {
     type.timers?.advanceRow(past.ints, row, past.tick, 1)
-    moveEntity(past, type, entity, 1 / past.game.tickRate)
+    extrapolateEntity(past, type, entity, 1 / past.game.tickRate)
   }
 }

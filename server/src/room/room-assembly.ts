@@ -33,12 +33,12 @@ import { PlayerTeams } from './players/player-team.ts'
 import { idleTimeState } from './players/replicated-afk-time.ts'
 import { RoomFacade } from './room-facade.ts'
 import { CommandDispatcher } from './rules/command-dispatcher.ts'
-import { CulpritFilter } from './rules/culprit-filter.ts'
 import { EffectAnswers } from './rules/effect-answers.ts'
 import { EntityIdReuseGuard } from './rules/entity-id-reuse-guard.ts'
 import { HookRunner } from './rules/hook-runner.ts'
 import { LateTickRunner } from './rules/late-tick-runner.ts'
 import { RulesDiagnostics } from './rules/rules-diagnostics.ts'
+import { StepTransaction, type TickSteps } from './rules/step-transaction.ts'
 import { TickTimers, type TimersOptions } from './rules/tick-timers.ts'
 import { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
 import { type PlayersOptions, ReplicatedPlayerSessions } from './seats/replicated-player-sessions.ts'
@@ -81,10 +81,10 @@ export function assembleCore(
   const closePolicy = new RoomClosePolicy(options)
   const hooks = new HookRunner(rules, new RulesDiagnostics(game, options), options, match)
   const events = new CommandDispatcher(match, hooks)
+  const steps = new StepTransaction({ match, players, features, hooks, events })
   const waitMs = inputWaitMsOf(game, options)
-  const lateTicks = waitMs > 0 ? new LateTickRunner(match, features, events, waitMs) : undefined
+  const lateTicks = waitMs > 0 ? new LateTickRunner(match, steps, events, waitMs) : undefined
   const timers = states.add(new TickTimers(match, hooks, time.handle, options))
-  const culprits = new CulpritFilter({ match, players, hooks, timers, events })
   const { serverEffects } = options
   const ofRules = effectFunctionsOf(rules)
   const effects = states.add(new SideEffectQueue(serverEffects ? { ...ofRules, ...serverEffects } : ofRules, options))
@@ -108,7 +108,7 @@ export function assembleCore(
     events,
     lateTicks,
     timers,
-    culprits,
+    steps,
     effects,
     answers,
   }
@@ -183,6 +183,23 @@ export function assemblePlayers(core: CoreParts, traffic: TrafficParts, options:
   states.add(idleTimeState(match, players))
   states.add(new ReplicatedReservations(seats.free.reservations, time))
   return { seats, transfers }
+}
+
+/** The steps and commands of the room's own tick. */
+export function presentStepsOf(
+  { match, players, events, lateTicks }: CoreParts,
+  { readMonitor }: TrafficParts,
+): TickSteps {
+  return {
+    step() {
+      lateTicks?.gate.mark()
+      readMonitor?.beforeSteps(players)
+      match.stepper.step(match.tick)
+      readMonitor?.afterSteps(players)
+    },
+    runCommands: () => events.run(),
+    undo: () => lateTicks?.gate.rollBack(),
+  }
 }
 
 /** The `room` object of the game's server code, which reaches all that rules can change. */

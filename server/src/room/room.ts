@@ -1,7 +1,7 @@
 /**
  * One match and its tick. What players send between two ticks waits for the next one. Once a room has run for a while,
- * its ticks allocate no memory of their own. If the game's code throws, `tick()` throws, and the host recovers or
- * closes only this room.
+ * its ticks allocate no memory of their own. A throw of the game's code is undone in place. After any other error,
+ * `tick()` throws, and the host recovers or closes only this room.
  *
  * This is the core. features/server-room.ts plugs the optional features into it.
  */
@@ -36,6 +36,7 @@ import {
   assemblePlayers,
   assembleTraffic,
   type CoreParts,
+  presentStepsOf,
   rulesRoomOf,
   type SeatingParts,
   type TrafficParts,
@@ -44,6 +45,7 @@ import { statsOf } from './room-stats.ts'
 import type { HookRunner } from './rules/hook-runner.ts'
 import { LifecycleHooks } from './rules/lifecycle-hooks.ts'
 import { resolveInputs } from './rules/resolve-inputs.ts'
+import type { TickSteps } from './rules/step-transaction.ts'
 import type { SeatParts } from './seats/player-message-handler.ts'
 import type { Seats } from './seats/seats.ts'
 
@@ -68,11 +70,13 @@ export class CoreRoom implements TickedRoom {
   readonly closePolicy: RoomClosePolicy
   /** Set once the room has closed. */
   ending: RoomEnding | undefined = undefined
+  /** Lets a crash file replace the inputs of a tick. */
+  beforeSteps: (() => void) | undefined = undefined
   /** The `room` object that the game's server code gets. */
   readonly forRules: Room
   /** What the connections of players and the console reach. */
   readonly parts: SeatParts &
-    Pick<CoreParts, 'guard' | 'hooks' | 'timers' | 'effects' | 'answers' | 'lateTicks' | 'culprits'> &
+    Pick<CoreParts, 'guard' | 'hooks' | 'timers' | 'effects' | 'answers' | 'lateTicks'> &
     Pick<TrafficParts, 'interest' | 'output'>
   protected readonly core: CoreParts
   protected readonly traffic: TrafficParts
@@ -80,6 +84,7 @@ export class CoreRoom implements TickedRoom {
   private readonly lifecycleHooks: LifecycleHooks
   private readonly idle: IdleController
   private readonly options: RoomOptions
+  private readonly presentSteps: TickSteps
   private packing: TimeSlicedJob<void> | undefined
 
   /** `schedule` adds the room to the tick loop. */
@@ -123,6 +128,7 @@ export class CoreRoom implements TickedRoom {
     )
     this.backup = backup
     this.idle = idle
+    this.presentSteps = presentStepsOf(this.core, this.traffic)
 
     // What the host and the game's server code reach.
     this.match = match
@@ -144,7 +150,6 @@ export class CoreRoom implements TickedRoom {
       effects,
       answers,
       lateTicks,
-      culprits: this.core.culprits,
       interest,
       output,
     }
@@ -191,8 +196,8 @@ export class CoreRoom implements TickedRoom {
 
   /** Everything that happens in a tick, in this order. */
   private run(tick: number, lateMs: number, isShortOfTime: boolean): void {
-    const { match, time, hooks, timers, answers, events, lateTicks, culprits, closePolicy, features } = this.core
-    const { inputQueue, inbox, readMonitor, batching, output } = this.traffic
+    const { match, time, hooks, timers, answers, lateTicks, steps, closePolicy, features } = this.core
+    const { inputQueue, inbox, batching, output } = this.traffic
     const { seats, transfers } = this.seating
     const { idle, backup } = this
     const startMs = time.nowMs()
@@ -204,30 +209,24 @@ export class CoreRoom implements TickedRoom {
     output.beginTick(tick)
     this.core.guard.throwIfFailed()
     match.begin(tick)
-    culprits.beginTick(tick)
 
     // What has happened since the last tick, and what the game's server code does about it.
     seats.reportConnections()
     inbox.run(tick)
     answers?.run()
     seats.enterAndLeave()
-    culprits.removePlayers(output)
     timers.run(tick)
     this.reportDrain()
-    culprits.onTick()
+    hooks.onTick()
     features.emit('afterRules')
     match.sim.settle()
 
     // The game itself. Browsers run the same steps ahead of this.
-    lateTicks?.run(seats.players, culprits)
-    resolveInputs(seats.players, match, hooks, culprits)
+    lateTicks?.run(seats.players)
+    resolveInputs(seats.players, match, hooks, steps.presses)
     lateTicks?.inputsResolved()
-    features.emit('beforeSteps')
-    readMonitor?.beforeSteps(seats.players)
-    match.stepper.step(tick)
-    readMonitor?.afterSteps(seats.players)
-    features.emit('afterSteps')
-    events.run()
+    this.beforeSteps?.()
+    steps.run(tick, this.presentSteps)
     this.core.guard.throwIfFailed()
     features.emit('beforeStore')
     match.store()
@@ -240,7 +239,6 @@ export class CoreRoom implements TickedRoom {
     features.emit('stored', tick)
     closePolicy.endTick(tick, seats, time.handle, features)
     idle.endTick(tick)
-    culprits.endTick()
     backup.endTick(tick)
     match.inTick = false
     output.endTick(tick)

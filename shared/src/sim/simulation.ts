@@ -27,7 +27,7 @@ import type { Table } from '../world/table.ts'
 import { FIRST_KEYED_ID, World } from '../world/world.ts'
 import type { DeterminismGuard } from './determinism-guard.ts'
 import type { SnapshotSource } from './lag-compensation/rewound-world.ts'
-import { type QueuedCommand, SimulationContext } from './step-context.ts'
+import { GAME_STEP, type QueuedCommand, SimulationContext } from './step-context.ts'
 import type { StepGate } from './step-gate.ts'
 import { TickInputs } from './tick-inputs.ts'
 
@@ -229,11 +229,20 @@ export class Simulation {
       this.gate?.end()
       this.#bodies?.step()
     }
-    if ((!this.#predicting || predictsAll(this.game)) && this.game.step) {
-      this.context.actFor(0, 0)
-      const stepper = this.context.stepper ?? this.game
-      stepper.step?.(this.context.world, this.context)
+    if ((!this.#predicting || predictsAll(this.game)) && this.game.step) this.#stepGame()
+  }
+
+  #stepGame(): void {
+    const { context } = this
+    context.actFor(0, 0)
+    if (context.skips?.(GAME_STEP, 0)) return
+    context.stepping = GAME_STEP
+    try {
+      this.game.step?.(context.world, context)
+    } catch (error) {
+      context.onThrow(error)
     }
+    context.stepping = 0
   }
 
   #lockUnpredicted(): void {
@@ -279,15 +288,19 @@ export class Simulation {
       // This is no method of the gate, because V8 would inline that instead of the step's setters, which then allocate.
       const open = gate?.seats[owner]
       const isGated = gate?.isWatching || (open !== undefined && (open.kind !== 'final' || id >= FIRST_KEYED_ID))
-      if (isGated) gate?.step(type, view)
-      else if (!type.step || (this.#predicting && view.locked !== UNLOCKED)) {
-        if (!body) moveEntity(world, type, view, context.dt)
-      } else {
-        const seat = attachments ? attachments.seatOf(view) : owner
-        context.actFor(seat, id)
-        type.step(view, world.inputView(seat), context)
-        // An entity that its step has given away must go on moving.
-        if (ints[owners + row] !== owner) context.hasLooked = true
+      try {
+        if (isGated) gate?.step(type, view)
+        else if (!type.step || (this.#predicting && view.locked !== UNLOCKED)) {
+          if (!body) moveEntity(world, type, view, context.dt)
+        } else {
+          const seat = attachments ? attachments.seatOf(view) : owner
+          context.actFor(seat, id)
+          type.step(view, world.inputView(seat), context)
+          // An entity that its step has given away must go on moving.
+          if (ints[owners + row] !== owner) context.hasLooked = true
+        }
+      } catch (error) {
+        context.onThrow(error)
       }
     }
     context.stepping = 0

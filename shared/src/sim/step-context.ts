@@ -67,12 +67,16 @@ export class SimulationContext {
   gate: StepGate | undefined
   readonly commands: QueuedCommand[] = []
   // The server sets up the next three, so that they add little to the client's size.
-  /** @internal Runs the game's own `step`, or leaves it out. */
-  declare stepper: Pick<CompiledGame, 'step'> | undefined
   /** @internal The id of the entity whose `step` or `motion` runs, `GAME_STEP`, or 0. It stays if that function throws. */
   declare stepping: number
-  /** @internal Set while a server leaves out steps that have thrown. */
-  declare skips: ((entity: number, owner: number) => boolean) | undefined
+  /** @internal While an `onContact` runs: the id of what its entity touches, which is 0 for scenery. */
+  declare touching: number | undefined
+  /** @internal Set while a server leaves out steps and contacts that have thrown. */
+  declare skips: ((entity: number, owner: number, touching?: number) => boolean) | undefined
+  /** @internal Gets what a step, a motion or an `onContact` has thrown. If it returns, the tick goes on with the next one. */
+  onThrow = (error: unknown): void => {
+    throw error
+  }
   /** @internal */
   readonly observers: StepObserver[] = []
   readonly game: CompiledGame

@@ -31,6 +31,18 @@ export function moveEntity(world: World, type: CompiledEntity, view: View, dt: n
   }
 }
 
+/**
+ * Like `moveEntity`, in a world that is only drawn or aimed at. A motion that throws there must not end the display
+ * frame, or be blamed on the step that has called `ctx.seenBy`. Only a client in development reports it.
+ */
+export function extrapolateEntity(world: World, type: CompiledEntity, view: View, dt: number): void {
+  try {
+    moveEntity(world, type, view, dt)
+  } catch (error) {
+    if (world.strict && world.hidesServerFields) throw error
+  }
+}
+
 /** Moves all entities by one tick, except those that are asleep. */
 export function advanceByMotion(world: World, dt: number): void {
   const outer = running.physicsRevision
@@ -51,5 +63,5 @@ export function moveTable(world: World, index: number, dt: number): void {
   const flags = type.base + COLUMN_FLAGS * type.rows
   for (let row = 0; row < count; row++)
     if (((world.ints[flags + row] ?? 0) & (FLAG_ASLEEP | FLAG_DEAD)) === 0)
-      moveEntity(world, type, table.viewAt(row), dt)
+      extrapolateEntity(world, type, table.viewAt(row), dt)
 }

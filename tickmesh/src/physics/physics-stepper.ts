@@ -180,10 +180,18 @@ export class PhysicsStepper {
   #tell(body: number, contact: ContactRecord): void {
     const view = this.#viewOf(body)
     if (!view.alive || view.asleep || view.locked > 0) return
+    const context = this.#context
     this.#calls[body] = (this.#calls[body] ?? 0) + 1
-    this.#context.actFor(view.owner, view.id)
-    this.#context.draws = DRAWS_PER_CALL * (this.#calls[body] ?? 0)
-    this.#context.secretDraws = this.#context.draws
-    this.#list.types[body]?.onContact?.(view, contact, this.#context)
+    if (context.skips?.(view.id, view.owner, contact.id)) return
+    context.actFor(view.owner, view.id)
+    context.draws = DRAWS_PER_CALL * (this.#calls[body] ?? 0)
+    context.secretDraws = context.draws
+    context.touching = contact.id
+    try {
+      this.#list.types[body]?.onContact?.(view, contact, context)
+    } catch (error) {
+      context.onThrow(error)
+    }
+    context.touching = undefined
   }
 }

@@ -135,5 +135,6 @@ export class ShotRecorder implements StepObserver {
     const shot = { tick, seenTick: seen.tick, seat, by: { type, id }, queries: [...this.queries] }
     for (const { index } of this.match.game.entities) seen.moment.rewindTable?.(index)
     this.shots.push({ ...shot, targets: targetsOf(seen.moment, real, shot, this.hits) })
+    this.match.transaction.onUndo(() => this.shots.pop())
   }
 }

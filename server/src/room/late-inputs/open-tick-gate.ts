@@ -77,6 +77,19 @@ export class OpenTickGate implements StepGate {
     if (this.isWatching) this.watch(false)
   }
 
+  /** Call this before the steps of the present tick. */
+  mark(): void {
+    for (let seat = 1; seat < this.seats.length; seat++) this.seats[seat]?.mark()
+  }
+
+  /** Call this when a throw has undone those steps, or else the late tick of `open`. */
+  rollBack(open?: OpenTicks): void {
+    this.endLateTick()
+    this.written.length = 0
+    this.begunTick = -1
+    for (const each of open === undefined ? this.seats : [open]) each?.rollBack()
+  }
+
   watchOthers(): void {
     const { stepping } = this
     if (this.running === undefined || this.isWatching) return

@@ -24,8 +24,20 @@ export class BackOff<Key> {
     return tick + waitTicks
   }
 
+  /** A late tick may be earlier than the throw. */
   waits(key: Key, tick: number): boolean {
-    return this.#culprits.size > 0 && tick < (this.#culprits.get(key)?.nextTick ?? 0)
+    const culprit = this.#culprits.size > 0 ? this.#culprits.get(key) : undefined
+    return culprit !== undefined && tick < culprit.nextTick && tick >= culprit.nextTick - culprit.waitTicks
+  }
+
+  has(key: Key): boolean {
+    return this.#culprits.has(key)
+  }
+
+  /** For culprits that can vanish unnoticed. Now and then, forgets those that have not run for 10 s since their wait. */
+  forgetOld(tick: number): void {
+    if (this.#culprits.size === 0 || tick % this.#maxTicks !== 0) return
+    for (const [key, { nextTick }] of this.#culprits) if (tick >= nextTick + this.#maxTicks) this.#culprits.delete(key)
   }
 
   /** Call this when the code has run without a throw, or is gone. */

@@ -3,16 +3,17 @@
  * class passes the commands to the game's server code, and adds the events that this code emits to the tick.
  */
 import { NetError } from '@tickmesh/shared'
-import { MAX_EVENTS_PER_TICK } from '@tickmesh/shared/internal'
-import { isThenable } from '../../log/catch-game-errors.ts'
+import { MAX_EVENTS_PER_TICK, type QueuedCommand } from '@tickmesh/shared/internal'
 import type { Match } from '../match/match.ts'
+import { AsyncCall } from './async-call.ts'
+import { Culprit, type FailedCall } from './culprit.ts'
 import type { HookRunner } from './hook-runner.ts'
 
 export class CommandDispatcher {
-  /** The index in `sim.commands` of the command that runs, or -1. It stays if the command throws. */
-  running = -1
-  /** Two numbers for each command: `stepping` and `seat` of the step that has sent it. */
-  readonly senders: number[] = []
+  /** Gets each command that has thrown, and was undone. If it returns, the next command runs. */
+  onThrow: (failed: FailedCall) => void = () => {}
+  /** For each command of the tick, the code that has sent it. */
+  private readonly senders: Culprit[] = []
   private readonly match: Match
   private readonly hookRunner: HookRunner
   private events: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> }[] = []
@@ -25,9 +26,9 @@ export class CommandDispatcher {
     match.writes.waitingEvents = () => this.events.length
     if (game.commands.length === 0) return
     const commanded = () => {
-      const at = 2 * context.commands.length
-      this.senders[at] = context.stepping
-      this.senders[at + 1] = context.seat
+      const at = context.commands.length
+      this.senders[at] ??= new Culprit()
+      this.senders[at].note(match.sim)
     }
     context.observers.push({ commanded })
   }
@@ -52,31 +53,66 @@ export class CommandDispatcher {
     }
   }
 
-  /** Calls the game's server code for each command of this tick. Call this after the steps of each tick. */
+  /** Calls the game's server code for each command of this tick. Call this after the steps, in their transaction. */
   run(): void {
-    const { hookRunner } = this
-    const { rules, room, checks } = hookRunner
-    const { sim } = this.match
+    const { commands } = this.match.sim
     this.inCommands = true
-    if (this.events.length > 0) {
-      const { events } = this
-      this.events = []
-      for (const { name, fields } of events) sim.context.emit(name, fields)
+    try {
+      if (this.events.length > 0) this.emitQueued()
+      for (let i = 0; i < commands.length; i++) this.call(commands[i] as QueuedCommand, this.senders[i] as Culprit)
+    } finally {
+      this.inCommands = false
     }
-    const { commands, game } = sim
-    for (let i = 0; i < commands.length; i++) {
-      const command = commands[i]
-      if (command === undefined) continue
-      const { name } = game.commands[command.index] ?? { name: '' }
-      this.running = i
-      try {
-        const result = hookRunner.transact(undefined, () => rules.commands?.[name]?.(room, command.values))
-        if (isThenable(result)) hookRunner.watch(result, `commands.${name}`)
-      } catch (error) {
-        checks.caught(`commands.${name}`, error)
-      }
-    }
-    this.running = -1
-    this.inCommands = false
   }
+
+  private emitQueued(): void {
+    const { events, match } = this
+    this.events = []
+    match.transaction.onUndo(() => {
+      this.events = events
+    })
+    for (const { name, fields } of events) match.sim.context.emit(name, fields)
+  }
+
+  private call({ index, values }: QueuedCommand, culprit: Culprit): void {
+    const { hookRunner, match } = this
+    const { name = '' } = match.game.commands[index] ?? {}
+    const { commands } = hookRunner.rules
+    const frequent = commands?.[name]
+    if (frequent === undefined) return
+    const run = (): unknown => {
+      // The step's writes are a part of the command, so an `async` one counts as failed even before its own first write.
+      match.transaction.enter()
+      return commands?.[name]?.(hookRunner.room, values)
+    }
+    let result: unknown
+    try {
+      result = hookRunner.transact(undefined, run, { frequent })
+    } catch (error) {
+      return this.onThrow({ culprit, name: `commands.${name}`, error })
+    }
+    if (result instanceof AsyncCall) this.follow(result, `commands.${name}`, culprit)
+  }
+
+  private follow(call: AsyncCall, name: string, culprit: Culprit): void {
+    const { hookRunner, match } = this
+    if (call.hasFailed) {
+      hookRunner.watch(call, name)
+      return this.onThrow({ culprit, name: undefined, error: call.error })
+    }
+    match.transaction.onCommit(() => hookRunner.watch(call, name))
+    // The next run calls the command again, so this call must not go on after its `await`.
+    match.transaction.onUndo(() => {
+      call.then(undefined, () => {})
+      call.fail(runsAgain(name))
+    })
+  }
+}
+
+function runsAgain(name: string): NetError {
+  return new NetError(
+    'BAD_STATE',
+    `this call of ${name} was undone while it was waiting, because other code of its tick has thrown.`,
+    'Do not catch this error. The tick has run again, with its commands.',
+  )
 }

@@ -3,16 +3,15 @@
  * world. The commands of each late tick are carried out before the next one, and its events belong to the present tick.
  */
 import { EVENT_INDEX, EVENT_KEY, isKeyOfTick, type View } from '@tickmesh/shared/internal'
-import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import { copyLateEntity, type LateEntityCopy, loadLateEntity } from '../late-inputs/late-entity-copy.ts'
 import { OpenTickGate } from '../late-inputs/open-tick-gate.ts'
-import { OpenTicks, sortForSteps } from '../late-inputs/open-ticks.ts'
+import { OpenTicks, runsInTick, sortForSteps } from '../late-inputs/open-ticks.ts'
 import { PredictedTicks } from '../late-inputs/predicted-ticks.ts'
 import type { SavedEntity } from '../late-inputs/saved-entity.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { CommandDispatcher } from './command-dispatcher.ts'
-import type { CulpritFilter } from './culprit-filter.ts'
+import type { StepTransaction, TickSteps } from './step-transaction.ts'
 
 /** What a crash file needs to repeat a tick in which late inputs have run. */
 export interface LateFailure {
@@ -28,9 +27,9 @@ const scratch = { ints: new Int32Array(0) }
 const SMOOTH_TICKS = 2
 
 export class LateTickRunner {
-  private readonly gate: OpenTickGate
+  readonly gate: OpenTickGate
   private readonly match: Match
-  private readonly features: FeatureRegistry
+  private readonly transaction: StepTransaction
   private readonly commands: CommandDispatcher
   private readonly maxWaitMs: number
   /** The number of entities of each type before the late tick. */
@@ -39,13 +38,25 @@ export class LateTickRunner {
   private running: OpenTicks | undefined = undefined
   private firstTick = 0
   private tick = 0
+  /** How many events the present tick had before the late one. */
+  private eventsBefore = 0
+  private hasSkipped = false
+  private readonly steps: TickSteps = {
+    step: () => this.step(this.running as OpenTicks),
+    runCommands: () => this.runCommands(),
+    undo: () => {
+      this.gate.rollBack(this.running)
+      this.match.sim.events.begin(this.match.tick, this.eventsBefore)
+    },
+    hasRun: (id) => !this.hasSkipped && runsInTick(this.running as OpenTicks, id, this.tick),
+  }
   private readonly stepRunning = (): void => this.stepEntities(this.running as OpenTicks)
   private readonly timerClock = { tick: 0, tickOf: (view: object): number => this.timerTickOf(view as View) }
 
-  constructor(match: Match, features: FeatureRegistry, commands: CommandDispatcher, maxWaitMs: number) {
+  constructor(match: Match, transaction: StepTransaction, commands: CommandDispatcher, maxWaitMs: number) {
     this.maxWaitMs = maxWaitMs
     this.match = match
-    this.features = features
+    this.transaction = transaction
     this.commands = commands
     this.gate = new OpenTickGate(match.sim, new PredictedTicks(match.sim, match.history, match.origins.pathTicks))
     this.counts = new Int32Array(match.game.entities.length)
@@ -61,7 +72,7 @@ export class LateTickRunner {
   }
 
   /** Call this when the world has settled, before the inputs of the present tick are resolved. */
-  run(players: readonly ServerPlayer[], culprits: CulpritFilter): void {
+  run(players: readonly ServerPlayer[]): void {
     const { gate, match } = this
     const { sim, tick } = match
     gate.presentTick = tick
@@ -80,7 +91,7 @@ export class LateTickRunner {
       const player = players[i] as ServerPlayer
       const { wait } = player.input
       const fromTick = wait?.begin(tick) ?? tick
-      const hasJumped = wait !== undefined && fromTick < tick && this.catchUp(player, wait.open, fromTick, culprits)
+      const hasJumped = wait !== undefined && fromTick < tick && this.catchUp(player, wait.open, fromTick)
       // Reporting late ticks that have moved nothing would reveal that a hidden field keeps their player awake.
       if (tick - fromTick > SMOOTH_TICKS && hasJumped) mayJump = true
     }
@@ -97,7 +108,7 @@ export class LateTickRunner {
   }
 
   /** Returns whether the late ticks have changed a public field. */
-  private catchUp(player: ServerPlayer, open: OpenTicks, fromTick: number, culprits: CulpritFilter): boolean {
+  private catchUp(player: ServerPlayer, open: OpenTicks, fromTick: number): boolean {
     const { seat, input } = player
     const { gate, match } = this
     const { sim, origins, tick: presentTick } = match
@@ -109,10 +120,9 @@ export class LateTickRunner {
     for (let tick = fromTick; tick < presentTick && !match.isOver; tick++) {
       sim.inputs.clear()
       origins.claim(seat, input.buffer.ring, input.resolveTick(tick, seat, sim))
-      culprits.filterPresses(player)
+      this.transaction.presses.filter(player, tick)
       gate.showPresses(open)
       this.runTick(open, tick)
-      culprits.countFrozenPresses(player, tick, open)
       origins.forget()
     }
     gate.lateEvents = sim.events.count(presentTick)
@@ -120,7 +130,7 @@ export class LateTickRunner {
     return open.caughtUp()
   }
 
-  /** Call this after the room's tick has thrown. Undefined if no late tick has run in it. */
+  /** Call this after a throw in the room's tick, before its undo. Undefined if no late tick has run in it. */
   describeFailure(): LateFailure | undefined {
     const { gate, match, running, tick } = this
     const { world } = match.sim
@@ -153,28 +163,16 @@ export class LateTickRunner {
     this.runTick(open, failed.tick)
     gate.lateEvents = sim.events.count(match.tick)
     sim.inputs.clear()
-    this.features.emit('beforeSteps')
   }
 
   private runTick(open: OpenTicks, tick: number): void {
-    const { gate, match, features, counts } = this
+    const { gate, match, counts } = this
     const { sim } = match
-    const { world, context } = sim
-    for (let index = 0; index < counts.length; index++) counts[index] = world.table(index).count
-    gate.hadEffect = false
-    features.emit('beforeSteps')
-    world.tick = tick
-    context.begin(tick, match.tick)
-    this.skipUsedKeys(open.seat, tick)
+    for (let index = 0; index < counts.length; index++) counts[index] = sim.world.table(index).count
     this.running = open
     this.tick = tick
-    sim.runSteps(this.stepRunning)
-    gate.endLateTick()
-    world.seal()
-    sim.actAsRules()
-    world.tick = match.tick
-    features.emit('afterSteps')
-    this.runCommands()
+    this.eventsBefore = sim.events.count(match.tick)
+    this.transaction.run(tick, this.steps)
     // Settling discards the spatial indexes, which is too expensive for each late tick.
     if (gate.hadEffect) {
       this.listSpawned(open, tick + 1)
@@ -182,6 +180,21 @@ export class LateTickRunner {
     }
     gate.predictedTicks.add(open, tick, match.tick)
     this.running = undefined
+  }
+
+  private step(open: OpenTicks): void {
+    const { gate, match, tick } = this
+    const { sim } = match
+    open.mark()
+    gate.hadEffect = this.hasSkipped = false
+    sim.world.tick = tick
+    sim.context.begin(tick, match.tick)
+    this.skipUsedKeys(open.seat, tick)
+    sim.runSteps(this.stepRunning)
+    gate.endLateTick()
+    sim.world.seal()
+    sim.actAsRules()
+    sim.world.tick = match.tick
   }
 
   private runCommands(): void {
@@ -215,9 +228,13 @@ export class LateTickRunner {
       if (entity.fromTick > world.tick || !entity.belongsTo(open.seat)) continue
       const { type, view } = entity
       if (view.asleep) continue
-      if (context.skips?.(view.id, open.seat)) continue
       context.stepping = view.id
-      this.gate.step(type, view)
+      try {
+        if (context.skips?.(view.id, open.seat)) this.hasSkipped = true
+        else this.gate.step(type, view)
+      } catch (error) {
+        context.onThrow(error)
+      }
     }
     context.stepping = 0
   }

@@ -7,14 +7,14 @@ import { SUSPICION_KINDS } from '../api/cheat-suspicion-kinds.ts'
 import type { Suspicion } from '../api/rules-api.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from '../players/player.ts'
-import type { CulpritFilter } from './culprit-filter.ts'
 import type { HookRunner } from './hook-runner.ts'
+import type { PressFilter } from './press-filter.ts'
 
 export function resolveInputs(
   players: readonly ServerPlayer[],
   { sim, tick, origins }: Match,
   hookRunner: HookRunner,
-  culprits: CulpritFilter,
+  presses: PressFilter,
 ): void {
   sim.inputs.clear()
   for (let i = 0; i < players.length; i++) {
@@ -22,7 +22,7 @@ export function resolveInputs(
     if (player === undefined || !player.seated) continue
     sim.inputs.isDirectBot[player.seat] = player.connection.client.isDirectBot ? 1 : 0
     const inputTick = player.input.resolve(tick, player.seat, sim)
-    culprits.filterPresses(player)
+    presses.filter(player, tick)
     origins.claim(player.seat, player.input.buffer.ring, inputTick, player.input.direct)
     if (player.input.suspicion.raised !== 0) raiseSuspicions(hookRunner, player, tick)
   }
