@@ -10,6 +10,7 @@ import { join } from './join/join.ts'
 import { waitUntil } from './platform/abortable-timer.ts'
 import type { ClientHost } from './platform/client-host.ts'
 import { joinOverride } from './room/join-dev-override.ts'
+import { newJoinCall, type WithJoinCall } from './session/join-call.ts'
 import { playerSuffix } from './session/local-player.ts'
 import { retryJoin } from './session/rejoin.ts'
 import { isVersionMismatch } from './session/version-mismatch.ts'
@@ -92,7 +93,7 @@ export class TravelFollower {
       const there = { ...asked, region, room: to.room, carried: to.options, overflow: false, retryMs: 0 }
       const last = await this.#reach(
         to,
-        ({ game, options }) => join(game, url, { ...there, ...options }),
+        ({ game, options }, call) => join(game, url, { ...there, ...options, ...call }),
         asked,
         undefined,
       )
@@ -107,8 +108,8 @@ export class TravelFollower {
     const { signal } = asked
     if (destination !== undefined) {
       const before = this.#key && this.#host.page?.read(this.#key)
-      const follow = ({ game, options }: OtherGame) =>
-        ended.joinDestination(game, { ...options, ...(signal && { signal }) })
+      const follow = ({ game, options }: OtherGame, call: WithJoinCall) =>
+        ended.joinDestination(game, { ...options, ...call, ...(signal && { signal }) })
       const room = await this.#reach(destination, follow, asked, before)
       if (room !== undefined) return room
       await waitUntil(this.#host, this.#host.now() + TURN_BACK_MS, signal)
@@ -131,7 +132,7 @@ export class TravelFollower {
   /** If the room cannot be joined, stores the place `before` again, and resolves to undefined. */
   async #reach(
     { game, room, options }: Travel,
-    join: (next: OtherGame) => Promise<Room<Shape>>,
+    join: (next: OtherGame, call: WithJoinCall) => Promise<Room<Shape>>,
     asked: JoinAgainOptions,
     before: string | undefined,
   ): Promise<Room<Shape> | undefined> {
@@ -143,7 +144,8 @@ export class TravelFollower {
     this.#store(JSON.stringify({ game, room, options }))
     try {
       if (next === undefined) throw new NetError('GAME_MISMATCH', `the option \`games\` lacks "${game}".`)
-      const joined = await retryJoin(this.#host, () => join(next), { ...asked, timeoutMs: TRAVEL_MS, onRetry })
+      const call = newJoinCall()
+      const joined = await retryJoin(this.#host, () => join(next, call), { ...asked, timeoutMs: TRAVEL_MS, onRetry })
       this.now = next
       this.#hasTravelled = true
       return joined

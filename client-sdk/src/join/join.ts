@@ -30,6 +30,7 @@ import { diagnoseInput } from '../room/input-diagnostics.ts'
 import { joinOverride } from '../room/join-dev-override.ts'
 import type { JoinedRoom } from '../room/joined-room.ts'
 import { guestSecretStoreOf } from '../session/guest-identity.ts'
+import { JOIN_CALL, newJoinCall } from '../session/join-call.ts'
 import { joinReservation, VISITORS } from '../session/join-reservation.ts'
 import { playerSuffix } from '../session/local-player.ts'
 import { MAX_FULL_ROOMS, nextOverflowRoom } from '../session/overflow-room.ts'
@@ -70,7 +71,7 @@ export async function join<S extends Shape>(
 }
 
 export function withJoinOrder<S extends Shape>(options: JoinOptions<S>): HandshakeOptions<S> {
-  return { ...options, joinOrder: ++joinCalls }
+  return { ...newJoinCall(), ...options, joinOrder: ++joinCalls }
 }
 
 /** The code for regions is loaded only by pages that have them. */
@@ -213,9 +214,12 @@ export async function connectAndJoin<S extends Shape>(
     options.saved ?? (host.page && new SavedSession(host.page, `${role}${url} ${key}`, role + key, options.joinOrder))
   const again: ConnectionRoute<S>['again'] =
     options.again ?? ((next, changes) => connectAndJoin(next, url, rejoinOptions(options, changes), host, open))
-  let { room } = options
+  const call = options[JOIN_CALL]
+  // A retry begins in the overflow room that may have its seat.
+  let room = (options.overflow && call?.repeats && call.room) || options.room
   let fullRooms = 0
   const attempt = async (before?: Taken): Promise<Room<S>> => {
+    if (call) call.room = room
     const created = options.created ?? saved?.created
     const asked = { ...options, keeper, created, ...(room && { room }) }
     const hello = await helloOf(game, asked, before, where)

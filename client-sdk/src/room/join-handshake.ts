@@ -24,6 +24,7 @@ import type { PlayChoices } from '../play/room-client-options.ts'
 import type { ClientSyncTest } from '../prediction/client-sync-test.ts'
 import type { RollbackPrediction } from '../prediction/rollback-reconciliation.ts'
 import { Handshake, type HandshakeOwner, type Refusal, type Welcome } from '../session/handshake.ts'
+import { JOIN_CALL, type JoinCall, newJoinCall, nextHelloOf, type WithJoinCall } from '../session/join-call.ts'
 import { type RejoinChanges, retryJoin } from '../session/rejoin.ts'
 import type { RoomFailoverAddresses } from '../session/room-failover-addresses.ts'
 import { type Asked, followTravel, joinByTicket } from '../session/room-travel.ts'
@@ -39,7 +40,7 @@ export interface Spectating {
 
 export type WrapJoins = (usual: RoomJoins, room: () => JoinedRoom) => RoomJoins
 
-export interface HandshakeOptions<S extends Shape> extends JoinOptions<S> {
+export interface HandshakeOptions<S extends Shape> extends JoinOptions<S>, WithJoinCall {
   readonly spectate?: Spectating
   /** The check behind `syncTestTicks`. It is passed in, so that clients load its code only if they use it. */
   readonly SyncTest?: typeof ClientSyncTest
@@ -143,7 +144,7 @@ export function helloOf<S extends Shape>(
     created,
     // A spectator who comes back has used its ticket.
     ticket: before?.from ? undefined : ticket,
-    ...options.spectate?.hello(before?.from),
+    ...(options.spectate ? options.spectate.hello(before?.from) : nextHelloOf(options[JOIN_CALL])),
   }
   const given = typeof auth === 'function' ? auth() : auth
   return typeof given === 'object' ? given.then((auth) => ({ ...said, auth })) : { ...said, auth: given }
@@ -160,8 +161,15 @@ export function enterRoom<S extends Shape>(
   return new Promise((resolve, reject) => {
     let room: JoinedRoom | undefined
     let isSettled = false
+    /** Set once a hello with its secret is sent. */
+    let call: JoinCall | undefined
+    const greet = (hello: object): void => {
+      if ('joinSecret' in hello) call = way[JOIN_CALL]
+      handshake.greet(hello)
+    }
     const settle = (): void => {
       isSettled = true
+      if (call && !handshake.isTurnedAway) call.repeats++
       stopWaiting()
     }
     const refuse = (error: unknown): void => {
@@ -208,8 +216,8 @@ export function enterRoom<S extends Shape>(
     if (signal?.aborted) return refuse(joinCancelled())
     try {
       const hello = way.hello ?? helloOf(game, way, undefined, way.where)
-      if (hello instanceof Promise) hello.then((hello) => handshake.greet(hello)).catch(refuse)
-      else handshake.greet(hello)
+      if (hello instanceof Promise) hello.then(greet).catch(refuse)
+      else greet(hello)
     } catch (error) {
       // The player's `options` cannot be encoded, or `auth` failed.
       refuse(error)
@@ -250,8 +258,9 @@ function roomOf(
   const { roomId, created } = welcome
   const joinedMs = host.now()
   const join = (next: Game, asked: Asked) => way.again(next, { ...asked, urls: where.known, keeper })
-  const joinAgain = ({ signal, ticket }: JoinAgainOptions, shortRooms: number): Promise<object> => {
+  const joinAgain = ({ signal, ticket }: JoinAgainOptions, shortRooms: number, call: WithJoinCall): Promise<object> => {
     const changes = {
+      ...call,
       room: roomId,
       saved,
       shortRooms,
@@ -276,7 +285,8 @@ function roomOf(
         .leave()
         .then(() => {
           const isShort = host.now() - joinedMs < SHORT_MS
-          const attempt = () => joinAgain(options, isShort ? shortRooms + 1 : 0)
+          const call = newJoinCall()
+          const attempt = () => joinAgain(options, isShort ? shortRooms + 1 : 0, call)
           return retryJoin(host, attempt, { ...(onRetry && { onRetry }), ...options }, isShort ? shortRooms : 0)
         })
         .then(reportNextRoom)

@@ -60,6 +60,8 @@ export class Handshake implements LinkReceiver {
   readonly kind: CarrierKind
   readonly url: string
   sentMs = 0
+  /** True if the server has said that this link's hello has got no seat. */
+  isTurnedAway = false
   readonly #host: ClientHost
   readonly #cancel: () => void
   readonly #where: RoomFailoverAddresses
@@ -119,9 +121,11 @@ export class Handshake implements LinkReceiver {
       const problem = `${this.url || 'the server'} does not answer like a Tickmesh server`
       this.#end({ code: 'MALFORMED', message: `${problem}. Check the URL.` })
     } else if (message.t === 'refused' || message.t === 'bye') {
+      this.isTurnedAway = message.t === 'refused'
       this.#where.travel ??= message.to
       this.#end(message)
     } else if (message.t === 'moved') {
+      this.isTurnedAway = !message.mayBeSeated
       const code = this.#where.follow(this.url, message) ? 'MOVED' : 'CONNECT_FAILED'
       const why = FULL_TEXTS
         ? 'there were too many redirects, or this one leads from wss: to ws:'

@@ -1,6 +1,7 @@
 /** Joins the room to which the rules have sent a player, or the room from which it came. */
 import type { Game } from '@tickmesh/shared'
 import { checkOptions, FULL_TEXTS, type Travel, usageError } from '@tickmesh/shared/internal'
+import { newJoinCall } from './join-call.ts'
 import { joinReservation } from './join-reservation.ts'
 import type { RejoinChanges } from './rejoin.ts'
 
@@ -23,6 +24,7 @@ export async function followTravel(
       FULL_TEXTS && [`the player was not sent to "${game.id}".`, 'See room.destination.'],
     )
   const changes = {
+    ...newJoinCall(),
     room: travel.room,
     carried: travel.options,
     saved: undefined,

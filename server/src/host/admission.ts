@@ -6,6 +6,7 @@
 import { NetError } from '@tickmesh/shared'
 import type { CompiledGame, HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
 import { hashText, NEW_LEVEL, packedLevelOf, versionText } from '@tickmesh/shared/internal'
+import { hashOf } from '#secret-hash'
 import { MAX_TICKET_MS, makeTickets } from '#tickets'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
 import type { Limits } from '../connections/limits.ts'
@@ -19,6 +20,7 @@ import { checkDelay, type SpectatorLimits } from '../features/spectators/spectat
 import type { Log } from '../log/log-line.ts'
 import { creationOptions } from '../room/api/creation-options.ts'
 import { LevelSender } from '../room/connection/level-sender.ts'
+import { packToClient } from '../room/connection/player-connection.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import type { Newcomer } from '../room/players/resume-token.ts'
 import type { Participant } from '../room/seats/connection-handler-api.ts'
@@ -34,9 +36,10 @@ import type { HibernatedRooms } from './hibernated-rooms.ts'
 import type { HostOptions, TicketSettings } from './host-options.ts'
 import { refuseOtherGame } from './hosted-games.ts'
 import type { JoinQueue } from './join-queue.ts'
+import { asResumeSecret, JoinSecrets } from './join-secrets.ts'
 import { PendingAuthChecks } from './pending-auth-checks.ts'
 import type { PreMigrationConnection, PreMigrationConnections } from './pre-migration-connections.ts'
-import { ResumeTokens, refuseDuplicateReconnect } from './resume-tokens.ts'
+import { type Place, ResumeTokens, refuseDuplicateReconnect } from './resume-tokens.ts'
 import { isHere, mayCreate, RoomRouting } from './room-routing.ts'
 import type { RoomRunner } from './room-runner.ts'
 import { SeatReservations } from './seat-reservations.ts'
@@ -67,6 +70,7 @@ const MAX_USED_TICKETS = 100_000
 
 export class Admission {
   readonly resumeTokens: ResumeTokens
+  readonly joinSecrets = new JoinSecrets()
   readonly reservations: SeatReservations
   readonly bans: Bans
   readonly joinQueue: JoinQueue
@@ -296,6 +300,7 @@ export class Admission {
     this.bans.refuse(player.who.identity)
     this.runner.recovery?.refuseIfHeld(room, hello, false)
     refuseOldLevel(hello, room)
+    if (hello.joinSecret !== undefined) return this.resumeJoin(place, hello, link, budget)
     // A hello can wait for seconds until its room is here. The client may have given it up, and come back another way.
     const { askedMs = this.options.timer.nowMs() } = grant
     if (askedMs < (place.resumedMs ?? askedMs) && player.connection.isOpen)
@@ -308,7 +313,7 @@ export class Admission {
     player.connection.client = this.clientOf(hello, room.match.game)
     try {
       if (isSwitch) switchTransport(room, player, link, hello.heard)
-      else room.seats.resume(player, link, hello.heard, hello.prepare === true)
+      else room.seats.resume(player, link, hello.heard, hello.prepare === true ? 'early' : 'back')
       claim.returned(budget, this.options.timer.nowMs())
     } catch (error) {
       // Free the seat here: no connection belongs to it now, so no later disconnect would free it.
@@ -319,6 +324,17 @@ export class Admission {
       throw error
     }
     return new PlayerMessageHandler(room.parts, player, room.id, isInAdvance)
+  }
+
+  /** Gives the retry of a join the seat of its earlier hello. */
+  private resumeJoin(place: Place, hello: HelloMessage, link: Link, budget?: PerIpLimits): Participant {
+    const { room, player, claim, guest } = place
+    place.repeats = hello.repeats ?? 0
+    if (guest !== undefined) link.send('reliable', packToClient({ t: 'guest', secret: guest }))
+    player.connection.client = this.clientOf(hello, room.match.game)
+    room.seats.resumeJoin(player, link)
+    claim.returned(budget, this.options.timer.nowMs())
+    return new PlayerMessageHandler(room.parts, player, room.id, false)
   }
 
   /** Lets a new client continue as a player of a resumed match. */
@@ -367,7 +383,7 @@ export class Admission {
       throw noSeat(id, room.match)
     }
     player.connection.client = this.clientOf(hello, room.match.game)
-    this.resumeTokens.placed(player.id, { room, player, claim })
+    this.resumeTokens.placed(player.id, { room, player, claim, repeats: hello.repeats ?? 0, guest: grant.guest })
     return new PlayerMessageHandler(room.parts, player, room.id, false)
   }
 
@@ -435,18 +451,21 @@ export class Admission {
   }
 
   private newcomer(
-    { options, guest }: HelloMessage,
+    hello: HelloMessage,
     { identity, ticket, isBot = false, botIndex }: AdmissionGrant,
     claim: DisconnectedPlayerIpSlot,
   ): Newcomer {
+    const { options, guest, joinSecret } = hello
     const id = this.playerId()
     const onGone = (hadSat: boolean): void => {
       if (!hadSat && ticket !== undefined) this.usedTickets.giveBack(ticket.id)
     }
     const of = ticket === undefined ? {} : { ticketId: ticket.id, wantedSeat: ticket.seat ?? 0 }
-    const pass = this.resumeTokens.passFor(id, claim, onGone)
+    const known = joinSecret === undefined ? null : hashOf(asResumeSecret(joinSecret))
+    const pass = this.resumeTokens.passFor(id, claim, onGone, { known, newest: null })
+    const permit = this.joinSecrets.permitOf(hello)
     const guestHash = guest ? `guest:${hashText(guest)}` : undefined
-    return { id, identity, guestHash, ...withPass(options), isBot, botIndex, pass, ...of }
+    return { id, identity, guestHash, ...withPass(options), isBot, botIndex, pass, permit, ...of }
   }
 
   /** Returns a function that registers the players of a room from another shard. Their old resume tokens stay valid. */

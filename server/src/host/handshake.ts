@@ -75,14 +75,21 @@ export class Handshake {
   }
 
   private checkHello(message: HelloMessage): void {
+    const { admission } = this.host
+    admission.joinSecrets.received(message)
     if (this.info.isBot === true) return this.enter(message, { isBot: true, botIndex: this.info.botIndex })
     if (this.sentAfterTravel(message)) return
-    if (message.resume === undefined && this.refusedAsNew()) return
+    if (admission.resumeTokens.withSeat(message).resume === undefined && this.refusedAsNew()) return
     if (message.prepare === true) return this.prepare(message)
     const { address = '', budget } = this.info
+    // Once a hello has skipped the checks of a newcomer, it must stay one that resumes.
+    let hello = message
     this.checkThen(
-      (signal) => this.host.admission.check(message, address, signal, budget),
-      (grant) => this.enter(message, grant),
+      (signal) => {
+        hello = admission.resumeTokens.withSeat(hello)
+        return admission.check(hello, address, signal, budget)
+      },
+      (grant) => this.enter(admission.resumeTokens.withSeat(hello), grant),
       // If only a ticket names the room, it has resumed when the seat was reserved.
       roomOf(message) ?? '',
     )
@@ -222,7 +229,10 @@ export class Handshake {
 
   private goElsewhere(hello: HelloMessage, place: RemoteRoom): void {
     const { address = '', carried = false } = this.info
-    const proxy = this.host.directory?.carry(hello, this.link, place, { address, carried })
+    const proxy = this.host.directory?.carry(this.host.admission.joinSecrets.passOn(hello), this.link, place, {
+      address,
+      carried,
+    })
     const { room, url, epoch, shard } = place
     // Only another shard needs the id, to pass the client on to the right shard.
     if (proxy === undefined) return this.redirect({ room, url, epoch, ...(carried ? { shard } : {}) })

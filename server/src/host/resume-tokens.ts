@@ -1,7 +1,8 @@
 /**
  * Creates and checks resume tokens, with which a player returns to its seat after its link was lost. Each player has
  * one secret of 128 random bits, and gets a new one with every welcome message. The server keeps only hashes of
- * secrets, and compares them in constant time. A wrong token changes nothing.
+ * secrets, and compares them in constant time. A wrong token changes nothing. Until a client has its first
+ * welcome, the join secret of its hello serves as its secret.
  */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
@@ -12,11 +13,16 @@ import type { ServerRoom } from '../features/server-room.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import type { ResumeToken, SecretHashes } from '../room/players/resume-token.ts'
 import { randomId } from '../store/random-id.ts'
+import { asResumeSecret, keyOf, keyOfHash } from './join-secrets.ts'
 
 export interface Place {
   readonly claim: DisconnectedPlayerIpSlot
   readonly room: ServerRoom
   readonly player: ServerPlayer
+  /** The `repeats` of the hello that has last taken the seat with its join secret. */
+  repeats?: number
+  /** The guest secret that the client has to keep, until it surely has its welcome. */
+  guest?: string | undefined
   /** When the hello arrived with which the player last came back. */
   resumedMs?: number
   /** The hash of the token in that hello, and when the player was let in. */
@@ -66,6 +72,7 @@ class ResumeSecrets {
   }
 
   arrived(): void {
+    if (this.place !== undefined) this.place.guest = undefined
     if (this.known === this.newest) return
     this.known = this.newest
     this.changes++
@@ -96,6 +103,8 @@ export class ResumeTokens {
   resumes = 0
   refused = 0
   private readonly players = new Map<string, ResumeSecrets>()
+  /** The ids of players, by the key of the secret that they had first. A retry of a join knows no id. */
+  private readonly idOfSecret = new Map<string, string>()
   private readonly bars = new Map<string, { hashes: SecretHashes; reason: CloseReason; untilMs: number }>()
   /** Players whose match has continued without them. */
   private readonly unseated = new Set<string>()
@@ -124,7 +133,7 @@ export class ResumeTokens {
   /**
    * Creates the resume token of a player who is about to get a seat. Call `placed` as soon as the player has the seat.
    * `onGone` is called when the player has left, or did not get a seat. If another shard ran the room before, pass the
-   * hashes of the player's old token as `hashes`: that token then stays valid.
+   * hashes of the player's old token as `hashes`: that token then stays valid. For a new player, they have its join secret.
    */
   passFor(
     id: string,
@@ -133,7 +142,9 @@ export class ResumeTokens {
     hashes?: SecretHashes,
   ): ResumeToken {
     const secrets = new ResumeSecrets(hashes)
+    const key = hashes?.known ? keyOfHash(hashes.known) : undefined
     this.players.set(id, secrets)
+    if (key !== undefined) this.idOfSecret.set(key, id)
     return {
       nextSecret: () => {
         const secret = randomId(this.entropy)
@@ -155,6 +166,7 @@ export class ResumeTokens {
         claim.away(false)
         // If the room moved away and came back, the player already has a newer entry. Do not delete the newer entry.
         if (this.players.get(id) === secrets) this.players.delete(id)
+        if (key !== undefined && this.idOfSecret.get(key) === id && !this.has(id)) this.idOfSecret.delete(key)
         if (secrets.place?.room.match.isOver === false) this.unseated.add(id)
         if (this.unseated.size > MAX_UNSEATED) this.unseated.delete(this.unseated.values().next().value ?? '')
         onGone(hadSat)
@@ -165,6 +177,21 @@ export class ResumeTokens {
   placed(id: string, place: Place): void {
     const secrets = this.players.get(id)
     if (secrets !== undefined) secrets.place = place
+  }
+
+  /** If an earlier hello of this join has a seat, returns the hello that resumes it. Otherwise returns `hello`. */
+  withSeat(hello: HelloMessage): HelloMessage {
+    const { joinSecret, repeats = 0 } = hello
+    if (joinSecret === undefined || hello.resume !== undefined || hello.spectate !== undefined) return hello
+    const id = this.idOfSecret.get(keyOf(joinSecret)) ?? ''
+    const secrets = this.players.get(id)
+    const place = secrets?.place
+    if (place === undefined || !place.room.seats.mayResume(place.player)) return hello
+    // A hello that was long on its way must not replace the retry that has overtaken it.
+    if (place.player.connection.isOpen && repeats <= (place.repeats ?? -1))
+      throw new NetError('NOT_READY', 'another connection has this join secret.', 'Draw a new one for each join.')
+    const secret = asResumeSecret(joinSecret)
+    return secrets?.fits(hashOf(secret)) ? { ...hello, room: place.room.id, resume: `${id}.${secret}` } : hello
   }
 
   /** Throws if the console has barred this token. A kick is told only once, because the player may then join anew. */

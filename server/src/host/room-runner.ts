@@ -410,7 +410,7 @@ export class RoomRunner {
 
   /** Removes a room that now runs on another shard, and sends its clients to that shard, without calling the rules. */
   handOver(id: string, place: { readonly url: string; readonly epoch: EpochTriple }): void {
-    const told = packToClient({ t: 'moved', room: id, ...place })
+    const told = packToClient({ t: 'moved', room: id, ...place, mayBeSeated: true })
     const { seats, feed } = this.rooms.get(id) ?? {}
     for (const { connection } of seats?.players ?? []) if (connection.isOpen) connection.link.send('reliable', told)
     if (feed !== undefined) feed.movedTo = told

@@ -154,7 +154,7 @@ export class Session implements LinkReceiver, InputReader {
     if (code === 'SERVER_STOPPING') {
       const isEntering = proxy === undefined || proxy.isEntering === true
       const other = isEntering ? this.host.directory?.otherShard?.() : undefined
-      if (other !== undefined) return this.redirect(other)
+      if (other !== undefined) return this.redirect(other, proxy !== undefined)
       if (proxy?.outlivesUs === true) {
         proxy.close(reason, true)
         return this.link.close({
@@ -180,16 +180,16 @@ export class Session implements LinkReceiver, InputReader {
 
   /**
    * Lets another shard take a client who has no seat yet, because this shard is stopping. The client connects to the
-   * other shard by itself.
+   * other shard by itself. `mayBeSeated`: its hello was passed on, and the answer is still out.
    */
-  private redirect({ url }: OtherShard): void {
+  private redirect({ url }: OtherShard, mayBeSeated: boolean): void {
     const message = 'this shard is stopping. Connect again, and another one lets you in.'
     // A shard that proxies a client would take the URL for that of the room.
     if (url === undefined || this.info.carried === true) {
-      this.send({ t: 'refused', code: 'NOT_READY', message })
+      this.send({ t: mayBeSeated ? 'bye' : 'refused', code: 'NOT_READY', message })
       return this.link.close({ code: 'NOT_READY', message })
     }
-    this.send({ t: 'moved', room: DEFAULT_ROOM, url })
+    this.send({ t: 'moved', room: DEFAULT_ROOM, url, ...(mayBeSeated && { mayBeSeated }) })
     this.link.close({ code: 'MOVED', message })
   }
 

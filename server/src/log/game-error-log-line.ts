@@ -1,6 +1,6 @@
 /** Creates log lines for errors that the game's code threw, and the messages that players get in such cases. */
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import { type Log, type LogLine, withError } from './log-line.ts'
+import { type LogLine, withError } from './log-line.ts'
 
 /** Game code can throw anything, even an object that has no text. */
 export function errorOf(thrown: unknown): Error {
@@ -42,20 +42,8 @@ export function plainTypeLine(
   return { level: 'warn', event: 'motion-disagrees', message, ...where }
 }
 
-/**
- * Returns the reason that a player gets if the game's `onJoin` threw an error. Logs it, unless the game refused the
- * player on purpose. Only this player is refused, so that bad join options cannot end the match for others.
- */
-export function turnedAway(log: Log, error: unknown, where: { room: string; player: string }): CloseReason {
-  if (error instanceof NetError && error.code === 'JOIN_REFUSED') return error.reason
-  log(
-    failureLine(
-      'join-rule-failed',
-      'rules.onJoin failed, so a player was refused. Fix the function, or throw a NetError with the code JOIN_REFUSED to refuse a player on purpose. The cause',
-      error,
-      where,
-    ),
-  )
-  if (error instanceof NetError && error.code === 'TIMED_OUT') return error.reason
+/** Returns the reason that a player gets if the game's `onJoin` threw an error. */
+export function turnedAway(error: unknown): CloseReason {
+  if (error instanceof NetError && (error.code === 'JOIN_REFUSED' || error.code === 'TIMED_OUT')) return error.reason
   return { code: 'INTERNAL', message: 'The game has an error, so it could not let you in. Try again in a minute.' }
 }

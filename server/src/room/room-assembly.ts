@@ -178,7 +178,7 @@ export function assemblePlayers(core: CoreParts, traffic: TrafficParts, options:
   )
   const transfers = states.add(new OutgoingPlayerTransfers(match.game.id, players, output, options))
   states.add(transfers.due)
-  if (hooks.rules.onLeave !== undefined) states.add(new UnfinishedJoins({ match, seats, features, log: options.log }))
+  if (hooks.rules.onLeave !== undefined) states.add(new UnfinishedJoins({ match, seats, log: options.log }))
   states.add(new ReplicatedPlayerSessions({ match, time, hooks, seats }, options))
   states.add(idleTimeState(match, players))
   states.add(new ReplicatedReservations(seats.free.reservations, time))

@@ -268,6 +268,7 @@ export class RoomFacade {
     effects.refuseIfFull({ tick: match.openTick, name, key }, checked, held)
     const queue = answering?.queue ?? (() => effects.add(match.openTick, name, checked, key, occasion))
     held.hold(checked, answering?.asker, queue)
+    match.transaction.queuedEffect()
   }
 
   effectsDone(key: string): Promise<void> {

@@ -62,6 +62,8 @@ export class ClientProxy implements ProxyConnection {
   #hops = 0
   /** Whether the room's shard has answered, and did not redirect the connection to another shard. */
   #arrived = false
+  /** True from when the hello is sent until its shard redirects it. That shard may have seated the client. */
+  #hasAsked = false
   #ended = false
 
   constructor(hello: HelloMessage, link: Link, place: RemoteRoom, options: ClientProxyOptions) {
@@ -175,6 +177,7 @@ export class ClientProxy implements ProxyConnection {
   }
 
   #opened(socket: WebSocket): void {
+    this.#hasAsked = true
     socket.send(this.#hello)
     for (const bytes of this.#early.splice(0)) socket.send(bytes)
     this.#earlyBytes = 0
@@ -191,6 +194,7 @@ export class ClientProxy implements ProxyConnection {
   }
 
   #follow(shard: ShardId): void {
+    this.#hasAsked = false
     if (++this.#hops > MAX_HOPS) return this.#refuse(`shards redirected the connection more than ${MAX_HOPS} times`)
     this.#hangUp(GOING_AWAY, '')
     this.#shard = shard
@@ -201,7 +205,7 @@ export class ClientProxy implements ProxyConnection {
   #refuse(why: string): void {
     const problem = `cannot reach the shard that runs the room "${this.#room}": ${why}.`
     const error = new NetError('NOT_READY', problem, 'Try again in a second.')
-    this.#link.send('reliable', packControl({ t: 'refused', ...error.reason }))
+    this.#link.send('reliable', packControl({ t: this.#hasAsked ? 'bye' : 'refused', ...error.reason }))
     this.#end(error.reason)
     this.#hangUp(GOING_AWAY, '')
   }

@@ -26,7 +26,6 @@ export class LoadedCharacter implements Owner {
   readonly player: ServerPlayer
   data: CharacterData
   isLeft = false
-  isWritten = false
   /** Set until the player is in, or the character changes. Before that, even a migrated row is not written. */
   loaded: (Hold & { readonly isChanged: boolean }) | undefined
   /** Undefined for a bot, whose character is not saved. */
@@ -63,7 +62,6 @@ export class LoadedCharacter implements Owner {
     this.loaded = undefined
     if (this.key === undefined) return
     this.#parts.run.write(this.key, this.data.content, withinMs)
-    this.isWritten = true
     this.#parts.onWritten()
   }
 

@@ -26,6 +26,8 @@ export interface CallContext {
   readonly matchId: string
   /** The player whom the call is about. */
   readonly stay: Stay | undefined
+  /** See `Transaction.onLastingChange`. */
+  readonly onLastingChange?: (() => void) | undefined
   /** True until the promise that the function has returned is settled. */
   isWaiting: boolean
 }

@@ -4,7 +4,7 @@
  * are sent again over the next connection.
  */
 
-import type { CloseReason, NetErrorCode } from '@tickmesh/shared'
+import { type CloseReason, NetError, type NetErrorCode, retryOf } from '@tickmesh/shared'
 import {
   ANSWER_INDEX,
   cutText,
@@ -97,6 +97,12 @@ export function sendEnd(link: Link, t: 'bye' | 'refused', reason: CloseReason & 
   link.close(told)
 }
 
+/** Clients stop retrying at this code. */
+export function notRepeated(): NetError {
+  const problem = 'your join did not finish. It may have counted already, so it is not repeated automatically.'
+  return new NetError('JOIN_REFUSED', problem, 'Join again.')
+}
+
 export class PlayerConnection {
   link: Link
   /** False while the player has no connection. Nothing is sent then. */
@@ -105,6 +111,8 @@ export class PlayerConnection {
   welcome: 'missing' | 'queued' | 'sent' = 'missing'
   /** Why the connection has ended, or will end after this tick. */
   endReason: CloseReason | undefined
+  /** True once the player's `onJoin` has changed saved data, or queued an effect. */
+  isJoinPaid = false
   client: ClientState = { isDirectBot: false, hasOtherPage: false }
   bytesSent = 0
   readonly outbox: Outbox | undefined
@@ -235,7 +243,10 @@ export class PlayerConnection {
     this.link.send('reliable', bytes)
   }
 
+  /** A client takes `refused` for proof that its join has cost nothing, and may then join anew. */
   private depart(reason: CloseReason): void {
-    sendEnd(this.link, this.welcome === 'sent' ? 'bye' : 'refused', reason)
+    if (this.welcome !== 'missing') return sendEnd(this.link, 'bye', reason)
+    const wouldPayAgain = this.isJoinPaid && retryOf(reason.code) !== 'never'
+    sendEnd(this.link, 'refused', wouldPayAgain ? notRepeated().reason : reason)
   }
 }

@@ -160,8 +160,6 @@ export interface SavesService {
   /** Runs instead of a tick while `isWaking`. Returns true when the room can run. */
   wake(): boolean
   whenSaved(): Promise<void>
-  /** A character has a `key` if it is saved. `isWritten`: this stay has given its row new content. */
-  readonly characters:
-    | { slotOf(player: object): { readonly key: string | undefined; readonly isWritten: boolean } | undefined }
-    | undefined
+  /** A character has a `key` if it is saved. */
+  readonly characters: { slotOf(player: object): { readonly key: string | undefined } | undefined } | undefined
 }

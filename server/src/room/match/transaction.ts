@@ -21,6 +21,8 @@ export class Transaction {
   beforeChange: Action | undefined = undefined
   /** Gets the error if an undo or a held action throws. The call is then neither done nor undone, so the room must fail. */
   onFault: ((error: unknown) => void) | undefined = undefined
+  /** Called when a call changes saved data or queues an effect. Both outlast the match. */
+  onLastingChange: Action | undefined = undefined
   readonly #undos: Action[] = []
   readonly #held: Action[] = []
   readonly #finishers: Action[] = []
@@ -73,7 +75,13 @@ export class Transaction {
   }
 
   changedSavedData(): void {
-    if (this.#depth > 0 && !this.#isEnding) this.hasUnsavedChange = true
+    if (this.#depth === 0 || this.#isEnding) return
+    this.hasUnsavedChange = true
+    this.onLastingChange?.()
+  }
+
+  queuedEffect(): void {
+    if (this.#depth > 0 && !this.#isEnding) this.onLastingChange?.()
   }
 
   /** Runs the functions of `beforeEnd`. */

@@ -29,6 +29,13 @@ export interface ResumeToken {
   gone(hadSat: boolean): void
 }
 
+/** The right to charge one call of `join`, which all its attempts share. */
+export interface JoinPermit {
+  mayCharge(): boolean
+  /** Call this when the join is charged, or its client has the welcome. */
+  end(): void
+}
+
 export interface Reservation {
   /** The id of a ticket, or of a travel. */
   readonly ticketId: string
@@ -41,6 +48,8 @@ export interface Newcomer {
   readonly id: string
   /** Manages the player's resume tokens. Undefined for spectators, who cannot resume. */
   readonly pass?: ResumeToken
+  /** Undefined if the client has sent no join secret, so that its retry cannot be recognized. */
+  readonly permit?: JoinPermit | undefined
   /** Who the player is: what `authenticate` returned, or what the ticket says. */
   readonly identity?: unknown
   /** Plain data from the client. The server has not checked them. */

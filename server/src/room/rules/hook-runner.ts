@@ -21,6 +21,8 @@ interface CallOptions {
   readonly frequent?: object | undefined
   /** Gets the function's result, as a part of its transaction. */
   readonly finish?: (result: unknown) => void
+  /** Called when the function changes saved data or queues an effect, also after an `await`. */
+  readonly onLastingChange?: () => void
 }
 
 /** The frequent functions that have returned a promise. */
@@ -44,6 +46,8 @@ export class HookRunner {
   private readonly stretches: AsyncStretches
   private readonly backOff: BackOff<'onTick'>
   private readonly ofOnTick: CallOptions
+  /** Those of the call that is on the stack. */
+  private running: CallOptions | undefined
   private readonly runOnTick = (): unknown => this.rules.onTick?.(this.room)
 
   constructor(rules: UntypedRules, checks: RulesDiagnostics, options: RoomOptions, match: Match) {
@@ -55,6 +59,7 @@ export class HookRunner {
     this.match = match
     this.stretches = new AsyncStretches(match, options.caller)
     this.backOff = new BackOff(match.game.tickRate)
+    match.transaction.onLastingChange = () => (this.running ?? options.caller?.context)?.onLastingChange?.()
     this.ofOnTick = { frequent: rules.onTick }
   }
 
@@ -68,7 +73,11 @@ export class HookRunner {
     const { caller } = this.options
     const frequent = options?.frequent
     const isFollowed = caller !== undefined && (!frequent || seenAsync.has(frequent) || isAsyncFunction(frequent))
-    const context = isFollowed ? { matchId: lateCalls.matchId, stay: player?.stay, isWaiting: false } : undefined
+    const onLastingChange = options?.onLastingChange
+    const context = isFollowed
+      ? { matchId: lateCalls.matchId, stay: player?.stay, onLastingChange, isWaiting: false }
+      : undefined
+    const { running } = this
     const outer = caller?.context
     if (stretches.running === 0) stretches.close()
     const { changes, hasUnsavedChange } = transaction
@@ -77,6 +86,7 @@ export class HookRunner {
     caller?.running(lateCalls.matchId)
     this.setContext(context)
     stretches.running++
+    this.running = options
     try {
       const result = run()
       if (isThenable(result)) {
@@ -91,6 +101,7 @@ export class HookRunner {
       throw error
     } finally {
       stretches.running--
+      this.running = running
       transaction.hasUnsavedChange = hasUnsavedChange
       this.setContext(outer)
       caller?.running()

@@ -2,23 +2,31 @@
  * Players whose `onJoin` is `async` and still runs. They have a seat, but are not in the room yet: they are in no list,
  * and get nothing. They are in as soon as `onJoin` is done.
  */
-import { NetError } from '@tickmesh/shared'
+import { type CloseReason, NetError } from '@tickmesh/shared'
+import type { Link } from '@tickmesh/shared/internal'
+import { NO_LINK } from '../connection/player-connection.ts'
 import type { ServerPlayer } from '../players/player.ts'
+import type { AsyncCall } from '../rules/async-call.ts'
 import type { HookRunner } from '../rules/hook-runner.ts'
 
 interface Join {
   readonly player: ServerPlayer
+  readonly call: AsyncCall
   readonly untilMs: number
   isDone: boolean
   /** True if `onJoin` has succeeded before the player left, so that it could not notice that. */
-  owesLeave: boolean
+  hasSucceeded: boolean
   error: unknown
+  /** Stands in for a lost connection, until the client is back. */
+  standIn?: { readonly link: Link; readonly reason: CloseReason }
 }
 
 /** What becomes of a player whose `onJoin` is over. */
 interface JoinOutcome {
   accept(player: ServerPlayer): void
-  refuse(player: ServerPlayer, error: unknown): void
+  refuse(player: ServerPlayer, error: unknown, owesLeave: boolean): void
+  /** The player's connection has ended. */
+  leave(player: ServerPlayer, reason: CloseReason): void
 }
 
 /** After this time, the player is refused. Clients wait for 15 s, so they still learn the reason. */
@@ -46,31 +54,47 @@ export class PendingJoins {
     return this.joins.map(({ player }) => player)
   }
 
-  add(player: ServerPlayer, result: PromiseLike<unknown>, nowMs: number): void {
-    const join: Join = { player, untilMs: nowMs + MAX_JOIN_MS, isDone: false, owesLeave: false, error: undefined }
+  add(player: ServerPlayer, call: AsyncCall, nowMs: number): void {
+    const untilMs = nowMs + MAX_JOIN_MS
+    const join: Join = { player, call, untilMs, isDone: false, hasSucceeded: false, error: undefined }
     this.joins.push(join)
     player.stay.isJoining = true
     player.stay.runningHooks++
     const done = (error?: unknown): void => {
       join.isDone = true
       join.error = error
-      join.owesLeave = error === undefined && player.stay.state === 'here'
+      join.hasSucceeded = error === undefined && player.stay.state === 'here'
       player.stay.isJoining = false
       player.stay.runningHooks--
     }
-    this.hookRunner.count(result).then(
+    this.hookRunner.count(call).then(
       () => done(),
       (error: unknown) => {
         done(error ?? new Error('rules.onJoin was rejected without a reason'))
-        // The player has left, so there is no refusal that could log the error.
-        if (!player.connection.isOpen) this.hookRunner.failed('onJoin', error, player)
+        this.hookRunner.failed('onJoin', join.error, player)
       },
     )
   }
 
-  /** Whether the player's `onJoin` has succeeded, although no tick has let the player in yet. */
+  /** Whether the player's `onJoin` has succeeded, or has committed a change. */
   owesLeave(player: ServerPlayer): boolean {
-    return this.joins.some((join) => join.player === player && join.owesLeave)
+    return this.joins.some((join) => join.player === player && (join.hasSucceeded || join.call.hasCommitted))
+  }
+
+  /**
+   * Lets a join go on although its connection is lost, so that the client's retry finds it. The loss counts when the hook
+   * is over. Returns false if the player's `onJoin` is not pending.
+   */
+  postponeLoss(player: ServerPlayer, reason: CloseReason): boolean {
+    const join = this.joins.find((one) => one.player === player)
+    if (join === undefined) return false
+    const close = (ended: CloseReason): void => {
+      if (player.connection.link === link) this.outcome.leave(player, ended)
+    }
+    const link: Link = { ...NO_LINK, close }
+    join.standIn = { link, reason }
+    player.connection.attach(link)
+    return true
   }
 
   /** Call this when a player leaves. Returns whether its `onJoin` was not over yet. */
@@ -82,17 +106,24 @@ export class PendingJoins {
 
   /** Lets players in whose `onJoin` has succeeded, and refuses those for whom it failed or takes too long. */
   settle(nowMs: number): void {
-    const { outcome } = this
     // `remove` makes a new list, so this loop still sees everybody, in the order in which they came.
     for (const join of this.joins) {
       // If the connection has ended, the player leaves as soon as that is reported.
-      if (!join.player.connection.isOpen || (!join.isDone && nowMs < join.untilMs)) continue
-      const { player, isDone, error } = join
-      this.remove(player)
-      if (!isDone) outcome.refuse(player, tooSlow())
-      else if (error === undefined) outcome.accept(player)
-      else outcome.refuse(player, error)
+      if (join.player.connection.isOpen && (join.isDone || nowMs >= join.untilMs)) this.end(join)
     }
+  }
+
+  private end({ player, call, isDone, error, standIn }: Join): void {
+    const { outcome } = this
+    this.remove(player)
+    if (!isDone) {
+      const timeout = tooSlow()
+      this.hookRunner.failed('onJoin', timeout, player)
+      return outcome.refuse(player, timeout, call.hasCommitted)
+    }
+    if (error !== undefined) return outcome.refuse(player, error, call.hasCommitted)
+    outcome.accept(player)
+    if (standIn?.link === player.connection.link) outcome.leave(player, standIn.reason)
   }
 }
 

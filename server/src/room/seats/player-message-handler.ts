@@ -62,6 +62,7 @@ export class PlayerMessageHandler implements Participant {
     if (this.isPreconnected && snapshots.ackTick <= this.earlierAckTick) return
     this.isWelcomeConfirmed = true
     who.pass?.secretArrived()
+    who.permit?.end()
   }
 
   /** Returns false if the input message is malformed. Ignores it before the player's first tick and after the end. */

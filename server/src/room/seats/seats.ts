@@ -5,7 +5,6 @@
 
 import type { CloseReason } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
-import { isThenable } from '../../log/catch-game-errors.ts'
 import { turnedAway } from '../../log/game-error-log-line.ts'
 import { zeroGameplayCounters } from '../../log/gameplay-counters.ts'
 import { accountOf } from '../../store/account.ts'
@@ -17,15 +16,17 @@ import type { InputPacketQueue } from '../inputs/input-packet-queue.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
-import { continuePresses, releaseEntities, setPresent } from '../match/seat-presence.ts'
+import { continuePresses, isPresent, releaseEntities, setPresent } from '../match/seat-presence.ts'
 import type { MessageInbox } from '../messages/message-inbox.ts'
 import type { RoomNotifier } from '../output/room-notifier.ts'
 import { ServerPlayer } from '../players/player.ts'
 import type { PlayerTeams } from '../players/player-team.ts'
 import type { Newcomer } from '../players/resume-token.ts'
 import type { ReplicatedSession } from '../players/session-state.ts'
+import { AsyncCall } from '../rules/async-call.ts'
 import type { HookRunner } from '../rules/hook-runner.ts'
 import { DisconnectedPlayers, type Disconnection } from './disconnected-players.ts'
+import { chargeJoin } from './join-payments.ts'
 import { PendingJoins } from './pending-joins.ts'
 import { ReconnectingPlayers } from './reconnecting-players.ts'
 import { addPlayer } from './room-stat-totals.ts'
@@ -37,6 +38,9 @@ import { noSeat, SeatAllocator } from './seat-allocator.ts'
  * strangers could block seats by joining and vanishing.
  */
 export const UNPLAYED_MS = 1_000
+
+/** The same, for a client whose retry can find the seat. That is time for five attempts. */
+export const JOIN_RETRY_MS = 5_000
 
 /** After a restart, a player has at least this long to come back, even without a grace period. */
 const AFTER_RESTART_MS = 15_000
@@ -88,7 +92,8 @@ export class Seats {
     this.options = options
     this.pendingJoins = new PendingJoins(hooks, {
       accept: (player) => this.accept(player),
-      refuse: (player, error) => this.refuse(player, error),
+      refuse: (player, error, owesLeave) => this.refuse(player, error, owesLeave),
+      leave: (player, reason) => this.leave(player, reason),
     })
     this.disconnected = new DisconnectedPlayers(hooks, options.clock)
     this.free = new SeatAllocator(match, players, options.clock, hooks.lateCalls)
@@ -137,6 +142,7 @@ export class Seats {
    */
   leave(player: ServerPlayer, reason: CloseReason, isByServer = false): void {
     const { connection, who } = player
+    if (this.awaitsRetry(player, reason) && this.pendingJoins.postponeLoss(player, reason)) return
     const why = connection.endReason ?? reason
     player.stay.wakeRoom?.()
     player.snapshots.idle.tick = -1
@@ -151,9 +157,16 @@ export class Seats {
       return this.leaveNextTick(player, why)
     who.pass?.away(true)
     connection.endReason = undefined
-    const isKnown = isByServer || player.input.hasPlayed || who.ticketId !== undefined
-    const keptMs = isKnown ? graceMs : Math.min(graceMs, UNPLAYED_MS)
+    const keptMs = isByServer ? graceMs : Math.min(graceMs, maxKeptMsOf(player))
     this.disconnected.begin(player, why, keptMs, this.parts.match.tick + 1)
+  }
+
+  /** Whether a join that is paid for has lost its connection by accident, and its client's retry can find it. */
+  private awaitsRetry({ connection, who, leaveReason }: ServerPlayer, { code }: CloseReason): boolean {
+    if (connection.isEnding || leaveReason !== undefined || this.parts.match.isOver) return false
+    return (
+      connection.isJoinPaid && who.permit !== undefined && this.options.graceMs > 0 && RECONNECTABLE_CODES.has(code)
+    )
   }
 
   private leaveNextTick(player: ServerPlayer, reason: CloseReason): void {
@@ -172,16 +185,26 @@ export class Seats {
     // Inputs that came over the old connection still count, and a malformed one costs the seat.
     this.parts.inputQueue.drain()
     const { seated, leaveReason } = player
-    const { endReason } = player.connection
+    const { endReason, isOpen } = player.connection
     const isEnding = endReason !== undefined && !RECONNECTABLE_CODES.has(endReason.code)
-    return seated && leaveReason === undefined && !isEnding && !this.parts.match.isOver
+    // Only the retry of its join has a secret of a player who is still joining.
+    return (seated || isOpen) && leaveReason === undefined && !isEnding && !this.parts.match.isOver
+  }
+
+  /** Gives a player the connection of a retry of its join. That client has got nothing yet, not even a resume token. */
+  resumeJoin(player: ServerPlayer, link: Link): void {
+    if (player.seated) return this.resume(player, link, 0, 'retry')
+    const replaced = player.connection.link
+    player.connection.attach(link)
+    replaced.close(REPLACED)
   }
 
   /**
-   * Moves a player to a new connection. `heard`: how many of the game's messages the client has. `goesOn`: it was
+   * Moves a player to a new connection. `heard`: how many of the game's messages the client has. It comes `early` if it was
    * connected to this shard before the room moved here.
    */
-  resume(player: ServerPlayer, link: Link, heard?: number, goesOn = false): void {
+  resume(player: ServerPlayer, link: Link, heard?: number, how: 'early' | 'back' | 'retry' = 'back'): void {
+    const goesOn = how === 'early'
     const { time, match, notifier } = this.parts
     const { connection, who } = player
     time.handle.markActive()
@@ -196,7 +219,7 @@ export class Seats {
     connection.messages.continueAfter(heard)
     if (goesOn) connection.messages.assumeSentArrived()
     player.reconnect(link, match.tick, time.nowMs(), goesOn)
-    notifier.sendWelcome(player, match.tick + 1, { heard, keepsToken: wasMissing })
+    notifier.sendWelcome(player, match.tick + 1, { heard, keepsToken: wasMissing && how !== 'retry' })
     if (wasMissing) this.reconnecting.connected(player)
   }
 
@@ -306,17 +329,22 @@ export class Seats {
     this.parts.features.emit('beforeJoin', player)
     this.showToRules(player)
     const { rules, room } = hooks
+    const onLastingChange = () => chargeJoin(player, match.transaction)
+    let result: unknown
     try {
-      const result = hooks.transact(player, () => rules.onJoin?.(room, player.forRules))
-      if (isThenable(result)) {
-        this.hideFromRules(player)
-        this.pendingJoins.add(player, result, this.ranMs)
-        return this.free.followLock([player])
-      }
+      result = hooks.transact(player, () => rules.onJoin?.(room, player.forRules), { onLastingChange })
     } catch (error) {
-      return this.refuse(player, error)
+      hooks.failed('onJoin', error, player)
+      this.undoEntry(player)
+      return this.refuse(player, error, false)
     }
-    this.welcome(player)
+    if (!(result instanceof AsyncCall)) return this.welcome(player)
+    this.hideFromRules(player)
+    this.pendingJoins.add(player, result, this.ranMs)
+    if (!result.hasFailed) return this.free.followLock([player])
+    // The next tick refuses the player, because only then is the error known.
+    player.stay.state = 'gone'
+    this.undoEntry(player)
   }
 
   private accept(player: ServerPlayer): void {
@@ -324,27 +352,30 @@ export class Seats {
     this.welcome(player)
   }
 
-  private refuse(player: ServerPlayer, error: unknown): void {
-    const { id, log } = this.options
+  /** `owesLeave`: its `onJoin` has changed something. */
+  private refuse(player: ServerPlayer, error: unknown, owesLeave: boolean): void {
+    const reason = turnedAway(error)
+    player.seated = false
+    if (owesLeave) this.callOnLeave(player, reason)
     this.emptySeat(player)
     player.stay.state = 'gone'
-    const reason = turnedAway(log, error, { room: id, player: player.id })
     if (reason.code === 'INTERNAL' && player.who.isBot !== true) this.options.onJoinSettled?.(true)
-    // A player whose `onJoin` took too long is asked to try again, so its seat stays reserved.
-    if (reason.code !== 'TIMED_OUT') this.free.releaseFor(player)
+    // Any other client tries again, so its seat stays reserved.
+    if (reason.code === 'JOIN_REFUSED') this.free.releaseFor(player)
     player.connection.end(reason)
   }
 
   private welcome(player: ServerPlayer): void {
-    if (!player.connection.isOpen) return
+    // A player who is away has lost its connection during `onJoin`, and may come back.
+    if (!player.connection.isOpen && !player.away) return
     const refusal = this.parts.features.confirmJoin(player)
-    if (refusal !== undefined) return this.refuse(player, refusal)
+    if (refusal !== undefined) return this.refuse(player, refusal, true)
     const { seat, reservation } = player
     player.hasSat = true
     if (reservation !== undefined && this.free.reservations.get(seat) === reservation)
       this.free.reservations.delete(seat)
     this.parts.notifier.changes.joined(player)
-    this.parts.notifier.sendWelcome(player, this.parts.match.tick)
+    if (!player.away) this.parts.notifier.sendWelcome(player, this.parts.match.tick)
     this.parts.features.emit('joined', player)
     if (player.who.isBot !== true) this.options.onJoinSettled?.(false)
   }
@@ -396,9 +427,16 @@ export class Seats {
     match.occasion = undefined
   }
 
+  /** For a player whose `onJoin` was undone at once. The entities of its seat are older than the player, and stay. */
+  private undoEntry(player: ServerPlayer): void {
+    this.hideFromRules(player)
+    setPresent(this.parts.match.sim, player.seat, false)
+  }
+
   private emptySeat(player: ServerPlayer): void {
     const { match, hooks } = this.parts
     this.hideFromRules(player)
+    if (!isPresent(match.sim, player.seat)) return
     // What `onJoin` has created for a player who did not get in is of no use.
     releaseEntities(match.sim, player.seat, hooks.rules.keepEntities === true && player.hasSat)
     setPresent(match.sim, player.seat, false)
@@ -408,6 +446,8 @@ export class Seats {
   abandon(reason: CloseReason): void {
     const bye = reason.code === 'MOVED' ? undefined : packToClient({ t: 'bye', ...reason })
     for (const player of this.players) {
+      // This tells a client that is still joining whether it may join anew.
+      if (!player.seated && player.connection.welcome === 'missing') player.connection.end(reason, true)
       player.seated = false
       player.stay.state = 'gone'
       const { isOpen } = player.connection
@@ -444,6 +484,13 @@ export class Seats {
     this.free.reservations.clear()
     this.seated.clear()
   }
+}
+
+/** For how long the seat of a player who has lost its connection is kept at most, whatever the grace time. */
+function maxKeptMsOf({ input, who, connection }: ServerPlayer): number {
+  if (input.hasPlayed || who.ticketId !== undefined) return Number.POSITIVE_INFINITY
+  if (who.permit === undefined) return UNPLAYED_MS
+  return connection.isJoinPaid ? Number.POSITIVE_INFINITY : JOIN_RETRY_MS
 }
 
 const NOT_BACK: CloseReason = {

@@ -1,4 +1,4 @@
-/** What the copies of a room know of the players whose unfinished `async` `onJoin` has changed their character. */
+/** What the copies of a room know of the players whose unfinished `async` `onJoin` has committed a change. */
 import { is, isRecord } from '@tickmesh/shared/internal'
 import { type IdentityNote, isWho } from '../players/session-state.ts'
 import { table } from '../state/replicated-table.ts'

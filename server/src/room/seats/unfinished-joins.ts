@@ -1,10 +1,6 @@
-/**
- * Ends an interrupted `async` `onJoin` with `onLeave`, if it has changed its player's character. That change stays, and may
- * be an entry fee. A further join pays again, so the rules must get their chance to refund the first stay.
- */
+/** Calls `onLeave` in a resumed room for each `async` `onJoin` that had committed a change when it was interrupted. */
 import type { CloseReason } from '@tickmesh/shared'
 import type { Log } from '../../log/log-line.ts'
-import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { Match } from '../match/match.ts'
 import { isPresent } from '../match/seat-presence.ts'
 import { newSession } from '../players/session-state.ts'
@@ -17,7 +13,6 @@ import { UNFINISHED_JOINS } from './unfinished-joins-state.ts'
 interface UnfinishedJoinsParts {
   readonly match: Match
   readonly seats: Seats
-  readonly features: FeatureRegistry
   readonly log: Log
 }
 
@@ -39,13 +34,12 @@ export class UnfinishedJoins implements StateOwner {
   }
 
   #update(): void {
-    const { match, seats, features, log } = this.#parts
-    const characters = features.services.saves?.characters
+    const { match, seats, log } = this.#parts
     const joining = match.isOver ? [] : seats.pendingJoins.players
-    const paid = joining.filter(({ forRules }) => characters?.slotOf(forRules)?.isWritten === true)
+    const unfinished = joining.filter((player) => seats.pendingJoins.owesLeave(player))
     for (const { seat, who } of this.#table.values())
-      if (!paid.some(({ id }) => id === who.id)) this.#table.delete(seat)
-    for (const player of paid) {
+      if (!unfinished.some(({ id }) => id === who.id)) this.#table.delete(seat)
+    for (const player of unfinished) {
       const { seat, attributes } = player
       if (this.#table.get(seat)?.attributes !== attributes.now)
         this.#table.set({ seat, who: whoIs(player, log), attributes: attributes.now })

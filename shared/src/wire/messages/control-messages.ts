@@ -21,6 +21,10 @@ export interface HelloMessage extends Readonly<Partial<Record<ClientCapability, 
   readonly create?: boolean
   /** The last resume token that the client got in a welcome. With it, the client returns to its seat. */
   readonly resume?: string
+  /** A new player's own random secret. A retry of the join sends it again, and so finds the seat of an earlier hello. */
+  readonly joinSecret?: string
+  /** How many earlier hellos had this `joinSecret`, and were not refused. */
+  readonly repeats?: number
   /** A signed ticket, which lets the player join. */
   readonly ticket?: string
   /** A credential for the game's `authenticate`, for example from an identity provider. */
@@ -251,6 +255,8 @@ export interface MovedMessage {
   readonly url: string
   readonly room: string
   readonly epoch?: EpochTriple
+  /** True if the client may have a seat already, although it has got no welcome. */
+  readonly mayBeSeated?: boolean
 }
 
 /** A prior that the server has learned (see learned-prior.ts). The head of a snapshot says when it starts to use it. */

@@ -51,6 +51,8 @@ export const THROTTLED_TICKS = 3
 const MAX_SEAT = 1000
 const MAX_PLAYER_ID_LENGTH = 64
 const MAX_RESUME_LENGTH = 256
+const MIN_JOIN_SECRET_LENGTH = 16
+const MAX_JOIN_SECRET_LENGTH = 64
 const MAX_TICKET_LENGTH = 2048
 const MAX_AUTH_LENGTH = 8192
 const MAX_SCRIPT_LENGTH = 128
@@ -125,6 +127,8 @@ const isCachedLevel = (value: unknown): value is [number, number] =>
   Array.isArray(value) && value.length === 2 && value.every(isCount)
 const isWatched = (value: unknown): value is [number, number, number, number] =>
   Array.isArray(value) && value.length === 4 && value.every(Number.isSafeInteger)
+const isJoinSecret = (value: unknown): value is string =>
+  typeof value === 'string' && value.length >= MIN_JOIN_SECRET_LENGTH && value.length <= MAX_JOIN_SECRET_LENGTH
 const isGameId = (value: unknown): value is string => typeof value === 'string' && GAME_ID.test(value)
 
 /** A check, and what its refusal asks for. */
@@ -143,6 +147,11 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
     room: [optional(isRoomId), '1 to 64 letters, digits, "_" and "-"'],
     create: flag,
     resume: textOf(MAX_RESUME_LENGTH),
+    joinSecret: [
+      optional(isJoinSecret),
+      `a string of ${MIN_JOIN_SECRET_LENGTH} to ${MAX_JOIN_SECRET_LENGTH} characters`,
+    ],
+    repeats: [optional(isCount), 'a whole number from 0 up'],
     ticket: textOf(MAX_TICKET_LENGTH),
     auth: textOf(MAX_AUTH_LENGTH),
     guest: textOf(MAX_RESUME_LENGTH),
@@ -278,7 +287,12 @@ const FROM_SERVER: { readonly [Message in Checked as Message['t']]: Checks<Messa
   welcome: WELCOME,
   refused: END,
   bye: END,
-  moved: { url: text(MAX_URL_LENGTH), room: isRoomId, epoch: optional(isEpochTriple) },
+  moved: {
+    url: text(MAX_URL_LENGTH),
+    room: isRoomId,
+    epoch: optional(isEpochTriple),
+    mayBeSeated: optional(isBoolean),
+  },
   attr: {
     tick: whole(0, MAX_TICK),
     room: optional(isAttributePatch),
