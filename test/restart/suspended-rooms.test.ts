@@ -131,7 +131,7 @@ describe('rooms that fail before their first tick', { tags: ['long'] }, () => {
   it('make a release fail by their first onTick', async () => {
     const onTick = ({ id }) => void (id === 'den' || JSON.parse('a mistake'))
     const { rig, host, enter } = await deployed({ rules: { onTick } })
-    for (const room of ['pit', 'cave']) await enter('bob', room).catch(() => {})
+    for (const room of ['pit', 'cave']) await enter(room, room)
     await rig.run(3_000)
     expect(host.runner.recovery.release.failure).toBeDefined()
   })

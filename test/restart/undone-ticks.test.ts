@@ -109,8 +109,8 @@ describe('a stop', () => {
   async function shopping() {
     const sleep = (ms) => new Promise((resolve) => market.rig.time.at(market.rig.time.now() + ms, resolve))
     async function sell(room, player) {
-      bag.change(player, (own) => void own.swords--)
       await sleep(3_000)
+      bag.change(player, (own) => void own.swords--)
       give(player, 10)
       return look(room, player)
     }
