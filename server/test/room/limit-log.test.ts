@@ -1,4 +1,4 @@
-/** Tests what happens when a room has as many entities of a type as its `max` allows, or too many events. */
+/** Tests what happens when a room has as many entities of a type as its `max` allows. */
 import { defineGame, fixed, openJournal, press, Replay } from '@tickmesh/shared'
 import { expect, it } from 'vitest'
 import type { Room, Rules } from '../../src/index.ts'
@@ -20,15 +20,6 @@ const game = defineGame({
       },
     },
     fire: { max: 1, fields: { x: fixed(0, 100, 1 / 256) } },
-    spark: {
-      max: 1,
-      fields: { x: fixed(0, 100, 1 / 256) },
-      step(spark, _input, ctx) {
-        if (ctx.tick % 10 !== 0) return
-        ctx.despawn(spark)
-        ctx.spawn('spark', { x: 1 })
-      },
-    },
   },
 })
 type Fires = NonNullable<typeof game.shape>
@@ -81,72 +72,18 @@ it('a player who joins in the tick in which another leaves gets its entity, even
   expect([...room.world.walker].map(({ owner }) => owner).sort()).toEqual([1, 2])
 })
 
-it.each([true, false])(
-  'the log names each type once of which an entity was not spawned, and what to do (development: %s)',
-  (development) => {
-    const onJoin: Rules<Fires>['onJoin'] = (room) => {
+it.each([true, false])('a spawn at `max` throws, and says what to do (development: %s)', (development) => {
+  const errors: string[] = []
+  const onJoin: Rules<Fires>['onJoin'] = (room) => {
+    room.spawn('fire')
+    try {
       room.spawn('fire')
-      room.spawn('fire')
-      room.spawn('spark')
+    } catch (error) {
+      errors.push(String(error))
     }
-    const server = new TestServer(game, { ...rules, onJoin }, { development })
-    server.play([server.join()], 30)
-    const lines = server.lines.filter(({ event }) => event === 'entity-not-spawned')
-    expect(lines.map(({ message }) => message)).toEqual([
-      expect.stringMatching(/^an entity "fire" was not spawned.* 1, .*Raise `max`/),
-      expect.stringContaining('"spark"'),
-    ])
-    expect(server.host.rooms.get('main')?.stats.overflows).toBeGreaterThan(1)
-  },
-)
-
-it('the log says once that a tick had no room for more events and commands', () => {
-  const loud = defineGame({
-    id: 'loud',
-    maxPlayers: 1,
-    input: { shout: press() },
-    events: { bang: {} },
-    commands: { ask: {} },
-    entities: {
-      crowd: {
-        fields: { x: fixed(0, 100, 1 / 256) },
-        step(_crowd, _input, ctx) {
-          for (let n = 0; n < 130; n++) ctx.emit('bang')
-          for (let n = 0; n < 4_100; n++) ctx.command('ask')
-        },
-      },
-    },
-  })
-  const onJoin: Rules<NonNullable<typeof loud.shape>>['onJoin'] = (room, { seat }) =>
-    void room.spawn('crowd', { owner: seat })
-  const server = new TestServer(loud, { onJoin, commands: { ask() {} } })
-  server.play([server.join()], 5)
-  const lines = server.lines.filter(({ event }) => event.endsWith('-dropped'))
-  expect(lines.map(({ message }) => message)).toEqual([
-    expect.stringMatching(/"bang" was dropped, because a tick has room for 128 events\. Emit fewer/),
-    expect.stringMatching(/because a tick has room for 4096\. Send one command/),
-  ])
-})
-
-it('a warning about entities of the type `player` does not hide one about the attributes of players', () => {
-  const named = defineGame({
-    id: 'named',
-    tickRate: 60,
-    maxPlayers: 2,
-    input: {},
-    attributes: { room: {}, player: { notes: '' } },
-    entities: { player: { max: 1, fields: { x: fixed(0, 100, 1 / 256) } } },
-  })
-  const server = new TestServer(named, {
-    onJoin(room, player) {
-      room.spawn('player', { x: 1 })
-      room.spawn('player', { x: 2 })
-      room.schedule('note', 100, player.seat)
-    },
-    timers: { note: (room, seat) => room.players.get(Number(seat))?.setAttributes({ notes: 'x'.repeat(5_000) }) },
-  })
-  server.play([server.join()], 20)
-  const events = server.lines.map(({ event }) => event)
-  expect(events).toContain('entity-not-spawned')
-  expect(events).toContain('attributes-nearly-full')
+  }
+  const server = new TestServer(game, { ...rules, onJoin }, { development })
+  server.play([server.join()], 3)
+  expect(errors).toEqual([expect.stringMatching(/TOO_LARGE: no entity "fire".* 1, .*room\.canSpawn\('fire'\).*`max`/)])
+  expect(server.host.rooms.get('main')?.stats.overflows).toBe(1)
 })

@@ -144,7 +144,7 @@ it('a packed event log has what a plain one has, in any order of ticks', () => {
           const at = log.add(tick, 0, key)
           if (at >= 0 && n % 2 === 0) log.ints[at + EVENT_FIELDS] = n
         }
-        return `${log.dropped} ${Array.from({ length: 13 }, (_, at) => eventsOf(log, at)).join(';')}`
+        return Array.from({ length: 13 }, (_, at) => eventsOf(log, at)).join(';')
       })
       expect(packed).toBe(plain)
     }

@@ -194,7 +194,7 @@ describe('commands', () => {
     const { sim } = new Match()
     sim.step(1)
     for (let n = 0; n < 5000; n++) sim.context.command('damage', {})
-    expect([sim.commands.length, sim.context.droppedCommands]).toEqual([4096, 904])
+    expect(sim.commands).toHaveLength(4096)
   })
 
   it('are named in the error if a value is out of range, like events and entity types', () => {
@@ -298,13 +298,12 @@ describe('a stick', () => {
 })
 
 describe('spawning', () => {
-  it('into a full table gives an entity that never appears in the world', () => {
+  it('outside of a room, into a full table gives an entity that never appears in the world', () => {
     const match = new Match()
     match.sim.step(1)
     const ids = Array.from({ length: 20 }, () => match.sim.context.spawn('mine').id)
     match.sim.settle()
     expect(match.ids(MINE)).toHaveLength(16)
-    expect(match.sim.world.overflows).toBe(4)
     expect(new Set(ids.slice(0, 16)).size).toBe(16)
   })
 

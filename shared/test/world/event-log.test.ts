@@ -26,19 +26,20 @@ describe('the event log', () => {
     expect([log.ints[second + EVENT_INDEX], log.ints[second + EVENT_KEY]]).toEqual([1, 0])
   })
 
-  it('drops events that do not fit into a tick, and counts them', () => {
-    const log = new EventLog(game, 8, 3)
-    log.begin(1)
-    expect([1, 2, 3, 4, 5].map(() => log.add(1, 0, 0) >= 0)).toEqual([true, true, true, false, false])
-    expect([log.count(1), log.dropped]).toEqual([3, 2])
+  it('grows up to the limit of a snapshot, and keeps the events of other ticks', () => {
+    const log = new EventLog(game, 8)
     log.begin(2)
-    expect(log.add(2, 0, 0)).toBeGreaterThanOrEqual(0)
+    log.add(2, 1, 77)
+    log.begin(1)
+    const added = Array.from({ length: 1_030 }, (_, key) => log.add(1, 0, key) >= 0)
+    expect([added.lastIndexOf(true), added.indexOf(false), log.count(1)]).toEqual([1_023, 1_024, 1_024])
+    const keys = [log.at(1, 5), log.at(1, 1_023), log.at(2, 0)].map((at) => log.ints[at + EVENT_KEY])
+    expect(keys).toEqual([5, 1_023, 77])
   })
 
   it('refuses events of a tick that was not begun', () => {
     const log = new EventLog(game, 8)
     expect(log.add(3, 0, 0)).toBe(-1)
-    expect(log.dropped).toBe(1)
   })
 
   it('forgets a tick when it begins again, or when a newer one takes its place', () => {

@@ -74,14 +74,13 @@ describe('a world', () => {
     expect(() => world.table(2)).toThrow(/BAD_ARGUMENT/)
   })
 
-  it('gives a row that never appears if a table is full, and counts this', () => {
+  it('gives a row that never appears if a table is full', () => {
     const world = makeZoo()
     for (let id = 1; id <= 4; id++) add(world, BALL, id)
     world.settle()
     const before = world.hash()
     const spare = add(world, BALL, 99, { x: 5 })
     expect(spare.x).toBe(5)
-    expect(world.overflows).toBe(1)
     expect(world.find(99)).toBeUndefined()
     expect(idsOf(world, BALL)).toEqual([1, 2, 3, 4])
     world.despawn(spare)
@@ -104,8 +103,7 @@ describe('a world', () => {
     expect([third.alive, third.id, third.x, first.alive]).toEqual([false, 6, 6, false])
     spawn(1, 1)
     spawn(10, 10)
-    expect(world.overflows).toBe(1)
-    expect([...world.overflowsOf]).toEqual([0, 1])
+    expect(world.find(10)).toBeUndefined()
     // Objects of despawned entities belong to no entity any more.
     first.x = 50
     world.despawn(first)
