@@ -221,7 +221,13 @@ it('a burst with more events than a tick holds loses none', LONG, async () => {
   const { stall, until, match, hero: me, played, withdrawn, corrections } = await play({ hero }, zigzag)
   await stall(0, 25)
   await until(60)
-  expect([me.steps, match.writes.overflows.event, played.length, withdrawn, corrections()]).toEqual([420, 0, 420, [], 0])
+  expect([me.steps, match.writes.overflows.event, played.length, withdrawn, corrections()]).toEqual([
+    420,
+    0,
+    420,
+    [],
+    0,
+  ])
 })
 
 describe('late presses', () => {

@@ -41,7 +41,7 @@ it.each([
     onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }),
     onTick(room) {
       const { tick, players } = room
-      if (tick === 30) players.get(2)?.watch(players.get(1), { msAgo: 500 })
+      if (tick === 30) players.get(2)?.watch(players.get(1), { msAgo: 500, forMs: 4_000 })
       for (let n = 0; n < Math.min(BY_RULES, countAt(tick)); n++) room.emit('hit', { tick, n })
     },
   })
@@ -65,7 +65,7 @@ it.each([
   lab.host.close()
   const replay = new Replay(openJournal(new Uint8Array(Buffer.concat(chunks)), game))
   const replayed: string[] = []
-  while (replay.step()) for (const { values } of replay.events) replayed.push(`${values.tick} ${values.n}`)
+  while (replay.step()) for (const { values } of replay.events(replay.tick)) replayed.push(`${values.tick} ${values.n}`)
   expect([...heard, replayed].map(({ length }) => length)).toEqual([...heard, replayed].map(() => ALL.length))
   for (const events of [...heard, replayed]) expect(events.sort()).toEqual(ALL)
 })

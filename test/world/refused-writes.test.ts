@@ -91,7 +91,6 @@ async function start({ development = false, saves = false } = {}) {
     onTick(room) {
       next?.(room)
       next = undefined
-      script.tick = script.step === undefined ? room.tick + 1 : script.tick
     },
     commands: { pay: (_room, values) => void paid.push(values) },
   })
@@ -109,7 +108,7 @@ async function start({ development = false, saves = false } = {}) {
   }
   async function inStep<Result>(run: (hero: Hero, ctx: StepContext<Shape>) => Result): Promise<Result | undefined> {
     let result: Result | undefined
-    script.tick += 2
+    script.tick = (lab.host.rooms.get('main')?.tick ?? 0) + 2
     script.step = (hero, ctx) => {
       result = run(hero, ctx)
     }
@@ -127,6 +126,7 @@ const WRONG_WRITES: Record<string, (hero: Hero) => unknown> = {
   'an infinite float': set({ ratio: Number.POSITIVE_INFINITY }),
   'an angle that is NaN': set({ heading: Number.NaN }),
   'an unknown name': set({ mood: 'sad' }),
+  'an unknown flag': set({ state: { wet: true, dry: true } }),
   'too long a time': set({ wait: 3 }),
   'too long a string': set({ name: 'four' }),
   'no string': set({ name: 4 }),
@@ -168,6 +168,8 @@ describe('in production', () => {
     const { inStep } = await start()
     expect(await inStep(acceptedOf)).toEqual(Object.keys(WRONG_WRITES))
     expect(await inStep((hero) => set({ coins: 10 })(hero).coins)).toBe(9)
+    const waits = (hero: Hero) => [3, Number.NaN, -1].map((wait) => set({ wait })(hero).wait)
+    expect(await inStep(waits)).toEqual([2, 2, 0])
     expect(await inStep((_hero, ctx) => codeOf(() => ctx.emit('rang', { times: 10 })))).toBe('no error')
   })
 
@@ -216,9 +218,16 @@ describe('in production', () => {
 
   it('a spawn throws exactly if canSpawn says no', async () => {
     const { inRules, inStep } = await start()
-    const attempt = (by: Pick<Room, 'spawn' | 'canSpawn'>) => `${by.canSpawn('stone')} ${codeOf(() => by.spawn('stone'))}`
+    const attempt = (by: Pick<Room, 'spawn' | 'canSpawn'>) =>
+      `${by.canSpawn('stone')} ${codeOf(() => by.spawn('stone'))}`
     const byRules = await inRules((_hero, room) => {
-      const results = [room.canSpawn('stone', 2), room.canSpawn('stone', 3), attempt(room), attempt(room), attempt(room)]
+      const results = [
+        room.canSpawn('stone', 2),
+        room.canSpawn('stone', 3),
+        attempt(room),
+        attempt(room),
+        attempt(room),
+      ]
       room.despawn(room.world.stone.at(0))
       return [...results, room.canSpawn('stone', 2), attempt(room)]
     })

@@ -98,20 +98,14 @@ describe('a timer field', () => {
     expect([hero().ends, seen.length]).toEqual([1, 1])
   })
 
-  it.each([
-    [31, 30],
-    [Number.POSITIVE_INFINITY, 30],
-    [-1, 0],
-    [Number.NaN, 5],
-  ])('refuses %d in development, and then has %d s left in production', async (seconds, left) => {
-    const [strict, built] = [fuses(), fuses({ development: false })]
-    for (const { lab, hero } of [strict, built]) {
+  it.each([31, Number.POSITIVE_INFINITY, -1, Number.NaN])('refuses %d, also in production', async (seconds) => {
+    for (const { lab, hero } of [fuses(), fuses({ development: false })]) {
       await lab.join({ path: PATH, displayHz: 0 })
       await lab.run(200)
       hero().fuse = 5
+      expect(() => Object.assign(hero(), { fuse: seconds })).toThrow(`hero.fuse was set to ${seconds}`)
+      expect(hero().fuse).toBe(5)
     }
-    expect(() => Object.assign(strict.hero(), { fuse: seconds })).toThrow(`hero.fuse was set to ${seconds}`)
-    expect(Object.assign(built.hero(), { fuse: seconds }).fuse).toBe(left)
   })
 
   it('is refused where it cannot work', () => {

@@ -38,7 +38,7 @@ export const attackedGame = defineGame({
           const hit = ctx.seenBy(p).raycast(p, p.aim, { maxDistance: 1000 })
           if (hit) ctx.command('damage', { target: hit.id, amount: 10 })
         }
-        if (input.rocket > 0)
+        if (input.rocket > 0 && ctx.canSpawn('rocket'))
           ctx.spawn('rocket', { x: p.x, y: p.y, vx: cos(p.aim) * 500, vy: sin(p.aim) * 500, fuse: 60 })
       },
     },

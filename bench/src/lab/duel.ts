@@ -81,7 +81,7 @@ export function makeDuel(onShot: ShotWitness = () => {}) {
             })
             if (hit) ctx.command('damage', { target: hit.id, by: p.id, amount: 10 })
           }
-          if (input.rocket > 0) {
+          if (input.rocket > 0 && ctx.canSpawn('rocket')) {
             ctx.spawn('rocket', { x: p.x, y: p.y, vx: cos(p.aim) * 400, vy: sin(p.aim) * 400, fuse: 90 })
             ctx.emit('launched', { by: p.id })
           }
@@ -109,7 +109,7 @@ export type Duel = ShapeOf<typeof duel>
 
 export const duelRules: Rules<Duel> = {
   onJoin(room, player) {
-    room.spawn('player', { owner: player.seat, x: 512 + 128 * player.seat, y: 1024 })
+    room.spawn('player', { owner: player.seat, x: Math.min(SIZE, 512 + 128 * player.seat), y: 1024 })
   },
   commands: {
     damage(room, { target, by, amount }) {

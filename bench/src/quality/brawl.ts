@@ -4,7 +4,19 @@
  * clients must correct their predictions after these.
  */
 import type { Rules } from '@tickmesh/server'
-import { angle, axis2, circle, cos, defineGame, type EntityBase, entityRef, int, press, sin } from '@tickmesh/shared'
+import {
+  angle,
+  axis2,
+  circle,
+  clamp,
+  cos,
+  defineGame,
+  type EntityBase,
+  entityRef,
+  int,
+  press,
+  sin,
+} from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 import { moverFields, place, rocketFields, rocketMotion, steer } from '../lab/steering.ts'
 
@@ -69,7 +81,7 @@ export function makeBrawl(onShot: ShotWitness, runsLateInputs = true) {
             onShot(p, ctx.predicting, ctx.tick, hit?.id ?? 0)
             if (hit) ctx.command('damage', { target: hit.id, amount: 10 })
           }
-          if (input.rocket > 0)
+          if (input.rocket > 0 && ctx.canSpawn('rocket'))
             ctx.spawn('rocket', { x: p.x, y: p.y, vx: cos(p.aim) * 500, vy: sin(p.aim) * 500, fuse: 60 })
         },
       },
@@ -95,7 +107,7 @@ export type Brawl = ShapeOf<ReturnType<typeof makeBrawl>>
 export function brawlRules(witness: BrawlWitness): Rules<Brawl> {
   return {
     onJoin(room, { seat }) {
-      room.spawn('fighter', { owner: seat, x: 150 + 120 * seat, y: 200 + 97 * ((seat * 5) % 8) })
+      room.spawn('fighter', { owner: seat, x: Math.min(ARENA_SIZE, 150 + 120 * seat), y: 200 + 97 * ((seat * 5) % 8) })
     },
     onTick(room) {
       witness.onTick(room.tick)
@@ -117,8 +129,8 @@ export function brawlRules(witness: BrawlWitness): Rules<Brawl> {
           const distance = Math.sqrt(dx * dx + dy * dy)
           if (distance > BLAST_RADIUS) continue
           const push = (BLAST_SPEED * (1 - distance / BLAST_RADIUS)) / Math.max(1, distance)
-          fighter.vx += dx * push
-          fighter.vy += dy * push
+          fighter.vx = clamp(fighter.vx + dx * push, -1024, 1024)
+          fighter.vy = clamp(fighter.vy + dy * push, -1024, 1024)
           witness.onPushed(fighter.owner, room.tick)
         }
       },

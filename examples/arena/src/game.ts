@@ -141,7 +141,7 @@ export const arena = defineGame({
         if (input.dash > 0 && p.dashWait === 0) dashOff(p, input, ctx)
         const fires = input.trigger || input.fire > 0
         if (fires && p.rifleWait === 0 && p.reloading === 0 && p.ammo > 0) shoot(p, ctx)
-        if (input.altFire > 0 && p.rocketWait === 0) launch(p, ctx)
+        if (input.altFire > 0 && p.rocketWait === 0 && ctx.canSpawn('rocket')) launch(p, ctx)
       },
     },
     rocket: {

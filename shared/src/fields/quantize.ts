@@ -48,6 +48,16 @@ function flagBits(field: AnyField, value: unknown): number {
   return raw
 }
 
+/** A room refuses to lose a flag that is set, and that the field lacks. Allocates nothing otherwise. */
+export function checkFlags(field: AnyField, value: unknown, { policy }: WriteJudge, place: string): void {
+  if (typeof value !== 'object' || policy?.guards(place) !== true) return
+  for (const name in value) {
+    if (field.names.includes(name) || Reflect.get(value, name) !== true) continue
+    policy.noteRefusal()
+    throw unknownName(field, `a flag of ${place}`, name)
+  }
+}
+
 function unknownName({ names }: AnyField, place: string, value: unknown): NetError {
   return usageError(
     'OUT_OF_RANGE',
@@ -85,7 +95,10 @@ export function rangeError(field: RangedField, place: string, verb: string, valu
  */
 export function toRaw(field: AnyField, value: unknown, judge: WriteJudge | boolean, place: string, part = ''): number {
   if (field.kind === 'bool') return value ? 1 : 0
-  if (field.kind === 'flags') return flagBits(field, value)
+  if (field.kind === 'flags') {
+    if (typeof judge !== 'boolean') checkFlags(field, value, judge, place)
+    return flagBits(field, value)
+  }
   const number = typeof value === 'number' ? value : Number.NaN
   let fallback = field.initial
   if (field.kind === 'enumeration') {

@@ -10,7 +10,7 @@ import { FULL_TEXTS } from '#texts'
 import { usageError } from '../errors/usage-error.ts'
 import { addHidden, showFields } from '../fields/enumerable-fields.ts'
 import type { AnyField } from '../fields/field.ts'
-import { angleShift, fitsFloat, ROUNDING, rangeError } from '../fields/quantize.ts'
+import { angleShift, checkFlags, fitsFloat, ROUNDING, rangeError } from '../fields/quantize.ts'
 import { isRefused, noteWrite, type PartMaker, type RowView } from '../fields/row-view.ts'
 import { printAsPlain } from '../fields/to-plain.ts'
 import { refuses } from '../fields/write-policy.ts'
@@ -207,6 +207,7 @@ function defineFlags(proto: object, name: string, { place, field, offset }: Colu
     offset,
     make: (source) => new Flags(source),
     assign(_, value: Readonly<Record<string, boolean | undefined>>, view) {
+      checkFlags(field, value, view.world, place)
       let bits = view.ints[offset + view.row] ?? 0
       for (let bit = 0; bit < field.names.length; bit++) {
         const wanted = value[field.names[bit] ?? '']

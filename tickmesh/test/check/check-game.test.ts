@@ -8,6 +8,7 @@ import {
   fixed,
   int,
   press,
+  type RulesRoomOf,
   type Shape,
   text,
 } from 'tickmesh'
@@ -211,15 +212,31 @@ describe('checkGame', () => {
         for (let n = 0; n < 2000; n++) room.spawn('dot', { owner: seat })
       },
     })
-    const [problem, ...others] = await checkGame({ game, rules: crowded }, { seconds: 1 })
-    expect(others).toEqual([])
+    const [problem] = await checkGame({ game, rules: crowded }, { seconds: 1 })
     expect(problem).toMatchObject({
-      level: 'warning',
-      code: 'TOO_MANY_ENTITIES',
-      where: 'entities.dot',
-      message: expect.stringMatching(/^an entity "dot" was not spawned/),
-      remedy: expect.stringMatching(/^Raise `max` in defineGame/),
+      level: 'error',
+      code: 'TOO_LARGE',
+      message: expect.stringMatching(/no entity "dot" can be spawned/),
     })
+    expect(`${problem?.message} ${problem?.remedy}`).toContain("room.canSpawn('dot')")
+  })
+
+  it('warns of a type that only grows, unless the game asks for room', { tags: ['long'] }, async () => {
+    const game = gameWith(() => {})
+    const onTick = (room: RulesRoomOf<typeof game>) => void (room.tick % 10 === 0 && room.spawn('dot'))
+    const checked = { game, rules: { ...rulesFor(game), onTick } }
+    expect(await problemsOf(checked)).toEqual(['warning TOO_MANY_ENTITIES entities.dot'])
+    expect(await problemsOf(checked, "if (room.canSpawn('dot'))")).toEqual([])
+  })
+
+  it('finds a write to an entity that the same call has despawned', { tags: ['long'] }, async () => {
+    const game = gameWith(() => {})
+    const onTick = (room: RulesRoomOf<typeof game>) => {
+      const dot = room.spawn('dot')
+      room.despawn(dot)
+      dot.x = 1
+    }
+    expect(await problemsOf({ game, rules: { ...rulesFor(game), onTick } })).toEqual(['error READ_ONLY rules.onTick'])
   })
 
   it('warns if players own nothing, and if the rules move what players steer', { tags: ['long'] }, async () => {

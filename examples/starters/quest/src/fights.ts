@@ -1,6 +1,6 @@
 /** The rules of fighting: lairs, damage, experience and loot. */
 import { propertyOf } from 'tickmesh/tiled'
-import { LOOT_SECONDS, MOST_LOOT } from './game.ts'
+import { LOOT_SECONDS } from './game.ts'
 import { type Hero, type Room, sendHome } from './heroes.ts'
 import { has, type Item, put } from './items.ts'
 import { partyOf } from './parties.ts'
@@ -81,7 +81,7 @@ export function pickUp(room: Room, hero: Hero): void {
 }
 
 function drop(room: Room, item: Item, x: number, y: number): void {
-  if (room.world.loot.count === MOST_LOOT) return
+  if (!room.canSpawn('loot')) return
   room.spawn('loot', { x: Math.max(0, x - 6 * room.random()), y, item, life: LOOT_SECONDS })
 }
 

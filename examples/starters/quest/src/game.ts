@@ -32,9 +32,7 @@ import { distance, type Point, TILE, terrainOf, tileUnder } from './terrain.ts'
 /** One second, in ticks. */
 export const SECOND = 30
 export const MOST_GOLD = 1_000_000
-export const MOST_LOOT = 256
 export const LOOT_SECONDS = 60
-export const MOST_PARCELS = 128
 export const TRADE_REACH = 6 * TILE
 const HERO_SPEED = 5 * TILE
 const REACH = TILE
@@ -197,10 +195,10 @@ export const game = defineGame({
     },
 
     // What a hero has dropped. Unlike loot, it stays.
-    parcel: { max: MOST_PARCELS, fields: { ...place, item } },
+    parcel: { max: 128, fields: { ...place, item } },
 
     loot: {
-      max: MOST_LOOT,
+      max: 256,
       fields: { ...place, item, life: serverOnly(timer(LOOT_SECONDS)) },
       index: placeIndex(4 * TILE),
       step(loot, _input, ctx) {

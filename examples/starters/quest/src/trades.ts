@@ -1,6 +1,6 @@
 /** How items change hands: by a trade, or as a parcel on the ground. Each function checks first, and changes afterwards. */
 import { NO_ENTITY } from 'tickmesh'
-import { MOST_GOLD, MOST_PARCELS, TRADE_REACH } from './game.ts'
+import { MOST_GOLD, TRADE_REACH } from './game.ts'
 import { type Hero, heroOf, type Player, type Room, refuse } from './heroes.ts'
 import { has, ITEMS, type Item, put, take } from './items.ts'
 import { distance, TILE } from './terrain.ts'
@@ -48,7 +48,7 @@ export function declineOffer(room: Room, player: Player): void {
 export function dropParcel(room: Room, player: Player, { item }: { item: Item }): void {
   const hero = heroOf(room, player)
   checkCanGive(hero, item)
-  if (room.world.parcel.count === MOST_PARCELS) refuse('Too many things lie around. Pick one up first.')
+  if (!room.canSpawn('parcel')) refuse('Too many things lie around. Pick one up first.')
   take(hero.bag, item)
   room.spawn('parcel', { x: hero.x, y: hero.y, item })
 }

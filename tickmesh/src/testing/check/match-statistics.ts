@@ -33,6 +33,8 @@ export class MatchStatistics {
   readonly #changed = new Set<string>()
   /** The first value of each field of the entities that players own, by `<entity id> <field>`. */
   readonly #firstValues = new Map<string, unknown>()
+  /** For each type: its count after each tick. */
+  readonly #counts = new Map<string, number[]>()
   readonly #tickMs: number[] = []
   #serverMs = 0
 
@@ -45,7 +47,12 @@ export class MatchStatistics {
 
   /** Call this after each tick. */
   look(room: Room<Shape>): void {
-    for (const { name } of this.#game.entities) if (room.world[name]?.count) this.#spawned.add(name)
+    for (const { name } of this.#game.entities) {
+      const count = room.world[name]?.count ?? 0
+      if (count > 0) this.#spawned.add(name)
+      if (!this.#counts.has(name)) this.#counts.set(name, [])
+      this.#counts.get(name)?.push(count)
+    }
     if (this.#watched.rules.onTick === undefined) this.#lookAtOwned(room)
     this.#tickMs.push(this.#watched.serverMs - this.#serverMs)
     this.#serverMs = this.#watched.serverMs
@@ -75,6 +82,7 @@ export class MatchStatistics {
 
   advise({ player, corrections, source, notes }: MatchEnd, problemCollector: ProblemCollector): void {
     if (source !== undefined) this.#adviseOnUnused(source, problemCollector)
+    if (source !== undefined) this.#adviseOnGrowth(source, problemCollector)
     const [tickMs, maxMs] = [median(this.#tickMs), (SLOW_SHARE * 1000) / this.#game.tickRate]
     if (tickMs > maxMs)
       problemCollector.warn(
@@ -103,6 +111,22 @@ export class MatchStatistics {
         remedy:
           'That is normal if other players or the rules change these fields. If a step computes them from an entity that the client does not predict, include that in `predict`.',
       })
+  }
+
+  /** The match is too short to reach most limits. A game that asks how many there are has a limit of its own. */
+  #adviseOnGrowth(source: string, problemCollector: ProblemCollector): void {
+    for (const { name, max } of this.#game.entities) {
+      const counts = this.#counts.get(name) ?? []
+      const quarters = [0, 1, 2, 3, 4].map((n) => counts[Math.floor(((counts.length - 1) * n) / 4)] ?? 0)
+      const onlyGrows = counts.every((count, at) => count >= (counts[at - 1] ?? 0)) && new Set(quarters).size === 5
+      if (!onlyGrows || new RegExp(`canSpawn\\(\\s*['"\`]${name}\\b|\\b${name}\\.count\\b`).test(source)) continue
+      problemCollector.warn(
+        'TOO_MANY_ENTITIES',
+        `entities.${name}`,
+        `The number of "${name}" has only grown, to ${counts.at(-1)}. At its \`max\` of ${max}, each further spawn throws.`,
+        `Despawn old ones, or ask canSpawn('${name}') first.`,
+      )
+    }
   }
 
   /** Random players do not get everywhere, so what the source uses somewhere is not called unused. */

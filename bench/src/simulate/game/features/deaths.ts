@@ -1,6 +1,6 @@
 /**
  * Heroes die and respawn, in steps and in rules, and the other features' counts stay right. With saves, a hero borrows a
- * coin before it dies, and the despawned entity pays it back. `belongings` finds a write that does not count once.
+ * coin before it dies, and the new entity pays it back. `belongings` finds a write that does not count once.
  */
 import type { StepContext, ViewOf } from '@tickmesh/shared'
 import type { MakeFeature } from '../feature.ts'
@@ -12,9 +12,10 @@ export const deaths: MakeFeature = (stage) => {
     const diesFirst = hero.luck % 2 === 0
     if (stage.has('saves')) hero.gold += 1
     if (diesFirst) by.despawn(hero)
-    by.spawn('hero', unsaved)
+    const next = by.spawn('hero', unsaved)
     if (!diesFirst) by.despawn(hero)
-    if (stage.has('saves')) hero.gold -= 1
+    // On a page, the new entity lacks the saved values.
+    if (stage.has('saves') && next.gold > 0) next.gold -= 1
   }
   return {
     steps: {

@@ -13,7 +13,7 @@ export const shots: MakeFeature = (stage) => ({
       step(hero, { fire }, ctx) {
         if (fire === 0) return
         for (const { x } of ctx.seenBy(hero).world.dart) hero.sighted = (hero.sighted + x) % 9_999
-        ctx.spawn('dart')
+        if (ctx.canSpawn('dart')) ctx.spawn('dart')
       },
     },
     dart: {

@@ -7,7 +7,8 @@ export const spawns: MakeFeature = (stage) => ({
   steps: {
     hero: {
       step({ x, y, joined, fires }, { fire }, ctx) {
-        if (fire > 0) ctx.command('spawned', { id: ctx.spawn('spark', { x, y, fuse: FUSE, joined, number: fires }).id })
+        if (fire > 0 && ctx.canSpawn('spark'))
+          ctx.command('spawned', { id: ctx.spawn('spark', { x, y, fuse: FUSE, joined, number: fires }).id })
       },
     },
     spark: {
