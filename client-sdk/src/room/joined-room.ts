@@ -94,7 +94,7 @@ export class JoinedRoom {
     this.id = welcome.roomId
     this.region = options.inRegion
     this.seat = welcome.seat
-    this.resumed = welcome.resumed === true
+    this.resumed = welcome.resumed === true && options.shown !== undefined
     this.created = welcome.created
     this.joinAgain = options.joinAgain
     this.joinDestination = options.joinDestination

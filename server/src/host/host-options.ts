@@ -96,8 +96,8 @@ export interface HostOptions {
   readonly parking?: ClientParking
   /**
    * How long a player who lost the connection keeps its seat and may come back, in ms; 15,000 by default, 600,000 at
-   * most. 0: the player leaves at once. A player without a ticket who never sent an input keeps its seat for 1 s at
-   * most.
+   * most. 0: the player leaves at once. A player without a ticket who never sent an input keeps its seat for 5 s at
+   * most, unless its `onJoin` has changed saved data or queued an effect.
    *
    * While the server stands still, this time stands still, too. So do `limits.handshakeMs`, `idleMs`, `stuckMs` and the
    * time for `onJoin`. For 160 ticks afterwards, old view stamps and fast presses cause no `onSuspicion`. The

@@ -112,7 +112,7 @@ describe('an async onJoin', () => {
     }
   })
 
-  it('gives the seat of a player who leaves meanwhile to the next one, refuses late calls, and never runs onLeave', async () => {
+  it('gives the seat of a player who leaves meanwhile to the next one, runs onLeave, and refuses late calls', async () => {
     const { server, room, calls, answer, errors, connect } = start((load) => ({
       onJoin(room, player) {
         const spawn = () => void room.spawn('walker', { owner: player.seat })
@@ -131,7 +131,7 @@ describe('an async onJoin', () => {
     expect(owners()).toEqual([1, 2, 3, 4])
     await answer()
     expect(owners()).toEqual([1, 2, 3, 4])
-    expect(calls.filter((call) => call.startsWith('leave'))).toEqual([])
+    expect(calls.filter((call) => call.startsWith('leave'))).toEqual(['leave 1 LEFT'])
     expect(errors()).toEqual([])
     expect(server.lines.find(({ event }) => event === 'hook-too-late')).toMatchObject({ level: 'info', room: 'main' })
   })

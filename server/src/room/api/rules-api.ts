@@ -533,7 +533,8 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   onCreate?(room: Room<S>): unknown
   /**
    * Runs before the player's first tick. Create its entities here. To refuse the player, throw `new
-   * NetError('JOIN_REFUSED', why, remedy)`. If it is `async`, the player is in the room when it is done.
+   * NetError('JOIN_REFUSED', why, remedy)`. If it is `async`, the player is in the room when it is done. Take an
+   * entry fee here: however often a client retries one `join`, only one run changes saved data or queues effects.
    */
   onJoin?(room: Room<S>, player: Player<S>): unknown
   /**

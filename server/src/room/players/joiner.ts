@@ -1,4 +1,4 @@
-/** Recognizes a client that joins again after an interrupted `onJoin`. It has no resume token yet. */
+/** Recognizes a client that joins again after an interrupted `onJoin`. That may be a new call of `join`. */
 import { accountOf } from '../../store/account.ts'
 import type { Newcomer } from './resume-token.ts'
 

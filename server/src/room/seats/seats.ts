@@ -40,7 +40,7 @@ import { noSeat, SeatAllocator } from './seat-allocator.ts'
 export const UNPLAYED_MS = 1_000
 
 /** The same, for a client whose retry can find the seat. That is time for five attempts. */
-export const JOIN_RETRY_MS = 5_000
+const JOIN_RETRY_MS = 5_000
 
 /** After a restart, a player has at least this long to come back, even without a grace period. */
 const AFTER_RESTART_MS = 15_000
@@ -156,8 +156,8 @@ export class Seats {
     if (!player.seated || who.isBot === true || graceMs === 0 || !RECONNECTABLE_CODES.has(why.code))
       return this.leaveNextTick(player, why)
     who.pass?.away(true)
-    connection.endReason = undefined
     const keptMs = isByServer ? graceMs : Math.min(graceMs, maxKeptMsOf(player))
+    connection.endReason = undefined
     this.disconnected.begin(player, why, keptMs, this.parts.match.tick + 1)
   }
 
@@ -490,7 +490,9 @@ export class Seats {
 function maxKeptMsOf({ input, who, connection }: ServerPlayer): number {
   if (input.hasPlayed || who.ticketId !== undefined) return Number.POSITIVE_INFINITY
   if (who.permit === undefined) return UNPLAYED_MS
-  return connection.isJoinPaid ? Number.POSITIVE_INFINITY : JOIN_RETRY_MS
+  // If the server has ended a silent connection, its client may wait for a long time before it retries.
+  const isSilent = connection.endReason !== undefined
+  return connection.isJoinPaid || isSilent ? Number.POSITIVE_INFINITY : JOIN_RETRY_MS
 }
 
 const NOT_BACK: CloseReason = {

@@ -1,0 +1,124 @@
+/** A table with an entry fee, and a client that retries over links that a test can break. In virtual time. */
+import { joinThrough } from '@tickmesh/client'
+import { defineCharacter, defineGame, int, NetError, request } from 'tickmesh'
+import { hostsRig } from './hosts-rig.ts'
+import { NoCoins } from './market-rig.ts'
+
+const LOST = { code: 'CONNECTION_LOST', message: '' }
+const purse = defineCharacter({ initial: { gold: 10 } })
+export const give = (player, gold) => void purse.change(player, (own) => Object.assign(own, { gold: own.gold + gold }))
+export const fee = (_room, player) => give(player, -3)
+
+export const game = defineGame({
+  ...{ id: 'table', tickRate: 10, maxPlayers: 2, input: {} },
+  entities: { chip: { fields: { gold: int(0, 99) } } },
+  messages: { toServer: { look: request({}, { gold: int(0, 99) }) }, toClient: { greeted: {} } },
+})
+
+/**
+ * Wraps a client's link. `cut` breaks it in place of the first message that has `text`. With `silence`, nothing passes
+ * from then on, and neither end notices.
+ */
+export function losing(link, text, how = 'cut', onLoss = () => {}) {
+  let isLost = false
+  const has = (bytes) => Buffer.from(bytes).includes(text)
+  function passes(bytes) {
+    if (isLost || !has(bytes)) return !isLost
+    isLost = true
+    onLoss()
+    if (how === 'cut') link.close(LOST)
+    return false
+  }
+  const isSilent = () => isLost && how === 'silence'
+  return {
+    ordered: link.ordered,
+    bufferedBytes: 0,
+    attach: (receiver) =>
+      link.attach({
+        onMessage: (lane, bytes) => passes(bytes) && receiver.onMessage(lane, bytes),
+        onClose: (reason) => isSilent() || receiver.onClose(reason),
+      }),
+    send: (lane, bytes) => passes(bytes) && link.send(lane, bytes),
+    close: (reason) => isSilent() || link.close(reason),
+  }
+}
+
+/** `onJoin` runs for Bob. It gets `wait`, which returns a promise that `goOn` resolves. */
+export function table(onJoin, { rules: more, server: options, keepsMatches = true } = {}) {
+  const rig = hostsRig({ census: new NoCoins(1), keepsMatches })
+  const [gates, calls, ledger, links] = [[], [], new Map(), []]
+  const wait = () => new Promise((resolve) => gates.push(resolve))
+  const isBob = ({ identity }) => !['ann', 'eve'].includes(identity)
+  const rules = {
+    character: purse,
+    onJoin(room, player) {
+      if (!isBob(player)) return undefined
+      calls.push('join')
+      return onJoin(room, player, wait)
+    },
+    onLeave: (_room, player, { code }) => void (isBob(player) && calls.push(`leave ${code}`)),
+    effects: { book: ({ id, data }) => void ledger.set(id, data) },
+    messages: { look: (_room, player) => ({ gold: purse.of(player).gold }) },
+    ...more,
+  }
+  const start = () => rig.start({ game, rules, ...options })
+  start()
+  const self = {
+    ...{ rig, calls, links },
+    /** While this is true, no dial succeeds. */
+    isOffline: false,
+    room: (id = 'den') => rig.route().host.runner.roomNamed(id),
+    booked: () => [...ledger.values()],
+    /** Calls `join` for Bob. `wrap` gets his first link. Resolves to the room, or to the code of the error. */
+    join(wrap = (link) => link, given = {}) {
+      const dial = async () => {
+        if (self.isOffline) throw new NetError('CONNECT_FAILED', 'there is no network.')
+        const link = await rig.dial()
+        return links.push(link) === 1 ? wrap(link) : link
+      }
+      const asked = { auth: 'bob', room: 'den', retryMs: 60_000, onRetry() {}, ...given }
+      return joinThrough(game, 'ws://den.test/', rig.clientHost(), dial, asked).catch(({ code }) => code)
+    },
+    untilWaiting: () => rig.run(8_000, () => gates.length > 0),
+    async goOn() {
+      for (const open of gates.splice(0)) open()
+      for (let turn = 0; turn < 100; turn++) await undefined
+    },
+    /** Lets time pass, and answers each `wait`, until the join is over. */
+    finish(joining) {
+      return rig.finish(joining, () => void gates.splice(0).map((open) => open()))
+    },
+    async disconnect() {
+      links.at(-1).close(LOST)
+      await rig.run(30)
+    },
+    /** The next server has the journal. */
+    async crash() {
+      await rig.run(300)
+      gates.length = 0
+      rig.route().kill()
+      start()
+    },
+    /** The next server has only the database. */
+    async loseMatch(id = 'den') {
+      await rig.finish(self.room(id).saves.whenSaved())
+      gates.length = 0
+      rig.route().kill()
+      rig.route().files.clear()
+      start()
+    },
+    async deploy() {
+      await rig.route().stop(5_000)
+      gates.length = 0
+      start()
+    },
+    timeout: () => rig.run(10_100),
+    /** Reads Bob's gold in another room, where he pays nothing. */
+    async gold() {
+      onJoin = () => {}
+      const bob = await self.finish(self.join(undefined, { room: 'bank' }))
+      return (await rig.finish(bob.request('look', {}))).gold
+    },
+  }
+  return self
+}
