@@ -1,0 +1,237 @@
+/**
+ * Runs the calls of a scenario, and notes what they see. The script of the *twin* gets the list of stretches that have
+ * failed in the first run, and leaves out their operations.
+ */
+import { type EntityBase, type Player, type StepContext, toPlain, type ViewOf, type WorldView } from 'tickmesh'
+import type { Room, Timer } from 'tickmesh/server'
+import { CELLS, character, type Game, type StepPlace } from './game.ts'
+import { type Entity, IN_RULES, IN_STEPS, IN_WORLD, type RulesScope, type Scope, type StepScope } from './operations.ts'
+import { type Call, type Kind, kindOf, type Operation } from './scenario.ts'
+
+export const BUG = 'a scripted bug'
+
+/** For each run of a stretch that has failed, how many numbers it has drawn: `room.random()` is not rewound. */
+export type Failures = Map<string, number>
+
+interface Ground {
+  note(what: string, value: unknown): void
+  /** Resolves between two ticks. */
+  wait(): Promise<void>
+}
+
+/** What one run of a stretch has got. */
+interface Gains {
+  readonly results: unknown[]
+  readonly entities: Entity[]
+  readonly timers: Timer[]
+  draws: number
+}
+
+const OPERATIONS = { ...IN_WORLD, ...IN_STEPS, ...IN_RULES }
+
+export function plainWorld({ hero, chest, ball, ground }: Pick<WorldView<Game>, 'hero' | 'chest' | 'ball' | 'ground'>) {
+  const cells = Array.from({ length: CELLS.width * CELLS.height }, (_, at) =>
+    ground.get(at % CELLS.width, Math.floor(at / CELLS.width)),
+  )
+  return { hero: toPlain(hero), chest: toPlain(chest), ball: toPlain(ball), ground: cells.join('') }
+}
+
+export class Script {
+  readonly failures: Failures = new Map()
+  /** The calls that have begun. */
+  readonly begun = new Set<number>()
+  /** The entities that failed stretches have spawned. */
+  readonly undoneEntities: Entity[] = []
+  /** True while a replica repeats a tick. */
+  isReplaying = false
+  readonly #calls: readonly Call[]
+  readonly #leftOut: Failures | undefined
+  readonly #ground: Ground
+  readonly #runs = new Map<string, number>()
+  /** By stretch, because a tick's steps and commands may run again. Only their last run counts. */
+  readonly #gains = new Map<string, Gains>()
+  /** The calls that wait for their hook or step. A step then keeps its call for that tick. */
+  readonly #due: { readonly call: number; tick?: number; id?: number | undefined }[] = []
+
+  constructor(calls: readonly Call[], leftOut: Failures | undefined, ground: Ground) {
+    this.#calls = calls
+    this.#leftOut = leftOut
+    this.#ground = ground
+  }
+
+  /** Later calls use these objects. */
+  keep(name: string, entities: Entity[], timers: Timer[] = []): void {
+    this.#gains.set(name, { results: [], entities, timers, draws: 0 })
+  }
+
+  expect(call: number): void {
+    this.#due.push({ call })
+  }
+
+  /** Runs the next call that waits for this hook. */
+  hook(kind: Kind, room: Room<Game>): unknown {
+    const due = this.#due.find(({ call }) => this.#calls[call]?.kind === kind && !this.begun.has(call))
+    return due && this.rules(due.call, room)
+  }
+
+  /** The retry of a call does nothing, unless it is a command. */
+  rules(index: number, room: Room<Game>): unknown {
+    const call = this.#calls[index]
+    if (call === undefined || (this.begun.has(index) && kindOf(call.kind).rule !== 'commands')) return
+    this.begun.add(index)
+    const run = this.#countRun(`${index}`)
+    if (call.stretches.length > 1 || call.ending === 'awaits') return this.#runAsync(index, run, call, room)
+    return void this.#runStretch(`${index}/0`, run, call, 0, room)
+  }
+
+  async #runAsync(index: number, run: number, call: Call, room: Room<Game>): Promise<void> {
+    for (const at of call.stretches.keys()) {
+      if (at > 0) await this.#ground.wait()
+      if (!this.#runStretch(`${index}/${at}`, run, call, at, room)) return
+    }
+    if (call.ending === 'awaits') await this.#ground.wait()
+    // A command that is undone with its tick's steps must not go on beside its second run.
+    else if (kindOf(call.kind).rule === 'commands') room.setAttributes({ finished: [...room.attributes.finished, index] })
+  }
+
+  /** Returns false if the stretch is left out. */
+  #runStretch(stretch: string, run: number, call: Call, at: number, room: Room<Game>): boolean {
+    const key = `${stretch}/${run}`
+    const draws = this.#leftOut?.get(key)
+    if (draws !== undefined) {
+      for (let drawn = 0; drawn < draws; drawn++) room.random()
+      if (kindOf(call.kind).isNoticed) throw new Error(BUG)
+      return false
+    }
+    const ending = at === call.stretches.length - 1 ? call.ending : 'returns'
+    const operations = (call.stretches[at] ?? []).filter(([name]) => ending !== 'awaits' || name !== 'Room.save')
+    this.#attempt(stretch, key, ending, (gains) => {
+      const scope = this.#rulesScope(room, gains)
+      gains.results.push(this.seenBy(room))
+      this.#operate(operations, call, scope, gains)
+      if (ending === 'awaits') character.change(scope.player(0), (own) => own.fame++)
+    })
+    return true
+  }
+
+  step(place: StepPlace, ctx: StepContext<Game>, entity?: EntityBase, pressed?: number): void {
+    const index = pressed ?? this.#callOfStep(place, ctx.tick, entity?.id)
+    const call = this.#calls[index ?? -1]
+    if (index === undefined || call === undefined) return
+    const isCommand = kindOf(call.kind).rule !== undefined
+    const operate = (gains: Gains) =>
+      this.#operate((isCommand ? call.before : call.stretches[0]) ?? [], call, this.#stepScope(ctx, gains), gains)
+    if (this.isReplaying) return operate(noGains())
+    const key = `${index}/step/${this.#countRun(`${index}/step`)}`
+    if (this.#leftOut?.has(key)) throw new Error(BUG)
+    if (!isCommand) this.begun.add(index)
+    // A command that throws takes its step with it.
+    const isDropped = isCommand && [...(this.#leftOut?.keys() ?? [])].some((failed) => failed.startsWith(`${index}/0/`))
+    if (!isDropped) this.#attempt(undefined, key, isCommand ? 'returns' : call.ending, operate)
+    if (isCommand) ctx.command('run', { call: index })
+  }
+
+  #callOfStep(place: StepPlace, tick: number, id: number | undefined): number | undefined {
+    const all = this.#due.filter(({ call }) => kindOf(this.#calls[call]?.kind ?? 'message').place === place)
+    const running = all.find((due) => due.tick === tick && due.id === id)
+    if (running !== undefined || this.isReplaying) return running?.call
+    const next = all.find((due) => due.tick === undefined)
+    return next && Object.assign(next, { tick, id }).call
+  }
+
+  #countRun(name: string): number {
+    const run = this.#runs.get(name) ?? 0
+    this.#runs.set(name, run + 1)
+    return run
+  }
+
+  #attempt(stretch: string | undefined, key: string, ending: Call['ending'], operate: (gains: Gains) => void): void {
+    const gains = noGains()
+    let hasFailed = true
+    try {
+      operate(gains)
+      if (ending === 'throws') throw new Error(BUG)
+      hasFailed = ending === 'awaits'
+    } finally {
+      if (hasFailed) {
+        this.failures.set(key, gains.draws)
+        this.undoneEntities.push(...gains.entities)
+      }
+      if (stretch !== undefined && hasFailed) this.#gains.delete(stretch)
+      else if (stretch !== undefined) this.#gains.set(stretch, gains)
+    }
+  }
+
+  #operate(operations: readonly Operation[], { catches }: Call, scope: Scope, gains: Gains): void {
+    for (const [name, n] of operations) {
+      try {
+        gains.results.push([name, OPERATIONS[name]?.(scope as RulesScope & StepScope, n)])
+        if (name === 'Room.random') gains.draws++
+      } catch (error) {
+        if (!catches) throw error
+        gains.results.push([name, String(error)])
+      }
+    }
+  }
+
+  /** Notes the results of the stretches that have committed since the last call. Call it between ticks. */
+  noteResults(): void {
+    for (const [stretch, { results }] of this.#gains)
+      for (const result of results.splice(0)) this.#ground.note(`call ${stretch}`, result)
+  }
+
+  /** All that the rules can read. */
+  seenBy(room: Room<Game>): unknown {
+    const { attributes, seats, ranked, joining } = room
+    const { entities, overflows, droppedEvents, droppedCommands } = room.stats
+    const players = [...room.players.values(), ...joining].map((player) => {
+      const { id, attributes, team, watching, hasLeft } = player
+      return { id, attributes, team, watching, hasLeft, character: character.of(player) }
+    })
+    const kept = this.#kept('entities').map((entity) => [entity.id, entity.alive, entity.alive && toPlain(entity)])
+    const stats = { entities, overflows, droppedEvents, droppedCommands }
+    const seen = { attributes, seats, ranked: ranked?.state, players, stats, kept, world: plainWorld(room.world) }
+    return JSON.parse(JSON.stringify(seen))
+  }
+
+  #kept<Name extends 'entities' | 'timers'>(name: Name): Gains[Name][number][] {
+    return [...this.#gains.values()].flatMap((gains): Gains[Name][number][] => gains[name])
+  }
+
+  #stepScope(ctx: StepContext<Game>, gains: Gains): StepScope {
+    return { ...worldScope(ctx.world, [], gains), ctx }
+  }
+
+  #rulesScope(room: Room<Game>, gains: Gains): RulesScope {
+    return {
+      ...worldScope(room.world, this.#kept('entities'), gains),
+      room,
+      player: (n): Player<Game> => oneOf([...room.players.values(), ...room.joining], n),
+      timer: (n) => oneOf([...this.#kept('timers'), ...gains.timers], n),
+      keepTimer: (timer) => void gains.timers.push(timer),
+    }
+  }
+}
+
+const noGains = (): Gains => ({ results: [], entities: [], timers: [], draws: 0 })
+
+/** An odd number picks an object of an earlier call, which may be despawned by now. */
+function worldScope(world: WorldView<Game>, kept: readonly Entity[], gains: Gains): Scope {
+  return {
+    world,
+    pick<Name extends Entity['type']>(type: Name, n: number) {
+      const old = kept.filter((entity) => entity.type === type)
+      return oneOf<unknown>(n % 2 === 1 && old.length > 0 ? old : [...world[type]], n >> 1) as ViewOf<Game, Name>
+    },
+    keep(entity) {
+      gains.entities.push(entity)
+      return entity.id
+    },
+  }
+}
+
+function oneOf<Item>(all: readonly Item[], n: number): Item {
+  const item = all[n % all.length]
+  if (item === undefined) throw new Error('the operation finds nothing to work on.')
+  return item
+}

@@ -1,0 +1,42 @@
+/** A call that throws has changed nothing. transactions.prove.test.ts searches longer. */
+import { readFileSync } from 'node:fs'
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { expectUndone } from './expect-undone.ts'
+import { IN_RULES, IN_STEPS, IN_WORLD, READ_ONLY } from './operations.ts'
+import { ALL_KINDS, everything, kindOf, OTHER_RULES, scenarios } from './scenario.ts'
+
+/** `npm run check` keeps this list equal to the sources. The client's `Room` comes before the server's. */
+const PUBLIC_NAMES = readFileSync(new URL('../../public-names.txt', import.meta.url), 'utf8').split('\n')
+
+function membersOf(type: string): string[] {
+  const line = PUBLIC_NAMES.findLast((line) => new RegExp(`^type ${type}\\??: `).test(line)) ?? ''
+  return line.replaceAll('?', '').split(/[:,] /).slice(1).sort()
+}
+
+describe('the property knows the whole API', () => {
+  const operations = Object.keys({ ...IN_WORLD, ...IN_STEPS, ...IN_RULES }).map((name) => name.split(/[.,]/))
+
+  it.each(Object.entries(READ_ONLY))('each member of %s has an operation, or is read-only', (type, readOnly) => {
+    const written = operations.flatMap(([owner, member = '']) => (owner === type ? member : []))
+    expect([...new Set(written), ...(readOnly.match(/\w+/g) ?? [])].sort()).toEqual(membersOf(type))
+  })
+
+  it('each member of Rules is a kind of call, or gets no room', () => {
+    const called = new Set(ALL_KINDS.flatMap((kind) => kindOf(kind).rule ?? []))
+    expect([...called, ...OTHER_RULES.split(' ')].sort()).toEqual(membersOf('Rules'))
+  })
+})
+
+describe('a call that throws has changed nothing', () => {
+  it.each(ALL_KINDS)('after every operation, in %s', async (kind) => {
+    const { failures } = await expectUndone(everything(kind))
+    expect(failures.size).toBeGreaterThan(0)
+  })
+
+  it('at any point of any sequence of calls', () =>
+    fc.assert(
+      fc.asyncProperty(scenarios, async (scenario) => void (await expectUndone(scenario))),
+      { seed: 1, numRuns: 5, endOnFailure: true },
+    ))
+})
