@@ -46,13 +46,14 @@ describe('the features of the simulated game', () => {
 
   it('step a hero before `deaths` replaces it with a copy, and throw last', () => {
     const stepped: string[] = []
-    const names = ['core', ...featuresOf(1, { features: ['deaths', 'throws', 'fuses', 'shots'] })]
+    const names = ['core', ...featuresOf(1, { features: ['deaths', 'fuses', 'shots'] })]
     const features = new Map(
       names.map((name) => [name, [{ steps: { hero: { step: () => void stepped.push(name) } } }]]),
     )
-    const hero = makeGame(features, 10, undefined).entities.find(({ name }) => name === 'hero')
+    const failures = { inStep: () => void stepped.push('bug') }
+    const hero = makeGame(features, 10, undefined, failures).entities.find(({ name }) => name === 'hero')
     hero?.step?.(undefined as never, undefined as never, undefined as never)
-    expect(stepped).toEqual(['core', 'fuses', 'shots', 'deaths', 'throws'])
+    expect(stepped).toEqual(['core', 'fuses', 'shots', 'deaths', 'bug'])
   })
 
   // These seeds check the same invariants, with other features.

@@ -22,6 +22,7 @@ import {
   type Shape,
   type ShapeOf,
   type StepContext,
+  saturates,
   serverOnly,
   teamOnly,
   text,
@@ -100,6 +101,7 @@ export const game = defineGame({
         x: place(),
         y: place(),
         coins: small(),
+        health: saturates(small()),
         weight: float32(),
         lid: angle(8),
         isOpen: bool(),
@@ -121,7 +123,12 @@ export const game = defineGame({
     ball: {
       max: 5,
       fields: { ...physics.fields, tiedTo: entityRef() },
-      body: physics.body({ shape: { kind: 'circle', radius: 0.5 }, drag: 2, spinDrag: 2, joints: [{ kind: 'rope', to: 'tiedTo', length: 3 }] }),
+      body: physics.body({
+        shape: { kind: 'circle', radius: 0.5 },
+        drag: 2,
+        spinDrag: 2,
+        joints: [{ kind: 'rope', to: 'tiedTo', length: 3 }],
+      }),
     },
     zone: {
       max: 1,

@@ -2,7 +2,7 @@
  * What a call can do, by the public name that it uses. Each member of the API's types is here, or in `READ_ONLY`. An
  * operation may throw, as when its list is full.
  */
-import { NO_ENTITY, type Player, type StepContext, type ViewOf, type WorldView } from 'tickmesh'
+import { NO_ENTITY, type Player, ranOut, type StepContext, type ViewOf, type WorldView } from 'tickmesh'
 import type { Room, Timer } from 'tickmesh/server'
 import { CELLS, character, type Game, physics, TICK_MS } from './game.ts'
 
@@ -39,13 +39,15 @@ export const IN_WORLD: Operations<Scope> = {
   'EntityBase.asleep': ({ pick }, n) => (pick(n % 2 ? 'chest' : 'ball', half(n)).asleep = true),
   'EntityBase.teleported': ({ pick }, n) => pick('chest', n).teleported(),
   'field.int': ({ pick }, n) => (pick('chest', n).coins += 1 + half(n)),
+  'field.saturates': ({ pick }, n) => (pick('chest', n).health += n + 1),
+  'field.timer, its end': ({ world }) => [...world.chest].map((chest) => ranOut(chest, 'fuse')),
   'field.fixed': ({ pick }, n) => (pick('hero', n).x = 2 * n + 0.5),
   'field.float32': ({ pick }, n) => (pick('chest', n).weight += n + 0.25),
   'field.angle': ({ pick }, n) => (pick('chest', n).lid += 1),
   'field.bool': ({ pick }, n) => (pick('chest', n).isOpen = !pick('chest', n).isOpen),
   'field.enumeration': ({ pick }, n) => (pick('chest', n).metal = n % 2 ? 'iron' : 'gold'),
-  'field.flags': ({ pick }, n) => void (pick('chest', n).marks.cursed = true),
-  'field.flags, all': ({ pick }, n) => void (pick('chest', n).marks = { cursed: false, wet: true }),
+  'field.flags': ({ pick }, n) => (pick('chest', n).marks.cursed = true),
+  'field.flags, all': ({ pick }, n) => (pick('chest', n).marks = { cursed: false, wet: true }),
   'field.entityRef': ({ pick }, n) => (pick('chest', n).key = pick('ball', n).id),
   'field.entityRef, a joint': ({ pick }, n) => (pick('ball', n).tiedTo = pick('ball', n + 2).id),
   'field.entityRef, no joint': ({ world }) => [...world.ball].map((ball) => (ball.tiedTo = NO_ENTITY)),
@@ -56,8 +58,8 @@ export const IN_WORLD: Operations<Scope> = {
   'field.teamOnly': ({ pick }, n) => (pick('hero', n).plan += 1),
   'field.timer': ({ pick }, n) => (pick('chest', n).fuse = (1 + (n % 8)) / 10),
   'field.textField': ({ pick }, n) => (pick('chest', n).label += 'x'),
-  'field.record': ({ pick }, n) => void (pick('chest', n).lock.pins += 1),
-  'field.record, all': ({ pick }, n) => void (pick('chest', n).lock = { pins: n, isRusty: true }),
+  'field.record': ({ pick }, n) => (pick('chest', n).lock.pins += 1),
+  'field.record, all': ({ pick }, n) => (pick('chest', n).lock = { pins: n, isRusty: true }),
   'field.list, swapped'({ pick }, n) {
     const [a, b] = [pick('chest', n), pick('chest', n + 2)]
     ;[a.slots, b.slots] = [b.slots, a.slots]

@@ -8,10 +8,11 @@ import type { ServerRoom } from '../../server/src/features/server-room.ts'
 import { ROOM_STATES } from '../../server/src/room/backup/replicated-state-list.ts'
 import type { RoomReplica } from '../../server/src/room/backup/room-replica.ts'
 import type { TickRecord } from '../../server/src/room/match/standby-stream.ts'
+import { openStretches } from '../../server/src/room/rules/async-stretches.ts'
 import type { RoomState } from '../../server/src/room/state/replicated-state-api.ts'
 import { type Game, game, steps, TICK_MS } from './game.ts'
 import { type Notes, ObservedClient } from './observed-client.ts'
-import { MAIN, scriptedRules } from './rules.ts'
+import { scriptedRules } from './rules.ts'
 import { type Call, type Kind, kindOf, type Scenario } from './scenario.ts'
 import { type Failures, plainWorld, Script } from './script.ts'
 
@@ -23,10 +24,11 @@ export interface Outcome {
   readonly begun: ReadonlySet<number>
 }
 
+const MAIN = 'main'
 const TEAMS = [['ann', 'cid'], ['bob']]
 const STEP_MS = 10
 /** Enough for any chain of promises, so that its length does not change the timing. */
-const MICROTASKS = 30
+const MICROTASKS = 40
 const TICKS = { join: 6, afterCalls: 16, end: 8 }
 /** The room's beginning and end cause these. */
 const BY_THEMSELVES: readonly Kind[] = ['onRankedStart', 'onRestore', 'onDispose', 'onUnload']
@@ -75,9 +77,9 @@ class Play implements Notes {
       development,
       tapDatabase,
       authenticate: ({ auth }) => auth,
-      log: ({ event, room, message }) => {
+      log: (line) => {
         const mayFail = calls.some(({ kind }, at) => /onCreate|onRestore/.test(kind) && script.begun.has(at))
-        if (event === 'room-failed' && !mayFail) this.#faults.add(`the room ${room} has failed: ${message}`)
+        if (line.event === 'room-failed' && !mayFail) this.#faults.add(`a room has failed: ${JSON.stringify(line)}`)
       },
     })
     const { saves, host } = this.#lab
@@ -85,7 +87,12 @@ class Play implements Notes {
     const teams = TEAMS.map((team) => team.map((account) => ({ account, name: account })))
     this.#main = host.runner.openRoom(MAIN, {
       created: scenario.room === 'ranked' ? { [ROSTER]: { id: 'ranked-1', queue: 'duel', teams } } : {},
-      standby: { mode: journal, heldTick: Number.POSITIVE_INFINITY, urls: [], append: (one) => this.#records.push(one) },
+      standby: {
+        mode: journal,
+        heldTick: Number.POSITIVE_INFINITY,
+        urls: [],
+        append: (one) => this.#records.push(one),
+      },
     })
   }
 
@@ -142,6 +149,7 @@ class Play implements Notes {
     const playing = this.#clients.filter(({ isPlaying, room }) => isPlaying && room?.id === MAIN)
     const client = playing[by % playing.length]
     const player = this.#room.players.get(client?.room?.seat ?? 0)
+    const { scheduler } = this.#lab
     if (kindOf(kind).place === 'press') return client?.room?.press('act', { call })
     this.#script.expect(call)
     switch (kind) {
@@ -172,7 +180,9 @@ class Play implements Notes {
       case 'onReconnect':
         return client?.cut()
       case 'onSuspicion':
-        return client?.room?.press('mash', 40)
+        for (const tick of [0, 1, 2, 3])
+          scheduler.at(scheduler.now() + tick * TICK_MS, () => client?.room?.press('mash', 8))
+        return
       case 'onDrain':
         return this.#lab.host.drain(60_000)
     }
@@ -183,7 +193,7 @@ class Play implements Notes {
     for (let tick = 0; tick < ticks; tick++) {
       for (let ms = 0; ms < TICK_MS; ms += STEP_MS) {
         scheduler.runUntil(scheduler.now() + STEP_MS)
-        for (let task = 0; task < MICROTASKS; task++) await undefined
+        for (let task = 0; task < MICROTASKS || openStretches.count > 0; task++) await undefined
       }
       this.#ticks++
       this.#observe()

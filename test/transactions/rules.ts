@@ -5,8 +5,6 @@ import { character, type Game, game, TICK_MS } from './game.ts'
 import type { Kind, Scenario } from './scenario.ts'
 import type { Script } from './script.ts'
 
-export const MAIN = 'main'
-
 interface Ground {
   note(what: string, value: unknown): void
   wait(ms: number): Promise<void>
@@ -19,12 +17,14 @@ function furnish(room: Room<Game>, script: Script): void {
   room.setLevel({ name: 'first' })
   room.setAttributes({ winner: 'nobody yet' })
   room.spawn('zone')
-  const chests = [1, 2, 3].map((n) => room.spawn('chest', { x: n, slots: [{ item: n }, { count: n }], fuse: n }))
+  const chests = [1, 2, 3].map((n) =>
+    room.spawn('chest', { x: n, slots: [{ item: n }, { count: n }], fuse: n * n * 0.1 }),
+  )
   const balls = [0, 2, 4].map((x) => room.spawn('ball', { x }))
   for (const ball of balls.slice(1, 2)) ball.tiedTo = balls[0]?.id ?? ball.tiedTo
   for (const chest of chests.slice(2)) chest.carrier = balls[0]?.id ?? chest.carrier
   const timers = [room.scheduleEvery('ring', 7 * TICK_MS, 0), room.schedule('ring', 60_000, 1)]
-  if (room.id === MAIN) script.keep('onCreate', [...chests, ...balls], timers)
+  script.keep(`onCreate ${room.id}`, room, [...chests, ...balls], timers)
 }
 
 export function scriptedRules({ room: setting, hasInterest }: Scenario, script: Script, { note, wait }: Ground) {
@@ -47,7 +47,7 @@ export function scriptedRules({ room: setting, hasInterest }: Scenario, script: 
     onJoin(room, player) {
       const hero = room.spawn('hero', { owner: player.seat, x: player.seat })
       if (room.ranked === undefined) player.team = 1 + (player.seat % 2)
-      if (room.id === MAIN && player.identity !== 'guest') script.keep(`onJoin ${player.identity}`, [hero])
+      if (player.identity !== 'guest') script.keep(`onJoin ${player.identity}`, room, [hero])
       return script.hook('onJoin', room)
     },
     onRestore: hook('onRestore'),
@@ -82,7 +82,8 @@ export function scriptedRules({ room: setting, hasInterest }: Scenario, script: 
       run: ({ data }: Effect<number>) => data,
     },
     answers: {
-      order: (room, { id, player, result }) => void room.broadcast('told', { line: `${result} ${player?.seat} ${id.slice(-8)}` }),
+      order: (room, { id, player, result }) =>
+        void room.broadcast('told', { line: `${result} ${player?.seat} ${id.slice(-8)}` }),
       run: (room, { data }) => void script.rules(data, room),
     },
   })

@@ -25,6 +25,8 @@ interface Gains {
   readonly entities: Entity[]
   readonly timers: Timer[]
   draws: number
+  /** The room whose later calls use these objects. */
+  room?: Room<Game>
 }
 
 const OPERATIONS = { ...IN_WORLD, ...IN_STEPS, ...IN_RULES }
@@ -60,8 +62,8 @@ export class Script {
   }
 
   /** Later calls use these objects. */
-  keep(name: string, entities: Entity[], timers: Timer[] = []): void {
-    this.#gains.set(name, { results: [], entities, timers, draws: 0 })
+  keep(name: string, room: Room<Game>, entities: Entity[], timers: Timer[] = []): void {
+    this.#gains.set(name, { results: [], entities, timers, draws: 0, room })
   }
 
   expect(call: number): void {
@@ -91,7 +93,8 @@ export class Script {
     }
     if (call.ending === 'awaits') await this.#ground.wait()
     // A command that is undone with its tick's steps must not go on beside its second run.
-    else if (kindOf(call.kind).rule === 'commands') room.setAttributes({ finished: [...room.attributes.finished, index] })
+    else if (kindOf(call.kind).rule === 'commands')
+      room.setAttributes({ finished: [...room.attributes.finished, index] })
   }
 
   /** Returns false if the stretch is left out. */
@@ -107,6 +110,7 @@ export class Script {
     const operations = (call.stretches[at] ?? []).filter(([name]) => ending !== 'awaits' || name !== 'Room.save')
     this.#attempt(stretch, key, ending, (gains) => {
       const scope = this.#rulesScope(room, gains)
+      gains.room = room
       gains.results.push(this.seenBy(room))
       this.#operate(operations, call, scope, gains)
       if (ending === 'awaits') character.change(scope.player(0), (own) => own.fame++)
@@ -188,14 +192,18 @@ export class Script {
       const { id, attributes, team, watching, hasLeft } = player
       return { id, attributes, team, watching, hasLeft, character: character.of(player) }
     })
-    const kept = this.#kept('entities').map((entity) => [entity.id, entity.alive, entity.alive && toPlain(entity)])
+    const kept = this.#kept('entities', room).map((entity) => [
+      entity.id,
+      entity.alive,
+      entity.alive && toPlain(entity),
+    ])
     const stats = { entities, overflows, droppedEvents, droppedCommands }
     const seen = { attributes, seats, ranked: ranked?.state, players, stats, kept, world: plainWorld(room.world) }
     return JSON.parse(JSON.stringify(seen))
   }
 
-  #kept<Name extends 'entities' | 'timers'>(name: Name): Gains[Name][number][] {
-    return [...this.#gains.values()].flatMap((gains): Gains[Name][number][] => gains[name])
+  #kept<Name extends 'entities' | 'timers'>(name: Name, room: Room<Game>): Gains[Name][number][] {
+    return [...this.#gains.values()].flatMap((gains): Gains[Name][number][] => (gains.room === room ? gains[name] : []))
   }
 
   #stepScope(ctx: StepContext<Game>, gains: Gains): StepScope {
@@ -204,10 +212,10 @@ export class Script {
 
   #rulesScope(room: Room<Game>, gains: Gains): RulesScope {
     return {
-      ...worldScope(room.world, this.#kept('entities'), gains),
+      ...worldScope(room.world, this.#kept('entities', room), gains),
       room,
       player: (n): Player<Game> => oneOf([...room.players.values(), ...room.joining], n),
-      timer: (n) => oneOf([...this.#kept('timers'), ...gains.timers], n),
+      timer: (n) => oneOf([...this.#kept('timers', room), ...gains.timers], n),
       keepTimer: (timer) => void gains.timers.push(timer),
     }
   }

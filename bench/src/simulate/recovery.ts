@@ -3,7 +3,7 @@ import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import { passUntil } from './pass-time.ts'
 import type { GameplayDriver } from './play/gameplay-driver.ts'
 import { GRACE_MS } from './play/played-rooms.ts'
-import { keptOut, waitingForSeats, wrongInPlay } from './play/recovery-check.ts'
+import { waitingForSeats, wrongInPlay } from './play/recovery-check.ts'
 import { type Hosting, needsFix, PATCHES } from './throw-trials.ts'
 
 /**
@@ -13,8 +13,6 @@ import { type Hosting, needsFix, PATCHES } from './throw-trials.ts'
 const HEAL_MS = 45_000
 /** A player who waited for a seat must have joined this long after the seat became free. */
 const REJOIN_MS = 5_000
-/** For this long, the manual lets a room keep out an account whose steps keep throwing. */
-const KEPT_OUT_MS = 300_000
 export const CHECK_EVERY_MS = 500
 /** After it has recovered, the cluster must stay healthy for this long. */
 const STAYS_MS = 2_000
@@ -42,8 +40,6 @@ export async function awaitRecovery(
       // The grace time is longer than `HEAL_MS`. If only kept seats are in the way, the run waits until they are free.
       const isOnlySeats = wrong.length > 0 && wrong.length === waitingForSeats(play)
       if (isOnlySeats && atMs < fromMs + HEAL_MS + GRACE_MS) untilMs = Math.max(untilMs, atMs + REJOIN_MS)
-      const isOnlyKeptOut = wrong.length > 0 && wrong.length === keptOut(play)
-      if (isOnlyKeptOut && atMs < fromMs + KEPT_OUT_MS) untilMs = Math.max(untilMs, atMs + REJOIN_MS)
     }
     if (wrong.length > 0) healedMs = undefined
     else healedMs ??= atMs - fromMs

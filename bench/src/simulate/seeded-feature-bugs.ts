@@ -7,7 +7,7 @@ import { SeatReservations } from '../../../server/src/host/seat-reservations.ts'
 import { IdleDetector } from '../../../server/src/room/idle/idle-detector.ts'
 import { Lifecycle } from '../../../server/src/room/lifecycle/lifecycle.ts'
 import { PlayerTeams } from '../../../server/src/room/players/player-team.ts'
-import { RulesDiagnostics } from '../../../server/src/room/rules/rules-diagnostics.ts'
+import { FailedCalls } from '../../../server/src/room/rules/failed-calls.ts'
 import { TickTimers } from '../../../server/src/room/rules/tick-timers.ts'
 import { replacing, type SeededBug } from './seeded-bug.ts'
 
@@ -102,12 +102,12 @@ export const FEATURE_MISTAKES: readonly SeededBug[] = [
     name: 'a full character is an error of the game',
     what: 'it ends the room for all players',
     plant: replacing(
-      RulesDiagnostics.prototype,
-      'caught',
+      FailedCalls.prototype,
+      'add',
       (real) =>
-        function (this: RulesDiagnostics, name, error, player) {
+        function (this: FailedCalls, name, error, player, details) {
           if (error instanceof NetError && error.code === 'TOO_LARGE') throw error
-          real.call(this, name, error, player)
+          real.call(this, name, error, player, details)
         },
     ),
     features: ['saves'],

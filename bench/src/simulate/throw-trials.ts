@@ -1,10 +1,11 @@
 /**
  * What a run with the feature `throws` tries after its random faults, when nothing else can be to blame.
- * No player may lose its seat in either trial.
+ * No player may lose its seat in any trial.
  *
- * 1. Each room throws once. Its players must be back soon. Just after a deploy, a bug in three rooms points to the release,
- *    so a server may hold a room instead. Its players must then be back after a fix.
- * 2. With `keepMatches`, a release keeps throwing, or crashes past the limit. All matches must play on after its rollback.
+ * 1. Each room fails once. Its players must be back soon.
+ * 2. A step of each room throws once. No player may have to reconnect. Just after a deploy, a bug in three rooms points to
+ *    the release, so a server may hold a room instead. Its players must then be back after a fix.
+ * 3. With `keepMatches`, a release keeps throwing, or crashes past the limit. All matches must play on after its rollback.
  */
 import type { FeatureChoice } from './game/feature-names.ts'
 import { comesTrue, passUntil } from './pass-time.ts'
@@ -26,21 +27,14 @@ const BACK_MS = { afterThrow: 1_500, afterRollback: 15_000 }
 const SUSPENDED_MS = 20_000
 /** The bad release runs this long before it crashes, or throws later. */
 const GOOD_MS = 3_000
-/** A room counts its throws anew after 10 s. */
+/** A room counts its failures anew after 10 s. */
 const FORGIVEN_MS = 10_500
-/** A culprit stays out for up to 5 minutes, and its throws count for one more. */
-const STRIKES_MS = 365_000
+/** Code that has kept throwing may have to wait this long. */
+const BACK_OFF_MS = 10_500
 const LOOK_MS = 50
 
 const coreOf = ({ machines }: RunFeatureContext, id: string) =>
   ownerOf(machines, id)?.process?.played.host.runner.roomNamed(id)
-
-/** Whether earlier throws of players' steps still count, so that the manual lets the next one remove a player. */
-function hasStrikes(stage: RunFeatureContext, id: string): boolean {
-  if (!stage.failures.keepsFailing(id)) return false
-  const drops = coreOf(stage, id)?.parts.culprits.drops ?? []
-  return drops.some(({ culprit }) => culprit.kind === 'step' && culprit.player !== undefined)
-}
 
 /** Whether the run has yet to deploy its one fix, without which a suspended room would wait for three minutes. */
 export function needsFix(stage: RunFeatureContext): boolean {
@@ -79,11 +73,21 @@ export async function runThrowTrials(stage: RunFeatureContext, seed: number, hos
   const isHeld = (id: string) => coreOf(stage, id)?.lifecycle.isHeld === true
   const waitsForFix = (id: string) => hosting !== undefined && isHeld(id) && failures.pointsToRelease(id)
 
+  async function stumble(): Promise<void> {
+    const cut = new Set<string>()
+    const stops = pages.map(({ room }) => room.onConnection(() => cut.add(room.id)))
+    for (const id of rooms) if (!isHeld(id)) failures.stumbling.add(id)
+    await expect('room did not run a step', BACK_OFF_MS, () => failures.stumbling.size === 0)
+    await passUntil(time, time.now() + BACK_MS.afterThrow)
+    for (const stop of stops) stop()
+    for (const id of cut) if (!waitsForFix(id)) stage.accuse('throw cost a reconnect', id)
+  }
+
   if (failures.counts.thrown > 1) await passUntil(time, time.now() + FORGIVEN_MS)
-  await expect('throws are not forgotten', STRIKES_MS, () => !rooms.some((id) => hasStrikes(stage, id)))
   for (const id of rooms) failures.doomed.add(id)
-  await expect('room did not run a step', BACK_MS.afterThrow, () => failures.doomed.size === 0)
+  await expect('room did not tick', BACK_MS.afterThrow, () => failures.doomed.size === 0)
   await expect('players are not back after a throw', BACK_MS.afterThrow, playsOn(waitsForFix))
+  await stumble()
   if (hosting === undefined) return
   if (rooms.some(waitsForFix)) {
     const isBack = playsOn()

@@ -31,6 +31,7 @@ const SHARES = {
   bank: 0.5,
   culprits: 0.5,
   fuses: 0.5,
+  'lost-welcomes': 0.4,
 } as const
 
 export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'boxes' | 'kept-journals'
@@ -41,7 +42,7 @@ export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments',
 /** With `--bank`, a seed has the first of these, and of its own features only the others. */
 const OF_BANK: Readonly<Record<'always' | 'bySeed', readonly FeatureName[]>> = {
   always: ['saves', 'bank', 'throws'],
-  bySeed: ['shared-disk', 'journals', 'versions', 'operator', 'payouts', 'rest', 'culprits'],
+  bySeed: ['shared-disk', 'journals', 'versions', 'operator', 'payouts', 'rest', 'culprits', 'lost-welcomes'],
 }
 
 export interface FeatureChoice {

@@ -1,5 +1,5 @@
 /** What a feature adds to the simulated game, and how the additions of all features become one game. */
-import type { Rules } from '@tickmesh/server'
+import type { LogLine, Rules } from '@tickmesh/server'
 import type { StepContext, ViewOf } from '@tickmesh/shared'
 import type { InputView } from '../../../../shared/src/game/inferred-types.ts'
 import type { TrialServers } from '../bank-trials.ts'
@@ -17,6 +17,8 @@ export interface Feature {
   host?(shard: HostGround): Partial<HostGround['options']>
   /** Events that the feature causes on purpose. Any other error in a shard's log is a violation. */
   readonly expectedErrors?: readonly string[]
+  /** Whether the feature has caused this error on purpose. */
+  expects?(line: LogLine): boolean
   /** Called when a player or spectator has got into a room. */
   play?(page: ClientSession): void
   /** Called when a join has failed. */
@@ -54,6 +56,8 @@ export function merge(parts: readonly unknown[]): unknown {
     if (typeof first === 'function' && typeof next === 'function')
       return (...given: unknown[]) => {
         const result: unknown = first(...given)
+        // If `next` throws, no one else gets the promise.
+        if (result instanceof Promise) result.catch(() => {})
         return next(...given) ?? result
       }
     if (Array.isArray(first) && Array.isArray(next)) return first.concat(next)

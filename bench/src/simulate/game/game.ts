@@ -1,6 +1,7 @@
 /** Puts the simulated game together from the features that a run has. */
 
 import { defineGame, type Game } from '@tickmesh/shared'
+import type { RoomFailures } from '../play/room-failures.ts'
 import { type BuildName, buildOf } from './builds.ts'
 import { type Feature, type MakeFeature, merge } from './feature.ts'
 import type { FeatureName } from './feature-names.ts'
@@ -19,6 +20,7 @@ import { watch } from './features/kill-cam.ts'
 import { levels } from './features/levels.ts'
 import { limits } from './features/limits.ts'
 import { lists } from './features/lists.ts'
+import { lostWelcomes } from './features/lost-welcomes.ts'
 import { operator } from './features/operator.ts'
 import { payouts } from './features/payouts.ts'
 import { lasting } from './features/persistent-rooms.ts'
@@ -74,18 +76,20 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   bank: [bank],
   culprits: [culprits],
   fuses: [fuses],
+  'lost-welcomes': [lostWelcomes],
 }
 
 /**
- * The steps of these features run after all others, in this order. `deaths` replaces a hero with a copy, which would lack
- * the writes of a later step. `throws` then has the most to undo.
+ * The steps of `deaths` run after those of all other features. It replaces a hero with a copy, which would lack the writes
+ * of a later step.
  */
-const LAST_STEPS: readonly string[] = ['deaths', 'throws'] satisfies FeatureName[]
+const LAST_STEPS: readonly string[] = ['deaths'] satisfies FeatureName[]
 
 export function makeGame(
   features: ReadonlyMap<string, readonly Feature[]>,
   usualRate: 10 | 20,
   name: BuildName | undefined,
+  failures: Pick<RoomFailures, 'inStep'>,
 ): Game<Sim> {
   const build = buildOf(name)
   const snapshotRate = build.hasOtherRate ? (usualRate === 10 ? 20 : 10) : usualRate
@@ -94,6 +98,8 @@ export function makeGame(
   const parts = [
     ...[...features.keys()].map((feature) => declared[feature]),
     ...inStepOrder.flatMap(([, made]) => made.map(({ steps }) => ({ entities: steps }))),
+    // A bug comes last, and so has the most to undo.
+    { entities: { hero: { step: (hero, _input, ctx) => failures.inStep?.(hero, ctx) } } satisfies Feature['steps'] },
   ]
   const definition = merge([{ id: 'simulated', build: name, tickRate: TICK_RATE, snapshotRate }, ...parts])
   return defineGame(definition as never) as unknown as Game<Sim>

@@ -20,6 +20,7 @@ import {
   type ReadonlyWorldView,
   record,
   request,
+  saturates,
   teamOnly,
   timer,
   watchable,
@@ -40,6 +41,7 @@ export const TICK_RATE = 20
 const SEATS = 6
 export const SIZE = 600
 export const FUSE = 14
+export const BADGE = 9
 export const TOTEMS = 2
 export const WATCH_MS = 600
 /** The lists keep this many of the newest presses. */
@@ -87,7 +89,7 @@ const coreOf = (build: Build) => ({
     toServer: { say: { number: count(), after: count() }, wave: {} },
     toClient: { told: { number: count(), said: count() } },
   },
-  attributes: { room: { presses: 0 }, player: { fires: 0, waves: 0 } },
+  attributes: { room: { presses: 0, recent: [] as number[] }, player: { fires: 0, waves: 0 } },
   entities: {
     hero: {
       max: SEATS,
@@ -116,6 +118,8 @@ const coreOf = (build: Build) => ({
       fields: {
         /** The presses of all players, also of those who have left. */
         presses: count(),
+        /** Counts them, too, until it is full. */
+        badge: saturates(int(0, BADGE)),
         dice: int(0, 9_999),
         /** Which build has made or converted this state: see `markOf`. */
         mark: int(0, 9),
@@ -133,7 +137,8 @@ function savesOf(build: Build) {
   const hero = { fields: { gold: count(), charm: enumeration('tin', 'iron', ...gem) } }
   /** The table counts what was built of each metal. */
   const table = { fields: { tin: count(), gem: count() } }
-  return { ...COIN_PARTS, ...grids, entities: { ...COIN_PARTS.entities, ...things, hero, table } }
+  const messages = { toServer: { ...COIN_PARTS.messages.toServer, hoard: {} } }
+  return { messages, ...grids, entities: { ...COIN_PARTS.entities, ...things, hero, table } }
 }
 
 export function declarationsOf(build: Build, hasLevels: boolean) {
@@ -186,10 +191,15 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
     // A hero may be replaced twice in a tick, and despawned entities keep their rows until it ends.
     deaths: { entities: { hero: { max: 3 * SEATS } } },
     culprits: {
+      events: { boasted: { seat: int(0, SEATS) } },
       commands: { reward: { seat: int(0, SEATS) } },
+      messages: { toServer: { cheat: {}, haggle: request({ awaits: bool() }) }, toClient: { boast: {} } },
+      /** `burns` has the ticks that have started a timer which has yet to run. */
+      attributes: { room: { burns: [] as number[], loot: [] as number[] } },
       entities: {
         hero: { fields: { emptyUntil: count() } },
-        table: { fields: { bugTick: count(), leftSeat: int(0, SEATS) } },
+        table: { fields: { bugTick: count(), leftSeat: int(0, SEATS), loot: count() } },
+        booty: { max: 2, fields: { x: place(), y: place() } },
         totem: { max: 2 * TOTEMS, fields: { fuse: int(0, FUSE), friend: int(0, SEATS) } },
       },
     },
@@ -199,6 +209,7 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
         table: { fields: { wick: timer(10), wickEndTick: count() } },
       },
     },
+    'lost-welcomes': { attributes: { room: { visits: [] as string[] } } },
     watch: { watch: watchable({ maxMsAgo: WATCH_MS }) },
     shots: {
       entities: {

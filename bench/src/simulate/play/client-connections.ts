@@ -147,6 +147,7 @@ export class ClientConnections {
   readonly #ground: ConnectionGround
   /** The open connections to each machine. Each entry is the player's end of a connection. */
   readonly #open = new Map<number, Set<ConnectionEnd>>()
+  readonly #newest = new Map<number, ConnectionEnd>()
 
   constructor(ground: ConnectionGround) {
     this.#ground = ground
@@ -156,6 +157,10 @@ export class ClientConnections {
   stall(client: number, ms: number): void {
     const { network, time } = this.#ground
     network.holdStreams(client, time.now() + ms)
+  }
+
+  breakNewest(client: number): void {
+    this.#newest.get(client)?.close(BROKEN)
   }
 
   /** Adds a player to the network and returns its address there. */
@@ -187,6 +192,7 @@ export class ClientConnections {
         const far = new ConnectionEnd(this.#ground, machine.index, client, (run) => {
           if (machine.boot === boot) machine.accept(run)
         })
+        this.#newest.set(client, near)
         near.peer = far
         far.peer = near
         this.#keep(machine.index, near)

@@ -39,6 +39,8 @@ export interface Visitor {
   quit(): void
   /** Holds up what it sends for so long. */
   stall(ms: number): void
+  /** Breaks the connection that it has opened last. */
+  breakConnection(): void
 }
 
 /** A page checks its world only once in this many frames, because what is wrong stays for seconds. */

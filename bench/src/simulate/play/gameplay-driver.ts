@@ -105,7 +105,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
   }
 
   gameOf(build: BuildName | undefined): Game<Sim> {
-    const game = this.#games.get(build) ?? makeGame(this.byName, this.#snapshotRate, build)
+    const game = this.#games.get(build) ?? makeGame(this.byName, this.#snapshotRate, build, this.stage.failures)
     this.#games.set(build, game)
     return game
   }
@@ -119,7 +119,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
       return matches.excuses.for(failures.finishedUnread.at(-1) ?? '', 'gold') !== undefined
     // The external service and the database fail on purpose.
     const events = ['effect-failed', 'database-away', ...features.flatMap(({ expectedErrors = [] }) => expectedErrors)]
-    return events.includes(line.event) || failures.explain(line)
+    return events.includes(line.event) || features.some(({ expects }) => expects?.(line)) || failures.explain(line)
   }
 
   get rooms(): string[] {

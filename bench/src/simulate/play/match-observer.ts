@@ -1,6 +1,7 @@
 /** Writes what happens to the played rooms into the records of their matches. */
 import { scoresOf } from '../game/features/effects.ts'
 import { rowsOf, textOf, worldOf } from '../game/world-rows.ts'
+import { replacing } from '../seeded-bug.ts'
 import { matchKey } from './excuses.ts'
 import type { KeptRoom, RoomWitness } from './gameplay-api.ts'
 import type { Beginning } from './match-versions.ts'
@@ -11,6 +12,11 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
   const newest = new Map<string, KeptRoom>()
   const began = (room: KeptRoom): void => {
     newest.set(room.id, room)
+    // The steps and commands of a tick are over when it is stored.
+    replacing(room.match, 'store', (real) => () => {
+      failures.inStep = undefined
+      real.call(room.match)
+    })()
     for (const feature of features) feature.began?.(room)
   }
   function noteSetBack({ id, match, saves }: KeptRoom): void {

@@ -85,6 +85,7 @@ export class SimPlayer implements Visitor {
   /** In a calm match: when the player acts next. */
   #actsMs = 0
   #steps = 0
+  #visits = 0
   #move = IDLE.move
 
   constructor(ground: PlayerGround, index: number, account: string, home: string) {
@@ -132,6 +133,10 @@ export class SimPlayer implements Visitor {
     this.#ground.lines.stall(this.place, ms)
   }
 
+  breakConnection(): void {
+    this.#ground.lines.breakNewest(this.place)
+  }
+
   #newTab(): ClientHost {
     const { time } = this.#stage
     const page = this.#stage.has('versions') ? openTab(() => time.now()) : undefined
@@ -143,7 +148,11 @@ export class SimPlayer implements Visitor {
     const { lines, options } = this.#ground
     const { machines, database } = this.#stage
     const url = machines[this.random.int(0, options.shards - 1)]?.self.url ?? ''
-    const who = { room: this.roomId, options: { index: this.index }, ...(database && { auth: this.account }) }
+    const who = {
+      room: this.roomId,
+      options: { index: this.index, visit: ++this.#visits },
+      ...(database && { auth: this.account }),
+    }
     const role = this.isSpectator && watching<Sim>({ ...JOINING, delayMs: DELAY_MS })
     this.#enter(this.roomId, (steering) =>
       connectAndJoin(this.#game, url, { ...JOINING, ...who, ...(role || steering) }, this.#host, (to, how) =>

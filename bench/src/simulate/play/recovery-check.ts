@@ -20,8 +20,8 @@ export function wrongInPlay(play: GameplayDriver): string[] {
 }
 
 /**
- * Returns how many players find their room full while it keeps a seat that no page has. That happens if an owner fails
- * between a join and its welcome, or does not hear that a player leaves. The next owner waits for the grace time.
+ * Returns how many players find their room full while it keeps a seat that no page has. That happens if a client
+ * gives up its join before the welcome, or an owner does not hear that a player leaves. The next owner waits for the grace time.
  */
 export function waitingForSeats(play: GameplayDriver): number {
   return play.stage.players.filter(({ page, roomId, joinError }) => {
@@ -29,14 +29,6 @@ export function waitingForSeats(play: GameplayDriver): number {
     const seated = [...(play.stage.roomOf(roomId)?.players.values() ?? [])]
     return seated.some(({ connected, id }) => !connected && !play.stage.pages().some((other) => other.id === id))
   }).length
-}
-
-/** Returns how many players a room keeps out because their steps have thrown again and again. */
-export function keptOut({ stage }: GameplayDriver): number {
-  return stage.players.filter(
-    ({ page, roomId, joinError }) =>
-      page === undefined && joinError.includes('keeps failing for this player') && stage.failures.keepsFailing(roomId),
-  ).length
 }
 
 function wrongWithPlayer(play: GameplayDriver, { page, pages, roomId, account, joinError }: SimPlayer): string[] {
@@ -66,8 +58,13 @@ function wrongOnPage(play: GameplayDriver, page: ClientSession): string[] {
     const { shown, ...fields } = row
     return shown === 'no' || (shown === 'either' && !seen.some(({ id }) => id === row.id)) ? [] : fields
   })
-  return differs(`the state of ${name} in tick ${serverTick}`, seen, expected)
+  return [
+    ...differs(`the state of ${name} in tick ${serverTick}`, seen, expected),
+    ...differs(`the attributes of ${name}`, sorted(room.attributes), sorted(core.forRules.attributes)),
+  ]
 }
+
+const sorted = (attributes: object) => Object.entries(attributes).sort(([a], [b]) => a.localeCompare(b))
 
 function wrongInRoom(play: GameplayDriver, id: string): string[] {
   const { node, played } = ownerOf(play.options.machines, id)?.process ?? {}

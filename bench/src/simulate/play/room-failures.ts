@@ -1,22 +1,36 @@
-/** Knows which matches have thrown or were in a crash loop, and judges what the servers have done about it. */
+/** Knows which calls have thrown, and which matches have failed or were in a crash loop, and judges what the servers have done about it. */
 import type { LogLine } from '@tickmesh/server'
+import type { StepContext, ViewOf } from '@tickmesh/shared'
 import type { Crash } from '../../../../server/src/host/recovery/recovery-states.ts'
+import type { Sim } from '../game/schema.ts'
 import type { Matches } from './matches.ts'
 
-/** The message of each error that the simulated game throws on purpose. */
+/** The message of each error that a call of the simulated game throws on purpose. It must be undone in place. */
 export const BUG = 'a simulated bug'
-/** After this many throws, the manual lets a server hold or end the room. */
+/** The message of each error that costs a room on purpose. */
+export const FAILURE = 'a simulated failure'
+/** After this many failures, the manual lets a server hold or end the room. */
 const KEEPS_FAILING = 3
-const FAILURE_EVENTS = ['room-failed', 'hook-failed', 'join-rule-failed', 'interest-failed']
+/** After a deploy, this many throws in a room's ticks, or rooms with such throws, may point to the release. */
+const MANY = { throws: 5, rooms: 3 }
+const UNDONE_EVENTS = ['hook-failed', 'step-failed', 'message-rule-failed', 'join-rule-failed', 'interest-failed']
+
+export type ThrowPlace = keyof RoomFailures['undoneCounts']
+type InStep = (hero: ViewOf<Sim, 'hero'>, ctx: StepContext<Sim>) => void
 
 export class RoomFailures {
   readonly counts = { thrown: 0, rewinds: 0, holds: 0, crashLoops: 0, rollbackTrials: 0 }
-  /** The ticks of all rooms throw on the servers with this patch. */
+  readonly undoneCounts = { onTick: 0, steps: 0, commands: 0, timers: 0, interest: 0, messages: 0, joins: 0, leaves: 0 }
+  /** The heroes' steps in all rooms throw on the servers with this patch. */
   badPatch: number | undefined
-  /** The next step in each of these rooms throws. */
+  /** Each of these rooms fails in its next tick. */
   readonly doomed = new Set<string>()
+  /** A hero's next step in each of these rooms throws. */
+  readonly stumbling = new Set<string>()
+  /** The players whose `onLeave` has thrown, and the keys of the matches whose `onDispose` has. */
+  readonly unpaid = new Set<string>()
   /** Clients and standbys run steps, too. This is set only during the tick of an owner. */
-  inStep: (() => void) | undefined
+  inStep: InStep | undefined
   /** The keys of the matches that a server has finished without a room. */
   readonly finishedUnread: string[] = []
   /** The ids of the effects that crash their process on purpose. */
@@ -29,14 +43,19 @@ export class RoomFailures {
   readonly #throws = new Map<string, number>()
   /** The matches that a server may hold or end. */
   readonly #failing = new Set<string>()
-  readonly #dropping = new Set<string>()
+  /** The matches that a server may hold, but not end. */
+  readonly #suspects = new Set<string>()
+  /** For each process, the room of each throw that is evidence against its release. */
+  readonly #evidence = new Map<string, string[]>()
+  /** The matches whose `onJoin` has thrown. */
+  readonly #refusing = new Set<string>()
 
   constructor(matches: Matches) {
     this.#matches = matches
   }
 
-  /** Call this when a tick or `onRestore` throws. */
-  threw(room: string, hasGoodTick: boolean): void {
+  /** Call this when a tick or `onRestore` fails. */
+  failed(room: string, hasGoodTick: boolean): void {
     const key = this.#keyOf(room)
     const throws = (this.#throws.get(key) ?? 0) + 1
     this.counts.thrown++
@@ -53,13 +72,22 @@ export class RoomFailures {
     if (kind === 'blamed-again') this.#matches.excuses.add(key, 'refused after crashes')
   }
 
-  /** Call this when so many drops point to the release that a server may hold the room. It may not end it. */
-  dropsMuch(room: string): void {
-    this.#dropping.add(this.#keyOf(room))
+  /** Returns the error that a call of the game is about to throw. */
+  undone({ index, boot }: Readonly<Record<'index' | 'boot', number>>, room: string, place: ThrowPlace): Error {
+    this.undoneCounts[place]++
+    if (place === 'joins') this.#refusing.add(this.#keyOf(room))
+    if (place !== 'messages' && place !== 'joins' && place !== 'leaves') {
+      const rooms = this.#evidence.get(`${index} ${boot}`) ?? []
+      const isMuch = () => rooms.filter((other) => other === room).length >= MANY.throws
+      if (!isMuch()) rooms.push(room)
+      this.#evidence.set(`${index} ${boot}`, rooms)
+      if (isMuch() || new Set(rooms).size >= MANY.rooms) this.#suspects.add(this.#keyOf(room))
+    }
+    return new Error(`${BUG} in ${place}`)
   }
 
   pointsToRelease(room: string): boolean {
-    return this.#dropping.has(this.#keyOf(room))
+    return this.#suspects.has(this.#keyOf(room))
   }
 
   keepsFailing(room: string): boolean {
@@ -70,12 +98,15 @@ export class RoomFailures {
   explain(line: LogLine): boolean {
     const { event, room = '', message } = line
     if (event === 'room-held') this.counts.holds++
-    // It takes two matches that were held, or ended by an error. Each of those is judged by itself.
-    if (event === 'release-failing') return new Set([...this.#failing, ...this.#dropping]).size >= 2
+    // It takes two matches that were held, ended by an error, or could not be joined. Each of those is judged by itself.
+    if (event === 'release-failing') return new Set([...this.#failing, ...this.#suspects, ...this.#refusing]).size >= 2
     if (event === 'room-held' && this.pointsToRelease(room)) return true
     if (event === 'room-held' || (event === 'room-failed' && message.includes('the server crashed')))
       return this.keepsFailing(room)
-    return FAILURE_EVENTS.includes(event) && JSON.stringify(line).includes(BUG)
+    const text = JSON.stringify(line)
+    // A hold begins with a new room. No other throw of a call may cost one.
+    if (event === 'room-failed') return text.includes(FAILURE) || (text.includes(BUG) && this.pointsToRelease(room))
+    return UNDONE_EVENTS.includes(event) && text.includes(BUG)
   }
 
   #keyOf(room: string): string {

@@ -1,6 +1,6 @@
 /**
  * In a run with saves, players pay saved gold to a slow bank: a deposit in `onLeave`, a fee in an `async` `onJoin`, a
- * toll for each travel, and the price of a sword, by an effect that answers. With the feature `throws`, ticks throw where
+ * toll for each travel, and the price of a sword, by an effect that answers. With the feature `throws`, ticks fail where
  * that hurts most. This must hold:
  *
  * - The gold in bags, bank and outbox is constant.
@@ -19,7 +19,6 @@ import { ExternalService } from '../../play/external-service.ts'
 import type { HostGround, KeptRoom } from '../../play/gameplay-api.ts'
 import { GoldAudit } from '../../play/gold-audit.ts'
 import { FIRST_GOLD, GoldLedger, type Transfer, type Wallet } from '../../play/gold-ledger.ts'
-import { BUG } from '../../play/room-failures.ts'
 import type { Feature, MakeFeature } from '../feature.ts'
 import type { FeatureContext } from '../feature-context.ts'
 import type { Sim } from '../schema.ts'
@@ -139,10 +138,17 @@ function bankRules(stage: FeatureContext, bank: Bank, { machine, options: { time
     room.effect('statement', account, { key: account })
   }
 
-  async function linger(room: Room<Sim>, hook: string): Promise<void> {
+  /** A hook that pays before it lingers must wait for its save. Some hooks reject at their end. */
+  async function payAndLinger(room: Room<Sim>, player: Player<Sim>, kind: 'fee' | 'deposit'): Promise<void> {
+    const paysFirst = kind === 'deposit' || random.next() < 0.5
     mayThrowSoon(room.id, 'asyncHook')
+    if (paysFirst) pay(room, player, kind)
+    // The save fails if the room moves or is lost.
+    if (paysFirst) await room.save().catch(() => {})
     await sleep(AWAIT_MS)
-    if (mayFail() && random.next() < SHARES.rejects) throw new Error(`${BUG} in an async ${hook}`)
+    if (!paysFirst && !player.hasLeft) pay(room, player, kind)
+    if (mayFail() && random.next() < SHARES.rejects)
+      throw failures.undone(machine, room.id, kind === 'fee' ? 'joins' : 'leaves')
   }
 
   return {
@@ -150,12 +156,10 @@ function bankRules(stage: FeatureContext, bank: Bank, { machine, options: { time
     onJoin(room, player) {
       if (room.tick <= 1) return mayThrowSoon(room.id, 'firstTick')
       if (random.next() >= SHARES.asyncHook || isRanked(room.id)) return
-      pay(room, player, 'fee')
-      return linger(room, 'onJoin')
+      return payAndLinger(room, player, 'fee')
     },
     onLeave(room, player) {
-      pay(room, player, 'deposit')
-      return random.next() < SHARES.asyncHook ? linger(room, 'onLeave') : undefined
+      return (random.next() < SHARES.asyncHook ? payAndLinger : pay)(room, player, 'deposit')
     },
     messages: {
       buy: (room, player) => pay(room, player, 'order'),

@@ -6,13 +6,16 @@ import type { Player } from '@tickmesh/server'
 import type { ViewOf } from '@tickmesh/shared'
 import type { ClientSession } from '../../play/client-session.ts'
 import { markOf } from '../builds.ts'
-import type { MakeFeature } from '../feature.ts'
-import type { Sim } from '../schema.ts'
+import { differs, type MakeFeature } from '../feature.ts'
+import { BADGE, KEPT, type Sim } from '../schema.ts'
 
 const TALK_MS = { usual: 700, calm: 8_000 }
 
 /** Which of the simulation's players this is, from 0 on. */
 export const indexOf = ({ options }: Player<Sim>): number => (options as { readonly index: number }).index
+
+/** The newest numbers of a count that has reached `last`. */
+export const upTo = (last: number) => Array.from({ length: KEPT }, (_, n) => last - KEPT + 1 + n).filter((n) => n > 0)
 
 /** The numbers of the hero's presses in this tick. */
 export function pressesOf({ fires }: ViewOf<Sim, 'hero'>, times: number): number[] {
@@ -52,9 +55,12 @@ export const core: MakeFeature = (stage) => ({
       pressed(room, { by, number }) {
         for (const table of room.world.table) {
           table.presses += 1
+          table.badge += 1
           table.dice = Math.floor(room.random() * 9_999)
         }
         room.setAttributes({ presses: room.attributes.presses + 1 })
+        const { recent, presses } = room.attributes
+        if (recent.push(presses) > KEPT) recent.shift()
         const [player, hero] = [room.players.get(by), room.world.hero.ownedBy(by)]
         if (player === undefined || hero === undefined) return
         player.setAttributes({ fires: number })
@@ -90,11 +96,15 @@ export const core: MakeFeature = (stage) => ({
       room.send('wave', {})
     })
   },
-  checkWorld({ hero }, page) {
-    if (page === undefined || page.isSpectator) return []
+  checkWorld({ hero, table }, page) {
+    const wrong = [...table].flatMap(({ badge, presses }) => differs('the badge', badge, Math.min(presses, BADGE)))
+    if (page === undefined) return wrong
+    const { recent, presses } = page.room.attributes
+    wrong.push(...differs('the attribute that changes in place', recent, upTo(presses)))
+    if (page.isSpectator) return wrong
     const { fires = 0 } = hero.ownedBy(page.room.seat) ?? {}
     const max = page.counts.presses - page.counts.dropped
-    return fires > max ? [`${fires} presses were applied, but it sent at most ${max}`] : []
+    return fires > max ? [...wrong, `${fires} presses were applied, but it sent at most ${max}`] : wrong
   },
   whatIsWrong: () => [
     ...stage.pages().flatMap((page) => miscounted(page).map((what) => `${page.name}: ${what}`)),

@@ -6,9 +6,7 @@ import { sum } from '../../../figures.ts'
 import { differs, type MakeFeature } from '../feature.ts'
 import { CELLS, KEPT } from '../schema.ts'
 import { cellsOf } from '../world-rows.ts'
-import { pressesOf } from './core.ts'
-
-const upTo = (last: number) => Array.from({ length: KEPT }, (_, n) => last - KEPT + 1 + n).filter((n) => n > 0)
+import { pressesOf, upTo } from './core.ts'
 
 interface Cards {
   hand: number[]

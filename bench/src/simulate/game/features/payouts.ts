@@ -2,7 +2,7 @@
  * `onLeave` and `onDispose` pay by effects, to a slow backend. Players leave, and the rules close matches. This must hold:
  *
  * - No leave or end is paid under two ids, and no two share an id.
- * - Each welcomed player who has left is paid, and so is the end of each match that had a player.
+ * - Each welcomed player who has left is paid, and so is the end of each match that had a player, unless that hook throws.
  * - Once a match's end has reached the backend, none of its hooks runs again.
  *
  * play/excuses.ts lists the exceptions to the last two.
@@ -49,8 +49,9 @@ export const payouts: MakeFeature = (stage) => {
     const notDue = stage
       .running()
       .flatMap((room) => [endOf(keyOf(room)), ...[...room.players.values()].map(({ id }) => leaveOf(id))])
+    const undone = [...stage.failures.unpaid].flatMap((id) => [leaveOf(id), endOf(id)])
     return [...promised]
-      .filter(([occasion]) => !ledger.has(occasion) && !notDue.includes(occasion))
+      .filter(([occasion]) => !ledger.has(occasion) && !notDue.includes(occasion) && !undone.includes(occasion))
       .map(([occasion, match]) => ({ occasion, match, excuse: matches.excuseForPayouts(match, isOwned) }))
   }
 
