@@ -7,8 +7,8 @@ import { NetError } from '@tickmesh/shared'
 import { copyPlain, isPlainObject, type Travel } from '@tickmesh/shared/internal'
 import { signTicket } from '#tickets'
 import { checkRoomId } from '../connections/check-room-id.ts'
+import { assertFits } from '../room/api/assert-fits.ts'
 import { packedBytes } from '../room/api/check-timer-and-effect-data.ts'
-import { assertFits, LimitError } from '../room/api/limit-error.ts'
 import type { Destination } from '../room/api/rules-api.ts'
 import type { Newcomer } from '../room/players/resume-token.ts'
 import type { Departure, TravelService } from '../room/seats/outgoing-player-transfers.ts'
@@ -84,7 +84,7 @@ function checkedOptions(options: unknown): NonNullable<Travel['options']> {
   const copy = copyPlain(options)
   if (isPlainObject(copy) && packedBytes(copy) <= MAX_OPTIONS_BYTES) return copy
   const problem = `the \`options\` of room.travel must be an object of at most ${MAX_OPTIONS_BYTES} bytes.`
-  throw isPlainObject(copy) ? new LimitError('BAD_ARGUMENT', problem, remedy) : wrong(problem, remedy)
+  throw wrong(problem, remedy)
 }
 
 function wrong(problem: string, remedy: string): NetError {

@@ -18,7 +18,6 @@ import type { TickHandle } from '../tick/tick-loop.ts'
 import { handlesAnswer } from './api/check-rules.ts'
 import { checkedData, checkedKey } from './api/check-timer-and-effect-data.ts'
 import { optionsForRules } from './api/creation-options.ts'
-import { withinLimits } from './api/limit-error.ts'
 import { checkedListing, isLocked, type RoomListing, withSeats } from './api/room-listing.ts'
 import type { Destination, Player, Ranked, RoomStats, Timer } from './api/rules-api.ts'
 import { packToClient } from './connection/player-connection.ts'
@@ -390,7 +389,7 @@ export class RoomFacade {
         `Use a message that the game declares under \`toClient\`: ${names}.`,
       )
     }
-    return withinLimits(() => packToClient({ t: 'msg', i: declared.index, v: encodeMessage(declared, values) }))
+    return packToClient({ t: 'msg', i: declared.index, v: encodeMessage(declared, values) })
   }
 }
 

@@ -108,7 +108,8 @@ it('an error in the rules is shown with its stack, and the match goes on', async
     },
   })
   const room = await playLocally(game, broken)
-  await vi.waitUntil(() => show.mock.calls.length > 2, { timeout: 10_000 })
+  await vi.waitUntil(() => show.mock.calls.length > 0, { timeout: 10_000 })
+  await shows(room, () => true)
   expect(room.open).toBe(true)
   await room.leave()
   expect(show.mock.calls.flat().join()).toMatch(/onTick broke[\s\S]*local-server\.test\.ts/)

@@ -3,10 +3,10 @@
  * before its first call, and until the save after its handler. So whatever becomes of this room, the next one that loads the
  * character finds either the effect or what the handler has done.
  */
+import { NetError } from '@tickmesh/shared'
 import { handlesAnswer, renamedEffect, type UntypedRules } from '../../room/api/check-rules.ts'
 import { packedBytes } from '../../room/api/check-timer-and-effect-data.ts'
 import { LateCallError } from '../../room/api/departed-player-guard.ts'
-import { LimitError } from '../../room/api/limit-error.ts'
 import type { HeldEffect } from '../../room/effects/answering-calls.ts'
 import { PackedAnswer } from '../../room/effects/packed-answer.ts'
 import type { PendingEffect } from '../../room/effects/replicated-side-effects.ts'
@@ -183,7 +183,7 @@ function storingResult(database: Store, id: string): (result: unknown) => void {
   }
 }
 
-function cannotQueue(name: string, why: string): LimitError {
+function cannotQueue(name: string, why: string): NetError {
   const remedy = 'The player can try again later.'
-  return new LimitError('BAD_STATE', `the effect "${name}" cannot be queued, because ${why}.`, remedy)
+  return new NetError('BAD_STATE', `the effect "${name}" cannot be queued, because ${why}.`, remedy)
 }

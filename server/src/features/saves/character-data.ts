@@ -3,7 +3,6 @@ import { NetError } from '@tickmesh/shared'
 import { type CharacterDefinition, equalPlain, isRecord } from '@tickmesh/shared/internal'
 import { ignoreRejection } from '../../log/catch-game-errors.ts'
 import { errorOf } from '../../log/game-error-log-line.ts'
-import { LimitError } from '../../room/api/limit-error.ts'
 import { accountOf, isStorableName } from '../../store/account.ts'
 import { playerKey } from '../../store/row-key.ts'
 import type { Content } from '../../store/store-api.ts'
@@ -116,7 +115,11 @@ export function unpackCharacter(
     }
     refuseRenamed(fields, data as object, initial)
     const fills = Object.entries(initial).map(([name, one]) => [name, stored.removed.includes(name) ? undefined : one])
-    const whole: Values = { ...Object.fromEntries(fills), ...(data as object), ...shortenedTimers(fields, data as Values) }
+    const whole: Values = {
+      ...Object.fromEntries(fills),
+      ...(data as object),
+      ...shortenedTimers(fields, data as Values),
+    }
     const loaded = packCharacter(definition, fitted(fields, whole, stored.data), stored.removed)
     // Saved fields may still grow.
     checkSize(loaded.content.data, MAX_LOADED_BYTES - (fields.length > 0 ? MAX_BYTES : 0))
@@ -154,7 +157,7 @@ function fitted(fields: readonly SavedField[], data: Values, stored: Values): Va
     const misfit = misfitOf(field, name, data[name], !equalPlain(data[name], stored[name]))
     if (misfit === undefined) return [name, storedValueOf(field, data[name])]
     const remedy = 'Let the field hold that, or convert the value. Stored data needs a migration.'
-    throw new LimitError('OUT_OF_RANGE', `the saved field ${type.name}.${name} ${misfit.problem}.`, remedy)
+    throw new NetError('OUT_OF_RANGE', `the saved field ${type.name}.${name} ${misfit.problem}.`, remedy)
   })
   return { ...data, ...Object.fromEntries(values) }
 }
@@ -162,7 +165,7 @@ function fitted(fields: readonly SavedField[], data: Values, stored: Values): Va
 function checkSize(text: string, max: number): void {
   // A UTF-16 unit takes at most three bytes.
   if (text.length * 3 > max && bytesOf(text) > max)
-    throw new LimitError('TOO_LARGE', `the character has ${bytesOf(text)} bytes as JSON.`, `Save at most ${MAX_BYTES}.`)
+    throw new NetError('TOO_LARGE', `the character has ${bytesOf(text)} bytes as JSON.`, `Save at most ${MAX_BYTES}.`)
 }
 
 function wrong(problem: string, remedy: string): never {
@@ -170,7 +173,7 @@ function wrong(problem: string, remedy: string): never {
 }
 
 function tooMany(problem: string, remedy: string): never {
-  throw new LimitError('BAD_ARGUMENT', problem, remedy)
+  throw new NetError('BAD_ARGUMENT', problem, remedy)
 }
 
 function isPlain(value: unknown): value is object {

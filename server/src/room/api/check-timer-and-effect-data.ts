@@ -1,6 +1,6 @@
 import { NetError, type Plain } from '@tickmesh/shared'
 import { copyPlain, encodeControl, wellFormed } from '@tickmesh/shared/internal'
-import { assertFits, LimitError } from './limit-error.ts'
+import { assertFits } from './assert-fits.ts'
 
 export interface CheckedData {
   readonly data: Plain
@@ -65,11 +65,7 @@ export function checkedResult(name: string, result: unknown): Plain | undefined 
   const { data } = checkedPlain(result, what, RESULT_LIMITS)
   // Answers are kept as JSON, in which a control character takes six bytes.
   if (packedBytes(JSON.stringify(data)) <= MAX_RESULT_JSON_BYTES) return data
-  throw new LimitError(
-    'BAD_ARGUMENT',
-    `${what} take over ${MAX_RESULT_JSON_BYTES} bytes as JSON.`,
-    RESULT_LIMITS.remedy,
-  )
+  throw new NetError('BAD_ARGUMENT', `${what} take over ${MAX_RESULT_JSON_BYTES} bytes as JSON.`, RESULT_LIMITS.remedy)
 }
 
 function checkedPlain(data: unknown, what: string, { maxBytes, maxValues, remedy }: DataLimits): CheckedData {
@@ -77,7 +73,7 @@ function checkedPlain(data: unknown, what: string, { maxBytes, maxValues, remedy
   const bytes = packedBytes(data)
   if (bytes > maxBytes) {
     const problem = `${what} take ${bytes} bytes, but at most ${maxBytes} are allowed.`
-    throw new LimitError('BAD_ARGUMENT', problem, remedy)
+    throw new NetError('BAD_ARGUMENT', problem, remedy)
   }
   return { data: copyPlain(data), bytes }
 }

@@ -1,7 +1,6 @@
 /** What a game tells the cluster's lobby about a room, so that players can find and filter it. */
 import { NetError } from '@tickmesh/shared'
 import { type CompiledGame, encodeControl } from '@tickmesh/shared/internal'
-import { LimitError } from './limit-error.ts'
 
 type ListedValue = string | number | boolean
 
@@ -38,8 +37,7 @@ export function checkedListing(before: KeptListing | undefined, change: RoomList
   const entries = Object.entries(attributes)
   const bad = entries.find(([name, value]) => !isListed(name, value))
   if (bad !== undefined) {
-    // A text that is too long may be what a player has typed.
-    throw new (typeof bad[1] === 'string' ? LimitError : NetError)(
+    throw new NetError(
       'BAD_ARGUMENT',
       `the listing attribute "${bad[0]}" is not allowed.`,
       `Use a name of 1 to ${MAX_NAME_LENGTH} characters, and as value a boolean, a finite number, or a string of up to ${MAX_TEXT_LENGTH} characters.`,
@@ -48,7 +46,7 @@ export function checkedListing(before: KeptListing | undefined, change: RoomList
   const bytes = encodeControl(attributes).length
   if (entries.length > MAX_ATTRIBUTES || bytes > MAX_BYTES) {
     const problem = `the room's listing has ${entries.length} attributes and takes ${bytes} bytes.`
-    throw new LimitError(
+    throw new NetError(
       'BAD_ARGUMENT',
       problem,
       `List at most ${MAX_ATTRIBUTES} attributes that take ${MAX_BYTES} bytes together.`,

@@ -1,6 +1,6 @@
 /** The texts that say which effects are lost, and which hold up the others. */
+import { NetError } from '@tickmesh/shared'
 import type { LogLine } from '../../log/log-line.ts'
-import { LimitError } from '../api/limit-error.ts'
 import type { UnfinishedEffect } from './keyed-side-effect-queues.ts'
 import type { PendingEffect } from './replicated-side-effects.ts'
 
@@ -71,9 +71,9 @@ export function tooManyEffects(
   how: string,
   oldest: UnfinishedEffect | undefined,
   runningMs: number,
-): LimitError {
+): NetError {
   const problem = `this room already has ${how} unfinished effects, so it cannot start "${name}".${oldest === undefined ? '' : ` The oldest is rules.effects.${oldest.name}, which ${stateOf(oldest, runningMs)}.`}`
-  return new LimitError(
+  return new NetError(
     'BAD_STATE',
     problem,
     'Give what it waits for a time limit. For saves, pass a `key` to room.effect: a newer save then replaces those that wait.',

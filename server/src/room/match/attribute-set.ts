@@ -11,7 +11,7 @@ import {
   type PlainObject,
   SERVER_CONTROL_LIMITS,
 } from '@tickmesh/shared/internal'
-import { assertFits, LimitError } from '../api/limit-error.ts'
+import { assertFits } from '../api/assert-fits.ts'
 
 /**
  * Limits for the packed attributes of the room, and of each player. A welcome message contains those of the room and of
@@ -73,7 +73,7 @@ export class AttributeSet {
     let bytes = sizes.size < 16 ? 1 : 3
     for (const size of sizes.values()) bytes += size
     if (bytes > this.maxBytes)
-      throw new LimitError(
+      throw new NetError(
         'BAD_ARGUMENT',
         `the attributes of the ${this.owner} are too large: ${fullness(sizes, bytes, this.maxBytes)}`,
         SHORTEN,
@@ -108,7 +108,7 @@ function sizeOf(place: string, attribute: Values): number {
   } catch (error) {
     if (!(error instanceof NetError) || error.code !== 'TOO_LARGE') throw error
     const problem = `${place} contains a string of more than ${SERVER_CONTROL_LIMITS.maxStringBytes} bytes.`
-    throw new LimitError('BAD_ARGUMENT', problem, 'Shorten it. Send large data as messages, in pieces.')
+    throw new NetError('BAD_ARGUMENT', problem, 'Shorten it. Send large data as messages, in pieces.')
   }
 }
 

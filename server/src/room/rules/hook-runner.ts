@@ -177,7 +177,8 @@ export class HookRunner {
     }
     return this.count(result).then(done, (error: unknown) => {
       done()
-      this.failed(name, error, player, detailsOf?.())
+      const hasCommitted = result instanceof AsyncCall && result.hasCommitted
+      this.failed(name, error, player, { ...detailsOf?.(), hasCommitted })
     })
   }
 

@@ -4,8 +4,6 @@
  * still waits.
  */
 import { type AttributePatch, type CompiledGame, equalPlain, FULL_TEXTS } from '@tickmesh/shared/internal'
-import { failureLine } from '../../log/game-error-log-line.ts'
-import { LimitError } from '../api/limit-error.ts'
 import type { AttributeSet } from '../match/attribute-set.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
@@ -50,17 +48,6 @@ export class RulesDiagnostics {
   private checkAttributes(set: AttributeSet): void {
     if (set.isNearlyFull) this.warnOfSize(set)
     if (this.options.development) this.findWrites(set)
-  }
-
-  /** Logs that the rules reached a limit: the match goes on, without the rest of that call. Throws all other errors. */
-  caught(name: string, error: unknown, player?: string): void {
-    if (!(error instanceof LimitError)) throw error
-    const { id: room, log } = this.options
-    const place = `${name}()`
-    if (this.logged.has(place)) return
-    this.logged.add(place)
-    const problem = `rules.${name} reached a limit and was stopped there. The match continues. This is logged once in a room. The cause`
-    log(failureLine('limit-reached', problem, error, { room, ...(player === undefined ? {} : { player }) }))
   }
 
   /** Call this with each change of attributes that clients get. */

@@ -71,7 +71,7 @@ export class PendingJoins {
       () => done(),
       (error: unknown) => {
         done(error ?? new Error('rules.onJoin was rejected without a reason'))
-        this.hookRunner.failed('onJoin', join.error, player)
+        this.hookRunner.failed('onJoin', join.error, player, { hasCommitted: call.hasCommitted })
       },
     )
   }
@@ -118,7 +118,7 @@ export class PendingJoins {
     this.remove(player)
     if (!isDone) {
       const timeout = tooSlow()
-      this.hookRunner.failed('onJoin', timeout, player)
+      this.hookRunner.failed('onJoin', timeout, player, { hasCommitted: call.hasCommitted })
       return outcome.refuse(player, timeout, call.hasCommitted)
     }
     if (error !== undefined) return outcome.refuse(player, error, call.hasCommitted)
