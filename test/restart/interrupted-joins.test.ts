@@ -1,6 +1,7 @@
 /** One call of `join` pays once, whatever interrupts its `async` `onJoin`. In virtual time. */
 import { describe, expect, it } from 'vitest'
-import { fee, game, give, losing, table } from './joining-rig.ts'
+import { fee, game, give, table } from './joining-rig.ts'
+import { losing } from './losing-link.ts'
 
 const FAULTS = ['disconnect', 'crash', 'deploy', 'loseMatch', 'timeout']
 const codeOf = (outcome) => (typeof outcome === 'string' ? outcome : 'joined')
@@ -80,10 +81,13 @@ describe('a fee after the last await', () => {
     expect([await interrupt(den, fault), [...den.calls], await den.gold()]).toEqual(['joined', ['join', 'join'], 7])
   })
 
-  it.each(['crash', 'loseMatch'])('is not paid by the retry after a %s, which may have hidden a payment', async (fault) => {
-    const den = table(payLast)
-    expect([await interrupt(den, fault), leaves(den), await den.gold()]).toEqual(['JOIN_REFUSED', [], 10])
-  })
+  it.each(['crash', 'loseMatch'])(
+    'is not paid by the retry after a %s, which may have hidden a payment',
+    async (fault) => {
+      const den = table(payLast)
+      expect([await interrupt(den, fault), leaves(den), await den.gold()]).toEqual(['JOIN_REFUSED', [], 10])
+    },
+  )
 
   it.each(['disconnect', 'crash', 'deploy'])('is paid once if a %s follows it at once', async (fault) => {
     const den = table(payLast)

@@ -1,6 +1,7 @@
 /** A retry of `join` finds the seat of a hello whose welcome was lost. In virtual time. */
 import { describe, expect, it } from 'vitest'
-import { fee, game, losing, table } from './joining-rig.ts'
+import { fee, game, table } from './joining-rig.ts'
+import { losing } from './losing-link.ts'
 
 const lost = (how, onLoss) => (link) => losing(link, 'welcome', how, onLoss)
 const greet = (room, player) => void room.send(player, 'greeted', {})
