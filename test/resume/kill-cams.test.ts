@@ -1,14 +1,14 @@
 // @module-tag long
 /** A watch goes on with its match, and so does the timer that ends it. */
 import { expect, it } from 'vitest'
-import { yard as firstGame, ResumeRig, WAYS } from './resume-rig.ts'
+import { ResumeRig, WAYS, yardGame } from './resume-rig.ts'
 
 const PEEK_MS = 6_000
 const PEEK_TICKS = 120
 const timers = { unwatch: (room, seat) => room.players.get(seat)?.watch(undefined) }
 
 it.each(['move', 'failover', 'upgrade', 'restart'] as const)('a watch continues until its timer: %s', async (way) => {
-  const yard = new ResumeRig(WAYS[way].game, { timers }, { game: firstGame, rules: { timers } })
+  const yard = new ResumeRig(WAYS[way].game, { timers }, { game: yardGame(), rules: { timers } })
   const { player: ann } = await yard.join('ann')
   const { player: bob } = await yard.join('bob')
   const { room } = yard

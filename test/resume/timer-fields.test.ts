@@ -1,12 +1,14 @@
 /** `timer` fields in characters, saved worlds and matches that resume. */
 import { defineCharacter, defineGame, int, ranOut, timer } from 'tickmesh'
 import { testMatch, testUpgrade } from 'tickmesh/testing'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { LAST_TICK } from '../../server/src/room/lifecycle/room-close-policy.ts'
 import { ResumeRig, WAYS } from './resume-rig.ts'
 
+let isStunned = (_entity: { id: number }) => false
+
 function gameOf({ build = 'one', tickRate = 20, wait = timer(600), more = {} } = {}) {
-  const step = (it) => void (wait.kind === 'timer' && ranOut(it, 'wait') && it.ends++)
+  const step = (it) => void (wait.kind === 'timer' && !isStunned(it) && ranOut(it, 'wait') && it.ends++)
   const entity = { fields: { ...more, wait, ends: int(0, 9) }, step }
   return defineGame({ id: 'yard', build, tickRate, input: {}, entities: { hero: entity, crop: entity } })
 }
@@ -157,20 +159,28 @@ it.each([
 it.each([
   ['upgrade', NEXT.upgrade],
   ['faster', NEXT.faster],
+  ['move', {}],
   ['waking', {}],
   ['waking', NEXT.upgrade],
-])('a frozen step sees the end that it has missed after: %s (%#)', { tags: ['long'] }, async (way, next) => {
-  const yard = new ResumeRig(gameOf(next), {}, { game: gameOf(), rules: {} })
-  await yard.join('ann')
-  const { id } = yard.room.spawn('crop', { wait: 0.5 })
-  const { match, culprits } = yard.core.core
-  const [culprit, lastTick] = [{ kind: 'step', entity: id, type: 'crop' }, match.tick + 9_000]
-  const drop = { culprit, measure: 'paused', failedTick: match.tick, untilTick: lastTick, lastTick }
-  culprits.leaveOut([drop], match.random.state(), () => {})
-  yard.rig.run(1_000)
-  expect([yard.room.world.crop.at(0).wait, yard.room.world.crop.at(0).ends]).toEqual([0, 0])
-  await (WAYS[way] ?? WAYS.move).go(yard)
-  yard.core.core.features.add({ keepsOpen: true })
-  yard.rig.run(12_000)
-  expect(yard.room.world.crop.at(0).ends).toBe(1)
-})
+])(
+  'a step sees the end that it has ignored, and none that it has seen, after: %s (%#)',
+  { tags: ['long'] },
+  async (way, next) => {
+    const yard = new ResumeRig(gameOf(next), {}, { game: gameOf(), rules: {} })
+    await yard.join('ann')
+    const [stunned] = [yard.room.spawn('crop', { wait: 0.5 }), yard.room.spawn('crop', { wait: 0.5 })]
+    isStunned = (it) => it.id === stunned.id
+    onTestFinished(() => {
+      isStunned = () => false
+    })
+    yard.rig.run(1_000)
+    const ends = () => [...yard.room.world.crop].map((crop) => crop.ends)
+    expect([stunned.wait, ends()]).toEqual([0, [0, 1]])
+    await (WAYS[way] ?? WAYS.move).go(yard)
+    isStunned = () => false
+    yard.core.core.features.add({ keepsOpen: true })
+    yard.core.time.handle.wake()
+    yard.rig.run(12_000)
+    expect(ends()).toEqual([1, 1])
+  },
+)

@@ -109,7 +109,7 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   )
   const states = new ReplicatedStateRegistry(ALL_STATES)
   const effects = states.add(new SideEffectQueue({}, options))
-  const timers = states.add(new TickTimers(60, hooks, handle, options))
+  const timers = states.add(new TickTimers(match, hooks, handle, options))
   const closePolicy = new RoomClosePolicy(options)
   const copied = { match, time, seats, states, features, guard, timers, effects, hooks, closePolicy, options }
   return { ...copied, inbox, notifier, scheduler, timer, calls, copied }

@@ -1,0 +1,161 @@
+/** Timers of `room.schedule` as transactions, and after a throw. */
+import { describe, expect, it, vi } from 'vitest'
+import { RoomReplica } from '../../src/room/backup/room-replica.ts'
+import { TIMERS } from '../../src/room/rules/tick-timers.ts'
+import { settled } from '../later.ts'
+import { makeWalkers } from '../test-game.ts'
+import { protectedRoom } from './backup/standby-rig.ts'
+
+function start(timers: NonNullable<NonNullable<Parameters<typeof protectedRoom>[0]>['timers']>) {
+  const rig = protectedRoom({ timers }, { development: false })
+  const { core, line, tick } = rig
+  tick(3)
+  const keyframe = core.backup.keyframe()
+  const from = line.records.length
+  /** The timers with which the match would resume after a crash. They must be those of a fresh copy. */
+  const copied = () => {
+    const [standby, fresh] = [keyframe, core.backup.keyframe()].map(
+      (first) => new RoomReplica(makeWalkers(), first, { nowMs: () => 0 }),
+    )
+    for (const record of line.records.slice(from)) standby?.append(record)
+    standby?.replay(Number.POSITIVE_INFINITY)
+    const rows = standby?.stateTables.rowsOf(TIMERS).toSorted((a, b) => a.dueTick - b.dueTick)
+    expect(rows).toEqual(fresh?.stateTables.rowsOf(TIMERS))
+    return rows ?? []
+  }
+  return { ...rig, copied }
+}
+
+function fail(): never {
+  throw new Error('a bug')
+}
+
+function gapsOf(ticks: readonly number[]): number[] {
+  return ticks.slice(1).map((tick, at) => tick - (ticks[at] ?? 0))
+}
+
+describe('a timer that throws', () => {
+  it('is undone, stays in the copies with its data, and runs again ever later until it succeeds', () => {
+    const [ticks, given]: [number[], unknown[]] = [[], []]
+    const { room, tick, copied } = start({
+      pay(room, data: { coins: number[] }) {
+        given.push(data.coins.pop())
+        room.setAttributes({ round: room.attributes.round + 1 })
+        if (ticks.push(room.tick) < 13) fail()
+      },
+    })
+    room().schedule('pay', 0, { coins: [5] })
+    tick(100)
+    expect([room().attributes.round, copied()]).toMatchObject([0, [{ name: 'pay', data: { coins: [5] } }]])
+    tick(2_500)
+    expect(gapsOf(ticks)).toEqual([1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 600, 600])
+    expect([room().attributes.round, new Set(given), copied()]).toEqual([1, new Set([5]), []])
+  })
+
+  it('and repeats makes up for no run, and counts its interval from the next success', () => {
+    const ticks: number[] = []
+    const { room, tick, copied } = start({ beat: (room) => void (ticks.push(room.tick) < 6 && fail()) })
+    room().scheduleEvery('beat', 50)
+    tick(45)
+    expect([gapsOf(ticks).slice(0, 8), copied().length]).toEqual([[1, 2, 4, 8, 16, 3, 3, 3], 1])
+  })
+
+  it('holds up no other, and can be cancelled while it waits', () => {
+    const [broken, sound] = [vi.fn(fail), vi.fn()]
+    const { room, tick, copied } = start({ broken, sound })
+    const timer = room().schedule('broken', 0)
+    room().schedule('sound', 0)
+    tick(2)
+    timer.cancel()
+    broken.mockClear()
+    tick(20)
+    expect([broken.mock.calls.length, sound.mock.calls.length, copied()]).toEqual([0, 1, []])
+  })
+
+  it('has started and cancelled nothing: the order and the ids of timers are as without it', () => {
+    const play = (meddles: boolean) => {
+      const rung: unknown[] = []
+      const { room, tick, copied } = start({
+        ring: (_room, data) => void rung.push(data),
+        meddle(room) {
+          if (!meddles) return
+          timers[0]?.cancel()
+          room.schedule('ring', 100, 'new').cancel()
+          room.scheduleEvery('ring', 100, 'again')
+          room.unschedule('ring', 2)
+          fail()
+        },
+        tidy(room) {
+          room.unschedule('meddle')
+          room.schedule('ring', 500, 'last')
+        },
+      })
+      const timers = [1, 2, 3].map((n) => room().schedule('ring', 200, n))
+      for (const name of ['meddle', 'tidy']) room().schedule(name, 0)
+      tick(4)
+      const rows = copied()
+      tick(60)
+      return { rows, rung }
+    }
+    expect(play(true)).toEqual({ ...play(false), rung: [1, 2, 3, 'last'] })
+  })
+})
+
+describe('an async timer', () => {
+  /** Each run waits for the test twice. */
+  function waiting(changesAfter: number) {
+    const waits: { resolve(): void; reject(error: Error): void }[] = []
+    const wait = () => new Promise<void>((resolve, reject) => waits.push({ resolve, reject }))
+    const load = vi.fn()
+    const rig = start({
+      async load(room) {
+        load()
+        for (let awaits = 0; awaits < 3; awaits++) {
+          if (awaits === changesAfter) room.setAttributes({ round: room.attributes.round + 1 })
+          if (awaits < 2) await wait()
+        }
+      },
+    })
+    const end = async (how: 'resolve' | 'reject') => {
+      waits.shift()?.[how](new Error('no backend'))
+      await settled()
+      rig.tick(3)
+    }
+    rig.room().schedule('load', 0)
+    rig.tick(3)
+    return { ...rig, end, state: () => [load.mock.calls.length, rig.room().attributes.round, rig.copied().length] }
+  }
+
+  it('stays in the copies and is retried until it has changed something', async () => {
+    const { end, state } = waiting(2)
+    await end('resolve')
+    expect(state()).toEqual([1, 0, 1])
+    await end('reject')
+    expect(state()).toEqual([2, 0, 1])
+    await end('resolve')
+    await end('resolve')
+    expect(state()).toEqual([2, 1, 0])
+  })
+
+  it.each([0, 1])('never runs again once it has changed something after %d awaits', async (awaits) => {
+    const { end, state } = waiting(awaits)
+    await end('resolve')
+    expect(state()).toEqual([1, 1, 0])
+    await end('reject')
+    expect(state()).toEqual([1, 1, 0])
+  })
+
+  it('is over when it ends without a change', async () => {
+    const { end, state } = waiting(-1)
+    await end('resolve')
+    await end('resolve')
+    expect(state()).toEqual([1, 0, 0])
+  })
+
+  it('is not retried if it was unscheduled while it waited', async () => {
+    const { room, end, state } = waiting(2)
+    room().unschedule('load')
+    await end('reject')
+    expect(state()).toEqual([1, 0, 0])
+  })
+})
