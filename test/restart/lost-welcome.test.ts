@@ -146,7 +146,9 @@ describe('a retry whose seat is gone', () => {
   })
 
   it('does not pay a saved field again', async () => {
-    const onJoin = (room, { seat }) => void (room.spawn('chip', { owner: seat }).gold -= 3)
+    const onJoin = (room, { seat }) => {
+      room.spawn('chip', { owner: seat }).gold -= 3
+    }
     const den = table(onJoin, { rules: { savedFields: { chip: ['gold'] } } })
     const [joining] = await away(den, () => den.rig.run(20_000))
     expect([await den.finish(joining), await den.gold()]).toEqual(['JOIN_REFUSED', 7])
