@@ -7,6 +7,7 @@ import { rotating } from '../../scripts/rigs/rounds.ts'
 import { ReplicaStateTables } from '../../server/src/room/backup/replica-state-tables.ts'
 import { ROOM_STATES } from '../../server/src/room/backup/replicated-state-list.ts'
 import { PlayerTeams } from '../../server/src/room/players/player-team.ts'
+import type { StateNote } from '../../server/src/room/state/replicated-state-api.ts'
 import { purse, ResumeRig, WAYS, yardGame } from './resume-rig.ts'
 
 /** Gives the room the state, and returns the check for afterwards. `isKept`: the state must have gone on. */
@@ -165,6 +166,14 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
     player.watch(undefined)
     return (isKept) =>
       expect([1, 2].map((seat) => yard.room.players.get(seat)?.watching)).toEqual([isKept ? 2 : undefined, undefined])
+  },
+  async CHARACTER_COPIES(yard) {
+    yard.room.spawn('box', { size: purse.of(yard.room.players.get(1)).gold })
+    return (isKept) => {
+      const notes: StateNote[] = []
+      yard.core.saves?.characters?.copies.note(notes, 'all')
+      expect(notes).toEqual([['copied', 1, isKept]])
+    }
   },
 }
 

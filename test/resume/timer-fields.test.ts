@@ -45,6 +45,33 @@ it.each([30, 60])(
   },
 )
 
+it.each([
+  ['a character', { ...saving }, 'hero'],
+  ['a persistent world', { lasting: true, onCreate: (room) => void room.spawn('crop') }, 'crop'],
+])('a timer in %s is shortened if the next version allows less', async (_, rules, type) => {
+  const first = testMatch(gameOf(), rules)
+  await first.join({ auth: 'ann' })
+  first.room.world[type].at(0).wait = 500
+  await first.run(100)
+  await first.stop()
+  const next = testMatch(gameOf({ wait: timer(30) }), rules, { database: first.database })
+  await next.join({ auth: 'ann' })
+  expect(next.room.world[type].at(0).wait).toBeCloseTo(29.8, 0)
+  await next.run(30_000)
+  expect(next.room.world[type].at(0).ends).toBe(1)
+})
+
+it('a deploy shortens the timers of a running match, but `change` refuses a time that is too long', async () => {
+  const yard = new ResumeRig(gameOf({ build: 'two', wait: timer(30) }), saving, { game: gameOf(), rules: saving })
+  await yard.join('ann')
+  yard.room.world.hero.at(0).wait = 500
+  yard.room.spawn('crop', { wait: 500 })
+  yard.move()
+  const { world, players } = yard.room
+  expect([world.hero.at(0).wait, world.crop.at(0).wait]).toEqual(Array(2).fill(expect.closeTo(29.5, -0.3)))
+  expect(() => saving.character.change(players.get(1), (data) => (data.wait = 31))).toThrow('cannot hold 31')
+})
+
 it('a saved timer runs out once and on time, while its character changes in every tick', async () => {
   const character = defineCharacter({ initial: { wait: 0, ticks: 0 } })
   const seen: number[] = []

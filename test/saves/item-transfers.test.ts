@@ -1,12 +1,13 @@
-/** Saved fields move at the moment of a spawn, despawn or change of owner. Each write counts once, or is reported. */
+/** Saved fields move at the moment of a spawn, despawn or change of owner. Each write counts once, or throws. */
 import fc from 'fast-check'
 import { angle, defineCharacter, defineGame, defineRules, float32, int, list, toPlain } from 'tickmesh'
+import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
 import { searchRounds } from '../../scripts/rigs/rounds.ts'
 import { ResumeRig } from '../resume/resume-rig.ts'
 import { ALL, knights, NEW, RICH, stored } from './knights.ts'
-import { character, declared, knightsLab, withAnn } from './knights-lab.ts'
+import { character, declared, type Knight, type KnightRoom, knightsLab, withAnn } from './knights-lab.ts'
 
 const SEATS = [1, 2]
 const fields = { gold: int(0, 999), bag: list(int(0, 9), 99) }
@@ -14,7 +15,7 @@ const savedFields = { hero: ['gold', 'bag'] } as const
 const purse = defineCharacter({ initial: { gold: 1, bag: [1] } })
 
 const action = fc.record({
-  kind: fc.constantFrom('spawn', 'spawn', 'despawn', 'despawn', 'give', 'earn', 'earn', 'earn', 'change'),
+  kind: fc.constantFrom('spawn', 'spawn', 'despawn', 'despawn', 'give', 'earn', 'earn', 'earn', 'change', 'read'),
   seat: fc.constantFrom(1, 1, 1, 2, 0),
   pick: fc.nat(11),
 })
@@ -29,6 +30,7 @@ interface Hero {
 
 interface Actor {
   readonly world: { readonly hero: Iterable<Hero> & { ownedBy(seat: number): Hero | undefined } }
+  canSpawn(type: 'hero'): boolean
   spawn(type: 'hero', values: { owner: number }): Hero
   despawn(hero: object): void
 }
@@ -38,124 +40,130 @@ function earn(to: Pick<Hero, 'gold' | 'bag'>): void {
   to.bag.push(1)
 }
 
-/** Entities that have lost their owner in this tick. They may still show a copy of its values. */
-const copies = new Set<Hero>()
+interface Characters {
+  change(seat: number): void
+  goldOf(seat: number): number
+}
+
+/** The entities that have held a player's values in this transaction. They may still show them. */
+const holders = new Set<Hero>()
 
 /** Runs actions, and returns what each seat must own afterwards. `met` collects the kinds of writes. */
-function act(by: Actor, actions: Action[], before: number[], met: Set<string>, change?: (seat: number) => void) {
-  const [owned, heroes, heldFor] = [[...before], [...by.world.hero], new Map<Hero, number>()]
-  const seatOf = (hero: Hero) => heldFor.get(hero) ?? (by.world.hero.ownedBy(hero.owner) === hero ? hero.owner : 0)
+function act(by: Actor, actions: Action[], before: number[], met: Set<string>, characters?: Characters) {
+  const [owned, heroes] = [[...before], [...by.world.hero]]
+  const seatOf = (hero: Hero) => (by.world.hero.ownedBy(hero.owner) === hero ? hero.owner : 0)
   const count = (seat: number) => owned.splice(seat, 1, (owned[seat] ?? 0) + 1)
-  function write(hero: Hero, seat: number): void {
-    const isStale = hero.gold !== owned[seat]
-    met.add(`${change ? 'rules' : 'steps'}, alive: ${hero.alive}, stale: ${isStale}`)
-    if (isStale) {
-      hero.gold = 999
-      met.add('a write that cannot count')
-    } else {
+  function write(hero: Hero): void {
+    if (seatOf(hero) === 0 && hero.alive && !holders.has(hero)) return
+    met.add(`${characters ? 'rules' : 'steps'}, alive: ${hero.alive}, holds: ${seatOf(hero) > 0}`)
+    if (seatOf(hero) > 0) {
       earn(hero)
-      count(seat)
-    }
+      count(seatOf(hero))
+    } else for (const loot of [() => (hero.gold = 0), () => hero.bag.push(1)]) expect(loot).toThrow('Take the loot')
   }
   for (const { kind, seat, pick } of actions) {
+    for (const one of by.world.hero) if (seatOf(one) > 0) holders.add(one)
     const hero = heroes[pick % heroes.length]
-    if (kind === 'spawn') heroes.push(by.spawn('hero', { owner: seat }))
-    else if (kind === 'change' && change && seat > 0) {
-      change(seat)
+    if (kind === 'spawn') heroes.push(...(by.canSpawn('hero') ? [by.spawn('hero', { owner: seat })] : []))
+    else if (kind === 'read' && characters && seat > 0) expect(characters.goldOf(seat)).toBe(owned[seat])
+    else if (kind === 'change' && characters && seat > 0) {
+      characters.change(seat)
       count(seat)
-    } else if (hero && kind === 'despawn') {
-      heldFor.set(hero, seatOf(hero))
-      by.despawn(hero)
-    } else if (hero && kind === 'give') {
-      if (seatOf(hero) > 0) heldFor.set(hero, seatOf(hero))
-      if (seatOf(hero) > 0) copies.add(hero)
-      hero.owner = seat
-    } else if (hero && seatOf(hero) > 0) write(hero, seatOf(hero))
-    for (const one of by.world.hero) {
-      if (one.owner > 0 && by.world.hero.ownedBy(one.owner) === one) heldFor.delete(one)
-      if (!heldFor.has(one) && (seatOf(one) > 0 || !copies.has(one)))
+    } else if (hero && kind === 'despawn') by.despawn(hero)
+    else if (hero?.alive && kind === 'give') hero.owner = seat
+    else if (hero) write(hero)
+    for (const one of by.world.hero)
+      if (seatOf(one) > 0 || !holders.has(one))
         expect([one.gold, one.bag.length]).toEqual(Array(2).fill(owned[seatOf(one)]))
-    }
   }
   return owned
 }
 
-it('each write counts once or is logged, in any order of spawns, despawns and changes of owner', async () => {
-  const met = new Set<string>()
-  const actions = fc.array(action, { maxLength: 10 })
-  const ticks = fc.array(fc.record({ rules: actions, steps: actions, commands: actions }), {
-    minLength: 3,
-    maxLength: 3,
-  })
-  async function play(script: Record<'rules' | 'steps' | 'commands', Action[]>[], max: number, development: boolean) {
-    const [queue, errors]: [typeof script, string[]] = [[], []]
-    let isLogged = false
-    met.delete('a write that cannot count')
-    let [now, owned, stepped] = [queue.shift(), [0, 1, 1], [0]]
-    const game = defineGame({
-      id: 'handovers',
-      tickRate: 20,
-      input: {},
-      commands: { next: {} },
-      entities: { hero: { max, fields } },
-      step(_world, ctx) {
-        if (ctx.predicting) return
-        stepped = act(ctx, now?.steps ?? [], owned, met)
-        ctx.command('next', {})
-      },
-    })
-    const players: Parameters<typeof purse.of>[0][] = []
-    const change = (seat: number) => purse.change(players[seat - 1] ?? expect.fail(), earn)
-    const rules = defineRules(game, {
-      character: purse,
-      savedFields,
-      rests: false,
-      onJoin(room, player) {
-        players.push(player)
-        room.spawn('hero', { owner: player.seat })
-      },
-      onTick(room) {
-        now = queue.shift()
-        copies.clear()
-        owned = act(room, now?.rules ?? [], owned, met, change)
-      },
-      commands: {
-        next(room) {
-          owned = act(room, now?.commands ?? [], stepped, met, change)
-        },
-      },
-    })
-    const lab = new Lab({
-      game,
-      rules,
-      seed: 1,
-      development,
-      syncTest: development,
-      authenticate: ({ auth }) => auth,
-      log({ level, event, message }) {
-        if (level === 'error') errors.push(message)
-        isLogged ||= event === 'saved-field-moved'
-      },
-    })
-    for (const seat of SEATS) await lab.join({ auth: `p${seat}`, path: { rttMs: 2 }, displayHz: 0 })
-    queue.push(...script)
-    await lab.run(250)
-    lab.host.close()
-    await lab.run(100)
-    expect([errors, queue]).toEqual([[], []])
-    expect(isLogged).toBe(met.has('a write that cannot count'))
-    for (const seat of SEATS)
-      expect(stored(lab.database, `p${seat}`)).toEqual({ gold: owned[seat], bag: Array(owned[seat]).fill(1) })
+const call = fc.record({ actions: fc.array(action, { maxLength: 10 }), fails: fc.constantFrom(false, false, true) })
+const script = fc.array(call, { minLength: 3, maxLength: 3 })
+const scripts = fc.record({ rules: script, steps: script, commands: script })
+type Scripts = typeof scripts extends fc.Arbitrary<infer Value> ? Value : never
+
+/** Plays one call of each script in each tick. A throw in the steps or in the command undoes both. */
+async function play(given: Scripts, max: number, development: boolean, met: Set<string>) {
+  const left = structuredClone(given)
+  const errors: string[] = []
+  const players: Parameters<typeof purse.of>[0][] = []
+  const playerAt = (seat: number) => players[seat - 1] ?? expect.fail()
+  const characters: Characters = {
+    change: (seat) => purse.change(playerAt(seat), earn),
+    goldOf: (seat) => purse.of(playerAt(seat)).gold,
   }
-  // In the small tables, spawns fail, or take the rows of despawned entities.
-  await fc.assert(fc.asyncProperty(ticks, fc.constantFrom(2, 4, 64), fc.boolean(), play), {
-    numRuns: searchRounds(15, 150, 4_000),
-    unbiased: true,
+  let isPlaying = false
+  let owned = [0, 1, 1]
+  /** The steps of a tick can run several times. */
+  let now = { tick: 0, before: owned, steps: left.steps.at(9), commands: left.commands.at(9) }
+  function run(name: string, by: Actor, one: Scripts['rules'][number] | undefined, undone: number[]): void {
+    if (name !== 'commands') holders.clear()
+    owned = act(by, one?.actions ?? [], owned, met, name === 'steps' ? undefined : characters)
+    if (one?.fails !== true) return
+    met.add(`${name} fail`)
+    owned = undone
+    throw new Error('on purpose')
+  }
+  const game = defineGame({
+    id: 'handovers',
+    tickRate: 20,
+    input: {},
+    commands: { next: {} },
+    entities: { hero: { max, fields } },
+    step(_world, ctx) {
+      if (ctx.predicting || !isPlaying) return
+      if (now.tick !== ctx.tick)
+        now = { tick: ctx.tick, before: owned, steps: left.steps.shift(), commands: left.commands.shift() }
+      owned = now.before
+      run('steps', ctx, now.steps, now.before)
+      ctx.command('next', {})
+    },
   })
-  expect([...met].filter((kind) => kind.endsWith('stale: false'))).toHaveLength(4)
+  const rules = defineRules(game, {
+    character: purse,
+    savedFields,
+    rests: false,
+    onJoin(room, player) {
+      players.push(player)
+      room.spawn('hero', { owner: player.seat })
+    },
+    onTick: (room) => run('rules', room, isPlaying ? left.rules.shift() : undefined, owned),
+    commands: { next: (room) => run('commands', room, now.commands, now.before) },
+  })
+  const lab = new Lab({
+    game,
+    rules,
+    seed: 1,
+    development,
+    syncTest: development,
+    authenticate: ({ auth }) => auth,
+    log({ level, message }) {
+      if (level === 'error' && !message.includes('on purpose')) errors.push(message)
+    },
+  })
+  for (const seat of SEATS) await lab.join({ auth: `p${seat}`, path: { rttMs: 2 }, displayHz: 0 })
+  isPlaying = true
+  await lab.run(500)
+  lab.host.close()
+  await lab.run(100)
+  expect([errors, left]).toEqual([[], { rules: [], steps: [], commands: [] }])
+  for (const seat of SEATS)
+    expect(stored(lab.database, `p${seat}`)).toEqual({ gold: owned[seat], bag: Array(owned[seat]).fill(1) })
+}
+
+it('each write counts once or throws, in any order of spawns, despawns, changes of owner and failed calls', async () => {
+  const met = new Set<string>()
+  // In the small tables, spawns take the rows of despawned entities.
+  await fc.assert(
+    fc.asyncProperty(scripts, fc.constantFrom(2, 4, 64), fc.boolean(), (...drawn) => play(...drawn, met)),
+    { numRuns: searchRounds(15, 150, 4_000), unbiased: true },
+  )
+  expect(met.size).toBe(9)
 })
 
-it('a despawned entity passes on writes to fields of all kinds, and keeps its own last values', async () => {
+it('a despawned entity keeps its last values, and refuses writes to saved fields of all kinds', async () => {
   const more = { yaw: -Math.PI / 2, weight: 1.5 }
   const hero = defineCharacter({ initial: { ...NEW, yaw: 0, weight: 0 } })
   const rules = { ...declared, character: hero, savedFields: { knight: [...ALL, 'yaw', 'weight'] as never } }
@@ -163,14 +171,16 @@ it('a despawned entity passes on writes to fields of all kinds, and keeps its ow
   const { knight, player } = await join('ann')
   await lab.run(5_000)
   expect(room().stats.isResting).toBe(true)
-  const old = knight()
+  const old = Object.assign(knight(), RICH, more)
   room().despawn(old)
   const fresh = room().spawn('knight', { owner: player.seat })
-  Object.assign(old, RICH, more, { hp: 5, marks: { brave: true } })
-  old.marks.cursed = true
-  expect(toPlain(fresh)).toMatchObject({ ...RICH, ...more, hp: 0 })
+  for (const [name, value] of Object.entries({ ...NEW, yaw: 0, weight: 0 }))
+    expect(() => Reflect.set(old, name, value)).toThrow(`the saved field knight.${name} was written`)
+  for (const part of [() => (old.marks.cursed = false), () => (old.home.x = 0), () => old.bag.pop()])
+    expect(part).toThrow('this entity is despawned')
   fresh.bag.clear()
-  expect([old.bag.length, hero.of(player)]).toEqual([2, { ...RICH, ...more, bag: [] }])
+  expect(toPlain(old)).toMatchObject({ ...RICH, ...more })
+  expect(hero.of(player)).toEqual({ ...RICH, ...more, bag: [] })
 })
 
 it('a player keeps its lists and strings through a long time without an entity', async () => {
@@ -181,63 +191,115 @@ it('a player keeps its lists and strings through a long time without an entity',
   expect(toPlain(room().spawn('knight', { owner: player.seat }))).toMatchObject(RICH)
 })
 
-it.each([false, true])('a write to a new entity that a handover replaces is logged (strict: %s)', async (strict) => {
-  const { lab, room, join, events } = knightsLab()
-  const { knight, player } = await join('ann')
-  Object.assign(lab.host.runner.roomNamed('main')?.match.sim.world ?? expect.fail(), { strict })
-  room().spawn('knight', { owner: player.seat }).gold = 0
-  room().despawn(knight())
-  expect([events(), character.of(player).gold]).toEqual([['saved-field-given'], 10])
+type Looting = (room: KnightRoom, old: Knight, seat: number) => unknown
+
+/** Runs `loot` as a call of the rules, and returns the errors that the server logs. */
+async function looted(loot: Looting) {
+  let run = (_room: KnightRoom) => {}
+  const made = knightsLab({ ...declared, rests: false, onTick: (room) => run(room) }, withAnn(RICH))
+  const ann = await made.join('ann')
+  const old = ann.knight()
+  run = (room) => {
+    run = () => {}
+    loot(room, old, ann.player.seat)
+  }
+  await made.lab.run(200)
+  return { ...made, ...ann, old, errors: made.lines.map(({ message }) => message).join() }
+}
+
+it.each<[string, string, Looting]>([
+  ['a despawned entity', 'is despawned', (room, old) => [room.despawn(old), (old.gold = 0)]],
+  ['a disowned entity', 'no longer holds', (_, old) => [(old.owner = 0), old.bag.pop()]],
+  [
+    'the old entity after a copy by hand',
+    'is despawned',
+    (room, old, owner) => [room.despawn(old), (room.spawn('knight', { owner }).gold = old.gold / 2), (old.gold = 0)],
+  ],
+  [
+    'a new entity before the despawn of the old one',
+    'would overwrite it',
+    (room, old, owner) => [(room.spawn('knight', { owner }).gold = 0), room.despawn(old)],
+  ],
+  [
+    'the values of a spawn',
+    'Leave gold out of `spawn`',
+    (room, old, owner) => [room.despawn(old), room.spawn('knight', { owner, gold: old.gold / 2 })],
+  ],
+])('loot that is taken from %s fails the whole call', async (_, cause, loot) => {
+  const { room, old, player, errors } = await looted((room, old, seat) => {
+    room.spawn('knight', { gold: old.gold })
+    loot(room, old, seat)
+  })
+  expect(errors).toContain(cause)
+  expect([[...room().world.knight], character.of(player)]).toEqual([[old], RICH])
+  old.gold = 5
+  expect(character.of(player).gold).toBe(5)
 })
 
-it.each([false, true])('in production, looting a corpse much later counts once (respawned: %s)', async (respawns) => {
-  const { lab, room, join, events, database } = knightsLab(declared, withAnn(RICH))
-  const { knight, player } = await join('ann')
-  const corpse = knight()
-  room().despawn(corpse)
-  if (respawns) room().spawn('knight', { owner: player.seat })
-  await lab.run(5_000)
-  expect(room().stats.isResting).toBe(true)
-  corpse.gold -= 400
-  corpse.hp = 5
-  expect([corpse.bag.pop(), ...Object(corpse.bag).splice(0, 1)].reverse()).toEqual(RICH.bag)
-  await lab.run(5_000)
-  expect([stored(database, 'ann'), corpse.hp, events()]).toEqual([{ ...RICH, gold: 600, bag: [] }, 0, []])
+it.each<[string, Looting]>([
+  ['before the despawn', (room, old) => [(old.gold -= 400), room.despawn(old)]],
+  ['after the respawn', (room, old, owner) => [room.despawn(old), (room.spawn('knight', { owner }).gold -= 400)]],
+  [
+    'from a respawned copy',
+    (room, old) => [room.despawn(old), (room.spawn('knight', { ...toPlain(old) }).gold -= 400)],
+  ],
+  [
+    'from the character',
+    (room, old, seat) => [
+      room.despawn(old),
+      character.change(room.players.get(seat) ?? expect.fail(), (data) => (data.gold -= 400)),
+    ],
+  ],
+])('loot that is taken %s counts', async (_, loot) => {
+  const { player, errors } = await looted(loot)
+  expect([errors, character.of(player).gold]).toEqual(['', 600])
 })
 
-it.each(['spent', 'left'])('a write that cannot reach the player is logged: %s', async (how) => {
-  const { lab, room, join, events } = knightsLab()
+it('a disowned entity has values of its own once the call has ended', async () => {
+  const { old, player, errors } = await looted((_, knight) => (knight.owner = 0))
+  expect([errors, old.gold, old.bag.length]).toEqual(['', 0, 0])
+  old.gold = 5
+  expect(character.of(player)).toEqual(RICH)
+})
+
+it.each(['despawned', 'left', 'kept'])('nothing can be taken from an entity much later: %s', async (how) => {
+  const { lab, room, join } = knightsLab({ ...declared, keepEntities: how === 'kept' }, withAnn(RICH))
   const [{ knight, player, page }] = [await join('ann'), await join('bob')]
   const old = knight()
-  if (how === 'left') void page.leave()
-  if (how === 'spent') {
-    room().despawn(old)
-    room().spawn('knight', { owner: player.seat }).gold = 3
-  }
-  await lab.run(200)
-  old.gold = 0
-  expect([events(), old.gold, character.of(player).gold]).toEqual([['saved-field-moved'], 0, how === 'spent' ? 3 : 10])
+  if (how === 'despawned') room().despawn(old)
+  else void page.leave()
+  await lab.run(5_000)
+  expect(() => (old.gold -= 400)).toThrow(how === 'kept' ? 'OUT_OF_RANGE' : 'Take the loot before')
+  expect(character.of(player)).toEqual(RICH)
 })
 
-it.each([1, 0.5])('rules may move %d of the gold to a new entity by hand, and clear the old one', async (share) => {
-  const { lab, room, join, events } = knightsLab()
-  const { knight, player } = await join('ann')
-  Object.assign(lab.host.runner.roomNamed('main')?.match.sim.world ?? expect.fail(), { strict: true })
-  const old = knight()
-  room().despawn(old)
-  room().spawn('knight', { owner: player.seat }).gold = share * old.gold
-  old.gold = 0
-  expect([events(), character.of(player).gold]).toEqual([['saved-field-moved'], share * 10])
+it('a second entity that will be sorted before the holder cannot get values of its own', async () => {
+  const game = defineGame({
+    id: 'cats',
+    input: {},
+    entities: { hero: { fields }, egg: { fields: {}, step: (egg, _, ctx) => [ctx.spawn('hero'), ctx.despawn(egg)] } },
+  })
+  const match = testMatch(game, { character: purse, savedFields })
+  const { seat: owner } = await match.join()
+  match.room.spawn('egg', { owner })
+  await match.run(200)
+  expect(() => match.room.spawn('hero', { owner, gold: 7 })).toThrow('would overwrite it')
+  expect(() => (match.room.spawn('hero', { owner }).gold = 7)).toThrow('would overwrite it')
 })
 
-it('an entity can be looted right after it has lost its owner, and is empty from the next tick on', async () => {
-  const { lab, join, events } = knightsLab()
-  const { knight, player } = await join('ann')
-  const old = knight()
-  old.owner = 0
-  old.gold -= 4
-  await lab.run(100)
-  expect([events(), old.gold, character.of(player).gold]).toEqual([[], 0, 6])
+it('a call that reads a changed character and fails leaves nothing to save', async () => {
+  const { lab, database, errors } = await looted((room, old, seat) => {
+    old.gold = 1
+    character.of(room.players.get(seat) ?? expect.fail())
+    room.despawn(old)
+    throw new Error('on purpose')
+  })
+  expect([errors, lab.host.runner.roomNamed('main')?.saves?.run.isUnsaved]).toEqual([
+    expect.stringContaining('on purpose'),
+    false,
+  ])
+  await lab.run(2_500)
+  expect(stored(database, 'ann')).toEqual(RICH)
 })
 
 it("a player's other entities keep their own values when they stay behind", async () => {
@@ -258,9 +320,9 @@ it.each(['move', 'kill'] as const)('respawns and a death in steps survive a %s',
       hero: {
         fields,
         step(hero, _input, ctx) {
-          ctx.despawn(hero)
-          if (hero.gold < 8) ctx.spawn('hero')
           earn(hero)
+          ctx.despawn(hero)
+          if (hero.gold < 9) ctx.spawn('hero')
         },
       },
     },

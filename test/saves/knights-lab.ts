@@ -15,6 +15,7 @@ import { ALL, knights, NEW, store } from './knights.ts'
 export type Knights = ReturnType<typeof knights>
 export type KnightRules = Parameters<typeof defineRules<ShapeOf<Knights>>>[1]
 export type KnightRoom = RulesRoomOf<Knights>
+export type Knight = NonNullable<ReturnType<KnightRoom['world']['knight']['ownedBy']>>
 
 export const character = defineCharacter({ initial: NEW })
 export const declared: KnightRules = {
@@ -48,6 +49,7 @@ export function knightsLab(rules = declared, database?: MemoryStore, game = knig
     lab,
     room,
     database: lab.database,
+    lines,
     events: () => lines.map(({ event }) => event),
     async join(auth: string) {
       const page = await lab.join({ auth, room: 'main', path: { rttMs: 20 }, displayHz: 0 })

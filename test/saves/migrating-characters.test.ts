@@ -1,8 +1,9 @@
-import { defineCharacter, defineGame, int, toPlain } from 'tickmesh'
+import { defineCharacter, defineGame, flags, int, toPlain } from 'tickmesh'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { CharacterCopies } from '../../server/src/features/saves/character-copies.ts'
 import { ResumeRig } from '../resume/resume-rig.ts'
-import { ALL, knights, MENDABLE, NARROWED, NEW, RICH, store, stored } from './knights.ts'
-import { byHand, character, declared, type KnightRoom, type KnightRules } from './knights-lab.ts'
+import { ALL, knights, NARROWED, NEW, RICH, store, stored } from './knights.ts'
+import { byHand, character, declared, type Knight, type KnightRoom, type KnightRules } from './knights-lab.ts'
 
 const tenth = defineCharacter({ initial: NEW, migrations: [(old: typeof NEW) => ({ ...old, gold: old.gold / 10 })] })
 
@@ -76,82 +77,10 @@ it('a field that is no longer saved keeps its last value, and a newly saved one 
   expect(saved()).toEqual({ ...RICH, gold: 2_000, hp: 9 })
 })
 
-it('a game that has copied by hand can declare its fields and migrate in one release', { tags: ['long'] }, async () => {
-  const { yard, hasMoved, saved } = await release(byHand(), { ...declared, character: tenth })
-  yard.move()
-  expect([hasMoved(), saved()]).toEqual([true, { ...RICH, gold: 100 }])
-})
-
-it('a migration that touches no copy lets the match move', async () => {
-  const titled = defineCharacter({ initial: NEW, migrations: [(old: object) => ({ ...old, title: 'Sir' })] })
-  const { yard, hasMoved } = await release(byHand(), byHand(titled))
-  yard.move()
-  expect(hasMoved()).toBe(true)
-})
-
-it('after a move, a copy back that would lose a flag still fails', async () => {
-  const game = knights({ ...MENDABLE['an unknown flag'], ...MENDABLE['a shorter text'] })
-  const { yard, hasMoved, saved } = await release(byHand(), byHand(), game, RICH, game)
-  yard.move()
-  expect([hasMoved(), saved()]).toEqual([true, RICH])
-})
-
-it.each(Object.entries(NARROWED).filter(([kind]) => !kind.includes('range')))(
-  'after a move, a field with %s loses nothing that is saved',
-  { tags: ['long'] },
-  async (_, changed) => {
-    const game = knights(changed)
-    const { yard, hasMoved, saved } = await release(byHand(), byHand(), game, RICH, game)
-    yard.move()
-    expect([hasMoved(), saved()]).toEqual([true, RICH])
-  },
-)
-
-it.each(['an unknown name in a list', 'a shorter text', 'a shorter list', 'an unknown part'] as const)(
-  'if the copy has no record of the cuts, a copy back from %s counts, and is logged',
-  { tags: ['long'] },
-  async (kind) => {
-    const note = vi.spyOn(ReplicatedTruncations.prototype, 'note').mockImplementation(() => {})
-    onTestFinished(() => note.mockRestore())
-    const game = knights({ ...NARROWED, ...MENDABLE }[kind])
-    const { yard, knight, hasMoved, saved } = await release(byHand(), byHand(), game, RICH, game)
-    yard.move()
-    const shown = JSON.parse(JSON.stringify(knight()))
-    const copied = Object.fromEntries(ALL.map((name) => [name, shown[name]]))
-    expect([hasMoved(), saved()]).toEqual([true, copied])
-    expect(yard.log).toContain('has lost data if')
-  },
-)
-
-it.each([
-  ['a smaller range', { gold: 999 }],
-  ['a shorter list', { bag: RICH.bag.slice(0, 1) }],
-  ['an unknown part', { home: { x: 3 } }],
-  ['an unknown name', { weapon: 'club' }],
-  ['an unknown flag', { marks: { brave: true } }],
-  ['a shorter text', { name: 'Ann' }],
-] as const)(
-  'after a move, a player sells what the rules have left out of %s',
-  { tags: ['long'] },
-  async (kind, rest) => {
-    const game = knights({ ...NARROWED, ...MENDABLE }[kind])
-    const rules: KnightRules = {
-      character,
-      onJoin: (room, { seat }) => room.spawn('knight', { ...(rest as object), owner: seat }),
-      onLeave: (_, player) => void character.change(player, (data) => Object.assign(data, rest, { luck: 1 })),
-    }
-    const { yard, hasMoved, saved } = await release(rules, rules, game, RICH, game)
-    yard.move()
-    expect([hasMoved(), saved()]).toEqual([true, { ...RICH, ...rest, luck: 1 }])
-  },
-)
-
 const inHp: KnightRules = {
-  ...byHand(),
+  character,
   onJoin: (room, { seat }) => room.spawn('knight', { owner: seat, gold: 10, hp: 50 }),
-  onLeave() {},
 }
-const inAttribute: KnightRules = { ...inHp, onJoin: (_, player) => player.setAttributes({ gold: 1_000 } as never) }
 const fame = defineCharacter({ initial: NEW, migrations: [(old: object) => ({ ...old, fame: 5 })] })
 const squires = defineGame({
   id: 'knights',
@@ -174,26 +103,97 @@ it('a match stays, and loses nothing, if a saved field cannot hold its value', {
   expect(yard.log).toContain('knight.bag cannot hold "gem"')
 })
 
+const KEEP = { upgrade: { keepCopies: true } }
+const LONG = { tags: ['long'] }
+
 it.each([
-  ['knight.gold looks like a copy', byHand(), byHand(tenth), knights(), RICH, 0],
-  ['knight.gold looks like a copy', byHand(), byHand(tenth), knights({}, 'two'), { ...RICH, gold: 0 }, 30],
-  ['knight.gold looks like a copy', byHand(), declared, knights(), RICH, 30],
-  ['knight.home looks like a copy', byHand(), byHand(), knights(NARROWED['an unknown part'], 'two'), RICH, 0],
-  ['knight.gems looks like a copy', byHand(), byHand(withGems), knights({ gems: int(0, 9) }, 'two'), RICH, 0],
-  ['squire.gold looks like a copy', byHand(), { character }, squires, RICH, 0],
-  ['knight.hp looks like a copy', inHp, { ...inHp, character: fame }, knights(), { ...NEW, fame: 50 }, 0],
-  ['attributes.gold looks like a copy', inAttribute, { ...inAttribute, character: tenth }, knights(), RICH, 0],
-])(
-  'a match moves, and the server warns, if %s (%#)',
-  { tags: ['long'] },
-  async (cause, first, next, game, data, found) => {
-    const { yard, knight, hasMoved } = await release(first, next, game as ReturnType<typeof knights>, data)
-    if (found > 0) knight().gold += found
-    yard.move()
-    expect(hasMoved()).toBe(true)
-    expect(yard.log).toContain(cause)
-  },
-)
+  ['migrates the character', byHand(tenth), knights()],
+  ['migrates the character', byHand(tenth), knights({}, 'two')],
+  ["replaces the field gold by the character's value", declared, knights()],
+  ['removes knight.home.y', byHand(), knights(NARROWED['an unknown part'], 'two')],
+  ['removes knight.marks.cursed', byHand(), knights({ marks: flags('brave') }, 'two')],
+  ['removes knight.gold', { character }, squires],
+  ['adds knight.gems', byHand(withGems), knights({ gems: int(0, 9) }, 'two')],
+  ['which int(0, 999) cannot hold', byHand(), knights(NARROWED['a smaller range'], 'two')],
+])('a match with copies by hand stays, and loses nothing: %s (%#)', LONG, async (cause, next, game) => {
+  const { yard, knight, hasMoved, saved } = await release(byHand(), next, game as ReturnType<typeof knights>)
+  knight().gold += 30
+  yard.move()
+  expect([hasMoved(), saved()]).toEqual([false, { ...RICH, gold: 1_030 }])
+  expect(yard.log).toContain(cause)
+})
+
+it('a match with copies by hand moves to a version that only widens a field', async () => {
+  const { yard, knight, hasMoved, saved } = await release(byHand(), byHand(), knights({ gold: int(0, 9_999) }, 'two'))
+  knight().gold += 30
+  yard.move()
+  expect([hasMoved(), saved()]).toEqual([true, { ...RICH, gold: 1_030 }])
+})
+
+it('with keepCopies, an upgrade function converts a copy by hand', async () => {
+  const knight = (old: Readonly<Record<string, unknown>>, next: { gold: number }) => {
+    next.gold = Number(old.gold) / 10
+  }
+  const next = { ...byHand(tenth), upgrade: { keepCopies: true, entities: { knight } } }
+  const match = await release(byHand(), next, knights({}, 'two'))
+  match.knight().gold += 30
+  match.yard.move()
+  expect([match.hasMoved(), match.saved()]).toEqual([true, { ...RICH, gold: 103 }])
+})
+
+it('with keepCopies, a game that has copied by hand declares its fields and migrates at once', LONG, async () => {
+  const { yard, hasMoved, saved } = await release(byHand(), { ...declared, ...KEEP, character: tenth })
+  yard.move()
+  expect([hasMoved(), saved()]).toEqual([true, { ...RICH, gold: 100 }])
+})
+
+type Use = (room: KnightRoom, player: Parameters<typeof character.of>[0], knight: Knight) => unknown
+
+it.each<[string, boolean, Use]>([
+  ['only reads the character', true, (_, player) => character.of(player)],
+  ['only writes a field', true, (_, _player, knight) => (knight.hp = 5)],
+  ['writes a saved field', true, (_, player, knight) => character.change(player, () => knight.gold++)],
+  ['copies, and fails', true, (_, player, knight) => (knight.hp = character.of(player).gold)],
+  ['copies into a field', false, (_, player, knight) => (knight.hp = character.of(player).home.x)],
+  ['copies an equal value', false, (_, player, knight) => (knight.hp = 0 * character.of(player).gold)],
+  ['copies within change', false, (_, player, knight) => character.change(player, ({ home }) => (knight.hp = home.x))],
+  ['copies into its attributes', false, (_, player) => Object(player).setAttributes(character.of(player).home)],
+  ["copies into the room's attributes", false, (room, player) => Object(room).setAttributes(character.of(player).home)],
+  [
+    'copies after an await',
+    false,
+    async (_, player, knight) => {
+      const { home } = character.of(player)
+      await undefined
+      knight.hp = home.x
+    },
+  ],
+])('after a call that %s, a migration moves the match: %s', LONG, async (_, moves, use) => {
+  let isDue = false
+  const onTick: KnightRules['onTick'] = (room) => {
+    const [player] = room.players.values()
+    if (!isDue || player === undefined) return
+    isDue = false
+    return use(room, player, room.world.knight.at(0))
+  }
+  const { yard, hasMoved } = await release({ ...declared, rests: false, onTick }, { ...declared, character: tenth })
+  isDue = true
+  yard.rig.run(100)
+  await new Promise(setImmediate)
+  yard.move()
+  expect([isDue, hasMoved()]).toEqual([false, moves])
+})
+
+it.each([
+  ['no saved fields', inHp, false],
+  ['saved fields', declared, true],
+])('without a record of copies, a migration moves a match with %s: %#', LONG, async (_, rules, moves) => {
+  const note = vi.spyOn(CharacterCopies.prototype, 'note').mockImplementation(() => {})
+  onTestFinished(() => note.mockRestore())
+  const { yard, hasMoved } = await release(rules, { ...rules, character: tenth })
+  yard.move()
+  expect(hasMoved()).toBe(moves)
+})
 
 it.each([
   ['move', 'one'],
@@ -204,21 +204,4 @@ it.each([
   const { yard, knight, saved } = await release(inHp, rules, knights({}, build), { ...NEW, fame: 50 })
   yard[way]()
   expect([knight().hp, saved()]).toEqual([50, { ...NEW, fame: 5 }])
-  expect(yard.log).toContain("savedFields: { knight: ['hp'] }")
-})
-
-it('a cut that no room has recorded fails no change', { tags: ['long'] }, async () => {
-  const note = vi.spyOn(ReplicatedTruncations.prototype, 'note').mockImplementation(() => {})
-  onTestFinished(() => note.mockRestore())
-  const game = knights(NARROWED['a shorter list'])
-  const rest = { bag: RICH.bag.slice(0, 1) }
-  const rules: KnightRules = {
-    character,
-    onJoin: (room, { seat }) => room.spawn('knight', { ...(rest as object), owner: seat }),
-    onLeave: (_, player) => void character.change(player, (data) => Object.assign(data, rest)),
-  }
-  const { yard, saved } = await release(rules, rules, game, RICH, game)
-  yard.move()
-  expect(saved()).toEqual({ ...RICH, ...rest })
-  expect(yard.log).toContain('has lost data if')
 })

@@ -60,17 +60,18 @@ it('the values stay with the player, whatever happens to its entities', async ()
   const { lab, room, join, events } = knightsLab({ ...declared, onJoin: () => {} }, withAnn(RICH))
   const [ann, bob] = [await join('ann'), await join('bob')]
   const gold = () => [ann, bob].map(({ player }) => character.of(player).gold)
-  const spawn = ({ player }: typeof ann, fields = {}) => room().spawn('knight', { owner: player.seat, ...fields })
-  const first = spawn(ann, { gold: 1 })
-  expect([first.gold, events()]).toEqual([1_000, ['saved-field-given']])
+  const spawn = ({ player }: typeof ann) => room().spawn('knight', { owner: player.seat })
+  const first = spawn(ann)
+  expect([first.gold, events()]).toEqual([1_000, []])
   const second = spawn(ann)
-  room().despawn(first)
   first.gold = 900
+  room().despawn(first)
   await lab.run(100)
   expect([second.gold, second.bag.length, gold()]).toEqual([900, 2, [900, 10]])
   const own = spawn(bob)
   second.gold = 800
   second.owner = bob.player.seat
+  await lab.run(100)
   expect([character.of(bob.player).gold, second.gold, second.bag.length, own.gold]).toEqual([10, 10, 0, 0])
   expect([spawn(ann).gold, gold()]).toEqual([800, [800, 10]])
 })

@@ -3,6 +3,7 @@ import { equalPlain, isRecord } from '@tickmesh/shared/internal'
 import { functionsOf } from '../../room/api/check-rules.ts'
 import type { Content } from '../../store/store-api.ts'
 import { CharacterRefusal, unpackCharacter } from './character-data.ts'
+import { misfitOf } from './check-field-value.ts'
 import { type SavingGame, savedFieldsOf } from './saved-fields.ts'
 import { readStored } from './stored-character.ts'
 
@@ -23,7 +24,15 @@ export function dryRunCharacter(build: SavingGame, { version, data }: Content, p
   if (definition === undefined) return { outcome: 'same', cuts: [], content: { version, data } }
   try {
     const { value, content, rounded, boardProblem } = unpackCharacter(definition, version, data, fields)
-    const cuts = [...rounded.map((place) => `${place} is rounded`), ...orphans(value, previous, build)]
+    const copies = build.game.entities
+      .filter(({ grid }) => grid === undefined)
+      .flatMap((type) =>
+        type.fields
+          .filter(({ name }) => !fields.some((saved) => saved.name === name))
+          .filter(({ name, field }) => Object.hasOwn(value, name) && misfitOf(field, name, value[name], true))
+          .map(({ name }) => `${type.name}.${name} cannot hold the character's ${name}, if the rules copy it there`),
+      )
+    const cuts = [...rounded.map((place) => `${place} is rounded`), ...copies, ...orphans(value, previous, build)]
     if (boardProblem !== undefined) cuts.push('a leaderboard is left out')
     if (cuts.length > 0) return { outcome: 'cut', cause: cuts.join('; '), cuts, content }
     const isSame = content.version === version && equalPlain(value, readStored(data)?.data)

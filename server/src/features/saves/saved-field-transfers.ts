@@ -21,7 +21,7 @@ type Observed =
 export class SavedFieldTransfers implements WorldObserver {
   /** Indexed by seat: the player's saved fields, with one `SavedFieldStorage` for each entity type that has any. */
   readonly holdings: (readonly SavedFieldStorage[] | undefined)[] = []
-  /** Unlike `phase.isInSteps`, this is still true while the world settles after the steps. */
+  /** Unlike `phase.isInSteps`, this also covers what the engine does around the game's steps. */
   isInSteps = false
   readonly #match: Match
   /** By the names of writes, such as `hero.gold` or `hero.marks.brave`. */
