@@ -137,7 +137,7 @@ export const IN_RULES: Operations<RulesScope> = {
   'Room.setSeats': ({ room }, n) => room.setSeats(1 + (n % 4)),
   'Room.schedule': ({ room, keepTimer }, n) => keepTimer(room.schedule('ring', TICK_MS * (n % 8), n % 3)),
   'Room.scheduleEvery': ({ room, keepTimer }, n) => keepTimer(room.scheduleEvery('ring', TICK_MS * 4, n % 3)),
-  'Room.unschedule': ({ room }, n) => room.unschedule('ring', n % 2 ? undefined : n % 3),
+  'Room.unschedule': ({ room }, n) => room.unschedule('ring', n % 2 ? undefined : half(n) % 3),
   'Timer.cancel': ({ timer }, n) => timer(n).cancel(),
   'Room.effect': ({ room }, n) => room.effect('pay', n),
   'Room.effect, with a key': ({ room }, n) => [0, 1, 2].map((at) => room.effect('pay', n + at, { key: `k${n % 2}` })),
