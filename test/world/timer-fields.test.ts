@@ -409,19 +409,24 @@ describe('with late inputs, the step and the rules each see one end of a timer',
   })
 })
 
-describe('each reader sees one end of a timer', LONG, () => {
-  /** Two bombs in a cluster, and the first has a fuse of 1 s. `throws` says whether a reader fails in a tick, counted from the fuse's end. */
+describe('the steps and the rules each see one end of a timer', LONG, () => {
+  const STEPS = ['own', 'other', 'game']
+  /**
+   * Two bombs in a cluster. The first has a fuse of 1 s for each step, and `onTick` asks for all three. `throws` says
+   * whether a reader fails in a tick, counted from the fuses' end.
+   */
   async function bombs(throws: (reader: string, sinceEnd: number) => boolean) {
     let endTick = Number.POSITIVE_INFINITY
-    const read = (reader: string, tick: number, world) => {
+    const read = (reader: string, tick: number, { bomb }) => {
+      for (const name of reader === 'onTick' ? STEPS : [reader])
+        if (ranOut(bomb.at(0), `${name}Fuse`)) bomb.at(0)[reader]++
       if (throws(reader, tick - endTick)) throw new Error('a bug')
-      if (ranOut(world.bomb.at(0), 'fuse')) world.bomb.at(0)[reader]++
     }
     const counts = { own: int(0, 9), other: int(0, 9), game: int(0, 9), onTick: int(0, 9) }
     const step = (bomb, _input, ctx) => read(bomb === ctx.world.bomb.at(0) ? 'own' : 'other', ctx.tick, ctx.world)
     const game = defineGame({
       ...{ id: 'bombs', tickRate: RATE, input: {} },
-      entities: { bomb: { fields: { fuse: timer(9), ...counts }, step } },
+      entities: { bomb: { fields: { ownFuse: timer(9), otherFuse: timer(9), gameFuse: timer(9), ...counts }, step } },
       step: (world, ctx) => read('game', ctx.tick, world),
     })
     const rules = {
@@ -432,31 +437,31 @@ describe('each reader sees one end of a timer', LONG, () => {
     const room = () => cluster.owner.server.host.runner.roomNamed('main').forRules
     await cluster.join()
     await cluster.run(1_500)
-    room().world.bomb.at(0).fuse = 1
+    Object.assign(room().world.bomb.at(0), { ownFuse: 1, otherFuse: 1, gameFuse: 1 })
     endTick = room().tick + RATE
     return { cluster, ends: () => Object.keys(counts).map((reader) => room().world.bomb.at(0)[reader]) }
   }
 
   it.each(
-    ['own', 'other', 'game', 'onTick'].flatMap((culprit) => [
-      [culprit, 'skips that tick', [0]],
-      [culprit, 'is frozen around that tick', [-9, -8]],
+    [...STEPS, 'onTick'].flatMap((culprit) => [
+      [culprit, 'after it has asked in that tick', 0, 0],
+      [culprit, 'so often that it is left out in that tick', -9, -1],
     ]),
-  )('if the reader "%s" throws and %s', LONG, async (culprit, _, ticks) => {
-    const { cluster, ends } = await bombs((reader, since) => reader === culprit && ticks.includes(since))
+  )('if the reader "%s" throws %s', LONG, async (culprit, _, from, to) => {
+    const { cluster, ends } = await bombs((reader, since) => reader === culprit && since >= from && since <= to)
     await cluster.run(4_000)
-    expect(cluster.owner.server.lines.filter(({ event }) => event === 'culprit-dropped')).toHaveLength(ticks.length)
-    expect(ends()).toEqual([1, 1, 1, 1])
+    expect(cluster.owner.server.lines.filter(({ event }) => /^(step|hook)-failed/.test(event))).toHaveLength(1)
+    expect(ends()).toEqual([1, 1, 1, 3])
   })
 
-  it.each(['migrates', 'fails over'])('if the room %s while a step is frozen', LONG, async (how) => {
-    const { cluster, ends } = await bombs((reader, since) => reader === 'own' && [-1, 0].includes(since))
+  it.each(['migrates', 'fails over'])('if the room %s while a step is left out', LONG, async (how) => {
+    const { cluster, ends } = await bombs((reader, since) => reader === 'own' && since >= -1 && since <= 14)
     await cluster.run(1_600)
-    expect(ends()).toEqual([0, 1, 1, 1])
+    expect(ends()).toEqual([0, 1, 1, 3])
     if (how === 'migrates') expect(await cluster.move()).toBe('moved')
     else cluster.kill(cluster.owner)
     await cluster.run(5_000)
-    expect(ends()).toEqual([1, 1, 1, 1])
+    expect(ends()).toEqual([1, 1, 1, 3])
   })
 
   /** Ann's hero has a `motion`, so guesses skip its step. The step or `onTick` throws in the ticks of `bugs`. */
@@ -481,11 +486,11 @@ describe('each reader sees one end of a timer', LONG, () => {
     const hero = () => room().world.hero.at(0)
     return {
       ...{ cluster, uplink, ann, bugs, room, hero },
-      /** Freezes the reader for 2 s, and returns its last frozen tick. */
+      /** Lets the reader throw five times, so that it misses 31 ticks. Returns the last of them. */
       freeze(reader: keyof typeof bugs) {
         const tick = room().tick + 2
-        bugs[reader] = (now) => now === tick || now === tick + 1
-        return tick + 2 * RATE
+        bugs[reader] = (now) => now >= tick && now <= tick + 15
+        return tick + 30
       },
       async runTo(tick: number) {
         while (room().tick < tick) await cluster.run(25)
@@ -555,7 +560,7 @@ describe('each reader sees one end of a timer', LONG, () => {
 
   it.each([250, 350])('if late ticks of %d ms start and end it while `onTick` is left out', LONG, async (stallMs) => {
     const match = await stalling(0.05)
-    await match.runTo(match.freeze('onTick') - 25)
+    await match.runTo(match.freeze('onTick') - 14)
     match.ann.press('light')
     match.uplink.freeze()
     await match.cluster.run(stallMs)

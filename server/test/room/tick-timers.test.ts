@@ -7,8 +7,10 @@ import { makeWalkers } from '../test-game.ts'
 import { protectedRoom } from './backup/standby-rig.ts'
 
 function start(timers: NonNullable<NonNullable<Parameters<typeof protectedRoom>[0]>['timers']>) {
-  const rig = protectedRoom({ timers }, { development: false })
-  const { core, line, tick } = rig
+  const rig = protectedRoom({ timers }, { development: false, groupsTicks: false })
+  const { core, line, server } = rig
+  const client = server.join()
+  const tick = (count: number) => server.play([client], count)
   tick(3)
   const keyframe = core.backup.keyframe()
   const from = line.records.length
@@ -23,7 +25,7 @@ function start(timers: NonNullable<NonNullable<Parameters<typeof protectedRoom>[
     expect(rows).toEqual(fresh?.stateTables.rowsOf(TIMERS))
     return rows ?? []
   }
-  return { ...rig, copied }
+  return { ...rig, tick, copied }
 }
 
 function fail(): never {
