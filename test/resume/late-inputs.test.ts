@@ -191,38 +191,33 @@ describe('on a single server', () => {
     player.expectOnce(world())
   })
 
-  it('a throw in the second late tick with a press, which development does not drop', LONG, async () => {
-    let throws = 1
-    const inStep = (hero) => {
-      if (hero.bag.length === 2 && throws-- > 0) throw new Error('a mistake')
-    }
-    const { rig, player, world } = await stalled(minerGame({ inStep }), { development: true })
-    player.thaw()
-    await rig.run(2_000)
-    expect(rig.events()).toContain('room-failed')
-    player.expectOnce(world())
-  })
+  it.each([false, true])(
+    'a late press that always throws is dropped alone (development: %s)',
+    LONG,
+    async (development) => {
+      const { rig, player, world } = await stalled(minerGame({ inStep: throwsAtSecondDig }), { development })
+      player.thaw()
+      await rig.run(3_000)
+      expect(rig.events().filter((event) => event.endsWith('-failed'))).toEqual(['step-failed'])
+      player.expectFirstOnly(world())
+    },
+  )
 
-  it('a late press that always throws, which is dropped alone', LONG, async () => {
+  it('a button that waits after its throws does nothing in a late tick either', LONG, async () => {
     const { rig, player, world } = await stalled(minerGame({ inStep: throwsAtSecondDig }))
+    const { hooks } = rig.route().host.runner.roomNamed('main').parts
+    player.thaw()
+    // After the sixth throw, the button waits for 1.6 s.
+    while (hooks.failures.count < 6) {
+      player.room.press('dig', { gold: 2 })
+      await rig.run(250)
+    }
+    for (const link of player.links) link.freeze()
+    player.room.press('dig', { gold: 3 })
+    await rig.run(200)
     player.thaw()
     await rig.run(3_000)
-    expect(rig.events().filter((event) => event === 'culprit-dropped')).toHaveLength(1)
     player.expectFirstOnly(world())
-  })
-
-  it('a paused button does nothing in a late tick either', LONG, async () => {
-    const { rig, player } = await stalled(minerGame({ inStep: throwsAtSecondDig }))
-    for (let n = 0; n < 2; n++) {
-      player.thaw()
-      await rig.run(1_200)
-      if (n === 1) for (const link of player.links) link.freeze()
-      player.room.press('dig', { gold: 2 })
-      await rig.run(200)
-    }
-    player.thaw()
-    await rig.run(1_000)
-    expect(rig.events().filter((event) => event === 'room-failed')).toHaveLength(2)
   })
 })
 

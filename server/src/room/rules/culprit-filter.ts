@@ -16,6 +16,7 @@ export class CulpritFilter {
   /** What only this tick leaves out. */
   readonly #tables: Table[] = []
   #skipsContacts = false
+  #skipsKnown = false
   /** The earlier culprits that this run has tried again. */
   readonly #retried: (number | string)[] = []
 
@@ -40,6 +41,11 @@ export class CulpritFilter {
     this.#backOffOf(key).threw(key, this.#tick)
   }
 
+  /** For this tick, also leaves out the earlier culprits whose wait is over. */
+  leaveOutKnown(): void {
+    this.#skipsKnown = true
+  }
+
   /** For this tick, also leaves out the steps of the culprit's type, or else all contacts. */
   leaveOutKind(culprit: Culprit): void {
     const type = culprit.typeIn(this.#sim)
@@ -50,12 +56,12 @@ export class CulpritFilter {
 
   /** Call this after the run that has not thrown. */
   endTick(): void {
+    this.#skipsContacts = this.#skipsKnown = false
     if (this.#sim.context.skips === undefined) return
     for (const key of this.#retried) this.#backOffOf(key).forget(key)
     this.#steps.forgetOld(this.#tick)
     this.#contacts.forgetOld(this.#tick)
     this.#tables.length = 0
-    this.#skipsContacts = false
   }
 
   #backOffOf(key: number | string): BackOff<number | string> {
@@ -83,8 +89,9 @@ export class CulpritFilter {
 
   #waits(key: number | string): boolean {
     const backOff = this.#backOffOf(key)
-    if (backOff.waits(key, this.#tick)) return true
-    if (backOff.has(key)) this.#retried.push(key)
+    if (!backOff.has(key)) return false
+    if (this.#skipsKnown || backOff.waits(key, this.#tick)) return true
+    this.#retried.push(key)
     return false
   }
 }

@@ -16,8 +16,10 @@ import { PressFilter } from './press-filter.ts'
 
 /** This many runs of a tick end at their first throw. */
 const EXACT_RUNS = 2
-/** From this run on, a culprit takes its whole kind out of the tick. Each culprit may hide the next one. */
-const MANY_RUNS = 8
+/** Each culprit may hide the next one, as when all grab one item. After this run, no earlier culprit gets another try. */
+const MANY_RUNS = 4
+/** From this run on, a culprit takes its whole kind out of the tick, so that the runs end. */
+const TOO_MANY_RUNS = 8
 
 /** The present tick, or a late one. */
 export interface TickSteps {
@@ -104,7 +106,7 @@ export class StepTransaction {
 
   #threw(failed: FailedCall): void {
     const { culprit, error } = failed
-    const presser = this.#run < MANY_RUNS ? culprit.presserIn(this.#parts.match.sim) : 0
+    const presser = this.#run < TOO_MANY_RUNS ? culprit.presserIn(this.#parts.match.sim) : 0
     if (!this.#throws.has(culprit.key)) this.#throws.set(culprit.key, { ...failed, presser })
     if (this.#run <= EXACT_RUNS) throw error
   }
@@ -132,11 +134,12 @@ export class StepTransaction {
   #leaveOut(): void {
     const throws = [...this.#throws.values()]
     this.#throws.clear()
+    if (this.#run >= MANY_RUNS) this.#culprits.leaveOutKnown()
     for (const { culprit, presser } of throws) if (presser !== 0) this.presses.drop(presser, culprit)
     for (const { culprit } of throws.filter(({ presser }) => presser === 0)) {
       this.presses.giveBack(culprit)
       this.#culprits.leaveOut(culprit)
-      if (this.#run >= MANY_RUNS) this.#culprits.leaveOutKind(culprit)
+      if (this.#run >= TOO_MANY_RUNS) this.#culprits.leaveOutKind(culprit)
     }
   }
 }
