@@ -108,7 +108,7 @@ describe('in several rooms', { tags: ['long'] }, () => {
     ['that the last release had holds no room', false, ['next'], 0],
     ['that a rollback still has holds no room', true, ['good'], 0],
     ['that was old holds no room after a rollback', false, ['next', 'good'], 0],
-    ['that only this release has had still holds rooms after a restart', true, ['bad'], 1],
+    ['that only this release has had still holds rooms after a restart', true, ['bad'], 2],
   ])('a bug %s', async (_, isDeployed, codes, count) => {
     const scene = await throwingRig({ isDeployed })
     await throwIn(scene, 'abc')

@@ -370,7 +370,7 @@ it.each(Object.keys(SET_UPS))(
 )
 
 it('a throw in a snapshot that a standby has released costs its room one retry', { tags: ['long'] }, async () => {
-  const match = await faultyMatch('standbys', 'motion in a snapshot', 'throws', ALWAYS, { hasInterest: false })
+  const match = await faultyMatch('standbys', 'motion in a snapshot', 'throws', ALWAYS, { walkers: 150 })
   const ann = await match.join('ann', 'main')
   await match.run(500)
   const { match: failing } = match.main()

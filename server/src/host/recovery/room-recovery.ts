@@ -81,7 +81,7 @@ export class RoomRecovery {
   failures = 0
   /** How often an interest function has thrown. */
   interestErrors = 0
-  /** The rooms that stop after their tick, to be held. */
+  /** The rooms that `undid` has made fail, so that they are held. */
   readonly #suspected = new WeakSet<ServerRoom>()
   /** The rooms that were held although they could play on. Each is held only once. */
   readonly #onceHeld = new WeakSet<ServerRoom>()
@@ -155,12 +155,12 @@ export class RoomRecovery {
     this.#enter(room, state)
   }
 
-  /** Hears of a throw after which the room goes on. If that points to a new release, the room is held after its tick. */
+  /** Hears of a throw after which the room goes on. If that points to a new release, the room is held. */
   undid(room: ServerRoom, call: ThrownCall): void {
     if (!this.undone.add(room, call) || this.#onceHeld.has(room)) return
     if (this.#canGoBack(room) && this.#decide(room, { name: 'suspected' }).action === 'rewind') {
       this.#suspected.add(room)
-      room.parts.guard.failAfterTick(call.error)
+      room.parts.guard.failSoon(call.error)
     } else if (hasPeople(room) && this.#isReleaseNew) this.#countFailure(room.id, 'match')
   }
 

@@ -36,11 +36,11 @@ export class RoomGuard {
   /** For a caller that must not throw, even in a tick. That tick fails before its copies get it. */
   failLater(error: unknown): void {
     if (this.#match.isOver) return this.#log(error)
-    this.failAfterTick(error)
+    this.failSoon(error)
   }
 
-  /** Lets a running tick end first, so that it becomes the last good one. */
-  failAfterTick(error: unknown): void {
+  /** Fails the room without interrupting the caller. The running tick throws the error, or else the next. */
+  failSoon(error: unknown): void {
     if (this.#failure !== undefined) return
     this.#failure = { error }
     this.#handle.wake()
