@@ -168,7 +168,7 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
       expect([1, 2].map((seat) => yard.room.players.get(seat)?.watching)).toEqual([isKept ? 2 : undefined, undefined])
   },
   async CHARACTER_COPIES(yard) {
-    yard.room.spawn('box', { size: purse.of(yard.room.players.get(1)).gold })
+    yard.room.spawn('box', { owner: 1, size: purse.of(yard.room.players.get(1)).gold })
     return (isKept) => {
       const notes: StateNote[] = []
       yard.core.saves?.characters?.copies.note(notes, 'all')

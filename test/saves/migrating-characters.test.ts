@@ -153,10 +153,16 @@ it.each<[string, boolean, Use]>([
   ['only reads the character', true, (_, player) => character.of(player)],
   ['only writes a field', true, (_, _player, knight) => (knight.hp = 5)],
   ['writes a saved field', true, (_, player, knight) => character.change(player, () => knight.gold++)],
+  ['drops loot', true, (room, player) => room.spawn('knight', { hp: character.of(player).home.x })],
   ['copies, and fails', true, (_, player, knight) => (knight.hp = character.of(player).gold)],
   ['copies into a field', false, (_, player, knight) => (knight.hp = character.of(player).home.x)],
   ['copies an equal value', false, (_, player, knight) => (knight.hp = 0 * character.of(player).gold)],
   ['copies within change', false, (_, player, knight) => character.change(player, ({ home }) => (knight.hp = home.x))],
+  [
+    'copies into an entity that it then gives to the player',
+    false,
+    (room, player) => (room.spawn('knight', { hp: character.of(player).home.x }).owner = Object(player).seat),
+  ],
   ['copies into its attributes', false, (_, player) => Object(player).setAttributes(character.of(player).home)],
   ["copies into the room's attributes", false, (room, player) => Object(room).setAttributes(character.of(player).home)],
   [

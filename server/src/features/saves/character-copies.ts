@@ -1,7 +1,8 @@
 /**
  * Records whose character the rules may have copied into the match: one call has used that character, and has written an
- * attribute or a field that is not saved. A deploy converts characters but no such copy, so it needs this fact.
+ * attribute, or an unsaved field of that player's entities. A deploy converts characters but no such copy.
  */
+import type { View } from '@tickmesh/shared/internal'
 import type { Match } from '../../room/match/match.ts'
 import type { Transaction } from '../../room/match/transaction.ts'
 import { CHARACTER_COPIES } from '../../room/state/character-copies-state.ts'
@@ -16,12 +17,15 @@ export class CharacterCopies implements StateOwner {
   readonly #transaction: Transaction
   /** By seat: the last call that has used its character. */
   readonly #usedIn: Float64Array
+  /** By seat: the last call that has written a field of its entities. */
+  readonly #writtenIn: Float64Array
   #lastUseIn = NO_CALL
-  #lastWriteIn = NO_CALL
+  #sharedWriteIn = NO_CALL
 
   constructor({ game, transaction }: Match) {
     this.#transaction = transaction
     this.#usedIn = new Float64Array(game.seatRows).fill(NO_CALL)
+    this.#writtenIn = this.#usedIn.slice()
   }
 
   /** The seat has got a character. */
@@ -34,26 +38,25 @@ export class CharacterCopies implements StateOwner {
   noteUse(seat: number): void {
     const { call } = this.#transaction
     this.#usedIn[seat] = this.#lastUseIn = call
-    if (this.#lastWriteIn === call && this.#isUnmarked(seat)) this.#mark(seat)
+    if (this.#writtenIn[seat] === call || this.#sharedWriteIn === call) this.#markIfUsed(seat)
   }
 
-  /** The rules write an attribute, or a field that is not saved. */
-  noteWrite(): void {
-    const { call } = this.#transaction
-    if (this.#lastWriteIn === call) return
-    this.#lastWriteIn = call
-    this.#transaction.onUndo(this.#forgetWrite)
-    if (this.#lastUseIn !== call) return
-    for (let seat = 1; seat < this.#usedIn.length; seat++)
-      if (this.#usedIn[seat] === call && this.#isUnmarked(seat)) this.#mark(seat)
+  /** The rules write a field that is not saved. */
+  noteFieldWrite({ owner }: View, place: string): void {
+    if (place.endsWith('.owner')) return this.noteSharedWrite()
+    this.#writtenIn[owner] = this.#transaction.call
+    this.#markIfUsed(owner)
   }
 
-  readonly #forgetWrite = (): void => {
-    this.#lastWriteIn = NO_CALL
+  /** The rules write an attribute, or give an entity to a player. Any character may be the source. */
+  noteSharedWrite(): void {
+    this.#sharedWriteIn = this.#transaction.call
+    if (this.#lastUseIn !== this.#sharedWriteIn) return
+    for (let seat = 1; seat < this.#usedIn.length; seat++) this.#markIfUsed(seat)
   }
 
-  #isUnmarked(seat: number): boolean {
-    return this.#table.get(seat)?.mayExist !== true
+  #markIfUsed(seat: number): void {
+    if (this.#usedIn[seat] === this.#transaction.call && this.#table.get(seat)?.mayExist !== true) this.#mark(seat)
   }
 
   #mark(seat: number): void {
