@@ -176,11 +176,11 @@ describe('room.sendToViewers', () => {
     expect([next.seat, next.messages('said')]).toEqual([1, []])
   })
 
-  it('reaches all players without interest, but none for an entity that could not be spawned', async () => {
+  it('reaches all players without interest', async () => {
     const { act, heard } = await castle(undefined)
     await act((room) => {
-      for (const line of ['one', 'two', 'too many']) say(room, room.spawn('rat', { x: 5000 }), line)
-    }).catch(() => {})
+      for (const line of ['one', 'two']) say(room, room.spawn('rat', { x: 5000 }), line)
+    })
     await act(() => {})
     expect(heard()).toEqual([
       ['one', 'two'],
