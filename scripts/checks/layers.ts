@@ -15,7 +15,7 @@ const LAYERS = {
     session room regions join lobby page replay netgraph`,
   'server/src/': `env platform log tick store interest room features connections host transport journal cluster
     database dev lobby shard operations settings doctor`,
-  'server/src/room/': `state api match effects connection late-inputs inputs players extension snapshots rules
+  'server/src/room/': `state api drafts match effects connection late-inputs inputs players extension snapshots rules
     messages output seats lifecycle backup idle`,
   'server/src/cluster/': `core gossip membership tie-breaker consensus clock-sync ownership standby migration lobby
     matchmaking node hosting net`,

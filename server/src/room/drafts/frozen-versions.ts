@@ -1,0 +1,150 @@
+/**
+ * Makes and measures the versions of plain data. A version is frozen, and shares its unchanged parts with the one before.
+ * Only the other parts are checked and measured.
+ */
+import { type Container, contentOf, isContainer } from './draft-node.ts'
+
+export type Leaf = null | boolean | number | string
+
+/** What a kind of data may contain. */
+export interface DataFormat {
+  /** How deep arrays and objects can be nested, counting the outermost. */
+  readonly maxDepth: number
+  isObject(value: unknown): boolean
+  /** Return a string or a key as it is kept, or undefined to refuse it. */
+  text(text: string): string | undefined
+  key(key: string): string | undefined
+  /** Throws an error that says what is wrong with the data. It may look at all of it. */
+  refuse(data: object): never
+}
+
+/** A size that is the sum of its parts. */
+export interface Measure {
+  leaf(value: Leaf): number
+  key(key: string): number
+  /** What an array or object with this many items takes itself. */
+  frame(count: number): number
+}
+
+const REFUSED = Symbol('refused')
+const NONE: Container = Object.freeze(Object.create(null))
+
+/** Returns a frozen copy of `data`, which may contain drafts, or `before` if that is equal. Undefined properties are left out. */
+export function nextVersion<Data extends object>(format: DataFormat, data: Data, before?: Data): Data {
+  try {
+    return frozenPart(format, contentOf(data), before, format.maxDepth) as Data
+  } catch (error) {
+    // A draft that contains itself overflows the stack in mutative.
+    if (error === REFUSED || error instanceof RangeError) format.refuse(data)
+    throw error
+  }
+}
+
+function frozenPart(format: DataFormat, value: unknown, before: unknown, depth: number): unknown {
+  if (value === before || value === null || typeof value === 'boolean') return value
+  if (typeof value === 'string') return format.text(value) ?? refuse()
+  if (typeof value === 'number') return Number.isFinite(value) ? value + 0 : refuse()
+  if (depth === 0) throw REFUSED
+  if (Array.isArray(value)) return frozenArray(format, value, before, depth - 1)
+  return isContainer(value) && format.isObject(value) ? frozenObject(format, value, before, depth - 1) : refuse()
+}
+
+function frozenArray(format: DataFormat, array: readonly unknown[], before: unknown, depth: number): unknown {
+  const old: readonly unknown[] = Array.isArray(before) ? before : []
+  const items: unknown[] = []
+  for (let at = 0; at < array.length; at++) {
+    const item = array[at]
+    if (item === undefined) throw REFUSED
+    items.push(item === old[at] ? item : contentOf(item))
+  }
+  const { added, gone } = changedItems(old, items)
+  for (const [n, at] of added.entries()) items[at] = frozenPart(format, items[at], gone[n], depth)
+  const isSame = old === before && old.length === items.length && items.every((item, at) => item === old[at])
+  return isSame ? old : Object.freeze(items)
+}
+
+function frozenObject(format: DataFormat, object: Container, before: unknown, depth: number): unknown {
+  const old = isRecord(before) ? before : NONE
+  const oldKeys = Object.keys(old)
+  const entries: [string, unknown][] = []
+  let isSame = old === before
+  for (const key of Object.keys(object)) {
+    const given = object[key]
+    if (given === undefined) continue
+    const was = own(old, key)
+    const value = given === was ? was : frozenPart(format, contentOf(given), was, depth)
+    isSame &&= value === was && key === oldKeys[entries.length]
+    entries.push([was === undefined ? (format.key(key) ?? refuse()) : key, value])
+  }
+  return isSame && entries.length === oldKeys.length ? old : Object.freeze(Object.fromEntries(entries))
+}
+
+/** Returns by how much a version is larger than the one before. Without `before`, that is its size. */
+export function growth(measure: Measure, after: unknown, before?: unknown): number {
+  if (after === before) return 0
+  if (after === undefined) return -growth(measure, before)
+  if (!isContainer(after)) return measure.leaf(after as Leaf) - growth(measure, before)
+  if (before !== undefined && (!isContainer(before) || Array.isArray(before) !== Array.isArray(after)))
+    return growth(measure, after) - growth(measure, before)
+  return Array.isArray(after)
+    ? arrayGrowth(measure, after, Array.isArray(before) ? before : undefined)
+    : objectGrowth(measure, after, before)
+}
+
+function arrayGrowth(measure: Measure, after: readonly unknown[], before: readonly unknown[] | undefined): number {
+  const { added, gone } = changedItems(before ?? [], after)
+  let sum = measure.frame(after.length) - (before === undefined ? 0 : measure.frame(before.length))
+  for (const [n, at] of added.entries()) sum += growth(measure, after[at], gone[n])
+  for (const item of gone.slice(added.length)) sum -= growth(measure, item)
+  return sum
+}
+
+function objectGrowth(measure: Measure, after: Container, before: Container | undefined): number {
+  const old = before ?? NONE
+  const [keys, oldKeys] = [Object.keys(after), Object.keys(old)]
+  let sum = measure.frame(keys.length) - (before === undefined ? 0 : measure.frame(oldKeys.length))
+  for (const key of keys) {
+    const was = own(old, key)
+    sum += growth(measure, after[key], was) + (was === undefined ? measure.key(key) : 0)
+  }
+  for (const key of oldKeys) if (!Object.hasOwn(after, key)) sum -= measure.key(key) + growth(measure, old[key])
+  return sum
+}
+
+/** The places of the items that only `after` has, and the items that only `before` has. A moved item is in neither. */
+function changedItems(before: readonly unknown[], after: readonly unknown[]): { added: number[]; gone: unknown[] } {
+  let [start, end, oldEnd] = [0, after.length, before.length]
+  while (start < end && start < oldEnd && after[start] === before[start]) start++
+  while (start < end && start < oldEnd && after[end - 1] === before[oldEnd - 1]) {
+    end--
+    oldEnd--
+  }
+  const middle = before.slice(start, oldEnd)
+  // No object is in a version twice.
+  const objects = new Set(middle.filter(isContainer))
+  const added: number[] = []
+  for (let at = start; at < end; at++) if (!objects.delete(after[at] as Container)) added.push(at)
+  return { added, gone: middle.filter((item) => !isContainer(item) || objects.has(item)) }
+}
+
+/** How many bytes a string takes in UTF-8. */
+export function utf8Length(text: string): number {
+  let bytes = text.length
+  for (let at = 0; at < text.length; at++) {
+    const unit = text.charCodeAt(at)
+    if (unit >= 0x80) bytes += unit < 0x800 || (unit >= 0xd800 && unit < 0xe000) ? 1 : 2
+  }
+  return bytes
+}
+
+function isRecord(value: unknown): value is Container {
+  return isContainer(value) && !Array.isArray(value)
+}
+
+function own(object: Container, key: string): unknown {
+  return Object.hasOwn(object, key) ? object[key] : undefined
+}
+
+function refuse(): never {
+  throw REFUSED
+}

@@ -1,0 +1,175 @@
+/**
+ * Nested plain data that the rules change in place, as a part of their call's transaction. All other code sees only
+ * committed versions. These never change, so it can keep one, and find what differs in a later one by identity.
+ */
+import { type Container, isContainer } from './draft-node.ts'
+import { DraftTree } from './draft-tree.ts'
+
+export interface Version {
+  /** Made by `nextVersion`. */
+  readonly value: Readonly<Record<string, unknown>>
+}
+
+/** The room's `Transaction`. */
+export interface StateTransaction {
+  enter(): boolean
+  begin(): void
+  commit(): void
+  rollBack(): void
+  onUndo(undo: () => void): void
+  onCommit(action: () => void): void
+  beforeEnd(finisher: () => void): void
+}
+
+export interface StateParts<V extends Version> {
+  /** What the rules call the data, such as `room.attributes`. */
+  readonly name: string
+  readonly transaction: StateTransaction
+  /** Runs before each write, and may refuse it. */
+  beforeWrite(): void
+  /** Returns the version for `data`, which contains drafts. Throws if that is not allowed, which fails the call. */
+  next(data: Readonly<Record<string, unknown>>, before: V): V
+}
+
+export class PlainState<V extends Version> {
+  committed: V
+  readonly #parts: StateParts<V>
+  /** The newest version. Only an open transaction can have a newer one than `committed`. */
+  #latest: V
+  #tree: DraftTree | undefined = undefined
+  #isEditing = false
+  #isWriting = false
+  /** Whether the rules have got the newest proxy of the root. */
+  #isShown = false
+  /** Set from a write until it is checked. It then gets the version that the commit shows. */
+  #publish: ((version: V) => void) | undefined = undefined
+
+  constructor(initial: V, parts: StateParts<V>) {
+    this.committed = initial
+    this.#latest = initial
+    this.#parts = parts
+  }
+
+  /** The data for the rules to read and change. */
+  get draft(): Container {
+    this.#isShown = true
+    return this.#drafts.root.proxy
+  }
+
+  get #drafts(): DraftTree {
+    this.#tree ??= new DraftTree(this.#parts.name, this.#latest.value, (run) => this.#write(run))
+    return this.#tree
+  }
+
+  /** Replaces the properties in `patch` with copies; undefined removes one. If this throws, it has changed nothing. */
+  merge(patch: Readonly<Record<string, unknown>>): void {
+    this.#write(() => {
+      const { root } = this.#drafts
+      const version = this.#parts.next({ ...root.proxy, ...patch }, this.#latest)
+      // Rules may compare the root that they have read before with the new one.
+      if (this.#isShown) this.#parts.transaction.onUndo(this.#renewRoot())
+      const draft = root.proxy
+      for (const [key, given] of Object.entries(patch)) {
+        if (given === undefined) delete draft[key]
+        else if (!isContainer(given) || given !== draft[key]) draft[key] = version.value[key]
+      }
+      this.#checked(version)
+    })
+  }
+
+  #renewRoot(): () => void {
+    const undo = this.#drafts.root.renewProxy()
+    this.#isShown = false
+    return () => {
+      undo()
+      this.#isShown = true
+    }
+  }
+
+  /** Continues with other data. Call this outside of the rules' calls. */
+  replace(version: V): void {
+    this.committed = version
+    this.#latest = version
+    this.#tree?.advance(version.value)
+  }
+
+  #write<Result>(run: () => Result): Result {
+    if (this.#isWriting) return run()
+    const { transaction } = this.#parts
+    this.#parts.beforeWrite()
+    if (transaction.enter()) return this.#edit(run)
+    // A write outside any call is a transaction of its own.
+    transaction.begin()
+    try {
+      const result = this.#edit(run)
+      transaction.commit()
+      return result
+    } catch (error) {
+      transaction.rollBack()
+      throw error
+    }
+  }
+
+  #edit<Result>(run: () => Result): Result {
+    const { transaction } = this.#parts
+    if (!this.#isEditing) {
+      const before = this.#latest
+      this.#isEditing = true
+      transaction.onUndo(() => this.#discard(before))
+      transaction.beforeEnd(() => this.#finish())
+    }
+    this.#publish ??= this.#reservePublication()
+    this.#isWriting = true
+    try {
+      return run()
+    } finally {
+      this.#isWriting = false
+    }
+  }
+
+  /** A change keeps its place among the call's output, so that clients have it before a message that follows it. */
+  #reservePublication(): (version: V) => void {
+    let reserved: V | undefined
+    let isCommitted = false
+    this.#parts.transaction.onCommit(() => {
+      isCommitted = true
+      this.committed = reserved ?? this.committed
+    })
+    return (version) => {
+      reserved = version
+      if (isCommitted) this.committed = version
+    }
+  }
+
+  #checked(version: V): void {
+    this.#latest = version
+    this.#publish?.(version)
+    this.#publish = undefined
+  }
+
+  #finish(): void {
+    const version = this.#versionOfDraft()
+    // The rules may have changed an assigned object since the last write that came through here.
+    this.#publish ??= this.#reservePublication()
+    this.#checked(version)
+    this.#parts.transaction.onUndo(this.#drafts.advance(version.value))
+    this.#isEditing = false
+  }
+
+  #versionOfDraft(): V {
+    try {
+      return this.#parts.next(this.#drafts.root.proxy, this.#latest)
+    } catch (error) {
+      // The call must not commit, even if it catches this error.
+      this.#parts.transaction.beforeEnd(() => this.#finish())
+      throw error
+    }
+  }
+
+  #discard(before: V): void {
+    this.#latest = before
+    this.#tree?.discard()
+    this.#isEditing = false
+    this.#publish = undefined
+  }
+}
