@@ -1,7 +1,11 @@
+import { inspect } from 'node:util'
+import fc from 'fast-check'
 import { defineCharacter, defineGame, defineRules, type Player } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
-import { expect, it } from 'vitest'
-import { packCharacter, unpackCharacter } from '../../server/src/features/saves/character-data.ts'
+import { expect, it, vi } from 'vitest'
+import { searchRounds, searchSeed } from '../../scripts/rigs/rounds.ts'
+import { packChange, packCharacter, unpackCharacter } from '../../server/src/features/saves/character-data.ts'
+import { SaveSession } from '../../server/src/features/saves/save-session.ts'
 import { readStored, storedText } from '../../server/src/features/saves/stored-character.ts'
 import { stored } from './knights.ts'
 import { withAnn } from './knights-lab.ts'
@@ -79,6 +83,84 @@ it('a change that cannot be saved whole changes no character', async () => {
   expect(() => hero.change(ann.player, () => pay(ann.player, bob.player, 1))).toThrow('within change')
   expect(() => (hero.of(ann.player).bag as unknown[]).push(1)).toThrow(TypeError)
   expect([hero.of(ann.player), hero.of(bob.player)]).toEqual([hero.definition.initial, hero.definition.initial])
+})
+
+it('what a change takes out of a character is ordinary data afterwards, and what it puts in is copied', async () => {
+  const { ann, bob } = await market()
+  const sword = { wear: 0, gems: ['ruby'] }
+  let taken = sword
+  hero.change(ann.player, ({ bag }) => [bag.push(sword, sword), sword.wear++])
+  sword.wear = 9
+  hero.change([ann.player, bob.player], (a, b) => {
+    taken = a.bag[0] as typeof sword
+    b.bag.push(a.bag.pop())
+    Object(b.bag[0]).gems.push('opal')
+    expect([structuredClone(a), inspect(a.bag)]).toEqual([a, inspect([{ wear: 1, gems: ['ruby'] }])])
+  })
+  taken.wear = 5
+  hero.change(bob.player, ({ bag }) => bag.push(taken))
+  expect([hero.of(ann.player).bag, hero.of(bob.player).bag]).toEqual([
+    [{ wear: 1, gems: ['ruby'] }],
+    [
+      { wear: 1, gems: ['ruby', 'opal'] },
+      { wear: 5, gems: ['ruby'] },
+    ],
+  ])
+})
+
+it('a change keeps the rest of the character, and neither reads nor serializes it', async () => {
+  const { ann } = await market()
+  hero.change(ann.player, ({ bag }) => bag.push({ item: 'sword' }, { item: 'shield' }))
+  const { bag } = hero.of(ann.player)
+  const stringify = vi.spyOn(JSON, 'stringify')
+  hero.change(ann.player, (own) => own.gold++)
+  const texts = stringify.mock.results.map(({ value }) => value).join()
+  stringify.mockRestore()
+  expect([hero.of(ann.player).bag === bag, texts.includes('sword')]).toEqual([true, false])
+  hero.change(ann.player, (own) => own.bag.shift())
+  expect(hero.of(ann.player).bag[0]).toBe(bag[1])
+})
+
+it('a change in a call that throws reaches neither the character nor a save', async () => {
+  const game = defineGame({ id: 'market', input: {}, entities: {} })
+  const rules = defineRules(game, {
+    character: hero,
+    timers: {
+      spend({ players }) {
+        for (const player of players.values()) hero.change(player, (own) => own.gold--)
+        throw new Error('bug')
+      },
+    },
+  })
+  const lab = new Lab({ seed: 1, game, rules, authenticate: ({ auth }) => auth })
+  await lab.join({ auth: 'ann', path: { rttMs: 20 }, displayHz: 0 })
+  await lab.run(3_000)
+  const room = lab.host.rooms.get('main')
+  const write = vi.spyOn(SaveSession.prototype, 'write')
+  room?.schedule('spend', 0)
+  await lab.run(100)
+  const writes = write.mock.calls.length
+  write.mockRestore()
+  expect([writes, [...(room?.players.values() ?? [])].map((player) => hero.of(player).gold)]).toEqual([0, [10]])
+})
+
+it('the size that changes add up is that of the saved text, to the byte', () => {
+  const definition = { initial: { gold: 0, bag: [] } }
+  const value = fc.oneof(fc.jsonValue({ maxDepth: 3, stringUnit: 'binary' }), fc.constantFrom(undefined, '\ud83d'))
+  const changes = fc.array(fc.tuple(fc.constantFrom('gold', 'bag', 'é"'), value))
+  fc.assert(
+    fc.property(changes, (all) => {
+      let character = packCharacter(definition, definition.initial, [])
+      for (const [name, one] of all)
+        character = packChange(definition, [], character, { ...character.value, [name]: one })
+      const padded = (length: number) =>
+        packChange(definition, [], character, { ...character.value, pad: 'x'.repeat(length) })
+      const free = 65_536 - Buffer.byteLength(padded(0).content.data)
+      expect(Buffer.byteLength(padded(free).content.data)).toBe(65_536)
+      expect(() => padded(free + 1)).toThrow('65537 bytes')
+    }),
+    { numRuns: searchRounds(40, 300, 10_000), seed: searchSeed(1) },
+  )
 })
 
 it.each(['isAway', 'losesAnswers'] as const)(

@@ -3,9 +3,11 @@ import { NetError } from '@tickmesh/shared'
 import { type CharacterDefinition, equalPlain, isRecord } from '@tickmesh/shared/internal'
 import { ignoreRejection } from '../../log/catch-game-errors.ts'
 import { errorOf } from '../../log/game-error-log-line.ts'
+import { growth, nextVersion, utf8Length } from '../../room/drafts/frozen-versions.ts'
 import { accountOf, isStorableName } from '../../store/account.ts'
 import { playerKey } from '../../store/row-key.ts'
 import type { Content } from '../../store/store-api.ts'
+import { isPlain, JSON_BYTES, JSON_FORMAT } from './character-format.ts'
 import { misfitOf, storedValueOf } from './check-field-value.ts'
 import { MAX_BYTES, type SavedField } from './saved-fields.ts'
 import { REMOVED, readStored, storedText } from './stored-character.ts'
@@ -16,10 +18,11 @@ export type Values = Readonly<Record<string, unknown>>
 export interface CharacterData {
   /** Frozen, with all that it contains. */
   readonly value: Values
-  /** `value` as JSON, from which `change` makes its copy. */
-  readonly json: string
+  /** The size of `value` as JSON. */
+  readonly bytes: number
   /** The properties that `initial` must not fill. Some may be of other versions of the game. */
   readonly removed: readonly string[]
+  /** Its `data` is serialized when a save or a copy of the room first reads it. */
   readonly content: Content
   /** Why leaderboards lack something. That stops neither a change nor a join. */
   readonly boardProblem: string | undefined
@@ -42,7 +45,6 @@ export class CharacterRefusal extends NetError {
 
 /** What was saved must load, even if it is above the limit of changes. But a note to a standby holds only 264 kB. */
 const MAX_LOADED_BYTES = 4 * MAX_BYTES
-const MAX_DEPTH = 32
 const MAX_BOARDS = 16
 const MAX_NAME = 64
 
@@ -62,34 +64,53 @@ export function checkDefinition(definition: Definition | undefined, fields: read
     wrong('rules.character has no initial data.', 'Write defineCharacter({ initial: { gold: 0 } }).')
   if (!/^[\w.-]{1,32}$/.test(nameOf(definition)))
     wrong(`the character's name is "${nameOf(definition)}".`, 'Use 1 to 32 letters, digits, dots or dashes.')
-  const { content, boardProblem } = packCharacter(definition, fitted(fields, definition.initial, {}), [])
-  checkSize(content.data, MAX_BYTES)
-  if (boardProblem !== undefined) wrong(boardProblem, '')
+  const first = packCharacter(definition, fitted(fields, definition.initial, {}), [])
+  checkSize(first, MAX_BYTES)
+  if (first.boardProblem !== undefined) wrong(first.boardProblem, '')
 }
 
-/** Keeps no reference to `data`. Throws BAD_ARGUMENT. */
-export function packCharacter(definition: Definition, data: Values, removedBefore: readonly string[]): CharacterData {
-  checkJson(data, [])
-  if (REMOVED in data) tooMany(`the character has a property "${REMOVED}".`, 'That name is reserved.')
-  const json = JSON.stringify(data)
-  const value: Values = frozen(JSON.parse(json))
+/** Keeps no reference to `data`. What it shares with `before` is neither checked nor copied. Throws BAD_ARGUMENT. */
+export function packCharacter(
+  definition: Definition,
+  data: Values,
+  removedBefore: readonly string[],
+  before?: CharacterData,
+): CharacterData {
+  const value = nextVersion(JSON_FORMAT, data, before?.value)
+  if (value === before?.value) return before
+  if (REMOVED in value) wrong(`the character has a property "${REMOVED}".`, 'That name is reserved.')
+  const bytes = (before?.bytes ?? 0) + growth(JSON_BYTES, value, before?.value)
   const filled = Object.entries(definition.initial).flatMap(([name, one]) => (one === undefined ? [] : name))
   const removed = [...new Set([...removedBefore, ...filled])].filter((name) => !Object.hasOwn(value, name))
   const { boards, boardProblem } = boardsOf(definition, value)
-  const content = { version: definition.migrations?.length ?? 0, data: storedText(value, removed, json), boards }
-  return { value, json, removed, content, boardProblem }
+  const content = lazyContent(definition.migrations?.length ?? 0, value, removed, boards)
+  return { value, bytes, removed, content, boardProblem }
 }
 
-/** Packs what `change` has made of `before`. A character that is too large may still change, but not grow. */
+function lazyContent(version: number, value: Values, removed: readonly string[], boards: Content['boards']): Content {
+  let text: string | undefined
+  return {
+    version,
+    get data() {
+      text ??= storedText(value, removed)
+      return text
+    },
+    boards,
+  }
+}
+
+/**
+ * Packs what `change` has made of `before`. `fields` are the saved fields that may have changed. A character that is too
+ * large may still change, but not grow.
+ */
 export function packChange(
   definition: Definition,
   fields: readonly SavedField[],
   before: CharacterData,
   data: Values,
 ): CharacterData {
-  const after = packCharacter(definition, fitted(fields, data, {}), before.removed)
-  if (after.content.data.length * 3 > MAX_BYTES)
-    checkSize(after.content.data, Math.max(MAX_BYTES, bytesOf(before.content.data)))
+  const after = packCharacter(definition, fitted(fields, data, {}), before.removed, before)
+  checkSize(after, Math.max(MAX_BYTES, storedBytes(before)))
   return after
 }
 
@@ -122,7 +143,7 @@ export function unpackCharacter(
     }
     const loaded = packCharacter(definition, fitted(fields, whole, stored.data), stored.removed)
     // Saved fields may still grow.
-    checkSize(loaded.content.data, MAX_LOADED_BYTES - (fields.length > 0 ? MAX_BYTES : 0))
+    checkSize(loaded, MAX_LOADED_BYTES - (fields.length > 0 ? MAX_BYTES : 0))
     const rounded = fields.filter(({ field, name }) => misfitOf(field, name, whole[name], false))
     return { ...loaded, rounded: rounded.map(({ type, name }) => `${type.name}.${name}`) }
   } catch (error) {
@@ -162,54 +183,21 @@ function fitted(fields: readonly SavedField[], data: Values, stored: Values): Va
   return { ...data, ...Object.fromEntries(values) }
 }
 
-function checkSize(text: string, max: number): void {
-  // A UTF-16 unit takes at most three bytes.
-  if (text.length * 3 > max && bytesOf(text) > max)
-    throw new NetError('TOO_LARGE', `the character has ${bytesOf(text)} bytes as JSON.`, `Save at most ${MAX_BYTES}.`)
+function checkSize(character: CharacterData, max: number): void {
+  const bytes = storedBytes(character)
+  if (bytes > max)
+    throw new NetError('TOO_LARGE', `the character has ${bytes} bytes as JSON.`, `Save at most ${MAX_BYTES}.`)
+}
+
+/** The size of `content.data`, which also names the removed properties. */
+function storedBytes({ bytes, removed }: CharacterData): number {
+  if (removed.length === 0) return bytes
+  const comma = bytes > '{}'.length ? 1 : 0
+  return bytes + comma + utf8Length(storedText({}, removed)) - '{}'.length
 }
 
 function wrong(problem: string, remedy: string): never {
   throw new NetError('BAD_ARGUMENT', problem, remedy)
-}
-
-function tooMany(problem: string, remedy: string): never {
-  throw new NetError('BAD_ARGUMENT', problem, remedy)
-}
-
-function isPlain(value: unknown): value is object {
-  if (!isRecord(value)) return false
-  const prototype: object | null = Object.getPrototypeOf(value)
-  return prototype === null || (Object.getPrototypeOf(prototype) === null && prototype.constructor?.name === 'Object')
-}
-
-/** JSON would turn NaN into null, and a Map into `{}`, without a word. A field that is undefined is only left out. */
-function checkJson(value: unknown, path: (string | number)[]): void {
-  if (value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return
-  if (path.length > MAX_DEPTH)
-    tooMany(`the character's ${path[0]} is more than ${MAX_DEPTH} levels deep.`, 'Does it contain itself?')
-  if (!Array.isArray(value) && !isPlain(value)) {
-    const what = typeof value === 'number' || value === undefined ? value : `a ${Object(value).constructor?.name}`
-    wrong(
-      `the character's ${path.join('.')} is ${what}, which cannot be saved.`,
-      'Use only finite numbers, strings, booleans, null, arrays and plain objects.',
-    )
-  }
-  for (const [key, inner] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
-    path.push(key)
-    if (inner !== undefined || Array.isArray(value)) checkJson(inner, path)
-    path.pop()
-  }
-}
-
-function frozen<Value>(value: Value): Value {
-  if (typeof value === 'object' && value !== null) for (const inner of Object.values(value)) frozen(inner)
-  return Object.freeze(value)
-}
-
-function bytesOf(text: string): number {
-  let bytes = 0
-  for (const letter of text) bytes += letter.length > 1 ? 4 : letter < '\x80' ? 1 : letter < '\u0800' ? 2 : 3
-  return bytes
 }
 
 /** Players choose their names, and a database refuses some characters. That would block the saves of the whole room. */

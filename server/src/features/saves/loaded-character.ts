@@ -2,6 +2,7 @@
 
 import type { CloseReason } from '@tickmesh/shared'
 import type { Log, LogLine } from '../../log/log-line.ts'
+import type { Transaction } from '../../room/match/transaction.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { Hold } from '../../store/store-api.ts'
 import { type CharacterData, type Definition, packCharacter, type Values } from './character-data.ts'
@@ -11,6 +12,7 @@ import type { Owner } from './saved-field-sync.ts'
 export interface SlotParts {
   readonly definition: Definition
   readonly run: SaveSession
+  readonly match: { readonly transaction: Transaction }
   readonly log: Log
   warn(event: string, message: string): void
   /** Called when a row has got new content. */
@@ -43,32 +45,37 @@ export class LoadedCharacter implements Owner {
     return this.data.value
   }
 
-  /** Returns false if the data is the same. */
+  /** The save session gets the data when the running call commits. Returns false if the data is the same. */
   set(data: CharacterData): boolean {
-    if (data.content.data === this.data.content.data) return false
-    const before = Object.keys(this.data.content.boards?.scores ?? {})
+    const before = this.data
+    if (data === before) return false
+    const { transaction } = this.#parts.match
     this.data = data
-    this.checkBoards(before)
-    this.#write()
+    transaction.onUndo(() => {
+      this.data = before
+    })
+    transaction.onCommit(() => {
+      this.checkBoards(Object.keys(before.content.boards?.scores ?? {}), data)
+      this.#write(data)
+    })
     return true
   }
 
   /** Makes a save of the character due at once, even if its data is the same. */
   saveNow(): void {
-    this.#write(0)
+    this.#write(this.data, 0)
   }
 
-  #write(withinMs?: number): void {
+  #write({ content } = this.data, withinMs?: number): void {
     this.loaded = undefined
     if (this.key === undefined) return
-    this.#parts.run.write(this.key, this.data.content, withinMs)
+    this.#parts.run.write(this.key, content, withinMs)
     this.#parts.onWritten()
   }
 
   /** `before` names the leaderboards in which the character had a score. */
-  checkBoards(before: readonly string[]): void {
+  checkBoards(before: readonly string[], { boardProblem, content } = this.data): void {
     if (this.key === undefined) return
-    const { boardProblem, content } = this.data
     if (boardProblem !== undefined)
       return this.#parts.warn('score-left-out', `the row "${this.key}" is saved without a score: ${boardProblem}`)
     const { scores = {}, deleted } = content.boards ?? {}
@@ -80,7 +87,7 @@ export class LoadedCharacter implements Owner {
   }
 
   take(values: Values): void {
-    this.set(packCharacter(this.#parts.definition, { ...this.value, ...values }, this.data.removed))
+    this.set(packCharacter(this.#parts.definition, { ...this.value, ...values }, this.data.removed, this.data))
   }
 
   /** Another shard reads the fields of the players who are in the room, but not of those who are still joining. */

@@ -5,6 +5,8 @@ import { CHARACTERS, type CharacterAccess, equalPlain, type View } from '@tickme
 import { isThenable } from '../../log/catch-game-errors.ts'
 import type { Log } from '../../log/log-line.ts'
 import { LateCallError } from '../../room/api/departed-player-guard.ts'
+import { contentOf } from '../../room/drafts/draft-node.ts'
+import { DraftTree } from '../../room/drafts/draft-tree.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
@@ -41,7 +43,7 @@ export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
 interface Edit {
   readonly slot: LoadedCharacter
   readonly before: Values
-  readonly copy: Record<string, unknown>
+  readonly draft: Values
 }
 
 const REPLACED: CloseReason = {
@@ -237,13 +239,12 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     if (new Set(slots).size < slots.length) wrong('change got the same player twice.', 'Check that the players differ.')
     this.#parts.match.transaction.enter()
     if (this.#isEditing) wrong('change was called within change.', 'Pass all players to one call.')
-    const edits = slots.map((slot): Edit => {
-      const copy = JSON.parse(slot.data.json)
-      return { slot, before: slot.value, copy }
-    })
+    const edits = slots.map(
+      (slot): Edit => ({ slot, before: slot.value, draft: new DraftTree('the character', slot.value).root.proxy }),
+    )
     this.#isEditing = true
     try {
-      const result = edit(...(edits.map(({ copy }) => copy) as never[]))
+      const result = edit(...(edits.map(({ draft }) => draft) as never[]))
       if (isThenable(result)) {
         result.then(undefined, () => {})
         wrong('the function of change is async.', 'Wait first, and then call change.')
@@ -257,33 +258,27 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   #commitEdit(slot: LoadedCharacter, data: CharacterData): void {
-    const before = slot.data
-    if (!this.#set(slot, data)) return
-    const { transaction } = this.#parts.match
-    transaction.changedSavedData()
-    transaction.onUndo(() => void this.#set(slot, before))
-  }
-
-  /** Returns false if the data is the same. */
-  #set(slot: LoadedCharacter, data: CharacterData): boolean {
-    if (!slot.set(data)) return false
+    if (!slot.set(data)) return
+    this.#parts.match.transaction.changedSavedData()
     this.belongings?.write(slot.player.seat)
-    return true
   }
 
-  #packEdit({ slot, before, copy }: Edit): CharacterData {
-    const { fields } = this.#parts
+  #packEdit({ slot, before, draft }: Edit): CharacterData {
+    const data = { ...draft }
     // The function may have changed the entity, too.
     const now = this.#refreshed(slot.player.forRules).value
-    for (const { name, type } of fields) {
-      if (equalPlain(copy[name], before[name])) copy[name] = now[name]
-      else if (!equalPlain(now[name], before[name]) && !equalPlain(now[name], copy[name]))
+    const changed: SavedField[] = []
+    for (const field of this.#parts.fields) {
+      const { name, type } = field
+      if (contentOf(data[name]) === before[name] || equalPlain(data[name], before[name])) data[name] = now[name]
+      else if (equalPlain(now[name], before[name]) || equalPlain(now[name], data[name])) changed.push(field)
+      else
         wrong(
           `the function of change has changed both its ${name} and ${type.name}.${name}.`,
           'Change only one: they are the same.',
         )
     }
-    return packChange(this.definition, fields, slot.data, copy)
+    return packChange(this.definition, changed, slot.data, data)
   }
 
   #refreshed(player: object): LoadedCharacter {

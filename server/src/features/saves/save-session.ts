@@ -187,7 +187,7 @@ export class SaveSession implements SaveStatus {
     // Ties in a leaderboard go by the order of a save's rows, so a new score moves its row to the end.
     if (content !== undefined && scoresOf(content) !== scoresOf(row.content) && this.#rows.delete(key))
       this.#rows.set(key, row)
-    const firstSave = content?.data === row.content?.data ? row.firstSave : this.#saves + 1
+    const firstSave = content === row.content ? row.firstSave : this.#saves + 1
     this.#change(key, content === undefined ? {} : { content, firstSave, isChanged: true }, withinMs * this.#waitShare)
     this.#waitShare = 1
   }

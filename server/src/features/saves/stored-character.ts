@@ -11,9 +11,8 @@ export interface Stored {
   readonly removed: readonly string[]
 }
 
-/** `json` is the JSON of `data`, if the caller has it already. */
-export function storedText(data: object, removed: readonly string[], json?: string): string {
-  if (removed.length === 0) return json ?? JSON.stringify(data)
+export function storedText(data: object, removed: readonly string[]): string {
+  if (removed.length === 0) return JSON.stringify(data)
   return JSON.stringify({ ...data, ...Object.fromEntries(removed.map((name) => [name, null])), [REMOVED]: removed })
 }
 
