@@ -1,6 +1,7 @@
 /** Pages compare old and new lists, for example in React's `memo`. */
+import { diffAttributes } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { shareUnchanged } from '../src/platform/structural-sharing.ts'
+import { patched, shareUnchanged } from '../src/platform/structural-sharing.ts'
 
 const line = (id: number) => ({ id, by: { seat: id % 3 } })
 const lines = (...ids: readonly number[]) => ids.map(line)
@@ -47,5 +48,27 @@ describe('the items of a list that did not change are the same objects', () => {
     const before = Array.from({ length: 4_000 }, (_, id) => ({ id }))
     const after = shareUnchanged(before, structuredClone(before).reverse())
     expect(after.every((item, at) => item === before[3_999 - at])).toBe(true)
+  })
+})
+
+describe('a patch of a list keeps the objects that did not change', () => {
+  const list = Object.freeze(lines(0, 1, 2, 3, 4, 5, 6, 7))
+
+  it.each([
+    ['one item changes', list.with(2, { id: 9, by: { seat: 2 } }), [0, 1, -1, 3, 4, 5, 6, 7]],
+    ['the oldest goes and a new one comes', [...list.slice(1), line(8)], [1, 2, 3, 4, 5, 6, 7, -1]],
+    ['an item moves up', [...list.slice(5, 6), ...list.toSpliced(5, 1)], [5, 0, 1, 2, 3, 4, 6, 7]],
+    ['two items swap', list.map((_, at) => list[at === 1 ? 6 : at === 6 ? 1 : at]), [0, 6, 2, 3, 4, 5, 1, 7]],
+  ])('when %s', (_when, next, expected) => {
+    const patch = diffAttributes({ list }, { list: next }) ?? {}
+    const after = patched({ list }, patch).list as typeof list
+    expect(patch.in?.list).toBeDefined()
+    expect([after, after.map((item) => list.indexOf(item))]).toEqual([next, expected])
+  })
+
+  it('and one that does not fit changes nothing', () => {
+    const before = { list }
+    for (const patch of [{ splice: [[8, 1, 0]] }, { set: { 8: 1 } }] as const)
+      expect(patched(before, { in: { list: patch } })).toBe(before)
   })
 })

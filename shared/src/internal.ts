@@ -348,7 +348,7 @@ export { holdTicks, isSameInput, NEUTRAL_HOLD_MS, REPEAT_MS } from './wire/input
 export { InputRing, STAMP_INTS, TICK_STAMP } from './wire/inputs/input-ring.ts'
 export { usesOwnHeldInputs } from './wire/inputs/late-press.ts'
 export { assertPlain } from './wire/messages/assert-plain.ts'
-export { type AttributePatch, applyPatch, diffAttributes } from './wire/messages/attribute-patch.ts'
+export { type AttributePatch, applyPatch, reshaped } from './wire/messages/attribute-patch.ts'
 export { CLIENT_CAPABILITIES, SERVER_CAPABILITIES } from './wire/messages/capabilities.ts'
 export { decodeControl, encodeControl } from './wire/messages/control-codec.ts'
 export type {
@@ -359,6 +359,7 @@ export type {
   Travel,
   WelcomeMessage,
 } from './wire/messages/control-messages.ts'
+export { diffAttributes, withWholeLists } from './wire/messages/diff-attributes.ts'
 export {
   isLobbyAttributes,
   isLobbyChannel,
@@ -426,7 +427,16 @@ export {
   THROTTLED_TICKS,
 } from './wire/messages/parse-control.ts'
 export { parseLobbyServerMessage } from './wire/messages/parse-lobby-server-message.ts'
-export { copyPlain, equalPlain, isPlainObject, type PlainObject, plainProblem } from './wire/messages/plain-data.ts'
+export {
+  copyPlain,
+  equalPlain,
+  isObject,
+  isPlainKey,
+  isPlainObject,
+  MAX_PLAIN_DEPTH,
+  type PlainObject,
+  plainProblem,
+} from './wire/messages/plain-data.ts'
 export { type EpochTriple, epochTag, isEpochTriple, isStaleEpoch, NO_TAG } from './wire/messages/room-epoch.ts'
 export { cutText, wellFormed } from './wire/messages/well-formed-unicode.ts'
 export { BandwidthProfiler } from './wire/snapshots/bandwidth-profiler.ts'

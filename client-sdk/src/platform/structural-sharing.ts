@@ -3,7 +3,7 @@
  * what is equal in both is the same object.
  */
 
-import { type AttributePatch, hasOwn } from '@tickmesh/shared/internal'
+import { type AttributePatch, hasOwn, reshaped } from '@tickmesh/shared/internal'
 
 type Attributes = Readonly<Record<string, unknown>>
 
@@ -50,22 +50,26 @@ export function patched(before: Attributes, patch: AttributePatch): Attributes {
   return afterPatch(before, patch) ?? before
 }
 
-/** Returns undefined if the patch changes an object that does not exist. */
-function afterPatch(before: Attributes, { unset = [], set = {}, in: inside = {} }: AttributePatch) {
-  const removed = unset.filter((key) => hasOwn(before, key))
-  const changed: Record<string, unknown> = {}
-  for (const [key, value] of Object.entries(set)) {
-    const now = shareUnchanged(before[key], value)
-    if (now !== before[key]) changed[key] = now
-  }
+/** Returns undefined if the patch changes an object or item that does not exist. */
+function afterPatch(before: unknown, patch: AttributePatch): Attributes | undefined {
+  const after = reshaped(before, patch)
+  if (after === undefined || !isNested(before)) return undefined
+  const { set = {}, in: inside = {} } = patch
+  if (Array.isArray(before)) setItems(before, after, set)
+  else for (const [key, value] of Object.entries(set)) after[key] = shareUnchanged(before[key], value)
   for (const [key, inner] of Object.entries(inside)) {
-    const there = hasOwn(before, key) ? before[key] : undefined
-    const now: Attributes | undefined = isNested(there) && !Array.isArray(there) ? afterPatch(there, inner) : undefined
-    if (now === undefined) return undefined
-    if (now !== there) changed[key] = now
+    after[key] = afterPatch(hasOwn(after, key) ? after[key] : undefined, inner)
+    if (after[key] === undefined) return undefined
   }
-  if (removed.length === 0 && Object.keys(changed).length === 0) return before
-  const after: Record<string, unknown> = { ...before, ...changed }
-  for (const key of removed) delete after[key]
-  return after
+  const names = Object.keys(after)
+  const isSame = names.length === Object.keys(before).length && names.every((key) => after[key] === before[key])
+  return isSame ? before : after
+}
+
+/** An item that has moved in a list arrives anew. So the new items are compared with all that the list has lost. */
+function setItems(before: readonly unknown[], after: Record<string, unknown>, set: Attributes): void {
+  const kept = new Set(Object.values(Object.assign(after, set)))
+  const lost = before.filter((item) => !kept.has(item))
+  const items = shareUnchanged(lost, Object.values(set))
+  for (const [at, key] of Object.keys(set).entries()) after[key] = items[at]
 }

@@ -114,6 +114,7 @@ export function helloOf<S extends Shape>(
     game: id,
     schema: schemaHash >>> 0,
     ...CLIENT_CAPABILITIES,
+    patchesLists: true,
     ...(game.watch && { takesWatch: true }),
     build,
     level: options.cachedLevel,

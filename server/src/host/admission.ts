@@ -409,6 +409,7 @@ export class Admission {
       resendsInputs: !isDirectBot,
       hasOtherPage: script !== undefined && this.options.handleRequest?.hasFile?.(script) === false,
       takesWatch: hello.takesWatch === true,
+      patchesLists: hello.patchesLists === true,
       lacksWebRtc: this.options.lacksWebRtc === true,
       batchTicks: 1,
       hasReserve: false,

@@ -95,6 +95,7 @@ export class RoomFacade {
     this.options = optionsForRules(options.created)
     this.world = parts.match.sim.world.byName
     this.players = parts.seats.seated
+    parts.match.attributes.beforeWrite = () => parts.handle.wake()
   }
 
   get joining(): readonly Player[] {
@@ -114,8 +115,8 @@ export class RoomFacade {
     return Math.max(match.tick, handle.lastIdleTick)
   }
 
-  get attributes(): Readonly<PlainObject> {
-    return this.#parts.match.attributes.forRules
+  get attributes(): PlainObject {
+    return this.#parts.match.attributes.draft
   }
 
   get stats(): RoomStats {
@@ -131,7 +132,7 @@ export class RoomFacade {
   }
 
   setAttributes(patch: Values): void {
-    this.#awake.match.attributes.merge(patch)
+    this.#parts.match.attributes.merge(patch)
   }
 
   list(listing: RoomListing): void {

@@ -45,8 +45,9 @@ it('a full chat ends no match and removes no player when a message, a timer or `
   expect(room.players.size).toBe(2)
   expect(room.attributes).toEqual({ chat: FULL, winner: '', round: 0 })
   const named = (name: string) =>
-    expect.stringMatching(`rules.${name}.* reached a limit .*largest, "chat", takes \\d+\\. Shorten it`)
-  expect(logged('limit-reached')).toEqual([named('messages.say'), named('onTick'), named('timers')])
+    expect.stringMatching(`rules.${name}.*largest, "chat", takes \\d+\\. Shorten it`)
+  expect(logged('message-rule-failed')).toEqual([named('messages.say')])
+  expect(logged('hook-failed')).toEqual([named('onTick'), named('timers')])
   room.setAttributes({ chat: FULL.slice(1), round: 2 })
   server.play(clients, 2)
   expect(clients[0].messages.at(-1)).toMatchObject({ t: 'attr', room: { set: { round: 2 } } })
@@ -60,7 +61,7 @@ it('a chat of many short lines ends no match when it has too many values', () =>
   server.play(clients, 30)
   expect(room.players.size).toBe(2)
   expect(room.attributes.chat.length).toBeGreaterThan(3_990)
-  expect(logged('limit-reached')).toEqual([expect.stringMatching('onTick .*more than 4000 values.*Shorten')])
+  expect(logged('hook-failed')).toEqual([expect.stringMatching('onTick .*more than 4000 values.*Shorten')])
 })
 
 it('a save that has become too large ends no match', { tags: ['long'] }, () => {
@@ -73,7 +74,7 @@ it('a save that has become too large ends no match', { tags: ['long'] }, () => {
     const { server, clients, room, logged } = serve({ onTick: save(length), effects: { save: () => {} } })
     server.play(clients, 5)
     expect(room.players.size).toBe(2)
-    expect(logged('limit-reached')).toEqual([expect.stringMatching('onTick .*the data of "save" .*in parts')])
+    expect(logged('hook-failed')).toEqual([expect.stringMatching('onTick .*the data of "save" .*in parts')])
   }
 })
 

@@ -67,7 +67,7 @@ describe('attributes', () => {
 
   it('stay sendable, whatever rules write into them', () => {
     const { server, clients, room } = serve()
-    room.attributes.log.push(undefined as unknown as string)
+    expect(() => room.attributes.log.push(undefined as unknown as string)).toThrow('BAD_ARGUMENT')
     room.setAttributes({ round: 1 })
     server.play(clients, 2)
     expect(got(clients[1]).at(-1)).toEqual({ room: { set: { round: 1 } }, players: [] })
@@ -100,7 +100,7 @@ describe('attributes', () => {
     room.setAttributes({ winner: 'Ada' })
     server.play(clients, 2)
     room.attributes.log.push('one')
-    room.setAttributes({ log: room.attributes.log, winner: undefined })
+    room.setAttributes({ winner: undefined })
     server.play(clients, 2)
     server.host.close()
     const replay = new Replay(openJournal(new Uint8Array(Buffer.concat(chunks)), cards))
@@ -108,21 +108,87 @@ describe('attributes', () => {
     expect(replay.attributes).toEqual({ log: ['one'], table: { pile: [] }, round: 0 })
   })
 
-  it('that were changed without setAttributes are named once, in development', () => {
-    const { server, clients, room, ada } = serve({}, { development: true })
-    const warnings = () =>
-      server.lines.flatMap(({ event, message }) => (event === 'attribute-not-set' ? [message] : []))
-    room.attributes.log.push('one')
-    room.setAttributes({ log: room.attributes.log, winner: 'Ada' })
-    server.play(clients, 2)
-    expect(server.lines.filter(({ event }) => event.startsWith('attribute'))).toEqual([])
-    room.attributes.log.push('two')
-    ada.attributes.hand.push('queen')
-    server.play(clients, 5)
-    expect(warnings()).toEqual([
-      expect.stringContaining('Call room.setAttributes({ log: room.attributes.log })'),
-      expect.stringContaining('Call player.setAttributes({ hand: player.attributes.hand })'),
+  it.each([
+    ['a patch of the list', true, { in: { table: { in: { pile: { set: { 3: 8 } } } } } }],
+    ['the whole list, if it cannot patch one', false, { in: { table: { set: { pile: [7, 7, 7, 8] } } } }],
+  ])('that change in place reach a player or spectator as %s', (_, patchesLists, patch) => {
+    const server = new TestServer(cards, {}, { spectators: { max: 2, minDelayMs: 0, maxDelayMs: 5_000 } })
+    const [player, watcher] = [server.connect(), server.connect()]
+    player.hello({ patchesLists })
+    server.run(100)
+    watcher.hello({ patchesLists, spectate: 200 })
+    const room = server.host.rooms.get('main') as Room<Cards>
+    room.attributes.table.pile = [7, 7, 7, 7]
+    server.play([player], 30)
+    room.attributes.table.pile[3] = 8
+    for (const { attributes } of room.players.values()) attributes.name = 'Ada'
+    server.play([player], 30)
+    const last = { room: patch, players: [[1, { set: { name: 'Ada' } }]] }
+    expect([got(player).at(-1), got(watcher).at(-1)]).toEqual([last, last])
+  })
+
+  it('that change in place reach a client that cannot patch lists, even if no message holds all lists', { tags: ['long'] }, () => {
+    const { server, clients, room } = serve()
+    const all = [...clients, ...Array.from({ length: 26 }, () => server.join())]
+    for (const { attributes } of room.players.values()) attributes.hand = new Array(2_800).fill('')
+    server.play(all, 2)
+    const from = clients[0].messages.length
+    for (const { attributes } of room.players.values()) attributes.hand[5] = 'ace'
+    server.play(all, 2)
+    const patches = clients[0].messages.slice(from).flatMap((one) => (one.t === 'attr' ? (one.players ?? []) : []))
+    expect(patches.map(([, patch]) => Object(patch?.set?.hand)[5])).toEqual(new Array(28).fill('ace'))
+  })
+
+  it('that change in place wake an idle room', () => {
+    const { server, clients, room, ada } = serve()
+    const { log } = room.attributes
+    for (const change of [() => log.push('one'), () => ada.attributes.hand.push('ace')]) {
+      server.run(3_000)
+      const from = clients[1].messages.length
+      change()
+      server.run(100)
+      expect(got(clients[1], from)).toHaveLength(1)
+    }
+  })
+
+  it('that a call changes reach clients in their place among its messages, or not at all', () => {
+    const { server, clients, room } = serve({
+      timers: {
+        deal(room, fails) {
+          room.attributes.round++
+          room.setAttributes({ winner: 'Ada' })
+          room.broadcast('told', { text: 'won', seat: 0 })
+          room.setAttributes({ winner: undefined })
+          room.attributes.log.push('over')
+          if (fails === true) throw new Error('no')
+        },
+      },
+    })
+    const from = clients[1].messages.length
+    room.schedule('deal', 0, false)
+    room.schedule('deal', 0, true)
+    server.play(clients, 3)
+    expect(got(clients[1], from)).toEqual([
+      { room: { set: { round: 1, winner: 'Ada' } }, players: [] },
+      'won',
+      { room: { unset: ['winner'], set: { log: ['over'] } }, players: [] },
     ])
+    expect(room.attributes).toEqual({ round: 1, log: ['over'], table: { pile: [] } })
+  })
+
+  it('can be the data of a timer or an effect', () => {
+    const seen: unknown[] = []
+    const { server, clients, room } = serve({
+      timers: { look: (_room, data) => void seen.push(data) },
+      effects: { look: ({ data }) => void seen.push(data) },
+    })
+    const { table } = room.attributes
+    table.pile.push(1)
+    room.schedule('look', 0, table)
+    room.effect('look', table)
+    table.pile.push(2)
+    server.play(clients, 3)
+    expect(seen).toEqual([{ pile: [1] }, { pile: [1] }])
   })
 })
 
@@ -262,7 +328,7 @@ describe('what rules do first', () => {
     ])
   })
 
-  it('is taken back if onJoin tells of a player and then refuses it', () => {
+  it('reaches no client if onJoin tells of a player and then refuses it', () => {
     const { server, clients } = serve({
       onJoin(room, player) {
         room.broadcast('told', { text: 'joined', seat: player.seat })
@@ -272,11 +338,7 @@ describe('what rules do first', () => {
     const from = clients[0].messages.length
     server.connect().hello()
     server.play(clients, 3)
-    expect(got(clients[0], from)).toEqual([
-      { room: undefined, players: [[3, { set: { hand: [], name: '' } }]] },
-      'joined',
-      { room: undefined, players: [[3, null]] },
-    ])
+    expect(got(clients[0], from)).toEqual([])
   })
 
   it('shows a new player in the seat of one who left in the same tick as a new player', () => {

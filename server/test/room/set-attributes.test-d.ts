@@ -28,6 +28,14 @@ describe('setAttributes', () => {
     player.setAttributes(patch)
   })
 
+  it('is not needed, because the rules may write attributes in place', () => {
+    room.attributes.red++
+    room.attributes.scores.push(1)
+    player.attributes.team = 'red'
+    // @ts-expect-error the game has no such phase
+    room.attributes.phase = 'over'
+  })
+
   it('removes only attributes that the game declares as optional', () => {
     room.setAttributes({ winner: undefined })
     player.setAttributes({ team: undefined })

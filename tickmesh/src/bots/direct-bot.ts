@@ -67,6 +67,7 @@ export class DirectBot<S extends Shape> {
       build,
       room,
       create: true,
+      patchesLists: true,
       options: this.hands.options,
     })
   }

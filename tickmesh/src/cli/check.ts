@@ -84,8 +84,7 @@ async function check(
     const all = gamesOf(game)
     const read = (paths: readonly string[]) => Promise.all(paths.map((path) => readSource(root, path)))
     const files = await read(game.files)
-    const attributes = all.flatMap(({ game }) => Object.keys({ ...game.roomAttributes, ...game.playerAttributes }))
-    const problems = [...adviseOnSource(files, attributes), ...adviseOnKeys(await read(sourceFiles(root)))]
+    const problems = [...adviseOnSource(files), ...adviseOnKeys(await read(sourceFiles(root)))]
     problems.push(...(await adviseOnMath(root, game.files, game.resolve)))
     for (const [at, one] of all.entries()) {
       const forServer = async () => gamesOf(await game.forServer())[at] ?? one
@@ -116,7 +115,7 @@ function withLateErrors(problems: readonly Problem[], late: readonly Problem[]):
 function withoutRepeats(findings: readonly Finding[]): Finding[] {
   const keyOf = ({ code, where }: Finding) => `${code} ${where.split('.').at(-1)}`
   const placed = new Set(findings.filter(({ place }) => place !== undefined).map(keyOf))
-  const canRepeat = ({ code }: Finding) => code === 'GLOBAL_TIMER' || code === 'ATTRIBUTE_NOT_SET'
+  const canRepeat = ({ code }: Finding) => code === 'GLOBAL_TIMER'
   return findings.filter((one) => one.place !== undefined || !canRepeat(one) || !placed.has(keyOf(one)))
 }
 

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { adviseOnKeys, adviseOnSource } from '../../src/commands/check/lint-sources.ts'
 import { checkGame } from '../../src/testing/check/check-game.ts'
 
-const adviceOn = (text: string) => adviseOnSource([{ name: 'src/server.ts', text }], ['score', 'chat'])
+const adviceOn = (text: string) => adviseOnSource([{ name: 'src/server.ts', text }])
 
 it.each([
   ['function end(room: Room) { setTimeout(() => begin(room), 9) }', 'GLOBAL_TIMER end'],
@@ -11,16 +11,6 @@ it.each([
   ['let worth = 0; const offer = (room) => { worth = roll(room); worth++ }', 'ROOMS_SHARE_STATE worth'],
   ['export var n; defineGame({ step() { n += 1 } }); function other() { let n }', 'ROOMS_SHARE_STATE n'],
   ['let begun; function begin(room) { if (!begun) begun = true }', 'ROOMS_SHARE_STATE begun'],
-  [
-    'function a(room) { room.attributes.score += 1; room.setAttributes({ chat }) }',
-    'ATTRIBUTE_NOT_SET room.attributes.score',
-  ],
-  [
-    'function a(p) { p.attributes.score++ } function b(p) { p.setAttributes({ score }) }',
-    'ATTRIBUTE_NOT_SET player.attributes.score',
-  ],
-  ['function a(room) { room.attributes.chat.push(1) }', 'ATTRIBUTE_NOT_SET room.attributes.chat'],
-  ['function a(room) { room.attributes.chat[0].line = 1 }', 'ATTRIBUTE_NOT_SET room.attributes.chat'],
   ['defineRules(game, { character: defineCharacter({}) })', 'UNUSED_CHARACTER rules.character'],
 ])('the source shows the mistake in: %s', (text, found) => {
   expect(adviceOn(text).map(({ code, where }) => `${code} ${where}`)).toEqual([found])
@@ -32,9 +22,7 @@ it.each([
   'let paths, map; function a(room) { paths ??= find(); if (!map) map = load() }',
   'let db; db = 1; function connect() { db = open() }',
   'let n; function a(room) { let n; n = 1 } function b(room, n) { n++ } function c(room) { for (let n = 0; ; n++); }',
-  'function a(room) { room.attributes.chat.push(1) } function b(room) { room.setAttributes({ chat: room.attributes.chat }) }',
-  'function a(room) { room.attributes.score++; room.setAttributes(room.attributes) }',
-  'mesh.attributes.position.needsUpdate = true',
+  'function a(room) { room.attributes.chat.push(1); room.attributes.score++ }',
   'defineRules(game, { character: defineCharacter({}), savedFields })',
   'const hero = defineCharacter({}); hero.change(player, edit)',
 ])('the source shows no mistake in: %s', (text) => {
@@ -42,7 +30,7 @@ it.each([
 })
 
 it('a finding has its line and column, also behind letters of several bytes', () => {
-  expect(adviceOn('// 🙂 é\n  room.attributes.score = 1')).toMatchObject([{ place: 'src/server.ts:2:3' }])
+  expect(adviceOn('// 🙂 é\n  defineCharacter({})')).toMatchObject([{ place: 'src/server.ts:2:3' }])
 })
 
 it('checkGame names what development warns of', { tags: ['long'] }, async () => {
@@ -59,7 +47,6 @@ it('checkGame names what development warns of', { tags: ['long'] }, async () => 
   })
   const problems = await checkGame({ game, rules }, { seconds: 1 })
   expect(problems.map(({ code, where }) => `${code} ${where}`).sort()).toEqual([
-    'ATTRIBUTE_NOT_SET room.attributes.chat',
     'GLOBAL_TIMER rules.onJoin',
     'WRONG_ATTRIBUTE attributes.room.score',
   ])

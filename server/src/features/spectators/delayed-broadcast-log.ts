@@ -12,7 +12,7 @@ export interface KnownState {
   readonly players: Map<number, KnownPlayer>
 }
 
-interface Broadcast {
+export interface Broadcast {
   readonly tick: number
   readonly bytes: Uint8Array
   readonly change: BroadcastChange | undefined
@@ -69,9 +69,9 @@ export class DelayedBroadcastLog {
   }
 
   /** Returns the message with this sequence number. Undefined if it was sent after `tick` or does not exist. */
-  at(number: number, tick: number): Uint8Array | undefined {
+  at(number: number, tick: number): Broadcast | undefined {
     const said = this.entries[number - this.first + this.gone]
-    return said !== undefined && said.tick <= tick ? said.bytes : undefined
+    return said !== undefined && said.tick <= tick ? said : undefined
   }
 
   /** Returns how many of the game's messages were sent before the entry with this sequence number. */
@@ -105,7 +105,7 @@ export class DelayedBroadcastLog {
   }
 }
 
-function applyChange({ room, players }: KnownState, change: BroadcastChange): void {
+export function applyChange({ room, players }: KnownState, change: BroadcastChange): void {
   if (change.room !== undefined) applyPatch(room, copyPlain(change.room) as AttributePatch)
   for (const [seat, patch] of change.players) {
     if (patch === null) players.delete(seat)

@@ -82,6 +82,7 @@ export class SpectatorFeed {
   private readonly lifetimes: DelayedLifetimes
   private readonly log: DelayedBroadcastLog
   private readonly audiences: Audience[] = []
+  private readonly transaction: Match['transaction']
   private readonly maxDelayTicks: number
   /** The past begins after this tick. It is above 0 if the room ran elsewhere before. */
   private firstTick = 0
@@ -92,7 +93,7 @@ export class SpectatorFeed {
   private finale: Finale | undefined
 
   constructor(
-    { sim, history, lifetimes }: Pick<Match, 'sim' | 'history' | 'lifetimes'>,
+    { sim, history, lifetimes, transaction }: Pick<Match, 'sim' | 'history' | 'lifetimes' | 'transaction'>,
     codecs: GameCodecs,
     notifier: RoomNotifier,
     options: RoomOptions,
@@ -101,6 +102,7 @@ export class SpectatorFeed {
   ) {
     const { game } = sim
     this.game = game
+    this.transaction = transaction
     this.notifier = notifier
     this.world = sim.world
     this.options = options
@@ -195,7 +197,8 @@ export class SpectatorFeed {
     const delayTicks = this.ticksOf(delayMs)
     const { clock, id } = this.options
     const window = { oldestView: 0, oldestKept: 0 }
-    const player = new ServerPlayer(this.game, 0, newcomer, link, { tick: 0, window, maxRewindMs: 0, clock })
+    const { game, transaction } = this
+    const player = new ServerPlayer(game, 0, newcomer, link, { tick: 0, window, maxRewindMs: 0, clock, transaction })
     const spectator = new Spectator(this.parts, player, delayTicks, id)
     spectator.heard = hello.heard
     spectator.watched = this.watchedBy(hello)
@@ -385,7 +388,7 @@ export class SpectatorFeed {
     }
     const notices = this.notifier.standingNotices(heard !== undefined)
     connection.sendWelcome(packToClient({ ...welcome, ...roster.first, ...place }), [...roster.more, ...notices])
-    spectator.begin(log, next, first)
+    spectator.begin(log, state, next, first)
     snapshots.lastSentTick = before
     player.seated = true
     // A full snapshot has no events. A packet that builds on the spectator's snapshot has all events since then.

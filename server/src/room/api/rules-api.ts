@@ -187,8 +187,9 @@ export interface Player<S extends Shape = Shape> {
   readonly seat: Seat
   /** Unique for as long as the server runs. */
   readonly id: string
-  readonly attributes: Readonly<S['playerAttributes']>
-  /** Changes attributes of the player, as `room.setAttributes` does for the room. */
+  /** Change them in place, like `room.attributes`: `player.attributes.ready = true`. */
+  readonly attributes: S['playerAttributes']
+  /** Replaces attributes of the player, as `room.setAttributes` does for the room. */
   setAttributes<P extends AttributeChange<S['playerAttributes']>>(
     patch: P & KeepsRequired<S['playerAttributes'], P>,
   ): void
@@ -292,14 +293,18 @@ export interface Room<S extends Shape = Shape> {
   readonly players: ReadonlyMap<Seat, Player<S>>
   /** Players whose `async` `onJoin` still runs. They are not in `players` yet. */
   readonly joining: readonly Player<S>[]
-  readonly attributes: Readonly<S['roomAttributes']>
   /**
-   * Replaces the attributes in `patch`. The others stay as they are. Players get the change with the next message to
-   * them, or at the end of the tick; spectators after their delay. Without this call, changes inside an array or object
-   * are not replicated:
+   * Plain data that all clients get. Change it in place, and only the change is sent: to players with the next message to
+   * them or at the end of the tick, and to spectators after their delay.
    *
-   *     room.attributes.scores.push(3)
-   *     room.setAttributes({ scores: room.attributes.scores })
+   *     room.attributes.top[3].score++
+   *     room.attributes.chat.push(line)
+   *
+   * A call that leaves the attributes too large, or with a value that is not plain data, fails with `BAD_ARGUMENT`.
+   */
+  readonly attributes: S['roomAttributes']
+  /**
+   * Replaces the attributes in `patch` with copies of its values. The others stay as they are. It checks the limits at once.
    *
    * `undefined` removes an attribute that the game declares as optional, such as `winner: undefined as string |
    * undefined`.
@@ -362,9 +367,9 @@ export interface Room<S extends Shape = Shape> {
    */
   emit<Name extends keyof S['events'] & string>(event: Name, fields?: InitOf<S['events'][Name]>): void
   /**
-   * Sends a reliable message to one player. When the client handles it, its `room.attributes` and `room.players` match
-   * the server's at the time of this call. A new entity is not visible yet, because clients render the world with a
-   * delay. To announce a new entity, use `emit`.
+   * Sends a reliable message to one player. When the client handles it, its `room.attributes` and `room.players` have
+   * all changes before this call. A new entity is not visible yet, because clients render the world with a delay.
+   * To announce a new entity, use `emit`.
    */
   send<Name extends keyof S['toClient'] & string>(
     player: Player<S>,

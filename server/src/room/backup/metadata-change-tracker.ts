@@ -4,7 +4,7 @@
  *
  * These are not the notes of the room's parts, such as who is away: see state/replicated-state-api.ts.
  */
-import { type AttributePatch, diffAttributes, type JournalNote, type PlainObject } from '@tickmesh/shared/internal'
+import { diffAttributes, type JournalNote, type PlainObject, withWholeLists } from '@tickmesh/shared/internal'
 import type { Match } from '../match/match.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -60,7 +60,7 @@ export class MetadataChangeTracker {
       notes.push(['epoch', tickZeroMs])
     }
     if (now !== this.roomAttributes) {
-      this.noteAttributes(0, diffAttributes(this.roomAttributes, now))
+      this.noteAttributes(0, this.roomAttributes, now)
       this.roomAttributes = now
     }
     present.fill(undefined)
@@ -90,12 +90,14 @@ export class MetadataChangeTracker {
       known.attributes = NONE
     }
     if (player === undefined || player.attributes.now === known.attributes) return
-    this.noteAttributes(seat, diffAttributes(known.attributes, player.attributes.now))
+    this.noteAttributes(seat, known.attributes, player.attributes.now)
     known.attributes = player.attributes.now
   }
 
-  private noteAttributes(seat: number, patch: AttributePatch | undefined): void {
-    if (patch !== undefined) this.notes.push(['attr', seat, patch])
+  /** The previous release cannot patch a list. It may be a standby, or read this journal after a rollback. */
+  private noteAttributes(seat: number, before: Readonly<PlainObject>, after: Readonly<PlainObject>): void {
+    const patch = diffAttributes(before, after)
+    if (patch !== undefined) this.notes.push(['attr', seat, withWholeLists(patch, after)])
   }
 
   /** Returns notes that describe the whole state, for the beginning of a journal. */

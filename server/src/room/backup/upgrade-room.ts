@@ -24,7 +24,7 @@ import {
 } from '@tickmesh/shared/internal'
 import { HAS_SHARDS } from '#shards'
 import { functionsOf, savesProblem, type UntypedRules } from '../api/check-rules.ts'
-import { AttributeSet } from '../match/attribute-set.ts'
+import { checkedAttributes } from '../match/attribute-limits.ts'
 import type { Keyframe, TickRecord } from '../match/standby-stream.ts'
 import { forgetSaid, SESSIONS } from '../players/session-state.ts'
 import { asideAtTickRate, convertTickRate } from './convert-tick-rate.ts'
@@ -250,7 +250,7 @@ export function* upgradeReplica(
   yield 0
   const match = new Replica(game, { historyTicks: 1, secretSeed: old.head.secretSeed })
   const check = (attributes: Readonly<Record<string, unknown>>, owner: 'room' | 'player') =>
-    new AttributeSet({}, owner).merge(attributes)
+    void checkedAttributes(owner, attributes)
   yield 0
   yield* upgradeMatch({ sim: old.match.sim, book: old.match.book, tick }, match, conversion, check)
   if (packedLevel !== undefined) useLevel(match.sim.world, packedLevel.data)

@@ -41,6 +41,8 @@ interface ClientState {
   hasReserve?: boolean
   /** The client can show the screen of another player. */
   takesWatch?: boolean
+  /** The client can apply an attribute patch inside an array. */
+  patchesLists?: boolean
   /** The server that has accepted this connection offers no WebRTC. */
   lacksWebRtc?: boolean
   /** Sends the room's level, if the game has one. */

@@ -114,7 +114,7 @@ export class Match {
     if (game.predict !== 'all')
       this.sim.world.releases = this.releases = new ReleaseLog(this, watchedTicksOf(this) || this.keptTicks)
     this.random = new SeededRandom(secretSeed)
-    this.attributes = new AttributeSet(game.roomAttributes, 'room')
+    this.attributes = new AttributeSet(game.roomAttributes, 'room', this.transaction)
     this.listing = firstListing(created)
   }
 

@@ -93,7 +93,10 @@ export class AttributeBroadcast {
     const { changes } = this
     const { seated, known, connection } = player
     if (!seated || connection.welcome === 'missing' || !connection.isOpen || known.changes >= changes.end) return
-    for (const { bytes } of changes.since(known.changes, this.match.tick)) connection.send(bytes)
+    for (const packed of changes.since(known.changes, this.match.tick)) {
+      if (connection.client.patchesLists === true) connection.send(packed.bytes)
+      else for (const bytes of packed.withWholeLists()) connection.send(bytes)
+    }
     known.changes = changes.end
   }
 

@@ -3,7 +3,7 @@
  * client can be anywhere in this list, because it gets the changes before the next message to it.
  */
 import { NetError } from '@tickmesh/shared'
-import { type AttributePatch, diffAttributes } from '@tickmesh/shared/internal'
+import { type AttributePatch, diffAttributes, withWholeLists } from '@tickmesh/shared/internal'
 import { packToClient } from '../connection/player-connection.ts'
 import type { KnownPlayer } from './player-list.ts'
 
@@ -30,6 +30,8 @@ interface Change {
 export interface PackedChange {
   readonly bytes: Uint8Array
   readonly change: BroadcastChange
+  /** Returns the messages for a client that cannot patch lists. */
+  withWholeLists(): readonly Uint8Array[]
 }
 
 /** One message has at most this many changes, so that it does not become too large: the room's, and 32 players'. */
@@ -95,14 +97,50 @@ function packChanges(changes: readonly Change[], tick: number): readonly PackedC
   try {
     return mergeChanges(changes).flatMap((merged) => {
       const change = describe(merged)
-      return change === undefined ? [] : [{ bytes: packToClient({ t: 'attr', tick, ...change }), change }]
+      if (change === undefined) return []
+      const attributesOf = (seat: number) => merged.find((one) => one.seat === seat)?.after?.attributes
+      let whole: readonly Uint8Array[] | undefined
+      return {
+        bytes: packToClient({ t: 'attr', tick, ...change }),
+        change,
+        withWholeLists: () => (whole ??= packWithWholeLists(change, tick, attributesOf)),
+      }
     })
   } catch (error) {
     // Many players with thousands of values each do not fit into one message.
-    if (!(error instanceof NetError) || error.code !== 'TOO_LARGE' || changes.length < 2) throw error
+    if (!isTooLarge(error) || changes.length < 2) throw error
     const half = changes.length >> 1
     return [...packChanges(changes.slice(0, half), tick), ...packChanges(changes.slice(half), tick)]
   }
+}
+
+/** Packs a change for a client that cannot patch lists. `attributesOf` returns those after the change; the room has seat 0. */
+export function packWithWholeLists(
+  { room, players, ...rest }: BroadcastChange,
+  tick: number,
+  attributesOf: (seat: number) => Readonly<Record<string, unknown>> | undefined,
+): readonly Uint8Array[] {
+  const whole = (seat: number, patch: AttributePatch) => withWholeLists(patch, attributesOf(seat) ?? {})
+  const pack = (change: BroadcastChange) => packToClient({ t: 'attr', tick, ...change })
+  const ofRoom = room && { room: whole(0, room) }
+  const patches = players.map(([seat, patch]): SeatPatch => [seat, patch && whole(seat, patch)])
+  try {
+    return [pack({ ...ofRoom, players: patches, ...rest })]
+  } catch (error) {
+    if (!isTooLarge(error)) throw error
+    const grown = patches.filter(([, patch], at) => patch !== players[at]?.[1])
+    const others = patches.filter((one) => !grown.includes(one))
+    const parts = [
+      { ...ofRoom, players: [] },
+      ...grown.map((one) => ({ players: [one] })),
+      { players: others, ...rest },
+    ]
+    return parts.map(pack)
+  }
+}
+
+function isTooLarge(error: unknown): boolean {
+  return error instanceof NetError && error.code === 'TOO_LARGE'
 }
 
 /** Merges the changes of each seat. If a seat has got a new player, a second list follows: each names a seat once. */

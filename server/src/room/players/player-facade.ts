@@ -66,6 +66,7 @@ export class PlayerFacade implements Player {
     this.options = parts.who.options
     this.identity = parts.who.identity
     this.isBot = parts.who.isBot === true
+    parts.attributes.beforeWrite = () => PlayerFacade.checkPresence(this, 'a write to player.attributes')
     Object.defineProperties(this, GETTERS)
   }
 
@@ -130,8 +131,8 @@ export class PlayerFacade implements Player {
     return this.#parts.input.idle.ms
   }
 
-  get attributes(): Readonly<PlainObject> {
-    return this.#parts.attributes.forRules
+  get attributes(): PlainObject {
+    return this.#parts.attributes.draft
   }
 
   setAttributes(patch: Readonly<Record<string, unknown>>): void {

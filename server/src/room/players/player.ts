@@ -11,12 +11,14 @@ import { ReceivedMessageCounter } from '../connection/received-message-counter.t
 import { SnapshotAckTracker } from '../connection/snapshot-ack-tracker.ts'
 import { PlayerInput, type PlayerInputOptions } from '../inputs/player-input.ts'
 import { AttributeSet } from '../match/attribute-set.ts'
+import type { Transaction } from '../match/transaction.ts'
 import { PlayerFacade, type PlayerWatches } from './player-facade.ts'
 import type { PlayerTeams } from './player-team.ts'
 import type { Newcomer, Reservation } from './resume-token.ts'
 import type { ReplicatedSession } from './session-state.ts'
 
 export interface PlayerOptions extends PlayerInputOptions, ConnectionOptions {
+  readonly transaction: Transaction
   /** Undefined for spectators. */
   readonly lateCalls?: DepartedPlayerGuard
   /** Undefined for spectators. */
@@ -74,7 +76,7 @@ export class ServerPlayer {
       isJoining: false,
       runningHooks: 0,
     }
-    this.attributes = new AttributeSet(game.playerAttributes)
+    this.attributes = new AttributeSet(game.playerAttributes, 'player', options.transaction)
     this.connection = new PlayerConnection(link, options)
     this.snapshots = new SnapshotAckTracker(options.tick, nowMs)
     this.input = new PlayerInput(game, this.snapshots, options, nowMs)

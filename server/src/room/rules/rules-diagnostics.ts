@@ -1,9 +1,9 @@
 /**
  * Finds mistakes in a game's server code, and logs each of them once in a room: limits that it reaches, and in
- * development also attributes that it writes or declares wrongly, and functions that are called while their last call
+ * development also attributes that it declares wrongly, and functions that are called while their last call
  * still waits.
  */
-import { type AttributePatch, type CompiledGame, equalPlain, FULL_TEXTS } from '@tickmesh/shared/internal'
+import { type AttributePatch, type CompiledGame, FULL_TEXTS } from '@tickmesh/shared/internal'
 import type { AttributeSet } from '../match/attribute-set.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
@@ -38,16 +38,11 @@ export class RulesDiagnostics {
 
   endTick({ sim, attributes }: Match, players: readonly ServerPlayer[]): void {
     if (sim.world.misused !== undefined) this.warnOfWrite(sim.world)
-    this.checkAttributes(attributes)
+    if (attributes.isNearlyFull) this.warnOfSize(attributes)
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
-      if (player !== undefined) this.checkAttributes(player.attributes)
+      if (player?.attributes.isNearlyFull === true) this.warnOfSize(player.attributes)
     }
-  }
-
-  private checkAttributes(set: AttributeSet): void {
-    if (set.isNearlyFull) this.warnOfSize(set)
-    if (this.options.development) this.findWrites(set)
   }
 
   /** Call this with each change of attributes that clients get. */
@@ -79,21 +74,8 @@ export class RulesDiagnostics {
     this.warn(
       owner,
       'attributes-nearly-full',
-      `${owner}.attributes are nearly full: ${set.fullness} Above the limit, setAttributes throws. Shorten it, such as a chat to its newest lines.`,
+      `${owner}.attributes are nearly full: ${set.fullness} A call that exceeds the limit fails. Shorten it, such as a chat to its newest lines.`,
     )
-  }
-
-  /** Finds attributes that the game's server code has changed without a call of `setAttributes`. */
-  private findWrites({ owner, now, forRules }: AttributeSet): void {
-    for (const name of Object.keys({ ...now, ...forRules })) {
-      if (equalPlain(now[name], forRules[name])) continue
-      const place = `${owner}.attributes.${name}`
-      this.warn(
-        `write ${place}`,
-        'attribute-not-set',
-        `${place} was changed, but players do not get the change. Call ${owner}.setAttributes({ ${name}: ${place} }) after it.`,
-      )
-    }
   }
 
   /** Finds attributes with a wrong name or type, which TypeScript does not find in programs without types. */
@@ -107,7 +89,7 @@ export class RulesDiagnostics {
       const problem = isDeclared
         ? `${place} was set to a value of type ${typeOf(value)}, but its declared initial value is of type ${wanted}.`
         : `${place} was set, but the game does not declare it. An optional one is declared, too: \`${name}: undefined as string | undefined\`.`
-      const remedy = 'Correct the call of setAttributes, or the declaration in defineGame.'
+      const remedy = 'Correct the write, or the declaration in defineGame.'
       this.warn(`type ${place}`, 'attribute-not-as-declared', `${problem} ${remedy}`)
     }
   }

@@ -128,6 +128,7 @@ export class Seats {
       teams: this.parts.teams,
       watches: this.parts.features.services.watches,
       wakeRoom,
+      transaction: match.transaction,
     }
     const player = new ServerPlayer(game, seat, who, link, options)
     this.players.push(player)

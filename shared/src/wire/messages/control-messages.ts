@@ -72,6 +72,8 @@ export interface HelloMessage extends Readonly<Partial<Record<ClientCapability, 
   readonly created?: PlainObject
   /** True if the client's game is `watchable`, which the schema hash does not cover. */
   readonly takesWatch?: boolean
+  /** True if the client can apply an attribute patch inside an array. Otherwise it gets each changed array whole. */
+  readonly patchesLists?: boolean
   /** Which level the client has from an earlier connection to this room, and how many of its bytes. */
   readonly level?: readonly [hash: number, have: number]
 }

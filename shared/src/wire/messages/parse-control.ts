@@ -166,6 +166,7 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
     switches: flag,
     ...(capabilities as Record<ClientCapability, Demand>),
     takesWatch: flag,
+    patchesLists: flag,
     development: flag,
     script: textOf(MAX_SCRIPT_LENGTH),
     build: textOf(MAX_BUILD_NAME),

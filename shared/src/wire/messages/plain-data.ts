@@ -112,11 +112,11 @@ export function copyPlain(value: unknown): Plain {
 }
 
 export function equalPlain(a: unknown, b: unknown): boolean {
+  if (a === b) return true
   if (Array.isArray(a)) {
     return Array.isArray(b) && a.length === b.length && a.every((item, index) => equalPlain(item, b[index]))
   }
-  if (!isObject(a)) return a === b
-  if (!isObject(b)) return false
+  if (!isObject(a) || !isObject(b)) return false
   const keys = keysOf(a)
   return keys.length === keysOf(b).length && keys.every((key) => hasOwn(b, key) && equalPlain(a[key], b[key]))
 }

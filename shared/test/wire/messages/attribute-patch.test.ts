@@ -1,8 +1,9 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { rounds, searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
-import { applyPatch, diffAttributes, isAttributePatch } from '../../../src/wire/messages/attribute-patch.ts'
+import { applyPatch, isAttributePatch } from '../../../src/wire/messages/attribute-patch.ts'
 import { decodeControl, encodeControl } from '../../../src/wire/messages/control-codec.ts'
+import { diffAttributes, withWholeLists } from '../../../src/wire/messages/diff-attributes.ts'
 import { copyPlain } from '../../../src/wire/messages/plain-data.ts'
 import { seeded } from '../seeded.ts'
 import { mutated, strangeValue } from './plain-fuzz.ts'
@@ -72,7 +73,7 @@ test('a patch contains only what changed', () => {
   expect(diffAttributes(before, after)).toEqual({
     unset: ['old', 'gone'],
     set: { score: 2, fresh: {} },
-    in: { kit: { set: { bag: [1] }, in: { armour: { set: { feet: 3 } } } } },
+    in: { kit: { in: { armour: { set: { feet: 3 } }, bag: { splice: [[1, 1, 0]] } } } },
   })
   expect(diffAttributes(after, after)).toBeUndefined()
 })
@@ -89,41 +90,81 @@ test('a patch shares no memory with the game, nor do the objects that it was app
   expect(other).toEqual({ list: [{ n: 1 }] })
 })
 
-test('attributes that are not plain data are refused, and the error says what to use', () => {
-  const circle: Data = {}
-  circle.self = circle
-  for (const bad of [
-    { when: new Date(0) },
-    { f: () => 1 },
-    { n: Number.NaN },
-    { list: [undefined] },
-    { constructor: 1 },
-    circle,
-    { big: Array(5000).fill(0) },
-  ]) {
-    expect(() => diffAttributes({}, bad)).toThrow(/BAD_ARGUMENT: an attribute object .*(Use|Leave)/)
-  }
+const TOP = Array.from({ length: 10 }, (_, at) => ({ name: `p${at}`, score: 100 - at }))
+const NEW = { name: 'new', score: 1 }
+
+test.each([
+  ['one number', TOP.with(3, { name: 'p3', score: 98 }), { in: { 3: { set: { score: 98 } } } }],
+  ['a push', [...TOP, NEW], { splice: [[10, 0, 1]], set: { 10: NEW } }],
+  ['a removal', TOP.toSpliced(4, 2), { splice: [[4, 2, 0]] }],
+  [
+    'a push and a shift',
+    [...TOP.slice(1), NEW],
+    {
+      splice: [
+        [0, 1, 0],
+        [9, 0, 1],
+      ],
+      set: { 9: NEW },
+    },
+  ],
+  [
+    'a new leader',
+    [NEW, ...TOP.slice(0, 9)],
+    {
+      splice: [
+        [0, 0, 1],
+        [10, 1, 0],
+      ],
+      set: { 0: NEW },
+    },
+  ],
+])('a patch of a list has only %s', (_, top, patch) => {
+  expect(diffAttributes({ top: TOP }, { top })).toEqual({ in: { top: patch } })
 })
 
-test('the error for attributes that are not plain data names the place', () => {
-  class Card {
-    face = 7
+test('a list that has changed for the most part is sent whole', () => {
+  for (const top of [[], TOP.toReversed()]) expect(diffAttributes({ top: TOP }, { top })).toEqual({ set: { top } })
+})
+
+test('a patch turns any list into any other, also for a reader that needs whole lists', () => {
+  const item = fc.oneof(fc.nat(2), fc.record({ n: fc.nat(2), in: fc.array(fc.nat(1), { maxLength: 3 }) }))
+  const splices = fc.array(fc.tuple(fc.nat(40), fc.nat(3), fc.array(item, { maxLength: 3 })), { maxLength: 4 })
+  fc.assert(
+    fc.property(fc.array(item, { maxLength: 40, size: 'max' }), splices, (list, edits) => {
+      const before = copyPlain({ a: { list } }) as Data
+      const edited = edits.reduce((now, [at, count, added]) => now.toSpliced(at, count, ...added), list)
+      const after = copyPlain({ a: { list: edited } }) as Data
+      const patch = diffAttributes(before, after) ?? {}
+      const whole = withWholeLists(patch, after)
+      expect(whole.in?.a?.in).toBeUndefined()
+      for (const one of [patch, whole]) {
+        const target = copyPlain(before) as Data
+        expect([applyPatch(target, one), target]).toEqual([true, after])
+      }
+    }),
+    { numRuns: searchRounds(300, 2_000, 100_000), seed: searchSeed(1) },
+  )
+})
+
+test('a patch that does not fit a list is refused as a whole', () => {
+  for (const list of [
+    { splice: [[2, 1, 0]] },
+    { splice: [[0, 0, 1e9]] },
+    { splice: [[-1, 1, 0]] },
+    { splice: [[0, 0.5, 0]] },
+    { splice: [[0, 1]] },
+    { splice: [[0, 1, 0]], set: { 1: 7 } },
+    { set: { 2: 7 } },
+    { set: { length: 0 } },
+    { set: { push: 0 } },
+    { unset: ['0'] },
+    { in: { 0: { set: { a: 1 } } } },
+    { in: { 1: { splice: [[0, 0, 1]] } } },
+  ]) {
+    const target = { a: 1, list: [1, {}] }
+    expect([applyPatch(target, { set: { a: 2 }, in: { list } }), target]).toEqual([false, { a: 1, list: [1, {}] }])
   }
-  const refusalOf = (value: unknown) => {
-    try {
-      diffAttributes({}, { hand: [1, value] })
-    } catch (error) {
-      return `${error}`.replace('NetError: BAD_ARGUMENT: an attribute object is not plain data: ', '')
-    }
-    return 'accepted'
-  }
-  expect([new Card(), new Map([['a', 1]]), new Map([[1, 1]]), new Uint8Array(2), new Set()].map(refusalOf)).toEqual([
-    'hand[1] is a Card. Use a plain object with the properties that you need, such as {x, y}.',
-    'hand[1] is a Map. Use Object.fromEntries(map).',
-    'hand[1] is a Map. Use strings as keys.',
-    'hand[1] is a Uint8Array. Use an array: [...bytes].',
-    'hand[1] is a Set. Use an array: [...set].',
-  ])
 })
 
 test('a patch cannot reach a prototype', () => {
@@ -169,13 +210,14 @@ test('a patch reaches at most three objects deep', () => {
 
 test('strange and mutated patches never throw, and refused ones change nothing', { tags: ['long'] }, () => {
   const random = seeded(searchSeed(0xa77))
-  const fresh = (): Data => ({ a: 1, b: { a: { b: { c: [1] } } }, c: {} })
+  const fresh = (): Data => ({ a: 1, b: { a: { b: { c: [1] } } }, c: {}, d: [1, { a: 1 }] })
   let target = fresh()
   const samples = [
     { unset: ['a'], set: { c: 2 }, in: { b: { in: { a: { unset: ['b'] } } } } },
     { set: { b: { a: { b: { c: [1] } } } } },
     { in: { b: { in: { a: { in: { b: { set: { c: 1 } } } } } } } },
     { set: { a: 1, c: {} } },
+    { in: { d: { splice: [[0, 1, 2]], set: { 0: 5 }, in: { 2: { set: { a: 2 } } } } } },
   ]
   const total = searchRounds(10_000, 30_000, 1_000_000)
   let accepted = 0

@@ -30,8 +30,6 @@ interface Spot {
 
 type Found = Omit<PlacedProblem, 'level'> | undefined
 
-const CHANGES_A_LIST = /^(push|pop|shift|unshift|splice)$/
-
 const PART_OF_VALUE = /^(Property|(Object|Array|TSAs|TSSatisfies)Expression)$/
 const KEY_OPTION = /^(buttons\.[^.]+\.keys|keys\.[^.]+) of controls$|^key of the net graph$/
 
@@ -79,11 +77,11 @@ function optionsOf({ around }: Spot, spots: readonly Spot[], inner: readonly unk
     .flatMap((use) => optionsOf(use, [], path))
 }
 
-/** `files` are those that the server loads. `attributes` are the names of those that the games declare. */
-export function adviseOnSource(files: readonly SourceFile[], attributes: readonly string[]): PlacedProblem[] {
+/** `files` are those that the server loads. */
+export function adviseOnSource(files: readonly SourceFile[]): PlacedProblem[] {
   const spots = files.flatMap(spotsIn)
   const found = spots.flatMap((spot): PlacedProblem | [] => {
-    const problem = globalTimer(spot) ?? sharedVariable(spot, spots) ?? writtenAttribute(spot, spots, attributes)
+    const problem = globalTimer(spot) ?? sharedVariable(spot, spots)
     return problem === undefined ? [] : { level: 'warning', ...problem, place: placeOf(spot) }
   })
   const isFirst = (one: PlacedProblem) => one === found.find(({ message }) => message === one.message)
@@ -138,27 +136,6 @@ function sharedVariable({ node, around, file }: Spot, spots: readonly Spot[]): F
   const message = `A match changes ${name}, a variable of ${file.name}. All rooms of a server share it, and it is lost when a room moves.`
   const remedy = "Keep the value in the room's attributes, or in a field: serverOnly(...) if players must not see it."
   return { code: 'ROOMS_SHARE_STATE', where: name, message, remedy }
-}
-
-/** The call of `setAttributes` may be far from a change inside a list or an object. An assignment needs it nearby. */
-function writtenAttribute({ node, around }: Spot, spots: readonly Spot[], attributes: readonly string[]): Found {
-  const target = CHANGES_A_LIST.test(node.callee?.property?.name ?? '') ? node.callee : targetOf(node)
-  let member = target
-  while (member && member.object?.property?.name !== 'attributes') member = member.object
-  const name = member?.property?.name
-  if (name === undefined || member?.computed || !attributes.includes(name)) return undefined
-  const scope = member === target ? around.findLast(({ params }) => params !== undefined) : undefined
-  if (spots.some((spot) => maySet(spot.node, name) && (scope === undefined || spot.around.includes(scope))))
-    return undefined
-  const owner = member?.object?.object?.name === 'room' ? 'room' : 'player'
-  const where = `${owner}.attributes.${name}`
-  const message = `${where} is changed, but players do not get the change.`
-  return { code: 'ATTRIBUTE_NOT_SET', where, message, remedy: `Call ${owner}.setAttributes({ ${name}: … }).` }
-}
-
-function maySet({ callee, arguments: [patch] = [] }: Node, name: string): boolean {
-  if (callee?.property?.name !== 'setAttributes') return false
-  return patch?.properties?.some(({ key, computed }) => !key || computed || (key.name ?? key.value) === name) ?? true
 }
 
 /** Another server may change a character that this server only reads. */

@@ -42,7 +42,7 @@ const REMEDIES = [
   [CYCLE, `If the cycle goes through \`typeof game\`: ${CYCLE_CURE} Otherwise, write out one type of the cycle.`],
   [
     /because it is a read-only property/,
-    'Change an attribute with room.setAttributes or player.setAttributes, and a character with its `change`. Otherwise, change a copy.',
+    'Change attributes in the rules, and a character with its `change`. Otherwise, change a copy.',
   ],
   [
     /type 'unknown'/,

@@ -1,0 +1,117 @@
+/** What attributes may contain, and how large they may be. Each check costs only what has changed. */
+import { NetError } from '@tickmesh/shared'
+import {
+  isObject,
+  isPlainKey,
+  MAX_PLAIN_DEPTH,
+  type PlainObject,
+  SERVER_CONTROL_LIMITS,
+  wellFormed,
+} from '@tickmesh/shared/internal'
+import { assertFits } from '../api/assert-fits.ts'
+import { type DataFormat, growth, type Measure, nextVersion, utf8Length } from '../drafts/frozen-versions.ts'
+
+export type AttributeOwner = 'room' | 'player'
+
+export interface AttributeVersion {
+  readonly value: Readonly<PlainObject>
+  /** Their size as msgpack. */
+  readonly bytes: number
+  /** How many values they have, counting the outermost. */
+  readonly count: number
+}
+
+/** A welcome message contains the attributes of the room and of up to 32 players, and clients read at most 262,144 bytes. */
+const MAX_BYTES = { room: 49_152, player: 6_144 }
+/** Clients accept no more. */
+const MAX_VALUES = 4_000
+/** The log warns when the attributes take more than this share of the limit. */
+const NEARLY_FULL = 0.75
+const SHORTEN = 'Shorten it, such as a chat to its newest lines. Send large data as messages, in pieces.'
+const { maxStringBytes } = SERVER_CONTROL_LIMITS
+
+const VALUES: Measure = { leaf: () => 1, key: () => 0, frame: () => 1 }
+const PACKED_BYTES: Measure = {
+  leaf: (value) =>
+    typeof value === 'string' ? stringBytes(value) : typeof value === 'number' ? numberBytes(value) : 1,
+  key: stringBytes,
+  frame: (count) => (count < 16 ? 1 : 3),
+}
+const FORMATS = { room: formatOf('room'), player: formatOf('player') }
+
+function formatOf(owner: AttributeOwner): DataFormat {
+  return {
+    maxDepth: MAX_PLAIN_DEPTH,
+    isObject,
+    text: (text) => (isTooLong(text) ? undefined : wellFormed(text)),
+    key: (key) => (isPlainKey(key) ? wellFormed(key) : undefined),
+    refuse(data) {
+      assertFits(data, `the attribute object of the ${owner}`, MAX_VALUES, SHORTEN)
+      const name = Object.entries(data).find(([, value]) => hasLongString(value))?.[0]
+      const problem = `${owner}.attributes.${name} contains a string of more than ${maxStringBytes} bytes.`
+      throw new NetError('BAD_ARGUMENT', problem, 'Shorten it. Send large data as messages, in pieces.')
+    },
+  }
+}
+
+/** Throws BAD_ARGUMENT if `data` is not plain. It may have any size. */
+export function measuredAttributes(owner: AttributeOwner, data: object, before?: AttributeVersion): AttributeVersion {
+  const value = nextVersion(FORMATS[owner], data, before?.value) as PlainObject
+  if (value === before?.value) return before
+  return {
+    value,
+    bytes: (before?.bytes ?? 0) + growth(PACKED_BYTES, value, before?.value),
+    count: (before?.count ?? 0) + growth(VALUES, value, before?.value),
+  }
+}
+
+/** Throws BAD_ARGUMENT if `data` is not plain, or too large. */
+export function checkedAttributes(owner: AttributeOwner, data: object, before?: AttributeVersion): AttributeVersion {
+  const version = measuredAttributes(owner, data, before)
+  if (version.count > MAX_VALUES)
+    throw new NetError(
+      'BAD_ARGUMENT',
+      `the attribute object of the ${owner} has more than ${MAX_VALUES} values.`,
+      SHORTEN,
+    )
+  if (version.bytes > MAX_BYTES[owner])
+    throw new NetError(
+      'BAD_ARGUMENT',
+      `the attributes of the ${owner} are too large: ${fullness(owner, version)}`,
+      SHORTEN,
+    )
+  return version
+}
+
+export function isNearlyFull(owner: AttributeOwner, { bytes }: AttributeVersion): boolean {
+  return bytes > (owner === 'room' ? MAX_BYTES.room : MAX_BYTES.player) * NEARLY_FULL
+}
+
+/** Says how much the attributes take, and which attribute takes most. */
+export function fullness(owner: AttributeOwner, { value, bytes }: AttributeVersion): string {
+  const [name, size] = Object.entries(value)
+    .map(([name, one]) => [name, stringBytes(name) + growth(PACKED_BYTES, one)] as const)
+    .reduce((max, one) => (one[1] > max[1] ? one : max), ['', 0])
+  return `they take ${bytes} of ${MAX_BYTES[owner]} bytes, and the largest, "${name}", takes ${size}.`
+}
+
+function isTooLong(text: string): boolean {
+  // A UTF-16 unit takes at most three bytes.
+  return text.length * 3 > maxStringBytes && utf8Length(wellFormed(text)) > maxStringBytes
+}
+
+function hasLongString(value: unknown): boolean {
+  if (typeof value === 'string') return isTooLong(value)
+  return typeof value === 'object' && value !== null && Object.values(value).some(hasLongString)
+}
+
+function stringBytes(text: string): number {
+  const bytes = utf8Length(text)
+  return bytes + (bytes < 32 ? 1 : bytes < 0x100 ? 2 : 3)
+}
+
+function numberBytes(value: number): number {
+  if (value >>> 0 === value) return value < 0x80 ? 1 : value < 0x100 ? 2 : value < 0x10000 ? 3 : 5
+  if (value >> 0 === value) return value >= -0x20 ? 1 : value >= -0x80 ? 2 : value >= -0x8000 ? 3 : 5
+  return 9
+}

@@ -1,0 +1,118 @@
+/** Makes the patch between two versions of attributes. Parts that both share are skipped, so it costs what has changed. */
+import type { Plain } from '../../game/inferred-types.ts'
+import { hasOwn } from '../../platform/has-own.ts'
+import { type AttributePatch, MAX_PATCH_NESTING, type Splice } from './attribute-patch.ts'
+import { copyPlain, equalPlain, isObject, keysOf } from './plain-data.ts'
+
+type Values = Readonly<Record<string, unknown>>
+type List = readonly unknown[]
+
+/** How many items the search for an insertion or a removal looks ahead. */
+const MAX_GAP = 16
+
+class PatchBuilder {
+  unset: readonly string[] = []
+  readonly splice: Splice[] = []
+  readonly set: Record<string, Plain> = {}
+  readonly inside: Record<string, AttributePatch> = {}
+
+  /** `nesting` is how many levels of `in` may still follow. */
+  compare(key: string | number, was: unknown, now: unknown, nesting: number): void {
+    if (was === now) return
+    const patch = nesting > 0 ? diffInside(was, now, nesting - 1) : 'whole'
+    if (patch === 'whole') {
+      if (was === undefined || !equalPlain(was, now)) this.set[key] = copyPlain(now)
+    } else if (patch !== undefined) this.inside[key] = patch
+  }
+
+  /** Undefined if it changes nothing. */
+  get patch(): AttributePatch | undefined {
+    const { unset, splice, set, inside } = this
+    const patch = {
+      ...(unset.length > 0 && { unset }),
+      ...(splice.length > 0 && { splice }),
+      ...(Object.keys(set).length > 0 && { set }),
+      ...(Object.keys(inside).length > 0 && { in: inside }),
+    }
+    return Object.keys(patch).length > 0 ? patch : undefined
+  }
+}
+
+/** Returns the patch that turns `before` into `after`, or undefined if they are equal. Both must be plain data. */
+export function diffAttributes(before: Values, after: Values): AttributePatch | undefined {
+  return diffObject(before, after, MAX_PATCH_NESTING)
+}
+
+function diffInside(was: unknown, now: unknown, nesting: number): AttributePatch | 'whole' | undefined {
+  if (isObject(was) && isObject(now)) return diffObject(was, now, nesting)
+  return Array.isArray(was) && Array.isArray(now) ? diffList(was, now, nesting) : 'whole'
+}
+
+function diffObject(before: Values, after: Values, nesting: number): AttributePatch | undefined {
+  const built = new PatchBuilder()
+  for (const key of keysOf(after))
+    built.compare(key, hasOwn(before, key) ? before[key] : undefined, after[key], nesting)
+  built.unset = keysOf(before).filter((key) => !hasOwn(after, key) || after[key] === undefined)
+  return built.patch
+}
+
+function diffList(before: List, after: List, nesting: number): AttributePatch | 'whole' | undefined {
+  const built = new PatchBuilder()
+  let oldItems: ReadonlySet<unknown> | undefined
+  let [from, at] = [0, 0]
+  while (from < before.length || at < after.length) {
+    const isInBoth = from < before.length && at < after.length
+    if (isInBoth && equalPlain(before[from], after[at])) {
+      from++
+      at++
+      continue
+    }
+    const [removed, added] = isInBoth ? gapAt(before, from, after, at) : [before.length - from, after.length - at]
+    if (removed + added > 0) {
+      built.splice.push([at, removed, added])
+      for (const end = at + added; at < end; at++) built.set[at] = copyPlain(after[at])
+      from += removed
+      continue
+    }
+    // A moved object is sent whole, so that a client recognizes it.
+    if (typeof after[at] === 'object') oldItems ??= new Set(before)
+    built.compare(at, before[from++], after[at], oldItems?.has(after[at]) ? 0 : nesting)
+    at++
+  }
+  return Object.keys(built.set).length + built.splice.length > Math.max(1, after.length / 2) || after.length === 0
+    ? 'whole'
+    : built.patch
+}
+
+/** The items at `from` and `at` differ. Returns how many were removed or added there; none if the item itself has changed. */
+function gapAt(before: List, from: number, after: List, at: number): readonly [removed: number, added: number] {
+  const meet = (removed: number, added: number) =>
+    from + removed < before.length && equalPlain(before[from + removed], after[at + added])
+  const surplus = before.length - from - (after.length - at)
+  const [removed, added] = [Math.max(0, surplus), Math.max(0, -surplus)]
+  if (surplus !== 0 && meet(removed, added)) return [removed, added]
+  if (meet(1, 1)) return [0, 0]
+  for (let gap = 1; gap <= MAX_GAP; gap++) {
+    if (meet(gap, 0)) return [gap, 0]
+    if (meet(0, gap)) return [0, gap]
+  }
+  return [0, 0]
+}
+
+/**
+ * Returns the same change for a reader that cannot patch a list, and needs each changed one whole. `after` is the result of
+ * the patch. If the patch is inside no list, it is returned itself.
+ */
+export function withWholeLists(patch: AttributePatch, after: Values): AttributePatch {
+  const built = new PatchBuilder()
+  let isSame = true
+  for (const [key, inner] of Object.entries(patch.in ?? {})) {
+    const value = after[key]
+    if (isObject(value)) built.inside[key] = withWholeLists(inner, value)
+    else built.set[key] = value as Plain
+    isSame &&= built.inside[key] === inner
+  }
+  built.unset = patch.unset ?? []
+  Object.assign(built.set, patch.set)
+  return isSame ? patch : (built.patch ?? patch)
+}
