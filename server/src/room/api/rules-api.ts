@@ -523,16 +523,14 @@ type CommandRules<S extends Shape> = {
  * to 10 s. Nothing waits for the others. After an `await`, the match has advanced: `find` entities again by their `id`,
  * and return if `player.hasLeft` is true.
  *
- * If a function throws, the log has the error, and:
- * - `onJoin`, `messages`: only this player is removed. After a request, the player stays, and the request fails.
- * - `effects`: the function runs again later.
- * - `onCreate`: the room closes. Other rooms continue.
- * - `onRestore`, `onTick`, `onDrain`, `timers`, `commands`: the room resumes from its last good tick, and ends there
- *   if it keeps failing.
- * - the others: the match continues.
+ * A call that throws has changed nothing. The log has the error, and the match continues:
+ * - `onJoin`: the player is refused. `messages`: a request fails, and the sender stays.
+ * - `onTick`, `timers`, `answers`, `effects`: the function runs again later.
+ * - `commands`: the tick runs again without the step that has sent the command.
+ * - `onCreate`: the room closes. `onRestore`: the room resumes again, and ends if it keeps failing.
  *
- * If an `async` function fails, even before its first `await`, the same happens for `onCreate`, `onRestore`, `onJoin`
- * and `effects`. For all others, the match continues, and no player is removed.
+ * Each stretch between two `await`s counts as one call. Change a character or a saved field only in the last one, or
+ * `await room.save()` right after the change.
  */
 export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   onCreate?(room: Room<S>): unknown
@@ -566,7 +564,7 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   /**
    * This process is done with this `room` object. Free here what `onCreate` or `onRestore` has set up outside the room,
    * such as an interval or a subscription. It follows each of their calls once: right after `onDispose`, or when the match goes on in a new
-   * `room`, after a throw, a stop, a migration or an edit. So pay nothing here, and change nothing in the room.
+   * `room`, after a failure, a stop, a migration or an edit. So pay nothing here, and change nothing in the room.
    *
    * ```ts
    * onUnload: (room) => clearInterval(intervals.get(room.id))
