@@ -4,7 +4,6 @@ import {
   bool,
   defineCharacter,
   defineGame,
-  type EntityBase,
   entityRef,
   enumeration,
   fixed,
@@ -37,14 +36,14 @@ export const TICK_MS = 50
 export const CELLS = { width: 40, height: 3 }
 
 export type StepPlace = 'step' | 'press' | 'game step' | 'contact'
-type StepHandler = (place: StepPlace, ctx: StepContext<Shape>, entity?: EntityBase, call?: number) => void
+type StepHandler = (place: StepPlace, ctx: StepContext<Shape>, id?: number, call?: number) => void
 
 /** The script of the running scenario sets this. Clients run none of it. */
 export const steps: { run: StepHandler | undefined } = { run: undefined }
 
-function inStep(place: StepPlace, context: object, entity?: EntityBase, call?: number): void {
+function inStep(place: StepPlace, context: object, id?: number, call?: number): void {
   const ctx = context as StepContext<Shape>
-  if (!ctx.predicting) steps.run?.(place, ctx, entity, call)
+  if (!ctx.predicting) steps.run?.(place, ctx, id, call)
 }
 
 export const physics = physics2d()
@@ -92,7 +91,7 @@ export const game = defineGame({
         plan: teamOnly(small()),
       },
       step(hero, { act }, ctx) {
-        if (act) inStep('press', ctx, hero, act.call)
+        if (act) inStep('press', ctx, hero.id, act.call)
       },
     },
     chest: {
@@ -118,7 +117,7 @@ export const game = defineGame({
       motion(chest) {
         chest.x = (chest.x + 1) % 100
       },
-      step: (chest, _input, ctx) => inStep('step', ctx, chest),
+      step: (chest, _input, ctx) => inStep('step', ctx, chest.id),
     },
     ball: {
       max: 5,
@@ -134,10 +133,10 @@ export const game = defineGame({
       max: 1,
       fields: physics.fields,
       body: physics.body({ kind: 'fixed', sensor: true, shape: { kind: 'circle', radius: 100 } }),
-      onContact: (zone, _contact, ctx) => inStep('contact', ctx, zone),
+      onContact: (_zone, { id }, ctx) => inStep('contact', ctx, id),
     },
   },
-  step: (ctx) => inStep('game step', ctx),
+  step: (_world, ctx) => inStep('game step', ctx),
 })
 
 export type Game = ShapeOf<typeof game>

@@ -1,5 +1,5 @@
 /** A client that notes all that it learns. */
-import { joinOver, type Room } from '@tickmesh/client'
+import { joinOver, type Room, spectateOver } from '@tickmesh/client'
 import { createLinkPair, Impairment, type Link } from '@tickmesh/shared/internal'
 import { type NetError, toPlain } from 'tickmesh'
 import type { Lab } from 'tickmesh/testing/advanced'
@@ -12,6 +12,7 @@ export interface Notes {
   noteChange(what: string, value: unknown): void
 }
 
+export const SPECTATOR = 'spectator'
 const DELAY_MS = 5
 
 export class ObservedClient {
@@ -37,7 +38,9 @@ export class ObservedClient {
       this.redials++
       return connect()
     }
-    joinOver(game, connect(), lab.clientHost(), { auth: account, room, development, redial }).then(
+    const options = { auth: account, room, development, redial }
+    const joining = account === SPECTATOR ? spectateOver(game, connect(), lab.clientHost(), { ...options, delayMs: 0 }) : joinOver(game, connect(), lab.clientHost(), options)
+    joining.then(
       (joined) => this.#observe(joined),
       ({ code }: NetError) => this.note('is refused', code),
     )

@@ -1,7 +1,7 @@
 /** Plays a scenario in virtual time, and notes all that its rules, replica, database, backend and clients get to see. */
 import { ROSTER, type Store } from '@tickmesh/server/memory-saves'
 import { Ranking } from '@tickmesh/server/ranking'
-import type { NetError, StepContext, WorldView } from 'tickmesh'
+import { type NetError, SeededRandom, type StepContext, type WorldView } from 'tickmesh'
 import type { Room } from 'tickmesh/server'
 import { Lab } from 'tickmesh/testing/advanced'
 import type { ServerRoom } from '../../server/src/features/server-room.ts'
@@ -11,7 +11,7 @@ import type { TickRecord } from '../../server/src/room/match/standby-stream.ts'
 import { openStretches } from '../../server/src/room/rules/async-stretches.ts'
 import type { RoomState } from '../../server/src/room/state/replicated-state-api.ts'
 import { type Game, game, steps, TICK_MS } from './game.ts'
-import { type Notes, ObservedClient } from './observed-client.ts'
+import { type Notes, ObservedClient, SPECTATOR } from './observed-client.ts'
 import { scriptedRules } from './rules.ts'
 import { type Call, type Kind, kindOf, type Scenario } from './scenario.ts'
 import { type Failures, plainWorld, Script } from './script.ts'
@@ -21,7 +21,7 @@ export interface Outcome {
   /** What is wrong with this run by itself. */
   readonly faults: readonly string[]
   readonly failures: Failures
-  readonly begun: ReadonlySet<number>
+  readonly succeeded: ReadonlySet<string>
 }
 
 const MAIN = 'main'
@@ -30,6 +30,8 @@ const STEP_MS = 10
 /** Enough for any chain of promises, so that its length does not change the timing. */
 const MICROTASKS = 40
 const TICKS = { join: 6, afterCalls: 16, end: 8 }
+/** These tables have a row for each player, in no order. */
+const UNORDERED = ['TEAMS', 'WATCHES', 'SAVED_ROWS', 'NEWER_FIELDS']
 /** The room's beginning and end cause these. */
 const BY_THEMSELVES: readonly Kind[] = ['onRankedStart', 'onRestore', 'onDispose', 'onUnload']
 
@@ -60,8 +62,16 @@ class Play implements Notes {
     const note = (what: string, value: unknown) => this.note(what, value)
     const wait = (ms = 1.5 * TICK_MS) =>
       new Promise<void>((resolve) => this.#lab.scheduler.at(this.#lab.scheduler.now() + ms, resolve))
-    const script = new Script(calls, leftOut, { note, wait })
-    steps.run = (place, ctx, entity, call) => script.step(place, ctx as unknown as StepContext<Game>, entity, call)
+    const random = new SeededRandom(1)
+    const entropy = {
+      count: 0,
+      draw() {
+        entropy.count++
+        return random.uint32()
+      },
+    }
+    const script = new Script(calls, leftOut, { note, wait, entropy, fault: (what) => this.#faults.add(what) })
+    steps.run = (place, ctx, id, call) => script.step(place, ctx as unknown as StepContext<Game>, id, call)
     const tapDatabase = (store: Store): Store => ({
       ask(name, given, done) {
         if (name === 'save' || name === 'rate') note(`database ${name}`, given)
@@ -74,6 +84,8 @@ class Play implements Notes {
       game,
       rules: scriptedRules(scenario, script, { note, wait }),
       seed: 1,
+      ...{ entropy: entropy.draw },
+      spectators: {},
       development,
       tapDatabase,
       authenticate: ({ auth }) => auth,
@@ -117,7 +129,7 @@ class Play implements Notes {
       for (const [index, { kind }] of calls.entries()) if (kinds.includes(kind)) script.expect(index)
     }
     expectAll('onRankedStart')
-    for (const account of TEAMS.flat()) this.#join(account, MAIN)
+    for (const account of [...TEAMS.flat(), SPECTATOR]) this.#join(account, MAIN)
     await this.#pass(TICKS.join)
     for (const [index, call] of calls.entries()) {
       if (BY_THEMSELVES.includes(call.kind) || this.#main.match.isOver) continue
@@ -138,7 +150,7 @@ class Play implements Notes {
     await this.#pass(2)
     for (const { redials, cuts } of this.#clients.slice(0, TEAMS.flat().length))
       if (redials > cuts) this.#faults.add('a client has had to reconnect')
-    return { notes: this.#notes, faults: [...this.#faults], failures: script.failures, begun: script.begun }
+    return { notes: this.#notes, faults: [...this.#faults], failures: script.failures, succeeded: script.succeeded }
   }
 
   #join(account: string, room: string): void {
@@ -146,7 +158,7 @@ class Play implements Notes {
   }
 
   #cause(call: number, { kind, by = 0 }: Call): void {
-    const playing = this.#clients.filter(({ isPlaying, room }) => isPlaying && room?.id === MAIN)
+    const playing = this.#clients.filter(({ isPlaying, room }) => isPlaying && room?.id === MAIN && room.seat > 0)
     const client = playing[by % playing.length]
     const player = this.#room.players.get(client?.room?.seat ?? 0)
     const { scheduler } = this.#lab
@@ -223,7 +235,9 @@ class Play implements Notes {
     if (replica.diverged !== undefined) this.#faults.add(`the replica differs from tick ${replica.diverged} on`)
     const world = replica.match.sim.world.byName as unknown as WorldView<Game>
     this.noteChange('replica', { ...plainWorld(world), hash: replica.hash() })
-    for (const [name, state] of Object.entries<RoomState>(ROOM_STATES))
-      this.noteChange(`replica's ${name}`, replica.stateTables.rowsOf(state))
+    for (const [name, state] of Object.entries<RoomState>(ROOM_STATES)) {
+      const rows = replica.stateTables.rowsOf(state).map((row) => JSON.stringify(row))
+      this.noteChange(`replica's ${name}`, (UNORDERED.includes(name) ? rows.sort() : rows).map((row) => JSON.parse(row)))
+    }
   }
 }

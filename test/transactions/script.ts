@@ -2,7 +2,7 @@
  * Runs the calls of a scenario, and notes what they see. The script of the *twin* gets the list of stretches that have
  * failed in the first run, and leaves out their operations.
  */
-import { type EntityBase, type Player, type StepContext, toPlain, type ViewOf, type WorldView } from 'tickmesh'
+import { type Player, type StepContext, toPlain, type ViewOf, type WorldView } from 'tickmesh'
 import type { Room, Timer } from 'tickmesh/server'
 import { CELLS, character, type Game, type StepPlace } from './game.ts'
 import { type Entity, IN_RULES, IN_STEPS, IN_WORLD, type RulesScope, type Scope, type StepScope } from './operations.ts'
@@ -10,13 +10,18 @@ import { type Call, type Kind, kindOf, type Operation } from './scenario.ts'
 
 export const BUG = 'a scripted bug'
 
-/** For each run of a stretch that has failed, how many numbers it has drawn: `room.random()` is not rewound. */
-export type Failures = Map<string, number>
+/**
+ * For each run of a stretch that has failed, how many random numbers it has drawn. `room.random()` is not rewound, so that
+ * a retry does not draw the unlucky number again. Nor is the server's source of ids.
+ */
+export type Failures = Map<string, { readonly ofRoom: number; readonly ofServer: number }>
 
 interface Ground {
   note(what: string, value: unknown): void
+  fault(what: string): void
   /** Resolves between two ticks. */
   wait(): Promise<void>
+  readonly entropy: { count: number; draw(): number }
 }
 
 /** What one run of a stretch has got. */
@@ -42,6 +47,8 @@ export class Script {
   readonly failures: Failures = new Map()
   /** The calls that have begun. */
   readonly begun = new Set<number>()
+  /** The operations that have run without a throw of their own. */
+  readonly succeeded = new Set<string>()
   /** The entities that failed stretches have spawned. */
   readonly undoneEntities: Entity[] = []
   /** True while a replica repeats a tick. */
@@ -102,7 +109,8 @@ export class Script {
     const key = `${stretch}/${run}`
     const draws = this.#leftOut?.get(key)
     if (draws !== undefined) {
-      for (let drawn = 0; drawn < draws; drawn++) room.random()
+      for (let drawn = 0; drawn < draws.ofRoom; drawn++) room.random()
+      for (let drawn = 0; drawn < draws.ofServer; drawn++) this.#ground.entropy.draw()
       if (kindOf(call.kind).isNoticed) throw new Error(BUG)
       return false
     }
@@ -118,8 +126,8 @@ export class Script {
     return true
   }
 
-  step(place: StepPlace, ctx: StepContext<Game>, entity?: EntityBase, pressed?: number): void {
-    const index = pressed ?? this.#callOfStep(place, ctx.tick, entity?.id)
+  step(place: StepPlace, ctx: StepContext<Game>, id?: number, pressed?: number): void {
+    const index = pressed ?? this.#callOfStep(place, ctx.tick, id)
     const call = this.#calls[index ?? -1]
     if (index === undefined || call === undefined) return
     const isCommand = kindOf(call.kind).rule !== undefined
@@ -151,6 +159,8 @@ export class Script {
 
   #attempt(stretch: string | undefined, key: string, ending: Call['ending'], operate: (gains: Gains) => void): void {
     const gains = noGains()
+    const { entropy } = this.#ground
+    const { count } = entropy
     let hasFailed = true
     try {
       operate(gains)
@@ -158,7 +168,7 @@ export class Script {
       hasFailed = ending === 'awaits'
     } finally {
       if (hasFailed) {
-        this.failures.set(key, gains.draws)
+        this.failures.set(key, { ofRoom: gains.draws, ofServer: entropy.count - count })
         this.undoneEntities.push(...gains.entities)
       }
       if (stretch !== undefined && hasFailed) this.#gains.delete(stretch)
@@ -170,8 +180,10 @@ export class Script {
     for (const [name, n] of operations) {
       try {
         gains.results.push([name, OPERATIONS[name]?.(scope as RulesScope & StepScope, n)])
+        this.succeeded.add(name)
         if (name === 'Room.random') gains.draws++
       } catch (error) {
+        if (error instanceof TypeError) this.#ground.fault(`${name} has thrown ${error.stack}`)
         if (!catches) throw error
         gains.results.push([name, String(error)])
       }

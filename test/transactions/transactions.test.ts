@@ -30,8 +30,10 @@ describe('the property knows the whole API', () => {
 
 describe('a call that throws has changed nothing', () => {
   it.each(ALL_KINDS)('after every operation, in %s', async (kind) => {
-    const { failures } = await expectUndone(everything(kind))
-    expect(failures.size).toBeGreaterThan(0)
+    const { failures, succeeded } = await expectUndone(everything(kind))
+    expect(failures.size).toBe(1)
+    // Some operations need a player, or are refused in such a call.
+    expect(succeeded.size).toBeGreaterThan(50)
   })
 
   it('at any point of any sequence of calls', () =>

@@ -88,6 +88,7 @@ export interface RunResult extends PlayCounts {
   readonly payouts?: Readonly<Record<string, number>>
   readonly throws?: Readonly<Record<string, number>>
   readonly culprits?: Readonly<Record<string, number>>
+  readonly 'lost-welcomes'?: Readonly<Record<string, number>>
   readonly bank?: Readonly<Record<string, number>>
   /** What the host of a single server did, and what became of the matches. */
   readonly single?: Readonly<Record<string, number>>
@@ -121,7 +122,7 @@ export interface AuthorityCounts {
 }
 
 /** The features that report figures. */
-export const COUNTED = ['saves', 'ranked', 'requests', 'operator', 'payouts', 'throws', 'bank', 'culprits'] as const
+export const COUNTED = ['saves', 'ranked', 'requests', 'operator', 'payouts', 'throws', 'bank', 'culprits', 'lost-welcomes'] as const
 /** The number of machines that are not in the cluster at the start. They join and leave during the run. */
 const SPARE_MACHINES = 2
 /** With an authority or a database, most runs have no such machine, so that a small cluster stays small. */
@@ -508,7 +509,7 @@ function resultOfSingle(run: SingleRun): RunResult {
 function resultOf(run: Run | SingleRun) {
   const { settings, invariants, trace, time, network } = run
   const counts = countsOf(run.play)
-  const [saves, ranked, requests, operator, payouts, throws, bank, culprits] = COUNTED.map(
+  const [saves, ranked, requests, operator, payouts, throws, bank, culprits, lostWelcomes] = COUNTED.map(
     (name) => merge(run.play.byName.get(name)?.map(({ counts }) => counts?.()) ?? []) as RunResult['saves'],
   )
   const { joins, failovers: takeovers, moves, matchesLost: roomsLost, setBacks } = counts
@@ -535,6 +536,7 @@ function resultOf(run: Run | SingleRun) {
     ...(throws && { throws }),
     ...(bank && { bank }),
     ...(culprits && { culprits }),
+    ...(lostWelcomes && { 'lost-welcomes': lostWelcomes }),
   }
 }
 
