@@ -370,13 +370,12 @@ it.each(Object.keys(SET_UPS))(
 )
 
 it('a throw in a snapshot that a standby has released costs its room one retry', { tags: ['long'] }, async () => {
-  const match = await faultyMatch('standbys', 'motion in a snapshot', 'throws', ALWAYS, { walkers: 150 })
+  const match = await faultyMatch('standbys', 'nowhere', 'throws', 0)
   const ann = await match.join('ann', 'main')
   await match.run(500)
-  const { match: failing } = match.main()
-  match.begin()
+  const { match: failing, parts } = match.main()
+  parts.replication.send = () => (failing.inTick ? undefined : MISTAKES.throws('a snapshot'))
   for (let n = 0; n < 100 && !failing.isOver; n++) await match.run(5)
-  match.bug.left = 0
   await match.until(ann.request('ping', {}))
   expect(match.lines().filter(({ level }) => level === 'error')).toMatchObject([
     { event: 'room-failed', message: expect.stringContaining('resumes from its last good tick') },

@@ -160,7 +160,7 @@ export class RoomRecovery {
     if (!this.undone.add(room, call) || this.#onceHeld.has(room)) return
     if (this.#canGoBack(room) && this.#decide(room, { name: 'suspected' }).action === 'rewind') {
       this.#suspected.add(room)
-      room.parts.guard.failSoon(call.error)
+      room.parts.guard.failLater(call.error)
     } else if (hasPeople(room) && this.#isReleaseNew) this.#countFailure(room.id, 'match')
   }
 

@@ -36,11 +36,6 @@ export class RoomGuard {
   /** For a caller that must not throw, even in a tick. That tick fails before its copies get it. */
   failLater(error: unknown): void {
     if (this.#match.isOver) return this.#log(error)
-    this.failSoon(error)
-  }
-
-  /** Fails the room without interrupting the caller. The running tick throws the error, or else the next. */
-  failSoon(error: unknown): void {
     if (this.#failure !== undefined) return
     this.#failure = { error }
     this.#handle.wake()
