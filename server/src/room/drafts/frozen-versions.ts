@@ -50,17 +50,15 @@ function frozenPart(format: DataFormat, value: unknown, before: unknown, depth: 
 }
 
 function frozenArray(format: DataFormat, array: readonly unknown[], before: unknown, depth: number): unknown {
-  const old: readonly unknown[] = Array.isArray(before) ? before : []
-  const items: unknown[] = []
-  for (let at = 0; at < array.length; at++) {
-    const item = array[at]
-    if (item === undefined) throw REFUSED
-    items.push(item === old[at] ? item : contentOf(item))
-  }
+  // This also finds holes, before a huge `length` is copied.
+  if (array.includes(undefined)) throw REFUSED
+  const old: unknown[] = Array.isArray(before) ? [...before] : []
+  const items = [...array]
+  for (let at = 0; at < items.length; at++) if (items[at] !== old[at]) items[at] = contentOf(items[at])
   const { added, gone } = changedItems(old, items)
   for (const [n, at] of added.entries()) items[at] = frozenPart(format, items[at], gone[n], depth)
-  const isSame = old === before && old.length === items.length && items.every((item, at) => item === old[at])
-  return isSame ? old : Object.freeze(items)
+  const isSame = Array.isArray(before) && old.length === items.length && items.every((item, at) => item === old[at])
+  return isSame ? before : Object.freeze(items)
 }
 
 function frozenObject(format: DataFormat, object: Container, before: unknown, depth: number): unknown {
@@ -92,7 +90,7 @@ export function growth(measure: Measure, after: unknown, before?: unknown): numb
 }
 
 function arrayGrowth(measure: Measure, after: readonly unknown[], before: readonly unknown[] | undefined): number {
-  const { added, gone } = changedItems(before ?? [], after)
+  const { added, gone } = changedItems([...(before ?? [])], [...after])
   let sum = measure.frame(after.length) - (before === undefined ? 0 : measure.frame(before.length))
   for (const [n, at] of added.entries()) sum += growth(measure, after[at], gone[n])
   for (const item of gone.slice(added.length)) sum -= growth(measure, item)
@@ -111,20 +109,31 @@ function objectGrowth(measure: Measure, after: Container, before: Container | un
   return sum
 }
 
-/** The places of the items that only `after` has, and the items that only `before` has. A moved item is in neither. */
+/**
+ * The places of the items that only `after` has, and the items that only `before` has. A moved object is in neither. Pass
+ * copies of frozen arrays, which are slow to read.
+ */
 function changedItems(before: readonly unknown[], after: readonly unknown[]): { added: number[]; gone: unknown[] } {
-  let [start, end, oldEnd] = [0, after.length, before.length]
-  while (start < end && start < oldEnd && after[start] === before[start]) start++
-  while (start < end && start < oldEnd && after[end - 1] === before[oldEnd - 1]) {
-    end--
-    oldEnd--
-  }
-  const middle = before.slice(start, oldEnd)
-  // No object is in a version twice.
-  const objects = new Set(middle.filter(isContainer))
   const added: number[] = []
-  for (let at = start; at < end; at++) if (!objects.delete(after[at] as Container)) added.push(at)
-  return { added, gone: middle.filter((item) => !isContainer(item) || objects.has(item)) }
+  const gone: unknown[] = []
+  let from = 0
+  for (let at = 0; at < after.length; at++) {
+    // Steps over one removed or inserted item, so that the rest of the array stays in line.
+    if (after[at] !== before[from] && after[at] === before[from + 1]) gone.push(before[from++])
+    if (after[at] !== before[from]) {
+      added.push(at)
+      if (from === before.length || after[at + 1] === before[from]) continue
+      gone.push(before[from])
+    }
+    from++
+  }
+  while (from < before.length) gone.push(before[from++])
+  // No object is in a version twice.
+  const lost = new Set<unknown>(gone.filter(isContainer))
+  return {
+    added: added.filter((at) => !lost.delete(after[at])),
+    gone: gone.filter((item) => !isContainer(item) || lost.has(item)),
+  }
 }
 
 /** How many bytes a string takes in UTF-8. */
