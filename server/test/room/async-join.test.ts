@@ -278,11 +278,11 @@ describe('other async functions of the rules', () => {
     await step()
     server.host.drain(1_000)
     await step()
-    expect(names().slice(3)).toEqual(['commands.score', 'onDisconnect', 'onReconnect', 'onLeave', 'onDrain'])
+    expect(names().slice(2)).toEqual(['commands.score', 'onDisconnect', 'onReconnect', 'onLeave', 'onDrain'])
     expect(one.closed).toBeUndefined()
     server.host.close()
     await settled()
-    expect(names().slice(8)).toEqual(['onLeave', 'onDispose'])
+    expect(names().slice(7)).toEqual(['onLeave', 'onDispose'])
   })
 
   it('keep the seat of their player free from others while they run, if another seat is free', async () => {
