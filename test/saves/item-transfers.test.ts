@@ -191,6 +191,8 @@ it('a player keeps its lists and strings through a long time without an entity',
   expect(toPlain(room().spawn('knight', { owner: player.seat }))).toMatchObject(RICH)
 })
 
+const take = (knight: Knight, gold: number) => Object.assign(knight, { gold: knight.gold - gold })
+
 type Looting = (room: KnightRoom, old: Knight, seat: number) => unknown
 
 /** Runs `loot` as a call of the rules, and returns the errors that the server logs. */
@@ -208,17 +210,17 @@ async function looted(loot: Looting) {
 }
 
 it.each<[string, string, Looting]>([
-  ['a despawned entity', 'is despawned', (room, old) => [room.despawn(old), (old.gold = 0)]],
-  ['a disowned entity', 'no longer holds', (_, old) => [(old.owner = 0), old.bag.pop()]],
+  ['a despawned entity', 'is despawned', (room, old) => [room.despawn(old), take(old, RICH.gold)]],
+  ['a disowned entity', 'no longer holds', (_, old) => [Object.assign(old, { owner: 0 }), old.bag.pop()]],
   [
     'the old entity after a copy by hand',
     'is despawned',
-    (room, old, owner) => [room.despawn(old), (room.spawn('knight', { owner }).gold = old.gold / 2), (old.gold = 0)],
+    (room, old, owner) => [room.despawn(old), take(room.spawn('knight', { owner }), 500), take(old, RICH.gold)],
   ],
   [
     'a new entity before the despawn of the old one',
     'would overwrite it',
-    (room, old, owner) => [(room.spawn('knight', { owner }).gold = 0), room.despawn(old)],
+    (room, old, owner) => [Object.assign(room.spawn('knight', { owner }), { gold: 0 }), room.despawn(old)],
   ],
   [
     'the values of a spawn',
@@ -237,11 +239,11 @@ it.each<[string, string, Looting]>([
 })
 
 it.each<[string, Looting]>([
-  ['before the despawn', (room, old) => [(old.gold -= 400), room.despawn(old)]],
-  ['after the respawn', (room, old, owner) => [room.despawn(old), (room.spawn('knight', { owner }).gold -= 400)]],
+  ['before the despawn', (room, old) => [take(old, 400), room.despawn(old)]],
+  ['after the respawn', (room, old, owner) => [room.despawn(old), take(room.spawn('knight', { owner }), 400)]],
   [
     'from a respawned copy',
-    (room, old) => [room.despawn(old), (room.spawn('knight', { ...toPlain(old) }).gold -= 400)],
+    (room, old) => [room.despawn(old), take(room.spawn('knight', { ...toPlain(old) }), 400)],
   ],
   [
     'from the character',

@@ -12,6 +12,7 @@ it.each([
   ['export var n; defineGame({ step() { n += 1 } }); function other() { let n }', 'ROOMS_SHARE_STATE n'],
   ['let begun; function begin(room) { if (!begun) begun = true }', 'ROOMS_SHARE_STATE begun'],
   ['defineRules(game, { character: defineCharacter({}) })', 'UNUSED_CHARACTER rules.character'],
+  ["({ savedFields: { hero: ['hp'] } }); room.spawn('hero', { owner, hp: 9 })", 'IGNORED_VALUE hero.hp'],
 ])('the source shows the mistake in: %s', (text, found) => {
   expect(adviceOn(text).map(({ code, where }) => `${code} ${where}`)).toEqual([found])
 })
@@ -25,6 +26,7 @@ it.each([
   'function a(room) { room.attributes.chat.push(1); room.attributes.score++ }',
   'defineRules(game, { character: defineCharacter({}), savedFields })',
   'const hero = defineCharacter({}); hero.change(player, edit)',
+  "({ savedFields: { hero: ['hp'] } }); room.spawn('hero', { hp: 9 }); room.spawn('hero', { owner, x: 1, hp: old.hp })",
 ])('the source shows no mistake in: %s', (text) => {
   expect(adviceOn(text)).toEqual([])
 })

@@ -18,7 +18,7 @@ export interface SourceFile {
 
 type Child = 'left' | 'right' | 'argument' | 'object' | 'callee' | 'id' | 'test'
 type Node = SyntaxNode & { readonly [Name in Child]?: Node | null } & {
-  readonly [Name in 'params' | 'arguments' | 'properties']?: readonly Node[]
+  readonly [Name in 'params' | 'arguments' | 'properties' | 'elements']?: readonly Node[]
 } & { readonly operator?: string }
 
 /** A node, and the nodes that contain it, from the innermost to the module. */
@@ -85,7 +85,7 @@ export function adviseOnSource(files: readonly SourceFile[]): PlacedProblem[] {
     return problem === undefined ? [] : { level: 'warning', ...problem, place: placeOf(spot) }
   })
   const isFirst = (one: PlacedProblem) => one === found.find(({ message }) => message === one.message)
-  return [...found.filter(isFirst), ...unusedCharacter(spots)]
+  return [...found.filter(isFirst), ...unusedCharacter(spots), ...savedValuesInSpawns(spots)]
 }
 
 function spotsIn(file: SourceFile): Spot[] {
@@ -148,6 +148,30 @@ function unusedCharacter(spots: readonly Spot[]): PlacedProblem[] {
   return [
     { level: 'note', code: 'UNUSED_CHARACTER', where: 'rules.character', place: placeOf(defined), message, remedy },
   ]
+}
+
+/** Such a spawn throws only for a player with another value, and the check's players are all new. */
+function savedValuesInSpawns(spots: readonly Spot[]): PlacedProblem[] {
+  const saved = spots
+    .filter(({ node }) => node.key?.name === 'savedFields')
+    .flatMap(({ node }) => (node.value as Node).properties ?? [])
+    .flatMap(
+      ({ key, value }) => (value as Node | undefined)?.elements?.map((one) => `${key?.name}.${one?.value}`) ?? [],
+    )
+  return spots.flatMap((spot) => {
+    const { callee, arguments: [type, values] = [] } = spot.node
+    const given = callee?.property?.name === 'spawn' ? (values?.properties ?? []) : []
+    if (!given.some(({ key }) => key?.name === 'owner')) return []
+    return given.flatMap(({ key, value }): PlacedProblem | [] => {
+      const where = `${type?.value}.${key?.name}`
+      // A value such as `old.gold` may be the player's own.
+      if (!saved.includes(where) || (value as Node).property?.name === key?.name) return []
+      const message = `\`spawn\` sets the saved field ${where}, and so throws for a player who has another value.`
+      const remedy =
+        "Leave it out: a new player's value comes from the character's `initial`. Or set it after the spawn."
+      return { level: 'warning', code: 'IGNORED_VALUE', where, place: placeOf(spot), message, remedy }
+    })
+  })
 }
 
 /** What an assignment, `++` or `--` changes. */
