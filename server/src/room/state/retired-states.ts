@@ -2,7 +2,7 @@
 import { table } from './replicated-table.ts'
 import { NAME, STRING, TIME } from './state-change-validators.ts'
 
-interface JoinRow {
+export interface JoinRow {
   readonly id: string
   readonly joiner: string
   readonly untilMs: number
