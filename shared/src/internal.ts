@@ -473,7 +473,15 @@ export {
   SnapshotReassembler,
 } from './wire/snapshots/snapshot-reassembler.ts'
 export { compactTable } from './world/compact-table.ts'
-export { copyWorld, firstDifference, isSameWorld, liveInts, saveWorld, tablesBase } from './world/copy-and-compare.ts'
+export {
+  copyWorld,
+  firstDifference,
+  isCopiedWhole,
+  isSameWorld,
+  liveInts,
+  saveWorld,
+  tablesBase,
+} from './world/copy-and-compare.ts'
 export { DespawnLog } from './world/despawn-log.ts'
 export { clearRows, copyRow, findRow, gatherRows, teleportsOf } from './world/entity-rows.ts'
 export {

@@ -30,11 +30,17 @@ export function liveInts(layout: WorldLayout, world: Int32Array): number {
   return ints
 }
 
+/** True if one copy of all integers is quicker than a loop over the rows in use. */
+export function isCopiedWhole(layout: WorldLayout, world: Int32Array): boolean {
+  const { worldInts } = layout
+  const dense = worldInts > LARGE_INTS ? LARGE_DENSE : DENSE
+  return worldInts <= SMALL_INTS || worldInts <= dense * liveInts(layout, world)
+}
+
 /** Makes `to` equal to `from`. `to` must be new, or hold a world of the same game. */
 export function copyWorld(layout: WorldLayout, from: Int32Array, to: Int32Array): void {
-  const { entities, worldInts } = layout
-  const dense = worldInts > LARGE_INTS ? LARGE_DENSE : DENSE
-  if (worldInts <= SMALL_INTS || worldInts <= dense * liveInts(layout, from)) {
+  const { entities } = layout
+  if (isCopiedWhole(layout, from)) {
     to.set(from)
     return
   }

@@ -6,7 +6,6 @@ import {
   COLUMN_ID,
   type CompiledEntity,
   type CompiledGame,
-  copyWorld,
   HEADER_COUNTS,
   HEADER_NEXT_ID,
   LOCKED_GONE,
@@ -15,6 +14,7 @@ import {
   type World,
   type WorldUndo,
 } from '@tickmesh/shared/internal'
+import { WorldCopier } from './world-copier.ts'
 
 /** An entry ends with its table, or with one of these. */
 const ONE_INT = -1
@@ -25,6 +25,7 @@ const spareCopies = new WeakMap<CompiledGame, { readonly copies: Int32Array[]; u
 
 export class WorldUndoLog implements WorldUndo {
   readonly #world: World
+  readonly #copier: WorldCopier
   readonly #transaction: { enter(): boolean }
   readonly #spare: { readonly copies: Int32Array[]; used: number }
   /** The entry of a row has its columns, the row and the table. */
@@ -40,6 +41,7 @@ export class WorldUndoLog implements WorldUndo {
 
   constructor(world: World, transaction: { enter(): boolean }) {
     this.#world = world
+    this.#copier = new WorldCopier(world)
     this.#transaction = transaction
     this.#spare = spareCopies.get(world.game) ?? { copies: [], used: 0 }
     spareCopies.set(world.game, this.#spare)
@@ -83,10 +85,10 @@ export class WorldUndoLog implements WorldUndo {
 
   /** Call this within a transaction, before steps run. The world must be settled. */
   saveWorld(): void {
-    const { game, ints } = this.#world
+    const { game } = this.#world
     const spare = this.#spare
     spare.copies[spare.used] ??= new Int32Array(game.worldInts)
-    copyWorld(game, ints, spare.copies[spare.used++] as Int32Array)
+    this.#copier.copyTo(spare.copies[spare.used++] as Int32Array)
     this.#copyCount++
     this.#room(1)[this.#length++] = WHOLE_WORLD
     this.#forgetRows()
