@@ -37,6 +37,7 @@ export class CharacterCopies implements StateOwner {
   /** The rules get the seat's character, by `of` or `change`. */
   noteUse(seat: number): void {
     const { call } = this.#transaction
+    if (this.#usedIn[seat] !== call) this.#beforeNote(seat)
     this.#usedIn[seat] = this.#lastUseIn = call
     if (this.#writtenIn[seat] === call || this.#sharedWriteIn === call) this.#markIfUsed(seat)
   }
@@ -44,15 +45,33 @@ export class CharacterCopies implements StateOwner {
   /** The rules write a field that is not saved. */
   noteFieldWrite({ owner }: View, place: string): void {
     if (place.endsWith('.owner')) return this.noteSharedWrite()
+    if (this.#writtenIn[owner] !== this.#transaction.call) this.#beforeNote(owner)
     this.#writtenIn[owner] = this.#transaction.call
     this.#markIfUsed(owner)
   }
 
   /** The rules write an attribute, or give an entity to a player. Any character may be the source. */
   noteSharedWrite(): void {
+    if (this.#sharedWriteIn !== this.#transaction.call) this.#beforeNote(0)
     this.#sharedWriteIn = this.#transaction.call
     if (this.#lastUseIn !== this.#sharedWriteIn) return
     for (let seat = 1; seat < this.#usedIn.length; seat++) this.#markIfUsed(seat)
+  }
+
+  /** A call with a number of its own needs no undo, because no later call has that number. */
+  #beforeNote(seat: number): void {
+    if (this.#transaction.sharesCall) this.#restoreOnUndo(seat)
+  }
+
+  #restoreOnUndo(seat: number): void {
+    const [usedIn = NO_CALL, writtenIn = NO_CALL] = [this.#usedIn[seat], this.#writtenIn[seat]]
+    const [lastUseIn, sharedWriteIn] = [this.#lastUseIn, this.#sharedWriteIn]
+    this.#transaction.onUndo(() => {
+      this.#usedIn[seat] = usedIn
+      this.#writtenIn[seat] = writtenIn
+      this.#lastUseIn = lastUseIn
+      this.#sharedWriteIn = sharedWriteIn
+    })
   }
 
   #markIfUsed(seat: number): void {

@@ -13,6 +13,8 @@ export class Transaction {
   changes = 0
   /** Numbers the calls, and the times between them. While an `async` function waits, all calls share its number. */
   call = 0
+  /** True if the open transaction has the number of earlier calls, which a rollback then keeps. */
+  sharesCall = false
   /** Called when the rules write an attribute. */
   onAttributeWrite: Action | undefined = undefined
   /** True if saved data has changed since this was reset, or since `room.save()` was called. */
@@ -44,6 +46,7 @@ export class Transaction {
   begin(): void {
     this.finish()
     this.#countCall()
+    if (this.#depth === 0) this.sharesCall = this.beforeChange !== undefined
     const at = 3 * this.#depth++
     this.#starts[at] = this.#undos.length
     this.#starts[at + 1] = this.#held.length
@@ -102,7 +105,7 @@ export class Transaction {
   rollBack(): void {
     const at = 3 * --this.#depth
     const [undos = 0, held = 0, world = 0] = this.#starts.slice(at)
-    this.#countCall()
+    if (this.#depth === 0 && !this.sharesCall) this.call++
     this.#finishers.length = 0
     this.#held.length = held
     this.#end([() => this.world.undoTo(world), ...this.#undos.splice(undos).reverse()])
