@@ -23,7 +23,12 @@ it('keeps all rooms, connections, gold and secrets through throws in every kind 
 })
 
 it('counts each join once, although its welcome is lost', SLOW, async () => {
-  const result = await runSimulation({ ...THROWING, features: ['saves', 'bank', 'lost-welcomes'], seed: 1, minutes: 0.5 })
+  const result = await runSimulation({
+    ...THROWING,
+    features: ['saves', 'bank', 'lost-welcomes'],
+    seed: 1,
+    minutes: 0.5,
+  })
   expect(result.violations, result.lastEvents.join('\n')).toEqual([])
   expect(result['lost-welcomes']?.lost).toBeGreaterThan(3)
 })

@@ -2,7 +2,7 @@
 import { type Outcome, play } from './play.ts'
 import type { Scenario } from './scenario.ts'
 
-const CONTEXT = 120
+const CONTEXT = 80
 
 /** Returns the first difference, in both versions. */
 export function differenceOf(notes: readonly string[], others: readonly string[]): string[] | undefined {

@@ -39,7 +39,10 @@ export class ObservedClient {
       return connect()
     }
     const options = { auth: account, room, development, redial }
-    const joining = account === SPECTATOR ? spectateOver(game, connect(), lab.clientHost(), { ...options, delayMs: 0 }) : joinOver(game, connect(), lab.clientHost(), options)
+    const joining =
+      account === SPECTATOR
+        ? spectateOver(game, connect(), lab.clientHost(), { ...options, delayMs: 0 })
+        : joinOver(game, connect(), lab.clientHost(), options)
     joining.then(
       (joined) => this.#observe(joined),
       ({ code }: NetError) => this.note('is refused', code),

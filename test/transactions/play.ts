@@ -31,7 +31,7 @@ const STEP_MS = 10
 const MICROTASKS = 40
 const TICKS = { join: 6, afterCalls: 16, end: 8 }
 /** These tables have a row for each player, in no order. */
-const UNORDERED = ['TEAMS', 'WATCHES', 'SAVED_ROWS', 'NEWER_FIELDS']
+const UNORDERED = ['TEAMS', 'WATCHES', 'SAVED_ROWS', 'NEWER_FIELDS', 'CHARACTER_COPIES']
 /** The room's beginning and end cause these. */
 const BY_THEMSELVES: readonly Kind[] = ['onRankedStart', 'onRestore', 'onDispose', 'onUnload']
 
@@ -237,7 +237,10 @@ class Play implements Notes {
     this.noteChange('replica', { ...plainWorld(world), hash: replica.hash() })
     for (const [name, state] of Object.entries<RoomState>(ROOM_STATES)) {
       const rows = replica.stateTables.rowsOf(state).map((row) => JSON.stringify(row))
-      this.noteChange(`replica's ${name}`, (UNORDERED.includes(name) ? rows.sort() : rows).map((row) => JSON.parse(row)))
+      this.noteChange(
+        `replica's ${name}`,
+        (UNORDERED.includes(name) ? rows.sort() : rows).map((row) => JSON.parse(row)),
+      )
     }
   }
 }

@@ -122,7 +122,17 @@ export interface AuthorityCounts {
 }
 
 /** The features that report figures. */
-export const COUNTED = ['saves', 'ranked', 'requests', 'operator', 'payouts', 'throws', 'bank', 'culprits', 'lost-welcomes'] as const
+export const COUNTED = [
+  'saves',
+  'ranked',
+  'requests',
+  'operator',
+  'payouts',
+  'throws',
+  'bank',
+  'culprits',
+  'lost-welcomes',
+] as const
 /** The number of machines that are not in the cluster at the start. They join and leave during the run. */
 const SPARE_MACHINES = 2
 /** With an authority or a database, most runs have no such machine, so that a small cluster stays small. */

@@ -209,7 +209,6 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
         table: { fields: { wick: timer(10), wickEndTick: count() } },
       },
     },
-    'lost-welcomes': { attributes: { room: { visits: [] as string[] } } },
     watch: { watch: watchable({ maxMsAgo: WATCH_MS }) },
     shots: {
       entities: {

@@ -6,6 +6,7 @@ import type { ClientHost, Room } from '@tickmesh/client'
 import { type CloseReason, type Game, NetError, type SeededRandom } from '@tickmesh/shared'
 import { connectAndJoin } from '../../../../client-sdk/src/join/join.ts'
 import { watching } from '../../../../client-sdk/src/join/spectate.ts'
+import { newJoinCall, type WithJoinCall } from '../../../../client-sdk/src/session/join-call.ts'
 import type { BuildName } from '../game/builds.ts'
 import type { FeatureContext } from '../game/feature-context.ts'
 import { isRanked } from '../game/features/ranked.ts'
@@ -86,6 +87,8 @@ export class SimPlayer implements Visitor {
   #actsMs = 0
   #steps = 0
   #visits = 0
+  /** What the attempts of the pending join share. */
+  #visit: { readonly room: string; readonly call: WithJoinCall; readonly number: number } | undefined
   #move = IDLE.move
 
   constructor(ground: PlayerGround, index: number, account: string, home: string) {
@@ -120,6 +123,7 @@ export class SimPlayer implements Visitor {
   openTab(room: string): void {
     this.roomId = room
     this.page = undefined
+    this.#visit = undefined
     this.#host = this.#newTab()
     this.#join()
   }
@@ -148,11 +152,7 @@ export class SimPlayer implements Visitor {
     const { lines, options } = this.#ground
     const { machines, database } = this.#stage
     const url = machines[this.random.int(0, options.shards - 1)]?.self.url ?? ''
-    const who = {
-      room: this.roomId,
-      options: { index: this.index, visit: ++this.#visits },
-      ...(database && { auth: this.account }),
-    }
+    const who = { room: this.roomId, ...this.#joinOptions(), ...(database && { auth: this.account }) }
     const role = this.isSpectator && watching<Sim>({ ...JOINING, delayMs: DELAY_MS })
     this.#enter(this.roomId, (steering) =>
       connectAndJoin(this.#game, url, { ...JOINING, ...who, ...(role || steering) }, this.#host, (to, how) =>
@@ -161,11 +161,18 @@ export class SimPlayer implements Visitor {
     )
   }
 
+  #joinOptions() {
+    if (this.#visit?.room !== this.roomId)
+      this.#visit = { room: this.roomId, call: newJoinCall(), number: ++this.#visits }
+    return { ...this.#visit.call, options: { index: this.index, visit: this.#visit.number } }
+  }
+
   #enter(roomId: string, join: (steering: { sample(): typeof IDLE }) => Promise<Room<Sim>>): void {
     let page: ClientSession | undefined
     // The room does not count presses from before the join has finished, so the player makes none.
     join({ sample: () => (page !== undefined && page === this.page ? this.#sample(page) : IDLE) }).then(
       (room) => {
+        this.#visit = undefined
         page = this.#joined(room)
         if (this.roomId !== roomId) this.goTo(this.roomId)
       },
@@ -179,6 +186,7 @@ export class SimPlayer implements Visitor {
     this.joinError = `${code}: ${error.message}`
     this.#note(`is refused: ${code}`)
     this.#ground.refused(this, code)
+    if (code === 'JOIN_REFUSED') this.#visit = undefined
     if (code === 'SCHEMA_MISMATCH') this.#reload()
     if (code === 'JOIN_REFUSED' || code === 'ROOM_FULL' || code === 'ROOM_NOT_FOUND') this.#giveUp(roomId)
     // A player's next join creates a lost room again, but a spectator never creates a room.
@@ -194,6 +202,7 @@ export class SimPlayer implements Visitor {
   /** During a release, the page may come from a shard of either version. */
   #reload(): void {
     this.reloads++
+    this.#visit = undefined
     const { machines } = this.#stage
     const { options } = this.#ground
     this.#build = machines[this.random.int(0, options.shards - 1)]?.build
@@ -273,7 +282,9 @@ export class SimPlayer implements Visitor {
     if (reason.code === 'TRAVEL') {
       const to = room.destination?.room ?? this.roomId
       this.roomId = to
-      return this.#after(TRAVEL_MS, () => this.#enter(to, (steering) => room.joinDestination(this.#game, steering)))
+      return this.#after(TRAVEL_MS, () =>
+        this.#enter(to, (steering) => room.joinDestination(this.#game, { ...steering, ...this.#joinOptions() })),
+      )
     }
     if (reason.code !== 'SCHEMA_MISMATCH') {
       if (!this.isSpectator) this.#ground.placeLost(page, reason)
