@@ -300,7 +300,8 @@ export class Admission {
     this.bans.refuse(player.who.identity)
     this.runner.recovery?.refuseIfHeld(room, hello, false)
     refuseOldLevel(hello, room)
-    if (hello.joinSecret !== undefined) return this.resumeJoin(place, hello, link, budget)
+    // A player who is still joining gets no welcome yet, in whatever form its client shows the join secret.
+    if (hello.joinSecret !== undefined || !player.seated) return this.resumeJoin(place, hello, link, budget)
     // A hello can wait for seconds until its room is here. The client may have given it up, and come back another way.
     const { askedMs = this.options.timer.nowMs() } = grant
     if (askedMs < (place.resumedMs ?? askedMs) && player.connection.isOpen)

@@ -229,10 +229,8 @@ export class Handshake {
 
   private goElsewhere(hello: HelloMessage, place: RemoteRoom): void {
     const { address = '', carried = false } = this.info
-    const proxy = this.host.directory?.carry(this.host.admission.joinSecrets.passOn(hello), this.link, place, {
-      address,
-      carried,
-    })
+    const passed = this.host.admission.joinSecrets.passOn(hello)
+    const proxy = this.host.directory?.carry(passed, this.link, place, { address, carried })
     const { room, url, epoch, shard } = place
     // Only another shard needs the id, to pass the client on to the right shard.
     if (proxy === undefined) return this.redirect({ room, url, epoch, ...(carried ? { shard } : {}) })

@@ -46,6 +46,14 @@ it('a hello that its retry has overtaken is refused', () => {
   expect([late, retry.closed]).toEqual([['NOT_READY', 'NOT_READY', 'NOT_READY'], undefined])
 })
 
+it('a secret gets no welcome while onJoin runs, also in the form of a resume token', () => {
+  const ids: string[] = []
+  const server = new TestServer<Walkers>(walkers, { onJoin: (_room, { id }) => new Promise(() => ids.push(id)) })
+  say(server, { joinSecret })
+  const retries = [{ joinSecret, repeats: 1 }, { resume: `${ids[0]}.join ${joinSecret}` }]
+  expect([retries.map((hello) => say(server, hello).welcome), ids.length]).toEqual([[undefined, undefined], 1])
+})
+
 it.each(['', 'short', 'x'.repeat(65), 7])('the secret %j is malformed', (joinSecret) => {
   expect(say(start(), { joinSecret }).closed?.code).toBe('MALFORMED')
 })

@@ -201,8 +201,8 @@ export class Seats {
   }
 
   /**
-   * Moves a player to a new connection. `heard`: how many of the game's messages the client has. It comes `early` if it was
-   * connected to this shard before the room moved here.
+   * Moves a player to a new connection. `heard`: how many of the game's messages the client has. It comes
+   * `early` if it was connected to this shard before the room moved here.
    */
   resume(player: ServerPlayer, link: Link, heard?: number, how: 'early' | 'back' | 'retry' = 'back'): void {
     const goesOn = how === 'early'
