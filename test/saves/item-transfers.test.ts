@@ -241,10 +241,7 @@ it.each<[string, string, Looting]>([
 it.each<[string, Looting]>([
   ['before the despawn', (room, old) => [take(old, 400), room.despawn(old)]],
   ['after the respawn', (room, old, owner) => [room.despawn(old), take(room.spawn('knight', { owner }), 400)]],
-  [
-    'from a respawned copy',
-    (room, old) => [room.despawn(old), take(room.spawn('knight', { ...toPlain(old) }), 400)],
-  ],
+  ['from a respawned copy', (room, old) => [room.despawn(old), take(room.spawn('knight', { ...toPlain(old) }), 400)]],
   [
     'from the character',
     (room, old, seat) => [

@@ -164,7 +164,11 @@ it.each<[string, boolean, Use]>([
     (room, player) => (room.spawn('knight', { hp: character.of(player).home.x }).owner = Object(player).seat),
   ],
   ['copies into its attributes', false, (_, player) => Object(player).setAttributes(character.of(player).home)],
-  ["copies into the room's attributes", false, (room, player) => Object(room).setAttributes(character.of(player).home)],
+  [
+    "copies into the room's attributes",
+    false,
+    (room, player) => Object.assign(room.attributes, character.of(player).home),
+  ],
   [
     'copies after an await',
     false,

@@ -17,9 +17,11 @@ const ALL_OUTCOMES = [
   ...CHANGES.map(({ change, kind }) => `${change} ${kind}`),
 ]
 /** A short search would miss these. */
-const RARE_EDITS = (['grid', 'part'] as const).map(
-  (kind) => ({ change: 'add', kind, at: 0, isCareful: false }) as const,
-)
+const RARE_EDITS = [
+  { change: 'add', kind: 'grid', at: 0, isCareful: false },
+  { change: 'add', kind: 'part', at: 0, isCareful: false },
+  { change: 'remove', kind: 'type', at: 0, isCareful: false },
+] as const
 
 it.each([
   ['a migration of gold', 'declared', { change: 'rescale', kind: 'purse' }, { change: 'rename', kind: 'type' }],

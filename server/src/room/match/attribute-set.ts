@@ -21,12 +21,19 @@ export class AttributeSet {
   readonly owner: AttributeOwner
   readonly #state: PlainState<AttributeVersion>
 
-  constructor(initial: Values, owner: AttributeOwner, transaction: StateTransaction) {
+  constructor(
+    initial: Values,
+    owner: AttributeOwner,
+    transaction: StateTransaction & { onAttributeWrite?: (() => void) | undefined },
+  ) {
     this.owner = owner
     this.#state = new PlainState(measuredAttributes(owner, initial), {
       name: `${owner}.attributes`,
       transaction,
-      beforeWrite: () => this.beforeWrite?.(),
+      beforeWrite: () => {
+        this.beforeWrite?.()
+        transaction.onAttributeWrite?.()
+      },
       next: (data, before) => checkedAttributes(owner, data, before),
     })
     this.known = this.now
