@@ -48,7 +48,10 @@ it('a hello that its retry has overtaken is refused', () => {
 
 it('a secret gets no welcome while onJoin runs, also in the form of a resume token', () => {
   const ids: string[] = []
-  const server = new TestServer<Walkers>(walkers, { onJoin: (_room, { id }) => new Promise(() => ids.push(id)) })
+  const server = new TestServer<Walkers>(walkers, {
+    ...walkerRules,
+    onJoin: (_room, { id }) => new Promise(() => ids.push(id)),
+  })
   say(server, { joinSecret })
   const retries = [{ joinSecret, repeats: 1 }, { resume: `${ids[0]}.join ${joinSecret}` }]
   expect([retries.map((hello) => say(server, hello).welcome), ids.length]).toEqual([[undefined, undefined], 1])
