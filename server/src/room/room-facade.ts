@@ -230,7 +230,7 @@ export class RoomFacade {
   /** Spectators get the message, too. */
   #sendToAll(players: readonly ServerPlayer[], bytes: Uint8Array, tap: () => void): void {
     const { match, changes, features } = this.#parts
-    match.transaction.onCommit(() => {
+    match.transaction.holdMessage(() => {
       changes.tellAll()
       for (const { connection } of players) connection.sendMessage(bytes)
       features.emit('broadcast', bytes)
@@ -372,7 +372,7 @@ export class RoomFacade {
     const { seats, changes, match } = this.#awake
     const found = seats.players.find(({ forRules }) => forRules === player)
     if (found === undefined) return undefined
-    match.transaction.onCommit(() => {
+    match.transaction.holdMessage(() => {
       changes.tell(found)
       send?.(found)
     })

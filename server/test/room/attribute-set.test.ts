@@ -10,7 +10,7 @@ import {
   Simulation,
   SnapshotRing,
 } from '@tickmesh/shared/internal'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { searchRounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
 import { DraftTree } from '../../src/room/drafts/draft-tree.ts'
 import { measuredAttributes } from '../../src/room/match/attribute-limits.ts'
@@ -152,6 +152,14 @@ describe('a reference that the rules keep', () => {
     expect(Object(set.now.top).slice(3)).toEqual([entry('d', 2), entry('e', 1)])
   })
 
+  it('to an object of which setAttributes has made a copy stays their own', () => {
+    const { set, call, data } = board()
+    const own = entry('d')
+    call(() => [data().top.push(own), set.merge({ top: data().top })])
+    own.score++
+    expect(Object(set.now.top)[3]).toEqual(entry('d'))
+  })
+
   it('to all attributes shows them as they were before setAttributes, and refuses to overwrite a newer one', () => {
     const { set, data } = board()
     const before = data()
@@ -186,6 +194,16 @@ it('a version shares all that has not changed, and a write of equal data makes n
   at(data().top, 1).score++
   expect([set.now.best === before.best, Object(set.now.top)[2] === Object(before.top)[2]]).toEqual([true, true])
   expect(Object(before.top)[1]).toEqual(entry('b', 2))
+})
+
+it('reads, and writes of the value that an attribute has, make neither a draft nor a new object', () => {
+  const { set, call, data } = board()
+  const [root, first, before] = [data(), at(data().top, 0), set.now]
+  const next = vi.spyOn(DraftTree.prototype, 'advance')
+  call(() => Object.assign(at(data().top, 0), { score: data().round + 3 }))
+  const edits = next.mock.calls.length
+  next.mockRestore()
+  expect([edits, data() === root, data().top[0] === first, set.now === before]).toEqual([0, true, true, true])
 })
 
 type Tree = Record<string, unknown>

@@ -127,7 +127,9 @@ describe('attributes', () => {
     expect([got(player).at(-1), got(watcher).at(-1)]).toEqual([last, last])
   })
 
-  it('that change in place reach a client that cannot patch lists, even if no message holds all lists', { tags: ['long'] }, () => {
+  it('that change in place reach a client that cannot patch lists, even if no message holds all lists', {
+    tags: ['long'],
+  }, () => {
     const { server, clients, room } = serve()
     const all = [...clients, ...Array.from({ length: 26 }, () => server.join())]
     for (const { attributes } of room.players.values()) attributes.hand = new Array(2_800).fill('')
@@ -155,10 +157,10 @@ describe('attributes', () => {
     const { server, clients, room } = serve({
       timers: {
         deal(room, fails) {
-          room.attributes.round++
           room.setAttributes({ winner: 'Ada' })
+          room.attributes.round++
           room.broadcast('told', { text: 'won', seat: 0 })
-          room.setAttributes({ winner: undefined })
+          room.attributes.winner = undefined
           room.attributes.log.push('over')
           if (fails === true) throw new Error('no')
         },

@@ -34,7 +34,7 @@ export interface Character<Data extends object> {
   /** The player's data, from `onJoin` on. It is read-only, and a change replaces it. */
   of(player: Seated): Frozen<Data>
   /**
-   * Changes the data of a player, or of several in one room. `edit` gets copies, and must not be `async`. If it throws,
+   * Changes the data of a player, or of several in one room. `edit` gets drafts, and must not be `async`. If it throws,
    * nothing changes. A change is saved atomically.
    *
    *     hero.change([ann, bob], (a, b) => { a.gold -= 5; b.gold += 5 })

@@ -367,9 +367,9 @@ export interface Room<S extends Shape = Shape> {
    */
   emit<Name extends keyof S['events'] & string>(event: Name, fields?: InitOf<S['events'][Name]>): void
   /**
-   * Sends a reliable message to one player. When the client handles it, its `room.attributes` and `room.players` have
-   * all changes before this call. A new entity is not visible yet, because clients render the world with a delay.
-   * To announce a new entity, use `emit`.
+   * Sends a reliable message to one player. When the client handles it, its `room.attributes` and `room.players` match
+   * the server's at the time of this call. A new entity is not visible yet, because clients render the world with a
+   * delay. To announce a new entity, use `emit`.
    */
   send<Name extends keyof S['toClient'] & string>(
     player: Player<S>,

@@ -15,8 +15,15 @@ export type Container = Record<PropertyKey, unknown>
 export interface Edit {
   /** By their drafts. */
   readonly nodes: Map<object, DraftNode>
-  /** The objects that the rules have assigned. */
-  readonly assigned: object[]
+  /** The objects that the rules have assigned. They are frozen when the edit ends. */
+  readonly assigned: Set<object>
+}
+
+export interface WriteGate {
+  /** Announces a write, and may refuse it. */
+  enter(): unknown
+  /** Announces a write, and runs it. */
+  write<Result>(run: () => Result): Result
 }
 
 export interface NodeOwner {
@@ -24,7 +31,8 @@ export interface NodeOwner {
   readonly name: string
   readonly root: DraftNode
   readonly edit: Edit
-  write<Result>(run: () => Result): Result
+  /** Undefined if the data is only a copy, which any write may change. */
+  readonly gate: WriteGate | undefined
 }
 
 /** Keeps mutative out of an object of the rules, which they may still change until the edit ends. */
@@ -123,16 +131,28 @@ export class DraftNode implements ProxyHandler<Target> {
   }
 
   set(target: Target, key: PropertyKey, value: unknown): boolean {
-    this.owner.write(() => {
+    // Rules may set the same value in each tick. `enter` can undo a failed call, so it comes before the last look.
+    if (this.#hasLeaf(target, key, value)) this.owner.gate?.enter()
+    if (!this.#hasLeaf(target, key, value)) this.#assign(target, key, value)
+    return true
+  }
+
+  #hasLeaf(target: Target, key: PropertyKey, value: unknown): boolean {
+    return (
+      value !== undefined && !isContainer(value) && target.shown === undefined && this.#source(target)[key] === value
+    )
+  }
+
+  #assign(target: Target, key: PropertyKey, value: unknown): void {
+    this.#write(() => {
       this.#checkCurrent(target, key)
       this.#writable()[key] = this.#forDraft(value)
     })
     if (target.shown !== undefined) target.shown[key] = this.proxy[key]
-    return true
   }
 
   deleteProperty(target: Target, key: PropertyKey): boolean {
-    this.owner.write(() => {
+    this.#write(() => {
       this.#checkCurrent(target, key)
       delete this.#writable()[key]
     })
@@ -193,6 +213,11 @@ export class DraftNode implements ProxyHandler<Target> {
     this.#isWritten = false
   }
 
+  #write<Result>(run: () => Result): Result {
+    const { gate } = this.owner
+    return gate === undefined ? run() : gate.write(run)
+  }
+
   #childrenIn(base: Container): (readonly [key: PropertyKey, child: DraftNode, hasDraft: boolean])[] {
     const draft = this.#draft
     if (!this.#isWritten || draft === undefined)
@@ -237,13 +262,13 @@ export class DraftNode implements ProxyHandler<Target> {
     const node = nodeOf(value)
     if (node?.owner === this.owner && node.#isLive) return node.#open()
     if (node !== undefined && !node.#isLive) return draftOf(node.content)
-    this.owner.edit.assigned.push(value)
+    this.owner.edit.assigned.add(value)
     const isConstant = node === undefined && Object.isFrozen(value) && (Array.isArray(value) || isObject(value))
     return isConstant ? draftOf(value) : new Assigned(value)
   }
 
   #callMethod(name: keyof unknown[] & string, args: readonly unknown[]): unknown {
-    return this.owner.write(() => {
+    return this.#write(() => {
       // These hand items to the rules, or put one into several places, so they go through the proxy.
       if (name === 'sort' || name === 'fill' || name === 'copyWithin')
         return Reflect.apply(Array.prototype[name], this.proxy, args)

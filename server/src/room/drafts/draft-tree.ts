@@ -1,30 +1,43 @@
 /** Lets the rules change frozen data as if it were ordinary objects. The data itself never changes. */
 import { isObject } from '@tickmesh/shared/internal'
-import { type Container, DraftNode, type Edit, isContainer, isNodeProxy, type NodeOwner, nodeOf } from './draft-node.ts'
+import {
+  type Container,
+  contentOf,
+  DraftNode,
+  type Edit,
+  isContainer,
+  isNodeProxy,
+  type NodeOwner,
+  nodeOf,
+  type WriteGate,
+} from './draft-node.ts'
 import { letStructuredCloneCopyDrafts } from './structured-clone-of-drafts.ts'
-
-/** Runs each write of the rules, and may refuse it. */
-export type WriteGate = <Result>(run: () => Result) => Result
-
-const atOnce: WriteGate = (run) => run()
 
 export class DraftTree implements NodeOwner {
   readonly name: string
   readonly root: DraftNode
-  readonly write: WriteGate
+  readonly gate: WriteGate | undefined
   #edit: Edit | undefined = undefined
 
-  /** Without `write`, the tree is only a copy, and the caller reads from it what the rules have written. */
-  constructor(name: string, data: object, write = atOnce) {
+  /** Without a gate, the tree is only a copy, and the caller reads from it what the rules have written. */
+  constructor(name: string, data: object, gate?: WriteGate) {
     letStructuredCloneCopyDrafts()
     this.name = name
-    this.write = write
+    this.gate = gate
     this.root = new DraftNode(this, data as Container)
   }
 
   get edit(): Edit {
-    this.#edit ??= { nodes: new Map(), assigned: [] }
+    this.#edit ??= { nodes: new Map(), assigned: new Set() }
     return this.#edit
+  }
+
+  /** The rules have asked for a copy of `value`, which is plain data. So their own objects in it stay writable. */
+  release(value: unknown): void {
+    const content = contentOf(value)
+    if (!isContainer(content) || Object.isFrozen(content)) return
+    this.edit.assigned.delete(content)
+    for (const inner of Object.values(content)) this.release(inner)
   }
 
   /** Forgets all writes since the last version. */
@@ -53,7 +66,7 @@ function lock(value: unknown, seen: Set<object>): void {
   if (!isContainer(value) || seen.has(value)) return
   seen.add(value)
   const node = nodeOf(value)
-  if (node?.owner.write === atOnce) node.isLocked = true
+  if (node !== undefined && node.owner.gate === undefined) node.isLocked = true
   if (isNodeProxy(value) || !(Array.isArray(value) || isObject(value))) return
   for (const inner of Object.values(Object.freeze(value))) lock(inner, seen)
 }

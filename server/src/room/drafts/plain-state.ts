@@ -2,7 +2,8 @@
  * Nested plain data that the rules change in place, as a part of their call's transaction. All other code sees only
  * committed versions. These never change, so it can keep one, and find what differs in a later one by identity.
  */
-import { type Container, isContainer } from './draft-node.ts'
+import { NetError } from '@tickmesh/shared'
+import { type Container, isContainer, type WriteGate } from './draft-node.ts'
 import { DraftTree } from './draft-tree.ts'
 
 export interface Version {
@@ -11,27 +12,27 @@ export interface Version {
 }
 
 /** The room's `Transaction`. */
-export interface StateTransaction {
-  enter(): boolean
+interface StateTransaction {
   begin(): void
   commit(): void
   rollBack(): void
   onUndo(undo: () => void): void
   onCommit(action: () => void): void
   beforeEnd(finisher: () => void): void
+  beforeMessage(flusher: () => void): void
 }
 
 export interface StateParts<V extends Version> {
   /** What the rules call the data, such as `room.attributes`. */
   readonly name: string
   readonly transaction: StateTransaction
-  /** Runs before each write, and may refuse it. */
-  beforeWrite(): void
+  /** Runs before each write, and may refuse it. Returns the result of the transaction's `enter`. */
+  enter(): boolean
   /** Returns the version for `data`, which contains drafts. Throws if that is not allowed, which fails the call. */
   next(data: Readonly<Record<string, unknown>>, before: V): V
 }
 
-export class PlainState<V extends Version> {
+export class PlainState<V extends Version> implements WriteGate {
   committed: V
   readonly #parts: StateParts<V>
   /** The newest version. Only an open transaction can have a newer one than `committed`. */
@@ -57,13 +58,13 @@ export class PlainState<V extends Version> {
   }
 
   get #drafts(): DraftTree {
-    this.#tree ??= new DraftTree(this.#parts.name, this.#latest.value, (run) => this.#write(run))
+    this.#tree ??= new DraftTree(this.#parts.name, this.#latest.value, this)
     return this.#tree
   }
 
   /** Replaces the properties in `patch` with copies; undefined removes one. If this throws, it has changed nothing. */
   merge(patch: Readonly<Record<string, unknown>>): void {
-    this.#write(() => {
+    this.write(() => {
       const { root } = this.#drafts
       const version = this.#parts.next({ ...root.proxy, ...patch }, this.#latest)
       // Rules may compare the root that they have read before with the new one.
@@ -72,6 +73,7 @@ export class PlainState<V extends Version> {
       for (const [key, given] of Object.entries(patch)) {
         if (given === undefined) delete draft[key]
         else if (!isContainer(given) || given !== draft[key]) draft[key] = version.value[key]
+        this.#drafts.release(given)
       }
       this.#checked(version)
     })
@@ -93,11 +95,14 @@ export class PlainState<V extends Version> {
     this.#tree?.advance(version.value)
   }
 
-  #write<Result>(run: () => Result): Result {
+  enter(): boolean {
+    return this.#isWriting || this.#parts.enter()
+  }
+
+  write<Result>(run: () => Result): Result {
     if (this.#isWriting) return run()
+    if (this.enter()) return this.#edit(run)
     const { transaction } = this.#parts
-    this.#parts.beforeWrite()
-    if (transaction.enter()) return this.#edit(run)
     // A write outside any call is a transaction of its own.
     transaction.begin()
     try {
@@ -118,7 +123,10 @@ export class PlainState<V extends Version> {
       transaction.onUndo(() => this.#discard(before))
       transaction.beforeEnd(() => this.#finish())
     }
-    this.#publish ??= this.#reservePublication()
+    if (this.#publish === undefined) {
+      this.#publish = this.#reservePublication()
+      transaction.beforeMessage(() => this.#flush())
+    }
     this.#isWriting = true
     try {
       return run()
@@ -145,6 +153,16 @@ export class PlainState<V extends Version> {
     this.#latest = version
     this.#publish?.(version)
     this.#publish = undefined
+  }
+
+  #flush(): void {
+    if (this.#publish === undefined) return
+    try {
+      this.#checked(this.#parts.next(this.#drafts.root.proxy, this.#latest))
+    } catch (error) {
+      // Only the end of the call must be within the limits. The message then comes with the version of that end.
+      if (!(error instanceof NetError)) throw error
+    }
   }
 
   #finish(): void {

@@ -1,7 +1,7 @@
 /** The attributes of a room or a player: their committed values, the rules' draft of them, and the values that clients know. */
 import { NetError } from '@tickmesh/shared'
 import { isObject, type PlainObject } from '@tickmesh/shared/internal'
-import { PlainState, type StateTransaction } from '../drafts/plain-state.ts'
+import { PlainState } from '../drafts/plain-state.ts'
 import {
   type AttributeOwner,
   type AttributeVersion,
@@ -10,6 +10,7 @@ import {
   isNearlyFull,
   measuredAttributes,
 } from './attribute-limits.ts'
+import type { Transaction } from './transaction.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
@@ -21,18 +22,16 @@ export class AttributeSet {
   readonly owner: AttributeOwner
   readonly #state: PlainState<AttributeVersion>
 
-  constructor(
-    initial: Values,
-    owner: AttributeOwner,
-    transaction: StateTransaction & { onAttributeWrite?: (() => void) | undefined },
-  ) {
+  constructor(initial: Values, owner: AttributeOwner, transaction: Transaction) {
     this.owner = owner
     this.#state = new PlainState(measuredAttributes(owner, initial), {
       name: `${owner}.attributes`,
       transaction,
-      beforeWrite: () => {
+      enter: () => {
         this.beforeWrite?.()
+        const isOpen = transaction.enter()
         transaction.onAttributeWrite?.()
+        return isOpen
       },
       next: (data, before) => checkedAttributes(owner, data, before),
     })

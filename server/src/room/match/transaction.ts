@@ -28,6 +28,7 @@ export class Transaction {
   readonly #undos: Action[] = []
   readonly #held: Action[] = []
   readonly #finishers: Action[] = []
+  readonly #flushers: Action[] = []
   /** For each open transaction: the lengths of `#undos`, of `#held` and of the world's log at its start. */
   readonly #starts: number[] = []
   #depth = 0
@@ -77,6 +78,17 @@ export class Transaction {
     this.#finishers.push(finisher)
   }
 
+  /** Runs `flusher` once, if the call sends a message before it ends. */
+  beforeMessage(flusher: Action): void {
+    this.#flushers.push(flusher)
+  }
+
+  /** Like `onCommit`, for a message to clients. They get it with the attributes of this moment. */
+  holdMessage(send: Action): void {
+    while (this.#flushers.length > 0) this.#flushers.pop()?.()
+    this.onCommit(send)
+  }
+
   changedSavedData(): void {
     if (this.#depth === 0 || this.#isEnding) return
     this.hasUnsavedChange = true
@@ -90,6 +102,7 @@ export class Transaction {
   /** Runs the functions of `beforeEnd`. */
   finish(): void {
     while (this.#finishers.length > 0) this.#finishers.shift()?.()
+    if (this.#flushers.length > 0) this.#flushers.length = 0
   }
 
   /** If this throws, the transaction is still open. Call `rollBack` then. */
@@ -107,6 +120,7 @@ export class Transaction {
     const [undos = 0, held = 0, world = 0] = this.#starts.slice(at)
     if (this.#depth === 0 && !this.sharesCall) this.call++
     this.#finishers.length = 0
+    this.#flushers.length = 0
     this.#held.length = held
     this.#end([() => this.world.undoTo(world), ...this.#undos.splice(undos).reverse()])
   }
