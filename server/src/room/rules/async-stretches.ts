@@ -88,8 +88,8 @@ export class AsyncStretches {
   #enter(): void {
     if (this.running > 0 || this.#match.inTick) return
     const context = this.#caller?.context
-    const call = context?.isWaiting === true ? this.#byContext.get(context) : undefined
-    if (call === undefined) return this.#enterUnknown()
+    const call = context?.isWaiting === true ? this.#byContext.get(context) : this.#unfollowed()
+    if (call === undefined) return this.close()
     if (call !== this.#open.at(-1)) this.#endKnown()
     if (call.hasFailed) throw call.error ?? builtOnFailure()
     if (call !== this.#open.at(-1)) {
@@ -103,11 +103,14 @@ export class AsyncStretches {
     if (!isCounting) void this.#closeWhenQuiet()
   }
 
-  /** The change counts at once, unless it may come from a function whose first stretch is undone. */
-  #enterUnknown(): void {
-    this.close()
-    for (const { hasFailed, context, error } of this.#pending)
-      if (hasFailed && context === undefined && error !== undefined) throw error
+  /**
+   * A frequent function has no context when it first returns a promise. While it waits, it stands for all changes without
+   * one. If such a function has failed, they are refused, because they may be the rest of its work.
+   */
+  #unfollowed(): AsyncCall | undefined {
+    if (this.#caller === undefined) return undefined
+    const unfollowed = [...this.#pending].filter(({ context }) => context === undefined)
+    return unfollowed.find(({ hasFailed }) => hasFailed) ?? unfollowed[0]
   }
 
   async #closeWhenQuiet(): Promise<void> {
@@ -115,7 +118,8 @@ export class AsyncStretches {
     while (--this.#turnsLeft > 0) await undefined
     openStretches.count--
     this.#endKnown()
-    const waiting = this.#open.find(({ outcome, hasUnsavedChange }) => outcome === undefined && hasUnsavedChange)
+    // A change without a context may be that of other code, which has not awaited.
+    const waiting = this.#open.find((call) => call.outcome === undefined && call.hasUnsavedChange && call.context)
     if (waiting !== undefined) this.#fail(waiting, awaitedAfterChange())
     this.close()
   }
@@ -147,6 +151,7 @@ export class AsyncStretches {
     for (const call of this.#open.splice(0)) {
       this.#match.transaction.commit()
       call.hasCommitted = true
+      if (call.context === undefined) for (const other of this.#pending) other.hasCommitted ||= !other.context
       call.hasUnsavedChange = false
       if (!this.#pending.has(call)) call.succeed()
     }
@@ -160,7 +165,8 @@ export class AsyncStretches {
   #undo(call: AsyncCall): void {
     const { transaction } = this.#match
     call.hasFailed = true
-    while (this.#open.includes(call)) {
+    // Calls without a context cannot be told apart.
+    while (this.#open.some(({ context }) => context === call.context)) {
       const newest = this.#open.pop() as AsyncCall
       transaction.rollBack()
       if (newest !== call) this.#fail(newest, builtOnFailure())
