@@ -47,7 +47,7 @@ it.each(['data/tickmesh.db', 'memory'])(
     expect(await ann.earn()).toEqual({ gold: 111, shifts: 3 })
 
     ann.room.send('curse', { by: 9 })
-    await dev.prints(/waits for your next edit.*too cursed/)
+    await dev.prints(/onTick threw an error, and was undone.*too cursed/)
     project.change(RULES, 'curse === 9', 'curse > 9')
     await dev.prints(/the match continues/)
     expect(await ann.earn()).toEqual({ gold: 211, shifts: 4 })

@@ -34,10 +34,13 @@ it("shows the server's errors in the overlay until they are mended, and the page
   await shows(/no ball/, later)
   await later.close()
 
-  server("onJoin() { setTimeout(() => { throw new Error('too late') }) },")
+  server("onRestore() { setTimeout(() => { throw new Error('too late') }) },")
   await shows(/too late\nNo code caught this error[\s\S]*src\/server\.ts:5:/)
 
-  server("onJoin: (room) => room.setAttributes({ greeting: 'mended' }),")
+  server("onRestore: (room) => room.setAttributes({ greeting: 'mended' }),")
+  await shows(/^$/)
+  // The page has kept its seat, and reads the greeting only when it loads.
+  await page.reload()
   await expect.poll(() => page.title().catch(() => ''), { timeout: 60_000 }).toBe('mended')
   await shows(/^$/)
 
