@@ -137,7 +137,7 @@ export class PlayerFacade implements Player {
 
   setAttributes(patch: Readonly<Record<string, unknown>>): void {
     PlayerFacade.checkPresence(this, 'player.setAttributes')
-    this.#parts.attributes.merge(patch)
+    if (this.#parts.stay.state !== 'gone') this.#parts.attributes.merge(patch)
   }
 
   get stats(): PlayerStats {
