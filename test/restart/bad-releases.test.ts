@@ -24,7 +24,7 @@ const OF_ONE = {
 describe('in one room', () => {
   const rows = Object.entries(OF_THE_RELEASE)
 
-  it.each(rows)('a release that keeps throwing in %s is held, and its rollback plays on', async (_, provoke) => {
+  async function expectHold(_, provoke) {
     const scene = await throwingRig({ isDeployed: true })
     const { rig, host, bugs, deploy, ann, bob } = scene
     provoke(scene)
@@ -34,7 +34,11 @@ describe('in one room', () => {
     await deploy('good')
     await bob.ping()
     expect([ann.closed, host().stats.held]).toEqual([undefined, 0])
-  })
+  }
+
+  const HELD = 'a release that keeps throwing in %s is held, and its rollback plays on'
+  it.each(rows.slice(0, 1))(HELD, expectHold)
+  it.each(rows.slice(1))(HELD, LONG, expectHold)
 
   it.each(rows)('an old bug in %s holds nothing, neither before a deploy nor after it', LONG, async (_, provoke) => {
     const scene = await throwingRig()
@@ -46,7 +50,7 @@ describe('in one room', () => {
     expect(scene.rig.events()).not.toContain('room-held')
   })
 
-  it('a release that makes a rare old bug constant is held', async () => {
+  it('a release that makes a rare old bug constant is held', LONG, async () => {
     const { rig, host, bugs, deploy, errors } = await throwingRig()
     bugs.always.add('onTick')
     await rig.run(1_000, () => errors().length > 0)

@@ -74,7 +74,7 @@ describe('a message that throws again and again', () => {
   })
 })
 
-it('under `tickmesh dev`, the match plays on as in production', async () => {
+it('under `tickmesh dev`, the match plays on as in production', LONG, async () => {
   const { rig, room, bugs, bob, errors } = await throwingRig({ isEdited: true, development: true, isDeployed: true })
   const before = room()
   bugs.always.add('onTick')

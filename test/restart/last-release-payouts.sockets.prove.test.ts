@@ -132,21 +132,24 @@ describe.skipIf(!hasLastRelease)('payouts keep their ids', { timeout: 180_000 },
     ['SIGTERM', []],
     ['SIGKILL', []],
     ['SIGTERM', ['--shards=2']],
-  ])('in a rollback of matches that are suspended or have just thrown, and began after the deploy: %s %j', async (signal, flags) => {
-    const { folder, touch, output, start, enter, expectPaidOnce } = await bankRig(flags)
-    await (await start(LAST)).stop('SIGTERM')
-    const bad = await start(THIS)
-    const players = [await enter('suspended', 1), await enter('retrying', 2)]
-    touch('suspended.bug')
-    await expect.poll(output, PATIENCE).toContain('is held for a rollback')
-    touch('retrying.bug')
-    await expect.poll(output, PATIENCE).toMatch(/a mistake in retrying/)
-    await bad.stop(signal)
-    rmSync(`${folder}/suspended.bug`)
-    await start(LAST)
-    for (const { client, earn } of players) await earn(10).then(() => client.leave())
-    await expectPaidOnce('11', '12')
-  })
+  ])(
+    'in a rollback of matches that are suspended or have just thrown, and began after the deploy: %s %j',
+    async (signal, flags) => {
+      const { folder, touch, output, start, enter, expectPaidOnce } = await bankRig(flags)
+      await (await start(LAST)).stop('SIGTERM')
+      const bad = await start(THIS)
+      const players = [await enter('suspended', 1), await enter('retrying', 2)]
+      touch('suspended.bug')
+      await expect.poll(output, PATIENCE).toContain('is held for a rollback')
+      touch('retrying.bug')
+      await expect.poll(output, PATIENCE).toMatch(/a mistake in retrying/)
+      await bad.stop(signal)
+      rmSync(`${folder}/suspended.bug`)
+      await start(LAST)
+      for (const { client, earn } of players) await earn(10).then(() => client.leave())
+      await expectPaidOnce('11', '12')
+    },
+  )
 
   it.each([
     ['one volume', 'SIGKILL', 'a'],
