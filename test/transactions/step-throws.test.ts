@@ -1,9 +1,22 @@
 /** A tick whose step, motion, contact or command throws runs again without it. In virtual time. */
 import { openJournal } from '@tickmesh/shared'
 import { JournalVerifier } from '@tickmesh/shared/internal'
-import { axis, button, defineCharacter, defineGame, entityRef, fixed, int, list, parentRef, press } from 'tickmesh'
+import {
+  axis,
+  button,
+  circle,
+  defineCharacter,
+  defineGame,
+  entityRef,
+  fixed,
+  int,
+  list,
+  parentRef,
+  press,
+} from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { describe, expect, it } from 'vitest'
+import { keepPast, pastOf } from '../../server/src/features/console/replay-buffer-controller.ts'
 import { START, scriptedMatch } from '../netcode/late-inputs-rig.ts'
 
 const LONG = { tags: ['long'] }
@@ -268,6 +281,25 @@ describe('a press', () => {
     await match.until(50)
     expect([stateOf(match), shown]).toEqual([ONE_OF_THREE_DROPPED, -2])
   })
+})
+
+it('the console records no shot that was undone', async () => {
+  const hero = {
+    fields: { x: place, y: place },
+    hitbox: circle(10),
+    step(one, { fire }, ctx) {
+      if (!fire) return
+      ctx.seenBy(one).raycast(one, 0)
+      if (fire.isBad && !ctx.predicting) mistake()
+    },
+  }
+  const game = defineGame({ id: 'range', input: { fire: press({ isBad: int(0, 1) }) }, entities: { hero } })
+  const rules = { rests: false, onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }) }
+  const script = (tick) => ({ fire: [3, 9].includes(tick) && { isBad: Number(tick === 3) } })
+  const { lab, until } = await scriptedMatch(game, rules, script, { server: { keepPast } })
+  await until(20)
+  const { shots } = Reflect.get(pastOf(lab.host.runner.roomNamed('main').backup), 'shots')
+  expect(shots.map(({ tick }) => tick - START)).toEqual([9])
 })
 
 describe('monsters', () => {
