@@ -1,5 +1,6 @@
 /** Remembers which call of the rules runs. Node passes that on to all code after an `await`. Browsers get `caller-browser.ts`. */
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { setTimeout } from 'node:timers'
 import { inspect } from 'node:util'
 import { executingRoomTracker } from '../platform/executing-room-tracker.ts'
 import type { CallContext, Caller, PromiseState } from '../room/api/departed-player-guard.ts'
@@ -25,6 +26,7 @@ export class NodeCaller implements Caller {
   set context(context: CallContext | undefined) {
     this.#storage.enterWith(context)
     if (context === undefined || this.#staysEnabled) return
+    // A test of a game may have replaced the global `setTimeout`.
     if (this.#called.length === 0) setTimeout(() => this.#check(), CHECK_AFTER_MS).unref()
     this.#called.push(context)
   }
