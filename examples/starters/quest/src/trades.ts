@@ -28,13 +28,13 @@ export function acceptOffer(room: Room, player: Player, { from, item, price }: T
   const buyer = heroOf(room, player)
   const isSame = from === buyer.offeredBy && item === buyer.offer.item && price === buyer.offer.price
   if (!isSame) refuse('That offer is over.')
-  buyer.offeredBy = NO_ENTITY
   const seller = room.world.hero.get(from) ?? refuse('That hero has left.')
   checkCanGive(seller, item)
   checkNear(seller, buyer)
   if (buyer.gold < price) refuse(`You need ${price - buyer.gold} more gold.`)
   if (seller.gold + price > MOST_GOLD) refuse(`${seller.name} cannot carry more gold.`)
   if (!put(buyer.bag, item)) refuse('Your bag is full.')
+  buyer.offeredBy = NO_ENTITY
   take(seller.bag, item)
   buyer.gold -= price
   seller.gold += price
