@@ -56,9 +56,11 @@ scrollTo('top')`
   ])
 })
 
-it('a write to a read-only property is told of setAttributes', async () => {
+it('a write to a read-only property is told where attributes and characters change', async () => {
   const { folder } = projectWith({ 'src/page.js': 'Object.freeze({ score: 0 }).score += 1' })
-  expect(await findTypeErrors(folder)).toMatchObject([{ remedy: expect.stringContaining('room.setAttributes') }])
+  expect(await findTypeErrors(folder)).toMatchObject([
+    { remedy: expect.stringContaining('Change attributes in the rules') },
+  ])
 })
 
 it('a missing TypeScript is a note, and one that cannot run is a warning', async () => {

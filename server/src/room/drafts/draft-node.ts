@@ -4,9 +4,10 @@
  * A draft of mutative lasts for one edit, and reading it allocates. So the rules get this proxy instead. It reads frozen
  * data, asks for a draft only when it is written, and follows its object into the next version.
  */
+/// <reference path="./mutative-production.d.ts" />
 import { NetError } from '@tickmesh/shared'
 import { isObject, printAsPlain } from '@tickmesh/shared/internal'
-import { create, current, isDraft, original } from 'mutative'
+import { create, current, isDraft, original } from 'mutative/dist/mutative.esm.production.min.mjs'
 
 /** An object or an array. */
 export type Container = Record<PropertyKey, unknown>

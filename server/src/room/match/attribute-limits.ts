@@ -22,7 +22,8 @@ export interface AttributeVersion {
 }
 
 /** A welcome message contains the attributes of the room and of up to 32 players, and clients read at most 262,144 bytes. */
-const MAX_BYTES = { room: 49_152, player: 6_144 }
+const MAX_ROOM_BYTES = 49_152
+const MAX_PLAYER_BYTES = 6_144
 /** Clients accept no more. */
 const MAX_VALUES = 4_000
 /** The log warns when the attributes take more than this share of the limit. */
@@ -74,7 +75,7 @@ export function checkedAttributes(owner: AttributeOwner, data: object, before?: 
       `the attribute object of the ${owner} has more than ${MAX_VALUES} values.`,
       SHORTEN,
     )
-  if (version.bytes > MAX_BYTES[owner])
+  if (version.bytes > maxBytes(owner))
     throw new NetError(
       'BAD_ARGUMENT',
       `the attributes of the ${owner} are too large: ${fullness(owner, version)}`,
@@ -84,7 +85,7 @@ export function checkedAttributes(owner: AttributeOwner, data: object, before?: 
 }
 
 export function isNearlyFull(owner: AttributeOwner, { bytes }: AttributeVersion): boolean {
-  return bytes > (owner === 'room' ? MAX_BYTES.room : MAX_BYTES.player) * NEARLY_FULL
+  return bytes > maxBytes(owner) * NEARLY_FULL
 }
 
 /** Says how much the attributes take, and which attribute takes most. */
@@ -92,7 +93,11 @@ export function fullness(owner: AttributeOwner, { value, bytes }: AttributeVersi
   const [name, size] = Object.entries(value)
     .map(([name, one]) => [name, stringBytes(name) + growth(PACKED_BYTES, one)] as const)
     .reduce((max, one) => (one[1] > max[1] ? one : max), ['', 0])
-  return `they take ${bytes} of ${MAX_BYTES[owner]} bytes, and the largest, "${name}", takes ${size}.`
+  return `they take ${bytes} of ${maxBytes(owner)} bytes, and the largest, "${name}", takes ${size}.`
+}
+
+function maxBytes(owner: AttributeOwner): number {
+  return owner === 'room' ? MAX_ROOM_BYTES : MAX_PLAYER_BYTES
 }
 
 function isTooLong(text: string): boolean {

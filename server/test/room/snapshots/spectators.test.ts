@@ -370,7 +370,7 @@ describe('the log of broadcasts', () => {
     expect([29, 30].map(at)).toEqual(expected.slice(2))
     expect(log.at(2, 99)).toBeUndefined()
     expect(log.at(3, 29)).toBeUndefined()
-    expect(log.at(3, 30)).toBe(bytes)
+    expect(log.at(3, 30)?.bytes).toBe(bytes)
   })
 
   it.each([
@@ -384,7 +384,7 @@ describe('the log of broadcasts', () => {
       for (let n = 0; n < max * 3; n++) log.add(n, message, { room: { set: { n } }, players: [] })
       expect(log.first).toBe(max * 2)
       expect(log.at(log.first - 1, 1e9)).toBeUndefined()
-      expect(log.at(log.first, 1e9)).toBe(message)
+      expect(log.at(log.first, 1e9)?.bytes).toBe(message)
       expect(log.stateAt(0).state.room).toEqual({ n: max * 2 - 1 })
       expect(log.stateAt(1e9).state.room).toEqual({ n: max * 3 - 1 })
     },
