@@ -138,10 +138,17 @@ if (FULL_TEXTS) printAsPlain(RowView.prototype)
 
 /** Call this before each write of game code to a row. `place` names the field, if it is one. */
 export function noteWrite(view: RowView, place?: string): void {
-  if (phase.isInSteps) return
+  if (!phase.isInSteps && view.world.undo) logWrite(view, place)
+}
+
+/**
+ * V8 does not inline a call of a proxy. Inlined into each setter, the undo log would leave no room for a step's other
+ * setters, which then allocate their numbers.
+ */
+const logWrite = /* @__PURE__ */ new Proxy((view: RowView, place: string | undefined): void => {
   view.world.undo?.writing(view)
   if (place !== undefined) view.world.onFieldWrite?.(view, place)
-}
+}, {})
 
 /** Calls `noteWrite`, and `refuse` if the row is read-only. Returns true if the write must not happen. */
 export function isRefused(view: RowView, place: string, action?: string): boolean {
