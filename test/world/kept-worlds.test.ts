@@ -204,7 +204,7 @@ describe('a recording has the right blocks', () => {
     const parts: Uint8Array[] = []
     const record = () => ({ sink: { write: (bytes) => void parts.push(bytes), end() {} }, startedAt: '' })
     const errors: string[] = []
-    const log = ({ level, message }) => level !== 'info' && !message.includes('was not spawned') && errors.push(message)
+    const log = ({ level, message }) => level !== 'info' && errors.push(message)
     const lab = new Lab({ game, rules, seed: 1, record, log, ...server })
     const page = await lab.join({ path: { rttMs: 50 }, room: 'main', displayHz: 10 })
     page.onFrame((view) => faults.look('page', view, page.seat))
@@ -236,28 +236,26 @@ describe('a recording has the right blocks', () => {
     expect([...faults.found]).toEqual([])
   })
 
-  it('if rules spawn into a full table, and write to the result much later', async () => {
+  it('if rules fill a table, and a further spawn throws', async () => {
     await recorded(
       async (room, lab) => {
-        const spawned = Array.from({ length: 9 }, (_, n) => room.spawn('counter', { last: [n], word: 'new' }))
-        await lab.run(100)
-        spawned.at(-1).last = [4, 5, 6]
+        while (room.canSpawn('counter')) countOn(room.spawn('counter', {}), 1)
         await lab.run(25_000)
-        room.spawn('counter', { word: 'late' })
+        expect(() => room.spawn('counter', { word: 'late' })).toThrow(/TOO_LARGE/)
         await lab.run(100)
       },
       { development: false },
     )
   })
 
-  it('if rules write to an entity that they have despawned long ago', async () => {
+  it('if rules try to write to an entity that they have despawned long ago', async () => {
     await recorded(
       async (room, lab) => {
         const gone = room.spawn('counter', {})
         await lab.run(100)
         room.despawn(gone)
         await lab.run(100)
-        gone.last = [4, 5, 6]
+        expect(() => Object.assign(gone, { last: [4, 5, 6] })).toThrow(/READ_ONLY/)
         // The keyframe after 10 s has the snapshots from before and after the next entity has taken that row.
         await lab.runUntil(() => room.tick > 580, 10_000)
         room.spawn('counter', {})

@@ -35,7 +35,7 @@ const rules = {
     for (let n = 0; n < BODIES; n++) room.spawn('ball', { x: 2 * n - BODIES, y: n / 8 })
   },
 }
-const room = new ServerRoom(game, 1, 1, 1, rules)
+const room = new ServerRoom(game, 1, 0, 1, rules)
 room.run(9_000)
 const bytes = Array.from({ length: 101 }, () => bytesOfStretch(room)?.ticks ?? []).flat()
 console.log(median(bytes) / STRETCH_TICKS / BODIES)

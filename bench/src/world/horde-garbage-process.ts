@@ -1,5 +1,5 @@
 /** Prints how many bytes a tick allocates in a room with interest, whose players have 100 units each and see a horde. */
-import { angle, axis2, button, defineGame, int, press } from '@tickmesh/shared'
+import { angle, axis2, button, defineGame, int, press, saturates } from '@tickmesh/shared'
 import { ServerRoom } from '../rollback/server-room.ts'
 import { tickGarbage, warmUp } from '../rollback/tick-garbage.ts'
 
@@ -16,7 +16,8 @@ const game = defineGame({
   entities: {
     unit: {
       max: 2 * PLAYERS * UNITS,
-      fields: { x: int(0, SIDE, { smooth: true }), y: int(0, SIDE, { smooth: true }) },
+      // `ServerRoom` spawns some units beyond the edge.
+      fields: { x: saturates(int(0, SIDE, { smooth: true })), y: saturates(int(0, SIDE, { smooth: true })) },
       step(unit) {
         unit.x = (unit.x + 1 + (unit.id % 5)) % SIDE
         unit.y = (unit.y + 1 + (unit.id % 7)) % SIDE
