@@ -2,6 +2,7 @@
 import { defineCharacter, defineGame, int, request } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
+import { failTick } from '../../server/test/room/fail-tick.ts'
 
 const game = defineGame({
   id: 'stretches',
@@ -19,7 +20,7 @@ function fail() {
 }
 
 /** `act` handles the request. `backend()` waits until the test calls `answer`. */
-async function shop(act, more = {}) {
+async function shop(act, more = {}, options = {}) {
   const [lines, calls, notes] = [[], [], []]
   let waiting = resolvers()
   const backend = () => waiting.promise
@@ -31,7 +32,7 @@ async function shop(act, more = {}) {
     messages: { act: (room, player) => act({ room, player, hero: room.world.hero.ownedBy(player.seat), backend }) },
     ...more,
   }
-  const lab = new Lab({ game, rules, seed: 1, development: false, log: (line) => lines.push(line) })
+  const lab = new Lab({ game, rules, seed: 1, development: false, log: (line) => lines.push(line), ...options })
   const enter = (auth) => lab.join({ auth, path: { rttMs: 10 }, displayHz: 0 })
   const [ann, bob] = [await enter('ann'), await enter('bob')]
   ann.onMessage('note', ({ n }) => notes.push(n))
@@ -249,6 +250,23 @@ describe('a stretch that changes saved data', () => {
     expect([has(1), has(2), calls, notes]).toEqual([TRADED, TRADED, [1, 2], [1]])
     expect(outcomes.toSorted()).toEqual(['ann answered', 'bob answered'])
   })
+})
+
+it('a stretch that throws gives up no effect in a room that has failed meanwhile', async () => {
+  let fails = false
+  const onTick = () => fails && failTick()
+  const act = async (at) => {
+    await at.backend()
+    at.room.effect('audit', 1)
+    fail()
+  }
+  const { ask, answer, lab, errors } = await shop(act, { onTick }, { rewindsRooms: true })
+  await ask('ann')
+  fails = true
+  await lab.runUntil(() => errors().length > 0, 400)
+  fails = false
+  await answer()
+  expect(errors().filter((message) => message.includes('audit'))).toEqual([])
 })
 
 it('code outside any call changes the room at once, also while a function waits or has failed', async () => {

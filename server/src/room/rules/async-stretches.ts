@@ -86,7 +86,8 @@ export class AsyncStretches {
   }
 
   #enter(): void {
-    if (this.running > 0 || this.#match.inTick) return
+    // A room that has failed never ends its tick.
+    if (this.running > 0 || (this.#match.inTick && !this.#match.isOver)) return
     const context = this.#caller?.context
     const call = context?.isWaiting === true ? this.#byContext.get(context) : this.#unfollowed()
     if (call === undefined) return this.close()
