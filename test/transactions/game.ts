@@ -67,7 +67,7 @@ export const game = defineGame({
   events: { rang: { value: small() } },
   commands: { run: call, count: { value: small() } },
   messages: {
-    toServer: { run: call, ask: request(call, { value: small() }) },
+    toServer: { run: call, start: call, ask: request(call, { value: small() }) },
     toClient: { told: { line: text(20) } },
   },
   attributes: {

@@ -167,7 +167,7 @@ export const IN_RULES: Operations<RulesScope> = {
 
 /** The members that change nothing, by type. */
 export const READ_ONLY: Readonly<Record<string, string>> = {
-  Room: 'board effectsDone find id joining level options players ranked seats stats tick world',
+  Room: 'board canSpawn effectsDone find id joining level options players ranked seats stats tick world',
   Player: 'awayMs connected hasLeft id identity idleMs isBot options seat stats watching',
   EntityBase: 'alive id type',
   List: 'at find findIndex includes indexOf max toArray',
@@ -176,5 +176,5 @@ export const READ_ONLY: Readonly<Record<string, string>> = {
   Timer: '',
   Physics2: 'body fields isResting',
   // Only `opaque` stays outside a transaction.
-  StepContext: 'areTeammates dt inputOf level opaque predicting seenBy tick world',
+  StepContext: 'areTeammates canSpawn dt inputOf level opaque predicting seenBy tick world',
 }

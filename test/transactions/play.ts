@@ -71,7 +71,10 @@ class Play implements Notes {
       },
     }
     const script = new Script(calls, leftOut, { note, wait, entropy, fault: (what) => this.#faults.add(what) })
-    steps.run = (place, ctx, id, call) => script.step(place, ctx as unknown as StepContext<Game>, id, call)
+    steps.run = (place, context, id, call) => {
+      const ctx = context as unknown as StepContext<Game>
+      if (script.isReplaying || ctx.level.name === MAIN) script.step(place, ctx, id, call)
+    }
     const tapDatabase = (store: Store): Store => ({
       ask(name, given, done) {
         if (name === 'save' || name === 'rate') note(`database ${name}`, given)
@@ -160,7 +163,6 @@ class Play implements Notes {
   #cause(call: number, { kind, by = 0 }: Call): void {
     const playing = this.#clients.filter(({ isPlaying, room }) => isPlaying && room?.id === MAIN && room.seat > 0)
     const client = playing[by % playing.length]
-    const player = this.#room.players.get(client?.room?.seat ?? 0)
     const { scheduler } = this.#lab
     if (kindOf(kind).place === 'press') return client?.room?.press('act', { call })
     this.#script.expect(call)
@@ -173,13 +175,10 @@ class Play implements Notes {
           ({ code }: NetError) => client.note('failed request', code),
         )
       case 'timer':
-        return void this.#room.schedule('run', TICK_MS, call)
       case 'repeating timer':
-        return void this.#room.scheduleEvery('run', 2 * TICK_MS, call)
       case 'answer':
-        return this.#room.effect('run', call)
       case "character's answer":
-        return player && this.#room.effect('run', call, { player })
+        return client?.room?.send('start', { call })
       case 'onJoin':
         return this.#join('guest', MAIN)
       case 'onCreate':
@@ -232,7 +231,9 @@ class Play implements Notes {
     for (const record of isNew ? [] : records) replica.append(record)
     replica.replay(Number.POSITIVE_INFINITY)
     this.#script.isReplaying = false
-    if (replica.diverged !== undefined) this.#faults.add(`the replica differs from tick ${replica.diverged} on`)
+    const state = replica.diverged === replica.tick ? this.#main.backup.stateAt(replica.tick) : undefined
+    if (replica.diverged !== undefined)
+      this.#faults.add(`the replica differs${state ? `: ${replica.explain(state)}` : ''}`)
     const world = replica.match.sim.world.byName as unknown as WorldView<Game>
     this.noteChange('replica', { ...plainWorld(world), hash: replica.hash() })
     for (const [name, state] of Object.entries<RoomState>(ROOM_STATES)) {

@@ -14,7 +14,7 @@ interface Ground {
 const BACKEND_MS = 3.3 * TICK_MS
 
 function furnish(room: Room<Game>, script: Script): void {
-  room.setLevel({ name: 'first' })
+  room.setLevel({ name: room.id })
   room.setAttributes({ winner: 'nobody yet' })
   room.spawn('zone')
   const chests = [1, 2, 3].map((n) =>
@@ -27,7 +27,7 @@ function furnish(room: Room<Game>, script: Script): void {
   script.keep(`onCreate ${room.id}`, room, [...chests, ...balls], timers)
 }
 
-export function scriptedRules({ room: setting, hasInterest }: Scenario, script: Script, { note, wait }: Ground) {
+export function scriptedRules({ room: setting, hasInterest, calls }: Scenario, script: Script, { note, wait }: Ground) {
   const hook = (kind: Kind) => (room: Room<Game>) => script.hook(kind, room)
   const backend = (name: string) => async (effect: Effect<number>) => {
     note(`effect ${name}`, effect)
@@ -63,6 +63,12 @@ export function scriptedRules({ room: setting, hasInterest }: Scenario, script: 
     onUnload: hook('onUnload'),
     messages: {
       run: (room, _player, { call }) => script.rules(call, room),
+      start(room, player, { call }) {
+        const kind = calls[call]?.kind
+        if (kind === 'timer') room.schedule('run', TICK_MS, call)
+        else if (kind === 'repeating timer') room.scheduleEvery('run', 2 * TICK_MS, call)
+        else room.effect('run', call, kind === 'answer' ? {} : { player })
+      },
       ask(room, _player, { call }) {
         const running = script.rules(call, room)
         return running instanceof Promise ? running.then(() => ({ value: 1 })) : { value: 1 }

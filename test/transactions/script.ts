@@ -199,7 +199,6 @@ export class Script {
   /** All that the rules can read. */
   seenBy(room: Room<Game>): unknown {
     const { attributes, seats, ranked, joining } = room
-    const { entities, overflows, droppedEvents, droppedCommands } = room.stats
     const players = [...room.players.values(), ...joining].map((player) => {
       const { id, attributes, team, watching, hasLeft } = player
       return { id, attributes, team, watching, hasLeft, character: character.of(player) }
@@ -209,8 +208,9 @@ export class Script {
       entity.alive,
       entity.alive && toPlain(entity),
     ])
-    const stats = { entities, overflows, droppedEvents, droppedCommands }
-    const seen = { attributes, seats, ranked: ranked?.state, players, stats, kept, world: plainWorld(room.world) }
+    // The other figures are diagnostics, which also count what a failed call has tried.
+    const { entities } = room.stats
+    const seen = { attributes, seats, ranked: ranked?.state, players, entities, kept, world: plainWorld(room.world) }
     return JSON.parse(JSON.stringify(seen))
   }
 

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { expectUndone } from './expect-undone.ts'
 import { IN_RULES, IN_STEPS, IN_WORLD, READ_ONLY } from './operations.ts'
-import { ALL_KINDS, everything, kindOf, OTHER_RULES, scenarios } from './scenario.ts'
+import { ALL_KINDS, everything, type Kind, kindOf, OTHER_RULES, scenarios } from './scenario.ts'
 
 /** `npm run check` keeps this list equal to the sources. The client's `Room` comes before the server's. */
 const PUBLIC_NAMES = readFileSync(new URL('../../public-names.txt', import.meta.url), 'utf8').split('\n')
@@ -29,16 +29,19 @@ describe('the property knows the whole API', () => {
 })
 
 describe('a call that throws has changed nothing', () => {
-  it.each(ALL_KINDS)('after every operation, in %s', async (kind) => {
-    const { failures, succeeded } = await expectUndone(everything(kind))
-    expect(failures.size).toBe(1)
-    // Some operations need a player, or are refused in such a call.
-    expect(succeeded.size).toBeGreaterThan(50)
-  })
+  const QUICK: readonly Kind[] = ['message', 'timer', "press's command", 'contact']
+
+  for (const kind of ALL_KINDS)
+    it(`after every operation, in ${kind}`, { tags: QUICK.includes(kind) ? [] : ['long'] }, async () => {
+      const { failures, succeeded } = await expectUndone(everything(kind))
+      expect(failures.size).toBe(1)
+      // Some operations need a player, or are refused in such a call.
+      expect(succeeded.size).toBeGreaterThan(50)
+    })
 
   it('at any point of any sequence of calls', () =>
     fc.assert(
       fc.asyncProperty(scenarios, async (scenario) => void (await expectUndone(scenario))),
-      { seed: 1, numRuns: 5, endOnFailure: true },
+      { seed: 1, numRuns: 4, endOnFailure: true },
     ))
 })

@@ -87,6 +87,8 @@ export class SimPlayer implements Visitor {
   #actsMs = 0
   #steps = 0
   #visits = 0
+  /** Those of the newest join. A travel sends the same object again. */
+  #options: { readonly index: number; visit: number }
   /** What the attempts of the pending join share. */
   #visit: { readonly room: string; readonly call: WithJoinCall; readonly number: number } | undefined
   #move = IDLE.move
@@ -96,6 +98,7 @@ export class SimPlayer implements Visitor {
     this.#stage = ground.stage
     this.index = index
     this.account = account
+    this.#options = { index, visit: 0 }
     this.isSpectator = account === 'spectator'
     this.#home = home
     this.roomId = home
@@ -152,7 +155,13 @@ export class SimPlayer implements Visitor {
     const { lines, options } = this.#ground
     const { machines, database } = this.#stage
     const url = machines[this.random.int(0, options.shards - 1)]?.self.url ?? ''
-    const who = { room: this.roomId, ...this.#joinOptions(), ...(database && { auth: this.account }) }
+    this.#options = { ...this.#options }
+    const who = {
+      room: this.roomId,
+      options: this.#options,
+      ...this.#joinCall(),
+      ...(database && { auth: this.account }),
+    }
     const role = this.isSpectator && watching<Sim>({ ...JOINING, delayMs: DELAY_MS })
     this.#enter(this.roomId, (steering) =>
       connectAndJoin(this.#game, url, { ...JOINING, ...who, ...(role || steering) }, this.#host, (to, how) =>
@@ -161,10 +170,12 @@ export class SimPlayer implements Visitor {
     )
   }
 
-  #joinOptions() {
+  /** Begins a join, unless this is a retry. */
+  #joinCall(): WithJoinCall {
     if (this.#visit?.room !== this.roomId)
       this.#visit = { room: this.roomId, call: newJoinCall(), number: ++this.#visits }
-    return { ...this.#visit.call, options: { index: this.index, visit: this.#visit.number } }
+    this.#options.visit = this.#visit.number
+    return this.#visit.call
   }
 
   #enter(roomId: string, join: (steering: { sample(): typeof IDLE }) => Promise<Room<Sim>>): void {
@@ -283,7 +294,7 @@ export class SimPlayer implements Visitor {
       const to = room.destination?.room ?? this.roomId
       this.roomId = to
       return this.#after(TRAVEL_MS, () =>
-        this.#enter(to, (steering) => room.joinDestination(this.#game, { ...steering, ...this.#joinOptions() })),
+        this.#enter(to, (steering) => room.joinDestination(this.#game, { ...steering, ...this.#joinCall() })),
       )
     }
     if (reason.code !== 'SCHEMA_MISMATCH') {
