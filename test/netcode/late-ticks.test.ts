@@ -1,8 +1,10 @@
 /** A lasting world counts on over months. Its ticks must work as the first ones do, up to the last. */
+
 import { bool, defineGame, defineRules, int, press, request } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
 import { LAST_TICK } from '../../server/src/room/lifecycle/room-close-policy.ts'
+import { skipTicks } from '../../server/src/room/match/skip-ticks.ts'
 
 const game = defineGame({
   id: 'ages',
@@ -40,7 +42,7 @@ async function labAt(tick: number, more = {}) {
   await first.run(500)
   const { match, time, forRules } = first.host.runner.roomNamed('main')
   time.handle.wake()
-  match.skipTo(tick, false)
+  skipTicks(match, tick, false)
   time.handle.renumber(tick)
   forRules.despawn(forRules.spawn('pawn'))
   forRules.close()

@@ -106,7 +106,7 @@ async function play({ rules, path, viewer, snapshotRate, short }: Setting) {
         else room.scheduleEvery('fire', viewer === 'idle player' ? 3_017 : 34)
       },
       timers: {
-        watch: ({ players }) => players.get(2).watch(players.get(1), { msAgo: 2_000, forMs: 9_000 }),
+        watch: ({ players }) => players.get(2)?.watch(players.get(1), { msAgo: 2_000, forMs: 9_000 }),
         fire(room) {
           for (const kind of KINDS) {
             if (room.world[kind].count === 3) continue

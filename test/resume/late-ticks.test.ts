@@ -1,13 +1,14 @@
 import { expect, it } from 'vitest'
 import { rotating } from '../../scripts/rigs/rounds.ts'
 import { LAST_TICK } from '../../server/src/room/lifecycle/room-close-policy.ts'
+import { skipTicks } from '../../server/src/room/match/skip-ticks.ts'
 import { ResumeRig, WAYS } from './resume-rig.ts'
 
 /** Saves the world as if it had run `tick` ticks, and wakes it. Its timer is due 30 s later. */
 function wakeAt(resumeRig: ResumeRig, tick: number): void {
   const { match, time } = resumeRig.core
   time.handle.wake()
-  match.skipTo(tick, false)
+  skipTicks(match, tick, false)
   time.handle.renumber(tick)
   resumeRig.room.spawn('box', { size: 7 })
   resumeRig.room.schedule('ring', 30_000, 'late')

@@ -1,8 +1,10 @@
 /** `timer` fields in characters, saved worlds and matches that resume. */
+
 import { defineCharacter, defineGame, int, ranOut, timer } from 'tickmesh'
 import { testMatch, testUpgrade } from 'tickmesh/testing'
 import { expect, it, onTestFinished } from 'vitest'
 import { LAST_TICK } from '../../server/src/room/lifecycle/room-close-policy.ts'
+import { skipTicks } from '../../server/src/room/match/skip-ticks.ts'
 import { ResumeRig, WAYS } from './resume-rig.ts'
 
 let isStunned = (_entity: { id: number }) => false
@@ -119,7 +121,7 @@ it('a world that has used up its ticks keeps its timers', { tags: ['long'] }, ()
   const yard = new ResumeRig(gameOf(), {}, { game: gameOf(), rules: {} })
   const { match, time } = yard.core
   time.handle.wake()
-  match.skipTo(LAST_TICK, false)
+  skipTicks(match, LAST_TICK, false)
   time.handle.renumber(LAST_TICK)
   yard.room.spawn('crop', { wait: 500 })
   yard.sleep()

@@ -80,5 +80,8 @@ it('a list that cannot take a write in production undoes the call, and is named 
 
 it('a mistake that no player has caused is an ordinary throw, too', async () => {
   const onTick = (room) => room.players.has(2) && room.setAttributes({ scores: new Date(0) })
-  expect(await play({ onTick })).toMatchObject({ areOpen: [true, true], lines: [expect.stringMatching(/^hook-failed/)] })
+  expect(await play({ onTick })).toMatchObject({
+    areOpen: [true, true],
+    lines: [expect.stringMatching(/^hook-failed/)],
+  })
 })

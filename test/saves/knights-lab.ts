@@ -33,7 +33,7 @@ export function byHand(hero: Character<typeof NEW> = character): KnightRules {
   }
 }
 
-export function copyBack(hero: Character<typeof NEW>, room: KnightRoom, player: RulesPlayerOf<Knights>): void {
+function copyBack(hero: Character<typeof NEW>, room: KnightRoom, player: RulesPlayerOf<Knights>): void {
   const knight = JSON.parse(JSON.stringify(room.world.knight.ownedBy(player.seat)))
   hero.change(player, (data) => Object.assign(data, Object.fromEntries(ALL.map((name) => [name, knight[name]]))))
 }

@@ -5,6 +5,7 @@ import { Lab, type LabOptions } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
 import { readWorld } from '../../server/src/features/saves/stored-world.ts'
 import type { LogLine } from '../../server/src/log/log-line.ts'
+import { skipTicks } from '../../server/src/room/match/skip-ticks.ts'
 import type { Content, Store } from '../../server/src/store/store-api.ts'
 import { failTick } from '../../server/test/room/fail-tick.ts'
 import { coinsIn, drop, GoldAuditor, type TownRoom, type TownRules, town, townGame, townRules } from './town.ts'
@@ -238,7 +239,7 @@ it('a world that grows too large closes its room, and saves no character without
 it('a world that has run for a year is played as on its first day, and the log warns of its age', async () => {
   const first = await withCoin()
   const room = first.lab.host.runner.roomNamed('main')
-  room?.match.skipTo(1_900_000_000, false)
+  skipTicks(room.match, 1_900_000_000, false)
   const second = await first.restart()
   const page = await second.join({ sample: () => ({ move: 1 }) })
   await second.lab.run(1_300)

@@ -1,9 +1,11 @@
 /** The end of a `timer` field waits until the game has seen it. */
+
 import { openJournal, Replay } from '@tickmesh/shared'
 import { defineCharacter, defineGame, fixed, int, press, ranOut, timer } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
+import { skipTicks } from '../../server/src/room/match/skip-ticks.ts'
 import { FrozenLink } from '../netcode/frozen-link.ts'
 
 const RATE = 20
@@ -108,7 +110,7 @@ describe("a timer's end", () => {
     const { match, time } = lab.host.runner.roomNamed('main')
     const { tick } = match
     for (const later of [tick + 2 ** 21, tick + 2 ** 22 - 10]) {
-      match.skipTo(later, false)
+      skipTicks(match, later, false)
       time.handle.renumber(later)
       await lab.run(600)
     }

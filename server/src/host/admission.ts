@@ -26,6 +26,7 @@ import type { Newcomer } from '../room/players/resume-token.ts'
 import type { Participant } from '../room/seats/connection-handler-api.ts'
 import { PlayerMessageHandler } from '../room/seats/player-message-handler.ts'
 import type { TokenMaker } from '../room/seats/replicated-player-sessions.ts'
+import { resumeJoin } from '../room/seats/resume-join.ts'
 import { noSeat } from '../room/seats/seat-allocator.ts'
 import { switchTransport } from '../room/seats/switch-transport.ts'
 import type { Bans } from './bans.ts'
@@ -333,7 +334,7 @@ export class Admission {
     place.repeats = hello.repeats ?? 0
     if (guest !== undefined) link.send('reliable', packToClient({ t: 'guest', secret: guest }))
     player.connection.client = this.clientOf(hello, room.match.game)
-    room.seats.resumeJoin(player, link)
+    resumeJoin(room.seats, player, link)
     claim.returned(budget, this.options.timer.nowMs())
     return new PlayerMessageHandler(room.parts, player, room.id, false)
   }

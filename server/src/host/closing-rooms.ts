@@ -11,7 +11,7 @@ import type { RoomEnding } from '../room/lifecycle/room-ending.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { UPDATING } from './quiesce-rooms.ts'
 
-type EndedEffects = Pick<SideEffectQueue, 'size' | 'bytes' | 'hurry' | 'giveUp'>
+type EndedEffects = Pick<SideEffectQueue, 'size' | 'limits' | 'hurry' | 'giveUp'>
 
 interface UnfinishedRoom {
   readonly id: string
@@ -111,8 +111,8 @@ export class ClosingRooms {
   }
 
   private isOverBounds(rooms: readonly UnfinishedRoom[]): boolean {
-    const sum = (name: 'size' | 'bytes') => rooms.reduce((all, { effects }) => all + effects[name], 0)
-    return sum('size') > MAX_EFFECTS || sum('bytes') > MAX_EFFECT_BYTES
+    const count = rooms.reduce((all, { effects }) => all + effects.size, 0)
+    return count > MAX_EFFECTS || rooms.reduce((all, { effects }) => all + effects.limits.bytes, 0) > MAX_EFFECT_BYTES
   }
 
   private report(): void {

@@ -76,7 +76,7 @@ export function assembleCore(
   const batchTicks = (rules.groupsTicks ?? options.groupsTicks) === true ? batchTicksOf(game) : 1
   const time = new RoomTickClock(schedule(batchTicks), options)
   const guard = new RoomGuard(match, time.handle, options)
-  match.transaction.onFault = (error) => guard.failLater(error)
+  match.transaction.listeners.onFault = (error) => guard.failLater(error)
   const features = new FeatureRegistry(guard)
   const closePolicy = new RoomClosePolicy(options)
   const hooks = new HookRunner(rules, new RulesDiagnostics(game, options), options, match)

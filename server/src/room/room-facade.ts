@@ -25,6 +25,7 @@ import type { EffectsOptions, SideEffectQueue } from './effects/side-effect-queu
 import type { FeatureRegistry } from './extension/feature-registry.ts'
 import type { RoomClosePolicy } from './lifecycle/room-close-policy.ts'
 import type { Match } from './match/match.ts'
+import { relist } from './match/relist.ts'
 import { levelOf, setLevel } from './match/room-level.ts'
 import type { RoomOptions } from './match/room-options.ts'
 import type { RoomOutput } from './output/room-output.ts'
@@ -139,7 +140,7 @@ export class RoomFacade {
     if (this.#options.development) checkOptions('room.list', listing)
     const { match, seats } = this.#awake
     const wasLocked = isLocked(match)
-    match.relist(checkedListing(match.listing, listing))
+    relist(match, checkedListing(match.listing, listing))
     if (isLocked(match) !== wasLocked)
       match.transaction.onCommit(() => seats.free.followLock(seats.pendingJoins.players))
   }
@@ -150,7 +151,7 @@ export class RoomFacade {
 
   setSeats(count: number): void {
     const { match, seats } = this.#awake
-    match.relist(withSeats(match.listing, count, match.game.maxPlayers))
+    relist(match, withSeats(match.listing, count, match.game.maxPlayers))
     // These seats were reserved while a slow `onCreate` ran. The room has never had them.
     if (match.tick === 0) match.transaction.onCommit(() => seats.free.releaseAbove(count))
   }
@@ -259,13 +260,13 @@ export class RoomFacade {
   ): void {
     if (this.#options.development) checkOptions('room.effect', options)
     const { hooks, effects, answers, match } = this.#awake
-    const { occasion } = match
+    const { occasion } = hooks
     const held = this.#heldEffects
     const checked = checkedData('effects', hooks.rules.effects, name, data)
     const key = options.key === undefined ? undefined : checkedKey(options.key)
     const answering = handlesAnswer(hooks.rules, name) ? answers?.prepare(name, checked, options, held.all) : undefined
     if (answering === undefined && options.player !== undefined && this.#options.development) advise(noHandler(name))
-    effects.refuseIfFull({ tick: match.openTick, name, key }, checked, held)
+    effects.limits.refuseIfFull({ tick: match.openTick, name, key }, checked, held)
     const queue = answering?.queue ?? (() => effects.add(match.openTick, name, checked, key, occasion))
     held.hold(checked, answering?.asker, queue)
     match.transaction.queuedEffect()
@@ -325,7 +326,9 @@ export class RoomFacade {
   }
 
   warn(player: Player, message: string): void {
-    this.#tell(player, 'room.warn', ({ connection }) => connection.warn(message))
+    // If the warning is lost with its connection, it is sent again, like the game's messages.
+    const bytes = packToClient({ t: 'notice', kind: 'warning', message, counted: true })
+    this.#tell(player, 'room.warn', ({ connection }) => connection.sendMessage(bytes))
   }
 
   kick(player: Player, message: string): void {

@@ -102,7 +102,13 @@ it('the effects of all ended rooms have a common bound: those of the oldest room
   const rooms = new ClosingRooms({ nowMs: () => scheduler.now(), wakeAt: (ms, run) => scheduler.at(ms, run) }, () => {})
   const givenUp: string[] = []
   const end = (id: string, size: number, bytes: number): void => {
-    const effects = { size, bytes, hurry() {}, makeWay() {}, giveUp: () => void givenUp.push(id) }
+    const effects = {
+      size,
+      limits: { bytes, refuseIfFull() {} },
+      hurry() {},
+      makeWay() {},
+      giveUp: () => void givenUp.push(id),
+    }
     rooms.add({ id, hooks: { running: 0 }, effects })
   }
   for (const id of ['a', 'b', 'c', 'd']) end(id, 4_000, 1_000)

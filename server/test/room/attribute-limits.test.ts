@@ -44,8 +44,7 @@ it('a full chat ends no match and removes no player when a message, a timer or `
   server.play(clients, 10)
   expect(room.players.size).toBe(2)
   expect(room.attributes).toEqual({ chat: FULL, winner: '', round: 0 })
-  const named = (name: string) =>
-    expect.stringMatching(`rules.${name}.*largest, "chat", takes \\d+\\. Shorten it`)
+  const named = (name: string) => expect.stringMatching(`rules.${name}.*largest, "chat", takes \\d+\\. Shorten it`)
   expect(logged('message-rule-failed')).toEqual([named('messages.say')])
   expect(logged('hook-failed')).toEqual([named('onTick'), named('timers')])
   room.setAttributes({ chat: FULL.slice(1), round: 2 })

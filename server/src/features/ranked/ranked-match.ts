@@ -1,4 +1,5 @@
 /** A room's ranked match: lets in only its roster, begins when all are there, and has at most one result. */
+
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { packedBytes } from '../../room/api/check-timer-and-effect-data.ts'
 import { RATE_EFFECT } from '../../room/api/ranked-reserved-names.ts'
@@ -8,6 +9,7 @@ import { RECONNECTABLE_CODES } from '../../room/connection/player-connection.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { Match } from '../../room/match/match.ts'
+import { relist } from '../../room/match/relist.ts'
 import type { RoomOutput } from '../../room/output/room-output.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { HookRunner } from '../../room/rules/hook-runner.ts'
@@ -115,7 +117,7 @@ export class RankedMatch implements RoomFeature {
     if (!isRated || state === 'over' || team === this.teamOf(identity)) return undefined
     if (state === 'playing' && !this.#isStarting) return 'refused'
     const at = this.#members.findIndex(({ account }) => account === accountOf(identity))
-    match.relist({ ...match.listing, dealt: this.#teams.with(at, team) })
+    relist(match, { ...match.listing, dealt: this.#teams.with(at, team) })
     return 'dealt'
   }
 
@@ -236,7 +238,7 @@ export class RankedMatch implements RoomFeature {
     match.transaction.onCommit(() => {
       this.#forfeit = undefined
     })
-    match.relist(rankedListing(match.listing, ranked))
+    relist(match, rankedListing(match.listing, ranked))
   }
 }
 

@@ -195,7 +195,7 @@ export class PersistentWorld implements SaveSessionWorld {
     world.tick = closePolicy.savedTick ?? tick
     try {
       const copy = runToCompletion(this.#copy(this.#checkpointPacker, () => leftOut))
-      this.#measured(bytesOfWorld(copy) + effects.bytes, copy.tick)
+      this.#measured(bytesOfWorld(copy) + effects.limits.bytes, copy.tick)
       return copy
     } finally {
       world.tick = tick

@@ -77,7 +77,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     this.#parts = { ...parts, definition, warn: onceInRoom(log) }
     this.belongings = fields.length === 0 ? undefined : new SavedFieldSync(match, fields)
     this.copies = new CharacterCopies(match)
-    match.transaction.onAttributeWrite = () => this.copies.noteSharedWrite()
+    match.transaction.listeners.onAttributeWrite = () => this.copies.noteSharedWrite()
     match.sim.world.onFieldWrite = (entity, place) => {
       if (this.belongings?.writing(entity as View, place) !== true) this.copies.noteFieldWrite(entity as View, place)
     }

@@ -26,7 +26,7 @@ export interface CallContext {
   readonly matchId: string
   /** The player whom the call is about. */
   readonly stay: Stay | undefined
-  /** See `Transaction.onLastingChange`. */
+  /** Called when this call changes saved data or queues an effect. */
   readonly onLastingChange?: (() => void) | undefined
   /** True until the promise that the function has returned is settled. */
   isWaiting: boolean

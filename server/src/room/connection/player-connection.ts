@@ -200,11 +200,6 @@ export class PlayerConnection {
     this.send(bytes)
   }
 
-  /** Sends a warning of the game. If it is lost with its connection, it is sent again, like the game's messages. */
-  warn(message: string): void {
-    this.sendMessage(packToClient({ t: 'notice', kind: 'warning', message, counted: true }))
-  }
-
   /**
    * Sends the welcome and `more`, then what the client has missed. `heard`: how many of the game's messages it has.
    * `isAtOnce`: the welcome does not wait for the standbys.

@@ -59,8 +59,11 @@ export interface EffectsOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 
 
 export class SideEffectQueue implements StateOwner {
   readonly state = EFFECTS
-  /** How much the data of all unfinished effects take, packed. */
-  bytes = 0
+  readonly limits = {
+    /** How much the data of all unfinished effects take, packed. */
+    bytes: 0,
+    refuseIfFull: this.refuseIfFull.bind(this),
+  }
   private readonly rules: EffectFunctions
   private readonly options: EffectsOptions
   private readonly keys: KeyedSideEffectQueues
@@ -223,14 +226,14 @@ export class SideEffectQueue implements StateOwner {
   }
 
   /** Throws BAD_STATE if too many effects are unfinished for this one, beside those that are `held` for the same call. */
-  refuseIfFull(
+  private refuseIfFull(
     { tick, name, key }: Pick<PendingEffect, 'tick' | 'name' | 'key'>,
     { data, bytes }: CheckedData,
     held: { readonly all: readonly HeldEffect[]; readonly bytes: number },
   ): void {
     const replaced = this.replacedBy(tick, name, key)
     const isFull = replaced === undefined && this.effects.size + held.all.length >= MAX_PENDING
-    if (!isFull && this.bytes + held.bytes - (replaced?.bytes ?? 0) + bytes <= MAX_PENDING_BYTES) return
+    if (!isFull && this.limits.bytes + held.bytes - (replaced?.bytes ?? 0) + bytes <= MAX_PENDING_BYTES) return
     const how = isFull ? `${MAX_PENDING}` : `${MAX_PENDING_BYTES / 2 ** 20} MiB of`
     const [oldest] = this.effects.values()
     const error = tooManyEffects(name, how, oldest, this.nowMs - (this.keys.calls.startedMs(oldest?.id ?? '') ?? 0))
@@ -256,7 +259,7 @@ export class SideEffectQueue implements StateOwner {
     }
     if (answering === undefined) this.effects.set(effect)
     else this.effects.setLocal(effect)
-    this.bytes += bytes
+    this.limits.bytes += bytes
     this.keys.add(effect)
     return effect
   }
@@ -384,7 +387,7 @@ export class SideEffectQueue implements StateOwner {
 
   private forget(effect: UnfinishedEffect): void {
     if (!(effect.answering ? this.effects.forget(effect.id) : this.effects.delete(effect.id))) return
-    this.bytes -= effect.bytes
+    this.limits.bytes -= effect.bytes
     this.keys.calls.disown(effect.id, effect.owner)
     this.keys.delete(effect, this.stopped !== undefined)
   }

@@ -3,6 +3,7 @@
  * until something touches it. It then skips the ticks between, which would have changed nothing
  * (docs/decisions/033-still-rooms-rest.md).
  */
+
 import { LOCKED_IDLE, ticksUntilTimerEnds, UNLOCKED } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../api/check-rules.ts'
 import type { StandbyBackup } from '../backup/standby-backup.ts'
@@ -10,6 +11,7 @@ import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { RoomClosePolicy } from '../lifecycle/room-close-policy.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
+import { skipTicks } from '../match/skip-ticks.ts'
 import type { RoomNotifier } from '../output/room-notifier.ts'
 import type { RoomOutput } from '../output/room-output.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -94,7 +96,7 @@ export class IdleController {
     const skipped = tick - match.tick
     if (skipped <= 0) return
     features.emit('skipped', match.tick, tick)
-    match.skipTo(tick, seats.players.length > 0)
+    skipTicks(match, tick, seats.players.length > 0)
     for (const player of seats.players) {
       player.input.skip(skipped)
       if (player.snapshots.idle.tick >= 0) assumeSnapshotsAcked(player, match)

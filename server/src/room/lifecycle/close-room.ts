@@ -84,7 +84,7 @@ export function closeRoom(
 
 /** `returns`: the room comes back, and is disposed again. */
 function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean): void {
-  const { match, hooks, features, closePolicy, seats, inbox } = parts
+  const { hooks, features, closePolicy, seats, inbox } = parts
   const { saves } = features.services
   const isRefused = saves?.run.state === 'lost'
   // A refused copy runs no hook. But once the rules have seen the match, they must clean up after it.
@@ -96,9 +96,9 @@ function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean
   inbox.clear()
   seats.end(reason, callsRules)
   if (!callsRules || saves?.isWaking === true) return
-  match.occasion = returns ? undefined : END_OF_MATCH
+  hooks.occasion = returns ? undefined : END_OF_MATCH
   hooks.call('onDispose', undefined, (rules, room) => rules.onDispose?.(room))
-  match.occasion = undefined
+  hooks.occasion = undefined
 }
 
 function copiesOf(

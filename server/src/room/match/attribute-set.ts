@@ -30,7 +30,7 @@ export class AttributeSet {
       enter: () => {
         this.beforeWrite?.()
         const isOpen = transaction.enter()
-        transaction.onAttributeWrite?.()
+        transaction.listeners.onAttributeWrite?.()
         return isOpen
       },
       next: (data, before) => checkedAttributes(owner, data, before),

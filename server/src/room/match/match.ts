@@ -75,8 +75,6 @@ export class Match {
   /** The tick that runs. Between two ticks: the newest that has run. */
   tick = 0
   inTick = false
-  /** Set while `onLeave`, `onDispose` or a function of `answers` runs, up to its first `await`. Their effects are named after it. */
-  occasion: Occasion | undefined = undefined
   /** True once the match has ended here, or runs on another shard. */
   isOver = false
   private readonly maxRewindTicks: number
@@ -153,15 +151,6 @@ export class Match {
     return seatsOf(this.listing, this.game.maxPlayers)
   }
 
-  /** Replaces the listing, as a part of the running call of the rules. */
-  relist(listing: KeptListing | undefined): void {
-    const before = this.listing
-    this.listing = listing
-    this.transaction.onUndo(() => {
-      this.listing = before
-    })
-  }
-
   begin(tick: number): void {
     this.tick = tick
     this.inTick = true
@@ -187,22 +176,6 @@ export class Match {
         'Change fewer of them in each tick. A lower `maxStalenessMs` of `interest`, or `maxRewindMs`, may also help.',
       )
     }
-  }
-
-  /**
-   * Makes the newest snapshot that of all ticks up to `tick`, which were left out because they change nothing.
-   * The inputs of an idle player may name any of these ticks. Without players, only the last tick is stored.
-   */
-  skipTo(tick: number, hasViewers: boolean): void {
-    const { history } = this
-    const { world } = this.sim
-    for (let at = Math.max(this.tick, tick - (hasViewers ? history.capacity : 1)) + 1; at <= tick; at++)
-      history.put(at, world.ints)
-    world.tick = tick
-    this.tick = tick
-    this.sim.inputs.clear()
-    this.sim.context.begin(tick)
-    this.sim.actAsRules()
   }
 
   /** The tick to which a new effect belongs: the running tick, or else the next. After the end, the last tick. */

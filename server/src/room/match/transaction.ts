@@ -7,7 +7,19 @@ import { WorldUndoLog } from './world-undo-log.ts'
 
 type Action = () => void
 
+interface Listeners {
+  /** Called when the rules write an attribute. */
+  onAttributeWrite?: Action | undefined
+  /** Set while `async` functions wait. It opens the transaction of the one that goes on, or throws. */
+  beforeChange?: Action | undefined
+  /** Gets the error if an undo or a held action throws. The call is then neither done nor undone, so the room must fail. */
+  onFault?: ((error: unknown) => void) | undefined
+  /** Called when a call changes saved data or queues an effect. Both outlast the match. */
+  onLastingChange?: Action | undefined
+}
+
 export class Transaction {
+  readonly listeners: Listeners = {}
   readonly world: WorldUndoLog
   /** Counts the changes, so that a call can tell whether it has made any. */
   changes = 0
@@ -15,16 +27,8 @@ export class Transaction {
   call = 0
   /** True if the open transaction has the number of earlier calls, which a rollback then keeps. */
   sharesCall = false
-  /** Called when the rules write an attribute. */
-  onAttributeWrite: Action | undefined = undefined
   /** True if saved data has changed since this was reset, or since `room.save()` was called. */
   hasUnsavedChange = false
-  /** Set while `async` functions wait. It opens the transaction of the one that goes on, or throws. */
-  beforeChange: Action | undefined = undefined
-  /** Gets the error if an undo or a held action throws. The call is then neither done nor undone, so the room must fail. */
-  onFault: ((error: unknown) => void) | undefined = undefined
-  /** Called when a call changes saved data or queues an effect. Both outlast the match. */
-  onLastingChange: Action | undefined = undefined
   readonly #undos: Action[] = []
   readonly #held: Action[] = []
   readonly #finishers: Action[] = []
@@ -47,7 +51,7 @@ export class Transaction {
   begin(): void {
     this.finish()
     this.#countCall()
-    if (this.#depth === 0) this.sharesCall = this.beforeChange !== undefined
+    if (this.#depth === 0) this.sharesCall = this.listeners.beforeChange !== undefined
     const at = 3 * this.#depth++
     this.#starts[at] = this.#undos.length
     this.#starts[at + 1] = this.#held.length
@@ -57,7 +61,7 @@ export class Transaction {
   /** Call this before a change. Returns false if it belongs to no call, and so counts at once. */
   enter(): boolean {
     if (this.#isEnding) return false
-    this.beforeChange?.()
+    this.listeners.beforeChange?.()
     this.changes++
     return this.#depth > 0
   }
@@ -92,11 +96,11 @@ export class Transaction {
   changedSavedData(): void {
     if (this.#depth === 0 || this.#isEnding) return
     this.hasUnsavedChange = true
-    this.onLastingChange?.()
+    this.listeners.onLastingChange?.()
   }
 
   queuedEffect(): void {
-    if (this.#depth > 0 && !this.#isEnding) this.onLastingChange?.()
+    if (this.#depth > 0 && !this.#isEnding) this.listeners.onLastingChange?.()
   }
 
   /** Runs the functions of `beforeEnd`. */
@@ -126,7 +130,7 @@ export class Transaction {
   }
 
   #countCall(): void {
-    if (this.#depth === 0 && this.beforeChange === undefined) this.call++
+    if (this.#depth === 0 && this.listeners.beforeChange === undefined) this.call++
   }
 
   #end(actions: readonly Action[]): void {
@@ -135,7 +139,7 @@ export class Transaction {
     try {
       for (const action of actions) action()
     } catch (error) {
-      this.onFault?.(error)
+      this.listeners.onFault?.(error)
     }
     this.#isEnding = wasEnding
   }

@@ -64,7 +64,7 @@ export class AsyncStretches {
     const { transaction } = this.#match
     const { context } = call
     this.#pending.add(call)
-    transaction.beforeChange = this.#beforeChange
+    transaction.listeners.beforeChange = this.#beforeChange
     if (context !== undefined) {
       this.#byContext.set(context, call)
       context.isWaiting = true
@@ -72,7 +72,7 @@ export class AsyncStretches {
     const end = (): void => {
       if (context !== undefined) context.isWaiting = false
       this.#pending.delete(call)
-      if (this.#pending.size === 0) transaction.beforeChange = undefined
+      if (this.#pending.size === 0) transaction.listeners.beforeChange = undefined
       if (!this.#open.includes(call)) call.succeed()
       else if (this.#open.every(({ outcome }) => outcome !== undefined)) this.close()
     }

@@ -77,7 +77,7 @@ export class EffectAnswers implements StateOwner {
   /** Checks an effect that answers. Returns its player, and the function that queues it. */
   prepare(name: string, checked: CheckedData, { key, player }: AnswerOptions, held: readonly HeldEffect[]) {
     const { match, effects, hooks } = this.#parts
-    const { occasion } = match
+    const { occasion } = hooks
     if (key !== undefined) throw hasKey(name)
     const asker = this.#askerOf(name, player)
     const owned = asker && this.owned?.of(asker, name, held)
@@ -143,7 +143,7 @@ export class EffectAnswers implements StateOwner {
     const { match, hooks } = this.#parts
     if (this.#backOff.waits(id, match.tick) && !match.isOver) return false
     this.ofTick.push({ name, data, answer, seat: player?.seat ?? 0 })
-    match.occasion = { answer: id }
+    hooks.occasion = { answer: id }
     try {
       const given = { id, data: copyPlain(data), player: player?.forRules, ...unpackAnswer(answer) }
       const result = hooks.transact(player, () => hooks.rules.answers?.[name]?.(hooks.room, given))
@@ -156,7 +156,7 @@ export class EffectAnswers implements StateOwner {
       const outcome = `It runs again later for the effect ${id}, whose answer is ${cutText(answer, MAX_LOGGED)}.`
       hooks.failed(`answers.${name}`, error, player, { outcome })
     } finally {
-      match.occasion = undefined
+      hooks.occasion = undefined
     }
     this.#backOff.threw(id, match.tick)
     return false

@@ -6,7 +6,7 @@ import { isAsyncFunction } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import type { UntypedRules } from '../api/check-rules.ts'
 import { type CallContext, DepartedPlayerGuard } from '../api/departed-player-guard.ts'
-import type { Match } from '../match/match.ts'
+import type { Match, Occasion } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { AsyncCall } from './async-call.ts'
@@ -38,6 +38,8 @@ export class HookRunner {
   isElsewhere = false
   /** True once this process has called `onCreate` or `onRestore` for the match. It then owes the last hooks. */
   hasBegun = false
+  /** Set while `onLeave`, `onDispose` or a function of `answers` runs, up to its first `await`. Their effects are named after it. */
+  occasion: Occasion | undefined = undefined
   readonly calls = new PendingAsyncHooks()
   /** Gets each message of the game while a console looks at the room. `who` is a seat, or else names several players. */
   tap: ((way: 'from' | 'to', who: number | string, name: string, values: unknown) => void) | undefined = undefined
@@ -59,7 +61,7 @@ export class HookRunner {
     this.match = match
     this.stretches = new AsyncStretches(match, options.caller)
     this.backOff = new BackOff(match.game.tickRate)
-    match.transaction.onLastingChange = () => (this.running ?? options.caller?.context)?.onLastingChange?.()
+    match.transaction.listeners.onLastingChange = () => (this.running ?? options.caller?.context)?.onLastingChange?.()
     this.ofOnTick = { frequent: rules.onTick }
   }
 

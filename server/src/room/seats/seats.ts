@@ -192,14 +192,6 @@ export class Seats {
     return (seated || isOpen) && leaveReason === undefined && !isEnding && !this.parts.match.isOver
   }
 
-  /** Gives a player the connection of a retry of its join. That client has got nothing yet, not even a resume token. */
-  resumeJoin(player: ServerPlayer, link: Link): void {
-    if (player.seated) return this.resume(player, link, 0, 'retry')
-    const replaced = player.connection.link
-    player.connection.attach(link)
-    replaced.close(REPLACED)
-  }
-
   /**
    * Moves a player to a new connection. `heard`: how many of the game's messages the client has. It comes
    * `early` if it was connected to this shard before the room moved here.
@@ -423,9 +415,9 @@ export class Seats {
     player.stay.state = 'leaving'
     const { id, seat, snapshots, who } = player
     const awaitsSave = !match.isOver && features.services.saves?.characters?.slotOf(player.forRules)?.key !== undefined
-    match.occasion = { player: id, seat, firstTick: snapshots.firstTick, account: accountOf(who.identity), awaitsSave }
+    hooks.occasion = { player: id, seat, firstTick: snapshots.firstTick, account: accountOf(who.identity), awaitsSave }
     hooks.call('onLeave', player, (rules, room) => rules.onLeave?.(room, player.forRules, reason))
-    match.occasion = undefined
+    hooks.occasion = undefined
   }
 
   /** For a player whose `onJoin` was undone at once. The entities of its seat are older than the player, and stay. */
