@@ -58,8 +58,9 @@ function writeRarely(view: RowView, { place, field, offset }: Column, raw: numbe
   else if (raw > field.rawMax) store(view, offset, field.rawMax)
 }
 
+/** `ROUNDING` is spelt out: reading an import takes more bytecode, and V8 would then inline fewer setters into a step. */
 function writeNumber(view: RowView, column: NumberColumn): void {
-  const raw = (column.written[0] as number) / column.step + ROUNDING - ROUNDING
+  const raw = (column.written[0] as number) / column.step + 6755399441055744 - 6755399441055744
   noteWrite(view, column.place)
   if (!view.locked && raw >= column.rawMin && raw <= column.rawMax) view.ints[column.offset + view.row] = raw
   else writeRarely(view, column, raw)
