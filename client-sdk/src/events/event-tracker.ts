@@ -112,11 +112,10 @@ export class EventTracker {
     const all = this.#waiting
     const oldestTick = waiting.tick - MAX_WAIT_S * this.#game.tickRate
     all.push(waiting)
-    if (all.length <= MANY_WAITING || (all[0] as Waiting).tick >= oldestTick) return
-    this.staleCount += all.splice(
-      0,
-      all.findIndex(({ tick }) => tick >= oldestTick),
-    ).length
+    let stale = 0
+    while (all.length - stale > MANY_WAITING && (all[stale] as Waiting).tick < oldestTick) stale++
+    if (stale > 0) all.splice(0, stale)
+    this.staleCount += stale
   }
 
   #isOwn(event: KnownEvent): boolean {
