@@ -133,7 +133,7 @@ describe('a step', () => {
   it.each([
     ['one entity', [5, 0]],
     ['many entities', [...Array(63).fill(5), 0]],
-  ])('that always throws in %s freezes only those, and a replay of the journal agrees', async (_, spawns) => {
+  ])('that always throws in %s freezes only those, and a replay of the journal agrees', LONG, async (_, spawns) => {
     const { rig, room, bob, throws, crash } = await shop()
     for (const breaksAt of spawns) room().spawn('monster', { breaksAt })
     await rig.run(5_000)

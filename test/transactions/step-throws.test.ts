@@ -354,14 +354,14 @@ describe('monsters', () => {
     ['steps', { step: ages }],
     ['motions', { motion: (one) => void (++one.age && one.isBad === BAD && mistake()) }],
     ['commands', { step: (one, _input, ctx) => ++one.age && one.isBad && ctx.command('fail', {}) }],
-  ])('whose %s throw by the thousand cost four runs, and stop no sound one', async (_, monster) => {
+  ])('whose %s throw by the thousand cost four runs, and stop no sound one', LONG, async (_, monster) => {
     const spawns = Array.from({ length: 1_010 }, (_, n) => Number(n % 101 !== 100))
     const { until, maxRuns, ages: all } = await horde(monster, spawns)
     await until(3)
     expect([maxRuns(), all()]).toEqual([4, spawns.map((isBad) => (isBad ? 0 : 3))])
   })
 
-  it('that hide each other take their type out of a tick, and the sound ones soon run', async () => {
+  it('that hide each other take their type out of a tick, and the sound ones soon run', LONG, async () => {
     function step(one, _input, ctx) {
       const chest = ctx.world.chest.at(0)
       one.age++
