@@ -7,14 +7,12 @@ import { isContainer, isNodeProxy } from './draft-node.ts'
 
 type Clone = (value: unknown, ...options: unknown[]) => unknown
 
-let isWrapped = false
+const WRAPPER = Symbol('clones drafts')
 
 export function letStructuredCloneCopyDrafts(): void {
-  if (isWrapped) return
-  isWrapped = true
   const clone = Reflect.get(globalThis, 'structuredClone') as Clone | undefined
-  if (clone === undefined) return
-  Reflect.set(globalThis, 'structuredClone', function structuredClone(...args: Parameters<Clone>): unknown {
+  if (clone === undefined || WRAPPER in clone) return
+  function structuredClone(...args: Parameters<Clone>): unknown {
     try {
       return clone(...args)
     } catch (error) {
@@ -24,7 +22,8 @@ export function letStructuredCloneCopyDrafts(): void {
       if (![...copies.keys()].some(isNodeProxy)) throw error
       return clone(plain, ...options)
     }
-  })
+  }
+  Reflect.set(globalThis, 'structuredClone', Object.assign(structuredClone, { [WRAPPER]: true }))
 }
 
 /** `copies` has the copy of each object so far, which keeps cycles and shared parts. */

@@ -50,11 +50,12 @@ function isPatchLevel(value: unknown, nesting: number, budget: Budget): boolean 
   if (!isObject(value)) return false
   const { unset = [], splice = [], set = {}, in: inside = {} } = value
   if (!Array.isArray(unset) || !isObject(set) || !isObject(inside)) return false
-  if (!Array.isArray(splice) || !splice.every(isSplice)) return false
+  if (!Array.isArray(splice)) return false
   const seen = new Set<string>()
   const names: unknown[] = [...unset, ...keysOf(set), ...keysOf(inside)]
   budget.values -= names.length + splice.length
   if (budget.values < 0) return false
+  for (const one of splice) if (!isSplice(one)) return false
   for (const name of names) {
     if (typeof name !== 'string' || !isPlainKey(name) || seen.has(name)) return false
     seen.add(name)
@@ -66,7 +67,9 @@ function isPatchLevel(value: unknown, nesting: number, budget: Budget): boolean 
 }
 
 function isSplice(value: unknown): boolean {
-  return Array.isArray(value) && value.length === 3 && value.every((count) => Number.isInteger(count) && count >= 0)
+  return (
+    Array.isArray(value) && value.length === 3 && [...value].every((count) => Number.isInteger(count) && count >= 0)
+  )
 }
 
 /**

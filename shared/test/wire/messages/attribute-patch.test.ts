@@ -154,6 +154,7 @@ test('a patch that does not fit a list is refused as a whole', () => {
     { splice: [[-1, 1, 0]] },
     { splice: [[0, 0.5, 0]] },
     { splice: [[0, 1]] },
+    { splice: new Array(1) },
     { splice: [[0, 1, 0]], set: { 1: 7 } },
     { set: { 2: 7 } },
     { set: { length: 0 } },
