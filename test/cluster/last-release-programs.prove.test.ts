@@ -1,6 +1,6 @@
-/** Runs the recipes and guides of the last release, unchanged, against today's packages. */
+/** Runs the recipes and guides of the last release against today's packages. */
 import { execFile } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
+import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
@@ -13,6 +13,9 @@ const INNER_FILES = [
   'tickmesh/src/testing/check/check-game.ts',
   'tickmesh/test/check/unchecked-sources.ts',
 ]
+
+/** These files need a step of the changelog, which today's copies have taken. */
+const UPGRADED_FILES = ['docs/test/recipes/projectiles.txt']
 
 const CONFIG = `export default {
   cacheDir: '.cache',
@@ -49,6 +52,7 @@ describe.skipIf(!hasLastRelease)("with today's packages, the last release's", ()
     for (const path of INNER_FILES) {
       writeFileSync(join(folder, path), `export * from '${new URL(`../../${path}`, import.meta.url)}'`)
     }
+    for (const path of UPGRADED_FILES) cpSync(new URL(`../../${path}`, import.meta.url), join(folder, path))
     const failure = await failureOf(folder, ['docs/test/guide.test.ts'])
     if (failure !== undefined) expect.fail(failure)
   })

@@ -21,6 +21,8 @@ export const bots = defineBots(game, {
 
     if (me.invitedBy !== NO_ENTITY) {
       request('answer', { accepts: true })
+      // If the party is full, the invitation stays until it is declined.
+      send('answer', { accepts: false })
       send('say', { line: 'Lead the way!' })
     }
 
