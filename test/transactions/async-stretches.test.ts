@@ -252,21 +252,27 @@ describe('a stretch that changes saved data', () => {
   })
 })
 
-it('a stretch that throws gives up no effect in a room that has failed meanwhile', async () => {
+it('a stretch that throws in a room that has failed meanwhile gives up no effect, and stops no timer', async () => {
   let fails = false
   const onTick = () => fails && failTick()
   const act = async (at) => {
+    const [timer] = [1, 2].map((n) => at.room.schedule('ring', 2_000, n))
     await at.backend()
     at.room.effect('audit', 1)
+    at.room.unschedule('ring', 2)
+    timer.cancel()
     fail()
   }
-  const { ask, answer, lab, errors } = await shop(act, { onTick }, { rewindsRooms: true })
+  const rung = []
+  const timers = { ring: (_room, n) => void rung.push(n) }
+  const { ask, answer, lab, errors } = await shop(act, { onTick, timers }, { rewindsRooms: true })
   await ask('ann')
   fails = true
   await lab.runUntil(() => errors().length > 0, 400)
   fails = false
   await answer()
-  expect(errors().filter((message) => message.includes('audit'))).toEqual([])
+  await lab.run(3_000)
+  expect([rung, errors().filter((message) => message.includes('audit'))]).toEqual([[1, 2], []])
 })
 
 it('code outside any call changes the room at once, also while a function waits or has failed', async () => {

@@ -138,6 +138,8 @@ export class TickTimers implements StateOwner {
 
   /** See `room.unschedule`. */
   unschedule(name: string, data: unknown): boolean {
+    // What a function does to a replaced room is lost. This half of it must not reach the next room either.
+    if (this.phase === 'kept') return false
     const isMeant = (timer: LiveTimer) => timer.name === name && (data === undefined || equalPlain(timer.data, data))
     const meant = [...this.byId.values()].filter(isMeant)
     const wasWaiting = meant.some((timer) => !this.awaited.has(timer))
@@ -267,7 +269,10 @@ export class TickTimers implements StateOwner {
   private cancel(timer: LiveTimer): void {
     const { transaction } = this.match
     if (this.byId.get(timer.id) !== timer || this.phase === 'ended') return
-    if (this.phase === 'kept') return this.cancelInNextRoom(timer)
+    if (this.phase === 'kept') {
+      transaction.enter()
+      return transaction.onCommit(() => this.cancelInNextRoom(timer))
+    }
     // Standbys learn of it with a tick.
     this.room.wake()
     transaction.enter()

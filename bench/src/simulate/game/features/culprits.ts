@@ -75,8 +75,6 @@ export const culprits: MakeFeature = (stage) => {
         )
       })
     },
-    // A request's crime may come after its room has gone to sleep or moved.
-    expectedErrors: ['timer-not-cancelled'],
     checkWorld: (world, page) => tracesIn(world, page?.room.attributes),
     whatIsWrong: () =>
       stage
