@@ -22,7 +22,8 @@ shareUntilFailure(
 )
 
 it("plays from the machine's address, and shows warnings of the server in the page's console", async () => {
-  project.change('src/game.ts', "room.spawn('dot', { owner: seat })", "for (let n = 0; n < 300; n++) room.spawn('dot')")
+  const setNotes = "room.setAttributes(Object.fromEntries(['a', 'b', 'c'].map((name) => [name, 'x'.repeat(13_000)])))"
+  project.change('src/game.ts', "room.spawn('dot', { owner: seat })", setNotes)
   project.change('src/game.ts', '{ seat }', '_player')
   const dev = project.run('dev', '--port', '0')
   const [, local = ''] = await dev.prints(/Play on this machine: {2}(http:\S+)/)
@@ -35,5 +36,5 @@ it("plays from the machine's address, and shows warnings of the server in the pa
   await expect.poll(() => page.title(), { timeout: 60_000 }).toBe('hello')
   await expect
     .poll(() => warnings.join('\n'), { timeout: 10_000 })
-    .toMatch(/warning \[tickmesh server\] an entity "dot" was not spawned, because there were already 256.*Raise `max`/)
+    .toMatch(/warning \[tickmesh server\] room\.attributes are nearly full/)
 })
