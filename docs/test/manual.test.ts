@@ -24,7 +24,7 @@ function missing(names: readonly string[], page: string, heading?: string): stri
 /** Returns the properties and methods of an exported interface or object type. */
 function membersOf(path: string, type: string): string[] {
   const [body = ''] = namesIn(read(path), new RegExp(`^export (?:interface|type) ${type}\\b.*?\\{$(.*?)^\\}`, 'gms'))
-  return namesIn(body, /^ {2}(?:readonly )?(\w+)[?:(<]/gm)
+  return namesIn(body.replaceAll(/@internal.*\n.*/g, ''), /^ {2}(?:readonly )?(\w+)[?:(<]/gm)
 }
 
 const DEFINITION = 'shared/src/definition/define-game.ts'

@@ -8,7 +8,9 @@ it('a room and its standbys keep the newest 1,000 departures, and forget those t
   const travels = { book: () => ({ game: 'town', room: 'inn' }), remember() {} }
   const options = { id: 'main', graceMs: 15_000, clock: { nowMs: () => nowMs }, standby: {}, travels }
   const departures = new OutgoingPlayerTransfers('town', [], { dismissOnceFinal() {}, whenTravelIsFinal() {} }, options)
-  const send = (id: string) => departures.begin({ id, who: {}, stay: { state: 'here' }, connection: {} }, {})
+  const outsideCalls = { onUndo() {}, onCommit: (run) => run() }
+  const send = (id: string) =>
+    departures.begin({ id, who: {}, stay: { state: 'here' }, connection: {} }, {}, outsideCalls)
   const copy = (which: 'all' | 'changes', replicaStateTables = new ReplicaStateTables()) => {
     const notes = []
     departures.note(notes, which)

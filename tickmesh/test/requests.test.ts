@@ -86,7 +86,7 @@ describe('a player of testMatch', () => {
       game,
       withBuy(() => JSON.parse('{')),
     ).join()
-    await expect(ann.request('buy')).rejects.toThrow(/rules.messages.buy failed.*JSON/)
+    await expect(ann.request('buy')).rejects.toThrow(/rules.messages.buy threw an error.*JSON/)
   })
 
   it('gets lists and bytes as they were when they were sent', async () => {

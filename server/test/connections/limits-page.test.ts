@@ -58,9 +58,9 @@ const PAGES: Readonly<Record<string, readonly Limit[]>> = {
     ['| `textField(', 'shared/src/definition/check-collections.ts', 'MAX_TEXT_LENGTH ='],
   ],
   'manual/hook-timing.md': [
-    ['| `onJoin` |', 'server/src/room/seats/pending-joins.ts', 'MAX_JOIN_MS =', 1000],
-    ['| `onCreate` |', 'server/src/room/lifecycle/lifecycle.ts', 'MAX_PREPARATION_MS =', 1000],
-    ['| `onRestore` |', 'server/src/room/lifecycle/lifecycle.ts', 'MAX_PREPARATION_MS =', 1000],
+    ['Players wait', 'server/src/room/seats/pending-joins.ts', 'MAX_JOIN_MS =', 1000],
+    ['Players wait', 'server/src/room/lifecycle/lifecycle.ts', 'MAX_PREPARATION_MS =', 1000],
+    ['The wait doubles', 'server/src/room/rules/back-off.ts', 'MAX_WAIT_SECONDS ='],
   ],
   'manual/interest.md': [['`center` replaces', 'server/src/interest/viewpoints.ts', 'MAX_CENTRES =']],
   'manual/lobby.md': [

@@ -19,8 +19,10 @@ function start(timers: NonNullable<NonNullable<Parameters<typeof protectedRoom>[
     const [standby, fresh] = [keyframe, core.backup.keyframe()].map(
       (first) => new RoomReplica(makeWalkers(), first, { nowMs: () => 0 }),
     )
-    for (const record of line.records.slice(from)) standby?.append(record)
-    standby?.replay(Number.POSITIVE_INFINITY)
+    for (const record of line.records.slice(from)) {
+      standby?.append(record)
+      standby?.replay(Number.POSITIVE_INFINITY)
+    }
     const rows = standby?.stateTables.rowsOf(TIMERS).toSorted((a, b) => a.dueTick - b.dueTick)
     expect(rows).toEqual(fresh?.stateTables.rowsOf(TIMERS))
     return rows ?? []

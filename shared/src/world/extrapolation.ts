@@ -33,13 +33,13 @@ export function moveEntity(world: World, type: CompiledEntity, view: View, dt: n
 
 /**
  * Like `moveEntity`, in a world that is only drawn or aimed at. A motion that throws there must not end the display
- * frame, or be blamed on the step that has called `ctx.seenBy`. Only a client in development reports it.
+ * frame, or be blamed on the step that has called `ctx.seenBy`. Development reports it.
  */
 export function extrapolateEntity(world: World, type: CompiledEntity, view: View, dt: number): void {
   try {
     moveEntity(world, type, view, dt)
   } catch (error) {
-    if (world.strict && world.hidesServerFields) throw error
+    if (world.strict) throw error
   }
 }
 

@@ -56,13 +56,13 @@ it('a player moves in a room whose server runs beside it', async () => {
   expect(room.open).toBe(false)
 })
 
-it("the page's console names the limit that left out what rules spawned", async () => {
-  const warned = new Promise<string>((resolve) => vi.spyOn(console, 'warn').mockImplementation(resolve))
-  const onJoin: typeof rules.onJoin = (room) => {
+it("the page's console names the limit that has undone a call of the rules", async () => {
+  const logged = new Promise<string>((resolve) => vi.spyOn(console, 'error').mockImplementation(resolve))
+  const onTick: typeof rules.onTick = (room) => {
     for (let n = 0; n < 400; n++) room.spawn('dot')
   }
-  const room = await playLocally(game, { ...rules, onJoin }, { development: false })
-  expect(await warned).toMatch(/^\[tickmesh\] an entity "dot" was not spawned, because there were already 256/)
+  const room = await playLocally(game, { ...rules, onTick }, { development: false })
+  expect(await logged).toMatch(/^\[tickmesh\] rules.onTick threw.*no entity "dot" can be spawned.*already 256/)
   await room.leave()
 })
 

@@ -38,8 +38,10 @@ beforeAll(async () => {
 
 afterAll(() => browser?.close())
 
-it('Vite bundles the server for a page without Node code and without packages of others', () => {
-  expect(page.files.filter((file) => /node_modules|browser-external/.test(file))).toEqual([])
+it('Vite bundles the server for a page without Node code, and with only one package of others', () => {
+  expect(page.files.filter((file) => /node_modules|browser-external/.test(file))).toEqual([
+    expect.stringContaining('/mutative/'),
+  ])
   // About 2 % above the measured size.
   expect(gzipSync(page.code).length).toBeLessThan(301_000)
 })

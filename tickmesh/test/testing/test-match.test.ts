@@ -227,14 +227,12 @@ describe('testMatch', () => {
     await expect(withSample.join({ sample: play }).then(() => withSample.run(500))).rejects.toThrow('no plan')
   })
 
-  it('says in the console which limit left something out', async () => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+  it('says which limit a spawn has reached', async () => {
     const match = testMatch(game, rules)
     await match.join()
-    for (let n = 0; n < 300; n++) match.room.spawn('dot')
-    await match.run(100)
-    expect(warn.mock.calls).toEqual([[expect.stringMatching(/"dot" was not spawned.*Raise `max` in defineGame/)]])
-    warn.mockRestore()
+    expect(() => {
+      for (let n = 0; n < 300; n++) match.room.spawn('dot')
+    }).toThrow(/no entity "dot" can be spawned.*raise `max` in defineGame/)
   })
 
   it('names the condition that did not come true', async () => {
