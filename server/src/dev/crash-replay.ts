@@ -144,8 +144,10 @@ function hideClients({ match, seats }: ServerRoom): void {
 }
 
 /** Lets the room's next tick get the same messages, answers, joins, leaves and inputs. */
-function repeat(room: ServerRoom, { players, messages, answers = [], inputs, late, views = [] }: FailedTick): void {
-  const { match, seats, parts } = room
+function repeat(
+  { match, seats, parts }: ServerRoom,
+  { players, messages, answers = [], inputs, late, views = [] }: FailedTick,
+): void {
   const before = [...seats.players]
   parts.inbox.repeated = messages.flatMap((message) =>
     before.filter(({ seat }) => seat === message.seat).map((player) => ({ ...message, player })),
@@ -157,8 +159,8 @@ function repeat(room: ServerRoom, { players, messages, answers = [], inputs, lat
   for (const player of seats.players) player.changeTick = 0
   if (inputs.length === 0) return
   const { sim } = match
-  room.beforeSteps = () => {
-    room.beforeSteps = undefined
+  parts.beforeSteps = () => {
+    parts.beforeSteps = undefined
     for (const { seat, row } of players) {
       sim.setLevels(seat, Int32Array.from(row), 0)
       sim.applyPresses(seat, Int32Array.from(row), 0, true)

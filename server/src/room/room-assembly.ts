@@ -192,7 +192,7 @@ export function presentStepsOf(
 ): TickSteps {
   return {
     step() {
-      lateTicks?.gate.mark()
+      lateTicks?.gate.backUp()
       readMonitor?.beforeSteps(players)
       match.stepper.step(match.tick)
       readMonitor?.afterSteps(players)

@@ -70,14 +70,15 @@ export class CoreRoom implements TickedRoom {
   readonly closePolicy: RoomClosePolicy
   /** Set once the room has closed. */
   ending: RoomEnding | undefined = undefined
-  /** Lets a crash file replace the inputs of a tick. */
-  beforeSteps: (() => void) | undefined = undefined
   /** The `room` object that the game's server code gets. */
   readonly forRules: Room
   /** What the connections of players and the console reach. */
   readonly parts: SeatParts &
     Pick<CoreParts, 'guard' | 'hooks' | 'timers' | 'effects' | 'answers' | 'lateTicks'> &
-    Pick<TrafficParts, 'interest' | 'output'>
+    Pick<TrafficParts, 'interest' | 'output'> & {
+      /** Lets a crash file replace the inputs of a tick. */
+      beforeSteps?: (() => void) | undefined
+    }
   protected readonly core: CoreParts
   protected readonly traffic: TrafficParts
   private readonly seating: SeatingParts
@@ -225,7 +226,7 @@ export class CoreRoom implements TickedRoom {
     lateTicks?.run(seats.players)
     resolveInputs(seats.players, match, hooks, steps.presses)
     lateTicks?.inputsResolved()
-    this.beforeSteps?.()
+    this.parts.beforeSteps?.()
     steps.run(tick, this.presentSteps)
     this.core.guard.throwIfFailed()
     features.emit('beforeStore')

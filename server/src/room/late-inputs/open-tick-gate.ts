@@ -21,6 +21,7 @@ import {
 } from '@tickmesh/shared/internal'
 import { InputReaders } from './input-readers.ts'
 import type { OpenTicks } from './open-ticks.ts'
+import { OpenTicksBackup } from './open-ticks-backup.ts'
 import type { PredictedTicks } from './predicted-ticks.ts'
 import type { SavedEntity } from './saved-entity.ts'
 
@@ -49,11 +50,14 @@ export class OpenTickGate implements StepGate {
   /** The seat's other entities to which the running step has written. */
   private readonly written: SavedEntity[] = []
   private begunTick = -1
+  /** By seat. */
+  private readonly backups: readonly OpenTicksBackup[]
 
   constructor(sim: Simulation, predictedTicks: PredictedTicks) {
     this.sim = sim
     this.predictedTicks = predictedTicks
     this.seats = Array.from({ length: sim.game.seatRows })
+    this.backups = this.seats.map(() => new OpenTicksBackup())
     this.readers = new InputReaders(sim)
     sim.gate = sim.context.gate = this
     sim.world.onEffect = (entity) => this.onEffect(entity as View | undefined)
@@ -77,17 +81,21 @@ export class OpenTickGate implements StepGate {
     if (this.isWatching) this.watch(false)
   }
 
-  /** Call this before the steps of the present tick. */
-  mark(): void {
-    for (let seat = 1; seat < this.seats.length; seat++) this.seats[seat]?.mark()
+  /** Call this before the steps of the present tick, or else of a late tick of `late`. */
+  backUp(late?: OpenTicks): void {
+    if (late !== undefined) return this.backups[late.seat]?.save(late)
+    for (let seat = 1; seat < this.seats.length; seat++) {
+      const open = this.seats[seat]
+      if (open !== undefined) this.backups[seat]?.save(open)
+    }
   }
 
-  /** Call this when a throw has undone those steps, or else the late tick of `open`. */
-  rollBack(open?: OpenTicks): void {
+  /** Call this when a throw has undone those steps. */
+  rollBack(late?: OpenTicks): void {
     this.endLateTick()
     this.written.length = 0
     this.begunTick = -1
-    for (const each of open === undefined ? this.seats : [open]) each?.rollBack()
+    for (const open of late === undefined ? this.seats : [late]) if (open) this.backups[open.seat]?.restore(open)
   }
 
   watchOthers(): void {

@@ -34,15 +34,6 @@ export class OpenTicks {
   readonly unseenPresses: PlayerInputView[] = []
   shownPresses: PlayerInputView | undefined = undefined
   private shownHash = 0
-  /** What `mark` has seen. Its first `count` entities were listed then, and those up to `end` since. */
-  private readonly marked = {
-    entities: [] as (SavedEntity | undefined)[],
-    count: 0,
-    end: 0,
-    changeTick: -1,
-    mustClose: false,
-    areLinked: false,
-  }
   /** A record stays with its entity, so that opening ticks again allocates nothing. */
   private readonly records = new WeakMap<View, SavedEntity>()
 
@@ -61,40 +52,7 @@ export class OpenTicks {
     entity.isListed = true
     entity.fromTick = fromTick
     this.entities[this.count++] = entity
-    this.markEntity(entity)
     return entity
-  }
-
-  /** Call this before steps that a throw may undo. */
-  mark(): void {
-    const { marked, entities, count } = this
-    marked.end = 0
-    for (let i = 0; i < count; i++) this.markEntity(entities[i] as SavedEntity)
-    marked.count = count
-    marked.changeTick = this.changeTick
-    marked.mustClose = this.mustClose
-    marked.areLinked = this.areLinked
-  }
-
-  private markEntity(entity: SavedEntity): void {
-    entity.mark()
-    this.marked.entities[this.marked.end++] = entity
-  }
-
-  /** Forgets what the steps since `mark` have done. */
-  rollBack(): void {
-    const { marked } = this
-    this.entities.fill(undefined)
-    for (let i = 0; i < marked.end; i++) {
-      const entity = marked.entities[i] as SavedEntity
-      entity.rollBack()
-      entity.isListed = i < marked.count
-      if (entity.isListed) this.entities[i] = entity
-    }
-    this.count = marked.count
-    this.changeTick = marked.changeTick
-    this.mustClose = marked.mustClose
-    this.areLinked = marked.areLinked
   }
 
   private addRecord(type: CompiledEntity, view: View): SavedEntity {

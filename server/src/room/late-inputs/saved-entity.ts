@@ -28,11 +28,8 @@ export class SavedEntity {
   private readonly last: Int32Array
   /** 1 for each column that an open tick has changed. */
   private readonly changed: Int32Array
-  /** Holds those three, so that one copy keeps them for `rollBack`. */
-  private readonly columns: Int32Array
-  private readonly markedColumns: Int32Array
-  private wasSaved = false
-  private wasMerged = false
+  /** Holds those three, so that `OpenTicksBackup` copies them at once. */
+  readonly columns: Int32Array
   /** The columns after the newest late ticks, each followed by its tick. The history has the guesses that rivals saw. */
   private path: Int32Array | undefined = undefined
 
@@ -40,7 +37,6 @@ export class SavedEntity {
     this.type = type
     this.view = view
     this.columns = new Int32Array(3 * type.columns)
-    this.markedColumns = this.columns.slice()
     this.saved = this.columns.subarray(0, type.columns)
     this.last = this.columns.subarray(type.columns, 2 * type.columns)
     this.changed = this.columns.subarray(2 * type.columns)
@@ -49,19 +45,6 @@ export class SavedEntity {
   belongsTo(seat: number): boolean {
     const { type, view } = this
     return view.alive && view.ints[type.base + COLUMN_OWNER * type.rows + view.row] === seat
-  }
-
-  /** Call this before steps that a throw may undo. */
-  mark(): void {
-    this.wasSaved = this.isSaved
-    this.wasMerged = this.isMerged
-    if (this.isSaved) this.markedColumns.set(this.columns)
-  }
-
-  rollBack(): void {
-    this.isSaved = this.wasSaved
-    this.isMerged = this.wasMerged
-    if (this.isSaved) this.columns.set(this.markedColumns)
   }
 
   save(): void {

@@ -185,7 +185,7 @@ export class LateTickRunner {
   private step(open: OpenTicks): void {
     const { gate, match, tick } = this
     const { sim } = match
-    open.mark()
+    gate.backUp(open)
     gate.hadEffect = this.hasSkipped = false
     sim.world.tick = tick
     sim.context.begin(tick, match.tick)

@@ -1,0 +1,57 @@
+/** Keeps a seat's open ticks as they are before steps that a throw may undo. */
+import type { OpenTicks } from './open-ticks.ts'
+import type { SavedEntity } from './saved-entity.ts'
+
+/** Each entity's integers begin with `isSaved` and `isMerged`. */
+const FLAGS = 2
+
+export class OpenTicksBackup {
+  private readonly entities: (SavedEntity | undefined)[] = []
+  private count = 0
+  private ints = new Int32Array(0)
+  private changeTick = -1
+  private mustClose = false
+  private areLinked = false
+
+  save(open: OpenTicks): void {
+    for (let i = 0, at = 0; i < open.count; i++) {
+      const entity = open.entities[i] as SavedEntity
+      const end = at + FLAGS + entity.columns.length
+      if (end > this.ints.length) this.grow(2 * end)
+      this.entities[i] = entity
+      this.ints[at] = Number(entity.isSaved)
+      this.ints[at + 1] = Number(entity.isMerged)
+      this.ints.set(entity.columns, at + FLAGS)
+      at = end
+    }
+    this.count = open.count
+    this.changeTick = open.changeTick
+    this.mustClose = open.mustClose
+    this.areLinked = open.areLinked
+  }
+
+  restore(open: OpenTicks): void {
+    for (const entity of open.entities) if (entity) entity.isListed = entity.isSaved = entity.isMerged = false
+    open.entities.fill(undefined)
+    for (let i = 0, at = 0; i < this.count; i++) {
+      const entity = this.entities[i] as SavedEntity
+      const end = at + FLAGS + entity.columns.length
+      open.entities[i] = entity
+      entity.isListed = true
+      entity.isSaved = this.ints[at] === 1
+      entity.isMerged = this.ints[at + 1] === 1
+      entity.columns.set(this.ints.subarray(at + FLAGS, end))
+      at = end
+    }
+    open.count = this.count
+    open.changeTick = this.changeTick
+    open.mustClose = this.mustClose
+    open.areLinked = this.areLinked
+  }
+
+  private grow(length: number): void {
+    const { ints } = this
+    this.ints = new Int32Array(length)
+    this.ints.set(ints)
+  }
+}
