@@ -30,7 +30,14 @@ describe('the features of the simulated game', () => {
   })
 
   it('are cut down by --bank to those that concern gold, and have the bank only with saves', () => {
-    expect(featuresOf(1, { hasBank: true })).toEqual(['saves', 'versions', 'operator', 'throws', 'bank'])
+    expect(featuresOf(1, { hasBank: true })).toEqual([
+      'saves',
+      'versions',
+      'operator',
+      'throws',
+      'bank',
+      'lost-welcomes',
+    ])
     expect(featuresOf(1, { features: ['teams', 'bank'] })).toEqual(['teams'])
     expect(replayCommand(settingsOf(1, { ...anything, hasBank: true }))).toMatch(/--bank$/)
   })

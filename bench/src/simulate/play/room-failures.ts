@@ -15,6 +15,7 @@ const KEEPS_FAILING = 3
 const MANY = { throws: 5, rooms: 3 }
 const UNDONE_EVENTS = ['hook-failed', 'step-failed', 'message-rule-failed', 'join-rule-failed', 'interest-failed']
 
+type ThrowingProcess = Readonly<Record<'index' | 'boot' | 'patch', number> & { build: string | undefined }>
 export type ThrowPlace = keyof RoomFailures['undoneCounts']
 type InStep = (hero: ViewOf<Sim, 'hero'>, ctx: StepContext<Sim>) => void
 
@@ -29,6 +30,8 @@ export class RoomFailures {
   readonly stumbling = new Set<string>()
   /** The players whose `onLeave` has thrown, and the keys of the matches whose `onDispose` has. */
   readonly unpaid = new Set<string>()
+  /** The players whose `onJoin` has thrown after an `await`. They get `onLeave` if an earlier stretch has committed. */
+  readonly turnedAway = new Set<string>()
   /** Clients and standbys run steps, too. This is set only during the tick of an owner. */
   inStep: InStep | undefined
   /** The keys of the matches that a server has finished without a room. */
@@ -73,10 +76,11 @@ export class RoomFailures {
   }
 
   /** Returns the error that a call of the game is about to throw. */
-  undone({ index, boot }: Readonly<Record<'index' | 'boot', number>>, room: string, place: ThrowPlace): Error {
+  undone({ index, boot, patch, build }: ThrowingProcess, room: string, place: ThrowPlace): Error {
     this.undoneCounts[place]++
     if (place === 'joins') this.#refusing.add(this.#keyOf(room))
-    if (place !== 'messages' && place !== 'joins' && place !== 'leaves') {
+    const mayBeNew = patch > 0 || build !== undefined || this.badPatch !== undefined
+    if (mayBeNew && place !== 'messages' && place !== 'joins' && place !== 'leaves') {
       const rooms = this.#evidence.get(`${index} ${boot}`) ?? []
       const isMuch = () => rooms.filter((other) => other === room).length >= MANY.throws
       if (!isMuch()) rooms.push(room)
@@ -105,7 +109,8 @@ export class RoomFailures {
       return this.keepsFailing(room)
     const text = JSON.stringify(line)
     // A hold begins with a new room. No other throw of a call may cost one.
-    if (event === 'room-failed') return text.includes(FAILURE) || (text.includes(BUG) && this.pointsToRelease(room))
+    const isHold = text.includes(BUG) && message.includes('is held') && this.pointsToRelease(room)
+    if (event === 'room-failed') return text.includes(FAILURE) || isHold
     return UNDONE_EVENTS.includes(event) && text.includes(BUG)
   }
 

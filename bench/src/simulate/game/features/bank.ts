@@ -147,8 +147,9 @@ function bankRules(stage: FeatureContext, bank: Bank, { machine, options: { time
     if (paysFirst) await room.save().catch(() => {})
     await sleep(AWAIT_MS)
     if (!paysFirst && !player.hasLeft) pay(room, player, kind)
-    if (mayFail() && random.next() < SHARES.rejects)
-      throw failures.undone(machine, room.id, kind === 'fee' ? 'joins' : 'leaves')
+    if (!mayFail() || random.next() >= SHARES.rejects) return
+    if (kind === 'fee') failures.turnedAway.add(player.id)
+    throw failures.undone(machine, room.id, kind === 'fee' ? 'joins' : 'leaves')
   }
 
   return {
