@@ -1,5 +1,6 @@
 /** Remembers which call of the rules runs. Node passes that on to all code after an `await`. Browsers get `caller-browser.ts`. */
 import { AsyncLocalStorage } from 'node:async_hooks'
+// A test of a game may have replaced the global `setTimeout`.
 import { setTimeout } from 'node:timers'
 import { inspect } from 'node:util'
 import { executingRoomTracker } from '../platform/executing-room-tracker.ts'
@@ -18,6 +19,11 @@ export class NodeCaller implements Caller {
   #called: CallContext[] = []
   /** True once a check has found a waiting function. Tracking one that never ends would keep its room in memory. */
   #staysEnabled = false
+  readonly #later: (run: () => void) => void
+
+  constructor(later: (run: () => void) => void) {
+    this.#later = later
+  }
 
   get context(): CallContext | undefined {
     return this.#storage.getStore()
@@ -26,8 +32,7 @@ export class NodeCaller implements Caller {
   set context(context: CallContext | undefined) {
     this.#storage.enterWith(context)
     if (context === undefined || this.#staysEnabled) return
-    // A test of a game may have replaced the global `setTimeout`.
-    if (this.#called.length === 0) setTimeout(() => this.#check(), CHECK_AFTER_MS).unref()
+    if (this.#called.length === 0) this.#later(() => this.#check())
     this.#called.push(context)
   }
 
@@ -50,7 +55,7 @@ export class NodeCaller implements Caller {
 }
 
 /** All servers of the process share this caller: in Node 20, each further storage makes every promise slower. */
-export const caller: Caller | undefined = new NodeCaller()
+export const caller: Caller | undefined = new NodeCaller((run) => setTimeout(run, CHECK_AFTER_MS).unref())
 
 executingRoomTracker.ofAsyncHook = () => {
   const context = caller.context

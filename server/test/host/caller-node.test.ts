@@ -13,7 +13,7 @@ afterEach(() => {
 
 it('the storage is disabled after functions that do not wait, and a later one that waits still knows its call', async () => {
   const disable = vi.spyOn(AsyncLocalStorage.prototype, 'disable')
-  const caller = new NodeCaller()
+  const caller = new NodeCaller((run) => setTimeout(run, 1_000))
   const [ann, bob] = [newCall(), newCall()]
   caller.context = ann
   caller.context = undefined
@@ -41,7 +41,7 @@ it('the storage is disabled after functions that do not wait, and a later one th
 })
 
 it("reads a promise's state at once, whatever its value says", () => {
-  const caller = new NodeCaller()
+  const caller = new NodeCaller((run) => setTimeout(run, 1_000))
   const rejected = [new Error('no'), 'no', undefined].map((reason) => Promise.reject(reason))
   for (const promise of rejected) promise.catch(() => {})
   const fulfilled = ['<pending>', { '<rejected>': 1 }, new Error('{ <rejected>'), undefined].map(async (value) => value)
