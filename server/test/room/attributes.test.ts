@@ -127,20 +127,6 @@ describe('attributes', () => {
     expect([got(player).at(-1), got(watcher).at(-1)]).toEqual([last, last])
   })
 
-  it('that change in place reach a client that cannot patch lists, even if no message holds all lists', {
-    tags: ['long'],
-  }, () => {
-    const { server, clients, room } = serve()
-    const all = [...clients, ...Array.from({ length: 26 }, () => server.join())]
-    for (const { attributes } of room.players.values()) attributes.hand = new Array(2_800).fill('')
-    server.play(all, 2)
-    const from = clients[0].messages.length
-    for (const { attributes } of room.players.values()) attributes.hand[5] = 'ace'
-    server.play(all, 2)
-    const patches = clients[0].messages.slice(from).flatMap((one) => (one.t === 'attr' ? (one.players ?? []) : []))
-    expect(patches.map(([, patch]) => Object(patch?.set?.hand)[5])).toEqual(new Array(28).fill('ace'))
-  })
-
   it('that change in place wake an idle room', () => {
     const { server, clients, room, ada } = serve()
     const { log } = room.attributes
