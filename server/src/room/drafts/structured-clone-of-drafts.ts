@@ -12,7 +12,7 @@ const WRAPPER = Symbol('clones drafts')
 export function letStructuredCloneCopyDrafts(): void {
   const clone = Reflect.get(globalThis, 'structuredClone') as Clone | undefined
   if (clone === undefined || WRAPPER in clone) return
-  function structuredClone(...args: Parameters<Clone>): unknown {
+  const structuredClone: Clone = (...args) => {
     try {
       return clone(...args)
     } catch (error) {
