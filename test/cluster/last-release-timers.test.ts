@@ -20,11 +20,13 @@ async function load(release: string) {
     if (name !== 'once') hero[name] = PERIOD_TICKS / 20
     return true
   }
-  const timers = ['once', 'step', 'rules'].map((name) => ({ [name]: timer(1), [`${name}Ends`]: int(0, 999) }))
+  const timers = ['once', 'step', 'rules', 'brief'].map((name) => ({ [name]: timer(1), [`${name}Ends`]: int(0, 999) }))
   const predicted: number[] = []
   const step = (hero, _input, ctx) => {
     if (count(hero, 'once') && ctx.predicting) predicted.push(ctx.tick)
-    count(hero, 'step')
+    // This end keeps its mark for a while, which the last release would not compute.
+    if (ranOut(hero, 'brief')) hero.briefEnds++
+    if (count(hero, 'step')) hero.brief = 0.1
   }
   const entities = { hero: { fields: Object.assign({}, ...timers), step } }
   const game = defineGame({ id: 'fuses', edition: 5, tickRate: 20, input: {}, entities })
