@@ -162,6 +162,31 @@ describe('a stretch that throws', () => {
     expect([has(seat), has(3 - seat), calls]).toEqual([UNTOUCHED, TRADED, [3 - seat]])
   })
 
+  it('is not seen by another function that the same promise wakes, and that reads before it writes', async () => {
+    const { ask, answer, has } = await shop(async ({ room, player, backend }) => {
+      const hero = room.world.hero.ownedBy(1)
+      await backend()
+      hero.gold += player.seat === 1 ? 50 : 1
+      return player.seat === 1 ? fail() : DONE
+    })
+    await ask('ann', 'bob')
+    await answer()
+    expect(has(1).gold).toBe(11)
+  })
+
+  it('does not let another function await after a change of saved data', async () => {
+    const { ask, answer, has } = await shop(async ({ hero, player, backend }) => {
+      await backend()
+      if (player.seat === 1) fail()
+      hero.gold -= 8
+      await backend()
+      return DONE
+    })
+    await ask('ann', 'bob')
+    await answer()
+    expect(has(2)).toEqual(UNTOUCHED)
+  })
+
   it('fails a function that has built on it before its error was known', async () => {
     const { ask, answer, has, room, outcomes } = await shop(async (at) => {
       const inner = async () => {

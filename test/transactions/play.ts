@@ -44,6 +44,10 @@ export async function play(scenario: Scenario, leftOut?: Failures): Promise<Outc
   }
 }
 
+async function runMicrotasks(): Promise<void> {
+  for (let task = 0; task < MICROTASKS || openStretches.count > 0; task++) await undefined
+}
+
 class Play implements Notes {
   readonly #scenario: Scenario
   readonly #script: Script
@@ -53,6 +57,7 @@ class Play implements Notes {
   readonly #lastNotes = new Map<string, string>()
   readonly #faults = new Set<string>()
   readonly #records: TickRecord[] = []
+  readonly #lonePauses: (() => void)[] = []
   readonly #main: ServerRoom
   #replica: RoomReplica | undefined
   #ticks = 0
@@ -62,6 +67,8 @@ class Play implements Notes {
     const note = (what: string, value: unknown) => this.note(what, value)
     const wait = (ms = 1.5 * TICK_MS) =>
       new Promise<void>((resolve) => this.#lab.scheduler.at(this.#lab.scheduler.now() + ms, resolve))
+    const pause = (isAlone: boolean) =>
+      isAlone ? wait().then(() => new Promise<void>((resolve) => this.#lonePauses.push(resolve))) : wait()
     const random = new SeededRandom(1)
     const entropy = {
       count: 0,
@@ -70,7 +77,7 @@ class Play implements Notes {
         return random.uint32()
       },
     }
-    const script = new Script(calls, leftOut, { note, wait, entropy, fault: (what) => this.#faults.add(what) })
+    const script = new Script(calls, leftOut, { note, pause, entropy, fault: (what) => this.#faults.add(what) })
     steps.run = (place, context, id, call) => {
       const ctx = context as unknown as StepContext<Game>
       if (script.isReplaying || ctx.level.name === MAIN) script.step(place, ctx, id, call)
@@ -204,7 +211,11 @@ class Play implements Notes {
     for (let tick = 0; tick < ticks; tick++) {
       for (let ms = 0; ms < TICK_MS; ms += STEP_MS) {
         scheduler.runUntil(scheduler.now() + STEP_MS)
-        for (let task = 0; task < MICROTASKS || openStretches.count > 0; task++) await undefined
+        await runMicrotasks()
+        for (const end of this.#lonePauses.splice(0)) {
+          end()
+          await runMicrotasks()
+        }
       }
       this.#ticks++
       this.#observe()

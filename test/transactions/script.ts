@@ -19,8 +19,8 @@ export type Failures = Map<string, { readonly ofRoom: number; readonly ofServer:
 interface Ground {
   note(what: string, value: unknown): void
   fault(what: string): void
-  /** Resolves between two ticks. */
-  wait(): Promise<void>
+  /** Resolves between two ticks: with the other waits that end then, or in a turn of the event loop of its own. */
+  pause(isAlone: boolean): Promise<void>
   readonly entropy: { count: number; draw(): number }
 }
 
@@ -94,11 +94,13 @@ export class Script {
   }
 
   async #runAsync(index: number, run: number, call: Call, room: Room<Game>): Promise<void> {
+    // Such a failure is known only some promises later. The manual lets it fail the functions that wake with it.
+    const isAlone = call.kind === 'request' || call.ending === 'awaits'
     for (const at of call.stretches.keys()) {
-      if (at > 0) await this.#ground.wait()
+      if (at > 0) await this.#ground.pause(isAlone)
       if (!this.#runStretch(`${index}/${at}`, run, call, at, room)) return
     }
-    if (call.ending === 'awaits') await this.#ground.wait()
+    if (call.ending === 'awaits') await this.#ground.pause(isAlone)
     // A command that is undone with its tick's steps must not go on beside its second run.
     else if (kindOf(call.kind).rule === 'commands')
       room.setAttributes({ finished: [...room.attributes.finished, index] })

@@ -3,6 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 // A test of a game may have replaced the global `setTimeout`.
 import { setTimeout } from 'node:timers'
 import { inspect } from 'node:util'
+import v8 from 'node:v8'
 import { executingRoomTracker } from '../platform/executing-room-tracker.ts'
 import type { CallContext, Caller, PromiseState } from '../room/api/departed-player-guard.ts'
 
@@ -20,6 +21,10 @@ export class NodeCaller implements Caller {
   /** True once a check has found a waiting function. Tracking one that never ends would keep its room in memory. */
   #staysEnabled = false
   readonly #later: (run: () => void) => void
+  readonly #watchers = new WeakMap<object, () => void>()
+  /** The watchers of the promises that were settled in this microtask. */
+  readonly #due: (() => void)[] = []
+  #stopHooks: (() => void) | undefined
 
   constructor(later: (run: () => void) => void) {
     this.#later = later
@@ -32,6 +37,7 @@ export class NodeCaller implements Caller {
   set context(context: CallContext | undefined) {
     this.#storage.enterWith(context)
     if (context === undefined || this.#staysEnabled) return
+    this.#stopHooks ??= this.#startHooks()
     if (this.#called.length === 0) this.#later(() => this.#check())
     this.#called.push(context)
   }
@@ -47,10 +53,34 @@ export class NodeCaller implements Caller {
     return state as PromiseState
   }
 
+  watch(promise: PromiseLike<unknown>, run: () => void): void {
+    this.#watchers.set(promise, run)
+  }
+
+  /** V8 reports only the end of an `await` that has begun while hooks were on. */
+  #startHooks(): () => void {
+    const settled = (promise: object): void => {
+      const run = this.#watchers.get(promise)
+      if (run !== undefined) this.#due.push(run)
+    }
+    const before = (): void => {
+      while (this.#due.length > 0) this.#due.shift()?.()
+    }
+    try {
+      return v8.promiseHooks.createHook({ settled, before }) as () => void
+    } catch {
+      // Bun has no such hooks.
+      return () => {}
+    }
+  }
+
   #check(): void {
     this.#staysEnabled = this.#called.some(({ isWaiting }) => isWaiting)
     this.#called = []
-    if (!this.#staysEnabled) this.#storage.disable()
+    if (this.#staysEnabled) return
+    this.#storage.disable()
+    this.#stopHooks?.()
+    this.#stopHooks = undefined
   }
 }
 

@@ -38,6 +38,8 @@ export type PromiseState = 'pending' | 'fulfilled' | 'rejected'
 export interface Caller {
   context: CallContext | undefined
   stateOf(promise: PromiseLike<unknown>): PromiseState
+  /** Calls `run` when the promise may have been settled, before any other code goes on after an `await`. */
+  watch(promise: PromiseLike<unknown>, run: () => void): void
   /** Call this with a match's id before its rules, and without one after them. A hang or a crash is blamed on that match. */
   running(match?: string): void
 }

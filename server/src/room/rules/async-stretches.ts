@@ -69,6 +69,8 @@ export class AsyncStretches {
       this.#byContext.set(context, call)
       context.isWaiting = true
     }
+    // The next function may read before it writes, and must not see what this one has left.
+    this.#caller?.watch(call.promise, () => this.#undoIfRejected(call))
     const end = (): void => {
       if (context !== undefined) context.isWaiting = false
       this.#pending.delete(call)
@@ -91,7 +93,12 @@ export class AsyncStretches {
     const context = this.#caller?.context
     const call = context?.isWaiting === true ? this.#byContext.get(context) : this.#unfollowed()
     if (call === undefined) return this.close()
-    if (call !== this.#open.at(-1)) this.#endKnown()
+    const other = this.#open.at(-1)
+    if (other !== undefined && other !== call) {
+      this.#endKnown()
+      // The function may have read what is undone only now.
+      if (other.hasFailed) this.#fail(call, builtOnFailure())
+    }
     if (call.hasFailed) throw call.error ?? builtOnFailure()
     if (call !== this.#open.at(-1)) {
       const { transaction } = this.#match
@@ -132,6 +139,10 @@ export class AsyncStretches {
     this.#commitAll()
   }
 
+  #undoIfRejected(call: AsyncCall): void {
+    if (this.#open.includes(call) && this.#caller?.stateOf(call.promise) === 'rejected') this.#undo(call)
+  }
+
   /** Ends the newest stretch, if its function is known to be over. */
   #endKnown(): void {
     const call = this.#open.at(-1)
@@ -170,9 +181,9 @@ export class AsyncStretches {
     while (this.#open.some(({ context }) => context === call.context)) {
       const newest = this.#open.pop() as AsyncCall
       transaction.rollBack()
+      transaction.hasUnsavedChange = this.#open.at(-1)?.hasUnsavedChange ?? false
       if (newest !== call) this.#fail(newest, builtOnFailure())
     }
-    transaction.hasUnsavedChange = this.#open.at(-1)?.hasUnsavedChange ?? false
   }
 }
 
