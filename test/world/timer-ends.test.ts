@@ -59,7 +59,7 @@ describe("a timer's end", () => {
     expect(shown).toHaveLength(1)
   })
 
-  it('waits in an idle room for rules that ask later, and is true for all of them in that tick', async () => {
+  it('waits in an idle room for rules that ask later, and is true for all of them in that tick', LONG, async () => {
     const { lab, room, hero } = await play()
     hero.reload = 0.1
     await lab.run(8_000)
@@ -69,7 +69,7 @@ describe("a timer's end", () => {
     expect([ranOut(hero, 'reload'), hero.refills]).toEqual([false, 1])
   })
 
-  it.each([0, 5])('is over when the timer is set to %d', async (seconds) => {
+  it.each([0, 5])('is over when the timer is set to %d', LONG, async (seconds) => {
     const { lab, hero } = await play()
     Object.assign(hero, { reload: 0.1, stun: 0.5 })
     await lab.run(300)
@@ -103,7 +103,7 @@ describe("a timer's end", () => {
     expect([hero.stun, stored()]).toEqual([0, running])
   })
 
-  it('is not seen again when the low bits of its tick come round', async () => {
+  it('is not seen again when the low bits of its tick come round', LONG, async () => {
     const { lab, hero } = await play({ rests: false })
     hero.reload = 0.1
     await lab.run(300)
@@ -127,7 +127,7 @@ describe("a timer's end", () => {
     expect(replay.world.byName.hero.at(0)).toMatchObject({ refills: 1, byRules: 1 })
   })
 
-  it('of a shared clock reaches the step of a player whose inputs are late, in its own tick', async () => {
+  it('of a shared clock reaches the step of a player whose inputs are late, in its own tick', LONG, async () => {
     const step = (hero, _input, ctx) => {
       if (ranOut(ctx.world.clock.at(0), 'left')) Object.assign(hero, { ends: hero.ends + 1, endTick: ctx.tick })
     }

@@ -39,7 +39,9 @@ function gapsOf(ticks: readonly number[]): number[] {
 }
 
 describe('a timer that throws', () => {
-  it('is undone, stays in the copies with its data, and runs again ever later until it succeeds', () => {
+  it('is undone, stays in the copies with its data, and runs again ever later until it succeeds', {
+    tags: ['long'],
+  }, () => {
     const [ticks, given]: [number[], unknown[]] = [[], []]
     const { room, tick, copied } = start({
       pay(room, data: { coins: number[] }) {
