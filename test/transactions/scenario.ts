@@ -13,7 +13,7 @@ interface KindOfCall {
   readonly isNeverAsync?: true
 }
 
-export const KINDS = {
+const KINDS = {
   message: { rule: 'messages' },
   request: { rule: 'messages', isNoticed: true },
   timer: { rule: 'timers', isNoticed: true },
@@ -80,7 +80,7 @@ export const STEP_OPERATIONS = Object.keys({ ...IN_WORLD, ...IN_STEPS })
 export const RULES_OPERATIONS = Object.keys({ ...IN_WORLD, ...IN_RULES })
 
 /** The room in which a call of this kind can happen. */
-export function roomFor(kind: Kind): Scenario['room'] | undefined {
+function roomFor(kind: Kind): Scenario['room'] | undefined {
   if (kind === 'onRestore') return 'persistent'
   return kind === 'onRankedStart' || kind === 'onForfeit' ? 'ranked' : undefined
 }

@@ -8,7 +8,7 @@ import { CELLS, character, type Game, type StepPlace } from './game.ts'
 import { type Entity, IN_RULES, IN_STEPS, IN_WORLD, type RulesScope, type Scope, type StepScope } from './operations.ts'
 import { type Call, type Kind, kindOf, type Operation } from './scenario.ts'
 
-export const BUG = 'a scripted bug'
+const BUG = 'a scripted bug'
 
 /**
  * For each run of a stretch that has failed, how many random numbers it has drawn. `room.random()` is not rewound, so that

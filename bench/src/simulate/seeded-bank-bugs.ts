@@ -68,6 +68,13 @@ export const BANK_MISTAKES: readonly SeededBug[] = [
     breaks: 'crashing effect is not parked',
   },
   {
+    name: 'the claims of a live process expire',
+    what: 'a harmless effect is parked',
+    rules: beforeClaims(`UPDATE ${OUTBOX} SET due_ms = 0, claimer = 'other', crashes = 2 WHERE state = 'running'`),
+    ...THROWING,
+    breaks: 'error in a room',
+  },
+  {
     name: 'the outbox stops trying after three attempts',
     what: 'an outage of the backend strands the payouts',
     rules: beforeClaims(`UPDATE ${OUTBOX} SET due_ms = 1e15 WHERE state = 'waiting' AND attempts >= 3`),

@@ -1,6 +1,7 @@
 /** Seeded bugs where two features meet. The product has had each of them. Each replaces a method while its seeds run. */
 import { defineGame, int, list, NetError } from '@tickmesh/shared'
 import { testMatch } from 'tickmesh/testing'
+import { ForfeitTracker } from '../../../server/src/features/ranked/forfeit-tracker.ts'
 import { RankedMatch } from '../../../server/src/features/ranked/ranked-match.ts'
 import { SpectatorFeed } from '../../../server/src/features/spectators/spectator-feed.ts'
 import { SeatReservations } from '../../../server/src/host/seat-reservations.ts'
@@ -139,6 +140,15 @@ export const FEATURE_MISTAKES: readonly SeededBug[] = [
     features: ['lists'],
     faults: [],
     breaks: 'list is unlike an array',
+    ...SMALL,
+  },
+  {
+    name: 'the last team of a ranked match never wins',
+    what: 'a loser escapes by leaving',
+    plant: replacing(ForfeitTracker.prototype, 'isWon', () => () => false),
+    features: ['ranked'],
+    faults: ['reorder'],
+    breaks: 'wrong rating',
     ...SMALL,
   },
 ]
