@@ -303,7 +303,8 @@ export class SimPlayer implements Visitor {
       return this.#again()
     }
     this.#kept = { page, mustResume: true }
-    counts.pageEnded(room.stats, this.#ground.options.hasFaults)
+    // A room that has failed may be upgraded before it has got the presses again.
+    counts.pageEnded(room.stats, this.#ground.options.hasFaults || this.#stage.failures.hasFailed(page.match))
     this.#reload()
     this.#again(this.random.next() < SLOW_PAGE.share ? SLOW_PAGE.ms : 0)
   }

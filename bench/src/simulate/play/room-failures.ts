@@ -94,6 +94,10 @@ export class RoomFailures {
     return this.#suspects.has(this.#keyOf(room))
   }
 
+  hasFailed(match: { readonly key: string } | undefined): boolean {
+    return this.#throws.has(match?.key ?? '')
+  }
+
   keepsFailing(room: string): boolean {
     return this.#failing.has(this.#keyOf(room))
   }
