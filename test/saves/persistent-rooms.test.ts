@@ -238,7 +238,7 @@ it('a world that grows too large closes its room, and saves no character without
 
 it('a world that has run for a year is played as on its first day, and the log warns of its age', async () => {
   const first = await withCoin()
-  const room = first.lab.host.runner.roomNamed('main')
+  const room = first.lab.host.runner.roomNamed('main') ?? expect.unreachable()
   skipTicks(room.match, 1_900_000_000, false)
   const second = await first.restart()
   const page = await second.join({ sample: () => ({ move: 1 }) })
