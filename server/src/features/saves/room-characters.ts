@@ -172,9 +172,8 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     this.belongings?.add(seat, slot)
   }
 
-  confirmJoin({ forRules }: ServerPlayer): NetError | undefined {
+  joined({ forRules }: ServerPlayer): void {
     this.#slots.get(forRules)?.joined()
-    return undefined
   }
 
   left(player: ServerPlayer): void {

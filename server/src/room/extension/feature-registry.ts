@@ -1,5 +1,4 @@
-/** The features that are plugged into one room. They get each event in the order in which they were added. */
-import type { NetError } from '@tickmesh/shared'
+
 import type { RoomGuard } from '../match/room-guard.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { RoomEvents, RoomFeature, Services } from './room-feature.ts'
@@ -50,14 +49,5 @@ export class FeatureRegistry {
 
   delaysJoin(player: ServerPlayer): boolean {
     return this.all.some((feature) => feature.delaysJoin?.(player))
-  }
-
-  /** Returns the first refusal, if there is one. */
-  confirmJoin(player: ServerPlayer): NetError | undefined {
-    for (const feature of this.all) {
-      const refusal = feature.confirmJoin?.(player)
-      if (refusal !== undefined) return refusal
-    }
-    return undefined
   }
 }

@@ -1,5 +1,5 @@
 /** How an optional feature, such as saves or spectators, plugs into a room. This interface is internal. Types only. */
-import type { CloseReason, NetError } from '@tickmesh/shared'
+import type { CloseReason, } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Ranked } from '../api/rules-api.ts'
 import type { HeldEffect } from '../effects/answering-calls.ts'
@@ -78,8 +78,6 @@ export interface RoomFeature extends Partial<RoomEvents> {
   readonly keepsOpen?: boolean
   /** True while this newcomer's `onJoin` has to wait. */
   delaysJoin?(player: ServerPlayer): boolean
-  /** Called when `onJoin` is done. Returns why the player must stay out, if it must. */
-  confirmJoin?(player: ServerPlayer): NetError | undefined
 }
 
 /** What the core asks of one particular feature, mostly on behalf of the rules. Undefined if the room lacks it. */

@@ -361,8 +361,6 @@ export class Seats {
   private welcome(player: ServerPlayer): void {
     // A player who is away has lost its connection during `onJoin`, and may come back.
     if (!player.connection.isOpen && !player.away) return
-    const refusal = this.parts.features.confirmJoin(player)
-    if (refusal !== undefined) return this.refuse(player, refusal, true)
     const { seat, reservation } = player
     player.hasSat = true
     if (reservation !== undefined && this.free.reservations.get(seat) === reservation)
