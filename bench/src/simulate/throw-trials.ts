@@ -49,6 +49,7 @@ export function hasThrowTrials(stage: RunFeatureContext, { hasBank }: FeatureCho
 
 export async function runThrowTrials(stage: RunFeatureContext, seed: number, hosting?: Hosting): Promise<void> {
   const { time, failures, machines } = stage
+  if (failures.counts.thrown > 1) await passUntil(time, time.now() + FORGIVEN_MS)
   const pages = stage.pages()
   const rooms = [...new Set(pages.map(({ room }) => room.id))]
 
@@ -83,7 +84,6 @@ export async function runThrowTrials(stage: RunFeatureContext, seed: number, hos
     for (const id of cut) if (!waitsForFix(id)) stage.accuse('throw cost a reconnect', id)
   }
 
-  if (failures.counts.thrown > 1) await passUntil(time, time.now() + FORGIVEN_MS)
   for (const id of rooms) failures.doomed.add(id)
   await expect('room did not tick', BACK_MS.afterThrow, () => failures.doomed.size === 0)
   await expect('players are not back after a throw', BACK_MS.afterThrow, playsOn(waitsForFix))
