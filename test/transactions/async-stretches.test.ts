@@ -261,6 +261,36 @@ describe('a stretch that changes saved data', () => {
     expect([has(), outcomes]).toEqual([{ gold: 2, swords: 0, mood: 1 }, ['ann answered']])
   })
 
+  it('must await that save, and not only begin it', async () => {
+    const { ask, has, outcomes } = await shop(async ({ hero, room, backend }) => {
+      hero.gold -= 8
+      void room.save()
+      await backend()
+    })
+    await ask('ann')
+    expect([has(), outcomes]).toEqual([UNTOUCHED, ['ann failed']])
+  })
+
+  it.each([
+    ['an attribute', (room) => void room.attributes.marks++],
+    ['an entity without an owner', (room) => void room.world.hero.ownedBy(0).mood++],
+    ['a new one', (room) => void room.spawn('hero')],
+    ['a despawned one', (room) => room.despawn(room.world.hero.ownedBy(0))],
+  ])('includes a persistent world, except in onCreate: %s', async (_, write) => {
+    async function onCreate(room) {
+      room.spawn('hero')
+      await null
+    }
+    async function act({ room, backend }) {
+      write(room)
+      await backend()
+    }
+    const { ask, room, outcomes } = await shop(act, { lasting: true, onCreate })
+    await ask('ann')
+    const unowned = [...room.world.hero].filter(({ owner }) => owner === 0).map(({ mood }) => mood)
+    expect([outcomes, room.attributes.marks, unowned]).toEqual([['ann failed'], 0, [0]])
+  })
+
   it('counts if it is the last, also through nested functions and for many players at once', async () => {
     const { ask, answer, has, outcomes, calls, notes } = await shop(async (at) => {
       const inner = async () => {

@@ -39,6 +39,7 @@ import type { EffectAnswers } from './rules/effect-answers.ts'
 import { HeldEffects } from './rules/held-effects.ts'
 import type { HookRunner } from './rules/hook-runner.ts'
 import type { TickTimers } from './rules/tick-timers.ts'
+import { waitAfterCommit } from './rules/wait-after-commit.ts'
 import type { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
 import type { Seats } from './seats/seats.ts'
 
@@ -162,6 +163,7 @@ export class RoomFacade {
     if (!this.canSpawn(type)) match.writes.refuseOverflow('spawn', type)
     const owner = (fields.owner ?? 0) as number
     if (owner > 0 && !match.inTick && !match.isOver) seats.free.refuseLateOwner(owner)
+    match.transaction.listeners.onWorldWrite?.(owner)
     return world.initialize(world.spawnByRules(this.#tableOf(type).type.index, world.takeId(), owner), fields)
   }
 
@@ -275,20 +277,7 @@ export class RoomFacade {
   effectsDone(key: string): Promise<void> {
     const [{ effectKeys, timer }, checked] = [this.#options, checkedKey(key)]
     if (effectKeys === undefined || timer === undefined) return Promise.resolve()
-    return this.#afterCommit(() => effectKeys.done(checked, timer))
-  }
-
-  /** Begins a wait when the running call commits, so that the wait covers its changes. */
-  #afterCommit(wait: () => Promise<void>): Promise<void> {
-    const { transaction } = this.#parts.match
-    transaction.enter()
-    const done = new Promise<void>((resolve, reject) => {
-      transaction.onCommit(() => void wait().then(resolve, reject))
-      transaction.onUndo(() => reject(new NetError('BAD_STATE', 'the call that waited for this is undone.', '')))
-    })
-    // Rules may call this without waiting. A failure must not end the process then.
-    done.catch(() => {})
-    return done
+    return waitAfterCommit(this.#parts.match.transaction, () => effectKeys.done(checked, timer))
   }
 
   save(): Promise<void> {
@@ -299,9 +288,11 @@ export class RoomFacade {
         'this room has nothing to save.',
         'Give the rules a `character`, or make it `lasting`.',
       )
-    const saved = this.#afterCommit(() => saves.whenSaved())
-    this.#parts.match.transaction.hasUnsavedChange = false
-    return saved
+    const { transaction } = this.#parts.match
+    const onUse = (): void => {
+      transaction.hasUnsavedChange = false
+    }
+    return waitAfterCommit(transaction, () => saves.whenSaved(), onUse)
   }
 
   async board(name: string, options: { readonly limit?: number; readonly player?: Player } = {}): Promise<Board> {

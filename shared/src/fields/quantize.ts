@@ -69,7 +69,8 @@ function unknownName({ names }: AnyField, place: string, value: unknown): NetErr
   )
 }
 
-const CLAMP_IT = "Check or clamp the value first, widen the field's range, or let the field clamp: saturates(…)."
+const CLAMP_IT =
+  "Check or clamp the value first, widen the field's range, or, unless players trade the value, let the field clamp: saturates(…)."
 
 /** A field whose range the author did not write says how to change the range. */
 type RangedField = AnyField & { readonly remedy?: string }

@@ -177,7 +177,8 @@ function fitted(fields: readonly SavedField[], data: Values, stored: Values): Va
   const values = fields.map(({ type, name, field }) => {
     const misfit = misfitOf(field, name, data[name], !equalPlain(data[name], stored[name]))
     if (misfit === undefined) return [name, storedValueOf(field, data[name])]
-    const remedy = 'Let the field hold that, or convert the value. Stored data needs a migration.'
+    const remedy =
+      'Check first that the value fits, or let the field hold it. Data that is already stored needs a migration.'
     throw new NetError('OUT_OF_RANGE', `the saved field ${type.name}.${name} ${misfit.problem}.`, remedy)
   })
   return { ...data, ...Object.fromEntries(values) }

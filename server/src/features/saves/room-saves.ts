@@ -116,6 +116,10 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
       })
     const [{ answers }, { characters }] = [parts, this]
     const [isCopied, lasts] = [options.standby?.isUncopied !== true, claims !== undefined]
+    if (lasts)
+      match.transaction.listeners.onWorldWrite = (owner) => {
+        match.transaction.hasUnsavedChange ||= owner === 0 || rules.keepEntities === true
+      }
     if (isCopied && lasts && (match.game.opaque !== undefined || functionsOf(rules).back))
       this.#checkpoints = new WorldCheckpoints({
         match,

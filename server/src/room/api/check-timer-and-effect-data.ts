@@ -48,6 +48,12 @@ export function checkedData(
   name: string,
   data: unknown = null,
 ): CheckedData {
+  if (typeof name !== 'string')
+    throw new NetError(
+      'BAD_ARGUMENT',
+      `the first argument is of type ${typeof name}, but must be the name of a function in rules.${kind}.`,
+      `Move the function to rules.${kind}, and pass its name.`,
+    )
   if (typeof rules?.[name] !== 'function' || !Object.hasOwn(rules, name)) {
     throw new NetError(
       'BAD_ARGUMENT',

@@ -28,6 +28,8 @@ export interface CallContext {
   readonly stay: Stay | undefined
   /** Called when this call changes saved data or queues an effect. */
   readonly onLastingChange?: (() => void) | undefined
+  /** True if no tick runs before the call has ended, so that no crash can split it. */
+  readonly holdsTicks?: boolean | undefined
   /** True until the promise that the function has returned is settled. */
   isWaiting: boolean
 }

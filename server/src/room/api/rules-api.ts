@@ -529,8 +529,8 @@ type CommandRules<S extends Shape> = {
  * - `commands`: the tick runs again without the step that has sent the command.
  * - `onCreate`: the room closes. `onRestore`: the room resumes again, and ends if it keeps failing.
  *
- * Each stretch between two `await`s counts as one call. Change a character or a saved field only in the last one, or
- * `await room.save()` right after the change.
+ * Each stretch between two `await`s counts as one call. Change a character, a saved field or a persistent world only
+ * in the last one, or `await room.save()` right after the change.
  */
 export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   onCreate?(room: Room<S>): unknown

@@ -1,5 +1,5 @@
 /** How an optional feature, such as saves or spectators, plugs into a room. This interface is internal. Types only. */
-import type { CloseReason, } from '@tickmesh/shared'
+import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { Ranked } from '../api/rules-api.ts'
 import type { HeldEffect } from '../effects/answering-calls.ts'

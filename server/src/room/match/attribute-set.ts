@@ -31,6 +31,7 @@ export class AttributeSet {
         this.beforeWrite?.()
         const isOpen = transaction.enter()
         transaction.listeners.onAttributeWrite?.()
+        if (owner === 'room') transaction.listeners.onWorldWrite?.(0)
         return isOpen
       },
       next: (data, before) => checkedAttributes(owner, data, before),

@@ -8,6 +8,8 @@ import { WorldUndoLog } from './world-undo-log.ts'
 type Action = () => void
 
 interface Listeners {
+  /** Called when the rules change an entity with this owner. It is 0 for a grid and the room's attributes, too. */
+  onWorldWrite?: ((owner: number) => void) | undefined
   /** Called when the rules write an attribute. */
   onAttributeWrite?: Action | undefined
   /** Set while `async` functions wait. It opens the transaction of the one that goes on, or throws. */
@@ -27,7 +29,7 @@ export class Transaction {
   call = 0
   /** True if the open transaction has the number of earlier calls, which a rollback then keeps. */
   sharesCall = false
-  /** True if saved data has changed since this was reset, or since `room.save()` was called. */
+  /** True if saved data has changed since this was reset, or since the rules began to wait for `room.save()`. */
   hasUnsavedChange = false
   readonly #undos: Action[] = []
   readonly #held: Action[] = []

@@ -23,10 +23,15 @@ const WHOLE_WORLD = -2
 /** The steps of two rooms never overlap, so all rooms of a game share these copies. */
 const spareCopies = new WeakMap<CompiledGame, { readonly copies: Int32Array[]; used: number }>()
 
+interface Owner {
+  readonly listeners: { readonly onWorldWrite?: ((owner: number) => void) | undefined }
+  enter(): boolean
+}
+
 export class WorldUndoLog implements WorldUndo {
   readonly #world: World
   readonly #copier: WorldCopier
-  readonly #transaction: { enter(): boolean }
+  readonly #transaction: Owner
   readonly #spare: { readonly copies: Int32Array[]; used: number }
   /** The entry of a row has its columns, the row and the table. */
   #ints = new Int32Array(0)
@@ -39,7 +44,7 @@ export class WorldUndoLog implements WorldUndo {
   readonly #stamps: (Int32Array | undefined)[] = []
   #stamp = 1
 
-  constructor(world: World, transaction: { enter(): boolean }) {
+  constructor(world: World, transaction: Owner) {
     this.#world = world
     this.#copier = new WorldCopier(world)
     this.#transaction = transaction
@@ -60,10 +65,13 @@ export class WorldUndoLog implements WorldUndo {
     const type = view._type
     if (type === undefined || !this.#transaction.enter() || view.ints !== this.#world.ints) return
     this.#saveRow(type as CompiledEntity, view.row)
+    this.#transaction.listeners.onWorldWrite?.((view as View).owner)
   }
 
   writingRow(table: number, row: number): void {
-    if (this.#transaction.enter()) this.#saveRow(this.#world.table(table).type, row)
+    if (!this.#transaction.enter()) return
+    this.#saveRow(this.#world.table(table).type, row)
+    this.#transaction.listeners.onWorldWrite?.(0)
   }
 
   writingInt(at: number): void {
@@ -76,7 +84,7 @@ export class WorldUndoLog implements WorldUndo {
 
   spawning(table: number, row: number): void {
     this.writingInt(HEADER_COUNTS + table)
-    this.writingRow(table, row)
+    if (this.#transaction.enter()) this.#saveRow(this.#world.table(table).type, row)
   }
 
   takingId(): void {

@@ -1,4 +1,5 @@
 /** Calls the rules' function for a request, and sends the player its answer, its refusal, or that it has failed. */
+
 import { NetError } from '@tickmesh/shared'
 import {
   ANSWER_INDEX,
@@ -11,12 +12,12 @@ import {
   type RequestField,
   TOO_MANY,
 } from '@tickmesh/shared/internal'
-import { isThenable } from '../../log/catch-game-errors.ts'
 import { errorOf } from '../../log/game-error-log-line.ts'
 import { packToClient } from '../connection/player-connection.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { endIdle } from '../players/player-idle-mode.ts'
+import { AsyncCall } from '../rules/async-call.ts'
 import type { HookRunner } from '../rules/hook-runner.ts'
 
 type Values = Readonly<Record<string, unknown>>
@@ -61,7 +62,7 @@ export class RpcResponder {
     }
     try {
       const result = hookRunner.transact(player, run, { finish })
-      if (!isThenable(result)) return send()
+      if (!(result instanceof AsyncCall)) return send()
       hookRunner.watch(
         this.answerLater(asked, result, () => send()),
         `messages.${name}`,
@@ -72,14 +73,14 @@ export class RpcResponder {
     }
   }
 
-  private async answerLater(asked: Asked, call: PromiseLike<unknown>, send: () => void): Promise<void> {
+  private async answerLater(asked: Asked, call: AsyncCall, send: () => void): Promise<void> {
     const { messages } = asked.player
     messages.unanswered++
     try {
       await call
       send()
     } catch (error) {
-      this.fail(asked, error)
+      this.fail(asked, error, call.hasCommitted)
     } finally {
       messages.unanswered--
     }
@@ -105,12 +106,12 @@ export class RpcResponder {
   }
 
   /** Only a refusal reaches the client with its text. Any other error may contain secrets, and goes to the log. */
-  private fail(asked: Asked, error: unknown): void {
+  private fail(asked: Asked, error: unknown, hasCommitted = false): void {
     const { player, name } = asked
     this.hookRunner.tap?.('to', player.seat, `${name} (error)`, errorOf(error).message)
     if (error instanceof NetError && error.code === 'REQUEST_REFUSED')
       return this.send(asked, REFUSED, cutText(String(error.text), MAX_REFUSAL_LENGTH))
-    this.hookRunner.failed(`messages.${name}`, error, player)
+    this.hookRunner.failed(`messages.${name}`, error, player, { hasCommitted })
     this.send(asked, FAILED)
   }
 

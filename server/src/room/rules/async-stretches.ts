@@ -49,7 +49,7 @@ export class AsyncStretches {
     this.#follow(call, finish)
     try {
       if (state !== 'rejected') transaction.finish()
-      if (state === 'pending' && transaction.hasUnsavedChange) throw awaitedAfterChange()
+      if (state === 'pending' && transaction.hasUnsavedChange && !context?.holdsTicks) throw awaitedAfterChange()
     } catch (error) {
       call.fail(error)
     }
@@ -127,7 +127,9 @@ export class AsyncStretches {
     openStretches.count--
     this.#endKnown()
     // A change without a context may be that of other code, which has not awaited.
-    const waiting = this.#open.find((call) => call.outcome === undefined && call.hasUnsavedChange && call.context)
+    const waiting = this.#open.find(
+      (call) => call.outcome === undefined && call.hasUnsavedChange && call.context && !call.context.holdsTicks,
+    )
     if (waiting !== undefined) this.#fail(waiting, awaitedAfterChange())
     this.close()
   }
@@ -190,7 +192,7 @@ export class AsyncStretches {
 function awaitedAfterChange(): NetError {
   return new NetError(
     'BAD_STATE',
-    'the function changed a character or a saved field, and then awaited. A crash during the wait would leave half of its work, so the change is undone.',
+    'the function changed a character, a saved field or a persistent world, and then awaited. A crash during the wait would leave half of its work, so the change is undone.',
     'Make all such changes after the last `await`, or `await room.save()` right after them. To take a price before a call to your backend, queue an effect that answers: see `rules.answers`.',
   )
 }

@@ -23,6 +23,8 @@ interface CallOptions {
   readonly finish?: (result: unknown) => void
   /** Called when the function changes saved data or queues an effect, also after an `await`. */
   readonly onLastingChange?: () => void
+  /** See `CallContext`. */
+  readonly holdsTicks?: boolean
 }
 
 /** The frequent functions that have returned a promise. */
@@ -77,7 +79,13 @@ export class HookRunner {
     const isFollowed = caller !== undefined && (!frequent || seenAsync.has(frequent) || isAsyncFunction(frequent))
     const onLastingChange = options?.onLastingChange
     const context = isFollowed
-      ? { matchId: lateCalls.matchId, stay: player?.stay, onLastingChange, isWaiting: false }
+      ? {
+          matchId: lateCalls.matchId,
+          stay: player?.stay,
+          onLastingChange,
+          holdsTicks: options?.holdsTicks,
+          isWaiting: false,
+        }
       : undefined
     const { running } = this
     const outer = caller?.context

@@ -35,6 +35,6 @@ export class LifecycleHooks {
     const hooks = this.#hooks
     this.#isLoaded = true
     hooks.hasBegun = true
-    return hooks.transact(undefined, () => hooks.rules[name]?.(hooks.room))
+    return hooks.transact(undefined, () => hooks.rules[name]?.(hooks.room), { holdsTicks: true })
   }
 }
