@@ -111,6 +111,8 @@ export class Script {
     const key = `${stretch}/${run}`
     const draws = this.#leftOut?.get(key)
     if (draws !== undefined) {
+      // A read of a character brings its row up to date, a tick before anything else would.
+      this.seenBy(room)
       for (let drawn = 0; drawn < draws.ofRoom; drawn++) room.random()
       for (let drawn = 0; drawn < draws.ofServer; drawn++) this.#ground.entropy.draw()
       if (kindOf(call.kind).isNoticed) throw new Error(BUG)
