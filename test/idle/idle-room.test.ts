@@ -257,7 +257,11 @@ describe('a resting player', () => {
   const ANSWERS = [
     ['an answer', () => ({ tick: 1 })],
     ['a later answer', async () => ({ tick: 1 })],
-    ['a refusal', () => Promise.reject(new NetError('REQUEST_REFUSED', 'Not now.'))],
+    // A refusal in the same stretch would undo the message and the attribute.
+    [
+      'a later refusal',
+      () => Promise.resolve().then(() => Promise.reject(new NetError('REQUEST_REFUSED', 'Not now.'))),
+    ],
   ] as const
   it.each(ANSWERS)(
     'gets %s, a message and an attribute at any moment around the start of a rest',

@@ -6,7 +6,7 @@ import type { Room, Rules } from '@tickmesh/server/host'
 import type { Game, NetErrorCode, Shape } from '@tickmesh/shared'
 import { RowView, requestOf } from '@tickmesh/shared/internal'
 import { wrapRuleTables } from '../wrap-rule-tables.ts'
-import { NotedError, type ProblemCollector, type Verdict } from './problem.ts'
+import { type ProblemCollector, type Verdict } from './problem.ts'
 
 type AnyFunction = (...args: never[]) => unknown
 type Motion = (entity: object, held: object, dt: number, level?: unknown) => void
@@ -106,18 +106,21 @@ export class InstrumentedGame {
 
   /** The function may throw an error with the code `refusal`, which is no mistake. */
   #instrumentedRule(where: string, run: AnyFunction, refusal?: NetErrorCode): AnyFunction {
-    const failed = (error: unknown): void => {
-      if (refusal !== undefined && (error as { readonly code?: unknown } | null)?.code === refusal) throw error
-      this.#threw(where, error, outcomeOf(where, refusal))
-      if (!NEEDED_TO_PLAY.has(where)) throw new NotedError()
+    const isRefusal = (error: unknown) => refusal !== undefined && Reflect.get(Object(error), 'code') === refusal
+    const note = (error: unknown): void => {
+      if (!isRefusal(error)) this.#threw(where, error, outcomeOf(where, refusal))
     }
     return (...args) => {
       const startMs = this.#now()
       try {
         const result = run(...args)
-        return result instanceof Promise ? result.catch(failed) : result
+        const noted = result instanceof Promise ? result.catch(note) : result
+        // The server must see the function's own promise: one that is derived from it looks like an `await`.
+        return where === 'rules.onCreate' || where === 'rules.onRestore' ? noted : result
       } catch (error) {
-        return failed(error)
+        note(error)
+        if (isRefusal(error) || !NEEDED_TO_PLAY.has(where)) throw error
+        return undefined
       } finally {
         this.serverMs += this.#now() - startMs
       }
@@ -139,12 +142,13 @@ export class InstrumentedGame {
     } catch (error) {
       if (endsGuess(error)) throw error
       this.#threw(where, error, UNDONE)
-      if (mayThrow) throw new NotedError()
+      if (mayThrow) throw error
     }
   }
 
   #threw(where: string, error: unknown, outcome: string): void {
     const remedy = `${MEND.remedy} In a match, this error ${outcome}`
+    this.#problemCollector.thrown.add(Object(error))
     this.#problemCollector.threw(where, error, this.verdict === MEND ? { ...MEND, remedy } : this.verdict)
   }
 

@@ -1,6 +1,6 @@
 /** Makes problems of what the server logs: errors that it catches itself, and differences that it finds. */
 import type { LogLine } from '@tickmesh/server/host'
-import { NotedError, type ProblemCollector } from './problem.ts'
+import type { ProblemCollector } from './problem.ts'
 
 /** Where the cause of the server's log lines is. */
 const PLACES: Readonly<Record<string, string>> = { 'effect-failed': 'rules.effects', 'room-failed': 'step' }
@@ -39,7 +39,7 @@ export function addLoggedProblem({ event, message, stack, error }: LogLine, prob
       message: `The motion of "${type}" gives another result on a client than on the server.`,
       remedy: 'Let it use only its arguments, and constants. Keep what changes in fields of the entity.',
     })
-  if (stack === undefined || error instanceof NotedError) return
+  if (stack === undefined || problemCollector.thrown.has(Object(error))) return
   const [, code = 'ERROR', text = message] = /\b([A-Z]+_[A-Z_]+): (.*)$/s.exec(message) ?? []
   const [, undone] = /^(?:the game's )?(\S+) threw an error, and was undone/.exec(message) ?? []
   problemCollector.add({

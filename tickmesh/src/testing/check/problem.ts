@@ -23,9 +23,6 @@ export interface PlacedProblem extends Problem {
 
 export type Verdict = Pick<Problem, 'level' | 'remedy'>
 
-/** Stands for an error that is among the problems already. It makes the server undo the call. */
-export class NotedError extends Error {}
-
 const MAX = 100
 /** How many error texts to remember. The stack of a remembered error is not read again, because that is slow. */
 const MAX_KNOWN = 10_000
@@ -37,6 +34,8 @@ export function errorsFirst(a: Pick<Problem, 'level'>, b: Pick<Problem, 'level'>
 
 /** Collects problems, each kind of them once for each place in the game. */
 export class ProblemCollector {
+  /** The errors that were noted where the game threw them. The server logs them, too. */
+  readonly thrown = new WeakSet<object>()
   readonly #found = new Map<string, Problem>()
   /** Errors that were thrown before, by their texts. */
   readonly #known = new Set<string>()

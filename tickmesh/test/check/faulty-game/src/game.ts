@@ -11,7 +11,7 @@ export const game = defineGame({
       fields: { x: fixed(0, 800, 1 / 256), y: fixed(0, 600, 1 / 256) },
       step(dot, { move }, ctx) {
         dot.x += move.x * 10
-        dot.y = 300 + Math.sin(ctx.tick)
+        if (ctx.tick % 9 === 0) dot.y = 300 + Math.sin(ctx.tick)
       },
     },
   },
