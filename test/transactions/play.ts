@@ -77,7 +77,23 @@ class Play implements Notes {
         return random.uint32()
       },
     }
-    const script = new Script(calls, leftOut, { note, pause, entropy, fault: (what) => this.#faults.add(what) })
+    const readAside = (read: () => void): void => {
+      const { transaction } = this.#main.match
+      transaction.begin()
+      const { sharesCall } = transaction
+      // Only then does an inner rollback undo those notes.
+      transaction.sharesCall = true
+      read()
+      transaction.sharesCall = sharesCall
+      transaction.rollBack()
+    }
+    const script = new Script(calls, leftOut, {
+      note,
+      pause,
+      readAside,
+      entropy,
+      fault: (what) => this.#faults.add(what),
+    })
     steps.run = (place, context, id, call) => {
       const ctx = context as unknown as StepContext<Game>
       if (script.isReplaying || ctx.level.name === MAIN) script.step(place, ctx, id, call)

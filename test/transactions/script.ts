@@ -19,6 +19,8 @@ export type Failures = Map<string, { readonly ofRoom: number; readonly ofServer:
 interface Ground {
   note(what: string, value: unknown): void
   fault(what: string): void
+  /** The room notes which characters a call has read. This read does not count there. */
+  readAside(read: () => void): void
   /** Resolves between two ticks: with the other waits that end then, or in a turn of the event loop of its own. */
   pause(isAlone: boolean): Promise<void>
   readonly entropy: { count: number; draw(): number }
@@ -112,7 +114,7 @@ export class Script {
     const draws = this.#leftOut?.get(key)
     if (draws !== undefined) {
       // A read of a character brings its row up to date, a tick before anything else would.
-      this.seenBy(room)
+      this.#ground.readAside(() => this.seenBy(room))
       for (let drawn = 0; drawn < draws.ofRoom; drawn++) room.random()
       for (let drawn = 0; drawn < draws.ofServer; drawn++) this.#ground.entropy.draw()
       if (kindOf(call.kind).isNoticed) throw new Error(BUG)
