@@ -77,20 +77,10 @@ class Play implements Notes {
         return random.uint32()
       },
     }
-    const readAside = (read: () => void): void => {
-      const { transaction } = this.#main.match
-      transaction.begin()
-      const { sharesCall } = transaction
-      // Only then does an inner rollback undo those notes.
-      transaction.sharesCall = true
-      read()
-      transaction.sharesCall = sharesCall
-      transaction.rollBack()
-    }
     const script = new Script(calls, leftOut, {
       note,
       pause,
-      readAside,
+
       entropy,
       fault: (what) => this.#faults.add(what),
     })

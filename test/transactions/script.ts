@@ -19,8 +19,6 @@ export type Failures = Map<string, { readonly ofRoom: number; readonly ofServer:
 interface Ground {
   note(what: string, value: unknown): void
   fault(what: string): void
-  /** The room notes which characters a call has read. This read does not count there. */
-  readAside(read: () => void): void
   /** Resolves between two ticks: with the other waits that end then, or in a turn of the event loop of its own. */
   pause(isAlone: boolean): Promise<void>
   readonly entropy: { count: number; draw(): number }
@@ -113,8 +111,8 @@ export class Script {
     const key = `${stretch}/${run}`
     const draws = this.#leftOut?.get(key)
     if (draws !== undefined) {
-      // A read of a character brings its row up to date, a tick before anything else would.
-      this.#ground.readAside(() => this.seenBy(room))
+      // A later stretch reads before its first change opens its transaction. That brings the characters' rows up to date.
+      if (at > 0) this.seenBy(room)
       for (let drawn = 0; drawn < draws.ofRoom; drawn++) room.random()
       for (let drawn = 0; drawn < draws.ofServer; drawn++) this.#ground.entropy.draw()
       if (kindOf(call.kind).isNoticed) throw new Error(BUG)
