@@ -6,7 +6,7 @@ import type { Sim } from '../game/schema.ts'
 import type { Matches } from './matches.ts'
 
 /** The message of each error that a call of the simulated game throws on purpose. It must be undone in place. */
-export const BUG = 'a simulated bug'
+const BUG = 'a simulated bug'
 /** The message of each error that costs a room on purpose. */
 export const FAILURE = 'a simulated failure'
 /** After this many failures, the manual lets a server hold or end the room. */
