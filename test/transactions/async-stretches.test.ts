@@ -261,6 +261,16 @@ describe('a stretch that changes saved data', () => {
     expect([has(), outcomes]).toEqual([{ gold: 2, swords: 0, mood: 1 }, ['ann answered']])
   })
 
+  it('may be changed after that save has begun', async () => {
+    const { ask, has } = await shop(({ hero, room }) => {
+      const saved = room.save().then(() => DONE)
+      hero.gold -= 8
+      return saved
+    })
+    await ask('ann')
+    expect(has().gold).toBe(2)
+  })
+
   it('must await that save, and not only begin it', async () => {
     const { ask, has, outcomes } = await shop(async ({ hero, room, backend }) => {
       hero.gold -= 8

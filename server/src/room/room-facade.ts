@@ -289,9 +289,11 @@ export class RoomFacade {
         'Give the rules a `character`, or make it `lasting`.',
       )
     const { transaction } = this.#parts.match
-    const onUse = (): void => {
-      transaction.hasUnsavedChange = false
-    }
+    // The save begins at the commit, so it also covers the later changes of this stretch.
+    const onUse = (): void =>
+      transaction.beforeEnd(() => {
+        transaction.hasUnsavedChange = false
+      })
     return waitAfterCommit(transaction, () => saves.whenSaved(), onUse)
   }
 

@@ -71,6 +71,10 @@ export class TableTimers implements EntityTimers {
     for (let n = 0; n < offsets.length; n++) {
       const offset = offsets[n] as number
       const stored = a[offset + rowA] as number
+      if (stored === 0 || isMark(stored)) {
+        out[offset + to] = 0
+        continue
+      }
       const other = rowB < 0 ? 0 : (b[offset + rowB] as number)
       let left = timeLeft(stored, tickA)
       if (isHeld(stored)) {
@@ -80,8 +84,7 @@ export class TableTimers implements EntityTimers {
           left += Math.round((change * fraction) / FRACTION_ONE)
       } else if (passed >= 0) left -= passed
       // A timer that the older world lacks shows at once, but never with more time than it was started with.
-      else if (stored === other && stored !== 0 && !isMark(stored))
-        left = ((stored - tickA) | 0) * FRACTION_ONE - passed
+      else if (stored === other) left = ((stored - tickA) | 0) * FRACTION_ONE - passed
       out[offset + to] = heldTimer(left)
     }
   }

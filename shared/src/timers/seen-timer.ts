@@ -18,7 +18,7 @@ const SEEN_SHIFT = TICK_BITS + 2
 const BOTH = STEPS | RULES
 
 /** An end that has no tick, and that neither reader has seen. Its top six bits are those of all marks. */
-const UNSEEN_END = -(2 ** 30) - 2 ** 26
+export const UNSEEN_END = -(2 ** 30) - 2 ** 26
 
 export function isMark(stored: number): boolean {
   return stored >> 26 === UNSEEN_END >> 26

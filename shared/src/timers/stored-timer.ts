@@ -10,11 +10,14 @@
  * Times are in 256ths of a tick, like the fractions of interpolation.
  */
 import { FRACTION_ONE } from '../world/interpolation.ts'
-import { isMark } from './seen-timer.ts'
+import { UNSEEN_END } from './seen-timer.ts'
 
 /** A held time has fractions up to this many ticks, and is in whole ticks above. */
 const FINE_TICKS = 2 ** 21
 const FINE_TIME = FINE_TICKS * FRACTION_ONE
+
+/** The marks, the held times and 0 lie in one range. */
+const LOWEST_MARK = UNSEEN_END
 
 export function isHeld(stored: number): boolean {
   return stored >> 30 === -1
@@ -22,7 +25,7 @@ export function isHeld(stored: number): boolean {
 
 /** Returns 0 unless the timer has an end tick after `tick`. */
 export function ticksUntilEnd(stored: number, tick: number): number {
-  return stored === 0 || isHeld(stored) || isMark(stored) ? 0 : Math.max(0, (stored - tick) | 0)
+  return stored <= 0 && stored >= LOWEST_MARK ? 0 : Math.max(0, (stored - tick) | 0)
 }
 
 export function timeLeft(stored: number, tick: number): number {

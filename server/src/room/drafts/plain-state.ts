@@ -64,6 +64,8 @@ export class PlainState<V extends Version> implements WriteGate {
 
   /** Replaces the properties in `patch` with copies; undefined removes one. If this throws, it has changed nothing. */
   merge(patch: Readonly<Record<string, unknown>>): void {
+    const hasObject = (key: string) => isContainer(patch[key]) || isContainer(this.#latest.value[key])
+    if (!this.#isEditing && !Object.keys(patch).some(hasObject)) return this.#mergeValues(patch)
     this.write(() => {
       const { root } = this.#drafts
       const version = this.#parts.next({ ...root.proxy, ...patch }, this.#latest)
@@ -76,6 +78,21 @@ export class PlainState<V extends Version> implements WriteGate {
         this.#drafts.release(given)
       }
       this.#checked(version)
+    })
+  }
+
+  /** The usual patch changes only numbers, strings and booleans, and so needs no draft. */
+  #mergeValues(patch: Readonly<Record<string, unknown>>): void {
+    const { transaction } = this.#parts
+    this.enter()
+    const before = this.#latest
+    const version = this.#parts.next({ ...before.value, ...patch }, before)
+    if (this.#isShown) transaction.onUndo(this.#renewRoot())
+    transaction.onUndo(this.#drafts.advance(version.value))
+    this.#latest = version
+    transaction.onUndo(() => this.#discard(before))
+    transaction.onCommit(() => {
+      this.committed = version
     })
   }
 

@@ -151,13 +151,13 @@ export class AsyncStretches {
     if (call === undefined) return
     const { transaction } = this.#match
     const state = this.#caller?.stateOf(call.promise)
-    call.hasUnsavedChange = transaction.hasUnsavedChange
     if (state === 'rejected') return this.#undo(call)
     try {
       transaction.finish()
     } catch (error) {
       return this.#fail(call, error)
     }
+    call.hasUnsavedChange = transaction.hasUnsavedChange
     if (state === 'fulfilled' && this.#open.every((other) => other === call)) this.#commitAll()
   }
 

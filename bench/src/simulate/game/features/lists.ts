@@ -3,8 +3,9 @@
  * arrays.
  */
 import { sum } from '../../../figures.ts'
+import type { ClientSession } from '../../play/client-session.ts'
 import { differs, type MakeFeature } from '../feature.ts'
-import { CELLS, KEPT } from '../schema.ts'
+import { CELLS, KEPT, TICK_RATE } from '../schema.ts'
 import { cellsOf } from '../world-rows.ts'
 import { pressesOf, upTo } from './core.ts'
 
@@ -19,6 +20,20 @@ function deal(cards: Cards, card: number): void {
   cards.hand.push(card, card + 1)
   cards.hand[0] = card + 2
   ;[cards.hand, cards.pile] = [cards.pile, cards.hand]
+}
+
+/** For each page whose grid and table disagree: the server's tick when that began. */
+const apartSince = new WeakMap<ClientSession, number>()
+/** The default of `maxStalenessMs`, and a snapshot. */
+const STALE_TICKS = 0.3 * TICK_RATE
+
+/** In a burst of presses, an update may wait for the page's bandwidth budget. */
+function mayBeStale(page: ClientSession, isApart: boolean): boolean {
+  const { serverTick } = page.room.stats
+  const since = apartSince.get(page) ?? serverTick
+  if (isApart) apartSince.set(page, since)
+  else apartSince.delete(page)
+  return serverTick - since <= STALE_TICKS
 }
 
 export const lists: MakeFeature = (stage) => ({
@@ -52,11 +67,13 @@ export const lists: MakeFeature = (stage) => ({
       },
     },
   }),
-  checkWorld: ({ hero, table, marks }) => [
+  checkWorld: ({ hero, table, marks }, page) => [
     ...[...hero].flatMap(({ owner, recent, fires }) => differs(`the list of seat ${owner}`, recent, upTo(fires))),
     ...[...table].flatMap(({ log, presses }) => {
       const logged = log.toArray().map(({ press }) => press)
-      return differs('the log and the grid', [logged, cellsOf(marks).map(sum)], [upTo(presses), [presses, presses]])
+      const counted = differs('the grid', cellsOf(marks).map(sum), [presses, presses])
+      const mayWait = page !== undefined && stage.has('interest') && mayBeStale(page, counted.length > 0)
+      return [...differs('the log', logged, upTo(presses)), ...(mayWait ? [] : counted)]
     }),
   ],
 })
