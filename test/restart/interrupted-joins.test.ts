@@ -1,3 +1,4 @@
+// @module-tag long
 /** One call of `join` pays once, whatever interrupts its `async` `onJoin`. In virtual time. */
 import { describe, expect, it } from 'vitest'
 import { fee, game, give, table } from './joining-rig.ts'

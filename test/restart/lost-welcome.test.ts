@@ -126,7 +126,7 @@ describe('a retry resumes its seat', () => {
   })
 })
 
-describe('a retry whose seat is gone', () => {
+describe('a retry whose seat is gone', { tags: ['long'] }, () => {
   const faults = { 'its grace time': (den) => den.rig.run(20_000), 'a lost match': (den) => den.loseMatch() }
 
   it.each(Object.keys(faults))('does not pay again after %s', async (fault) => {

@@ -29,7 +29,7 @@ describe('the property knows the whole API', () => {
 })
 
 describe('a call that throws has changed nothing', () => {
-  const QUICK: readonly Kind[] = ['message', 'timer', "press's command", 'contact']
+  const QUICK: readonly Kind[] = ['message']
 
   for (const kind of ALL_KINDS)
     it(`after every operation, in ${kind}`, { tags: QUICK.includes(kind) ? [] : ['long'] }, async () => {
@@ -39,9 +39,10 @@ describe('a call that throws has changed nothing', () => {
       expect(succeeded.size).toBeGreaterThan(50)
     })
 
-  it('at any point of any sequence of calls', () =>
+  it('at any point of any sequence of calls', { tags: ['long'] }, () =>
     fc.assert(
       fc.asyncProperty(scenarios, async (scenario) => void (await expectUndone(scenario))),
       { seed: 1, numRuns: 4, endOnFailure: true },
-    ))
+    ),
+  )
 })

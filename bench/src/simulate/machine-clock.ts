@@ -5,6 +5,8 @@
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 
 export class MachineClock {
+  /** Until when the machine's process has last stood still, in the simulation's time. */
+  stoodStillMs = Number.NEGATIVE_INFINITY
   readonly #time: VirtualScheduler
   #rate: number
   #trueMs = 0

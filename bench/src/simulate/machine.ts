@@ -31,7 +31,6 @@ export class Machine implements ProcessHost {
   process: Process | undefined
   patch = 0
   boot = 0
-  stoodStillMs = Number.NEGATIVE_INFINITY
   readonly #around: SimEnvironment
   readonly #random: SeededRandom
   readonly #inbox: ((process: Process, nowMs: number) => void)[] = []
@@ -153,7 +152,7 @@ export class Machine implements ProcessHost {
   #standStill(forMs: number): void {
     const untilMs = this.#around.time.now() + forMs
     this.#hungUntilMs = untilMs
-    this.stoodStillMs = untilMs
+    this.clock.stoodStillMs = untilMs
     this.#around.time.at(untilMs, () => {
       if (this.#hungUntilMs === untilMs) this.#resume()
     })

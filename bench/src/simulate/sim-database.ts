@@ -85,7 +85,7 @@ export class SimDatabase {
     const wasCutOff = (sinceMs: number): boolean =>
       machine.boot !== boot ||
       machine.process === undefined ||
-      Math.max(this.#clockJumpedMs, this.line.troubledMs.get(index) ?? -1, machine.stoodStillMs ?? -1) >= sinceMs
+      Math.max(this.#clockJumpedMs, this.line.troubledMs.get(index) ?? -1, machine.clock.stoodStillMs) >= sinceMs
     return {
       ask: (name, given, done) => {
         if (machine.boot !== boot) return

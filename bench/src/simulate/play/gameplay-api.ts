@@ -33,8 +33,6 @@ export interface ServerHome {
   readonly patch: number
   /** Undefined from a crash until the next start. */
   readonly process: object | undefined
-  /** When its process has last stood still. */
-  readonly stoodStillMs?: number
   accept(what: () => void): void
 }
 
