@@ -1,3 +1,4 @@
+// @module-tag long
 /** A server gets its matches from the database while its disk is full, and has older journals of them. In virtual time. */
 import { defineGame, int } from 'tickmesh'
 import { describe, expect, it } from 'vitest'

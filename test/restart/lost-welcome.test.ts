@@ -31,15 +31,15 @@ async function away(den, meanwhile, options) {
   return [joining]
 }
 
-describe('a retry resumes its seat', () => {
-  it('at once, and can reconnect later', async () => {
-    const den = table(payAndGreet)
-    const bob = await expectSeated(den, den.join(lost()))
-    await den.disconnect()
-    await den.rig.run(1_000)
-    expect([bob.stats.reconnects, den.calls]).toEqual([1, ['join']])
-  })
+it('a retry resumes its seat at once, and can reconnect later', async () => {
+  const den = table(payAndGreet)
+  const bob = await expectSeated(den, den.join(lost()))
+  await den.disconnect()
+  await den.rig.run(1_000)
+  expect([bob.stats.reconnects, den.calls]).toEqual([1, ['join']])
+})
 
+describe('a retry resumes its seat', { tags: ['long'] }, () => {
   it.each([
     ['paid', payAndGreet, 7],
     ['free', greet, 10],

@@ -1,10 +1,11 @@
+// @module-tag long
 /** A call that throws has changed nothing. transactions.prove.test.ts searches longer. */
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { expectUndone } from './expect-undone.ts'
 import { IN_RULES, IN_STEPS, IN_WORLD, READ_ONLY } from './operations.ts'
-import { ALL_KINDS, everything, type Kind, kindOf, OTHER_RULES, scenarios } from './scenario.ts'
+import { ALL_KINDS, everything, kindOf, OTHER_RULES, scenarios } from './scenario.ts'
 
 /** `npm run check` keeps this list equal to the sources. The client's `Room` comes before the server's. */
 const PUBLIC_NAMES = readFileSync(new URL('../../public-names.txt', import.meta.url), 'utf8').split('\n')
@@ -29,20 +30,17 @@ describe('the property knows the whole API', () => {
 })
 
 describe('a call that throws has changed nothing', () => {
-  const QUICK: readonly Kind[] = ['message']
-
   for (const kind of ALL_KINDS)
-    it(`after every operation, in ${kind}`, { tags: QUICK.includes(kind) ? [] : ['long'] }, async () => {
+    it(`after every operation, in ${kind}`, async () => {
       const { failures, succeeded } = await expectUndone(everything(kind))
       expect(failures.size).toBe(1)
       // Some operations need a player, or are refused in such a call.
       expect(succeeded.size).toBeGreaterThan(50)
     })
 
-  it('at any point of any sequence of calls', { tags: ['long'] }, () =>
+  it('at any point of any sequence of calls', () =>
     fc.assert(
       fc.asyncProperty(scenarios, async (scenario) => void (await expectUndone(scenario))),
       { seed: 1, numRuns: 4, endOnFailure: true },
-    ),
-  )
+    ))
 })
