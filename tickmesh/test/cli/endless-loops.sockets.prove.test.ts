@@ -1,10 +1,8 @@
 /** What "An endless loop" of docs/manual/commands.md says, wherever the loop is. */
-import { once } from 'node:events'
 import { setTimeout as pass } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { join } from 'tickmesh/client'
 import { expect, it, onTestFailed, onTestFinished, vi } from 'vitest'
-import { WebSocket } from 'ws'
 import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 import { type Running, SampleProject } from './sample-project.ts'
 import { game } from './vault-game/src/game.ts'
@@ -41,15 +39,20 @@ async function develop(start = (project: SampleProject): Running => project.runW
   }
   const names = (words: string, file = RULES) =>
     dev.prints(new RegExp(`${file}:${project.lineOf(file, '// here')}:\\d+: ${words}`))
-  return { address, dev, room, earn, save, names }
+  return { dev, room, earn, save, names }
 }
 
 it('one match outlives a loop in each kind of place', async () => {
   const { dev, earn, save, names } = await develop()
+  // The timer outlasts its loop, since a match ends if the new code lacks a timer that runs.
+  save('character: worker,', ' timers: { spin() {} },')
+  await dev.prints(/the match continues/)
+  save("'too cursed')", "\n    if (room.tick % 20 === 0) room.schedule('spin', 0.1)")
+  await dev.prints(/the match continues/)
   const places = [
     ['step(miner, { move, dig }) {', LOOP, GAME],
     [TICK, LOOP],
-    [TICK, `if (room.tick % 20 === 0) room.schedule('spin', 0.1) }, timers: { spin() {${LOOP}} }, onUnload(room) {`],
+    ['spin() {', LOOP],
     [TICK, `if (room.tick % 20 === 0) setTimeout(() => {${LOOP}})`],
     [TICK, `if (room.tick % 20 === 0) void (async () => { await 0;${LOOP}})()`],
     [TICK, 'void (async () => {\nwhile (WAGE) await 0 // here\n})()'],
@@ -67,23 +70,16 @@ it('one match outlives a loop in each kind of place', async () => {
   }
 })
 
-it('a loop in a message handler disconnects the sender, whose page then reloads', async () => {
-  const { dev, address, room, earn, save, names } = await develop()
+it('a loop in a message handler is stopped, and the sender keeps its seat', async () => {
+  const { dev, room, earn, save, names } = await develop()
   const fix = save('curse: (room, { seat }, { by }) =>', ` (() => {${LOOP}})() ??`)
   await dev.prints(/the match continues/)
   await earn()
-  const page = new WebSocket(`ws${address}`, 'vite-hmr')
-  onTestFinished(() => page.terminate())
-  const updates: string[] = []
-  await once(
-    page.on('message', (data) => updates.push(JSON.parse(String(data)).type)),
-    'open',
-  )
   room.send('curse', { by: 1 })
   await names('this loop has blocked')
   fix()
-  await dev.prints(/the sender was disconnected[\s\S]*The game has changed/)
-  await expect.poll(() => updates).toContain('full-reload')
+  await dev.prints(/The sender keeps its seat[\s\S]*the match continues/)
+  expect((await earn()).gold).toBe(3)
 })
 
 it('a loop in a bot is stopped', async () => {
