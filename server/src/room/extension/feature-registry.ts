@@ -1,4 +1,3 @@
-
 import type { RoomGuard } from '../match/room-guard.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { RoomEvents, RoomFeature, Services } from './room-feature.ts'

@@ -6,7 +6,7 @@ import type { Room, Rules } from '@tickmesh/server/host'
 import type { Game, NetErrorCode, Shape } from '@tickmesh/shared'
 import { RowView, requestOf } from '@tickmesh/shared/internal'
 import { wrapRuleTables } from '../wrap-rule-tables.ts'
-import { type ProblemCollector, type Verdict } from './problem.ts'
+import type { ProblemCollector, Verdict } from './problem.ts'
 
 type AnyFunction = (...args: never[]) => unknown
 type Motion = (entity: object, held: object, dt: number, level?: unknown) => void
