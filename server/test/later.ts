@@ -1,3 +1,5 @@
+import { setImmediate } from 'node:timers/promises'
+
 /** Returns a promise that the test settles. */
 export function later() {
   let resolve = (): void => {}
@@ -10,6 +12,4 @@ export function later() {
 }
 
 /** Waits until the code has run that waited for promises which are settled now. */
-export async function settled(): Promise<void> {
-  for (let n = 0; n < 10; n++) await Promise.resolve()
-}
+export const settled = (): Promise<void> => setImmediate()
