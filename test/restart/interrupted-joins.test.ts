@@ -1,5 +1,6 @@
 // @module-tag long
 /** One call of `join` pays once, whatever interrupts its `async` `onJoin`. In virtual time. */
+import { NetError } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { fee, game, give, table } from './joining-rig.ts'
 import { losing } from './losing-link.ts'
@@ -164,5 +165,15 @@ describe.each([
     expect(codeOf(await den.finish(joining))).toBe('joined')
     await den.rig.run(300)
     expect([chips(), den.booked(), [...den.calls], await den.gold()]).toEqual([[1, 2], ['fee'], ['join', 'join'], 7])
+  })
+
+  it('before its first change leaves the older entities of its seat', async () => {
+    const onJoin = declare(() => {
+      throw new NetError('JOIN_REFUSED', 'you are not invited.')
+    })
+    const onCreate = (room) => void room.spawn('chip', { owner: 1, gold: 1 })
+    const den = table(onJoin, { rules: { onCreate } })
+    expect(await den.finish(den.join())).toBe('JOIN_REFUSED')
+    expect([...den.room().forRules.world.chip].map(({ gold }) => gold)).toEqual([1])
   })
 })

@@ -45,7 +45,7 @@ export class AsyncStretches {
   ): AsyncCall {
     const { transaction } = this.#match
     const call = new AsyncCall(promise, context)
-    const state = hasChanged ? this.#caller?.stateOf(promise) : undefined
+    const state = this.#caller?.stateOf(promise)
     this.#follow(call, finish)
     try {
       if (state !== 'rejected') transaction.finish()
