@@ -1,4 +1,5 @@
 /** A retry of `join` finds the seat of a hello whose welcome was lost. In virtual time. */
+import { joinOver } from '@tickmesh/client'
 import { describe, expect, it } from 'vitest'
 import { fee, game, table } from './joining-rig.ts'
 import { losing } from './losing-link.ts'
@@ -188,5 +189,102 @@ it('a client that vanishes from a free join blocks its seat for 5 s', async () =
     expect(den.calls).toEqual(['join'])
     await den.rig.run(1_000)
     expect(den.calls).toEqual(['join', 'leave CONNECTION_LOST'])
+  })
+})
+
+describe('a join whose secret leads to no seat', () => {
+  /** Bob says one hello, without a secret. Resolves to the room, or to the code of the error. */
+  const hello = async (den, wrap = (link) => link, options = {}) => {
+    const asked = { auth: 'bob', room: 'den', ...options }
+    return joinOver(game, wrap(await den.rig.dial()), den.rig.clientHost(), asked).catch(({ code }) => code)
+  }
+  const lookOf = async (den, joining) => den.rig.finish((await den.finish(joining)).request('look', {}))
+
+  it('resumes the seat that its account has paid for, with the messages of onJoin', async () => {
+    const den = table(payAndGreet)
+    await den.finish(hello(den, lost()))
+    await den.rig.run(3_000)
+    const joining = hello(den)
+    const bob = await den.finish(joining)
+    let greetings = 0
+    bob.onMessage('greeted', () => greetings++)
+    expect([await lookOf(den, joining), greetings, den.calls]).toEqual([{ gold: 7 }, 1, ['join']])
+  })
+
+  describe('resumes that seat', { tags: ['long'] }, () => {
+    it.each(['crash', 'deploy'])('after a %s', async (fault) => {
+      const den = table(fee)
+      await den.finish(hello(den, lost()))
+      await den[fault]()
+      expect([await lookOf(den, hello(den)), den.calls]).toEqual([{ gold: 7 }, ['join']])
+    })
+
+    it.each(['cut', 'silence'])('after a reload, and a welcome that was lost by %s', async (how) => {
+      const den = table(fee)
+      await den.finish(den.join(lost(how), { retryMs: 0, timeoutMs: 500 }))
+      expect([await lookOf(den, den.join()), den.calls]).toEqual([{ gold: 7 }, ['join']])
+    })
+
+    it.each([
+      ['with', {}],
+      ['without', { character: undefined }],
+    ])('while onJoin still waits, %s characters', async (_, rules) => {
+      const den = table((room, _player, wait) => room.effect('book', 'fee') ?? wait(), { rules })
+      void hello(den, (link) => den.links.push(link) && link)
+      await den.untilWaiting()
+      await den.disconnect()
+      await den.rig.run(300)
+      const again = hello(den)
+      await den.rig.run(300)
+      expect([(await den.finish(again)).open, den.booked(), den.calls]).toEqual([true, ['fee'], ['join']])
+    })
+
+    it('with its ticket, which lets no second connection in', async () => {
+      const den = table(fee, { server: { tickets: { ...TICKETS, required: true } } })
+      const ticket = await den.rig.route().host.reserve({ room: 'den', identity: 'bob' })
+      const show = async (wrap) => {
+        const results = []
+        void hello(den, wrap, { ticket }).then((result) => results.push(result))
+        // The ticket is verified outside virtual time.
+        while (results.length === 0) await new Promise(setImmediate).then(() => den.rig.run(10))
+        return results[0].open ?? results[0]
+      }
+      const unheard = (link) => ({
+        ...losing(link, 'no message has this text'),
+        send: (lane, bytes) => Buffer.from(bytes).includes('hello') && link.send(lane, bytes),
+      })
+      const outcomes = [await show(lost()), await show(unheard), await show()]
+      expect([outcomes, den.calls]).toEqual([['CONNECTION_LOST', true, 'TICKET_USED'], ['join']])
+    })
+  })
+
+  describe('is a new player', { tags: ['long'] }, () => {
+    const book = (room) => room.effect('book', 'fee')
+    const rules = { character: undefined }
+
+    it.each([
+      ['of another account', { auth: 'carl' }, {}],
+      ['with other options', { options: { team: 2 } }, {}],
+      ['without an account', {}, { authenticate: () => ({ name: 'bob' }) }],
+    ])('%s', async (_, options, server) => {
+      const den = table(book, { rules, server })
+      await den.finish(hello(den, lost()))
+      expect((await den.finish(hello(den, undefined, options))).seat).toBe(2)
+    })
+
+    it('if the first client has used its welcome', async () => {
+      const den = table(book, { rules })
+      await den.finish(den.join())
+      await den.rig.run(1_000)
+      den.isOffline = true
+      await den.disconnect()
+      expect((await den.finish(hello(den))).seat).toBe(2)
+    })
+
+    it('beside a connected client of its account, in a game that allows two', async () => {
+      const den = table(book, { rules })
+      await den.finish(hello(den, lost('silence'), { timeoutMs: 500 }))
+      expect((await den.finish(hello(den))).seat).toBe(2)
+    })
   })
 })

@@ -24,6 +24,7 @@ import { packToClient } from '../room/connection/player-connection.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import type { Newcomer } from '../room/players/resume-token.ts'
 import type { Participant } from '../room/seats/connection-handler-api.ts'
+import { findPaidSeat } from '../room/seats/paid-seat.ts'
 import { PlayerMessageHandler } from '../room/seats/player-message-handler.ts'
 import type { TokenMaker } from '../room/seats/replicated-player-sessions.ts'
 import { resumeJoin } from '../room/seats/resume-join.ts'
@@ -270,6 +271,8 @@ export class Admission {
     this.runner.refuseIfStopping(hello.resume === undefined)
     this.runner.lease.refuseIfFrozen()
     if (hello.resume !== undefined) return this.resume(hello, hello.resume, link, grant, budget)
+    const paid = this.paidPlace(hello, grant)
+    if (paid !== undefined) return this.resumeJoin(paid, hello, link, budget)
     const { ticket } = grant
     if (ticket === undefined) return this.place(hello, link, grant, budget)
     this.usedTickets.use(ticket.id, ticket.expiresMs, this.options.wallMs())
@@ -326,6 +329,18 @@ export class Admission {
       throw error
     }
     return new PlayerMessageHandler(room.parts, player, room.id, isInAdvance)
+  }
+
+  /** The seat that an earlier join of this client has paid for, and never used. */
+  private paidPlace(hello: HelloMessage, { identity, ticket }: AdmissionGrant): Place | undefined {
+    const room = this.runner.roomNamed(hello.room ?? ticket?.room ?? DEFAULT_ROOM)
+    if (room === undefined || hello.spectate !== undefined) return undefined
+    const request = { identity, ...withPass(hello.options), ...(ticket && { ticketId: ticket.id }) }
+    const player = findPaidSeat(room.seats, request, room.saves?.characters !== undefined)
+    if (player === undefined) return undefined
+    refuseOtherGame(hello.game, room.id, room.match.game.id)
+    this.runner.recovery?.refuseIfHeld(room, hello, false)
+    return this.resumeTokens.placeOf(player.id)
   }
 
   /** Gives the retry of a join the seat of its earlier hello. */

@@ -179,6 +179,10 @@ export class ResumeTokens {
     if (secrets !== undefined) secrets.place = place
   }
 
+  placeOf(id: string): Place | undefined {
+    return this.players.get(id)?.place
+  }
+
   /** If an earlier hello of this join has a seat, returns the hello that resumes it. Otherwise returns `hello`. */
   withSeat(hello: HelloMessage): HelloMessage {
     const { joinSecret, repeats = 0 } = hello

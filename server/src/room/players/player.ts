@@ -91,6 +91,8 @@ export class ServerPlayer {
     this.connection.detach()
     this.connection.messages.restore(saidCount, said, nowMs)
     this.input.hasPlayed = played
+    // A copy does not say whether the join has paid, so it may have.
+    this.connection.isJoinPaid = !played
     this.messages.applied = heard
   }
 

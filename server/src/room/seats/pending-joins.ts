@@ -97,6 +97,10 @@ export class PendingJoins {
     return true
   }
 
+  isLossPostponed(player: ServerPlayer): boolean {
+    return this.joins.some(({ standIn }) => standIn?.link === player.connection.link)
+  }
+
   /** Call this when a player leaves. Returns whether its `onJoin` was not over yet. */
   remove(player: ServerPlayer): boolean {
     const count = this.joins.length

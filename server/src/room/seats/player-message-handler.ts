@@ -61,6 +61,7 @@ export class PlayerMessageHandler implements Participant {
     // An input proves that the client has the welcome. But a client that connected in advance must acknowledge a snapshot.
     if (this.isPreconnected && snapshots.ackTick <= this.earlierAckTick) return
     this.isWelcomeConfirmed = true
+    connection.hasConfirmedWelcome = true
     who.pass?.secretArrived()
     who.permit?.end()
   }

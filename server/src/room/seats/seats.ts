@@ -165,9 +165,7 @@ export class Seats {
   /** Whether a join that is paid for has lost its connection by accident, and its client's retry can find it. */
   private awaitsRetry({ connection, who, leaveReason }: ServerPlayer, { code }: CloseReason): boolean {
     if (connection.isEnding || leaveReason !== undefined || this.parts.match.isOver) return false
-    return (
-      connection.isJoinPaid && who.permit !== undefined && this.options.graceMs > 0 && RECONNECTABLE_CODES.has(code)
-    )
+    return connection.isJoinPaid && canRetry(who) && this.options.graceMs > 0 && RECONNECTABLE_CODES.has(code)
   }
 
   private leaveNextTick(player: ServerPlayer, reason: CloseReason): void {
@@ -477,13 +475,19 @@ export class Seats {
   }
 }
 
+/** Whether another hello of this client can find its seat. */
+function canRetry({ permit, identity, ticketId }: Newcomer): boolean {
+  return permit !== undefined || ticketId !== undefined || accountOf(identity) !== undefined
+}
+
 /** For how long the seat of a player who has lost its connection is kept at most, whatever the grace time. */
 function maxKeptMsOf({ input, who, connection }: ServerPlayer): number {
   if (input.hasPlayed || who.ticketId !== undefined) return Number.POSITIVE_INFINITY
+  if (connection.isJoinPaid && canRetry(who)) return Number.POSITIVE_INFINITY
   if (who.permit === undefined) return UNPLAYED_MS
   // If the server has ended a silent connection, its client may wait for a long time before it retries.
   const isSilent = connection.endReason !== undefined
-  return connection.isJoinPaid || isSilent ? Number.POSITIVE_INFINITY : JOIN_RETRY_MS
+  return isSilent ? Number.POSITIVE_INFINITY : JOIN_RETRY_MS
 }
 
 const NOT_BACK: CloseReason = {
