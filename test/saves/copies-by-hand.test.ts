@@ -34,8 +34,7 @@ it.each(['an unknown name in a list', 'a shorter list', 'an unknown part in a li
   async (kind) => {
     const onJoin: KnightRules['onJoin'] = (room, player) => {
       const { bag } = room.spawn('knight', { owner: player.seat })
-      // A full list does not throw: `push` returns false.
-      for (const stack of character.of(player).bag) if (!bag.push(stack as never)) throw new Error('The bag is full.')
+      for (const stack of character.of(player).bag) bag.push(stack as never)
     }
     const { join, stop, database } = knightsLab({ ...byHand(), onJoin }, withAnn(RICH), knights(NARROWED[kind]))
     await expect(join('ann')).rejects.toMatchObject({ code: 'INTERNAL' })

@@ -68,10 +68,14 @@ export const IN_WORLD: Operations<Scope> = {
   'field.saved, a list': ({ pick }, n) => pick('hero', n).bag.push(n),
   'field.saved, a trade'({ pick }, n) {
     const item = pick('hero', n).bag.pop()
-    return item !== undefined && pick('hero', n + 2).bag.push(item)
+    if (item !== undefined) pick('hero', n + 2).bag.push(item)
   },
   'field.body': ({ pick }, n) => (pick('ball', n).x += 1),
   'List.push': ({ pick }, n) => pick('chest', n).slots.push({ item: n }, { count: n }),
+  'List.push, until it is full'({ pick }, n) {
+    const { slots } = pick('chest', n)
+    for (let item = 0; item <= slots.max; item++) slots.push({ item })
+  },
   'List.insert': ({ pick }, n) => pick('chest', n).slots.insert(0, { item: n }),
   'List.set': ({ pick }, n) => pick('chest', n).slots.set(0, { count: n + 1 }),
   'List.update': ({ pick }, n) => pick('chest', n).slots.update(0, { count: n + 1 }),
@@ -82,7 +86,8 @@ export const IN_WORLD: Operations<Scope> = {
   'List.assign': ({ pick }, n) => pick('chest', n).slots.assign([{ item: n }, { item: 1 }, { item: 2 }]),
   'List.length': ({ pick }, n) => Reflect.set(pick('chest', n).slots, 'length', 0),
   'Grid.set': ({ world }, n) => world.ground.set(n % CELLS.width, n % CELLS.height, n + 1),
-  'Grid.fill': ({ world }, n) => world.ground.fill(n % CELLS.width, 0, 30, 2, n + 1),
+  'Grid.fill': ({ world }, n) => world.ground.fill(n % (CELLS.width - 29), 0, 30, 2, n + 1),
+  'Grid.fill, beyond the edge': ({ world }, n) => world.ground.fill(CELLS.width - 1, 0, 2, 2, n + 1),
   'Physics2.impulse': ({ pick }, n) => physics.impulse(pick('ball', n), 2, 1, { x: 1, y: 1 }),
   'Physics2.force': ({ pick }, n) => physics.force(pick('ball', n), n % 2 ? 40 : 0.011, 20),
   'Physics2.torque': ({ pick }, n) => physics.torque(pick('ball', n), 5),

@@ -18,7 +18,7 @@ export const painters = defineGame({
   id: 'painters',
   maxPlayers: 8,
   input: { move: stick(), dig: press() },
-  grids: { ground: grid(300, 200, int(0, 8)), ore: grid(40, 40, serverOnly(int(0, 3))) },
+  grids: { ground: grid(300, 200, int(0, 8), { clips: true }), ore: grid(40, 40, serverOnly(int(0, 3))) },
   entities: {
     hero: {
       max: 8,
@@ -36,7 +36,8 @@ export const painters = defineGame({
         hero.y = Math.min(199, Math.max(0, hero.y + input.move.y * 30 * ctx.dt))
         const [x, y] = [Math.floor(hero.x), Math.floor(hero.y)]
         if (input.dig) {
-          if (!hero.bag.push(x)) hero.bag.clear()
+          if (hero.bag.length < hero.bag.max) hero.bag.push(x)
+          else hero.bag.clear()
           hero.home.x = x
           ctx.world.ground.fill(x - 3, y - 3, 7, 7, hero.owner)
         }

@@ -2,6 +2,7 @@
 import { openJournal, Replay } from '@tickmesh/shared'
 import {
   angle,
+  bool,
   defineCharacter,
   defineGame,
   defineRules,
@@ -38,6 +39,7 @@ const fields = {
   name: textField(3),
   bag: list(record({ count: small }), 2),
   home: record({ x: small }),
+  lamps: list(bool(), 2),
   health: ownerOnly(saturates(small)),
   stun: saturates(timer(2)),
   motto: saturates(textField(3)),
@@ -68,7 +70,7 @@ type Hero = ViewOf<Shape, 'hero'>
 type Room = RulesRoomOf<typeof game>
 
 const SAVED = { coins: 0, ratio: 0, heading: 0, mood: 'calm', state: { wet: false }, wait: 0, name: '', bag: [] }
-const character = defineCharacter({ initial: { ...SAVED, home: { x: 0 }, health: 0 } })
+const character = defineCharacter({ initial: { ...SAVED, home: { x: 0 }, health: 0, lamps: [] } })
 
 function codeOf(run: () => unknown): string {
   try {
@@ -79,13 +81,14 @@ function codeOf(run: () => unknown): string {
   }
 }
 
-async function start({ development = false, saves = false } = {}) {
+async function start({ development = false, saves = false, lasting = false } = {}) {
   script.step = undefined
   const chunks: Uint8Array[] = []
   const paid: object[] = []
   let next: ((room: Room) => void) | undefined
-  const savedFields = { hero: [...Object.keys(SAVED), 'home', 'health'] as 'coins'[] }
+  const savedFields = { hero: [...Object.keys(SAVED), 'home', 'health', 'lamps'] as 'coins'[] }
   const rules = defineRules(game, {
+    ...(lasting && { lasting }),
     ...(saves && { character, savedFields }),
     onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }),
     onTick(room) {
@@ -127,11 +130,18 @@ const WRONG_WRITES: Record<string, (hero: Hero) => unknown> = {
   'an angle that is NaN': set({ heading: Number.NaN }),
   'an unknown name': set({ mood: 'sad' }),
   'an unknown flag': set({ state: { wet: true, dry: true } }),
+  'a flag without an object': set({ state: 'wet' }),
   'too long a time': set({ wait: 3 }),
   'too long a string': set({ name: 'four' }),
   'no string': set({ name: 4 }),
   'too many items': set({ bag: [{}, {}, {}] }),
   'a wrong item after a right one': (hero) => hero.bag.push({ count: 1 }, { count: 10 }),
+  'a push of too many': (hero) => hero.bag.push({}, {}, {}),
+  'an insert of too many': (hero) => hero.bag.insert(0, {}, {}, {}),
+  'an insert beyond the end': (hero) => hero.bag.insert(3, {}),
+  'an update beyond the end': (hero) => hero.bag.update(2, {}),
+  'a removal beyond the end': (hero) => hero.bag.removeAt(2),
+  'an item of an empty list': (hero) => hero.lamps.push(hero.lamps.pop() as boolean),
   'a wrong index': (hero) => hero.bag.set(1, { count: 1 }),
   'an unknown part': (hero) => hero.bag.push({ colour: 1 } as never),
   'a part of a record': (hero) => Object.assign(hero.home, { x: 10 }),
@@ -147,7 +157,49 @@ function acceptedOf(hero: Hero): string[] {
   )
 }
 
+function codesBeyondEdge(_hero: Hero, { world: { ground } }: Room | StepContext<Shape>): string[] {
+  const writes = [
+    () => ground.set(4, 0, 1),
+    () => ground.set(0, -0.5, 1),
+    () => ground.fill(0, 0, 4, 5, 1),
+    () => ground.fill(-1, 0, 2, 1, 1),
+    () => ground.fill(2, 2, -1, 1, 1),
+  ]
+  return [...new Set(writes.map(codeOf)), `cell ${ground.get(0, 0)}`]
+}
+
 describe('in production', () => {
+  it('a gift to a full list is undone', async () => {
+    const { inRules, lab } = await start()
+    await inRules(set({ badges: [{ count: 1 }], bag: [{}, {}] }))
+    const { transaction } = lab.host.runner.roomNamed('main')?.match ?? expect.unreachable()
+    const result = await inRules(({ badges, bag }) => {
+      transaction.begin()
+      const code = codeOf(() => bag.push(badges.pop() ?? {}))
+      transaction.rollBack()
+      return [code, badges.length, bag.length]
+    })
+    expect(result).toEqual(['OUT_OF_RANGE', 1, 2])
+  })
+
+  it('a write beyond the edge of a grid throws in the rules, and is clipped in a step', async () => {
+    const { inRules, inStep } = await start()
+    expect(await inRules(codesBeyondEdge)).toEqual(['OUT_OF_RANGE', 'cell 0'])
+    expect(await inStep(codesBeyondEdge)).toEqual(['no error', 'cell 1'])
+  })
+
+  it("a step's wrong write to a persistent world throws, but it may write what it has despawned", async () => {
+    const { inStep } = await start({ lasting: true })
+    expect(await inStep(acceptedOf)).toEqual([])
+    expect(await inStep(codesBeyondEdge)).toEqual(['OUT_OF_RANGE', 'cell 0'])
+    expect(await inStep((_hero, ctx) => codeOf(() => ctx.emit('rang', { times: 10 })))).toBe('no error')
+    const writeDespawned = (hero: Hero, ctx: StepContext<Shape>) => {
+      ctx.despawn(hero)
+      return codeOf(() => hero.coins++)
+    }
+    expect(await inStep(writeDespawned)).toBe('no error')
+  })
+
   it('each wrong write of the rules throws, and changes nothing', async () => {
     const { inRules } = await start()
     expect(await inRules(acceptedOf)).toEqual([])
@@ -243,6 +295,7 @@ describe('in production', () => {
     ['a spawn', (_hero: Hero, ctx: StepContext<Shape>) => [1, 2, 3].map(() => ctx.spawn('stone'))],
     ['a saved field', set({ coins: 10 })],
     ['a saved list', WRONG_WRITES['an unknown part']],
+    ['a full list', WRONG_WRITES['a push of too many']],
   ])('a recording replays a step that has caught the error of %s', async (_, write) => {
     const { inStep, lab, chunks } = await start({ saves: true })
     await inStep((hero, ctx) => set({ motto: codeOf(() => write?.(hero, ctx)) })(hero))

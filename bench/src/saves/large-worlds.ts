@@ -31,7 +31,7 @@ export function largeWorld(kind: WorldKind, version: 1 | 2, filled: () => void) 
     tickRate: 20,
     input: {},
     level: level<object>(),
-    grids: { ground: grid(side, side, int(0, version * 63)) },
+    grids: { ground: grid(side, side, int(0, version * 63), { clips: true }) },
     entities: {
       chest: { max: kind === 'lists' ? MAX : 1, fields: { items: list(int(0, version * 30_000), 110) } },
       ...{ oak: crates, elm: crates, ash: crates, fir: crates },

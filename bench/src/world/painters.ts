@@ -19,7 +19,7 @@ export function paintersGame(side: number, paints = true) {
     id: 'painters',
     maxPlayers: PAINTERS,
     input: {},
-    grids: { ground: grid(cells, cells, int(0, PAINTERS)) },
+    grids: { ground: grid(cells, cells, int(0, PAINTERS), { clips: true }) },
     entities: {
       painter: {
         max: PAINTERS,

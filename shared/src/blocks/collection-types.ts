@@ -25,7 +25,7 @@ export interface ReadonlyList<Item> extends Iterable<Item> {
 }
 
 /**
- * A list in a field of an entity. A wrong index or value throws, and changes nothing.
+ * A list in a field of an entity. A wrong index or value, or more items than `max`, throws and changes nothing.
  *
  * - `=` copies the items. A list that you read before the `=` keeps the old items until the tick ends, so `[a.hand,
  *   b.hand] = [b.hand, a.hand]` swaps. Records and flags do the same.
@@ -35,10 +35,10 @@ export interface ReadonlyList<Item> extends Iterable<Item> {
  *   the server logs `write-not-whole` if an item is lost.
  */
 export interface List<Item> extends ReadonlyList<Item> {
-  /** Adds items at the end. Returns false, and adds none, if they do not all fit. */
-  push(...items: ItemInit<Item>[]): boolean
+  /** Adds items at the end. Throws if they do not all fit, so compare `length` with `max` first. */
+  push(...items: ItemInit<Item>[]): void
   /** Like `push`, but adds the items before the item at `index`. */
-  insert(index: number, ...items: ItemInit<Item>[]): boolean
+  insert(index: number, ...items: ItemInit<Item>[]): void
   /** Replaces the item at `index`. */
   set(index: number, item: ItemInit<Item>): void
   /** Changes some fields of the record at `index`: `hero.bag.update(0, { count: 3 })`. */
@@ -66,7 +66,10 @@ export interface ReadonlyGrid<Cell> {
   has(x: number, y: number): boolean
 }
 
-/** A grid of cells that steps and rules can change. Writing does nothing where `has` is false. */
+/**
+ * A grid of cells that steps and rules can change. A write beyond its edge throws and changes nothing, unless the grid
+ * `clips`. In production, a step's such write is clipped, except in a persistent room.
+ */
 export interface Grid<Cell> extends ReadonlyGrid<Cell> {
   set(x: number, y: number, value: Cell): void
   /** Sets all cells of a rectangle. */

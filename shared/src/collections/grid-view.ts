@@ -13,6 +13,7 @@ import { findRow } from '../world/entity-rows.ts'
 import type { Table } from '../world/table.ts'
 import type { World } from '../world/world.ts'
 import { indexProxy } from './array-index-proxy.ts'
+import { misuse } from './field-block-lookup.ts'
 
 const NO_INDEXES = /* @__PURE__ */ indexProxy(Object.prototype, { get: refuseIndex, set: refuseIndex })
 
@@ -60,6 +61,7 @@ export class GridView implements Grid<unknown> {
   set(x: number, y: number, value: unknown): void {
     if (!this.#mayWrite()) return
     this.#check(x, y, 'set(x, y, value)')
+    this.#checkInside(Math.floor(x), Math.floor(y), 1, 1)
     this.#put(x, y, this.#stored(value))
   }
 
@@ -67,6 +69,7 @@ export class GridView implements Grid<unknown> {
     if (!this.#mayWrite()) return
     this.#check(x, y, 'fill(x, y, width, height, value)')
     this.#check(width, height, 'fill(x, y, width, height, value)')
+    this.#checkInside(Math.floor(x), Math.floor(y), Math.floor(width), Math.floor(height))
     const stored = this.#stored(value)
     const right = Math.min(this.width, Math.floor(x) + Math.floor(width))
     const bottom = Math.min(this.height, Math.floor(y) + Math.floor(height))
@@ -143,6 +146,20 @@ export class GridView implements Grid<unknown> {
       'BAD_ARGUMENT',
       name,
       FULL_TEXTS && [`${name} got ${String(x)} and ${String(y)} instead of two numbers.`, `Call ${call}.`],
+    )
+  }
+
+  #checkInside(x: number, y: number, width: number, height: number): void {
+    if (this.definition.clips || width === 0 || height === 0) return
+    if (Math.min(x, y, width, height) >= 0 && x + width <= this.width && y + height <= this.height) return
+    const { name } = this.#table.type
+    misuse(
+      { world: this.#world },
+      name,
+      FULL_TEXTS && [
+        `${name} has ${this.width} × ${this.height} cells, but got a write of ${width} × ${height} at ${x}, ${y}.`,
+        'Ask has(x, y) first. Or let the grid ignore what is beyond its edge: grid(…, { clips: true }).',
+      ],
     )
   }
 

@@ -22,6 +22,8 @@ export interface GridOptions {
    * server writes cells, and clients show them after the interpolation delay, like remote players.
    */
   readonly predict?: boolean
+  /** With true, `set` and `fill` ignore cells beyond the edge, as for a brush or a blast. By default, such a write throws. */
+  readonly clips?: boolean
 }
 
 /** What `grid` returns. */
@@ -75,7 +77,7 @@ export function grid<Cell>(
   options: GridOptions = {},
 ): GridDefinition<Cell> {
   checkOptions('grid', options)
-  const { cellSize = 1, predict = true } = options
+  const { cellSize = 1, predict = true, clips = false } = options
   if (CHECKS_DEFINITIONS) checkGrid(width, height, cell, cellSize)
   const shift = Math.ceil(width / 32) * Math.ceil(height / 32) > MAX_CHUNKS ? 6 : 5
   const across = ((width - 1) >> shift) + 1
@@ -83,7 +85,7 @@ export function grid<Cell>(
   const chunk = new GridChunkType(cell, shift, [width, height])
   const cells = { ...blockField('cells', chunk), visibility: cell.visibility }
   const definition: GridDefinition<Cell> = {
-    ...{ kind: 'grid', width, height, cellSize, predict, cell, shift, across },
+    ...{ kind: 'grid', width, height, cellSize, predict, clips, cell, shift, across },
     entity: () => ({ fields: { cells }, max, grid: definition }),
     view: (world: World, table: Table) => new GridView(world, table, definition, chunk, firstId(table)),
     create({ ints }: World, table: Table) {

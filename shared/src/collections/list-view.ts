@@ -109,11 +109,12 @@ class ListView implements List<unknown> {
     return this.insert(0, ...items)
   }
 
+  /** The result is not in the types. Steps of old recordings test it, and a replay does not throw for a full list. */
   insert(index: number, ...items: unknown[]): boolean {
     const { length } = this
-    const { width, max } = this.#column.type
+    const { width } = this.#column.type
     const count = items.length
-    if (!this.#has(index, length + 1) || length + count > max) return false
+    if (!this.#has(index, length + 1) || !this.#hasRoom(count)) return false
     // A wrong item throws before the list has changed.
     if (this.#isGuarded) for (let n = 0; n < count; n++) this.#convert(items[n])
     const draft = draftOf(this.#view, this.#column, length + count)
@@ -184,14 +185,30 @@ class ListView implements List<unknown> {
   }
 
   #convert(item: unknown): Int32Array {
-    const { world } = this.#view
-    const words = this.#column.type.items.convert(item, world, this.#column.place)
-    if (item === undefined) world.misused = this.#column.place
+    const { type, place } = this.#column
+    const words = type.items.convert(item, this.#view.world, place)
+    if (item === undefined)
+      misuse(this.#view, place, FULL_TEXTS && [`an item of ${place} is undefined.`, 'Give a value.'])
     return words
   }
 
   #put(index: number, words: Int32Array): void {
     draftOf(this.#view, this.#column, this.length)?.words.set(words, index * words.length)
+  }
+
+  #hasRoom(count: number): boolean {
+    const { length, max } = this
+    if (length + count <= max) return true
+    const { place } = this.#column
+    misuse(
+      this.#view,
+      place,
+      FULL_TEXTS && [
+        `${place} has no room for ${count} more: it has ${length} items, and holds at most ${max}.`,
+        'Ask first whether the list is full: `if (list.length < list.max)`. Or declare a greater length.',
+      ],
+    )
+    return false
   }
 
   #has(index: number, count: number): boolean {

@@ -12,7 +12,8 @@ const KINDS = ['int', 'fixed', 'timer', 'text', 'textField']
  *
  *     fields: { health: saturates(int(0, 100, { initial: 100 })), name: saturates(textField(24)) }
  *
- * Never use it for a value that is traded, such as coins: what is clamped off is lost.
+ * Never use it for a value that is traded, such as coins: what is clamped off is lost. A list cannot saturate:
+ * only the game knows which item should go.
  */
 export function saturates<F extends Field<number> | Field<string> | Text>(field: F): F {
   if (CHECKS_DEFINITIONS && !KINDS.includes(field?.kind))

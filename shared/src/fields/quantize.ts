@@ -48,9 +48,17 @@ function flagBits(field: AnyField, value: unknown): number {
   return raw
 }
 
-/** A room refuses to lose a flag that is set, and that the field lacks. Allocates nothing otherwise. */
+/** A room refuses to lose a flag that is set: one that the field lacks, or one that is not given in an object. */
 export function checkFlags(field: AnyField, value: unknown, { policy }: WriteJudge, place: string): void {
-  if (typeof value !== 'object' || policy?.guards(place) !== true) return
+  if (!value || policy?.guards(place) !== true) return
+  if (typeof value !== 'object') {
+    policy.noteRefusal()
+    throw usageError(
+      'BAD_ARGUMENT',
+      place,
+      FULL_TEXTS && [`${place} was set to ${String(value)}.`, `Give an object, such as { ${field.names[0]}: true }.`],
+    )
+  }
   for (const name in value) {
     if (field.names.includes(name) || Reflect.get(value, name) !== true) continue
     policy.noteRefusal()

@@ -92,7 +92,7 @@ export interface ViewHost extends WriteJudge {
   readonly settles: number
   /** @internal Has the bit `1 << seat` for each seat of which the running step has read a press. */
   pressesRead?: number
-  /** The newest list or text that got a write which it could not carry out in full. */
+  /** The newest list, text or grid that got a write which it could not carry out in full. */
   misused?: string | undefined
   /** In development, `walk` sets this if its mesh has platforms. */
   hasPlatforms?: boolean | undefined
@@ -174,7 +174,7 @@ export function refuse(view: RowView, place: string, action = 'written'): boolea
   if (view.locked < UNLOCKED) world.onEffect?.(view)
   if ((view.locked === OBSERVED || isDespawned) && phase.isInSteps) world.onFieldWrite?.(view, place)
   if (view.locked === LOCKED_IDLE) world.wake?.()
-  const isReadOnly = isDespawned ? world.policy?.guards(place) === true : view.locked > UNLOCKED
+  const isReadOnly = isDespawned ? world.policy?.guardsDespawned(place) === true : view.locked > UNLOCKED
   if (!isReadOnly || !refuses(world, place)) return isReadOnly
   const [why, remedy] = REASONS[isDespawned ? LOCKED_GONE : view.locked] ?? ['it is read-only', '']
   throw new NetError('READ_ONLY', `${place} was ${action}, but ${why}.`, remedy)

@@ -6,6 +6,8 @@
 export interface WritePolicy {
   /** True if a wrong write to `place`, such as `hero.coins`, must throw now. */
   guards(place: string): boolean
+  /** True if any write to `place` of a despawned entity must throw now. */
+  guardsDespawned(place: string): boolean
   /** Call this before a write throws. */
   noteRefusal(): void
   /** Throws the error for a spawn, an event or a command that finds no room. */

@@ -57,6 +57,7 @@ export interface CompiledGrid {
   readonly height: number
   readonly cellSize: number
   readonly predict: boolean
+  readonly clips: boolean
   readonly cell: AnyField
   /** A chunk has 2^`shift` cells on each side. Chunk n is in column n % `across`. */
   readonly shift: number

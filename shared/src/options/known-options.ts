@@ -44,7 +44,7 @@ export const KNOWN_OPTIONS = {
   'entityObjects': 'create remove update',
   'fixed': 'initial slide smooth',
   'float32': 'slide smooth',
-  'grid': 'cellSize predict',
+  'grid': 'cellSize clips predict',
   'int': 'initial slide smooth',
   'join': 'auth carried development guest iceServers inputDelayTicks link localPlayer maxRollbackTicks onRetry options overflow preferWebRtc region resumeAfterReload retryMs room sample signal silenceMs syncTestTicks ticket timeoutMs wrapLink',
   'join>iceServers': 'credential urls username',

@@ -34,7 +34,11 @@ const ITEM = record({
 const game = defineGame({
   id: 'coding',
   input: {},
-  grids: { ground: grid(50, 40, int(0, 100)), wide: grid(33, 20, int(0, 65_535)), lit: grid(40, 9, bool(true)) },
+  grids: {
+    ground: grid(50, 40, int(0, 100), { clips: true }),
+    wide: grid(33, 20, int(0, 65_535)),
+    lit: grid(40, 9, bool(true), { clips: true }),
+  },
   entities: {
     hero: {
       max: 4,
@@ -67,12 +71,13 @@ function change(sim: Simulation, random: SeededRandom): void {
     if (some(9) === 0) sim.world.despawn(each)
     for (const items of [each.path, each.bag]) {
       const top = items === each.bag ? 3 : 4_095
-      for (let n = some(3) * some(9); n > 0; n--) items.insert(some(1) ? items.length : some(items.length), some(top))
+      for (let n = some(3) * some(9); n > 0 && items.length < items.max; n--)
+        items.insert(some(1) ? items.length : some(items.length), some(top))
       for (let n = some(2) * some(5); n > 0 && items.length > 0; n--)
         items.removeAt(some(1) ? 0 : some(items.length - 1))
       if (some(9) === 0) items.assign(items.toArray().reverse())
     }
-    if (some(1))
+    if (some(1) && each.odd.length < each.odd.max)
       each.odd.push({
         n: some(1) ? 2 ** 31 - 1 : -some(2 ** 31 - 1),
         on: some(1) === 1,

@@ -22,7 +22,7 @@ const game = defineGame({
   id: 'blocks',
   input: {},
   grids: {
-    ground: grid(70, 40, int(-5, 100, { initial: 3 })),
+    ground: grid(70, 40, int(-5, 100, { initial: 3 }), { clips: true }),
     lit: grid(2_048, 2_048, bool()),
     kinds: grid(4, 4, enumeration('grass', 'sand', 'water')),
   },
@@ -59,8 +59,14 @@ describe('lists', () => {
         let [model, saved, savedModel] = [[], world.ints.slice(), []]
         for (const [call, n] of changes) {
           const index = n % Math.max(1, model.length)
-          if (call === 'push') expect(path.push(n)).toBe(model.length < 6 && model.push(n) > 0)
-          if (call === 'insert' && path.insert(index, n)) model.splice(index, 0, n)
+          if (call === 'push' || call === 'insert') {
+            const add = () => (call === 'push' ? path.push(n) : path.insert(index, n))
+            if (model.length === 6) expect(add).toThrow('OUT_OF_RANGE')
+            else {
+              add()
+              model.splice(call === 'push' ? model.length : index, 0, n)
+            }
+          }
           if (call === 'set' && model.length > 0) path.set(index, model.fill(n, index, index + 1)[index])
           if (call === 'removeAt' && model.length > 0) expect([path.removeAt(index)]).toEqual(model.splice(index, 1))
           if (call === 'pop' || call === 'shift') expect(path[call]()).toBe(model[call]())
@@ -114,6 +120,7 @@ describe('lists', () => {
 describe('a mistake throws in development, and does the least harm in production', () => {
   it.each([
     [(hero) => hero.path.push(100), 'hero.path is 100, but the field allows 0 to 99', { path: [7, 99] }],
+    [(hero) => hero.path.push(1, 2, 3, 4, 5, 6), 'Ask first whether the list is full', { path: [7] }],
     [(hero) => hero.path.set(1, 5), 'hero.path has no index 1: its length is 1', { path: [7] }],
     [(hero) => hero.path.removeAt(-1), 'no index -1', { path: [7] }],
     [(hero) => hero.path.assign([1, 2, 3, 4, 5, 6, 7]), 'holds at most 6', { path: [1, 2, 3, 4, 5, 6] }],
@@ -134,7 +141,7 @@ describe('a mistake throws in development, and does the least harm in production
 })
 
 describe('grids', () => {
-  it('round coordinates down, and ignore what is outside', () => {
+  it('round coordinates down, and ignore what is outside if they clip', () => {
     const { ground, lit, kinds } = setUp()
     ground.set(33.9, 39.5, -5)
     ground.fill(68, -2, 9, 3, 100)
@@ -169,6 +176,23 @@ describe('grids', () => {
     expect(() => ground.fill(3)).toThrow('Call fill(x, y, width, height, value)')
     expect(setUp(false).ground.has(Number.NaN, 1)).toBe(false)
     expect(() => ground.set(0, 0, 101)).toThrow('ground is 101, but the field allows -5 to 100')
+  })
+
+  it('refuse a write beyond their edge in development, and clip it in production', () => {
+    const [careful, lenient] = [setUp(), setUp(false)]
+    expect(() => careful.kinds.fill(3, 3, 2, 1, 'sand')).toThrow(
+      'kinds has 4 × 4 cells, but got a write of 2 × 1 at 3, 3',
+    )
+    lenient.kinds.fill(3, 3, 2, 1, 'sand')
+    expect([careful.kinds.get(3, 3), lenient.kinds.get(3, 3), lenient.world.misused]).toEqual([
+      'grass',
+      'sand',
+      'kinds',
+    ])
+    careful.kinds.fill(0.5, 0.5, 4.5, 4.5, 'water')
+    careful.kinds.fill(9, 9, 0, 0, 'sand')
+    careful.kinds.set(3.9, 3.9, 'sand')
+    expect([careful.kinds.get(0, 0), careful.kinds.get(3, 3)]).toEqual(['water', 'sand'])
   })
 
   it('have chunks that game code cannot find or spawn', () => {

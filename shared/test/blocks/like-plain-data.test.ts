@@ -186,8 +186,8 @@ describe('lists, records, flags and texts', () => {
     expect(() => hand.splice(0, 1)).toThrow('this entity is gone')
   })
 
-  it('add no item unless all fit', () => {
-    const { hand } = setUp().a
+  it('add no item unless all fit, and say so to the steps of old recordings', () => {
+    const { hand } = setUp(false).a
     expect([hand.push(...Array(10).fill(1)), hand.unshift(...Array(10).fill(1)), hand.length]).toEqual([
       false,
       false,
@@ -202,6 +202,8 @@ describe('lists, records, flags and texts', () => {
     [(a) => a.hand.splice(0, 1, ...Array(11).fill(1)), 'holds at most 12'],
     [(a) => Object.assign(a.pile.assign(Array(MAX).fill(1)) ?? a.pile, { [MAX]: 1 }), 'holds at most 12'],
     [(a) => a.pile.assign(Array(13).fill(1)), 'holds at most 12'],
+    [(a) => a.hand.push(...Array(10).fill(1)), 'holds at most 12'],
+    [(a) => a.hand.unshift(...Array(10).fill(1)), 'holds at most 12'],
     [(a) => a.pile.push([].pop()), 'is undefined'],
     [(a) => Object.assign(a, { name: 'Annabel' }), 'holds at most 4'],
   ])('throw in development, and tell the server in production: %s', (mistake, message) => {

@@ -39,12 +39,13 @@ const ODD = record({
   is: flags('a', 'b'),
   kind: enumeration('x', 'y', 'z'),
 })
+const CLIPS = { clips: true }
 const GRIDS = {
-  ground: grid(50, 40, int(-3, 100, { initial: 2 })),
-  wide: grid(33, 20, int(0, 65_535)),
-  ore: grid(40, 9, serverOnly(int(0, 3))),
-  lit: grid(40, 9, bool(true)),
-  depth: grid(20, 20, fixed(-1, 1, 1 / 4)),
+  ground: grid(50, 40, int(-3, 100, { initial: 2 }), CLIPS),
+  wide: grid(33, 20, int(0, 65_535), CLIPS),
+  ore: grid(40, 9, serverOnly(int(0, 3)), CLIPS),
+  lit: grid(40, 9, bool(true), CLIPS),
+  depth: grid(20, 20, fixed(-1, 1, 1 / 4), CLIPS),
 }
 
 const makeGame = (grids: object, prior = '') =>
@@ -83,13 +84,14 @@ function changeHero(hero, some: Some): void {
     [hero.route, 99],
     [hero.plan, 9],
   ]) {
-    for (let n = some(2) * some(6); n > 0; n--) items.insert(some(1) ? items.length : some(items.length), some(top))
+    for (let n = some(2) * some(6); n > 0 && items.length < items.max; n--)
+      items.insert(some(1) ? items.length : some(items.length), some(top))
     for (let n = some(2) * some(3); n > 0 && items.length > 0; n--) items.removeAt(some(items.length - 1))
     if (items.length > 0 && some(2) === 0) items.set(some(items.length - 1), some(top))
     if (some(9) === 0) items.assign(items.toArray().reverse())
   }
   if (some(2) === 0) hero.odd.shift()
-  else
+  else if (hero.odd.length < hero.odd.max)
     hero.odd.push({
       n: some(1) ? 2 ** 31 - 1 : -some(2 ** 31 - 1),
       on: some(1) === 1,
@@ -200,7 +202,7 @@ function follow(game: CompiledGame, seed: number, frames: number): string[] {
 
 describe('a client written only from PROTOCOL.md, in a game with lists, records, texts and grids', () => {
   const game = makeGame(GRIDS)
-  const large = makeGame({ ground: grid(1_025, 1_024, int(0, 2)) })
+  const large = makeGame({ ground: grid(1_025, 1_024, int(0, 2), CLIPS) })
 
   it('computes the schema hash', () => {
     for (const each of [game, large, makeGame({})]) expect(schemaHash(each)).toBe(each.schemaHash)

@@ -37,8 +37,9 @@ export const worthOf = (bag: ReadonlyList<Stack>) =>
 export function put(bag: List<Stack>, item: Item): boolean {
   const index = bag.findIndex((stack) => stack.item === item && stack.count < STACK)
   const stack = index < 0 ? undefined : bag.at(index)
-  if (!stack) return bag.push({ item, count: 1 })
-  bag.update(index, { count: stack.count + 1 })
+  if (stack) bag.update(index, { count: stack.count + 1 })
+  else if (bag.length < bag.max) bag.push({ item, count: 1 })
+  else return false
   return true
 }
 

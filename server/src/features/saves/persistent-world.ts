@@ -111,6 +111,7 @@ export class PersistentWorld implements SaveSessionWorld {
   constructor(key: string, parts: WorldParts, savedFields: readonly SavedField[], checkpoints?: WorldCheckpoints) {
     this.key = key
     this.#parts = parts
+    parts.match.writes.addSavedWorld()
     this.#savedFields = savedFields
     this.#checkpoints = checkpoints
     this.#commit = parts.options.standby?.isUncopied === true ? undefined : parts.commit

@@ -1,6 +1,7 @@
 /**
- * What a room refuses in production, too: each wrong write of the rules, a step's wrong write to a saved field or a
- * command, and a spawn, an event or a command that finds no room. Clients, standbys and replays refuse none of these.
+ * What a room refuses in production, too: each wrong write of the rules, a step's wrong write to a saved field, a
+ * persistent world or a command, and a spawn, an event or a command that finds no room. Clients, standbys and replays
+ * refuse none of these.
  */
 import { NetError } from '@tickmesh/shared'
 import {
@@ -20,6 +21,8 @@ export class RoomWritePolicy implements WritePolicy {
   waitingEvents = (): number => 0
   readonly #sim: Simulation
   readonly #guardedInSteps: Set<string>
+  /** Empty unless the room is persistent. */
+  readonly #savedWithWorld = new Set<string>()
 
   constructor(sim: Simulation) {
     this.#sim = sim
@@ -31,7 +34,19 @@ export class RoomWritePolicy implements WritePolicy {
     if (field.kind === 'flags') for (const flag of field.names) this.#guardedInSteps.add(`${type}.${name}.${flag}`)
   }
 
+  /** Includes the entities of players, because one write of `owner` makes such an entity part of the save. */
+  addSavedWorld(): void {
+    for (const { name, fields } of this.#sim.game.entities) {
+      this.#savedWithWorld.add(name)
+      for (const field of fields) this.#savedWithWorld.add(`${name}.${field.name}`)
+    }
+  }
+
   guards(place: string): boolean {
+    return this.guardsDespawned(place) || this.#savedWithWorld.has(place)
+  }
+
+  guardsDespawned(place: string): boolean {
     return !phase.isInSteps || this.#guardedInSteps.has(place)
   }
 

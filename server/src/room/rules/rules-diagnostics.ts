@@ -64,7 +64,7 @@ export class RulesDiagnostics {
     this.warn(
       place,
       'write-not-whole',
-      `${place} got a wrong index, a missing value, or more than it holds, so a step's write was ignored or cut. Check \`length\` first. In development, an error names the line.`,
+      `${place} got a wrong index, a missing value, or more than it holds, so a step's write was ignored or cut. Check a list's \`length\` or a grid's \`has\` first. In development, an error names the line.`,
     )
   }
 
