@@ -123,7 +123,7 @@ const MINER = { ...HERO, arcade: { dragX: 800, maxVelocityX: 200 } }
 const game = defineGame({
   id: 'miners',
   input: { run: axis(), dig: press() },
-  grids: { ground: grid(120, 40, bool(), { cellSize: CELL }) },
+  grids: { ground: grid(120, 40, bool(), { cellSize: CELL, clips: true }) },
   entities: {
     hero: {
       fields: { x: number, y: number, vx: number, vy: number, grounded: bool() },
