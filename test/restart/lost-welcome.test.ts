@@ -192,7 +192,7 @@ it('a client that vanishes from a free join blocks its seat for 5 s', async () =
   })
 })
 
-describe('a join whose secret leads to no seat', () => {
+describe('a join whose secret leads to no seat', { tags: ['long'] }, () => {
   /** Bob says one hello, without a secret. Resolves to the room, or to the code of the error. */
   const hello = async (den, wrap = (link) => link, options = {}) => {
     const asked = { auth: 'bob', room: 'den', ...options }
@@ -211,7 +211,7 @@ describe('a join whose secret leads to no seat', () => {
     expect([await lookOf(den, joining), greetings, den.calls]).toEqual([{ gold: 7 }, 1, ['join']])
   })
 
-  describe('resumes that seat', { tags: ['long'] }, () => {
+  describe('resumes that seat', () => {
     it.each(['crash', 'deploy'])('after a %s', async (fault) => {
       const den = table(fee)
       await den.finish(hello(den, lost()))
@@ -258,7 +258,7 @@ describe('a join whose secret leads to no seat', () => {
     })
   })
 
-  describe('is a new player', { tags: ['long'] }, () => {
+  describe('is a new player', () => {
     const book = (room) => room.effect('book', 'fee')
     const rules = { character: undefined }
 

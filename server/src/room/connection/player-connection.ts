@@ -115,8 +115,6 @@ export class PlayerConnection {
   endReason: CloseReason | undefined
   /** True once the player's `onJoin` has changed saved data, or queued an effect. */
   isJoinPaid = false
-  /** True once the client has shown that it has a welcome, on any connection. */
-  hasConfirmedWelcome = false
   client: ClientState = { isDirectBot: false, hasOtherPage: false }
   bytesSent = 0
   readonly outbox: Outbox | undefined

@@ -41,9 +41,9 @@ export class ServerPlayer {
   readonly messages = new ReceivedMessageCounter()
   /**
    * What clients know. `isListed`: the others know of this player. `isAway`: they know that its connection is lost.
-   * `changes`: how many changes of attributes and players this client has got.
+   * `changes`: how many changes of attributes and players this client has got. `hasWelcome`: it has confirmed a welcome.
    */
-  readonly known = { isListed: false, isAway: false, changes: 0 }
+  readonly known = { isListed: false, isAway: false, changes: 0, hasWelcome: false }
   readonly forRules: Player
   readonly stay: Stay
   reservation: Reservation | undefined

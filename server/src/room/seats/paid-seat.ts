@@ -16,11 +16,11 @@ export function findPaidSeat(seats: Seats, request: JoinRequest, hasOneSeat: boo
   // A ticket counts once, so it never replaces a connection.
   const mayReplace = hasOneSeat && request.ticketId === undefined
   return seats.players.find((player) => {
-    const { connection, input, who } = player
+    const { connection, input, known, who } = player
     if (!connection.isJoinPaid || !isSameRequest(who, request)) return false
     // This also reads the inputs that have arrived.
     if (!seats.mayResume(player)) return false
-    if (connection.hasConfirmedWelcome || input.hasPlayed) return false
+    if (known.hasWelcome || input.hasPlayed) return false
     return mayReplace || !connection.isOpen || seats.pendingJoins.isLossPostponed(player)
   })
 }

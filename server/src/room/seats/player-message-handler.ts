@@ -56,12 +56,12 @@ export class PlayerMessageHandler implements Participant {
   }
 
   welcomeReceived(): void {
-    const { connection, snapshots, who } = this.player
+    const { connection, known, snapshots, who } = this.player
     if (this.isWelcomeConfirmed || connection.welcome !== 'sent') return
     // An input proves that the client has the welcome. But a client that connected in advance must acknowledge a snapshot.
     if (this.isPreconnected && snapshots.ackTick <= this.earlierAckTick) return
     this.isWelcomeConfirmed = true
-    connection.hasConfirmedWelcome = true
+    known.hasWelcome = true
     who.pass?.secretArrived()
     who.permit?.end()
   }
