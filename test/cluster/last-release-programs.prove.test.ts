@@ -15,7 +15,7 @@ const INNER_FILES = [
 ]
 
 /** These files need a step of the changelog, which today's copies have taken. */
-const UPGRADED_FILES = ['docs/test/recipes/projectiles.txt']
+const UPGRADED_FILES = ['docs/manual/lists-and-grids.md', 'docs/test/recipes/projectiles.txt']
 
 const CONFIG = `export default {
   cacheDir: '.cache',
