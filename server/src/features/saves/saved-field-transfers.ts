@@ -24,7 +24,7 @@ export class SavedFieldTransfers implements WorldObserver {
   /** Unlike `phase.isInSteps`, this also covers what the engine does around the game's steps. */
   isInSteps = false
   readonly #match: Match
-  /** By the names of writes, such as `hero.gold` or `hero.marks.brave`. */
+  /** The saved field for each path that game code can write, such as `hero.gold` or the flag `hero.marks.brave`. */
   readonly #fields = new Map<string, SavedField>()
   readonly #observed = new Map<View, Observed>()
   #isUnsettled = false

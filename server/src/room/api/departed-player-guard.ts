@@ -24,7 +24,7 @@ export interface Stay {
 /** One call of the rules. */
 export interface CallContext {
   readonly matchId: string
-  /** The player whom the call is about. */
+  /** The stay of the player that the hook or handler got as its argument. Undefined for a call without a player. */
   readonly stay: Stay | undefined
   /** Called when this call changes saved data or queues an effect. */
   readonly onLastingChange?: (() => void) | undefined

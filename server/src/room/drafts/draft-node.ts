@@ -14,7 +14,7 @@ export type Container = Record<PropertyKey, unknown>
 
 /** The writes that lead from one version to the next. */
 export interface Edit {
-  /** By their drafts. */
+  /** The nodes that have a draft in this edit. The key is that draft. */
   readonly nodes: Map<object, DraftNode>
   /** The objects that the rules have assigned. They are frozen when the edit ends. */
   readonly assigned: Set<object>

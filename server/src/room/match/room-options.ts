@@ -61,7 +61,7 @@ export interface RoomOptions {
   readonly isRestarted?: boolean
   /** True if the room replaces one that has thrown, and has its standbys and journal. */
   readonly isRewound?: boolean
-  /** Hears of each throw after which the room goes on. Of an interest function's, it hears once a minute. */
+  /** Called when game code throws and the room survives it. For interest functions, it is called at most once a minute. */
   readonly onThrow?: ((call: ThrownCall) => void) | undefined
   readonly countInterestError?: (() => void) | undefined
   /** Called when a person has joined, or was refused because `onJoin` has thrown. */

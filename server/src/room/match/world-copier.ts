@@ -10,7 +10,7 @@ const SPARE_ROWS = 64
 export class WorldCopier {
   readonly #world: World
   readonly #header: Int32Array
-  /** By table: a view of the first rows of each column. */
+  /** Indexed by entity type, then by column: cached subarrays that cover the used rows, so that a copy allocates nothing. */
   readonly #columns: (readonly Int32Array[] | undefined)[] = []
 
   constructor(world: World) {

@@ -40,7 +40,7 @@ export class WorldUndoLog implements WorldUndo {
   readonly #views: (View | undefined)[] = []
   #viewCount = 0
   #copyCount = 0
-  /** By table and row: the value of `#stamp` when the row was last copied. */
+  /** Indexed by entity type, then by row. A row whose entry equals `#stamp` is in the log already, and is not saved again. */
   readonly #stamps: (Int32Array | undefined)[] = []
   #stamp = 1
 
