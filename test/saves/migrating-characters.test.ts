@@ -153,9 +153,14 @@ it.each<[string, boolean, Use]>([
   ['only reads the character', true, (_, player) => character.of(player)],
   ['only writes a field', true, (_, _player, knight) => (knight.hp = 5)],
   ['writes a saved field', true, (_, player, knight) => character.change(player, () => knight.gold++)],
-  ['drops loot', true, (room, player) => room.spawn('knight', { hp: character.of(player).home.x })],
   ['copies, and fails', true, (_, player, knight) => (knight.hp = character.of(player).gold)],
   ['copies into a field', false, (_, player, knight) => (knight.hp = character.of(player).home.x)],
+  ['copies into an unowned entity', false, (room, player) => room.spawn('knight', { hp: character.of(player).home.x })],
+  [
+    "copies into a timer's data",
+    false,
+    (room, player) => Object(room).schedule('later', 9_000, character.of(player).gold),
+  ],
   ['copies an equal value', false, (_, player, knight) => (knight.hp = 0 * character.of(player).gold)],
   ['copies within change', false, (_, player, knight) => character.change(player, ({ home }) => (knight.hp = home.x))],
   [
@@ -186,7 +191,8 @@ it.each<[string, boolean, Use]>([
     isDue = false
     return use(room, player, room.world.knight.at(0))
   }
-  const { yard, hasMoved } = await release({ ...declared, rests: false, onTick }, { ...declared, character: tenth })
+  const timed = { ...declared, timers: { later() {} } }
+  const { yard, hasMoved } = await release({ ...timed, rests: false, onTick }, { ...timed, character: tenth })
   isDue = true
   yard.rig.run(100)
   await new Promise(setImmediate)

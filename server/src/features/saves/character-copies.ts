@@ -1,8 +1,7 @@
 /**
  * Records whose character the rules may have copied into the match: one call has used that character, and has written an
- * attribute, or an unsaved field of that player's entities. A deploy converts characters but no such copy.
+ * attribute, an unsaved field or a timer's data. A deploy converts characters but no such copy.
  */
-import type { View } from '@tickmesh/shared/internal'
 import type { Match } from '../../room/match/match.ts'
 import type { Transaction } from '../../room/match/transaction.ts'
 import { CHARACTER_COPIES } from '../../room/state/character-copies-state.ts'
@@ -17,15 +16,12 @@ export class CharacterCopies implements StateOwner {
   readonly #transaction: Transaction
   /** By seat: the last call that has used its character. */
   readonly #usedIn: Float64Array
-  /** By seat: the last call that has written a field of its entities. */
-  readonly #writtenIn: Float64Array
   #lastUseIn = NO_CALL
-  #sharedWriteIn = NO_CALL
+  #lastWriteIn = NO_CALL
 
   constructor({ game, transaction }: Match) {
     this.#transaction = transaction
     this.#usedIn = new Float64Array(game.seatRows).fill(NO_CALL)
-    this.#writtenIn = this.#usedIn.slice()
   }
 
   /** The seat has got a character. */
@@ -39,22 +35,14 @@ export class CharacterCopies implements StateOwner {
     const { call } = this.#transaction
     if (this.#usedIn[seat] !== call) this.#beforeNote(seat)
     this.#usedIn[seat] = this.#lastUseIn = call
-    if (this.#writtenIn[seat] === call || this.#sharedWriteIn === call) this.#markIfUsed(seat)
+    if (this.#lastWriteIn === call) this.#markIfUsed(seat)
   }
 
-  /** The rules write a field that is not saved. */
-  noteFieldWrite({ owner }: View, place: string): void {
-    if (place.endsWith('.owner')) return this.noteSharedWrite()
-    if (this.#writtenIn[owner] !== this.#transaction.call) this.#beforeNote(owner)
-    this.#writtenIn[owner] = this.#transaction.call
-    this.#markIfUsed(owner)
-  }
-
-  /** The rules write an attribute, or give an entity to a player. Any character may be the source. */
-  noteSharedWrite(): void {
-    if (this.#sharedWriteIn !== this.#transaction.call) this.#beforeNote(0)
-    this.#sharedWriteIn = this.#transaction.call
-    if (this.#lastUseIn !== this.#sharedWriteIn) return
+  /** The rules write something that can hold a copy of any character. */
+  noteWrite(): void {
+    if (this.#lastWriteIn !== this.#transaction.call) this.#beforeNote(0)
+    this.#lastWriteIn = this.#transaction.call
+    if (this.#lastUseIn !== this.#lastWriteIn) return
     for (let seat = 1; seat < this.#usedIn.length; seat++) this.#markIfUsed(seat)
   }
 
@@ -64,13 +52,12 @@ export class CharacterCopies implements StateOwner {
   }
 
   #restoreOnUndo(seat: number): void {
-    const [usedIn = NO_CALL, writtenIn = NO_CALL] = [this.#usedIn[seat], this.#writtenIn[seat]]
-    const [lastUseIn, sharedWriteIn] = [this.#lastUseIn, this.#sharedWriteIn]
+    const usedIn = this.#usedIn[seat] ?? NO_CALL
+    const [lastUseIn, lastWriteIn] = [this.#lastUseIn, this.#lastWriteIn]
     this.#transaction.onUndo(() => {
       this.#usedIn[seat] = usedIn
-      this.#writtenIn[seat] = writtenIn
       this.#lastUseIn = lastUseIn
-      this.#sharedWriteIn = sharedWriteIn
+      this.#lastWriteIn = lastWriteIn
     })
   }
 

@@ -77,9 +77,9 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     this.#parts = { ...parts, definition, warn: onceInRoom(log) }
     this.belongings = fields.length === 0 ? undefined : new SavedFieldSync(match, fields)
     this.copies = new CharacterCopies(match)
-    match.transaction.listeners.onAttributeWrite = () => this.copies.noteSharedWrite()
+    match.transaction.listeners.onPlainDataWrite = () => this.copies.noteWrite()
     match.sim.world.onFieldWrite = (entity, place) => {
-      if (this.belongings?.writing(entity as View, place) !== true) this.copies.noteFieldWrite(entity as View, place)
+      if (this.belongings?.writing(entity as View, place) !== true) this.copies.noteWrite()
     }
   }
 

@@ -30,7 +30,7 @@ export class AttributeSet {
       enter: () => {
         this.beforeWrite?.()
         const isOpen = transaction.enter()
-        transaction.listeners.onAttributeWrite?.()
+        transaction.listeners.onPlainDataWrite?.()
         if (owner === 'room') transaction.listeners.onWorldWrite?.(0)
         return isOpen
       },

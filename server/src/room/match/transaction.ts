@@ -10,8 +10,8 @@ type Action = () => void
 interface Listeners {
   /** Called when the rules change an entity with this owner. It is 0 for a grid and the room's attributes, too. */
   onWorldWrite?: ((owner: number) => void) | undefined
-  /** Called when the rules write an attribute. */
-  onAttributeWrite?: Action | undefined
+  /** Called when the rules write an attribute, or give data to a timer. */
+  onPlainDataWrite?: Action | undefined
   /** Set while `async` functions wait. It opens the transaction of the one that goes on, or throws. */
   beforeChange?: Action | undefined
   /** Gets the error if an undo or a held action throws. The call is then neither done nor undone, so the room must fail. */
