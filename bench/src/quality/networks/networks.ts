@@ -4,6 +4,7 @@
  *
  *     --network all         every profile, or profiles and trace files with commas between
  *     --links ordered,datagram
+ *     --guessed             the server guesses late inputs for good, as in a game with bodies
  *     --device slow         each display frame blocks the client for 30 ms
  *     --seconds 120         seconds that are measured per match
  *     --seed 1 --seeds 1    the first seed, and how many seeds each figure averages
@@ -44,6 +45,7 @@ const OPTIONS = {
   ...DELIVERY,
   network: (text = 'all') => readNetworkNames(text),
   links: option.list(LINKS),
+  guessed: option.flag,
   device: (text: string | undefined) => (isSlowDevice(text) ? text : undefined),
   seconds: option.number(120, 5, 3600),
   seed: SEED,
@@ -55,6 +57,7 @@ const COLUMNS = [
   { id: 'latencyMs', name: 'lead + delay', unit: 'ms', digits: 0, better: 'lower', minChange: 3 },
   { id: 'lateInputsPct', name: 'late inputs', unit: '%', digits: 1, better: 'lower', minChange: 0.3 },
   { id: 'starvationPct', name: 'starved frames', unit: '%', digits: 1, better: 'lower', minChange: 0.3 },
+  { id: 'correctionsPerMinute', name: 'corrections', unit: '/min', digits: 1, better: 'lower', minChange: 1 },
   { id: 'hitsPct', name: 'hits', unit: '%', digits: 1, better: 'higher', minChange: 0.5 },
 ] as const
 const COMPARED = COLUMNS.map((one): Figure<Cell> => ({ ...one, minRatio: 0, read: (cell) => cell.adaptive[one.id] }))
@@ -75,13 +78,13 @@ export async function run(args: readonly string[]): Promise<void> {
   finish(args, result)
 }
 
-async function measure({ network, links, device, seconds, seed, seeds, processes }: Options<typeof OPTIONS>) {
+async function measure({ network, links, device, guessed, seconds, seed, seeds, processes }: Options<typeof OPTIONS>) {
   const conditions = network.flatMap((profile) =>
     links.map((link) => ({ link, profile, rttMs: 0, jitterMs: 0, lossPct: 0, ...(device && { device }) })),
   )
   const tasks = conditions.flatMap((condition) =>
     BUFFERS.flatMap((buffer) =>
-      Array.from({ length: seeds }, (_, n) => ({ condition, buffer, seconds, seed: seed + n })),
+      Array.from({ length: seeds }, (_, n) => ({ condition, buffer, guessed, seconds, seed: seed + n })),
     ),
   )
   const played = await playAll<typeof playPractice>(WORKER, tasks, processes, ({ condition }) => networkName(condition))

@@ -14,6 +14,8 @@ import { fixBuffers } from './fixed-buffer.ts'
 export interface Practice {
   readonly condition: Condition & { readonly profile: string }
   readonly buffer: 'adaptive' | 'fixed'
+  /** If true, the game cannot run late inputs, so the server's guesses stay. */
+  readonly guessed: boolean
   readonly seed: number
   readonly seconds: number
 }
@@ -33,10 +35,12 @@ const WIDTH = 6
 type Range = ShapeOf<ReturnType<typeof makeGame>>
 export type Played = Awaited<ReturnType<typeof playPractice>>
 
-function makeGame(onHit: (shot: number) => void) {
+/** A `predict` function makes the server guess late inputs for good, even if it chooses what `'own'` does. */
+function makeGame(guessed: boolean, onHit: (shot: number) => void) {
   const metres = fixed(-500, 500, 1 / 1024)
   return defineGame({
     id: 'practice',
+    predict: guessed ? (entity, seat) => entity.owner === seat : 'own',
     input: { side: axis(), yaw: angle(16), fire: press({ yaw: angle(16), shot: int(0, 65_535) }) },
     entities: {
       player: {
@@ -54,9 +58,9 @@ function makeGame(onHit: (shot: number) => void) {
   })
 }
 
-export async function playPractice({ condition, buffer, seed, seconds }: Practice) {
+export async function playPractice({ condition, buffer, guessed, seed, seconds }: Practice) {
   const hits = new Set<number>()
-  const game = makeGame((shot) => hits.add(shot))
+  const game = makeGame(guessed, (shot) => hits.add(shot))
   const lab = new Lab<Range>({
     game,
     rules: { onJoin: (room, { seat }) => void room.spawn('player', { owner: seat, x: DISTANCE * seat }) },
@@ -99,6 +103,7 @@ export async function playPractice({ condition, buffer, seed, seconds }: Practic
       latencyMs: mean(leadMs) + mean(interpolationDelayMs),
       lateInputsPct: (100 * late) / (seconds * game.tickRate),
       starvationPct: (100 * (after.starvedFrames - before.starvedFrames)) / (after.drawnFrames - before.drawnFrames),
+      correctionsPerMinute: (60 * (after.ownCorrections - before.ownCorrections)) / seconds,
       hitsPct: (100 * hits.size) / steps,
     },
     series: {
