@@ -243,7 +243,7 @@ it('shots in late ticks start and hit where they were drawn, and the console rec
   expect(Reflect.get(pastOf(match.core.backup), 'shots').shots).toHaveLength(3)
 })
 
-it("a player's own grenades are seen where it has predicted them, in late ticks and after them", async () => {
+it.each(['lazy', 'whole'])("a %s rewind has a player's own grenades as it has predicted them", async (rewind) => {
   const seen = { server: new Map(), client: new Map() }
   const game = defineGame({
     id: 'grenades',
@@ -267,10 +267,22 @@ it("a player's own grenades are seen where it has predicted them, in late ticks 
   })
   const inputs = (tick) => ({ toss: [0, 5, 16].includes(tick) })
   const match = await play({ game, rules: { onCreate() {}, commands: {} }, inputs })
+  if (rewind === 'whole') match.match.sim.context.past = undefined
   await match.stall(-4, 19)
   await match.until(40)
   expect(seen.server.get(START + 8)).toEqual([2, 7])
   expect([...seen.client]).toEqual(expect.arrayContaining([...seen.server]))
+})
+
+it('lag compensation can hold the results of all recent late ticks at once', async () => {
+  const match = await play({ inputs: (tick) => ({ run: tick >= 0 ? 1 : 0 }) })
+  await match.stall(-4, 12)
+  await match.lab.runUntil(() => match.world.hero.ownedBy(1).x > 12, 1_000)
+  const { game, gate } = match.match.sim
+  const { offset, field } = game.entities[0].fields[0]
+  const ticks = [4, 3, 2, 1].map((age) => match.match.tick - START - age)
+  const held = ticks.map((tick) => gate.predictedTicks.find(START + tick))
+  expect(held.map((ints) => ints[offset] * field.step)).toEqual(ticks.map((tick) => tick + 1))
 })
 
 describe('an idle room', () => {

@@ -14,9 +14,7 @@ import {
 } from '@tickmesh/shared'
 import {
   type CompiledGame,
-  LagCompensation,
   LazyLagCompensation,
-  ServerSeenFrame,
   Simulation,
   SnapshotEncoder,
   type SnapshotSource,
@@ -83,24 +81,28 @@ function fill(world: World, seed: number, tick: number, seat: number) {
   return world.ints
 }
 
+/** A room in which late inputs have changed the stored ticks. No step runs in it. */
+function gateOf(predictedTicks: SnapshotSource): Simulation['gate'] {
+  return { predictedTicks, watchOthers() {} } as Simulation['gate']
+}
+
 function roomOf(game: CompiledGame, interest: string, seed: number) {
-  const snapshotsOf = (seat: number): SnapshotSource => {
-    const ticks = [0, 1, 2].map((tick) => fill(new World(game), seed, tick, seat))
+  const snapshotsOf = (seat: number, worldSeed = seed): SnapshotSource => {
+    const ticks = [0, 1, 2].map((tick) => fill(new World(game), worldSeed, tick, seat))
     return { find: (tick) => ticks[tick] }
   }
   const history = snapshotsOf(0)
-  const pages = [1, 2, 3].map(snapshotsOf)
+  const pages = [1, 2, 3].map((seat) => snapshotsOf(seat))
+  const gate = seed % 2 === 0 && game.predict !== 'all' ? gateOf(snapshotsOf(0, seed + 1)) : undefined
   const setup = compileInterest(new SnapshotEncoder(game).layout, { visible: () => true })
   return (isLazy: boolean) => {
     const sim = new Simulation(game, { side: 'server', development: false, snapshots: history })
     const shown = { of: (seat: number) => pages[seat - 1] as SnapshotSource }
     fill(sim.world, seed, 3, 0)
     sim.context.views = { shown, hidden: new CulledHitTargets(setup, shown, history) }[interest]
-    const { world, inputs, context } = sim
-    const options = { predicting: false, strict: false, snapshots: history }
-    context.past = isLazy
-      ? new LazyLagCompensation(sim, history)
-      : new LagCompensation(world, inputs, options, context, context.observers, new ServerSeenFrame(sim, history))
+    sim.gate = sim.context.gate = gate
+    // Otherwise the context makes the whole rewind, which shares no code of `lazy-rewind`.
+    if (isLazy) sim.context.past = new LazyLagCompensation(sim, history)
     return sim
   }
 }

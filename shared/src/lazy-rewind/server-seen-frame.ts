@@ -1,10 +1,9 @@
-/** Adds what only a room needs to a `SeenFrame`: interest, and one search for owned entities that all seats share. */
-import { COLUMN_ID, COLUMN_OWNER, type CompiledEntity, HEADER_TICK } from '../game/compiled-game.ts'
+/** A `SeenFrame` with the same results, in which all seats share one search for owned entities. */
+import { type CompiledEntity, HEADER_TICK } from '../game/compiled-game.ts'
 import type { DrawnPresent } from '../sim/lag-compensation/drawn-present.ts'
 import type { SnapshotSource } from '../sim/lag-compensation/rewound-world.ts'
 import { hasOwner, SeenFrame } from '../sim/lag-compensation/seen-frame.ts'
 import type { Simulation } from '../sim/simulation.ts'
-import { rowById } from '../sim/timeline.ts'
 
 const UNKNOWN = -1
 
@@ -27,16 +26,6 @@ export class ServerSeenFrame extends SeenFrame {
       this.ticks.find(this.present.before[HEADER_TICK] as number)
     }
     for (let index = 0; index < this.#isOwned.length; index++) this.#isOwned[index] = UNKNOWN
-  }
-
-  protected override isHidden(type: CompiledEntity, present: Int32Array, row: number): boolean {
-    const { views } = this
-    const isOwn = present[type.base + COLUMN_OWNER * type.rows + row] === this.seat
-    if (!views || views.hidden?.has(type) || isOwn) return false
-    const newer = this.stamp[1] as number
-    let sent: Int32Array | undefined
-    for (let tick = this.#sim.world.tick - 1; !sent && tick >= newer; tick--) sent = this.source.find(tick)
-    return !sent || rowById(type, sent, present[type.base + COLUMN_ID * type.rows + row] as number) < 0
   }
 
   /** The tick of a replay counts at any lag, because the journal needs this tick's result if the two differ. */

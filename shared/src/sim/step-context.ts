@@ -312,7 +312,8 @@ export class SimulationContext {
   }
 
   seenBy(entity: View): RewoundWorld {
-    this.past ??= new LagCompensation(this.#live, this.#inputs, this.#options, this, this.observers)
+    const ticks = this.gate?.predictedTicks
+    this.past ??= new LagCompensation(this.#live, this.#inputs, this.#options, this, this.observers, ticks)
     this.unsteady = FULL_TEXTS ? 'a step calls ctx.seenBy' : 'a step'
     for (let i = 0; i < this.observers.length; i++) this.observers[i]?.rewinding?.(entity)
     let seen = this.past.seenBy(this.game.attachments?.seatOf(entity) ?? entity.owner, this.views)

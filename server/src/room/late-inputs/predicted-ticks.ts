@@ -10,34 +10,33 @@ import {
   HEADER_COUNTS,
   type Simulation,
   type SnapshotSource,
+  TickCache,
+  type WorldHistory,
 } from '@tickmesh/shared/internal'
 import type { OpenTicks } from './open-ticks.ts'
 import type { SavedEntity } from './saved-entity.ts'
 
-/** A display frame lies between two ticks, and lag compensation asks for one more. */
-const WORLDS = 3
-
 export class PredictedTicks implements SnapshotSource {
   private readonly sim: Simulation
-  private readonly history: SnapshotSource
+  private readonly history: WorldHistory
   private readonly keptTicks: number
   /** The first `count` have run a late tick in the last `keptTicks`. */
   private readonly entities: (SavedEntity | undefined)[] = []
   private count = 0
-  private readonly worlds: (Int32Array | undefined)[] = []
-  /** The tick of each of `worlds`; -1: outdated. */
-  private readonly ticks = new Int32Array(WORLDS).fill(-1)
+  /** Lag compensation holds some of these while it asks for others. */
+  private readonly worlds: TickCache<Int32Array>
   private row: Int32Array | undefined = undefined
 
-  constructor(sim: Simulation, history: SnapshotSource, keptTicks: number) {
+  constructor(sim: Simulation, history: WorldHistory, keptTicks: number) {
     this.sim = sim
     this.history = history
     this.keptTicks = keptTicks
+    this.worlds = new TickCache(history.capacity, 1, () => new Int32Array(sim.game.worldInts))
   }
 
   /** Call this after each late tick. */
   add(open: OpenTicks, tick: number, presentTick: number): void {
-    this.ticks.fill(-1)
+    for (let slot = 0; slot < this.history.capacity; slot++) this.worlds.evictFor(slot)
     for (let i = 0; i < open.count; i++) {
       const entity = open.entities[i] as SavedEntity
       if (entity.fromTick > tick + 1) continue
@@ -49,6 +48,7 @@ export class PredictedTicks implements SnapshotSource {
 
   dropOld(presentTick: number): void {
     const { entities, count } = this
+    this.worlds.age()
     this.count = 0
     for (let i = 0; i < count; i++) {
       const entity = entities[i] as SavedEntity
@@ -61,27 +61,28 @@ export class PredictedTicks implements SnapshotSource {
   find(tick: number): Int32Array | undefined {
     const stored = this.history.find(tick)
     if (stored === undefined || this.count === 0) return stored
-    const slot = tick % WORLDS
-    if (this.ticks[slot] !== tick && !this.fill(slot, tick, stored)) return stored
+    const world = this.worlds.find(tick) ?? this.fill(tick, stored)
+    if (world === undefined) return stored
     // Journals have only the guesses.
     this.sim.inputs.isRepeatable = false
-    return this.worlds[slot]
+    return world
   }
 
-  /** Returns false, and changes nothing, if no entity has run this tick late. */
-  private fill(slot: number, tick: number, stored: Int32Array): boolean {
+  /** Returns undefined if no entity has run this tick late. */
+  private fill(tick: number, stored: Int32Array): Int32Array | undefined {
     const { game } = this.sim
     this.row ??= new Int32Array(game.worldInts)
+    let world: Int32Array | undefined
     for (let i = 0; i < this.count; i++) {
       const entity = this.entities[i] as SavedEntity
       if (!entity.readPath(tick, this.row)) continue
-      this.worlds[slot] ??= new Int32Array(game.worldInts)
-      const ints = this.worlds[slot]
-      if (this.ticks[slot] !== tick) copyWorld(game, stored, ints)
-      this.ticks[slot] = tick
-      put(entity, this.row, ints)
+      if (world === undefined) {
+        world = this.worlds.add(tick, 0)
+        copyWorld(game, stored, world)
+      }
+      put(entity, this.row, world)
     }
-    return this.ticks[slot] === tick
+    return world
   }
 }
 

@@ -38,10 +38,10 @@ export class LagCompensation {
     options: LagCompensationOptions,
     present: Present,
     observers: readonly StepObserver[],
-    frame = new SeenFrame(live, inputs, options.snapshots, options.ticks),
+    ticks = options.ticks,
   ) {
     this.#live = live
-    this.#frame = frame
+    this.#frame = new SeenFrame(live, inputs, options.snapshots, ticks)
     this.#rewound = makePastWorld(live.game, options.strict, options.predicting, live.blocks)
     let drawn: World | undefined
     const drawnOf = (entity: View) => {

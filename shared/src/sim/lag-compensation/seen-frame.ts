@@ -263,7 +263,7 @@ export class SeenFrame {
       const timeline = findRow(type, ints, count, id) < 0 ? this.timelineAt(type, row) : INTERPOLATED
       if (
         timeline !== INTERPOLATED &&
-        !this.isHidden?.(type, present, row) &&
+        !this.#isHidden(type, id, present[type.base + COLUMN_OWNER * type.rows + row]) &&
         this.#sample(type, id, timeline, added, news)
       )
         news++
@@ -283,8 +283,15 @@ export class SeenFrame {
     return total
   }
 
-  /** True if interest hides this row of the present from the seat's shots. */
-  protected isHidden?(type: CompiledEntity, present: Int32Array, row: number): boolean
+  /** True if interest hides this entity of the present from the seat's shots. */
+  #isHidden(type: CompiledEntity, id: number, owner: number | undefined): boolean {
+    const { views } = this
+    if (!views || views.hidden?.has(type) || owner === this.seat) return false
+    const newer = this.stamp[1] as number
+    let sent: Int32Array | undefined
+    for (let tick = this.#live.tick - 1; !sent && tick >= newer; tick--) sent = this.source.find(tick)
+    return !sent || rowById(type, sent, id) < 0
+  }
 }
 
 /** True if a player owns one of the first `count` rows. */
