@@ -4,7 +4,8 @@ import { timelinePlot } from '../src/quality/networks/timeline-plot.ts'
 
 it('the fixed buffer meets the same stalls as the adaptive one, and does not react to them', async () => {
   const condition = { link: 'ordered', profile: 'lte-driving', rttMs: 0, jitterMs: 0, lossPct: 0 } as const
-  const play = (buffer: 'adaptive' | 'fixed') => playPractice({ condition, buffer, guessed: false, seed: 1, seconds: 10 })
+  const play = (buffer: 'adaptive' | 'fixed') =>
+    playPractice({ condition, buffer, guessed: false, seed: 1, seconds: 10 })
   const [{ series: adaptive }, { series: fixed, figures }] = [await play('adaptive'), await play('fixed')]
   expect(fixed.upMs).toEqual(adaptive.upMs)
   for (const name of ['leadMs', 'interpolationDelayMs'] as const) {

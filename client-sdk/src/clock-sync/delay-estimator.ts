@@ -9,6 +9,7 @@
  * - **A stall:** a peak that is rare, or too long to hide. Covering it would cost more latency than it saves.
  *
  * If a late message does little harm, every peak far above the usual delay counts as a stall (`slotsAJitterPeak`).
+ * Otherwise, recurring peaks of any kind raise the buffer, by at most `maxReserveMs`.
  *
  * docs/decisions/010-lead-and-delay-by-what-they-cost.md gives the reasons.
  */
@@ -54,6 +55,8 @@ export class DelayEstimator {
   limitMs = Number.POSITIVE_INFINITY
   /** If above 0, the buffer covers only jitter, and leaves the peak of one in this many slots uncovered. */
   slotsAJitterPeak = 0
+  /** Peaks raise the buffer by at most this much above the usual delay. */
+  maxReserveMs = Number.POSITIVE_INFINITY
   /** The base is the least delay of this many slots. */
   baseSlots = 2
   readonly #floorsMs = new Float64Array(SLOTS)
@@ -152,7 +155,10 @@ export class DelayEstimator {
     const loneMs = (sorted[Math.max(0, count - 2)] ?? 0) + LONE_PEAK_MS
     this.#baseMs = baseMs
     this.#usualMs = usualMs
-    this.#coveredMs = Math.max(usualMs, Math.min(recurringMs, loneMs, 2 * recentMs - baseMs))
+    this.#coveredMs = Math.max(
+      usualMs,
+      Math.min(recurringMs, loneMs, 2 * recentMs - baseMs, usualMs + this.maxReserveMs),
+    )
   }
 
   /** The least delay from a slot on, towards older (1) or newer (-1) ones. Only a floor that has lasted was a base. */

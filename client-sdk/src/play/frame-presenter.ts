@@ -22,6 +22,8 @@ import type { RollbackPrediction } from '../prediction/rollback-reconciliation.t
 
 /** If late inputs run in their own ticks, the delay leaves one jitter peak in this many uncovered. */
 const SLOTS_A_DELAY_PEAK = 4
+/** If they do not, a player's delay also covers stalls, but only up to this. Latency costs a spectator nothing. */
+const MAX_DELAY_RESERVE_MS = 20
 
 export class FramePresenter {
   readonly playback: InterpolationClock
@@ -85,6 +87,7 @@ export class FramePresenter {
   useLateInputs(isOn: boolean): void {
     const { screen, playback, prediction } = this
     playback.downlink.slotsAJitterPeak = isOn ? SLOTS_A_DELAY_PEAK : 0
+    playback.downlink.maxReserveMs = isOn || prediction.seat === 0 ? Number.POSITIVE_INFINITY : MAX_DELAY_RESERVE_MS
     // Shots with a longer input delay than the game's report nothing about their frames.
     const isJudged = isOn && prediction.inputDelayTicks <= screen.world.game.inputDelayTicks
     screen.blends = isJudged ? new RivalBlends(this) : undefined

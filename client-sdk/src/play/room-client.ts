@@ -39,6 +39,8 @@ const MAX_IDLE_RESERVE_MS = 5
 const NOTICE_MS = 300
 /** If late inputs run in their own ticks, the lead leaves one jitter peak in this many uncovered. */
 const SLOTS_A_LEAD_PEAK = 2
+/** If they do not, the lead also covers stalls, but only up to this: two lost datagrams in a row at 60 ticks a second. */
+const MAX_LEAD_RESERVE_MS = 35
 /** The few inputs that get through an outage are all late. The lead follows a longer delay only after this many slots. */
 const LEAD_BASE_SLOTS = 8
 
@@ -144,6 +146,7 @@ export class RoomClient {
     this.#late.waitTicks = Math.ceil(waitMs / this.#tickMs)
     this.#clock.ignoresStalls = waits
     uplink.slotsAJitterPeak = waits ? SLOTS_A_LEAD_PEAK : 0
+    uplink.maxReserveMs = MAX_LEAD_RESERVE_MS
     uplink.baseSlots = waits ? LEAD_BASE_SLOTS : 2
     this.display.useLateInputs(waits)
   }
