@@ -79,8 +79,11 @@ describe.each(['ordered', 'delayed'])(
         expect(x).toBeLessThanOrEqual(honest.ticks[n].x)
         expect(shots).toBeLessThanOrEqual(honest.ticks[n].shots)
       }
-      // The server has caught up with the first wait.
-      expect(ticks[170]).toEqual(honest.ticks[170])
+      // One wait costs nothing, once the server has caught up with it.
+      const once = await play({ link })
+      await once.flip(1, 90)
+      await once.until(260)
+      expect(once.ticks[250]).toEqual(honest.ticks[250])
     })
 
     it('spends its credit, then gets only short waits, and is reported', async () => {
@@ -108,8 +111,8 @@ it('a player is hit while the server waits for its inputs, and keeps the wound',
   expect(ticks.at(-1).wounds).toBe(1)
   expect(waitsMs().at(-1)).toBeGreaterThan(900)
   uplink.thaw()
-  await until(150)
-  expect(ticks[149]).toMatchObject({ x: 149, wounds: 1 })
+  await until(190)
+  expect(ticks[189]).toMatchObject({ x: 189, wounds: 1 })
 })
 
 it('waits of under 300 ms are free, however often they come', async () => {

@@ -58,8 +58,9 @@ export class LateInputTracker {
     // After an outage in both directions, the client has only just begun to make inputs again.
     const hasPlayed = this.isCutOff || inputs.find(tick - (tickRate >> 1)) >= 0
     this.isCutOff = lacksInput && tick - inputTick > maxTicks && hasPlayed
-    // If all inputs are late for long, the player must still learn what others have done to it.
-    const isGuess = lacksInput && tick - Math.min(inputTick, this.#firstGuessTick) <= maxTicks
+    // If all inputs are late for long, the player must still learn what others have done to it. Catching up can take as
+    // long as the stall.
+    const isGuess = lacksInput && tick - inputTick <= maxTicks && tick - this.#firstGuessTick <= 2 * maxTicks
     this.#firstGuessTick = isGuess ? Math.min(tick, this.#firstGuessTick) : Number.POSITIVE_INFINITY
     this.#guessedTicks[tick % KEPT_TICKS] = isGuess ? tick : -1
     if (isGuess) this.#alertUntilTick = tick + ALERT_TICKS

@@ -83,7 +83,7 @@ export function assembleCore(
   const events = new CommandDispatcher(match, hooks)
   const steps = new StepTransaction({ match, players, features, hooks, events })
   const waitMs = inputWaitMsOf(game, options)
-  const lateTicks = waitMs > 0 ? new LateTickRunner(match, steps, events, waitMs) : undefined
+  const lateTicks = waitMs > 0 ? new LateTickRunner({ match, rules, steps, commands: events }, waitMs) : undefined
   const timers = states.add(new TickTimers(match, hooks, time.handle, options))
   const { serverEffects } = options
   const ofRules = effectFunctionsOf(rules)
@@ -196,6 +196,7 @@ export function presentStepsOf(
       readMonitor?.beforeSteps(players)
       match.stepper.step(match.tick)
       readMonitor?.afterSteps(players)
+      return true
     },
     runCommands: () => events.run(),
     undo: () => lateTicks?.gate.rollBack(),

@@ -102,15 +102,14 @@ export class InputWait {
     // The player is idle. Its ticks stay open as far as they have changed nothing, because it may have woken already.
     if (open.mustClose || ((hasSkipped || isTooLong) && open.changeTick >= 0)) return this.close()
     if (isTooLong) open.fromTick = presentTick - this.maxOpenTicks
-    if (this.knownTick < open.fromTick && !this.hasGivenUp) return presentTick
+    if (this.knownTick < open.fromTick && !this.hasGivenUp && !open.isBehind) return presentTick
     // If ticks became final during the stall, an input of theirs may hold into the open ones.
     let lateTick = Math.max(this.waited.savedHeldTick + 1, open.fromTick - (this.maxOpenTicks - this.maxTicks))
     while (lateTick < presentTick && buffer.ring.find(lateTick) < 0) lateTick++
     // The input has held, as the client said.
     if (lateTick === presentTick && !open.hasGuess) return this.close()
-    // What others have written meanwhile counts from the first tick that runs again, so that is as late as it can be.
     const fromTick = Math.max(open.fromTick, open.changeTick < 0 ? lateTick : Math.min(lateTick, open.changeTick))
-    if (!open.takeBack(this.sim.world)) return this.close()
+    if (!open.takeBack(this.sim.world, presentTick)) return this.close()
     this.sim.setLevels(open.seat, this.savedRow, 0)
     return fromTick
   }
@@ -156,11 +155,12 @@ export class InputWait {
       readSeatRow(sim.game, sim.world.ints, open.seat, this.savedRow)
     }
     // A press of an earlier tick would make this tick final, and with it the guesses before it. So it waits, too.
-    waited.usableTick = open.hasGuess || tick <= this.knownTick ? -1 : this.knownTick
+    waited.usableTick = open.hasGuess || open.isBehind || tick <= this.knownTick ? -1 : this.knownTick
   }
 
   private isFinal(tick: number): boolean {
     const { events } = this.sim
+    if (this.open.isBehind) return false
     if (this.buffer.ring.newestTick < 0) return true
     // Late ticks leave most of the room for events to the present tick. The remaining late ticks run with the next one.
     const isFull = this.open.isCatchingUp && 2 * events.count(this.presentTick) > LISTED_EVENTS
@@ -173,9 +173,9 @@ export class InputWait {
     if (open.fromTick >= 0 && this.sim.inputs.hasPress(open.seat)) open.close()
     if (open.fromTick >= 0) {
       const isHeld = tick > this.knownTick && tick <= Math.max(buffer.unchangedUntilTick, buffer.idleEndTick)
-      open.hasGuess ||= !isHeld
+      open.hasGuess ||= !isHeld || open.isBehind
       if (open.hasGuess && open.changeTick < 0) open.changeTick = tick
-      open.kind = open.hasGuess ? 'guessed' : 'held'
+      open.kind = open.isBehind ? 'postponed' : open.hasGuess ? 'guessed' : 'held'
     }
     waited.openTick = open.fromTick
     if (tick < this.presentTick) return
@@ -183,7 +183,8 @@ export class InputWait {
     this.queuedTicks = waited.appliedTick < 0 ? 0 : this.queuedTicks + 1
     const appliedTick = this.queuedTicks > this.freeTicks ? -1 : waited.appliedTick
     const reported = open.fromTick < 0 ? appliedTick : Math.min(this.knownTick, open.fromTick - 1)
-    this.reported[tick % REPORTED_TICKS] = reported
+    // The input that holds into postponed ticks has not run in all of its ticks.
+    this.reported[tick % REPORTED_TICKS] = open.isBehind ? Math.max(0, waited.savedHeldTick - 1) : reported
   }
 
   /** The newest input that the snapshot of `tick` reports. A client reconciles only with a snapshot that has its inputs. */

@@ -3,6 +3,7 @@
  *
  * - In a held tick, the step runs as usual. If it has an effect, the open ticks become final.
  * - In a guessed tick, only the `motion` runs. A type without one runs its step, which is undone at its first effect.
+ * - In a postponed tick, nothing runs.
  * - What a step has spawned, such as a bullet, does not wait, unless its type reads the input.
  *
  * An *effect* is all that a step does beyond its seat's waiting entities: an event, a command, a spawn, a despawn, a
@@ -19,6 +20,7 @@ import {
   type View,
   WATCHED,
 } from '@tickmesh/shared/internal'
+import type { CatchUpPace } from './catch-up-pace.ts'
 import { InputReaders } from './input-readers.ts'
 import type { OpenTicks } from './open-ticks.ts'
 import { OpenTicksBackup } from './open-ticks-backup.ts'
@@ -43,6 +45,7 @@ export class OpenTickGate implements StepGate {
   isWatching = false
   private readonly sim: Simulation
   private readonly readers: InputReaders
+  private readonly pace: CatchUpPace
   /** The open ticks to which the running step belongs, and its entity. */
   private running: OpenTicks | undefined = undefined
   private stepping: View | undefined = undefined
@@ -53,7 +56,8 @@ export class OpenTickGate implements StepGate {
   /** By seat. */
   private readonly backups: readonly OpenTicksBackup[]
 
-  constructor(sim: Simulation, predictedTicks: PredictedTicks) {
+  constructor(sim: Simulation, predictedTicks: PredictedTicks, pace: CatchUpPace) {
+    this.pace = pace
     this.sim = sim
     this.predictedTicks = predictedTicks
     this.seats = Array.from({ length: sim.game.seatRows })
@@ -130,8 +134,21 @@ export class OpenTickGate implements StepGate {
     if (view.locked === WATCHED) view.locked = UNLOCKED
     if (open === undefined || (waits && open.kind === 'final')) this.run(type, view, sim.world.inputView(owner))
     else if (waits) this.stepOpen(open, type, view)
-    else this.run(type, view, this.readers.probeFor(type))
+    else if (!open.isBehind || !open.find(view)?.isBehind) this.run(type, view, this.readers.probeFor(type))
     if (this.isWatching && view.locked === UNLOCKED) view.locked = WATCHED
+  }
+
+  /** Leaves the seat's ticks from `tick` on to the room's next tick. */
+  postpone(open: OpenTicks, tick: number): void {
+    if (open.mustClose) open.close()
+    open.isBehind = true
+    for (let i = 0; i < open.count; i++) {
+      const entity = open.entities[i] as SavedEntity
+      if (!entity.belongsTo(open.seat)) continue
+      entity.isBehind = !this.waits(entity.type, entity.view)
+      if (!entity.isBehind) open.prepare(entity, this.presentTick)
+      else entity.fromTick = Math.max(entity.fromTick, tick)
+    }
   }
 
   private waits(type: CompiledEntity, view: View): boolean {
@@ -149,13 +166,14 @@ export class OpenTickGate implements StepGate {
     const { world, context, inputs } = this.sim
     const entity = open.list(type, view, this.presentTick)
     world.seal()
-    open.prepare(entity)
+    open.prepare(entity, this.presentTick)
+    if (open.kind === 'postponed') return
     // Journals lack the kind of a tick, so standbys and recordings get the result of a guess.
     if (open.kind === 'guessed') inputs.isRepeatable = false
     if (open.kind === 'guessed' && type.motion !== undefined) moveEntity(world, type, view, context.dt)
     else this.runWatched(open, entity)
     world.seal()
-    open.noteStep(entity, world.tick)
+    if (open.noteStep(entity, world.tick) && !open.isCatchingUp) this.pace.show(entity, world.tick)
   }
 
   private runWatched(open: OpenTicks, entity: SavedEntity): void {
@@ -205,7 +223,7 @@ export class OpenTickGate implements StepGate {
     if (!this.waits(type, target)) return false
     const entity = open.list(type, target, this.presentTick)
     if (this.written.includes(entity)) return true
-    open.prepare(entity)
+    open.prepare(entity, this.presentTick)
     open.areLinked = true
     this.written.push(entity)
     return true

@@ -9,8 +9,9 @@ import { SavedEntity } from './saved-entity.ts'
  * - `final`: the tick has its input, or the server waits no longer.
  * - `held`: the last input holds. The steps run as usual, but a change of the input may be on its way.
  * - `guessed`: the input is missing. Entities only move.
+ * - `postponed`: the seat is catching up, and has not reached this tick. Entities stand still.
  */
-export type TickKind = 'final' | 'held' | 'guessed'
+export type TickKind = 'final' | 'held' | 'guessed' | 'postponed'
 
 export class OpenTicks {
   readonly seat: number
@@ -27,6 +28,8 @@ export class OpenTicks {
   areLinked = false
   /** True while late ticks run. `entities` then also has those that only need to catch up. */
   isCatchingUp = false
+  /** True while the newest ticks are postponed. */
+  isBehind = false
   /** The first `count` are the entities that go back. */
   readonly entities: (SavedEntity | undefined)[] = []
   count = 0
@@ -62,16 +65,22 @@ export class OpenTicks {
   }
 
   /** Call this before an open tick changes the entity. */
-  prepare(entity: SavedEntity): void {
+  prepare(entity: SavedEntity, presentTick: number): void {
     if (!entity.isSaved) entity.save()
-    else if (!entity.mergeWrites()) this.mustClose = true
+    else this.mergeWrites(entity, presentTick)
     entity.isMerged = true
   }
 
-  /** Call this afterwards. */
-  noteStep(entity: SavedEntity, tick: number): void {
-    if (entity.noteStep() && this.changeTick < 0) this.changeTick = tick
+  private mergeWrites(entity: SavedEntity, tick: number): void {
+    if (entity.isSaved && !entity.mergeWrites(tick, this.fromTick)) this.mustClose = true
+  }
+
+  /** Call this afterwards. Returns whether the entity has changed. */
+  noteStep(entity: SavedEntity, tick: number): boolean {
+    const hasChanged = entity.noteStep()
+    if (hasChanged && this.changeTick < 0) this.changeTick = tick
     if (!entity.belongsTo(this.seat)) this.mustClose = true
+    return hasChanged
   }
 
   /**
@@ -83,27 +92,28 @@ export class OpenTicks {
     for (let i = 0; i < this.count; i++) {
       const entity = this.entities[i] as SavedEntity
       if (!entity.belongsTo(this.seat)) {
-        this.mustClose ||= this.areLinked
-        entity.isSaved = false
+        this.mustClose ||= this.areLinked && entity.isSaved
+        entity.isSaved = entity.isBehind = false
         hasLost = true
-      } else if (!entity.isMerged && !entity.mergeWrites()) this.mustClose = true
+      } else if (!entity.isMerged) this.mergeWrites(entity, world.tick + 1)
       entity.isMerged = false
-      entity.keepBlocks(world)
+      if (entity.isSaved) entity.keepBlocks(world, this.fromTick)
     }
     if (hasLost) this.dropUnsaved()
   }
 
   /** Puts the entities back to before the first open tick. Returns false, and changes nothing, if it is too late for that. */
-  takeBack(world: World): boolean {
+  takeBack(world: World, presentTick: number): boolean {
     for (let i = 0; i < this.count; i++) {
       const entity = this.entities[i] as SavedEntity
-      if (entity.belongsTo(this.seat) ? !entity.mergeWrites() : this.areLinked) this.mustClose = true
+      if (entity.belongsTo(this.seat)) this.mergeWrites(entity, presentTick)
+      else this.mustClose ||= this.areLinked && entity.isSaved
     }
     if (this.mustClose) return false
     this.shownHash = this.hashShown()
     for (let i = 0; i < this.count; i++) {
       const entity = this.entities[i] as SavedEntity
-      if (entity.belongsTo(this.seat)) entity.restore(world)
+      if (entity.isSaved && entity.belongsTo(this.seat)) entity.restore(world)
     }
     this.isCatchingUp = true
     this.close()
@@ -123,8 +133,11 @@ export class OpenTicks {
   close(): void {
     this.fromTick = this.changeTick = -1
     this.kind = 'final'
-    this.hasGuess = this.mustClose = this.areLinked = false
-    for (let i = 0; i < this.count; i++) (this.entities[i] as SavedEntity).isSaved = false
+    this.hasGuess = this.mustClose = this.areLinked = this.isBehind = false
+    for (let i = 0; i < this.count; i++) {
+      const entity = this.entities[i] as SavedEntity
+      entity.isSaved = entity.isBehind = false
+    }
     if (!this.isCatchingUp) this.dropUnsaved()
   }
 
@@ -141,8 +154,8 @@ export class OpenTicks {
     for (let i = 0; i < count; i++) {
       const entity = entities[i] as SavedEntity
       entities[i] = undefined
-      entity.isListed = entity.isSaved
-      if (entity.isSaved) entities[this.count++] = entity
+      entity.isListed = entity.isSaved || entity.isBehind
+      if (entity.isListed) entities[this.count++] = entity
     }
   }
 }

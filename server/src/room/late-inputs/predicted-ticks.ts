@@ -46,14 +46,15 @@ export class PredictedTicks implements SnapshotSource {
     }
   }
 
-  dropOld(presentTick: number): void {
+  /** `oldestTick`: the present tick, or the next one of a seat that is catching up. */
+  dropOld(oldestTick: number): void {
     const { entities, count } = this
     this.worlds.age()
     this.count = 0
     for (let i = 0; i < count; i++) {
       const entity = entities[i] as SavedEntity
       entities[i] = undefined
-      if (presentTick - entity.caughtUpTick <= this.keptTicks) entities[this.count++] = entity
+      if (oldestTick - entity.caughtUpTick <= this.keptTicks) entities[this.count++] = entity
       else entity.caughtUpTick = -1
     }
   }
@@ -75,7 +76,7 @@ export class PredictedTicks implements SnapshotSource {
     let world: Int32Array | undefined
     for (let i = 0; i < this.count; i++) {
       const entity = this.entities[i] as SavedEntity
-      if (!entity.readPath(tick, this.row)) continue
+      if (!entity.readPath(entity.goneTick < 0 ? tick : Math.min(tick, entity.goneTick), this.row)) continue
       if (world === undefined) {
         world = this.worlds.add(tick, 0)
         copyWorld(game, stored, world)

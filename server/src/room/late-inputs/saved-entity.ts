@@ -9,6 +9,8 @@ import {
   type View,
   type World,
 } from '@tickmesh/shared/internal'
+import type { SeenPath } from './seen-path.ts'
+import { WriteLog } from './write-log.ts'
 
 export class SavedEntity {
   readonly type: CompiledEntity
@@ -19,10 +21,17 @@ export class SavedEntity {
   isListed = false
   /** False while the entity has run no open tick. */
   isSaved = false
+  /** True for an entity that does not wait, such as a bullet, while it has late ticks left. It never goes back. */
+  isBehind = false
   /** True if a step of the running tick has already merged what other code has written. */
   isMerged = false
   /** The room's tick in which it last ran late ticks; -1: that was long ago. */
   caughtUpTick = -1
+  /** A late tick in which the entity was gone; -1: none. The history may show it for longer, because it was behind. */
+  goneTick = -1
+  readonly writes = new WriteLog()
+  /** Only in a room where other code can look at the entity. */
+  seen: SeenPath | undefined = undefined
   /** The entity's columns before its first open tick, then as its own steps last left them. */
   private readonly saved: Int32Array
   private readonly last: Int32Array
@@ -47,6 +56,19 @@ export class SavedEntity {
     return view.alive && view.ints[type.base + COLUMN_OWNER * type.rows + view.row] === seat
   }
 
+  read(column: number): number {
+    const { base, rows } = this.type
+    return this.view.ints[base + column * rows + this.view.row] ?? 0
+  }
+
+  /** Sets a column in a way that counts as nobody's write. */
+  replace(column: number, value: number, world: World): void {
+    const { base, rows, index } = this.type
+    const { row } = this.view
+    world.ints[base + column * rows + row] = this.last[column] = value
+    world.table(index).places?.moved(row)
+  }
+
   save(): void {
     const { base, rows, columns } = this.type
     const { ints, row } = this.view
@@ -58,10 +80,10 @@ export class SavedEntity {
   }
 
   /**
-   * Takes over what other code has written since the entity's last step, such as damage. It then counts as written before
-   * the open ticks. Returns false if that is impossible: the new value may be computed from what an open tick changed.
+   * Takes over what other code has written since the entity's last step, such as damage. It acts from `tick` on, also when
+   * the ticks from `oldestTick` run again. Returns false if the new value may be computed from what an open tick changed.
    */
-  mergeWrites(): boolean {
+  mergeWrites(tick: number, oldestTick: number): boolean {
     const { base, rows, columns } = this.type
     const { ints, row } = this.view
     let isMerged = true
@@ -72,6 +94,7 @@ export class SavedEntity {
       if (this.changed[column] === 1 || column < BUILT_IN_COLUMNS) isMerged = false
       // Code that has seen a timer's end builds on the ticks that led to it.
       if (isMark(value) && this.type.timers?.offsets.includes(base + column * rows)) isMerged = false
+      this.writes.add(tick, column, this.last[column] ?? 0, oldestTick)
       this.saved[column] = this.last[column] = value
     }
     return isMerged
@@ -103,11 +126,16 @@ export class SavedEntity {
   }
 
   /** Call this in each tick, or the store may recycle the saved lists and strings. */
-  keepBlocks({ blocks }: World): void {
+  keepBlocks({ blocks }: World, oldestTick: number): void {
+    const { writes } = this
     const { base, rows, fields } = this.type
     for (let i = 0; blocks !== undefined && i < fields.length; i++) {
       const { field, offset } = fields[i] as CompiledField
-      if (field.block !== undefined) blocks.keep(this.saved[(offset - base) / rows] ?? 0)
+      if (field.block === undefined) continue
+      const column = (offset - base) / rows
+      blocks.keep(this.saved[column] ?? 0)
+      for (let entry = writes.count - 1; entry >= 0 && writes.tickOf(entry) > oldestTick; entry--)
+        if (writes.columnOf(entry) === column) blocks.keep(writes.valueBefore(entry))
     }
   }
 
@@ -148,6 +176,7 @@ export class SavedEntity {
     const at = (tick * (columns + 1)) % this.path.length
     for (let column = 0; column < columns; column++) this.path[at + column] = ints[base + column * rows + row] ?? 0
     this.path[at + columns] = tick
+    if (!this.view.alive) this.goneTick = tick
   }
 
   /** Writes the entity as it was before its open ticks to row 0 of `out`. */

@@ -12,6 +12,8 @@ import type { HookRunner } from './hook-runner.ts'
 export class CommandDispatcher {
   /** Gets each command that has thrown, and was undone. If it returns, the next command runs. */
   onThrow: (failed: FailedCall) => void = () => {}
+  /** True once a step has sent a command without a press. Its handler may then compare positions in each tick. */
+  hasUnpromptedCommands = false
   /** For each command of the tick, the code that has sent it. */
   private readonly senders: Culprit[] = []
   private readonly match: Match
@@ -22,11 +24,12 @@ export class CommandDispatcher {
   constructor(match: Match, hookRunner: HookRunner) {
     this.match = match
     this.hookRunner = hookRunner
-    const { context, game } = match.sim
+    const { context, game, inputs } = match.sim
     match.writes.waitingEvents = () => this.events.length
     if (game.commands.length === 0) return
     const commanded = () => {
       const at = context.commands.length
+      this.hasUnpromptedCommands ||= !inputs.hasPress(context.seat)
       this.senders[at] ??= new Culprit()
       this.senders[at].note(match.sim)
     }

@@ -3,7 +3,10 @@
  * world. The commands of each late tick are carried out before the next one, and its events belong to the present tick.
  */
 import { EVENT_INDEX, EVENT_KEY, isKeyOfTick, type View } from '@tickmesh/shared/internal'
+import type { UntypedRules } from '../api/check-rules.ts'
+import { CatchUpPace } from '../late-inputs/catch-up-pace.ts'
 import { copyLateEntity, type LateEntityCopy, loadLateEntity } from '../late-inputs/late-entity-copy.ts'
+import { LaterWrites } from '../late-inputs/later-writes.ts'
 import { OpenTickGate } from '../late-inputs/open-tick-gate.ts'
 import { OpenTicks, runsInTick, sortForSteps } from '../late-inputs/open-ticks.ts'
 import { PredictedTicks } from '../late-inputs/predicted-ticks.ts'
@@ -21,6 +24,13 @@ export interface LateFailure {
   readonly entities: readonly LateEntityCopy[]
 }
 
+interface RunnerParts {
+  readonly match: Match
+  readonly rules: UntypedRules
+  readonly steps: StepTransaction
+  readonly commands: CommandDispatcher
+}
+
 /** All rooms share this memory. */
 const scratch = { ints: new Int32Array(0) }
 /** Interpolation hides a wrong guess of this many ticks. Such guesses are frequent, so clients are not told of them. */
@@ -31,6 +41,7 @@ export class LateTickRunner {
   private readonly match: Match
   private readonly transaction: StepTransaction
   private readonly commands: CommandDispatcher
+  private readonly pace: CatchUpPace
   private readonly maxWaitMs: number
   /** The number of entities of each type before the late tick. */
   private readonly counts: Int32Array
@@ -41,6 +52,7 @@ export class LateTickRunner {
   /** How many events the present tick had before the late one. */
   private eventsBefore = 0
   private hasSkipped = false
+  private laterWrites: LaterWrites | undefined = undefined
   private readonly steps: TickSteps = {
     step: () => this.step(this.running as OpenTicks),
     runCommands: () => this.runCommands(),
@@ -51,14 +63,17 @@ export class LateTickRunner {
     hasRun: (id) => !this.hasSkipped && runsInTick(this.running as OpenTicks, id, this.tick),
   }
   private readonly stepRunning = (): void => this.stepEntities(this.running as OpenTicks)
+  private readonly runSteps = (): void => this.runStepsOf(this.running as OpenTicks)
   private readonly timerClock = { tick: 0, tickOf: (view: object): number => this.timerTickOf(view as View) }
 
-  constructor(match: Match, transaction: StepTransaction, commands: CommandDispatcher, maxWaitMs: number) {
+  constructor({ match, rules, steps, commands }: RunnerParts, maxWaitMs: number) {
     this.maxWaitMs = maxWaitMs
     this.match = match
-    this.transaction = transaction
+    this.transaction = steps
     this.commands = commands
-    this.gate = new OpenTickGate(match.sim, new PredictedTicks(match.sim, match.history, match.origins.pathTicks))
+    this.pace = new CatchUpPace(match.sim, rules, commands, maxWaitMs)
+    const predictedTicks = new PredictedTicks(match.sim, match.history, match.origins.pathTicks)
+    this.gate = new OpenTickGate(match.sim, predictedTicks, this.pace)
     this.counts = new Int32Array(match.game.entities.length)
     match.origins.latePath = (entity, tick) => this.pathOf(entity, tick)
   }
@@ -77,23 +92,26 @@ export class LateTickRunner {
     const { sim, tick } = match
     gate.presentTick = tick
     gate.lateEvents = 0
-    gate.predictedTicks.dropOld(tick)
     gate.seats.fill(undefined)
+    let oldestTick = tick
     for (let i = 0; i < players.length; i++) {
       const { seat, seated, input, connection } = players[i] as ServerPlayer
       const isWaitedFor = seated && connection.client.resendsInputs === true
       const open = input.waitFor(isWaitedFor ? this.maxWaitMs : 0, seat, sim)?.open
       if (open !== undefined) open.shownPresses = undefined
+      if (open?.isBehind) oldestTick = Math.min(oldestTick, open.fromTick)
       gate.seats[seat] = open
     }
+    gate.predictedTicks.dropOld(oldestTick)
     let mayJump = false
     for (let i = 0; i < players.length && !match.isOver; i++) {
       const player = players[i] as ServerPlayer
       const { wait } = player.input
+      const wasBehind = wait?.open.isBehind
       const fromTick = wait?.begin(tick) ?? tick
       const hasJumped = wait !== undefined && fromTick < tick && this.catchUp(player, wait.open, fromTick)
       // Reporting late ticks that have moved nothing would reveal that a hidden field keeps their player awake.
-      if (tick - fromTick > SMOOTH_TICKS && hasJumped) mayJump = true
+      if (tick - fromTick > SMOOTH_TICKS && hasJumped && !wasBehind) mayJump = true
     }
     for (let i = 0; mayJump && i < players.length; i++) (players[i] as ServerPlayer).input.takenBackTick = tick
   }
@@ -110,20 +128,26 @@ export class LateTickRunner {
   /** Returns whether the late ticks have changed a public field. */
   private catchUp(player: ServerPlayer, open: OpenTicks, fromTick: number): boolean {
     const { seat, input } = player
-    const { gate, match } = this
+    const { gate, match, pace } = this
+    const { presses } = this.transaction
     const { sim, origins, tick: presentTick } = match
     const worldTick = sim.world.tick
     // Journals have one input for each tick, so standbys and recordings get the result of this one.
     sim.inputs.isRepeatable = false
     sim.events.begin(presentTick, gate.lateEvents)
     this.firstTick = fromTick
-    for (let tick = fromTick; tick < presentTick && !match.isOver; tick++) {
+    pace.start(open, fromTick - 1)
+    for (let tick = fromTick, droppedUntilTick = -1; tick < presentTick && !match.isOver; tick++) {
       sim.inputs.clear()
-      origins.claim(seat, input.buffer.ring, input.resolveTick(tick, seat, sim))
-      this.transaction.presses.filter(player, tick)
+      const inputTick = input.resolveTick(tick, seat, sim)
+      if (open.kind === 'postponed') break
+      origins.claim(seat, input.buffer.ring, inputTick)
+      presses.filter(player, tick)
+      if (tick >= droppedUntilTick) droppedUntilTick = this.runTick(open, tick)
+      if (tick < droppedUntilTick) presses.refuse(player)
       gate.showPresses(open)
-      this.runTick(open, tick)
       origins.forget()
+      if (!pace.mayGoOn(open, tick)) gate.postpone(open, tick + 1)
     }
     gate.lateEvents = sim.events.count(presentTick)
     sim.world.tick = worldTick
@@ -165,28 +189,40 @@ export class LateTickRunner {
     sim.inputs.clear()
   }
 
-  private runTick(open: OpenTicks, tick: number): void {
+  /** Returns -1, or the tick of a later write that has made this tick impossible. */
+  private runTick(open: OpenTicks, tick: number): number {
     const { gate, match, counts } = this
     const { sim } = match
     for (let index = 0; index < counts.length; index++) counts[index] = sim.world.table(index).count
     this.running = open
     this.tick = tick
     this.eventsBefore = sim.events.count(match.tick)
+    const laterWrites = LaterWrites.after(tick, open, sim)
+    this.laterWrites = laterWrites
     this.transaction.run(tick, this.steps)
+    laterWrites?.commit()
     // Settling discards the spatial indexes, which is too expensive for each late tick.
     if (gate.hadEffect) {
       this.listSpawned(open, tick + 1)
       sim.settle()
     }
     gate.predictedTicks.add(open, tick, match.tick)
-    this.running = undefined
+    this.running = this.laterWrites = undefined
+    return laterWrites?.droppedUntilTick ?? -1
   }
 
-  private step(open: OpenTicks): void {
-    const { gate, match, tick } = this
-    const { sim } = match
+  private step(open: OpenTicks): boolean {
+    const { gate, match, laterWrites } = this
     gate.backUp(open)
     gate.hadEffect = this.hasSkipped = false
+    if (laterWrites !== undefined) return laterWrites.step(this.runSteps, match.tick)
+    this.runStepsOf(open)
+    return true
+  }
+
+  private runStepsOf(open: OpenTicks): void {
+    const { gate, match, tick } = this
+    const { sim } = match
     sim.world.tick = tick
     sim.context.begin(tick, match.tick)
     this.skipUsedKeys(open.seat, tick)
@@ -259,7 +295,7 @@ export class LateTickRunner {
       const before = this.counts[type.index] ?? 0
       for (let n = before - reusedRows.length; n < count; n++) {
         const view = table.viewAt(n < before ? (reusedRows[before - 1 - n] ?? 0) : n)
-        if (view.alive && view.owner === open.seat) open.list(type, view, fromTick)
+        if (view.alive && view.owner === open.seat) this.pace.spawned(open.list(type, view, fromTick), fromTick - 1)
       }
     }
   }

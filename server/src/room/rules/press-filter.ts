@@ -44,6 +44,13 @@ export class PressFilter {
     }
   }
 
+  /** Takes the player's presses out of a tick that does not run. */
+  refuse(player: ServerPlayer): void {
+    const counts = this.#countsOf(player.seat)
+    for (const count of counts) countRefused(player, count)
+    counts.fill(0)
+  }
+
   /** The next run does without the seat's presses. */
   drop(seat: number, { key }: Culprit): void {
     const counts = this.#countsOf(seat)

@@ -23,7 +23,8 @@ const TOO_MANY_RUNS = 8
 
 /** The present tick, or a late one. */
 export interface TickSteps {
-  step(): void
+  /** Returns false if its run is to be undone and repeated, although nothing has thrown. */
+  step(): boolean
   runCommands(): void
   /** Restores what `step` has changed outside the world. */
   undo(): void
@@ -68,35 +69,38 @@ export class StepTransaction {
   run(tick: number, steps: TickSteps): void {
     const { match, features } = this.#parts
     const { transaction } = match
-    for (this.#run = 1; ; this.#run++) {
+    for (this.#run = 1; ; ) {
       this.#culprits.beginRun(tick)
       features.emit('beforeSteps')
       transaction.begin()
       transaction.world.saveWorld()
-      this.#runOnce(tick, steps)
-      if (this.#throws.size === 0) break
+      if (this.#runOnce(tick, steps) && this.#throws.size === 0) break
       this.#report()
       this.#rollBack(steps)
+      if (this.#throws.size === 0) continue
       this.#leaveOut()
+      this.#run++
     }
     transaction.commit()
     this.#culprits.endTick()
     this.presses.endTick(tick, steps.hasRun)
   }
 
-  #runOnce(tick: number, steps: TickSteps): void {
+  /** Returns whether the run has reached its end. */
+  #runOnce(tick: number, steps: TickSteps): boolean {
     const { match, features } = this.#parts
     try {
       try {
-        steps.step()
+        if (!steps.step()) return false
       } finally {
         // This also tells observers that a step which has thrown is over.
         if (this.#throws.size > 0) match.sim.actAsRules()
         features.emit('afterSteps')
       }
       if (this.#throws.size === 0) steps.runCommands()
+      return true
     } catch (error) {
-      if (this.#throws.size > 0) return
+      if (this.#throws.size > 0) return false
       // No culprit has run, as when the sync test finds a difference. The room fails, and its crash file needs the tick.
       this.#rollBack(steps)
       match.sim.world.tick = tick

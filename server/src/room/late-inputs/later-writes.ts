@@ -1,0 +1,130 @@
+/**
+ * Hides from one late tick what other code has written to the seat's entities in later ticks.
+ *
+ * If the tick changes such a field itself, one of the two values would be lost. So it runs again, after the write. That
+ * run counts if it differs in no other way. Otherwise the write would have acted early, so the tick is dropped.
+ */
+import { hashStep, type Simulation } from '@tickmesh/shared/internal'
+import type { OpenTicks } from './open-ticks.ts'
+import type { SavedEntity } from './saved-entity.ts'
+import { pathFieldsOf } from './seen-path.ts'
+
+/** The first write to a column after the late tick. */
+interface LaterWrite {
+  readonly entity: SavedEntity
+  readonly entry: number
+  readonly column: number
+  /** The column's value after all writes. */
+  readonly newest: number
+  /** What the first run has made of the earlier value, if it has changed that. */
+  changedTo?: number
+}
+
+type Run =
+  | { readonly name: 'before the writes' }
+  /** `outcome` is a hash of all else that the first run has done. */
+  | { readonly name: 'after the writes'; readonly outcome: number }
+  | { readonly name: 'dropped'; readonly untilTick: number }
+
+export class LaterWrites {
+  private readonly sim: Simulation
+  private readonly open: OpenTicks
+  private readonly writes: LaterWrite[] = []
+  private run: Run = { name: 'before the writes' }
+
+  /** Undefined if there are none. */
+  static after(tick: number, open: OpenTicks, sim: Simulation): LaterWrites | undefined {
+    for (let i = 0; i < open.count; i++)
+      if ((open.entities[i] as SavedEntity).writes.newestTick > tick) return new LaterWrites(tick, open, sim)
+    return undefined
+  }
+
+  private constructor(tick: number, open: OpenTicks, sim: Simulation) {
+    this.sim = sim
+    this.open = open
+    for (const entity of this.entities) {
+      const { writes } = entity
+      const columns: number[] = []
+      for (let entry = 0; writes.newestTick > tick && entry < writes.count; entry++) {
+        const column = writes.columnOf(entry)
+        if (writes.tickOf(entry) <= tick || columns.includes(column)) continue
+        columns.push(column)
+        this.writes.push({ entity, entry, column, newest: entity.read(column) })
+      }
+    }
+  }
+
+  /** The tick of the write that the late tick has met, if it is dropped. The ticks up to it cannot run either. */
+  get droppedUntilTick(): number | undefined {
+    return this.run.name === 'dropped' ? this.run.untilTick : undefined
+  }
+
+  /** Calls `steps`. Returns false if they must be undone, and this function called again. */
+  step(steps: () => void, presentTick: number): boolean {
+    const { open, run, sim } = this
+    if (run.name === 'dropped') {
+      // This forgets the commands of the undone run.
+      sim.context.begin(presentTick)
+      return true
+    }
+    const hidden = this.writes.filter(({ changedTo }) => changedTo === undefined)
+    // An open tick saves its entities, and must save them with the writes.
+    if (open.kind !== 'final') for (const { entity } of hidden) open.prepare(entity, presentTick)
+    for (const write of hidden) write.entity.replace(write.column, earlierValueOf(write), sim.world)
+    steps()
+    const changed = hidden.filter((write) => isChanged(write, open.seat))
+    for (const write of changed) write.changedTo = write.entity.read(write.column)
+    for (const { entity, column, newest } of hidden) if (entity.view.alive) entity.replace(column, newest, sim.world)
+    if (run.name === 'before the writes' && changed.length === 0) return true
+    if (run.name === 'after the writes' && changed.length === 0 && this.outcome(presentTick) === run.outcome)
+      return true
+    // Earlier inputs must not start from where a later push or respawn has put the entity.
+    const mayRunAfter = run.name === 'before the writes' && !changed.some(isPosition)
+    const ticks = this.conflicts.map(({ entity, entry }) => entity.writes.tickOf(entry))
+    this.run = mayRunAfter
+      ? { name: 'after the writes', outcome: this.outcome(presentTick) }
+      : { name: 'dropped', untilTick: Math.min(...ticks) }
+    return false
+  }
+
+  /** Call this when the tick is committed. The next late ticks go on from what it has made of the earlier values. */
+  commit(): void {
+    if (this.run.name !== 'after the writes') return
+    for (const { entity, entry, changedTo = 0 } of this.conflicts) entity.writes.setValueBefore(entry, changedTo)
+    if (this.open.kind !== 'final') this.open.mustClose = true
+  }
+
+  private get conflicts(): LaterWrite[] {
+    return this.writes.filter(({ changedTo }) => changedTo !== undefined)
+  }
+
+  private get entities(): SavedEntity[] {
+    const { entities, count, seat } = this.open
+    return (entities.slice(0, count) as SavedEntity[]).filter((entity) => entity.belongsTo(seat))
+  }
+
+  private outcome(presentTick: number): number {
+    const { world, events, commands } = this.sim
+    const { conflicts } = this
+    let hash = hashStep(events.count(presentTick), commands.length)
+    for (const table of world.tables) hash = hashStep(hash, table.count)
+    for (const entity of this.entities)
+      for (let column = 0; column < entity.type.columns; column++)
+        if (!conflicts.some((write) => write.entity === entity && write.column === column))
+          hash = hashStep(hash, entity.read(column))
+    return hash
+  }
+}
+
+function earlierValueOf({ entity, entry }: LaterWrite): number {
+  return entity.writes.valueBefore(entry)
+}
+
+/** A despawn or a change of owner builds on each field, as when the step drops the gold that a thief has taken since. */
+function isChanged(write: LaterWrite, seat: number): boolean {
+  return !write.entity.belongsTo(seat) || write.entity.read(write.column) !== earlierValueOf(write)
+}
+
+function isPosition({ entity: { type }, column }: LaterWrite): boolean {
+  return pathFieldsOf(type).some(({ offset }) => offset === type.base + column * type.rows)
+}
