@@ -36,6 +36,14 @@ it('the server drops each attacker with a reason, while honest players play on',
   }
 }, 60_000)
 
+it('a lag switch gets no run through a laser, no head start, and no hit beyond the rewind', async () => {
+  const { gains } = await runAttack({ ...plan, attacks: ['lagSwitch'], seeksGains: true })
+  expect(gains).toMatchObject({ laserCrossings: gains?.attempts, unharmedCrossings: 0, headStartMs: 0 })
+  expect(gains?.hits).toBeGreaterThan(0)
+  // The server's ticks measure this time.
+  expect(gains?.latestHitMs).toBeLessThanOrEqual(500)
+}, 90_000)
+
 it('a server that stands still shows in the starved frames', async () => {
   const result = await runAttack({ ...plan, attacks: ['strangersPages'], fault: 'stall' })
   // The fault comes in the first phase, which is a calm one.

@@ -2,7 +2,7 @@
  * `npm run bench -- hostile` runs all attacks at once against a local server on which 20 honest players share a room,
  * and reports how much these players notice.
  *   --seconds 60   total time of the attacks, which alternate with calm phases
- *   --quick        takes under a minute: all attacks for 18 s, and no wait for the attackers' seats and rooms to expire
+ *   --quick        takes about a minute: all attacks for 18 s, and no wait for the attackers' seats and rooms to expire
  *   --share-cores  gives the server no core of its own
  *   --transport ws | uWebSockets.js | auto   --attacks a,b,c   --seed 1   --no-webrtc   --json
  *   --attack-kb, --attack-messages, --attack-connects   the most that all attackers together may send per second
@@ -10,6 +10,7 @@
  * addresses, so that limits per address apply. On Linux, the thread that runs the ticks gets a core to itself.
  *
  * The honest players turn their aim all the time, so nearly each of their ticks has an input that can be late.
+ * After the attack `lagSwitch`, the bench measures what such a switch gains (`lag-switch-gains.ts`).
  */
 
 import { availableParallelism } from 'node:os'
@@ -21,6 +22,8 @@ import { type Ratio, stretchPlan } from './attack-phases.ts'
 import type { AttackOutcome } from './attack-tally.ts'
 import { HONEST_PLAYERS } from './attacked-game.ts'
 import { attackNamed, attacks } from './attacks.ts'
+import { lagSwitch } from './attacks-of-play.ts'
+import type { LagSwitchGains } from './lag-switch-gains.ts'
 import { type AttackRunPlan, type AttackRunResult, runAttack } from './run-attack.ts'
 
 /** `risePoints`: by how many percentage points the shares of late inputs and of starved frames may rise. */
@@ -28,6 +31,8 @@ const TARGETS = { crashes: 0, risePoints: 0.5, honestDisconnects: 0, rssGrowthMb
 /** The phases of a quick run are still long enough for the server to drop connections that send no hello. */
 const QUICK = { seconds: 18, phaseSeconds: 6, warmUpMs: 3_000 } as const
 const FULL = { seconds: 60, phaseSeconds: 5, warmUpMs: 5_000 } as const
+/** The server's default. */
+const MAX_REWIND_MS = 500
 const REHEARSAL_MS = 3_000
 /**
  * The longest wait after an attack, until the server is calm again. The server keeps the seats of lost players for 15
@@ -62,6 +67,7 @@ export async function run(args: readonly string[]): Promise<void> {
     rehearsalMs: REHEARSAL_MS,
     restMs: REST_MS,
     sweeps: given.quick,
+    seeksGains: named.includes(lagSwitch.name),
     sharesCores: given.shareCores,
     intensity: { kiloBytes: given.attackKb, messages: given.attackMessages, connects: given.attackConnects },
     seed: given.seed,
@@ -117,6 +123,7 @@ function print(siege: AttackRunResult): void {
     const ends = [...named(refused, 'refused'), ...named(dropped, 'dropped')]
     if (ends.length > 0) progress(`${name}: ${ends.join(', ')}`)
   }
+  if (siege.gains !== undefined) printGains(siege.gains)
   heading('Verdict')
   table([
     ['', ''],
@@ -127,6 +134,16 @@ function print(siege: AttackRunResult): void {
     ['memory growth', judged(siege.rssGrowthMb, TARGETS.rssGrowthMb, ' MB')],
   ])
   for (const problem of [...siege.problems, ...siege.disconnectReasons]) console.log(styleText('red', `  ${problem}`))
+}
+
+function printGains(gains: LagSwitchGains): void {
+  heading(`What a lag switch gained, in ${gains.attempts} attempts each`)
+  table([
+    ['', ''],
+    [`unharmed, of ${gains.laserCrossings} runs through a laser`, judged(gains.unharmedCrossings, 0)],
+    ['head start at a gate', judged(gains.headStartMs, 0, ' ms')],
+    [`latest of ${gains.hits} hits, after the target took cover`, judged(gains.latestHitMs, MAX_REWIND_MS, ' ms')],
+  ])
 }
 
 function attackRow(outcome: AttackOutcome): string[] {

@@ -11,6 +11,7 @@ import { cpuShare, latenessRatio, risesOf, type Stretch, type StretchPlan, sideO
 import type { AttackOutcome } from './attack-tally.ts'
 import type { Attackers } from './attacker-process.ts'
 import type { HonestPlayers } from './honest-process.ts'
+import { type LagSwitchGains, seekGains } from './lag-switch-gains.ts'
 import type { Intensity, ServerFigures, ServerSetup, Transport } from './messages.ts'
 import type { AttackedServer } from './server-process.ts'
 import { spareCoreFor } from './spare-core.ts'
@@ -33,6 +34,8 @@ export interface AttackRunPlan {
   readonly sweeps?: boolean
   /** True to leave it to the operating system on which cores the server and the clients run. */
   readonly sharesCores?: boolean
+  /** True to measure at the end what a lag switch gains. */
+  readonly seeksGains?: boolean
   readonly intensity: Intensity
   readonly seed: number
   readonly fault?: ServerSetup['fault']
@@ -53,8 +56,9 @@ export async function runAttack(plan: AttackRunPlan): Promise<AttackRunResult> {
   const options = { isQuiet: true, flags: SERVER_FLAGS }
   const server = await startServerChild<AttackedServer>(await builtServer('hostile'), setup, options)
   const { port, path, transport } = server
+  const url = `ws://127.0.0.1:${port}${path}`
   const honest = new Child<HonestPlayers>('honest', new URL('./honest-process.ts', import.meta.url), {
-    url: `ws://127.0.0.1:${port}${path}`,
+    url,
     seed,
     players,
   })
@@ -69,7 +73,9 @@ export async function runAttack(plan: AttackRunPlan): Promise<AttackRunResult> {
   try {
     await Promise.all([honest.ask('joinAll'), attackers.ask('outcomes')])
     await run.run(honest, attackers)
-    return run.result(transport)
+    if (plan.seeksGains !== true) return run.result(transport)
+    plan.onStage?.('what a lag switch gains')
+    return run.result(transport, await seekGains(url))
   } catch (error) {
     // If the attacks crash the server, that is a result and not an error of the bench.
     if (!server.crashed || !run.began) throw error
@@ -149,7 +155,7 @@ class AttackRun {
     return { server: await this.server.ask('figures'), honest: await honest.ask('figures') }
   }
 
-  result(transport: string) {
+  result(transport: string, gains?: LagSwitchGains) {
     const { calm, attack, before, after, problems, server } = this
     if (server.crashed) {
       problems.push(
@@ -200,6 +206,7 @@ class AttackRun {
       errorsLogged: after?.errors ?? 0,
       roomsLeft: after?.rooms ?? 0,
       attacks: this.outcomes,
+      gains,
     }
   }
 }

@@ -4,13 +4,14 @@
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import { type LogLine, serve } from '@tickmesh/server'
-import { DEFAULT_LIMITS } from '@tickmesh/server/internal'
+import { DEFAULT_LIMITS, type InnerOptions } from '@tickmesh/server/internal'
 import { stopwatch } from '../cpu-time.ts'
 import { round } from '../figures.ts'
 import { answerParent, reportToParent, setupFromParent } from '../parent.ts'
 import { attackedGame, attackedRules, HONEST_ROOM } from './attacked-game.ts'
 import type { ServerFigures, ServerSetup } from './messages.ts'
 import { RunQueueDelay } from './run-queue-delay.ts'
+import { trackGame, trackRules } from './track-game.ts'
 
 const MAX_ERRORS_KEPT = 5
 const FAULT_AFTER_MS = 100
@@ -58,8 +59,9 @@ const rules: typeof attackedRules = {
     if (room.id === HONEST_ROOM) noteLateness(room.stats.tickLatenessMs)
   },
 }
-const server = await serve(attackedGame, rules, {
+const options: InnerOptions = {
   port: 0,
+  games: [{ game: trackGame, rules: trackRules }],
   host: '127.0.0.1',
   development: false,
   log,
@@ -67,7 +69,8 @@ const server = await serve(attackedGame, rules, {
   // Limits for one address that are set here also hold for the attackers, who run on this machine.
   limits: { connectionsPerAddress: DEFAULT_LIMITS.connectionsPerAddress },
   ...(setup.webrtc ? { webrtc: { bindAddress: '127.0.0.1' } } : {}),
-})
+}
+const server = await serve(attackedGame, rules, options)
 
 function figures(): ServerFigures {
   const measured = spent()
