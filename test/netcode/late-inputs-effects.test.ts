@@ -246,12 +246,12 @@ describe('late presses', () => {
     expect(did).toEqual([11, 12, 13, 14, 15])
   })
 
-  it('are refused if they are older than maxRewindMs, and the movement still runs', async () => {
+  it('run with the movement, even if they are older than maxRewindMs', async () => {
     const steps = { hero: (_me, input, ctx) => report(input, ctx) }
     const { stall, until, did, hero, player } = await play(steps, (tick) => ({ ...script(tick), ...zigzag(tick) }))
     await stall(-2, 45)
     await until(80)
-    expect([did, player.stats.refusedPresses, hero.x]).toEqual([[14, 15], 3, 6])
+    expect([did, player.stats.refusedPresses, hero.x]).toEqual([[11, 12, 13, 14, 15], 0, 6])
   })
 
   it('do not reach the next player of the seat', async () => {

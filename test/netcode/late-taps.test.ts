@@ -1,4 +1,4 @@
-/** What a player taps while the connection stands still must not happen seconds later. */
+/** What a player taps while the connection stands still must not happen seconds later, when its tick is final. */
 import { defineGame, fixed, type Game, press } from '@tickmesh/shared'
 import type { Link, ShapeOf } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
@@ -24,12 +24,13 @@ type Shouts = ShapeOf<typeof game>
 
 const ORDERED: Path = { rttMs: 60, jitterMs: 5, ordered: true }
 
-async function tunnel(silentMs: number, tapEveryMs: number, isCut: boolean, clientStallMs = 0) {
+async function tunnel(silentMs: number, tapEveryMs: number, isCut: boolean, clientStallMs = 0, maxInputWaitMs = 2_000) {
   const client = new LateServer()
   let shouts = 0
   const lab = new Lab<Shouts>({
     game: game as Game<Shouts>,
     seed: 3,
+    maxInputWaitMs,
     rules: {
       onJoin: (room, { seat }) => void room.spawn('mouth', { owner: seat }),
       commands: {
@@ -91,8 +92,11 @@ describe.each([
     expect(refusedPresses + droppedPresses).toBe(lost)
   })
 
-  it.each([1_300, 3_000])('for %i ms shouts nothing late either if its client then stalls', async (silentMs) => {
-    const { late, lost, refusedPresses, droppedPresses } = await tunnel(silentMs, 400, isCut, 600)
+  it.each([
+    [1_300, 0],
+    [3_000, 2_000],
+  ])('for %i ms shouts nothing late either if its client then stalls (wait: %i ms)', async (silentMs, waitMs) => {
+    const { late, lost, refusedPresses, droppedPresses } = await tunnel(silentMs, 400, isCut, 600, waitMs)
     expect(late).toBeLessThanOrEqual(1)
     expect(refusedPresses + droppedPresses).toBe(lost)
   })

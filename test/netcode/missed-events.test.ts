@@ -104,7 +104,7 @@ async function outage(match: Awaited<ReturnType<typeof play>>, ms: number) {
 }
 
 describe('after a reconnect', () => {
-  it.each([1_200, 5_000])('%d ms later, only the events of refused presses are withdrawn', async (ms) => {
+  it.each([2_600, 5_000])('%d ms later, only the events of refused presses are withdrawn', async (ms) => {
     const match = await play()
     await outage(match, ms)
     expect(match.hero()).toMatchObject({ shot: 1, blast: 1 })
@@ -112,9 +112,9 @@ describe('after a reconnect', () => {
     expect(match.withdrawn).toEqual(['shot 2', 'shot 3'])
   })
 
-  it('a press that still arrives in time plays once', async () => {
+  it.each([200, 1_200])('%d ms later, a press that still runs in its own tick plays once', async (ms) => {
     const match = await play()
-    await outage(match, 200)
+    await outage(match, ms)
     expect(match.hero()).toMatchObject({ shot: 3, blast: 1 })
     expect([match.played, match.withdrawn]).toEqual([['shot 1', 'shot 2', 'shot 3', 'blast 1'], []])
   })

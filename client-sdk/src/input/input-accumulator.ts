@@ -15,7 +15,7 @@ export const FAILED_SAMPLE: Sample = {}
 export const MAX_PRESSES_PER_TICK = 8
 /** While play is stalled, this many presses of one kind may wait. */
 const MAX_WAITING = 64
-/** A press is dropped if the match has gone on for longer than this without it, in ms. The server would refuse it, too. */
+/** A press is dropped if the match has gone on for longer than this before it gets a tick, in ms. */
 const MAX_AGE_MS = 500
 /** One call adds at most this many presses, even if a greater count is passed. */
 const MAX_COUNTED = 1_000

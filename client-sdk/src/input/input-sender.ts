@@ -218,10 +218,12 @@ export class InputSender {
     this.#sendAll(from, Math.min(from + MAX_BACKLOG_INPUTS - 1, tick - MAX_RECORDS), nowMs)
   }
 
-  /** Sends one input, without measuring by it how long inputs take. */
+  /** Sends an input for a skipped tick, without measuring by it how long inputs take. */
   sendOne(tick: number, nowMs: number): void {
     this.changes.mustSend(tick)
-    this.#send(tick, nowMs, 1)
+    this.#late.made(tick, tick)
+    // A short datagram would tell a server that waits to run this tick with the presses of all lost inputs.
+    this.#send(tick, nowMs, this.#late.waitTicks > 0 ? 0 : 1)
   }
 
   /** Call this when the input of `tick` is made, before the tick is simulated. */

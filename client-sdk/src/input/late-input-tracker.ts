@@ -35,6 +35,11 @@ export class LateInputTracker {
     this.#game = game
   }
 
+  /** An input that is this many ticks late may still run in its own tick, because the one before may hold until the wait begins. */
+  get openTicks(): number {
+    return this.waitTicks && this.waitTicks + Math.floor((NEUTRAL_HOLD_MS * this.#game.tickRate) / 1000)
+  }
+
   made(tick: number, sentTick: number): void {
     this.#sentTicks[tick % KEPT_TICKS] = sentTick
   }
@@ -54,7 +59,7 @@ export class LateInputTracker {
     const { tickRate } = this.#game
     const sentTick = inputs.find(tick) < 0 ? tick : (this.#sentTicks[tick % KEPT_TICKS] ?? 0)
     const lacksInput = this.waitTicks > 0 && inputs.newestTick >= 0 && inputTick >= 0 && inputTick < sentTick
-    const maxTicks = this.waitTicks + (NEUTRAL_HOLD_MS * tickRate) / 1000
+    const maxTicks = this.openTicks
     // After an outage in both directions, the client has only just begun to make inputs again.
     const hasPlayed = this.isCutOff || inputs.find(tick - (tickRate >> 1)) >= 0
     this.isCutOff = lacksInput && tick - inputTick > maxTicks && hasPlayed

@@ -10,10 +10,14 @@ import type { ClientHost } from '../platform/client-host.ts'
 const SLACK_MS = 50
 /** A longer gap is no stall: the device slept, or the player used another app. */
 const MAX_STALL_MS = 10_000
+/** The server's credit for long waits returns at this rate. */
+const FORGET_RATE = 0.05
 
 export class PressAgeClock {
   /** The length of all stalls so far. */
   stalledMs = 0
+  /** The same, less the time for which the server will wait again by now. */
+  recentStalledMs = 0
   /** The newest input that was made before the last stall. */
   stallTick = -1
   /** `stalledMs` when each input was made, by its slot in the ring. */
@@ -37,6 +41,8 @@ export class PressAgeClock {
    */
   observe(nowMs: number): boolean {
     const stallMs = nowMs - this.#ranMs - this.#tickMs - SLACK_MS
+    if (nowMs > this.#ranMs)
+      this.recentStalledMs = Math.max(0, this.recentStalledMs - (nowMs - this.#ranMs) * FORGET_RATE)
     this.#ranMs = nowMs
     // Browsers delay the timers of hidden pages on purpose.
     if (stallMs > 0 && stallMs < MAX_STALL_MS && !this.#host.isAway()) {
@@ -49,6 +55,7 @@ export class PressAgeClock {
   /** The last `ms` do not count for the age of presses. */
   addStall(ms: number): void {
     this.stalledMs += Math.max(0, ms)
+    this.recentStalledMs += Math.max(0, ms)
     this.stallTick = this.#inputs.newestTick
   }
 

@@ -195,15 +195,15 @@ export class RoomClient {
     }
     this.#fullRequestedMs = Number.NEGATIVE_INFINITY
     const takeoverTicks = owner === 'same' ? [] : [tick, snapshots.newestTick]
-    this.#detectClientStall(nowMs)
+    this.#detectClientStall(nowMs, owner === 'same')
     const oldest = this.#oldestUsefulTick(nowMs)
     this.#sender.sent.expiredTick = this.pressClock.expiredTick(oldest)
-    // The same server may still wait for older inputs. It refuses their presses itself.
-    const awaited = Math.floor(timeline.tickAt(nowMs)) - (owner === 'same' ? this.#late.waitTicks : 0)
+    // The same server may still wait for older inputs. If not, it refuses their presses itself.
+    const awaited = Math.floor(timeline.tickAt(nowMs)) - (owner === 'same' ? this.#late.openTicks : 0)
     this.#sender.linkReplaced(nowMs, Math.min(oldest, awaited), ...takeoverTicks)
   }
 
-  /** The server refuses presses that are more than `maxRewindMs` late, so inputs before this tick are of no use to it. */
+  /** A server that does not wait for inputs before this tick refuses their presses. */
   #oldestUsefulTick(nowMs: number): number {
     return Math.ceil(this.timeline.tickAt(nowMs) - this.#options.maxRewindMs / this.#tickMs)
   }
@@ -419,10 +419,14 @@ export class RoomClient {
   }
 
   /** After a stall of the client, its key events come all at once, and its unsent inputs may be too late. */
-  #detectClientStall(nowMs: number): void {
-    if (this.pressClock.observe(this.#clock.serverNow(nowMs))) this.accumulator.stalled = true
-    const lateTick = Math.ceil(this.#inputTickAt(nowMs) - this.#options.maxRewindMs / 2 / this.#tickMs)
-    this.#sender.sent.withheldTick = Math.min(this.pressClock.stallTick, lateTick)
+  #detectClientStall(nowMs: number, mayWait = true): void {
+    const { pressClock } = this
+    if (pressClock.observe(this.#clock.serverNow(nowMs))) this.accumulator.stalled = true
+    const spareMs = this.#options.maxRewindMs / 2
+    // An input that the server still waits for runs whole, in its own tick.
+    if (mayWait && pressClock.recentStalledMs + spareMs < this.#late.waitTicks * this.#tickMs) return
+    const lateTick = Math.ceil(this.#inputTickAt(nowMs) - spareMs / this.#tickMs)
+    this.#sender.sent.withheldTick = Math.min(pressClock.stallTick, lateTick)
   }
 
   /** The time by which presses age. A new press counts from `inputTick`, but the lead adds nothing to its age. */
@@ -504,7 +508,7 @@ export class RoomClient {
     this.#late.idled()
   }
 
-  /** After an outage, lets the server refuse the presses that it may have missed. Otherwise it would apply them now. */
+  /** After an outage, lets the server refuse the presses that it no longer waits for. Otherwise it would apply them now. */
   #expireOldPresses(nowMs: number): void {
     const { prediction } = this
     const { newestTick } = prediction.inputs

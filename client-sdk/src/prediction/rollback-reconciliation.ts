@@ -331,7 +331,7 @@ export class RollbackPrediction {
 
   /**
    * After a stall, adds an input for a tick that was skipped, with no new presses. Its counters reveal any presses
-   * that the server has missed, which the server then refuses as too late.
+   * that the server has missed, which it refuses as too late, unless it still waits for their inputs.
    */
   fillIn(tick: number, levels: Int32Array): void {
     const { inputs } = this

@@ -64,8 +64,8 @@ export interface HostOptions {
    */
   readonly syncTest?: boolean
   /**
-   * How far back in time, in ms, the server may rewind to judge a shot, and how late a button press may arrive; 500 by
-   * default, 1,000 at most.
+   * How far back in time, in ms, the server may rewind to judge a shot; 500 by default, 1,000 at most. A press that
+   * cannot run in its own tick is applied at most this much later.
    */
   readonly maxRewindMs?: number
   /**

@@ -159,7 +159,7 @@ describe('a press', () => {
   })
 
   it('that arrives too late is refused, counted and reported once, and the next press is applied', () => {
-    const { server, client, trace, suspicions, room } = setUp()
+    const { server, client, trace, suspicions, room } = setUp(NO_WAIT)
     const meant = server.nextTick(client)
     for (let n = 0; n < 40; n++) server.run(TICK_MS)
     client.input(meant, STILL, [2])

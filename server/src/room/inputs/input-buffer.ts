@@ -7,6 +7,7 @@
  * later tick, with the held inputs and the view stamp of its own. It is refused if it is too old.
  *
  * If the server waits for the player's inputs (../late-inputs), a tick without one is resolved again when they arrive.
+ * Its presses then run with it, however late it is.
  */
 
 import {
@@ -15,6 +16,7 @@ import {
   type InputMessageHead,
   InputRing,
   isSameInput,
+  MAX_RECORDS,
   NEUTRAL_HOLD_MS,
   REPEAT_MS,
   releaseEfforts,
@@ -37,7 +39,7 @@ import type { ViewStampValidator, ViewTiming } from './view-stamp-validator.ts'
 import type { WaitedTicks } from './waited-ticks.ts'
 
 export interface InputBufferOptions {
-  /** Presses that arrive more than this many ms late are refused. */
+  /** A press that has missed its own tick is applied at most this many ms after it. */
   readonly maxRewindMs: number
   readonly maxInputWaitMs?: number
 }
@@ -46,6 +48,8 @@ export interface InputBufferOptions {
 const JITTER_MS = 50
 /** If one input has more presses of a button than this, they are refused, because no hand is that fast. */
 const MAX_PRESSES_AT_ONCE = 64
+/** The next input carries the presses of lost datagrams, but not their age. After a longer loss, they are refused. */
+const MAX_LOSS_MS = 2_000
 /** After such a gap in the inputs, the client's clock may have jumped, so `usualMarginMs` is measured anew. */
 const NEW_PACE_MS = 250
 /** When an input arrives earlier than usual, `usualMarginMs` grows by at most this share of a tick. */
@@ -111,6 +115,8 @@ export class InputBuffer {
   /** All presses up to this tick were applied or refused; -1: none yet. */
   private pressTick = -1
   private hasLatePresses = false
+  /** The first input after the last loss of more than `MAX_LOSS_MS`; -1: none. */
+  private afterLossTick = -1
   private samples = 0
   /** Ticks whose presses were not applied yet, oldest first. */
   private readonly pendingPressTicks: Int32Array
@@ -229,6 +235,12 @@ export class InputBuffer {
     if (newestTick <= newestBefore) return
     const ticks = head.holds ? holdTicks(this.game, this.ring, this.ring.find(newestTick)) : 0
     this.unchangedUntilTick = ticks > 0 ? newestTick + ticks - 1 : Math.min(this.unchangedUntilTick, newestTick)
+  }
+
+  /** A datagram repeats at most `MAX_RECORDS` inputs. So a full one may follow inputs that were lost. */
+  onDatagram({ newestTick, count }: InputMessageHead, newestBefore: number): void {
+    if (count === MAX_RECORDS && newestBefore >= 0 && (newestTick - newestBefore) * this.tickMs > MAX_LOSS_MS)
+      this.afterLossTick = newestTick - count + 1
   }
 
   /** True if `tick` has run with the same input. On a new link, a client also sends the inputs that it had left out. */
@@ -365,7 +377,7 @@ export class InputBuffer {
         : 0
     if (!this.hasLatePresses && slot >= 0 && count === 0) this.pressTick = tick
     if (count === 0) return
-    let done = this.refuseOld(count, seat, sim)
+    let done = this.refuseOld(tick, count, seat, sim)
     if (done === count) return
     // Apply the presses of only one input per tick. So each press can be judged by what the player saw when it pressed.
     done++
@@ -403,11 +415,11 @@ export class InputBuffer {
     this.neutral = false
   }
 
-  /** Refuses the presses at the beginning of `pendingPressTicks` that are too old, unless the server was late. Returns their number. */
-  private refuseOld(count: number, seat: number, sim: Simulation): number {
+  /** Refuses the presses at the beginning of `pendingPressTicks` that are too old for `tick`, unless the server was late. Returns their number. */
+  private refuseOld(tick: number, count: number, seat: number, sim: Simulation): number {
     if (this.suspicionCounters.excusedTicks > 0) return 0
     let old = 0
-    while (old < count && this.waited.presentTick - (this.pendingPressTicks[old] ?? 0) > this.maxRewindTicks) old++
+    while (old < count && this.isTooOld(this.pendingPressTicks[old] ?? 0, tick)) old++
     if (old === 0) return 0
     const last = this.pendingPressTicks[old - 1] ?? 0
     const slot = this.ring.find(last)
@@ -415,6 +427,11 @@ export class InputBuffer {
     this.hasLatePresses = old < count
     if (slot >= 0) this.refuse(slot, seat, sim, false)
     return old
+  }
+
+  private isTooOld(pressTick: number, tick: number): boolean {
+    if (pressTick === this.afterLossTick && this.ring.find(pressTick - 1) < 0) return true
+    return tick - pressTick > this.maxRewindTicks
   }
 
   /** Fills `pendingPressTicks` with the ticks up to `tick` whose presses were not applied yet, and returns their number. */
@@ -542,8 +559,11 @@ export class InputBuffer {
     const accepted = stamps.resolve(older, values[at + 1] ?? -1, values[at + 2] ?? 0, tick, ofPress, timing)
     if (older >= 0) this.suspicionCounters.stamps++
     if (accepted) return true
-    // The view of a tick that runs late may well be older than lag compensation reaches.
-    if (this.simulatedTick < this.waited.presentTick && !ofPress && !this.hasNewPresses(slot)) return true
+    if (this.simulatedTick < this.waited.presentTick) {
+      // The view of a tick that runs late may well be older than lag compensation reaches. A lie then gains nothing.
+      if (stamps.isOutOfReach || stamps.beyondMs === 0) return true
+      if (!ofPress && !this.hasNewPresses(slot)) return true
+    }
     // A new connection is not measured well yet, so a wrong view stamp is not suspicious.
     const beyondMs = this.samples < FIRST_SAMPLES ? 0 : stamps.beyondMs
     this.suspicionCounters.note(STAMP_CLAMPED, 1, beyondMs)

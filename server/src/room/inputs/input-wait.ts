@@ -40,6 +40,8 @@ export class InputWait {
   private readonly maxOpenTicks: number
   private readonly maxCredit: number
   private credit: number
+  /** What the present wait has cost so far. */
+  private paid = 0
   /** True from the end of a wait until inputs are nearly in time again. Meanwhile a late input is guessed for good. */
   private hasGivenUp = false
   /** The first tick whose datagrams were all lost, and which the client will send again; -1: none. */
@@ -124,13 +126,18 @@ export class InputWait {
     const { buffer, presentTick } = this
     const lateTicks = presentTick - Math.max(this.knownTick, buffer.unchangedUntilTick, buffer.idleEndTick)
     this.credit = Math.min(this.maxCredit, this.credit + 1)
-    if (lateTicks <= this.freeTicks) this.hasGivenUp = false
-    else if (!this.hasGivenUp && this.open.hasGuess) {
+    if (lateTicks <= this.freeTicks) {
+      this.hasGivenUp = false
+      this.paid = 0
+    } else if (!this.hasGivenUp && this.open.hasGuess) {
       this.hasGivenUp = lateTicks > this.maxTicks || this.credit < TICK_PRICE
       // The server's own stall is no fault of the player.
-      if (!this.hasGivenUp && this.suspicion.excusedTicks === 0) this.credit -= TICK_PRICE
-      // One long outage ends at `maxTicks`. Only repeated long waits use up the credit before that.
-      if (this.hasGivenUp && lateTicks <= this.maxTicks) this.reportAbuse(lateTicks)
+      if (!this.hasGivenUp && this.suspicion.excusedTicks === 0) {
+        this.credit -= TICK_PRICE
+        this.paid += TICK_PRICE
+      }
+      // One long outage may take the whole credit. Only repeated long waits use it up sooner.
+      if (this.hasGivenUp && lateTicks <= this.maxTicks && this.paid < this.maxCredit) this.reportAbuse(lateTicks)
     }
     if (this.hasGivenUp) this.gapTick = -1
   }

@@ -130,8 +130,11 @@ export class PlayerInput {
     if (!ordered) this.measureLoss(head, newestBefore, schedule.batchTicks)
     buffer.marginMs = schedule.dueMs(head.newestTick) - this.receivedAtMs
     // A datagram with a change can get lost, so no input holds on such a link.
-    if (!ordered) head.holds = false
-    if (!ordered) this.wait?.onDatagram(head, newestBefore)
+    if (!ordered) {
+      head.holds = false
+      this.wait?.onDatagram(head, newestBefore)
+      buffer.onDatagram(head, newestBefore)
+    }
     buffer.onReceived(head, newestBefore, schedule.batchTicks)
     return true
   }

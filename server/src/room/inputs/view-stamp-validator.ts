@@ -165,6 +165,11 @@ export class ViewStampValidator {
     return accepted || silent
   }
 
+  /** True if the input that was resolved last is so late that `maxRewindMs` limits its view, and not its messages. */
+  get isOutOfReach(): boolean {
+    return this.oldestView === this.window.oldestView
+  }
+
   /**
    * Call this when another shard has run the room until `tick`. `older`, `newer` and `fraction` say which moment the
    * player's screen showed in that tick; a negative `older` means that this is unknown. `untimedTo` is explained at the

@@ -5,7 +5,7 @@
 import type { MakeFeature } from '../feature.ts'
 
 const EVERY_MS = 3_000
-/** Presses survive most stalls. After a long one, some are refused, and the server may have stopped waiting. */
+/** Presses survive most stalls. In a long one, the server may stop waiting, and then refuses some. */
 const STALL = { shortMs: 450, longMs: 1_500, longShare: 0.1 }
 
 export const stalls: MakeFeature = (stage) => {
