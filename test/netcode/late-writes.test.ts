@@ -83,6 +83,11 @@ describe('a write during a stall', () => {
     expect(stalled.x).toBe(timely.x - STEP)
   })
 
+  it('a guess does not move a player whose step holds it back', async () => {
+    const { seen } = await play(runs(-30, 40), 16, { fields: { chains: [1] } })
+    expect(Math.max(...seen.hero)).toBe(0)
+  })
+
   const buys = (tick) => ({ buy: tick === 4 })
   it.each([
     ['a gift adds up with an earlier purchase', 60, (hero) => (hero.gold += 10), { gold: 20, bought: 1 }],

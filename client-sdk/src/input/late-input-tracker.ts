@@ -29,6 +29,8 @@ export class LateInputTracker {
   readonly #guessedTicks = new Int32Array(KEPT_TICKS).fill(-1)
   /** The first of the snapshots in a row that were guesses. */
   #firstGuessTick = Number.POSITIVE_INFINITY
+  /** The longest delay of an input in those. */
+  #stallTicks = 0
   #alertUntilTick = -1
 
   constructor(game: CompiledGame) {
@@ -65,7 +67,8 @@ export class LateInputTracker {
     this.isCutOff = lacksInput && tick - inputTick > maxTicks && hasPlayed
     // If all inputs are late for long, the player must still learn what others have done to it. Catching up can take as
     // long as the stall.
-    const isGuess = lacksInput && tick - inputTick <= maxTicks && tick - this.#firstGuessTick <= 2 * maxTicks
+    this.#stallTicks = tick > this.#firstGuessTick ? Math.max(this.#stallTicks, tick - inputTick) : 0
+    const isGuess = lacksInput && tick - Math.min(inputTick, this.#firstGuessTick + this.#stallTicks) <= maxTicks
     this.#firstGuessTick = isGuess ? Math.min(tick, this.#firstGuessTick) : Number.POSITIVE_INFINITY
     this.#guessedTicks[tick % KEPT_TICKS] = isGuess ? tick : -1
     if (isGuess) this.#alertUntilTick = tick + ALERT_TICKS

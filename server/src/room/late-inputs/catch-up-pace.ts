@@ -25,7 +25,8 @@ export class CatchUpPace {
     this.openTicks = Math.ceil(((maxWaitMs + NEUTRAL_HOLD_MS) * game.tickRate) / 1000) + 2
   }
 
-  private get isWatched(): boolean {
+  /** True if code runs that may compare an entity's position. */
+  get isWatched(): boolean {
     return this.hasTickCode || this.sim.context.hasLooked || this.commands.hasUnpromptedCommands
   }
 

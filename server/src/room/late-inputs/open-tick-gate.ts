@@ -2,7 +2,7 @@
  * Steps the entities of seats with open ticks, so that these ticks can be taken back.
  *
  * - In a held tick, the step runs as usual. If it has an effect, the open ticks become final.
- * - In a guessed tick, only the `motion` runs. A type without one runs its step, which is undone at its first effect.
+ * - In a guessed tick, an entity only moves. A type without a `motion` runs its step, which is undone at its first effect.
  * - In a postponed tick, nothing runs.
  * - What a step has spawned, such as a bullet, does not wait, unless its type reads the input.
  *
@@ -52,6 +52,8 @@ export class OpenTickGate implements StepGate {
   private isGuessEnded = false
   /** The seat's other entities to which the running step has written. */
   private readonly written: SavedEntity[] = []
+  /** Scratch memory, by column. */
+  private readonly moved: Uint8Array
   private begunTick = -1
   /** By seat. */
   private readonly backups: readonly OpenTicksBackup[]
@@ -62,6 +64,7 @@ export class OpenTickGate implements StepGate {
     this.predictedTicks = predictedTicks
     this.seats = Array.from({ length: sim.game.seatRows })
     this.backups = this.seats.map(() => new OpenTicksBackup())
+    this.moved = new Uint8Array(Math.max(0, ...sim.game.entities.map(({ columns }) => columns)))
     this.readers = new InputReaders(sim)
     sim.gate = sim.context.gate = this
     sim.world.onEffect = (entity) => this.onEffect(entity as View | undefined)
@@ -163,23 +166,38 @@ export class OpenTickGate implements StepGate {
   }
 
   private stepOpen(open: OpenTicks, type: CompiledEntity, view: View): void {
-    const { world, context, inputs } = this.sim
+    const { world, inputs } = this.sim
     const entity = open.list(type, view, this.presentTick)
     world.seal()
     open.prepare(entity, this.presentTick)
     if (open.kind === 'postponed') return
     // Journals lack the kind of a tick, so standbys and recordings get the result of a guess.
     if (open.kind === 'guessed') inputs.isRepeatable = false
-    if (open.kind === 'guessed' && type.motion !== undefined) moveEntity(world, type, view, context.dt)
-    else this.runWatched(open, entity)
+    if (open.kind === 'guessed' && type.motion !== undefined) this.guessMovement(open, entity)
+    else if (this.runWatched(open, entity)) this.noteWritten(open)
+    else this.undoWritten(entity)
     world.seal()
     if (open.noteStep(entity, world.tick) && !open.isCatchingUp) this.pace.show(entity, world.tick)
   }
 
-  private runWatched(open: OpenTicks, entity: SavedEntity): void {
+  /** If other code can see the guess, the step says how far it moves, because a stun or a closed door may be there. */
+  private guessMovement(open: OpenTicks, entity: SavedEntity): void {
     const { world, context } = this.sim
-    const { written } = this
     const { type, view } = entity
+    moveEntity(world, type, view, context.dt)
+    if (type.step === undefined || !this.pace.isWatched) return
+    world.seal()
+    entity.undoMotion(world, this.moved)
+    // An obstacle may have come after the first effect.
+    const mayBeBlocked = !this.runWatched(open, entity) && context.hasLooked
+    this.undoWritten(mayBeBlocked ? entity : undefined)
+    world.seal()
+    entity.undoStepExcept(this.moved, world)
+  }
+
+  /** Returns false if the tick is a guess, and the step was ended at its first effect. */
+  private runWatched(open: OpenTicks, { type, view }: SavedEntity): boolean {
+    const { world, context } = this.sim
     this.running = open
     this.stepping = view
     this.isGuessEnded = false
@@ -192,12 +210,23 @@ export class OpenTickGate implements StepGate {
     } finally {
       this.running = undefined
     }
-    if (this.isGuessEnded) entity.undoStep(world)
+    return !this.isGuessEnded
+  }
+
+  private noteWritten(open: OpenTicks): void {
+    const { world } = this.sim
+    const { written } = this
     if (written.length > 0) world.seal()
-    for (let other = written.pop(); other !== undefined; other = written.pop()) {
-      if (this.isGuessEnded) other.undoStep(world)
-      else open.noteStep(other, world.tick)
-    }
+    for (let other = written.pop(); other !== undefined; other = written.pop()) open.noteStep(other, world.tick)
+  }
+
+  /** Takes back what the step has written to `entity`, and to the seat's other entities. */
+  private undoWritten(entity: SavedEntity | undefined): void {
+    const { world } = this.sim
+    const { written } = this
+    world.seal()
+    entity?.undoStep(world)
+    for (let other = written.pop(); other !== undefined; other = written.pop()) other.undoStep(world)
   }
 
   /** Called before each effect of a step, and before each write to a `WATCHED` entity. */

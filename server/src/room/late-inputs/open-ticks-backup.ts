@@ -2,8 +2,8 @@
 import type { OpenTicks } from './open-ticks.ts'
 import type { SavedEntity } from './saved-entity.ts'
 
-/** Each entity's integers begin with `isSaved` and `isMerged`. */
-const FLAGS = 2
+/** Each entity's integers begin with `isSaved`, `isMerged`, `isBehind` and the size of its write log. */
+const HEAD = 4
 
 export class OpenTicksBackup {
   private readonly entities: (SavedEntity | undefined)[] = []
@@ -16,12 +16,14 @@ export class OpenTicksBackup {
   save(open: OpenTicks): void {
     for (let i = 0, at = 0; i < open.count; i++) {
       const entity = open.entities[i] as SavedEntity
-      const end = at + FLAGS + entity.columns.length
+      const end = at + HEAD + entity.columns.length
       if (end > this.ints.length) this.grow(2 * end)
       this.entities[i] = entity
       this.ints[at] = Number(entity.isSaved)
       this.ints[at + 1] = Number(entity.isMerged)
-      this.ints.set(entity.columns, at + FLAGS)
+      this.ints[at + 2] = Number(entity.isBehind)
+      this.ints[at + 3] = entity.writes.added
+      this.ints.set(entity.columns, at + HEAD)
       at = end
     }
     this.count = open.count
@@ -35,12 +37,14 @@ export class OpenTicksBackup {
     open.entities.fill(undefined)
     for (let i = 0, at = 0; i < this.count; i++) {
       const entity = this.entities[i] as SavedEntity
-      const end = at + FLAGS + entity.columns.length
+      const end = at + HEAD + entity.columns.length
       open.entities[i] = entity
       entity.isListed = true
       entity.isSaved = this.ints[at] === 1
       entity.isMerged = this.ints[at + 1] === 1
-      entity.columns.set(this.ints.subarray(at + FLAGS, end))
+      entity.isBehind = this.ints[at + 2] === 1
+      entity.writes.undoTo(this.ints[at + 3] ?? 0)
+      entity.columns.set(this.ints.subarray(at + HEAD, end))
       at = end
     }
     open.count = this.count

@@ -9,7 +9,7 @@ import {
   type View,
   type World,
 } from '@tickmesh/shared/internal'
-import type { SeenPath } from './seen-path.ts'
+import { pathFieldsOf, type SeenPath } from './seen-path.ts'
 import { WriteLog } from './write-log.ts'
 
 export class SavedEntity {
@@ -154,6 +154,21 @@ export class SavedEntity {
   /** Takes back the step that is running. */
   undoStep(world: World): void {
     this.load(this.last, world)
+  }
+
+  /** Takes back the motion that has just run, and sets `moved` to 1 for the position and each column that it has changed. */
+  undoMotion(world: World, moved: Uint8Array): void {
+    const { base, rows, columns } = this.type
+    const fields = pathFieldsOf(this.type)
+    for (let column = 0; column < columns; column++) moved[column] = Number(this.read(column) !== this.last[column])
+    for (let i = 0; i < fields.length; i++) moved[((fields[i] as CompiledField).offset - base) / rows] = 1
+    this.undoStep(world)
+  }
+
+  /** Takes back the step that is running, except in the columns of `kept`. */
+  undoStepExcept(kept: Uint8Array, world: World): void {
+    for (let column = 0; column < this.type.columns; column++)
+      if (kept[column] === 0) this.replace(column, this.last[column] ?? 0, world)
   }
 
   /** Takes back all open ticks. */

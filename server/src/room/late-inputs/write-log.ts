@@ -5,8 +5,8 @@ const [TICK, COLUMN, BEFORE, ENTRY_INTS] = [0, 1, 2, 3]
 export class WriteLog {
   /** The entries, oldest first. */
   count = 0
-  /** No write acts from a later tick. */
-  newestTick = -1
+  /** How many entries it has ever had. */
+  added = 0
   private ints = new Int32Array(0)
 
   /** No tick before `oldestTick` runs again, so the log may forget the writes up to it. */
@@ -16,7 +16,18 @@ export class WriteLog {
     this.ints[at + TICK] = tick
     this.ints[at + COLUMN] = column
     this.ints[at + BEFORE] = before
-    this.newestTick = Math.max(this.newestTick, tick)
+    this.added = (this.added + 1) | 0
+  }
+
+  /** No write acts from a later tick. */
+  get newestTick(): number {
+    return this.count === 0 ? -1 : this.tickOf(this.count - 1)
+  }
+
+  /** Removes the entries that came after the first `added`, because their writes are undone. */
+  undoTo(added: number): void {
+    this.count -= (this.added - added) | 0
+    this.added = added
   }
 
   tickOf(entry: number): number {
