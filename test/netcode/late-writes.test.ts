@@ -83,6 +83,19 @@ describe('a write during a stall', () => {
     expect(stalled.x).toBe(timely.x - STEP)
   })
 
+  it('is not counted down by the ticks before it', async () => {
+    const course = { writes: { [-1]: (hero) => (hero.frozen = 13), 14: (hero) => (hero.frozen = 13) } }
+    const [timely, stalled] = [await play(runs(15, 40), 0, course), await play(runs(15, 40), 16, course)]
+    expect(stalled.x).toBeLessThanOrEqual(timely.x + STEP)
+  })
+
+  it('in each tick, to a field that the step changes too, costs no movement', async () => {
+    const writes = Object.fromEntries(Array.from({ length: 60 }, (_, tick) => [tick, (hero) => hero.gold++]))
+    const script = (tick) => ({ ...runs(2, 40)(tick), buy: tick === 5 })
+    const result = await play(script, 16, { writes, fields: { gold: 50 } })
+    expect(result).toMatchObject({ x: 38 * STEP, gold: 60, bought: 1 })
+  })
+
   it('a guess does not move a player whose step holds it back', async () => {
     const { seen } = await play(runs(-30, 40), 16, { fields: { chains: [1] } })
     expect(Math.max(...seen.hero)).toBe(0)

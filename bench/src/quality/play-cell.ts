@@ -4,6 +4,7 @@
  */
 import type { Room } from '@tickmesh/client'
 import { SeededRandom } from '@tickmesh/shared'
+import { JoinedRoom } from '../../../client-sdk/src/room/joined-room.ts'
 import { LinkSniffer } from '../../../tickmesh/src/commands/bench/link-sniffer.ts'
 import { type Condition, type JitterShape, pathOf } from '../../../tickmesh/src/traces/network-conditions.ts'
 import { Lab } from '../lab/lab.ts'
@@ -157,7 +158,7 @@ class CellPlayer {
   private readonly cell: Cell
   private room: Room<Brawl> | undefined
   private readonly random: SeededRandom
-  private before = { tick: -1, corrections: 0 }
+  private before = { tick: -1, confirmedTick: -1, corrections: 0 }
   private starved = false
   private notedTick = -1
   /** When a correction last moved the player. */
@@ -180,8 +181,9 @@ class CellPlayer {
     onSend: (bytes: Uint8Array) => this.trace.inputs.onSend(bytes, this.nowMs, this.cell.tick),
     onArrive: () => {
       this.noteShot()
-      const stats = this.room?.stats
-      if (stats !== undefined) this.before = { tick: stats.serverTick, corrections: stats.corrections }
+      if (!(this.room instanceof JoinedRoom)) return
+      const { serverTick: tick, corrections } = this.room.stats
+      this.before = { tick, confirmedTick: this.room.client.snapshots.confirmedTick, corrections }
     },
     afterArrive: () => this.afterMessage(),
   }
@@ -279,7 +281,7 @@ class CellPlayer {
     if (stats.corrections !== before.corrections)
       trace.corrections.push({
         atMs: this.nowMs,
-        sinceTick: before.tick,
+        sinceTick: before.confirmedTick,
         tick: stats.serverTick,
         size: stats.lastCorrection,
       })

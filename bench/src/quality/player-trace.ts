@@ -7,7 +7,7 @@ import { InputTrace } from '../../../tickmesh/src/commands/bench/input-trace.ts'
 
 export interface CorrectionNote {
   readonly atMs: number
-  /** The tick of the last snapshot before the correction. Up to that tick, the client's prediction was right. */
+  /** The last snapshot before the correction that was no guess. Up to its tick, the client's prediction was right. */
   readonly sinceTick: number
   readonly tick: number
   /** How far the correction moved the player's entity, in the game's units. */

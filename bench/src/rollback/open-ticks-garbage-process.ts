@@ -15,7 +15,7 @@ const windows = Array.from({ length: WINDOWS }, () => tickGarbage(room, STRETCHE
 const [figures] = windows.sort((a, b) => a.bytesPerTick - b.bytesPerTick)
 
 // The kind of each player's tick at the end of some more stretches shows that the room has open ticks.
-const kinds = { final: 0, held: 0, guessed: 0 }
+const kinds = { final: 0, held: 0, guessed: 0, postponed: 0 }
 for (let n = 0; n < COUNTED_STRETCHES; n++) {
   room.run(1)
   for (const { input } of room.host.runner.roomNamed('room-0')?.seats.players ?? [])

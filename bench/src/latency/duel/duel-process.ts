@@ -20,6 +20,7 @@ export interface DuelSetup {
   /** The URL of the compiled `colyseus-duel.ts`. */
   readonly peerModule: string
   readonly isVirtual: boolean
+  readonly hasOnTick?: boolean
   readonly seed: number
   readonly warmUpMs: number
   readonly measuredMs: number
@@ -42,12 +43,13 @@ const RECORDING_OFFSET_MS = 20_000
 /** No packet takes longer until its player has joined, so a recording may begin with an outage. */
 const MAX_JOINING_DELAY_MS = 200
 
-const { contender, network, peerModule, isVirtual, seed, warmUpMs, measuredMs } = setupFromParent<DuelSetup>()
+const { contender, network, peerModule, isVirtual, hasOnTick, seed, warmUpMs, measuredMs } =
+  setupFromParent<DuelSetup>()
 const virtualClock = isVirtual ? new VirtualProcessClock() : undefined
 const { isPeer, delayMs } = CONTENDERS[contender]
 const { start }: { start: StartDuel } = await (isPeer ? import(peerModule) : import('./tickmesh-duel.ts'))
 const log = new HitLog(() => performance.now())
-const server = await start(log, { delayMs, isVirtual, seed })
+const server = await start(log, { delayMs, isVirtual, hasOnTick, seed })
 
 const until = (timeMs: number) => new Promise((resolve) => setTimeout(resolve, Math.max(0, timeMs - performance.now())))
 

@@ -88,6 +88,7 @@ export interface DuelOptions {
   /** For a framework with a fixed buffer. */
   readonly delayMs: number | undefined
   readonly isVirtual: boolean
+  readonly hasOnTick?: boolean | undefined
   readonly seed: number
 }
 

@@ -6,6 +6,7 @@
  *     --network a.txt,5g recordings or profiles, in place of those five, or after the ones of `--only`
  *     --contenders Tickmesh   some of: Tickmesh, Colyseus-100, Colyseus-50
  *     --virtual          runs on virtual time, which is faster and independent of the machine's load
+ *     --on-tick          gives Tickmesh's rules an `onTick`, so that a stalled player catches up over several ticks
  *     --rounds 3         each round has another seed
  *     --warm-up 10       seconds before each round's measurement
  *     --seconds 120      seconds that are measured in each round
@@ -48,9 +49,11 @@ export async function run(args: readonly string[]): Promise<void> {
     seconds,
     seed,
     virtual: isVirtual,
+    onTick: hasOnTick,
   } = readOptions(args, {
     duel: option.flag,
     virtual: option.flag,
+    onTick: option.flag,
     only: option.list(NETWORKS, []),
     network: option.text,
     contenders: readContenders,
@@ -71,6 +74,7 @@ export async function run(args: readonly string[]): Promise<void> {
     const plan = {
       peerModule,
       isVirtual,
+      hasOnTick,
       seed: seed + round,
       warmUpMs: warmUp * 1000,
       measuredMs: seconds * 1000,

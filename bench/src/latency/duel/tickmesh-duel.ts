@@ -57,12 +57,13 @@ function makeGame(referee: Referee) {
   })
 }
 
-export const start: StartDuel = async (referee, { isVirtual, seed }) => {
+export const start: StartDuel = async (referee, { isVirtual, hasOnTick, seed }) => {
   const game = makeGame(referee)
   const { port } = await serveOnWebSocket(
     game,
     {
       onJoin: (room, { seat }) => void room.spawn('player', { owner: seat, x: DISTANCE * seat }),
+      ...(hasOnTick && { onTick() {} }),
     },
     { timer: isVirtual ? PLAIN_TIMER : undefined },
   )

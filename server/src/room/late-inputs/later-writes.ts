@@ -1,8 +1,8 @@
 /**
  * Hides from one late tick what other code has written to the seat's entities in later ticks.
  *
- * If the tick changes such a field itself, one of the two values would be lost. So it runs again, after the write. That
- * run counts if it differs in no other way. Otherwise the write would have acted early, so the tick is dropped.
+ * If the tick changes such a field itself, one of the two values would be lost, so the tick is dropped. But a tick with a
+ * press, or one just before the write, may run after the write instead, if that makes no other difference.
  */
 import { hashStep, type Simulation } from '@tickmesh/shared/internal'
 import type { OpenTicks } from './open-ticks.ts'
@@ -24,11 +24,12 @@ type Run =
   | { readonly name: 'before the writes' }
   /** `outcome` is a hash of all else that the first run has done. */
   | { readonly name: 'after the writes'; readonly outcome: number }
-  | { readonly name: 'dropped'; readonly untilTick: number }
+  | { readonly name: 'dropped' }
 
 export class LaterWrites {
   private readonly sim: Simulation
   private readonly open: OpenTicks
+  private readonly tick: number
   private readonly writes: LaterWrite[] = []
   private run: Run = { name: 'before the writes' }
 
@@ -42,6 +43,7 @@ export class LaterWrites {
   private constructor(tick: number, open: OpenTicks, sim: Simulation) {
     this.sim = sim
     this.open = open
+    this.tick = tick
     for (const entity of this.entities) {
       const { writes } = entity
       const columns: number[] = []
@@ -54,9 +56,8 @@ export class LaterWrites {
     }
   }
 
-  /** The tick of the write that the late tick has met, if it is dropped. The ticks up to it cannot run either. */
-  get droppedUntilTick(): number | undefined {
-    return this.run.name === 'dropped' ? this.run.untilTick : undefined
+  get isDropped(): boolean {
+    return this.run.name === 'dropped'
   }
 
   /** Calls `steps`. Returns false if they must be undone, and this function called again. */
@@ -78,13 +79,16 @@ export class LaterWrites {
     if (run.name === 'before the writes' && changed.length === 0) return true
     if (run.name === 'after the writes' && changed.length === 0 && this.outcome(presentTick) === run.outcome)
       return true
-    // Earlier inputs must not start from where a later push or respawn has put the entity.
-    const mayRunAfter = run.name === 'before the writes' && !changed.some(isPosition)
-    const ticks = this.conflicts.map(({ entity, entry }) => entity.writes.tickOf(entry))
-    this.run = mayRunAfter
-      ? { name: 'after the writes', outcome: this.outcome(presentTick) }
-      : { name: 'dropped', untilTick: Math.min(...ticks) }
+    const isRepeated = run.name === 'before the writes' && changed.every((write) => this.mayRunAfter(write))
+    this.run = isRepeated ? { name: 'after the writes', outcome: this.outcome(presentTick) } : { name: 'dropped' }
     return false
+  }
+
+  private mayRunAfter(write: LaterWrite): boolean {
+    // Earlier inputs must not start from where a later push or respawn has put the entity.
+    if (isPosition(write)) return false
+    // A whole stall must not count down a stun that begins after it. Rules that write in each tick drop no input.
+    return this.sim.inputs.hasPress(this.open.seat) || write.entity.writes.tickOf(write.entry) === this.tick + 1
   }
 
   /** Call this when the tick is committed. The next late ticks go on from what it has made of the earlier values. */

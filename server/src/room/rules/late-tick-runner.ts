@@ -137,14 +137,13 @@ export class LateTickRunner {
     sim.events.begin(presentTick, gate.lateEvents)
     this.firstTick = fromTick
     pace.start(open, fromTick - 1)
-    for (let tick = fromTick, droppedUntilTick = -1; tick < presentTick && !match.isOver; tick++) {
+    for (let tick = fromTick; tick < presentTick && !match.isOver; tick++) {
       sim.inputs.clear()
       const inputTick = input.resolveTick(tick, seat, sim)
       if (open.kind === 'postponed') break
       origins.claim(seat, input.buffer.ring, inputTick)
       presses.filter(player, tick)
-      if (tick >= droppedUntilTick) droppedUntilTick = this.runTick(open, tick)
-      if (tick < droppedUntilTick) presses.refuse(player)
+      if (!this.runTick(open, tick)) presses.refuse(player)
       gate.showPresses(open)
       origins.forget()
       if (!pace.mayGoOn(open, tick)) gate.postpone(open, tick + 1)
@@ -189,8 +188,8 @@ export class LateTickRunner {
     sim.inputs.clear()
   }
 
-  /** Returns -1, or the tick of a later write that has made this tick impossible. */
-  private runTick(open: OpenTicks, tick: number): number {
+  /** Returns false if a later write has made the tick impossible. */
+  private runTick(open: OpenTicks, tick: number): boolean {
     const { gate, match, counts } = this
     const { sim } = match
     for (let index = 0; index < counts.length; index++) counts[index] = sim.world.table(index).count
@@ -208,7 +207,7 @@ export class LateTickRunner {
     }
     gate.predictedTicks.add(open, tick, match.tick)
     this.running = this.laterWrites = undefined
-    return laterWrites?.droppedUntilTick ?? -1
+    return laterWrites?.isDropped !== true
   }
 
   private step(open: OpenTicks): boolean {
