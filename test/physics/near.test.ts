@@ -237,3 +237,29 @@ it("a correction slides a body's position and the fields that ask for it, but no
   expect([...shown.health]).toEqual([0, 100])
   expect(Math.min(shown.x.size, shown.size.size)).toBeGreaterThan(10)
 })
+
+it.each(['own', 'all', 'near'] as const)("a correction slides a body's speeds, with predict: '%s'", async (predict) => {
+  const physics = physics2d({ unitsPerMetre: 100 })
+  const body = physics.body({ shape: { kind: 'circle', radius: 20 }, drag: 0 })
+  const game = defineGame({ id: 'pushed', predict, input: {}, entities: { hero: { fields: physics.fields, body } } })
+  const lab = new Lab({
+    game,
+    rules: { onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }) },
+    seed: 1,
+  })
+  const player = await lab.join({ path: { rttMs: 100 } })
+  await lab.run(600)
+  const shown = { vx: [0], vy: [0], spin: [0] }
+  const names = ['vx', 'vy', 'spin'] as const
+  player.onFrame(({ hero }) => {
+    for (const name of names) shown[name].push(hero.at(0)[name])
+  })
+  const pushed = { vx: 50, vy: -50, spin: 2 }
+  Object.assign(lab.host.rooms.get('main')?.world.hero.at(0) ?? {}, pushed)
+  await lab.run(1_000)
+  for (const name of names) {
+    const shares = shown[name].map((speed) => speed / pushed[name])
+    expect(Math.max(...shares.slice(1).map((share, at) => Math.abs(share - (shares[at] ?? 0))))).toBeLessThan(0.4)
+    expect(shares.at(-1)).toBeGreaterThan(0.8)
+  }
+})

@@ -31,6 +31,8 @@ const POSITION_STEP_METRES = 1 / 4096
 const SPEED_STEP_METRES = 1 / 1024
 const TOP_SPIN = 128
 const MAX_STEPS = 2 ** 24
+/** Speeds slide with the pose after a correction. Otherwise a trail, a camera or a bot that reads them would jerk. */
+const SLIDES = { slide: true }
 
 function powerOfTwoUpTo(value: number): number {
   let power = 2 ** 14
@@ -46,7 +48,7 @@ function symmetric(option: string, limit: number, wantedStep: number): AnyField 
       `Give at most ${MAX_STEPS * step}, or check unitsPerMetre.`,
     )
   const end = Math.ceil(limit / step) * step
-  const field = fixed(-end, end, step)
+  const field = fixed(-end, end, step, SLIDES)
   if (!FULL_TEXTS) return field
   return Object.assign(field, {
     remedy: `Correct the value, or raise ${option} in the options of the physics. If the game counts in pixels, set unitsPerMetre there, such as 100.`,
@@ -61,7 +63,7 @@ export function bodyFields(
 ): Record<string, AnyField> {
   const position = symmetric('reach', reach, metre * POSITION_STEP_METRES)
   const velocity = symmetric('topSpeed', topSpeed, metre * SPEED_STEP_METRES)
-  const spin = fixed(-TOP_SPIN, TOP_SPIN, 1 / 512)
+  const spin = fixed(-TOP_SPIN, TOP_SPIN, 1 / 512, SLIDES)
   if (FULL_TEXTS)
     Object.assign(spin, { remedy: 'Correct the value. It is in radians per second, and no body spins faster.' })
   const calm = int(0, RESTING + REST_HASHES)
