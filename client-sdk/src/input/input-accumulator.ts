@@ -5,6 +5,7 @@
  */
 import { type CompiledGame, FULL_TEXTS, type PressQueues, toRaw, usageError } from '@tickmesh/shared/internal'
 import type { ViewStamp } from '../interpolation/interpolation-clock.ts'
+import { applyStickTolerance } from './stick-tolerance.ts'
 
 type Sample = Readonly<Record<string, unknown>>
 
@@ -43,6 +44,8 @@ export class InputAccumulator {
   readonly #pressTimesMs: number[][]
   /** When presses last got a tick. Those that wait behind others do not get old. */
   #lastConsumedMs = Number.NEGATIVE_INFINITY
+  /** The held inputs of the last sample. */
+  readonly #sampled: Int32Array
   readonly #game: CompiledGame
   readonly #strict: boolean
 
@@ -50,6 +53,7 @@ export class InputAccumulator {
     this.#game = game
     this.#strict = strict
     this.held = Int32Array.from(game.levels, ({ field }) => field.initial)
+    this.#sampled = this.held.slice()
     this.presses = new Int32Array(game.presses.length)
     this.#pressTimesMs = game.presses.map(() => [])
     this.pressStamps = game.presses.map(() => ({ older: -1, newer: -1, fraction: 0 }))
@@ -77,18 +81,20 @@ export class InputAccumulator {
   }
 
   #hold(sample: Sample): void {
-    const { held } = this
+    const sampled = this.#sampled
     const game = this.#game
     for (let i = 0; i < game.levels.length; i++) {
       const heldInput = game.levels[i]
       if (heldInput === undefined) continue
       const given = sample[heldInput.name]
       const value = heldInput.part === '' || given === undefined ? given : (given as Sample)[heldInput.part]
-      held[i] =
+      sampled[i] =
         value === undefined
           ? heldInput.field.initial
           : toRaw(heldInput.field, value, this.#strict, `input ${heldInput.name}`)
     }
+    applyStickTolerance(game, this.held, sampled)
+    this.held.set(sampled)
   }
 
   /** Adds presses at the moment of a key event. Throws BAD_ARGUMENT if `name` is not a press of the game. */

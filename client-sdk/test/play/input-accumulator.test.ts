@@ -1,4 +1,4 @@
-import { angle, axis2, button, defineGame, enumeration, int, press } from '@tickmesh/shared'
+import { angle, axis2, button, defineGame, enumeration, int, press, privateInput, stick } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import { InputAccumulator } from '../../src/input/input-accumulator.ts'
 
@@ -93,5 +93,66 @@ describe('the input latch', () => {
     accumulator.take({ move: { x: 2, y: Number.NaN } }, SHOWN, 0)
     expect(accumulator.held[0]).toBe(127)
     expect(accumulator.held[1]).toBe(0)
+  })
+})
+
+describe("a stick's tolerance", () => {
+  const gameWith = (tolerance: number) =>
+    defineGame({
+      id: 'thumbs',
+      input: { run: button(), move: privateInput(stick({ tolerance })), aim: stick() },
+      entities: { thing: { fields: { x: int(0, 9) } } },
+    })
+  const tolerant = gameWith(0.05)
+
+  /** Moves both sticks along the path, and returns the raw values of one of them after each move. */
+  function heldAlong(path: readonly (readonly [number, number])[], name: 'move' | 'aim' = 'move') {
+    const accumulator = new InputAccumulator(tolerant, true)
+    const at = tolerant.levels.findIndex((level) => level.name === name)
+    return path.map(([x, y]) => {
+      const value = { x: x / 127, y: y / 127 }
+      accumulator.take({ move: value, aim: value }, SHOWN, 0)
+      return accumulator.held.slice(at, at + 2).join()
+    })
+  }
+
+  const drift = [60, 62, 64, 66, 68, 70].map((x) => [x, 20] as const)
+
+  it('keeps the value until small moves add up to it', () => {
+    expect(heldAlong(drift)).toEqual(['60,20', '60,20', '60,20', '60,20', '68,20', '68,20'])
+  })
+
+  it('leaves a stick without one exact', () => {
+    expect(heldAlong(drift, 'aim')).toEqual(drift.map(String))
+  })
+
+  it('measures a move over both axes', () => {
+    expect(heldAlong([60, 64, 65].map((both) => [both, both]))).toEqual(['60,60', '60,60', '65,65'])
+  })
+
+  it('applies the centre and the full length at once', () => {
+    const path = [2, 0, -2, 124, 127, 124].map((y) => [0, y] as const)
+    expect(heldAlong(path)).toEqual(path.map(String))
+  })
+
+  it('follows a full stick around the circle in few steps, and never further behind than itself', () => {
+    const path = Array.from({ length: 720 }, (_, step) => {
+      const turn = (step * Math.PI) / 360
+      return [Math.round(127 * Math.cos(turn)), Math.round(127 * Math.sin(turn))] as const
+    })
+    const held = heldAlong(path)
+    expect(new Set(held).size).toBeLessThan((2 * Math.PI) / 0.05)
+    path.forEach(([x, y], at) => {
+      const [heldX = 0, heldY = 0] = String(held[at]).split(',').map(Number)
+      expect(Math.hypot(x - heldX, y - heldY)).toBeLessThanOrEqual(0.05 * 127)
+    })
+  })
+
+  it('is not part of the schema', () => {
+    expect(tolerant.schemaHash).toBe(gameWith(0).schemaHash)
+  })
+
+  it.each([-0.1, 5, Number.NaN])('cannot be %s', (tolerance) => {
+    expect(() => stick({ tolerance })).toThrow(/from 0 to 0\.5/)
   })
 })

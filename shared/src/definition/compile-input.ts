@@ -1,6 +1,6 @@
 /** Gives each input of a game definition an index. */
 
-import type { CompiledEntity, CompiledLevel, CompiledPress } from '../game/compiled-game.ts'
+import type { CompiledEntity, CompiledLevel, CompiledPress, CompiledStick } from '../game/compiled-game.ts'
 import { type InputDefinition, toHeldInput } from '../game/input.ts'
 import type { LevelDeclaration } from '../level/level.ts'
 import type { DeclaredPress, PressValuesCode } from '../presses/compiled-press.ts'
@@ -9,15 +9,14 @@ import { heldInputsReadBy } from './detect-motion-inputs.ts'
 export interface CompiledInputs {
   readonly levels: CompiledLevel[]
   readonly presses: CompiledPress[]
-  /** For each `stick()`, the index of its `x` in `levels`. Its `y` comes next. */
-  readonly sticks: number[]
+  readonly sticks: CompiledStick[]
   readonly pressValues?: PressValuesCode
 }
 
 export function compileInputs(inputs: Readonly<Record<string, InputDefinition>>, seatRows: number): CompiledInputs {
   const levels: CompiledLevel[] = []
   const presses: DeclaredPress[] = []
-  const sticks: number[] = []
+  const sticks: CompiledStick[] = []
   let pressValues: PressValuesCode | undefined
   for (const [name, input] of Object.entries(inputs)) {
     if (input.kind === 'press') {
@@ -25,7 +24,8 @@ export function compileInputs(inputs: Readonly<Record<string, InputDefinition>>,
       pressValues ??= input.code
       continue
     }
-    if (input.kind === 'level' && input.isStick === true) sticks.push(levels.length)
+    if (input.kind === 'level' && input.isStick === true)
+      sticks.push({ index: levels.length, tolerance: input.tolerance ?? 0 })
     const heldInput = toHeldInput(input)
     const kind = { private: heldInput.private, isSetting: heldInput.isSetting === true }
     for (const { name: part, field } of heldInput.parts)

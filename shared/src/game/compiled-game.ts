@@ -135,6 +135,13 @@ export interface CompiledLevel {
   readonly isSetting: boolean
 }
 
+export interface CompiledStick {
+  /** The index of its `x` in `CompiledGame.levels`. Its `y` comes next. */
+  readonly index: number
+  /** A share of the full length. It is not part of the schema, because it acts before the input is sent. */
+  readonly tolerance: number
+}
+
 export type { CompiledPress }
 
 export interface CompiledRecord {
@@ -196,8 +203,8 @@ export interface CompiledGame {
   readonly presses: readonly CompiledPress[]
   /** @internal Undefined if no press has values. */
   readonly pressValues?: PressValuesCode | undefined
-  /** @internal For each `stick()`, the index of its `x` in `levels`. Its `y` comes next. */
-  readonly sticks: readonly number[]
+  /** @internal */
+  readonly sticks: readonly CompiledStick[]
   /**
    * Length of the array with the inputs of one player: first the raw values of `levels`, then the counters of
    * `presses`.

@@ -5,6 +5,8 @@
  */
 
 import { checkOptions } from '#check-options'
+import { CHECKS_DEFINITIONS } from '#texts'
+import { definitionError } from '../fields/definition-assertions.ts'
 import { type AnyField, bool, type Field, fixed } from '../fields/field.ts'
 import type { PressValuesCode } from '../presses/compiled-press.ts'
 import { PRESS_VALUES } from '../presses/press-payloads.ts'
@@ -41,6 +43,8 @@ export interface HeldInput<Value = unknown, Private extends boolean = boolean> {
   readonly parts: readonly { readonly name: string; readonly field: AnyField }[]
   /** @internal True if `x` and `y` together have a length of at most 1. */
   readonly isStick?: boolean
+  /** @internal A stick's `tolerance`. */
+  readonly tolerance?: number
   /** @internal True for a `setting`, and for a field type that is no `effort`. */
   readonly isSetting?: boolean
   /** @internal */
@@ -65,14 +69,32 @@ export function axis(): HeldInput<number, false> {
   return { kind: 'level', private: false, parts: [{ name: '', field: fixed(-1, 1, 1 / 127) }] }
 }
 
+/** A greater tolerance would come near to ignoring a turn from one arrow key to two. */
+const MAX_TOLERANCE = 0.5
+
+interface StickOptions {
+  /**
+   * The input keeps its value until the stick is further from it than this share of its full length, from 0 (the default)
+   * to 0.5. The centre and the full length apply at once. Clients that predict this player then guess wrong less often.
+   */
+  readonly tolerance?: number
+}
+
 /**
  * A direction in which a player moves, from a stick or the arrow keys: `x` and `y`, with a length of at most 1. Server
  * and client both normalize a longer vector, so diagonal movement is never faster, even with a modified client.
  *
  *     input: { move: stick() }
  */
-export function stick(): HeldInput<Axis2, false> {
-  return { ...axis2(), isStick: true }
+export function stick(options?: StickOptions): HeldInput<Axis2, false> {
+  checkOptions('stick', options)
+  const { tolerance = 0 } = options ?? {}
+  if (CHECKS_DEFINITIONS && !(typeof tolerance === 'number' && tolerance >= 0 && tolerance <= MAX_TOLERANCE))
+    throw definitionError([
+      `stick() has the tolerance ${String(tolerance)}.`,
+      `Give a share of the stick's full length, from 0 to ${MAX_TOLERANCE}, such as 0.05.`,
+    ])
+  return { ...axis2(), isStick: true, tolerance }
 }
 
 /**

@@ -143,6 +143,7 @@ export const KNOWN_OPTIONS = {
   'spectateOver': 'auth delayMs development guest iceServers link onRetry options preferWebRtc redial region report retryMs room sample signal silenceMs strictInputs timeoutMs wrapLink',
   'spectateOver>iceServers': 'credential urls username',
   'statusLine': 'BAD_ARGUMENT BAD_DEFINITION BAD_STATE CONNECTION_LOST CONNECT_FAILED GAME_MISMATCH HANDSHAKE_TIMEOUT INTERNAL JOIN_REFUSED KICKED LEFT MALFORMED MOVED NON_DETERMINISTIC NOT_READY ORIGIN_REFUSED OUT_OF_RANGE PORT_IN_USE PROTOCOL_MISMATCH READ_ONLY REPLACED REQUEST_REFUSED RESUME_REFUSED ROOM_CLOSED ROOM_FULL ROOM_LOST ROOM_NOT_FOUND SCHEMA_MISMATCH SERVER_ONLY SERVER_STOPPING STALE_EPOCH TICKET_EXPIRED TICKET_INVALID TICKET_USED TIMED_OUT TOO_FAST TOO_LARGE TOO_MANY_CONNECTIONS TOO_SLOW TRAVEL UNAUTHENTICATED WORLD_FULL joinAgain joining otherVersion parked paused reconnecting reload reloadWhen stalled stopping updating waiting waking',
+  'stick': 'tolerance',
   'stopOnSignals': 'onStopped onStopping timeoutMs',
   'syncTest': 'bots onProgress players repeatTicks roomOptions seconds seed',
   'testMatch': 'bots database games network ranked record roomOptions seed server',

@@ -127,7 +127,7 @@ export class Simulation {
     for (let held = 0; held < game.levels.length; held++)
       world.ints[heldInputOffset(game, held) + seat] = row[at + held] ?? 0
     for (let i = 0; i < game.sticks.length; i++) {
-      const x = game.sticks[i] ?? 0
+      const x = game.sticks[i]?.index ?? 0
       clampLength(
         world.ints,
         heldInputOffset(game, x) + seat,

@@ -20,7 +20,8 @@ export const game = defineGame({
   maxPlayers: 10,
   // A page draws what its player can soon touch ahead of the server, and the rest as the server has sent it.
   predict: 'near',
-  input: { move: stick(), kick: button() },
+  // Each change of a stick corrects the players who touch its owner, so a thumb's smallest moves are left out.
+  input: { move: stick({ tolerance: 0.05 }), kick: button() },
   events: { kick: {}, post: {}, goal: { team: enumeration('blue', 'red'), by: int(0, 10) } },
   messages: { toServer: { rename: { name: text(12) } } },
   attributes: {

@@ -15,6 +15,19 @@ test('a kick shows at once, in spite of a slow network', async () => {
   expect(match.state('ball')[0]?.x).toBeGreaterThan(10)
 })
 
+test('a trembling thumb does not correct other players', async () => {
+  const match = testMatch(game, rules, { network: { rttMs: 100 } })
+  const [ann, bob] = [await match.join(), await match.join()]
+  bob.hold({ move: { x: 0, y: 0.3 } })
+  await match.run(1_000)
+  const { rollbacks } = ann.room.stats
+  for (let n = 0; n < 20; n++) {
+    bob.hold({ move: { x: 0.02 * Math.sin(n), y: 0.3 } })
+    await match.run(50)
+  }
+  expect(ann.room.stats.rollbacks).toBe(rollbacks)
+})
+
 test('a goal counts once, and play goes on in the middle', async () => {
   const match = testMatch(game, rules)
   const ann = await match.join()
