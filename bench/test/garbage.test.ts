@@ -20,9 +20,9 @@ test('a room of 16 players allocates next to nothing for its ticks, timer fields
   expect(allocated.bytesAllocatedPerInput).toBeLessThan(16)
 })
 
-onNode20('held, guessed and late ticks allocate next to nothing', inTurn, () => {
+onNode20.each([[[]], [['--on-tick']]])('held, guessed and late ticks allocate next to nothing %j', inTurn, (args) => {
   const script = new URL('../src/rollback/open-ticks-garbage-process.ts', import.meta.url)
-  const { bytesPerTick, frames, held, guessed } = measureScript<Record<string, number>>(script)
+  const { bytesPerTick, frames, held, guessed } = measureScript<Record<string, number>>(script, args)
   expect(frames).toBeGreaterThan(3_000)
   expect(held).toBeGreaterThan(300)
   expect(guessed).toBeGreaterThan(80)

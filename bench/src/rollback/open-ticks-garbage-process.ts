@@ -8,7 +8,9 @@ const STRETCHES = 200
 const COUNTED_STRETCHES = 100
 
 const habit = (player: number) => (player % 2 === 0 ? 'holds' : 'stalls')
-const room = new ServerRoom(makeRollbackGame(32), PLAYERS, 2, 1, {}, {}, { habit })
+// With an `onTick`, guesses run the step, and seats catch up over several ticks.
+const rules = process.argv.includes('--on-tick') ? { onTick() {} } : {}
+const room = new ServerRoom(makeRollbackGame(32), PLAYERS, 2, 1, rules, {}, { habit })
 warmUp(room, 12_000)
 const windows = Array.from({ length: WINDOWS }, () => tickGarbage(room, STRETCHES))
 // V8 still compiles rare paths in some windows. What open ticks allocate would be in all of them.

@@ -2,11 +2,14 @@
  * Where other code has seen an entity in its open ticks. A late tick may stay unseen if it ends within its own movement of
  * such a position. So an entity that leaves the guessed path catches up at twice its speed.
  */
-import { type CompiledEntity, type CompiledField, fromRaw, type View } from '@tickmesh/shared/internal'
+import type { CompiledEntity, CompiledField, View } from '@tickmesh/shared/internal'
 
 const AXES = 3
 /** Each entry has the raw position, then its tick. */
 const ENTRY_INTS = AXES + 1
+/** Reads two `float32` fields. `fromRaw` would allocate its result. */
+const floats = new Float32Array(2)
+const floatBits = new Int32Array(floats.buffer)
 const pathFields = new WeakMap<CompiledEntity, readonly CompiledField[]>()
 
 /** The fields of the type's position. Without one, those that clients draw as movement. */
@@ -73,8 +76,13 @@ export class SeenPath {
     let square = 0
     for (let axis = 0; axis < fields.length; axis++) {
       const { field, offset } = fields[axis] as CompiledField
-      const now = fromRaw(field, view.ints[offset + view.row] as number) as number
-      square += (now - (fromRaw(field, ints[entry * ENTRY_INTS + axis] as number) as number)) ** 2
+      const now = view.ints[offset + view.row] as number
+      const then = ints[entry * ENTRY_INTS + axis] as number
+      floatBits[0] = now
+      floatBits[1] = then
+      const distance =
+        field.kind === 'float32' ? (floats[0] as number) - (floats[1] as number) : (now - then) * field.step
+      square += distance * distance
     }
     this.squares[to] = square
   }
