@@ -119,6 +119,7 @@ export {
 export { HistoryWindow } from './history/history-window.ts'
 export { PackedEventLog } from './history/packed-event-log.ts'
 export type { KeptTicks } from './history/packed-worlds.ts'
+export { PackedWorlds } from './history/packed-worlds.ts'
 export { RecordRing } from './history/record-ring.ts'
 export { TickCache } from './history/tick-cache.ts'
 export { WorldHistory } from './history/world-history.ts'
@@ -262,6 +263,7 @@ export {
   originKey,
   type ShotOrigin,
 } from './sim/lag-compensation/shot-origin.ts'
+export type { LateWorld } from './sim/late-world.ts'
 export {
   type NearDrawing,
   type NearFrame,

@@ -269,6 +269,7 @@ export class Simulation {
     const table = this.world.tables[index] as Table
     const { type, views } = table
     const { world, context, gate } = this
+    context.late?.beforeTable(index)
     const body = this.game.physics?.bodies[index]
     if (!type.step && (!type.motion || body)) return
     const { ints } = world

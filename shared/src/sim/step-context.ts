@@ -16,6 +16,7 @@ import { makeKey, mixKey } from '../world/spawn-key.ts'
 import type { Table, World } from '../world/world.ts'
 import { LagCompensation } from './lag-compensation/lag-compensation.ts'
 import type { RewoundWorld, SeatViews, SnapshotSource } from './lag-compensation/rewound-world.ts'
+import type { LateWorld } from './late-world.ts'
 import type { StepGate } from './step-gate.ts'
 import type { StepObserver } from './step-observer.ts'
 import type { TickInputs } from './tick-inputs.ts'
@@ -65,6 +66,8 @@ export class SimulationContext {
   referred: { has(key: number): boolean } | undefined
   /** @internal */
   gate: StepGate | undefined
+  /** @internal */
+  late: LateWorld | undefined
   readonly commands: QueuedCommand[] = []
   // The server sets up the next three, so that they add little to the client's size.
   /** @internal The id of the entity whose `step` or `motion` runs, `GAME_STEP`, or 0. It stays if that function throws. */
@@ -128,7 +131,7 @@ export class SimulationContext {
 
   get world(): Values {
     if (!this.hasLooked) this.#look()
-    return this.#world
+    return this.late?.read()?.byName ?? this.#world
   }
 
   #look(): void {
@@ -204,7 +207,8 @@ export class SimulationContext {
     const table = this.#live.byName[entity.type]
     if (table === undefined) return
     if (entity.locked) refuse(entity, entity.type, 'moved')
-    if (!(entity.locked > UNLOCKED)) moveEntity(this.#live, table.type, entity, this.dt)
+    if (!(entity.locked > UNLOCKED))
+      moveEntity(this.late?.worldToWrite(entity) ?? this.#live, table.type, entity, this.dt)
   }
 
   inputOf(seat: number): object {
@@ -213,7 +217,7 @@ export class SimulationContext {
   }
 
   areTeammates(a: number, b: number): boolean {
-    return this.game.teams?.together(this.#live.ints, a, b) === true
+    return this.game.teams?.together((this.late?.read() ?? this.#live).ints, a, b) === true
   }
 
   /**
@@ -308,7 +312,7 @@ export class SimulationContext {
   despawn(entity: View): void {
     this.#live.onEffect?.()
     if (entity.locked > UNLOCKED) refuse(entity, entity.type, 'despawned')
-    else this.#live.despawn(entity)
+    else (this.late?.worldToWrite(entity) ?? this.#live).despawn(entity)
   }
 
   seenBy(entity: View): RewoundWorld {

@@ -61,7 +61,7 @@ export class LaterWrites {
   }
 
   /** Calls `steps`. Returns false if they must be undone, and this function called again. */
-  step(steps: () => void, presentTick: number): boolean {
+  step(steps: () => boolean, presentTick: number): boolean {
     const { open, run, sim } = this
     if (run.name === 'dropped') {
       // This forgets the commands of the undone run.
@@ -72,7 +72,7 @@ export class LaterWrites {
     // An open tick saves its entities, and must save them with the writes.
     if (open.kind !== 'final') for (const { entity } of hidden) open.prepare(entity, presentTick)
     for (const write of hidden) write.entity.replace(write.column, earlierValueOf(write), sim.world)
-    steps()
+    if (!steps()) return false
     const changed = hidden.filter((write) => isChanged(write, open.seat))
     for (const write of changed) write.changedTo = write.entity.read(write.column)
     for (const { entity, column, newest } of hidden) if (entity.view.alive) entity.replace(column, newest, sim.world)

@@ -44,7 +44,7 @@ export class OpenTickGate implements StepGate {
   /** True while all entities but the stepping one are `WATCHED`. */
   isWatching = false
   private readonly sim: Simulation
-  private readonly readers: InputReaders
+  readonly readers: InputReaders
   private readonly pace: CatchUpPace
   /** The open ticks to which the running step belongs, and its entity. */
   private running: OpenTicks | undefined = undefined
@@ -262,7 +262,7 @@ export class OpenTickGate implements StepGate {
     const { world, context } = this.sim
     if (seat === context.seat) return this.readers.own(context.entityId)
     this.isAskedForInputs = true
-    return this.seats[seat]?.shownPresses ?? world.inputView(seat)
+    return context.late?.read()?.inputView(seat) ?? this.seats[seat]?.shownPresses ?? world.inputView(seat)
   }
 
   /** Call this once the seat has its input for a late or the present tick. Other steps see each press once, in order. */

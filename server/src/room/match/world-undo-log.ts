@@ -102,6 +102,11 @@ export class WorldUndoLog implements WorldUndo {
     this.#forgetRows()
   }
 
+  /** The world as the open transaction's `saveWorld` has found it. */
+  get savedWorld(): Int32Array {
+    return this.#spare.copies[this.#spare.used - 1] as Int32Array
+  }
+
   undoTo(mark: number): void {
     const world = this.#world
     if (this.#length === mark) return

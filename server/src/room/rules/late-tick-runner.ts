@@ -6,6 +6,7 @@ import { EVENT_INDEX, EVENT_KEY, isKeyOfTick, type View } from '@tickmesh/shared
 import type { UntypedRules } from '../api/check-rules.ts'
 import { CatchUpPace } from '../late-inputs/catch-up-pace.ts'
 import { copyLateEntity, type LateEntityCopy, loadLateEntity } from '../late-inputs/late-entity-copy.ts'
+import { LateReads } from '../late-inputs/late-reads.ts'
 import { LaterWrites } from '../late-inputs/later-writes.ts'
 import { OpenTickGate } from '../late-inputs/open-tick-gate.ts'
 import { OpenTicks, runsInTick, sortForSteps } from '../late-inputs/open-ticks.ts'
@@ -42,6 +43,7 @@ export class LateTickRunner {
   private readonly transaction: StepTransaction
   private readonly commands: CommandDispatcher
   private readonly pace: CatchUpPace
+  private readonly reads: LateReads
   private readonly maxWaitMs: number
   /** The number of entities of each type before the late tick. */
   private readonly counts: Int32Array
@@ -64,6 +66,7 @@ export class LateTickRunner {
   }
   private readonly stepRunning = (): void => this.stepEntities(this.running as OpenTicks)
   private readonly runSteps = (): void => this.runStepsOf(this.running as OpenTicks)
+  private readonly runInPast = (): boolean => this.reads.step(this.running as OpenTicks, this.tick, this.runSteps)
   private readonly timerClock = { tick: 0, tickOf: (view: object): number => this.timerTickOf(view as View) }
 
   constructor({ match, rules, steps, commands }: RunnerParts, maxWaitMs: number) {
@@ -74,6 +77,7 @@ export class LateTickRunner {
     this.pace = new CatchUpPace(match.sim, rules, commands, maxWaitMs)
     const predictedTicks = new PredictedTicks(match.sim, match.history, match.origins.pathTicks)
     this.gate = new OpenTickGate(match.sim, predictedTicks, this.pace)
+    this.reads = new LateReads(match, this.gate, maxWaitMs)
     this.counts = new Int32Array(match.game.entities.length)
     match.origins.latePath = (entity, tick) => this.pathOf(entity, tick)
   }
@@ -183,6 +187,7 @@ export class LateTickRunner {
     sim.settle()
     if (failed === undefined) return
     sim.events.begin(match.tick)
+    this.reads.usePresent()
     this.runTick(open, failed.tick)
     gate.lateEvents = sim.events.count(match.tick)
     sim.inputs.clear()
@@ -207,16 +212,14 @@ export class LateTickRunner {
     }
     gate.predictedTicks.add(open, tick, match.tick)
     this.running = this.laterWrites = undefined
-    return laterWrites?.isDropped !== true
+    return laterWrites?.isDropped !== true && !this.reads.isDropped
   }
 
   private step(open: OpenTicks): boolean {
     const { gate, match, laterWrites } = this
     gate.backUp(open)
     gate.hadEffect = this.hasSkipped = false
-    if (laterWrites !== undefined) return laterWrites.step(this.runSteps, match.tick)
-    this.runStepsOf(open)
-    return true
+    return laterWrites?.step(this.runInPast, match.tick) ?? this.runInPast()
   }
 
   private runStepsOf(open: OpenTicks): void {
@@ -238,6 +241,7 @@ export class LateTickRunner {
     if (timerReads !== undefined) timerReads.late = this.timerClock
     try {
       this.commands.run()
+      this.reads.noteChanges(this.running as OpenTicks)
     } finally {
       if (timerReads !== undefined) timerReads.late = undefined
     }
