@@ -6,7 +6,7 @@
  *     --grid full           96 network conditions (default), or small: 12
  *     --only "datagram 100 50 5, ordered 40 0 0"   only these: link, round trip, jitter, loss
  *     --jitter-shape        uniform (default) or exponential
- *     --guessed             the server guesses late inputs for good, as in a game with bodies, so buffers cover stalls
+ *     --guessed             the server guesses late inputs for good, as in a game with bodies, so buffers are longer
  *     --warm-up 10          seconds before the measurement of each condition
  *     --seconds 60          seconds that are measured per condition; 30 in the small grid
  *     --players 8           players in the game

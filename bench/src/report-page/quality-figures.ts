@@ -15,7 +15,7 @@ export interface QualityFigure extends MappedFigure<QualityCell> {
 
 const onDatagrams = (cell: QualityCell) => cell.link === 'datagram' && cell.jitterMs <= 50 && cell.lossPct <= 5
 const DATAGRAMS = 'datagrams, jitter to 50 ms, loss to 5 %'
-/** Only these buffers try to cover every delay. */
+/** Only these buffers try to cover lost packets. */
 const WITH_LONG_BUFFERS = {
   where: `${DATAGRAMS}, with --guessed`,
   covers: (cell: QualityCell) => onDatagrams(cell) && cell.runsLateInputs !== true,

@@ -16,11 +16,11 @@ function worldWithBoatAt(x: number): Int32Array {
 }
 
 /** A display whose prediction has the boat at 40 in tick 40, and at 41 in the next. */
-function build() {
+function build(seat = OWN) {
   const ring = new SnapshotRing(64, pond.worldInts)
   const present = worldWithBoatAt(40)
   const next = worldWithBoatAt(41)
-  const prediction = { tick: 40, present, worlds: [], predicts: () => true, tentative: () => next }
+  const prediction = { seat, tick: 40, present, worlds: [], predicts: () => true, tentative: () => next }
   const display = new FramePresenter(
     pond,
     ring,
@@ -38,6 +38,17 @@ function build() {
 }
 
 describe('the display', () => {
+  it.each([
+    { who: 'a player', seat: OWN, reserveMs: 21 },
+    { who: 'a spectator', seat: 0, reserveMs: 121 },
+  ])('without late inputs, delays $who by $reserveMs ms for stalls of 120 ms that recur', ({ seat, reserveMs }) => {
+    const { display } = build(seat)
+    const { downlink } = display.playback
+    display.useLateInputs(false)
+    for (let nowMs = 0; nowMs < 10_000; nowMs += 50) downlink.add(nowMs, nowMs % 1000 === 500 ? 190 : 70)
+    expect(downlink.targetMs).toBe(70 + reserveMs)
+  })
+
   it('has nothing to draw before the first snapshot', () => {
     const { display, receive } = build()
     expect(display.advance(30, 0)).toBe(false)

@@ -40,7 +40,7 @@ export function lateInputText({ game, obstacle, withoutMotion }: LateInputPath):
   if (obstacle !== undefined)
     return [
       `"${game}" guesses a late input for good, because ${REASONS[obstacle]}.`,
-      'So its buffers cover stalls, which adds latency on a bad network, and a longer stall corrects the player.',
+      'So its buffers cover short stalls, which adds latency on a bad network, and a longer stall corrects the player.',
     ].join('\n  ')
   return [
     `"${game}" runs late inputs in their own ticks, so its buffers cover only jitter.`,
