@@ -120,6 +120,13 @@ describe.each(['ordered', 'lost'])('catching up on a link that is %s', { tags: [
     },
   )
 
+  it('the rules see each place at which the player has stood', async () => {
+    const { seen } = await play((tick) => ({ run: Number((tick >= 2 && tick < 5) || (tick >= 9 && tick < 30)) }), 16, {
+      link,
+    })
+    expect(seen.hero).toContain(3 * STEP)
+  })
+
   it('a late bullet catches up with its owner', async () => {
     const script = (tick) => ({ fire: tick === 3 })
     const { seen, match } = await play(script, 16, { link })

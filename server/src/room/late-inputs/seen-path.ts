@@ -53,7 +53,10 @@ export class SeenPath {
   advance(tick: number): boolean {
     this.measure(this.ticks, 0)
     this.store(this.ticks, tick)
-    return this.squares[0] === 0 || this.isNear(tick) || this.isNear(tick - 1)
+    const isNear = this.isNear(tick) || this.isNear(tick - 1)
+    // Without movement, that is the very same position. So other code sees each place at which the entity has stood.
+    if (isNear && this.squares[0] === 0) this.show(tick)
+    return isNear
   }
 
   private isNear(tick: number): boolean {
