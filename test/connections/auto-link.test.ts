@@ -4,23 +4,52 @@ import type { ShapeOf } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { searchRounds } from '../../scripts/rigs/rounds.ts'
+import { rotating, searchRounds } from '../../scripts/rigs/rounds.ts'
+import { mahimahiLink } from '../../tickmesh/src/traces/mahimahi-link.ts'
+import { bandwidthLink } from '../../tickmesh/src/traces/sampled-trace-replay.ts'
 import { type Network, openLab, playOver, SHOTS } from './link-match.ts'
 
 const WIDE = 1_000_000
+const ALL_ECHOES = Array.from({ length: SHOTS / 10 }, (_, n) => n)
+/** In the second half of a match. */
+const USUAL_SNAPSHOTS = 200
 
 async function expectNoWorse(network: Network): Promise<void> {
   const socket = await playOver(network, 'websocket')
   const auto = await playOver(network, 'auto')
-  expect(auto).toMatchObject({ link: 'webrtc', echoes: socket.echoes })
+  // A WebSocket that the uplink cannot carry falls behind for good, and its messages with it.
+  const isBehind = network.bottleneck !== undefined && socket.shots < SHOTS
+  expect(auto).toMatchObject({ link: 'webrtc', echoes: isBehind ? ALL_ECHOES : socket.echoes })
   expect(auto.reconnects).toBeLessThanOrEqual(socket.reconnects)
   // The two matches lose different packets.
   expect(auto.shots).toBeGreaterThanOrEqual(socket.shots - 0.03 * SHOTS)
   // With loss, the latency of so short a match depends on when the bursts fall.
   if (network.loss > 0) return
-  expect(auto.snapshots).toBeLessThan(1.05 * socket.snapshots)
+  // Behind a bottleneck, the server may thin out a WebSocket's snapshots.
+  expect(auto.snapshots).toBeLessThan(1.05 * (network.bottleneck ? USUAL_SNAPSHOTS : socket.snapshots))
   // Larger datagrams take longer on a narrow path, and throttled inputs need two more ticks of lead.
-  expect(auto.latencyMs).toBeLessThan(socket.latencyMs + (Math.min(network.uplink, network.downlink) < WIDE ? 100 : 25))
+  const isNarrow = network.bottleneck || Math.min(network.uplink, network.downlink) < WIDE
+  expect(auto.latencyMs).toBeLessThan(socket.latencyMs + (isNarrow ? 100 : 25))
+}
+
+const NARROW_FROM_MS = 5_000
+const NARROW_UNTIL_MS = 60_000
+
+/** Uplinks that suddenly fall to `bytesPerMs`. A radio delivers those in bursts of 1,500 bytes. */
+const BOTTLENECKS = {
+  steady: (bytesPerMs: number) =>
+    bandwidthLink(
+      [
+        { endMs: NARROW_FROM_MS, value: WIDE },
+        { endMs: NARROW_UNTIL_MS, value: bytesPerMs },
+      ],
+      0,
+    ),
+  bursty(bytesPerMs: number) {
+    const timesMs = []
+    for (let ms = 2; ms < NARROW_UNTIL_MS; ms += ms < NARROW_FROM_MS ? 2 : 1_500 / bytesPerMs) timesMs.push(ms)
+    return mahimahiLink(timesMs, 0)
+  },
 }
 
 describe("link: 'auto' keeps up with a WebSocket", () => {
@@ -32,6 +61,21 @@ describe("link: 'auto' keeps up with a WebSocket", () => {
 
   it('on a narrow, lossy uplink with a long round trip', { tags: ['long'] }, () =>
     expectNoWorse({ ...clean, seed: 9987, rttMs: 195, loss: 0.05, uplink: 6_639, downlink: 12_932, groupsTicks: true }),
+  )
+
+  it.each(
+    (['steady', 'bursty'] as const).flatMap((kind) =>
+      [24, 32, 48, 64, 96].flatMap((kbit) =>
+        [2_000, 0].flatMap((waitMs) => [false, true].map((groups) => [kind, kbit, waitMs, groups] as const)),
+      ),
+    ),
+  )(
+    'on a %s uplink that falls to %i kbit/s, with a wait of %i ms, and grouped ticks: %s',
+    { tags: ['long'], meta: rotating(8) },
+    async (kind, kbit, maxInputWaitMs, groupsTicks) => {
+      const bottleneck = () => BOTTLENECKS[kind](kbit / 8)
+      await expectNoWorse({ ...clean, rttMs: 20, groupsTicks, maxInputWaitMs, bottleneck })
+    },
   )
 
   it('with any delay, loss, stalls and bandwidth', { tags: ['long'] }, async () => {

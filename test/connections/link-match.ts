@@ -1,6 +1,6 @@
 /** Plays one match over a given network with a given `link`, and returns what the player got out of it. */
 import { angle, axis, bytes, circle, defineGame, fixed, int, press } from '@tickmesh/shared'
-import type { ShapeOf } from '@tickmesh/shared/internal'
+import type { DelayTrace, ShapeOf } from '@tickmesh/shared/internal'
 import { Lab } from 'tickmesh/testing/advanced'
 
 export interface Network {
@@ -14,6 +14,9 @@ export interface Network {
   readonly uplink: number
   readonly downlink: number
   readonly groupsTicks: boolean
+  readonly maxInputWaitMs?: number
+  /** Makes a further part of the uplink, for each connection. */
+  readonly bottleneck?: () => DelayTrace
 }
 
 export const SHOTS = 200
@@ -42,11 +45,12 @@ const game = defineGame({
   },
 })
 
-export function openLab(seed = 1, groupsTicks = false): Lab<ShapeOf<typeof game>> {
+export function openLab(seed = 1, groupsTicks = false, maxInputWaitMs?: number): Lab<ShapeOf<typeof game>> {
   return new Lab<ShapeOf<typeof game>>({
     game,
     seed,
     groupsTicks,
+    ...(maxInputWaitMs !== undefined && { maxInputWaitMs }),
     development: false,
     spectators: {},
     rules: {
@@ -58,11 +62,11 @@ export function openLab(seed = 1, groupsTicks = false): Lab<ShapeOf<typeof game>
 
 export async function playOver(network: Network, link: 'auto' | 'websocket') {
   const { rttMs, loss, lossBurst, stallMs } = network
-  const lab = openLab(network.seed, network.groupsTicks)
+  const lab = openLab(network.seed, network.groupsTicks, network.maxInputWaitMs)
   const { scheduler } = lab
   const way = (bandwidth: number) => ({ delayMs: rttMs / 2, jitterMs: 2, loss, lossBurst, bandwidth })
   const stall = (timeMs: number) => Math.max(0, stallMs - ((timeMs + 1_000) % STALL_EVERY_MS))
-  const trace = () => ({ up: stall, down: stall })
+  const trace = () => ({ up: network.bottleneck?.() ?? stall, down: stall })
   const path = { rttMs, direction: way(network.uplink), toClient: way(network.downlink), trace }
   const sample = () => ({ strafe: Math.sign(Math.sin(scheduler.now() / 300)), look: Math.sin(scheduler.now() / 200) })
   const room = await lab.join({

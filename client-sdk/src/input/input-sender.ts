@@ -20,6 +20,7 @@ import { InputDeduplicator } from './input-deduplicator.ts'
 import type { LateInputTracker } from './late-input-tracker.ts'
 import { SentInputHistory } from './sent-input-history.ts'
 import { ShotOriginFilter } from './shot-origin-filter.ts'
+import { UplinkThrottle } from './uplink-throttle.ts'
 
 /** While the server lacks inputs that datagrams no longer repeat, the oldest are sent again once in this many ticks. */
 const BACKLOG_TICKS = 6
@@ -31,11 +32,8 @@ const MIN_REPEATED_TICK_MS = 8
 /** A datagram repeats origins only up to this size, so that a steady beam stays within the server's limit for bytes. */
 const DATAGRAM_ORIGIN_BYTES = 64
 const ORDERED_ORIGIN_BYTES = 512
-/** A rise of the queueing delay by more than this counts as congestion. Shorter delays are rounded up to it. */
-const QUEUE_STEP_MS = 30
-/** Growth within this many ticks after a throttled time belongs to the same congestion. */
-const RELAPSE_TICKS = 120
-const MAX_THROTTLED_TICKS = 1_200
+/** At a lower tick rate, datagrams are few, and three ticks are long. */
+const MIN_THROTTLED_RATE = 30
 
 export interface InputSources {
   readonly prediction: {
@@ -74,12 +72,9 @@ export class InputSender {
   #ackedInputTick = -1
   /** True if the server has reported a gap in its inputs since the backlog was last due. */
   #hasGap = false
-  /** The uplink's shortest queue since it last grew. */
-  #queueMs = QUEUE_STEP_MS
-  #lastWaitedMs = 0
-  #throttledUntil = -1
-  #throttledTicks = 0
-  #isThrottled = false
+  /** The newest input that has reached the server, perhaps without earlier ones. */
+  #echoedTick = -1
+  readonly #throttle: UplinkThrottle
   #receivedTick = -1
   #receivedMs = 0
   /** The newest input at the last change of links. Press counters have 16 bits until the server has it. */
@@ -104,14 +99,20 @@ export class InputSender {
     this.changes = new InputDeduplicator(game, sources.prediction.inputs, sources.snapshots)
     this.origins = new ShotOriginFilter(game, sources.prediction.inputs, sources.prediction.inputDelayTicks)
     this.#late = late
+    this.#throttle = new UplinkThrottle(game.tickRate)
     this.#head = createInputHead(game)
     this.#encoder = new InputEncoder(game)
   }
 
   /** The server has the inputs up to `tick`, so they need not be sent again. `echo` is that of the snapshot's header. */
   onInputAck(tick: number, echo = -1): void {
-    // An echo has 8 bits. If it is ahead, a later message has arrived without the inputs in between.
-    if (echo >= 0) this.#hasGap = ((echo - tick) << 24) >> 24 > 0
+    if (echo >= 0) {
+      // An echo has 8 bits. If it is ahead, a later message has arrived without the inputs in between.
+      const { newestTick } = this.#sources.prediction.inputs
+      const echoedTick = echo === (tick & 255) ? tick : newestTick - ((newestTick - echo) & 255)
+      this.#hasGap = echoedTick > tick
+      this.#echoedTick = Math.max(this.#echoedTick, echoedTick)
+    }
     if (tick > this.#ackedInputTick) this.#ackedInputTick = tick
     // Only an input that was made for this link proves that the server there has the values of earlier presses.
     if (tick > this.#replacedTick) this.#confirmedTick = tick
@@ -123,23 +124,14 @@ export class InputSender {
     this.#receivedMs = nowMs
   }
 
-  /**
-   * An input has waited `waitedMs` in the uplink. Datagrams repeat unacknowledged inputs, so they grow with a queue. Each
-   * time that the queue grows, the client throttles them for twice as long. A steady queue comes from other traffic.
-   */
+  /** An input has waited `waitedMs` in the uplink. */
   onQueue(waitedMs: number): void {
-    // A WebSocket also waits for retransmissions. At a low tick rate, datagrams are few, and three ticks are long.
-    // A spectator has no inputs that could wait.
-    if (this.#link.ordered || this.#isSpectator || this.#tickRate < 30) return
-    // Jitter delays single packets, but a queue delays all of them.
-    const queueMs = Math.min(waitedMs, this.#lastWaitedMs)
-    this.#lastWaitedMs = waitedMs
-    if (queueMs > this.#queueMs + QUEUE_STEP_MS) {
-      const isAgain = this.#receivedTick < this.#throttledUntil + RELAPSE_TICKS
-      this.#throttledTicks = isAgain ? Math.min(MAX_THROTTLED_TICKS, 2 * (this.#throttledTicks + THROTTLED_TICKS)) : 0
-      this.#throttledUntil = this.#receivedTick + this.#throttledTicks
-    } else if (queueMs > this.#queueMs) return
-    this.#queueMs = Math.max(QUEUE_STEP_MS, queueMs)
+    if (this.#mayThrottle) this.#throttle.onQueue(waitedMs, this.#receivedTick)
+  }
+
+  /** A WebSocket repeats nothing, and also waits for retransmissions. A spectator has no inputs that could wait. */
+  get #mayThrottle(): boolean {
+    return !this.#link.ordered && !this.#isSpectator && this.#tickRate >= MIN_THROTTLED_RATE
   }
 
   gotFull(): void {
@@ -177,7 +169,7 @@ export class InputSender {
     this.changes.restart(newestTick)
     // The server's next report is about inputs that are sent again, so it must not count for the lead.
     this.sent.add(newestTick, Number.NaN, Number.NaN)
-    this.#confirmedTick = this.#sentTick = -1
+    this.#confirmedTick = this.#sentTick = this.#echoedTick = -1
     if (newestTick < 0 || this.#isSpectator) return
     let from = this.#firstToSend(Math.max(known + 1, oldest))
     if (from <= this.sent.withheldTick && this.sent.expiredTick > known) this.#send(this.sent.expiredTick, nowMs, 1)
@@ -242,8 +234,9 @@ export class InputSender {
     late.made(tick, this.changes.sentTick)
     if (this.changes.holds && this.changes.sentTick < tick) return
     // While none gets through, all that is sent only lengthens the queue in the uplink.
-    const isThrottled = this.#isThrottled || late.isCutOff
-    const endsBatch = tick % (isThrottled && this.batchTicks === 1 ? THROTTLED_TICKS : this.batchTicks) === 0
+    const gapTicks = Math.max(this.#mayThrottle ? this.#throttle.gapTicks : 1, late.isCutOff ? THROTTLED_TICKS : 1)
+    const isThrottled = gapTicks > 1
+    const endsBatch = tick % (this.batchTicks === 1 ? gapTicks : this.batchTicks) === 0
     if (!endsBatch && (isThrottled || !late.isTurn(tick, inputs))) {
       if (this.#batchStartTick < 0) this.#batchStartTick = tick
       return
@@ -252,7 +245,7 @@ export class InputSender {
     this.sent.add(tick, nowMs, leadMs)
     // The server would take a shorter gap for a loss.
     if (tick % THROTTLED_TICKS === 0)
-      this.#isThrottled = !this.#link.ordered && this.#receivedTick < this.#throttledUntil
+      this.#throttle.update(this.#receivedTick, this.#inputFrom(Math.max(this.#ackedInputTick, this.#echoedTick) + 1))
     if (this.#link.ordered || late.isCutOff) return
     if (waits && tick % BACKLOG_TICKS === 0) this.#sendBacklog(tick, nowMs, isThrottled)
     if (isThrottled) return

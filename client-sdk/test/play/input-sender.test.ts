@@ -68,6 +68,7 @@ describe('the input sender', () => {
       const bench = new Bench()
       for (let tick = 0; tick < 120; tick++) {
         bench.sender.received(tick, tick * TICK_MS)
+        bench.sender.onInputAck(tick - 1)
         bench.sender.onQueue(waitedMs(tick))
         bench.tick(tick)
       }
@@ -75,6 +76,27 @@ describe('the input sender', () => {
     }
     expect(messagesWith((tick) => 10 * tick)).toBeLessThan(60)
     expect(messagesWith((tick) => (tick % 10 === 0 ? 150 : 10))).toBe(120)
+    // A queue that has grown only once also needs time to drain.
+    expect(messagesWith(() => 200)).toBeLessThan(45)
+  })
+
+  it.each([6, 250, 70_000])('sends fewer datagrams while none reaches the server, from tick %i on', (start) => {
+    const gapsWith = (heard: (tick: number) => [acked: number, echoed?: number], ordered = false) => {
+      const bench = new Bench({ ordered })
+      for (let tick = 0; tick < 60; tick++) {
+        const [acked, echoed] = heard(tick)
+        bench.sender.onInputAck(start + acked, echoed === undefined ? -1 : (start + echoed) & 255)
+        bench.sender.received(start + tick - 2, tick * TICK_MS)
+        bench.tick(start + tick)
+      }
+      const ticks = bench.messages.map(({ newestTick }) => newestTick)
+      return ticks.slice(1).map((tick, n) => tick - (ticks[n] ?? 0))
+    }
+    const stall = (tick: number): [number] => [tick > 10 && tick < 45 ? 8 : tick - 2]
+    expect(gapsWith(stall).join('')).toMatch(/^1+3+6+1+$/)
+    expect(gapsWith(stall, true).join('')).toMatch(/^1+$/)
+    // Later datagrams arrive, so the missing inputs were lost, and wait in no queue.
+    expect(gapsWith((tick) => [Math.min(8, tick - 2), tick - 2]).join('')).toMatch(/^1+$/)
   })
 
   it('sends all inputs over datagrams that the server does not have, at most 12, and none from before a gap', () => {
