@@ -8,6 +8,7 @@
  * A stream that exceeds the bandwidth makes its queue grow, until that overflows and drops snapshots. A queue that does
  * neither passes all that we send. It comes from other traffic, and fewer snapshots would not shorten it.
  */
+import { THROTTLED_TICKS } from '@tickmesh/shared/internal'
 
 /** The current round trip is the lowest of this many measurements. Jitter hardly affects the lowest one. */
 const RECENT = 8
@@ -202,6 +203,20 @@ export class NetworkQuality {
     }
     this.arrived =
       advance <= MAX_IN_A_ROW ? (this.arrived << advance) | (isGapLost ? 1 : (1 << advance) - 1) : ALL_ARRIVED
+  }
+
+  /**
+   * Call this after a message if the client sends one for each tick. A throttled client sends only those whose ticks are
+   * multiples of `THROTTLED_TICKS`. So a gap between two of those is no loss, in whatever order they have arrived.
+   */
+  excuseThrottling(newestTick: number): void {
+    if (this.arrived === ALL_ARRIVED) return
+    for (let age = newestTick % THROTTLED_TICKS; age < OVERTAKEN_MESSAGES; age += THROTTLED_TICKS) {
+      if (((this.arrived >>> age) & 1) === 0) continue
+      const earlier = this.arrived >>> (age + 1)
+      const gapTicks = 32 - Math.clz32(earlier & -earlier)
+      if (gapTicks % THROTTLED_TICKS === 0) this.arrived |= ((1 << gapTicks) - 1) << age
+    }
   }
 
   /** The gap of an idle period is neither a loss nor a stall, so the losses just before it still count. */

@@ -1,11 +1,5 @@
 /** What one player does: reads its input messages, and says which inputs each tick uses. Allocates nothing. */
-import {
-  type CompiledGame,
-  type FrameHead,
-  type InputMessageHead,
-  type Simulation,
-  THROTTLED_TICKS,
-} from '@tickmesh/shared/internal'
+import type { CompiledGame, FrameHead, InputMessageHead, Simulation } from '@tickmesh/shared/internal'
 import type { GameCodecs } from '../connection/game-codecs.ts'
 import type { SnapshotAckTracker } from '../connection/snapshot-ack-tracker.ts'
 import type { RewindWindow } from '../match/match.ts'
@@ -67,8 +61,6 @@ export class PlayerInput {
   /** When the message that `receivedTick` belongs to has arrived. */
   private firstReceivedAtMs = 0
   private isReported = true
-  /** True while the client seems to send fewer datagrams, because its uplink is congested. */
-  private isThrottled = false
   private readonly neverRepeats: boolean
 
   constructor(game: CompiledGame, snapshots: SnapshotAckTracker, options: PlayerInputOptions, nowMs: number) {
@@ -145,11 +137,10 @@ export class PlayerInput {
     const ticks = newestTick - newestBefore
     // A datagram repeats the inputs of lost ones. If it lacks some, the client has skipped those ticks, or has been cut off.
     const isWhole = ticks < 31 && (~newMask & ((1 << ticks) - 1)) === 0
-    const mayThrottle = batchTicks === 1 && newestTick % THROTTLED_TICKS === 0
-    this.isThrottled = mayThrottle && (this.isThrottled || ticks === THROTTLED_TICKS)
-    const isIntended = newestBefore < 0 || !isWhole || this.isThrottled
+    const isIntended = newestBefore < 0 || !isWhole
     if (advance > 1 && this.isAfterIdle(newestBefore)) this.snapshots.quality.onInputAfterIdle(this.receivedAtMs)
     else this.snapshots.quality.onInputMessage(this.receivedAtMs, advance, !isIntended)
+    if (batchTicks === 1) this.snapshots.quality.excuseThrottling(this.buffer.ring.newestTick)
     if (this.neverRepeats) this.snapshots.quality.onRepeat(this.receivedAtMs)
   }
 

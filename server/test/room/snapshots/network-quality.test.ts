@@ -177,3 +177,29 @@ it('a reserve begins at the second lost input message, and ends after a clean mi
   }
   expect([Math.min(...seconds), Math.max(...seconds)]).toEqual([16, expect.closeTo(85, -1)])
 })
+
+describe('the gaps of a throttled client', () => {
+  /** `ticks` arrive in this order, again and again, each time 18 ticks later. */
+  function lossOf(ticks: readonly number[]): number {
+    const path = new NetworkQuality()
+    let newest = 0
+    for (let start = 0; start < 900; start += 18) {
+      for (const tick of ticks) {
+        path.onInputMessage((start * 1000) / 60 + tick, start + tick - newest)
+        newest = Math.max(newest, start + tick)
+        path.excuseThrottling(newest)
+      }
+    }
+    return path.uplinkLoss
+  }
+
+  it('are no loss, in any order', () => {
+    expect(lossOf([1, 2, 3, 6, 12, 15, 16, 17, 18])).toBe(0)
+    expect(lossOf([1, 2, 6, 3, 15, 16, 12, 17, 18])).toBe(0)
+  })
+
+  it('do not hide the loss of other messages', () => {
+    expect(lossOf([1, 3, 6, 12, 15, 16, 17, 18])).toBeGreaterThan(0.03)
+    expect(lossOf([1, 2, 6, 12, 15, 16, 17, 18])).toBeGreaterThan(0.03)
+  })
+})
