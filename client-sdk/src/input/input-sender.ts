@@ -201,11 +201,14 @@ export class InputSender {
   }
 
   #sendBacklog(tick: number, nowMs: number, isThrottled: boolean): void {
+    const lateTicks = this.#receivedTick - this.#ackedInputTick
+    // Near the end of the server's wait, its report of a gap would come too late.
+    const isUrgent = 4 * lateTicks > 3 * this.#late.waitTicks
     // Behind a queue, inputs are only late, and copies would lengthen it. At a gap, the server waits for them.
-    if (isThrottled && !this.#hasGap) return
+    if (isThrottled && !this.#hasGap && !isUrgent) return
     this.#hasGap = false
     // On a long path, many inputs are unacknowledged, although none is missing.
-    if (this.#receivedTick - this.#ackedInputTick <= BACKLOG_TICKS) return
+    if (lateTicks <= BACKLOG_TICKS) return
     const from = this.#inputFrom(Math.max(this.#ackedInputTick + 1, tick - this.#late.waitTicks))
     this.#sendAll(from, Math.min(from + MAX_BACKLOG_INPUTS - 1, tick - MAX_RECORDS), nowMs)
   }
