@@ -244,14 +244,15 @@ export class InputSender {
       if (this.#batchStartTick < 0) this.#batchStartTick = tick
       return
     }
+    // The server echoes the last message. The echo of an old input would hide the gap, and look like a queue.
+    if (waits && !this.#link.ordered && !late.isCutOff && tick % BACKLOG_TICKS === 0)
+      this.#sendBacklog(tick, nowMs, isThrottled)
     this.#send(tick, nowMs)
     this.sent.add(tick, nowMs, leadMs)
     // The server would take a shorter gap for a loss.
     if (tick % THROTTLED_TICKS === 0)
       this.#throttle.update(this.#receivedTick, this.#inputFrom(Math.max(this.#ackedInputTick, this.#echoedTick) + 1))
-    if (this.#link.ordered || late.isCutOff) return
-    if (waits && tick % BACKLOG_TICKS === 0) this.#sendBacklog(tick, nowMs, isThrottled)
-    if (isThrottled) return
+    if (this.#link.ordered || isThrottled) return
     // Repeats could flood a narrow uplink before the first report of its queue arrives.
     if (this.#replacedTick >= 0 && tick < this.#replacedTick + this.#tickRate) return
     const tickMs = 1000 / this.#tickRate
