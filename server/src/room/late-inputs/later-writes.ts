@@ -36,7 +36,7 @@ export class LaterWrites {
   /** Undefined if there are none. */
   static after(tick: number, open: OpenTicks, sim: Simulation): LaterWrites | undefined {
     for (let i = 0; i < open.count; i++)
-      if ((open.entities[i] as SavedEntity).writes.newestTick > tick) return new LaterWrites(tick, open, sim)
+      if ((open.entities[i] as SavedEntity).row.writes.newestTick > tick) return new LaterWrites(tick, open, sim)
     return undefined
   }
 
@@ -45,13 +45,13 @@ export class LaterWrites {
     this.open = open
     this.tick = tick
     for (const entity of this.entities) {
-      const { writes } = entity
+      const { writes } = entity.row
       const columns: number[] = []
       for (let entry = 0; writes.newestTick > tick && entry < writes.count; entry++) {
         const column = writes.columnOf(entry)
         if (writes.tickOf(entry) <= tick || columns.includes(column)) continue
         columns.push(column)
-        this.writes.push({ entity, entry, column, newest: entity.read(column) })
+        this.writes.push({ entity, entry, column, newest: entity.row.read(column) })
       }
     }
   }
@@ -71,11 +71,12 @@ export class LaterWrites {
     const hidden = this.writes.filter(({ changedTo }) => changedTo === undefined)
     // An open tick saves its entities, and must save them with the writes.
     if (open.kind !== 'final') for (const { entity } of hidden) open.prepare(entity, presentTick)
-    for (const write of hidden) write.entity.replace(write.column, earlierValueOf(write), sim.world)
+    for (const write of hidden) write.entity.row.replace(write.column, earlierValueOf(write), sim.world)
     if (!steps()) return false
     const changed = hidden.filter((write) => isChanged(write, open.seat))
-    for (const write of changed) write.changedTo = write.entity.read(write.column)
-    for (const { entity, column, newest } of hidden) if (entity.view.alive) entity.replace(column, newest, sim.world)
+    for (const write of changed) write.changedTo = write.entity.row.read(write.column)
+    for (const { entity, column, newest } of hidden)
+      if (entity.view.alive) entity.row.replace(column, newest, sim.world)
     if (run.name === 'before the writes' && changed.length === 0) return true
     if (run.name === 'after the writes' && changed.length === 0 && this.outcome(presentTick) === run.outcome)
       return true
@@ -88,13 +89,13 @@ export class LaterWrites {
     // Earlier inputs must not start from where a later push or respawn has put the entity.
     if (isPosition(write)) return false
     // A whole stall must not count down a stun that begins after it. Rules that write in each tick drop no input.
-    return this.sim.inputs.hasPress(this.open.seat) || write.entity.writes.tickOf(write.entry) === this.tick + 1
+    return this.sim.inputs.hasPress(this.open.seat) || write.entity.row.writes.tickOf(write.entry) === this.tick + 1
   }
 
   /** Call this when the tick is committed. The next late ticks go on from what it has made of the earlier values. */
   commit(): void {
     if (this.run.name !== 'after the writes') return
-    for (const { entity, entry, changedTo = 0 } of this.conflicts) entity.writes.setValueBefore(entry, changedTo)
+    for (const { entity, entry, changedTo = 0 } of this.conflicts) entity.row.writes.setValueBefore(entry, changedTo)
     if (this.open.kind !== 'final') this.open.mustClose = true
   }
 
@@ -115,18 +116,18 @@ export class LaterWrites {
     for (const entity of this.entities)
       for (let column = 0; column < entity.type.columns; column++)
         if (!conflicts.some((write) => write.entity === entity && write.column === column))
-          hash = hashStep(hash, entity.read(column))
+          hash = hashStep(hash, entity.row.read(column))
     return hash
   }
 }
 
 function earlierValueOf({ entity, entry }: LaterWrite): number {
-  return entity.writes.valueBefore(entry)
+  return entity.row.writes.valueBefore(entry)
 }
 
 /** A despawn or a change of owner builds on each field, as when the step drops the gold that a thief has taken since. */
 function isChanged(write: LaterWrite, seat: number): boolean {
-  return !write.entity.belongsTo(seat) || write.entity.read(write.column) !== earlierValueOf(write)
+  return !write.entity.belongsTo(seat) || write.entity.row.read(write.column) !== earlierValueOf(write)
 }
 
 function isPosition({ entity: { type }, column }: LaterWrite): boolean {

@@ -74,7 +74,9 @@ export class OpenTickGate implements StepGate {
     const { tick } = this.sim.world
     // The sync test runs each tick twice.
     if (tick !== this.begunTick) this.readers.beginTick()
-    else for (const open of this.seats) for (let i = 0; i < (open?.count ?? 0); i++) open?.entities[i]?.noteUndoneTick()
+    else
+      for (const open of this.seats)
+        for (let i = 0; i < (open?.count ?? 0); i++) open?.entities[i]?.row.noteUndoneTick()
     this.begunTick = tick
   }
 
@@ -187,12 +189,12 @@ export class OpenTickGate implements StepGate {
     moveEntity(world, type, view, context.dt)
     if (type.step === undefined || !this.pace.isWatched) return
     world.seal()
-    entity.undoMotion(world, this.moved)
+    entity.row.undoMotion(world, this.moved)
     // An obstacle may have come after the first effect.
     const mayBeBlocked = !this.runWatched(open, entity) && context.hasLooked
     this.undoWritten(mayBeBlocked ? entity : undefined)
     world.seal()
-    entity.undoStepExcept(this.moved, world)
+    entity.row.undoStepExcept(this.moved, world)
   }
 
   /** Returns false if the tick is a guess, and the step was ended at its first effect. */
@@ -225,8 +227,8 @@ export class OpenTickGate implements StepGate {
     const { world } = this.sim
     const { written } = this
     world.seal()
-    entity?.undoStep(world)
-    for (let other = written.pop(); other !== undefined; other = written.pop()) other.undoStep(world)
+    entity?.row.undoStep(world)
+    for (let other = written.pop(); other !== undefined; other = written.pop()) other.row.undoStep(world)
   }
 
   /** Called before each effect of a step, and before each write to a `WATCHED` entity. */
@@ -262,17 +264,18 @@ export class OpenTickGate implements StepGate {
     const { world, context } = this.sim
     if (seat === context.seat) return this.readers.own(context.entityId)
     this.isAskedForInputs = true
-    return context.late?.read()?.inputView(seat) ?? this.seats[seat]?.shownPresses ?? world.inputView(seat)
+    return context.late?.read()?.inputView(seat) ?? this.seats[seat]?.presses.shown ?? world.inputView(seat)
   }
 
   /** Call this once the seat has its input for a late or the present tick. Other steps see each press once, in order. */
   showPresses(open: OpenTicks): void {
     const { world, inputs } = this.sim
-    const { seat, unseenPresses } = open
-    if (!open.isCatchingUp && unseenPresses.length === 0) return
-    if (this.isAskedForInputs && inputs.hasPress(seat)) unseenPresses.push(copyOf(world.inputView(seat), seat))
+    const { seat } = open
+    const { unseen } = open.presses
+    if (!open.isCatchingUp && unseen.length === 0) return
+    if (this.isAskedForInputs && inputs.hasPress(seat)) unseen.push(copyOf(world.inputView(seat), seat))
     if (open.isCatchingUp) return
-    open.shownPresses = unseenPresses.shift()
+    open.presses.shown = unseen.shift()
     inputs.isRepeatable = false
   }
 }

@@ -16,14 +16,14 @@ export class OpenTicksBackup {
   save(open: OpenTicks): void {
     for (let i = 0, at = 0; i < open.count; i++) {
       const entity = open.entities[i] as SavedEntity
-      const end = at + HEAD + entity.columns.length
+      const end = at + HEAD + entity.row.columns.length
       if (end > this.ints.length) this.grow(2 * end)
       this.entities[i] = entity
       this.ints[at] = Number(entity.isSaved)
       this.ints[at + 1] = Number(entity.isMerged)
       this.ints[at + 2] = Number(entity.isBehind)
-      this.ints[at + 3] = entity.writes.added
-      this.ints.set(entity.columns, at + HEAD)
+      this.ints[at + 3] = entity.row.writes.added
+      this.ints.set(entity.row.columns, at + HEAD)
       at = end
     }
     this.count = open.count
@@ -37,14 +37,14 @@ export class OpenTicksBackup {
     open.entities.fill(undefined)
     for (let i = 0, at = 0; i < this.count; i++) {
       const entity = this.entities[i] as SavedEntity
-      const end = at + HEAD + entity.columns.length
+      const end = at + HEAD + entity.row.columns.length
       open.entities[i] = entity
       entity.isListed = true
       entity.isSaved = this.ints[at] === 1
       entity.isMerged = this.ints[at + 1] === 1
       entity.isBehind = this.ints[at + 2] === 1
-      entity.writes.undoTo(this.ints[at + 3] ?? 0)
-      entity.columns.set(this.ints.subarray(at + HEAD, end))
+      entity.row.writes.undoTo(this.ints[at + 3] ?? 0)
+      entity.row.columns.set(this.ints.subarray(at + HEAD, end))
       at = end
     }
     open.count = this.count

@@ -34,8 +34,10 @@ export class OpenTicks {
   readonly entities: (SavedEntity | undefined)[] = []
   count = 0
   /** Inputs with presses that the steps of other seats have yet to see through `ctx.inputOf`, and the one that they see now. */
-  readonly unseenPresses: PlayerInputView[] = []
-  shownPresses: PlayerInputView | undefined = undefined
+  readonly presses: { readonly unseen: PlayerInputView[]; shown: PlayerInputView | undefined } = {
+    unseen: [],
+    shown: undefined,
+  }
   private shownHash = 0
   /** A record stays with its entity, so that opening ticks again allocates nothing. */
   private readonly records = new WeakMap<View, SavedEntity>()
@@ -66,18 +68,18 @@ export class OpenTicks {
 
   /** Call this before an open tick changes the entity. */
   prepare(entity: SavedEntity, presentTick: number): void {
-    if (!entity.isSaved) entity.save()
+    if (!entity.isSaved) entity.row.save()
     else this.mergeWrites(entity, presentTick)
-    entity.isMerged = true
+    entity.isSaved = entity.isMerged = true
   }
 
   private mergeWrites(entity: SavedEntity, tick: number): void {
-    if (entity.isSaved && !entity.mergeWrites(tick, this.fromTick)) this.mustClose = true
+    if (entity.isSaved && !entity.row.mergeWrites(tick, this.fromTick)) this.mustClose = true
   }
 
   /** Call this afterwards. Returns whether the entity has changed. */
   noteStep(entity: SavedEntity, tick: number): boolean {
-    const hasChanged = entity.noteStep()
+    const hasChanged = entity.row.noteStep()
     if (hasChanged && this.changeTick < 0) this.changeTick = tick
     if (!entity.belongsTo(this.seat)) this.mustClose = true
     return hasChanged
@@ -97,7 +99,7 @@ export class OpenTicks {
         hasLost = true
       } else if (!entity.isMerged) this.mergeWrites(entity, world.tick + 1)
       entity.isMerged = false
-      if (entity.isSaved) entity.keepBlocks(world, this.fromTick)
+      if (entity.isSaved) entity.row.keepBlocks(world, this.fromTick)
     }
     if (hasLost) this.dropUnsaved()
   }
@@ -113,7 +115,7 @@ export class OpenTicks {
     this.shownHash = this.hashShown()
     for (let i = 0; i < this.count; i++) {
       const entity = this.entities[i] as SavedEntity
-      if (entity.isSaved && entity.belongsTo(this.seat)) entity.restore(world)
+      if (entity.isSaved && entity.belongsTo(this.seat)) entity.row.restore(world)
     }
     this.isCatchingUp = true
     this.close()

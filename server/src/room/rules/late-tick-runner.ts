@@ -102,7 +102,7 @@ export class LateTickRunner {
       const { seat, seated, input, connection } = players[i] as ServerPlayer
       const isWaitedFor = seated && connection.client.resendsInputs === true
       const open = input.waitFor(isWaitedFor ? this.maxWaitMs : 0, seat, sim)?.open
-      if (open !== undefined) open.shownPresses = undefined
+      if (open !== undefined) open.presses.shown = undefined
       if (open?.isBehind) oldestTick = Math.min(oldestTick, open.fromTick)
       gate.seats[seat] = open
     }
@@ -169,7 +169,7 @@ export class LateTickRunner {
         const entity = gate.seats[view.owner]?.find(view)
         const hasFailed = view.owner === running?.seat
         if (entity === undefined || (hasFailed && (!entity.isListed || entity.fromTick > tick))) continue
-        if (hasFailed && tick === this.firstTick) entity.readSaved(ints)
+        if (hasFailed && tick === this.firstTick) entity.row.readSaved(ints)
         else if (!entity.readPath((hasFailed ? tick : match.tick) - 1, ints)) continue
         entities.push(copyLateEntity(world, table.type, ints))
       }
