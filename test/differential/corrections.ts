@@ -15,4 +15,12 @@ export interface Correction {
   readonly spreads?: true
 }
 
-export const CORRECTIONS: readonly Correction[] = []
+export const CORRECTIONS: readonly Correction[] = [
+  {
+    reason:
+      'Late ticks ran all at once, on the present world, and without their old presses. Other code saw a guess pass through what the step checks.',
+    fields: /./,
+    applies: ({ tick, replay }) => replay.stalledTicks.includes(tick) || replay.stalledTicks.includes(tick - 1),
+    spreads: true,
+  },
+]
