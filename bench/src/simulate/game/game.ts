@@ -14,9 +14,11 @@ import { culprits } from './features/culprits.ts'
 import { deaths } from './features/deaths.ts'
 import { effects } from './features/effects.ts'
 import { fuses } from './features/fuses.ts'
+import { gates } from './features/gates.ts'
 import { interest } from './features/interest.ts'
 import { belongings } from './features/inventory.ts'
 import { watch } from './features/kill-cam.ts'
+import { lasers } from './features/lasers.ts'
 import { levels } from './features/levels.ts'
 import { limits } from './features/limits.ts'
 import { lists } from './features/lists.ts'
@@ -72,7 +74,7 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   'kept-journals': [],
   payouts: [payouts],
   throws: [throws],
-  stalls: [stalls],
+  stalls: [stalls, lasers, gates],
   bank: [bank],
   culprits: [culprits],
   fuses: [fuses],

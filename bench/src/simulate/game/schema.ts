@@ -49,6 +49,10 @@ export const KEPT = 5
 /** Steps count presses in line 0 of the grid, and the rules in line 1. The lines cross a border between chunks. */
 export const CELLS = 40
 
+/** Lasers cross the arena at each multiple of this x. */
+export const LASER_GAP = 100
+export const LASERS = (2 * SIZE) / LASER_GAP + 1
+
 /** Hoppers live in a grid of this many cells on each side, whose border is solid. */
 export const CAGE = 8
 export const BRICK = 16
@@ -73,6 +77,8 @@ const count = () => int(0, 1_000_000)
 const place = () => int(-SIZE, SIZE)
 const fine = () => fixed(-SIZE, SIZE, 1 / 256)
 const secret = () => int(0, 1_023)
+/** `gateTick` is the tick in which the gate last opened or closed. */
+const gate = () => ({ isGateOpen: bool(), gateTick: count() })
 /** `joined` tells the events of a seat's players apart. */
 const EVENT = { seat: int(0, SEATS), joined: count(), number: count() }
 /** Nothing reads this field, so all builds have one type. */
@@ -140,6 +146,31 @@ function savesOf(build: Build) {
   const messages = { toServer: { ...COIN_PARTS.messages.toServer, hoard: {} } }
   return { messages, ...grids, entities: { ...COIN_PARTS.entities, ...things, hero, table } }
 }
+
+const stallsOf = () => ({
+  entities: {
+    hero: {
+      fields: {
+        /** Lasers count from 1. The rules note which one burns the hero, and the last tick in which each one did. */
+        laser: int(0, LASERS),
+        burnTicks: list(count(), LASERS),
+        /** The step notes where it has left the hero, and the last laser whose middle it has crossed. */
+        steppedX: place(),
+        crossed: int(0, LASERS),
+        crossedTick: count(),
+        ...gate(),
+        /** The hero to which the gate was written. */
+        gateHero: entityRef(),
+        climbed: count(),
+        earlyGates: count(),
+      },
+      motion(hero: { isGateOpen: boolean; climbed: number }, { move }: { readonly move: { y: number } }) {
+        if (hero.isGateOpen && move.y > 0) hero.climbed++
+      },
+    },
+    table: { fields: gate() },
+  },
+})
 
 export function declarationsOf(build: Build, hasLevels: boolean) {
   const kept = build.hasMoreRoom ? 2 * KEPT : KEPT
@@ -209,6 +240,7 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
         table: { fields: { wick: timer(10), wickEndTick: count() } },
       },
     },
+    stalls: stallsOf(),
     watch: { watch: watchable({ maxMsAgo: WATCH_MS }) },
     shots: {
       entities: {
