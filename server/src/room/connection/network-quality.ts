@@ -90,6 +90,8 @@ export class NetworkQuality {
   private slotEndMs = 0
   private changedMs = Number.NEGATIVE_INFINITY
   private congestedSinceMs = Number.NaN
+  /** The greatest height of the queue at the lowest snapshot rate, since it has last drained noticeably. */
+  private peakMs = 0
   /** The least height of the present queue since it has settled. */
   private settledMs = Number.POSITIVE_INFINITY
   /** The share of the snapshots that were lost since then. */
@@ -149,6 +151,12 @@ export class NetworkQuality {
     if (queueMs > QUEUE_MS) {
       if (Number.isNaN(this.congestedSinceMs)) this.congestedSinceMs = nowMs
       if (this.thinning === 0 && !this.isOurQueue()) return
+      if (this.thinning < MAX_LEVEL || queueMs > this.peakMs) this.peakMs = queueMs
+      // A longer route does not drain. The full rate would fill this queue again.
+      if (queueMs < this.peakMs - GROWTH_MS) {
+        this.peakMs = queueMs
+        this.congestedSinceMs = nowMs
+      }
       if (nowMs - Math.max(this.congestedSinceMs, this.changedMs) > GIVE_UP_MS && this.thinning === MAX_LEVEL)
         this.startAfresh(nowMs)
       else if (this.thinning < MAX_LEVEL && nowMs - this.changedMs > THIN_AFTER_MS)
