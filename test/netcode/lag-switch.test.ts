@@ -88,10 +88,11 @@ describe.each(['ordered', 'delayed'])(
 
     it('spends its credit, then gets only short waits, and is reported', async () => {
       const { flip, waitsMs, reports } = await play({ link })
-      await flip(4, 90)
-      const [first, second, ...later] = waitsMs()
+      await flip(7, 90)
+      // The credit pays for four of these waits, and for a part of the fifth.
+      const [first] = waitsMs()
+      const later = waitsMs().slice(-2)
       expect(first).toBeGreaterThan(1_400)
-      expect(second).toBeLessThan(1_000)
       // 300 ms are free, and two seconds return 100 ms of credit.
       expect(Math.max(...later)).toBeGreaterThanOrEqual(300)
       expect(Math.max(...later)).toBeLessThan(450)
@@ -113,6 +114,22 @@ it('a player is hit while the server waits for its inputs, and keeps the wound',
   uplink.thaw()
   await until(190)
   expect(ticks[189]).toMatchObject({ x: 189, wounds: 1 })
+})
+
+it('three outages in a row do not get a player reported', { tags: ['long'] }, async () => {
+  const { stall, until, reports } = await play()
+  for (const from of [60, 300, 540]) await stall(from, from + 180)
+  await until(800)
+  expect(reports).toEqual([])
+})
+
+it('after a wait in vain, the player is drawn at its true place at once', { tags: ['long'] }, async () => {
+  const { lab, room, until, uplink, corrections } = await play()
+  await until(60)
+  uplink.freeze()
+  await lab.runUntil(() => corrections() > 0, 3_000)
+  expect(room.stats.lastCorrection).toBeGreaterThan(100)
+  expect(room.client.display.smoothing.size).toBe(0)
 })
 
 it('waits of under 300 ms are free, however often they come', async () => {

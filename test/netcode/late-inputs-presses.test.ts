@@ -80,9 +80,9 @@ describe.each(['ordered', 'delayed', 'lost'])('on a link of the kind %s', (link)
     expect([await outcome(), room.stats.reconnects]).toEqual([UNHARMED, 1])
   })
 
-  it('none of them runs after the server has stopped waiting', LONG, async () => {
+  it.each([128, 200])('none of them runs if the server stops waiting in %i ticks', LONG, async (ticks) => {
     const { stall, outcome, world } = await play(link)
-    await stall(0, 200)
+    await stall(0, ticks)
     expect(await outcome()).toMatchObject({ did: [], refused: 7 })
     expect(world.hero.at(0).x).toBe(0)
   })

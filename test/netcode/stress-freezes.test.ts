@@ -109,7 +109,8 @@ describe('a link that stops for a while', () => {
           const saidWaiting = stalls.some(({ kind }) => kind === 'waiting')
           if (direction !== 'up' && ms >= SAID_FROM_MS) expect(saidWaiting).toBe(true)
           if (ms <= 600) expect(stalls).toEqual([])
-          if (saidWaiting) expect(await madeIn(100)).toBe(0)
+          // While snapshots arrive, the client goes on making inputs, because the first that gets through ends the stall.
+          if (saidWaiting && direction !== 'up') expect(await madeIn(100)).toBe(0)
           down.thaw()
           up.thaw()
           // In 400 ms the client makes 24 inputs, and up to 14 more to catch up.

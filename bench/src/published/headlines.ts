@@ -40,7 +40,7 @@ export function feelTable(read: ReadPage): string {
     [
       'outages of seconds',
       ...replayed('5g-rural'),
-      '[it loses here](docs/benchmarks/networks.md#where-tickmesh-loses)',
+      '[stalls of over 2 s lose their inputs](docs/benchmarks/networks.md#where-tickmesh-loses)',
     ],
   ]
   return tableText(['network', 'Tickmesh', 'Colyseus', 'Colyseus, with half its buffer', 'what it costs'], rows)

@@ -57,6 +57,8 @@ export class DelayEstimator {
   slotsAJitterPeak = 0
   /** Peaks raise the buffer by at most this much above the usual delay. */
   maxReserveMs = Number.POSITIVE_INFINITY
+  /** The usual delay covers the spread of this share of the slots. Steady jitter spreads them all alike, but bursts do not. */
+  usualShare = 0.5
   /** The base is the least delay of this many slots. */
   baseSlots = 2
   readonly #floorsMs = new Float64Array(SLOTS)
@@ -66,7 +68,7 @@ export class DelayEstimator {
   #slots = 0
   #slotEndMs = Number.NEGATIVE_INFINITY
   #baseMs = Number.NaN
-  /** The base, plus the spread of the median slot. */
+  /** The base, plus the spread of a usual slot. */
   #usualMs = Number.NaN
   #coveredMs = Number.NaN
   /** The sum of all clock corrections. It is added when a slot is read, so that `shift` need not update every slot. */
@@ -126,7 +128,7 @@ export class DelayEstimator {
     // Unused places sort to the end.
     sorted.fill(Number.POSITIVE_INFINITY)
     for (let age = 0; age < count; age++) sorted[age] = this.#peakMs(age) - this.#floorMs(age)
-    const usualMs = baseMs + Math.min(STALL_MS, sorted.sort()[(count - 1) >> 1] ?? 0)
+    const usualMs = baseMs + Math.min(STALL_MS, sorted.sort()[Math.floor((count - 1) * this.usualShare)] ?? 0)
 
     const { slotsAJitterPeak } = this
     const stallMs = Math.min(baseMs + STALL_MS, slotsAJitterPeak > 0 ? usualMs + JITTER_MS : Number.POSITIVE_INFINITY)

@@ -25,6 +25,8 @@ import { UplinkThrottle } from './uplink-throttle.ts'
 /** While the server lacks inputs that datagrams no longer repeat, the oldest are sent again once in this many ticks. */
 const BACKLOG_TICKS = 6
 const MAX_BACKLOG_INPUTS = 22
+/** If the server reports a gap, and the uplink has room, this many times as many are sent. */
+const GAP_SHARES = 4
 /** If more than this share of the snapshots is lost, each input message is sent twice. */
 const LOSSY_SHARE = 0.005
 /** If ticks are shorter than this, no message is sent twice, because a server accepts at most 400 messages a second. */
@@ -181,13 +183,17 @@ export class InputSender {
     }
   }
 
-  /** Sends the inputs of these ticks, oldest first. No message is full, because a full one says that earlier inputs follow. */
+  /**
+   * Sends the inputs of these ticks, oldest first. A full datagram says that earlier inputs follow, so the first is not
+   * full. The others are, so that the server goes on waiting if one before them is lost.
+   */
   #sendAll(fromTick: number, toTick: number, nowMs: number): void {
     const { inputs } = this.#sources.prediction
-    for (let from = this.#inputFrom(Math.max(fromTick, this.sent.withheldTick + 1)); from <= toTick; ) {
+    const first = this.#inputFrom(Math.max(fromTick, this.sent.withheldTick + 1))
+    for (let from = first; from <= toTick; ) {
       let tick = Math.min(toTick, from + MAX_RECORDS - 2)
       while (inputs.find(tick) < 0) tick--
-      this.#send(tick, nowMs, tick - from + 1)
+      this.#send(tick, nowMs, from === first || this.#link.ordered ? tick - from + 1 : MAX_RECORDS)
       from = this.#inputFrom(tick + 1)
     }
   }
@@ -206,11 +212,13 @@ export class InputSender {
     const isUrgent = 4 * lateTicks > 3 * this.#late.waitTicks
     // Behind a queue, inputs are only late, and copies would lengthen it. At a gap, the server waits for them.
     if (isThrottled && !this.#hasGap && !isUrgent) return
+    // With one share for each round trip, the server would hardly gain on the client.
+    const maxInputs = MAX_BACKLOG_INPUTS * (this.#hasGap && !isThrottled ? GAP_SHARES : 1)
     this.#hasGap = false
     // On a long path, many inputs are unacknowledged, although none is missing.
     if (lateTicks <= BACKLOG_TICKS) return
     const from = this.#inputFrom(Math.max(this.#ackedInputTick + 1, tick - this.#late.waitTicks))
-    this.#sendAll(from, Math.min(from + MAX_BACKLOG_INPUTS - 1, tick - MAX_RECORDS), nowMs)
+    this.#sendAll(from, Math.min(from + maxInputs - 1, tick - MAX_RECORDS), nowMs)
   }
 
   /** Sends an input for a skipped tick, without measuring by it how long inputs take. */

@@ -18,6 +18,8 @@ export class LateInputTracker {
   waitTicks = 0
   /** True while snapshots arrive, but inputs have not for longer than the server waits. They are then not predicted. */
   isCutOff = false
+  /** True if the newest snapshot has ended guesses that went on for seconds, and for longer than the server waits. */
+  hasWaitedInVain = false
   /** The skipped tick in which the server releases the player's efforts; -1: none. */
   releaseTick = -1
   /** The newest tick in which a step of the player has had an effect, such as an event, without a press. */
@@ -69,6 +71,8 @@ export class LateInputTracker {
     // long as the stall.
     this.#stallTicks = tick > this.#firstGuessTick ? Math.max(this.#stallTicks, tick - inputTick) : 0
     const isGuess = lacksInput && tick - Math.min(inputTick, this.#firstGuessTick + this.#stallTicks) <= maxTicks
+    const guessedTicks = tick - this.#firstGuessTick + this.#game.ticksPerSnapshot
+    this.hasWaitedInVain = !isGuess && guessedTicks >= Math.max(tickRate, this.waitTicks)
     this.#firstGuessTick = isGuess ? Math.min(tick, this.#firstGuessTick) : Number.POSITIVE_INFINITY
     this.#guessedTicks[tick % KEPT_TICKS] = isGuess ? tick : -1
     if (isGuess) this.#alertUntilTick = tick + ALERT_TICKS

@@ -159,6 +159,11 @@ export class CorrectionSmoothing {
     if (this.#offsets.size > 0 && this.#offsets.get(id)?.past === false) this.#offsets.delete(id)
   }
 
+  /** Ends all slides at once. */
+  finish(): void {
+    this.#offsets.clear()
+  }
+
   decay(elapsedMs: number): void {
     const factor = Math.exp(-elapsedMs / DECAY_MS)
     this.#decayFactor = factor

@@ -41,6 +41,8 @@ const NOTICE_MS = 300
 const SLOTS_A_LEAD_PEAK = 2
 /** If they do not, the lead also covers stalls, but only up to this: two lost datagrams in a row at 60 ticks a second. */
 const MAX_LEAD_RESERVE_MS = 35
+/** It also follows the calmest times of a path that delays in bursts, because it delays every input, and saves few. */
+const LEAD_USUAL_SHARE = 0.2
 /** The few inputs that get through an outage are all late. The lead follows a longer delay only after this many slots. */
 const LEAD_BASE_SLOTS = 8
 
@@ -147,6 +149,7 @@ export class RoomClient {
     this.#clock.ignoresStalls = waits
     uplink.slotsAJitterPeak = waits ? SLOTS_A_LEAD_PEAK : 0
     uplink.maxReserveMs = MAX_LEAD_RESERVE_MS
+    uplink.usualShare = waits ? LEAD_USUAL_SHARE : 0.5
     uplink.baseSlots = waits ? LEAD_BASE_SLOTS : 2
     this.display.useLateInputs(waits)
   }
@@ -335,6 +338,8 @@ export class RoomClient {
     const isGuess = this.#late.isGuess(tick)
     if (!isGuess) snapshots.confirmedTick = tick
     if (isGuess || this.inSync(nowMs)) prediction.onSnapshot(tick, snapshots.newest)
+    // A slide over seconds of movement would hide nothing, and the player would aim from a wrong place until it ends.
+    if (this.#late.hasWaitedInVain) this.display.smoothing.finish()
     events?.withdraw(tick, isGuess || prediction.isLate)
     this.runTicks(nowMs)
     this.#acknowledge(nowMs)

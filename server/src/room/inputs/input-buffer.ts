@@ -115,8 +115,10 @@ export class InputBuffer {
   /** All presses up to this tick were applied or refused; -1: none yet. */
   private pressTick = -1
   private hasLatePresses = false
-  /** The first input after the last loss of more than `MAX_LOSS_MS`; -1: none. */
+  /** The first input after the last long loss of datagrams; -1: none. */
   private afterLossTick = -1
+  /** The newest input that has arrived within `maxRewindMs`; -1: none. */
+  private freshTick = -1
   private samples = 0
   /** Ticks whose presses were not applied yet, oldest first. */
   private readonly pendingPressTicks: Int32Array
@@ -211,7 +213,10 @@ export class InputBuffer {
    * Measures how early inputs come, and counts late ones. Call this once they are in `ring`, and `marginMs` is set. The
    * room runs `batchTicks` ticks at once.
    */
-  onReceived(head: InputMessageHead, newestBefore: number, batchTicks = 1): void {
+  onReceived(head: InputMessageHead, newestBefore: number, batchTicks = 1, isOrdered = true): void {
+    if (!isOrdered) this.noteLoss(head, newestBefore)
+    if (this.simulatedTick - head.newestTick <= this.maxRewindTicks)
+      this.freshTick = Math.max(this.freshTick, head.newestTick)
     const { newestTick, newMask } = head
     const coveredTick = Math.max(newestBefore, this.unchangedUntilTick)
     const hasGap = newestTick - coveredTick > this.newPaceTicks && newestBefore > this.idleEndTick
@@ -238,9 +243,11 @@ export class InputBuffer {
   }
 
   /** A datagram repeats at most `MAX_RECORDS` inputs. So a full one may follow inputs that were lost. */
-  onDatagram({ newestTick, count }: InputMessageHead, newestBefore: number): void {
-    if (count === MAX_RECORDS && newestBefore >= 0 && (newestTick - newestBefore) * this.tickMs > MAX_LOSS_MS)
-      this.afterLossTick = newestTick - count + 1
+  private noteLoss({ newestTick, count }: InputMessageHead, newestBefore: number): void {
+    const followsLoss = count === MAX_RECORDS && newestBefore >= 0 && newestTick - count > newestBefore
+    // Old inputs that are sent again shorten the gap, but the presses in the rest of it are no younger.
+    const lossMs = (newestTick - (this.freshTick < 0 ? newestBefore : this.freshTick)) * this.tickMs
+    if (followsLoss && lossMs > MAX_LOSS_MS) this.afterLossTick = newestTick - count + 1
   }
 
   /** True if `tick` has run with the same input. On a new link, a client also sends the inputs that it had left out. */

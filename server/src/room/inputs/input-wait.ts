@@ -20,6 +20,8 @@ import type { WaitedTicks } from './waited-ticks.ts'
 const FREE_MS = 300
 /** The credit for one tick of waiting takes this many ticks to return: 3 s a minute. */
 const TICK_PRICE = 20
+/** Outages come in clusters, so a full credit pays for this many of the longest waits. */
+const LONGEST_WAITS = 3
 /** A snapshot may wait this many ticks for the room's standbys, and still says exactly which inputs it has. */
 const REPORTED_TICKS = 64
 
@@ -40,8 +42,6 @@ export class InputWait {
   private readonly maxOpenTicks: number
   private readonly maxCredit: number
   private credit: number
-  /** What the present wait has cost so far. */
-  private paid = 0
   /** True from the end of a wait until inputs are nearly in time again. Meanwhile a late input is guessed for good. */
   private hasGivenUp = false
   /** The first tick whose datagrams were all lost, and which the client will send again; -1: none. */
@@ -64,7 +64,7 @@ export class InputWait {
     this.maxTicks = ticksOf(maxMs)
     this.freeTicks = Math.min(this.maxTicks, Math.max(1, ticksOf(FREE_MS)))
     this.maxOpenTicks = this.maxTicks + ticksOf(NEUTRAL_HOLD_MS)
-    this.credit = this.maxCredit = (this.maxTicks - this.freeTicks) * TICK_PRICE
+    this.credit = this.maxCredit = LONGEST_WAITS * (this.maxTicks - this.freeTicks) * TICK_PRICE
     this.savedRow = new Int32Array(sim.game.inputWidth)
   }
 
@@ -126,23 +126,19 @@ export class InputWait {
     const { buffer, presentTick } = this
     const lateTicks = presentTick - Math.max(this.knownTick, buffer.unchangedUntilTick, buffer.idleEndTick)
     this.credit = Math.min(this.maxCredit, this.credit + 1)
-    if (lateTicks <= this.freeTicks) {
-      this.hasGivenUp = false
-      this.paid = 0
-    } else if (!this.hasGivenUp && this.open.hasGuess) {
-      this.hasGivenUp = lateTicks > this.maxTicks || this.credit < TICK_PRICE
+    if (lateTicks <= this.freeTicks) this.hasGivenUp = false
+    else if (!this.hasGivenUp && this.open.hasGuess) {
+      if (lateTicks > this.maxTicks || this.credit < TICK_PRICE) this.giveUp(lateTicks)
       // The server's own stall is no fault of the player.
-      if (!this.hasGivenUp && this.suspicion.excusedTicks === 0) {
-        this.credit -= TICK_PRICE
-        this.paid += TICK_PRICE
-      }
-      // One long outage may take the whole credit. Only repeated long waits use it up sooner.
-      if (this.hasGivenUp && lateTicks <= this.maxTicks && this.paid < this.maxCredit) this.reportAbuse(lateTicks)
+      else if (this.suspicion.excusedTicks === 0) this.credit -= TICK_PRICE
     }
     if (this.hasGivenUp) this.gapTick = -1
   }
 
-  private reportAbuse(lateTicks: number): void {
+  private giveUp(lateTicks: number): void {
+    this.hasGivenUp = true
+    // One long outage ends at `maxTicks`. Only repeated long waits use up the credit before that.
+    if (lateTicks > this.maxTicks) return
     this.suspicion.weigh(INPUT_WITHHELD, 1)
     this.suspicion.note(INPUT_WITHHELD, 1, Math.ceil((lateTicks * 1000) / this.sim.game.tickRate))
   }

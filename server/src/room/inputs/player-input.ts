@@ -125,9 +125,8 @@ export class PlayerInput {
     if (!ordered) {
       head.holds = false
       this.wait?.onDatagram(head, newestBefore)
-      buffer.onDatagram(head, newestBefore)
     }
-    buffer.onReceived(head, newestBefore, schedule.batchTicks)
+    buffer.onReceived(head, newestBefore, schedule.batchTicks, ordered)
     return true
   }
 
