@@ -239,6 +239,8 @@ describe('a silent WebSocket', () => {
     const { frames } = room.stats
     await lab.run(1_400)
     expect(room.stats.frames).toBeGreaterThan(frames)
+    // The hero has kept moving, so it catches up for as long as the outage has lasted.
+    await lab.run(1_400)
     room.press('fire')
     await lab.run(300)
     expect(shots()).toBe(1)
