@@ -16,7 +16,7 @@ const BRIEF = { depth: 0, customInspect: false, colors: false, maxStringLength: 
  */
 export class NodeCaller implements Caller {
   readonly #storage = new AsyncLocalStorage<CallContext | undefined>()
-  /** The calls since the last check. */
+  /** The calls since the last check that run or have waited. Each keeps its player in memory. */
   #called: CallContext[] = []
   /** True once a check has found a waiting function. Tracking one that never ends would keep its room in memory. */
   #staysEnabled = false
@@ -36,9 +36,11 @@ export class NodeCaller implements Caller {
 
   set context(context: CallContext | undefined) {
     this.#storage.enterWith(context)
+    // An outer call is set again when its inner one ends.
+    while (this.#called.at(-1)?.isWaiting === false) this.#called.pop()
     if (context === undefined || this.#staysEnabled) return
+    if (this.#stopHooks === undefined) this.#later(() => this.#check())
     this.#stopHooks ??= this.#startHooks()
-    if (this.#called.length === 0) this.#later(() => this.#check())
     this.#called.push(context)
   }
 
