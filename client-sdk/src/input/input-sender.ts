@@ -171,7 +171,9 @@ export class InputSender {
     this.changes.restart(newestTick)
     // The server's next report is about inputs that are sent again, so it must not count for the lead.
     this.sent.add(newestTick, Number.NaN, Number.NaN)
-    this.#confirmedTick = this.#sentTick = this.#echoedTick = -1
+    this.#confirmedTick = this.#sentTick = -1
+    // Inputs that the old link has lost say nothing about a queue in this one.
+    this.#echoedTick = newestTick
     if (newestTick < 0 || this.#isSpectator) return
     let from = this.#firstToSend(Math.max(known + 1, oldest))
     if (from <= this.sent.withheldTick && this.sent.expiredTick > known) this.#send(this.sent.expiredTick, nowMs, 1)
