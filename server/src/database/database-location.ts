@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { NetError } from '@tickmesh/shared'
-import { bare, processVariable, withHome } from '../env/normalize-setting.ts'
+import { bare, processVariable, withHome, withMeantNames } from '../env/normalize-setting.ts'
 import { A_VARIABLE, whyNoPath } from '../env/validate-path.ts'
 import { DEFAULT_DATABASE } from './default-database.ts'
 import { isUrl } from './thread-messages.ts'
@@ -11,6 +11,7 @@ export interface PlaceOptions {
   readonly database?: string | undefined
   /** Where the supervisor of a shard runs, and so looks for the file. A new build may lie in another folder. */
   readonly supervisorFolder?: string
+  readonly isUnderDev?: boolean | undefined
 }
 
 /** Something that the operator should decide. */
@@ -23,8 +24,13 @@ const POSTGRES = /^postgres(?:ql)?:\/\//i
 /** What providers show in place of a password, and variables that nothing has replaced. */
 const PLACEHOLDER = /[[<{][\w -]*password[\w -]*[\]>}]|:(?:[*•]{3,}|\$[A-Z_]*PASS[A-Z_]*)@|\$\{[{\w]+[.}]/i
 const FORMS = 'Give only a URL like postgres://user:password@host:5432/name, the path of an SQLite file, or memory.'
-/** Hosts set DATABASE_URL. Operators may write TICKMESH_DATABASE_URL, when they mean TICKMESH_DATABASE. */
-const UNUSED_VARIABLES = ['DATABASE_URL', 'TICKMESH_DATABASE_URL']
+/** The variables in which hosts offer a database. Operators may write TICKMESH_DATABASE_URL, when they mean TICKMESH_DATABASE. */
+const OFFERS = [
+  /^(?:TICKMESH_)?DATABASE_URL$/,
+  /^(?:NETLIFY_DATABASE|DATABASE_PRIVATE|DATABASE_PUBLIC)_URL$/,
+  /^POSTGRES(?:QL)?_(?:URL|URI|ADDON_URI|CONNECTION_STRING)$/,
+  /^(?:HEROKU|SCALINGO)_POSTGRESQL_(?:\w+_)?URL$/,
+]
 
 function refuse(problem: string, remedy: string): never {
   throw new NetError('BAD_ARGUMENT', `the setting of the database ${problem}.`, remedy)
@@ -53,19 +59,35 @@ export function readDatabase(given: unknown): string {
 }
 
 /**
- * Where a server saves. Hosts set DATABASE_URL, but it is never used unasked: it may belong to another program, and an
- * earlier Tickmesh would go back to the file.
+ * Where a server saves. Throws BAD_ARGUMENT if the host offers PostgreSQL, and no database is named. Neither choice is safe
+ * then: the next deploy may erase the file, and the PostgreSQL may belong to another program, or lack the saves so far.
  */
-export function serverDatabaseLocation({ database }: PlaceOptions): {
+export function serverDatabaseLocation({ database, supervisorFolder, isUnderDev }: PlaceOptions): {
   readonly where: string
   readonly doubt?: LocationWarning
 } {
   if (database !== undefined) return { where: readDatabase(database) }
-  const name = UNUSED_VARIABLES.find((one) => /postgres/i.test(processVariable(one)))
-  if (name === undefined) return { where: DEFAULT_DATABASE }
-  const problem = `${name} is set, but the game saves in the file ${DEFAULT_DATABASE}, which many hosts erase at each release.`
-  const remedy = `To save in PostgreSQL, set TICKMESH_DATABASE=env://${name} on the host, or in .env.production. To use the file, set TICKMESH_DATABASE=${DEFAULT_DATABASE}.`
-  return { where: DEFAULT_DATABASE, doubt: { problem, remedy } }
+  const doubt = unusedOffer(supervisorFolder)
+  if (doubt === undefined) return { where: DEFAULT_DATABASE }
+  // Vitest and Jest set the first variable, and `node --test` sets the second.
+  const isTest = processVariable('NODE_ENV') === 'test' || processVariable('NODE_TEST_CONTEXT') !== ''
+  if (isUnderDev || isTest) return { where: DEFAULT_DATABASE, doubt }
+  throw new NetError('BAD_ARGUMENT', doubt.problem, doubt.remedy)
+}
+
+/** What to tell an operator who has named no database, if a variable offers PostgreSQL. `folder` is the server's. */
+export function unusedOffer(folder = ''): LocationWarning | undefined {
+  const names = Object.keys(withMeantNames(process.env)).sort()
+  const offers = OFFERS.flatMap((form) => names.filter((one) => form.test(one)))
+  const name = offers.find((one) => /postgres/i.test(processVariable(one)))
+  if (name === undefined) return undefined
+  const move = existsSync(resolve(folder, DEFAULT_DATABASE))
+    ? ` The file exists, so copy its data first: npx tickmesh move-database ${DEFAULT_DATABASE} --database env://${name}.`
+    : ''
+  return {
+    problem: `${name} offers PostgreSQL, but no database is named. The default is the file ${DEFAULT_DATABASE}, which many hosts erase at each deploy.`,
+    remedy: `To save in PostgreSQL, set TICKMESH_DATABASE=env://${name} on the host, or in .env.production.${move} To use the file, on one machine whose disk survives deploys, set TICKMESH_DATABASE=${DEFAULT_DATABASE}.`,
+  }
 }
 
 /** Makes a path absolute. */

@@ -2,8 +2,13 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { databaseName, readDatabase, serverDatabaseLocation } from '../../src/database/database-location.ts'
+import { afterAll, afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import {
+  databaseName,
+  type PlaceOptions,
+  readDatabase,
+  serverDatabaseLocation,
+} from '../../src/database/database-location.ts'
 import { checkDatabase } from '../../src/doctor/database.ts'
 import { loadEnvFiles } from '../../src/env/env-files.ts'
 import { readSettings } from '../../src/index.ts'
@@ -115,20 +120,44 @@ describe('the setting of the database', () => {
   })
 })
 
-it.each(['DATABASE_URL', 'TICKMESH_DATABASE_URL'])(
-  'an unused %s causes a warning, also in production',
-  async (name) => {
-    vi.stubEnv('NODE_ENV', 'production').stubEnv('DATABASE_URL', undefined).stubEnv(name, URL)
-    const where = 'data/tickmesh.db'
-    expect(serverDatabaseLocation({})).toMatchObject({
-      where,
-      doubt: { remedy: expect.stringContaining(`env://${name}`) },
-    })
-    expect((await checkDatabase({}, false).next()).value).toMatchObject({ code: 'DATABASE_URL_UNUSED' })
+describe('a host that offers PostgreSQL', () => {
+  const where = 'data/tickmesh.db'
+  const refusal = (options: PlaceOptions = {}) => refusalOf(() => serverDatabaseLocation(options))
+  beforeEach(() => void vi.stubEnv('NODE_ENV', undefined).stubEnv('DATABASE_URL', undefined))
+
+  it.each([
+    ...['DATABASE_URL', 'TICKMESH_DATABASE_URL', 'DATABASE_PRIVATE_URL', 'POSTGRES_URL', 'POSTGRESQL_ADDON_URI'],
+    ...['HEROKU_POSTGRESQL_RED_URL', 'SCALINGO_POSTGRESQL_URL'],
+  ])('in %s stops the start until a database is named', async (name) => {
+    vi.stubEnv(name, URL)
+    for (const way of [`env://${name}`, where]) expect(refusal()).toContain(`TICKMESH_DATABASE=${way}`)
+    expect(refusal()).not.toContain('s3cret')
+    expect((await checkDatabase({}, false).next()).value).toMatchObject({ level: 'problem', code: 'DATABASE' })
     expect(serverDatabaseLocation({ database: `env://${name}` })).toEqual({ where: URL })
     expect(serverDatabaseLocation({ database: where })).toEqual({ where })
-  },
-)
+  })
+
+  it('does not take over an existing file, and the error says how to move it', () => {
+    vi.stubEnv('DATABASE_URL', URL)
+    expect(refusal({ supervisorFolder: folder })).not.toContain('move-database')
+    mkdirSync(join(folder, 'data'), { recursive: true })
+    writeFileSync(join(folder, where), '')
+    expect(refusal({ supervisorFolder: folder })).toContain(`move-database ${where} --database env://DATABASE_URL`)
+  })
+
+  it('only causes a warning under dev and in tests', () => {
+    vi.stubEnv('DATABASE_URL', URL)
+    const warned = { where, doubt: { remedy: expect.stringContaining('env://DATABASE_URL') } }
+    expect(serverDatabaseLocation({ isUnderDev: true })).toMatchObject(warned)
+    vi.stubEnv('NODE_ENV', 'test')
+    expect(serverDatabaseLocation({})).toMatchObject(warned)
+  })
+
+  it('is not assumed for other databases, or for the URLs of other services', () => {
+    vi.stubEnv('DATABASE_URL', 'mysql://db/shop').stubEnv('TICKMESH_AUTHORITY', URL).stubEnv('SHOP_DATABASE_URL', URL)
+    expect(serverDatabaseLocation({})).toEqual({ where })
+  })
+})
 
 it('an existing database keeps its odd name, unless the name has a password', () => {
   const before = process.cwd()

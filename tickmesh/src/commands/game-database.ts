@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { readSettings, type ServeOptions } from '@tickmesh/server'
-import { DEFAULT_DATABASE, readDatabase } from '@tickmesh/server/database'
+import { readDatabase, serverDatabaseLocation } from '@tickmesh/server/database'
 import { BUILT_GAME } from '../project/build-output-paths.ts'
 import { GAME_FILES, type GameModule } from '../project/game-module.ts'
 import { loadBuiltGame } from '../project/load-built-game.ts'
@@ -20,9 +20,9 @@ export async function findDatabase(values: Readonly<Record<string, unknown>>, op
   // The game's code runs only if it has a say, or if its `.env` files may have the variable.
   const named = read()
   if (named !== undefined && !named.startsWith('env://')) return readDatabase(named)
-  const { database = DEFAULT_DATABASE } = options ?? (await presentGame())?.options ?? {}
+  const { database } = options ?? (await presentGame())?.options ?? {}
   // Loading the game has also loaded its `.env` files.
-  return readDatabase(read() ?? database)
+  return serverDatabaseLocation({ database: read() ?? database }).where
 }
 
 /** The built game if it exists, because the sources may be ahead of what the servers run. */
