@@ -88,7 +88,7 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
 
   it('a lasting error stops the start with its remedy, and the doctor agrees', async () => {
     for (const query of ['sslmode=require', 'sslmode=verify-full', 'ssl=true', `ca=${postgres.client.cert}`])
-      await expectRefusal(urlOf(`game?${query}`), '?ca=FILE')
+      await expectRefusal(urlOf(`game?${query}`), 'sslrootcert=FILE')
     await expectRefusal(urlOf(`game?ca=${postgres.ca}`).replace('127.0.0.1', 'localhost'), 'Use a host name')
     await expectRefusal(urlOf('game', 'game'), 'Put the password')
     await expectRefusal(urlOf('game', 'game:s3cret2'), 'Check the user and password')
@@ -99,7 +99,7 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
     await postgres.sql('GRANT SELECT, UPDATE ON tickmesh_meta TO stranger', 'game')
     await expectRefusal(urlOf('game', 'stranger:s3cret'), 'owns the tables')
     vi.stubEnv('PGSSLMODE', 'require')
-    await expectRefusal(urlOf('game'), '?ca=FILE')
+    await expectRefusal(urlOf('game'), 'sslrootcert=FILE')
   })
 
   it('a database that becomes read-only is away until a write works, also on a server without players', async () => {

@@ -1,9 +1,10 @@
 // @module-tag long
 import { once } from 'node:events'
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import { type AddressInfo, BlockList, connect, createServer, type Socket } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { rounds } from '../../scripts/rigs/rounds.ts'
+import { openAuthority } from '../../server/src/cluster/net/tie-breakers/open-authority.ts'
 import { openStore } from '../../server/src/database/open-store.ts'
 import type { StoreRpcClient } from '../../server/src/database/store-rpc-client.ts'
 import { checkPlace } from '../../server/src/doctor/database.ts'
@@ -57,6 +58,29 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
     const sql = (text: string) => postgres.sql(text, 'suite')
     await sql('TRUNCATE tickmesh_decisions, tickmesh_scores, tickmesh_record, tickmesh_logins, tickmesh_saved CASCADE')
     return { store: { ask: (name, given, done) => anyStore().ask(name, given, done) }, sql }
+  })
+
+  it('at a public address, the database and the tie-breaker verify the certificate, unless the URL says not to', async () => {
+    const url = await newDatabase('far')
+    await postgres.sql(`CREATE USER never_tls PASSWORD 'secret' IN ROLE game`)
+    const withoutTls = url.replace('game:', 'never_tls:')
+    const outcomes = async (where: string) => {
+      const authority = await openAuthority(where)
+      const read = await authority.read(AbortSignal.timeout(30_000)).then(() => 'ok', String)
+      await authority.close?.()
+      const { level, remedy } = await checkPlace(where, false, false)
+      return [read, level === 'ok' ? level : remedy]
+    }
+    const refused = [expect.stringContaining('sslrootcert=FILE'), expect.stringContaining('sslrootcert=FILE')]
+    for (const where of [url, `${url}?sslmode=prefer`, withoutTls]) expect(await outcomes(where)).toEqual(['ok', 'ok'])
+
+    const isPrivate = vi.spyOn(BlockList.prototype, 'check').mockReturnValue(false)
+    onTestFinished(() => isPrivate.mockRestore())
+    for (const where of [url, `${url}?sslmode=prefer`, `${url}?sslmode=require`, withoutTls])
+      expect(await outcomes(where)).toEqual(refused)
+    expect(await outcomes(url.replace('127.0.0.1', 'localhost'))).toEqual(refused)
+    for (const query of [`sslrootcert=${postgres.ca}`, 'sslmode=no-verify', 'sslmode=disable'])
+      expect(await outcomes(`${url}?${query}`)).toEqual(['ok', 'ok'])
   })
 
   it('many races split no save, and each server keeps to four connections', async () => {

@@ -86,7 +86,7 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', { tim
       await write(await open(url(`postgres?name=tls&ca=${postgres.ca}`).replace('postgres:', 'postgresql:')), 'text')
       await untilSessions('pid IN (SELECT pid FROM pg_stat_ssl WHERE ssl)', 1)
       for (const query of ['tls', 'sslmode=require', `ca=${postgres.client.cert}`])
-        expect(await refusalAt(url(`postgres?${query}`))).toContain('?ca=FILE')
+        expect(await refusalAt(url(`postgres?${query}`))).toContain('sslrootcert=FILE')
     })
 
     it('logs in with channel binding, and in no other way if the URL requires it', async () => {

@@ -81,7 +81,7 @@ export async function openPostgresStore(opening: Opening, warn?: Warn): Promise<
   return store
 }
 
-/** Throws if a server could not use the database now. Changes nothing. `isUnchecked`: nothing proves who answers over the network. */
+/** Throws if a server could not use the database now. Changes nothing. `isUnchecked`: `sslmode` turns off the check of another machine's certificate. */
 export async function examinePostgres(url: string): Promise<{ readonly isUnchecked: boolean }> {
   const postgres = await connectionsTo(url)
   try {
@@ -92,7 +92,8 @@ export async function examinePostgres(url: string): Promise<{ readonly isUncheck
   } finally {
     postgres.connections.close()
   }
-  return { isUnchecked: postgres.tls?.mode !== 'verify' && !/^(?:\/|localhost$|127\.|::1$)/.test(postgres.at.host) }
+  const isTurnedOff = postgres.tls === undefined || postgres.tls.mode === 'no-verify'
+  return { isUnchecked: isTurnedOff && !/^(?:\/|localhost$|127\.|::1$)/.test(postgres.at.host) }
 }
 
 class PostgresStore implements Backend {

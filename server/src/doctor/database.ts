@@ -36,7 +36,9 @@ export async function checkPlace(given: string, isShard: boolean, isRunning: boo
   try {
     if (!isUrl(where)) return ok('DATABASE', await examineFile(where, isRunning))
     const { isUnchecked } = await examinePostgres(where)
-    const note = isUnchecked ? ' No certificate is checked. Outside of a private network, add sslmode=verify-full.' : ''
+    const note = isUnchecked
+      ? ' Its sslmode turns off the certificate check, which is safe only in a private network.'
+      : ''
     return ok('DATABASE', `The game can save in ${databaseName(where)}.${note}`)
   } catch (error) {
     return problemOf('DATABASE', unusable(where, error), 'Nothing is saved, and players cannot join.')

@@ -3,15 +3,20 @@ import { randomInt } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
 import type { Stored } from '../../membership/tie-breaker-api.ts'
 import type { Authority } from './store-api.ts'
-import { type StoreAnswer, StoreHttpClient, type StoreRequest } from './store-http-client.ts'
-import { storeTlsOf, TLS_PARAMETERS } from './store-tls.ts'
+import {
+  HTTP_PARAMETERS,
+  httpClientFor,
+  type StoreAnswer,
+  type StoreHttpClient,
+  type StoreRequest,
+} from './store-http-client.ts'
 import { badStoreUrl, formatHost, parseStoreUrl, type StoreHost, type StoreUrl } from './store-url.ts'
 import { readTokenFile } from './token-file.ts'
 
 const FORM = {
   example: 'consul://:token@host:8500/my-game',
   defaultPort: 8500,
-  parameters: ['dc', 'token-file', ...TLS_PARAMETERS],
+  parameters: ['dc', 'token-file', ...HTTP_PARAMETERS],
 }
 
 /** With `cas=0`, Consul writes only if the key is missing. */
@@ -28,7 +33,7 @@ export async function openConsul(text: string, env = process.env): Promise<Autho
   const token = tokenOf(url, env)
   // A missing file stops the shard's start.
   await token()
-  return new ConsulAuthority(url, new StoreHttpClient(await storeTlsOf(url.parameters)), token)
+  return new ConsulAuthority(url, await httpClientFor(url.parameters), token)
 }
 
 /** The URL counts before the environment. In the environment, as for Consul's own programs, the file counts first. */

@@ -4,11 +4,10 @@ import { NetError } from '@tickmesh/shared'
 import { parseJson } from '@tickmesh/shared/internal'
 import type { Stored } from '../../membership/tie-breaker-api.ts'
 import type { Authority } from './store-api.ts'
-import { type StoreAnswer, StoreHttpClient } from './store-http-client.ts'
-import { storeTlsOf, TLS_PARAMETERS } from './store-tls.ts'
+import { HTTP_PARAMETERS, httpClientFor, type StoreAnswer, type StoreHttpClient } from './store-http-client.ts'
 import { badStoreUrl, formatHost, parseStoreUrl, type StoreHost, type StoreUrl } from './store-url.ts'
 
-const FORM = { example: 'etcd://user:password@host:2379/my-game', defaultPort: 2379, parameters: TLS_PARAMETERS }
+const FORM = { example: 'etcd://user:password@host:2379/my-game', defaultPort: 2379, parameters: HTTP_PARAMETERS }
 
 /** etcd compares a missing key as if its revision were 0. */
 const NOTHING: Stored = { value: undefined, revision: '0' }
@@ -28,7 +27,7 @@ export async function openEtcd(text: string): Promise<Authority> {
   const url = parseStoreUrl(text, FORM)
   if (url.path === '') throw badStoreUrl('has no prefix for the key', FORM)
   if (url.user !== undefined && url.password === undefined) throw badStoreUrl('has a user but no password', FORM)
-  return new EtcdAuthority(url, new StoreHttpClient(await storeTlsOf(url.parameters)))
+  return new EtcdAuthority(url, await httpClientFor(url.parameters))
 }
 
 class EtcdAuthority implements Authority {

@@ -3,6 +3,7 @@ import { Socket } from 'node:net'
 import { NetError } from '@tickmesh/shared'
 import type { Client, ClientConfig, QueryResult } from 'pg'
 import { addCommand } from '../../../platform/package-manager.ts'
+import { isInPrivateNetwork, keepInPrivateNetwork } from './private-network.ts'
 import { readStoreTls, type StoreTls } from './store-tls.ts'
 
 export interface Pg {
@@ -25,7 +26,7 @@ export async function loadPg(load: () => Promise<{ default: Pg }> = importPg): P
 }
 
 export interface PostgresTls extends StoreTls {
-  /** Only `verify` checks the certificate. `prefer` also goes on without TLS. */
+  /** `prefer` acts like `verify`, except in a private network. There it takes any certificate, or no TLS. */
   readonly mode: 'verify' | 'no-verify' | 'prefer'
 }
 
@@ -117,18 +118,28 @@ export class PostgresConnections {
 
   async #dial(signal: AbortSignal): Promise<Connection> {
     const tls = this.#tls
-    if (tls === undefined) return this.#connect(false, signal)
-    const unchecked = tls.mode === 'verify' ? {} : { rejectUnauthorized: false }
-    const ssl = { host: this.#config.host, ...(await readStoreTls(tls)), ...unchecked }
-    return this.#connect(ssl, signal).catch((error: unknown) => {
-      if (tls.mode !== 'prefer' || !WITHOUT_TLS.test(String(error))) throw error
-      return this.#connect(false, signal)
+    if (tls === undefined) return this.#connect(new Socket(), false, signal)
+    const socket = new Socket()
+    const unchecked = { rejectUnauthorized: false }
+    const ssl = { host: this.#config.host, ...(await readStoreTls(tls)), ...(tls.mode === 'no-verify' && unchecked) }
+    if (tls.mode !== 'prefer') return this.#connect(socket, ssl, signal)
+    let isPrivate = false
+    socket.once('connect', () => {
+      isPrivate = isInPrivateNetwork(socket)
+      // pg reads `ssl` when the handshake begins, which is after this event.
+      if (isPrivate) Object.assign(ssl, unchecked)
+    })
+    return this.#connect(socket, ssl, signal).catch((error: Error) => {
+      if (!isPrivate || !WITHOUT_TLS.test(String(error))) throw error
+      // The host's name may lead to another address this time.
+      const plain = keepInPrivateNetwork(new Socket(), () => error)
+      return this.#connect(plain, false, signal)
     })
   }
 
-  async #connect(ssl: NonNullable<ClientConfig['ssl']>, signal: AbortSignal): Promise<Connection> {
+  async #connect(socket: Socket, ssl: NonNullable<ClientConfig['ssl']>, signal: AbortSignal): Promise<Connection> {
     signal.throwIfAborted()
-    const connection = this.#create({ ...this.#config, ssl })
+    const connection = this.#create(socket, { ...this.#config, ssl })
     const abort = () => this.#drop(connection)
     signal.addEventListener('abort', abort)
     try {
@@ -143,8 +154,7 @@ export class PostgresConnections {
     }
   }
 
-  #create(config: ClientConfig): Connection {
-    const socket = new Socket()
+  #create(socket: Socket, config: ClientConfig): Connection {
     const connection: Connection = { socket, client: new this.#pg.Client({ ...config, stream: () => socket }) }
     // pg emits this if an idle connection breaks. Without a listener, that would end the process.
     connection.client.on('error', () => this.#drop(connection))

@@ -45,13 +45,19 @@ const PERMANENT_ERRORS: readonly (readonly [RegExp, string])[] = [
   [/^3D000|no such database/, 'Create the database, or name another one in the URL.'],
   [/unsupported startup parameter/, 'This pooler takes no `options`. Remove them from the URL.'],
   [/^(0A|22|3F|42)\w{3} /, "Look at PostgreSQL's log."],
-  [/does not support SSL/, 'Turn TLS on in PostgreSQL. In a private network, you may write sslmode=disable.'],
+  [
+    /does not support SSL/,
+    'Turn TLS on in PostgreSQL, and name a private issuer with sslrootcert=FILE. If you trust the network, write sslmode=disable.',
+  ],
   [/error establishing an SSL/, 'Check the port: what answers there is no PostgreSQL.'],
-  [/^ERR_TLS_CERT_ALTNAME/, "Use a host name that the server's certificate contains."],
+  [
+    /^ERR_TLS_CERT_ALTNAME/,
+    "Use a host name that the server's certificate contains, and name a private issuer with sslrootcert=FILE. To encrypt without this check, write sslmode=no-verify.",
+  ],
   [/^ERR_O?SSL/, 'Check the files `cert` and `key`, and whether the server wants a client certificate.'],
   [
     /^\w*(CERT|SIGNATURE)/,
-    "Check the server's certificate, and name its issuer's with ?ca=FILE. To encrypt without this check, write sslmode=no-verify.",
+    "Check the server's certificate. If your provider has its own CA, download that certificate, and add sslrootcert=FILE to the URL. To encrypt without this check, write sslmode=no-verify.",
   ],
   [/^EACCES .* \//, 'Let this user use the socket.'],
 ]
@@ -111,8 +117,8 @@ function hostOf(named: StoreHost, parameters: URLSearchParams): StoreHost {
 }
 
 /**
- * Unlike in libpq, `require` checks the certificate. As in libpq, a URL that says nothing about TLS gets it if the server
- * offers it. Several providers show such URLs, demand TLS, and sign their certificates themselves.
+ * Unlike in libpq, `require` checks the certificate, and so does the default, `prefer`, outside of private networks.
+ * Within them, providers sign their certificates themselves, or offer no TLS.
  */
 async function tlsOf(given: URLSearchParams): Promise<PostgresTls | undefined> {
   const parameters = new URLSearchParams(given)

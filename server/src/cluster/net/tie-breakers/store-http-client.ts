@@ -1,9 +1,11 @@
 /** Sends HTTP requests to a store. It does not use `fetch`, which takes no custom CA or client certificate. */
 import { Agent, type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http'
 import { Agent as TlsAgent } from 'node:https'
+import { createConnection, type NetConnectOpts, type Socket } from 'node:net'
 import { NetError } from '@tickmesh/shared'
 import { connectionError } from './connection-error.ts'
-import { readStoreTls, type StoreTls } from './store-tls.ts'
+import { keepInPrivateNetwork } from './private-network.ts'
+import { readStoreTls, type StoreTls, storeTlsOf, TLS_PARAMETERS } from './store-tls.ts'
 import { formatHost, type StoreHost } from './store-url.ts'
 
 /** The stored text has at most 16 kB. This leaves room for any encoding of it. */
@@ -23,15 +25,38 @@ export interface StoreAnswer {
   readonly text: string
 }
 
+/** The parameters that `httpClientFor` reads. */
+export const HTTP_PARAMETERS = [...TLS_PARAMETERS, 'plaintext']
+
+/** Without TLS, the client reaches only private networks, unless the URL says `plaintext`. Throws BAD_ARGUMENT. */
+export async function httpClientFor(parameters: URLSearchParams): Promise<StoreHttpClient> {
+  const tls = await storeTlsOf(parameters)
+  const plaintext = parameters.get('plaintext')
+  if (plaintext === null) return new StoreHttpClient(tls)
+  if (plaintext === '' && tls === undefined) return new StoreHttpClient(undefined, Agent)
+  const problem = "`plaintext` in the authority's URL takes no value, and no TLS parameters."
+  throw new NetError('BAD_ARGUMENT', problem, 'Write only ?plaintext, or leave it out.')
+}
+
+class PrivateNetworkAgent extends Agent {
+  override createConnection(options: NetConnectOpts): Socket {
+    const socket = createConnection(options)
+    return keepInPrivateNetwork(socket, () => {
+      const problem = `The authority has the public address ${socket.remoteAddress}, but its URL has no TLS.`
+      return new NetError('CONNECT_FAILED', problem, 'Add ?tls or ?ca=FILE. If you trust the network, add ?plaintext.')
+    })
+  }
+}
+
 /** Keeps connections open between requests. Idle ones do not keep the process alive. */
 export class StoreHttpClient {
   private readonly tls: StoreTls | undefined
   private readonly agent: Agent
 
-  constructor(tls: StoreTls | undefined) {
+  constructor(tls: StoreTls | undefined, PlainAgent: typeof Agent = PrivateNetworkAgent) {
     this.tls = tls
     const options = { keepAlive: true, maxFreeSockets: 2 }
-    this.agent = tls === undefined ? new Agent(options) : new TlsAgent(options)
+    this.agent = tls === undefined ? new PlainAgent(options) : new TlsAgent(options)
   }
 
   /**
