@@ -1,17 +1,18 @@
 /**
  * Rooms that have ended, but whose effects or `async` functions still run, for example to save scores. A server that
  * stops waits for them, because its process often exits right after that. Effects of ended rooms have a common bound
- * until the outbox has them.
+ * until they succeed, or the outbox has them.
  */
 
 import { NetError } from '@tickmesh/shared'
 import type { Log } from '../log/log-line.ts'
+import { givenUpLine, SERVER_STOPPED } from '../room/effects/side-effect-errors.ts'
 import type { SideEffectQueue } from '../room/effects/side-effect-queue.ts'
 import type { RoomEnding } from '../room/lifecycle/room-ending.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { UPDATING } from './quiesce-rooms.ts'
 
-type EndedEffects = Pick<SideEffectQueue, 'size' | 'limits' | 'hurry' | 'giveUp'>
+type EndedEffects = Pick<SideEffectQueue, 'size' | 'limits' | 'hurry' | 'leave'>
 
 interface UnfinishedRoom {
   readonly id: string
@@ -28,11 +29,13 @@ const POLL_EVERY_MS = 20
 const HURRY_EVERY_MS = 1_000
 /** After this time, `async` functions of an ended room are not waited for any more. */
 const MAX_HOOKS_MS = 70_000
-/** For all ended rooms together. Above it, the effects of the oldest room are given up. With an outbox, no room opens instead. */
+/** For all ended rooms together. Above it, no room opens. */
 const MAX_EFFECTS = 16_384
 const MAX_EFFECT_BYTES = 67_108_864
 /** An ended room stays in memory until its copies have its end, which a hung disk delays without limit. */
 const MAX_UNCOMMITTED = 256
+/** Such a room also stays in memory while only standbys protect its effects. Above this, the oldest loses them. */
+const MAX_ON_STANDBYS = 256
 /** How many rooms the log names. */
 const MAX_NAMED = 10
 
@@ -41,6 +44,7 @@ export class ClosingRooms {
   private readonly rooms = new Set<UnfinishedRoom>()
   private readonly timer: TickTimer
   private readonly log: Log
+  private isBacklogged = false
 
   constructor(timer: TickTimer, log: Log) {
     this.timer = timer
@@ -50,7 +54,9 @@ export class ClosingRooms {
   add({ id, hooks, effects, ending }: Omit<UnfinishedRoom, 'hooksUntilMs'>): void {
     this.rooms.add({ id, effects, ending, hooks, hooksUntilMs: this.timer.nowMs() + MAX_HOOKS_MS })
     this.forgetFinished()
-    this.keepWithinBounds()
+    const onStandbys = [...this.rooms].filter((room) => room.ending?.needsStandbys)
+    for (const room of onStandbys.slice(0, -MAX_ON_STANDBYS))
+      room.ending?.release(`they keep ${MAX_ON_STANDBYS} newer ones`)
   }
 
   get isEmpty(): boolean {
@@ -60,12 +66,14 @@ export class ClosingRooms {
 
   /** Call this before a room opens. Throws NOT_READY. */
   refuseIfBacklogged(): void {
-    if (this.isOverBounds([...this.rooms].filter(({ ending }) => ending?.awaitsOutbox)))
-      throw new NetError(
-        'NOT_READY',
-        'too many effects of ended matches wait for the database.',
-        'Try again in a minute.',
-      )
+    const wasBacklogged = this.isBacklogged
+    this.isBacklogged = this.isOverBounds
+    if (this.isBacklogged && !wasBacklogged) {
+      const message = `no new room opens, because ended matches have more than ${MAX_EFFECTS} pending effects, or ${MAX_EFFECT_BYTES / 2 ** 20} MiB of their data. Look for "effect-failed" and "database-away" in the log, and fix the cause.`
+      this.log({ level: 'error', event: 'effects-backlog', message })
+    }
+    if (this.isBacklogged)
+      throw new NetError('NOT_READY', 'too many effects of ended matches are pending.', 'Try again in a minute.')
     if (this.rooms.size < MAX_UNCOMMITTED) return
     const { length } = [...this.rooms].filter(({ ending }) => ending?.state === 'committing')
     if (length >= MAX_UNCOMMITTED)
@@ -105,20 +113,16 @@ export class ClosingRooms {
     }
   }
 
-  private keepWithinBounds(): void {
-    const rooms = [...this.rooms].filter(({ ending, effects }) => effects.size > 0 && ending?.awaitsOutbox !== true)
-    while (this.isOverBounds(rooms)) rooms.shift()?.effects.giveUp('too many effects of ended rooms are unfinished')
-  }
-
-  private isOverBounds(rooms: readonly UnfinishedRoom[]): boolean {
+  private get isOverBounds(): boolean {
+    const rooms = [...this.rooms]
     const count = rooms.reduce((all, { effects }) => all + effects.size, 0)
     return count > MAX_EFFECTS || rooms.reduce((all, { effects }) => all + effects.limits.bytes, 0) > MAX_EFFECT_BYTES
   }
 
   private report(): void {
     const waiting = [...this.rooms].filter(({ hooks }) => hooks !== undefined)
-    for (const { effects, ending } of this.rooms) {
-      if (ending === undefined) effects.giveUp('the server has stopped')
+    for (const { id, effects, ending } of this.rooms) {
+      if (ending === undefined) effects.leave((effect) => givenUpLine(id, effect, SERVER_STOPPED))
       else ending.stop(UPDATING)
     }
     if (waiting.length === 0) return

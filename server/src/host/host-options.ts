@@ -160,7 +160,7 @@ export interface HostOptions {
    */
   readonly build?: string
   /**
-   * Called when a room has ended and its effects, such as saving scores, are finished or were given up. Its standbys
+   * Called when a room has ended and its effects, such as saving scores, are finished, or need its copies no longer. Its standbys
    * may then delete their copies.
    */
   readonly onEffectsDone?: (room: string) => void

@@ -97,26 +97,24 @@ it('a server that stops logs what it could not save, with all data', async () =>
   expect(server.scheduler.pending).toBe(0)
 })
 
-it('the effects of all ended rooms have a common bound: those of the oldest rooms are given up', () => {
+it('above the common bound of all ended rooms, their effects stay, no room opens, and the log says so once', () => {
   const { scheduler } = serverThatSaves(() => true).server
-  const rooms = new ClosingRooms({ nowMs: () => scheduler.now(), wakeAt: (ms, run) => scheduler.at(ms, run) }, () => {})
-  const givenUp: string[] = []
-  const end = (id: string, size: number, bytes: number): void => {
-    const effects = {
-      size,
-      limits: { bytes, refuseIfFull() {} },
-      hurry() {},
-      makeWay() {},
-      giveUp: () => void givenUp.push(id),
-    }
+  const events: string[] = []
+  const timer = { nowMs: () => scheduler.now(), wakeAt: (ms: number, run: () => void) => scheduler.at(ms, run) }
+  const rooms = new ClosingRooms(timer, ({ event }) => void events.push(event))
+  const end = (id: string, size: number, bytes: number) => {
+    const effects = { size, limits: { bytes, refuseIfFull() {} }, hurry() {}, leave: () => void events.push('left') }
     rooms.add({ id, hooks: { running: 0 }, effects })
+    return effects
   }
   for (const id of ['a', 'b', 'c', 'd']) end(id, 4_000, 1_000)
-  expect(givenUp).toEqual([])
   end('e', 1, 2 ** 25)
-  expect(givenUp).toEqual([])
-  end('f', 384, 1_000)
-  expect(givenUp).toEqual(['a'])
+  rooms.refuseIfBacklogged()
+  const last = end('f', 384, 1_000)
+  for (const _ of [1, 2]) expect(() => rooms.refuseIfBacklogged()).toThrow(/too many effects/)
+  last.size--
+  rooms.refuseIfBacklogged()
+  expect(events).toEqual(['effects-backlog'])
 })
 
 /** Returns whether a room with these rules has left the memory, a second after it has ended. */

@@ -120,32 +120,45 @@ describe('an effect', () => {
     expect([tries, ended]).toEqual([3, ['main']])
   })
 
-  it('that never succeeds is given up 10 minutes after the room ended, and the log has its id and data', async () => {
+  it.each([
+    ['fails', () => Promise.reject(new Error('no'))],
+    ['hangs', () => new Promise<void>(() => {})],
+  ])('that %s for half an hour after the room has ended is delivered without an outbox', async (_, fault) => {
     const ended: number[] = []
+    const paid: unknown[] = []
+    let isUp = false
     const { server, room } = protectedRoom(
-      { effects: { score: () => Promise.reject(new Error('no')) } },
+      { effects: { score: ({ data }) => (isUp ? void paid.push(data) : fault()) } },
       { onEffectsDone: () => void ended.push(server.scheduler.now()) },
     )
     server.join()
-    room().effect('score', { user: 'ann', coins: 10 })
+    room().effect('score', 10)
     const fromMs = server.scheduler.now()
     room().close()
-    const givenUp = () => server.lines.filter(({ event }) => event === 'effects-given-up')
-    for (let n = 0; n < 598; n++) {
-      server.run(1000)
+    for (let n = 0; n < 42; n++) {
+      isUp = n >= 30
+      server.run(60_000)
       await settled()
     }
     expect(ended.map((ms) => Math.round((ms - fromMs) / 1000))).toEqual([60])
-    expect(givenUp()).toEqual([])
-    server.run(5000)
-    expect(givenUp()).toEqual([
-      expect.objectContaining({
-        level: 'error',
-        room: 'main',
-        message: expect.stringMatching(/rules\.effects\.score \(main\/.*\/0\) .*\{"user":"ann","coins":10\}$/),
-      }),
-    ])
+    expect([paid, server.lines.filter(({ event }) => event === 'effects-given-up')]).toEqual([[10], []])
     expect(server.scheduler.pending).toBeLessThanOrEqual(1)
+  })
+
+  it('stays on the standbys if nothing else protects it, and the log says when a new room needs its id', () => {
+    const ended: string[] = []
+    const score = () => {
+      throw new Error('no')
+    }
+    const { server, room, line } = protectedRoom({ effects: { score } }, { onEffectsDone: (id) => void ended.push(id) })
+    Object.assign(line, { afterStop: { returns: false, heir: 'standbys' } })
+    server.join()
+    room().effect('score')
+    room().close()
+    server.run(900_000)
+    expect(ended).toEqual([])
+    server.host.runner.unfinished.makeWay('main')
+    expect([ended, server.lines.at(-1)?.event]).toEqual([['main'], 'effects-unprotected'])
   })
 
   it('succeeds when the database comes back minutes after the room has ended', async () => {
@@ -227,7 +240,8 @@ describe('an effect', () => {
     expect([ends, lines]).toEqual([[], []])
     bad.reject(new Error('no'))
     await settled()
-    expect([ends, lines]).toEqual([['done'], ['effect-failed', 'effects-given-up']])
+    expect([ends, lines]).toEqual([[], ['effect-failed']])
+    expect(sideEffectQueue.pending).toMatchObject([{ name: 'bad' }])
   })
 
   it('whose promise never settles is named in the log', { tags: ['long'] }, () => {

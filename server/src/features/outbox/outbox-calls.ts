@@ -3,7 +3,7 @@ import { cutText } from '@tickmesh/shared/internal'
 import { errorOf, failureLine } from '../../log/game-error-log-line.ts'
 import type { Log, LogLine } from '../../log/log-line.ts'
 import type { Effect } from '../../room/api/side-effect-api.ts'
-import type { CallOutcome, EffectCalls } from '../../room/effects/effect-calls.ts'
+import { type CallOutcome, type EffectCalls, ENDED_HANG_MS } from '../../room/effects/effect-calls.ts'
 import { PackedAnswer } from '../../room/effects/packed-answer.ts'
 import { retryDelayMs } from '../../room/effects/side-effect-queue.ts'
 import { type ClaimedEffect, type OutboxEffect, PARK_REASONS, type Settlement } from '../../store/outbox-api.ts'
@@ -13,8 +13,6 @@ export interface CallingParts {
   functionOf(effect: Pick<OutboxEffect, 'game' | 'name' | 'owner'>): ((effect: Effect) => unknown) | undefined
 }
 
-/** A call without a key has no time limit in its room. Here it has, because it would keep its row for ever. */
-const HANG_MS = 600_000
 /** For each crash that a suspect has, no other effect is claimed for this long while it runs. */
 const ALONE_MS = 5_000
 const MAX_ERROR_LENGTH = 500
@@ -130,7 +128,7 @@ export class OutboxCalls {
   watch(nowMs: number): void {
     const { calls } = this.#parts
     for (const [id, { startedMs }] of [...this.#running]) {
-      if (nowMs - startedMs >= HANG_MS) calls.timeOut(id, HANG_MS)
+      if (nowMs - startedMs >= ENDED_HANG_MS) calls.timeOut(id, ENDED_HANG_MS)
       else calls.watch(id, nowMs)
     }
     this.startBlocked(nowMs)

@@ -383,7 +383,7 @@ export class Outbox implements EffectOutbox {
     this.#refusals = this.#options.database.problem === undefined ? this.#refusals + 1 : 0
     if (this.#state === 'missing' || this.#refusals < MAX_REFUSALS) return
     this.#state = 'missing'
-    const message = `the database has no outbox for this server: ${problem}. So the effects of an ended match are given up after 10 minutes, or when the server stops, and answers do not wait for players who have left.`
+    const message = `the database has no outbox for this server: ${problem}. So the effects of an ended match wait in this process and in the match's copies, and answers do not wait for players who have left.`
     this.#options.log({ level: 'warn', event: 'outbox-missing', message })
   }
 

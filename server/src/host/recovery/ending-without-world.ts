@@ -58,7 +58,11 @@ export function endWithoutWorld(unread: UnreadCopy, options: EndingOptions) {
   effects.adopt({ stateTables })
   const hooks = { running: 0 }
   const copies = { record() {}, isCommitted: () => !mayBeStale, endOutput() {} }
-  const ending = new RoomEnding({ id, effects, hooks, save, lastSave, timer, released() {} }, copies, HEAD_START_MS)
+  const ending = new RoomEnding(
+    { id, effects, hooks, save, lastSave, timer, log, released() {} },
+    copies,
+    HEAD_START_MS,
+  )
   ending.start()
   return { id, hooks, effects, ending }
 }

@@ -13,6 +13,8 @@ import type { PendingEffect } from './replicated-side-effects.ts'
 const SLOW_MS = 30_000
 /** After this time, a call with a key counts as failed. Otherwise one call that hangs would stop all newer saves. */
 const HANG_MS = 60_000
+/** A call without a key has no time limit while its room runs. After that it has, or its effect would wait for ever. */
+export const ENDED_HANG_MS = 600_000
 /** Beyond this many calls without an owner, the oldest is forgotten. Only promises that never settle add up to that. */
 const MAX_ORPHANS = 16_384
 
@@ -140,6 +142,10 @@ export class EffectCalls {
     const call = this.#byId.get(id)
     if (call !== undefined)
       this.#settle(call, { ok: false, error: new Error(`it has not finished within ${limitMs / 1000} s.`) })
+  }
+
+  timeOutAfter(id: string, limitMs: number, nowMs: number): void {
+    if (nowMs - (this.startedMs(id) ?? nowMs) >= limitMs) this.timeOut(id, limitMs)
   }
 
   nextWatchMs(id: string): number {

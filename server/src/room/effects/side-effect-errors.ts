@@ -9,6 +9,8 @@ export const GIVEN_UP = 'effects-given-up'
 export const STALE = 'effects-stale'
 export const ANSWER_FAILED = 'answer-failed'
 
+export const SERVER_STOPPED = 'the server has stopped'
+
 type LostEffect = Pick<PendingEffect, 'name' | 'data' | 'key'> & { readonly id?: string }
 
 const lostEffects = new WeakMap<LogLine, object>()
@@ -51,6 +53,11 @@ export function leftLine(room: string, effect: PendingEffect, to: 'journal' | 's
     standbys: 'is not done yet, and this shard stops. A standby delivers it, unless all its standbys stop, too.',
   }[to]
   return lostLine({ level: 'warn', event: STALE, room }, effect, fate)
+}
+
+export function unprotectedLine(room: string, count: number, why: string): LogLine {
+  const message = `the standbys drop this ended match, because ${why}. This shard keeps retrying its ${count} effects, but a crash would lose them. Give the cluster journals or a database.`
+  return { level: 'warn', event: 'effects-unprotected', message, room }
 }
 
 export function droppedLine(room: string, effects: readonly LostEffect[]): LogLine {

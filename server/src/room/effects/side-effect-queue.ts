@@ -1,8 +1,8 @@
 /**
  * Runs a room's effects: things that happen outside of the match, such as saving a score. An effect waits until all
  * standbys have the tick that started it. If the game's function fails, it runs again after 1 s, 2 s, 4 s and so on,
- * with at most 30 s in between. After the room's end, the database's outbox takes the effects. Without one, the server
- * tries for another 10 minutes.
+ * with at most 30 s in between. After the room's end, the database's outbox takes the effects. Without one, they
+ * stay here and in the room's copies until they succeed.
  */
 
 import { failureLine } from '../../log/game-error-log-line.ts'
@@ -15,21 +15,19 @@ import type { RoomOptions } from '../match/room-options.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable } from '../state/replicated-table.ts'
 import { type Answering, type AnsweringCalls, type HeldEffect, resultOwner } from './answering-calls.ts'
-import type { CallOutcome } from './effect-calls.ts'
+import { type CallOutcome, ENDED_HANG_MS } from './effect-calls.ts'
 import { EffectIds } from './effect-ids.ts'
 import type { EffectHandover, EndedEffect, EndedEffects } from './effect-outbox.ts'
 import { KeyedSideEffectQueues, type UnfinishedEffect } from './keyed-side-effect-queues.ts'
 import type { RepeatedEnd } from './repeated-end.ts'
 import { EFFECTS, isUnsaved, type PendingEffect } from './replicated-side-effects.ts'
-import { droppedLine, givenUpLine, tooManyEffects } from './side-effect-errors.ts'
+import { droppedLine, givenUpLine, SERVER_STOPPED, tooManyEffects } from './side-effect-errors.ts'
 
 /** Standbys accept 4,096. */
 const MAX_PENDING = 4_000
 const MAX_PENDING_BYTES = 16_777_216
 const FIRST_RETRY_MS = 1_000
 const MAX_RETRY_MS = 30_000
-/** Without an outbox, effects that are still unfinished this long after the room's end are given up. */
-const AFTERLIFE_MS = 600_000
 const POLL_EVERY_MS = 250
 
 export function retryDelayMs(earlierFailures: number): number {
@@ -104,7 +102,6 @@ export class SideEffectQueue implements StateOwner {
   private revertedTick = Number.POSITIVE_INFINITY
   private afterlife: Afterlife | undefined
   private handover: EffectHandover | undefined
-  private untilMs = 0
   /** The time that `run` has got, until it returns. */
   private runMs: number | undefined
   private cancelLook: (() => void) | undefined
@@ -136,7 +133,6 @@ export class SideEffectQueue implements StateOwner {
     this.keep(effect, bytes).account = occasion !== undefined && 'account' in occasion ? occasion.account : undefined
     if (this.afterlife === undefined) return effect.id
     this.dropAfter(this.revertedTick)
-    if (this.size === 1) this.untilMs = this.nowMs + AFTERLIFE_MS
     this.afterlife.added(effect.id)
     this.look()
     return effect.id
@@ -328,8 +324,8 @@ export class SideEffectQueue implements StateOwner {
 
   private perform(effect: UnfinishedEffect, nowMs: number): void {
     const { name } = effect
-    // An ended match that has no outbox cannot wait for another version.
-    const isUnknown = this.afterlife !== undefined && this.rules[name] === undefined
+    // Without an outbox, the effect waits in the match's journal for a version that has its function.
+    const isUnknown = this.handover?.isPossible === true && this.rules[name] === undefined
     const why = this.whyParked(effect) ?? (isUnknown ? 'unknown' : undefined)
     const rule = why === undefined ? this.rules[name] : () => this.park(effect, why)
     if (rule === undefined)
@@ -441,7 +437,6 @@ export class SideEffectQueue implements StateOwner {
   outlive(afterlife: Afterlife): EffectHandover | undefined {
     if (this.onHeldDrop !== undefined) this.hold()
     this.afterlife = afterlife
-    this.untilMs = this.nowMs + AFTERLIFE_MS
     this.handover = this.handoverOf(afterlife)
     return this.handover
   }
@@ -460,36 +455,25 @@ export class SideEffectQueue implements StateOwner {
     if (afterlife === undefined || this.size === 0) return
     const { timer } = this.options
     const { nowMs } = this
-    // The time for attempts does not pass while the end waits for a disk, or an effect for a stored match.
-    const waits = afterlife.committedTick() < 0 || this.pending.some(({ key }) => this.keys.isStored(key))
-    if (waits || this.handover?.isPossible === true) this.untilMs = nowMs + AFTERLIFE_MS
-    if (nowMs < this.untilMs) this.run(afterlife.committedTick(), nowMs)
+    for (const { id } of this.pending) this.keys.calls.timeOutAfter(id, ENDED_HANG_MS, nowMs)
+    this.run(afterlife.committedTick(), nowMs)
     this.handover?.advance()
-    if (this.size === 0) return
-    if (timer !== undefined && nowMs < this.untilMs) {
-      this.cancelLook?.()
-      this.cancelLook = timer.wakeAt(this.nextLookMs(nowMs), () => this.look())
-      return
-    }
-    // Without a timer, effects get one attempt. Effects that still run may finish.
-    if (timer === undefined && [...this.effects.values()].some(({ running }) => running)) return
-    this.giveUp(`the room has ended ${AFTERLIFE_MS / 60_000} minutes ago`)
+    this.cancelLook?.()
+    if (this.size > 0) this.cancelLook = timer?.wakeAt(this.nextLookMs(nowMs), () => this.look())
   }
 
   private nextLookMs(nowMs: number): number {
-    let next = this.untilMs
+    let next = nowMs + MAX_RETRY_MS
     for (const { id, running, dueMs } of this.effects.values())
       next = Math.min(next, running ? this.keys.calls.nextWatchMs(id) : Math.max(dueMs, nowMs + POLL_EVERY_MS))
     return next
   }
 
-  /** Gives up all effects, and logs what is lost. If the server stops, `lineOf` says what becomes of each. */
-  giveUp(why: string, lineOf?: (effect: PendingEffect) => LogLine): void {
-    const { log, id: room } = this.options
-    if (lineOf !== undefined) this.stopped = why
+  /** Call this when the server stops. `lineOf` says what becomes of each effect. */
+  leave(lineOf: (effect: PendingEffect) => LogLine): void {
+    this.stopped = SERVER_STOPPED
     // A newer write with the same key stands for an older one.
-    for (const effect of this.effects.values())
-      if (effect.isSuperseded !== true) log(lineOf?.(effect) ?? givenUpLine(room, effect, why))
+    for (const effect of this.effects.values()) if (effect.isSuperseded !== true) this.options.log(lineOf(effect))
     this.clear()
     this.endIfDone()
   }

@@ -48,7 +48,7 @@ export function closeRoom(
 ): RoomEnding {
   const { match, hooks, timers, effects, features, closePolicy, output } = parts
   const { saves } = features.services
-  const { id, standby, timer, onEffectsDone } = options
+  const { id, standby, timer, log, onEffectsDone } = options
   // A copy from before the first tick begins anew, so it needs no end.
   const hasCopies = standby !== undefined && match.tick > 0
   match.isOver = true
@@ -77,6 +77,7 @@ export function closeRoom(
     save: saves?.run,
     lastSave: saves?.lastSave,
     timer,
+    log,
     released,
   }
   return new RoomEnding(remains, copies, isStopping ? STOP_COMMIT_MS : undefined)

@@ -9,10 +9,17 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { HAS_SHARDS } from '#shards'
+import type { Log } from '../../log/log-line.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import { MAX_END_WAIT_MS } from '../connection/output-commit.ts'
 import type { EffectHandover } from '../effects/effect-outbox.ts'
-import { givenUpLine, leftLine, unconfirmedLine } from '../effects/side-effect-errors.ts'
+import {
+  givenUpLine,
+  leftLine,
+  SERVER_STOPPED,
+  unconfirmedLine,
+  unprotectedLine,
+} from '../effects/side-effect-errors.ts'
 import type { SideEffectQueue } from '../effects/side-effect-queue.ts'
 import type { LastSaveControl, SaveStatus } from '../extension/room-feature.ts'
 
@@ -37,17 +44,17 @@ export interface EndingParts {
   readonly save: SaveStatus | undefined
   readonly lastSave?: LastSaveControl | undefined
   readonly timer: TickTimer | undefined
+  readonly log: Log
   /** Called once, when the copies may be deleted. */
   released(): void
 }
 
-/** How long the copies keep unfinished work. */
+/** How long the copies keep unfinished work, unless they are all that protects its effects. */
 const KEEP_MS = 60_000
 /** The same, if players wait for a new room with this id. A cluster creates it only after the standbys let go. */
 const SHORT_KEEP_MS = 5_000
-/** Without an outbox, effects are given up after this time, too, and the log says so. */
+/** How long a journal waits for the last save and for `async` hooks. For effects, it waits without limit. */
 const MAX_MS = 600_000
-const STOPPED = 'the server has stopped'
 const POLL = { firstMs: 20, forMs: 1_000, laterMs: 500 }
 
 export class RoomEnding {
@@ -151,9 +158,17 @@ export class RoomEnding {
     if (!this.hasDurableWork || this.#ageMs >= SHORT_KEEP_MS) this.release()
   }
 
+  /** Whether the effects have neither an outbox nor a journal, so that only the standbys protect them. */
+  get needsStandbys(): boolean {
+    if (this.awaitsOutbox || this.#isJournaled) return false
+    return this.#parts.effects.size > 0 && this.#copies?.heir?.() === 'standbys'
+  }
+
   /** Lets the copies go, unless they lack the end. */
-  release(): void {
+  release(why = 'a new room needs its id'): void {
+    const { id, effects, log } = this.#parts
     if (this.state !== 'finishing') return
+    if (this.needsStandbys) log(unprotectedLine(id, effects.size, why))
     this.#endAnswers()
     this.state = 'released'
     this.#copies = undefined
@@ -178,16 +193,16 @@ export class RoomEnding {
     // A server in a page has no next process.
     if (!HAS_SHARDS) {
       this.abandon(reason)
-      return effects.giveUp(STOPPED, (effect) => givenUpLine(id, effect, STOPPED))
+      return effects.leave((effect) => givenUpLine(id, effect, SERVER_STOPPED))
     }
     const heir = this.#isJournaled ? 'journal' : this.#copies?.heir?.()
     this.abandon(reason)
-    effects.giveUp(STOPPED, (effect) => {
+    effects.leave((effect) => {
       if (heir !== undefined && !this.#unrecorded.has(effect.id)) return leftLine(id, effect, heir)
       const acceptedTick = save?.acceptedTick
       if (acceptedTick !== undefined && effect.tick > acceptedTick) return leftLine(id, effect, 'save')
       if (acceptedTick !== undefined && lastSave?.isOfWorld === true) return leftLine(id, effect, 'world')
-      return this.awaitsOutbox ? unconfirmedLine(id, effect) : givenUpLine(id, effect, STOPPED)
+      return this.awaitsOutbox ? unconfirmedLine(id, effect) : givenUpLine(id, effect, SERVER_STOPPED)
     })
   }
 
@@ -214,9 +229,9 @@ export class RoomEnding {
     const { effects, hooks, lastSave } = this.#parts
     if (this.state === 'committing' || this.state === 'over') return
     const isBusy = this.hasDurableWork || (this.#hadCopies && hooks.running > 0)
-    if (!isBusy || this.#ageMs >= KEEP_MS) this.release()
+    if (!isBusy || (this.#ageMs >= KEEP_MS && !this.needsStandbys)) this.release()
     if (isBusy && this.#ageMs < MAX_MS) return
-    if (effects.size > 0 && this.awaitsOutbox) return
+    if (effects.size > 0) return
     this.#leave()
     lastSave?.copiesLeft('deleted')
     this.#finished()
