@@ -123,6 +123,52 @@ it('an idle server delivers what its predecessor leaves after its start', async 
   expect(banked()).toBe(100)
 })
 
+describe('the version of an effect with a key', () => {
+  function backendOf() {
+    const backend = { isDown: true, calls: [], stored: { version: 0 } }
+    function write({ data, version }) {
+      backend.calls.push({ data, version })
+      if (backend.isDown && data === 'old') throw new Error('503')
+      if (version >= backend.stored.version) backend.stored = { data, version }
+    }
+    const versionsOf = (wanted) =>
+      new Set(backend.calls.flatMap(({ data, version }) => (data === wanted ? version : [])))
+    return { backend, versionsOf, rules: { onLeave() {}, effects: { write } } }
+  }
+
+  it('rises across two servers whose clocks are an hour off, and stays the same in the outbox', async () => {
+    const { backend, versionsOf, rules } = backendOf()
+    const { rig, start, enter } = goldRig({ host: NO_JOURNALS, rules })
+    async function write(data, offMs) {
+      const server = start({ wallMs: () => rig.time.now() + offMs })
+      await enter(data, data)
+      const room = server.host.rooms.get(data)
+      room.effect('write', data, { key: 'ann' })
+      await rig.run(500)
+      return room
+    }
+    const first = await write('old', 3_600_000)
+    await write('new', -3_600_000)
+    first.close()
+    await rig.run(2_000)
+    backend.isDown = false
+    await rig.run(5_000)
+    expect([backend.calls.at(-1).data, backend.stored.data, versionsOf('old').size]).toEqual(['old', 'new', 1])
+  })
+
+  it('stays the same after a crash', async () => {
+    const { backend, versionsOf, rules } = backendOf()
+    const { rig, first, start } = await playing({ host: {}, rules })
+    first.host.rooms.get('den').effect('write', 'old', { key: 'ann' })
+    await rig.run(500)
+    first.kill()
+    backend.isDown = false
+    start()
+    await rig.run(3_000)
+    expect([backend.calls.length, backend.stored.data, versionsOf('old').size]).toEqual([2, 'old', 1])
+  })
+})
+
 describe('an effect with a key', () => {
   async function writing({ key = 'ann', overlaps = false } = {}) {
     const backend = { isDown: true, writes: [] }

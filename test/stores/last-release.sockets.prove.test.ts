@@ -191,9 +191,17 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
       onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
       const older = (file: string) => import(join(folderOfRelease(LAST_RELEASE), 'server/src/database', file))
       const [url, empty] = [await newDatabase('outbox'), await newDatabase('outbox_empty')]
-      const effect = { id: 'r/1', game: 'g', room: 'r', name: 'pay', data: '7' }
-      const idsIn = async (where: string) =>
-        (await (await kept(openPostgresStore, where)).ask('listEffects', { skip: 0, limit: 9 })).map(({ id }) => id)
+      const effect = {
+        id: 'r/1',
+        game: 'g',
+        room: 'r',
+        name: 'pay',
+        data: '7',
+        key: 'ann',
+        version: 1_800_000_000_000_001,
+      }
+      const effectsIn = async (where: string) =>
+        (await kept(openPostgresStore, where)).ask('listEffects', { skip: 0, limit: 9 })
       await (await kept(openPostgresStore, url)).ask('addEffects', { effects: [effect] })
       expect(await (await kept(await openOld(LAST_RELEASE), url)).play('ann', 0, {})).toBe('saved')
       await (await older('back-up.ts')).backUp(url, join(folder, 'old.db'))
@@ -203,7 +211,7 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
       onTestFinished(() => process.chdir(cwd))
       process.chdir(folder)
       await (await older('restore.ts')).restore(join(folder, 'new.db'), empty, 'nothing')
-      expect([await idsIn(url), await idsIn(empty)]).toEqual([['r/1'], ['r/1']])
+      expect([await effectsIn(url), await effectsIn(empty)]).toMatchObject([[effect], [effect]])
       const copy = await kept(openSqliteFile, join(folder, 'new.db'))
       expect(await copy.ask('listEffects', { skip: 0, limit: 9 })).toMatchObject([effect])
     })

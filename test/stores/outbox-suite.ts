@@ -60,9 +60,10 @@ export function outboxSuite(store: () => Store): void {
     const { effect, add, claim, claimAll, fail, done, list, count, games, idOf } = outboxOf('retries')
     await add(effect('a', { account: 'ann' }), effect('b'))
     await add(effect('a', { data: '1' }))
-    expect(await claimAll({ games: ['another'] })).toEqual({ effects: [], parked: [], nextInMs: null })
+    const nowMs = expect.any(Number)
+    expect(await claimAll({ games: ['another'] })).toEqual({ effects: [], parked: [], nextInMs: null, nowMs })
     const first = { ...effect('a', { account: 'ann' }), attempts: 1, crashes: 0 }
-    expect(await claimAll({ limit: 1 })).toEqual({ effects: [first], parked: [], nextInMs: 0 })
+    expect(await claimAll({ limit: 1 })).toEqual({ effects: [first], parked: [], nextInMs: 0, nowMs })
     expect([await claim({ claimer: 'two' }), await claim()]).toEqual([['b'], []])
     await fail('b', 0)
     await fail('a', 30_000)
@@ -95,7 +96,7 @@ export function outboxSuite(store: () => Store): void {
     await Promise.all([fail('z', 30_000), done('other')])
     expect([await claim(), await ask('keyedEffects', { games, origin: '', limit: 9 })]).toEqual([
       ['x'],
-      [{ id: idOf('x'), name: 'pay', key }],
+      [{ id: idOf('x'), name: 'pay', key, version: expect.any(Number) }],
     ])
     expect(await ask('replaceEffects', { ids: [idOf('x')] })).toEqual([idOf('x')])
     await done('x')
@@ -106,6 +107,19 @@ export function outboxSuite(store: () => Store): void {
     await add({ ...write('z'), data: '2' })
     expect(await ask('hurryEffects', { games, ids: [], keys: [key] })).toMatchObject([{ key }])
     expect([await ask('replaceEffects', { ids: [idOf('z')] }), await states()]).toEqual([[], []])
+  })
+
+  it('a version is kept to the last digit, also for a retry, and a write that is added late replaces no newer one', async () => {
+    const { effect, add, claimAll, fail, done } = outboxOf('versions')
+    const versions = async () => (await claimAll()).effects.map(({ version }) => version)
+    const [old, newer] = [2_999_999_999_999_997, 2_999_999_999_999_999]
+    await add(effect('new', { key: 'ann', version: newer }))
+    await add(effect('old', { key: 'ann', version: old }))
+    expect(await versions()).toEqual([newer])
+    await fail('new', 0)
+    expect(await versions()).toEqual([newer])
+    await done('new')
+    expect(await versions()).toEqual([old])
   })
 
   it('the writes of different shards replace nothing, and are delivered in turn', async () => {

@@ -25,6 +25,7 @@ const ADDED = tableOf(':effects', {
   ),
   place: 'integer',
   lease_ms: 'float',
+  version: 'float',
   hold: 'bigint',
 })
 const DONE = tableOf(':done', { id: 'text', outcome: 'text' })
@@ -54,7 +55,8 @@ function claim(condition: string, limit: string): string {
 /** Needs the parameter `effects`, from `effectRows`. A match that was set back may write other data under the same id. */
 const ADD_EFFECTS = `INSERT INTO ${OUTBOX} AS own (${EFFECT}, origin, digest, slot, claimer, parked_because, error, serial, state, attempts, added_ms, due_ms)
   SELECT ${EFFECT}, origin, digest, slot, claimer, parked_because, error, place + COALESCE((SELECT MAX(serial) FROM ${OUTBOX} WHERE slot = given.slot), 0),
-    CASE WHEN error IS NOT NULL THEN 'parked' WHEN claimer IS NULL THEN 'waiting' ELSE 'running' END, CASE WHEN claimer IS NULL THEN 0 ELSE 1 END, :now, :now + COALESCE(lease_ms, 0)
+    CASE WHEN error IS NOT NULL THEN 'parked' WHEN claimer IS NULL THEN 'waiting' ELSE 'running' END, CASE WHEN claimer IS NULL THEN 0 ELSE 1 END,
+    COALESCE(version / 1000, :now), :now + COALESCE(lease_ms, 0)
   FROM ${ADDED} AS given
   WHERE given.hold IS NULL OR EXISTS (SELECT 1 FROM tickmesh_saved AS saved WHERE saved.key = given.owner AND saved.hold = given.hold)
   ORDER BY id
@@ -118,7 +120,8 @@ export function effectsOf<Effect>(rows: readonly Row[] = []): readonly Effect[] 
   const sorted = rows.toSorted((a, b) => Number(a.added_ms) - Number(b.added_ms) || Number(a.serial) - Number(b.serial))
   return typed(
     sorted.map(({ added_ms, serial, outcome = null, key = null, ...row }) => {
-      const effect = { ...row, key: JSON.parse(String(key)), answer: outcome }
+      const version = key === null ? null : Math.round(Number(added_ms) * 1000)
+      const effect = { ...row, key: JSON.parse(String(key)), version, answer: outcome }
       return Object.fromEntries(Object.entries(effect).filter(([, value]) => value !== null))
     }),
   )
@@ -155,6 +158,7 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
       takesAny: only === undefined ? 1 : 0,
     }),
     steps: [
+      { as: 'clock', sql: 'SELECT :now AS ms' },
       { as: 'active', sql: `SELECT id FROM ${OUTBOX} WHERE ${IS_PENDING} AND ${OF_GAMES} LIMIT 1`, endsIf: 'none' },
       {
         as: 'expired',
@@ -163,7 +167,8 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
               WHERE state = 'running' AND due_ms <= :now AND ${OF_GAMES} RETURNING id, room, name, state`,
       },
       `UPDATE ${OUTBOX} SET ${FINISH} WHERE id IN (SELECT id FROM ${OUTBOX} AS own WHERE state IN ('waiting', 'parked')
-         AND slot IS NOT NULL AND ${OF_GAMES} AND EXISTS (${ALIKE} AND other.origin = own.origin AND other.state <> 'parked' AND NOT ${IS_OLDER}) FOR UPDATE SKIP LOCKED)`,
+         AND slot IS NOT NULL AND ${OF_GAMES} AND EXISTS (${ALIKE} AND other.origin = own.origin AND other.state <> 'parked'
+           AND other.added_ms >= own.added_ms AND NOT ${IS_OLDER}) FOR UPDATE SKIP LOCKED)`,
       { as: 'claimed', sql: claim('crashes > 0', ':suspects'), endsIf: 'some' },
       { as: 'claimed', sql: claim('crashes = 0', ':limit') },
       {
@@ -172,13 +177,14 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
               FROM ${OUTBOX} WHERE ${IS_PENDING} AND ${OF_GAMES}`,
       },
     ],
-    result({ expired = [], claimed = [], next }) {
+    result({ clock, expired = [], claimed = [], next }) {
       // After a suspect, the claim has not looked further.
       const ms = next === undefined && claimed.length > 0 ? 0 : (next?.[0]?.ms ?? null)
       return {
         effects: effectsOf<ClaimedEffect>(claimed),
         parked: typed(expired.filter(({ state }) => state === 'parked').map(({ state, ...effect }) => effect)),
         nextInMs: ms === null ? null : Math.max(0, Number(ms)),
+        nowMs: clock && Number(clock[0]?.ms),
       }
     },
   },

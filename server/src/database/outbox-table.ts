@@ -10,6 +10,7 @@ export const IS_PENDING = `state IN ('waiting', 'running', 'parked')`
 
 /**
  * - `state` is that of an `OutboxEntry`, or `finished`: only the id and the `digest` of the data are left.
+ * - `added_ms` of an effect with a key is its `version`, in ms. Release 0.8.0 refuses to back up a column that it does not know.
  * - `due_ms` is when the next attempt is due, the lease expires, or the effect was finished.
  * - `parked_because` is that of an `OutboxEntry`. It counts only while the row is parked.
  * - `key` is JSON, because a text column cannot hold NUL.

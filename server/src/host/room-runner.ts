@@ -120,6 +120,7 @@ export class RoomRunner {
     this.maxRooms = options.maxRooms ?? DEFAULT_MAX_ROOMS
     this.keyedSideEffectQueues = keeper?.effectKeys ?? new KeyedSideEffectQueues()
     this.keyedSideEffectQueues.calls.crashes = crashes
+    this.keyedSideEffectQueues.clock = { wallMs: options.wallMs ?? (() => timer.nowMs()), clusterMs: options.clusterMs }
     // The replay of a crash must deliver nothing.
     if (options.crashReplay === undefined) options.saves?.openOutbox(this.keyedSideEffectQueues)
     this.settings = roomSettings(options)

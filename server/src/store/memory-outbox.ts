@@ -69,7 +69,7 @@ export class MemoryOutbox {
               waitsMs.reduce((a, b) => Math.min(a, b)),
             )
           : null
-      return { effects: rows.map(claimedOf), parked, nextInMs }
+      return { effects: rows.map(claimedOf), parked, nextInMs, nowMs }
     },
     settleEffects: ({ claimer, leaseMs, done, failed, running }) => {
       const own = (id: string) =>
@@ -90,7 +90,7 @@ export class MemoryOutbox {
       this.#pending(games)
         .filter((row) => isOrdered(row) && row.origin === origin)
         .slice(0, limit)
-        .map(({ effect: { id, name, key = '' } }) => ({ id, name, key })),
+        .map(({ effect: { id, name, key = '', version } }) => ({ id, name, key, version })),
     replaceEffects: ({ ids }) => {
       const rows = ids.flatMap((id) => this.#rows.get(id) ?? [])
       for (const row of rows) if (row.state !== 'running') this.#finish(row)
@@ -194,6 +194,7 @@ export class MemoryOutbox {
     if (before !== undefined && !isRewritten) return
     const nowMs = this.#nowMs()
     this.#rows.delete(effect.id)
+    if (effect.key !== undefined) effect.version ??= Math.round(nowMs * 1000)
     const row: Row = { effect, origin, state: 'waiting', addedMs: nowMs, dueMs: nowMs, attempts: 0, crashes: 0 }
     const claimed = claim && {
       state: 'running' as const,
@@ -223,10 +224,13 @@ export class MemoryOutbox {
   #due(games: readonly string[]): Row[] {
     const slotOf = ({ effect }: Row) => JSON.stringify([effect.name, effect.key])
     const ordered = this.#pending(games).filter(isOrdered)
-    const hasNewer = new Set<string>()
+    /** For each name, key and origin, the highest version of the rows that were added later. */
+    const later = new Map<string, number>()
     for (const row of ordered.toReversed()) {
-      if (row.state !== 'running' && hasNewer.has(slotOf(row) + row.origin)) this.#finish(row)
-      if (isActive(row)) hasNewer.add(slotOf(row) + row.origin)
+      const { version = 0 } = row.effect
+      const highest = later.get(slotOf(row) + row.origin) ?? Number.NEGATIVE_INFINITY
+      if (row.state !== 'running' && highest >= version) this.#finish(row)
+      if (isActive(row)) later.set(slotOf(row) + row.origin, Math.max(highest, version))
     }
     // Each key goes to the effect that runs, or else to the oldest.
     const first = new Map<string, Row>()

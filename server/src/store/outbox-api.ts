@@ -30,6 +30,8 @@ export interface OutboxEffect {
   readonly data: string
   /** Effects with the same name and key are delivered one at a time, the oldest first. */
   readonly key?: string | undefined
+  /** Only with a key: when it was queued, in microseconds of the database's clock. Default: when it is added. */
+  readonly version?: number | undefined
   /**
    * Names the server that has queued an effect with a key. A newer effect replaces only the waiting ones of its own
    * origin, because another shard may add its newer write earlier.
@@ -108,6 +110,8 @@ export interface Claimed {
   readonly parked: readonly Pick<OutboxEffect, 'id' | 'room' | 'name'>[]
   /** When the next effect of these games is due, or its lease expires. 0 if one is overdue; null if none is pending. */
   readonly nextInMs: number | null
+  /** The database's clock. The stored procedures of releases up to 0.8.0 do not return it. */
+  readonly nowMs?: number | undefined
 }
 
 export interface Settlement extends Pick<Claim, 'claimer' | 'leaseMs'> {
@@ -132,7 +136,7 @@ export interface OutboxCount {
   readonly oldestAgeMs: number
 }
 
-export type KeyedEffect = Pick<OutboxEffect, 'id' | 'name'> & { readonly key: string }
+export type KeyedEffect = Pick<OutboxEffect, 'id' | 'name' | 'version'> & { readonly key: string }
 
 export interface OutboxOperations {
   /**

@@ -186,6 +186,8 @@ it('standbys learn the key, and the shard that continues the room keeps the orde
     'save',
     10,
     'ann',
+    ...[null, null, null],
+    expect.any(Number),
   ])
 })
 

@@ -3,6 +3,8 @@ import { describe, expect, it } from 'vitest'
 import type { LogLine } from '../../src/log/log-line.ts'
 import { ReplicaStateTables } from '../../src/room/backup/replica-state-tables.ts'
 import { unpackNotes } from '../../src/room/backup/state-change-codec.ts'
+import { KeyedSideEffectQueues } from '../../src/room/effects/keyed-side-effect-queues.ts'
+import { EFFECTS } from '../../src/room/effects/replicated-side-effects.ts'
 import { SideEffectQueue } from '../../src/room/effects/side-effect-queue.ts'
 import type { ResumeContext } from '../../src/room/state/replicated-state-api.ts'
 import { later, settled } from '../later.ts'
@@ -214,6 +216,26 @@ describe('an effect', () => {
     expect(done[1]).toEqual([`${before + 1}/0`, 'later'])
     server.run(500)
     expect([ended, server.scheduler.pending]).toEqual([['main'], 0])
+  })
+
+  it('that another shard has queued earlier keeps its version, and replaces no newer write that waits here', () => {
+    const calls: unknown[] = []
+    const shard = (clusterMs: number) => {
+      const effectKeys = new KeyedSideEffectQueues()
+      effectKeys.clock = { wallMs: () => 0, clusterMs: () => clusterMs }
+      const save = ({ version }: { version?: number }) => void calls.push(version)
+      return (id: string) => new SideEffectQueue({ save }, { id, publicSeed: 1, log() {}, effectKeys })
+    }
+    const [before, roomHere] = [shard(5)('far'), shard(7)]
+    const [near, moved] = [roomHere('near'), roomHere('far')]
+    for (const room of [before, near]) room.add(1, 'save', NO_DATA, 'ann')
+    const stateTables = new ReplicaStateTables()
+    for (const effect of before.pending) stateTables.of(EFFECTS).set(effect.id, effect)
+    moved.adopt({ stateTables })
+    for (const room of [moved, near]) room.run(1, 0)
+    near.add(2, 'save', NO_DATA, 'ann')
+    near.run(2, 0)
+    expect(calls).toEqual([5_000, 7_000, 7_001])
   })
 
   it('that still runs is not given up when the room ends, even without a timer', async () => {

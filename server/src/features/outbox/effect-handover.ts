@@ -43,8 +43,8 @@ export function outboxRowOf(
   effect: EndedEffect,
   origin: string,
 ): OutboxEffect {
-  const { id, name, data = null, key, account } = effect
-  const optional = { ...(key !== undefined && { key, origin }), ...(account !== undefined && { account }) }
+  const { id, name, data = null, key, version, account } = effect
+  const optional = { ...(key !== undefined && { key, origin, version }), ...(account !== undefined && { account }) }
   return { id, game, room, name, data: JSON.stringify(data), ...optional }
 }
 

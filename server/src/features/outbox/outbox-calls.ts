@@ -65,7 +65,7 @@ export class OutboxCalls {
 
   /** If the effect's room has begun a call already, this only waits for that. */
   start(effect: ClaimedEffect, nowMs: number): void {
-    const { id, name, key, room } = effect
+    const { id, name, key, version, room } = effect
     const { calls } = this.#parts
     if (this.#running.has(id) || this.#outcomes.get(id)?.isDone === true) return
     this.#outcomes.delete(id)
@@ -78,7 +78,7 @@ export class OutboxCalls {
     this.#running.set(id, { effect, startedMs: nowMs })
     const run = (given: Effect) => rule({ ...given, data: JSON.parse(effect.data) })
     const site = { id: room, log: this.#log }
-    calls.start({ id, name, key, data: null }, run, site, nowMs, (outcome) => this.#settled(effect, outcome))
+    calls.start({ id, name, key, version, data: null }, run, site, nowMs, (outcome) => this.#settled(effect, outcome))
   }
 
   startBlocked(nowMs: number): void {

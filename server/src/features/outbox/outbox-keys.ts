@@ -2,7 +2,8 @@
  * Knows which effects with a key this server has in the outbox, or on their way there. A room's effect with the same name
  * and key is newer, so it waits until those rows are replaced. All other effects run without asking the database.
  */
-import { slotOf } from '../../room/effects/write-order.ts'
+import type { EndedEffect } from '../../room/effects/effect-outbox.ts'
+import { mayReplace, slotOf } from '../../room/effects/write-order.ts'
 import type { KeyedEffect } from '../../store/outbox-api.ts'
 
 /** Beyond this many keys, a room's effect no longer waits for an older one in the outbox. */
@@ -12,6 +13,7 @@ type Keyed = Omit<KeyedEffect, 'key'> & { readonly key?: string | undefined }
 
 interface Entry {
   readonly name: string
+  readonly version: number | undefined
   readonly revision: number
   /** Set for a row of a server that runs beside this one. A room's effect from before this time may be the older write. */
   readonly foundMs: number | undefined
@@ -56,12 +58,12 @@ export class OutboxKeys {
   }
 
   add(rows: readonly Keyed[], revision = ++this.revision, foundMs?: number): void {
-    for (const { id, name, key } of rows) {
+    for (const { id, name, key, version } of rows) {
       if (key === undefined) continue
       const entries = this.#entries.get(key) ?? new Map<string, Entry>()
       // The database replaces the older rows, too, but only when a server next claims.
       const known = entries.get(id)
-      if (known === undefined) entries.set(id, { name, revision, foundMs, isActive: true })
+      if (known === undefined) entries.set(id, { name, version, revision, foundMs, isActive: true })
       else if (foundMs === undefined) entries.set(id, { ...known, foundMs })
       if (this.#entries.size < MAX_KEYS) this.#entries.set(key, entries)
       else this.#onFull()
@@ -88,15 +90,20 @@ export class OutboxKeys {
   }
 
   /** Whether a room may run this effect. Puts the rows that it must wait for on the list `toReplace`. */
-  isClear(effect: KeyedEffect, queuedMs: number): boolean {
+  isClear(effect: KeyedEffect & Pick<EndedEffect, 'isInherited'>, queuedMs: number): boolean {
     if (this.#sending.size + this.#entries.size === 0) return true
     const { key } = effect
     if (this.#sending.get(slotOf(effect))?.has(effect.id) === false) return false
     const older = [...(this.#entries.get(key) ?? [])].filter(
-      ([id, { name, foundMs = queuedMs }]) => name === effect.name && id !== effect.id && foundMs <= queuedMs,
+      ([id, { name, version, foundMs = queuedMs }]) =>
+        name === effect.name && id !== effect.id && foundMs <= queuedMs && mayReplace(effect, { version }),
     )
     for (const [id, { name }] of older) this.toReplace.set(id, { id, name, key })
     return older.length === 0
+  }
+
+  highestVersion(key: string): number {
+    return [...(this.#entries.get(key)?.values() ?? [])].reduce((most, { version = 0 }) => Math.max(most, version), 0)
   }
 
   isActive(key: string): boolean {

@@ -17,6 +17,7 @@ export function outboxServerOf(server: Games, keys: KeyedSideEffectQueues): Outb
     games: games.map(({ game }) => game.id),
     hasEffects: server.ranking !== undefined || games.some(({ rules }) => rules.effects !== undefined),
     calls: keys.calls,
+    wallMs: () => keys.clock.wallMs(),
     onKeysChanged: () => keys.recheck(),
     functionOf({ game, name, owner }) {
       const version = games.find((one) => one.game.id === game)

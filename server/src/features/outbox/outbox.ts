@@ -11,6 +11,7 @@ import { Database } from '../../store/database.ts'
 import { type Claimed, type KeyedEffect, MAX_CRASHES, PARK_REASONS, type ParkReason } from '../../store/outbox-api.ts'
 import type { Given, Operation, Result, Store } from '../../store/store-api.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
+import { DatabaseClock } from './database-clock.ts'
 import { type AddedEffect, type HandoverHost, OutboxHandover, outboxRowOf } from './effect-handover.ts'
 import { type CallingParts, OutboxCalls, parkedLine } from './outbox-calls.ts'
 import { MAX_KEYS, OutboxKeys } from './outbox-keys.ts'
@@ -32,6 +33,7 @@ export interface OutboxServer extends CallingParts {
   readonly games: readonly string[]
   /** False if no game has any. The server then asks for none. */
   readonly hasEffects: boolean
+  wallMs(): number
   /** Called when `room.effectsDone` may have to wait no longer. */
   onKeysChanged(): void
 }
@@ -58,6 +60,8 @@ const WARM_UP_MS = 15_000
 const MAX_OWN = 16_384
 /** A server that could shut down for lack of players stays up this long for its own effects. */
 const STAY_MS = 600_000
+/** Clocks drift, so a new effect with a key causes a claim, which reads the database's clock, if the last is this old. */
+const COMPARE_CLOCKS_MS = 60_000
 const LAST_REPORT_MS = 500
 const NEVER = Number.POSITIVE_INFINITY
 
@@ -67,6 +71,8 @@ export class Outbox implements EffectOutbox {
   /** A failure here must not look like an outage: a database without the outbox's table refuses each request. */
   readonly #database: Database
   readonly #keys = new OutboxKeys(() => this.#logTooManyKeys())
+  readonly #clock = new DatabaseClock()
+  #comparedMs = 0
   #server: OutboxServer | undefined
   #calls: OutboxCalls | undefined
   #claimer: string | undefined
@@ -240,7 +246,17 @@ export class Outbox implements EffectOutbox {
     this.#dueMs.renew = this.#calls?.running === 0 ? atMs : Math.min(this.#dueMs.renew, atMs)
   }
 
-  isKeyClear(effect: KeyedEffect, queuedMs: number): boolean {
+  lowestVersion(key: string): number | undefined {
+    const databaseMs = this.#server && this.#clock.timeAt(this.#server.wallMs())
+    if (databaseMs === undefined) return undefined
+    if (this.#nowMs - this.#comparedMs >= COMPARE_CLOCKS_MS) {
+      this.#comparedMs = this.#dueMs.claim = this.#nowMs
+      this.#wakeAt(this.#nowMs)
+    }
+    return Math.max(databaseMs * 1000, this.#keys.highestVersion(key) + 1)
+  }
+
+  isKeyClear(effect: KeyedEffect & Pick<EndedEffect, 'isInherited'>, queuedMs: number): boolean {
     if (this.#awaitsKeys) return false
     const { size } = this.#keys.toReplace
     const isClear = this.#keys.isClear(effect, queuedMs)
@@ -455,7 +471,10 @@ export class Outbox implements EffectOutbox {
     // A handover may ask for another claim while this one is under way. If this one fails, the timer repeats it.
     this.#dueMs.claim = sentMs + RETRY_MS
     if (only?.length === 0) return
+    const sentWallMs = server.wallMs()
     this.#ask('claimEffects', claim, (claimed) => {
+      if (claimed.nowMs !== undefined) this.#clock.compare(claimed.nowMs, sentWallMs, server.wallMs())
+      this.#comparedMs = this.#nowMs
       if (this.#dueMs.claim === sentMs + RETRY_MS) this.#dueMs.claim = this.#nowMs + nextClaimInMs(claimed)
       if (claimed.nextInMs === null) for (const id of own) this.#own.delete(id)
       // Other servers add and deliver effects with keys, too. Each known key delays the next read by 1 ms.

@@ -420,7 +420,7 @@ export interface Room<S extends Shape = Shape> {
    *     room.effect('save', { user, coins }, { key: user })
    *
    * On one server, effects with the same name and key run one after the other. A newer effect replaces the queued ones,
-   * so the newest value is the last one saved.
+   * so the newest value is the last one saved. Across shards, let your backend compare the `version` that the function gets.
    *
    * If `rules.answers[name]` exists, it gets the function's result, and the `player` that you pass. Such an effect
    * cannot have a key:

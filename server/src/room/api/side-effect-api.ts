@@ -7,6 +7,11 @@ export interface Effect<Data = unknown> {
   readonly id: string
   readonly room: string
   readonly data: Data
+  /**
+   * Only an effect with a `key` has this integer. A later effect with that key has a higher one, also on another shard, and
+   * a retry has the same. Store it as a `bigint` beside the value, and ignore a write whose version is lower.
+   */
+  readonly version?: number
 }
 
 export type EffectRules = Readonly<Record<string, (effect: Effect) => void | Promise<void>>>

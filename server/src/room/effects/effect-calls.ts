@@ -84,18 +84,20 @@ export class EffectCalls {
    * `run` is not `async`. Ask `isBlocked` first.
    */
   start(
-    effect: CalledEffect & Pick<PendingEffect, 'data'>,
+    effect: CalledEffect & Pick<PendingEffect, 'data' | 'version'>,
     run: (effect: Effect) => unknown,
     site: CallSite,
     nowMs: number,
     owner: CallOwner,
   ): void {
-    const { id, name, key, data } = effect
+    const { id, name, key, data, version } = effect
     if (this.own(id, owner)) return
     const call: Call = { id, name, key, site, startedMs: nowMs, owners: new Set([owner]), isSlow: false }
     this.#byId.set(id, call)
     if (key !== undefined) this.#byKey.set(key, (this.#byKey.get(key) ?? new Set<Call>()).add(call))
-    const outcome = this.#invoke(call, () => run({ id, room: site.id, data }))
+    const outcome = this.#invoke(call, () =>
+      run({ id, room: site.id, data, ...(version !== undefined && { version }) }),
+    )
     if (!outcome.ok || !isThenable(outcome.result)) return this.#settle(call, outcome)
     Promise.resolve(outcome.result).then(
       (result) => this.#settle(call, { ok: true, result }),

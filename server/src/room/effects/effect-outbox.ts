@@ -63,7 +63,9 @@ export interface EffectOutbox {
    * Whether no older effect with this name and key can still leave the outbox. If one can, this begins to replace it.
    * Otherwise the caller must call the effect now.
    */
-  isKeyClear(effect: KeyedEffect, queuedMs: number): boolean
+  isKeyClear(effect: KeyedEffect & Pick<EndedEffect, 'isInherited'>, queuedMs: number): boolean
+  /** The database's time in microseconds, or more if a row with this key is ahead of it. Undefined until that is known. */
+  lowestVersion(key: string): number | undefined
   /** Whether `room.effectsDone` must wait for the outbox. */
   hasKey(key: string): boolean
   hurry(key: string): void

@@ -9,7 +9,7 @@ import type { Answering } from './answering-calls.ts'
 import { type CallOwner, EffectCalls } from './effect-calls.ts'
 import type { EffectOutbox, EndedEffect } from './effect-outbox.ts'
 import type { PendingEffect } from './replicated-side-effects.ts'
-import { type RankedEffect, WriteOrder } from './write-order.ts'
+import { mayReplace, type RankedEffect, WriteOrder } from './write-order.ts'
 
 export interface UnfinishedEffect extends EndedEffect, Pick<RankedEffect, 'rank'> {
   /** The effects of the room that has started this effect. */
@@ -40,6 +40,8 @@ export class KeyedSideEffectQueues {
   })
   /** Set on a server with a database. It has the effects of ended rooms. */
   outbox: EffectOutbox | undefined
+  /** In ms since 1970. In a cluster, `clusterMs` is the time that all shards share. */
+  clock: { wallMs(): number; clusterMs?: (() => number) | undefined } = { wallMs: () => 0 }
   /** For metrics: all unfinished effects, also those without a key, oldest first. */
   readonly all = new Set<UnfinishedEffect>()
   private readonly order = new WriteOrder()
@@ -51,6 +53,12 @@ export class KeyedSideEffectQueues {
   private readonly effects = new Map<string, UnfinishedEffect[]>()
   /** By key, the functions that wake those who wait, if no effect with this key is left. */
   private readonly waiting = new Map<string, Set<() => void>>()
+
+  /** The version of an effect that is queued now: the time in microseconds, by the database's clock if there is one. */
+  newVersion(key: string): number {
+    const { wallMs, clusterMs = wallMs } = this.clock
+    return this.order.newVersion(key, Math.floor(this.outbox?.lowestVersion(key) ?? clusterMs() * 1000))
+  }
 
   /** Ranks an effect that a room is about to add. */
   rankOf(effect: PendingEffect, room: UnfinishedEffect['room'], isInherited: boolean): number {
@@ -64,6 +72,7 @@ export class KeyedSideEffectQueues {
     this.all.add(effect)
     const { key } = effect
     if (key === undefined) return
+    this.order.seeVersion(key, effect.version ?? 0)
     const all = this.effects.get(key) ?? []
     all.splice(all.findLastIndex(({ rank }) => rank <= effect.rank) + 1, 0, effect)
     this.effects.set(key, all)
@@ -77,17 +86,22 @@ export class KeyedSideEffectQueues {
   /** Call this before the effect's function. Finishes the older effects with its name and key. */
   begin(effect: UnfinishedEffect): void {
     if (effect.key === undefined) return
-    this.order.begin(effect)
-    for (const older of this.like(effect)) if (older.rank < effect.rank) older.room.finish(older)
+    const before = this.like(effect).filter(({ rank }) => rank < effect.rank)
+    const replaced = before.filter((other) => mayReplace(effect, other))
+    if (replaced.length === before.length) this.order.begin(effect)
+    for (const older of replaced) older.room.finish(older)
   }
 
   /** Whether an older effect with this name and key runs, or may still come from a stored match or the outbox. */
-  mustWait({ id, name, key, isInherited, queuedMs }: UnfinishedEffect, nowMs: number): boolean {
+  mustWait({ id, name, key, version, isInherited, queuedMs }: UnfinishedEffect, nowMs: number): boolean {
     if (key === undefined) return false
     return (
       this.isStored(key) ||
       this.calls.isBlocked({ id, name, key }, nowMs) ||
-      this.outbox?.isKeyClear({ id, name, key }, isInherited ? Number.NEGATIVE_INFINITY : queuedMs) === false
+      this.outbox?.isKeyClear(
+        { id, name, key, version, isInherited },
+        isInherited ? Number.NEGATIVE_INFINITY : queuedMs,
+      ) === false
     )
   }
 

@@ -4,7 +4,7 @@ import { handlesAnswer } from '../api/check-rules.ts'
 import { RATE_EFFECT } from '../api/ranked-reserved-names.ts'
 import type { StateNote } from '../state/replicated-state-api.ts'
 import { table } from '../state/replicated-table.ts'
-import { ANY_DATA, COUNT, NAME, STRING } from '../state/state-change-validators.ts'
+import { ANY_DATA, COUNT, NAME, STRING, TIME } from '../state/state-change-validators.ts'
 
 /** An effect that is not done yet, as standbys know it. */
 export interface PendingEffect {
@@ -21,6 +21,8 @@ export interface PendingEffect {
   readonly answer?: string | undefined
   /** True if `onLeave` has queued the effect, and it must commit with the save that frees the player's character. */
   readonly awaitsSave?: boolean | undefined
+  /** Only with a key: when the effect was queued, in microseconds. Copies of releases up to 0.8.0 lack it. */
+  readonly version?: number | undefined
 }
 
 /** Whether the effect must wait for a save after the one of `savedTick`. */
@@ -41,6 +43,7 @@ export const EFFECTS = table<PendingEffect>({
     answerTo: optional(STRING),
     answer: optional(STRING),
     awaitsSave: optional(flag),
+    version: optional(TIME),
   },
   max: 4_096,
   refusal(effects, { rules }) {

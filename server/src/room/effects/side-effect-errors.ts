@@ -11,7 +11,7 @@ export const ANSWER_FAILED = 'answer-failed'
 
 export const SERVER_STOPPED = 'the server has stopped'
 
-type LostEffect = Pick<PendingEffect, 'name' | 'data' | 'key'> & { readonly id?: string }
+type LostEffect = Pick<PendingEffect, 'name' | 'data' | 'key' | 'version'> & { readonly id?: string }
 
 const lostEffects = new WeakMap<LogLine, object>()
 
@@ -21,10 +21,14 @@ export function lostEffectOf(line: LogLine): object | undefined {
 }
 
 /** `fate` is the sentence after the effect's name. */
-function lostLine(head: Omit<LogLine, 'message'>, { id, name, key, data = null }: LostEffect, fate: string): LogLine {
+function lostLine(
+  head: Omit<LogLine, 'message'>,
+  { id, name, key, version, data = null }: LostEffect,
+  fate: string,
+): LogLine {
   const which = id === undefined ? name : `${name} (${id})`
   const line = { ...head, message: `rules.effects.${which} ${fate} Its data: ${JSON.stringify(data)}` }
-  lostEffects.set(line, { id, name, key, data, fate })
+  lostEffects.set(line, { id, name, key, version, data, fate })
   return line
 }
 

@@ -22,6 +22,7 @@ import { KeyedSideEffectQueues, type UnfinishedEffect } from './keyed-side-effec
 import type { RepeatedEnd } from './repeated-end.ts'
 import { EFFECTS, isUnsaved, type PendingEffect } from './replicated-side-effects.ts'
 import { droppedLine, givenUpLine, SERVER_STOPPED, tooManyEffects } from './side-effect-errors.ts'
+import { mayReplace } from './write-order.ts'
 
 /** Standbys accept 4,096. */
 const MAX_PENDING = 4_000
@@ -242,6 +243,7 @@ export class SideEffectQueue implements StateOwner {
     const effect: UnfinishedEffect = {
       ...pending,
       key: pending.key,
+      version: pending.key === undefined ? undefined : (pending.version ?? this.keys.newVersion(pending.key)),
       rank: this.keys.rankOf(pending, this.forOthers, isInherited),
       room: this.forOthers,
       isInherited,
@@ -305,7 +307,7 @@ export class SideEffectQueue implements StateOwner {
     if (effect.key === undefined) return false
     const alike = this.keys.like(effect)
     for (const older of alike.slice(0, alike.indexOf(effect)))
-      if (older.room !== this.forOthers) older.room.dropFromCopies(older)
+      if (older.room !== this.forOthers && mayReplace(effect, older)) older.room.dropFromCopies(older)
     const newer = alike.findLast(
       ({ room, tick, running }) => room === this.forOthers && !running && tick <= committedTick,
     )

@@ -2,6 +2,7 @@
  * Ranks the keyed effects of this process by age. A room that resumes from a copy may bring back an effect that this
  * process has seen before. That effect keeps its rank, so it never overwrites a write that has begun meanwhile.
  */
+import type { EndedEffect } from './effect-outbox.ts'
 import type { PendingEffect } from './replicated-side-effects.ts'
 
 /** Each table forgets its oldest entry beyond this. A forgotten effect ranks as new, like one from another shard. */
@@ -21,6 +22,19 @@ export class WriteOrder {
   readonly #ranks = new Map<string, number>()
   /** By name and key, the rank of the newest effect whose function was called. */
   readonly #begun = new Map<string, number>()
+  /** By key, the highest version that this process has seen. */
+  readonly #versions = new Map<string, number>()
+
+  /** Returns at least `lowest`. The version also rises if the clock stands still, or goes back. */
+  newVersion(key: string, lowest: number): number {
+    const version = Math.max(lowest, (this.#versions.get(key) ?? 0) + 1)
+    this.seeVersion(key, version)
+    return version
+  }
+
+  seeVersion(key: string, version: number): void {
+    setNewest(this.#versions, key, Math.max(version, this.#versions.get(key) ?? 0))
+  }
 
   /** Sets ranks aside for the effects of stored matches, which are older than all effects from now on. */
   reserveForStored(): void {
@@ -50,6 +64,14 @@ export class WriteOrder {
   isOutdated(effect: RankedEffect): boolean {
     return effect.rank < (this.#begun.get(slotOf(effect)) ?? 0)
   }
+}
+
+/** An effect from another shard ranks as new, but may be older than one that waits here. It must not replace that one. */
+export function mayReplace(
+  effect: Pick<EndedEffect, 'version' | 'isInherited'>,
+  other: Pick<PendingEffect, 'version'>,
+): boolean {
+  return !effect.isInherited || (other.version ?? 0) <= (effect.version ?? 0)
 }
 
 /** Equal for effects with the same name and key. */
