@@ -3,6 +3,7 @@
 export { joinAddress } from './cluster/gossip/addresses.ts'
 export { advertisedHost, CLUSTER_PORT, checkClusterOptions, splitHostPort } from './cluster/net/cluster-options.ts'
 export { DEFAULT_LIMITS } from './connections/limits.ts'
+export { isThisMachine } from './connections/local-client-detector.ts'
 export { mismatchOf } from './connections/version-mismatch.ts'
 export { DEFAULT_DATABASE } from './database/default-database.ts'
 export { ownFile } from './database/sqlite-lock-socket.ts'

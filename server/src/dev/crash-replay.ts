@@ -109,7 +109,11 @@ export class CrashReplay implements ReplayedMatch {
 
   skip(effects: EffectRules = {}): EffectRules {
     const skipping = (name: string) => () =>
-      this.#server.log({ level: 'warn', event: 'effect-skipped', message: `rules.effects.${name} would run now.` })
+      this.#server.log({
+        level: 'warn',
+        event: 'effect-skipped',
+        message: `the server's effect "${name}" would run now.`,
+      })
     return Object.fromEntries(Object.keys(effects).map((name) => [name, skipping(name)]))
   }
 }

@@ -57,6 +57,6 @@ export interface RoomKeeper {
 export interface ReplayedMatch {
   /** Gives a new client the seat of one of its players, whichever room it asks for. Undefined if none is left. */
   admit<Result>(hello: HelloMessage, takeOver: (room: ServerRoom, player: ServerPlayer) => Result): Result | undefined
-  /** Returns functions that only log. */
+  /** Returns functions that only log, in place of the server's own effects. */
   skip(effects: EffectRules | undefined): EffectRules
 }

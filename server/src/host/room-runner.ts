@@ -278,7 +278,7 @@ export class RoomRunner {
       ...(roomOptions && { created: roomOptions }),
       ...begins,
       ...cluster,
-      serverEffects: this.options.crashReplay?.skip({ ...rules.effects, ...ranking }) ?? ranking,
+      serverEffects: this.options.crashReplay?.skip(ranking) ?? ranking,
       boards: this.options.saves?.boards,
       onThrow: (call: ThrownCall) => this.recovery?.undid(room, call),
       countInterestError: () => void (this.recovery && this.recovery.interestErrors++),

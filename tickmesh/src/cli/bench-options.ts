@@ -23,7 +23,7 @@ export const BENCH_HELP = `  tickmesh bench [options]
                                   as "tickmesh deploy" sets it up
     --no-webrtc                   players stay on WebSockets, as on a host without UDP
     --no-keep-matches             the built server writes no journals
-    --url wss://game.example      a running server that you own
+    --url wss://game.example      a running server that you own. It saves these players, and calls its effects
     --metrics-token-file FILE     lets the bench read the CPU time of that server
     --seconds 5                   time measured per step
     --max-seconds 180             time limit for the whole load test

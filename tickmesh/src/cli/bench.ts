@@ -22,6 +22,8 @@ type Result = GameResult | LoadResult
 
 /** Since the start of the process. The rest of a minute is for a match that takes longer than expected, and the report. */
 const GRID_UNTIL_MS = 53_000
+const STAND_INS = 'The bench calls no effects of the game. Handlers in rules.answers get a refusal.'
+const REAL_SERVER = "The server takes the bench's clients for real players: it saves them, and calls its effects."
 
 export async function run(args: readonly string[]): Promise<number> {
   if (args.includes('--help')) {
@@ -35,6 +37,7 @@ export async function run(args: readonly string[]): Promise<number> {
   process.once('SIGINT', () => process.exit(130))
   process.once('SIGTERM', () => process.exit(143))
   stopWithNpm()
+  if (!options.json) console.log(options.load?.url === undefined ? STAND_INS : REAL_SERVER)
   const result = await measure(options, old)
   await deliver(result, old, options)
   return result.kind === 'load' && result.playersHeld === 0 ? 1 : 0

@@ -16,11 +16,18 @@ import { checkWithCopies } from '../testing/check/check-game.ts'
 import { errorsFirst, type PlacedProblem, type Problem, ProblemCollector } from '../testing/check/problem.ts'
 import type { RoomOptions } from '../testing/check/throwaway-match.ts'
 import { withUnknownOptions } from '../testing/check/unknown-options.ts'
+import { standInNotice } from '../testing/stand-in-effects.ts'
 import { explainError } from '../vite/explain-error.ts'
 import { type LoadedGame, loadGame } from '../vite/load-game.ts'
 
 /** A problem as the command prints it. */
 type Finding = Omit<PlacedProblem, 'stack'>
+
+/** What the command prints beside its findings. */
+interface Facts {
+  readonly lateInputs: LateInputPath[]
+  standIns?: string | undefined
+}
 
 const UNCAUGHT = 'Catch the error. In the rules, await each promise, and use room.schedule instead of setTimeout.'
 
@@ -38,19 +45,19 @@ export async function run(args: readonly string[]): Promise<number> {
     }
     process.on('uncaughtException', add).on('unhandledRejection', add)
   })
-  const lateInputs: LateInputPath[] = []
+  const facts: Facts = { lateInputs: [] }
   const [ofTypes, ofPlay] = await Promise.all([
     findTypeErrors(root),
-    withUnknownOptions('error', () => check(root, seconds, roomOptions, uncaught, lateInputs)),
+    withUnknownOptions('error', () => check(root, seconds, roomOptions, uncaught, facts)),
   ])
   // Node reports an unhandled rejection only between two turns of the event loop, and a short match needs none.
   await setImmediate()
   const ofGame = withLateErrors(ofPlay, late.list).map((problem) => findingOf(problem, root))
   const findings = [...withoutRepeats(ofGame), ...ofTypes].sort(errorsFirst)
   const ok = findings.every(({ level }) => level !== 'error')
-  if (values.json === true) console.log(JSON.stringify({ ok, problems: findings, lateInputs }))
+  if (values.json === true) console.log(JSON.stringify({ ok, problems: findings, ...facts }))
   else {
-    const texts = [...lateInputs.map(lateInputText), ...findings.map(textOf)]
+    const texts = [facts.standIns ?? [], facts.lateInputs.map(lateInputText), findings.map(textOf)].flat()
     const isClean = findings.every(({ level }) => level === 'note')
     const verdict = isClean ? ' The other checks found no problem.' : ''
     if (ofTypes.some(({ code }) => code === 'NO_TYPE_CHECK'))
@@ -61,13 +68,13 @@ export async function run(args: readonly string[]): Promise<number> {
   return ok ? 0 : 1
 }
 
-/** Adds to `lateInputs` once the game has loaded. */
+/** Adds to `facts` once the game has loaded. */
 async function check(
   root: string,
   seconds: number,
   roomOptions: readonly RoomOptions[],
   uncaught: Promise<undefined>,
-  lateInputs: LateInputPath[],
+  facts: Facts,
 ): Promise<readonly Problem[]> {
   const captured = new CapturedFunctionDetector()
   let game: LoadedGame | undefined
@@ -82,6 +89,7 @@ async function check(
     checkOptions('serve', game.options)
     checkOptions('servePage', game.page)
     const all = gamesOf(game)
+    facts.standIns = standInNotice(all)
     const read = (paths: readonly string[]) => Promise.all(paths.map((path) => readSource(root, path)))
     const files = await read(game.files)
     const problems = [...adviseOnSource(files), ...adviseOnKeys(await read(sourceFiles(root)))]
@@ -92,7 +100,7 @@ async function check(
       const checked = { ...one, games: all.filter((_, other) => other !== at) }
       const changed = new Set<string>()
       const found = await checkWithCopies(checked, copies, { seconds, source: sourceOf(root), roomOptions, changed })
-      lateInputs.push(lateInputPath(one.game, game.options.maxInputWaitMs, changed))
+      facts.lateInputs.push(lateInputPath(one.game, game.options.maxInputWaitMs, changed))
       for (const problem of [...captured.take(), ...found])
         problems.push(all.length === 1 ? problem : { ...problem, where: `${one.game.id}: ${problem.where}` })
     }

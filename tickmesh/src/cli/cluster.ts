@@ -19,6 +19,8 @@ import { stopWithNpm } from './stop-with-npm.ts'
 
 const POLL_MS = 250
 const MATCHES_PER_SHARD = 2
+const STAND_INS =
+  'Without --database, saves are temporary, no effect is called, and handlers in rules.answers get a refusal.'
 
 interface Running extends LocalCluster {
   readonly supervisor: Supervisor
@@ -38,7 +40,7 @@ export async function run(
   }
   requireNode('A cluster')
   const settings = readClusterSettings(args, process.env)
-  const { shards, drainMs, journalDir } = settings
+  const { shards, drainMs } = settings
   const build = await findBuild(folder)
   process.env.NODE_ENV ??= 'production'
   const display = new ClusterDisplay()
@@ -54,12 +56,14 @@ export async function run(
   const database = new SharedDatabase()
   const clusters: Running[] = []
   // A roll deletes the files of the build that it replaces, so each region gets a build of its own.
-  const planned = localClusters(settings, journalDir ?? temporaryFolder())
+  const memory = settings.journalDir ?? temporaryFolder()
+  const planned = localClusters(settings, memory)
+  const scratchDatabase = settings.hasDatabase ? undefined : join(memory, 'saves.db')
   const builds = [build, ...(await Promise.all(planned.slice(1).map(() => findBuild(folder))))]
   for (const [at, cluster] of planned.entries()) {
     const { region, trial } = cluster
     const layout = clusterLayout(cluster.settings, cluster.memory)
-    const launch = (number: number) => ({ ...layout(number), trial })
+    const launch = (number: number) => ({ ...layout(number), trial, scratchDatabase })
     const tell: typeof say = (line, about) => say(region === undefined ? line : `[${region.name}] ${line}`, about)
     const supervisor = new Supervisor({
       shards,
@@ -72,7 +76,7 @@ export async function run(
     })
     clusters.push({ ...cluster, supervisor, say: tell, isUp: false })
   }
-  if (shards === 1) say('With one shard, no other can take over when it dies.')
+  for (const line of noticesOf(settings)) say(line)
 
   let isStopping = false
   /** The cluster to which commands apply. */
@@ -126,6 +130,13 @@ export async function run(
   process.stdout.on('error', () => isStopping || stop())
   stopWithNpm()
   return await new Promise<never>(() => {})
+}
+
+function noticesOf({ hasDatabase, shards }: ClusterSettings): string[] {
+  return [
+    hasDatabase ? [] : STAND_INS,
+    shards === 1 ? 'With one shard, no other can take over when it dies.' : [],
+  ].flat()
 }
 
 function cameUp(cluster: Running): void {

@@ -22,7 +22,8 @@ export async function readCrash(file: string | undefined, seat: string | undefin
       ? "The file has no inputs, because the failure was not an error in one of the room's ticks."
       : 'The next tick gets the same inputs, messages, joins and leaves.',
     'Module variables and pending async work are lost, and onRestore runs first.',
-    'No effect runs, and saves stay in memory. Each edit goes back to the paused match.',
+    'No effect is called, and one that would answer is refused. Saves stay in memory.',
+    'Each edit goes back to the paused match.',
     'To set breakpoints, attach your editor or chrome://inspect to the debugger.',
   ]
   console.log(`\n${lines.map((line) => `  ${printable(line)}`).join('\n')}\n`)

@@ -8,7 +8,9 @@ import { labelParts } from '../commands/bench/report-page/network-condition-labe
 import { FLAG, readArguments, readPort, TEXT } from '../commands/command-line.ts'
 import { ownClient, requireViteClient } from '../project/own-client.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { type SharedGame, startSharing } from '../share/share-by-tunnel.ts'
+import { builtClient, ownBuiltClient, sharedGame } from '../share/dev-client.ts'
+import { otherMachinesPlugin } from '../share/other-machines.ts'
+import { startSharing } from '../share/share-by-tunnel.ts'
 import { SharedPageBuilder } from '../share/shared-page-builder.ts'
 import { DEV_COMMAND, type DevCommand } from '../vite/dev-game.ts'
 import { badNetworkPlugin, type DevNetwork } from '../vite/network-conditioner.ts'
@@ -57,7 +59,8 @@ export async function run(args: readonly string[]): Promise<number> {
     throw new ProjectError("A crash file has players' data, so --crash cannot be used with --share.")
   if (values.share) requireViteClient('"dev --share"', 'Build the game, and run: npx tickmesh start --share')
   if (values.device !== undefined) requireViteClient('--device', "Use your browser's CPU throttling.")
-  const hasOwnClient = ownClient() !== undefined
+  const client = ownClient()
+  const hasOwnClient = client !== undefined
   const crash = await readCrash(values.crash, values.seat)
   const { port, host = crash && 'localhost' } = values
   // The game's server reads its settings from the variables.
@@ -67,14 +70,15 @@ export async function run(args: readonly string[]): Promise<number> {
   const isSlow = isSlowDevice(values.device)
   const simulated = [network && badNetworkPlugin(network), isSlow && slowDevicePlugin]
   const share = values.share ? await startSharing() : undefined
-  const page = share && new SharedPageBuilder()
+  const page = new SharedPageBuilder()
   const vite: ViteDevServer = await createServer({
     ...inProject('.', 'dev', [
       tickmesh(),
       listenOnAllAddresses,
       hasOwnClient && withoutViteClient,
       simulated,
-      page?.plugin,
+      page.plugin,
+      otherMachinesPlugin((server) => (hasOwnClient ? ownBuiltClient(server, client) : builtClient(server, page))),
       commandPlugin(crash, () => vite),
     ]),
     clearScreen: false,
@@ -100,7 +104,7 @@ export async function run(args: readonly string[]): Promise<number> {
   stopWithNpm()
   // The game's own timers and promises run in this process.
   process.on('uncaughtException', (error) => devGameOf(vite)?.uncaught(error))
-  if (page !== undefined) share?.(sharedGame(vite, page))
+  share?.(sharedGame(vite, page))
   return await new Promise<never>(() => {})
 }
 
@@ -116,25 +120,6 @@ function commandPlugin(crash: DevCommand['crash'], vite: () => ViteDevServer): P
     isListening = true
   }
   return { name: DEV_COMMAND, api: { crash, needsKeys } }
-}
-
-function sharedGame(vite: ViteDevServer, page: SharedPageBuilder): SharedGame {
-  const running = () => devGameOf(vite)?.reloader.running()
-  const { base } = vite.config
-  // The author learns at once if the page cannot be built.
-  void page.current(base)
-  return {
-    base,
-    async server() {
-      const game = await running()
-      return game && `http://127.0.0.1:${game.port}`
-    },
-    async page() {
-      const game = await running()
-      const folder = await page.current(base)
-      return game === undefined || folder === undefined ? undefined : { folder, options: game.page }
-    },
-  }
 }
 
 /** Returns undefined if no option asks for a bad network. */

@@ -10,6 +10,7 @@ import { DATABASE_FLAGS, findDatabase } from '../commands/game-database.ts'
 import { gameOfRecording } from '../commands/recordings/find-game-for-recording.ts'
 import { type GameModule, gamesOf, type ProjectGame } from '../project/game-module.ts'
 import { ProjectError } from '../project/project-error.ts'
+import { standInNotice } from '../testing/stand-in-effects.ts'
 import { testUpgrade, type UpgradeFailure } from '../testing/test-upgrade.ts'
 import { loadVersion } from '../vite/load-game-version.ts'
 import { judgeSaves, savesText, touchesRows, tryDatabase } from './diff-saves.ts'
@@ -78,7 +79,8 @@ async function compareGame(old: ProjectGame, next: ProjectGame, { files, touches
   const recordings = files && (await tryRecordings(old, next, files))
   const ok = comparison.release.obstacles.length === 0 && (recordings?.failures.length ?? 0) === 0
   const builds = { old: old.game.build ?? '', new: next.game.build ?? '' }
-  const lines = [...textOf(comparison, builds, touchesRows), ...(recordings ? trialText(recordings) : [])]
+  const ofTrial = recordings ? [trialText(recordings), standInNotice([next]) ?? []].flat() : []
+  const lines = [...textOf(comparison, builds, touchesRows), ...ofTrial]
   return { ok, json: { builds, ...comparison, recordings }, lines, saves: comparison.saves }
 }
 

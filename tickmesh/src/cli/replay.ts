@@ -125,6 +125,7 @@ async function show(call: Call, bytes: Uint8Array, { room }: CheckedRecording): 
   console.log(
     `  ${isPrivate ? 'Only this machine can open it' : 'All who reach it see the secrets of the match'}. Press Ctrl-C to stop.\n`,
   )
+  console.log('  The server behind the page calls no effects, and saves only in memory.\n')
   if (call.opensBrowser && address !== undefined) {
     vite.config.server.open = address
     vite.openBrowser()

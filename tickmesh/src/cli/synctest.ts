@@ -3,6 +3,7 @@
 import { styleText } from 'node:util'
 import { FLAG, readArguments, readCount, TEXT } from '../commands/command-line.ts'
 import { gamesOf } from '../project/game-module.ts'
+import { standInNotice } from '../testing/stand-in-effects.ts'
 import { syncTest } from '../testing/sync-test.ts'
 import { syncTestText } from '../testing/sync-test-report.ts'
 import { loadGame } from '../vite/load-game.ts'
@@ -17,6 +18,8 @@ export async function run(args: readonly string[]): Promise<number> {
   const loaded = await loadGame(process.cwd())
   try {
     let code = 0
+    const notice = standInNotice(gamesOf(loaded))
+    if (notice !== undefined && values.json !== true) console.log(notice)
     for (const { game, rules, bots } of gamesOf(loaded)) {
       const result = await syncTest(game, rules, { ...settings, bots })
       const ok = result.difference === undefined

@@ -7,6 +7,7 @@ import type { Game, Shape } from '@tickmesh/shared'
 import { isRecord } from '@tickmesh/shared/internal'
 import type { Bots } from '../bots/define-bots.ts'
 import type { PageOptions } from '../static-page/page-headers.ts'
+import { withStandInEffects } from '../testing/stand-in-effects.ts'
 import { ProjectError } from './project-error.ts'
 
 export interface ProjectGame {
@@ -26,6 +27,8 @@ export interface GameModule extends ProjectGame {
   readonly onServer?: ((server: Server) => unknown) | undefined
   /** Not an export: identifies the code of a built server, Tickmesh included. */
   readonly codeHash?: string | undefined
+  /** Not an export: set by `liveGameModule`. Only then does a server get the game's own options. */
+  readonly isLive?: true | undefined
 }
 
 /** These files are tried in this order, from the project's folder. */
@@ -40,8 +43,26 @@ export function findGameFile(root: string): string {
   )
 }
 
-/** Checks the exports of a game's file. `file` is for error messages. */
+/** Checks the exports of a game's file, and replaces its effects by stand-ins. `file` is for error messages. */
 export function gameModule(exported: Readonly<Record<string, unknown>>, file: string): GameModule {
+  return withStandIns(liveGameModule(exported, file))
+}
+
+/** `onEffect` gets the name of each effect that would run. */
+export function withStandIns(module: GameModule, onEffect?: (name: string) => void): GameModule {
+  return { ...module, ...standInGames(module, onEffect), isLive: undefined }
+}
+
+export function standInGames(
+  { rules, games }: GameModule,
+  onEffect?: (name: string) => void,
+): Pick<GameModule, 'rules' | 'games'> {
+  const others = games?.map((one) => ({ ...one, rules: withStandInEffects(one.rules, onEffect) }))
+  return { rules: withStandInEffects(rules, onEffect), ...(others && { games: others }) }
+}
+
+/** Like `gameModule`, with the real effects. It is only for servers that people play on. */
+export function liveGameModule(exported: Readonly<Record<string, unknown>>, file: string): GameModule {
   const { games = [], onServer, options = {}, page = { strict: false } } = exported
   const first = projectGame(exported, file)
   if (!Array.isArray(games) || !games.every((one) => isGame(one?.game) && isRules(one.rules)))
@@ -56,6 +77,7 @@ export function gameModule(exported: Readonly<Record<string, unknown>>, file: st
     options,
     page,
     onServer,
+    isLive: true,
   }
 }
 

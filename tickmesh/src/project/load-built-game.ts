@@ -6,7 +6,7 @@ import { readSettings, type ServeOptions, type Variables } from '@tickmesh/serve
 import { VERSION } from '@tickmesh/server/internal'
 import { BUILT_GAME, BUILT_PAGE, BUILT_SERVER, CODE_HASH, COPY_OF } from './build-output-paths.ts'
 import { loadBuiltEnv } from './env-files.ts'
-import { type GameModule, gameModule } from './game-module.ts'
+import { type GameModule, liveGameModule } from './game-module.ts'
 import { limitWasmCompiler } from './limit-wasm-compiler.ts'
 import { nodeModule } from './node-module-compat.ts'
 import { ownClient, serverDirOf } from './own-client.ts'
@@ -55,7 +55,7 @@ export async function loadBuiltGame({ server } = builtFolders()): Promise<GameMo
   const file = join(server, BUILT_GAME)
   loadBuiltEnv(server)
   const codeHash = codeHashIn(server)
-  return { ...gameModule(await import(pathToFileURL(file).href).catch(explainMissingFile), file), codeHash }
+  return { ...liveGameModule(await import(pathToFileURL(file).href).catch(explainMissingFile), file), codeHash }
 }
 
 /** Tickmesh is not in the build, and can be upgraded without a new one. */

@@ -23,10 +23,20 @@ export interface SharedGame {
   page(): Promise<BuiltPage | undefined>
 }
 
+/** Returns a function that lists a page's folder only when the page has changed. */
+export function pageServerCache(): (page: BuiltPage) => PageServer {
+  let listed: { readonly key: string; readonly serve: PageServer } | undefined
+  return (page) => {
+    const key = JSON.stringify(page)
+    if (listed?.key !== key) listed = { key, serve: servePage(page.folder, page.options) }
+    return listed.serve
+  }
+}
+
 /** Opens the tunnel, or throws if no program is there. Call the result once the game runs and handles Ctrl-C. */
 export async function startSharing(): Promise<(game: SharedGame) => void> {
   let game: SharedGame | undefined
-  let listed: { readonly key: string; readonly serve: PageServer } | undefined
+  const serverOf = pageServerCache()
   let isStopping = false
   const gateway = await openGateway({
     async server() {
@@ -35,9 +45,7 @@ export async function startSharing(): Promise<(game: SharedGame) => void> {
     },
     async page() {
       const page = await game?.page()
-      const key = JSON.stringify(page)
-      if (listed?.key !== key) listed = page && { key, serve: servePage(page.folder, page.options) }
-      return listed?.serve
+      return page && serverOf(page)
     },
   })
   const { link } = await openTunnel(gateway, (problem) => isStopping || console.error(problem))

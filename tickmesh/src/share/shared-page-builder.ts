@@ -1,36 +1,44 @@
-/** Under `tickmesh dev --share`, friends get a built page, because Vite's own is made of the project's source files. */
+/** Under `tickmesh dev`, other machines and friends of `--share` get a built page, because Vite's own is made of the project's source files. */
 import { fork } from 'node:child_process'
+import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
+import { readdir, readFile, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { extname, join } from 'node:path'
 import type { Plugin } from 'vite'
+import { isPrivate } from '../project/private-files.ts'
 import { findViteConfig } from '../project/vite-config-file.ts'
 
 const BUILDER = new URL(`./page-build-process${extname(import.meta.url)}`, import.meta.url)
 
+export interface PageBuild {
+  readonly folder: string
+  /** An edit that only the server runs leaves it the same. */
+  readonly hash: string
+}
+
 /** Make this object before Vite starts, which adds the secrets of `.env` to the variables. */
 export class SharedPageBuilder {
   readonly #variables = { ...process.env }
-  readonly #folder = mkdtempSync(join(tmpdir(), 'tickmesh-shared-'))
+  #folder: string | undefined
   #count = 0
   #hasChanged = true
-  /** The folder of the newest build that succeeded. */
-  #built: Promise<string | undefined> = Promise.resolve(undefined)
+  /** The newest build that succeeded. */
+  #built: Promise<PageBuild | undefined> = Promise.resolve(undefined)
 
   /** Add this plugin to the dev server. A changed configuration or `.env` file starts the dev server anew. */
   readonly plugin: Plugin = {
     name: 'tickmesh:shared-page',
     configureServer: () => this.#changed(),
-    watchChange: () => this.#changed(),
+    watchChange: (file) => {
+      // A running game keeps writing such files.
+      if (!isPrivate(file) && !file.endsWith('.tickmesh')) this.#changed()
+    },
   }
 
-  constructor() {
-    process.once('exit', () => rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 }))
-  }
-
-  /** Builds the page if a file has changed, and returns its folder. */
-  current(base: string): Promise<string | undefined> {
+  /** Builds the page if a file has changed. */
+  current(base: string): Promise<PageBuild | undefined> {
     if (this.#hasChanged) this.#built = this.#built.then((before) => this.#build(base, before))
     this.#hasChanged = false
     return this.#built
@@ -41,14 +49,31 @@ export class SharedPageBuilder {
   }
 
   /** In a process of its own, a build neither holds up the ticks nor changes the variables of the running game. */
-  async #build(base: string, before: string | undefined): Promise<string | undefined> {
+  async #build(base: string, before: PageBuild | undefined): Promise<PageBuild | undefined> {
+    this.#folder ??= temporaryFolder()
     const folder = join(this.#folder, String(++this.#count))
     const execArgv = process.execArgv.filter((flag) => !flag.startsWith('--inspect'))
     const config = findViteConfig('.', 'dev')
     const args = [folder, base, ...(config === undefined ? [] : ['--config', config])]
     const [code] = await once(fork(BUILDER, args, { env: this.#variables, execArgv }), 'exit')
-    const unused = code === 0 ? before : folder
+    const built = code === 0 ? { folder, hash: await hashOf(folder) } : undefined
+    const unused = built === undefined ? folder : before?.folder
     if (unused !== undefined) rmSync(unused, { recursive: true, force: true, maxRetries: 3 })
-    return code === 0 ? folder : before
+    return built ?? before
   }
+}
+
+function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'tickmesh-shared-'))
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }))
+  return folder
+}
+
+async function hashOf(folder: string): Promise<string> {
+  const hash = createHash('sha256')
+  for (const name of (await readdir(folder, { recursive: true })).sort()) {
+    const file = join(folder, name)
+    if ((await stat(file)).isFile()) hash.update(name).update(await readFile(file))
+  }
+  return hash.digest('hex')
 }

@@ -20,6 +20,8 @@ export interface ShardRole {
   readonly usesAuthority: boolean
   /** Set under `tickmesh cluster --regions`. */
   readonly trial?: Trial | undefined
+  /** Set under `tickmesh cluster` without `--database`. The game then saves in this file, and calls no effects. */
+  readonly scratchDatabase?: string | undefined
   /** True with `sharing`. Only the previous release reads this. */
   readonly hasPipe: boolean
   /** Set if players come through the supervisor's port. `clusterPort` may be 0. */

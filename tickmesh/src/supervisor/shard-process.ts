@@ -37,7 +37,7 @@ export interface ShardRow {
   readonly report: ShardReport | undefined
 }
 
-export interface Launch extends Partial<Pick<ShardRole, 'usesAuthority' | 'sharing' | 'trial'>> {
+export interface Launch extends Partial<Pick<ShardRole, 'usesAuthority' | 'sharing' | 'trial' | 'scratchDatabase'>> {
   /** The flags of `tickmesh start`. */
   readonly args: readonly string[]
   /** Secrets belong here, because other users can see a process's arguments. */
@@ -75,7 +75,7 @@ export class ShardProcess {
   constructor(
     number: number,
     build: Build,
-    { args, variables, usesAuthority = false, trial, sharing }: Launch,
+    { args, variables, usesAuthority = false, trial, sharing, scratchDatabase }: Launch,
     owner: ShardOwner,
   ) {
     this.number = number
@@ -83,7 +83,16 @@ export class ShardProcess {
     this.build = build
     const hasPipe = sharing !== undefined
     const operatorKey = process.env.TICKMESH_CLUSTER_KEY ?? null
-    const role: ShardRole = { number, build: foldersOf(build), usesAuthority, hasPipe, trial, sharing, operatorKey }
+    const role: ShardRole = {
+      number,
+      build: foldersOf(build),
+      usesAuthority,
+      hasPipe,
+      trial,
+      sharing,
+      scratchDatabase,
+      operatorKey,
+    }
     const output = sharing === undefined ? 'pipe' : 'inherit'
     const child = fork(build.program, ['start', ...args], {
       cwd: build.folder,

@@ -69,7 +69,8 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
     return { ...options, cluster: { ...options.cluster, authority: authorityOf(supervisor) } }
   }
   try {
-    obey(await startBuilt(role.build, settings, role.trial?.ports), role, control, keepsMatches)
+    const local = { regionPorts: role.trial?.ports, scratchDatabase: role.scratchDatabase }
+    obey(await startBuilt(role.build, settings, local), role, control, keepsMatches)
   } catch (error) {
     await say({ t: 'failed', problem: explained(error) ?? ((error instanceof Error && error.stack) || String(error)) })
     return 1

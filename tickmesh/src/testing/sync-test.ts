@@ -14,6 +14,7 @@ import { GameErrorCollector } from './game-error-collector.ts'
 import { Lab, type Path } from './lab.ts'
 import { sendRandomMessages } from './random-messages.ts'
 import { randomPlayer } from './random-player.ts'
+import { withStandInEffects } from './stand-in-effects.ts'
 
 export interface SyncTestOptions<S extends Shape = Shape> {
   /** How long the match takes, in seconds of virtual time; 20 by default. */
@@ -62,7 +63,7 @@ const PATHS: readonly Path[] = [
  *     const { difference } = await syncTest(game, rules, { bots, seconds: 20 })
  *     expect(difference).toBeUndefined()
  *
- * Rejects if the rules throw an error.
+ * Rejects if the rules throw an error. It calls no effects, and `answers` get a refusal.
  */
 export async function syncTest<S extends Shape>(
   game: Game<S>,
@@ -72,7 +73,7 @@ export async function syncTest<S extends Shape>(
   checkOptions('syncTest', options)
   const { seconds = 20, seed = 1, players = 4, repeatTicks = 8, bots, roomOptions, onProgress } = options
   const errors = new GameErrorCollector()
-  const gameCoverage = new GameCoverage(game, rules)
+  const gameCoverage = new GameCoverage(game, withStandInEffects(rules))
   const lab = new Lab({
     keepsPlayers: true,
     game,

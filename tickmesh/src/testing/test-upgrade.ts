@@ -18,6 +18,7 @@ import {
 import { GameErrorCollector } from './game-error-collector.ts'
 import { Lab, physicsLoading } from './lab.ts'
 import { randomPlayer } from './random-player.ts'
+import { withStandInEffects } from './stand-in-effects.ts'
 
 export interface UpgradeTestOptions {
   /** The definition of the version that made the recordings. */
@@ -70,6 +71,7 @@ const PATH = { rttMs: 50 }
 /**
  * Tests `rules.upgrade` with recorded matches. After each upgrade, the players come back to their seats, and play with
  * random inputs. Recordings have no timers, effects and identities, so the upgraded rooms have none. Characters are new.
+ * It calls no effects, and `answers` get a refusal.
  *
  *     const { failures } = await testUpgrade(game, rules, { from: oldGame, recordings: [readFileSync(file)] })
  *     expect(failures).toEqual([])
@@ -91,7 +93,7 @@ export async function testUpgrade<S extends Shape>(
       for (const match of momentsOf(journal, times)) {
         tick = match.tick
         tried++
-        const failure = await playOn(game, rules, { journal, match, playMs, fromRules })
+        const failure = await playOn(game, withStandInEffects(rules), { journal, match, playMs, fromRules })
         if (failure === undefined) continue
         failed++
         const isKnown = failures.some((other) => other.recording === recording && other.message === failure.message)

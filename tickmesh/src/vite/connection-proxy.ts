@@ -5,7 +5,7 @@
  */
 import { type IncomingMessage, request as openRequest, type ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
-import type { ViteDevServer } from 'vite'
+import type { Connect, ViteDevServer } from 'vite'
 import { isProxied } from './dev-url-fallback.ts'
 import { proxyWebSocket } from './websocket-proxy.ts'
 
@@ -23,7 +23,7 @@ const OF_ONE_CONNECTION = new Set(['connection', 'keep-alive', 'transfer-encodin
 /** `running` waits for a server that is starting, so a page that loads during a change gets the new one. */
 export function proxyConnections(vite: ViteDevServer, running: () => Promise<ServedGame | undefined>): void {
   vite.httpServer?.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-    if (VITE_PROTOCOLS.test(request.headers['sec-websocket-protocol'] ?? '')) return
+    if (isViteSocket(request)) return
     // A page that closes meanwhile must not end the process.
     socket.on('error', () => socket.destroy())
     const pass = (game: ServedGame | undefined) => {
@@ -37,7 +37,19 @@ export function proxyConnections(vite: ViteDevServer, running: () => Promise<Ser
       .then(pass)
       .catch(() => socket.destroy())
   })
-  vite.middlewares.use((request, response, next) => {
+  vite.middlewares.use(gameRequests(vite, running))
+}
+
+export function isViteSocket({ headers }: IncomingMessage): boolean {
+  return VITE_PROTOCOLS.test(headers['sec-websocket-protocol'] ?? '')
+}
+
+/** Passes on the HTTP requests that are for the game's server. */
+export function gameRequests(
+  vite: ViteDevServer,
+  running: () => Promise<ServedGame | undefined>,
+): Connect.NextHandleFunction {
+  return (request, response, next) => {
     // WebRTC starts with a POST request. All other requests are for the page.
     if (request.method !== 'POST' && request.method !== 'OPTIONS') next()
     else {
@@ -46,7 +58,7 @@ export function proxyConnections(vite: ViteDevServer, running: () => Promise<Ser
         else next()
       })
     }
-  })
+  }
 }
 
 /** Clients that know only host and port ask at `/tickmesh`. A page under a base or a link puts its folder in front. */

@@ -3,7 +3,8 @@ import type { Log, LogLine } from '@tickmesh/server'
 import { type CrashReport, type DevMatches, loadDevMatches } from '@tickmesh/server/internal'
 import { NetError } from '@tickmesh/shared'
 import type { Plugin, ViteDevServer } from 'vite'
-import type { GameModule } from '../project/game-module.ts'
+import { type GameModule, liveGameModule, withStandIns } from '../project/game-module.ts'
+import { isolated } from '../project/isolated-game.ts'
 import { BrowserLogBridge } from './browser-log-bridge.ts'
 import { describeResumed, describeSavedLevels } from './describe-edit.ts'
 import { devOptions } from './env-and-settings.ts'
@@ -13,11 +14,11 @@ import { GameReloader } from './game-reloader.ts'
 import { LoopBreaker } from './loop-breaker.ts'
 import { networkOptions } from './network-conditioner.ts'
 import { type Edit, type EditPlan, keepsMatches, planEdit } from './plan-edit.ts'
-import { projectFolder } from './project-folder.ts'
+import { isStartedByCommand, projectFolder } from './project-folder.ts'
 import { ReplacedVersions } from './replaced-versions.ts'
 import { gameEnvironmentOf, importGame } from './server-environment.ts'
 import { serverLog } from './server-log.ts'
-import { isolated, type RunningGame, startBehindVite } from './start-behind-vite.ts'
+import { type RunningGame, startBehindVite } from './start-behind-vite.ts'
 import { suspectedRenames } from './suspected-renames.ts'
 
 /** What `tickmesh dev` adds to plain Vite. */
@@ -43,6 +44,8 @@ export class DevGame {
   readonly pages: BrowserLogBridge
   readonly dataFiles: FileReadTracker
   edit: Edit = {}
+  /** How often the open pages had to reload. */
+  pageReloads = 0
   readonly #vite: ViteDevServer
   readonly #inner: { port: number }
   readonly #command: DevCommand | undefined
@@ -121,11 +124,25 @@ export class DevGame {
     const importAnew = async () => {
       environment.moduleGraph.invalidateAll()
       this.dataFiles.forgetVersions()
-      return await importGame(environment, await this.dataFiles.evaluator())
+      return await importGame(environment, await this.dataFiles.evaluator(), liveGameModule)
     }
     const loaded = await importAnew().catch(() => new Promise((end) => setTimeout(end, SAVING_MS)).then(importAnew))
     const module = { ...loaded, options: devOptions(loaded.options) }
-    return this.#command?.crash === undefined ? module : isolated(module)
+    return this.#isLive ? module : this.#forTool(module)
+  }
+
+  /** Only `tickmesh dev` and plain Vite run the real game. Any other command, and a crash file, get an isolated one. */
+  get #isLive(): boolean {
+    return this.#command === undefined ? !isStartedByCommand(this.#vite.config) : this.#command.crash === undefined
+  }
+
+  #forTool(live: GameModule): GameModule {
+    const skip = (name: string): void =>
+      this.#log({ level: 'warn', event: 'effect-skipped', message: `rules.effects.${name} would run now.` })
+    const module = isolated(withStandIns(live, skip))
+    if (this.#command?.crash === undefined) return module
+    // The match has failed in production, where these checks are off.
+    return { ...module, options: { ...module.options, development: false, syncTest: false } }
   }
 
   #replace(old: GameModule | undefined, next: GameModule): void {
@@ -229,7 +246,9 @@ export class DevGame {
   }
 
   #reloadPages(): void {
-    if (!this.#arePagesNew) this.#vite.ws.send({ type: 'full-reload' })
+    if (this.#arePagesNew) return
+    this.#vite.ws.send({ type: 'full-reload' })
+    this.pageReloads++
     this.#arePagesNew = true
   }
 

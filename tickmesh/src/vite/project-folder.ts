@@ -35,6 +35,11 @@ export function fromRoot(config: UserConfig, path: string): string {
   return normalizePath(relative(config.root ?? '.', join(projectFolder(config), path)))
 }
 
+/** False under plain Vite. */
+export function isStartedByCommand(config: { readonly plugins: readonly unknown[] }): boolean {
+  return config.plugins.some(isProjectPlugin)
+}
+
 function isProjectPlugin(plugin: unknown): plugin is Plugin<string> {
   return typeof plugin === 'object' && plugin !== null && 'name' in plugin && plugin.name === NAME
 }

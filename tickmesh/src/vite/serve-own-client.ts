@@ -20,10 +20,31 @@ import { isWithin } from './resolve-asset-paths.ts'
 const VITE_CLIENT = /^\/@vite\/client$|\/vite\/dist\/client\/env\.mjs$/
 const NOT_FOUND = 'Not found. This is the game server: open the URL of your own dev server, or build the client.\n'
 
-export function serveOwnClient(vite: ViteDevServer, { clientDir, browserBundle }: OwnClient): void {
+export function serveOwnClient(vite: ViteDevServer, client: OwnClient): void {
+  const script = `<script nonce="${NONCE}">${consoleScript(vite.config.base).children}</script>`
+  // The game's server may import a changed file, too. A reloaded page waits for the new server.
+  const serve = ownClientFiles(vite, client, script, () => vite.ws.send({ type: 'full-reload' }))
+  vite.middlewares.use((request, response, next) => {
+    if (VITE_CLIENT.test(pathOf(request.url) ?? '') || isProxied(vite, request.url)) next()
+    else serve(request, response).catch(next)
+  })
+}
+
+/** Returns the function that answers requests for the client's files. It adds `script` to each HTML file. */
+export function ownClientFiles(
+  vite: ViteDevServer,
+  { clientDir, browserBundle }: OwnClient,
+  script: string,
+  onChange: () => void,
+) {
   const folder = clientDir && posix.join(projectFolder(vite.config), clientDir)
+  vite.watcher.on('all', (_event, file) => {
+    if (folder !== undefined && isWithin(normalizePath(file), folder)) onChange()
+  })
   const layout = layoutOf(folder === undefined ? [] : [folder], './')
-  const answer = async (request: IncomingMessage, response: ServerResponse, path: string): Promise<void> => {
+  return async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    const path = pathOf(request.url)
+    if (path === undefined) return sendText(response, 400, 'The URL is malformed.\n')
     response.setHeader('Cache-Control', 'no-cache')
     if (browserBundle && posix.basename(path) === BROWSER_BUNDLE)
       return void response
@@ -38,18 +59,6 @@ export function serveOwnClient(vite: ViteDevServer, { clientDir, browserBundle }
       return void send(request, encodeURI(found.name), { root: folder, dotfiles: 'allow' }).pipe(response)
     const html = await readFile(join(folder, found.name), 'utf8')
     // The script comes last, because some browsers ignore an import map that follows an import.
-    const script = `<script nonce="${NONCE}">${consoleScript(vite.config.base).children}</script>`
     response.setHeader('Content-Type', 'text/html; charset=utf-8').end(html + script)
   }
-  vite.watcher.on('all', (_event, file) => {
-    if (folder === undefined || !isWithin(normalizePath(file), folder)) return
-    // The game's server may import this file, too. A reloaded page waits for the new server.
-    vite.ws.send({ type: 'full-reload' })
-  })
-  vite.middlewares.use((request, response, next) => {
-    const path = pathOf(request.url)
-    if (path === undefined) sendText(response, 400, 'The URL is malformed.\n')
-    else if (VITE_CLIENT.test(path) || isProxied(vite, request.url)) next()
-    else answer(request, response, path).catch(next)
-  })
 }

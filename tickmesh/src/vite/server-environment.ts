@@ -103,9 +103,13 @@ function keep(environment: DevEnvironment, runner: ModuleRunner): void {
  * Loads the game's current code. Each call runs all its modules anew, so the code of a server that still runs does not
  * change.
  */
-export function importGame(environment: DevEnvironment, evaluator?: ModuleEvaluator): Promise<GameModule> {
+export function importGame(
+  environment: DevEnvironment,
+  evaluator?: ModuleEvaluator,
+  read = gameModule,
+): Promise<GameModule> {
   const file = findGameFile(projectFolder(environment.config))
-  return importAnew(environment, file, (exported) => gameModule(exported, file), evaluator)
+  return importAnew(environment, file, (exported) => read(exported, file), evaluator)
 }
 
 /** Runs a file of the project anew, with all its modules. Returns what `read` makes of its exports. */

@@ -1,6 +1,6 @@
 /** Starts a game's server on a loopback port, with Vite as its proxy. */
-import { type InnerOptions, serverNeedsDatabase } from '@tickmesh/server/internal'
-import { type GameModule, gamesOf } from '../project/game-module.ts'
+import type { InnerOptions } from '@tickmesh/server/internal'
+import type { GameModule } from '../project/game-module.ts'
 import { checkDataPaths } from '../project/public-folder-guard.ts'
 import { serveGame } from '../project/serve-game.ts'
 import { framedBy, type PageOptions } from '../static-page/page-headers.ts'
@@ -29,14 +29,4 @@ export async function startBehindVite(module: GameModule, given: InnerOptions): 
   const page = framedBy(module.page, options.frameAncestors)
   const server = await serveGame({ ...module, options: { ...debuggerOptions(), ...options } }, { ...inner, ...given })
   return { path, page, port: server.port, close: () => server.close() }
-}
-
-/** The game for a crash file: it runs as in production, but without its database, logins, error tracker and `onServer`. */
-export function isolated(module: GameModule): GameModule {
-  const { log: _log, record: _record, cluster: _cluster, agones: _agones, ...local } = module.options
-  const { authenticate: _authenticate, logins: _logins, tickets: _tickets, ...open } = local
-  const rules = gamesOf(module).map((one) => one.rules)
-  const database = serverNeedsDatabase(rules, module.options) && { database: 'memory' }
-  const options = { ...open, ...database, development: false, syncTest: false, keepMatches: false }
-  return { ...module, options, onServer: undefined }
 }

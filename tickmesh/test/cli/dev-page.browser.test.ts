@@ -1,7 +1,7 @@
 // @module-tag long
 /** Opens a page of `tickmesh dev` in Chromium, as a phone in the same network does. */
 import type { Browser, ConsoleMessage } from 'playwright-core'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 import { shareUntilFailure } from '../../../scripts/rigs/shared-set-up.ts'
 import { prebundle } from './prebundle.ts'
@@ -37,4 +37,17 @@ it("plays from the machine's address, and shows warnings of the server in the pa
   await expect
     .poll(() => warnings.join('\n'), { timeout: 10_000 })
     .toMatch(/warning \[tickmesh server\] room\.attributes are nearly full/)
+})
+
+it('plays on another machine, whose page reloads after an edit', { timeout: 120_000 }, async () => {
+  const own = new SampleProject()
+  onTestFinished(() => own.remove())
+  const [, address = ''] = await own.run('dev', '--port', '0', '--host', '127.0.0.1').prints(/(http:\S+)/)
+  const phone = await browser.newPage({ extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.7' } })
+  const title = () => expect.poll(() => phone.title().catch(() => ''), { timeout: 60_000 })
+  await phone.goto(address, { timeout: 60_000 })
+  await title().toBe('hello')
+  expect(await phone.content()).not.toContain('@vite/client')
+  own.change('src/page.ts', 'document.title =', "document.title = 'edited ' +")
+  await title().toBe('edited hello')
 })

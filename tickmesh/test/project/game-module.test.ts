@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { findGameFile, gameModule } from '../../src/project/game-module.ts'
+import { isolated } from '../../src/project/isolated-game.ts'
 import { bots, game, rules } from '../cli/sample-game/src/game.ts'
 
 describe('the exports of a game’s file', () => {
@@ -28,6 +29,18 @@ describe('the exports of a game’s file', () => {
     [{ game, rules, options: 8080 }, 'src/game.ts exports a "options" of the wrong kind.'],
   ])('that are missing or wrong are named, with an example: %#', (exported, message) => {
     expect(() => gameModule(exported, 'src/game.ts')).toThrow(message)
+  })
+
+  it('reach a tool without the effects of any game, and without options that lead outside', () => {
+    const outside = () => expect.unreachable()
+    const paying = { effects: { pay: outside } }
+    const ofProduction = { database: 'env://URL', record: { dir: 'x' }, log: outside, agones: true, unknownYet: 1 }
+    const options = { ...ofProduction, maxRooms: 3, lobby: { chat: outside }, webrtc: { portRange: {} } }
+    const exported = { game, rules: paying, games: [{ game, rules: paying }], options, onServer: outside }
+    const module = isolated(gameModule(exported, 'src/game.ts'))
+    for (const { rules } of [module, ...module.games]) rules.effects.pay()
+    expect(module.options).toEqual({ maxRooms: 3, database: 'memory', lobby: true, webrtc: true, keepMatches: false })
+    expect(module.onServer).toBeUndefined()
   })
 
   it('come from src/server.ts if there is one, else from src/game.ts', () => {

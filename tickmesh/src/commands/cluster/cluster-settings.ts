@@ -22,6 +22,7 @@ export const CLUSTER_HELP = `  tickmesh cluster [flags]
     --standby 1                   how many other shards keep a live replica of each match
     --drain-ms 5000               how long a draining shard keeps running matches that it cannot migrate
     --journal-dir DIR             persists matches and membership, so that a stopped cluster can resume
+    --database URL                saves there, and calls the game's effects. By default, saves are temporary, and no effect is called
     --authority URL               a tie-breaker: a store that casts one extra vote (or TICKMESH_AUTHORITY)
 
   Each shard gets all other flags: see "tickmesh start --help". Only this machine can reach the shards, unless you pass --host.
@@ -45,6 +46,8 @@ export interface ClusterSettings {
   readonly drainMs: number
   readonly journalDir: string | undefined
   readonly authority: string | undefined
+  /** Whether a flag names the database. Variables and the game's options may name that of production. */
+  readonly hasDatabase: boolean
   /** Flags of `tickmesh start` that all shards get. */
   readonly shardArgs: readonly string[]
   readonly shardVariables: Variables
@@ -100,6 +103,7 @@ export function readClusterSettings(args: readonly string[], variables: Variable
     drainMs,
     journalDir: values['journal-dir'] ? resolve(checkedPath(values['journal-dir'], '--journal-dir')) : undefined,
     authority: values.authority || variables.TICKMESH_AUTHORITY || undefined,
+    hasDatabase: Boolean(values.database) || rest.some((arg) => arg.startsWith('--database-url-file')),
     // Of two equal flags, the later one wins.
     shardArgs: ['--cluster', 'local', '--host', host, '--drain-ms', String(drainMs), ...withWholePaths(rest)],
     // The URL may have a password, and other users can see the arguments of a process.

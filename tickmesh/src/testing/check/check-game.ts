@@ -4,6 +4,7 @@ import type { GameWithRules, Rules } from '@tickmesh/server/host'
 import type { Game, Shape } from '@tickmesh/shared'
 import { checkNamesOf, checkOptions } from '@tickmesh/shared/internal'
 import type { Bots } from '../../bots/define-bots.ts'
+import { withStandInEffects } from '../stand-in-effects.ts'
 import { findIdleBlockers } from './find-room-idle-blockers.ts'
 import { findServerVariable, findUnsentState } from './find-state-outside-world.ts'
 import { adviseOnClosureTimers } from './lint-closure-timers.ts'
@@ -61,15 +62,17 @@ export interface CheckOptions {
  *
  * `tickmesh check` runs your modules several times, but this function has only one copy of them. So it misses a
  * variable that gets the same value in all rooms, a counter that only the rules use, and some of what a restart loses.
- * In its short matches beside other rooms, the check ignores errors and runs no effects.
+ * In its short matches beside other rooms, the check ignores errors. It calls no effects, and `answers` get a refusal.
  */
 export function checkGame<S extends Shape>(
   checked: CheckedGame<S>,
   options: CheckOptions = {},
 ): Promise<readonly Problem[]> {
-  const only = checked as unknown as CheckedGame<Shape>
   checkOptions('checkGame.checked', checked)
   checkOptions('checkGame', options)
+  const given = checked as unknown as CheckedGame<Shape>
+  const games = given.games?.map((other) => ({ ...other, rules: withStandInEffects(other.rules) }))
+  const only = { ...given, rules: withStandInEffects(given.rules), games }
   return withUnknownOptions('warning', () =>
     checkWithCopies(only, { forServer: async () => only, forPage: async () => only.game }, options, false),
   ).then((problems) => problems.filter(({ code }) => !ONLY_IN_COMMAND.includes(code)))

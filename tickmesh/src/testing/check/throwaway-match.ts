@@ -1,4 +1,4 @@
-/** A short match beside the main one of `checkGame`. Its errors are ignored, and its effects do nothing. */
+/** A short match beside the main one of `checkGame`. Its errors are ignored. */
 import type { JoinOverOptions, Room } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server/host'
 import { type Game, type InputSample, NetError, SeededRandom, type Shape } from '@tickmesh/shared'
@@ -45,7 +45,7 @@ export class ThrowawayMatch {
     this.lab = new Lab({
       keepsPlayers: true,
       game,
-      rules: this.#quiet(rules),
+      rules: this.#watchingOptions(rules),
       seed,
       roomOptions,
       development: false,
@@ -53,8 +53,7 @@ export class ThrowawayMatch {
     })
   }
 
-  #quiet(rules: Rules): Rules {
-    const effects = Object.fromEntries(Object.keys(rules.effects ?? {}).map((name) => [name, () => {}]))
+  #watchingOptions(rules: Rules): Rules {
     const onCreate: Rules['onCreate'] = (room) => {
       const get = (target: RoomOptions, name: string | symbol): unknown => {
         if (typeof name === 'string') this.optionsRead.add(name)
@@ -63,7 +62,7 @@ export class ThrowawayMatch {
       Object.assign(room, { options: new Proxy(room.options, { get }) })
       return rules.onCreate?.(room)
     }
-    return Object.assign(Object.create(Object.getPrototypeOf(rules)), rules, { effects, onCreate })
+    return Object.assign(Object.create(Object.getPrototypeOf(rules)), rules, { onCreate })
   }
 
   /** A player who `plays` makes random inputs, and others make none. With a `resume` token, it returns to its seat. */

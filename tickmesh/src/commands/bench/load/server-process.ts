@@ -90,7 +90,7 @@ answerTasks<ServerTasks>({
     }
     // In rooms that the players fill, bots would only come and go while the players join.
     const bots = factsOf(module, choices).needsBots ? module.bots : undefined
-    const { url } = await serveGame({ ...module, bots, onServer: undefined, options }, {})
+    const { url } = await serveGame({ ...module, bots, options: {} }, options)
     return { url, features: { hasWebRtc, keepsMatches } }
   },
   check: async () => {},
