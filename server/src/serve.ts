@@ -8,7 +8,6 @@ import type { Server as HttpServer, ServerResponse } from 'node:http'
 import { Server as TlsServer } from 'node:tls'
 import type { Game, Shape } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
-import { checkOptions } from '@tickmesh/shared/internal'
 import { uselessOrigins } from './connections/allowed-origins.ts'
 import { ConnectionGuard, type ConnectionGuardOptions, type RequestSource } from './connections/connection-guard.ts'
 import { DEFAULT_LIMITS, type Limits, limitsAddresses } from './connections/limits.ts'
@@ -32,7 +31,6 @@ import { ignoreRejection, isThenable } from './log/catch-game-errors.ts'
 import { failureLine } from './log/game-error-log-line.ts'
 import { countedLog } from './log/log-level-counters.ts'
 import type { Log } from './log/log-line.ts'
-import { logAdvice } from './log/log-usage-warning.ts'
 import { measureHeadroom } from './measure-headroom.ts'
 import { monitorStalls } from './monitor-process-stalls.ts'
 import { Agones } from './operations/agones/agones.ts'
@@ -53,7 +51,8 @@ import { type Server, type ServerParts, serverOf } from './server-handle.ts'
 import { checkRegion } from './settings/check-region.ts'
 import { crashDirOf, givenUpEffectsFileOf, journalDirOf } from './settings/journal-dir.ts'
 import { serverNeedsDatabase } from './settings/needs-database.ts'
-import { type InnerOptions, NOT_THE_AUTHORS, type ServeOptions } from './settings/serve-options.ts'
+import { refuseUnknownOptions } from './settings/refuse-unknown-options.ts'
+import type { InnerOptions, ServeOptions } from './settings/serve-options.ts'
 import type { ClusterServer, PlayersPort } from './shard/cluster-server.ts'
 import type { ServeClusterOptions } from './shard/options.ts'
 import { listenAsShard, type ShardListenerOptions } from './shard/shard-listener.ts'
@@ -76,6 +75,7 @@ export async function serve<S extends Shape>(
   rules: Rules<S>,
   options: ServeOptions = {},
 ): Promise<Server<S>> {
+  refuseUnknownOptions(rules, options)
   checkRuntime(options)
   checkRegion(options.region)
   checkHangMs(options.ops?.hangMs)
@@ -102,7 +102,6 @@ async function assemble<S extends Shape>(
   const app = attachTo === undefined ? undefined : checkAttachTo(attachTo)
   const { log, lines, onRefused, flush, dashboard } = monitoredLog(options)
   opened.push(dashboard)
-  checkOptions('serve', { ...options, ...NOT_THE_AUTHORS }, logAdvice(log))
   const agones = agonesOf(options, log)
   const development = options.development ?? processVariable('NODE_ENV') !== 'production'
   const limits = { ...DEFAULT_LIMITS, ...options.limits }

@@ -11,6 +11,7 @@ export {
   checkStepOptions,
   listenToAdvice,
   nameHabits,
+  unknownOptions,
 } from '#check-options'
 export { IN_DEVELOPMENT } from '#development'
 export { FULL_TEXTS } from '#texts'

@@ -22,7 +22,10 @@ import type { WebRtcOptions } from '../transport/rtc-options.ts'
 import type { SharedPort } from '../transport/shared-port.ts'
 
 /** What the commands of `tickmesh` may pass to `serve` besides. */
-export interface InnerOptions extends ServeOptions, Pick<DatabaseOptions, 'shareDatabase' | 'supervisorFolder'> {
+export interface InnerOptions
+  extends ServeOptions,
+    Pick<DatabaseOptions, 'shareDatabase' | 'supervisorFolder'>,
+    Pick<HostOptions, 'keepsPlayers' | 'roomOptions'> {
   /** Further games beside the first one. */
   readonly games?: readonly GameWithRules[]
   readonly sharedPort?: SharedPort
@@ -61,6 +64,8 @@ export const NOT_THE_AUTHORS: Record<Exclude<keyof InnerOptions, keyof ServeOpti
   onClosed: undefined,
   shareDatabase: undefined,
   supervisorFolder: undefined,
+  keepsPlayers: undefined,
+  roomOptions: undefined,
 }
 
 type RoomSetting = 'maxRooms' | 'maxRewindMs' | 'maxInputWaitMs' | 'roomIdleMs' | 'graceMs' | 'spectators' | 'limits'

@@ -2,20 +2,18 @@ import { defineGame } from '@tickmesh/shared'
 import { expect, it } from 'vitest'
 import { serve } from '../../src/serve.ts'
 
-it('a server in production starts with misspelt options, and logs each once', async () => {
-  const game = defineGame({ id: 'typos', input: {}, entities: {} })
-  const said: string[] = []
-  const misspelt: object = { authenticat() {}, limits: { maxConections: 1 } }
-  const server = await serve(game, { lastng: true } as never, {
-    ...misspelt,
-    host: '127.0.0.1',
-    development: false,
-    log: ({ event, message }) => void (/unknown-option|rule-misspelt/.test(event) && said.push(`${event}: ${message}`)),
+const game = defineGame({ id: 'typos', input: {}, entities: {} })
+const other = defineGame({ id: 'other', input: {}, entities: {} })
+
+it.each<[string, object, object]>([
+  ['authenticat is no option of serve, so it does nothing. Did you mean authenticate?', {}, { authenticat() {} }],
+  ['limits.maxConections is no option of serve', {}, { limits: { maxConections: 1 } }],
+  ['lastng is no option of defineRules, so it does nothing. Did you mean lasting?', { lastng: true }, {}],
+  ['Give `authenticate` or `logins` to serve.', { onAuth() {} }, {}],
+  ['interest.visibel is no option', {}, { games: [{ game: other, rules: { interest: { visibel() {} } } }] }],
+])('a server in production refuses to start: %s', async (text, rules, options) => {
+  await expect(serve(game, rules, { ...options, host: '127.0.0.1', development: false })).rejects.toMatchObject({
+    code: 'BAD_ARGUMENT',
+    message: expect.stringContaining(text),
   })
-  await server.close()
-  expect(said).toEqual([
-    'unknown-option: authenticat is no option of serve, so it does nothing. Did you mean authenticate?',
-    'unknown-option: limits.maxConections is no option of serve, so it does nothing. Did you mean maxConnections?',
-    'rule-misspelt: lastng is no option of defineRules, so it does nothing. Did you mean lasting?',
-  ])
 })

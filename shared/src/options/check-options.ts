@@ -1,5 +1,5 @@
 /**
- * Warns of unknown names in what authors write. They are no errors, because the game may still work. This is the only
+ * Warns of unknown names in what authors write. Only `serve` refuses them, in its options and rules. This is the only
  * file of the package that writes to the console: a function such as `int` has no log. Import it as `#check-options`.
  */
 
