@@ -67,7 +67,11 @@ export async function buildPage(
       root: fileURLToPath(new URL(PROJECTS[project], import.meta.url)),
       plugins: [tickmesh()],
       logLevel: 'error',
-      build: { write: false, sourcemap: hasMaps && 'hidden' },
+      build: {
+        write: false,
+        sourcemap: hasMaps && 'hidden',
+        rolldownOptions: { output: { sourcemapExcludeSources: true } },
+      },
     })
     const { client } = builder.environments
     const outputs = [client === undefined ? [] : await builder.build(client)].flat() as Rolldown.RolldownOutput[]

@@ -1,6 +1,7 @@
-/** Guards the border of the page: the server's entries must not get in, and the rules not without a word. */
-import { posix } from 'node:path'
-import type { DevEnvironment, Plugin, Rollup } from 'vite'
+/** Guards the border of the page: neither the server's entries nor the rules may get in. */
+import { existsSync } from 'node:fs'
+import { join, posix } from 'node:path'
+import type { DevEnvironment, Plugin } from 'vite'
 import { GAME_FILES } from '../project/game-module.ts'
 import { projectFolder } from './project-folder.ts'
 import { SCRIPT } from './resolve-asset-paths.ts'
@@ -71,7 +72,7 @@ export function importGuardInBuild(): Plugin {
         return { code: withRemovableRules(code, this.parse(code)), map: null }
       },
     },
-    generateBundle(_options, bundle) {
+    generateBundle({ sourcemapExcludeSources }, bundle) {
       const { build, logger } = this.environment.config
       const root = projectFolder(this.environment.config)
       const chunks = Object.values(bundle).filter((file) => file.type === 'chunk')
@@ -94,9 +95,13 @@ export function importGuardInBuild(): Plugin {
         logger.warn(refusal(entry, lazy?.slice(0, -1) ?? [], root))
       }
       if ([...kept.keys()].some((id) => ROOM_HOST.test(id))) return
-      for (const [id, module] of kept) {
-        const warning = rulesWarning(posix.relative(root, id), module, build.sourcemap ? info(id)?.code : undefined)
-        if (warning !== undefined) logger.warn(warning)
+      const mapsSources = build.sourcemap && !sourcemapExcludeSources
+      const serverFile = GAME_FILES.find((name) => existsSync(join(root, name)))
+      for (const [id, { code, renderedExports }] of kept) {
+        const file = posix.relative(root, id)
+        if (makesRules(code) || (file === serverFile && renderedExports.includes('rules')))
+          this.error(rulesInPage(file))
+        if (mapsSources && makesRules(info(id)?.code)) this.error(rulesInSourceMaps(file))
       }
     },
   }
@@ -136,11 +141,10 @@ function makesRules(code: string | null | undefined): boolean {
   return /(?<!function )\bdefineRules(?:\$\d+)?\(/.test(code?.replaceAll(/^\s*(?:\/\/|\/?\*).*/gm, '') ?? '')
 }
 
-/** `mapped` is the module's whole code, if a source map has it. */
-function rulesWarning(file: string, { code, renderedExports }: Rollup.RenderedModule, mapped?: string | null) {
-  if (makesRules(code) || (GAME_FILES.some((name) => name === file) && renderedExports.includes('rules')))
-    return `The page contains the rules of ${file}, so every player can read them. Move them into src/server.ts, and let the page import only what it needs, by name: import { game } from './game.ts'`
-  return makesRules(mapped)
-    ? `The page's source maps contain the rules of ${file}, so every player can read them. Move them into src/server.ts, or turn build.sourcemap off.`
-    : undefined
+function rulesInPage(file: string): string {
+  return `The page contains the rules of ${file}, so every player could read them. Move them into src/server.ts, and let the page import only what it needs, by name: import { game } from './game.ts'`
+}
+
+function rulesInSourceMaps(file: string): string {
+  return `The page's source maps contain the rules of ${file}, so every player could read them. Move them into src/server.ts, or turn build.sourcemap off.`
 }

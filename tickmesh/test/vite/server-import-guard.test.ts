@@ -14,11 +14,11 @@ beforeEach(() => {
 afterEach(() => project.remove())
 
 /** Builds this page, and returns its code and the warnings. */
-async function built(page: string, sourcemap = false) {
+async function built(page: string, sourcemap = false, sourcemapExcludeSources = false) {
   project.write({ 'src/page.ts': page })
   const warnings: string[] = []
   const customLogger = { ...createLogger('silent'), warn: (text: string) => void warnings.push(text) }
-  const options = { write: false, minify: false, sourcemap }
+  const options = { write: false, minify: false, sourcemap, rolldownOptions: { output: { sourcemapExcludeSources } } }
   const result = await build({
     root: project.folder,
     plugins: [tickmesh()],
@@ -48,19 +48,24 @@ export const rules = defineRules(game, { ...more(), async onDisconnect() { await
   expect(code).not.toMatch(/a secret|room\.spawn\("dot"/)
 })
 
-it('rules with an await among their values still build, and get the warning', async () => {
+it('rules with an await among their values cannot be dropped, so they fail the build', async () => {
   project.change('src/game.ts', 'defineRules(game, {', 'defineRules(game, { ...(await Promise.resolve({})),')
-  expect((await built(GAME)).warnings).toContain('The page contains the rules of src/game.ts')
+  await expect(built(GAME)).rejects.toThrow('The page contains the rules of src/game.ts')
 })
 
-it('the build warns of a page that contains the rules', async () => {
-  const { code, warnings } = await built("import * as all from './game.ts'\nconsole.log(all)")
-  expect(code).toContain('room.spawn("dot"')
-  expect(warnings).toContain('The page contains the rules of src/game.ts')
+it('a page that contains the rules fails to build', async () => {
+  const page = "import * as all from './game.ts'\nconsole.log(all)"
+  await expect(built(page)).rejects.toThrow('The page contains the rules of src/game.ts')
 })
 
-it('the build warns of source maps with the rules, but not of a page that runs them itself', async () => {
-  expect((await built(GAME, true)).warnings).toContain('source maps contain the rules of src/game.ts')
+it('an export named rules is public if the server has its own file', async () => {
+  project.write({ 'src/server.ts': 'export {}', 'src/game.ts': "export const rules = 'Catch the stars.'" })
+  expect((await built("import { rules } from './game.ts'\nconsole.log(rules)")).code).toContain('Catch the stars.')
+})
+
+it('source maps with the rules fail the build, but a page that runs them itself does not', async () => {
+  await expect(built(GAME, true)).rejects.toThrow('source maps contain the rules of src/game.ts')
+  expect((await built(GAME, true, true)).warnings).toBe('')
   const local =
     "import { playLocally } from 'tickmesh/local'\nimport { game, rules } from './game.ts'\nplayLocally(game, rules)"
   expect((await built(local)).warnings).toBe('')
