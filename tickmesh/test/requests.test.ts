@@ -174,3 +174,31 @@ it('useRequest shows what has become of the newest request in a local room', { t
   buy.unmount()
   await room.leave()
 })
+
+it('a broadcast skips the players in `except`, and refuses anything else there', async () => {
+  const chat = defineGame({
+    id: 'chat',
+    input: {},
+    entities: {},
+    messages: { toClient: { said: { line: int(0, 9) } } },
+  })
+  const match = testMatch(chat, {})
+  const heard: number[][] = []
+  for (let n = 0; n < 3; n++) {
+    const lines: number[] = []
+    heard.push(lines)
+    const { room } = await match.join()
+    room.onMessage('said', ({ line }) => lines.push(line))
+  }
+  const players = [...match.room.players.values()]
+  match.room.broadcast('said', { line: 1 }, { except: players[0] })
+  match.room.broadcast('said', { line: 2 }, { except: players.slice(1) })
+  match.room.broadcast('said', { line: 3 }, { except: undefined })
+  expect(() => match.room.broadcast('said', { line: 4 }, { except: 1 as never })).toThrow('is no player')
+  await match.run(200)
+  expect(heard).toEqual([
+    [2, 3],
+    [1, 3],
+    [1, 3],
+  ])
+})

@@ -45,13 +45,6 @@ import type { Seats } from './seats/seats.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
-const NO_EXCEPT = {
-  code: 'UNKNOWN_OPTION',
-  where: 'room.broadcast.except',
-  problem: 'except is no option of room.broadcast, so all players get the message.',
-  remedy: 'Call room.send for each of the others.',
-} as const
-
 const noHandler = (name: string) =>
   ({
     code: 'UNKNOWN_OPTION',
@@ -214,11 +207,23 @@ export class RoomFacade {
     })
   }
 
-  broadcast(message: string, values?: Values, options?: { readonly except?: unknown }): void {
-    if (options?.except !== undefined && this.#options.development) advise(NO_EXCEPT)
+  broadcast(
+    message: string,
+    values?: Values,
+    options?: { readonly except?: Player | readonly Player[] | undefined },
+  ): void {
+    if (this.#options.development) checkOptions('room.broadcast', options)
+    const skipped = [options?.except ?? []].flat()
+    if (skipped.some((one) => !(one instanceof PlayerFacade)))
+      throw new NetError(
+        'BAD_ARGUMENT',
+        '`except` of room.broadcast is no player.',
+        'Pass a player, or an array of players.',
+      )
     const bytes = this.#pack(message, values)
-    const seated = this.#awake.seats.players.filter((player) => player.seated)
-    this.#sendToAll(seated, bytes, () => this.#parts.hooks.tap?.('to', 'all', message, values))
+    const seated = this.#awake.seats.players.filter((player) => player.seated && !skipped.includes(player.forRules))
+    const to = skipped.length === 0 ? 'all' : `all but seat ${skipped.map(({ seat }) => seat).join(', ')}`
+    this.#sendToAll(seated, bytes, () => this.#parts.hooks.tap?.('to', to, message, values))
   }
 
   sendToViewers(entity: View, message: string, values?: Values): void {

@@ -98,6 +98,7 @@ export const KNOWN_OPTIONS = {
   'readGltf': 'files',
   'readTiled': 'files inheritFromXml',
   'room.board': 'limit player',
+  'room.broadcast': 'except',
   'room.effect': 'key player',
   'room.joinAgain': 'onRetry signal ticket timeoutMs',
   'room.joinDestination': 'inputDelayTicks maxRollbackTicks sample signal',

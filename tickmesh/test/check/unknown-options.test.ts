@@ -130,14 +130,14 @@ describe('a habit from Colyseus', () => {
         onJoin(room, player) {
           Reflect.set(room, 'state', 7)
           read.push(Reflect.get(room, 'state'), Reflect.get(player, 'sessionId'))
-          Reflect.apply(room.broadcast, room, ['hello', {}, { except: player }])
+          Reflect.apply(room.broadcast, room, ['hello', {}, { exept: player }])
         },
       })
       const { room } = await testMatch(game, rules).join()
       read.push(Reflect.get(room, 'onStateChange'), typeof room.onMessage)
     })
     expect(read).toEqual([7, undefined, undefined, 'function'])
-    expect(found).toEqual(['room.state', 'player.sessionId', 'room.broadcast.except', 'room.onStateChange'])
+    expect(found).toEqual(['room.state', 'player.sessionId', 'room.broadcast.exept', 'room.onStateChange'])
   })
 
   it('is found in the code of hooks, but a timeout that is awaited is none', async () => {

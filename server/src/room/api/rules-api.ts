@@ -378,9 +378,13 @@ export interface Room<S extends Shape = Shape> {
   ): void
   /**
    * Like `send`, but to all players. Spectators get it after their delay. In `onLeave`, the player who leaves is still
-   * in `room.players`, on both the server and the clients.
+   * in `room.players`, on both the server and the clients. The players in `except` do not get it.
    */
-  broadcast<Name extends keyof S['toClient'] & string>(message: Name, values: SentValues<S['toClient'][Name]>): void
+  broadcast<Name extends keyof S['toClient'] & string>(
+    message: Name,
+    values: SentValues<S['toClient'][Name]>,
+    options?: { readonly except?: Player<S> | readonly Player<S>[] | undefined },
+  ): void
   /**
    * Like `broadcast`, but only to the players who see this entity, such as a line of local chat. `rules.interest` decides,
    * by where everything is at the moment of the call. Without `interest`, all players get the message. Spectators always
