@@ -86,6 +86,29 @@ describe('a player who travels', () => {
     expect(playerOf(match.room).options).toEqual({ turnedBack: true })
   })
 
+  it('pays a toll of `onJoin` only where it arrives, and not again where it is turned back to', async () => {
+    const hero = defineCharacter({ initial: { gold: 20, zone: 'main' } })
+    const match = testMatch(town, {
+      character: hero,
+      onCreate: (room) => room.setSeats(1),
+      onJoin(room, player) {
+        hero.change([player], (data) => {
+          data.gold -= room.id === 'main' || room.id === data.zone ? 0 : 5
+          data.zone = room.id
+        })
+      },
+    })
+    await match.join({ room: 'inn' })
+    const ann = await match.join()
+    match.room.travel(playerOf(match.room), { room: 'mill' })
+    await match.until(() => ann.roomId === 'mill', 2_000)
+    const mill = () => match.roomOf(town, 'mill')
+    mill()?.travel(playerOf(mill()), { room: 'inn' })
+    await match.run(2_000)
+    expect(playerOf(mill()).options).toEqual({ turnedBack: true })
+    expect(hero.of(playerOf(mill()))).toEqual({ gold: 15, zone: 'mill' })
+  })
+
   it.each(['new', 'running'])('has its seat in a %s room before a stranger with a quicker line', async (state) => {
     const match = testMatch(town, townRules, { games, network: { rttMs: 300 } })
     if (state === 'running') await (await match.join({ room: 'inn' })).leave()

@@ -488,6 +488,8 @@ export interface Room<S extends Shape = Shape> {
    *
    *     if (!room.travel(player, { game: 'cave', room: 'cave-7' })) room.warn(player, 'The gate is stuck.')
    *
+   * Charge a toll in the destination's `onJoin`, so that only a player who arrives pays it.
+   *
    * With `keepPlaying` or React's hooks, the player also arrives:
    *
    * - after a lost connection, if the client reconnects within the grace period;
