@@ -1,6 +1,6 @@
-/** Tests who hears an event in a game with `rules.interest`, for each type of number that its position can have. */
+/** Tests who hears an event in a game with `rules.interest`, by its position and by its emitter. */
 import type { Rules } from '@tickmesh/server'
-import { axis, defineGame, type Field, fixed, float32, int } from '@tickmesh/shared'
+import { axis, bool, defineGame, entityRef, type Field, fixed, float32, int } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
@@ -56,4 +56,68 @@ describe('an event with a position', () => {
       expect(heard.indexOf('2 closed')).toBeGreaterThan(heard.indexOf('2 bang 5002'))
       expect(heard).toHaveLength(3)
     })
+})
+
+describe('the event of a step', { tags: ['long'] }, () => {
+  const at = { x: int(0, 9_000), y: int(0, 9_000) }
+  const game = defineGame({
+    id: 'ambush',
+    input: {},
+    events: { shot: { target: entityRef() }, whistle: {} },
+    entities: {
+      hero: {
+        fields: { ...at, isCloaked: bool(), target: entityRef(), reveals: bool(), dies: bool() },
+        step(hero, _input, ctx) {
+          if (hero.target === 0) return
+          ctx.emit('shot', { target: hero.target })
+          hero.target = 0
+          if (hero.reveals) hero.isCloaked = false
+          if (hero.dies) ctx.despawn(hero)
+        },
+      },
+      referee: { fields: {}, step: (_referee, _input, ctx) => void (ctx.tick === 25 && ctx.emit('whistle')) },
+    },
+  })
+
+  /** An unowned hero shoots at the player three times, once in each tick of a snapshot interval. */
+  async function play(shooter: object, more = {}) {
+    const heard: string[] = []
+    const warnings: string[] = []
+    const lab = new Lab({
+      game,
+      rules: {
+        interest: { grid: { radius: 200, around: ['hero'] }, visible: (_, __, it) => !it.isCloaked, ...more },
+        onCreate: (room) => void room.spawn('referee'),
+        onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }),
+        onTick(room) {
+          const { tick, world } = room
+          if (tick === 20) for (let n = 0; n < 3; n++) room.spawn('hero', shooter)
+          const hero = [...world.hero].filter(({ owner }) => owner === 0).at(tick - 43)
+          if (hero && tick >= 40 && tick < 43) hero.target = world.hero.ownedBy(1).id
+        },
+      },
+      seed: 1,
+      log: ({ event, message }) => void (event === 'hidden-event' && warnings.push(message.split(' ')[0])),
+    })
+    const client = await lab.join({ path: { rttMs: 20 } })
+    for (const name of ['shot', 'whistle']) client.onEvent(name, () => heard.push(name))
+    await lab.run(1_200)
+    return { heard, warnings }
+  }
+
+  it.each([
+    ['a visible entity', {}, {}],
+    ['a visible entity that it despawns', { dies: true }, {}],
+    ['an entity that it reveals', { isCloaked: true, reveals: true }, {}],
+    ['a hidden entity, if `hears` says so', { isCloaked: true }, { hears: () => true }],
+  ])('reaches a player from %s', async (_name, shooter, more) => {
+    expect(await play(shooter, more)).toEqual({ heard: ['whistle', 'shot', 'shot', 'shot'], warnings: [] })
+  })
+
+  it.each([{ isCloaked: true }, { isCloaked: true, dies: true }, { x: 5_000 }, { x: 5_000, dies: true }])(
+    'stays on the server if its entity is %o, and development says so',
+    async (shooter) => {
+      expect(await play(shooter)).toEqual({ heard: ['whistle'], warnings: ['events.shot'] })
+    },
+  )
 })

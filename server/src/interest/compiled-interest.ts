@@ -54,7 +54,9 @@ export interface InterestTable {
   readonly always: boolean
   /** True if the owner sees around these entities, unless the rule has `center`. */
   readonly sees: boolean
-  /** True if the rule has a `grid`, the type has `max: 1`, and nothing says that it has a place, not even in other fields. */
+  /** True if the rule has a `grid`, and nothing says that the type has a place, not even in other fields. */
+  readonly isPlaceless: boolean
+  /** True if the type `isPlaceless`, and has `max: 1`. */
   readonly isRoomState: boolean
   /**
    * True if clients keep moving entities of this type by themselves while they get no updates. If false, the entities
@@ -150,11 +152,11 @@ function extentOf(plan: TypePlan, { game, rule, ground, errors }: Declared): Ext
   return { width: sideOf(plan, 'width', given?.width), height: sideOf(plan, side, given?.[side]) }
 }
 
-function isRoomState(plan: TypePlan, declared: Declared): boolean {
+function isPlaceless(plan: TypePlan, declared: Declared): boolean {
   const { ground } = declared
-  const { max, grid, hitbox, placeIndex } = plan.type
+  const { grid, hitbox, placeIndex } = plan.type
   const signsOfPlace = [coordinateOf(plan, ground?.x), coordinateOf(plan, ground?.y), extentOf(plan, declared)]
-  return ground !== undefined && max === 1 && [...signsOfPlace, grid, hitbox, placeIndex].every((sign) => !sign)
+  return ground !== undefined && [...signsOfPlace, grid, hitbox, placeIndex].every((sign) => !sign)
 }
 
 function tableOf(plan: TypePlan, first: number, declared: Declared): InterestTable {
@@ -184,7 +186,8 @@ function tableOf(plan: TypePlan, first: number, declared: Declared): InterestTab
     extent: extentOf(plan, declared),
     always: rule.always?.includes(plan.type.name) ?? false,
     sees: x !== undefined && y !== undefined && (rule.grid?.around?.includes(plan.type.name) ?? true),
-    isRoomState: isRoomState(plan, declared),
+    isPlaceless: isPlaceless(plan, declared),
+    isRoomState: plan.type.max === 1 && isPlaceless(plan, declared),
     goesOn: goesOnByItself(plan),
     movement: Uint8Array.from(plan.fields, ({ offset }) => {
       const found = plan.type.fields.find((each) => each.offset === offset)

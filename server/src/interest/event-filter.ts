@@ -1,7 +1,7 @@
 /**
- * Selects the events that each client gets. A client gets the events of its own player and of players that it sees,
- * events near it, and events that name an entity that it sees. It also gets events from the game's server code that
- * have neither a position nor an entity. If the game has a `hears` rule, that rule decides instead.
+ * Selects the events that each client gets. It gets the events of its own player, and those whose emitter it sees. An event
+ * without an emitter goes to those who see an entity that it names. If it names none, it goes to those near its position,
+ * and without a position to all. If the game has a `hears` rule, that rule decides instead.
  *
  * The server decides this once per client and event. Later messages that repeat the event follow the same decision.
  */
@@ -21,10 +21,11 @@ import {
   readEvent,
   type SnapshotSource,
   seatOfKey,
+  teleportsOf,
 } from '@tickmesh/shared/internal'
 import { hasBit } from './bit-set.ts'
 import type { ClientInterest } from './client-interest.ts'
-import type { CompiledInterest } from './compiled-interest.ts'
+import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
 import type { VisibleSetFinder } from './visible-set-finder.ts'
 
 /**
@@ -34,6 +35,12 @@ import type { VisibleSetFinder } from './visible-set-finder.ts'
 const KEPT_TICKS = 2 * MAX_WINDOW_TICKS
 /** A message has room for this many events, until one needs more. */
 const FIRST_EVENTS = MAX_EVENTS_PER_TICK
+
+/** What a client knows of an entity. NOWHERE: the entity has no place that could be in or out of view. */
+const SEEN = 0
+const HIDDEN = 1
+const NOWHERE = 2
+type Sight = typeof SEEN | typeof HIDDEN | typeof NOWHERE
 
 interface EventPlace {
   /** Indices of the event's fields that refer to an entity. */
@@ -74,6 +81,8 @@ export class EventFilter implements EventSource {
   ints: Int32Array
   /** For how many ticks `ClientInterest.events` must have room. */
   readonly keptTicks: number
+  /** Set only in development. Gets the name of an event that a player does not get, although it affects them. */
+  onMissed: ((event: string) => void) | undefined = undefined
   /** The same memory as `ints`, to read `float32` fields. */
   private floats: Float32Array
   private readonly setup: CompiledInterest
@@ -149,7 +158,7 @@ export class EventFilter implements EventSource {
       this.floats = new Float32Array(log.ints.buffer)
     }
     if (viewer.heardTo < to - MAX_WINDOW_TICKS) this.skipTo(viewer, to - MAX_WINDOW_TICKS)
-    for (let tick = viewer.heardTo + 1; tick <= to; tick++) this.decide(viewer, tick, to, current, told)
+    for (let tick = viewer.heardTo + 1; tick <= to; tick++) this.decide(viewer, tick, to, current)
     viewer.heardTo = to
     this.firstTick = from + 1
     this.lastTick = to
@@ -189,61 +198,112 @@ export class EventFilter implements EventSource {
     viewer.heardTo = to
   }
 
-  private decide(viewer: ClientInterest, tick: number, now: number, current: Int32Array, told: Int32Array): void {
+  private decide(viewer: ClientInterest, tick: number, now: number, current: Int32Array): void {
     const { log } = this
     const count = log.count(tick)
     viewer.events.clear(tick)
     for (let n = 0; n < count; n++) {
-      if (this.isFor(viewer, log.at(tick, n), tick, now, current, told)) viewer.events.add(tick, n)
+      if (this.isFor(viewer, log.at(tick, n), tick, now, current)) viewer.events.add(tick, n)
     }
   }
 
-  private isFor(
-    viewer: ClientInterest,
-    at: number,
-    tick: number,
-    now: number,
-    current: Int32Array,
-    told: Int32Array,
-  ): boolean {
+  private isFor(viewer: ClientInterest, at: number, tick: number, now: number, current: Int32Array): boolean {
     const { ints, setup } = this
     const place = this.places[ints[at + EVENT_INDEX] ?? 0]
-    const seat = seatOfKey(ints[at + EVENT_KEY] ?? 0)
     if (place === undefined) return false
     if (setup.rule.hears !== undefined) return this.ask(viewer, at)
-    const since = viewer.since[seat] ?? -1
-    if (seat === viewer.seat || (seat !== 0 && since >= 0 && tick >= since)) return true
-    if (place.x >= 0) {
-      const { target: point, squared } = this.finder.centres
-      const x = at + EVENT_FIELDS + place.x
-      const y = at + EVENT_FIELDS + place.y
-      point[0] = place.stepX === 0 ? (this.floats[x] ?? 0) : (ints[x] ?? 0) * place.stepX
-      point[1] = place.stepY === 0 ? (this.floats[y] ?? 0) : (ints[y] ?? 0) * place.stepY
-      this.finder.centres.measurePoint()
-      if ((squared[0] ?? 0) <= setup.leaveRadius * setup.leaveRadius) return true
-    }
+    const seat = seatOfKey(ints[at + EVENT_KEY] ?? 0)
+    if (seat === viewer.seat) return true
+    const emitter = emitterOf(setup.game, ints, at)
+    const sight = emitter === 0 ? NOWHERE : this.sightOf(viewer, emitter, tick, now, current)
+    if (sight === SEEN) return true
+    if (sight === HIDDEN) return this.withhold(viewer, place, at, current)
+    // The emitter was never in the world for long enough to be seen, so its owner stands in for it.
+    if (seat !== 0) return (viewer.since[seat] ?? -1) >= 0 && tick >= (viewer.since[seat] ?? 0)
+    let namesHidden = false
     for (let n = 0; n < place.refs.length; n++) {
       const id = ints[at + EVENT_FIELDS + (place.refs[n] ?? 0)] ?? 0
-      if (id !== 0 && this.isKnown(viewer, id, tick, now, current, told)) return true
+      const named = id === 0 ? NOWHERE : this.sightOf(viewer, id, tick, now, current)
+      if (named === SEEN) return true
+      if (named === HIDDEN) namesHidden = true
     }
-    return seat === 0 && place.x < 0 && place.refs.length === 0
+    if (namesHidden) return this.withhold(viewer, place, at, current)
+    return place.x >= 0 ? this.isWithin(setup.leaveRadius, place, at) : place.refs.length === 0
+  }
+
+  /** In development, reports an event that names the player's own entity, or that only distance hides but is close by. */
+  private withhold({ seat }: ClientInterest, place: EventPlace, at: number, current: Int32Array): false {
+    const { ints, setup, onMissed } = this
+    if (onMissed === undefined) return false
+    let isAffected = setup.rule.visible === undefined && place.x >= 0 && this.isWithin(setup.radius / 2, place, at)
+    for (let n = 0; n < place.refs.length; n++) {
+      const named = this.placeOf(ints[at + EVENT_FIELDS + (place.refs[n] ?? 0)] ?? 0, current)
+      isAffected ||= named >= 0 && this.ownerAt(named, current) === seat
+    }
+    if (isAffected) onMissed(setup.game.events[ints[at + EVENT_INDEX] ?? 0]?.name ?? '')
+    return false
+  }
+
+  private isWithin(radius: number, place: EventPlace, at: number): boolean {
+    const { ints } = this
+    const { target: point, squared } = this.finder.centres
+    const x = at + EVENT_FIELDS + place.x
+    const y = at + EVENT_FIELDS + place.y
+    point[0] = place.stepX === 0 ? (this.floats[x] ?? 0) : (ints[x] ?? 0) * place.stepX
+    point[1] = place.stepY === 0 ? (this.floats[y] ?? 0) : (ints[y] ?? 0) * place.stepY
+    this.finder.centres.measurePoint()
+    return (squared[0] ?? 0) <= radius * radius
+  }
+
+  /** Returns whether the client saw this entity in `tick`. One that is hidden from it now counts as hidden then, too. */
+  private sightOf(viewer: ClientInterest, id: number, tick: number, now: number, current: Int32Array): Sight {
+    const at = this.placeOf(id, current)
+    if (at < 0) return this.sightOfEnded(viewer, id, tick)
+    if (!hasBit(this.finder.seen, at)) return this.isPlaceless(at, current) ? NOWHERE : HIDDEN
+    return tick === now || this.wasTold(viewer, id) || this.cameIntoView(at, id, tick, now, current) ? SEEN : HIDDEN
   }
 
   /**
-   * Returns whether the client knew this entity when the event happened. False if the entity is hidden from the client
-   * now.
+   * The server looks only once a snapshot. What brings an entity into view, such as a shot from an ambush, may thus be a few
+   * ticks old. Older events stay hidden, and so do those from before a teleport.
    */
-  private isKnown(
-    viewer: ClientInterest,
-    id: number,
-    tick: number,
-    now: number,
-    current: Int32Array,
-    told: Int32Array,
-  ): boolean {
-    const at = this.placeOf(id, current)
-    if (at >= 0 && !hasBit(told, at)) return false
-    return (at >= 0 && tick === now) || this.wasTold(viewer, id)
+  private cameIntoView(at: number, id: number, tick: number, now: number, current: Int32Array): boolean {
+    const memory = now - tick < this.setup.game.ticksPerSnapshot ? this.history.find(tick) : undefined
+    if (memory === undefined) return false
+    const then = this.placeOf(id, memory)
+    const { plan, first } = this.tableAt(at)
+    return then < 0 || teleportsOf(plan.type, memory, then - first) === teleportsOf(plan.type, current, at - first)
+  }
+
+  private sightOfEnded(viewer: ClientInterest, id: number, tick: number): Sight {
+    if (this.wasTold(viewer, id)) return SEEN
+    return this.unseenIn(viewer, id, tick) ?? this.unseenIn(viewer, id, tick - 1) ?? NOWHERE
+  }
+
+  /** For an ended entity that the client has never got. Returns undefined if the snapshot of `tick` lacks it. */
+  private unseenIn({ seat, sent }: ClientInterest, id: number, tick: number): Sight | undefined {
+    const memory = this.history.find(tick)
+    const at = memory === undefined ? -1 : this.placeOf(id, memory)
+    if (memory === undefined || at < 0) return undefined
+    if (this.tableAt(at).always || this.ownerAt(at, memory) === seat) return SEEN
+    if (this.isPlaceless(at, memory)) return NOWHERE
+    if (this.setup.rule.visible !== undefined) return HIDDEN
+    const newest = this.history.find(sent.newest)
+    return newest === undefined || this.placeOf(id, newest) >= 0 ? HIDDEN : NOWHERE
+  }
+
+  /** True for an entity of the room that has no position, such as a referee. It is out of every view, but not hiding. */
+  private isPlaceless(at: number, memory: Int32Array): boolean {
+    return this.tableAt(at).isPlaceless && this.ownerAt(at, memory) === 0
+  }
+
+  private ownerAt(at: number, memory: Int32Array): number {
+    const { plan, first } = this.tableAt(at)
+    return memory[plan.owners + at - first] ?? 0
+  }
+
+  private tableAt(at: number): InterestTable {
+    return this.setup.tables[this.setup.typeOf[at] ?? 0] as InterestTable
   }
 
   private wasTold({ sent }: ClientInterest, id: number): boolean {

@@ -129,9 +129,9 @@ export interface InterestOf<S extends Shape, Room, Player> {
   priority?(room: Room, viewer: Player, entity: AnyView<S>): number
   /**
    * Returns whether a player gets this event. Without this function, a player gets these events:
-   * - its own events, and those of players whose entities it sees
-   * - events within `leaveRadius`, and events that name an entity that the player sees
-   * - events from your server code that have neither a position nor an entity
+   * - its own events, and those of the steps of entities that it sees
+   * - other events, such as those of the rules, if it sees an entity that they name
+   * - if they name no entity: those within `leaveRadius`, and those without a position
    *
    * An event has a position if it has the same position fields as an entity.
    */

@@ -49,6 +49,10 @@ export function makeInterest(
     warnOfEyes,
     watchedTicks,
   })
+  if (development)
+    interest.events.onMissed = missedEventWarning((message) =>
+      log({ level: 'warn', event: 'hidden-event', message, room: id }),
+    )
   const targets = new CulledHitTargets(interest.setup, interest, history)
   sim.context.views = rule.hitsHidden === false ? interest : targets
   if (rule.hitsHidden === undefined && rule.visible !== undefined)
@@ -56,4 +60,16 @@ export function makeInterest(
       hiddenHitWarning(sim, targets, (message) => log({ level: 'warn', event: 'hidden-hit', message, room: id })),
     )
   return interest
+}
+
+/** Warns once for each kind of event. */
+function missedEventWarning(warn: (message: string) => void): (event: string) => void {
+  const reported = new Set<string>()
+  return (event) => {
+    if (reported.has(event)) return
+    reported.add(event)
+    warn(
+      `events.${event} did not reach a player that it affects, because it comes from a hidden entity. If that player may know of it, decide in \`interest.hears\`, or let the rules emit it and name an entity that the player sees.`,
+    )
+  }
 }

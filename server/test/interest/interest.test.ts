@@ -1,5 +1,5 @@
 import { axis, defineGame, entityRef, fixed, int } from '@tickmesh/shared'
-import { EVENT_FIELDS, type EventLog, HEADER_COUNTS, seatOfKey, type View } from '@tickmesh/shared/internal'
+import { EVENT_FIELDS, type EventLog, HEADER_COUNTS, type View } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
@@ -150,7 +150,7 @@ describe('interest', () => {
     expect(kept).toBeGreaterThan(100)
   })
 
-  it('sends a client only events that are near it, that come from something it sees, or that have no place', {
+  it('sends a client only events that come from something it sees, or that have no emitter and no place', {
     tags: ['long'],
   }, () => {
     const lab = new InterestLab({
@@ -173,16 +173,11 @@ describe('interest', () => {
         const there = new Set(lab.idsIn(lab.sim.world.ints))
         for (let k = 0; k < events.count(lab.tick); k++) {
           const at = events.at(lab.tick, k)
-          const [by, x, y] = [2, 3, 4].map((place) => events.ints[at + place] ?? 0) as [number, number, number]
+          const by = events.ints[at + EVENT_FIELDS] ?? 0
           const isBang = events.ints[at] === 0
-          const mine = lab.ownPlaces(client.seat)
-          const reach = Math.min(...mine.map((place) => Math.hypot(place.x - x / 16, place.y - y / 16)))
           if (isBang && !there.has(by)) continue
-          const known = !isBang || reach <= 290 || ids.has(by)
-          const text = eventsOf(lab, events, lab.tick)[k] ?? ''
-          if (known) expect(heard.has(text)).toBe(true)
-          // Distant events must not arrive, except those that a player caused.
-          else if (seatOfKey(events.ints[at + 1] ?? 0) === 0) expect(heard.has(text)).toBe(false)
+          const known = !isBang || ids.has(by)
+          expect(heard.has(eventsOf(lab, events, lab.tick)[k] ?? '')).toBe(known)
           if (own !== undefined) counts[known ? 'near' : 'far']++
         }
       })
