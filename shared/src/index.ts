@@ -58,7 +58,7 @@ export type {
   ViewOf,
   WorldView,
 } from './game/inferred-types.ts'
-export { axis, axis2, button, effort, press, privateInput, setting, stick } from './game/input.ts'
+export { axis, axis2, button, effort, press, privateInput, publicInput, setting, stick } from './game/input.ts'
 export type { AnswerOf } from './game/message-types.ts'
 export { type LinearMotion, linear, type MotionFunction } from './game/motion.ts'
 export type { RequestOptions } from './game/rpc-types.ts'

@@ -1,5 +1,5 @@
 /** Tests that bodies which joints or a `parentRef` connect are drawn together, with `predict: 'near'`. */
-import { clamp, defineGame, entityRef, NO_ENTITY, parentRef, press, stick } from 'tickmesh'
+import { clamp, defineGame, entityRef, NO_ENTITY, parentRef, press, publicInput, stick } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
@@ -13,7 +13,7 @@ function porterGame(kind: 'fixed' | 'hinge') {
   const joints = [{ kind, to: 'held', at: { x: 0, y: -0.7 }, atOther: { x: 0, y: 0.7 } }]
   return defineGame({
     id: 'porter',
-    input: { move: stick(), grab: press(), hurl: press() },
+    input: { move: publicInput(stick()), grab: press(), hurl: press() },
     entities: {
       porter: {
         fields: { ...physics.fields },

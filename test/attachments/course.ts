@@ -1,5 +1,17 @@
 /** A runner, and one round platform on flat ground that may spin, rise or sink. Units are metres. */
-import { angle, defineGame, fixed, groundedFlag, hypot, NO_ENTITY, parentRef, press, stick, watchable } from 'tickmesh'
+import {
+  angle,
+  defineGame,
+  fixed,
+  groundedFlag,
+  hypot,
+  NO_ENTITY,
+  parentRef,
+  press,
+  publicInput,
+  stick,
+  watchable,
+} from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { MODES } from './lifts.ts'
 
@@ -14,7 +26,7 @@ const courseGame = (mode, spin, onShot) =>
     up: 'y',
     predict: MODES[mode],
     watch: watchable(),
-    input: { move: stick(), jump: press(), shoot: press() },
+    input: { move: publicInput(stick()), jump: press(), shoot: press() },
     entities: {
       lift: {
         fields: { ...place, yaw: angle(16) },

@@ -1,5 +1,5 @@
 /** A side view in which heroes jump between the floor and two endless lifts, with the frames that each screen has drawn. */
-import { defineGame, fixed, groundedFlag, NO_ENTITY, parentRef, press, stick, watchable } from 'tickmesh'
+import { defineGame, fixed, groundedFlag, NO_ENTITY, parentRef, press, publicInput, stick, watchable } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect } from 'vitest'
@@ -25,7 +25,7 @@ export function liftsGame(mode, { place = number, ...options } = {}, onShot = (_
     predict: MODES[mode],
     watch: watchable({ maxMsAgo: 200 }),
     ...options,
-    input: { move: stick(), jump: press(), leap: press(), drop: press(), shoot: press() },
+    input: { move: publicInput(stick()), jump: press(), leap: press(), drop: press(), shoot: press() },
     entities: {
       ...(mode === 'near' && { ball }),
       lift: {

@@ -1,18 +1,26 @@
 /** Each test plays a match twice, with and without something that the villager may not see, and compares all that it gets. */
+import { packControl } from '@tickmesh/shared/internal'
 import {
   bool,
+  button,
   defineGame,
   defineRules,
+  entityRef,
+  fixed,
   grid,
   int,
+  level,
   list,
   ownerOnly,
   press,
   privateInput,
+  publicInput,
   serverOnly,
+  stick,
   teamOnly,
   textField,
 } from 'tickmesh'
+import { physics2d } from 'tickmesh/physics2d'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { LinkSniffer } from '../../tickmesh/src/commands/bench/link-sniffer.ts'
@@ -152,4 +160,126 @@ it('a secret wakes those who may see it, and then the room rests again', async (
   expect(seen.map(({ victim, pack }) => `${victim} ${pack}`)).toEqual(['2 3', '0 3', '0 0'])
   await lab.run(1_000)
   expect([role.fuse, room.stats.isResting]).toEqual([0, true])
+})
+
+const place = fixed(0, 1000, 1 / 16)
+const physics = physics2d({ reach: 100, topSpeed: 10 })
+const MODES = {
+  "'own'": { predict: 'own' },
+  "'all'": { predict: 'all' },
+  'a function': { predict: () => true },
+  "'near'": { predict: 'near', hasBody: true },
+  "'all', with bodies": { predict: 'all', hasBody: true },
+  "'own', with a motion that reads the level": { predict: 'own', readsLevel: true },
+}
+
+/** Each spy has a hand, which stays visible while the spy is cloaked. The steps read every input. */
+function spiesOf({ predict, hasBody = false, readsLevel = false }) {
+  const at = { x: place, y: place }
+  const ball = { fields: physics.fields, body: physics.body({ shape: { kind: 'circle', radius: 1 } }) }
+  return defineGame({
+    id: 'spies',
+    maxPlayers: 2,
+    predict,
+    level: level<{ pace: number }>(),
+    input: {
+      ...{ move: stick(), wave: publicInput(button()), vote: int(0, 9), agrees: button(), aim: stick() },
+      ...{ plan: privateInput(int(0, 9)), play: press({ card: int(0, 9) }), shout: press() },
+    },
+    events: { footstep: at, shouted: { by: entityRef(), ...at }, vanished: at },
+    commands: { shout: { by: entityRef() } },
+    entities: {
+      ...(hasBody && { ball }),
+      hand: { fields: at },
+      spy: {
+        fields: {
+          ...{ ...at, isCloaked: bool(), isLoud: bool(), isDoomed: bool(), waves: bool() },
+          ...{ choice: ownerOnly(int(0, 999)), note: ownerOnly(int(0, 9)), pact: teamOnly(int(0, 9)) },
+          ...{ draws: serverOnly(int(0, 9)), drawn: serverOnly(int(0, 999)) },
+        },
+        motion(spy, { move }, _dt, map) {
+          spy.x += move.x * (readsLevel ? map.pace : 1)
+        },
+        step(spy, { wave, vote, agrees, aim, plan, play, shout }, ctx) {
+          ctx.move(spy)
+          spy.waves = wave
+          spy.choice = vote + plan + Number(agrees) + Math.round(aim.x + 1) + (play ? play.card : 0)
+          if (!ctx.predicting && spy.draws > 0) spy.drawn = Math.floor(ctx.secretRandom() * 999)
+          if (spy.isLoud) ctx.emit('footstep', spy)
+          if (shout) ctx.command('shout', { by: spy.id })
+          if (!spy.isDoomed) return
+          ctx.emit('vanished', spy)
+          ctx.despawn(spy)
+        },
+      },
+    },
+  })
+}
+
+/** Returns all that the rival gets. Its client asks for every input, and rests and walks in turns. */
+async function spyOn(game, hasInterest: boolean, secret: (match) => unknown) {
+  const rules = defineRules(game, {
+    ...(hasInterest && { interest: { grid: { radius: 300, around: ['spy'] }, visible: (_, __, it) => !it.isCloaked } }),
+    onCreate: (room) => room.setLevel({ pace: 1 }),
+    onJoin(room, player) {
+      player.team = player.seat
+      room.spawn('spy', { owner: player.seat, x: 100, y: 100, isCloaked: player.seat === 1 })
+      room.spawn('hand', { owner: player.seat, x: 100, y: 100 })
+    },
+    commands: { shout: (room, { by }) => room.emit('shouted', { by, x: 110, y: 100 }) },
+  })
+  const lab = new Lab({ seed: 1, game, rules, development: false })
+  const got: string[] = []
+  const links = []
+  const held = { spy: {}, rival: { move: { x: 0, y: 0 } } }
+  const page = { path: { rttMs: 60 }, displayHz: 0 }
+  const client = await lab.join({ ...page, sample: () => held.spy })
+  await lab.join({
+    ...page,
+    sample: () => held.rival,
+    tapClient: (link) => links[links.push(link) - 1],
+    tapServer: (link) =>
+      new LinkSniffer(link, { onSend: (bytes) => void got.push(`${lab.scheduler.now().toFixed(3)} ${bytes.join()}`) }),
+  })
+  await lab.run(300)
+  links[0].send('reliable', packControl({ t: 'held', inputs: 2 ** 32 - 1 }))
+  await lab.run(1_200)
+  secret({ spy: lab.host.rooms.get('main').world.spy.ownedBy(1), held: held.spy, client })
+  for (const x of [0, 1, 0]) {
+    held.rival.move.x = x
+    await lab.run(300)
+  }
+  return got
+}
+
+const SECRETS = {
+  'a held field': ({ held }) => Object.assign(held, { vote: 7 }),
+  'a button': ({ held }) => Object.assign(held, { agrees: true }),
+  'a stick': ({ held }) => Object.assign(held, { aim: { x: 1, y: 0 } }),
+  'a privateInput': ({ held }) => Object.assign(held, { plan: 7 }),
+  'a press with values': ({ client }) => client.press('play', { card: 7 }),
+  'an ownerOnly field': ({ spy }) => Object.assign(spy, { note: 7 }),
+  'a teamOnly field': ({ spy }) => Object.assign(spy, { pact: 7 }),
+  'secretRandom and a serverOnly field': ({ spy }) => Object.assign(spy, { draws: 1 }),
+}
+const HIDDEN = {
+  'the position of a hidden entity': ({ spy }) => Object.assign(spy, { x: 150 }),
+  'its events': ({ spy }) => Object.assign(spy, { isLoud: true }),
+  'the event of its last tick': ({ spy }) => Object.assign(spy, { isDoomed: true }),
+  'an event of the rules that names it': ({ client }) => client.press('shout'),
+}
+
+describe.each([false, true])('with interest: %s, a rival gets the same bytes whatever the secrets', (hasInterest) => {
+  for (const [name, mode] of Object.entries(MODES))
+    it(`with predict: ${name}`, { tags: ['long'] }, async () => {
+      const game = spiesOf(mode)
+      const usual = (await spyOn(game, hasInterest, () => {})).join()
+      const shows = async (secret) => (await spyOn(game, hasInterest, secret)).join() !== usual
+      const leaked: string[] = []
+      for (const [kind, secret] of Object.entries({ ...SECRETS, ...(hasInterest && HIDDEN) }))
+        if (await shows(secret)) leaked.push(kind)
+      expect(leaked).toEqual([])
+      // The control: what is public does change the bytes.
+      expect(await shows(({ held }) => Object.assign(held, { wave: true, move: { x: 1, y: 0 } }))).toBe(true)
+    })
 })

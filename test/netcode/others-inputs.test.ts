@@ -1,7 +1,7 @@
 /** A page that predicts the steps of other players gets the held inputs that these steps read, and no others. */
 
 import { HELD_INPUTS, type Link, packControl } from '@tickmesh/shared/internal'
-import { button, defineGame, defineRules, fixed, int, type Predict, privateInput, stick } from 'tickmesh'
+import { button, defineGame, defineRules, fixed, int, type Predict, privateInput, publicInput, stick } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
 
@@ -14,7 +14,13 @@ function makeGame(predict: Predict) {
     id: 'guards',
     predict,
     maxPlayers: 2,
-    input: { block: button(), lean: stick(), stance: int(1, 3), vote: int(0, 9), plan: privateInput(int(0, 9)) },
+    input: {
+      block: publicInput(button()),
+      lean: publicInput(stick()),
+      stance: publicInput(int(1, 3)),
+      vote: int(0, 9),
+      plan: privateInput(int(0, 9)),
+    },
     entities: {
       fighter: {
         max: 2,
@@ -123,7 +129,7 @@ describe('inputs that other players hold', () => {
   })
 
   it.each<[Predict, string[]]>([
-    ['all', ['block', 'lean', 'stance', 'vote']],
+    ['all', ['block', 'lean', 'stance']],
     ['own', []],
   ])('stay private, though a page asks for all, with predict: %s', async (predict, sent) => {
     const { lab, links, sentInputs } = await start(predict)

@@ -7,11 +7,13 @@ import {
   fixed,
   float32,
   int,
+  level,
   list,
   ownerOnly,
   parentRef,
   press,
   privateInput,
+  publicInput,
   record,
   teamOnly,
 } from 'tickmesh'
@@ -23,7 +25,7 @@ import { checkWithCopies } from '../../tickmesh/src/testing/check/check-game.ts'
 const place = fixed(0, 4000, 1 / 256)
 
 interface Setup {
-  readonly by: 'open' | 'goal' | 'plan' | 'path' | 'order' | 'run' | 'areTeammates'
+  readonly by: 'open' | 'goal' | 'plan' | 'path' | 'order' | 'run' | 'aim' | 'areTeammates'
   readonly predict?: 'own' | 'all' | ((entity: { owner: number }, seat: number) => boolean)
   readonly isFloat?: boolean
   readonly hasHat?: boolean
@@ -51,7 +53,16 @@ function lane({ by, predict = 'all', isFloat, hasHat, areMates, hasInterest, goa
           hero.mana = (hero.mana + 1) % 10
           const { x, open, goal, plan, path, order, owner } = hero
           const areTeammates = ctx.areTeammates(owner, owner) ? open : x
-          const to = { open, goal, plan, path: [...path][0] ?? x, order: order.x, run: x + input.run, areTeammates }
+          const to = {
+            open,
+            goal,
+            plan,
+            path: [...path][0] ?? x,
+            order: order.x,
+            run: x + input.run,
+            aim: x + input.aim,
+            areTeammates,
+          }
           hero.x += clamp(to[by] - x, -1, 1)
         },
       },
@@ -111,6 +122,7 @@ it.each<Setup>([
   { by: 'path' },
   { by: 'order' },
   { by: 'run' },
+  { by: 'aim', aims: true },
   { by: 'areTeammates' },
 ])('the secret is named: %o', { tags: ['long'] }, async (setup) => {
   const { warnings, frames } = await play(setup)
@@ -160,7 +172,7 @@ it('a rival who turns and dashes is drawn the same with an unrelated hidden fiel
     const game = defineGame({
       id: 'dash',
       predict: 'all',
-      input: { run: axis(), dash: press() },
+      input: { run: publicInput(axis()), dash: press() },
       entities: {
         hero: {
           fields: { x: place, y: place, boost: int(0, 9), ammo: hides ? ownerOnly(int(0, 9)) : int(0, 9) },
@@ -218,5 +230,42 @@ it.each([1.2, 3])(
     })
     await lab.run(2000)
     expect(Math.abs(gap)).toBeLessThan(1)
+  },
+)
+
+it.each([false, true])(
+  'an input that a motion reads after the level is named, and its entity still moves; with interest: %s',
+  { tags: ['long'] },
+  async (hasInterest) => {
+    const game = defineGame({
+      id: 'ice',
+      level: level<{ pace: number }>(),
+      input: { run: axis() },
+      entities: {
+        hero: {
+          fields: { x: place, y: place },
+          motion(hero, held, _dt, map) {
+            hero.x += map.pace * held.run
+          },
+        },
+      },
+    })
+    const rules = defineRules(game, {
+      ...(hasInterest && { interest: { visible: () => true } }),
+      onCreate: (room) => room.setLevel({ pace: 1 }),
+      onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }),
+    })
+    const warnings: string[] = []
+    const lab = new Lab({
+      game,
+      rules,
+      seed: 1,
+      log: ({ level, message }) => void (level !== 'info' && warnings.push(message)),
+    })
+    const player = { path: { rttMs: 100 }, sample: () => ({ run: 1 }) }
+    const [ann] = [await lab.join(player), await lab.join(player)]
+    await lab.run(1500)
+    expect(warnings).toEqual([expect.stringContaining('input.run is no publicInput, but a motion')])
+    expect(ann.debug.server.hero.ownedBy(2)?.x).toBeGreaterThan(60)
   },
 )

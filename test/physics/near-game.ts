@@ -1,7 +1,7 @@
 /** A small game with bodies for the tests of `predict: 'near'`, and a match of it. All lengths are in centimetres. */
 import type { FrameView, Room } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server'
-import { defineGame, fixed, int, press, type ShapeOf, stick } from '@tickmesh/shared'
+import { defineGame, fixed, int, press, publicInput, type ShapeOf, stick } from '@tickmesh/shared'
 import { physics2d } from 'tickmesh/physics2d'
 import type { LabOptions, LabPlayerOptions } from 'tickmesh/testing/advanced'
 import { Lab } from '../../bench/src/lab/lab.ts'
@@ -22,7 +22,7 @@ function makeYard(onShot: OnShot = () => {}) {
   return defineGame({
     id: 'yard',
     maxPlayers: 4,
-    input: { move: stick(), shoot: press(), toss: press(), kick: press() },
+    input: { move: publicInput(stick()), shoot: press(), toss: press(), kick: press() },
     events: { waved: {}, burst: { x: fixed(-9000, 9000, 1), y: fixed(-9000, 9000, 1) } },
     entities: {
       player: {

@@ -1,5 +1,5 @@
 /** A 3D match for the tests of `predict: 'near'`: two players walk through rows of crates. Lengths are in metres. */
-import { defineGame, type ShapeOf, stick } from '@tickmesh/shared'
+import { defineGame, publicInput, type ShapeOf, stick } from '@tickmesh/shared'
 import { physics3d } from 'tickmesh/physics3d'
 import { Lab } from '../../bench/src/lab/lab.ts'
 
@@ -9,7 +9,7 @@ const physics = physics3d({
 
 const pile = defineGame({
   id: 'pile',
-  input: { move: stick() },
+  input: { move: publicInput(stick()) },
   entities: {
     player: {
       max: 4,

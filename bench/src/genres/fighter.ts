@@ -1,5 +1,5 @@
 /** A platform fighter for two: run, jump, and a punch with a wind-up, knockback and stun. */
-import { axis, button, clamp, defineBots, defineGame, defineRules, fixed, int } from 'tickmesh'
+import { axis, button, clamp, defineBots, defineGame, defineRules, fixed, int, publicInput } from 'tickmesh'
 
 const place = fixed(0, 600, 1 / 256)
 const speed = fixed(-1000, 1000, 1 / 256)
@@ -10,7 +10,7 @@ export const game = defineGame({
   id: 'fighter',
   maxPlayers: 2,
   predict: 'all',
-  input: { run: axis(), jump: button(), punch: button() },
+  input: { run: axis(), jump: button(), punch: publicInput(button()) },
   entities: {
     fighter: {
       max: 2,

@@ -1,5 +1,5 @@
 /**
- * The held inputs of other players that this client's steps read, but snapshots lack because no motion reads them. The
+ * The public inputs of other players that this client's steps read, but snapshots lack because no motion reads them. The
  * client notes which inputs its steps read, asks the server for them, and writes them into each snapshot.
  */
 import {

@@ -39,7 +39,10 @@ export class InputChangeTracker {
     if (before === undefined || after === undefined) return this.changeAll(tick)
     if (this.compare(this.present, before, after, tick)) this.playersChangedAt = tick
     const { levels } = this.layout
-    for (let l = 0; l < levels.length; l++) this.compare(levels[l]?.offset ?? 0, before, after, tick)
+    for (let l = 0; l < levels.length; l++) {
+      const level = levels[l]
+      if (level?.isWithheld === false) this.compare(level.offset, before, after, tick)
+    }
   }
 
   /** Notes `tick` for each seat whose value differs. The values begin at `offset`. Returns whether there was any. */

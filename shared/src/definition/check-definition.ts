@@ -200,7 +200,7 @@ function checkLevel(place: string, field: AnyField): void {
   if (field.visibility !== 'public') {
     throw definitionError([
       `${place} is ownerOnly, teamOnly or serverOnly, which only fields of entities can be.`,
-      'Use privateInput(...) to hide an input from other players.',
+      'Remove that. Other players get an input only if a motion reads it, or it is a publicInput. privateInput(...) forbids both.',
     ])
   }
   if (field.kind === 'flags' || field.kind === 'float32') {

@@ -27,7 +27,8 @@ export function compileInputs(inputs: Readonly<Record<string, InputDefinition>>,
     if (input.kind === 'level' && input.isStick === true)
       sticks.push({ index: levels.length, tolerance: input.tolerance ?? 0 })
     const heldInput = toHeldInput(input)
-    const kind = { private: heldInput.private, isSetting: heldInput.isSetting === true }
+    const isPublic = heldInput.isPublic === true && !heldInput.private
+    const kind = { isPublic, private: heldInput.private, isSetting: heldInput.isSetting === true }
     for (const { name: part, field } of heldInput.parts)
       levels.push({ name, part, field, index: levels.length, shared: false, ...kind })
   }
@@ -36,8 +37,8 @@ export function compileInputs(inputs: Readonly<Record<string, InputDefinition>>,
 }
 
 /**
- * Marks the inputs that the game's `motion` functions read, or `all` that are not private. The server sends them to all
- * clients, which run these functions, too.
+ * Makes the inputs public that the game's `motion` functions read, because all clients run these. Snapshots have a place
+ * for them. With `all`, or if a motion may read more than it has shown, they have one for each input that is not private.
  */
 export function markShared(
   levels: readonly CompiledLevel[],
@@ -46,15 +47,17 @@ export function markShared(
   all: boolean,
   roomLevel: LevelDeclaration | undefined,
 ): CompiledLevel[] {
-  const read = new Set<string>()
-  for (const entity of entities) {
-    if (entity.motion === undefined || entity.linear.length > 0) continue
-    for (const name of heldInputsReadBy(entity, levels, dt, roomLevel)) read.add(name)
-  }
-  return levels.map((heldInput) => ({ ...heldInput, shared: !heldInput.private && (all || read.has(heldInput.name)) }))
+  const reads = entities
+    .filter(({ motion, linear }) => motion !== undefined && linear.length === 0)
+    .map((entity) => heldInputsReadBy(entity, levels, dt, roomLevel))
+  const hasPlace = all || reads.some(({ readsLevel }) => readsLevel)
+  return levels.map((heldInput) => {
+    const isRead = reads.some(({ names }) => names.has(heldInput.name))
+    return { ...heldInput, shared: !heldInput.private && (hasPlace || isRead), isPublic: heldInput.isPublic || isRead }
+  })
 }
 
-/** True for an input that snapshots lack, but that a client may ask for, because the steps that it predicts read it. */
+/** True for a public input that snapshots lack. A client asks for it if the steps that it predicts read it. */
 export function isRequestable(heldInput: CompiledLevel): boolean {
-  return !heldInput.shared && !heldInput.private
+  return heldInput.isPublic && !heldInput.shared
 }

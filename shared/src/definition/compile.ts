@@ -43,7 +43,7 @@ export function compileGame(given: UntypedDefinition, former?: FormerRules): Com
   const { entities, worldInts } = compileEntities(types, teams ? inputsEnd + seatRows : inputsEnd, given.up)
   checkWorldSize(id, worldInts)
   const physics = definition.compilePhysics?.(entities)
-  // Clients that compute the bodies of other players need all that these players hold.
+  // Clients compute the bodies of other players, so any input may be a `publicInput` without changing the schema.
   const sharesAll = physics !== undefined && definition.predict !== 'own'
   const attachments = compileAttachments(entities, definition.predict ?? 'own', given.up)
   const unhashed = {

@@ -22,13 +22,13 @@ const TRIES = 64
 /** Returns a sample value for each trial. */
 type Sampler<Value = unknown> = (trial: number) => Value
 
-/** A motion that reads the room's level cannot be tried, because there is no room yet. So it counts as reading all inputs. */
+/** There is no room yet, so a motion stops where it reads the level. `names` then has the inputs that it has read before. */
 export function heldInputsReadBy(
   entity: CompiledEntity,
   heldInputs: readonly CompiledLevel[],
   dt: number,
   roomLevel: LevelDeclaration | undefined,
-): Set<string> {
+): { readonly names: ReadonlySet<string>; readonly readsLevel: boolean } {
   const read = new Set<string>()
   const makeEntity = entityProbe(entity)
   const makeHeld = heldProbe(entity.name, heldInputs, read)
@@ -36,7 +36,7 @@ export function heldInputsReadBy(
     try {
       const move = (level?: object) => entity.motion?.(makeEntity(trial), makeHeld(trial), dt, level)
       if (roomLevel === undefined) move()
-      else if (roomLevel.isReadBy(move)) return new Set(heldInputs.map(({ name }) => name))
+      else if (roomLevel.isReadBy(move)) return { names: read, readsLevel: true }
     } catch (error) {
       if (error instanceof NetError) throw error
       throw definitionError(
@@ -47,7 +47,7 @@ export function heldInputsReadBy(
       )
     }
   }
-  return read
+  return { names: read, readsLevel: false }
 }
 
 /** Fields with different values of `place` get different mixes of the points. */

@@ -128,8 +128,10 @@ export interface CompiledLevel {
   readonly field: AnyField
   /** Index in `CompiledGame.levels`, and also in the array with a player's inputs. */
   readonly index: number
-  /** True if the server sends this value to all clients, because a motion reads it, or the game has bodies. */
+  /** True if snapshots have a place for this value. Unless it `isPublic`, the server puts the initial value there. */
   readonly shared: boolean
+  /** True if other clients may know it: it is a `publicInput`, or a motion reads it. It is not part of the schema. */
+  readonly isPublic: boolean
   readonly private: boolean
   /** True if it keeps its value while inputs are missing. It is not part of the schema, because it changes no format. */
   readonly isSetting: boolean

@@ -39,6 +39,8 @@ export interface HeldInput<Value = unknown, Private extends boolean = boolean> {
   readonly kind: 'level'
   /** @internal */
   readonly private: Private
+  /** @internal True for a `publicInput`. */
+  readonly isPublic?: boolean
   /** @internal */
   readonly parts: readonly { readonly name: string; readonly field: AnyField }[]
   /** @internal True if `x` and `y` together have a length of at most 1. */
@@ -183,7 +185,19 @@ export function press(values?: PressFields, options?: { readonly perTick: number
 }
 
 /**
- * Hides an input from other players. A `motion` cannot read it, because the clients of other players run motions too.
+ * Lets other clients have a held input, so that they can predict the steps that read it. Without this, they get only the
+ * inputs that a `motion` reads.
+ *
+ *     predict: 'all',
+ *     input: { move: publicInput(stick()), vote: int(0, 9) }   // rivals get `move`, and never `vote`
+ */
+export function publicInput<Value>(input: HeldInput<Value, false> | Field<Value, 'public'>): HeldInput<Value, false> {
+  return { ...toHeldInput(input), isPublic: true }
+}
+
+/**
+ * Declares that an input must stay secret. A `motion` cannot read it, because the clients of other players run motions
+ * too, and `tickmesh check` accepts that they see its effects late.
  */
 export function privateInput<Value>(level: HeldInput<Value, false> | Field<Value, 'public'>): HeldInput<Value, true> {
   return { ...toHeldInput(level), private: true }

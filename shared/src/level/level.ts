@@ -31,8 +31,8 @@ export interface LevelDeclaration<Data = unknown> {
  *     const game = defineGame({ level: level<Arena>(), … })       // steps read ctx.level
  *     const rules = defineRules(game, { onCreate: (room) => room.setLevel({ walls }) })
  *
- * `defineGame` has no level with which it could try a `motion`. So if a motion reads the level, all clients receive all
- * held inputs of all players. To keep an input from them, and to save its bytes, declare it with `privateInput`.
+ * Let a `motion` read its inputs before it reads the level, as `motion(hero, { move }, dt, level)` does. Other clients get
+ * an input that it reads later only if that is a `publicInput`.
  */
 export function level<Data extends object>(): LevelDeclaration<Data> {
   return { pack: packLevel, unpack: unpackLevel, download: (listener) => new LevelDownload(listener), isReadBy }

@@ -61,6 +61,7 @@ export function gameFromDescription(description: GameDescription): CompiledGame 
       field,
       index,
       shared: false,
+      isPublic: false,
       private: false,
       isSetting: false,
     })),

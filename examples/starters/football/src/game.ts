@@ -1,5 +1,5 @@
 /** What exists on the pitch, and how it moves. The server and all pages run this, so that your own kick shows at once. */
-import { button, defineGame, enumeration, hypot, int, stick, text, timer } from 'tickmesh'
+import { button, defineGame, enumeration, hypot, int, publicInput, stick, text, timer } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { pitch, radius, scenery } from './pitch.ts'
 
@@ -21,7 +21,7 @@ export const game = defineGame({
   // A page draws what its player can soon touch ahead of the server, and the rest as the server has sent it.
   predict: 'near',
   // Each change of a stick corrects the players who touch its owner, so a thumb's smallest moves are left out.
-  input: { move: stick({ tolerance: 0.05 }), kick: button() },
+  input: { move: publicInput(stick({ tolerance: 0.05 })), kick: publicInput(button()) },
   events: { kick: {}, post: {}, goal: { team: enumeration('blue', 'red'), by: int(0, 10) } },
   messages: { toServer: { rename: { name: text(12) } } },
   attributes: {

@@ -6,6 +6,7 @@ import {
   enumeration,
   fixed,
   press,
+  publicInput,
   ranOut,
   type ShapeOf,
   type StepContext,
@@ -40,7 +41,7 @@ export const game = defineGame({
   maxPlayers: SEATS,
   // Every page computes all animals ahead of the server, so that they can push each other.
   predict: 'all',
-  input: { move: stick(), dash: press() },
+  input: { move: publicInput(stick()), dash: press() },
   events: {
     bump: { x: place, y: place },
     coin: { x: place, y: place },

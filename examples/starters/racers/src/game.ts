@@ -8,6 +8,7 @@ import {
   defineGame,
   fixed,
   int,
+  publicInput,
   ranOut,
   type ShapeOf,
   type StepContext,
@@ -54,7 +55,7 @@ export const game = defineGame({
   // Every page draws all cars ahead of the server. With 'near', a distant rival would be drawn in the past, which is
   // several car lengths behind its place in the race.
   predict: 'all',
-  input: { steer: axis(), brake: button(), drift: button() },
+  input: { steer: publicInput(axis()), brake: publicInput(button()), drift: publicInput(button()) },
   events: {
     bump: { x: metres, y: metres, force: int(0, 40, { smooth: true }) },
     boost: { seat: int(0, SEATS) },

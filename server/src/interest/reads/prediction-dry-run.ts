@@ -1,5 +1,5 @@
 /** Computes a tick of the server again, as one player's client would predict it. The room's world does not change. */
-import { type CompiledEntity, Simulation, saveWorld } from '@tickmesh/shared/internal'
+import { advanceByMotion, type CompiledEntity, Simulation, saveWorld } from '@tickmesh/shared/internal'
 import { type Read, tracedSeen, tracedWorld } from './read-tracing-world.ts'
 
 export interface StepRead extends Read {
@@ -41,6 +41,14 @@ export class PredictionDryRun {
     const page = this.load(from, shown)
     page.context.world = page.world.byName
     return this.step(page)
+  }
+
+  /** Like `run`, but only the motions run, as for entities that a client extrapolates. */
+  move(from: Int32Array): Int32Array {
+    const page = this.load(from, this.before)
+    advanceByMotion(page.world, 1 / page.game.tickRate)
+    page.settle()
+    return page.world.ints
   }
 
   /** Returns what the steps read of `ctx.world`, and of the types `targets` in `ctx.seenBy`. */

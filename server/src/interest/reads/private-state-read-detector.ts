@@ -1,6 +1,6 @@
 /**
  * In development, finds the secrets that a client would need to predict the entities of others: their hidden fields,
- * private inputs and teams. It computes a tick as the client would, with and without each secret.
+ * inputs that are not public, and teams. It computes a tick as the client would, with and without each secret.
  */
 import { type CompiledField, type CompiledGame, copyWorld, heldInputOffset } from '@tickmesh/shared/internal'
 import { firstDifference } from './diff-predicted-state.ts'
@@ -37,7 +37,8 @@ export class PrivateStateReadDetector {
     this.#game = game
     this.#warn = warn
     this.#outOfView = parts.filter(({ kind }) => kind === 'entities')
-    this.secrets = game.predict === 'own' ? [] : [...fieldsOf(game, parts), ...inputsOf(game), ...teamsOf(game)]
+    this.secrets =
+      game.predict === 'own' ? motionInputsOf(game) : [...fieldsOf(game, parts), ...inputsOf(game), ...teamsOf(game)]
   }
 
   forget(part: HiddenPart): void {
@@ -54,14 +55,16 @@ export class PrivateStateReadDetector {
     copyWorld(game, predictionDryRun.before, seen)
     for (const part of this.#outOfView) hide(game, part, sight, seen)
     predictionDryRun.playAs(sight.seat)
-    const result = predictionDryRun.run(seen)
+    const isByMotions = game.predict === 'own'
+    const run = (from: Int32Array) => (isByMotions ? predictionDryRun.move(from) : predictionDryRun.run(from))
+    const result = run(seen)
     if (result === undefined) return
     copyWorld(game, result, right)
     // With 'near', the entities of others are drawn from snapshots, unless they are bodies.
     const isDrawn = ({ index }: { readonly index: number }, owner: number) =>
       game.predict !== 'near' || owner === sight.seat || game.physics?.bodies[index] !== undefined
     const effectOf = (from: Int32Array, { matters }: Secret) => {
-      const other = predictionDryRun.run(from)
+      const other = run(from)
       return other === undefined ? 'throws' : firstDifference(game, isDrawn, right, other, matters)
     }
     for (const secret of this.secrets) {
@@ -71,7 +74,9 @@ export class PrivateStateReadDetector {
       if (effect === undefined || effectOf(seen, secret) !== undefined) continue
       this.secrets = this.secrets.filter((other) => other !== secret)
       this.#warn(
-        `${secret.lack}, but other clients predict a step that needs it. So ${describe(effect)}. ${secret.remedy} Or set \`predict\` so that only the owner's client runs that step.`,
+        isByMotions
+          ? `${secret.lack}, but a motion reads it after the level. So other clients move that entity without it, and need more updates. ${secret.remedy}`
+          : `${secret.lack}, but other clients predict a step that needs it. So ${describe(effect)}. ${secret.remedy} Or set \`predict\` so that only the owner's client runs that step.`,
       )
     }
   }
@@ -91,21 +96,31 @@ function fieldsOf(game: CompiledGame, parts: readonly HiddenPart[]): Secret[] {
   })
 }
 
-function inputsOf(game: CompiledGame): Secret[] {
-  const hidden = game.levels.filter((level) => level.private)
-  return [...new Set(hidden.map(({ name }) => name))].map((name) => ({
-    lack: `input.${name} is a privateInput`,
-    remedy: 'If it is no secret, remove privateInput.',
-    // A state that shows a little late, as after a press, is the usual price of a private input.
-    matters: (field) => isPublic(field) && field.field.smooth,
-    remove: ({ seat }, ints) =>
-      hidden
-        .filter((level) => level.name === name)
-        .map(({ index, field }) =>
-          reset(game, ints, heldInputOffset(game, index), field.initial, (other) => other === seat),
-        )
-        .includes(true),
-  }))
+function inputsOf(game: CompiledGame, hidden = game.levels.filter((level) => !level.isPublic)): Secret[] {
+  return [...new Set(hidden.map(({ name }) => name))].map((name) => {
+    const parts = hidden.filter((level) => level.name === name)
+    const isPrivate = parts.some((level) => level.private)
+    return {
+      lack: `input.${name} is ${isPrivate ? 'a privateInput' : 'no publicInput'}`,
+      remedy: isPrivate
+        ? 'If it is no secret, replace privateInput by publicInput.'
+        : `If it is no secret, declare it as \`${name}: publicInput(…)\`, and otherwise with privateInput.`,
+      // A state that shows a little late, as after a press, is the usual price of a private input.
+      matters: (field) => isPublic(field) && (field.field.smooth || !isPrivate),
+      remove: ({ seat }, ints) =>
+        parts
+          .map(({ index, field }) =>
+            reset(game, ints, heldInputOffset(game, index), field.initial, (other) => other === seat),
+          )
+          .includes(true),
+    }
+  })
+}
+
+/** The inputs that a motion can read, although `defineGame` has not seen it do so. */
+function motionInputsOf(game: CompiledGame): Secret[] {
+  const withheld = game.levels.filter((level) => level.shared && !level.isPublic)
+  return inputsOf(game, withheld)
 }
 
 function teamsOf(game: CompiledGame): Secret[] {

@@ -1,5 +1,5 @@
 /**
- * Sends a client the held inputs of other players that it has asked for, because the steps that it predicts read them.
+ * Sends a client the public inputs of other players that it has asked for, because the steps that it predicts read them.
  * They travel beside the snapshots, whose form is part of a game's version.
  */
 import {
@@ -33,7 +33,7 @@ export class RemoteInputSender {
   private readonly known: Int32Array
   private isFirst = true
 
-  /** `inputs` has one bit for each input of the game. The bits of private inputs are ignored. */
+  /** `inputs` has one bit for each input of the game. A request can only choose among the public ones. */
   constructor(game: CompiledGame, seat: number, inputs: number) {
     this.game = game
     this.seat = seat

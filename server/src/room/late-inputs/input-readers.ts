@@ -9,8 +9,11 @@ import { type CompiledEntity, type CompiledGame, heldInputsReadBy, type Simulati
 const steeredTypes = new WeakMap<CompiledGame, Uint8Array>()
 
 function steeredTypesOf(game: CompiledGame): Uint8Array {
-  const isSteered = (type: CompiledEntity): boolean =>
-    type.linear.length === 0 && heldInputsReadBy(type, game.levels, 1 / game.tickRate, game.level).size > 0
+  const isSteered = (type: CompiledEntity): boolean => {
+    if (type.linear.length > 0) return false
+    const { names, readsLevel } = heldInputsReadBy(type, game.levels, 1 / game.tickRate, game.level)
+    return readsLevel ? game.levels.length > 0 : names.size > 0
+  }
   const types = steeredTypes.get(game) ?? Uint8Array.from(game.entities, (type) => Number(isSteered(type)))
   steeredTypes.set(game, types)
   return types

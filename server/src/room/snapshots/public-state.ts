@@ -12,7 +12,7 @@ import {
 /** True if the game declares a field or an input that not all clients get. */
 export function hasSecrets({ entities, levels }: CompiledGame): boolean {
   const hasHidden = ({ fields }: CompiledEntity) => fields.some(({ field }) => field.visibility !== 'public')
-  return entities.some(hasHidden) || levels.some((level) => level.private)
+  return entities.some(hasHidden) || levels.some((level) => !level.isPublic)
 }
 
 /** Both worlds must be settled, and their lists, texts and grids must be in the same store. */
@@ -20,8 +20,10 @@ export function differInPublic(game: CompiledGame, a: Int32Array, b: Int32Array)
   const { entities, levels, seatBase, seatRows } = game
   if (a[HEADER_SEED] !== b[HEADER_SEED] || differ(a, b, HEADER_COUNTS, entities.length)) return true
   if (differ(a, b, seatBase + SEAT_PRESENT * seatRows, seatRows)) return true
-  for (let n = 0; n < levels.length; n++)
-    if (levels[n]?.shared === true && differ(a, b, seatBase + (SEAT_LEVELS + n) * seatRows, seatRows)) return true
+  for (let n = 0; n < levels.length; n++) {
+    const isSent = levels[n]?.shared === true && levels[n]?.isPublic === true
+    if (isSent && differ(a, b, seatBase + (SEAT_LEVELS + n) * seatRows, seatRows)) return true
+  }
   for (let index = 0; index < entities.length; index++) {
     const { base, rows, columns, fields } = entities[index] as CompiledEntity
     for (let column = 0; column < columns; column++) {

@@ -7,8 +7,8 @@ import { hashFinish, hashStep, hashSteps } from '../../bytes/hash.ts'
 import { HEADER_COUNTS, HEADER_SEED, SEAT_PRESENT } from '../../game/compiled-game.ts'
 import type { SnapshotLayout, TypePlan } from './snapshot-layout.ts'
 
-/** Hashes the public state in `memory`. `start` is the hash of the snapshot's tick and events. */
-export function publicHash(layout: SnapshotLayout, memory: Int32Array, start: number): number {
+/** Hashes the public state in `memory`. `start` is the hash of the snapshot's tick and events. The held inputs come from `held`. */
+export function publicHash(layout: SnapshotLayout, memory: Int32Array, start: number, held = memory): number {
   const { levels, types, game } = layout
   let hash = hashStep(start, memory[HEADER_SEED] ?? 0)
   let count = 1
@@ -19,9 +19,9 @@ export function publicHash(layout: SnapshotLayout, memory: Int32Array, start: nu
   for (let seat = 1; seat < game.seatRows; seat++) {
     if (memory[present + seat] === 0) continue
     hash = hashStep(hash, seat)
-    if (first >= 0) hash = hashStep(hash, memory[first + seat] ?? 0)
-    if (second >= 0) hash = hashStep(hash, memory[second + seat] ?? 0)
-    for (let l = 2; l < levels.length; l++) hash = hashStep(hash, memory[(levels[l]?.offset ?? 0) + seat] ?? 0)
+    if (first >= 0) hash = hashStep(hash, held[first + seat] ?? 0)
+    if (second >= 0) hash = hashStep(hash, held[second + seat] ?? 0)
+    for (let l = 2; l < levels.length; l++) hash = hashStep(hash, held[(levels[l]?.offset ?? 0) + seat] ?? 0)
     count += 1 + levels.length
   }
   for (let index = 0; index < types.length; index++) {

@@ -5,6 +5,7 @@
 import { HEADER_COUNTS, SEAT_PRESENT } from '../../game/compiled-game.ts'
 import type { SnapshotSource } from '../../sim/lag-compensation/rewound-world.ts'
 import { World } from '../../world/world.ts'
+import { publicValue } from './collect-held-inputs.ts'
 import { CODING_FLOAT, type SnapshotLayout, type TypePlan } from './snapshot-layout.ts'
 import { moveLinear, moveRows } from './snapshot-motion.ts'
 
@@ -79,7 +80,7 @@ export class Extrapolator {
       const level = levels[l]
       if (level === undefined) continue
       for (let seat = 0; seat < game.seatRows; seat++) {
-        ints[level.offset + seat] = world[present + seat] !== 0 ? (world[level.offset + seat] ?? 0) : level.initial
+        ints[level.offset + seat] = world[present + seat] !== 0 ? publicValue(level, world, seat) : level.initial
       }
     }
   }

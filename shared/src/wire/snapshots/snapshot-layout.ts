@@ -113,6 +113,8 @@ export interface TypePlan {
 export interface HeldInputPlan extends ValuePlan {
   /** Where the values of this input start in `World.ints`. There is one value for each seat. */
   readonly offset: number
+  /** True if clients may not know this input. The encoder takes `initial` for it; the decoder takes what it gets. */
+  readonly isWithheld: boolean
   /** True if the input can go two ways from its neutral value, as a stick can. */
   readonly axis: boolean
   readonly changed: number
@@ -334,8 +336,9 @@ function typePlan(
 
 function heldInputPlans(game: CompiledGame, shared: EntropyContexts, age: EntropyContexts): HeldInputPlan[] {
   const levels = game.levels.filter((level) => level.shared)
-  return levels.map(({ field, index }) => ({
+  return levels.map(({ field, index, isPublic }) => ({
     ...valuePlan(field),
+    isWithheld: !isPublic,
     offset: heldInputOffset(game, index),
     axis: codingOf(field) === CODING_PLAIN && field.rawMin < field.initial && field.initial < field.rawMax,
     changed: age.flags(4, 0.5),

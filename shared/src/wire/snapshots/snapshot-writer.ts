@@ -8,9 +8,16 @@ import { hashStep } from '../../bytes/hash.ts'
 import { encodeResidual, encodeSymbol } from '../../bytes/residual-coder.ts'
 import { assert, NetError } from '../../errors/error.ts'
 import { HEADER_COUNTS, HEADER_SEED, HEADER_TICK } from '../../game/compiled-game.ts'
+import { tablesBase } from '../../world/copy-and-compare.ts'
 import { FIRST_KEYED_ID } from '../../world/world.ts'
 import { encodePublicBlocks } from '../blocks/encode-blocks.ts'
-import { beginVisibleInputs, collectAllInputs, collectVisibleInputs } from './collect-held-inputs.ts'
+import {
+  beginAllInputs,
+  beginVisibleInputs,
+  collectAllInputs,
+  collectVisibleInputs,
+  publicValue,
+} from './collect-held-inputs.ts'
 import { DeltaPredictor } from './delta-predictor.ts'
 import type { BodyInput, BodyPart } from './encoder-input.ts'
 import { encodeFields, encodeMeta, encodeNewEntity, packFlags } from './entity-encoder.ts'
@@ -24,6 +31,7 @@ import {
   CODING_TOGGLE,
   CODING_XOR,
   type FieldPlan,
+  type HeldInputPlan,
   MAX_WINDOW_TICKS,
   type SnapshotLayout,
   TREND_BITS,
@@ -53,6 +61,8 @@ export class SnapshotWriter {
   private comparedCount = 0
   /** The hash of the tick and the events of the body that is being written. */
   private startHash = 0
+  /** The players' inputs as clients get them. Undefined if no input is withheld. */
+  private readonly publicInputs: Int32Array | undefined
 
   constructor(layout: SnapshotLayout) {
     this.layout = layout
@@ -67,6 +77,7 @@ export class SnapshotWriter {
     this.deviates = new Int32Array(max)
     this.residuals = new Int32Array((max + 1) * Math.max(0, ...layout.types.map(({ fields }) => fields.length)))
     this.trend = new TrendPredictor(max)
+    if (layout.levels.some(({ isWithheld }) => isWithheld)) this.publicInputs = new Int32Array(tablesBase(layout.game))
   }
 
   /** Throws BAD_ARGUMENT if the baseline is too old, or is not older than the snapshot. */
@@ -85,7 +96,19 @@ export class SnapshotWriter {
       encodePublicBlocks(sink, this.table, layout.blocks, blocks, input.blocks, input)
       this.startHash = blocks.hashPublic(this.startHash, input.blocks, current)
     }
-    sink.encodeDirect(publicHash(layout, current, this.startHash), 32)
+    sink.encodeDirect(publicHash(layout, current, this.startHash, this.hashedInputs(current)), 32)
+  }
+
+  private hashedInputs(current: Int32Array): Int32Array {
+    const { publicInputs } = this
+    if (publicInputs === undefined) return current
+    const { levels, game } = this.layout
+    for (let l = 0; l < levels.length; l++) {
+      const level = levels[l] as HeldInputPlan
+      for (let seat = 1; seat < game.seatRows; seat++)
+        publicInputs[level.offset + seat] = publicValue(level, current, seat)
+    }
+    return publicInputs
   }
 
   /** Writes all that comes before the entities. Returns what must be added to indexes of bit models that have an age. */
@@ -112,7 +135,7 @@ export class SnapshotWriter {
     const { baseline, baselineTick, current, tick } = input
     const steps = baseline === undefined ? 1 : tick - baselineTick
     if (input.part !== undefined) return this.fillPart(input, input.part, steps)
-    timeline.begin(baseline, current, steps)
+    beginAllInputs(timeline, this.layout, baseline, current, steps)
     if (this.layout.levels.length === 0) return
     let known = baseline
     for (let step = 0; step < steps - 1; step++) {
