@@ -114,6 +114,7 @@ async function start(setup: Setup, carries = false) {
       interest: {
         grid: { radius: 900, around: ['hero'] },
         visible: (_room, { seat }, { type }) => type !== 'pot' || seat === 1 || !setup.isHidden,
+        ...(setup.isHidden && { hears: () => true }),
       },
     }),
     onJoin(room, player) {

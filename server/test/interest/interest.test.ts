@@ -176,7 +176,11 @@ describe('interest', () => {
           const by = events.ints[at + EVENT_FIELDS] ?? 0
           const isBang = events.ints[at] === 0
           if (isBang && !there.has(by)) continue
-          const known = !isBang || ids.has(by)
+          // An unowned score has no position, so the position of its event decides.
+          const [x, y] = [3, 4].map((place) => (events.ints[at + place] ?? 0) / 16) as [number, number]
+          const isNear = lab.ownPlaces(client.seat).some((place) => Math.hypot(place.x - x, place.y - y) <= 290)
+          const emitter = lab.sim.world.find(by)
+          const known = !isBang || ids.has(by) || (emitter?.type === 'score' && emitter.owner === 0 && isNear)
           expect(heard.has(eventsOf(lab, events, lab.tick)[k] ?? '')).toBe(known)
           if (own !== undefined) counts[known ? 'near' : 'far']++
         }
