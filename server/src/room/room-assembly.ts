@@ -47,7 +47,7 @@ import { Seats } from './seats/seats.ts'
 import { UnfinishedJoins } from './seats/unfinished-joins.ts'
 import { MissedEvents } from './snapshots/missed-events.ts'
 import { PlayerLifetimes } from './snapshots/player-lifetimes.ts'
-import { hasSecrets } from './snapshots/public-state.ts'
+import { declaresSecrets } from './snapshots/public-state.ts'
 import { type MotionMismatchListener, Replication } from './snapshots/replication.ts'
 import { ReplicatedStateRegistry } from './state/replicated-state-registry.ts'
 
@@ -141,7 +141,7 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
   const inputQueue = new InputPacketQueue(2 * game.maxPlayers, options.clock)
   const inbox = new MessageInbox(match, hooks, time, changes, options)
   // All clients learn when batching ends. In a game with secrets, that must not tell how many messages the others send.
-  const ignoresMessages = rules.groupsTicks === true || rules.interest !== undefined || hasSecrets(game)
+  const ignoresMessages = rules.groupsTicks === true || rules.interest !== undefined || declaresSecrets(game)
   const batching = new TickBatching(batchTicks, time, players, ignoresMessages ? undefined : inbox)
   const notifier = new RoomNotifier({ match, time, players, changes, features, batching }, options)
   core.states.add(notifier.announcement.kept)

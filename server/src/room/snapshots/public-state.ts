@@ -9,10 +9,15 @@ import {
   SEAT_PRESENT,
 } from '@tickmesh/shared/internal'
 
-/** True if the game declares a field or an input that not all clients get. */
-export function hasSecrets({ entities, levels }: CompiledGame): boolean {
+/** True if the game has a field or an input that not all clients get. */
+export function hasSecrets(game: CompiledGame): boolean {
+  return declaresSecrets(game) || game.levels.some((level) => !level.isPublic)
+}
+
+/** True if the game declares a hidden field or a `privateInput`. */
+export function declaresSecrets({ entities, levels }: CompiledGame): boolean {
   const hasHidden = ({ fields }: CompiledEntity) => fields.some(({ field }) => field.visibility !== 'public')
-  return entities.some(hasHidden) || levels.some((level) => !level.isPublic)
+  return entities.some(hasHidden) || levels.some((level) => level.private)
 }
 
 /** Both worlds must be settled, and their lists, texts and grids must be in the same store. */
