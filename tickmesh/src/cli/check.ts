@@ -9,6 +9,7 @@ import { type LateInputPath, lateInputPath, lateInputText } from '../commands/ch
 import { adviseOnMath } from '../commands/check/lint-deterministic-math.ts'
 import { adviseOnKeys, adviseOnSource, readSource } from '../commands/check/lint-sources.ts'
 import { findTypeErrors } from '../commands/check/type-errors.ts'
+import { adviseOnDatabase } from '../commands/check/unnamed-database.ts'
 import { FLAG, readArguments, readCount, readRoomOptions, TEXT } from '../commands/command-line.ts'
 import { gamesOf } from '../project/game-module.ts'
 import { sourceFiles } from '../project/source-files.ts'
@@ -93,7 +94,7 @@ async function check(
     const read = (paths: readonly string[]) => Promise.all(paths.map((path) => readSource(root, path)))
     const files = await read(game.files)
     const problems = [...adviseOnSource(files), ...adviseOnKeys(await read(sourceFiles(root)))]
-    problems.push(...(await adviseOnMath(root, game.files, game.resolve)))
+    problems.push(...(await adviseOnMath(root, game.files, game.resolve)), ...adviseOnDatabase(game, root))
     for (const [at, one] of all.entries()) {
       const forServer = async () => gamesOf(await game.forServer())[at] ?? one
       const copies = at === 0 ? game : { forServer, forPage: async () => (await forServer()).game }

@@ -46,11 +46,14 @@ export async function run(args: readonly string[]): Promise<number> {
     report([file], steps)
     return 0
   }
-  const { files, steps, table } = host.write(planOf(project, values, existing))
+  const plan = planOf(project, values, existing)
+  const { files, steps, table } = host.write(plan)
   const all = { ...dockerignore(project), ...files }
   writeFiles(all, values.force === true)
   for (const warning of [buildWarning(project), ignoredClientWarning(project)])
     if (warning !== undefined) console.warn(warning)
+  if (project.unnamedDatabase !== undefined && !plan.postgres)
+    console.warn(`${project.unnamedDatabase.message} ${project.unnamedDatabase.remedy}`)
   if (startVariables(project.packageFile.scripts?.start) === undefined)
     console.warn(
       'The Dockerfile runs "tickmesh start", not your script "start". For your own server, change its last line.',

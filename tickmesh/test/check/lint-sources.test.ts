@@ -1,6 +1,10 @@
-import { defineGame, defineRules } from 'tickmesh'
-import { expect, it } from 'vitest'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { defineCharacter, defineGame, defineRules } from 'tickmesh'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { adviseOnKeys, adviseOnSource } from '../../src/commands/check/lint-sources.ts'
+import { adviseOnDatabase } from '../../src/commands/check/unnamed-database.ts'
 import { checkGame } from '../../src/testing/check/check-game.ts'
 
 const adviceOn = (text: string) => adviseOnSource([{ name: 'src/server.ts', text }])
@@ -33,6 +37,27 @@ it.each([
 
 it('a finding has its line and column, also behind letters of several bytes', () => {
   expect(adviceOn('// 🙂 é\n  defineCharacter({})')).toMatchObject([{ place: 'src/server.ts:2:3' }])
+})
+
+it('a game that saves must name its database if a variable offers PostgreSQL', () => {
+  const root = mkdtempSync(join(tmpdir(), 'tickmesh-offer-'))
+  onTestFinished(() => {
+    vi.unstubAllEnvs()
+    rmSync(root, { recursive: true })
+  })
+  const game = defineGame({ id: 'offered', input: {}, entities: {} })
+  const saving = { character: defineCharacter({ initial: { gold: 0 } }) }
+  const codes = (given: object, options = {}) =>
+    adviseOnDatabase({ game, rules: { ...given, commands: {} }, bots: undefined, options, page: {} }, root).map(
+      ({ code }) => code,
+    )
+  vi.stubEnv('DATABASE_URL', 'postgres://127.0.0.1:1/game')
+  expect([codes(saving), codes({}), codes(saving, { database: 'memory' })]).toEqual([['DATABASE_NOT_NAMED'], [], []])
+  writeFileSync(join(root, 'package.json'), '{ "scripts": { "start": "tickmesh start --database data/a.db" } }')
+  expect(codes(saving)).toEqual([])
+  rmSync(join(root, 'package.json'))
+  writeFileSync(join(root, '.env.production'), 'TICKMESH_DATABASE=env://DATABASE_URL')
+  expect(codes(saving)).toEqual([])
 })
 
 it('checkGame names what development warns of', { tags: ['long'] }, async () => {

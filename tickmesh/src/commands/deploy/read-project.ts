@@ -9,9 +9,11 @@ import { type PackageFile, readPackageFile } from '../../project/package-file.ts
 import { ProjectError } from '../../project/project-error.ts'
 import { configBesideScript } from '../../project/vite-config-file.ts'
 import { whyOneProcess } from '../../supervisor/shard-count.ts'
+import type { Problem } from '../../testing/check/problem.ts'
 import { envFilesOf } from '../../vite/env-and-settings.ts'
 import { loadGame } from '../../vite/load-game.ts'
 import { inProject } from '../../vite/project-folder.ts'
+import { adviseOnDatabase } from '../check/unnamed-database.ts'
 import { type AuthorSettings, sortSettings } from './forwarded-settings.ts'
 import { startVariables } from './parse-start-script.ts'
 import type { Image } from './previous-deployment.ts'
@@ -38,6 +40,8 @@ export interface Project {
   readonly settings: AuthorSettings
   /** The option `database` of the game's code. */
   readonly ownDatabase?: string | undefined
+  /** Set if a variable offers PostgreSQL to a game that names no database. */
+  readonly unnamedDatabase?: Problem | undefined
   readonly whyOneProcess?: string | undefined
 }
 
@@ -72,6 +76,7 @@ export async function readProject(image?: Image): Promise<Project> {
   )
   const options = readSettings([], settings.effective, game.options)
   const publicValues = valuesOf(names.filter(isPublic))
+  const [unnamedDatabase] = adviseOnDatabase(game, folder)
   loadEnvFiles([])
   return {
     folder,
@@ -84,6 +89,7 @@ export async function readProject(image?: Image): Promise<Project> {
     publicValues,
     settings,
     ownDatabase: game.options.database,
+    unnamedDatabase,
     whyOneProcess: whyOneProcess(game, options),
   }
 }
