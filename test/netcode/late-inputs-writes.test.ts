@@ -1,3 +1,4 @@
+// @module-tag long
 /** What other code writes to a stalled player acts from its own tick on, and that code sees the player's path. */
 import { axis, bool, defineGame, fixed, int, linear, list, press, timer } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
@@ -111,7 +112,7 @@ describe('a write during a stall', () => {
   })
 })
 
-describe.each(['ordered', 'lost'])('catching up on a link that is %s', { tags: ['long'] }, (link) => {
+describe.each(['ordered', 'lost'])('catching up on a link that is %s', (link) => {
   it.each([6, 16, 58])(
     'after %i ticks, the rules see every second position, and nothing is corrected',
     async (ticks) => {
