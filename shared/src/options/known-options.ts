@@ -96,7 +96,7 @@ export const KNOWN_OPTIONS = {
   'player.watch': 'forMs msAgo secrets',
   'press': 'perTick',
   'readGltf': 'files',
-  'readTiled': 'files inheritFromXml',
+  'readTiled': 'files',
   'room.board': 'limit player',
   'room.broadcast': 'except',
   'room.effect': 'key player',

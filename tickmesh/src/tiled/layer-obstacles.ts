@@ -181,7 +181,7 @@ function ofObjects(
     if (objects !== undefined && !objects(given)) return []
     // This throws if the properties or shapes of the object's tile are needed, but unknown.
     const tile = shapes || property !== undefined ? tileOf(map, given.tile ?? 0) : undefined
-    // The caller asks about the tile, so its properties and alignment count even if the object has not inherited them.
+    // In a stored level, the object may not have inherited the properties and the alignment of its tile.
     const lacksTile = tile !== undefined && tilesetOf(map.tilesets, tile.tile)?.ignoredByObjects
     const object = lacksTile ? inheritFromTile(given, map.tilesets, false) : given
     if (property !== undefined && !isSet(object.properties, property)) return []

@@ -5,7 +5,6 @@ import { classOf, type ObjectSurroundings, readObject } from './read-object.ts'
 import { findFile, pathFrom, type TiledFiles, withoutExtension } from './tiled-files.ts'
 import type { TiledObject, TiledTileset } from './tiled-map.ts'
 import { TILE_BITS } from './tiles.ts'
-import { FROM_XML } from './xml-to-json.ts'
 
 const DETACH = 'in Tiled, turn on Preferences > Export Options > "Detach templates", and use File > Export As.'
 
@@ -16,11 +15,6 @@ export class ObjectTemplateCache {
 
   constructor(files: TiledFiles) {
     this.#files = files
-  }
-
-  /** Whether a template that was read so far is XML. */
-  get hasXml(): boolean {
-    return [...this.#known.values()].some((template) => template.has(FROM_XML))
   }
 
   /** Reads an object, with or without a template. */

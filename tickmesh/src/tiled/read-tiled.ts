@@ -1,6 +1,5 @@
 /** Reads a map and its layers. */
 import { checkOptions } from '@tickmesh/shared/internal'
-import { markIgnored } from './ignored-tilesets.ts'
 import { type JsonReader, mapError } from './json-reader.ts'
 import { ObjectTemplateCache } from './object-template-cache.ts'
 import { readProperties } from './properties.ts'
@@ -8,16 +7,10 @@ import { areaAround, CellReader } from './read-cells.ts'
 import { readTileset } from './read-tileset.ts'
 import { parseFile, pathFrom, type TiledFiles } from './tiled-files.ts'
 import type { LayerBase, TiledLayer, TiledMap, TiledTileset } from './tiled-map.ts'
-import { FROM_XML } from './xml-to-json.ts'
 
 export interface TiledOptions {
   /** External tilesets and templates. If a tileset's file is missing, only the ids of its tiles are available. */
   readonly files?: TiledFiles
-  /**
-   * Whether tile objects inherit their class, properties, size and alignment from an XML tileset, as in Tiled. By
-   * default, they do if the map or one of its templates is XML. Otherwise they do not, with a warning if that matters.
-   */
-  readonly inheritFromXml?: boolean
 }
 
 const MAX_GROUP_DEPTH = 64
@@ -37,14 +30,14 @@ interface Reading {
  *
  *     const folder = new URL('./maps/', import.meta.url)
  *     const read = (path: string) => readFileSync(new URL(path, folder))
- *     const map = readTiled(read('cave.tmj'), { files: read, inheritFromXml: true })
+ *     const map = readTiled(read('cave.tmj'), { files: read })
  *
  * Layers may be CSV, or base64 with zlib, gzip or no compression. Zstandard needs Node 22.15. A map may have up to
  * 16,777,216 cells across all layers. Bytes may be UTF-8 or UTF-16.
  */
 export function readTiled(file: unknown, options: TiledOptions = {}): TiledMap {
   checkOptions('readTiled', options)
-  const { files = {}, inheritFromXml } = options
+  const { files = {} } = options
   const json = parseFile(file, 'map', 'the map')
   if (!json.has('layers'))
     throw mapError(
@@ -53,22 +46,13 @@ export function readTiled(file: unknown, options: TiledOptions = {}): TiledMap {
     )
   const orientation = json.oneOf('orientation', ['orthogonal', 'isometric', 'oblique', 'staggered', 'hexagonal'])
   const tileSize = { tileWidth: json.integer('tilewidth', 1), tileHeight: json.integer('tileheight', 1) }
-  const needsXml = json.has(FROM_XML) || inheritFromXml === true
-  const readings = json.parts('tilesets', 'tileset', []).map((entry) => readTileset(entry, files, needsXml))
-  readings.sort((a, b) => a.tileset.firstTile - b.tileset.firstTile)
-  const tilesets = readings.map(({ tileset }) => tileset)
-  const withoutXml = readings.map((reading) => reading.withoutXml)
+  const tilesets = json.parts('tilesets', 'tileset', []).map((entry) => readTileset(entry, files))
+  tilesets.sort((a, b) => a.firstTile - b.firstTile)
   const isIsometric = orientation === 'isometric'
   const templates = new ObjectTemplateCache(files)
-  const layersWith = (tilesets: readonly TiledTileset[]) =>
-    readLayers(json, undefined, 0, { tilesets, isIsometric, cells: new CellReader(), templates })
-  const asInTiled = layersWith(tilesets)
-  // No game that predates the XML reader has an XML map or template.
-  const inherits = inheritFromXml ?? (json.has(FROM_XML) || templates.hasXml)
-  const ignored = inherits ? [] : tilesets.filter((tileset) => tileset.loaded && !withoutXml.includes(tileset))
-  const layers = ignored.length === 0 ? asInTiled : layersWith(withoutXml)
+  const layers = readLayers(json, undefined, 0, { tilesets, isIsometric, cells: new CellReader(), templates })
   const infinite = json.flag('infinite', false)
-  const map: TiledMap = {
+  return {
     orientation,
     infinite,
     ...(infinite
@@ -85,7 +69,6 @@ export function readTiled(file: unknown, options: TiledOptions = {}): TiledMap {
     layers,
     tilesets,
   }
-  return markIgnored(map, ignored, inheritFromXml === undefined)
 }
 
 function readLayers(parent: JsonReader, group: LayerBase | undefined, depth: number, reading: Reading): TiledLayer[] {

@@ -1,39 +1,15 @@
 /** Reads a tileset that is embedded in a map, or that the map names. */
-import { advise } from '@tickmesh/shared/internal'
-import { JsonReader, shown } from './json-reader.ts'
+import { JsonReader } from './json-reader.ts'
 import { readProperties } from './properties.ts'
 import { classOf, readObject } from './read-object.ts'
-import { findExport, findNamedFile, isJsonPath, pathFrom, type TiledFiles, withoutExtension } from './tiled-files.ts'
+import { findFile, pathFrom, type TiledFiles, withoutExtension } from './tiled-files.ts'
 import type { TiledTile, TiledTileset } from './tiled-map.ts'
 import { plainTile } from './tiles.ts'
 
-export interface TilesetReading {
-  readonly tileset: TiledTileset
-  /** The same tileset without its file if that is XML, and otherwise `tileset` itself. */
-  readonly withoutXml: TiledTileset
-}
-
-/** Unless `needsXml`, it skips an XML tileset that cannot be read, because games that predate the XML reader may supply one. */
-export function readTileset(entry: JsonReader, files: TiledFiles, needsXml: boolean): TilesetReading {
+/** `entry` is the map's reference to the tileset, or the embedded tileset itself. */
+export function readTileset(entry: JsonReader, files: TiledFiles): TiledTileset {
   const source = pathFrom('', entry.text('source', ''))
-  const found = source === '' ? entry : findExport(files, source, 'tileset')
-  if (found !== undefined || isJsonPath(source)) {
-    const tileset = tilesetFrom(entry, source, found ?? findNamedFile(files, source, 'tileset'))
-    return { tileset, withoutXml: tileset }
-  }
-  const withoutXml = tilesetFrom(entry, source, undefined)
-  try {
-    return { tileset: tilesetFrom(entry, source, findNamedFile(files, source, 'tileset')), withoutXml }
-  } catch (error) {
-    if (needsXml) throw error
-    const problem = `The tileset ${shown(source)} is skipped, so only the ids of its tiles are available.`
-    advise({ code: 'AMBIGUOUS_FILE', where: 'readTiled', problem, remedy: `It cannot be read: ${String(error)}` })
-    return { tileset: withoutXml, withoutXml }
-  }
-}
-
-/** `entry` is the map's reference to the tileset. `found` is undefined if its file is missing. */
-function tilesetFrom(entry: JsonReader, source: string, found: JsonReader | undefined): TiledTileset {
+  const found = source === '' ? entry : findFile(files, source, 'tileset')
   const json = found ?? entry
   const size = (key: string) => json.integer(key, 0, 0)
   const margin = size('margin')

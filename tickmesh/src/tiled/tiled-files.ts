@@ -90,19 +90,17 @@ export function pathFrom(from: string, named: string): string {
   return steps.join('/')
 }
 
-export const isJsonPath = (path: string) => /\.(?:tsj|tj|json)$/i.test(path)
+const isJsonPath = (path: string) => /\.(?:tsj|tj|json)$/i.test(path)
 export const withoutExtension = (path: string) => path.replace(/\.\w+$/, '')
 
-/**
- * Reads a tileset or a template from `files`. Returns undefined if `files` lacks it. If `path` names an XML file, a JSON
- * export of the same name takes precedence, because games that predate the XML reader depend on that.
- */
+/** Reads a tileset or a template from `files`, or else its JSON export. Returns undefined if `files` has neither. */
 export function findFile(files: TiledFiles, path: string, kind: Exclude<Kind, 'map'>): JsonReader | undefined {
-  return findExport(files, path, kind) ?? findNamedFile(files, path, kind)
+  const file = fileAt(files, path)
+  return file === undefined ? findExport(files, path, kind) : parseFile(file, kind, `the ${kind} ${shown(path)}`)
 }
 
 /** Reads the JSON export of the XML file at `path`. */
-export function findExport(files: TiledFiles, path: string, kind: Exclude<Kind, 'map'>): JsonReader | undefined {
+function findExport(files: TiledFiles, path: string, kind: Exclude<Kind, 'map'>): JsonReader | undefined {
   if (isJsonPath(path)) return undefined
   for (const extension of [EXTENSIONS[kind], 'json']) {
     const candidate = `${withoutExtension(path)}.${extension}`
@@ -112,11 +110,6 @@ export function findExport(files: TiledFiles, path: string, kind: Exclude<Kind, 
     if (isOfKind(content, kind)) return parseFile(content, kind, place)
   }
   return undefined
-}
-
-export function findNamedFile(files: TiledFiles, path: string, kind: Exclude<Kind, 'map'>): JsonReader | undefined {
-  const file = fileAt(files, path)
-  return file === undefined ? undefined : parseFile(file, kind, `the ${kind} ${shown(path)}`)
 }
 
 function fileAt(files: TiledFiles, path: string): unknown {

@@ -149,9 +149,12 @@ export interface TiledTileset {
   readonly firstTile: number
   /** The file path, relative to the map's folder. Empty for an embedded tileset. */
   readonly source: string
-  /** False if the tileset's file was not supplied, or was skipped with a warning. Only the ids of its tiles are available then. */
+  /** False if the tileset's file was not supplied. Only the ids of its tiles are available then. */
   readonly loaded: boolean
-  /** True if tile objects lack something that they would inherit from it with the option `inheritFromXml`. */
+  /**
+   * Only in a level that 0.8.0 has stored: its tile objects have inherited nothing from this tileset.
+   * @internal
+   */
   readonly ignoredByObjects?: boolean
   /** Empty for an image collection, where each tile has its own image. */
   readonly image: string

@@ -74,8 +74,8 @@ export function tileIn(tileset: TiledTileset, tile: number): TiledTile {
 
 export function missingTileset({ source }: TiledTileset): Error {
   return mapError(
-    `The tileset ${shown(source)} is needed, but readTiled did not get its file, or has warned that it cannot read it.`,
-    'Pass the file in the option `files`. If it is XML that cannot be read, export it as JSON (.tsj) under the same name. Or press "Embed Tileset" below the tileset in Tiled.',
+    `The tileset ${shown(source)} is needed, but readTiled did not get its file.`,
+    'Pass the file in the option `files`. Or press "Embed Tileset" below the tileset in Tiled.',
   )
 }
 

@@ -6,8 +6,6 @@ import { mapError, SAVE_AGAIN, shown } from './json-reader.ts'
 
 type Json = Record<string, unknown>
 
-/** The key that marks a converted map or template. */
-export const FROM_XML = 'convertedFromXml'
 /** Enough for the deepest groups and classes that the reader accepts. */
 const MAX_DEPTH = 128
 const NUMBER_ATTRIBUTE =
@@ -21,12 +19,11 @@ export function xmlToJson(text: string, place: string): Json {
       `The XML of ${place} is nested more than ${MAX_DEPTH} deep.`,
       'Nest groups and classes less in Tiled.',
     )
-  if (root.name === 'map') return { ...mapJson(root), [FROM_XML]: true }
+  if (root.name === 'map') return mapJson(root)
   if (root.name === 'tileset') return { ...tilesetJson(root), type: 'tileset' }
   if (root.name === 'template')
     return {
       type: 'template',
-      [FROM_XML]: true,
       ...part(root, 'tileset', attributesOf),
       ...part(root, 'object', objectJson),
     }

@@ -1,7 +1,6 @@
 import zlib from 'node:zlib'
-import { listenToAdvice } from '@tickmesh/shared/internal'
-import { objectsOf, readTiled, type TiledFiles, tileLayer, tileOf, toTiledJson, wallsOf } from 'tickmesh/tiled'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { objectsOf, readTiled, tileLayer, tileOf, toTiledJson, wallsOf } from 'tickmesh/tiled'
+import { describe, expect, test } from 'vitest'
 import { HORIZONTAL, mapOf, objects, property, tiles, tileset } from './small-maps.ts'
 
 const STONES = `name="stones" tilewidth="16" tileheight="16" tilecount="16" columns="4">
@@ -119,46 +118,26 @@ describe('a JSON map with an XML tileset', () => {
     { id: 8, gid: HORIZONTAL + 13, x: 150, y: 60 },
   ])
   const json = naming('a.tsx', [tiles([[13]]), chests])
-  const declared = readTiled(json, { files, inheritFromXml: true })
+  const map = readTiled(json, { files })
 
-  test('keeps the objects and walls that it has without the file, and warns once of the difference', () => {
-    const warnings = listenToWarnings()
-    const [map, without] = [readTiled(json, { files }), readTiled(json)]
-    expect(map.layers).toStrictEqual(without.layers)
-    expect(wallsOf(map, 'things')).toEqual([{ x: 70, y: 50, width: 40, height: 20 }])
-    expect(wallsOf(map, 'things', { objects: (object) => object.class === 'chest', shapes: true })).toEqual([])
-    expect(readTiled(json, { files, inheritFromXml: false })).toEqual(map)
-    expect(warnings).toEqual([
-      expect.stringMatching(/"a.tsx".*inheritFromXml: true.*object 7 would get class "chest", properties.*centre/),
-    ])
-  })
-
-  test("gives Tiled's objects with `inheritFromXml`", () => {
-    expect(objectsOf(declared, { class: 'chest' })).toMatchObject([
+  test("gives Tiled's objects", () => {
+    expect(objectsOf(map, { class: 'chest' })).toMatchObject([
       { centre: { x: 52, y: 64 }, properties: { gold: 5 } },
       { centre: { x: 151, y: 62 }, width: 20, height: 10 },
     ])
   })
 
-  test("gives Tiled's result to each call that throws without the file, also after the map was sent", () => {
-    listenToWarnings()
-    const map = JSON.parse(JSON.stringify(readTiled(json, { files })))
+  test('has the same walls in a stored level whose objects have inherited nothing', () => {
+    const tilesets = map.tilesets.map((tileset) => ({ ...tileset, ignoredByObjects: true }))
+    const stored = JSON.parse(JSON.stringify({ ...readTiled(json), tilesets }))
+    expect(wallsOf(stored, 'things')).toEqual([{ x: 70, y: 50, width: 40, height: 20 }])
     for (const layer of ['walls', 'things'])
       for (const options of [{ property: 'gold' }, { shapes: true }]) {
         expect(() => wallsOf(readTiled(json), layer, options)).toThrow('is needed')
-        expect(wallsOf(map, layer, options)).toEqual(wallsOf(declared, layer, options))
-        expect(wallsOf(map, layer, options)).not.toEqual([])
+        expect(wallsOf(stored, layer, options)).toEqual(wallsOf(map, layer, options))
+        expect(wallsOf(stored, layer, options)).not.toEqual([])
       }
-    expect(tileOf(map, 13)).toEqual(tileOf(declared, 13))
-    expect(toTiledJson(map).tilesets).toEqual(toTiledJson(declared).tilesets)
-  })
-
-  test('needs no option if no object would inherit anything', () => {
-    const warnings = listenToWarnings()
-    const plain = naming('a.tsx', [objects([{ gid: 10, width: 4, height: 4 }, { width: 4 }])])
-    const files = { 'a.tsx': `<tileset ${STONES}</tileset>` }
-    expect(readTiled(plain, { files })).toEqual(readTiled(plain, { files, inheritFromXml: true }))
-    expect(warnings).toEqual([])
+    expect(toTiledJson(stored).tilesets).toEqual(toTiledJson(map).tilesets)
   })
 })
 
@@ -174,11 +153,12 @@ test('an object of an XML map overrides only what it names of its template', () 
 
 test.each([
   ['its export', tileset(), 'stones'],
-  ['a map', naming('desert.tsx'), 'props'],
-  ['a texture atlas', { frames: [], meta: {} }, 'props'],
-])('a JSON file with the name of the tileset is used only if it is a tileset: %s', (_, json, name) => {
-  const files = { 'desert.tsx': TSX, 'desert.json': json }
-  expect(readTiled(naming('desert.tsx'), { files }).tilesets[0]?.name).toBe(name)
+  ['a map', naming('desert.tsx'), 'desert'],
+  ['a texture atlas', { frames: [], meta: {} }, 'desert'],
+])('a JSON file stands in only for a missing tileset, and only if it is a tileset: %s', (_, json, name) => {
+  const nameWith = (files: Record<string, unknown>) => readTiled(naming('desert.tsx'), { files }).tilesets[0]?.name
+  expect(nameWith({ 'desert.json': json })).toBe(name)
+  expect(nameWith({ 'desert.tsx': TSX, 'desert.json': json })).toBe('props')
 })
 
 test.each([
@@ -195,30 +175,15 @@ test.each([
   ['no content', '', /is empty/],
   ['its URL for content', '/assets/a.tsx', /Got the path/],
   ['a promise for content', Promise.resolve(TSX), /Got a promise/],
-])('a tileset file with %s fails an XML map, and a JSON map skips it with a warning', (_, file, message) => {
+])('a tileset file with %s fails an XML map and a JSON map', (_, file, message) => {
   const files = { 'a.tsx': file }
   expect(() => readTiled(tmx('<tileset firstgid="99" source="a.tsx"/>'), { files })).toThrow(message)
-  expect(() => readTiled(naming('a.tsx'), { files, inheritFromXml: true })).toThrow(message)
-  expectSkipped(files, message)
+  expect(() => readTiled(naming('a.tsx'), { files })).toThrow(message)
 })
 
-test('a JSON map skips an XML tileset that `files` cannot find, but not a damaged JSON file', () => {
-  expectSkipped({ 'x/a.tsx': TSX, 'y/a.tsx': TSX }, /which can be/)
-  expectSkipped((path) => (path === 'a.tsx' ? JSON.parse(TSX) : undefined), /SyntaxError/)
+test('a tileset that `files` cannot give fails the map, as does a damaged export', () => {
+  expect(() => readTiled(naming('a.tsx'), { files: { 'x/a.tsx': TSX, 'y/a.tsx': TSX } })).toThrow('which can be')
+  expect(() => readTiled(naming('a.tsx'), { files: () => JSON.parse(TSX) })).toThrow(SyntaxError)
   for (const source of ['a.tsx', 'a.tsj'])
     expect(() => readTiled(naming(source), { files: { 'a.tsj': '{' } })).toThrow('is damaged')
 })
-
-function listenToWarnings(): string[] {
-  const warnings: string[] = []
-  onTestFinished(listenToAdvice(({ problem, remedy }) => warnings.push(`${problem} ${remedy}`)))
-  return warnings
-}
-
-function expectSkipped(files: TiledFiles, why: RegExp): void {
-  const json = naming('a.tsx', [objects([{ gid: 13, width: 4, height: 4 }])])
-  const warnings = listenToWarnings()
-  expect(readTiled(json, { files })).toEqual(readTiled(json))
-  expect(warnings).toEqual([expect.stringMatching(why)])
-  expect(warnings[0]).toContain('"a.tsx" is skipped')
-}

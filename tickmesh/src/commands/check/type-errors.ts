@@ -40,6 +40,7 @@ const PACKAGE_REMEDY =
   'Install the types that the package needs, such as @types/node, or update TypeScript. `"skipLibCheck": true` in tsconfig.json skips all declaration files.'
 const REMEDIES = [
   [CYCLE, `If the cycle goes through \`typeof game\`: ${CYCLE_CURE} Otherwise, write out one type of the cycle.`],
+  [/'inheritFromXml'/, 'Remove `inheritFromXml`. Tile objects always inherit from their tiles, as in Tiled.'],
   [
     /because it is a read-only property/,
     'Change attributes in the rules, and a character with its `change`. Otherwise, change a copy.',
