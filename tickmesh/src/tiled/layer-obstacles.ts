@@ -63,7 +63,11 @@ export function layerObstacles(map: TiledMap, name: string | number, options: Wa
     )
   const leftOut = new Set<number>()
   const usesShapes = (tile: number) => {
-    if (!options.shapes || tileOf(map, tile)?.shapes.length) return Boolean(options.shapes)
+    if (!options.shapes) return false
+    if (tileOf(map, tile)?.shapes.length) {
+      checkGrid(map, tile)
+      return true
+    }
     if (options.wholeTiles === undefined) leftOut.add(tile)
     return !options.wholeTiles
   }
@@ -78,6 +82,15 @@ export function layerObstacles(map: TiledMap, name: string | number, options: Wa
   const joined = merged(found, !oneWay)
   const inWorld = (x: number, y: number) => ({ x: x * scale + offset.x, y: y * scale + offset.y })
   return joined.map((obstacle) => moved(obstacle, inWorld, scale, scale))
+}
+
+function checkGrid(map: TiledMap, tile: number): void {
+  const tileset = tilesetOf(map.tilesets, tile)
+  if (tileset?.isometricGrid === undefined) return
+  throw mapError(
+    `Walls from the collision shapes of the tileset ${shown(tileset.name)} are not supported, because its grid is isometric.`,
+    'Remove `shapes`, or draw the walls on an object layer.',
+  )
 }
 
 const isSlope = (obstacle: Obstacle) => 'points' in obstacle && obstacle.points.length <= 4

@@ -1,4 +1,5 @@
 /** Custom properties: reading them from a file, and giving a property to an author. */
+import { checkKeys, isUnset } from './format-names.ts'
 import { isObject, type JsonReader, mapError, SAVE_AGAIN, shown } from './json-reader.ts'
 import { pathFrom } from './tiled-files.ts'
 import type { TiledProperties, TiledValue } from './tiled-map.ts'
@@ -17,12 +18,15 @@ export function readProperties(owner: JsonReader, file: string): TiledProperties
     ? Object.entries(properties).map(([name, value]) => ({ name, value, type: types[name] }))
     : owner
         .parts('properties', 'property', [])
+        .map((property) => checkKeys(property, 'property'))
         .map((property) => ({ name: property.text('name'), value: property.values.value, type: property.values.type }))
   return Object.fromEntries(
-    all.map(({ name, value, type }) => {
-      const place = `the property ${shown(name)} of ${owner.place}`
-      return [keyOf(name), plainValue(typed(value, type, file, place), place, 0)]
-    }),
+    all
+      .filter(({ value, type }) => !isUnset(value, type))
+      .map(({ name, value, type }) => {
+        const place = `the property ${shown(name)} of ${owner.place}`
+        return [keyOf(name), plainValue(typed(value, type, file, place), place, 0)]
+      }),
   )
 }
 

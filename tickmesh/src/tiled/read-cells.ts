@@ -1,6 +1,7 @@
 /** Reads the cells of tile layers, from lists or base64, whole or in chunks. */
 import { Gunzip, gzipSync, Unzlib, zlibSync } from 'fflate'
 import { decoders } from '#tiled-decoders'
+import { checkKeys } from './format-names.ts'
 import { type JsonReader, mapError, SAVE_AGAIN, shown } from './json-reader.ts'
 import type { Cells } from './tiled-map.ts'
 
@@ -36,7 +37,7 @@ export class CellReader {
       this.#kept = counted(this.#kept, whole, layer)
       return whole
     }
-    const chunks = layer.parts('chunks', 'chunk').map((chunk) => this.#block(chunk, layer))
+    const chunks = layer.parts('chunks', 'chunk').map((chunk) => this.#block(checkKeys(chunk, 'chunk'), layer))
     const area = areaAround(chunks.map(usedArea))
     this.#kept = counted(this.#kept, area, layer)
     const cells = new Array<number>(area.width * area.height).fill(0)
@@ -46,7 +47,7 @@ export class CellReader {
         if (cell !== 0) cells[row * area.width + left + (index % width) - area.left] = cell
       })
     }
-    return { ...area, cells }
+    return { ...area, left: area.left + layer.integer('x', ANY, 0), top: area.top + layer.integer('y', ANY, 0), cells }
   }
 
   #block(block: JsonReader, layer: JsonReader): Cells {
@@ -59,13 +60,16 @@ export class CellReader {
     this.#decoded = counted(this.#decoded, area, layer)
     const { data } = block.values
     const count = area.width * area.height
+    if (data === undefined) return { ...area, cells: new Array<number>(count).fill(0) }
     if (typeof data === 'string') return { ...area, cells: fromBase64(data, count, block.place, layer) }
     if (!Array.isArray(data)) throw block.wrong('data', 'a list or a string')
-    if (data.length !== count) throw wrongLength(block.place, data.length, count)
+    // Tiled lets a list of XML elements end early.
+    const minLength = layer.values.encoding === 'xml' ? 0 : count
+    if (data.length < minLength || data.length > count) throw wrongLength(block.place, data.length, count)
     const wrong = data.findIndex((cell) => typeof cell !== 'number' || cell !== cell >>> 0)
     if (wrong >= 0)
       throw mapError(`Cell ${wrong} of ${block.place} is ${shown(data[wrong])}, which is no tile.`, SAVE_AGAIN)
-    return { ...area, cells: data.map((cell) => cell >>> 0) }
+    return { ...area, cells: new Array<number>(count).fill(0).map((_, index) => data[index] >>> 0) }
   }
 }
 

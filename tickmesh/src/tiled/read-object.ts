@@ -1,5 +1,6 @@
 /** Reads one object of an object layer, or one collision shape of a tile. */
 import { cos, sin } from '@tickmesh/shared'
+import { checkKeys } from './format-names.ts'
 import type { JsonReader } from './json-reader.ts'
 import { plainMembers, readProperties } from './properties.ts'
 import type { Point, TiledObject, TiledProperties, TiledTileset } from './tiled-map.ts'
@@ -7,6 +8,8 @@ import { flipsOf, TILE_BITS, tileIn, tilesetOf } from './tiles.ts'
 
 export interface ObjectSurroundings {
   readonly tilesets: readonly TiledTileset[]
+  /** Adds a tileset that only a template names to `tilesets`. Missing for collision shapes. */
+  readonly addTileset?: (source: string) => TiledTileset
   /** The path of the file that has the object. */
   readonly file: string
   readonly offsetX: number
@@ -27,6 +30,7 @@ export const classOf = (json: JsonReader) => json.text('class', '') || json.text
 
 /** `inherited` are the properties of its template. */
 export function readObject(json: JsonReader, around: ObjectSurroundings, inherited: TiledProperties = {}): TiledObject {
+  checkKeys(json, 'object')
   const origin = { x: json.number('x', 0) + around.offsetX, y: json.number('y', 0) + around.offsetY }
   const angle = (json.number('rotation', 0) / 180) * Math.PI + 0
   const width = json.number('width', 0)
@@ -55,13 +59,16 @@ export function readObject(json: JsonReader, around: ObjectSurroundings, inherit
       around.isIsometric,
     )
   if (json.has('text')) {
-    const part = json.part('text')
+    const part = checkKeys(json.part('text'), 'text')
     const { text: _, ...style } = part.values
     return { ...object, shape: 'text', text: part.text('text', ''), style: plainMembers(style, part.place, 0) }
   }
   const shape = (['polygon', 'polyline'] as const).find((key) => json.has(key))
   if (shape === undefined) return object
-  const points = json.parts(shape, 'point').map((point) => place(point.number('x'), point.number('y')))
+  const points = json
+    .parts(shape, 'point')
+    .map((point) => checkKeys(point, 'point'))
+    .map((point) => place(point.number('x'), point.number('y')))
   const centre = points.length === 0 ? origin : { x: middle(points, 'x'), y: middle(points, 'y') }
   return { ...object, shape, points, centre }
 }

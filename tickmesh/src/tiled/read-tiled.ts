@@ -1,10 +1,12 @@
 /** Reads a map and its layers. */
 import { checkOptions } from '@tickmesh/shared/internal'
+import { tintOf, transparentColourOf } from './colours.ts'
+import { checkKeys } from './format-names.ts'
 import { type JsonReader, mapError } from './json-reader.ts'
 import { ObjectTemplateCache } from './object-template-cache.ts'
 import { readProperties } from './properties.ts'
 import { areaAround, CellReader } from './read-cells.ts'
-import { readTileset } from './read-tileset.ts'
+import { appendTileset, readTileset } from './read-tileset.ts'
 import { parseFile, pathFrom, type TiledFiles } from './tiled-files.ts'
 import type { LayerBase, TiledLayer, TiledMap, TiledTileset } from './tiled-map.ts'
 
@@ -19,6 +21,7 @@ const LAYOUT_NUMBERS = ['hexsidelength', 'skewx', 'skewy', 'parallaxoriginx', 'p
 
 interface Reading {
   readonly tilesets: readonly TiledTileset[]
+  readonly addTileset: (source: string) => TiledTileset
   readonly isIsometric: boolean
   readonly cells: CellReader
   readonly templates: ObjectTemplateCache
@@ -46,11 +49,19 @@ export function readTiled(file: unknown, options: TiledOptions = {}): TiledMap {
     )
   const orientation = json.oneOf('orientation', ['orthogonal', 'isometric', 'oblique', 'staggered', 'hexagonal'])
   const tileSize = { tileWidth: json.integer('tilewidth', 1), tileHeight: json.integer('tileheight', 1) }
-  const tilesets = json.parts('tilesets', 'tileset', []).map((entry) => readTileset(entry, files))
+  checkKeys(json, 'map')
+  const templates = new ObjectTemplateCache(files)
+  const tilesets = json.parts('tilesets', 'tileset', []).map((entry) => readTileset(entry, files, templates))
   tilesets.sort((a, b) => a.firstTile - b.firstTile)
   const isIsometric = orientation === 'isometric'
-  const templates = new ObjectTemplateCache(files)
-  const layers = readLayers(json, undefined, 0, { tilesets, isIsometric, cells: new CellReader(), templates })
+  const addTileset = (source: string) => appendTileset(tilesets, source, files, templates)
+  const layers = readLayers(json, undefined, 0, {
+    tilesets,
+    addTileset,
+    isIsometric,
+    cells: new CellReader(),
+    templates,
+  })
   const infinite = json.flag('infinite', false)
   return {
     orientation,
@@ -75,26 +86,33 @@ function readLayers(parent: JsonReader, group: LayerBase | undefined, depth: num
   if (depth > MAX_GROUP_DEPTH)
     throw mapError(`The map's groups are nested more than ${MAX_GROUP_DEPTH} deep.`, 'Nest them less in Tiled.')
   return parent.parts('layers', 'layer').flatMap((json): TiledLayer | TiledLayer[] => {
-    const base = readBase(json, group)
-    switch (json.oneOf('type', ['tilelayer', 'objectgroup', 'imagelayer', 'group'])) {
+    const type = json.oneOf('type', ['tilelayer', 'objectgroup', 'imagelayer', 'group'])
+    const base = readBase(checkKeys(json, type), group)
+    switch (type) {
       case 'tilelayer':
         return { kind: 'tiles', ...base, ...reading.cells.read(json) }
       case 'objectgroup': {
-        const { tilesets, isIsometric, templates } = reading
+        const { tilesets, addTileset, isIsometric, templates } = reading
         // In an isometric map, offsets are pixels of the screen, but the places of objects are not.
         const { offsetX, offsetY } = isIsometric ? { offsetX: 0, offsetY: 0 } : base
-        const around = { tilesets, file: '', offsetX, offsetY, isIsometric }
+        const around = { tilesets, addTileset, file: '', offsetX, offsetY, isIsometric }
         const objects = json.parts('objects', 'object').map((object) => templates.objectOf(object, around))
-        return { kind: 'objects', ...base, objects }
+        const drawOrder = json.oneOf('draworder', ['topdown', 'index'], 'topdown')
+        return { kind: 'objects', ...base, ...(drawOrder === 'index' && { drawOrder }), objects }
       }
       case 'imagelayer':
         return {
           kind: 'image',
           ...base,
           // Old versions of Tiled place the picture by `x` and `y`.
-          offsetX: base.offsetX + json.number('x', 0),
-          offsetY: base.offsetY + json.number('y', 0),
+          ...(!json.has('offsetx') && {
+            offsetX: base.offsetX + json.number('x', 0),
+            offsetY: base.offsetY + json.number('y', 0),
+          }),
           image: pathFrom('', json.text('image', '')),
+          ...(json.has('imagewidth') && { imageWidth: json.integer('imagewidth', 0) }),
+          ...(json.has('imageheight') && { imageHeight: json.integer('imageheight', 0) }),
+          ...transparentColourOf(json),
           repeatX: json.flag('repeatx', false),
           repeatY: json.flag('repeaty', false),
         }
@@ -106,6 +124,8 @@ function readLayers(parent: JsonReader, group: LayerBase | undefined, depth: num
 
 function readBase(json: JsonReader, group: LayerBase | undefined): LayerBase {
   const name = json.text('name', '')
+  const mode = json.text('mode', 'normal')
+  const blendMode = mode === 'normal' ? group?.blendMode : mode
   return {
     id: json.integer('id', 0, 0),
     name,
@@ -114,27 +134,11 @@ function readBase(json: JsonReader, group: LayerBase | undefined): LayerBase {
     visible: json.flag('visible', true) && (group?.visible ?? true),
     opacity: json.number('opacity', 1) * (group?.opacity ?? 1) + 0,
     tint: tintOf(json, group?.tint ?? ''),
+    ...(blendMode && { blendMode }),
     offsetX: json.number('offsetx', 0) + (group?.offsetX ?? 0),
     offsetY: json.number('offsety', 0) + (group?.offsetY ?? 0),
     parallaxX: json.number('parallaxx', 1) * (group?.parallaxX ?? 1) + 0,
     parallaxY: json.number('parallaxy', 1) * (group?.parallaxY ?? 1) + 0,
     properties: { ...group?.properties, ...readProperties(json, '') },
   }
-}
-
-/** Multiplies the layer's tint with that of its group. */
-function tintOf(json: JsonReader, ofGroup: string): string {
-  const own = json.text('tintcolor', '')
-  if (own === '') return ofGroup
-  if (!/^#(?:[\da-f]{2}){3,4}$/i.test(own)) throw json.wrong('tintcolor', 'a colour such as "#ff8800"')
-  const channel = (colour: string, at: number) =>
-    parseInt(
-      colour
-        .slice(1)
-        .padStart(8, 'f')
-        .slice(at, at + 2),
-      16,
-    )
-  const product = [0, 2, 4, 6].map((at) => Math.round((channel(own, at) * channel(ofGroup, at)) / 255))
-  return `#${product.map((value) => value.toString(16).padStart(2, '0')).join('')}`
 }

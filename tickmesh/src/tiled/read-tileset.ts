@@ -1,47 +1,77 @@
 /** Reads a tileset that is embedded in a map, or that the map names. */
-import { JsonReader } from './json-reader.ts'
+
+import { transparentColourOf } from './colours.ts'
+import { checkKeys } from './format-names.ts'
+import { JsonReader, shown } from './json-reader.ts'
+import type { ObjectTemplateCache } from './object-template-cache.ts'
 import { readProperties } from './properties.ts'
-import { classOf, readObject } from './read-object.ts'
+import { classOf } from './read-object.ts'
 import { findFile, pathFrom, type TiledFiles, withoutExtension } from './tiled-files.ts'
 import type { TiledTile, TiledTileset } from './tiled-map.ts'
-import { plainTile } from './tiles.ts'
+import { missingTileset, plainTile } from './tiles.ts'
 
 /** `entry` is the map's reference to the tileset, or the embedded tileset itself. */
-export function readTileset(entry: JsonReader, files: TiledFiles): TiledTileset {
+export function readTileset(entry: JsonReader, files: TiledFiles, templates: ObjectTemplateCache): TiledTileset {
   const source = pathFrom('', entry.text('source', ''))
   const found = source === '' ? entry : findFile(files, source, 'tileset')
-  const json = found ?? entry
+  const json = checkKeys(found ?? entry, 'tileset')
+  if (json !== entry) checkKeys(entry, 'tileset')
   const size = (key: string) => json.integer(key, 0, 0)
   const margin = size('margin')
   const spacing = size('spacing')
-  // Old versions of Tiled do not save how many tiles the picture has.
+  // Tiled cuts the picture by its size. Old versions save no counts, and LDtk saves wrong ones.
   const fitting = (image: number, tile: number) =>
     tile === 0 ? 0 : Math.max(0, Math.floor((image - margin + spacing) / (tile + spacing)))
-  const columns = size('columns') || fitting(size('imagewidth'), size('tilewidth'))
+  const columns = fitting(size('imagewidth'), size('tilewidth')) || size('columns')
+  const offset = checkKeys(json.part('tileoffset'), 'tileoffset')
+  const grid = checkKeys(json.part('grid'), 'grid')
   const scaled = json.text('fillmode', 'stretch') === 'stretch' ? 'stretch' : 'contain'
   const tileset: TiledTileset = {
     name: json.text('name', withoutExtension(source.slice(source.lastIndexOf('/') + 1))),
+    ...(json.text('class', '') !== '' && { class: json.text('class') }),
     firstTile: entry.integer('firstgid', 1),
     source,
     loaded: found !== undefined,
     image: pathFrom(source, json.text('image', '')),
     imageWidth: size('imagewidth'),
     imageHeight: size('imageheight'),
+    ...transparentColourOf(json),
     tileWidth: size('tilewidth'),
     tileHeight: size('tileheight'),
     columns,
-    count: size('tilecount') || columns * fitting(size('imageheight'), size('tileheight')),
+    count: columns * fitting(size('imageheight'), size('tileheight')) || size('tilecount'),
     margin,
     spacing,
-    offsetX: json.part('tileoffset').number('x', 0),
-    offsetY: json.part('tileoffset').number('y', 0),
+    offsetX: offset.number('x', 0),
+    offsetY: offset.number('y', 0),
     alignment: json.text('objectalignment', 'unspecified'),
+    ...(grid.text('orientation', '') === 'isometric' && {
+      isometricGrid: { width: grid.integer('width', 0, 0), height: grid.integer('height', 0, 0) },
+    }),
     fit: json.text('tilerendersize', 'tile') === 'grid' ? scaled : 'none',
     properties: readProperties(json, source),
     tiles: [],
   }
   const tiles = Array.isArray(json.values.tiles) ? json.parts('tiles', 'tile') : oldTiles(json)
-  return { ...tileset, tiles: tiles.map((tile) => readTile(tile, tileset)) }
+  return { ...tileset, tiles: tiles.map((tile) => readTile(checkKeys(tile, 'tile'), tileset, templates)) }
+}
+
+/** Adds a tileset that the map does not name. Its tiles get the numbers after all others. */
+export function appendTileset(
+  tilesets: TiledTileset[],
+  source: string,
+  files: TiledFiles,
+  templates: ObjectTemplateCache,
+): TiledTileset {
+  const last = tilesets.at(-1)
+  if (last?.loaded === false) throw missingTileset(last)
+  // An image collection may have gaps between its ids.
+  const firstgid =
+    last?.tiles.reduce((end, { tile }) => Math.max(end, tile + 1), last.firstTile + (last.count || 1)) ?? 1
+  const tileset = readTileset(new JsonReader({ firstgid, source }, `the tileset ${shown(source)}`), files, templates)
+  if (!tileset.loaded) throw missingTileset(tileset)
+  tilesets.push(tileset)
+  return tileset
 }
 
 /**
@@ -58,27 +88,29 @@ function oldTiles(json: JsonReader): JsonReader[] {
   })
 }
 
-function readTile(json: JsonReader, tileset: TiledTileset): TiledTile {
+function readTile(json: JsonReader, tileset: TiledTileset, templates: ObjectTemplateCache): TiledTile {
   const { firstTile, source: file } = tileset
   const plain = plainTile(tileset, firstTile + json.integer('id', 0))
-  const group = json.part('objectgroup')
+  const group = checkKeys(json.part('objectgroup'), 'objectgroup')
   const offset = { offsetX: group.number('offsetx', 0), offsetY: group.number('offsety', 0) }
   return {
     ...plain,
     class: classOf(json),
-    properties: readProperties(json, file),
+    // Before Tiled 1.1, the collision editor had properties of its own.
+    properties: { ...readProperties(group, file), ...readProperties(json, file) },
     shapes: group
       .parts('objects', 'shape', [])
-      .map((shape) => readObject(shape, { tilesets: [], file, ...offset, isIsometric: false })),
+      .map((shape) => templates.objectOf(shape, { tilesets: [], file, ...offset, isIsometric: false })),
     animation: json
       .parts('animation', 'frame', [])
+      .map((frame) => checkKeys(frame, 'frame'))
       .map((frame) => ({ tile: firstTile + frame.integer('tileid', 0), durationMs: frame.number('duration') })),
     ...(json.has('image') && {
       image: pathFrom(file, json.text('image')),
       x: json.integer('x', 0, 0),
       y: json.integer('y', 0, 0),
-      width: json.integer('width', 0, json.integer('imagewidth', 0, plain.width)),
-      height: json.integer('height', 0, json.integer('imageheight', 0, plain.height)),
+      width: json.integer('width', 0, 0) || json.integer('imagewidth', 0, plain.width),
+      height: json.integer('height', 0, 0) || json.integer('imageheight', 0, plain.height),
     }),
   }
 }

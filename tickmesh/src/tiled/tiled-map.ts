@@ -43,6 +43,8 @@ export interface LayerBase {
   readonly opacity: number
   /** `#aarrggbb`, or empty. */
   readonly tint: string
+  /** Tiled's name, such as `'add'` or `'multiply'`. Missing for normal blending. */
+  readonly blendMode?: string
   /** In pixels. */
   readonly offsetX: number
   readonly offsetY: number
@@ -68,6 +70,8 @@ export interface TiledTileLayer extends LayerBase, Cells {
 
 export interface TiledObjectLayer extends LayerBase {
   readonly kind: 'objects'
+  /** If set, Tiled draws the objects in the order of the list. Otherwise it sorts them by `y`. */
+  readonly drawOrder?: 'index'
   readonly objects: readonly TiledObject[]
 }
 
@@ -75,6 +79,11 @@ export interface TiledImageLayer extends LayerBase {
   readonly kind: 'image'
   /** The image path, relative to the map's folder. */
   readonly image: string
+  /** In pixels. Missing if the file does not have them. */
+  readonly imageWidth?: number
+  readonly imageHeight?: number
+  /** The colour of the image that is drawn as transparent, such as `#ff00ff`. */
+  readonly transparentColour?: string
   readonly repeatX: boolean
   readonly repeatY: boolean
 }
@@ -145,6 +154,7 @@ export interface TiledTile {
 
 export interface TiledTileset {
   readonly name: string
+  readonly class?: string
   /** The global id of the tileset's first tile in this map. */
   readonly firstTile: number
   /** The file path, relative to the map's folder. Empty for an embedded tileset. */
@@ -160,6 +170,8 @@ export interface TiledTileset {
   readonly image: string
   readonly imageWidth: number
   readonly imageHeight: number
+  /** The colour of the image that is drawn as transparent, such as `#ff00ff`. */
+  readonly transparentColour?: string
   readonly tileWidth: number
   readonly tileHeight: number
   readonly columns: number
@@ -171,6 +183,8 @@ export interface TiledTileset {
   readonly offsetY: number
   /** The origin of its tile objects, such as `'center'` or `'bottomleft'`. */
   readonly alignment: string
+  /** The size of a cell, if the collision shapes of its tiles lie on an isometric grid. */
+  readonly isometricGrid?: { readonly width: number; readonly height: number }
   /** How a tile layer scales its tiles to the map's cells. */
   readonly fit: 'none' | 'stretch' | 'contain'
   readonly properties: TiledProperties

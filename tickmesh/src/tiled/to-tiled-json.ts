@@ -52,6 +52,7 @@ function layerJson(map: TiledMap, layer: TiledLayer): object {
     visible: layer.visible,
     opacity: layer.opacity,
     ...(layer.tint !== '' && { tintcolor: layer.tint }),
+    ...(layer.blendMode && { mode: layer.blendMode }),
     offsetx: layer.offsetX,
     offsety: layer.offsetY,
     parallaxx: layer.parallaxX,
@@ -59,10 +60,24 @@ function layerJson(map: TiledMap, layer: TiledLayer): object {
     properties: propertiesJson(layer.properties),
   }
   if (layer.kind === 'image')
-    return { ...base, type: 'imagelayer', image: layer.image, repeatx: layer.repeatX, repeaty: layer.repeatY }
+    return {
+      ...base,
+      type: 'imagelayer',
+      image: layer.image,
+      ...(layer.imageWidth !== undefined && { imagewidth: layer.imageWidth }),
+      ...(layer.imageHeight !== undefined && { imageheight: layer.imageHeight }),
+      ...(layer.transparentColour && { transparentcolor: layer.transparentColour }),
+      repeatx: layer.repeatX,
+      repeaty: layer.repeatY,
+    }
   if (layer.kind === 'objects') {
     const offset = map.orientation === 'isometric' ? ORIGIN : { x: layer.offsetX, y: layer.offsetY }
-    return { ...base, type: 'objectgroup', objects: layer.objects.map((object) => objectJson(object, offset)) }
+    return {
+      ...base,
+      type: 'objectgroup',
+      draworder: layer.drawOrder ?? 'topdown',
+      objects: layer.objects.map((object) => objectJson(object, offset)),
+    }
   }
   const { left: x, top: y, width, height } = layer
   const block = { x, y, width, height, data: [...layer.cells] }
@@ -97,8 +112,10 @@ function tilesetJson(tileset: TiledTileset): object {
   const { name, firstTile, image, columns, margin, spacing, fit } = tileset
   return {
     name,
+    ...(tileset.class && { class: tileset.class }),
     firstgid: firstTile,
     ...(image !== '' && { image, imagewidth: tileset.imageWidth, imageheight: tileset.imageHeight }),
+    ...(tileset.transparentColour && { transparentcolor: tileset.transparentColour }),
     tilewidth: tileset.tileWidth,
     tileheight: tileset.tileHeight,
     columns,
@@ -106,6 +123,7 @@ function tilesetJson(tileset: TiledTileset): object {
     margin,
     spacing,
     tileoffset: { x: tileset.offsetX, y: tileset.offsetY },
+    ...(tileset.isometricGrid && { grid: { orientation: 'isometric', ...tileset.isometricGrid } }),
     objectalignment: tileset.alignment,
     ...(fit !== 'none' && { tilerendersize: 'grid', fillmode: fit === 'stretch' ? fit : 'preserve-aspect-fit' }),
     properties: propertiesJson(tileset.properties),

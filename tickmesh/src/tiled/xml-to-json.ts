@@ -2,6 +2,7 @@
 import { NetError } from '@tickmesh/shared'
 import { decoders } from '#tiled-decoders'
 import type { XmlElement } from './decoders.ts'
+import { checkElement, isNamespace, isUnset } from './format-names.ts'
 import { mapError, SAVE_AGAIN, shown } from './json-reader.ts'
 
 type Json = Record<string, unknown>
@@ -19,6 +20,7 @@ export function xmlToJson(text: string, place: string): Json {
       `The XML of ${place} is nested more than ${MAX_DEPTH} deep.`,
       'Nest groups and classes less in Tiled.',
     )
+  if (['map', 'tileset', 'template'].includes(root.name)) checkElement(root)
   if (root.name === 'map') return mapJson(root)
   if (root.name === 'tileset') return { ...tilesetJson(root), type: 'tileset' }
   if (root.name === 'template')
@@ -67,14 +69,21 @@ function attributesOf({ attributes }: XmlElement): Json {
     if (NUMBER_ATTRIBUTE.test(name)) return numberOf(text)
     return FLAG_ATTRIBUTE.test(name) ? flagOf(text) : text
   }
-  return Object.fromEntries(Object.entries(attributes).map(([name, text]) => [name, typed(name, text)]))
+  // For Tiled, an empty number or flag is a missing one.
+  const given = Object.entries(attributes).filter(
+    ([name, text]) =>
+      !isNamespace(name) && (text !== '' || !(NUMBER_ATTRIBUTE.test(name) || FLAG_ATTRIBUTE.test(name))),
+  )
+  return Object.fromEntries(given.map(([name, text]) => [name, typed(name, text)]))
 }
 
 const childrenOf = (parent: XmlElement, name: string) => parent.children.filter((child) => child.name === name)
+/** Of several, Tiled keeps the last. */
+const childOf = (parent: XmlElement, name: string) => childrenOf(parent, name).at(-1)
 
 /** Returns `{ [name]: convert(child) }` for the child of that name, or `{}` if there is none. */
 function part(parent: XmlElement, name: string, convert: (child: XmlElement) => unknown): Json {
-  const [child] = childrenOf(parent, name)
+  const child = childOf(parent, name)
   return child === undefined ? {} : { [name]: convert(child) }
 }
 
@@ -85,7 +94,9 @@ function baseJson(element: XmlElement): Json {
 }
 
 const propertiesOf = (owner: XmlElement) =>
-  childrenOf(owner, 'properties').flatMap((list) => childrenOf(list, 'property'))
+  childrenOf(owner, 'properties')
+    .flatMap((list) => childrenOf(list, 'property'))
+    .filter(({ attributes }) => !isUnset(attributes.value, attributes.type))
 
 function typedValue(property: XmlElement): { type: string; value: unknown } {
   // A string with several lines is the element's text.
@@ -103,9 +114,21 @@ function typedValue(property: XmlElement): { type: string; value: unknown } {
 }
 
 function imageJson(owner: XmlElement): Json {
-  const [image] = childrenOf(owner, 'image')
-  const { source, width, height } = image === undefined ? ({} as Json) : attributesOf(image)
-  return { image: source, imagewidth: width, imageheight: height }
+  const image = childOf(owner, 'image')
+  if (image === undefined) return {}
+  const { source, width, height, trans } = attributesOf(image)
+  // Tiled applies no transparent colour to the image of a single tile.
+  const transparentcolor = owner.name === 'tile' ? undefined : trans
+  return { image: source || embeddedImage(image), imagewidth: width, imageheight: height, transparentcolor }
+}
+
+/** Returns a data URL. */
+function embeddedImage(image: XmlElement): string | undefined {
+  const data = childOf(image, 'data')
+  if (data === undefined) return undefined
+  if (data.attributes.encoding !== 'base64' || data.attributes.compression)
+    throw mapError('The <data> of an embedded <image> is not plain base64.', 'Save the image as a file of its own.')
+  return `data:image/${image.attributes.format ?? 'png'};base64,${data.text.replace(/\s/g, '')}`
 }
 
 function mapJson(map: XmlElement): Json {
@@ -125,19 +148,21 @@ function layersJson(parent: XmlElement, isInfinite: boolean): Json[] {
 }
 
 function dataJson(layer: XmlElement, isInfinite: boolean): Json {
-  const [data] = childrenOf(layer, 'data')
-  if (data === undefined) return {}
+  const data = childOf(layer, 'data')
+  if (data === undefined) return isInfinite ? { chunks: [] } : {}
   const { encoding = '', compression } = data.attributes
   const cellsOf = (block: XmlElement) => {
     if (encoding === 'base64') return block.text
-    if (encoding === 'csv') return block.text.trim().split(',').map(numberOf)
+    if (encoding === 'csv') return block.text.trim().replace(/,$/, '').split(',').map(numberOf)
     if (encoding === '') return childrenOf(block, 'tile').map(({ attributes }) => numberOf(attributes.gid ?? '0'))
     throw mapError(`The layer ${shown(layer.attributes.name)} has the unknown encoding ${shown(encoding)}.`, SAVE_AGAIN)
   }
   const chunks = childrenOf(data, 'chunk').map((chunk) => ({ ...attributesOf(chunk), data: cellsOf(chunk) }))
   // An empty layer of an infinite map has no chunks.
   const isEmpty = data.children.length === 0 && data.text.trim() === ''
-  return chunks.length > 0 || (isInfinite && isEmpty) ? { compression, chunks } : { compression, data: cellsOf(data) }
+  const format = { encoding: encoding || 'xml', compression }
+  if (chunks.length > 0 || (isInfinite && isEmpty)) return { ...format, chunks }
+  return { ...format, data: isEmpty ? undefined : cellsOf(data) }
 }
 
 function objectGroupJson(group: XmlElement): Json {
@@ -168,5 +193,11 @@ function tilesetJson(tileset: XmlElement): Json {
     ...part(tile, 'objectgroup', objectGroupJson),
     ...part(tile, 'animation', (animation) => childrenOf(animation, 'frame').map(attributesOf)),
   }))
-  return { ...baseJson(tileset), ...imageJson(tileset), ...part(tileset, 'tileoffset', attributesOf), tiles }
+  return {
+    ...baseJson(tileset),
+    ...imageJson(tileset),
+    ...part(tileset, 'tileoffset', attributesOf),
+    ...part(tileset, 'grid', attributesOf),
+    tiles,
+  }
 }

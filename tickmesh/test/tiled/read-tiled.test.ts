@@ -1,4 +1,5 @@
 import { deflateSync, gzipSync } from 'node:zlib'
+import { listenToAdvice } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { NetError } from 'tickmesh'
 import {
@@ -13,7 +14,7 @@ import {
   toTiledJson,
   wallsOf,
 } from 'tickmesh/tiled'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { searchRounds } from '../../../scripts/rigs/rounds.ts'
 import { DIAGONAL, HORIZONTAL, mapOf, objects, property, TURNED, tiles, tileset, VERTICAL } from './small-maps.ts'
 
@@ -197,7 +198,14 @@ describe('custom properties', () => {
 describe('a tileset in a file of its own', () => {
   const naming = (source: string) => mapOf([tiles(SQUARE)], { tilesets: [{ firstgid: 1, source }] })
   const animation = [{ tileid: 2, duration: 90 }]
-  const file = tileset({ type: 'tileset', image: '../art/a.png', margin: 1, spacing: 2, tiles: [{ id: 5, animation }] })
+  const file = tileset({
+    type: 'tileset',
+    image: '../art/a.png',
+    imagewidth: 72,
+    margin: 1,
+    spacing: 2,
+    tiles: [{ id: 5, animation }],
+  })
 
   test.each([
     ['its path', 'sets/a.tsj', { 'sets/a.tsj': JSON.stringify(file) }],
@@ -284,6 +292,8 @@ describe('files', () => {
   })
 
   test('any value in any place gives plain data or BAD_ARGUMENT', { tags: ['long'] }, () => {
+    // Random keys would fill the log with warnings.
+    onTestFinished(listenToAdvice(() => {}))
     const described = { ...CHEST, objectgroup: objects(THINGS.slice(0, 4)) }
     const whole = mapOf([tiles(SQUARE), objects(THINGS)], { tilesets: [tileset({ tiles: [described] })] })
     fc.assert(

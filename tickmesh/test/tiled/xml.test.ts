@@ -171,7 +171,7 @@ test.each([
   ['a wrong number', '<tileset tilewidth="1,5"/>', /"tilewidth" of the tileset "a.tsx" is "1,5"/],
   ['a wrong property', TSX.replace('"5"', '"five"'), /"gold" is "five", which is no int/],
   ['deep nesting', `<tileset>${'<a>'.repeat(200)}${'</a>'.repeat(200)}</tileset>`, /nested more than 128/],
-  ['an empty image size', '<tileset><image source="a.png" width="" height=""/></tileset>', /"imagewidth"/],
+  ['a wrong image size', '<tileset><image source="a.png" width="wide"/></tileset>', /"imagewidth"/],
   ['no content', '', /is empty/],
   ['its URL for content', '/assets/a.tsx', /Got the path/],
   ['a promise for content', Promise.resolve(TSX), /Got a promise/],
