@@ -8,6 +8,7 @@ import { searchRounds } from '../../scripts/rigs/rounds.ts'
 import { readWorld } from '../../server/src/features/saves/stored-world.ts'
 import { dryRunWorld } from '../../server/src/features/saves/world-load-dry-run.ts'
 import { worldNotesOf } from '../../server/src/room/backup/upgrade-timers-and-effects.ts'
+import { worldKey } from '../../server/src/store/row-key.ts'
 import { ResumeRig } from './resume-rig.ts'
 
 const KIND = enumeration('coin', 'key', 'gem')
@@ -495,9 +496,61 @@ describe('a running room', { tags: ['long'] }, () => {
     expect(sizesIn(resumeRig)).toEqual([])
     resumeRig.room.spawn('box', { size: 4 })
     resumeRig.move(resumeRig.rig.shards[0])
-    expect(resumeRig.log).toContain('began before its rules had `lasting`')
+    resumeRig.rig.run(1_000)
+    expect(resumeRig.log).toContain('the database has a saved world with this id')
     resumeRig.sleep()
     resumeRig.open(0)
     expect(sizesIn(resumeRig)).toEqual([1])
+  })
+
+  describe.each([
+    ['with characters', {}],
+    ['without characters', { character: undefined }],
+  ])('that a deploy makes persistent, %s,', (_, rules) => {
+    async function deployed() {
+      const resumeRig = new ResumeRig(older(), rules, { game: older(), rules: { ...rules, lasting: false } })
+      await resumeRig.join('ann')
+      resumeRig.room.spawn('box', { size: 3 })
+      resumeRig.rig.run(100)
+      return resumeRig
+    }
+    const isSaved = ({ store }) => {
+      let hasWorld = false
+      store.ask('hasWorld', { key: worldKey('yard', 'main') }, ({ result }) => {
+        hasWorld = result
+      })
+      return hasWorld
+    }
+
+    it.each(['move', 'kill'])('is saved at once after a %s, and wakes with later changes', async (how) => {
+      const resumeRig = await deployed()
+      resumeRig[how]()
+      resumeRig.rig.run(1_000)
+      expect(isSaved(resumeRig)).toBe(true)
+      resumeRig.room.spawn('box', { size: 4 })
+      resumeRig.sleep()
+      resumeRig.open(2)
+      expect(sizesIn(resumeRig)).toEqual([3, 4])
+    })
+
+    it('plays on while the database is away, and is saved when it is back, also after a failover', async () => {
+      const resumeRig = await deployed()
+      const { store } = resumeRig
+      const ask = store.ask.bind(store)
+      store.ask = (name, given, done) =>
+        name === 'take' ? done({ ok: false, problem: 'away' }) : ask(name, given, done)
+      resumeRig.move(resumeRig.rig.shards[1])
+      resumeRig.rig.run(5_000)
+      resumeRig.move(resumeRig.rig.shards[2])
+      resumeRig.rig.run(5_000)
+      expect(isSaved(resumeRig)).toBe(false)
+      store.ask = ask
+      resumeRig.rig.run(3_000)
+      expect(isSaved(resumeRig)).toBe(true)
+      resumeRig.kill()
+      resumeRig.sleep()
+      resumeRig.open(1)
+      expect(sizesIn(resumeRig)).toEqual([3])
+    })
   })
 })

@@ -28,6 +28,7 @@ import type { SaveSession } from './save-session.ts'
 import { NO_ROOM } from './save-session-api.ts'
 import { savedFieldsOf } from './saved-fields.ts'
 import { WorldCheckpoints } from './world-checkpoints.ts'
+import { WorldClaim } from './world-claim.ts'
 import { type LoadingRoom, WorldLoader } from './world-loader.ts'
 import type { WorldTakeoverRequests } from './world-takeover-requests.ts'
 
@@ -79,8 +80,11 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly #loads: SaveRowLoader
   readonly #parts: SavesParts
   readonly #region: string | undefined
+  readonly #home: string | undefined
   #world: PersistentWorld | undefined
   #worldLoader: WorldLoader | undefined
+  /** Set while a match that has just become persistent waits for its row. It has no `#world` until then. */
+  #claim: WorldClaim | undefined
   /** Spectators of the shard before come only after their delay. Until this tick, the world stays awake for them. */
   #awaitedTick = 0
 
@@ -98,6 +102,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     this.#loads = loads
     this.#parts = parts
     this.#region = claims?.region
+    this.#home = home
     const log: RoomOptions['log'] = (line) => options.log(withError({ ...line, room: options.id }, line.error))
     const fields = savedFieldsOf({ game: match.game, rules })
     this.characters =
@@ -191,7 +196,8 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     const definition = this.characters?.definition
     return {
       ...(definition && { character: { name: nameOf(definition), version: definition.migrations?.length ?? 0 } }),
-      ...(this.#world && { world: this.#parts.options.id }),
+      // A copy that gets the world's row must know what it is, so the head names the world before the row is here.
+      ...((this.#world || this.#claim) && { world: this.#parts.options.id }),
     }
   }
 
@@ -219,7 +225,8 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     if (world?.endTick(tick) === true) run.write(world.key, world.row, 0)
     run.endTick(tick)
     // An ended room keeps its standbys only for a minute, and an outage may last longer.
-    this.keepsOpen = run.isUnsaved || (world !== undefined && ((feed?.count ?? 0) > 0 || tick < this.#awaitedTick))
+    const isWatched = world !== undefined && ((feed?.count ?? 0) > 0 || tick < this.#awaitedTick)
+    this.keepsOpen = run.isUnsaved || this.#claim !== undefined || isWatched
     if (options.standby === undefined) run.note(undefined, 'changes')
   }
 
@@ -244,7 +251,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     const awaitedMs = this.#parts.feed?.awaitedMs ?? 0
     this.#awaitedTick = match.tick + (awaitedMs * this.#parts.handle.rate) / 1000
     const rows = stateTables.of(SAVED_ROWS)
-    if (match.tick > 0) this.#inheritWorld(rows, conversion)
+    const unsaved = match.tick > 0 ? this.#inheritWorld(rows, conversion) : undefined
     const contentOf = (key: string) => {
       if (key === this.#world?.key) return this.#world.row
       const character = characters.get(key)
@@ -261,30 +268,54 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     // The world may have woken before its server had a region, and may never sleep again.
     if (match.tick > 0 && this.#world !== undefined && this.#region !== undefined)
       this.#loads.settle(this.#world.key, this.#region)
+    if (unsaved !== undefined && !hasEnded(stateTables)) this.#claimRow(unsaved)
   }
 
-  #inheritWorld(rows: ReadonlyMap<unknown, SavedRow>, conversion: ResumeContext['conversion']): void {
+  /** Returns the world if the match began before its rules had `lasting`, and so has no row for it. */
+  #inheritWorld(
+    rows: ReadonlyMap<unknown, SavedRow>,
+    conversion: ResumeContext['conversion'],
+  ): PersistentWorld | undefined {
+    const world = this.#world
     this.#worldLoader = undefined
-    if (this.#world === undefined) return
-    const row = rows.get(this.#world.key)
-    if (row !== undefined) {
-      this.#world.row = { version: row.version, data: row.data }
-      this.#world.resumed()
-      return conversion && this.#world.converted(conversion)
+    if (world === undefined) return undefined
+    const row = rows.get(world.key)
+    if (row === undefined) {
+      this.#world = undefined
+      this.run.world = undefined
+      return world
     }
-    // The database may have another world with this id.
-    this.#world = undefined
-    this.run.world = undefined
+    world.row = { version: row.version, data: row.data }
+    world.resumed()
+    if (conversion !== undefined) world.converted(conversion)
+    return undefined
+  }
+
+  #claimRow(world: PersistentWorld): void {
     const { log, id } = this.#parts.options
-    const message =
-      'this match began before its rules had `lasting`, so it is not saved. The next one in this room lasts.'
-    log({ level: 'warn', event: 'world-not-lasting', message, room: id })
+    const request = { key: world.key, region: this.#region, home: this.#home }
+    this.#claim = new WorldClaim(request, this.run, this.#loads, {
+      granted: () => {
+        this.#claim = undefined
+        this.#world = world
+        this.run.world = world
+        world.resumed()
+        this.run.write(world.key, world.row, 0)
+      },
+      failed: (cause) => {
+        this.#claim = undefined
+        const message = `this match began before its rules had \`lasting\`, and is not saved, because ${cause}`
+        log({ level: 'error', event: 'world-not-lasting', message, room: id })
+      },
+    })
+    this.#claim.start()
   }
 
   /** The save session may outlive the room, but must not keep it in memory. */
   ended(how: 'closed' | 'abandoned'): void {
     this.run.room = NO_ROOM
     this.#worldLoader?.cancel()
+    this.#claim?.cancel(how)
     if (how === 'abandoned') {
       this.#world?.cancelPacking()
       return void this.run.finish('elsewhere')
