@@ -16,8 +16,8 @@ export interface KeepPlayingOptions<S extends Shape> extends JoinOptions<S> {
   /** Replaces the status line's strings, for example to translate them. */
   readonly texts?: Partial<StatusTexts>
   /**
-   * When the client reloads automatically for a new version: `'now'`, when the room has `'ended'`, or when a function
-   * returns true. With the default, `'asked'`, the client shows a button, and reloads when the player presses it.
+   * When the client reloads automatically for a new version: `'now'`, when the room has `'ended'` (the default), or
+   * when a function returns true. With `'asked'`, the client shows a button, and reloads when the player presses it.
    */
   readonly reloadWhen?: ReloadWhen<Room<S>>
 }
@@ -30,7 +30,7 @@ const UNKNOWN = { code: 'INTERNAL', message: 'The game has an error.' } as const
  * `play` is called again. Remove your input and DOM listeners in `room.onClose`.
  *
  * A status line above the game shows when the client joins or reconnects, when all seats are taken, when the server
- * restarts, and when there is a new version, with a button that loads it: see `reloadWhen`.
+ * restarts, and when there is a new version, which the page then loads: see `reloadWhen`.
  *
  * If `main` is full, players get into `main-2`: see `overflow`. Rooms that you name by `room` do not overflow.
  *

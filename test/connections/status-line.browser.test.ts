@@ -185,15 +185,12 @@ it('a stall reads "Reconnecting" only without a connection, and keeps a translat
   ])
 })
 
-it('a page of an older version offers to load the new one', async () => {
+it('a page of an older version loads the new one by itself', async () => {
   const { port } = server
   const page = await open()
   await plays(page, 'main 1')
   await server.close()
   await start('3', port)
-  await reads(page, 'There is a new version of this game.')
-  await keepScreenshot(page, 'status-new-version')
-  await page.getByRole('button', { name: 'Reload' }).click()
   await plays(page, 'main 3')
   await readsNothing(page)
 })

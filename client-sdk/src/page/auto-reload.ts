@@ -75,7 +75,7 @@ const POLL_MS = 250
  * match is upgraded to the new version. `keepPlaying`, `statusLine` and `useStatusLine` do this according to their
  * `reloadWhen` option.
  *
- *     const reloads = autoReload({ reloadWhen: 'ended' })
+ *     const reloads = autoReload()
  *     const visit = await reloads.lobby(lobby(game, '/tickmesh'))
  *     const place = placeBeforeReload() ?? (await visit.quickMatch())
  *     const room = await reloads.room(join(game, place), place)

@@ -7,14 +7,14 @@ import { addStyle } from '../browser/add-style.ts'
 import { isVersionMismatch } from '../session/version-mismatch.ts'
 import { type AutoReload, autoReload, type ReloadedRoom, type ReloadWhen } from './auto-reload.ts'
 import { STATUS_STYLE } from './status-style.ts'
-import { ENGLISH, problemText, STALLED, type StatusTexts, WAKING } from './status-texts.ts'
+import { ENGLISH, endText, problemText, STALLED, type StatusTexts, WAKING } from './status-texts.ts'
 
 /** What the line listens to in a room of any game. */
 export type FollowedRoom = Pick<Room<Shape>, 'onConnection' | 'onStall' | 'onNotice'> & ReloadedRoom
 
 /** The status line's strings, and when to load a new version. */
 export interface StatusLineOptions<Joined = FollowedRoom> extends Partial<StatusTexts> {
-  /** `'asked'` by default: the line has a button. */
+  /** `'ended'` by default. With `'asked'`, the line has a button. */
   readonly reloadWhen?: ReloadWhen<Joined> | undefined
 }
 
@@ -62,7 +62,7 @@ export function statusLine<Joined extends FollowedRoom = FollowedRoom>(
   options: StatusLineOptions<Joined> = {},
 ): StatusLine<Joined> {
   checkOptions('statusLine', options)
-  const { reloadWhen = 'asked', ...texts } = options
+  const { reloadWhen = 'ended', ...texts } = options
   const variants = { waking: texts.joining ?? WAKING, stalled: texts.reconnecting ?? STALLED }
   return new StatusLineOverlay({ ...ENGLISH, ...variants, ...texts }, autoReload({ reloadWhen }))
 }
@@ -153,7 +153,7 @@ class StatusLineOverlay<Joined extends FollowedRoom> implements StatusLine<Joine
     this.reloads.refused({ code })
     const texts = this.#texts
     if (isVersionMismatch(code) || code === 'GAME_MISMATCH' || this.reloads.state === 'reloading') this.#offerReload()
-    else this.#offer(problemText(texts, code, message) ?? message, texts.joinAgain, joinAgain)
+    else this.#offer(endText(texts, code, message), texts.joinAgain, joinAgain)
   }
 
   hide(): void {

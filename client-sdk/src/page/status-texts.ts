@@ -3,8 +3,8 @@ import type { NetErrorCode } from '@tickmesh/shared'
 import { ROOM_OF_OTHER_VERSION } from '@tickmesh/shared/internal'
 
 /**
- * The status line's strings. You can also add one for any error code, such as `KICKED: 'Du bist raus.'`. For other
- * codes, players see the server's message.
+ * The status line's strings. You can also add one for any error code, such as `KICKED: 'Du bist raus.'`. Without
+ * one, players see the server's message if your game may have written it, as for a kick, and otherwise `disconnected`.
  */
 export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, string>>> {
   readonly joining: string
@@ -25,6 +25,8 @@ export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, strin
   readonly paused: string
   /** Replaces the string for `ROOM_FULL` during a deploy, if the room and the client have different versions. */
   readonly otherVersion?: string
+  /** The player is out of the room, for a cause that has no string of its own. */
+  readonly disconnected?: string
   /** Two button labels: `reload` loads the new version, and `joinAgain` rejoins. */
   readonly reload: string
   readonly joinAgain: string
@@ -55,4 +57,13 @@ export const ENGLISH: StatusTexts = {
 /** What players read for an error, or undefined if there is no text for it. `message` is what the server says. */
 export function problemText(texts: StatusTexts, code: NetErrorCode, message: string): string | undefined {
   return code === 'ROOM_FULL' && message.includes(ROOM_OF_OTHER_VERSION) ? texts.otherVersion : texts[code]
+}
+
+/** The game or an operator can give these codes a message for players. All other messages are for developers. */
+const FOR_PLAYERS: readonly NetErrorCode[] = ['KICKED', 'JOIN_REFUSED', 'UNAUTHENTICATED', 'ROOM_CLOSED']
+
+/** What a player reads who is out of the room. */
+export function endText(texts: StatusTexts, code: NetErrorCode, message: string): string {
+  const fallback = FOR_PLAYERS.includes(code) ? message : (texts.disconnected ?? 'You are not in the game right now.')
+  return problemText(texts, code, message) ?? fallback
 }

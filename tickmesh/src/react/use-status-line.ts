@@ -6,8 +6,8 @@ import type { JoinedRoom } from './use-room.ts'
 
 /**
  * Shows the connection status of `useRoom`: joining, reconnecting, or waiting for a free seat or a restarting server.
- * Shows a button when the player is disconnected, or when a new client version is available. `options` takes translated
- * strings, and `reloadWhen`, which loads a new version automatically. A `reloadWhen` function sees the component's
+ * Shows a button when the player is disconnected, and reloads the page for a new version. `options` takes translated
+ * strings, and `reloadWhen`, which chooses the moment of that reload. A `reloadWhen` function sees the component's
  * latest props and state.
  *
  *     const joined = useRoom(game, '/tickmesh')

@@ -188,7 +188,7 @@ describe('a client that webpack builds', { timeout: SLOW }, () => {
       'export const rules = defineRules(game, {',
       `import sea from './sea.json'\n$& ${withLevel}`,
     )
-    // These are the defaults: no reload for a new version, and a new player after an ordinary reload.
+    // The page asks for no reload for a new version, and a new player after an ordinary reload.
     await edit('src/page.js', 'resumeAfterReload: true', "resumeAfterReload: false, reloadWhen: 'asked'")
     await edit('webpack.config.cjs', 'http://localhost:5173', await serve('tickmesh', 'dev'))
     const { page } = await open(await serve('webpack', 'serve', '--mode', 'development'))

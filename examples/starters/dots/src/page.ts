@@ -21,7 +21,7 @@ function sample() {
 }
 
 // Joins a room. After a restart of the server, it joins again, and calls this function with the new room.
-keepPlaying(game, server, { sample, reloadWhen: 'now' }, (room) => {
+keepPlaying(game, server, { sample }, (room) => {
   room.onEvent('eaten', ({ by }) => {
     if (by === room.seat) playSound('coin')
   })

@@ -22,7 +22,6 @@ keepPlaying(
   game,
   server,
   {
-    reloadWhen: 'ended',
     room: rankedRoom ?? 'main',
     sample: () => ({ move: stage.toPitch(input.move), kick: input.held('kick') }),
   },

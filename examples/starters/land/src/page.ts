@@ -14,7 +14,7 @@ name.value ||= safeStorage().getItem('name') ?? ''
 const { move } = controls()
 // A page on another host, such as a portal, is built with VITE_SERVER_URL=wss://game.example.com.
 const server = import.meta.env.VITE_SERVER_URL || 'tickmesh'
-keepPlaying(game, server, { reloadWhen: 'ended', sample: () => ({ move }) }, play)
+keepPlaying(game, server, { sample: () => ({ move }) }, play)
 
 function play(room: RoomOf<typeof game>) {
   let cutBy = 0

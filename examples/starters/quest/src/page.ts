@@ -24,7 +24,6 @@ const options = {
   // Friends who open the same link, such as /#our-land, meet there.
   room: location.hash.slice(1) || 'main',
   options: { name: new URLSearchParams(location.search).get('name') ?? '' },
-  reloadWhen: 'ended' as const,
   sample: () => ({ move: hands.move }),
 }
 // A page on another host, such as a portal, is built with VITE_SERVER_URL=wss://game.example.com.

@@ -19,7 +19,6 @@ const options = {
   // Friends who open the same link, such as /#our-race, meet there.
   room: location.hash.slice(1) || 'main',
   options: { name: new URLSearchParams(location.search).get('name') ?? '' },
-  reloadWhen: 'ended' as const,
   // Cars accelerate by themselves, so one thumb is enough. Pulling back brakes.
   sample: () => ({ steer: hands.move.x, brake: hands.move.y > 0.7, drift: hands.held('drift') }),
 }
