@@ -436,7 +436,7 @@ export class JoinedLobby implements Lobby {
     // The other fields decide which guest secret the client shows, so a server must not set them.
     const place = { room, url, ...(ticket !== undefined && { ticket }) }
     const whole = place.url === '' ? { ...place, url: lobby } : { ...place, lobby }
-    if (this.#hasAccount) VISITORS.set(whole, this.#options.visitor)
+    if (this.#hasAccount || this.#options.visitor.auth) VISITORS.set(whole, this.#options.visitor)
     return whole
   }
 

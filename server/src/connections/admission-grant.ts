@@ -3,6 +3,8 @@ import type { RemoteRoom } from './room-directory.ts'
 import type { Ticket } from './tickets.ts'
 
 export interface AdmissionGrant {
+  /** The room for which the client has passed the check. A newcomer enters no other. */
+  readonly room?: string
   readonly identity?: unknown
   /** The guest secret that the client should keep. */
   readonly guest?: string | undefined

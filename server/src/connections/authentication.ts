@@ -22,6 +22,11 @@ export interface AuthRequest {
   readonly spectate: boolean
   /** Only with the option `logins`: the guest or the login that the server has verified. */
   readonly identity?: Identity
+  /**
+   * Only if the client has a ticket of the lobby or of a travel: the identity that it had there, which the server has
+   * verified. Use it if an `auth` token works only once, and still check `room`.
+   */
+  readonly ticketIdentity?: unknown
 }
 
 /**
@@ -83,8 +88,8 @@ export async function identify(
   if (identity === false || identity === null || identity === undefined) {
     throw new NetError(
       'UNAUTHENTICATED',
-      'the server does not accept your credentials.',
-      'Sign in, and join with a fresh `auth`.',
+      `the server does not accept your credentials${request.room && ` for the room "${request.room}"`}.`,
+      'Sign in again, or choose another room.',
     )
   }
   return identity

@@ -1,6 +1,6 @@
 /** Browsers get this instead of `tickets.ts`. Only the page itself can join a server in it, so it needs no tickets. */
 import { NetError } from '@tickmesh/shared'
-import type { TicketKeys, TicketRequest, Tickets, TicketsOptions } from './tickets.ts'
+import type { TicketKeys, Tickets, TicketsOptions, TicketToSign } from './tickets.ts'
 
 export const MAX_TICKET_MS = 300_000
 
@@ -8,7 +8,7 @@ export function makeTickets(_options: TicketsOptions): Tickets {
   return refuse()
 }
 
-export function signTicket(_request: TicketRequest, _keys: TicketKeys, _nowMs: number): string {
+export function signTicket(_request: TicketToSign, _keys: TicketKeys, _nowMs: number): string {
   return refuse()
 }
 

@@ -11,7 +11,9 @@
  * - `jti`: 1 to 64 characters, different for each ticket
  * - `exp`: at most five minutes from now
  * - `seat`, optional: the seat that the player should get, from 1
- * - `sub` or `identity`, optional: a string or plain data that says who this is. `authenticate` is then not called
+ * - `sub` or `identity`, optional: a string or plain data that says who this is
+ * - `authenticate`, optional: true if the ticket does not replace the game's `authenticate` hook. The server sets it
+ *   on the tickets of the lobby and of travel, because the game's code has not admitted those players to the room
  */
 
 import { createHmac, randomUUID } from 'node:crypto'
@@ -70,6 +72,13 @@ export interface Ticket {
   readonly identity: unknown
   /** Until when the ticket could be used, in ms since 1970. The server must remember a used ticket until then. */
   readonly expiresMs: number
+  /** @internal True if its player must still pass the game's `authenticate` hook. */
+  readonly needsCheck?: true
+}
+
+/** @internal The server must say for each ticket that it signs whether `authenticate` still runs. */
+export interface TicketToSign extends TicketRequest {
+  readonly needsCheck: boolean
 }
 
 export interface Tickets {
@@ -101,7 +110,7 @@ export function makeTickets(options: TicketsOptions): Tickets {
   return {
     async issue(request) {
       checkOptions('tickets.issue', request)
-      return signTicket(request, options, options.nowMs())
+      return signTicket({ ...request, needsCheck: false }, options, options.nowMs())
     },
     verify: (token) => verify(token, options.audience, checkedKeys(options), options.nowMs()),
   }
@@ -129,9 +138,9 @@ function checkedKeys({ audience, keys }: TicketKeys): ReadonlyMap<string, Uint8A
   return secrets
 }
 
-/** Like `Tickets.issue`, but returns the ticket at once. */
+/** @internal Like `Tickets.issue`, but returns the ticket at once. */
 export function signTicket(
-  { room, identity, ms = USUAL_TICKET_MS, seat, id = randomUUID() }: TicketRequest,
+  { room, identity, ms = USUAL_TICKET_MS, seat, id = randomUUID(), needsCheck }: TicketToSign,
   keys: TicketKeys,
   nowMs: number,
 ): string {
@@ -144,7 +153,13 @@ export function signTicket(
     refuse(`a ticket cannot be valid for ${ms} ms.`, `Use 1 to ${MAX_TICKET_MS} ms.`)
   const who =
     identity === undefined ? {} : typeof identity === 'string' ? { sub: identity } : { identity: copyPlain(identity) }
-  const claims = { room, jti: id, ...(seat === undefined ? {} : { seat }), ...who }
+  const claims = {
+    room,
+    jti: id,
+    ...(seat === undefined ? {} : { seat }),
+    ...who,
+    ...(needsCheck && { authenticate: true }),
+  }
   const [keyId = ''] = secrets.keys()
   // `jose` signs only asynchronously, but `room.travel` needs its tickets within the tick.
   const signed = [
@@ -191,7 +206,7 @@ async function verify(
     if (seat !== undefined && !isSeat(seat)) throw invalid()
     if (expiresMs - nowMs > MAX_TICKET_MS + 2 * TOLERANCE_S * 1000) throw invalid()
     if (identity !== undefined) assertPlain(identity, 'the identity')
-    return { id: jti, room, seat, identity, expiresMs }
+    return { id: jti, room, seat, identity, expiresMs, ...(payload.authenticate === true && { needsCheck: true }) }
   } catch (error) {
     if (!(error instanceof JWTExpired)) throw invalid()
     throw new NetError('TICKET_EXPIRED', 'this ticket has expired.', 'Get a new one, and join at once.')

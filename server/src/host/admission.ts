@@ -1,17 +1,18 @@
 /**
  * Decides whether a client may enter a room, and lets it in. `check` finds out who the client is, which may take time.
- * `admit` then gives the seat synchronously, so that a room never exceeds its capacity.
+ * `admit` then gives the seat synchronously, so that a room never exceeds its capacity. It admits a newcomer only to the
+ * room that `check` has named in its grant, so no way into a room can skip the check.
  */
 
 import { NetError } from '@tickmesh/shared'
 import type { CompiledGame, HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
 import { hashText, NEW_LEVEL, packedLevelOf, versionText } from '@tickmesh/shared/internal'
 import { hashOf } from '#secret-hash'
-import { MAX_TICKET_MS, makeTickets } from '#tickets'
+import { MAX_TICKET_MS, makeTickets, signTicket } from '#tickets'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
 import type { Limits } from '../connections/limits.ts'
 import { DisconnectedPlayerIpSlot, type PerIpLimits } from '../connections/per-ip-limits.ts'
-import type { Ticket, Tickets, TicketsOptions } from '../connections/tickets.ts'
+import type { Ticket, Tickets, TicketsOptions, TicketToSign } from '../connections/tickets.ts'
 import { UsedTickets } from '../connections/used-tickets.ts'
 import { hasCapabilities } from '../connections/version-mismatch.ts'
 import type { ServerRoom } from '../features/server-room.ts'
@@ -102,7 +103,8 @@ export class Admission {
       this.routing = new RoomRouting(directory, (...asked) => this.identify(...asked), lobby !== undefined)
     if (tickets !== undefined) this.tickets = makeTickets(ticketsOf(tickets, wallMs))
     const open = (id: string, version?: string, isForTravel = false) => this.roomToReserveIn(id, version, isForTravel)
-    this.reservations = new SeatReservations({ open, rooms: runner, tickets: this.tickets }, options)
+    const sign = tickets && ((ticket: TicketToSign) => signTicket(ticket, tickets, wallMs()))
+    this.reservations = new SeatReservations({ open, rooms: runner, sign }, options)
   }
 
   /**
@@ -148,7 +150,10 @@ export class Admission {
     if (!this.who.isNeeded) return NOTHING_TO_CHECK
     this.refuseIfBusy()
     const request = { auth: hello.auth, room: '', options: undefined, address, spectate: false }
-    return this.checks.follow(signal(), this.runIdentityCheck(hello, request, signal()))
+    // An older client shows the lobby's `auth` to a room only after the message `guest`, so it gets its own secret back.
+    const guest = this.options.authenticate && hello.auth !== undefined ? hello.guest : undefined
+    const checked = this.runIdentityCheck(hello, request, signal()).then((grant) => ({ guest, ...grant }))
+    return this.checks.follow(signal(), checked)
   }
 
   /** The turn comes first, so that a refusal costs no authentication. But a ticket may say that no turn is needed. */
@@ -220,7 +225,7 @@ export class Admission {
         'Get a ticket, and pass it to join().',
       )
     }
-    return this.who.isNeeded ? this.runIdentityCheck(hello, request, signal()) : NOTHING_TO_CHECK
+    return this.who.isNeeded ? this.runIdentityCheck(hello, request, signal()) : { room }
   }
 
   /** Many clients can get their turn at once, so the limit applies here again. */
@@ -267,6 +272,7 @@ export class Admission {
   /** Lets a client into its room, as a new player, a returning player or a spectator, or throws a NetError. */
   admit(hello: HelloMessage, link: Link, grant: AdmissionGrant, budget?: PerIpLimits): Participant {
     const former = this.runner.formerFeeds.find(hello)
+    if (former !== undefined || hello.resume === undefined) refuseIfUnchecked(hello, grant)
     if (former !== undefined) return this.addSpectator(former, link, hello, grant)
     this.runner.refuseIfStopping(hello.resume === undefined)
     this.runner.lease.refuseIfFrozen()
@@ -547,6 +553,13 @@ export class Admission {
     spectator.player.connection.client = this.clientOf(hello, feed.game)
     return spectator
   }
+}
+
+/** Only a bot of this process, and a player whose resume token leads to its seat, need no check. */
+function refuseIfUnchecked(hello: HelloMessage, { room, ticket, isBot }: AdmissionGrant): void {
+  const wanted = hello.room ?? ticket?.room ?? DEFAULT_ROOM
+  if (isBot === true || room === wanted) return
+  throw new NetError('UNAUTHENTICATED', `the server has not checked you for the room "${wanted}".`, 'Join again.')
 }
 
 /** The versions may match all the same: the level can come from a file that only the server has. */

@@ -1,10 +1,11 @@
 /** Finds out who a new client is, and refuses a banned client. The order: ticket, login or guest, `authenticate`. */
+import { NetError } from '@tickmesh/shared'
 import { hashOf } from '#secret-hash'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
 import { type AuthRequest, identify } from '../connections/authentication.ts'
 import type { Limits } from '../connections/limits.ts'
 import type { Ticket } from '../connections/tickets.ts'
-import type { AccountResolver, Credentials } from '../store/account-resolver.ts'
+import type { AccountResolver, Credentials, Identity } from '../store/account-resolver.ts'
 import type { Bans } from './bans.ts'
 import type { HostOptions } from './host-options.ts'
 
@@ -41,15 +42,30 @@ export class ClientAuthenticator {
     const patience = { timer, signal, untilMs: timer.nowMs() + this.#waitMs }
     if (this.#bans.areUnknown) await this.#bans.stored?.whenRead(patience)
     this.#bans.refuse(request.address)
-    if (ticket !== undefined && (ticket.identity !== undefined || identities === undefined)) {
+    const { room } = request
+    // A ticket of the lobby or of a travel only reserves a seat: the hook has not seen this room yet.
+    const needsHook = ticket?.needsCheck === true && authenticate !== undefined
+    if (ticket !== undefined && !needsHook && (ticket.identity !== undefined || identities === undefined)) {
       if (identities !== undefined) await identities.checkTicket(ticket.identity, patience)
       this.#bans.refuse(ticket.identity)
-      return { ticket, identity: ticket.identity }
+      return { room, ticket, identity: ticket.identity }
     }
     const known = identities && (await identities.identify(shown, patience))
-    const asked = known === undefined ? request : { ...request, identity: known.identity }
+    if (known !== undefined) refuseIfLoggedOut(known.identity, ticket)
+    const asked = {
+      ...request,
+      ...(known && { identity: known.identity }),
+      ...(needsHook && { ticketIdentity: ticket.identity }),
+    }
     const identity = authenticate === undefined ? known?.identity : await identify(authenticate, asked, signal, log)
     this.#bans.refuse(identity)
-    return { ...known, identity, ...(ticket && { ticket }) }
+    return { ...known, room, identity, ...(ticket && { ticket }) }
   }
+}
+
+/** A client that leaves out its token must not play on as a guest in the seat of its login. */
+function refuseIfLoggedOut({ isGuest }: Identity, ticket: Ticket | undefined): void {
+  const holder: Partial<Identity> = ticket?.identity ?? {}
+  if (!isGuest || holder.isGuest !== false) return
+  throw new NetError('UNAUTHENTICATED', 'this seat is reserved for a player who has logged in.', 'Join with `auth`.')
 }

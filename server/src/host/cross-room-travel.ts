@@ -52,8 +52,10 @@ export class CrossRoomTravel implements TravelService {
     if (who.ticketId === undefined || tickets === undefined) return travel
     // Both tickets have one id, so a server accepts only one of them.
     const id = randomId(this.#entropy)
-    const sign = (room: string) => signTicket({ id, room, identity: who.identity, ms: TICKET_MS }, tickets, wallMs())
-    return { ...travel, ticket: sign(room), back: sign(from.room) }
+    const sign = (room: string, needsCheck: boolean) =>
+      signTicket({ id, room, identity: who.identity, ms: TICKET_MS, needsCheck }, tickets, wallMs())
+    // The room of departure has admitted this player already, so a refusal at the destination never strands it.
+    return { ...travel, ticket: sign(room, true), back: sign(from.room, false) }
   }
 
   reserve(to: Travel): void {

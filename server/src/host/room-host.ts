@@ -201,7 +201,11 @@ export class RoomHost<S extends Shape = Shape> {
   async reserve({ room, identity, ms }: Reserve): Promise<string> {
     if (this.options.keeper !== undefined) await this.options.keeper.ready(room)
     // A backend may reserve many seats long before their players come. In line, most would be refused by an idle server.
-    const { tickets } = await this.admission.reservations.reserve(room, [identity], { ms, skipsLine: true })
+    const { tickets } = await this.admission.reservations.reserve(room, [identity], {
+      ms,
+      skipsLine: true,
+      isAdmitted: true,
+    })
     return tickets[0] ?? ''
   }
 

@@ -4,7 +4,7 @@ import { NetError } from '@tickmesh/shared'
 import { versionsCompatible, versionText } from '@tickmesh/shared/internal'
 import { MAX_TICKET_MS } from '#tickets'
 import { checkRoomId } from '../connections/check-room-id.ts'
-import type { Tickets } from '../connections/tickets.ts'
+import type { TicketToSign } from '../connections/tickets.ts'
 import type { ServerRoom } from '../features/server-room.ts'
 import { isLocked } from '../room/api/room-listing.ts'
 import { noSeat } from '../room/seats/seat-allocator.ts'
@@ -32,6 +32,8 @@ export interface ReservedSeats {
 interface Terms {
   readonly ms: number | undefined
   readonly skipsLine?: boolean
+  /** True if the game's own code has chosen these players for this room. Only then do they skip `authenticate`. */
+  readonly isAdmitted?: boolean
   /** The identities for which a lock is checked, if no seats are reserved for them. */
   readonly askers?: readonly unknown[] | undefined
 }
@@ -40,7 +42,8 @@ interface ReservationParts {
   /** Finds or creates the room, or throws a NetError. */
   open(id: string, version?: string, isForTravel?: boolean): ServerRoom
   readonly rooms: Pick<RoomRunner, 'roomNamed' | 'refuseIfStopping' | 'lease'>
-  readonly tickets: Tickets | undefined
+  /** Undefined if the server accepts no tickets. */
+  readonly sign: ((ticket: TicketToSign) => string) | undefined
 }
 
 interface ReservationOptions {
@@ -72,10 +75,10 @@ export class SeatReservations {
   async reserve(
     id: string,
     identities: readonly unknown[],
-    { ms = USUAL_RESERVATION_MS, skipsLine = false, askers = identities }: Terms,
+    { ms = USUAL_RESERVATION_MS, skipsLine = false, isAdmitted = false, askers = identities }: Terms,
   ): Promise<ReservedSeats> {
-    const { tickets } = this.parts
-    if (tickets === undefined && identities.length > 0) {
+    const { sign } = this.parts
+    if (sign === undefined && identities.length > 0) {
       throw new NetError(
         'BAD_STATE',
         'a seat cannot be reserved, because this server accepts no tickets.',
@@ -101,15 +104,15 @@ export class SeatReservations {
     // A cluster without keys asks for no tickets, and must hear of the lock all the same.
     if (isLocked(room.match) && room.seats.free.freeForPeople(askers) === 0) throw noSeat(id, room.match)
     const known = room.lifecycle.awaitsSeats ? {} : { seats: room.match.seats }
-    if (tickets === undefined || identities.length === 0) return { tickets: [], ...known }
+    if (sign === undefined || identities.length === 0) return { tickets: [], ...known }
     const ticketIds = identities.map(() => randomId(this.options.entropy))
     try {
       // A roster keeps its seats by itself. With reservations, a player who asks twice would take another's seat.
       const seats = ranked === undefined ? this.take(room, ticketIds, ms, identities).map((seat) => ({ seat })) : []
-      const issuing = ticketIds.map((ticketId, at) =>
-        tickets.issue({ room: id, identity: identities[at], ms, ...seats[at], id: ticketId }),
+      const tickets = ticketIds.map((ticketId, at) =>
+        sign({ room: id, identity: identities[at], ms, ...seats[at], id: ticketId, needsCheck: !isAdmitted }),
       )
-      return { tickets: await Promise.all(issuing), ...known }
+      return { tickets, ...known }
     } catch (error) {
       room.time.handle.wake()
       for (const ticketId of ticketIds) room.seats.free.release(ticketId)
