@@ -185,6 +185,17 @@ it('a stall reads "Reconnecting" only without a connection, and keeps a translat
   ])
 })
 
+it("players read the game's own reasons, and no message that the server has written for developers", async () => {
+  const page = await open()
+  await plays(page, 'main 1')
+  const shown = await page.evaluate(`['RESUME_REFUSED', 'SERVER_STOPPING', 'NOT_READY', 'JOIN_REFUSED'].map((code) => {
+    const line = statusLine({ disconnected: 'Out.' })
+    line.ended({ code, message: 'Details.' }, () => {})
+    return line.element.shadowRoot.querySelector('span').textContent
+  })`)
+  expect(shown).toEqual(['Out.', 'Out.', 'Out.', 'Details.'])
+})
+
 it('a page of an older version loads the new one by itself', async () => {
   const { port } = server
   const page = await open()

@@ -59,7 +59,7 @@ function Rooms({ name }: { readonly name: string }) {
       <a className="button" href={`#${newRoomName()}`}>
         New room
       </a>
-      {error && <p>The list of rooms is not available: {error.text}</p>}
+      {error && <p>The list of rooms is not available right now.</p>}
       <ul>
         {rooms.map(({ id, attributes }) => (
           <li key={id}>
