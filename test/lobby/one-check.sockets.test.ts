@@ -21,7 +21,7 @@ describe.each([
   ['a single server', 1],
   ['a cluster', 2],
 ])('on %s', (_, count) => {
-  const servers: Server<typeof game.shape>[] = []
+  const servers: Server<NonNullable<typeof game.shape>>[] = []
   const lobbies: Lobby[] = []
   const url = (at = count - 1) => servers[at]?.url ?? ''
   const roomOf = (id: string) => servers.flatMap(({ rooms }) => rooms.get(id) ?? [])[0] ?? expect.unreachable()
@@ -38,7 +38,7 @@ describe.each([
       const bootstrap = seed === undefined ? { found: 'alone' as const } : { join: [seed] }
       const cluster = { cluster: 'test', name: `shard-${at}`, port: 0, keys: [key], ...bootstrap }
       const options = { host: '127.0.0.1', port: 0, log() {}, development: false, limits: { maxBusyShare: 1 } }
-      const guarded = { lobby: true, spectators: true, authenticate, ...(count > 1 && { cluster }) }
+      const guarded = { lobby: true, spectators: {}, authenticate, ...(count > 1 && { cluster }) }
       servers.push(await serve(game, rules, { ...options, ...guarded }))
     }
     const members = () => servers.map(({ cluster }) => cluster?.status()?.views.view?.members.length ?? 1)
