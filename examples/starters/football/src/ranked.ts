@@ -71,7 +71,9 @@ function showBoard({ top, own }: Board) {
 
 function showError(error: unknown) {
   if (!(error instanceof NetError)) throw error
-  say(error.code === 'LEFT' ? '' : error.text)
+  // The error's own text is for developers.
+  if (error.code !== 'LEFT') console.warn(error)
+  say(error.code === 'LEFT' ? '' : 'Ranked matches are not available right now. Reload the page, or try again later.')
 }
 
 function addressOf(room?: string): string {
