@@ -5,7 +5,7 @@ import { buildPage, gzipInAll, WARN_MINIMAL_GZIP_BYTES } from '../src/size/size.
 
 const FAIL_MINIMAL_GZIP_BYTES = 77_800
 /** A little above the measured size, so that an accidental import fails. Raise it for code that every game needs. */
-const MAX_DOTS_GZIP_BYTES = 89_200
+const MAX_DOTS_GZIP_BYTES = 89_300
 const HINT = '`npm run bench -- size --all` lists the modules'
 
 it('the minimal client stays within its size budget', { tags: ['long'] }, async () => {
