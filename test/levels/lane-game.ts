@@ -1,5 +1,5 @@
 /** A game in which everything depends on the level: runners go along a lane, at its speed and up to its wall. */
-import { defineGame, defineRules, fixed, int, level, perLevel, SeededRandom, stick } from 'tickmesh'
+import { defineGame, defineRules, fixed, int, level, perLevel, publicInput, SeededRandom, stick } from 'tickmesh'
 
 export interface Lane {
   readonly wall: number
@@ -18,7 +18,7 @@ export const sumOf = perLevel(({ tiles }: Lane) => tiles.reduce((sum, tile) => s
 export const game = defineGame({
   id: 'lanes',
   level: level<Lane>(),
-  input: { move: stick() },
+  input: { move: publicInput(stick()) },
   entities: {
     runner: {
       fields: { x: fixed(0, 4096, 1 / 64), sum: int(0, 999) },
