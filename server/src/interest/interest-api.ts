@@ -60,8 +60,8 @@ export interface InterestOf<S extends Shape, Room, Player> {
   readonly grid?: {
     /**
      * The entity types that give their owner vision. A player sees around all such entities that it owns. Set
-     * this or `center` if several types have a position. You may omit both only if the grid names `x` and `y`. Every
-     * owned entity then gives vision, including bullets.
+     * this or `center` if several types have a position. You may omit both only if the grid names `x` and `y`. If
+     * players then own several types, those that their steps spawn give no vision, and the others do.
      */
     readonly around?: readonly EntityName<S>[]
     /** The numeric field with an entity's first coordinate on the ground. Default: the x of its type's `position`. */

@@ -14,7 +14,6 @@ import {
   type SnapshotSource,
   type World,
 } from '@tickmesh/shared/internal'
-import { AmbiguousViewpointWarning } from './ambiguous-viewpoint-warning.ts'
 import { ClientInterest } from './client-interest.ts'
 import { ClientSnapshotRewind } from './client-snapshot-rewind.ts'
 import { type CompiledInterest, compileInterest } from './compiled-interest.ts'
@@ -39,8 +38,6 @@ interface InterestSources {
   /** Called if the game's `center` function returns something that cannot be used. */
   readonly warn?: (problem: string) => void
   readonly errors?: InterestErrors
-  /** Only in development. Called once if several types see, and the rule has not said so. */
-  readonly warnOfEyes?: ((message: string) => void) | undefined
   /** For how many ticks the room keeps what players saw, to show it to others. */
   readonly watchedTicks?: number
 }
@@ -70,7 +67,6 @@ export class Interest implements SeatViews {
   private readonly rewindCache: RewindCache
   /** `prefetch` stores what it has read here, so that the compiler does not remove the reads. */
   private readonly sink = new Int32Array(1)
-  private readonly eyes: AmbiguousViewpointWarning | undefined
   private now = -1
   private current: Int32Array = new Int32Array(0)
   private baselineTick = -1
@@ -97,7 +93,6 @@ export class Interest implements SeatViews {
     this.rewindCache = new RewindCache(past, setup.game)
     this.bodies = new SnapshotBodyCache(setup.game.seatRows, this.finder, this.events)
     this.viewers = Array.from({ length: setup.game.seatRows }, () => undefined)
-    if (sources.warnOfEyes !== undefined) this.eyes = new AmbiguousViewpointWarning(setup, sources.warnOfEyes)
     this.onlookers = new EntityViewers(setup, { ...sources, warn }, this.viewers)
   }
 
@@ -152,7 +147,6 @@ export class Interest implements SeatViews {
     this.filteredWorld.begin(tick, current)
     this.bodies.begin()
     this.rewindCache.trim(tick - this.history.capacity)
-    this.eyes?.look(current)
   }
 
   /**

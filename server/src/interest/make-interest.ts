@@ -36,9 +36,6 @@ export function makeInterest(
       log({ level: 'warn', event: 'center-ignored', message: `rules.interest.center ${problem}`, room: id })
     hasWarned = true
   }
-  const warnOfEyes = development
-    ? (message: string) => log({ level: 'warn', event: 'everything-sees', message, room: id })
-    : undefined
   const interest = new Interest(codecs.encoder.layout, rule, {
     history,
     events,
@@ -46,13 +43,14 @@ export function makeInterest(
     room,
     warn,
     errors: new InterestErrorLog(world, options),
-    warnOfEyes,
     watchedTicks,
   })
   if (development)
     interest.events.onMissed = missedEventWarning((message) =>
       log({ level: 'warn', event: 'hidden-event', message, room: id }),
     )
+  if (development)
+    interest.setup.seeing.warn = (message) => log({ level: 'warn', event: 'vision-undeclared', message, room: id })
   const targets = new CulledHitTargets(interest.setup, interest, history)
   sim.context.views = rule.hitsHidden === false ? interest : targets
   if (rule.hitsHidden === undefined && rule.visible !== undefined)

@@ -7,7 +7,7 @@ const PLACES: Readonly<Record<string, string>> = { 'effect-failed': 'rules.effec
 
 /** Warnings about the game's code. Those about time are left out, because the check's time is virtual. */
 const WARNINGS: Readonly<Record<string, { readonly code: string; readonly where?: string }>> = {
-  'everything-sees': { code: 'EVERYTHING_SEES', where: 'rules.interest' },
+  'vision-undeclared': { code: 'UNDECLARED_VISION', where: 'rules.interest' },
   'hidden-event': { code: 'HIDDEN_EVENT' },
   'attribute-not-as-declared': { code: 'WRONG_ATTRIBUTE' },
   'attributes-nearly-full': { code: 'LIMIT_REACHED' },
