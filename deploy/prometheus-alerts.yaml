@@ -24,7 +24,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} is not ready, so load balancers send new players elsewhere."
-          action: Ask for /readyz on its own machine. It says why.
+          action: Ask for /readyz with the metrics token. It says why.
 
       - alert: TickmeshErrors
         expr: sum without (level) (increase(tickmesh_log_lines_total{level="error"}[5m])) > 0
@@ -191,7 +191,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "The authority of {{ $labels.instance }} is away or cannot vote. Matches continue, but a cluster of two cannot fail over."
-          action: Ask for /readyz on the shard's own machine. It says why. All shards need the same --authority.
+          action: Ask for the shard's /readyz with the metrics token. It says why. All shards need the same --authority.
 
       - alert: TickmeshClusterSplit
         expr: max by (job) (tickmesh_cluster_members) > min by (job) (tickmesh_cluster_members > 0)
@@ -231,7 +231,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "The database of {{ $labels.instance }} is away. Matches continue, but nothing is saved, and players cannot join."
-          action: Ask for /readyz on the server's own machine. It says why. Do not restart the server, or it loses what is not saved.
+          action: Ask for /readyz with the metrics token. It says why. Do not restart the server, or it loses what is not saved.
 
       - alert: TickmeshEffectsStuck
         # All servers of a database report its outbox, so this fires once for each place.

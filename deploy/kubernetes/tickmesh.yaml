@@ -98,7 +98,7 @@ spec:
             # Standbys and voters are spread over zones. A pod's host name is not that of its machine.
             - name: TICKMESH_ZONE
               valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
-            # Without this Secret, /metrics answers only requests from within the pod. autoscaling-keda.yaml needs it.
+            # Without this Secret, /metrics is closed. autoscaling-keda.yaml needs it.
             - name: TICKMESH_METRICS_TOKEN
               valueFrom: { secretKeyRef: { name: tickmesh-metrics, key: token, optional: true } }
           args:

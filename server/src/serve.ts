@@ -36,7 +36,7 @@ import { monitorStalls } from './monitor-process-stalls.ts'
 import { Agones } from './operations/agones/agones.ts'
 import { Dashboard } from './operations/dashboard/dashboard.ts'
 import { keepingGivenUpEffects } from './operations/given-up-effects-file.ts'
-import { HealthAndMetrics, OPERATIONS_PATHS } from './operations/health-and-metrics.ts'
+import { HealthAndMetrics, metricsAccess, OPERATIONS_PATHS } from './operations/health-and-metrics.ts'
 import { MatchRecordingFiles } from './operations/match-recording-files.ts'
 import { RefusalLog } from './operations/refusal-log.ts'
 import { LOG_CLOCK, serverLog } from './operations/server-log.ts'
@@ -134,7 +134,7 @@ async function assemble<S extends Shape>(
         .finally(flush),
   }
   ownLobby?.start(host as unknown as RoomHost)
-  const operations = new HealthAndMetrics(watched, options.ops ?? {}, log)
+  const operations = new HealthAndMetrics(watched, options.ops ?? {}, log, metricsAccess(options))
   const onDefect = (error: unknown): void => logLinkFailure(log, error)
   const { chores, pages } = betweenTickWorkOf(host.runner, new RealTickTimer({ precisionMs: 0 }))
   const rtc = await setUpRtc(options, {

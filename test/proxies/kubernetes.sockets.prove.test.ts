@@ -75,7 +75,7 @@ class Pod {
     )
     const shard = pathOf(root, 'examples/arena/src/shard.ts')
     this.#process = spawn(process.execPath, [...SOURCE_FLAGS, shard, ...args], {
-      env: { ...process.env, NODE_ENV: 'production', TICKMESH_ZONE: `node-${n % 3}` },
+      env: { ...process.env, NODE_ENV: 'production', TICKMESH_TRUST_LOOPBACK: 'true', TICKMESH_ZONE: `node-${n % 3}` },
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     for (const stream of [this.#process.stdout, this.#process.stderr])

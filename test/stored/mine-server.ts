@@ -37,7 +37,7 @@ export function startBuilt(folder: string, source: string, flags: readonly strin
   writeFileSync(join(folder, 'dist/server/game.mjs'), source)
   const loader = ['--conditions=source', '--import', join(root, 'scripts/load-sources.mjs')]
   const command = [join(root, 'tickmesh/src/cli/main.ts'), 'start', '--keep-matches', '--host=127.0.0.1', '--port=0']
-  const env = { ...process.env, NODE_ENV: 'production' }
+  const env = { ...process.env, NODE_ENV: 'production', TICKMESH_TRUST_LOOPBACK: 'true' }
   const child = spawn(process.execPath, [...loader, ...LIGHT_LOAD_FLAGS, ...command, ...flags], { cwd: folder, env })
   const closed = once(child, 'close')
   let output = ''

@@ -27,7 +27,7 @@ export class StartedGame {
     this.#origin = `http://127.0.0.1:${port}`
     const args = ['--host', '127.0.0.1', '--port', String(port), ...LIMITS.flatMap((name) => [`--${name}`, '10000'])]
     // Runs share a folder, and must not resume each other's matches. A flag wins over a variable.
-    const env = { ...process.env, TICKMESH_KEEP_MATCHES: 'false', ...variables }
+    const env = { ...process.env, TICKMESH_KEEP_MATCHES: 'false', TICKMESH_TRUST_LOOPBACK: 'true', ...variables }
     this.#child = spawn(program, [...before, 'start', ...args, ...flags], { cwd: folder, env })
     for (const stream of [this.#child.stdout, this.#child.stderr]) stream?.on('data', (data) => (this.log += data))
   }

@@ -29,6 +29,7 @@ const server = await serve(roomsGame, rules, {
   port: 0,
   host: '127.0.0.1',
   development: false,
+  ops: { trustLoopback: true },
   maxRooms: 1_000_000,
   limits: { maxBusyShare: 1 },
   tickets: { audience: 'bench', keys: [{ id: 'bench', secret: randomBytes(32) }], required: false },

@@ -9,12 +9,12 @@ import type { ServeOptions } from '../settings/serve-options.ts'
 import { ownAddresses } from '../transport/rtc-reachability.ts'
 import type { ClockReading } from './clock-skew.ts'
 import { type Findings, ok, problem, problemOf, warning } from './finding.ts'
-import { askByHttp, type HttpAnswer } from './network-queries.ts'
+import { askByHttp } from './network-queries.ts'
 import { checkMetrics, checkProxyTrust, checkTrustedRanges } from './proxies.ts'
 import { checkPublicUrl } from './public-url.ts'
 import { checkReadiness, findRunningServer } from './query-running-server.ts'
 import { type StubServer, startStubServer } from './stub-server.ts'
-import { atPath, type PublicServer, pageOf } from './url-diagnosis.ts'
+import { type PublicServer, pageOf } from './url-diagnosis.ts'
 
 const NO_START = 'The server does not start, so players cannot join.'
 const WAY_UNCHECKED = warning(
@@ -69,16 +69,15 @@ async function* checkRunning(
 /** Checks how players get to the server, how it judges what its proxies say, and what gets through them. */
 async function* checkWay(
   server: PublicServer,
-  { trustedProxies = [], tls, ops }: ServeOptions,
+  options: ServeOptions,
   url: string | undefined,
   clocks: ClockReading[],
 ): Findings {
+  const { trustedProxies = [], tls } = options
   const visit = url === undefined ? undefined : yield* checkPublicUrl(url, server, clocks)
   if (url === undefined) yield WAY_UNCHECKED
   let hasProxy: boolean | undefined
-  let metrics: URL | undefined
   if (url !== undefined && visit !== undefined) {
-    const { pathname } = new URL(url)
     const page = pageOf(new URL(url))
     const hasTlsProxy = page.startsWith('https:') && tls === undefined
     // A request that was sent to another port, and arrives from loopback, was passed on by a program on this machine.
@@ -86,17 +85,9 @@ async function* checkWay(
     const isPassedOn = hasTlsProxy || (isThisMachine(visit.peer) && publicPort !== server.port)
     hasProxy = visit.forwardedFor !== undefined || isPassedOn
     yield checkProxyTrust(visit, isPassedOn, ownAddresses(true))
-    const prefix = pathname.endsWith(server.path) ? pathname.slice(0, -server.path.length) : ''
-    if (hasProxy) metrics = atPath(new URL(page), `${prefix}/metrics`)
   }
   const trust = checkTrustedRanges(trustedProxies, hasProxy === undefined ? undefined : !hasProxy)
   if (trust !== undefined) yield trust
-  const access = checkMetrics(ops?.metrics, metrics && (await askForMetrics(metrics, server.port)))
+  const access = checkMetrics(options, hasProxy === true)
   if (access !== undefined) yield access
-}
-
-/** Many proxies pass on the `Host` that the client names. So a second request says `localhost`, as a stranger could. */
-async function askForMetrics(url: URL, port: number): Promise<HttpAnswer> {
-  const answer = await askByHttp(url)
-  return answer.status === 200 ? answer : askByHttp(url, { headers: { Host: `localhost:${port}` } })
 }

@@ -7,9 +7,9 @@ import {
   parseAddress,
   withoutPort,
 } from '../connections/ip-range-set.ts'
-import type { OpsOptions } from '../operations/health-and-metrics.ts'
+import { trustsLoopback } from '../operations/protected-route.ts'
+import type { ServeOptions } from '../settings/serve-options.ts'
 import { type Finding, ok, problem, warning } from './finding.ts'
-import type { HttpAnswer } from './network-queries.ts'
 import type { ReceivedProbe } from './request-echo-route.ts'
 
 /** Addresses that only have in common that they are on the Internet. */
@@ -84,26 +84,28 @@ function counted(player: string): string | undefined {
   return groups && countedOf(groups)
 }
 
-/** `publicAnswer` is the answer to a request for them without a token, which came by the public URL through a proxy. */
 export function checkMetrics(
-  metrics: OpsOptions['metrics'] = true,
-  publicAnswer: Pick<HttpAnswer, 'status' | 'body'> | undefined,
+  options: Pick<ServeOptions, 'ops' | 'development'>,
+  hasProxy: boolean,
 ): Finding | undefined {
+  const { metrics = true } = options.ops ?? {}
   if (metrics === false) return undefined
-  if (publicAnswer?.status === 200 && publicAnswer.body.includes('tickmesh_'))
-    return warning(
-      'METRICS_OPEN',
-      'Everybody can read /metrics by the public URL.',
-      'Others see how many players and rooms you have, and when the server is weak.',
-      'Set --metrics-token-file, or let the proxy answer /metrics with 404.',
-    )
   if (metrics !== true && metrics.token !== undefined)
     return ok('METRICS', 'Only programs with the token can read /metrics.')
-  if (publicAnswer === undefined) return ok('METRICS', 'Only programs on this machine can read /metrics.')
+  if (trustsLoopback(options))
+    return hasProxy
+      ? warning(
+          'TRUSTS_LOOPBACK',
+          'The server has a proxy, but trusts loopback, by --trust-loopback or as a development server.',
+          'If the proxy runs on this machine, others may read /metrics and the addresses of shards.',
+          'Set --no-trust-loopback and --metrics-token-file.',
+        )
+      : ok('METRICS', 'Programs on this machine can read /metrics without a token.')
+  if (!hasProxy) return ok('METRICS', '/metrics is closed, until you set --metrics-token-file.')
   return warning(
     'METRICS_CLOSED',
-    'Only programs on this machine can read /metrics, and none that come through the proxy.',
-    'None, but a Prometheus on another machine gets an error, so you get no alerts.',
-    'Set --metrics-token-file, and give Prometheus the token. If it runs on this machine, all is well.',
+    '/metrics is closed, because it has no token.',
+    'None, but Prometheus gets an error, so you get no alerts.',
+    'Set --metrics-token-file, and give Prometheus the token.',
   )
 }

@@ -17,10 +17,10 @@ export async function findRunningServer(options: ServeOptions, ask: HttpClient):
   const name = localHost(host).replace(/^.*:.*$/, '[$&]')
   const base = atPath(new URL(`${tls === undefined ? 'http' : 'https'}://${name}:${port}`), path)
   if ((await sendProbe(base, ask)).visited === undefined) return undefined
-  const ready = await ask(atPath(base, '/readyz'))
-  const notReady = ready.status === 200 ? '' : ready.status === 503 ? ready.body.trim() : undefined
   const token = typeof ops?.metrics === 'object' ? ops.metrics.token : undefined
   const headers: Record<string, string> = token === undefined ? {} : { Authorization: `Bearer ${token}` }
+  const ready = await ask(atPath(base, '/readyz'), { headers })
+  const notReady = ready.status === 200 ? '' : ready.status === 503 ? ready.body.trim() : undefined
   return {
     path,
     port,

@@ -56,7 +56,8 @@ export class RequestEchoRoute {
     this.#path = path
     this.#trusted = new IpRangeSet(trustedProxies)
     this.#trustRealIp = trustRealIp
-    this.#access = new ProtectedRoute('ops.metrics.token', token)
+    // An answer describes only the asker's own request, so the doctor needs no token on this machine.
+    this.#access = new ProtectedRoute('ops.metrics.token', token, true)
   }
 
   readonly take: HttpRoute = (request, response) => {

@@ -8,8 +8,8 @@ import { DEFAULT_LIMITS, limitsAddresses } from '../connections/limits.ts'
 import { makeTickets } from '../connections/tickets.ts'
 import { spectatorLimits } from '../features/spectators/spectator-limits.ts'
 import { ConsoleAuth } from '../operations/dashboard/console-auth.ts'
+import { metricsAccess } from '../operations/health-and-metrics.ts'
 import { healthRoute } from '../operations/health-route.ts'
-import { metricsRoute } from '../operations/metrics-route.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
 import { guardedHandler } from '../transport/catch-http-errors.ts'
 import { checkRtcOptions } from '../transport/rtc-options.ts'
@@ -29,7 +29,7 @@ const COME_BACK = {
 /** `ownPage` is the origin that a shard lets in because it is its own. Throws PORT_IN_USE, and BAD_ARGUMENT. */
 export async function startStubServer(options: ServeOptions, ownPage: string | undefined): Promise<StubServer> {
   checkOptions(options)
-  const { path = '/tickmesh', trustedProxies = [], origins = [], ops, port = 0, host, tls, cluster } = options
+  const { path = '/tickmesh', trustedProxies = [], origins = [], port = 0, host, tls, cluster } = options
   const limits = { ...DEFAULT_LIMITS, ...options.limits }
   const guard = new ConnectionGuard(limits, {
     origins: origins === '*' || ownPage === undefined ? origins : [...origins, ownPage],
@@ -37,9 +37,7 @@ export async function startStubServer(options: ServeOptions, ownPage: string | u
     trustRealIp: options.trustRealIp,
     freesThisMachine: !limitsAddresses(options.limits),
   })
-  const token = typeof ops?.metrics === 'object' ? ops.metrics.token : undefined
   const visits = new RequestEchoRoute(path, options)
-  const metrics = metricsRoute(async () => 'tickmesh_doctor 1\n', token)
   // Proxies send nothing to a server that is not ready.
   const calm = { playedRooms: 0, overloadedRooms: 0, lostShare: 0, emptyLostShare: 0, stalls: 0 }
   const ready = { ...calm, phase: 'serving', connections: 0, maxConnections: 1 } as const
@@ -59,7 +57,7 @@ export async function startStubServer(options: ServeOptions, ownPage: string | u
       link.attach({ onMessage: () => {}, onClose: () => {} })
       link.close(COME_BACK)
     },
-    handleRequest: guardedHandler([visits.take, metrics, healthRoute(() => ready)], comeBack, () => {}),
+    handleRequest: guardedHandler([visits.take, healthRoute(() => ready, metricsAccess(options))], comeBack, () => {}),
     onDefect: () => {},
   })
   return {

@@ -1,6 +1,6 @@
 /**
- * Looks for signs that a request from loopback came through a proxy or a tunnel. Some proxies leave no sign, so a request
- * that passes this check must still get no secret.
+ * Narrows the trust in loopback, where a server has it: it keeps out web pages that point their name at this machine, and
+ * requests that show a proxy. A tunnel leaves no sign, so this check alone must never open a page in production.
  */
 import type { IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'

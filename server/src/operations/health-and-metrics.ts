@@ -14,6 +14,7 @@ import type { EffectsSource } from './effect-metrics.ts'
 import { healthRoute, notReady, type ReadinessSource } from './health-route.ts'
 import { type IdleServer, IdleShutdownMonitor } from './idle-shutdown-monitor.ts'
 import { metricsRoute } from './metrics-route.ts'
+import { type LoopbackOptions, ProtectedRoute, trustsLoopback } from './protected-route.ts'
 import { type MetricsSource, ServerMetrics } from './server-metrics.ts'
 
 export const OPERATIONS_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz', '/metrics'])
@@ -22,10 +23,15 @@ export interface OpsOptions {
   /** Answers `/healthz` and `/readyz`. On by default. */
   readonly health?: boolean
   /**
-   * Answers `/metrics`, for Prometheus. On by default, but only for requests from this machine. If a `token` of at
-   * least 16 characters is set, any machine may request the metrics, but only with the token.
+   * Answers `/metrics`, for Prometheus. On by default. A request must show the `token`, of at least 16 characters. If
+   * there is none, the metrics are closed, except by `trustLoopback`.
    */
   readonly metrics?: boolean | { readonly token?: string }
+  /**
+   * Declares that no proxy or tunnel runs on this machine. Its programs may then read the details of `/readyz`, and the
+   * metrics and the cluster tab if these have no token. By default, it is on only in development.
+   */
+  readonly trustLoopback?: boolean
   /**
    * The drain timeout: how long matches may continue during a graceful shutdown, in ms; 30,000 by default. In a deploy,
    * the old version's matches have this long to end. The `timeoutMs` of `drain` or `stopOnSignals` overrides it.
@@ -42,6 +48,13 @@ export interface OpsOptions {
    * `keepMatches`, and for any built game or shard. Otherwise it is never.
    */
   readonly hangMs?: number
+}
+
+/** Guards the metrics, and the details of `/readyz`. Throws BAD_ARGUMENT if the token is too short. */
+export function metricsAccess(options: LoopbackOptions & { readonly ops?: OpsOptions }): ProtectedRoute {
+  const metrics = options.ops?.metrics
+  const token = typeof metrics === 'object' ? metrics.token : undefined
+  return new ProtectedRoute('ops.metrics.token', token, trustsLoopback(options))
 }
 
 /** Running `async` functions of the rules may prolong a drain by this much. The watchdog allows 8 s, and closing needs 5. */
@@ -108,21 +121,19 @@ export class HealthAndMetrics {
   private closing: Promise<void> | undefined
   private endWatch: (() => void) | undefined
 
-  constructor(server: OperatedServer, options: OpsOptions, log: Log) {
+  constructor(server: OperatedServer, options: OpsOptions, log: Log, access = metricsAccess({ ops: options })) {
     const { health = true, metrics = true } = options
     this.drainMs = options.drainMs ?? DRAIN_MS
     this.server = server
     this.log = log
     this.idle = idleMonitorOf(server, options, log)
     const routes: HttpRoute[] = []
-    if (health) routes.push(healthRoute(() => this.readiness()))
+    if (health) routes.push(healthRoute(() => this.readiness(), access))
     if (metrics !== false) {
       const own = new ServerMetrics(() => this.measured)
       const render = () => own.render()
       this.metrics = own
-      routes.push(
-        metricsRoute(server.sharedPort?.shareMetrics(render) ?? render, metrics === true ? undefined : metrics.token),
-      )
+      routes.push(metricsRoute(server.sharedPort?.shareMetrics(render) ?? render, access))
     }
     this.routes = routes
   }

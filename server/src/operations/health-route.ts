@@ -5,8 +5,7 @@ import type { HttpRoute } from '../connections/http-route.ts'
 import { isOverloaded, type TickHealth } from '../host/tick-health.ts'
 import type { Database } from '../store/database.ts'
 import { lossText } from '../tick/dropped-tick-monitor.ts'
-import { isDirectRequest } from './detect-proxy.ts'
-import { answerPlainly } from './protected-route.ts'
+import { answerPlainly, type ProtectedRoute } from './protected-route.ts'
 
 export interface ReadinessSource extends TickHealth {
   readonly phase: 'starting' | 'serving' | 'draining' | 'closed'
@@ -97,13 +96,14 @@ function authorityTrouble(authority: AuthorityStatus | undefined, withDetails: b
   return `the authority ${state} (${problem === undefined ? name : `${name}: ${problem}`})`
 }
 
-export function healthRoute(readiness: () => ReadinessSource): HttpRoute {
+/** `access` says who gets the details. */
+export function healthRoute(readiness: () => ReadinessSource, access: ProtectedRoute): HttpRoute {
   return (request, response, path) => {
     if (path === '/healthz') answerPlainly(request, response, 200, 'ok')
     else if (path === '/readyz' || isDefaultCheck(request, path)) {
       const { waitsFor, ...source } = readiness()
       // `waitsFor` names other shards, often by their addresses inside the cluster.
-      const isOperator = isDirectRequest(request)
+      const isOperator = access.isTrusted(request) || access.refusal(request) === undefined
       const reason = notReady(isOperator ? { ...source, waitsFor } : source)
       const text = reason ?? readyText(source, isOperator)
       answerPlainly(request, response, reason === undefined ? 200 : 503, text)

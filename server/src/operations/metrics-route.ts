@@ -3,17 +3,15 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { HttpRoute } from '../connections/http-route.ts'
 import { METRICS_CONTENT_TYPE } from './prometheus-format.ts'
-import { answerPlainly, ProtectedRoute } from './protected-route.ts'
+import { answerPlainly, type ProtectedRoute } from './protected-route.ts'
 
 const REFUSALS = {
   token: 'The metrics token is missing or wrong. Send it as "Authorization: Bearer <token>".',
   machine:
-    'Without a token, metrics are only available on this machine, at localhost with the port of the server, and not through a proxy or tunnel. To open them, set a token: --metrics-token, or ops.metrics.token.',
+    'The metrics need a token. Set --metrics-token-file, or ops.metrics.token. If no proxy or tunnel runs on this machine, --trust-loopback opens them to its programs, at localhost with the port of the server.',
 }
 
-/** Throws BAD_ARGUMENT if the token is too short. */
-export function metricsRoute(render: () => Promise<string>, token: string | undefined): HttpRoute {
-  const access = new ProtectedRoute('ops.metrics.token', token)
+export function metricsRoute(render: () => Promise<string>, access: ProtectedRoute): HttpRoute {
   return (request, response, path) => {
     if (path !== '/metrics') return false
     if (access.refuses(request, response, REFUSALS)) return true

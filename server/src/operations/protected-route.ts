@@ -1,39 +1,57 @@
 /**
- * Restricts pages for operators. With a token, every request must show it. Without a token, only programs on this
- * machine may read the pages. That check can miss a proxy, so a page must then leave its secrets out.
+ * Restricts pages for operators. With a token, every request must show it. Without one, the pages are closed, unless the
+ * server trusts loopback. A request from loopback proves nothing by itself, because a tunnel's requests come from there.
  */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { NetError } from '@tickmesh/shared'
+import { processVariable } from '../env/normalize-setting.ts'
 import { isDirectRequest } from './detect-proxy.ts'
 
 export const MIN_TOKEN_LENGTH = 16
 /** HAProxy uses OPTIONS for health checks, unless its configuration names another method. */
 const READS: ReadonlySet<string | undefined> = new Set(['GET', 'HEAD', 'OPTIONS'])
 
-/** Why a request is refused: the token is missing or wrong, or the request is not from this machine. */
+/** Why a request is refused: the token is missing or wrong, or there is none and the request is not trusted. */
 export type Refusal = 'token' | 'machine'
+
+export interface LoopbackOptions {
+  readonly development?: boolean
+  readonly ops?: { readonly trustLoopback?: boolean }
+}
+
+/** Whether programs on this machine need no token: in development, or if the author declares it. */
+export function trustsLoopback({ ops, development }: LoopbackOptions): boolean {
+  return ops?.trustLoopback ?? development ?? processVariable('NODE_ENV') !== 'production'
+}
 
 export class ProtectedRoute {
   private readonly token: Buffer | undefined
+  private readonly trustsLoopback: boolean
 
   /** `option` names the token in error messages. Throws BAD_ARGUMENT if the token is too short. */
-  constructor(option: string, token: string | undefined) {
+  constructor(option: string, token: string | undefined, trustsLoopback: boolean) {
     if (token !== undefined && token.length < MIN_TOKEN_LENGTH) {
-      const remedy = `Use at least ${MIN_TOKEN_LENGTH} random characters, or no token to allow only this machine.`
+      const remedy = `Use at least ${MIN_TOKEN_LENGTH} random characters.`
       throw new NetError('BAD_ARGUMENT', `${option} has ${token.length} characters.`, remedy)
     }
     this.token = token === undefined ? undefined : digest(token)
+    this.trustsLoopback = trustsLoopback
   }
 
-  /** If false, a stranger behind a proxy may get an answer, so the answer must contain no secret. */
+  /** If false, any program on this machine may get an answer, so the answer must contain no secret. */
   get needsToken(): boolean {
     return this.token !== undefined
   }
 
   refusal(request: IncomingMessage): Refusal | undefined {
     if (this.token !== undefined) return hasToken(request, this.token) ? undefined : 'token'
-    return isDirectRequest(request) ? undefined : 'machine'
+    return this.isTrusted(request) ? undefined : 'machine'
+  }
+
+  /** Whether the request comes from trusted loopback, whatever token it shows. */
+  isTrusted(request: IncomingMessage): boolean {
+    return this.trustsLoopback && isDirectRequest(request)
   }
 
   /** Answers a request that is refused, with the text for its reason. Returns false if the request may read the page. */

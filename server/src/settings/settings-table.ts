@@ -290,12 +290,17 @@ const operations = {
     'the lowest level that is logged; by default the variable LOG_LEVEL, or else info',
   ),
   'ops.health': setting('health', onOrOff, '/healthz and /readyz; on by default'),
-  'ops.metrics': setting('metrics', onOrOff, '/metrics for Prometheus; on by default, for this machine'),
+  'ops.metrics': setting('metrics', onOrOff, '/metrics for Prometheus; on by default, for requests with the token'),
   'ops.metrics.token': setting(
     'metrics-token',
     token,
-    'lets other machines read /metrics with this token of at least 16 characters',
+    'opens /metrics to requests with this token of at least 16 characters',
     { file: 'metrics-token-file' },
+  ),
+  'ops.trustLoopback': setting(
+    'trust-loopback',
+    onOrOff,
+    'no proxy or tunnel runs on this machine, so its programs need no token for /metrics; on in development',
   ),
   'console.readTokens': setting(
     'console-read-tokens',

@@ -49,15 +49,16 @@ test('warns of a server that believes everybody', () => {
   expect(checkTrustedRanges(['10.0.0.0/8', 'loopback', '203.0.113.0/24'], true)).toBeUndefined()
 })
 
-test('warns if everybody can read the metrics', () => {
-  expect(checkMetrics(true, { status: 200, body: 'tickmesh_rooms 3' })?.code).toBe('METRICS_OPEN')
+test('warns if a server with a proxy trusts loopback', () => {
+  expect(checkMetrics({ development: false, ops: { trustLoopback: true } }, true)?.code).toBe('TRUSTS_LOOPBACK')
+  expect(checkMetrics({ development: true }, false)?.level).toBe('ok')
 })
 
-test('warns if a proxy keeps out a Prometheus without a token', () => {
-  expect(checkMetrics(undefined, { status: 403, body: '' })?.code).toBe('METRICS_CLOSED')
-  expect(checkMetrics({ token: 'a-token' }, { status: 401, body: '' })?.level).toBe('ok')
+test('warns if a server with a proxy has no token for Prometheus', () => {
+  expect(checkMetrics({ development: false }, true)?.code).toBe('METRICS_CLOSED')
+  expect(checkMetrics({ ops: { metrics: { token: 'a-token' } } }, true)?.level).toBe('ok')
 })
 
 test('says nothing of metrics that are off', () => {
-  expect(checkMetrics(false, undefined)).toBeUndefined()
+  expect(checkMetrics({ ops: { metrics: false } }, false)).toBeUndefined()
 })

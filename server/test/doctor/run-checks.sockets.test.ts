@@ -95,7 +95,7 @@ test.each([
   const options = { ...LOOPBACK, port: server.port }
   const findings = await examineServer({ options, publicUrl: `ws://127.0.0.1:${proxy.port}` })
   expect(aboutNetwork(findings)).toEqual(
-    expect.arrayContaining(['problem PROXY_HIDES_PLAYERS', 'warning METRICS_OPEN']),
+    expect.arrayContaining(['problem PROXY_HIDES_PLAYERS', 'warning METRICS_CLOSED']),
   )
 })
 

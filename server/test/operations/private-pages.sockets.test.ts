@@ -4,7 +4,7 @@ import { hostname } from 'node:os'
 import { text } from 'node:stream/consumers'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { endingsInBackground } from '../../../scripts/rigs/in-background.ts'
-import { serve } from '../../src/index.ts'
+import { type ServeOptions, serve } from '../../src/index.ts'
 import type { DashboardState } from '../../src/operations/dashboard/dashboard-state.ts'
 import { redactSecrets } from '../../src/operations/dashboard/redact-secrets.ts'
 import { walkerRules, walkers } from '../test-game.ts'
@@ -59,6 +59,37 @@ it('without a token, a proxy that speaks HTTP/1.0 and names the address of the s
   onTestFinished(() => server.close())
   expect(await statusOf(server.port, ['Host: 127.0.0.1:PORT'], '1.0')).toBe(403)
   expect(await statusOf(server.port, [], '1.0')).toBe(403)
+})
+
+describe('in production, a request from loopback, which may be that of a tunnel,', () => {
+  const token = 'a-token-for-the-metrics'
+
+  /** Asks a shard that waits for another one. */
+  async function ask(options: ServeOptions, headers = {}) {
+    const cluster = { cluster: 'two', name: 'a', host: '127.0.0.1', port: 0, found: ['a', 'hidden-b', 'hidden-c'] }
+    const shard = await serve(walkers, walkerRules, { ...LOOPBACK, development: false, cluster, ...options })
+    onTestFinished(() => inBackground(shard.close()))
+    const get = (path: string) => fetch(`http://127.0.0.1:${shard.port}${path}`, { headers })
+    return {
+      metrics: (await get('/metrics')).status,
+      isTabClosed: [401, 403].includes((await get('/dashboard/state.json')).status),
+      namesShards: (await (await get('/readyz')).text()).includes('hidden-b'),
+    }
+  }
+
+  it('gets no metrics, and learns nothing of the shards', async () => {
+    expect(await ask({})).toEqual({ metrics: 403, isTabClosed: true, namesShards: false })
+    expect(await ask({ ops: { metrics: { token } } })).toEqual({ metrics: 401, isTabClosed: true, namesShards: false })
+  })
+
+  it('gets the metrics and the details of /readyz with the token', async () => {
+    const seen = await ask({ ops: { metrics: { token } } }, { Authorization: `Bearer ${token}` })
+    expect(seen).toEqual({ metrics: 200, isTabClosed: true, namesShards: true })
+  })
+
+  it('gets everything if the server trusts loopback', async () => {
+    expect(await ask({ ops: { trustLoopback: true } })).toEqual({ metrics: 200, isTabClosed: false, namesShards: true })
+  })
 })
 
 describe('the dashboard of a shard with private rooms', () => {

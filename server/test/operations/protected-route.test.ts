@@ -6,7 +6,7 @@ import { ProtectedRoute } from '../../src/operations/protected-route.ts'
 function refusalFor(token: string, authorization: string) {
   const request = new IncomingMessage(new Socket())
   request.headers.authorization = authorization
-  return new ProtectedRoute('ops.metrics.token', token).refusal(request)
+  return new ProtectedRoute('ops.metrics.token', token, false).refusal(request)
 }
 
 test('a token may have spaces', () => {

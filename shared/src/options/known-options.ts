@@ -123,7 +123,7 @@ export const KNOWN_OPTIONS = {
   'serve>lobby>queues': '*',
   'serve>lobby>queues>*': 'game size teams',
   'serve>logins': 'algorithms anonymousAsGuests audience audienceClaim claims guests ignoredIssuers issuer jwksUrl publicKey secret storedAs verify',
-  'serve>ops': 'drainMs hangMs health metrics sleepAfterMs',
+  'serve>ops': 'drainMs hangMs health metrics sleepAfterMs trustLoopback',
   'serve>ops>metrics': 'token',
   'serve>record': 'dir',
   'serve>retention': 'crashDays dryRun guestDays recordingDays recordingMegabytes',

@@ -113,7 +113,14 @@ export class SampleProject {
     const { VITEST: _vitest, NODE_ENV: _mode, ...env } = process.env
     const child = spawn(program, args, {
       cwd: this.folder,
-      env: { ...env, NO_COLOR: '1', LOG_LEVEL: 'error', ...this.variables, ...extraEnv },
+      env: {
+        ...env,
+        NO_COLOR: '1',
+        LOG_LEVEL: 'error',
+        TICKMESH_TRUST_LOOPBACK: 'true',
+        ...this.variables,
+        ...extraEnv,
+      },
       stdio: [input, 'pipe', 'pipe'],
     })
     const running = watch(child)

@@ -47,7 +47,9 @@ export class Servers {
 
   /** Starts a command that serves at this port, and resolves to its address when it answers at `path`. */
   async serve(cwd: string, port: number, [program = '', ...args]: readonly string[], path = ''): Promise<string> {
-    const child = spawn(program, args, { cwd, env: environment, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
+    // Tests read the metrics of the servers that they start.
+    const env = { ...environment, TICKMESH_TRUST_LOOPBACK: 'true' }
+    const child = spawn(program, args, { cwd, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
     this.#servers.push(child)
     let output = ''
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (output += data))

@@ -33,7 +33,7 @@ if (String(Math.sin).includes('native')) throw new Error('Math was not replaced'
 console.log(import.meta.resolve('tickmesh'))
 export const game = defineGame({ id: 'empty', input: {}, entities: {} })
 export const rules = { lasting: true }
-export const options = { console: { readTokens: [{ name: 'ann', token: '0123456789abcdef' }] } }
+export const options = { ops: { trustLoopback: true }, console: { readTokens: [{ name: 'ann', token: '0123456789abcdef' }] } }
 export async function onServer({ url, port }) {
   const room = await (await import('tickmesh/client')).join(game, url)
   const answers = ['/', '/metrics', '/dashboard'].map(async (path) => (await fetch('http://127.0.0.1:' + port + path)).status)

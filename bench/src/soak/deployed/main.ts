@@ -111,7 +111,7 @@ async function startServer(starter: StarterGame, plan: Plan, port: number, event
   const container = new ImitatedContainer({
     folder: starter.folder,
     command: [plan.node ?? (await nodeOf('24')), ...IMAGE_NODE_FLAGS, 'node_modules/.bin/tickmesh', 'start', ...flags],
-    variables: await starter.deployedVariables(),
+    variables: { ...(await starter.deployedVariables()), TICKMESH_TRUST_LOOPBACK: 'true' },
     limitBytes: plan.memory * MB,
     onLine(line) {
       appendFileSync(join(plan.out, 'server.log'), `${line}\n`)

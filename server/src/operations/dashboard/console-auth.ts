@@ -9,12 +9,12 @@ import { requestSourceOf } from '../../connections/request-ip-and-origin.ts'
 import type { Log } from '../../log/log-line.ts'
 import type { DashboardOptions } from '../../shard/options.ts'
 import { isDirectRequest } from '../detect-proxy.ts'
-import { bearerOf, ProtectedRoute } from '../protected-route.ts'
+import { bearerOf, type LoopbackOptions, ProtectedRoute, trustsLoopback } from '../protected-route.ts'
 import { LOG_CLOCK } from '../server-log.ts'
 import { BruteForceThrottle } from './brute-force-throttle.ts'
 import { type ConsoleOptions, ConsoleTokens, type Operator } from './console-tokens.ts'
 
-export interface ConsoleAuthOptions {
+export interface ConsoleAuthOptions extends LoopbackOptions {
   readonly console?: ConsoleOptions
   readonly cluster?: { readonly dashboard?: DashboardOptions }
   readonly trustedProxies?: readonly string[]
@@ -40,7 +40,11 @@ export class ConsoleAuth {
     const { dashboard = true } = options.cluster ?? { dashboard: false }
     this.tokens = new ConsoleTokens(options.console)
     if (dashboard !== false)
-      this.tables = new ProtectedRoute('the dashboard token', dashboard === true ? undefined : dashboard.token)
+      this.tables = new ProtectedRoute(
+        'the dashboard token',
+        dashboard === true ? undefined : dashboard.token,
+        trustsLoopback(options),
+      )
     this.#isUnderDev = options.isUnderDev === true
     this.#proxies = new IpRangeSet(options.trustedProxies ?? [])
     this.#trustRealIp = options.trustRealIp

@@ -50,7 +50,7 @@ const TYPES: Readonly<Record<string, string>> = {
 const REFUSALS = {
   token: 'The dashboard token is missing or wrong. Enter the one that the shard got by --dashboard-token.',
   machine:
-    'The dashboard shows the cluster only on the machine of its shard, at localhost with the port of the shard, and not through a proxy or tunnel. To open it for others, give the shard a token: --dashboard-token, or cluster.dashboard.token in its code.',
+    'The cluster tab needs a token. Give the shard --dashboard-token, or cluster.dashboard.token in its code. If no proxy or tunnel runs on its machine, --trust-loopback opens the tab there, at localhost with the port of the shard.',
 }
 
 interface PageFile {

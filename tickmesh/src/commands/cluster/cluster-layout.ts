@@ -43,7 +43,9 @@ export function clusterLayout(settings: ClusterSettings, memory: string) {
       ...settings.shardArgs,
     ]
     // The URL may have a password, and other users can see the arguments of a process.
-    return { args, variables: { ...settings.shardVariables, TICKMESH_AUTHORITY: authority ?? '' }, usesAuthority }
+    const variables = { ...settings.shardVariables, TICKMESH_AUTHORITY: authority ?? '' }
+    // A trial cluster is for this machine, so its cluster tab opens without a token.
+    return { args, variables: { TICKMESH_TRUST_LOOPBACK: 'true', ...variables }, usesAuthority }
   }
 }
 

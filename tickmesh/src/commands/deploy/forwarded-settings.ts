@@ -36,7 +36,7 @@ export interface AuthorSettings {
 const DATABASE = 'TICKMESH_DATABASE'
 /** The files for a host set these variables. */
 const OF_THE_HOST = /^(?:NODE_ENV|PORT|TICKMESH_(?:PORT|HOST|TRUSTED_PROXIES|DRAIN_MS|SLEEP_AFTER_MS))$/
-const AGAINST_THE_PROXY = /^TICKMESH_(?:TLS_(?:CERT|KEY)_FILE|TRUST_REAL_IP|HEALTH)$/
+const AGAINST_THE_PROXY = /^TICKMESH_(?:TLS_(?:CERT|KEY)_FILE|TRUST_REAL_IP|TRUST_LOOPBACK|HEALTH)$/
 const OF_A_FLEET =
   /^TICKMESH_(?:CLUSTER\w*|AGONES\w*|AUTHORITY\w*|NAME|JOIN|FOUND|ADVERTISE|KEY_FILE|DATA_DIR|(?:PUBLIC|SHARD)_URL)$/
 /** A value from development would lose saves here, let strangers in, or name the wrong machine. */
