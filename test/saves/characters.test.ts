@@ -237,12 +237,23 @@ it('a character that `initial` has made too large loads, and may change, but not
   expect(wordy.of(player).gold).toBe(11)
 })
 
-it.each<[string, (gold: number) => Record<string, number>, number]>([
+const BAD_SCORES: [string, (gold: number) => Record<string, number>, number][] = [
   ['an infinite score', (gold) => ({ gold, luck: 1 / (gold % 2) }), 1],
   ['NaN', (gold) => ({ gold, luck: Math.sqrt(1 - gold) }), 1],
+  ['a bad name', (gold) => ({ gold, [gold > 1 ? '' : 'luck']: 1 }), 1],
   ['too many boards', (gold) => Object.fromEntries(Array.from({ length: gold * 9 }, (_, at) => [at, 1])), 16],
   ['an error', (gold) => (gold > 1 ? JSON.parse('{') : {}), 0],
-])('%s in `boards` stops neither a join nor a change', async (_, scoresOf, count) => {
+]
+
+it.each(BAD_SCORES)('a change that causes %s in `boards` throws, and changes nothing', async (_, scoresOf) => {
+  const ranked = defineCharacter({ initial: { gold: 1 }, boards: ({ gold }) => ({ name: '', scores: scoresOf(gold) }) })
+  const { join, events } = savingLab(ranked)
+  const { player } = await join('ann')
+  expect(() => ranked.change(player, (data) => (data.gold = 4))).toThrow(/BAD_ARGUMENT.*(leaderboard|`boards`)/)
+  expect([ranked.of(player).gold, events()]).toEqual([1, []])
+})
+
+it.each(BAD_SCORES)('%s in `boards` of stored data stops neither a join nor a change', async (_, scoresOf, count) => {
   const ranked = defineCharacter({ initial: { gold: 1 }, boards: ({ gold }) => ({ name: '', scores: scoresOf(gold) }) })
   const { lab, join, saved, events } = savingLab(ranked, withAnn({ gold: 2 }))
   ranked.change((await join('ann')).player, (data) => (data.gold = 4))

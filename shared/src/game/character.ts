@@ -39,9 +39,9 @@ export interface Character<Data extends object> {
    *
    *     hero.change([ann, bob], (a, b) => { a.gold -= 5; b.gold += 5 })
    *
-   * It throws `BAD_ARGUMENT` for the same player twice, an `async` function, a `change` within `edit`, and a
-   * value such as `NaN` or a `Map`. It throws `OUT_OF_RANGE` for a value that its saved field cannot hold, and
-   * `TOO_LARGE` above the size limit.
+   * It throws `BAD_ARGUMENT` for the same player twice, an `async` function, a `change` within `edit`, a value
+   * such as `NaN` or a `Map`, and a change that makes a score of `boards` invalid. It throws `OUT_OF_RANGE` for a value
+   * that its saved field cannot hold, and `TOO_LARGE` above the size limit.
    */
   change<Result>(player: Seated, edit: (data: Data) => Result): Result
   change<const Players extends readonly Seated[], Result>(

@@ -24,7 +24,7 @@ export interface CharacterData {
   readonly removed: readonly string[]
   /** Its `data` is serialized when a save or a copy of the room first reads it. */
   readonly content: Content
-  /** Why leaderboards lack something. That stops neither a change nor a join. */
+  /** Why leaderboards lack something. That stops no join, and only the change that causes it. */
   readonly boardProblem: string | undefined
 }
 
@@ -101,7 +101,7 @@ function lazyContent(version: number, value: Values, removed: readonly string[],
 
 /**
  * Packs what `change` has made of `before`. `fields` are the saved fields that may have changed. A character that is too
- * large may still change, but not grow.
+ * large may still change, but not grow. One that already has an invalid score may change, too.
  */
 export function packChange(
   definition: Definition,
@@ -111,6 +111,7 @@ export function packChange(
 ): CharacterData {
   const after = packCharacter(definition, fitted(fields, data, {}), before.removed, before)
   checkSize(after, Math.max(MAX_BYTES, storedBytes(before)))
+  if (after.boardProblem !== undefined && before.boardProblem === undefined) wrong(after.boardProblem, '')
   return after
 }
 
