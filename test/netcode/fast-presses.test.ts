@@ -1,6 +1,6 @@
 /** Presses that come faster than ticks: with `perTick`, all arrive, in their order. */
 import type { Rules } from '@tickmesh/server/host'
-import { defineGame, int, list, openJournal, press, Replay, record } from '@tickmesh/shared'
+import { button, defineGame, int, list, openJournal, press, Replay, record } from '@tickmesh/shared'
 import { type CompiledGame, describeGame, type ShapeOf } from '@tickmesh/shared/internal'
 import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -94,4 +94,38 @@ it('another version of the game finds the values of its presses', () => {
 it.each([1, 17, 2.5, Number.NaN])('a `perTick` of %s is refused', (perTick) => {
   const input = { pen: press(place, { perTick }) }
   expect(() => defineGame({ id: 'wrong', input, entities: { dot: { fields: {} } } })).toThrow(/pen.perTick.*2 to 16/)
+})
+
+it('each tap between two ticks holds a button for one tick', async () => {
+  const game = defineGame({
+    id: 'taps',
+    tickRate: 10,
+    input: { punch: button() },
+    entities: {
+      boxer: {
+        fields: { heldTicks: int(0, 99) },
+        step(boxer, { punch }) {
+          if (punch) boxer.heldTicks++
+        },
+      },
+    },
+  })
+  let boxer = { heldTicks: 0 }
+  const rules: Rules<ShapeOf<typeof game>> = {
+    onJoin(room, { seat }) {
+      boxer = room.spawn('boxer', { owner: seat })
+    },
+  }
+  const lab = new Lab({ seed: 1, game, rules })
+  let punch = false
+  await lab.join({ sample: () => ({ punch }), path: { rttMs: 20 }, displayHz: 60 })
+  await lab.run(1_000)
+  for (let tap = 0; tap < 10; tap++) {
+    punch = true
+    await lab.run(20)
+    punch = false
+    await lab.run(310)
+  }
+  await lab.run(500)
+  expect(boxer.heldTicks).toBe(10)
 })

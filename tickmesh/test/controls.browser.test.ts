@@ -212,6 +212,8 @@ describe('nothing that is meant for the game is ignored', () => {
       await page.mouse.down()
       await page.mouse.up()
     }
+    // The first read has the taps.
+    await read(page)
     expect(await read(page)).toMatchObject({ held: ['dash'], pressed: ['dash', 'kick', 'kick'] })
   })
 

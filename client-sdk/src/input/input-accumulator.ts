@@ -46,6 +46,8 @@ export class InputAccumulator {
   #lastConsumedMs = Number.NEGATIVE_INFINITY
   /** The held inputs of the last sample. */
   readonly #sampled: Int32Array
+  /** For each button, when it went down. NaN if it has not since the last tick. */
+  readonly #downMs: Float64Array
   readonly #game: CompiledGame
   readonly #strict: boolean
 
@@ -54,6 +56,7 @@ export class InputAccumulator {
     this.#strict = strict
     this.held = Int32Array.from(game.levels, ({ field }) => field.initial)
     this.#sampled = this.held.slice()
+    this.#downMs = new Float64Array(this.held.length).fill(Number.NaN)
     this.presses = new Int32Array(game.presses.length)
     this.#pressTimesMs = game.presses.map(() => [])
     this.pressStamps = game.presses.map(() => ({ older: -1, newer: -1, fraction: 0 }))
@@ -62,6 +65,7 @@ export class InputAccumulator {
 
   /** Makes all efforts neutral, as if the player touched nothing. Settings stay, and so do presses that wait. */
   release(): void {
+    this.#downMs.fill(Number.NaN)
     for (let i = 0; i < this.held.length; i++) {
       const heldInput = this.#game.levels[i]
       if (heldInput?.isSetting === false) this.held[i] = heldInput.field.initial
@@ -71,7 +75,7 @@ export class InputAccumulator {
   /** Takes the result of `sample`. Inputs that it leaves out are neutral. `shown` says what is on the screen. */
   take(sample: Sample, shown: ViewStamp, nowMs: number): void {
     if (sample === FAILED_SAMPLE) this.release()
-    else this.#hold(sample)
+    else this.#hold(sample, nowMs)
     const game = this.#game
     for (let i = 0; i < game.presses.length; i++) {
       const given = sample[game.presses[i]?.name ?? '']
@@ -80,7 +84,7 @@ export class InputAccumulator {
     this.observer?.afterTake(sample)
   }
 
-  #hold(sample: Sample): void {
+  #hold(sample: Sample, nowMs: number): void {
     const sampled = this.#sampled
     const game = this.#game
     for (let i = 0; i < game.levels.length; i++) {
@@ -88,13 +92,21 @@ export class InputAccumulator {
       if (heldInput === undefined) continue
       const given = sample[heldInput.name]
       const value = heldInput.part === '' || given === undefined ? given : (given as Sample)[heldInput.part]
+      const wasUp = sampled[i] === 0
       sampled[i] =
         value === undefined
           ? heldInput.field.initial
           : toRaw(heldInput.field, value, this.#strict, `input ${heldInput.name}`)
+      if (wasUp && sampled[i] === 1 && heldInput.field.kind === 'bool' && !heldInput.isSetting) this.#downMs[i] = nowMs
     }
     applyStickTolerance(game, this.held, sampled)
     this.held.set(sampled)
+  }
+
+  /** Keeps a button down until a tick has taken it. A tap expires as a press does. Call this after `take`. */
+  holdTaps(nowMs: number): void {
+    const oldestMs = nowMs - MAX_AGE_MS - 1000 / this.#game.tickRate
+    for (let i = 0; i < this.held.length; i++) if ((this.#downMs[i] ?? Number.NaN) >= oldestMs) this.held[i] = 1
   }
 
   /** Adds presses at the moment of a key event. Throws BAD_ARGUMENT if `name` is not a press of the game. */
@@ -172,10 +184,11 @@ export class InputAccumulator {
   }
 
   /**
-   * Removes the presses that a tick has taken. It takes one press with values of each kind, or `perTick`. The others
-   * wait, and are judged by `shown`, because the server does not believe an older view.
+   * Removes the taps and presses that a tick has taken. It takes one press with values of each kind, or `perTick`. The
+   * others wait, and are judged by `shown`, because the server does not believe an older view.
    */
   clearPresses(shown?: ViewStamp): void {
+    this.#downMs.fill(Number.NaN)
     for (let press = 0; press < this.presses.length; press++) {
       const count = this.presses[press] ?? 0
       if (count === 0) continue

@@ -533,8 +533,10 @@ export class RoomClient {
   /** Reads the player's input. Its efforts are neutral while the page is hidden or not focused. */
   #sampleInput(nowMs: number): void {
     if (this.#isOver) return
-    if (this.#host.isAway()) this.accumulator.release()
-    else this.accumulator.take(this.#options.sample(), this.display.playback.stamp, this.#pressMs(nowMs))
+    if (this.#host.isAway()) return this.accumulator.release()
+    const pressMs = this.#pressMs(nowMs)
+    this.accumulator.take(this.#options.sample(), this.display.playback.stamp, pressMs)
+    this.accumulator.holdTaps(pressMs)
   }
 
   /** Moves the display forward to local time `nowMs` without drawing. Returns false until there is something to draw. */

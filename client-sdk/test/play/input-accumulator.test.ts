@@ -156,3 +156,29 @@ describe("a stick's tolerance", () => {
     expect(() => stick({ tolerance })).toThrow(/from 0 to 0\.5/)
   })
 })
+
+describe('a button', () => {
+  /** Each argument has the samples of one tick. Returns what the ticks take. */
+  function ticked(stepMs: number, ...ticks: number[][]) {
+    const accumulator = new InputAccumulator(game, true)
+    let nowMs = 0
+    return ticks.map((samples) => {
+      for (const down of samples) {
+        nowMs += stepMs
+        accumulator.take({ down: down === 1 }, SHOWN, nowMs)
+        accumulator.holdTaps(nowMs)
+      }
+      const taken = accumulator.held[3]
+      accumulator.clearPresses()
+      return taken
+    })
+  }
+
+  it('is released without delay, and tapped again at once', () => {
+    expect(ticked(4, [1, 1], [1, 0], [1, 0], [1, 0], [0, 0])).toEqual([1, 0, 1, 1, 0])
+  })
+
+  it('forgets a tap that no tick has taken for a second', () => {
+    expect(ticked(1_000, [1, 0])).toEqual([0])
+  })
+})

@@ -117,7 +117,8 @@ export function axis2(): HeldInput<Axis2, false> {
 }
 
 /**
- * A button that a player holds down. Reads as true while it is down. For single actions such as a shot use `press()`.
+ * A button that a player holds down. Reads as true while it is down, and for one tick after a shorter tap. For single
+ * actions such as a shot use `press()`.
  *
  * If a player's inputs come too late, the server repeats the last held input. After 150 to 250 ms, it reads every
  * button as released and every direction as 0, until the next one arrives. So do not let a button release trigger an

@@ -90,7 +90,7 @@ export interface Controls<Name extends string> {
    * and with three.js, where a `Raycaster` meets the ground: `{ x: point.x, y: point.z }`.
    */
   aimFrom(place: Readonly<Direction> | undefined, toWorld: (pointer: Readonly<Pointer>) => Readonly<Direction>): number
-  /** Whether the button is down now. */
+  /** Whether the button is down now, or was tapped since the last call. */
   held(name: Name): boolean
   /**
    * Calls `run` at each press, within the DOM event, as `room.press` needs it. Returns an unsubscribe function. The
@@ -196,7 +196,7 @@ class CombinedControls<Name extends string> implements Controls<Name> {
   }
 
   held(name: Name): boolean {
-    return this.#find(name).held
+    return this.#find(name).readHeld()
   }
 
   onPress(name: Name, run: () => void): () => void {

@@ -1,16 +1,24 @@
+/** A tap that nobody has read for this long, as one made before the join, is forgotten. */
+const MAX_TAP_AGE_MS = 1_000
+
 /** One button of the game, which several things press: keys, a mouse button, a finger, a gamepad. */
 export class GameButton {
   readonly #heldBy = new Set<string>()
   readonly #listeners = new Set<() => void>()
+  #unreadPressMs = Number.NEGATIVE_INFINITY
 
-  get held(): boolean {
-    return this.#heldBy.size > 0
+  /** A tap that began and ended since the last call counts once. */
+  readHeld(): boolean {
+    const wasTapped = performance.now() - this.#unreadPressMs < MAX_TAP_AGE_MS
+    this.#unreadPressMs = Number.NEGATIVE_INFINITY
+    return wasTapped || this.#heldBy.size > 0
   }
 
   /** `source` says what presses it, such as the code of a key. */
   press(source: string): void {
     if (this.#heldBy.has(source)) return
     this.#heldBy.add(source)
+    this.#unreadPressMs = performance.now()
     for (const run of this.#listeners) run()
   }
 
@@ -25,6 +33,7 @@ export class GameButton {
 
   releaseAll(): void {
     this.#heldBy.clear()
+    this.#unreadPressMs = Number.NEGATIVE_INFINITY
   }
 
   onPress(run: () => void): () => void {
