@@ -75,7 +75,7 @@ export async function serve<S extends Shape>(
   rules: Rules<S>,
   options: ServeOptions = {},
 ): Promise<Server<S>> {
-  refuseUnknownOptions(rules, options)
+  refuseUnknownOptions(game, rules, options)
   checkRuntime(options)
   checkRegion(options.region)
   checkHangMs(options.ops?.hangMs)

@@ -1,5 +1,5 @@
 /** The field that attaches an entity to another. */
-import { checkOptions } from '#check-options'
+import { checkOptions, keepUnknownOptions } from '#check-options'
 import { type EntityId, entityRef, type Field } from '../fields/field.ts'
 import type { Up } from '../fields/up-axis.ts'
 import type { CompiledEntity, PredictRule } from '../game/compiled-game.ts'
@@ -28,6 +28,7 @@ export function parentRef(
   checkOptions('parentRef', options)
   const parent = { steers: options.steers === true, turns: options.turns === true, compile: attachmentsOf }
   const field: Field<EntityId, 'public'> & ParentField = { ...entityRef(), parent }
+  keepUnknownOptions('parentRef', options, field)
   return field
 }
 

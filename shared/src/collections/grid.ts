@@ -2,7 +2,7 @@
  * Declares a grid. It becomes a hidden entity type, with an entity for each square chunk. So snapshots, rollback, interest
  * management and journals treat a grid as they treat all entities.
  */
-import { checkOptions } from '#check-options'
+import { checkOptions, keepUnknownOptions } from '#check-options'
 import { CHECKS_DEFINITIONS } from '#texts'
 import { checkField, checkWhole, definitionError, refuseTimer } from '../fields/definition-assertions.ts'
 import type { AnyField, Field } from '../fields/field.ts'
@@ -94,6 +94,7 @@ export function grid<Cell>(
       ints[HEADER_COUNTS + index] = max
     },
   }
+  keepUnknownOptions('grid', options, definition)
   return definition
 }
 

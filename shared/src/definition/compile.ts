@@ -19,6 +19,7 @@ import type { MessageField } from '../game/message-field.ts'
 import { compileAttachments } from '../game/parent-field.ts'
 import type { TeamField, Teams } from '../game/teams.ts'
 import type { UntypedDefinition, UntypedEntity, UntypedRecords } from '../game/untyped-definition.ts'
+import { unknownInFields } from '../options/kept-unknown-options.ts'
 import { EMITTER } from '../world/event-values.ts'
 import { compileBlocks, compileEntity, compilePlatformRefs } from './compile-entity.ts'
 import { compileInputs, markShared } from './compile-input.ts'
@@ -85,7 +86,8 @@ export function compileGame(given: UntypedDefinition, former?: FormerRules): Com
     blocks: compileBlocks(entities),
     worldInts,
   }
-  if (CHECKS_DEFINITIONS) Object.assign(unhashed, { advice: definitionWarnings(given, unhashed) })
+  if (CHECKS_DEFINITIONS)
+    Object.assign(unhashed, { advice: definitionWarnings(given, unhashed), unknownInFields: unknownInFields(given) })
   return Object.freeze({ ...unhashed, schemaHash: schemaHashOf(unhashed) })
 }
 

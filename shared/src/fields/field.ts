@@ -3,7 +3,7 @@
  * `int`, `fixed` and `angle`, game code sees `raw * step`, so the value is a multiple of the field's step.
  */
 
-import { checkOptions } from '#check-options'
+import { checkOptions, keepUnknownOptions } from '#check-options'
 import { CHECKS_DEFINITIONS } from '#texts'
 import type { BlockFieldHooks } from './block-field-hooks.ts'
 import { checkName, definitionError } from './definition-assertions.ts'
@@ -146,11 +146,13 @@ function numeric(
   if (CHECKS_DEFINITIONS) checkNumeric(kind, min, max, step, initial)
   const rawMin = Math.round(min / step)
   const rawMax = Math.round(max / step)
-  return publicField(kind, rawMin, rawMax, {
+  const field = publicField<number>(kind, rawMin, rawMax, {
     step,
     initial: Math.round(initial / step),
     ...displayOf(options, kind === 'fixed'),
   })
+  keepUnknownOptions(kind, options, field)
+  return field
 }
 
 /**
@@ -192,7 +194,9 @@ export function angle(bits: number, options: DisplayOptions = {}): Field<number,
     throw definitionError([`angle(${bits}) has an unusable number of bits.`, 'Choose 4 to 24 bits.'])
   const half = 2 ** (bits - 1)
   const step = (2 * Math.PI) / 2 ** bits
-  return publicField('angle', -half, half - 1, { step, ...displayOf(options, true) })
+  const field = publicField<number>('angle', -half, half - 1, { step, ...displayOf(options, true) })
+  keepUnknownOptions('angle', options, field)
+  return field
 }
 
 /**
@@ -254,5 +258,7 @@ export function entityRef(): Field<EntityId, 'public'> {
 /** A 32-bit float. Prefer `fixed`, which takes far fewer bytes in snapshots. */
 export function float32(options: DisplayOptions = {}): Field<number, 'public'> {
   checkOptions('float32', options)
-  return publicField('float32', -INT32_MAX - 1, INT32_MAX, displayOf(options, true))
+  const field = publicField<number>('float32', -INT32_MAX - 1, INT32_MAX, displayOf(options, true))
+  keepUnknownOptions('float32', options, field)
+  return field
 }

@@ -190,6 +190,8 @@ export interface CompiledGame {
   readonly ticksPerSnapshot: number
   /** @internal What development and `tickmesh check` warn of. Never set in production clients. */
   readonly advice?: readonly Advice[]
+  /** @internal The unknown options of its fields, which have warned already. Never set in production clients. */
+  readonly unknownInFields?: readonly Advice[]
   readonly maxPlayers: number
   readonly up?: Up
   /** @internal Number of rows in the table of the players: maxPlayers + 1. Row 0 stands for "no player". */

@@ -4,7 +4,7 @@
  * them.
  */
 
-import { checkOptions } from '#check-options'
+import { checkOptions, keepUnknownOptions } from '#check-options'
 import { CHECKS_DEFINITIONS } from '#texts'
 import { definitionError } from '../fields/definition-assertions.ts'
 import { type AnyField, bool, type Field, fixed } from '../fields/field.ts'
@@ -96,7 +96,9 @@ export function stick(options?: StickOptions): HeldInput<Axis2, false> {
       `stick() has the tolerance ${String(tolerance)}.`,
       `Give a share of the stick's full length, from 0 to ${MAX_TOLERANCE}, such as 0.05.`,
     ])
-  return { ...axis2(), isStick: true, tolerance }
+  const input: HeldInput<Axis2, false> = { ...axis2(), isStick: true, tolerance }
+  keepUnknownOptions('stick', options, input)
+  return input
 }
 
 /**
@@ -176,13 +178,15 @@ export function press<Values extends PressFields>(
 ): PressWithValues<Values> & { readonly perTick: number }
 export function press(values?: PressFields, options?: { readonly perTick: number }): Press {
   checkOptions('press', options)
-  return {
+  const input: Press = {
     kind: 'press',
     private: false,
     values,
     ...(options && { perTick: options.perTick }),
     ...(values !== undefined && { code: PRESS_VALUES }),
   }
+  keepUnknownOptions('press', options, input)
+  return input
 }
 
 /**

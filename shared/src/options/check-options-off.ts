@@ -1,6 +1,8 @@
 /** What `#check-options` is in production pages. Bundlers remove the calls of empty functions. */
 export function checkOptions(): void {}
 
+export function keepUnknownOptions(): void {}
+
 export function checkStepOptions(): void {}
 
 export function checkKeyCode(): void {}

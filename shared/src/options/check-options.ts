@@ -1,8 +1,10 @@
 /**
- * Warns of unknown names in what authors write. Only `serve` refuses them, in its options and rules. This is the only
- * file of the package that writes to the console: a function such as `int` has no log. Import it as `#check-options`.
+ * Warns of unknown names in what authors write. Only `serve` refuses them, in its options, games and rules. This is
+ * the only file of the package that writes to the console: a function such as `int` has no log. Import it as
+ * `#check-options`.
  */
 
+import { UNKNOWN_OPTIONS } from './kept-unknown-options.ts'
 import { adviceForKey } from './key-code-hints.ts'
 import { type GameCode, lintHooks, timersInSteps } from './lint-hooks.ts'
 import { CLOSURE_TIMERS, HABITS, PAGE_HABITS, PLAYER_HABITS } from './other-framework-hints.ts'
@@ -26,6 +28,12 @@ export function checkOptions(call: Call, options: unknown, warn?: Warn): void {
   if (typeof options !== 'object' || options === null || (checkedBy.get(options) ?? call) !== call) return
   checkedBy.set(options, call)
   for (const advice of unknownOptions(call, options)) advise(advice, warn)
+}
+
+/** Stores the unknown names in the field, input or grid that `call` has made, so that `serve` can refuse its game. */
+export function keepUnknownOptions(call: Call, options: object | undefined, made: object): void {
+  const unknown = options && checkedBy.get(options) === call ? unknownOptions(call, options) : []
+  if (unknown.length > 0) Object.assign(made, { [UNKNOWN_OPTIONS]: unknown })
 }
 
 /** For what a step calls. It does not remember `options`, which may be a new object in every tick. */
