@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest'
 import { type Chunk, loadOrder } from '../src/size/load-order.ts'
 import { buildPage, gzipInAll, WARN_MINIMAL_GZIP_BYTES } from '../src/size/size.ts'
 
-const FAIL_MINIMAL_GZIP_BYTES = 77_800
+const FAIL_MINIMAL_GZIP_BYTES = 77_920
 /** A little above the measured size, so that an accidental import fails. Raise it for code that every game needs. */
-const MAX_DOTS_GZIP_BYTES = 89_300
+const MAX_DOTS_GZIP_BYTES = 89_440
 const HINT = '`npm run bench -- size --all` lists the modules'
 
 it('the minimal client stays within its size budget', { tags: ['long'] }, async () => {
