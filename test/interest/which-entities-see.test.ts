@@ -68,7 +68,7 @@ describe('a bullet that passes a distant player', () => {
     expect(seen).toEqual({ isShown: false, isHeard: false, warnings: [expect.stringContaining("around: ['hero']")] })
   })
 
-  it('shows nothing with that rule in a volley of more bullets than clients predict', async () => {
+  it('shows nothing with that rule in a volley of more bullets than clients predict', { tags: ['long'] }, async () => {
     const seen = await fire({ grid: { x: 'x', y: 'y', radius: 80 } }, volley)
     expect(seen).toMatchObject({ isShown: false, isHeard: false })
   })
@@ -89,7 +89,7 @@ describe('a bullet that passes a distant player', () => {
   })
 })
 
-it('a type that steps spawn gives vision without `around`, if players own no other', async () => {
+it('a type that steps spawn gives vision without `around`, if players own no other', { tags: ['long'] }, async () => {
   const game = defineGame({
     id: 'cells',
     input: { split: press() },

@@ -61,7 +61,7 @@ it('without a token, a proxy that speaks HTTP/1.0 and names the address of the s
   expect(await statusOf(server.port, [], '1.0')).toBe(403)
 })
 
-describe('in production, a request from loopback, which may be that of a tunnel,', () => {
+describe('in production, a request from loopback, which may be that of a tunnel,', { tags: ['long'] }, () => {
   const token = 'a-token-for-the-metrics'
 
   /** Asks a shard that waits for another one. */
