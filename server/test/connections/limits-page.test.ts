@@ -68,7 +68,6 @@ const PAGES: Readonly<Record<string, readonly Limit[]>> = {
     ['A room may have', 'server/src/room/api/room-listing.ts', 'MAX_BYTES ='],
   ],
   'manual/effects.md': [
-    ['The server gives an effect up', 'server/src/room/effects/side-effect-queue.ts', 'AFTERLIFE_MS =', 60_000],
     ['A call without one can hang', 'server/src/room/effects/effect-calls.ts', 'HANG_MS =', 1000],
     ['`await room.effectsDone', 'server/src/room/effects/keyed-side-effect-queues.ts', 'MAX_WAIT_MS =', 1000],
   ],
