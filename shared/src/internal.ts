@@ -494,7 +494,7 @@ export {
   LISTED_EVENTS,
   MAX_EVENTS_PER_TICK,
 } from './world/event-log.ts'
-export { EMITTER, emitterOf, readEvent } from './world/event-values.ts'
+export { EMITTER, emitterOf, emitterOffset, readEvent } from './world/event-values.ts'
 export { advanceByMotion, extrapolateEntity, moveEntity } from './world/extrapolation.ts'
 export { HistoryLifetimes } from './world/history-lifetimes.ts'
 export { heldInputOffset, type PlayerInputView, pressOffset, releaseEfforts } from './world/input-view.ts'

@@ -219,3 +219,112 @@ it('a player who is away during a failover learns from the next shard which even
   expect(match.room?.world.hero.ownedBy(room.seat)).toMatchObject({ shot: 0, blast: 1 })
   expect([played, withdrawn]).toEqual([['blast 1', 'shot 1'], ['shot 1']])
 })
+
+type Sight = 'no interest' | 'distance' | 'visible'
+
+/** In every tick, a near and a hidden bird sing, and a near and a hidden egg burst and end. */
+function aviaryOf(sight: Sight) {
+  const place = { x: int(0, 4_000), y: int(0, 4_000) }
+  const fields = { ...place, isCloaked: int(0, 1) }
+  const game = defineGame({
+    id: 'aviary',
+    input: {},
+    events: { song: { n: count, isSecret: int(0, 1) }, burst: { n: count, isSecret: int(0, 1) }, gong: { n: count } },
+    entities: {
+      hero: { fields: place },
+      bird: { fields, step: (bird, _, ctx) => ctx.emit('song', { n: ctx.tick, isSecret: isSecret(bird) }) },
+      egg: {
+        fields: { ...fields, age: count },
+        step(egg, _, ctx) {
+          if (++egg.age < 10) return
+          ctx.emit('burst', { n: ctx.tick, isSecret: isSecret(egg) })
+          ctx.despawn(egg)
+        },
+      },
+    },
+  })
+  const isSecret = ({ x, isCloaked }: { x: number; isCloaked: number }) => (x > 1_000 || isCloaked === 1 ? 1 : 0)
+  const hidden = sight === 'visible' ? { isCloaked: 1 } : { x: 3_000 }
+  const grid = { x: 'x', y: 'y', radius: 200 } as const
+  const rules = defineRules(game, {
+    ...(sight === 'distance' && { interest: { grid } }),
+    ...(sight === 'visible' && {
+      interest: { visible: (_room, _viewer, entity) => !('isCloaked' in entity && entity.isCloaked === 1) },
+    }),
+    onCreate: (room) => void [room.spawn('bird'), room.spawn('bird', hidden)],
+    onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }),
+    onTick(room) {
+      room.spawn('egg')
+      room.spawn('egg', hidden)
+      room.emit('gong', { n: room.tick })
+    },
+  })
+  return { game, rules }
+}
+
+function listenToAviary(room: Room<ShapeOf<ReturnType<typeof aviaryOf>['game']>>) {
+  const heard = { song: [] as number[], burst: [] as number[], gong: [] as number[] }
+  let secrets = 0
+  for (const name of ['song', 'burst', 'gong'] as const)
+    room.onEvent(name, (event) => void ('isSecret' in event && event.isSecret ? secrets++ : heard[name].push(event.n)))
+  /** The numbers that do not follow the one before them: after a loss, or as a repeat. */
+  const breaks = (all: number[]) => all.slice(15).filter((n, at) => n !== (all[at + 14] ?? 0) + 1)
+  return () => ({
+    breaks: Object.values(heard).map(breaks),
+    hasHeard: Object.values(heard).every((all) => all.length > 60),
+    hasSecrets: secrets > 0,
+  })
+}
+
+describe.each(['no interest', 'distance', 'visible'] as const)('the events of others, with %s,', (sight) => {
+  const whole = { breaks: [[], [], []], hasHeard: true, hasSecrets: sight === 'no interest' }
+
+  it.each(['move', 'fail'] as const)('play once each if the room must %s', { tags: ['long'] }, async (how) => {
+    const match = new MigratingMatch(
+      { ...aviaryOf(sight), hands: () => () => ({}) },
+      { seed: 1, rttMs: 60, players: 3 },
+    )
+    await match.join()
+    const results = match.players.map(listenToAviary)
+    await match.run(700)
+    await match[how]()
+    await match.run(2_000)
+    for (const result of results) expect(result()).toEqual(whole)
+  })
+
+  it('play once each after a short reconnect', { tags: ['long'] }, async () => {
+    const lab = new Lab({ ...aviaryOf(sight), seed: 1 })
+    const connection = new InterruptibleConnection({ rttMs: 60 })
+    const { path, tapClient, redials } = connection
+    const room = await lab.join({ room: 'main', path, tapClient, redials, displayHz: 60 })
+    const result = listenToAviary(room)
+    await lab.run(700)
+    connection.cut()
+    await lab.run(300)
+    connection.mend()
+    await lab.run(1_500)
+    expect(room.stats.reconnects).toBe(1)
+    expect(result()).toEqual(whole)
+  })
+})
+
+it('a bird that comes into view during an outage keeps its earlier songs to itself', { tags: ['long'] }, async () => {
+  const lab = new Lab({ ...aviaryOf('visible'), seed: 1 })
+  const connection = new InterruptibleConnection({ rttMs: 60 })
+  const { path, tapClient, redials } = connection
+  const room = await lab.join({ room: 'main', path, tapClient, redials, displayHz: 60 })
+  const secrets: number[] = []
+  room.onEvent('song', ({ n, isSecret }) => void (isSecret && secrets.push(n)))
+  await lab.run(700)
+  connection.cut()
+  await lab.run(250)
+  const server = lab.host.rooms.get('main')
+  for (const bird of server?.world.bird ?? []) bird.isCloaked = 0
+  const shownTick = server?.tick ?? Number.NaN
+  await lab.run(100)
+  connection.mend()
+  await lab.run(1_000)
+  expect(room.world.bird.count).toBe(2)
+  // As without an outage, the songs since the previous snapshot are heard.
+  expect(secrets.filter((tick) => !(tick > shownTick - 3))).toEqual([])
+})

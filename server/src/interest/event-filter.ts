@@ -138,11 +138,12 @@ export class EventFilter implements EventSource {
   }
 
   /**
-   * Call this instead of `show` before a full snapshot, which contains no events. Later messages contain only events
-   * after `tick`.
+   * Call this instead of `show` before a full snapshot, which contains no events. `wasHeard` then tells which earlier events
+   * the client may get beside it. A new client gets none.
    */
-  startAt(viewer: ClientInterest, tick: number): void {
-    this.skipTo(viewer, tick)
+  startAt(viewer: ClientInterest, tick: number, current: Int32Array): void {
+    if (viewer.heardTo < 0) this.skipTo(viewer, tick)
+    this.decideTo(viewer, tick, current)
     this.firstTick = 0
     this.lastTick = -1
   }
@@ -153,13 +154,7 @@ export class EventFilter implements EventSource {
    */
   show(viewer: ClientInterest, from: number, to: number, current: Int32Array, told: Int32Array): void {
     const { log, before } = this
-    if (this.ints !== log.ints) {
-      this.ints = log.ints
-      this.floats = new Float32Array(log.ints.buffer)
-    }
-    if (viewer.heardTo < to - MAX_WINDOW_TICKS) this.skipTo(viewer, to - MAX_WINDOW_TICKS)
-    for (let tick = viewer.heardTo + 1; tick <= to; tick++) this.decide(viewer, tick, to, current)
-    viewer.heardTo = to
+    this.decideTo(viewer, to, current)
     this.firstTick = from + 1
     this.lastTick = to
     let kept = 0
@@ -169,13 +164,29 @@ export class EventFilter implements EventSource {
       if (kept + count > this.starts.length) this.grow()
       for (let n = 0; n < count; n++) {
         if (!viewer.events.has(tick, n)) continue
-        const emitter = emitterOf(this.setup.game, log.ints, log.at(tick, n))
-        const place = emitter === 0 ? -1 : this.placeOf(emitter, current)
-        this.anonymous[kept] = place >= 0 && !hasBit(told, place) ? 1 : 0
+        this.anonymous[kept] = this.isAnonymous(log.at(tick, n), current, told) ? 1 : 0
         this.starts[kept++] = log.at(tick, n)
       }
       before[tick - from] = kept
     }
+  }
+
+  /** True if the emitter of the event at `at` exists, but is not among the entities that the client is `told`. */
+  isAnonymous(at: number, current: Int32Array, told: Int32Array): boolean {
+    const emitter = emitterOf(this.setup.game, this.log.ints, at)
+    const place = emitter === 0 ? -1 : this.placeOf(emitter, current)
+    return place >= 0 && !hasBit(told, place)
+  }
+
+  private decideTo(viewer: ClientInterest, to: number, current: Int32Array): void {
+    const { log } = this
+    if (this.ints !== log.ints) {
+      this.ints = log.ints
+      this.floats = new Float32Array(log.ints.buffer)
+    }
+    if (viewer.heardTo < to - MAX_WINDOW_TICKS) this.skipTo(viewer, to - MAX_WINDOW_TICKS)
+    for (let tick = viewer.heardTo + 1; tick <= to; tick++) this.decide(viewer, tick, to, current)
+    viewer.heardTo = to
   }
 
   /** Makes room for the events of one more tick. */

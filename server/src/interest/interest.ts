@@ -181,7 +181,7 @@ export class Interest implements SeatViews {
     const earlier = prioritizer.hasHorde && !exact ? filteredWorld.fillEarlier(viewer, earlierTick) : undefined
     if (earlier !== undefined) prioritizer.exact = true
     filteredWorld.fill(viewer, this.baselineTick, memory, now)
-    if (memory === undefined) filter.startAt(viewer, now)
+    if (memory === undefined) filter.startAt(viewer, now, current)
     else filter.show(viewer, baselineTick, now, current, prioritizer.has)
     if (prioritizer.exact) this.bodies.skip()
     else this.bodies.describe(viewer, prioritizer.told, filteredWorld.players, this.baselineTick, now)
@@ -190,6 +190,24 @@ export class Interest implements SeatViews {
 
   /** Call this after a client's snapshot message was sent. `bytes` is its size. */
   sent(viewer: ClientInterest, bytes: number): void {
+    this.remember(viewer)
+    viewer.spent(bytes, this.prioritizer)
+  }
+
+  /** Finds what a player sees and hears, like a full snapshot that is lost on its way. It costs no byte budget. */
+  listen({ seat, forRules }: Pick<ClientInterest, 'seat' | 'forRules'>, nowMs: number): void {
+    const viewer = this.viewer(seat, forRules, this.viewers[seat]?.forRules !== forRules)
+    if (viewer.sent.newest >= this.now) return
+    this.fill(viewer, -1, nowMs, true)
+    this.remember(viewer)
+  }
+
+  /** True if the client of the last `fill` must not learn who has emitted the event at this index of the log. */
+  hidesEmitter(at: number): boolean {
+    return this.events.isAnonymous(at, this.current, this.prioritizer.has)
+  }
+
+  private remember(viewer: ClientInterest): void {
     const { prioritizer, now, baselineTick } = this
     const { count, place } = this.finder
     const { sent } = viewer
@@ -202,7 +220,6 @@ export class Interest implements SeatViews {
       if (k < 0) sent.leaveOut(start + i, WAITING, prioritizer.ages[i] ?? 0)
       else sent.leaveOut(start + i, (prioritizer.baseLag[k] ?? 0) + now - baselineTick, prioritizer.baseOrigin[k] ?? 0)
     }
-    viewer.spent(bytes, prioritizer)
   }
 
   /**

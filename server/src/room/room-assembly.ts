@@ -130,7 +130,7 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
   if (interest?.setup.rule.visible !== undefined)
     match.lifetimes.secretTypes.set(interest.setup.tables.map(({ always }) => (always ? 0 : 1)))
   const lifetimes = new PlayerLifetimes(match.lifetimes, history, interest)
-  const missed = core.states.add(new MissedEvents(match, players, interest !== undefined, inputWaitMsOf(game, options)))
+  const missed = core.states.add(new MissedEvents(match, players, interest, inputWaitMsOf(game, options)))
   const sources = { history, held: history.held, events: sim.events, world: sim.world, interest, lifetimes, missed }
   const replication = new Replication(game, codecs, sources, options, onPlainType)
   const changes = new AttributeBroadcast(match, players, (bytes, change) => {

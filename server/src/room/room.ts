@@ -209,6 +209,7 @@ export class CoreRoom implements TickedRoom {
     inputQueue.close()
     output.beginTick(tick)
     this.core.guard.throwIfFailed()
+    this.traffic.replication.recall(seats.players, tick - 1, startMs)
     match.begin(tick)
 
     // What has happened since the last tick, and what the game's server code does about it.

@@ -2,17 +2,20 @@
  * A full snapshot has no events, so a client cannot tell from it which of its predicted events have happened. The server
  * lists them in a `missed` message before it. The event log reaches back only 128 ticks, so older events that a player
  * has not acknowledged are kept here. They resume with the match, because a player may be away during a migration.
+ * The message also has the events of the last moments that the client has not predicted, so that it can still play them.
  */
 import {
   EVENT_FIELDS,
   EVENT_INDEX,
   EVENT_KEY,
+  emitterOffset,
   is,
   isEventList,
   MAX_MISSED_EVENTS,
   type MissedEventsMessage,
   seatOfKey,
 } from '@tickmesh/shared/internal'
+import type { Interest } from '../../interest/interest.ts'
 import { packToClient } from '../connection/player-connection.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -44,6 +47,8 @@ const CHECK_TICKS = 32
 const MAX_OTHERS = MAX_MISSED_EVENTS / 2
 /** An event may be logged `maxInputWaitMs` after the tick for which the client has predicted it, and this much later still. */
 const LATE_MS = 1_000
+/** A client plays no event that is over a second behind its screen, which is itself behind the server. */
+const PLAYABLE_MS = 1_250
 /** Later than any tick. */
 const NEVER = 0x7fff_ffff
 
@@ -52,20 +57,22 @@ export class MissedEvents extends ReplicatedTable<MissedRow> {
   dueTick: number | undefined
   readonly #match: Match
   readonly #players: readonly ServerPlayer[]
+  readonly #interest: Interest | undefined
   readonly #hasEvents: boolean
   readonly #lateTicks: number
   readonly #listsOthers: boolean
   #newestEventTick = -1
 
-  /** With interest management, a list has only the player's own events, because others may be hidden from it. */
-  constructor(match: Match, players: readonly ServerPlayer[], hasInterest: boolean, maxInputWaitMs: number) {
+  /** With interest management, only the player's own events are listed in full, because others may be hidden from it. */
+  constructor(match: Match, players: readonly ServerPlayer[], interest: Interest | undefined, maxInputWaitMs: number) {
     super(MISSED_EVENTS)
     this.#lateTicks = Math.ceil(((maxInputWaitMs + LATE_MS) * match.game.tickRate) / 1000)
     const { events, predict } = match.game
     this.#match = match
     this.#players = players
     this.#hasEvents = events.length > 0
-    this.#listsOthers = predict !== 'own' && !hasInterest
+    this.#listsOthers = predict !== 'own' && interest === undefined
+    this.#interest = interest
   }
 
   endTick(tick: number): void {
@@ -108,8 +115,33 @@ export class MissedEvents extends ReplicatedTable<MissedRow> {
   send(player: ServerPlayer, tick: number): void {
     if (!this.#hasEvents) return
     const { events, ownEnd, othersEnd } = this.#collect(player, tick)
-    const message = { t: 'missed', tick, events: events.filter(([at = 0]) => at <= tick), ownEnd, othersEnd }
-    player.connection.sendNow(packToClient(message))
+    const listed = events.filter(([at = 0]) => at <= tick)
+    const all = [...listed, ...this.#playable(player, tick, listed)].sort(([a = 0], [b = 0]) => a - b)
+    player.connection.sendNow(packToClient({ t: 'missed', tick, events: all, ownEnd, othersEnd }))
+  }
+
+  /** Returns the recent events that the player hears and `listed` lacks. If not all fit, it returns the newest. */
+  #playable(player: ServerPlayer, tick: number, listed: MissedRow['events']): number[][] {
+    const { game, sim } = this.#match
+    const { events: log } = sim
+    const interest = this.#interest
+    const viewer = interest?.viewerOf(player)
+    const known = new Set(listed.map((event) => event.join()))
+    const ticks = Math.min(log.historyTicks, Math.ceil((PLAYABLE_MS * game.tickRate) / 1000))
+    const events: number[][] = []
+    for (let at = Math.max(ackTickOf(player), tick - ticks) + 1; at <= tick; at++) {
+      for (let n = 0; n < log.count(at); n++) {
+        if (interest !== undefined && (viewer === undefined || !interest.events.wasHeard(viewer, at, n))) continue
+        const start = log.at(at, n)
+        const type = game.events[log.ints[start + EVENT_INDEX] ?? 0]
+        if (type === undefined) continue
+        const event = [at, ...log.ints.subarray(start, start + EVENT_FIELDS + type.fields.length)]
+        if (known.has(event.join())) continue
+        if (interest?.hidesEmitter(start)) event[1 + emitterOffset(type)] = 0
+        events.push(event)
+      }
+    }
+    return events.slice(Math.max(0, listed.length + events.length - MAX_MISSED_EVENTS))
   }
 
   /** Returns the events up to `tick` that the player has not acknowledged. A list that is full keeps its oldest events. */

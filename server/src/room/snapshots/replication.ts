@@ -20,6 +20,7 @@ import {
   TAGGED_SNAPSHOT,
 } from '@tickmesh/shared/internal'
 import type { Interest } from '../../interest/interest.ts'
+import { recallViews } from '../../interest/recall-views.ts'
 import type { CompressionPriorLearner } from '../connection/compression-prior-learner.ts'
 import { type FragmentedPacket, FragmentSender } from '../connection/fragment-sender.ts'
 import type { GameCodecs } from '../connection/game-codecs.ts'
@@ -106,6 +107,7 @@ export class Replication {
   private isLast = false
   /** The tick for which `interest` was prepared. */
   private begunTick = -1
+  private hasTicked = false
 
   constructor(
     game: CompiledGame,
@@ -148,6 +150,17 @@ export class Replication {
     if (this.interest !== undefined || tick % everyTicks === 0) return true
     // Clients whose connection loses packets get extra snapshots between the usual ones, if the server has time.
     return overload === 0 && this.allowsExtras && this.hasLossyClients && tick % this.extraTicks === 0
+  }
+
+  /** Call this before a tick begins. `lastTick` is the one before it. Acts only in the first tick of a room that has resumed. */
+  recall(players: readonly ServerPlayer[], lastTick: number, nowMs: number): void {
+    if (this.hasTicked) return
+    this.hasTicked = true
+    if (this.interest === undefined || this.begunTick >= 0 || this.game.events.length === 0) return
+    const listeners = players.filter(isPersonInSeat)
+    if (listeners.length === 0) return
+    recallViews(this.interest, this.history, listeners, lastTick, nowMs)
+    this.begunTick = lastTick
   }
 
   /**
@@ -227,6 +240,7 @@ export class Replication {
         snapshots.nextBaseline = NO_SNAPSHOT
       else if (this.isLast) snapshots.nextBaseline = this.baselines.lastBaselineOf(player, tick)
       else snapshots.nextBaseline = isDue ? this.baselines.baselineOf(player, tick, nowMs) : NO_SNAPSHOT
+      if (isDue && !connection.isWelcomed) this.listenFor(player, tick, nowMs)
       snapshots.nextEarlier = this.baselines.earlierOf(player, tick)
       if (snapshots.nextBaseline !== NO_SNAPSHOT)
         snapshots.prior.update(prior, connection, snapshots.ackTick, tick, nowMs)
@@ -243,6 +257,14 @@ export class Replication {
       if (player !== undefined && player.snapshots.nextBaseline !== NO_SNAPSHOT)
         this.sendShared(players, i, player, nowMs)
     }
+  }
+
+  /** Who hears an event is decided when it happens. A player who is away gets the recent ones on their return. */
+  private listenFor(player: ServerPlayer, tick: number, nowMs: number): void {
+    if (this.game.events.length === 0 || this.interest?.viewerOf(player) === undefined || !isPersonInSeat(player))
+      return
+    this.prepare(tick)
+    this.interest.listen(player, nowMs)
   }
 
   /** Sends a client the next pieces of the level. Returns true if packets may follow. */
@@ -286,8 +308,8 @@ export class Replication {
     const { body } = this
     const { snapshots, connection } = player
     const { nextBaseline: baselineTick, plainTypes: own } = snapshots
-    const { bytesSent } = connection
-    const viewer = interest.viewer(player.seat, player.forRules, snapshots.sent.newest < 0)
+    const isNew = snapshots.sent.newest < 0 && interest.viewerOf(player) === undefined
+    const viewer = interest.viewer(player.seat, player.forRules, isNew)
     const isBot = player.input.direct !== undefined
     const exact = isBot || (own !== undefined && !equalTypes(own, this.plainTypes))
     body.earlier = interest.fill(viewer, baselineTick, nowMs, exact, snapshots.nextEarlier)
@@ -307,6 +329,9 @@ export class Replication {
       end = this.writeBody()
       if (own === undefined) interest.bodies.keep(this.memory.bytes, BODY_AT, end)
     }
+    if (baselineTick === FULL) this.missed?.send(player, body.tick)
+    // That list is not charged to the byte budget, or new entities would have to wait for it.
+    const { bytesSent } = connection
     this.sendPacket(player, baselineTick, end, nowMs)
     this.keptBody = undefined
     interest.sent(viewer, connection.bytesSent - bytesSent)
@@ -334,6 +359,7 @@ export class Replication {
       if (snapshots.prior.entries !== prior || !equalTypes(snapshots.plainTypes ?? this.plainTypes, plainTypes))
         continue
       snapshots.nextBaseline = NO_SNAPSHOT
+      if (baselineTick === FULL) this.missed?.send(player, body.tick)
       this.sendPacket(player, baselineTick, end, nowMs)
     }
     this.keptBody = undefined
@@ -370,7 +396,6 @@ export class Replication {
   private sendPacket(player: ServerPlayer, baselineTick: number, bodyEnd: number, nowMs: number): void {
     const { memory, body } = this
     if (player.snapshots.remoteInputs !== undefined) this.sendRemoteInputs(player, player.snapshots.remoteInputs)
-    if (baselineTick === FULL) this.missed?.send(player, body.tick)
     const tailEnd = player.seat === 0 ? bodyEnd : this.writeTail(player.seat, bodyEnd)
     const end = this.writeLifetimes(player, tailEnd)
     this.head.lifetimeBytes = end - tailEnd
@@ -441,7 +466,7 @@ export class Replication {
 
   /**
    * Lets the first packet on a new connection build on a snapshot that the client has from the room's earlier owner. A
-   * full snapshot would lack the events since then. `hasWelcome` is false for inputs that were sent in advance.
+   * full snapshot would be larger. `hasWelcome` is false for inputs that were sent in advance.
    */
   adoptBaseline({ snapshots }: ServerPlayer, ackTick: number, hasWelcome: boolean): void {
     const { idle, firstTick, sent } = snapshots
@@ -475,6 +500,10 @@ export class Replication {
       this.onMotionMismatch(this.game.entities[type]?.name ?? '', player, wholeRoom)
     }
   }
+}
+
+function isPersonInSeat({ seated, input }: ServerPlayer): boolean {
+  return seated && input.direct === undefined
 }
 
 function equalTypes(a: Uint8Array, b: Uint8Array): boolean {
