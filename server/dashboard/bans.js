@@ -39,7 +39,7 @@ export function bansView() {
 /** @param {Ban} ban */
 export function banText({ ms, reason, isOfLobby }) {
   const time = ms === null ? 'permanently' : `for ${count(Math.max(0.1, ms / HOUR_MS))} more hours`
-  return html`${isOfLobby ? 'by the lobby, until the server or cluster stops' : time}${reason && html`: ${text(reason)}`}`
+  return html`${isOfLobby ? 'by the lobby, and in no database' : time}${reason && html`: ${text(reason)}`}`
 }
 
 /** @param {Ban} ban */

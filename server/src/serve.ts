@@ -27,6 +27,7 @@ import { chatOf, queuesOf } from './lobby/lobby-options.ts'
 import type { LobbyRanks } from './lobby/lobby-server.ts'
 import type { QueueGames } from './lobby/ranked/queue-options.ts'
 import type { StandaloneLobby, StandaloneLobbyOptions } from './lobby/standalone-lobby.ts'
+import { LobbyBanWriter } from './lobby-ban-writer.ts'
 import { ignoreRejection, isThenable } from './log/catch-game-errors.ts'
 import { failureLine } from './log/game-error-log-line.ts'
 import { countedLog } from './log/log-level-counters.ts'
@@ -210,7 +211,8 @@ async function openRooms<S extends Shape>(
   opened.push(database)
   const loginCheck = database && (await loginsWith?.(database.issuers))
   const ranks = database && (await ranksOf(options, games, database))
-  const ofLobby = { log, ranks, onBan: record.addLobbyBan, region: options.region }
+  const durableBans = new LobbyBanWriter(record, log, () => bans)
+  const ofLobby = { log, ranks, durableBans, region: options.region }
   const cluster = clusterOptions && (await shardOf(clusterOptions, options, limits, ofLobby, database, game.id))
   shardMayAct = cluster?.hostOptions.mayAct
   const ownLobby = lobby && cluster === undefined ? await lobbyOf(games, ofLobby, options) : undefined
@@ -240,7 +242,11 @@ async function openRooms<S extends Shape>(
     syncTest: options.syncTest ?? development,
     log,
   })
-  const bans = await ServerBans.start(host.bans, options, log, record)
+  const unlist = (subject: string): void => {
+    const shared = cluster?.operator.lobby ?? ownLobby?.lobby
+    if (shared?.unstoredBans().has(subject)) shared.unban(subject)
+  }
+  const bans: ServerBans = await ServerBans.start(host.bans, options, log, record, { writer: durableBans, unlist })
   opened.push(bans)
   const accounts = database?.openAccounts(host, record, kept?.hostOptions.keeper)
   // Only a built game has a code hash. An app that calls `serve` itself keeps control of its process.
@@ -472,7 +478,7 @@ async function ranksOf({ lobby }: ServeOptions, games: QueueGames, { saves }: Se
   return { boards: saves.boards, openQueues: setUpQueues(queues, games, saves) }
 }
 
-type LobbyParts = Pick<StandaloneLobbyOptions, 'log' | 'ranks' | 'onBan' | 'region'>
+type LobbyParts = Pick<StandaloneLobbyOptions, 'log' | 'ranks' | 'durableBans' | 'region'>
 
 /** Cluster code is loaded only here, because most servers run alone. */
 async function shardOf(

@@ -63,6 +63,35 @@ it(
   },
 )
 
+it('a ban of the lobby survives restarts, until either call lifts it', LONG, async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'tickmesh-bans-'))
+  const cwd = vi.spyOn(process, 'cwd').mockReturnValue(folder)
+  onTestFinished(() => {
+    cwd.mockRestore()
+    rmSync(folder, { recursive: true })
+  })
+  const start = () => served({ lobby: true, authenticate: ({ auth }) => auth })
+  const first = await start()
+  for (const name of ['ann', 'bob', 'cy', 'dan']) first.server.lobby?.ban(name)
+  first.server.lobby?.unban('dan')
+  await first.server.close()
+  const second = await start()
+  await expect(second.identity({ auth: 'ann' })).rejects.toThrow(/JOIN_REFUSED/)
+  expect(second.server.lobby?.banned()).toEqual(new Set(['ann', 'bob', 'cy']))
+  second.server.lobby?.unban('ann')
+  second.server.lobby?.ban('eve')
+  for (const name of ['bob', 'eve']) await second.server.unban(name)
+  expect(second.server.lobby?.banned()).toEqual(new Set(['cy']))
+  second.server.lobby?.ban('fay')
+  await expect.poll(() => second.server.lobby?.unstoredBans().size, SOON).toBe(0)
+  await expect(second.visit({ auth: 'fay' })).rejects.toThrow(/JOIN_REFUSED/)
+  await second.server.close()
+  const third = await start()
+  for (const auth of ['ann', 'bob', 'dan', 'eve']) expect(await third.identity({ auth })).toBe(auth)
+  for (const auth of ['cy', 'fay']) await expect(third.identity({ auth })).rejects.toThrow(/JOIN_REFUSED/)
+  await third.server.close()
+})
+
 it("the chat hook changes and refuses lines, keeps a sender's order, and holds up no other sender", async () => {
   let release = (_text: string): void => {}
   const { visit, logged } = await served({

@@ -1,7 +1,9 @@
 /** Tests the lobby of a server that runs alone, with real clients over loopback. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join, type Lobby, lobby, type Room } from '@tickmesh/client'
 import { type ServeOptions, type Server, serve } from '@tickmesh/server'
-import { afterEach, expect, it } from 'vitest'
+import { afterEach, expect, it, onTestFinished } from 'vitest'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 
 let server: Server<Duel> | undefined
@@ -62,7 +64,7 @@ it('visitors see each other, chat, and join as a party', async () => {
 })
 
 it('the list loses rooms that ended, and operators can ban from the lobby', async () => {
-  await start({ lobby: true, roomIdleMs: 0 })
+  await start({ lobby: true, roomIdleMs: 0, database: 'memory' })
   const ada = await visit('Ada')
   const room = await play(join(duel, server?.url ?? '', { room: 'direct' }))
   await expect.poll(() => ada.rooms.map(({ id }) => id)).toEqual(['direct'])
@@ -75,4 +77,21 @@ it('the list loses rooms that ended, and operators can ban from the lobby', asyn
 it('without the option there is no lobby, and the error names the option', async () => {
   await start()
   await expect(visit('Ada')).rejects.toThrow(/BAD_STATE: this server has no lobby.*`lobby: true`/)
+})
+
+it('a kept match resumes after a restart with the options of its creator', { tags: ['long'] }, async () => {
+  const matchesDir = mkdtempSync(`${tmpdir()}/tickmesh-options-`)
+  onTestFinished(() => rmSync(matchesDir, { recursive: true }))
+  const seen: unknown[] = []
+  const rules: typeof duelRules = { ...duelRules, onRestore: (room) => void seen.push(room.options) }
+  const options = { host: '127.0.0.1', log: () => {}, development: false, lobby: true, keepMatches: true, matchesDir }
+  server = await serve(duel, rules, options)
+  const ada = await visit('Ada')
+  const room = await play(join(duel, await ada.create({ attributes: { mode: 'draw' }, options: { words: ['cat'] } })))
+  const { port } = server
+  await server.close()
+  server = await serve(duel, rules, { ...options, port })
+  await expect.poll(() => seen, { timeout: 20_000 }).toEqual([{ mode: 'draw', words: ['cat'] }])
+  await room.leave()
+  await server.close()
 })

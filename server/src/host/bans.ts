@@ -1,6 +1,6 @@
 /**
  * Owns the bans of a server: says who is banned, keeps them out, and removes those who are inside. It follows two lists:
- * the lobby's, which lasts while the cluster runs, and the database's.
+ * the database's, and the lobby's, which has the bans that no database has yet.
  */
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { subjectOf } from '../connections/ip-range-set.ts'

@@ -23,7 +23,7 @@ import { type LobbyRuntime, LobbyService, type ReserveSeats } from './lobby-serv
 
 export interface StandaloneLobbyOptions
   extends Omit<LobbyServerOptions, 'backend' | 'hidesUrls'>,
-    Pick<LobbyOptions, 'onBan'> {
+    Pick<LobbyOptions, 'durableBans'> {
   readonly wallMs: () => number
   readonly hash: TextHash
   readonly maxPlayers: number
@@ -48,11 +48,11 @@ export class StandaloneLobby implements LobbyRuntime {
   #cancelListing: (() => void) | undefined
 
   constructor(options: StandaloneLobbyOptions) {
-    const { timer, entropy: random, hash, wallMs, maxPlayers, log, onBan } = options
+    const { timer, entropy: random, hash, wallMs, maxPlayers, log, durableBans } = options
     const shardId = drawShardId(random)
     const nobody = { send: () => {} }
     const rules = { limits: LOBBY_LIMITS, rules: LOBBY_RULES }
-    const lobby = new Lobby({ life: shardId, hash, random, clusterNowMs: wallMs, onBan, ...rules }, nobody)
+    const lobby = new Lobby({ life: shardId, hash, random, clusterNowMs: wallMs, durableBans, ...rules }, nobody)
     const create: MatchHost['create'] = (request, _nowMs, done) =>
       void this.create(request).then(done, (error: unknown) => done({ kind: 'unknown', why: String(error) }))
     const services = new MatchmakingService(
@@ -88,7 +88,7 @@ export class StandaloneLobby implements LobbyRuntime {
     }
     return {
       lobby: door,
-      banned: () => this.lobby.banned(),
+      banned: () => this.lobby.unstoredBans(),
       onRoomEnded: (room) => this.#lister.unlist(room),
       tickets: { audience: `tickmesh ${this.node.life}`, keys: [{ id: 'own', secret }] },
     }

@@ -66,7 +66,7 @@ export interface RuntimeParts {
     | 'rebalance'
     | 'samplePresence'
     | 'region'
-    | 'onBan'
+    | 'durableBans'
     | 'returnMs'
   >
 }

@@ -11,6 +11,7 @@ import { limitRepeats } from '../cluster/core/log-rate-limit.ts'
 import { NO_HOSTING } from '../cluster/hosting/api.ts'
 import { HostedRooms } from '../cluster/hosting/hosted-rooms.ts'
 import { RoomGate } from '../cluster/hosting/room-directory.ts'
+import type { DurableBans } from '../cluster/lobby/bans.ts'
 import { memberOf } from '../cluster/membership/membership.ts'
 import { PreviousGenerationShards } from '../cluster/membership/previous-generation-shards.ts'
 import { ClientIpSigner } from '../cluster/net/client-ip-signer.ts'
@@ -59,7 +60,7 @@ export interface ClusterServerParts extends Omit<ShardJournalOptions, 'returnMs'
   readonly chat?: LobbyOptions['chat']
   readonly ranks?: LobbyRanks | undefined
   readonly region?: string | undefined
-  readonly onBan?: ((subject: string, isBanned: boolean) => void) | undefined
+  readonly durableBans?: DurableBans | undefined
   readonly handshakeMs: number
   /** Fetches the rooms that a single server has left in the database. */
   readonly collect?: ((store: JournalStore) => Promise<void>) | undefined
@@ -235,7 +236,7 @@ export class ClusterServer {
       },
       holdSeats: (...asked) => this.#lobbyService.holdSeats(...asked),
       ...(this.#parts.hasLobby !== false && { lobby: this.#lobby }),
-      banned: () => this.operator.lobby?.banned(),
+      banned: () => this.operator.lobby?.unstoredBans(),
       mayAct: () => this.#finder.mayAct(),
       clusterMs: () => this.#runtime?.node?.clusterMs(performance.now()) ?? Date.now(),
       onRoomEnded: (room) => this.#rooms?.ended(room),
@@ -309,7 +310,7 @@ export class ClusterServer {
         version: shardVersion(games),
         buildName: [...new Set(games.flatMap(({ game }) => game.build ?? []))].join('+'),
         code: this.#parts.codeHash?.slice(0, CODE_DIGITS),
-        onBan: this.#parts.onBan,
+        durableBans: this.#parts.durableBans,
         upgrades: host.games.upgrader.isAllowed,
         build: standbyBuildOfAll(games, standby.build),
         holders: standby.holders ?? 1,

@@ -52,6 +52,12 @@ export class StoredBans {
     return this.#state === 'following' ? this.#list : undefined
   }
 
+  /** The subjects of the last list, also during a pause. */
+  subjects(): string[] {
+    const nowMs = this.#timer.nowMs()
+    return [...this.#list].flatMap(([subject, { untilMs }]) => (untilMs > nowMs ? subject : []))
+  }
+
   /** Waits for the list. When the time is over, the last one stays in force. Rejects with NOT_READY if there is none. */
   whenRead({ untilMs }: RetryOptions): Promise<void> {
     return new Promise((resolve, reject) => {

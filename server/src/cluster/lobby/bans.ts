@@ -1,5 +1,5 @@
 /**
- * The banned addresses and players (an observed-remove set, Bieniusa et al., 2012). If one shard lifts a ban while
+ * The bans that no database has yet (an observed-remove set, Bieniusa et al., 2012). If one shard lifts a ban while
  * another sets the same ban, the ban stays.
  */
 import { NetError } from '@tickmesh/shared'
@@ -7,6 +7,14 @@ import type { DotStore } from './crdt/dot-store.ts'
 import type { SendOperation } from './crdt/operation.ts'
 
 const MAX_SUBJECT_LENGTH = 256
+
+/** Gets what `ban` and `unban` of this shard do. */
+export interface DurableBans {
+  /** Calls `forget` once the database has the ban, so that the lobby needs it no longer. */
+  add(subject: string, isNew: boolean, forget: () => void): void
+  remove(subject: string, wasListed: boolean): void
+  subjects(): readonly string[]
+}
 
 export class Bans {
   readonly #store: DotStore

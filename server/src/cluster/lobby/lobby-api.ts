@@ -132,12 +132,15 @@ export interface LobbyApi {
   get(key: string): unknown
   /**
    * Bans an IP address or a player on all shards. For a player, `subject` is the player's identity if that is a string
-   * or a number, or else the `id` in it. Banned clients are removed. For a ban that outlasts a restart, use
-   * `server.ban`.
+   * or a number, or else the `id` in it. Banned clients are removed. The ban is permanent, and is stored like one of
+   * `server.ban`, but this call does not wait for the database.
    */
   ban(subject: string): void
   unban(subject: string): void
+  /** Includes the database's bans, as this server has last read them. */
   banned(): ReadonlySet<string>
+  /** @internal The bans that only the lobby may have. Each change gives a new set. */
+  unstoredBans(): ReadonlySet<string>
   /** @internal A hash of all shared data. Two shards with the same data have the same hash. */
   readonly root: string
 }

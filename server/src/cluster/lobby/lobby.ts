@@ -10,7 +10,7 @@ import type { Protocol, ProtocolHost } from '../core/protocol-interface.ts'
 import type { ShardId } from '../core/shard-id.ts'
 import { type Membership, memberOf, oldestOf } from '../membership/membership.ts'
 import { AntiEntropy } from './anti-entropy.ts'
-import { Bans } from './bans.ts'
+import { Bans, type DurableBans } from './bans.ts'
 import type { StampedLine } from './chat.ts'
 import type { LobbyLimits, LobbyRules } from './convergence-rules.ts'
 import { CrdtState } from './crdt/crdt-state.ts'
@@ -47,8 +47,7 @@ export interface LobbyOptions {
   readonly recovers?: (room: ListedRoom) => boolean
   /** In a large cluster, publishes only party members and a sample of this shard's other clients. */
   readonly samplePresence?: boolean | undefined
-  /** Called when `ban` or `unban` of this shard has changed a ban. */
-  readonly onBan?: ((subject: string, isBanned: boolean) => void) | undefined
+  readonly durableBans?: DurableBans | undefined
 }
 
 /** Counts for operators and tests. */
@@ -266,14 +265,20 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
   }
 
   ban(subject: string): void {
-    if (this.#bans.add(subject)) this.#options.onBan?.(subject, true)
+    const isNew = this.#bans.add(subject)
+    this.#options.durableBans?.add(subject, isNew, () => this.#bans.remove(subject))
   }
 
   unban(subject: string): void {
-    if (this.#bans.remove(subject)) this.#options.onBan?.(subject, false)
+    const wasListed = this.#bans.remove(subject)
+    this.#options.durableBans?.remove(subject, wasListed)
   }
 
   banned(): ReadonlySet<string> {
+    return new Set([...this.#bans.all(), ...(this.#options.durableBans?.subjects() ?? [])])
+  }
+
+  unstoredBans(): ReadonlySet<string> {
     return this.#bans.all()
   }
 

@@ -84,7 +84,7 @@ export interface ClusterNodeOptions {
   readonly jobRules?: JobRules
   readonly lobbyRules?: LobbyRules
   readonly samplePresence?: LobbyOptions['samplePresence']
-  readonly onBan?: LobbyOptions['onBan']
+  readonly durableBans?: LobbyOptions['durableBans']
   readonly nodeRules?: NodeRules
   readonly standbyRules?: StandbyRules
   readonly moveRules?: MoveRules

@@ -98,7 +98,8 @@ export class ClusterNode {
 
   constructor(options: ClusterNodeOptions, host: ClusterNodeHost, nowMs: number) {
     const { life: shardId, hash, random, jobRules: rules, maxPlayers = Number.POSITIVE_INFINITY } = options
-    const common = { life: shardId, hash, random, onBan: options.onBan, samplePresence: options.samplePresence }
+    const { durableBans } = options
+    const common = { life: shardId, hash, random, durableBans, samplePresence: options.samplePresence }
     this.life = shardId
     this.#options = options
     this.#host = host

@@ -77,13 +77,14 @@ export const PLAYER_ACTIONS: Actions = {
   bans: {
     needs: 'read',
     async run({ search }, { record: { database }, lobby }) {
-      const ofLobby = [...(lobby()?.banned() ?? [])].map((subject) => ({
+      const ofLobby = [...(lobby()?.unstoredBans() ?? [])].map((subject) => ({
         subject,
         ms: null,
         reason: '',
         isOfLobby: true,
       }))
-      const all = [...(database ? await readBans(database) : []), ...ofLobby]
+      const stored = database ? await readBans(database) : []
+      const all = [...stored, ...ofLobby.filter(({ subject }) => !stored.some((ban) => ban.subject === subject))]
       const found = all.filter(({ subject, reason }) => `${subject} ${reason}`.includes(String(search ?? '')))
       return { hasDatabase: database !== undefined, count: found.length, bans: found.slice(0, SHOWN_BANS) }
     },
