@@ -98,8 +98,7 @@ export class ClusterNode {
 
   constructor(options: ClusterNodeOptions, host: ClusterNodeHost, nowMs: number) {
     const { life: shardId, hash, random, jobRules: rules, maxPlayers = Number.POSITIVE_INFINITY } = options
-    const { durableBans } = options
-    const common = { life: shardId, hash, random, durableBans, samplePresence: options.samplePresence }
+    const common = { life: shardId, hash, random, ...lobbySettingsOf(options) }
     this.life = shardId
     this.#options = options
     this.#host = host
@@ -405,4 +404,8 @@ export class ClusterNode {
       },
     }
   }
+}
+
+function lobbySettingsOf({ durableBans, samplePresence }: ClusterNodeOptions) {
+  return { durableBans, samplePresence }
 }
