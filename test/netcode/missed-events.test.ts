@@ -313,8 +313,8 @@ it('a bird that comes into view during an outage keeps its earlier songs to itse
   const connection = new InterruptibleConnection({ rttMs: 60 })
   const { path, tapClient, redials } = connection
   const room = await lab.join({ room: 'main', path, tapClient, redials, displayHz: 60 })
-  const secrets: number[] = []
-  room.onEvent('song', ({ n, isSecret }) => void (isSecret && secrets.push(n)))
+  const [songs, secrets]: [number[], number[]] = [[], []]
+  room.onEvent('song', ({ n, isSecret }) => void (isSecret ? secrets : songs).push(n))
   await lab.run(700)
   connection.cut()
   await lab.run(250)
@@ -324,7 +324,7 @@ it('a bird that comes into view during an outage keeps its earlier songs to itse
   await lab.run(100)
   connection.mend()
   await lab.run(1_000)
-  expect(room.world.bird.count).toBe(2)
+  expect(songs.filter((tick) => tick === shownTick + 2)).toHaveLength(2)
   // As without an outage, the songs since the previous snapshot are heard.
   expect(secrets.filter((tick) => !(tick > shownTick - 3))).toEqual([])
 })
