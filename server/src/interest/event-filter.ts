@@ -95,6 +95,9 @@ export class EventFilter implements EventSource {
   /** For each of those events: 1 if its emitter is hidden from the client. */
   private anonymous = new Uint8Array(FIRST_EVENTS)
   private readonly before = new Int32Array(MAX_WINDOW_TICKS + 2)
+  /** As given to the last `show` or `startAt`. */
+  private current: Int32Array = new Int32Array(0)
+  private told: Int32Array = new Int32Array(0)
   private firstTick = 0
   private lastTick = -1
 
@@ -141,7 +144,9 @@ export class EventFilter implements EventSource {
    * Call this instead of `show` before a full snapshot, which contains no events. `wasHeard` then tells which earlier events
    * the client may get beside it. A new client gets none.
    */
-  startAt(viewer: ClientInterest, tick: number, current: Int32Array): void {
+  startAt(viewer: ClientInterest, tick: number, current: Int32Array, told: Int32Array): void {
+    this.current = current
+    this.told = told
     if (viewer.heardTo < 0) this.skipTo(viewer, tick)
     this.decideTo(viewer, tick, current)
     this.firstTick = 0
@@ -154,6 +159,8 @@ export class EventFilter implements EventSource {
    */
   show(viewer: ClientInterest, from: number, to: number, current: Int32Array, told: Int32Array): void {
     const { log, before } = this
+    this.current = current
+    this.told = told
     this.decideTo(viewer, to, current)
     this.firstTick = from + 1
     this.lastTick = to
@@ -164,15 +171,16 @@ export class EventFilter implements EventSource {
       if (kept + count > this.starts.length) this.grow()
       for (let n = 0; n < count; n++) {
         if (!viewer.events.has(tick, n)) continue
-        this.anonymous[kept] = this.isAnonymous(log.at(tick, n), current, told) ? 1 : 0
+        this.anonymous[kept] = this.isAnonymous(log.at(tick, n)) ? 1 : 0
         this.starts[kept++] = log.at(tick, n)
       }
       before[tick - from] = kept
     }
   }
 
-  /** True if the emitter of the event at `at` exists, but is not among the entities that the client is `told`. */
-  isAnonymous(at: number, current: Int32Array, told: Int32Array): boolean {
+  /** True if the emitter of the event at `at` exists, but the client of the last `show` or `startAt` lacks it. */
+  isAnonymous(at: number): boolean {
+    const { current, told } = this
     const emitter = emitterOf(this.setup.game, this.log.ints, at)
     const place = emitter === 0 ? -1 : this.placeOf(emitter, current)
     return place >= 0 && !hasBit(told, place)

@@ -181,7 +181,7 @@ export class Interest implements SeatViews {
     const earlier = prioritizer.hasHorde && !exact ? filteredWorld.fillEarlier(viewer, earlierTick) : undefined
     if (earlier !== undefined) prioritizer.exact = true
     filteredWorld.fill(viewer, this.baselineTick, memory, now)
-    if (memory === undefined) filter.startAt(viewer, now, current)
+    if (memory === undefined) filter.startAt(viewer, now, current, prioritizer.has)
     else filter.show(viewer, baselineTick, now, current, prioritizer.has)
     if (prioritizer.exact) this.bodies.skip()
     else this.bodies.describe(viewer, prioritizer.told, filteredWorld.players, this.baselineTick, now)
@@ -200,11 +200,6 @@ export class Interest implements SeatViews {
     if (viewer.sent.newest >= this.now) return
     this.fill(viewer, -1, nowMs, true)
     this.remember(viewer)
-  }
-
-  /** True if the client of the last `fill` must not learn who has emitted the event at this index of the log. */
-  hidesEmitter(at: number): boolean {
-    return this.events.isAnonymous(at, this.current, this.prioritizer.has)
   }
 
   private remember(viewer: ClientInterest): void {

@@ -137,7 +137,7 @@ export class MissedEvents extends ReplicatedTable<MissedRow> {
         if (type === undefined) continue
         const event = [at, ...log.ints.subarray(start, start + EVENT_FIELDS + type.fields.length)]
         if (known.has(event.join())) continue
-        if (interest?.hidesEmitter(start)) event[1 + emitterOffset(type)] = 0
+        if (interest?.events.isAnonymous(start)) event[1 + emitterOffset(type)] = 0
         events.push(event)
       }
     }
