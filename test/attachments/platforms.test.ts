@@ -34,65 +34,69 @@ const place = fixed(-100, 100, 1 / 1024)
 const walker = { x: place, y: place, z: place, vx: place, vy: place, vz: place, grounded: bool(), tick: int(0, 1e9) }
 const rider = { ...walker, platform: platformRef() }
 
-it.each([20, 200])('at %i ms, a rider is drawn and rewound on its platform, and one below it is not', async (rttMs) => {
-  const judged: number[] = []
-  const game = defineGame({
-    id: 'ferry',
-    up: 'y',
-    level: level(),
-    input: { move: stick(), shoot: press() },
-    entities: {
-      player: {
-        fields: rider,
-        motion(player, { move }, dt, mesh) {
-          player.vx = move.x * 6
-          walk(player, dt, solidMesh(mesh), { radius: 0.4, height: 1.8 })
-        },
-        step(player, { shoot }, ctx) {
-          player.tick = ctx.tick
-          ctx.move(player)
-          if (shoot && !ctx.predicting) judged.push(ctx.seenBy(player).world.player.at(0).x)
+it.each([20, 200])(
+  'at %i ms, a rider is drawn and rewound on its platform, and one below it is not',
+  { tags: ['long'] },
+  async (rttMs) => {
+    const judged: number[] = []
+    const game = defineGame({
+      id: 'ferry',
+      up: 'y',
+      level: level(),
+      input: { move: stick(), shoot: press() },
+      entities: {
+        player: {
+          fields: rider,
+          motion(player, { move }, dt, mesh) {
+            player.vx = move.x * 6
+            walk(player, dt, solidMesh(mesh), { radius: 0.4, height: 1.8 })
+          },
+          step(player, { shoot }, ctx) {
+            player.tick = ctx.tick
+            ctx.move(player)
+            if (shoot && !ctx.predicting) judged.push(ctx.seenBy(player).world.player.at(0).x)
+          },
         },
       },
-    },
-  })
-  const rooms = []
-  const onCreate = (room) => {
-    rooms.push(room)
-    room.setLevel({ ...square(0, 0, 50), platforms: [ferry] })
-  }
-  const onJoin = (room, { seat }) => {
-    const { x, y } = platformAt(ferry, room.tick / 60)
-    room.spawn('player', { owner: seat, x: seat === 1 ? x : 4, y: seat === 1 ? y + 5.05 : 0 })
-  }
-  const lab = new Lab({ game, rules: { onCreate, onJoin }, seed: 1 })
-  const move = { x: 0, y: 0 }
-  await lab.join({ path: { rttMs }, sample: () => ({ move }) })
-  await lab.join({ path: { rttMs } })
-  const cat = await lab.join({ path: { rttMs } })
-  const frames: { x: number; across: number; up: number; below: number }[] = []
-  cat.onFrame(({ player }, { tick }) => {
-    const [{ x, y }, ferryAt] = [player.at(0), platformAt(ferry, tick / 60)]
-    frames.push({ x, across: x - ferryAt.x, up: y - 5 - ferryAt.y, below: player.at(1).x })
-  })
-  await lab.run(1_000)
-  frames.length = 0
-  await lab.run(2_500)
-  const [server] = rooms
-  const across = server.world.player.at(0).x - platformAt(ferry, server.tick / 60).x
-  expect(Math.max(...frames.map((frame) => Math.hypot(frame.across - across, frame.up)))).toBeLessThan(0.01)
-  expect(new Set(frames.map(({ below }) => below))).toEqual(new Set([4]))
+    })
+    const rooms = []
+    const onCreate = (room) => {
+      rooms.push(room)
+      room.setLevel({ ...square(0, 0, 50), platforms: [ferry] })
+    }
+    const onJoin = (room, { seat }) => {
+      const { x, y } = platformAt(ferry, room.tick / 60)
+      room.spawn('player', { owner: seat, x: seat === 1 ? x : 4, y: seat === 1 ? y + 5.05 : 0 })
+    }
+    const lab = new Lab({ game, rules: { onCreate, onJoin }, seed: 1 })
+    const move = { x: 0, y: 0 }
+    await lab.join({ path: { rttMs }, sample: () => ({ move }) })
+    await lab.join({ path: { rttMs } })
+    const cat = await lab.join({ path: { rttMs } })
+    const frames: { x: number; across: number; up: number; below: number }[] = []
+    cat.onFrame(({ player }, { tick }) => {
+      const [{ x, y }, ferryAt] = [player.at(0), platformAt(ferry, tick / 60)]
+      frames.push({ x, across: x - ferryAt.x, up: y - 5 - ferryAt.y, below: player.at(1).x })
+    })
+    await lab.run(1_000)
+    frames.length = 0
+    await lab.run(2_500)
+    const [server] = rooms
+    const across = server.world.player.at(0).x - platformAt(ferry, server.tick / 60).x
+    expect(Math.max(...frames.map((frame) => Math.hypot(frame.across - across, frame.up)))).toBeLessThan(0.01)
+    expect(new Set(frames.map(({ below }) => below))).toEqual(new Set([4]))
 
-  const drawn = frames.at(-1)?.x ?? 0
-  cat.press('shoot')
-  await lab.run(400)
-  expect(Math.abs(judged[0] - drawn)).toBeLessThan(4 / 60)
+    const drawn = frames.at(-1)?.x ?? 0
+    cat.press('shoot')
+    await lab.run(400)
+    expect(Math.abs(judged[0] - drawn)).toBeLessThan(4 / 60)
 
-  frames.length = 0
-  move.x = 1
-  await lab.run(1_200)
-  expect(Math.max(...frames.slice(1).map(({ x }, n) => Math.abs(x - frames[n].x)))).toBeLessThan(0.45)
-})
+    frames.length = 0
+    move.x = 1
+    await lab.run(1_200)
+    expect(Math.max(...frames.slice(1).map(({ x }, n) => Math.abs(x - frames[n].x)))).toBeLessThan(0.45)
+  },
+)
 
 /** A monster that only the server steps stands on the ferry, and wears a hat. Returns both as drawn and as judged. */
 async function shootAtMonster(hovers = 0) {

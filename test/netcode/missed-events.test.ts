@@ -103,7 +103,7 @@ async function outage(match: Awaited<ReturnType<typeof play>>, ms: number) {
   await lab.run(1_200)
 }
 
-describe('after a reconnect', () => {
+describe('after a reconnect', { tags: ['long'] }, () => {
   it.each([2_600, 5_000])('%d ms later, only the events of refused presses are withdrawn', async (ms) => {
     const match = await play()
     await outage(match, ms)
