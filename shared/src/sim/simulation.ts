@@ -225,7 +225,10 @@ export class Simulation {
     if (this.#propagator !== undefined) this.#propagator.step(this.#stepRows, this.#stepBodies)
     else {
       this.gate?.begin()
-      for (let index = 0; index < tables.length; index++) this.#stepTable(index, 0, this.world.settledCount(index))
+      for (let index = 0; index < tables.length; index++) {
+        this.context.late?.beforeTable(index)
+        this.#stepTable(index, 0, this.world.settledCount(index))
+      }
       this.gate?.end()
       this.#bodies?.step()
     }
@@ -269,7 +272,6 @@ export class Simulation {
     const table = this.world.tables[index] as Table
     const { type, views } = table
     const { world, context, gate } = this
-    context.late?.beforeTable(index)
     const body = this.game.physics?.bodies[index]
     if (!type.step && (!type.motion || body)) return
     const { ints } = world

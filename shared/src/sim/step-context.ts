@@ -206,9 +206,15 @@ export class SimulationContext {
   move(entity: View): void {
     const table = this.#live.byName[entity.type]
     if (table === undefined) return
-    if (entity.locked) refuse(entity, entity.type, 'moved')
-    if (!(entity.locked > UNLOCKED))
-      moveEntity(this.late?.worldToWrite(entity) ?? this.#live, table.type, entity, this.dt)
+    if (entity.locked) this.#moveLocked(table, entity)
+    else moveEntity(this.#live, table.type, entity, this.dt)
+  }
+
+  /** Stands apart so that `move` stays small enough to be inlined, and allocates nothing. */
+  #moveLocked(table: Table, entity: View): void {
+    refuse(entity, entity.type, 'moved')
+    if (entity.locked > UNLOCKED) return
+    moveEntity(this.late?.worldToWrite(entity) ?? this.#live, table.type, entity, this.dt)
   }
 
   inputOf(seat: number): object {
