@@ -13,12 +13,12 @@ const LAYERS = {
     lazy-rewind`,
   'client-sdk/src/': `platform connection browser clock-sync interpolation input events prediction play diagnostics api
     session room regions join lobby page replay netgraph`,
-  'server/src/': `env platform log tick store interest room features connections host transport journal cluster
-    database dev lobby shard operations settings doctor`,
+  'server/src/': `env platform log tick store interest room features connections host transport journal core
+    lobby store-client database dev cluster shard operations settings doctor`,
   'server/src/room/': `state api drafts match effects connection late-inputs inputs players extension snapshots rules
     messages output seats lifecycle backup idle`,
-  'server/src/cluster/': `core gossip membership tie-breaker consensus clock-sync ownership standby migration lobby
-    matchmaking node hosting net`,
+  'server/src/cluster/': `core gossip membership tie-breaker consensus clock-sync ownership standby migration
+    node hosting net`,
   // The lines hold libraries for games, what builds and serves a game, and the commands.
   'tickmesh/src/': `platform client-state controls canvas sound phaser react physics tiled gltf bots local traces testing
     static-page project vite processes share supervisor

@@ -4,8 +4,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { NetError } from '@tickmesh/shared'
-import type { DurableBans } from './cluster/lobby/bans.ts'
 import { subjectOf } from './connections/ip-range-set.ts'
+import type { DurableBans } from './lobby/state/bans.ts'
 import { failureLine } from './log/game-error-log-line.ts'
 import type { Log } from './log/log-line.ts'
 import type { AuditLog } from './store/audit-log.ts'

@@ -1,5 +1,5 @@
 /** Opens a single server's journal folder. Its file `server` is the lock. */
-import { CLUSTER_EVENTS, type NoteEvent } from './cluster/core/cluster-events.ts'
+import { CLUSTER_EVENTS, type NoteEvent } from './core/cluster-events.ts'
 import { ownFile } from './database/sqlite-lock-socket.ts'
 import { CrashCountFile } from './journal/crash-count-file.ts'
 import type { CrashLoopGuard } from './journal/crash-loop-guard.ts'

@@ -1,7 +1,7 @@
 /** What it costs to serve a lobby with many rooms and people, and that its lists are right all the same. */
 import { type LobbyFilter, SeededRandom } from '@tickmesh/shared'
 import { describe, expect, it, vi } from 'vitest'
-import { LOBBY_LIMITS } from '../../server/src/cluster/lobby/convergence-rules.ts'
+import { LOBBY_LIMITS } from '../../server/src/lobby/state/convergence-rules.ts'
 import { lifeOf, roomOf } from '../../server/test/cluster/lobby/lobby-net.ts'
 import { LobbyShards, Tab } from './lobby-shards.ts'
 

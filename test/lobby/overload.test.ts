@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { overloaded } from '../../server/src/cluster/matchmaking/quick-match-flow-control.ts'
+import { overloaded } from '../../server/src/lobby/matchmaking/quick-match-flow-control.ts'
 import { LobbyShards, Tab } from './lobby-shards.ts'
 
 /** The matchmaker refuses so many searches with this time to retry, and then has a room. */

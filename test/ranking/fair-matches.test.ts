@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { fairMatches } from '../../server/src/cluster/matchmaking/team-balancing.ts'
+import { fairMatches } from '../../server/src/lobby/matchmaking/team-balancing.ts'
 
 const matchesOf = (...given: Parameters<typeof fairMatches>) => [...fairMatches(...given)]
 const DUEL = { teams: 2, size: 1 }

@@ -2,7 +2,7 @@
 
 import { defineCharacter } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { ListingPublisher } from '../../server/src/cluster/hosting/listing-publisher.ts'
+import { ListingPublisher } from '../../server/src/lobby/state/listing-publisher.ts'
 import { failTick } from '../../server/test/room/fail-tick.ts'
 import { marketRig } from './market-rig.ts'
 

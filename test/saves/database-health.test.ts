@@ -1,7 +1,7 @@
 /** A database is judged by its writes. */
 import { expect, it } from 'vitest'
-import { isPermanentError } from '../../server/src/cluster/net/tie-breakers/postgres-url.ts'
 import type { Operation, Store } from '../../server/src/store/store-api.ts'
+import { isPermanentError } from '../../server/src/store-client/postgres-url.ts'
 import { hero, savingLab } from './saving-lab.ts'
 
 const WRITES: readonly Operation[] = ['openRun', 'take', 'save', 'endRun']

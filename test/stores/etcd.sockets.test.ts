@@ -8,7 +8,7 @@ import { type EtcdProcess, startEtcd } from '../../bench/src/failover/etcd-proce
 import { findServer } from '../../scripts/install/servers.mjs'
 import { openAuthority } from '../../server/src/cluster/net/tie-breakers/open-authority.ts'
 import { StoreHttpClient } from '../../server/src/cluster/net/tie-breakers/store-http-client.ts'
-import type { StoreTls } from '../../server/src/cluster/net/tie-breakers/store-tls.ts'
+import type { StoreTls } from '../../server/src/store-client/store-tls.ts'
 import { describeAuthority, patient, readAgain, write } from '../../server/test/cluster/tie-breaker/conformance.ts'
 import { startFaultyProxy } from '../../server/test/cluster/tie-breaker/faulty-proxy.ts'
 import { IN_URL, open, PASSWORD, refusalAt } from './open-for-test.ts'

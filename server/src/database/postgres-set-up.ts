@@ -4,7 +4,7 @@
  * A backup holds a read lock on every table, perhaps for hours. A statement that waits for an `ACCESS EXCLUSIVE` lock would
  * make all saves queue behind it. So none does: an addition that alters a table is left for a later attempt.
  */
-import { closeToPublic } from '../cluster/net/tie-breakers/postgres-revoke-public.ts'
+import { closeToPublic } from '../store-client/postgres-revoke-public.ts'
 import { BATCHED } from './connection-pool-queue.ts'
 import { POSTGRES_GUEST_TRIGGERS } from './guest-triggers.ts'
 import { EFFECTS_OF_SAVE } from './outbox-sql.ts'

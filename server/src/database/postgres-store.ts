@@ -1,8 +1,8 @@
 /** Runs the operations on PostgreSQL, over a few connections. A server has this in a thread of its own. */
 import { randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
-import { isPermanentError, postgresAt, postgresProblem, sqlStateOf } from '../cluster/net/tie-breakers/postgres-url.ts'
 import type { Given, Operation } from '../store/store-api.ts'
+import { isPermanentError, postgresAt, postgresProblem, sqlStateOf } from '../store-client/postgres-url.ts'
 import {
   ANSWER_MS,
   ConnectionPoolQueue,

@@ -1,6 +1,5 @@
 /** Checks the cluster port of a shard, and what it finds at the addresses of `--join`. */
 import { messageOf } from '@tickmesh/shared/internal'
-import type { ClusterAddress } from '../cluster/core/shard-id.ts'
 import { joinAddress } from '../cluster/gossip/addresses.ts'
 import {
   advertisedHost,
@@ -12,6 +11,7 @@ import {
 import { ClusterPort } from '../cluster/net/cluster-port.ts'
 import { Keyring } from '../cluster/net/keyring.ts'
 import { IpRangeSet, parseAddress } from '../connections/ip-range-set.ts'
+import type { ClusterAddress } from '../core/shard-id.ts'
 import type { ServeClusterOptions } from '../shard/options.ts'
 import { type ClockReading, clockIn } from './clock-skew.ts'
 import { checkClusterPlan } from './cluster-redundancy.ts'

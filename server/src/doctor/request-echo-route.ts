@@ -6,11 +6,11 @@
 
 import { randomBytes } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
-import { setBounded } from '../cluster/core/bounded-map.ts'
 import { answerJson, type HttpRoute } from '../connections/http-route.ts'
 import { IpRangeSet, originalAddress, parseAddress, withTrustedHeader } from '../connections/ip-range-set.ts'
 import { requestSourceOf } from '../connections/request-ip-and-origin.ts'
 import { asksFor } from '../connections/websocket-paths.ts'
+import { setBounded } from '../core/bounded-map.ts'
 import { ProtectedRoute } from '../operations/protected-route.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
 

@@ -3,8 +3,8 @@
  * the client sorts it in before newer ones.
  */
 import type { LobbyLine } from '@tickmesh/shared'
-import type { ChatLine, LobbyApi } from '../cluster/lobby/lobby-api.ts'
 import { LobbyClient } from './lobby-client.ts'
+import type { ChatLine, LobbyApi } from './state/lobby-api.ts'
 
 const MAX_CHANNELS = 16
 

@@ -1,9 +1,9 @@
 /** Says which clients can play where, and with whom, while the shards of a cluster run several versions of the game. */
 import { NetError } from '@tickmesh/shared'
 import { ROOM_OF_OTHER_VERSION, versionsCompatible } from '@tickmesh/shared/internal'
-import type { ShardId } from '../cluster/core/shard-id.ts'
-import type { Member } from '../cluster/membership/membership.ts'
-import { isOutdated, runsVersion, schemaOf, type VersionOf } from '../cluster/ownership/game-versions.ts'
+import { isOutdated, runsVersion, schemaOf, type VersionOf } from '../core/game-versions.ts'
+import type { Member } from '../core/membership.ts'
+import type { ShardId } from '../core/shard-id.ts'
 
 /** It remembers some answers, because an update asks them for each client. So do not keep it while you wait. */
 export class GameVersionCache {

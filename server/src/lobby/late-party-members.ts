@@ -4,8 +4,8 @@
  */
 import { type LobbyPlace, NetError, type NetErrorCode } from '@tickmesh/shared'
 import { versionsCompatible } from '@tickmesh/shared/internal'
-import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
 import type { LobbyBackend } from './lobby-service.ts'
+import type { LobbyApi } from './state/lobby-api.ts'
 
 export interface LatePartyMembersOptions {
   readonly backend: LobbyBackend

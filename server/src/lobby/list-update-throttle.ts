@@ -2,7 +2,7 @@
  * In a large lobby, a list can change faster than anyone can read it. Each update is then followed by a pause that fits its
  * size, so that a client gets less than 2 kB a second. A list that changes little is not delayed.
  */
-import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
+import type { LobbyApi } from './state/lobby-api.ts'
 
 const LARGE_FROM_ROOMS = 1_000
 const BYTES_PER_SECOND = { rooms: 1_200, present: 600 }

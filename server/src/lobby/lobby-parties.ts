@@ -4,15 +4,15 @@
  */
 import { type LobbyParty, type LobbyPlace, NetError } from '@tickmesh/shared'
 import { codeWithoutRegion, codeWithRegion, PARTY_CODE_LENGTH, pastedCode } from '@tickmesh/shared/internal'
-import type { LobbyApi, Party, Presence } from '../cluster/lobby/lobby-api.ts'
-import { AWAY } from '../cluster/lobby/presence-table.ts'
-import type { SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { GameVersionCache } from './game-version-cache.ts'
 import { LatePartyMembers } from './late-party-members.ts'
 import type { LobbyClient, LobbyClientInfo } from './lobby-client.ts'
 import type { LobbyBackend } from './lobby-service.ts'
+import type { SeekingPlayer } from './matchmaking/criteria.ts'
 import { isHere, partyVersion, versionsOf } from './party-game-version.ts'
+import type { LobbyApi, Party, Presence } from './state/lobby-api.ts'
+import { AWAY } from './state/presence-table.ts'
 
 export interface LobbyPartiesOptions {
   readonly backend: LobbyBackend

@@ -1,12 +1,12 @@
 /** Carries out what lobby clients ask for: new rooms, seats, matches, and changes of their party. */
 import { type LobbyAttributes, type LobbyPlace, NetError } from '@tickmesh/shared'
 import { codeWithRegion, withoutInvisible } from '@tickmesh/shared/internal'
-import { drawRoomCode } from '../cluster/core/invite-code.ts'
-import type { SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
+import { drawRoomCode } from '../core/invite-code.ts'
 import { UNLISTED } from '../room/api/creation-options.ts'
 import type { LobbyAnswer, LobbyClient, LobbyRequest } from './lobby-client.ts'
 import type { LobbyParties } from './lobby-parties.ts'
 import { type LobbyBackend, lobbyOf } from './lobby-service.ts'
+import type { SeekingPlayer } from './matchmaking/criteria.ts'
 import { refuseOutdatedParty } from './party-game-version.ts'
 
 type Asked<Type extends LobbyRequest['t']> = Extract<LobbyRequest, { readonly t: Type }>

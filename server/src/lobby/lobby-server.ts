@@ -3,7 +3,6 @@
 import { NetError } from '@tickmesh/shared'
 import type { Link, LobbyHello } from '@tickmesh/shared/internal'
 import { LOBBY_LISTS, safeLine, versionText } from '@tickmesh/shared/internal'
-import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
 import type { LobbyConnection } from '../host/lobby-gateway.ts'
 import { failureLine } from '../log/game-error-log-line.ts'
 import type { Log } from '../log/log-line.ts'
@@ -22,6 +21,7 @@ import { type LobbyBackend, lobbyOf } from './lobby-service.ts'
 import { PresenceList } from './presence-list.ts'
 import type { OpenQueues, QueuedClients } from './ranked/queued-clients.ts'
 import { RoomListSubscriptions } from './room-list-subscriptions.ts'
+import type { LobbyApi } from './state/lobby-api.ts'
 
 /** What a lobby has only on a server with a database. */
 export interface LobbyRanks {

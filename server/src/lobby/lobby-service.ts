@@ -14,19 +14,19 @@ import {
   readerOf,
   record,
 } from '@tickmesh/shared/internal'
-import { isRoomCode } from '../cluster/core/invite-code.ts'
-import { ROOM_ID, text, UNCHECKED } from '../cluster/core/message-field-validators.ts'
-import type { ShardId } from '../cluster/core/shard-id.ts'
-import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
-import type { MatchCriteria, SeekingPlayer } from '../cluster/matchmaking/criteria.ts'
-import { SEATS } from '../cluster/matchmaking/matchmaker.ts'
-import type { Answer } from '../cluster/matchmaking/peer-rpc.ts'
-import type { Membership } from '../cluster/membership/membership.ts'
-import type { MatchmakingService } from '../cluster/node/matchmaking-service.ts'
-import { type CreateRequest, type LocateAnswer, NOT_IN } from '../cluster/ownership/api.ts'
-import { isRoomOf, type VersionOf, versionIn } from '../cluster/ownership/game-versions.ts'
+import { isRoomOf, type VersionOf, versionIn } from '../core/game-versions.ts'
+import { isRoomCode } from '../core/invite-code.ts'
+import type { Membership } from '../core/membership.ts'
+import { ROOM_ID, text, UNCHECKED } from '../core/message-field-validators.ts'
+import { type CreateRequest, type LocateAnswer, NOT_IN } from '../core/room-location.ts'
+import type { ShardId } from '../core/shard-id.ts'
 import type { ReservedSeats } from '../host/seat-reservations.ts'
 import { GameVersionCache } from './game-version-cache.ts'
+import type { MatchCriteria, SeekingPlayer } from './matchmaking/criteria.ts'
+import { SEATS } from './matchmaking/matchmaker.ts'
+import type { MatchmakingService } from './matchmaking/matchmaking-service.ts'
+import type { Answer } from './matchmaking/peer-rpc.ts'
+import type { LobbyApi } from './state/lobby-api.ts'
 
 /** The parts of a shard's cluster node that the lobby uses. */
 interface LobbyNode {

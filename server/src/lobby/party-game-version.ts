@@ -1,9 +1,9 @@
 /** Decides on which version of the game a party plays its next match, while a cluster runs several. */
 import { NetError } from '@tickmesh/shared'
 import { versionsCompatible } from '@tickmesh/shared/internal'
-import type { Presence } from '../cluster/lobby/lobby-api.ts'
-import { AWAY } from '../cluster/lobby/presence-table.ts'
 import type { GameVersionCache } from './game-version-cache.ts'
+import type { Presence } from './state/lobby-api.ts'
+import { AWAY } from './state/presence-table.ts'
 
 export function isHere(person: Presence | undefined): person is Presence {
   return person !== undefined && person.where !== AWAY

@@ -1,11 +1,11 @@
 /** Sends the list of people to the lobby clients that want it: first the whole list, then changes, at most once a second. */
 import type { LobbyServerMessage } from '@tickmesh/shared/internal'
-import type { LobbyApi, Presence } from '../cluster/lobby/lobby-api.ts'
-import { MAX_PRESENT } from '../cluster/lobby/presence-publisher.ts'
-import { AWAY } from '../cluster/lobby/presence-table.ts'
 import { DeltaList, type ItemChanges, isEmpty } from './delta-list.ts'
 import { isLarge, pauseAfter } from './list-update-throttle.ts'
 import { LobbyClient } from './lobby-client.ts'
+import type { LobbyApi, Presence } from './state/lobby-api.ts'
+import { MAX_PRESENT } from './state/presence-publisher.ts'
+import { AWAY } from './state/presence-table.ts'
 
 const EVERY_MS = 1_000
 /** In a large lobby, an update adds only this many people. So its pause is short, and those who leave do not linger. */

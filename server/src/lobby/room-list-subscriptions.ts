@@ -1,12 +1,12 @@
 /** Gives each lobby client the list of rooms for its version and filter, and keeps all lists up to date. */
 import type { LobbyFilter } from '@tickmesh/shared'
-import { dropOldest } from '../cluster/core/bounded-map.ts'
-import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
+import { dropOldest } from '../core/bounded-map.ts'
 import type { GameVersionCache } from './game-version-cache.ts'
 import type { LobbyClient } from './lobby-client.ts'
 import type { LobbyBackend } from './lobby-service.ts'
 import { RoomList, type RoomSource } from './room-list.ts'
 import { DEFAULT_LIMIT } from './sorted-room-page.ts'
+import type { LobbyApi } from './state/lobby-api.ts'
 
 type Backend = Pick<LobbyBackend, 'lobby' | 'versions'>
 

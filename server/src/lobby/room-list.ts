@@ -1,13 +1,13 @@
 /** The list of rooms that all lobby clients with the same version and filter share. They get it whole, then only changes. */
 import type { LobbyFilter, LobbyRoom } from '@tickmesh/shared'
-import type { ListedRoom, LobbyApi, RoomCount } from '../cluster/lobby/lobby-api.ts'
-import { isPrivate } from '../cluster/lobby/room-filters.ts'
-import { isRoomOf } from '../cluster/ownership/game-versions.ts'
+import { isRoomOf } from '../core/game-versions.ts'
 import { DeltaList, type ItemChanges, isEmpty } from './delta-list.ts'
 import type { GameVersionCache } from './game-version-cache.ts'
 import { pauseAfter } from './list-update-throttle.ts'
 import { LobbyClient } from './lobby-client.ts'
 import { type IsVisible, SortedRoomPage } from './sorted-room-page.ts'
+import type { ListedRoom, LobbyApi, RoomCount } from './state/lobby-api.ts'
+import { isPrivate } from './state/room-filters.ts'
 
 /**
  * The most rooms in one message. A room takes about 1 KB, so a message stays below half the size that clients accept.

@@ -4,9 +4,9 @@
  */
 import type { LobbyFilter } from '@tickmesh/shared'
 import { roomOrder } from '@tickmesh/shared/internal'
-import { firstNotBefore } from '../cluster/core/binary-search.ts'
-import type { ListedRoom } from '../cluster/lobby/lobby-api.ts'
-import { matcherOf } from '../cluster/lobby/room-filters.ts'
+import { firstNotBefore } from '../core/binary-search.ts'
+import type { ListedRoom } from './state/lobby-api.ts'
+import { matcherOf } from './state/room-filters.ts'
 
 export const DEFAULT_LIMIT = 100
 const SPARE = 200

@@ -4,22 +4,22 @@
  */
 
 import { NetError } from '@tickmesh/shared'
-import { drawShardId } from '../cluster/core/shard-id.ts'
-import { type ListingContext, ListingPublisher } from '../cluster/hosting/listing-publisher.ts'
-import { LOBBY_LIMITS, LOBBY_RULES } from '../cluster/lobby/convergence-rules.ts'
-import type { TextHash } from '../cluster/lobby/crdt/merkle-tree.ts'
-import { Lobby, type LobbyOptions } from '../cluster/lobby/lobby.ts'
-import type { MatchHost } from '../cluster/matchmaking/matchmaker.ts'
-import type { Membership } from '../cluster/membership/membership.ts'
-import { MatchmakingService } from '../cluster/node/matchmaking-service.ts'
-import type { CreateRequest, LocateAnswer } from '../cluster/ownership/api.ts'
-import { shardVersion, versionIn } from '../cluster/ownership/game-versions.ts'
-import { drawRoomId } from '../cluster/ownership/placement.ts'
+import { shardVersion, versionIn } from '../core/game-versions.ts'
+import { drawRoomId } from '../core/invite-code.ts'
+import type { Membership } from '../core/membership.ts'
+import type { CreateRequest, LocateAnswer } from '../core/room-location.ts'
+import { drawShardId } from '../core/shard-id.ts'
 import type { HostOptions } from '../host/host-options.ts'
 import type { LobbyGateway } from '../host/lobby-gateway.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import { LobbyServer, type LobbyServerOptions } from './lobby-server.ts'
 import { type LobbyRuntime, LobbyService, type ReserveSeats } from './lobby-service.ts'
+import type { MatchHost } from './matchmaking/matchmaker.ts'
+import { MatchmakingService } from './matchmaking/matchmaking-service.ts'
+import { LOBBY_LIMITS, LOBBY_RULES } from './state/convergence-rules.ts'
+import type { TextHash } from './state/crdt/merkle-tree.ts'
+import { type ListingContext, ListingPublisher } from './state/listing-publisher.ts'
+import { Lobby, type LobbyOptions } from './state/lobby.ts'
 
 export interface StandaloneLobbyOptions
   extends Omit<LobbyServerOptions, 'backend' | 'hidesUrls'>,

@@ -8,7 +8,6 @@
 import { randomBytes } from 'node:crypto'
 import type { TLSSocket } from 'node:tls'
 import xxhash from 'xxhash-wasm'
-import { type ClusterAddress, drawShardId } from '../cluster/core/shard-id.ts'
 import { joinAddress } from '../cluster/gossip/addresses.ts'
 import type { ShardCallbacks } from '../cluster/hosting/api.ts'
 import type { SavedMembership } from '../cluster/membership/api.ts'
@@ -28,6 +27,7 @@ import { openAuthority } from '../cluster/net/tie-breakers/open-authority.ts'
 import type { Authority } from '../cluster/net/tie-breakers/store-api.ts'
 import { ClusterNode } from '../cluster/node/cluster-node.ts'
 import type { ClusterNodeHost, ClusterNodeOptions } from '../cluster/node/cluster-node-api.ts'
+import { type ClusterAddress, drawShardId } from '../core/shard-id.ts'
 
 /**
  * What the runtime reports to its server.

@@ -5,8 +5,8 @@
 import type { Duplex } from 'node:stream'
 import { NetError } from '@tickmesh/shared'
 import { messageOf } from '@tickmesh/shared/internal'
-import type { Member } from '../cluster/membership/membership.ts'
 import { CONSOLE_STREAM, type ProxyDialer } from '../cluster/net/proxy-dialer.ts'
+import type { Member } from '../core/membership.ts'
 
 export const MAX_ANSWER_BYTES = 33_554_432
 /** Connections beyond this are closed. */

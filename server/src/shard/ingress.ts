@@ -4,13 +4,13 @@
  */
 import type { Duplex } from 'node:stream'
 import type { HelloMessage, Link } from '@tickmesh/shared/internal'
-import type { ClusterAddress, ShardId } from '../cluster/core/shard-id.ts'
-import type { Member } from '../cluster/membership/membership.ts'
 import type { ClientIpSigner } from '../cluster/net/client-ip-signer.ts'
 import { ClientProxy } from '../cluster/net/client-proxy.ts'
 import type { ProxyDialer } from '../cluster/net/proxy-dialer.ts'
 import { ShardProbe } from '../cluster/net/shard-probe.ts'
 import type { OtherShard, RemoteRoom } from '../connections/room-directory.ts'
+import type { Member } from '../core/membership.ts'
+import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
 
 export interface IngressOptions {
   /** Whether players reach all shards at one address, that of a load balancer. */

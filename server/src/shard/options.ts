@@ -1,15 +1,15 @@
 /** The cluster options of a server, `serve({ cluster })`, and what operators can do with `server.cluster`. */
 
-import type { ClusterAddress, ShardId } from '../cluster/core/shard-id.ts'
 import type { HostingCounts } from '../cluster/hosting/api.ts'
-import type { LobbyApi } from '../cluster/lobby/lobby-api.ts'
 import type { AuthorityStatus } from '../cluster/membership/tie-breaker-api.ts'
 import type { MoveOutcome } from '../cluster/migration/migration-api.ts'
 import type { ClusterOptions } from '../cluster/net/cluster-options.ts'
 import type { Keyring } from '../cluster/net/keyring.ts'
 import type { ClusterStatus, VersionStatus } from '../cluster/node/cluster-node-api.ts'
-import type { CreateRequest, LocateAnswer } from '../cluster/ownership/api.ts'
 import type { RingSample } from '../cluster/ownership/hash-ring-sample.ts'
+import type { CreateRequest, LocateAnswer } from '../core/room-location.ts'
+import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
+import type { LobbyApi } from '../lobby/state/lobby-api.ts'
 import type { StandbyMode } from '../room/match/standby-stream.ts'
 
 /**

@@ -5,7 +5,7 @@
 import type { RoomSource } from '../cluster/hosting/room-directory.ts'
 import type { PreviousGenerationShards } from '../cluster/membership/previous-generation-shards.ts'
 import type { ClusterNode } from '../cluster/node/cluster-node.ts'
-import { type CreateRequest, type LocateAnswer, NOT_IN } from '../cluster/ownership/api.ts'
+import { type CreateRequest, type LocateAnswer, NOT_IN } from '../core/room-location.ts'
 
 /** When a cluster is started anew, shards that ran in the old one join it within this time. */
 const REWRITE_MS = 10_000

@@ -1,7 +1,8 @@
 /** Serves the game's web page in a cluster, whose shards may have different versions of it. */
-import type { Member } from '../cluster/membership/membership.ts'
+
 import { AllowedOrigins } from '../cluster/net/allowed-origins.ts'
 import { PeerAssetFetcher, type PeerAssetFetcherOptions } from '../cluster/net/peer-asset-fetcher.ts'
+import type { Member } from '../core/membership.ts'
 import type { PageHandler, RequestHandler } from '../transport/listener.ts'
 
 interface ShardPagesOptions extends PeerAssetFetcherOptions {

@@ -1,8 +1,8 @@
 /** Compares the events that the cluster logs with the tables in docs/operations/cluster-events.md, by which operators act. */
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { CLUSTER_EVENTS } from '../../src/cluster/core/cluster-events.ts'
 import { limitRepeats } from '../../src/cluster/core/log-rate-limit.ts'
+import { CLUSTER_EVENTS } from '../../src/core/cluster-events.ts'
 
 it('the manual has each warning and error, with its level', () => {
   const manual = readFileSync(new URL('../../../docs/operations/cluster-events.md', import.meta.url), 'utf8')

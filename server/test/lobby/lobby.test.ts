@@ -16,11 +16,11 @@ import {
   versionText,
 } from '@tickmesh/shared/internal'
 import { describe, expect, it, vi } from 'vitest'
-import type { ChatLine, ListedRoom, LobbyApi, Party, Presence } from '../../src/cluster/lobby/lobby-api.ts'
-import type { MatchCriteria } from '../../src/cluster/matchmaking/criteria.ts'
 import { GameVersionCache } from '../../src/lobby/game-version-cache.ts'
 import { LobbyServer } from '../../src/lobby/lobby-server.ts'
 import type { LobbyBackend } from '../../src/lobby/lobby-service.ts'
+import type { MatchCriteria } from '../../src/lobby/matchmaking/criteria.ts'
+import type { ChatLine, ListedRoom, LobbyApi, Party, Presence } from '../../src/lobby/state/lobby-api.ts'
 import { TestServer } from '../raw-client.ts'
 import { type Walkers, walkerRules, walkers } from '../test-game.ts'
 

@@ -2,11 +2,11 @@
 import { NetError } from '@tickmesh/shared'
 import { createLinkPair, VirtualScheduler } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
-import type { LobbyApi } from '../../src/cluster/lobby/lobby-api.ts'
 import { LobbyClient, type LobbyClientHost } from '../../src/lobby/lobby-client.ts'
 import type { LobbyParties } from '../../src/lobby/lobby-parties.ts'
 import { LobbyRequests } from '../../src/lobby/lobby-requests.ts'
 import type { LobbyBackend } from '../../src/lobby/lobby-service.ts'
+import type { LobbyApi } from '../../src/lobby/state/lobby-api.ts'
 
 const PLACE = { room: 'den', url: 'ws://a', ticket: 't' }
 

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { ListingPublisher } from '../../src/cluster/hosting/listing-publisher.ts'
 import { StandaloneLobby } from '../../src/lobby/standalone-lobby.ts'
+import { ListingPublisher } from '../../src/lobby/state/listing-publisher.ts'
 import { testHash } from '../cluster/lobby/lobby-net.ts'
 import { TestServer } from '../raw-client.ts'
 import { walkerRules, walkers } from '../test-game.ts'

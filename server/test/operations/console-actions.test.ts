@@ -1,8 +1,8 @@
 /** Tests where the console's actions run, who may run them, what is recorded, and the figures of the first page. */
 import { NetError } from '@tickmesh/shared'
 import { expect, it } from 'vitest'
-import type { Member } from '../../src/cluster/membership/membership.ts'
-import type { LocateAnswer } from '../../src/cluster/ownership/api.ts'
+import type { Member } from '../../src/core/membership.ts'
+import type { LocateAnswer } from '../../src/core/room-location.ts'
 import type { Actions, Args, ConsoleParts } from '../../src/operations/dashboard/admin-action.ts'
 import { AdminActionRunner } from '../../src/operations/dashboard/admin-action-runner.ts'
 import { ConsoleTokens } from '../../src/operations/dashboard/console-tokens.ts'

@@ -1,8 +1,8 @@
 /** Made-up data for the dashboard of a cluster with five shards. */
 
-import type { Member } from '../../src/cluster/membership/membership.ts'
 import { zonesOf } from '../../src/cluster/membership/zone-redundancy.ts'
 import type { ClusterStatus } from '../../src/cluster/node/cluster-node-api.ts'
+import type { Member } from '../../src/core/membership.ts'
 import type { DashboardState, Sample } from '../../src/operations/dashboard/dashboard-state.ts'
 
 const START_MS = Date.UTC(2026, 0, 1)

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
 import { docsFiles } from '../../../docs/.vitepress/files.ts'
-import { CLUSTER_EVENTS } from '../../src/cluster/core/cluster-events.ts'
+import { CLUSTER_EVENTS } from '../../src/core/cluster-events.ts'
 
 const docs = fileURLToPath(new URL('../../../docs/', import.meta.url))
 

@@ -2,7 +2,7 @@
 import { Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
 import { expect, it } from 'vitest'
-import type { Member } from '../../src/cluster/membership/membership.ts'
+import type { Member } from '../../src/core/membership.ts'
 import { Ingress } from '../../src/shard/ingress.ts'
 
 function memberOf(name: string, url = `ws://${name}`, draining = false): Member {

@@ -1,8 +1,8 @@
 /** Tests the search for rooms with a stand-in for the cluster node. */
 import { expect, it } from 'vitest'
-import type { Membership } from '../../src/cluster/membership/membership.ts'
 import { PreviousGenerationShards } from '../../src/cluster/membership/previous-generation-shards.ts'
-import type { LocateAnswer } from '../../src/cluster/ownership/api.ts'
+import type { Membership } from '../../src/core/membership.ts'
+import type { LocateAnswer } from '../../src/core/room-location.ts'
 import { type FinderRuntime, RoomFinder } from '../../src/shard/room-finder.ts'
 
 function memberOf(name: string): Membership['members'][number] {

@@ -1,8 +1,8 @@
 /** One shard of the bench: a real cluster node and a real lobby server, with rooms that have no game. */
 import { type LobbyHello, versionText } from '@tickmesh/shared/internal'
-import { SEATS as SEATS_CALL } from '../../../../server/src/cluster/matchmaking/matchmaker.ts'
 import { LobbyServer } from '../../../../server/src/lobby/lobby-server.ts'
 import { LobbyService } from '../../../../server/src/lobby/lobby-service.ts'
+import { SEATS as SEATS_CALL } from '../../../../server/src/lobby/matchmaking/matchmaker.ts'
 import type { NodesRig } from '../../../../server/test/cluster/node/nodes-rig.ts'
 import { IdleRooms, type Match, SEATS } from './idle-rooms.ts'
 import { TimedShard } from './timed-shard.ts'

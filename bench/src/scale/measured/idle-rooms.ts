@@ -1,7 +1,8 @@
 /** The rooms of a shard, without a game: they have seats, a lobby entry and a standby, and can migrate and fail over. */
-import type { OwnRoom } from '../../../../server/src/cluster/lobby/lobby-api.ts'
-import type { RoomEpoch } from '../../../../server/src/cluster/membership/membership.ts'
+
 import type { ClusterNodeHost } from '../../../../server/src/cluster/node/cluster-node-api.ts'
+import type { RoomEpoch } from '../../../../server/src/core/membership.ts'
+import type { OwnRoom } from '../../../../server/src/lobby/state/lobby-api.ts'
 import type { StandbyReplica } from '../../../../server/src/room/match/standby-stream.ts'
 import type { RigNode } from '../../../../server/test/cluster/node/nodes-rig.ts'
 

@@ -1,13 +1,14 @@
 /** Measures how much a cluster can take at once: calls, ranked matches and quick matches. */
+
+import { drawRoomId } from '../../../../server/src/core/invite-code.ts'
 import {
   MAX_REPORTED,
   QUEUE,
   readSearches,
   readSearchStates,
   type Search,
-} from '../../../../server/src/cluster/matchmaking/queue-messages.ts'
-import { RankedQueues } from '../../../../server/src/cluster/matchmaking/ranked-queues.ts'
-import { drawRoomId } from '../../../../server/src/cluster/ownership/placement.ts'
+} from '../../../../server/src/lobby/matchmaking/queue-messages.ts'
+import { RankedQueues } from '../../../../server/src/lobby/matchmaking/ranked-queues.ts'
 import { type Fleet, MODES } from './fleet.ts'
 import { type GameShard, VERSION } from './game-shard.ts'
 

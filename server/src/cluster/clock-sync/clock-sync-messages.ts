@@ -1,6 +1,6 @@
 /** The messages with which shards compare their clocks: one question and one answer, each a datagram. */
 import { kindsOf, listOf, readerOf, type Validated, where } from '@tickmesh/shared/internal'
-import { FINITE, SHARD_ID, whole } from '../core/message-field-validators.ts'
+import { FINITE, SHARD_ID, whole } from '../../core/message-field-validators.ts'
 
 export type ClockMessage = Validated<typeof MESSAGE>
 export type ClockAnswer = Extract<ClockMessage, { readonly kind: 'answer' }>

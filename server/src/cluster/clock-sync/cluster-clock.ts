@@ -6,9 +6,9 @@
  * ones. With several, one wrong clock does less harm.
  */
 import { ClockFilter, PeerClock } from '@tickmesh/shared/internal'
-import type { Protocol, ProtocolHost } from '../core/protocol-interface.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import { compareAges, type Membership } from '../membership/membership.ts'
+import { compareAges, type Membership } from '../../core/membership.ts'
+import type { Protocol, ProtocolHost } from '../../core/protocol-interface.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { type ClockAnswer, type ClockMessage, MAX_FOLLOWED, UNSYNCHRONISED } from './clock-sync-messages.ts'
 
 /** The time between two comparisons. The first six after a change of membership are `QUICK_MS` apart. */

@@ -1,6 +1,6 @@
 /** Warns if shards are far apart. Each committed tick waits for a round trip to a standby, so distance is lag. */
-import type { NoteEvent } from '../core/cluster-events.ts'
-import { type Membership, memberOf } from '../membership/membership.ts'
+import type { NoteEvent } from '../../core/cluster-events.ts'
+import { type Membership, memberOf } from '../../core/membership.ts'
 import type { ClusterClock } from './cluster-clock.ts'
 
 /** Shards with a longer round trip than this are not in one region. */

@@ -2,11 +2,12 @@
  * What a shard does until it is a member: it keeps asking to join a cluster, and starts a new one if its options and
  * its saved membership allow that.
  */
-import type { ShardId } from '../core/shard-id.ts'
+
+import { blockingOf, idOf, type Membership } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { KnownShard, MembershipConfig, MembershipEvents } from '../membership/api.ts'
 import { type BootstrapHost, BootstrapProtocol, firstMembership } from '../membership/bootstrap.ts'
 import { whyNoMembership } from '../membership/lease-wait-logger.ts'
-import { blockingOf, idOf, type Membership } from '../membership/membership.ts'
 import type { BootstrapMessage, MembershipMessage } from '../membership/messages.ts'
 import { startedAnew } from '../membership/saved-membership.ts'
 

@@ -4,10 +4,10 @@
  * from voters with another membership, do not count. If the shard or a voter is slow, a grant may last up to twice as long.
  */
 
-import type { MembershipId } from '../core/membership-id.ts'
-import type { ShardId } from '../core/shard-id.ts'
+import { idOf, type Membership } from '../../core/membership.ts'
+import type { MembershipId } from '../../core/membership-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { LeaseTimes, MembershipRules } from '../membership/lease-rules.ts'
-import { idOf, type Membership } from '../membership/membership.ts'
 import type { LeaseRequest, LeaseResponse } from '../membership/messages.ts'
 
 /** Remembers when the last 64 requests were sent. These cover at least five seconds, far longer than any lease. */

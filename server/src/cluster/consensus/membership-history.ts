@@ -2,10 +2,10 @@
  * The decided memberships as one shard knows them: the newest one, the latest changes that led to it, and the ids of
  * removed shards. Brings other shards up to date, and asks them for what this one lacks.
  */
-import { dropOldest } from '../core/bounded-map.ts'
-import type { MembershipId } from '../core/membership-id.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import { compareMemberships, idOf, type Membership, memberOf } from '../membership/membership.ts'
+import { dropOldest } from '../../core/bounded-map.ts'
+import { compareMemberships, idOf, type Membership, memberOf } from '../../core/membership.ts'
+import type { MembershipId } from '../../core/membership-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { type HistoryMessage, MAX_CHAIN, MAX_REMOVED } from '../membership/messages.ts'
 import { applyChange, type MembershipChange } from '../membership/next-membership.ts'
 

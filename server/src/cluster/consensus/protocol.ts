@@ -3,9 +3,18 @@
  * may take over rooms of removed members. Decision 017 in docs/decisions explains why this is safe.
  */
 
-import type { MembershipId } from '../core/membership-id.ts'
-import type { Protocol, ProtocolHost } from '../core/protocol-interface.ts'
-import type { ShardId } from '../core/shard-id.ts'
+import {
+  compareMemberships,
+  describeMembership,
+  idOf,
+  type Member,
+  type Membership,
+  memberOf,
+  survivableLosses,
+} from '../../core/membership.ts'
+import type { MembershipId } from '../../core/membership-id.ts'
+import type { Protocol, ProtocolHost } from '../../core/protocol-interface.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type {
   KnownShard,
   MembershipConfig,
@@ -15,15 +24,6 @@ import type {
   SelfDescription,
 } from '../membership/api.ts'
 import { LeaseWaitLogger, whyNoLease } from '../membership/lease-wait-logger.ts'
-import {
-  compareMemberships,
-  describeMembership,
-  idOf,
-  type Member,
-  type Membership,
-  memberOf,
-  survivableLosses,
-} from '../membership/membership.ts'
 import type {
   BallotMessage,
   BootstrapMessage,

@@ -7,12 +7,12 @@
  * member gives it back. So to all other shards, it looks like a usual grant that was made later.
  */
 
-import type { MembershipId } from '../core/membership-id.ts'
-import type { ShardId } from '../core/shard-id.ts'
+import { compareAges, idOf, type Membership, memberOf } from '../../core/membership.ts'
+import type { MembershipId } from '../../core/membership-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { MembershipConfig } from '../membership/api.ts'
 import { spreadVoters } from '../membership/choose-voters.ts'
 import { FailureDetector } from '../membership/failure-detector.ts'
-import { compareAges, idOf, type Membership, memberOf } from '../membership/membership.ts'
 import type { BallotMessage, LeaseRequest, LeaseResponse } from '../membership/messages.ts'
 import type { MembershipChange } from '../membership/next-membership.ts'
 import { type BallotHost, type BallotReason, type BallotVoter, PaxosBallot } from '../membership/paxos-ballot.ts'

@@ -1,5 +1,5 @@
 /** Drops warnings and errors that were logged with the same words less than a minute ago. */
-import { CLUSTER_EVENTS, type NoteEvent } from './cluster-events.ts'
+import { CLUSTER_EVENTS, type NoteEvent } from '../../core/cluster-events.ts'
 
 const AGAIN_MS = 60_000
 /** With more different texts in a minute than this, further ones are not remembered, and can be repeated. */

@@ -2,8 +2,9 @@
  * Converts addresses between text (`10.0.0.4:7946`, `[fd00::4]:7946`) and the raw bytes of memberlist's protocol. Each
  * address has only one form, because peers compare the bytes: an IPv4 address written as IPv6 becomes plain IPv4.
  */
+
+import type { ClusterAddress } from '../../core/shard-id.ts'
 import { formatIpv6, parseIpv4, parseIpv6, unmapped } from '../../platform/ip-address.ts'
-import type { ClusterAddress } from '../core/shard-id.ts'
 import type { Endpoint } from './messages.ts'
 
 /** Returns undefined if the text is not an IP address with a port from 1 to 65535. */

@@ -2,7 +2,7 @@
  * Queue of gossip messages. Each is sent a limited number of times, and those that were sent least often go first. When
  * the queue is full, it drops one of the messages that were sent most often.
  */
-import { firstNotBefore } from '../core/binary-search.ts'
+import { firstNotBefore } from '../../core/binary-search.ts'
 
 interface Broadcast {
   /** The member that the message is about. A new message replaces the queued message about it. Empty: nothing is replaced. */

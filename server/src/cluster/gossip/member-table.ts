@@ -1,6 +1,6 @@
 /** All known members, with the own record and dead members. They are found by name, and probed in a random order. */
 
-import type { ClusterAddress } from '../core/shard-id.ts'
+import type { ClusterAddress } from '../../core/shard-id.ts'
 import type { Endpoint, Versions, WireState } from './messages.ts'
 import type { GossipMember } from './swim-api.ts'
 import { decodeTags, type Tags } from './tags.ts'

@@ -2,7 +2,7 @@
  * Sends all UDP packets of this member. News about members is queued. It fills up packets to other members, and goes to
  * a few random members at regular intervals.
  */
-import type { ClusterAddress } from '../core/shard-id.ts'
+import type { ClusterAddress } from '../../core/shard-id.ts'
 import { BroadcastQueue } from './broadcast-queue.ts'
 import { type MemberTable, randomBelow } from './member-table.ts'
 import { MAX_PACKET_BYTES, type Message } from './messages.ts'

@@ -5,7 +5,7 @@
  * still no answer, the target is suspected. A member that was asked, and gets no answer either, reports that with a
  * nack. If even the nacks are missing, the fault is probably this member's own.
  */
-import type { ClusterAddress } from '../core/shard-id.ts'
+import type { ClusterAddress } from '../../core/shard-id.ts'
 import { formatAddress } from './addresses.ts'
 import type { LocalHealth } from './local-health.ts'
 import type { MemberStateMachine } from './member-state-machine.ts'

@@ -2,8 +2,8 @@
  * Gossip over TCP: regular exchanges of the whole member list with a random member, joining through seed addresses,
  * finding lost members again after a partition, and pings when no UDP packet is answered.
  */
-import { dropOldest } from '../core/bounded-map.ts'
-import type { ClusterAddress } from '../core/shard-id.ts'
+import { dropOldest } from '../../core/bounded-map.ts'
+import type { ClusterAddress } from '../../core/shard-id.ts'
 import type { MemberStateMachine } from './member-state-machine.ts'
 import { type MemberRecord, type MemberTable, randomBelow } from './member-table.ts'
 import type { Ping, PushPull } from './messages.ts'

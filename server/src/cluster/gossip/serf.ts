@@ -2,7 +2,7 @@
  * The few Serf messages that a shard needs. Serf agents exchange them over memberlist. Each join, leave, event and query
  * is passed on once. A shard that leaves announces that, so that `serf members` shows it as `left` and not as `failed`.
  */
-import { dropOldest } from '../core/bounded-map.ts'
+import { dropOldest } from '../../core/bounded-map.ts'
 import { MessageFieldReader } from './message-field-reader.ts'
 import { PACKET_LIMITS, SerfMsgpackReader, writeSerfMsgpack } from './msgpack-serf.ts'
 import type { Outbox } from './outbox.ts'

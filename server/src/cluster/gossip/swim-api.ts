@@ -1,6 +1,6 @@
 /** The options of gossip, and what it calls on its host. */
-import type { ClusterEvent } from '../core/cluster-events.ts'
-import type { ClusterAddress } from '../core/shard-id.ts'
+import type { ClusterEvent } from '../../core/cluster-events.ts'
+import type { ClusterAddress } from '../../core/shard-id.ts'
 
 /**
  * The timing of gossip. Fields that end in `Ms` are in ms. The others are counts and factors, which have the same names

@@ -7,7 +7,7 @@
  * Sources: Das, Gupta, Motivala: SWIM (2002); Dadgar, Phillips, Currey: Lifeguard (2017).
  */
 import { NetError } from '@tickmesh/shared'
-import type { ClusterAddress } from '../core/shard-id.ts'
+import type { ClusterAddress } from '../../core/shard-id.ts'
 import { parseAddress } from './addresses.ts'
 import { LocalHealth } from './local-health.ts'
 import { MemberStateMachine } from './member-state-machine.ts'

@@ -1,8 +1,8 @@
 /** The rooms of one shard, as its server and the cluster's protocols see them. */
 
 import { versionText } from '@tickmesh/shared/internal'
+import { memberOf, type RoomEpoch } from '../../core/membership.ts'
 import { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
-import { memberOf, type RoomEpoch } from '../membership/membership.ts'
 import type { OwnershipCallbacks } from '../ownership/api.ts'
 import type { HostingOptions, ShardCallbacks } from './api.ts'
 import { migrationCallbacks } from './migration-callbacks.ts'

@@ -1,8 +1,8 @@
 /** What a live migration asks of this shard: to stop a room that leaves, and to resume one that arrives. */
 
+import type { RoomEpoch } from '../../core/membership.ts'
 import { matchIdIn } from '../../journal/resume-journal.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
 import type { MigrationCallbacks, StoppedAt } from '../migration/migration-api.ts'
 import type { HostingOptions } from './api.ts'
 import { type RoomUpgrades, unpackUpgradeState } from './room-upgrades.ts'

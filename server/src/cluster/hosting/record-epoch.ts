@@ -1,7 +1,8 @@
 /** A new owner's first write to a room's journal. */
+
+import type { RoomEpoch } from '../../core/membership.ts'
 import type { JournalStore } from '../../journal/journal-store.ts'
 import type { RoomStandbyStream } from '../../journal/standby-stream.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
 
 interface StartedRoom {
   readonly id: string

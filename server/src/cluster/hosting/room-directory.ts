@@ -13,8 +13,8 @@ import type {
   RoomDirectory,
   RoomLookupResult,
 } from '../../connections/room-directory.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
-import { type CreateRequest, type LocateAnswer, NOT_IN, type RoomPlace } from '../ownership/api.ts'
+import type { RoomEpoch } from '../../core/membership.ts'
+import { type CreateRequest, type LocateAnswer, NOT_IN, type RoomPlace } from '../../core/room-location.ts'
 import { epochTriple } from './running-rooms.ts'
 
 /** Finds and creates rooms in the cluster. */

@@ -1,5 +1,7 @@
 /** Offers this shard's best copy of each room that has lost its owner, and resumes the room when its coordinator asks. */
 
+import type { RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { chooseCopy, type RecordedCopy } from '../../journal/choose-copy.ts'
 import { finishRefusedReplica } from '../../journal/finish-ended-journal.ts'
 import { HeldRows, runsIn } from '../../journal/held-rows.ts'
@@ -7,8 +9,6 @@ import { blaming, crashRefusal, matchIdIn, replayRefusal } from '../../journal/r
 import type { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
 import type { CopyClaim } from '../ownership/api.ts'
 import { type HostingCounts, type HostingNode, type HostingOptions, NO_HOSTING } from './api.ts'
 import type { RunningRooms } from './running-rooms.ts'

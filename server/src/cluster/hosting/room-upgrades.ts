@@ -13,10 +13,10 @@ import {
   record,
   UpgradeRefusal,
 } from '@tickmesh/shared/internal'
+import { bytes, COUNT } from '../../core/message-field-validators.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
 import { MAX_HANDOFF_BYTES } from '../../room/players/migration-inputs.ts'
-import { bytes, COUNT } from '../core/message-field-validators.ts'
 import type { UpgradeCallbacks } from '../migration/migration-api.ts'
 import type { HostedServerRoom, HostingOptions } from './api.ts'
 

@@ -2,12 +2,12 @@
 
 import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
+import type { RoomEpoch } from '../../core/membership.ts'
 import { NOT_YET, RoomStandbyStream } from '../../journal/standby-stream.ts'
 import type { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
+import { ListingPublisher } from '../../lobby/state/listing-publisher.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
 import type { HostedRoom, HostedServerRoom, HostingNode, HostingOptions } from './api.ts'
-import { ListingPublisher } from './listing-publisher.ts'
 import { recordEpoch } from './record-epoch.ts'
 
 /** Tells clients why they are disconnected. They connect again, and are sent to the shard that runs the room. */

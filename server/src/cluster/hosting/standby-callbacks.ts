@@ -1,7 +1,7 @@
 /** What the standby protocol asks of this shard, as the owner of rooms and as the standby of others. */
 
+import { memberOf } from '../../core/membership.ts'
 import type { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
-import { memberOf } from '../membership/membership.ts'
 import type { StandbyCallbacks } from '../standby/standby-api.ts'
 import type { HostingOptions } from './api.ts'
 import type { RunningRooms } from './running-rooms.ts'

@@ -1,9 +1,9 @@
 /** The options, events and status of the membership protocol. */
 
-import type { ClusterEvent } from '../core/cluster-events.ts'
-import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
+import type { ClusterEvent } from '../../core/cluster-events.ts'
+import type { Member, Membership } from '../../core/membership.ts'
+import type { ClusterAddress, ShardId } from '../../core/shard-id.ts'
 import type { LeaseTimes, MembershipRules } from './lease-rules.ts'
-import type { Member, Membership } from './membership.ts'
 import type { AuthorityLink, AuthorityStatus } from './tie-breaker-api.ts'
 
 /** How a shard describes itself in the membership. The shard id and the time of joining are added later. */

@@ -8,10 +8,11 @@
  * An earlier cluster may still run. So the new cluster starts only if it has so many of the earlier cluster's voters that
  * the others are no majority.
  */
-import type { ShardId } from '../core/shard-id.ts'
+
+import { blockingOf, compareShardIds, type Membership, majorityOf, memberOf } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { KnownShard, MembershipConfig, SavedMembership } from './api.ts'
 import { chooseVoters } from './choose-voters.ts'
-import { blockingOf, compareShardIds, type Membership, majorityOf, memberOf } from './membership.ts'
 import type { Ballot, BootstrapMessage } from './messages.ts'
 import type { NewMember } from './next-membership.ts'
 import { compareBallots, MAX_ROUNDS_AHEAD, sameBallot } from './paxos-ballot.ts'

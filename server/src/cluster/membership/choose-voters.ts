@@ -2,8 +2,9 @@
  * Chooses the voters, so that the loss of any one zone leaves a majority of them, if the zones allow that. An empty zone
  * is unknown. While a member has one, no voter gives up its place.
  */
-import type { ShardId } from '../core/shard-id.ts'
-import { compareAges, compareShardIds, MAX_VOTERS, type Member, survivableLosses } from './membership.ts'
+
+import { compareAges, compareShardIds, MAX_VOTERS, type Member, survivableLosses } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 
 /**
  * The voters after members have changed, sorted by shard id. Current voters stay. Free places go to the zones with the

@@ -4,9 +4,10 @@
  * The time without news from a member counts only while this voter itself runs and has a lease. So a voter that was
  * paused, or that lost its own connection, blames no other member. If the voter or the member is slow, the voter waits longer.
  */
-import type { ShardId } from '../core/shard-id.ts'
+
+import type { Member, Membership } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { Evidence, MemberStatus } from './api.ts'
-import type { Member, Membership } from './membership.ts'
 import type { LeaseRequest } from './messages.ts'
 import type { SlowShardTracker } from './slow-shard-tracker.ts'
 

@@ -20,8 +20,8 @@
  *    A new cluster waits two leases before it runs a room.
  */
 
-import type { MembershipId } from '../core/membership-id.ts'
-import { compareMemberships, majorityOf } from './membership.ts'
+import { compareMemberships, majorityOf } from '../../core/membership.ts'
+import type { MembershipId } from '../../core/membership-id.ts'
 
 /**
  * Times in ms. The clocks of two shards may show different times, because they are never compared. But no clock may run

@@ -1,6 +1,7 @@
 /** Says what a shard without a lease waits for. Logs that after a few seconds, and again every minute. */
+
+import { blockingOf, type Membership, majorityOf, memberOf } from '../../core/membership.ts'
 import type { MembershipEvents, SavedMembership } from './api.ts'
-import { blockingOf, type Membership, majorityOf, memberOf } from './membership.ts'
 import { rememberedQuorums } from './saved-membership.ts'
 
 const FIRST_MS = 5_000

@@ -12,10 +12,10 @@ import {
   type Validator,
   where,
 } from '@tickmesh/shared/internal'
-import { COUNT, MEMBERSHIP_ID, SHARD_ID, text, whole } from '../core/message-field-validators.ts'
-import type { ShardId } from '../core/shard-id.ts'
+import { MAX_VOTERS, type Member, type Membership } from '../../core/membership.ts'
+import { COUNT, MEMBERSHIP_ID, SHARD_ID, text, whole } from '../../core/message-field-validators.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { SavedMembership } from './api.ts'
-import { MAX_VOTERS, type Member, type Membership } from './membership.ts'
 import {
   MAX_CHANGES,
   MAX_JOINS,

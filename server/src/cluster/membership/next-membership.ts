@@ -2,9 +2,10 @@
  * Computes the next membership from the current one and a decided change, and chooses the change to propose. Pure
  * functions, so that every shard gets the same result.
  */
-import type { ShardId } from '../core/shard-id.ts'
+
+import { compareShardIds, type Member, type Membership, majorityOf } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { chooseVoters, spreadVoters } from './choose-voters.ts'
-import { compareShardIds, type Member, type Membership, majorityOf } from './membership.ts'
 
 export type NewMember = Omit<Member, 'since'>
 export type MemberChange = Pick<Member, 'life' | 'weight' | 'draining' | 'zone'>

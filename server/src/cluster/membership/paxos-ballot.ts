@@ -9,10 +9,10 @@
  * If the number of voters is even, an authority can be one more acceptor. A majority then needs as many votes as before.
  */
 
-import type { MembershipId } from '../core/membership-id.ts'
-import type { ShardId } from '../core/shard-id.ts'
+import { compareShardIds, idOf, type Membership, majorityOf } from '../../core/membership.ts'
+import type { MembershipId } from '../../core/membership-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { FailureDetector } from './failure-detector.ts'
-import { compareShardIds, idOf, type Membership, majorityOf } from './membership.ts'
 import type { Ballot, BallotMessage } from './messages.ts'
 import { chooseChange, type MemberChange, type MembershipChange, type NewMember } from './next-membership.ts'
 import type { PendingChanges } from './pending-changes.ts'

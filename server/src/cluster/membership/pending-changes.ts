@@ -3,8 +3,9 @@
  * weight, zone or draining state. A request is dropped after three seconds, so shards repeat it as long as they need
  * it.
  */
-import type { ShardId } from '../core/shard-id.ts'
-import { type Membership, memberOf } from './membership.ts'
+
+import { type Membership, memberOf } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { MAX_CHANGES, MAX_JOINS, type MemberChange, type NewMember } from './next-membership.ts'
 
 const KEPT_MS = 3_000

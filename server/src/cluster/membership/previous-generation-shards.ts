@@ -1,6 +1,7 @@
 /** Shards of the cluster before its last restart. Shards that are missing may still bring matches back. */
+
+import type { Membership } from '../../core/membership.ts'
 import type { SavedMembership } from './api.ts'
-import type { Membership } from './membership.ts'
 
 export class PreviousGenerationShards {
   #newest: SavedMembership | undefined

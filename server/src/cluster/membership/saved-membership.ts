@@ -1,7 +1,8 @@
 /** What a shard saves to survive a restart. A new cluster starts only if enough of the saved voters take part. */
-import type { ShardId } from '../core/shard-id.ts'
+
+import { compareMemberships, type Membership, memberOf } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { KnownShard, SavedMembership } from './api.ts'
-import { compareMemberships, type Membership, memberOf } from './membership.ts'
 import type { MembershipChange } from './next-membership.ts'
 
 /** Returns what this shard must save about the membership. `next` is the change for which it has voted, if any. */

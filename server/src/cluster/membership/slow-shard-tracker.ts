@@ -2,7 +2,7 @@
  * Tells slow shards from dead ones. Each shard measures how late its own rounds of lease requests begin, and tells the
  * voters. Timeouts between two shards then grow with the lateness of both. A bad network makes no shard slow.
  */
-import type { ShardId } from '../core/shard-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 
 /** Rounds that begin at least `NOTED_MS` late are remembered for this long. */
 const MEMORY_MS = 5_000

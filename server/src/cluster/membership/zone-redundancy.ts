@@ -1,6 +1,7 @@
 /** Tells operators whether the loss of one zone would stop the cluster. */
+
+import { type Membership, survivableLosses } from '../../core/membership.ts'
 import type { MembershipEvents, ZoneStatus } from './api.ts'
-import { type Membership, survivableLosses } from './membership.ts'
 
 /** A start or a rolling update passes through uneven zones, so the warning waits this long. */
 const WARN_AFTER_MS = 60_000

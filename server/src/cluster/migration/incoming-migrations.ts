@@ -6,10 +6,10 @@
  */
 
 import { cutText } from '@tickmesh/shared/internal'
+import { compareEpochs, isSameEpoch, type RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { ChunkedTransfers } from '../core/chunked-transfers.ts'
 import { firstDue } from '../core/retry.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import { compareEpochs, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
 import { MAX_WHY, type MigrationMessageOf } from './migration-messages.ts'
 import type { HandoffAnswer } from './migration-rules.ts'
 import type { Handoff, MigrationContext } from './migration-state.ts'

@@ -16,8 +16,8 @@
  * the whole state.
  */
 
-import type { ShardId } from '../core/shard-id.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
+import type { RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { Ownership } from '../ownership/ownership.ts'
 import type { Standby } from '../standby/standby.ts'
 

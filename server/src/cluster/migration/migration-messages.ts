@@ -4,9 +4,9 @@
  * message. The owner repeats messages until they are answered, except `off`. The target only answers.
  */
 import { flag, is, kindsOf, MAX_LEVEL_BYTES, oneOf, optional, type Validated } from '@tickmesh/shared/internal'
+import type { MembershipId } from '../../core/membership-id.ts'
+import { bytes, COUNT, EPOCH, ROOM_ID, readerWithMembership, text, whole } from '../../core/message-field-validators.ts'
 import { MAX_HANDOFF_BYTES } from '../../room/players/migration-inputs.ts'
-import type { MembershipId } from '../core/membership-id.ts'
-import { bytes, COUNT, EPOCH, ROOM_ID, readerWithMembership, text, whole } from '../core/message-field-validators.ts'
 
 export type MigrationMessage = { readonly view: MembershipId } & MigrationMessageBody
 

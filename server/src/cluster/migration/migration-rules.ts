@@ -6,8 +6,8 @@
  * Tests replace one function at a time by a wrong one, and check that the fault is found.
  */
 
-import type { MembershipId } from '../core/membership-id.ts'
-import { compareEpochs, compareMemberships, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
+import { compareEpochs, compareMemberships, isSameEpoch, type RoomEpoch } from '../../core/membership.ts'
+import type { MembershipId } from '../../core/membership-id.ts'
 
 /**
  * How the target of a migration answers the handoff message, in which the old owner says that it has stopped the room. Until

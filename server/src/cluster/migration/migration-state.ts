@@ -3,8 +3,8 @@
  * earlier state.
  */
 
-import type { ShardId } from '../core/shard-id.ts'
-import type { Membership, RoomEpoch } from '../membership/membership.ts'
+import type { Membership, RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { MigrationCallbacks, MoveOutcome, MoveParts, MoveStatus, StoppedAt } from './migration-api.ts'
 import type { MigrationMessageBody, MigrationMessageOf } from './migration-messages.ts'
 import type { HandoffAnswer, MoveRules, MoveTimes } from './migration-rules.ts'

@@ -3,9 +3,9 @@
  * few outgoing migrations run at a time. The rules that keep migrations safe are in `migration-rules.ts`.
  */
 
-import type { PeerLane, Protocol, ProtocolHost } from '../core/protocol-interface.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import { compareMemberships, idOf, type Membership, memberOf } from '../membership/membership.ts'
+import { compareMemberships, idOf, type Membership, memberOf } from '../../core/membership.ts'
+import type { PeerLane, Protocol, ProtocolHost } from '../../core/protocol-interface.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { IncomingMigrations } from './incoming-migrations.ts'
 import type { MigrationCallbacks, MoveOutcome, MoveParts, MoveStatus } from './migration-api.ts'
 import type { MigrationMessage, MigrationMessageBody } from './migration-messages.ts'

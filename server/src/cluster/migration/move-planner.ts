@@ -7,9 +7,9 @@
  * move, that shard must not have more rooms than this shard.
  */
 
+import { compareMemberships, type Membership, memberOf } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { STRAINED_LOAD } from '../../tick/reported-load.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import { compareMemberships, type Membership, memberOf } from '../membership/membership.ts'
 import type { MoveOutcome } from './migration-api.ts'
 
 export interface PlanFacts {

@@ -7,10 +7,10 @@
  * shard resumes.
  */
 
+import { compareEpochs, isSameEpoch, memberOf, type RoomEpoch } from '../../core/membership.ts'
+import type { LocateAnswer } from '../../core/room-location.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { firstDue } from '../core/retry.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import { compareEpochs, isSameEpoch, memberOf, type RoomEpoch } from '../membership/membership.ts'
-import type { LocateAnswer } from '../ownership/api.ts'
 import type { MoveOutcome } from './migration-api.ts'
 import { MIGRATION_FRAGMENT_BYTES, type MigrationMessageOf } from './migration-messages.ts'
 import type { MigrationContext, OutgoingMigration, QueuedMigration, StrandedRoom } from './migration-state.ts'

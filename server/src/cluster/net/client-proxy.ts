@@ -22,8 +22,8 @@ import {
 } from '@tickmesh/shared/internal'
 import { WebSocket } from 'ws'
 import type { ProxyConnection, RemoteRoom } from '../../connections/room-directory.ts'
+import { isShardId, type ShardId } from '../../core/shard-id.ts'
 import { VOUCHER_HEADER } from '../../transport/listener.ts'
-import { isShardId, type ShardId } from '../core/shard-id.ts'
 
 const MAX_HOPS = 3
 /** The WebSocket close code of a program that stops. */

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net'
 import { hostname, networkInterfaces } from 'node:os'
 import { NetError } from '@tickmesh/shared'
-import type { ClusterAddress } from '../core/shard-id.ts'
+import type { ClusterAddress } from '../../core/shard-id.ts'
 import type { Bootstrap } from '../membership/api.ts'
 import type { Authority } from './tie-breakers/store-api.ts'
 

@@ -2,9 +2,9 @@
  * Tells operators why shards do not find each other: another key, or a closed port. Each host is named at most every
  * five minutes, and at most `MAX_HOSTS` of them in that time, so that strangers cannot fill the log.
  */
-import { dropOldest } from '../core/bounded-map.ts'
-import type { NoteEvent } from '../core/cluster-events.ts'
-import type { ClusterAddress } from '../core/shard-id.ts'
+import { dropOldest } from '../../core/bounded-map.ts'
+import type { NoteEvent } from '../../core/cluster-events.ts'
+import type { ClusterAddress } from '../../core/shard-id.ts'
 
 /**
  * How a gossip request over TCP ended.

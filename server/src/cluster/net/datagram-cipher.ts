@@ -13,7 +13,7 @@
 
 import { createCipheriv, randomBytes } from 'node:crypto'
 import { assert } from '@tickmesh/shared/internal'
-import { setBounded } from '../core/bounded-map.ts'
+import { setBounded } from '../../core/bounded-map.ts'
 import { AntiReplayWindow } from './anti-replay-window.ts'
 import { PEER_DATAGRAM } from './cluster-port.ts'
 import { decrypt, type Keyring, TAG_BYTES } from './keyring.ts'

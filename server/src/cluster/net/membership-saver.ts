@@ -3,8 +3,9 @@
  * file only after a restart, to tell whether it may start a new cluster. Once a minute, the saver checks whether the
  * file is still there.
  */
+
+import type { NoteEvent } from '../../core/cluster-events.ts'
 import { describeDiskError } from '../../log/disk-error.ts'
-import type { NoteEvent } from '../core/cluster-events.ts'
 import type { SavedMembership } from '../membership/api.ts'
 
 export interface MembershipSaverOptions {

@@ -7,10 +7,10 @@
 import { once } from 'node:events'
 import { type IncomingMessage, request, type ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
+import type { Member } from '../../core/membership.ts'
+import type { ClusterAddress } from '../../core/shard-id.ts'
 import { acceptsEncoding } from '../../transport/accepts-encoding.ts'
 import { answerPlainly } from '../../transport/listener.ts'
-import type { ClusterAddress } from '../core/shard-id.ts'
-import type { Member } from '../membership/membership.ts'
 
 /** The most shards that are asked for one file. */
 const MAX_ASKED = 4

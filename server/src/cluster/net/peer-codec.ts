@@ -4,7 +4,7 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { decodeControl, encodeControl } from '@tickmesh/shared/internal'
-import { isShardId } from '../core/shard-id.ts'
+import { isShardId } from '../../core/shard-id.ts'
 import type { PeerEnvelope } from '../node/cluster-node-api.ts'
 import { COMMIT, isCommit, packCommit, unpackCommit } from './tick-commit-codec.ts'
 

@@ -4,9 +4,9 @@
  */
 import type { Socket } from 'node:net'
 import { createServer, type Server, type TLSSocket } from 'node:tls'
-import type { NoteEvent } from '../core/cluster-events.ts'
-import type { PeerLane } from '../core/protocol-interface.ts'
-import type { ClusterAddress } from '../core/shard-id.ts'
+import type { NoteEvent } from '../../core/cluster-events.ts'
+import type { PeerLane } from '../../core/protocol-interface.ts'
+import type { ClusterAddress } from '../../core/shard-id.ts'
 import { joinAddress } from '../gossip/addresses.ts'
 import type { PeerEnvelope } from '../node/cluster-node-api.ts'
 import { targetOf } from './cluster-options.ts'

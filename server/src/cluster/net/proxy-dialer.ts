@@ -3,7 +3,7 @@
  * port, also where the players' port is behind a proxy or a load balancer.
  */
 import { createSecureContext, type TLSSocket } from 'node:tls'
-import type { ClusterAddress } from '../core/shard-id.ts'
+import type { ClusterAddress } from '../../core/shard-id.ts'
 import { targetOf } from './cluster-options.ts'
 import type { Keyring } from './keyring.ts'
 import { CONNECT_MS, connectToShard, PEER_TLS } from './peer-stream.ts'

@@ -5,8 +5,8 @@
  */
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
-import type { NoteEvent } from '../core/cluster-events.ts'
-import type { ClusterAddress } from '../core/shard-id.ts'
+import type { NoteEvent } from '../../core/cluster-events.ts'
+import type { ClusterAddress } from '../../core/shard-id.ts'
 import { joinAddress } from '../gossip/addresses.ts'
 import { CLUSTER_PORT, splitHostPort } from './cluster-options.ts'
 

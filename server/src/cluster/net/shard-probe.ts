@@ -1,6 +1,6 @@
 /** Finds out whether another shard answers. Everyone who asks about the same shard at the same time shares one connection. */
 import type { Duplex } from 'node:stream'
-import type { ShardId } from '../core/shard-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 
 export class ShardProbe {
   readonly #reach: (shard: ShardId) => Promise<Duplex>

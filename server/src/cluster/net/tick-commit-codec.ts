@@ -7,7 +7,7 @@
  * `records` continues with `stillTicks` and `restsUntil` (0 for none), and then each record after its length.
  */
 import { ByteReader, ByteWriter, isRecord } from '@tickmesh/shared/internal'
-import { isShardId } from '../core/shard-id.ts'
+import { isShardId } from '../../core/shard-id.ts'
 import type { PeerEnvelope } from '../node/cluster-node-api.ts'
 import { BATCH_RECORDS, type StandbyMessage } from '../standby/standby-messages.ts'
 

@@ -3,16 +3,16 @@
  * sockets. A server calls it when messages arrive or a timer fires, and the simulation calls it with virtual time.
  */
 
+import type { ClusterEvent } from '../../core/cluster-events.ts'
+import type { Membership } from '../../core/membership.ts'
+import type { PeerLane } from '../../core/protocol-interface.ts'
+import type { ClusterAddress, ShardId } from '../../core/shard-id.ts'
+import type { LobbyRules } from '../../lobby/state/convergence-rules.ts'
+import type { LobbyOptions } from '../../lobby/state/lobby.ts'
 import type { StandbyMode } from '../../room/match/standby-stream.ts'
-import type { ClusterEvent } from '../core/cluster-events.ts'
-import type { PeerLane } from '../core/protocol-interface.ts'
-import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
 import type { GossipMember } from '../gossip/swim-api.ts'
-import type { LobbyRules } from '../lobby/convergence-rules.ts'
-import type { LobbyOptions } from '../lobby/lobby.ts'
 import type { Bootstrap, MembershipStatus, SavedMembership, SelfDescription } from '../membership/api.ts'
 import type { LeaseTimes, MembershipRules } from '../membership/lease-rules.ts'
-import type { Membership } from '../membership/membership.ts'
 import type { AuthorityLink } from '../membership/tie-breaker-api.ts'
 import type { MigrationCallbacks, MovesStatus } from '../migration/migration-api.ts'
 import type { MoveRules } from '../migration/migration-rules.ts'

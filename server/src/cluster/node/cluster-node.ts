@@ -5,17 +5,19 @@
  * Before it handles anything, it checks the lease: if the process was paused, the lease may have ended without notice.
  * Once the shard has left the cluster, the node does nothing more.
  */
+
+import type { Membership } from '../../core/membership.ts'
+import { type Protocol, type ProtocolHost, SLACK_MS } from '../../core/protocol-interface.ts'
+import type { ShardId } from '../../core/shard-id.ts'
+import { MatchmakingService } from '../../lobby/matchmaking/matchmaking-service.ts'
+import { LOBBY_LIMITS, LOBBY_RULES } from '../../lobby/state/convergence-rules.ts'
+import { Lobby } from '../../lobby/state/lobby.ts'
 import { ClusterClock } from '../clock-sync/cluster-clock.ts'
 import { PeerLatencyMonitor } from '../clock-sync/peer-latency-monitor.ts'
 import { MembershipProtocol } from '../consensus/protocol.ts'
-import { type Protocol, type ProtocolHost, SLACK_MS } from '../core/protocol-interface.ts'
-import type { ShardId } from '../core/shard-id.ts'
 import type { Swim } from '../gossip/swim.ts'
 import type { GossipMember } from '../gossip/swim-api.ts'
-import { LOBBY_LIMITS, LOBBY_RULES } from '../lobby/convergence-rules.ts'
-import { Lobby } from '../lobby/lobby.ts'
 import { ASK_EVERY_MS, EVIDENCE_MS } from '../membership/default-timeouts.ts'
-import type { Membership } from '../membership/membership.ts'
 import type { Migrations } from '../migration/migrations.ts'
 import { Ownership } from '../ownership/ownership.ts'
 import { SingletonJobs } from '../ownership/singleton-jobs.ts'
@@ -28,7 +30,6 @@ import {
   type PeerEnvelope,
 } from './cluster-node-api.ts'
 import { statusOf } from './cluster-status.ts'
-import { MatchmakingService } from './matchmaking-service.ts'
 import { Mover } from './mover.ts'
 import { NodeNetwork, type Protocols } from './network.ts'
 import { listingCallbacks, makeSwim, tagsOf } from './protocol-wiring.ts'

@@ -3,10 +3,10 @@
  * the load.
  */
 
-import type { Protocol, ProtocolHost } from '../core/protocol-interface.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import type { Lobby } from '../lobby/lobby.ts'
-import type { Membership } from '../membership/membership.ts'
+import type { Membership } from '../../core/membership.ts'
+import type { Protocol, ProtocolHost } from '../../core/protocol-interface.ts'
+import type { ShardId } from '../../core/shard-id.ts'
+import type { Lobby } from '../../lobby/state/lobby.ts'
 import type { MoveParts, MovesStatus } from '../migration/migration-api.ts'
 import type { MigrationMessage } from '../migration/migration-messages.ts'
 import { MOVE_RULES } from '../migration/migration-rules.ts'

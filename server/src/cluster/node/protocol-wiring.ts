@@ -1,11 +1,11 @@
 /** Creates the protocols of a cluster node, and gives each protocol the functions that it needs from the others. */
 
-import type { ShardId } from '../core/shard-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
+import type { Lobby } from '../../lobby/state/lobby.ts'
 import { Swim } from '../gossip/swim.ts'
 import type { SwimHost } from '../gossip/swim-api.ts'
 import { ALL_OF_LIFEGUARD, GAME_TIMES } from '../gossip/swim-timing.ts'
 import { encodeTags, tagsFit } from '../gossip/tags.ts'
-import type { Lobby } from '../lobby/lobby.ts'
 import type { OwnershipCallbacks } from '../ownership/api.ts'
 import type { ClusterNodeHost, ClusterNodeOptions } from './cluster-node-api.ts'
 import type { RecoveringRoomListings } from './recovering-room-listings.ts'

@@ -3,9 +3,9 @@
  * continue it. It is `lost` for a minute after its coordinator has given it up.
  */
 
-import type { ShardId } from '../core/shard-id.ts'
-import type { Lobby } from '../lobby/lobby.ts'
-import { compareEpochs, type Membership, memberOf, type RoomEpoch } from '../membership/membership.ts'
+import { compareEpochs, type Membership, memberOf, type RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
+import type { Lobby } from '../../lobby/state/lobby.ts'
 import type { RoomClaim } from '../ownership/messages.ts'
 
 /**

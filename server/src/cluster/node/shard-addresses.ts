@@ -3,10 +3,10 @@
  * in the membership counts.
  */
 
-import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
+import type { Membership } from '../../core/membership.ts'
+import type { ClusterAddress, ShardId } from '../../core/shard-id.ts'
 import type { GossipMember } from '../gossip/swim-api.ts'
 import type { KnownShard } from '../membership/api.ts'
-import type { Membership } from '../membership/membership.ts'
 
 export class ShardAddresses {
   readonly #cluster: string

@@ -3,11 +3,11 @@
  * any version, so it never makes a client reload.
  */
 
-import type { ShardId } from '../core/shard-id.ts'
+import { gamesIn, isOutdated, runsVersion, schemaOf, type VersionOf, versionIn } from '../../core/game-versions.ts'
+import type { Member, Membership } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
+import type { LobbyApi } from '../../lobby/state/lobby-api.ts'
 import type { GossipMember } from '../gossip/swim-api.ts'
-import type { LobbyApi } from '../lobby/lobby-api.ts'
-import type { Member, Membership } from '../membership/membership.ts'
-import { gamesIn, isOutdated, runsVersion, schemaOf, type VersionOf, versionIn } from '../ownership/game-versions.ts'
 import type { ClusterNodeOptions, VersionStatus } from './cluster-node-api.ts'
 
 type Counted = { -readonly [Key in keyof VersionStatus]: VersionStatus[Key] }

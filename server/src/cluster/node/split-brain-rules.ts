@@ -2,7 +2,7 @@
  * The decisions of the cluster node that keep two shards from running the same room, as pure functions. Tests replace
  * one function at a time by a wrong one, and check that the simulation finds the mistake.
  */
-import type { ShardId } from '../core/shard-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 
 export interface NodeRules {
   /**

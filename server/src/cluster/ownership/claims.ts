@@ -5,8 +5,8 @@
  * members knows all its rooms.
  */
 
+import type { ShardId } from '../../core/shard-id.ts'
 import { firstDue } from '../core/retry.ts'
-import type { ShardId } from '../core/shard-id.ts'
 import { MAX_RETRY_MS, type OwnershipContext, RETRY_MS } from './context.ts'
 import { CHUNK_ROOMS, type RoomMessageBody } from './messages.ts'
 

@@ -1,10 +1,10 @@
 /** What the parts of the ownership protocol share. */
 
-import type { ShardId } from '../core/shard-id.ts'
-import type { Membership, RoomEpoch } from '../membership/membership.ts'
+import type { VersionOf } from '../../core/game-versions.ts'
+import type { Membership, RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { OwnershipCallbacks } from './api.ts'
 import type { EndedRooms } from './ended-rooms.ts'
-import type { VersionOf } from './game-versions.ts'
 import type { Ring, TextHash } from './hash-ring.ts'
 import type { RoomMessageBody } from './messages.ts'
 import type { ownershipRules, RoomRules } from './ownership-rules.ts'

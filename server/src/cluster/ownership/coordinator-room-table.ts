@@ -1,8 +1,8 @@
 /** What a coordinator knows about its rooms, under one membership: where each of them runs, and which have no owner. */
 
-import type { ShardId } from '../core/shard-id.ts'
-import { compareEpochs, memberOf, type RoomEpoch } from '../membership/membership.ts'
-import type { RoomPlace } from './api.ts'
+import { compareEpochs, memberOf, type RoomEpoch } from '../../core/membership.ts'
+import type { RoomPlace } from '../../core/room-location.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { IncomingClaims } from './claims.ts'
 import type { InstalledMembership, OwnershipContext } from './context.ts'
 import { OwnerlessRooms } from './ownerless-rooms.ts'

@@ -4,8 +4,8 @@
  * leases of removed shards must have ended. Otherwise a room could get two owners.
  */
 
-import type { ShardId } from '../core/shard-id.ts'
-import { isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
+import { isSameEpoch, type RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { ClaimChunk } from './claims.ts'
 import type { InstalledMembership, OwnershipContext } from './context.ts'
 import { CoordinatorRoomTable } from './coordinator-room-table.ts'

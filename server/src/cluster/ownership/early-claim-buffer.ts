@@ -4,9 +4,9 @@
  * ones are dropped, and their senders repeat them.
  */
 
-import type { MembershipId } from '../core/membership-id.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import { compareMemberships } from '../membership/membership.ts'
+import { compareMemberships } from '../../core/membership.ts'
+import type { MembershipId } from '../../core/membership-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { RoomMessage } from './messages.ts'
 
 const MAX_KEPT = 128

@@ -2,8 +2,8 @@
  * Remembers which rooms have ended, and the epoch of each room's last owner. After a change of membership, new
  * coordinators get the latest entries, so that no shard resumes an ended room from an old copy.
  */
-import { setBounded } from '../core/bounded-map.ts'
-import { compareEpochs, type RoomEpoch } from '../membership/membership.ts'
+import { setBounded } from '../../core/bounded-map.ts'
+import { compareEpochs, type RoomEpoch } from '../../core/membership.ts'
 import type { RoomClaim } from './messages.ts'
 
 const MAX_ENDED = 4_000

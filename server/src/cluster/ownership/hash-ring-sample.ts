@@ -1,6 +1,6 @@
 /** Sample points on the hash ring, and the shard that each belongs to. The dashboard draws them. */
 
-import type { ShardId } from '../core/shard-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { Ring, TextHash } from './hash-ring.ts'
 
 export type RingSample = readonly (readonly [place: number, life: ShardId])[]

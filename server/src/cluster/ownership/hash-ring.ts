@@ -13,9 +13,9 @@
 
 import { NetError } from '@tickmesh/shared'
 import { assert, hash32 } from '@tickmesh/shared/internal'
-import { firstNotBefore } from '../core/binary-search.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import type { Member, Membership } from '../membership/membership.ts'
+import { firstNotBefore } from '../../core/binary-search.ts'
+import type { Member, Membership } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 
 /** Computes the hash XXH32 of a text, as an unsigned integer. */
 export type TextHash = (text: string) => number

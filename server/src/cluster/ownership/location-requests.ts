@@ -4,13 +4,13 @@
  * room runs on another shard, its place is kept for a second, because many players may look for the same room.
  */
 
-import { setBounded } from '../core/bounded-map.ts'
+import { setBounded } from '../../core/bounded-map.ts'
+import { isOutdated, runsVersion, versionIn } from '../../core/game-versions.ts'
+import { memberOf } from '../../core/membership.ts'
+import { type CreateRequest, type LocateAnswer, NOT_IN, type RoomPlace } from '../../core/room-location.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { backOff, firstDue } from '../core/retry.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import { memberOf } from '../membership/membership.ts'
-import { type CreateRequest, type LocateAnswer, NOT_IN, type RoomPlace } from './api.ts'
 import { type InstalledMembership, MAX_RETRY_MS, type OwnershipContext, RETRY_MS } from './context.ts'
-import { isOutdated, runsVersion, versionIn } from './game-versions.ts'
 import type { CoordinatorAnswer } from './messages.ts'
 import { drawPlacedId } from './placement.ts'
 import type { RoomOwner } from './room-owner.ts'

@@ -15,8 +15,8 @@ import {
   type Validated,
   where,
 } from '@tickmesh/shared/internal'
-import type { MembershipId } from '../core/membership-id.ts'
-import { COUNT, EPOCH, ROOM_ID, readerWithMembership, SHARD_ID, text } from '../core/message-field-validators.ts'
+import type { MembershipId } from '../../core/membership-id.ts'
+import { COUNT, EPOCH, ROOM_ID, readerWithMembership, SHARD_ID, text } from '../../core/message-field-validators.ts'
 import type { CopyClaim } from './api.ts'
 
 export type RoomClaim = Validated<typeof CLAIMS>[number]

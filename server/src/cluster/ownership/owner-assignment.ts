@@ -4,14 +4,14 @@
  * the next one only after a refusal. So a lost answer never leads to two owners.
  */
 
+import { setBounded } from '../../core/bounded-map.ts'
+import { runsVersion, versionIn } from '../../core/game-versions.ts'
+import type { Member, RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { STRAINED_LOAD } from '../../tick/reported-load.ts'
-import { setBounded } from '../core/bounded-map.ts'
 import { backOff, firstDue } from '../core/retry.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import type { Member, RoomEpoch } from '../membership/membership.ts'
 import { MAX_RETRY_MS, type OwnershipContext, RETRY_MS } from './context.ts'
 import type { CoordinatorRoomTable } from './coordinator-room-table.ts'
-import { runsVersion, versionIn } from './game-versions.ts'
 import type { CoordinatorAnswer, RoomMessageBody } from './messages.ts'
 import { type StandbyCandidate, whyUndecided } from './ownership-rules.ts'
 import { pickOwner } from './placement.ts'

@@ -1,6 +1,6 @@
 /** Rooms whose owners were removed. Such a room is *lost* once it is certain that no other shard takes it over. */
-import { setBounded } from '../core/bounded-map.ts'
-import { compareEpochs, type RoomEpoch } from '../membership/membership.ts'
+import { setBounded } from '../../core/bounded-map.ts'
+import { compareEpochs, type RoomEpoch } from '../../core/membership.ts'
 import type { RoomClaim } from './messages.ts'
 
 const MAX_OWNERLESS = 10_000

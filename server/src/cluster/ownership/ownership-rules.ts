@@ -5,10 +5,10 @@
  * Tests replace one function at a time by a wrong one, and check that the simulation finds the fault.
  */
 
+import { compareEpochs, compareMemberships, isSameEpoch, type RoomEpoch } from '../../core/membership.ts'
+import type { MembershipId } from '../../core/membership-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { chooseCopy } from '../../journal/choose-copy.ts'
-import type { MembershipId } from '../core/membership-id.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import { compareEpochs, compareMemberships, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
 
 /** What a room's coordinator knows when it has to decide. */
 export interface CoordinatorKnowledge {

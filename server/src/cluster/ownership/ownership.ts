@@ -8,8 +8,7 @@
 
 import { assertPlain } from '@tickmesh/shared/internal'
 import { checkRoomId } from '../../connections/check-room-id.ts'
-import type { PeerLane, Protocol, ProtocolHost } from '../core/protocol-interface.ts'
-import type { ShardId } from '../core/shard-id.ts'
+import { runsVersion } from '../../core/game-versions.ts'
 import {
   compareMemberships,
   idOf,
@@ -17,14 +16,16 @@ import {
   type Membership,
   memberOf,
   type RoomEpoch,
-} from '../membership/membership.ts'
-import type { CreateRequest, LocateAnswer, OwnershipCallbacks, RoomPlace } from './api.ts'
+} from '../../core/membership.ts'
+import type { PeerLane, Protocol, ProtocolHost } from '../../core/protocol-interface.ts'
+import type { CreateRequest, LocateAnswer, RoomPlace } from '../../core/room-location.ts'
+import type { ShardId } from '../../core/shard-id.ts'
+import type { OwnershipCallbacks } from './api.ts'
 import { noClaims, OutgoingClaims } from './claims.ts'
 import type { ClusterRoomsOptions, InstalledMembership, OwnershipContext } from './context.ts'
 import { Coordinator } from './coordinator.ts'
 import { EarlyClaimBuffer } from './early-claim-buffer.ts'
 import { EndedRooms } from './ended-rooms.ts'
-import { runsVersion } from './game-versions.ts'
 import { makeRing } from './hash-ring.ts'
 import { type RingSample, sampleRing } from './hash-ring-sample.ts'
 import { LocationRequests } from './location-requests.ts'

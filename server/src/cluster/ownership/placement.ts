@@ -4,28 +4,20 @@
  * choices would be worse: load figures are up to a second old, so all shards would send their new rooms to the same shard.
  */
 
+import { drawRoomId } from '../../core/invite-code.ts'
+import type { Member } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { STRAINED_LOAD } from '../../tick/reported-load.ts'
-import { drawCode } from '../core/invite-code.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import type { Member } from '../membership/membership.ts'
 import type { Ring } from './hash-ring.ts'
 
 const CHOICES = 2
 /** The most ids that are drawn for a new room to find an id whose coordinator has time for it. */
 const MAX_DRAWS = 40
-const ID_DIGITS = '23456789abcdefghjkmnpqrstuvwxyz'
-/** There are 31^12 different ids. Among a million rooms, the chance that any two have the same id is below 1e-6. */
-const ID_LENGTH = 12
 
 /** `random` returns 32 random bits, `loadOf` the load of a shard from 0 to 1 (full). */
 export interface Loads {
   readonly random: () => number
   readonly loadOf: (shardId: ShardId) => number
-}
-
-/** Draws an id that people can read out to each other: without 0, o, 1, i and l. */
-export function drawRoomId(random: () => number): string {
-  return drawCode(random, ID_LENGTH, ID_DIGITS)
 }
 
 /**

@@ -4,9 +4,9 @@
  * requests fail.
  */
 
+import type { RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { backOff, firstDue } from '../core/retry.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
 import { MAX_RETRY_MS, type OwnershipContext, RETRY_MS } from './context.ts'
 
 const TIMEOUT_MS = 2_000

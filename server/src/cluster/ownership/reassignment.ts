@@ -6,8 +6,8 @@
  * Only one epoch is reserved for a room at a time. Only the shard that asked for it may replace it.
  */
 
-import type { ShardId } from '../core/shard-id.ts'
-import { isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
+import { isSameEpoch, type RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { OwnershipContext } from './context.ts'
 import type { CoordinatorRoomTable } from './coordinator-room-table.ts'
 import type { RoomMessageBody } from './messages.ts'

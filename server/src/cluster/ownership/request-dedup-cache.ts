@@ -1,5 +1,5 @@
 /** What a shard has answered to another's numbered requests, so that it carries out a repeated request only once. */
-import type { ShardId } from '../core/shard-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 
 export interface ResponseCache<Answer> {
   /** The sender needs no answers any more to requests with a lower number. */

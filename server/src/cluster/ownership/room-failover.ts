@@ -4,7 +4,7 @@
  * the best copy resumes each room that no shard runs. A room without a copy is lost.
  */
 
-import type { ShardId } from '../core/shard-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { CopyClaim } from './api.ts'
 import { LEASE_CHECK_MS, type OwnershipContext } from './context.ts'
 import type { CoordinatorRoomTable } from './coordinator-room-table.ts'

@@ -4,12 +4,12 @@
  * does not start the room again.
  */
 
+import { runsVersion } from '../../core/game-versions.ts'
+import { isSameEpoch, memberOf, type RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { ResumeQueue } from '../../journal/resume-queue.ts'
 import { backOff, firstDue } from '../core/retry.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import { isSameEpoch, memberOf, type RoomEpoch } from '../membership/membership.ts'
 import { MAX_RETRY_MS, type OwnershipContext, RETRY_MS } from './context.ts'
-import { runsVersion } from './game-versions.ts'
 import type { Attributes, RoomClaim, RoomMessageBody } from './messages.ts'
 import { type ResponseCache, responseCacheFor, settle } from './request-dedup-cache.ts'
 

@@ -7,8 +7,8 @@
  * timer or an answer, must check again that it may run before it acts.
  */
 import { NetError } from '@tickmesh/shared'
-import type { ShardId } from '../core/shard-id.ts'
-import { type Membership, oldestOf } from '../membership/membership.ts'
+import { type Membership, oldestOf } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 
 export interface Job {
   start(nowMs: number): void

@@ -3,9 +3,9 @@
  * about it until it confirms that the room is closed.
  */
 
+import type { RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { firstDue } from '../core/retry.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
 import { type OwnershipContext, RETRY_MS } from './context.ts'
 
 interface SupersededOwner {

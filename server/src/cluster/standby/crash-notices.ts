@@ -6,12 +6,12 @@
  * A notice is one datagram of JSON, because it is sent in the middle of other code, which may be using the msgpack codec.
  */
 import { listOf, oneOf, optional, readerOf, record } from '@tickmesh/shared/internal'
+import type { Member } from '../../core/membership.ts'
+import { COUNT, SHARD_ID, text } from '../../core/message-field-validators.ts'
+import type { ClusterAddress, ShardId } from '../../core/shard-id.ts'
 import type { CrashLoopGuard, CrashNote, ProcessState } from '../../journal/crash-loop-guard.ts'
 import { isEffect, matchOf, roomOf } from '../../journal/culprits.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
-import { COUNT, SHARD_ID, text } from '../core/message-field-validators.ts'
-import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
-import type { Member } from '../membership/membership.ts'
 
 /** So many of the newest culprits fit into a datagram. */
 const MAX_CULPRITS = 8

@@ -3,8 +3,9 @@
  * other shards delete their copies of the room, or refuse data from earlier owners. The messages are repeated even
  * after the room itself has ended.
  */
+
+import type { ShardId } from '../../core/shard-id.ts'
 import { backOff, firstDue } from '../core/retry.ts'
-import type { ShardId } from '../core/shard-id.ts'
 import { RETRY_MS, type StandbyContext } from './standby-context.ts'
 import type { StandbyMessage } from './standby-messages.ts'
 

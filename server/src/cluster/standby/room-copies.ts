@@ -6,11 +6,11 @@
  * owner, or if the owner has been gone for 10 minutes.
  */
 
+import { setBounded } from '../../core/bounded-map.ts'
+import { compareEpochs, isSameEpoch, type RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { StandbyReplica } from '../../room/match/standby-stream.ts'
-import { setBounded } from '../core/bounded-map.ts'
 import { type ChunkedTransfer, ChunkedTransfers } from '../core/chunked-transfers.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import { compareEpochs, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
 import { RoomCopy } from './room-copy.ts'
 import type { CopiedRoom } from './standby-api.ts'
 import type { StandbyContext } from './standby-context.ts'

@@ -1,7 +1,8 @@
 /** A standby's copy of one room. */
+
+import type { RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { StandbyReplica, TickRecord } from '../../room/match/standby-stream.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
 import type { CopiedRoom } from './standby-api.ts'
 import type { CopyPosition } from './standby-rules.ts'
 

@@ -6,9 +6,10 @@
  * slow standby delays commits, but not the ticks themselves, and is replaced if there is a shard that is not slow. A
  * standby in the owner's zone is replaced if another zone has a shard for it.
  */
+
+import type { RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { StandbyMode, TickRecord } from '../../room/match/standby-stream.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
 import type { ReliableMessages } from './reliable-messages.ts'
 import { firstTickOf, ReplicationLog } from './replication-log.ts'
 import type { JournalSource, ProtectedStatus } from './standby-api.ts'

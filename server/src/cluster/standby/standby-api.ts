@@ -5,9 +5,10 @@
  * A standby accepts ticks only from the owner of its copy, and in order. As soon as it knows of a newer owner, it
  * refuses everything from earlier owners.
  */
+
+import type { RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { Keyframe, StandbyMode, StandbyReplica } from '../../room/match/standby-stream.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
 import type { StandbyState } from './standby-rules.ts'
 
 /** Where the owner gets keyframes, which are full snapshots of a room. */

@@ -1,6 +1,6 @@
 /** What the two sides of the standby protocol (owner and standby) share. */
 
-import type { ShardId } from '../core/shard-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { StandbyCallbacks, StandbyOptions } from './standby-api.ts'
 import type { StandbyMessage } from './standby-messages.ts'
 import type { StandbyRules } from './standby-rules.ts'

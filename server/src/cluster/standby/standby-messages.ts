@@ -14,8 +14,8 @@ import {
   type Validator,
   where,
 } from '@tickmesh/shared/internal'
+import { bytes, EPOCH, ROOM_ID, text, whole } from '../../core/message-field-validators.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
-import { bytes, EPOCH, ROOM_ID, text, whole } from '../core/message-field-validators.ts'
 
 export type StandbyMessage = Validated<typeof MESSAGE>
 export type ReplicateMessage = Extract<StandbyMessage, { readonly t: 'hold' }>

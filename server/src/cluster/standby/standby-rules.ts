@@ -6,8 +6,8 @@
  * To check the simulation tests, each function is replaced by a wrong one: the tests must then fail.
  */
 
-import type { ShardId } from '../core/shard-id.ts'
-import { compareEpochs, isSameEpoch, type RoomEpoch } from '../membership/membership.ts'
+import { compareEpochs, isSameEpoch, type RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 
 /** A standby's copy of a room, or a tick that an owner has sent for it. */
 export interface CopyPosition {

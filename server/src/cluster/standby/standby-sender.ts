@@ -4,9 +4,9 @@
  * of a keyframe are unacknowledged at a time.
  */
 import { FragmentSendWindow } from '@tickmesh/shared/internal'
+import type { RoomEpoch } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { Keyframe, TickRecord } from '../../room/match/standby-stream.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import type { RoomEpoch } from '../membership/membership.ts'
 import type { ReplicationLog } from './replication-log.ts'
 import { RETRY_MS, type StandbyContext } from './standby-context.ts'
 import {

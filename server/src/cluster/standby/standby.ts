@@ -3,11 +3,12 @@
  * a room sends each tick to its standbys. This file connects the two sides of the protocol: owner and standby. The
  * decisions on which safety rests are in `standby-rules.ts`.
  */
+
+import { setBounded } from '../../core/bounded-map.ts'
+import { compareMemberships, isSameEpoch, type Membership, type RoomEpoch } from '../../core/membership.ts'
+import { type Protocol, type ProtocolHost, SLACK_MS } from '../../core/protocol-interface.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { StandbyReplica, TickRecord } from '../../room/match/standby-stream.ts'
-import { setBounded } from '../core/bounded-map.ts'
-import { type Protocol, type ProtocolHost, SLACK_MS } from '../core/protocol-interface.ts'
-import type { ShardId } from '../core/shard-id.ts'
-import { compareMemberships, isSameEpoch, type Membership, type RoomEpoch } from '../membership/membership.ts'
 import { ReliableMessages } from './reliable-messages.ts'
 import { RoomCopies } from './room-copies.ts'
 import { RoomReplicator } from './room-replicator.ts'

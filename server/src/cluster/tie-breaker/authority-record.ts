@@ -1,8 +1,8 @@
 /** The text that the shards of a cluster keep in their authority, as JSON. */
 import { flag, listOf, oneOf, optional, parseJson, readerOf, shape, type Validated } from '@tickmesh/shared/internal'
-import { COUNT, MEMBERSHIP_ID, SHARD_ID, text } from '../core/message-field-validators.ts'
+import { compareMemberships, idOf, MAX_VOTERS, type Membership } from '../../core/membership.ts'
+import { COUNT, MEMBERSHIP_ID, SHARD_ID, text } from '../../core/message-field-validators.ts'
 import type { SavedMembership } from '../membership/api.ts'
-import { compareMemberships, idOf, MAX_VOTERS, type Membership } from '../membership/membership.ts'
 import { ACCEPTED, BALLOT, MEMORY } from '../membership/messages.ts'
 
 export type AuthorityRecord = Validated<typeof RECORD>

@@ -3,10 +3,10 @@
  * authority for a while, and the last cluster cannot run any more.
  */
 
-import type { MembershipId } from '../core/membership-id.ts'
-import type { ShardId } from '../core/shard-id.ts'
+import { compareMemberships, majorityOf } from '../../core/membership.ts'
+import type { MembershipId } from '../../core/membership-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import type { SavedMembership } from '../membership/api.ts'
-import { compareMemberships, majorityOf } from '../membership/membership.ts'
 import { rememberedQuorums } from '../membership/saved-membership.ts'
 import type { AuthorityRecord } from './authority-record.ts'
 

@@ -2,9 +2,9 @@
  * Reads and changes the record in the authority, one change at a time: it reads, computes, and writes by compare-and-set.
  * A read may be out of date. Only a write that succeeds proves that the record was as it was read.
  */
-import type { NoteEvent } from '../core/cluster-events.ts'
-import type { MembershipId } from '../core/membership-id.ts'
-import type { ShardId } from '../core/shard-id.ts'
+import type { NoteEvent } from '../../core/cluster-events.ts'
+import type { MembershipId } from '../../core/membership-id.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import {
   AUTHORITY_TIMEOUT_MS,
   type AuthorityAnswer,

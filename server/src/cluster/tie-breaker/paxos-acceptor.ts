@@ -3,8 +3,8 @@
  * computes it, and writes it down. The vote counts only once that write has succeeded.
  */
 
-import type { ShardId } from '../core/shard-id.ts'
-import { compareMemberships } from '../membership/membership.ts'
+import { compareMemberships } from '../../core/membership.ts'
+import type { ShardId } from '../../core/shard-id.ts'
 import { type BallotMessage, MAX_MS } from '../membership/messages.ts'
 import { compareBallots, sameBallot } from '../membership/paxos-ballot.ts'
 import type { AuthorityRecord } from './authority-record.ts'

@@ -14,11 +14,11 @@
  * - A new cluster needs a majority of the last voters to have restarted. Waiting shards write down the memberships that
  *   they remember, in case the store has lost one.
  */
-import type { NoteEvent } from '../core/cluster-events.ts'
-import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
+import type { NoteEvent } from '../../core/cluster-events.ts'
+import { compareMemberships, idOf, MAX_VOTERS, type Membership, memberOf } from '../../core/membership.ts'
+import type { ClusterAddress, ShardId } from '../../core/shard-id.ts'
 import type { MembershipConfig, SavedMembership } from '../membership/api.ts'
 import { firstMembership } from '../membership/bootstrap.ts'
-import { compareMemberships, idOf, MAX_VOTERS, type Membership, memberOf } from '../membership/membership.ts'
 import type { BallotMessage } from '../membership/messages.ts'
 import type { NewMember } from '../membership/next-membership.ts'
 import type { TieBreaker } from '../membership/paxos-ballot.ts'

@@ -1,8 +1,8 @@
 /** Checks the option `lobby.queues` against the games of the server. */
 import { type Game, NetError } from '@tickmesh/shared'
 import { isLobbyChannel } from '@tickmesh/shared/internal'
-import { MAX_RANKED_PLAYERS, type Pool } from '../../cluster/matchmaking/queue-messages.ts'
 import type { LobbyOptions } from '../lobby-options.ts'
+import { MAX_RANKED_PLAYERS, type Pool } from '../matchmaking/queue-messages.ts'
 
 export type QueueGames = readonly Pick<Game, 'id' | 'maxPlayers'>[]
 

@@ -1,5 +1,10 @@
 /** Carries the searches of this shard to the shard that makes the matches, and answers them if this shard makes them. */
-import type { LobbyApi } from '../../cluster/lobby/lobby-api.ts'
+
+import { drawMatchId } from '../../features/ranked/ranking.ts'
+import { ARRIVAL_MS, type Member } from '../../features/ranked/roster.ts'
+import { ROSTER } from '../../room/api/ranked-reserved-names.ts'
+import type { LobbyBackend } from '../lobby-service.ts'
+import type { MatchmakingService } from '../matchmaking/matchmaking-service.ts'
 import {
   QUEUE,
   readSearches,
@@ -8,13 +13,9 @@ import {
   type Search,
   type SearchState,
   STOOD_UP,
-} from '../../cluster/matchmaking/queue-messages.ts'
-import { type QueuesHost, RankedQueues } from '../../cluster/matchmaking/ranked-queues.ts'
-import type { MatchmakingService } from '../../cluster/node/matchmaking-service.ts'
-import { drawMatchId } from '../../features/ranked/ranking.ts'
-import { ARRIVAL_MS, type Member } from '../../features/ranked/roster.ts'
-import { ROSTER } from '../../room/api/ranked-reserved-names.ts'
-import type { LobbyBackend } from '../lobby-service.ts'
+} from '../matchmaking/queue-messages.ts'
+import { type QueuesHost, RankedQueues } from '../matchmaking/ranked-queues.ts'
+import type { LobbyApi } from '../state/lobby-api.ts'
 
 /** The next report follows soon, and a late report could revive a cancelled search. */
 const REPLY_MS = 900

@@ -1,6 +1,5 @@
 /** The lobby clients of this shard who wait for a ranked match. Only servers with a queue load this folder. */
 import { type LobbyPlace, NetError } from '@tickmesh/shared'
-import { MAX_REPORTED, type Search, type SearchState } from '../../cluster/matchmaking/queue-messages.ts'
 import { Ranking } from '../../features/ranked/ranking.ts'
 import type { Saves } from '../../features/saves/saves.ts'
 import { accountOf, isStorableName } from '../../store/account.ts'
@@ -8,6 +7,7 @@ import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { LobbyClient } from '../lobby-client.ts'
 import type { LobbyOptions } from '../lobby-options.ts'
 import type { LobbyBackend } from '../lobby-service.ts'
+import { MAX_REPORTED, type Search, type SearchState } from '../matchmaking/queue-messages.ts'
 import { checkedQueues, type Queue, type QueueGames } from './queue-options.ts'
 import { QueueService } from './queue-service.ts'
 

@@ -1,7 +1,7 @@
 /** Checks the right for an action, runs it on the shards where it belongs, and records it if it changes something. */
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import { isRecord } from '@tickmesh/shared/internal'
-import type { Member } from '../../cluster/membership/membership.ts'
+import type { Member } from '../../core/membership.ts'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import { type ConsoleRpc, MAX_ANSWER_BYTES } from '../../shard/console-rpc.ts'
 import type { ServerCluster } from '../../shard/options.ts'

@@ -1,11 +1,12 @@
 /** What an action of the console is: JSON in, JSON out, at `POST /dashboard/api/NAME`. */
-import type { LobbyApi } from '../../cluster/lobby/lobby-api.ts'
+
 import type { BetweenTickWorkQueue } from '../../connections/between-tick-work-queue.ts'
 import type { Accounts } from '../../database/accounts.ts'
 import type { ServerDatabase } from '../../database/server-database.ts'
 import type { ServerRoom } from '../../features/server-room.ts'
 import type { RoomKeeper } from '../../host/restart-persistence-api.ts'
 import type { RoomHost } from '../../host/room-host.ts'
+import type { LobbyApi } from '../../lobby/state/lobby-api.ts'
 import type { Log } from '../../log/log-line.ts'
 import type { AuditLog } from '../../store/audit-log.ts'
 import type { BanOptions } from '../../store/stored-bans.ts'

@@ -5,7 +5,7 @@
  * sign the operator out.
  */
 import { NetError } from '@tickmesh/shared'
-import { setBounded } from '../../cluster/core/bounded-map.ts'
+import { setBounded } from '../../core/bounded-map.ts'
 import type { Log } from '../../log/log-line.ts'
 import type { LogLimitClock } from '../log-rate-limiter.ts'
 

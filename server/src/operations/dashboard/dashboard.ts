@@ -1,8 +1,8 @@
 /** The console of one server: collects figures over time, and serves the page and its actions. */
 
-import { isPrivate } from '../../cluster/lobby/room-filters.ts'
 import type { HttpRoute } from '../../connections/http-route.ts'
 import { keepPast } from '../../features/console/replay-buffer-controller.ts'
+import { isPrivate } from '../../lobby/state/room-filters.ts'
 import type { LineCounts } from '../../log/log-level-counters.ts'
 import type { Log } from '../../log/log-line.ts'
 import { shardSummaryOf } from '../../shard/cluster-admin.ts'

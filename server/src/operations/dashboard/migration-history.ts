@@ -1,7 +1,7 @@
 /** Records which rooms moved from one shard to another: follows the changes of the lobby's list of rooms. */
-import { setBounded } from '../../cluster/core/bounded-map.ts'
-import type { LobbyApi } from '../../cluster/lobby/lobby-api.ts'
-import { type Membership, memberOf } from '../../cluster/membership/membership.ts'
+import { setBounded } from '../../core/bounded-map.ts'
+import { type Membership, memberOf } from '../../core/membership.ts'
+import type { LobbyApi } from '../../lobby/state/lobby-api.ts'
 import type { MigrationEntry } from './dashboard-state.ts'
 
 const MAX_JOURNEYS = 100

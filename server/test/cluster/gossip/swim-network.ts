@@ -2,10 +2,10 @@
 import { SeededRandom } from '@tickmesh/shared'
 import { SimulatedNetwork } from '../../../../shared/test/network/simulated-network.ts'
 import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
-import type { ClusterAddress } from '../../../src/cluster/core/shard-id.ts'
 import { Swim } from '../../../src/cluster/gossip/swim.ts'
 import type { GossipMember, SwimOptions } from '../../../src/cluster/gossip/swim-api.ts'
 import { ALL_OF_LIFEGUARD, LAN_TIMES } from '../../../src/cluster/gossip/swim-timing.ts'
+import type { ClusterAddress } from '../../../src/core/shard-id.ts'
 
 export interface Change {
   readonly atMs: number

@@ -1,8 +1,8 @@
 /** Tests that matches come back after a restart of all shards, however long it takes to compute their ticks again. */
 import { runToCompletion } from '@tickmesh/shared/internal'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
 import { RoomCopies } from '../../../src/cluster/standby/room-copies.ts'
+import type { LocateAnswer } from '../../../src/core/room-location.ts'
 import { RoomsAwaitingResume } from '../../../src/journal/rooms-awaiting-resume.ts'
 import { TestServer } from '../../raw-client.ts'
 import { makeWalkers, walkerRules } from '../../test-game.ts'

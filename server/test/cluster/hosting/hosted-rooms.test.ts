@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest'
 import type { HostingNode, KeptHost } from '../../../src/cluster/hosting/api.ts'
 import { HostedRooms } from '../../../src/cluster/hosting/hosted-rooms.ts'
-import type { RoomEpoch } from '../../../src/cluster/membership/membership.ts'
+import type { RoomEpoch } from '../../../src/core/membership.ts'
 import type { RoomReplica } from '../../../src/room/backup/room-replica.ts'
 import { TestServer } from '../../raw-client.ts'
 import { protectedRoom } from '../../room/backup/standby-rig.ts'

@@ -1,7 +1,7 @@
 /** Shards store their matches and leave, and one is late. It must not tell any player that a match is over. */
 import { expect, it } from 'vitest'
 import { rounds } from '../../../../scripts/rigs/rounds.ts'
-import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
+import type { LocateAnswer } from '../../../src/core/room-location.ts'
 import { UPDATING } from '../../../src/host/quiesce-rooms.ts'
 import { makeWalkers, walkerRules } from '../../test-game.ts'
 import { type RestartedShard, RestartRig } from './restart-rig.ts'

@@ -1,11 +1,11 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { LOBBY_LIMITS, LOBBY_RULES } from '../../../src/cluster/lobby/convergence-rules.ts'
-import { CrdtState } from '../../../src/cluster/lobby/crdt/crdt-state.ts'
-import { compareStamps, HybridClock } from '../../../src/cluster/lobby/crdt/hybrid-clock.ts'
-import type { OperationBody } from '../../../src/cluster/lobby/crdt/operation.ts'
-import { ShardEntries } from '../../../src/cluster/lobby/crdt/shard-entries.ts'
-import { dotsOf } from '../../../src/cluster/lobby/crdt/version-vector.ts'
+import { LOBBY_LIMITS, LOBBY_RULES } from '../../../src/lobby/state/convergence-rules.ts'
+import { CrdtState } from '../../../src/lobby/state/crdt/crdt-state.ts'
+import { compareStamps, HybridClock } from '../../../src/lobby/state/crdt/hybrid-clock.ts'
+import type { OperationBody } from '../../../src/lobby/state/crdt/operation.ts'
+import { ShardEntries } from '../../../src/lobby/state/crdt/shard-entries.ts'
+import { dotsOf } from '../../../src/lobby/state/crdt/version-vector.ts'
 import { lifeOf, testHash } from './lobby-net.ts'
 
 const limits = { ...LOBBY_LIMITS, maxLinesPerChannel: 4, maxLines: 7 }

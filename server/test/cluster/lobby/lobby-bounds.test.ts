@@ -1,10 +1,10 @@
 import type { LobbyFilter } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../../scripts/rigs/rounds.ts'
-import { LOBBY_RULES } from '../../../src/cluster/lobby/convergence-rules.ts'
-import { ShardEntries } from '../../../src/cluster/lobby/crdt/shard-entries.ts'
-import { parseLobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
 import { SortedRoomPage } from '../../../src/lobby/sorted-room-page.ts'
+import { LOBBY_RULES } from '../../../src/lobby/state/convergence-rules.ts'
+import { ShardEntries } from '../../../src/lobby/state/crdt/shard-entries.ts'
+import { parseLobbyMessage } from '../../../src/lobby/state/lobby-messages.ts'
 import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf } from './lobby-net.ts'
 
 const ROOMS = rounds(20_000, 200_000)

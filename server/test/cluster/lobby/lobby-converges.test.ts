@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rotating, rounds } from '../../../../scripts/rigs/rounds.ts'
-import type { ShardId } from '../../../src/cluster/core/shard-id.ts'
-import { AWAY } from '../../../src/cluster/lobby/presence-table.ts'
+import type { ShardId } from '../../../src/core/shard-id.ts'
+import { AWAY } from '../../../src/lobby/state/presence-table.ts'
 import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf } from './lobby-net.ts'
 
 /** The rooms that all lobbies must list in the end, and all chat lines that were written. */

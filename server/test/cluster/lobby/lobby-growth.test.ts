@@ -1,13 +1,13 @@
 /** What the lobby's replication costs in a large cluster. With pushes to 3 members at a time, 13 shards are large. */
 import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
-import { LOBBY_LIMITS, LOBBY_RULES, type LobbyLimits } from '../../../src/cluster/lobby/convergence-rules.ts'
-import { CrdtState } from '../../../src/cluster/lobby/crdt/crdt-state.ts'
-import { DotStore } from '../../../src/cluster/lobby/crdt/dot-store.ts'
-import { MerkleTree } from '../../../src/cluster/lobby/crdt/merkle-tree.ts'
-import { ReplicatedShardEntries } from '../../../src/cluster/lobby/crdt/replicated-shard-entries.ts'
-import type { LobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
-import { Parties } from '../../../src/cluster/lobby/parties.ts'
+import { LOBBY_LIMITS, LOBBY_RULES, type LobbyLimits } from '../../../src/lobby/state/convergence-rules.ts'
+import { CrdtState } from '../../../src/lobby/state/crdt/crdt-state.ts'
+import { DotStore } from '../../../src/lobby/state/crdt/dot-store.ts'
+import { MerkleTree } from '../../../src/lobby/state/crdt/merkle-tree.ts'
+import { ReplicatedShardEntries } from '../../../src/lobby/state/crdt/replicated-shard-entries.ts'
+import type { LobbyMessage } from '../../../src/lobby/state/lobby-messages.ts'
+import { Parties } from '../../../src/lobby/state/parties.ts'
 import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf, testHash } from './lobby-net.ts'
 
 const upTo = (count: number) => Array.from({ length: count }, (_, index) => index + 1)

@@ -6,17 +6,17 @@ import { SeededRandom } from '@tickmesh/shared'
 import { expect } from 'vitest'
 import { SimulatedNetwork, type Weather } from '../../../../shared/test/network/simulated-network.ts'
 import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
-import type { ShardId } from '../../../src/cluster/core/shard-id.ts'
+import type { Membership } from '../../../src/core/membership.ts'
+import type { ShardId } from '../../../src/core/shard-id.ts'
 import {
   LOBBY_LIMITS,
   LOBBY_RULES,
   type LobbyLimits,
   type LobbyRules,
-} from '../../../src/cluster/lobby/convergence-rules.ts'
-import { Lobby } from '../../../src/cluster/lobby/lobby.ts'
-import type { OwnRoom } from '../../../src/cluster/lobby/lobby-api.ts'
-import { type LobbyMessage, parseLobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
-import type { Membership } from '../../../src/cluster/membership/membership.ts'
+} from '../../../src/lobby/state/convergence-rules.ts'
+import { Lobby } from '../../../src/lobby/state/lobby.ts'
+import type { OwnRoom } from '../../../src/lobby/state/lobby-api.ts'
+import { type LobbyMessage, parseLobbyMessage } from '../../../src/lobby/state/lobby-messages.ts'
 
 /** FNV-1a with a final mixing step, good enough to tell texts apart in tests. */
 export function testHash(text: string): number {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { Bans } from '../../../src/cluster/lobby/bans.ts'
-import { LOBBY_LIMITS, LOBBY_RULES } from '../../../src/cluster/lobby/convergence-rules.ts'
-import { CrdtState } from '../../../src/cluster/lobby/crdt/crdt-state.ts'
-import type { OperationBody } from '../../../src/cluster/lobby/crdt/operation.ts'
-import { parseLobbyMessage } from '../../../src/cluster/lobby/lobby-messages.ts'
-import { Parties } from '../../../src/cluster/lobby/parties.ts'
-import { ReplicatedSettings } from '../../../src/cluster/lobby/replicated-settings.ts'
+import { Bans } from '../../../src/lobby/state/bans.ts'
+import { LOBBY_LIMITS, LOBBY_RULES } from '../../../src/lobby/state/convergence-rules.ts'
+import { CrdtState } from '../../../src/lobby/state/crdt/crdt-state.ts'
+import type { OperationBody } from '../../../src/lobby/state/crdt/operation.ts'
+import { parseLobbyMessage } from '../../../src/lobby/state/lobby-messages.ts'
+import { Parties } from '../../../src/lobby/state/parties.ts'
+import { ReplicatedSettings } from '../../../src/lobby/state/replicated-settings.ts'
 import { lifeOf, testHash } from './lobby-net.ts'
 
 const options = { shardId: lifeOf(1), hash: testHash, limits: LOBBY_LIMITS, rules: LOBBY_RULES }

@@ -1,6 +1,6 @@
 /** What quick match does when many players come at once. Costs are counted in operations and round trips. */
 import { expect, it } from 'vitest'
-import type { Answer } from '../../../src/cluster/matchmaking/peer-rpc.ts'
+import type { Answer } from '../../../src/lobby/matchmaking/peer-rpc.ts'
 import { A, B, party, Rig, roomOf, SEATS_IN_ROOM } from './match-rig.ts'
 
 const crowd = (rig: Rig, count: number, shard = B) => Array.from({ length: count }, () => rig.seek(shard))

@@ -1,9 +1,9 @@
-import type { ListedRoom } from '../../../src/cluster/lobby/lobby-api.ts'
-import type { MatchCriteria } from '../../../src/cluster/matchmaking/criteria.ts'
-import { Matchmaker, SEATS } from '../../../src/cluster/matchmaking/matchmaker.ts'
-import type { RoomList } from '../../../src/cluster/matchmaking/open-rooms.ts'
-import { type Answer, PeerRpc } from '../../../src/cluster/matchmaking/peer-rpc.ts'
-import type { RpcMessage } from '../../../src/cluster/matchmaking/rpc-messages.ts'
+import type { MatchCriteria } from '../../../src/lobby/matchmaking/criteria.ts'
+import { Matchmaker, SEATS } from '../../../src/lobby/matchmaking/matchmaker.ts'
+import type { RoomList } from '../../../src/lobby/matchmaking/open-rooms.ts'
+import { type Answer, PeerRpc } from '../../../src/lobby/matchmaking/peer-rpc.ts'
+import type { RpcMessage } from '../../../src/lobby/matchmaking/rpc-messages.ts'
+import type { ListedRoom } from '../../../src/lobby/state/lobby-api.ts'
 
 export const [A, B] = ['aaaaaaaaaaaaaaaa', 'bbbbbbbbbbbbbbbb']
 export const SEATS_IN_ROOM = 4

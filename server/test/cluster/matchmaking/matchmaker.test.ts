@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { SEATS } from '../../../src/cluster/matchmaking/matchmaker.ts'
-import type { Answer } from '../../../src/cluster/matchmaking/peer-rpc.ts'
-import { parseRpcMessage } from '../../../src/cluster/matchmaking/rpc-messages.ts'
+import { SEATS } from '../../../src/lobby/matchmaking/matchmaker.ts'
+import type { Answer } from '../../../src/lobby/matchmaking/peer-rpc.ts'
+import { parseRpcMessage } from '../../../src/lobby/matchmaking/rpc-messages.ts'
 import { A, B, party, Rig, roomOf, SEATS_IN_ROOM } from './match-rig.ts'
 
 describe('the matchmaker', () => {

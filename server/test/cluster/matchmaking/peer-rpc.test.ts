@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Answer } from '../../../src/cluster/matchmaking/peer-rpc.ts'
+import type { Answer } from '../../../src/lobby/matchmaking/peer-rpc.ts'
 import { A, B, Rig } from './match-rig.ts'
 
 /** Shard B calls shard A, which counts the calls that it carries out. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { Search } from '../../../src/cluster/matchmaking/queue-messages.ts'
-import { RankedQueues } from '../../../src/cluster/matchmaking/ranked-queues.ts'
+import type { Search } from '../../../src/lobby/matchmaking/queue-messages.ts'
+import { RankedQueues } from '../../../src/lobby/matchmaking/ranked-queues.ts'
 
 function start(count: number, size = 1) {
   const pool = { queue: 'ranked', version: 'one', teams: 2, size }

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import type { ListedRoom } from '../../../src/cluster/lobby/lobby-api.ts'
-import { type MatchCriteria, suitability } from '../../../src/cluster/matchmaking/criteria.ts'
-import { RoomIndex } from '../../../src/cluster/matchmaking/room-index.ts'
+import { type MatchCriteria, suitability } from '../../../src/lobby/matchmaking/criteria.ts'
+import { RoomIndex } from '../../../src/lobby/matchmaking/room-index.ts'
+import type { ListedRoom } from '../../../src/lobby/state/lobby-api.ts'
 import { party } from './match-rig.ts'
 
 const EMPTY = { owner: 'new', url: '', epoch: { generation: 1, view: 1, k: 1 }, state: 'open', players: 0 } as const

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { FailureDetector } from '../../../src/cluster/membership/failure-detector.ts'
-import type { Membership } from '../../../src/cluster/membership/membership.ts'
 import { SlowShardTracker } from '../../../src/cluster/membership/slow-shard-tracker.ts'
+import type { Membership } from '../../../src/core/membership.ts'
 
 const MEMBERS = ['aa', 'bb'].map((life) => ({ life })) as unknown as Membership['members']
 

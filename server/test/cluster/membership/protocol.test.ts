@@ -4,9 +4,9 @@ import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import { MembershipHistory } from '../../../src/cluster/consensus/membership-history.ts'
 import { chooseVoters } from '../../../src/cluster/membership/choose-voters.ts'
 import { MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/membership/lease-rules.ts'
-import { compareMemberships } from '../../../src/cluster/membership/membership.ts'
 import { type HistoryMessage, parseMembershipMessage } from '../../../src/cluster/membership/messages.ts'
 import { rememberedQuorums } from '../../../src/cluster/membership/saved-membership.ts'
+import { compareMemberships } from '../../../src/core/membership.ts'
 import { type Machine, Rig } from './rig.ts'
 
 function namesOf(machine: Machine): string {

@@ -5,13 +5,13 @@
 import { SimulatedNetwork } from '../../../../shared/test/network/simulated-network.ts'
 import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
 import { MembershipProtocol } from '../../../src/cluster/consensus/protocol.ts'
-import type { PeerLane } from '../../../src/cluster/core/protocol-interface.ts'
-import { drawShardId } from '../../../src/cluster/core/shard-id.ts'
 import type { Bootstrap, SavedMembership } from '../../../src/cluster/membership/api.ts'
 import { type LeaseTimes, MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/membership/lease-rules.ts'
-import { compareMemberships, type Membership, memberOf } from '../../../src/cluster/membership/membership.ts'
 import { type MembershipMessage, parseMembershipMessage } from '../../../src/cluster/membership/messages.ts'
 import type { AuthorityLink } from '../../../src/cluster/membership/tie-breaker-api.ts'
+import { compareMemberships, type Membership, memberOf } from '../../../src/core/membership.ts'
+import type { PeerLane } from '../../../src/core/protocol-interface.ts'
+import { drawShardId } from '../../../src/core/shard-id.ts'
 
 export interface RigOptions {
   readonly seed?: number

@@ -2,8 +2,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { chooseVoters, spreadVoters } from '../../../src/cluster/membership/choose-voters.ts'
-import { type Member, survivableLosses } from '../../../src/cluster/membership/membership.ts'
 import { chooseChange } from '../../../src/cluster/membership/next-membership.ts'
+import { type Member, survivableLosses } from '../../../src/core/membership.ts'
 import { memberOf, membershipOf } from '../ownership/test-membership.ts'
 import { type Machine, Rig } from './rig.ts'
 

@@ -6,13 +6,13 @@
  * ticks.
  */
 
-import { compareEpochs, type Membership, type RoomEpoch } from '../../../src/cluster/membership/membership.ts'
 import type { MigrationCallbacks, MoveParts } from '../../../src/cluster/migration/migration-api.ts'
 import type { MigrationMessage } from '../../../src/cluster/migration/migration-messages.ts'
 import type { MoveRules, MoveTimes } from '../../../src/cluster/migration/migration-rules.ts'
 import { MigrationState } from '../../../src/cluster/migration/migration-state.ts'
 import { Migrations } from '../../../src/cluster/migration/migrations.ts'
-import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
+import { compareEpochs, type Membership, type RoomEpoch } from '../../../src/core/membership.ts'
+import type { LocateAnswer } from '../../../src/core/room-location.ts'
 import type { Model } from '../model/explore.ts'
 import { lifeOf, memberOf, membershipOf, numbers } from '../ownership/test-membership.ts'
 

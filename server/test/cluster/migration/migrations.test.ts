@@ -1,11 +1,11 @@
 import fc from 'fast-check'
 import { describe, expect, it, test } from 'vitest'
-import type { ShardId } from '../../../src/cluster/core/shard-id.ts'
-import type { RoomEpoch } from '../../../src/cluster/membership/membership.ts'
 import type { MigrationCallbacks, MoveOutcome, MoveParts } from '../../../src/cluster/migration/migration-api.ts'
 import { type MigrationMessage, parseMigrationMessage } from '../../../src/cluster/migration/migration-messages.ts'
 import { Migrations } from '../../../src/cluster/migration/migrations.ts'
 import type { CopiedRoom } from '../../../src/cluster/standby/standby-api.ts'
+import type { RoomEpoch } from '../../../src/core/membership.ts'
+import type { ShardId } from '../../../src/core/shard-id.ts'
 import { lifeOf, memberOf, membershipOf, numbers } from '../ownership/test-membership.ts'
 
 const [OWNER, TARGET] = [lifeOf(0), lifeOf(1)]

@@ -1,9 +1,9 @@
 import { SeededRandom } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../../scripts/rigs/rounds.ts'
-import type { ShardId } from '../../../src/cluster/core/shard-id.ts'
-import type { Membership } from '../../../src/cluster/membership/membership.ts'
 import { MovePlanner, type Plan } from '../../../src/cluster/migration/move-planner.ts'
+import type { Membership } from '../../../src/core/membership.ts'
+import type { ShardId } from '../../../src/core/shard-id.ts'
 import { STRAINED_LOAD } from '../../../src/tick/reported-load.ts'
 import { lifeOf, memberOf, membershipOf, numbers } from '../ownership/test-membership.ts'
 

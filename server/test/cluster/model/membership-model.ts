@@ -19,9 +19,9 @@
  * - Any member may become the next owner, as if all had a copy of the room.
  */
 
-import type { MembershipId } from '../../../src/cluster/core/membership-id.ts'
 import type { LeaseTimes, MembershipRules } from '../../../src/cluster/membership/lease-rules.ts'
-import { majorityOf } from '../../../src/cluster/membership/membership.ts'
+import { majorityOf } from '../../../src/core/membership.ts'
+import type { MembershipId } from '../../../src/core/membership-id.ts'
 import type { Model } from './explore.ts'
 import { epochOf, type Layout, type LeaseMessage, layoutOf, packMessage, unpackMessage, WORDS } from './layout.ts'
 

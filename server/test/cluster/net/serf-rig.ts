@@ -12,7 +12,7 @@ import { PreviousGenerationShards } from '../../../src/cluster/membership/previo
 import { type ClusterOptions, checkClusterOptions } from '../../../src/cluster/net/cluster-options.ts'
 import { Keyring } from '../../../src/cluster/net/keyring.ts'
 import type { ClusterStatus } from '../../../src/cluster/node/cluster-node-api.ts'
-import type { CreateRequest, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
+import type { CreateRequest, LocateAnswer } from '../../../src/core/room-location.ts'
 import { ClusterAdmin } from '../../../src/shard/cluster-admin.ts'
 import { ClusterRuntime, type RuntimeCounts, type RuntimeEvents } from '../../../src/shard/cluster-runtime.ts'
 import { RoomFinder } from '../../../src/shard/room-finder.ts'

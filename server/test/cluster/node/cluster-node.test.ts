@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest'
 import { parseMessage } from '../../../src/cluster/node/network.ts'
 import { ShardAddresses } from '../../../src/cluster/node/shard-addresses.ts'
-import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
+import type { LocateAnswer } from '../../../src/core/room-location.ts'
 import { NodesRig } from './nodes-rig.ts'
 
 const LIFE = '00000000000000aa'

@@ -1,7 +1,7 @@
 /** Counts what a shard reads for one change. None of it may grow with the number of members or rooms. */
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { memberOf, oldestOf } from '../../../src/cluster/membership/membership.ts'
 import { Ownership } from '../../../src/cluster/ownership/ownership.ts'
+import { memberOf, oldestOf } from '../../../src/core/membership.ts'
 import { MigrationHistory } from '../../../src/operations/dashboard/migration-history.ts'
 import { hash, lifeOf, membershipOf, memberOf as newMember, numbers } from '../ownership/test-membership.ts'
 import { NodesRig } from './nodes-rig.ts'

@@ -1,14 +1,14 @@
 /** Shards with a real `ClusterNode` each, on the simulated network. Their rooms are only names, unless a test brings real ones. */
 import { type NetworkOptions, SimulatedNetwork } from '../../../../shared/test/network/simulated-network.ts'
 import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
-import { drawShardId } from '../../../src/cluster/core/shard-id.ts'
 import type { SavedMembership } from '../../../src/cluster/membership/api.ts'
 import { LEASE_TIMES } from '../../../src/cluster/membership/default-timeouts.ts'
 import { MEMBERSHIP_RULES } from '../../../src/cluster/membership/lease-rules.ts'
-import type { RoomEpoch } from '../../../src/cluster/membership/membership.ts'
 import { ClusterNode } from '../../../src/cluster/node/cluster-node.ts'
 import type { ClusterNodeHost, ClusterNodeOptions, PeerEnvelope } from '../../../src/cluster/node/cluster-node-api.ts'
 import type { CopyClaim } from '../../../src/cluster/ownership/api.ts'
+import type { RoomEpoch } from '../../../src/core/membership.ts'
+import { drawShardId } from '../../../src/core/shard-id.ts'
 import { hash } from '../ownership/test-membership.ts'
 import { NO_MOVES } from './no-migrations.ts'
 

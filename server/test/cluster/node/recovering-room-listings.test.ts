@@ -1,8 +1,8 @@
 /** Tests what the lobbies of other shards show of a room whose owner has died. */
 import { describe, expect, it } from 'vitest'
-import type { Lobby } from '../../../src/cluster/lobby/lobby.ts'
-import type { ListedRoom } from '../../../src/cluster/lobby/lobby-api.ts'
 import { RecoveringRoomListings } from '../../../src/cluster/node/recovering-room-listings.ts'
+import type { Lobby } from '../../../src/lobby/state/lobby.ts'
+import type { ListedRoom } from '../../../src/lobby/state/lobby-api.ts'
 import { lifeOf, memberOf, membershipOf } from '../ownership/test-membership.ts'
 import type { NodesRig } from './nodes-rig.ts'
 import { dies, runnersOf, runningRoom } from './owner-dies.ts'

@@ -1,6 +1,6 @@
 /** Tests where new rooms run while shards with two versions of the game are in one cluster. */
 import { expect, it } from 'vitest'
-import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
+import type { LocateAnswer } from '../../../src/core/room-location.ts'
 import { idWith } from './ids-with.ts'
 import { Rig } from './rooms-rig.ts'
 import { lifeOf, memberOf, membershipOf, numbers } from './test-membership.ts'

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
-import type { Member } from '../../../src/cluster/membership/membership.ts'
 import { makeRing } from '../../../src/cluster/ownership/hash-ring.ts'
+import type { Member } from '../../../src/core/membership.ts'
 import { hash, memberOf, membershipOf, numbers } from './test-membership.ts'
 
 const ROOMS = numbers(20_000).map((number) => `room-${number}`)

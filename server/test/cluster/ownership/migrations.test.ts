@@ -1,7 +1,7 @@
 /** Tests what the coordinator of a room does when the room moves to another shard. */
 import { describe, expect, it } from 'vitest'
-import { compareEpochs } from '../../../src/cluster/membership/membership.ts'
 import type { RoomRules } from '../../../src/cluster/ownership/ownership-rules.ts'
+import { compareEpochs } from '../../../src/core/membership.ts'
 import { idWith } from './ids-with.ts'
 import { BAD, FAIR, Rig } from './rooms-rig.ts'
 import { lifeOf, memberOf, membershipOf, numbers } from './test-membership.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../../scripts/rigs/rounds.ts'
-import type { LocateAnswer } from '../../../src/cluster/ownership/api.ts'
+import type { LocateAnswer } from '../../../src/core/room-location.ts'
 import { STRAINED_LOAD } from '../../../src/tick/reported-load.ts'
 import { idsWith, idWith } from './ids-with.ts'
 import { BAD, Rig } from './rooms-rig.ts'

@@ -6,12 +6,13 @@
 import { SeededRandom } from '@tickmesh/shared'
 import { SimulatedNetwork, type Weather } from '../../../../shared/test/network/simulated-network.ts'
 import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
-import type { ShardId } from '../../../src/cluster/core/shard-id.ts'
-import { compareEpochs, type Membership, type RoomEpoch } from '../../../src/cluster/membership/membership.ts'
-import type { CopyClaim, CreateRequest, LocateAnswer } from '../../../src/cluster/ownership/api.ts'
+import type { CopyClaim } from '../../../src/cluster/ownership/api.ts'
 import { parseRoomMessage, type RoomMessage } from '../../../src/cluster/ownership/messages.ts'
 import { Ownership } from '../../../src/cluster/ownership/ownership.ts'
 import { ROOM_RULES, type RoomRules } from '../../../src/cluster/ownership/ownership-rules.ts'
+import { compareEpochs, type Membership, type RoomEpoch } from '../../../src/core/membership.ts'
+import type { CreateRequest, LocateAnswer } from '../../../src/core/room-location.ts'
+import type { ShardId } from '../../../src/core/shard-id.ts'
 import { hash, lifeOf, memberOf, membershipOf, numbers } from './test-membership.ts'
 
 export const FAIR: Weather = { delayMs: 1, spreadMs: 4 }

@@ -1,6 +1,6 @@
 /** Members and memberships for tests, and the hash function that shards use. */
 import xxhash from 'xxhash-wasm'
-import type { Member, Membership } from '../../../src/cluster/membership/membership.ts'
+import type { Member, Membership } from '../../../src/core/membership.ts'
 
 const { h32 } = await xxhash()
 

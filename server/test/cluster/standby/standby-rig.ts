@@ -4,12 +4,12 @@
  */
 import { SimulatedNetwork, type Weather } from '../../../../shared/test/network/simulated-network.ts'
 import { SimulatedProcess } from '../../../../shared/test/network/simulated-process.ts'
-import type { PeerLane } from '../../../src/cluster/core/protocol-interface.ts'
-import type { ShardId } from '../../../src/cluster/core/shard-id.ts'
-import { compareEpochs, type Membership, type RoomEpoch } from '../../../src/cluster/membership/membership.ts'
 import { Standby } from '../../../src/cluster/standby/standby.ts'
 import { parseStandbyMessage, type StandbyMessage } from '../../../src/cluster/standby/standby-messages.ts'
 import { STANDBY_RULES, type StandbyRules } from '../../../src/cluster/standby/standby-rules.ts'
+import { compareEpochs, type Membership, type RoomEpoch } from '../../../src/core/membership.ts'
+import type { PeerLane } from '../../../src/core/protocol-interface.ts'
+import type { ShardId } from '../../../src/core/shard-id.ts'
 import type { Keyframe, StandbyMode, StandbyReplica, TickRecord } from '../../../src/room/match/standby-stream.ts'
 import { lifeOf, memberOf, membershipOf, numbers } from '../ownership/test-membership.ts'
 

@@ -1,8 +1,8 @@
 /** Tests how the URL of an authority is read. Nothing here contacts a store. */
 import { expect, it } from 'vitest'
 import { openAuthority } from '../../../src/cluster/net/tie-breakers/open-authority.ts'
-import { loadPg } from '../../../src/cluster/net/tie-breakers/postgres-connections.ts'
-import { parseStoreUrl } from '../../../src/cluster/net/tie-breakers/store-url.ts'
+import { loadPg } from '../../../src/store-client/postgres-connections.ts'
+import { parseStoreUrl } from '../../../src/store-client/store-url.ts'
 
 it.each([
   ['etcd://localhost/game', 'etcd://localhost:2379/game'],

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { type AddressInfo, BlockList, createServer } from 'node:net'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { openAuthority } from '../../../src/cluster/net/tie-breakers/open-authority.ts'
-import { isInPrivateNetwork } from '../../../src/cluster/net/tie-breakers/private-network.ts'
+import { isInPrivateNetwork } from '../../../src/store-client/private-network.ts'
 
 const SSL_REQUEST_BYTES = 8
 afterEach(() => void vi.restoreAllMocks())

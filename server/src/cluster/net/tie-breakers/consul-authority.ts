@@ -1,6 +1,13 @@
 /** Keeps the authority's text under one key of Consul's KV store. */
 import { randomInt } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
+import {
+  badStoreUrl,
+  formatHost,
+  parseStoreUrl,
+  type StoreHost,
+  type StoreUrl,
+} from '../../../store-client/store-url.ts'
 import type { Stored } from '../../membership/tie-breaker-api.ts'
 import type { Authority } from './store-api.ts'
 import {
@@ -10,7 +17,6 @@ import {
   type StoreHttpClient,
   type StoreRequest,
 } from './store-http-client.ts'
-import { badStoreUrl, formatHost, parseStoreUrl, type StoreHost, type StoreUrl } from './store-url.ts'
 import { readTokenFile } from './token-file.ts'
 
 const FORM = {

@@ -2,10 +2,16 @@
 
 import { NetError } from '@tickmesh/shared'
 import { parseJson } from '@tickmesh/shared/internal'
+import {
+  badStoreUrl,
+  formatHost,
+  parseStoreUrl,
+  type StoreHost,
+  type StoreUrl,
+} from '../../../store-client/store-url.ts'
 import type { Stored } from '../../membership/tie-breaker-api.ts'
 import type { Authority } from './store-api.ts'
 import { HTTP_PARAMETERS, httpClientFor, type StoreAnswer, type StoreHttpClient } from './store-http-client.ts'
-import { badStoreUrl, formatHost, parseStoreUrl, type StoreHost, type StoreUrl } from './store-url.ts'
 
 const FORM = { example: 'etcd://user:password@host:2379/my-game', defaultPort: 2379, parameters: HTTP_PARAMETERS }
 

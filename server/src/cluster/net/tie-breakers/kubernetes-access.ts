@@ -1,8 +1,8 @@
 /** Finds the Kubernetes API server and the credentials for it: in the authority's URL, or else in the pod. */
 import { join } from 'node:path'
 import { NetError } from '@tickmesh/shared'
-import { readStoreTls, type StoreTls, storeTlsOf } from './store-tls.ts'
-import { badStoreUrl, formatHost, parseStoreUrl, type StoreHost } from './store-url.ts'
+import { readStoreTls, type StoreTls, storeTlsOf } from '../../../store-client/store-tls.ts'
+import { badStoreUrl, formatHost, parseStoreUrl, type StoreHost } from '../../../store-client/store-url.ts'
 import { readTokenFile } from './token-file.ts'
 
 /** What Kubernetes gives each container. */

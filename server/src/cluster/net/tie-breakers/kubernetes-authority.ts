@@ -3,11 +3,11 @@
 import { randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
 import { parseJson } from '@tickmesh/shared/internal'
+import { badStoreUrl, formatHost, parseStoreUrl } from '../../../store-client/store-url.ts'
 import type { Stored } from '../../membership/tie-breaker-api.ts'
 import { type KubernetesAccess, kubernetesAccessOf, type Pod } from './kubernetes-access.ts'
 import type { Authority } from './store-api.ts'
 import { StoreHttpClient, type StoreRequest } from './store-http-client.ts'
-import { badStoreUrl, formatHost, parseStoreUrl } from './store-url.ts'
 import { readTokenFile } from './token-file.ts'
 
 const FORM = {

@@ -1,8 +1,8 @@
 /** Keeps the authority's text in one row of the table `tickmesh_authority` in PostgreSQL. */
 import { randomUUID } from 'node:crypto'
+import { closeToPublic } from '../../../store-client/postgres-revoke-public.ts'
+import { postgresAt, postgresProblem, sqlStateOf } from '../../../store-client/postgres-url.ts'
 import { AUTHORITY_TIMEOUT_MS, type Stored } from '../../membership/tie-breaker-api.ts'
-import { closeToPublic } from './postgres-revoke-public.ts'
-import { postgresAt, postgresProblem, sqlStateOf } from './postgres-url.ts'
 import type { Authority } from './store-api.ts'
 
 const NOTHING: Stored = { value: undefined, revision: '' }

@@ -3,10 +3,10 @@ import { Agent, type IncomingHttpHeaders, type IncomingMessage, request } from '
 import { Agent as TlsAgent } from 'node:https'
 import { createConnection, type NetConnectOpts, type Socket } from 'node:net'
 import { NetError } from '@tickmesh/shared'
-import { connectionError } from './connection-error.ts'
-import { keepInPrivateNetwork } from './private-network.ts'
-import { readStoreTls, type StoreTls, storeTlsOf, TLS_PARAMETERS } from './store-tls.ts'
-import { formatHost, type StoreHost } from './store-url.ts'
+import { connectionError } from '../../../store-client/connection-error.ts'
+import { keepInPrivateNetwork } from '../../../store-client/private-network.ts'
+import { readStoreTls, type StoreTls, storeTlsOf, TLS_PARAMETERS } from '../../../store-client/store-tls.ts'
+import { formatHost, type StoreHost } from '../../../store-client/store-url.ts'
 
 /** The stored text has at most 16 kB. This leaves room for any encoding of it. */
 const MAX_ANSWER_BYTES = 1 << 20
