@@ -1,3 +1,4 @@
+// @module-tag long
 /** After an outage, a client keeps the predicted events that have happened on the server, and withdraws the others. */
 import type { Room } from '@tickmesh/client'
 import { button, defineGame, int, type Predict, press } from '@tickmesh/shared'
@@ -103,7 +104,7 @@ async function outage(match: Awaited<ReturnType<typeof play>>, ms: number) {
   await lab.run(1_200)
 }
 
-describe('after a reconnect', { tags: ['long'] }, () => {
+describe('after a reconnect', () => {
   it.each([2_600, 5_000])('%d ms later, only the events of refused presses are withdrawn', async (ms) => {
     const match = await play()
     await outage(match, ms)
@@ -279,7 +280,7 @@ function listenToAviary(room: Room<ShapeOf<ReturnType<typeof aviaryOf>['game']>>
 describe.each(['no interest', 'distance', 'visible'] as const)('the events of others, with %s,', (sight) => {
   const whole = { breaks: [[], [], []], hasHeard: true, hasSecrets: sight === 'no interest' }
 
-  it.each(['move', 'fail'] as const)('play once each if the room must %s', { tags: ['long'] }, async (how) => {
+  it.each(['move', 'fail'] as const)('play once each if the room must %s', async (how) => {
     const match = new MigratingMatch(
       { ...aviaryOf(sight), hands: () => () => ({}) },
       { seed: 1, rttMs: 60, players: 3 },
@@ -292,7 +293,7 @@ describe.each(['no interest', 'distance', 'visible'] as const)('the events of ot
     for (const result of results) expect(result()).toEqual(whole)
   })
 
-  it('play once each after a short reconnect', { tags: ['long'] }, async () => {
+  it('play once each after a short reconnect', async () => {
     const lab = new Lab({ ...aviaryOf(sight), seed: 1 })
     const connection = new InterruptibleConnection({ rttMs: 60 })
     const { path, tapClient, redials } = connection
@@ -308,7 +309,7 @@ describe.each(['no interest', 'distance', 'visible'] as const)('the events of ot
   })
 })
 
-it('a bird that comes into view during an outage keeps its earlier songs to itself', { tags: ['long'] }, async () => {
+it('a bird that comes into view during an outage keeps its earlier songs to itself', async () => {
   const lab = new Lab({ ...aviaryOf('visible'), seed: 1 })
   const connection = new InterruptibleConnection({ rttMs: 60 })
   const { path, tapClient, redials } = connection

@@ -28,6 +28,7 @@ export const LEFT_OUT: readonly string[] = [
   'returns (a number|too much) fails without details',
   "a request rejects for the caller's mistakes",
   "in 'development', a kept entity keeps its last values",
+  'explains why it cannot be written once it is despawned',
   'gets the warnings of its client in the console',
   // They expect a development check.
   'a platformRef (must look in the mesh|is refused with)',

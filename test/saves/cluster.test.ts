@@ -116,7 +116,9 @@ describe.each([false, true])('with lasting: %s', (lasting) => {
     ['a planned move', town],
     ['an upgrade', townGame({ build: 'two', mostWorth: 99 })],
   ])('%s carries unsaved changes, and migrates the characters', { tags: ['long'], meta: moves }, async (_, game) => {
-    const cluster = await new Cluster({ lasting }, { character: newer }, game).play()
+    // The coin was made of a character's gold, and the migration leaves its worth right.
+    const next = { character: newer, upgrade: { keepCopies: true } }
+    const cluster = await new Cluster({ lasting }, next, game).play()
     // After an upgrade, the room waits for its pages to reload.
     expect(cluster.move(game === town ? 500 : 10_500)).toEqual(['moved'])
     expect(cluster.watch.rows.get('player:main:ann')).toMatchObject({ version: 1, data: '{"gold":7,"isNew":true}' })

@@ -55,9 +55,16 @@ describe.each(MODES)('in $mode, a kept entity', ({ development }) => {
     await lab.run(100)
     for (const gone of [rock, shown]) expect(toPlain(gone)).toMatchObject({ ...ROCK, id, alive: false })
     const write = () => Object.assign(rock, { size: 99 })
-    expect(write).toThrow(/this entity is gone.*Check `alive`.*keep its `id`/)
+    expect(write).toThrow(expect.objectContaining({ code: 'READ_ONLY' }))
     room.despawn(rock)
     expect([rock.size, last.size, last.alive]).toEqual([40, 1, true])
+  })
+
+  it('explains why it cannot be written once it is despawned', async () => {
+    const { room } = await playQuarry(development)
+    const rock = room.spawn('rock', ROCK)
+    room.despawn(rock)
+    expect(() => Object.assign(rock, { size: 99 })).toThrow(/this entity is gone.*Check `alive`.*keep its `id`/)
   })
 
   it('stays gone when a later player on its seat spawns an entity with the same id', async () => {

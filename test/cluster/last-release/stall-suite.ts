@@ -1,7 +1,7 @@
 /** Clients and servers of the last release and of this one play through stalls together. */
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
-import { CONTROL, createLinkPair, decodeControl, Impairment, type Link } from '@tickmesh/shared/internal'
+import { createLinkPair, Impairment } from '@tickmesh/shared/internal'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { FrozenLink } from '../../netcode/frozen-link.ts'
 import { folderOfRelease, LAST_RELEASE } from './peers.ts'
@@ -29,14 +29,7 @@ async function play(server: Side, client: Side, ordered: boolean) {
   const delay = () => new Impairment({ delayMs: 20 })
   const [near, far] = createLinkPair(lab.scheduler, delay(), delay(), { ordered })
   const [uplink, downlink] = [new FrozenLink(!ordered), new FrozenLink(!ordered)]
-  const fromServer: unknown[] = []
-  const serverEnd = downlink.tap(far)
-  const send: Link['send'] = (lane, bytes) => {
-    // The order of a control message's fields does not matter.
-    fromServer.push(bytes[0] === CONTROL ? decodeControl(bytes.slice(1)) : Buffer.from(bytes).toString('hex'))
-    serverEnd.send(lane, bytes)
-  }
-  lab.host.accept({ ...serverEnd, send })
+  lab.host.accept(downlink.tap(far))
   const move = { x: 0, y: 0 }
   const options = { link: 'websocket', sample: () => ({ move }), development: false } as const
   const game = client.runnerGame()
@@ -59,8 +52,7 @@ async function play(server: Side, client: Side, ordered: boolean) {
     expect(lab.host.runner.roomNamed('main')?.match.sim.world.byName.runner?.ownedBy(1)).toMatchObject(drawn)
     return { ...drawn, corrections: room.stats.ownCorrections }
   }
-  const results = [await stall([uplink], 700), await stall([uplink, downlink], 1_800)] as const
-  return { results, fromServer }
+  return [await stall([uplink], 700), await stall([uplink, downlink], 1_800)] as const
 }
 
 export function playsThroughStalls(): void {
@@ -75,16 +67,19 @@ export function playsThroughStalls(): void {
       before = await play(release, release, ordered)
     }, 120_000)
 
-    it('its client gets the same messages from both servers', async () => {
-      expect(await play(TODAY, release, ordered)).toEqual(before)
+    it('its client plays alike on this server, which also runs the jump in the long stall', async () => {
+      const [short, long] = await play(TODAY, release, ordered)
+      expect(short).toEqual(before[0])
+      expect(long).toMatchObject({ x: before[1].x, jumps: 2 })
+      expect(long.corrections).toBeLessThanOrEqual(before[1].corrections)
     })
 
     it('both clients play alike on its server', async () => {
-      expect((await play(release, TODAY, ordered)).results).toEqual(before.results)
+      expect(await play(release, TODAY, ordered)).toEqual(before)
     })
 
     it('the run in a stall counts in full', () => {
-      expect(before.results[0]).toEqual({ x: (RUN_MS * 60) / 1000, jumps: 1, corrections: 0 })
+      expect(before[0]).toEqual({ x: (RUN_MS * 60) / 1000, jumps: 1, corrections: 0 })
     })
   })
 }

@@ -9,6 +9,7 @@ import {
   linear,
   NO_ENTITY,
   parentRef,
+  publicInput,
   type Shape,
   stick,
 } from 'tickmesh'
@@ -50,7 +51,7 @@ function towing({ predict, lags = false, swings = false, isAttached = false }: T
     tickRate: 20,
     maxPlayers: 2,
     ...(predict && { predict }),
-    input: { move: stick() },
+    input: { move: publicInput(stick()) },
     entities: {
       tractor: {
         fields: { ...at, lastX: place, lastY: place },

@@ -1,5 +1,5 @@
 /** A game that uses all that bodies can do, in 2D or in 3D. Lengths are in metres, and y points up. */
-import { bool, defineGame, entityRef, int, press, stick } from 'tickmesh'
+import { bool, defineGame, entityRef, int, press, publicInput, stick } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { physics3d } from 'tickmesh/physics3d'
 
@@ -76,7 +76,7 @@ export function makePlayground(
     tickRate: 60,
     snapshotRate: 20,
     maxPlayers: 4,
-    input: { move: stick(), jump: press(), shoot: press(), toss: press() },
+    input: { move: publicInput(stick()), jump: press(), shoot: press(), toss: press() },
     messages: { toServer: { shove: {} } },
     entities: {
       player: {
