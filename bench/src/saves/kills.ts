@@ -15,7 +15,7 @@ import { SeededRandom } from '@tickmesh/shared'
 import { eventually } from '../../../scripts/rigs/eventually.ts'
 import { freePort, freePorts } from '../../../scripts/rigs/free-ports.ts'
 import { progress } from '../report.ts'
-import type { RunningRoom, ShardStatus } from '../shards/shard-messages.ts'
+import type { ShardStatus } from '../shards/shard-messages.ts'
 import { Shards } from '../shards/shards.ts'
 import { READ_ROWS } from './coins/coin-census.ts'
 import { postgresDatabase, sqliteDatabase } from './databases.ts'
@@ -41,9 +41,6 @@ const CENSUS_EVERY_MS = 250
 const OUTAGE_MS = 2_000
 const LOCKED_CHARACTERS = 'SELECT key FROM tickmesh_saved WHERE run IS NOT NULL AND account IS NOT NULL'
 
-/** Right after a takeover, the owner lists its new standby before that one knows that it may resume the room. */
-const hasStandby = ({ standbys, heldTick }: RunningRoom) => standbys.length > 0 && heldTick >= 0
-
 /** Each kill waits until all rooms have an owner and a standby. So no accepted act may be lost. */
 export async function killShards({ built, kills, seed }: KillPlan): Promise<KillResult> {
   const random = new SeededRandom(seed)
@@ -58,7 +55,7 @@ export async function killShards({ built, kills, seed }: KillPlan): Promise<Kill
     state !== 'lost' && owners().every((shard) => shard.room(id) === undefined)
   const isSafe = () =>
     owners().length > 0 &&
-    owners().every(({ status }) => status.rooms.every(hasStandby)) &&
+    owners().every(({ status }) => status.rooms.every(({ standbys }) => standbys.length > 0)) &&
     !shards.living.some(({ status }) => status.listed.some(isOrphaned))
   let counting: NodeJS.Timeout | undefined
   try {

@@ -33,8 +33,6 @@ export interface ShardEvent {
 export interface RunningRoom {
   readonly id: string
   readonly tick: number
-  /** The newest tick that this owner has committed. -1 until a standby knows that its copy is complete. */
-  readonly heldTick: number
   readonly mode: string
   readonly epoch: RoomEpoch
   /** The ids of the shards that have a complete copy of the room. */

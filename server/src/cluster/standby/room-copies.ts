@@ -105,6 +105,7 @@ export class RoomCopies {
   dropOutdated(room: string, epoch: RoomEpoch, nowMs: number): void {
     this.fence(room, epoch, nowMs)
     const copy = this.#copies.get(room)
+    if (copy?.standing === 'inherited' && isSameEpoch(copy.epoch, epoch)) copy.standing = 'incomplete'
     if (copy === undefined || !this.#context.rules.isRefused(copy.epoch, epoch)) return
     this.#copies.delete(room)
     copy.replica.close()
@@ -167,7 +168,7 @@ export class RoomCopies {
     const offered = { owner: from, epoch, line, tick: first }
     if (rules.fits(copy, offered) === 'refuse') return
     copy.heardMs = nowMs
-    copy.isHolder ||= counts
+    if (counts) copy.standing = 'confirmed'
     let isContiguous = true
     let tick = first - 1
     for (let i = 0; i + 1 < records.length && isContiguous && !copy.isFull; i += 2) {
@@ -284,7 +285,7 @@ export class RoomCopies {
     const before = this.#copies.get(room)
     before?.replica.close()
     const copy = new RoomCopy({ id: room, owner, epoch, line }, replica, nowMs)
-    copy.isHolder = before?.owner === owner && isSameEpoch(before.epoch, epoch) && before.isHolder
+    if (before?.isHolder === true) copy.standing = isSameEpoch(before.epoch, epoch) ? before.standing : 'inherited'
     this.#copies.set(room, copy)
     this.fence(room, epoch, nowMs)
     this.#context.send(owner, acknowledgementOf(copy))
@@ -296,8 +297,8 @@ export class RoomCopies {
   }
 }
 
-function acknowledgementOf({ id, epoch, line, tick, isHolder }: RoomCopy): StandbyMessage {
-  return { t: 'held', room: id, epoch, line, tick, counts: isHolder }
+function acknowledgementOf({ id, epoch, line, tick, standing }: RoomCopy): StandbyMessage {
+  return { t: 'held', room: id, epoch, line, tick, counts: standing === 'confirmed' }
 }
 
 function streamOf({ id, epoch, line }: RoomCopy): OfStream {

@@ -29,10 +29,11 @@ export class RoomCopy implements CopiedRoom, CopyPosition {
   reportedDivergedMs = Number.NEGATIVE_INFINITY
   hasReportedDiff = false
   /**
-   * Whether the owner has said that this copy is complete. Before that it may lack ticks that other standbys have, so
-   * the room must not be resumed from it.
+   * - `incomplete`: it may lack ticks that other standbys have, so the room must not be resumed from it.
+   * - `inherited`: it has replaced the complete copy from an earlier owner. It counts like that one, until the fence.
+   * - `confirmed`: the owner has said that it is complete.
    */
-  isHolder = false
+  standing: 'incomplete' | 'inherited' | 'confirmed' = 'incomplete'
   /** Whether the room is idle, so that its owner sends nothing for a while. */
   isIdle = false
 
@@ -53,6 +54,10 @@ export class RoomCopy implements CopiedRoom, CopyPosition {
 
   get tick(): number {
     return this.replica.tick
+  }
+
+  get isHolder(): boolean {
+    return this.standing !== 'incomplete'
   }
 
   get isFull(): boolean {

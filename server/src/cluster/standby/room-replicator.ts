@@ -44,7 +44,7 @@ export class RoomReplicator {
   readonly #avoided = new Map<ShardId, number>()
   #mode: StandbyMode
   readonly #preferredMode: StandbyMode
-  /** The standbys with complete copies, as last reported to the room. */
+  /** The standbys that can resume the room, as last reported to it. */
   #reported: readonly ShardId[] = []
   /** The first tick for which a standby had another result. From then on, standbys get states instead of inputs. */
   #diverged: { readonly tick: number; explainByMs: number } | undefined
@@ -60,7 +60,7 @@ export class RoomReplicator {
   #required: readonly StandbySender[] = []
   /**
    * Whether other shards have deleted the copies that they got from the room's earlier owners.
-   * - `wanted`: they were not asked to yet. This happens as soon as the present owner has a standby.
+   * - `wanted`: they were not asked to yet. This happens as soon as a standby of the present owner can resume the room.
    * - `out`: they were asked, but not all have answered.
    * - `done`: no such copy is left.
    */
@@ -188,7 +188,7 @@ export class RoomReplicator {
   status(nowMs: number): ProtectedStatus {
     const holders = [...this.standbys.values()].map((standby) => ({
       life: standby.shardId,
-      state: standby.state,
+      state: standby.state === 'holding' && !standby.canResume ? 'joining' : standby.state,
       tick: Math.max(0, standby.tick),
       lagMs: standby.lagMs(nowMs),
     }))
@@ -202,9 +202,12 @@ export class RoomReplicator {
         this.#mustReport ||= standby.build !== message.build
         return standby.acknowledged(message, nowMs)
       case 'held':
-      case 'need':
+      case 'need': {
+        const { canResume } = standby
         standby.acknowledged(message, nowMs)
+        if (standby.canResume !== canResume) this.#changed()
         return this.#trimLog(nowMs)
+      }
       case 'refused':
         return this.#avoid(standby, nowMs, true)
       case 'diverged':
@@ -246,7 +249,7 @@ export class RoomReplicator {
    */
   #commit(nowMs: number): void {
     const { rules, callbacks } = this.#context
-    if (this.#fence === 'wanted' && this.#required.length > 0) this.#fenceOthers(nowMs)
+    if (this.#fence === 'wanted' && this.#required.some(({ canResume }) => canResume)) this.#fenceOthers(nowMs)
     let tick = rules.heldTick(this.#required)
     if (!rules.maySayHeld(this.#required, this.#fence === 'done') && this.#wantedCount() > 0)
       tick = Math.min(this.committedTick, this.#log.newest)
@@ -281,6 +284,7 @@ export class RoomReplicator {
       if (!rules.mayRequire(about)) continue
       standby.state = 'holding'
       standby.wasRequired = true
+      standby.confirm(nowMs)
       this.#changed()
     }
   }
@@ -296,7 +300,7 @@ export class RoomReplicator {
    */
   #removeSurplus(nowMs: number): void {
     for (;;) {
-      const inSync = this.#regularStandbys().filter(({ state }) => state === 'holding')
+      const inSync = this.#regularStandbys().filter(({ canResume }) => canResume)
       const free = inSync.filter(({ role }) => !role.isPinned)
       if (inSync.length <= this.#wantedCount() || free.length === 0) return
       const worst = free.reduce((a, b) => (this.#lagScore(b, nowMs) >= this.#lagScore(a, nowMs) ? b : a))
@@ -325,7 +329,7 @@ export class RoomReplicator {
   /** Returns false if the standby must stay. `unfit`: it cannot keep a copy. */
   #removeStandby(standby: StandbySender, nowMs: number, unfit = false): boolean {
     if (standby.state === 'leaving') return false
-    const others = this.#regularStandbys().filter((other) => other !== standby && other.state === 'holding').length
+    const others = this.#regularStandbys().filter((other) => other !== standby && other.canResume).length
     const { wasRequired } = standby
     if (!this.#context.rules.mayLeave({ wasRequired, others, wanted: this.#wantedCount(), unfit })) return false
     standby.leave(nowMs)
@@ -387,7 +391,7 @@ export class RoomReplicator {
    * getting its copy.
    */
   #shouldReplace(regular: readonly StandbySender[], eligible: readonly ShardId[], nowMs: number): boolean {
-    if (regular.some(({ state }) => state === 'joining')) return false
+    if (regular.some(({ canResume }) => !canResume)) return false
     return regular.some(
       (standby) => this.#isSlow(standby, nowMs) || (!standby.role.isPinned && !eligible.includes(standby.shardId)),
     )
@@ -505,7 +509,7 @@ export class RoomReplicator {
     const { rules, callbacks } = this.#context
     const all = [...this.standbys.values()]
     this.#required = all.filter((standby) => rules.isRequired(standby))
-    const standbys = all.filter(({ state }) => state === 'holding').map(({ shardId }) => shardId)
+    const standbys = all.filter(({ canResume }) => canResume).map(({ shardId }) => shardId)
     const mode = this.#modeNow()
     const isOtherMode = mode !== this.#mode
     if (!isOtherMode && String(standbys) === String(this.#reported)) return

@@ -103,6 +103,11 @@ export class StandbySender implements StandbyState {
     return this.#phase === 'open'
   }
 
+  /** A standby offers its copy to the room's coordinator only once it knows that the copy is complete. */
+  get canResume(): boolean {
+    return this.state === 'holding' && this.isKnowing
+  }
+
   /** Whether the standby waits for a keyframe, and not too many keyframes are being sent to the same shard. */
   get wantsKeyframe(): boolean {
     if (this.#phase !== 'waiting' || this.state === 'leaving') return false
@@ -128,7 +133,7 @@ export class StandbySender implements StandbyState {
     return this.state === 'holding' && this.isOpen && !this.isKnowing
   }
 
-  /** Tells the standby that its copy is complete, if it does not know. The next tick would, but an idle room has none. */
+  /** Tells the standby that its copy is complete, if it does not know. The next tick would, but may be far off. */
   confirm(nowMs: number): void {
     if (!this.#needsConfirmation || nowMs - this.#confirmedMs < RETRY_MS) return
     this.#confirmedMs = nowMs

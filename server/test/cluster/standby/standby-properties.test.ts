@@ -168,7 +168,9 @@ const RARE: readonly (readonly [string, Partial<StandbyRules>, (rig: Rig) => voi
       const { epoch } = rig.open(0, 'r')
       rig.run(300)
       rig.shard(1).standby.receive(lifeOf(0), { t: 'drop', room: 'r', epoch, line: 0 }, rig.nowMs)
-      rig.run(100)
+      rig.kill(0)
+      rig.install([1, 2])
+      if (rig.takeOver('r', 1) === undefined) rig.violations.push('r: nobody has it')
     },
   ],
   [
