@@ -199,3 +199,16 @@ it('a player who is banned on one shard is refused on all, until the ban is lift
   await expect.poll(() => shards[1]?.cluster?.lobby?.banned().size, { timeout: 5_000 }).toBe(0)
   expect(await tries('mallory')).toEqual(all('in'))
 }, 60_000)
+
+it('a place leads to its room after the shard that had both the room and the lobby has drained', async () => {
+  await start(['a', 'b', 'c'])
+  const { room, url } = await (await visit(0)).create({})
+  const owner = shards.findIndex((shard) => shard.url === url)
+  const place = await (await visit(owner)).find(room)
+  expect([place.url, place.lobby]).toEqual([url, url])
+  await shards[owner]?.drain()
+  const joined = await join(duel, place)
+  // The first seat is still reserved for the room's creator.
+  expect([joined.id, joined.seat]).toEqual([room, 2])
+  await joined.leave()
+}, 60_000)

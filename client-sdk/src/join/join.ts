@@ -100,8 +100,8 @@ function joinAt<S extends Shape>(
   options: HandshakeOptions<S>,
 ): Promise<Room<S>> {
   if (typeof place === 'string') return joinFromPage(game, place, options)
-  const { url, lobby } = place
-  const urls = lobby === undefined ? [] : [serverUrl(url), lobby]
+  const { url, lobby, others = [] } = place
+  const urls = lobby === undefined ? [] : [serverUrl(url), lobby, ...others]
   const who = VISITORS.get(place) ?? {
     keeper: guestSecretStoreOf(realHost(), [lobby ?? serverUrl(url)], options),
   }

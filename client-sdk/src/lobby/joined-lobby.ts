@@ -255,7 +255,10 @@ export class JoinedLobby implements Lobby {
       }
       case 'lines':
         return this.#takeLines(message.channel, message.lines)
+      case 'said':
+        return this.#chat.confirmed(message.n)
       case 'unsaid':
+        this.#chat.confirmed(message.n)
         return this.#onChatRefused.call(message.channel, message.text)
       case 'guest':
         this.#options.visitor.keeper.secret = message.secret
@@ -341,8 +344,8 @@ export class JoinedLobby implements Lobby {
 
   #takeLines(channel: string, lines: readonly LobbyLine[]): void {
     const known = this.#lines.get(channel) ?? []
-    const seen = new Set(known.map(({ id }) => id))
-    const news = lines.filter(({ id }) => !seen.has(id))
+    const seen = new Set(known.flatMap(({ id, key = id }) => [id, key]))
+    const news = lines.filter(({ id, key = id }) => !seen.has(id) && !seen.has(key))
     if (news.length === 0) return
     // Lines may arrive late, so sort all of them by the time at which they were written.
     const all = [...known, ...news].sort((a, b) => a.atMs - b.atMs).slice(-MAX_LINES)
@@ -359,7 +362,7 @@ export class JoinedLobby implements Lobby {
     question.reject(Object.assign(error, retryAfterMs && { retryAfterMs }))
   }
 
-  #welcomed({ you, resume = '' }: Extract<LobbyServerMessage, { t: 'lobby-welcome' }>): void {
+  #welcomed({ you, resume = '', confirms = false }: Extract<LobbyServerMessage, { t: 'lobby-welcome' }>): void {
     const isSame = you === this.you
     this.you = you
     this.#resume = resume
@@ -368,7 +371,7 @@ export class JoinedLobby implements Lobby {
     this.#attempt = 0
     for (const channel of this.#lines.keys()) this.#connection?.send({ t: 'listen', channel })
     this.#ping()
-    this.#chat.flush()
+    this.#chat.connected(confirms)
     for (const { ask } of [...this.#questions.values()]) ask()
     if (this.#leavesParty) this.leaveParty()
     this.#onConnection.call(true)
@@ -431,11 +434,11 @@ export class JoinedLobby implements Lobby {
   }
 
   /** A server that runs alone gives no URL: the room is where the lobby is. */
-  #reachable({ room, url, ticket }: LobbyPlace): LobbyPlace {
+  #reachable({ room, url, ticket, others }: LobbyPlace): LobbyPlace {
     const lobby = this.#options.url()
     // The other fields decide which guest secret the client shows, so a server must not set them.
     const place = { room, url, ...(ticket !== undefined && { ticket }) }
-    const whole = place.url === '' ? { ...place, url: lobby } : { ...place, lobby }
+    const whole = place.url === '' ? { ...place, url: lobby } : { ...place, lobby, ...(others && { others }) }
     if (this.#hasAccount || this.#options.visitor.auth) VISITORS.set(whole, this.#options.visitor)
     return whole
   }

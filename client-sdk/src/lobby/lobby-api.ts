@@ -173,8 +173,8 @@ export interface Lobby {
   joinParty(code: string): Promise<LobbyParty>
   leaveParty(): void
   /**
-   * Sends a chat line of at most 300 characters. If you send many, or while the lobby is not connected, lines are
-   * queued. Throws TOO_FAST if 100 are queued.
+   * Sends a chat line of at most 300 characters. It is queued until the lobby has confirmed it, also through a
+   * reconnect, and shown once. Throws TOO_FAST if 100 are queued.
    */
   say(channel: string, text: string): void
   /**

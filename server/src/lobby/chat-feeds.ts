@@ -16,7 +16,7 @@ const MAX_AT_ONCE = 100
 
 interface Feed {
   readonly listeners: Set<LobbyClient>
-  /** Ids of the chat lines that all listeners have received. */
+  /** Keys or ids of the chat lines that all listeners have received. */
   told: ReadonlySet<string>
 }
 
@@ -48,9 +48,9 @@ export class ChatFeeds {
 
   private reportChanges(channel: string, feed: Feed, lobby: LobbyApi | undefined): void {
     const lines = lobby?.lines(channel) ?? []
-    const news = lines.filter(({ id }) => !feed.told.has(id))
+    const news = lines.filter(({ id, key = id }) => !feed.told.has(key))
     if (news.length === 0) return
-    feed.told = new Set(lines.map(({ id }) => id))
+    feed.told = new Set(lines.map(({ id, key = id }) => key))
     sendLines(feed.listeners, channel, news)
   }
 }
@@ -62,6 +62,6 @@ function sendLines(listeners: Iterable<LobbyClient>, channel: string, lines: rea
   }
 }
 
-function lineOf({ id, from, text, atMs }: ChatLine): LobbyLine {
-  return { id, from, text, atMs }
+function lineOf({ id, key, from, text, atMs }: ChatLine): LobbyLine {
+  return { id, ...(key !== undefined && { key }), from, text, atMs }
 }

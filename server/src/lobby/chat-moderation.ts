@@ -3,6 +3,7 @@ import { MAX_LOBBY_TEXT, safeLine } from '@tickmesh/shared/internal'
 import { failureLine } from '../log/game-error-log-line.ts'
 import type { Log } from '../log/log-line.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
+import type { SaidLine } from './chat-publisher.ts'
 import type { LobbyClient } from './lobby-client.ts'
 import type { ChatRequest, LobbyOptions } from './lobby-options.ts'
 
@@ -10,7 +11,8 @@ interface ChatParts {
   readonly hook: LobbyOptions['chat']
   readonly timer: TickTimer
   readonly log: Log
-  publish(channel: string, name: string, text: string): void
+  /** `shown` is empty for a refused line. */
+  publish(client: LobbyClient, line: SaidLine, shown: string): void
   onFailure(error: unknown): void
 }
 
@@ -26,17 +28,16 @@ export class ChatModeration {
     this.#parts = parts
   }
 
-  say(client: LobbyClient, channel: string, typed: string): void {
+  say(client: LobbyClient, line: SaidLine): void {
     const { hook, publish, onFailure } = this.#parts
     const { id, name, identity, address = '' } = client.about
-    const text = safeLine(typed)
-    if (text === '') return
-    if (hook === undefined) return publish(channel, name, text)
+    const { channel } = line
+    const text = safeLine(line.text)
+    if (hook === undefined || text === '') return publish(client, line, text)
     const said = Promise.all([this.#ask({ text, channel, name, identity, address }), this.#newest.get(id)])
       .then(([shown]) => {
         if (this.#newest.get(id) === said) this.#newest.delete(id)
-        if (shown === '') client.sendMessage({ t: 'unsaid', channel, text: typed })
-        else if (!client.isBanned) publish(channel, name, shown)
+        if (!client.isBanned) publish(client, line, shown)
       })
       .catch(onFailure)
     this.#newest.set(id, said)

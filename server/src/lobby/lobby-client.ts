@@ -43,6 +43,8 @@ export interface LobbyAnswer {
 
 export interface LobbyClientHost {
   nowMs(): number
+  /** Some other shards, through which a client finds a room that has left the shard at `url`. */
+  urlsBeside(url: string): readonly string[]
   receive(client: LobbyClient, request: LobbyRequest): void
   /** The connection has ended. `isOver`: the client has said that it leaves for good. */
   left(client: LobbyClient, isOver: boolean): void
@@ -150,7 +152,9 @@ export class LobbyClient implements ProxyConnection {
   }
 
   private shown(place: LobbyPlace): LobbyPlace {
-    return this.about.hidesUrls ? { ...place, url: '' } : place
+    if (this.about.hidesUrls) return { ...place, url: '' }
+    const others = this.server.urlsBeside(place.url)
+    return others.length === 0 ? place : { ...place, others }
   }
 
   /** Call this when the client is sent the place in its party's match, as a call or as an answer. */
@@ -179,8 +183,8 @@ export class LobbyClient implements ProxyConnection {
       this.about.left()
     } else if (message.t === 'ping')
       this.link.send('reliable', packToClient({ t: 'pong', id: message.id, serverMs: nowMs }))
-    // If the client sends too many chat lines, they are ignored without an answer.
-    else if (message.t !== 'say' || this.chat.take(1, nowMs)) this.server.receive(this, message)
+    else if (message.t === 'say' && !this.chat.take(1, nowMs)) this.sendMessage({ ...message, t: 'unsaid' })
+    else this.server.receive(this, message)
   }
 
   close(reason?: CloseReason): void {

@@ -12,6 +12,7 @@ import { randomId } from '../store/random-id.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { ChatFeeds } from './chat-feeds.ts'
 import { ChatModeration } from './chat-moderation.ts'
+import { ChatPublisher, type SaidLine } from './chat-publisher.ts'
 import { LobbyClient, type LobbyClientHost, type LobbyRequest } from './lobby-client.ts'
 import { lobbyClientIdOf } from './lobby-client-id.ts'
 import type { LobbyOptions } from './lobby-options.ts'
@@ -52,6 +53,7 @@ export class LobbyServer implements LobbyClientHost {
   private readonly options: LobbyServerOptions
   private readonly lists = new RoomListSubscriptions()
   private readonly feeds = new ChatFeeds()
+  private readonly publisher = new ChatPublisher()
   private readonly people = new PresenceList()
   private readonly clients = new Map<string, LobbyClient>()
   readonly parties: LobbyParties
@@ -67,8 +69,8 @@ export class LobbyServer implements LobbyClientHost {
     this.options = options
     const { backend, timer, entropy } = options
     const onFailure = (error: unknown): void => this.failed(error)
-    const publish = (channel: string, name: string, text: string): void => {
-      backend.lobby?.say(channel, name, text)
+    const publish = (client: LobbyClient, line: SaidLine, shown: string): void => {
+      this.publisher.add(client, line, shown, backend.lobby)
       this.feeds.update(backend.lobby)
     }
     this.chat = new ChatModeration({ hook: options.chat, timer, log: options.log, publish, onFailure })
@@ -79,6 +81,10 @@ export class LobbyServer implements LobbyClientHost {
 
   nowMs(): number {
     return this.options.timer.nowMs()
+  }
+
+  urlsBeside(url: string): readonly string[] {
+    return this.options.backend.urlsBeside(url)
   }
 
   get size(): number {
@@ -106,7 +112,7 @@ export class LobbyServer implements LobbyClientHost {
     const before = this.clients.get(id)
     this.clients.set(id, client)
     before?.about.replaced()
-    client.sendMessage({ t: 'lobby-welcome', you: id, resume })
+    client.sendMessage({ t: 'lobby-welcome', you: id, resume, confirms: true })
     this.parties.show(lobby, client)
     this.lists.show(client, hello.filter ?? {}, this.options.backend)
     if (lists.includes('present')) this.people.show(client, lobby)
@@ -138,8 +144,10 @@ export class LobbyServer implements LobbyClientHost {
         return this.lists.show(client, request.filter, this.options.backend)
       case 'listen':
         return this.feeds.listen(client, request.channel, lobby)
-      case 'say':
-        return this.chat.say(client, request.channel, request.text)
+      case 'say': {
+        const { t: _t, ...line } = request
+        return this.chat.say(client, line)
+      }
       case 'board':
         return client.answer(request.q, async () => {
           if (this.options.ranks === undefined) throw noLeaderboards()
@@ -192,6 +200,7 @@ export class LobbyServer implements LobbyClientHost {
 
   private update(): void {
     const { lobby } = this.options.backend
+    this.publisher.update(lobby)
     if (lobby === undefined) return
     this.introduce(lobby)
     this.lists.update(this.options.backend, this.nowMs())

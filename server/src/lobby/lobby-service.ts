@@ -85,6 +85,7 @@ const PATIENCE_MS = 9_000
 const HURRIED_MS = 1_000
 const ASK_AGAIN_MS = 250
 const MAX_IDS = 64
+const OTHER_URLS = 2
 /** As many as a room can have players. */
 const MAX_TRAVELLERS = 1_000
 
@@ -157,6 +158,14 @@ export class LobbyService {
   /** True if there are no other shards, which could know more than this shard. */
   get isAlone(): boolean {
     return (this.#runtime()?.node?.services.others().length ?? 0) === 0
+  }
+
+  /** The newest members come first, because a rolling update replaces them last. */
+  urlsBeside(url: string): readonly string[] {
+    const members = this.#runtime()?.node?.view?.members ?? []
+    const staying = members.filter((member) => !member.draining && member.url !== url && member.url !== '')
+    staying.sort((a, b) => b.since - a.since)
+    return staying.slice(0, OTHER_URLS).map((member) => member.url)
   }
 
   /** The versions of the game that the shards run now. */

@@ -74,6 +74,7 @@ class FakeLobby {
     this.said.push({ id: `${this.said.length}`, channel, from, text, atMs: this.said.length })
   }
 
+  watchSharing = () => () => true
   room = (id: string) => this.listed.get(id)
   lines = (channel: string) => this.said.filter((line) => line.channel === channel)
   setPresent = (one: Presence) => void this.people.set(one.id, one)
@@ -105,6 +106,7 @@ class Rig {
     let timer: ConstructorParameters<typeof LobbyServer>[0]['timer'] | undefined
     let drawn = 1
     const backend: LobbyBackend = {
+      urlsBeside: () => [],
       lobby: this.lobby as unknown as LobbyApi,
       isAlone: false,
       onAttach: undefined,

@@ -15,7 +15,7 @@ import type { CrdtState } from './crdt/crdt-state.ts'
 import type { Operation } from './crdt/operation.ts'
 import type { ReplicatedShardEntries } from './crdt/replicated-shard-entries.ts'
 import type { MapEntry } from './crdt/shard-entries.ts'
-import { vectorOf } from './crdt/version-vector.ts'
+import { covers, type Dot, vectorOf } from './crdt/version-vector.ts'
 import { DeltaBroadcaster } from './delta-broadcaster.ts'
 import { FullStateAssembler, FullStateSender, splitFullState } from './full-state-transfer.ts'
 import {
@@ -100,6 +100,11 @@ export class AntiEntropy {
   /** Whether one push cannot reach all members. */
   get isLarge(): boolean {
     return this.#deltaBroadcaster.rounds > 1
+  }
+
+  /** Whether another member has reported that it has this operation. True if there is no other member. */
+  isShared(dot: Dot): boolean {
+    return this.#peers.size === 0 || [...this.#peers.all()].some(({ vector }) => covers(vector, dot))
   }
 
   viewInstalled(membership: Membership, nowMs: number): void {

@@ -41,7 +41,7 @@ export function splitFullState(
     part.entries.push(entry)
   }
   for (const line of state.lines) {
-    makeRoom(ITEM_OVERHEAD + packedSize([line.channel, line.from, line.text]))
+    makeRoom(ITEM_OVERHEAD + packedSize([line.channel, line.from, line.text, line.key ?? '']))
     part.lines.push(line)
   }
   const about = { type: 'whole', ...head, parts: parts.length } as const

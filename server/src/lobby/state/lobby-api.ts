@@ -41,6 +41,8 @@ export type OwnRoom = Omit<ListedRoom, 'owner' | 'url'>
 export interface ChatLine {
   /** Unique in the cluster: the author's shard id and a counter. */
   readonly id: string
+  /** @internal The sender's name for the line. Two shards may both have published a line that was sent again. */
+  readonly key?: string | undefined
   readonly channel: string
   readonly from: string
   readonly text: string
@@ -107,7 +109,10 @@ export interface LobbyApi {
   setLoad(load: number): void
   /** @internal */
   loadOf(shardId: ShardId): number
-  say(channel: string, from: string, text: string): ChatLine
+  /** Of lines with the same `key`, only one is shown. */
+  say(channel: string, from: string, text: string, key?: string): ChatLine
+  /** @internal Returns a test of whether another shard, if there is one, has all changes that this one has made so far. */
+  watchSharing(): () => boolean
   /** The newest lines of a channel, oldest first, in the same order on all shards. */
   lines(channel: string): readonly ChatLine[]
   readonly parties: PartyApi

@@ -110,7 +110,15 @@ const MESSAGE = kindsOf('type', {
     vector: DOTS,
     entries: listOf(record<DotEntry>({ store: STORE, dot: DOT, stamp: STAMP, key: KEY, value: VALUE }), MAX_ITEMS),
     lines: listOf(
-      record<StampedLine>({ id: text(40), channel: KEY, from: KEY, text: TEXT, atMs: COUNT, stamp: STAMP }),
+      record<StampedLine>({
+        id: text(40),
+        key: optional(KEY),
+        channel: KEY,
+        from: KEY,
+        text: TEXT,
+        atMs: COUNT,
+        stamp: STAMP,
+      }),
       MAX_ITEMS,
     ),
   },

@@ -214,8 +214,9 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
     return typeof load === 'number' ? load : 0
   }
 
-  say(channel: string, from: string, text: string): ChatLine {
+  say(channel: string, from: string, text: string, key?: string): ChatLine {
     const line = {
+      ...(key !== undefined && { key: key.slice(0, MAX_ID_LENGTH) }),
       channel: channel.slice(0, MAX_CHANNEL_LENGTH),
       from: from.slice(0, MAX_CHANNEL_LENGTH),
       text: text.slice(0, this.#options.limits.maxLineLength),
@@ -224,8 +225,15 @@ export class Lobby implements LobbyApi, Protocol<LobbyMessage> {
     return { id: dotKey(dot), ...line, atMs: stamp.wallMs }
   }
 
+  watchSharing(): () => boolean {
+    const { life } = this.#options
+    const dot = { life, counter: this.#state.log.counterOf(life) }
+    return () => this.#antiEntropy.isShared(dot)
+  }
+
   lines(channel: string): readonly StampedLine[] {
-    return this.#state.lines.of(channel)
+    const keys = new Set<string>()
+    return this.#state.lines.of(channel).filter(({ id, key = id }) => !keys.has(key) && keys.add(key))
   }
 
   setPresent({ id, name, where, version }: Presence): void {

@@ -92,7 +92,8 @@ export type LobbyClientMessage =
       /** As in `create`. */
       readonly hurries?: true
     }
-  | { readonly t: 'say'; readonly channel: string; readonly text: string }
+  /** With a number `n`, the line is confirmed by `said` or `unsaid`, and shown once, however often it is sent. */
+  | { readonly t: 'say'; readonly channel: string; readonly text: string; readonly n?: number }
   /** Subscribes to a chat channel. The newest messages are sent at once. */
   | { readonly t: 'listen'; readonly channel: string }
   | { readonly t: 'party'; readonly q: number; readonly act: 'create' | 'join' | 'leave'; readonly code?: string }
@@ -122,6 +123,8 @@ export interface LobbyPlace {
   readonly ticket?: string
   /** The lobby's URL. If `url` stops responding, the client finds the room through it. */
   readonly lobby?: string
+  /** @internal Other shards, through which the client finds the room if both of those have left the cluster. */
+  readonly others?: readonly string[]
   /** The room's region, if the client has a list of regions. */
   readonly region?: string
   /** @internal The client's list of regions. It never comes from a server. */
@@ -130,6 +133,8 @@ export interface LobbyPlace {
 
 export interface LobbyLine {
   readonly id: string
+  /** @internal Lines with the same key are one line, which its sender has sent twice. */
+  readonly key?: string
   /** The sender's name. */
   readonly from: string
   readonly text: string
@@ -178,8 +183,8 @@ export interface QueueProgress {
 
 export type LobbyServerMessage =
   | ({ readonly t: 'queued'; readonly q: number } & QueueProgress)
-  /** `resume` is a secret: see `LobbyHello`. */
-  | { readonly t: 'lobby-welcome'; readonly you: string; readonly resume?: string }
+  /** `resume` is a secret: see `LobbyHello`. `confirms`: this lobby confirms chat lines. */
+  | { readonly t: 'lobby-welcome'; readonly you: string; readonly resume?: string; readonly confirms?: boolean }
   /**
    * Changes of the room list: `put` has new and changed rooms, and `gone` the ids of removed ones. If `all` is true,
    * `put` replaces the list, and the next messages add the rooms that did not fit. `rooms` and `players` are the totals
@@ -205,8 +210,9 @@ export type LobbyServerMessage =
       readonly retryAfterMs?: number
     }
   | { readonly t: 'guest'; readonly secret: string }
-  /** The server's chat hook has refused this line of the client. */
-  | { readonly t: 'unsaid'; readonly channel: string; readonly text: string }
+  | { readonly t: 'said'; readonly n: number }
+  /** The server has refused this line of the client. */
+  | { readonly t: 'unsaid'; readonly channel: string; readonly text: string; readonly n?: number }
   | { readonly t: 'lines'; readonly channel: string; readonly lines: readonly LobbyLine[] }
   | {
       readonly t: 'present'
@@ -337,7 +343,9 @@ export function parseLobbyClientMessage(value: unknown): Parsed<LobbyClientMessa
     case 'say':
       if (!isText(value.text, MAX_LOBBY_TEXT) || value.text.trim() === '')
         return refuse(`say.text must have 1 to ${MAX_LOBBY_TEXT} characters, and not only spaces`)
-      return accept({ t, channel: String(channel), text: value.text })
+      if (value.n !== undefined && !isWhole(value.n, 0, 0xffff_ffff))
+        return refuse('say.n must be a whole number from 0 to 4294967295')
+      return accept({ t, channel: String(channel), text: value.text, ...given({ n: value.n }) })
     case 'listen':
       return accept({ t, channel: String(channel) })
     case 'party':

@@ -22,7 +22,12 @@ export function parseLobbyServerMessage(value: unknown): Parsed<LobbyServerMessa
   switch (value.t) {
     case 'lobby-welcome':
       if (!isText(value.you)) return bad('you')
-      return good({ t: value.t, you: value.you, ...(isText(value.resume) ? { resume: value.resume } : {}) })
+      return good({
+        t: value.t,
+        you: value.you,
+        ...(isText(value.resume) && { resume: value.resume }),
+        ...(value.confirms === true && { confirms: true }),
+      })
     case 'rooms': {
       const { t, all, put, gone, rooms, players } = value
       if (!isList(put, isRoom) || !isList(gone, isText)) return bad(t)
@@ -36,9 +41,11 @@ export function parseLobbyServerMessage(value: unknown): Parsed<LobbyServerMessa
     }
     case 'guest':
       return isText(value.secret) ? good({ t: value.t, secret: value.secret }) : bad(value.t)
+    case 'said':
+      return isNumber(value.n) ? good({ t: value.t, n: value.n }) : bad(value.t)
     case 'unsaid': {
-      const { t, channel, text } = value
-      return isText(channel) && isText(text) ? good({ t, channel, text }) : bad(t)
+      const { t, channel, text, n } = value
+      return isText(channel) && isText(text) ? good({ t, channel, text, ...(isNumber(n) && { n }) }) : bad(t)
     }
     case 'present': {
       const { t, all, put, gone } = value
@@ -105,9 +112,8 @@ function isPerson(value: unknown): value is LobbyPerson {
 }
 
 function isPlace(value: unknown): value is LobbyPlace {
-  return (
-    isObject(value) && isText(value.room) && isText(value.url) && (value.ticket === undefined || isText(value.ticket))
-  )
+  if (!isObject(value) || !isText(value.room) || !isText(value.url)) return false
+  return (value.ticket === undefined || isText(value.ticket)) && isList(value.others ?? [], isText)
 }
 
 function isParty(value: unknown): value is LobbyParty {

@@ -242,6 +242,10 @@ export class CausalLog {
 function operationSize({ needs, body }: Operation): number {
   const removes = body.kind === 'store' ? body.removes.length : 0
   const rest: Plain =
-    body.kind === 'store' ? [body.key, body.value] : body.kind === 'line' ? [body.channel, body.from, body.text] : null
+    body.kind === 'store'
+      ? [body.key, body.value]
+      : body.kind === 'line'
+        ? [body.channel, body.from, body.text, body.key ?? '']
+        : null
   return 200 + (needs.length + removes) * 48 + packedSize(rest)
 }

@@ -80,8 +80,8 @@ export class CrdtState {
     if (body.kind === 'waived') return
     if (dot.life !== this.#options.shardId) this.clock.follow(stamp, this.#options.clusterNowMs())
     if (body.kind === 'line') {
-      const { channel, from, text } = body
-      this.lines.add({ id: dotKey(dot), channel, from, text, atMs: stamp.wallMs, stamp })
+      const { kind: _kind, ...line } = body
+      this.lines.add({ id: dotKey(dot), ...line, atMs: stamp.wallMs, stamp })
     } else {
       const store = this.stores[body.store]
       for (const removed of body.removes) {

@@ -2,7 +2,18 @@
  * A change that one shard sends to all others: a chat line, or a change to settings, bans or parties. Operations are
  * delivered in causal order.
  */
-import { flag, is, kindsOf, listOf, oneOf, record, shape, type Validated, where } from '@tickmesh/shared/internal'
+import {
+  flag,
+  is,
+  kindsOf,
+  listOf,
+  oneOf,
+  optional,
+  record,
+  shape,
+  type Validated,
+  where,
+} from '@tickmesh/shared/internal'
 import { COUNT, MEMBERSHIP_ID, SHARD_ID, text } from '../../../core/message-field-validators.ts'
 import { isPlain } from '../validate-plain-data.ts'
 import type { Stamp } from './hybrid-clock.ts'
@@ -38,7 +49,7 @@ export const OPERATION = shape({
    */
   needs: DOTS,
   body: kindsOf('kind', {
-    line: { channel: KEY, from: KEY, text: TEXT },
+    line: { channel: KEY, from: KEY, text: TEXT, key: optional(KEY) },
     /** Deletes the entries in `removes`. If `adds` is true, it then sets `key` to `value`. */
     store: { store: STORE, adds: flag, key: KEY, value: VALUE, removes: DOTS },
     /** Takes the place of an operation that was lost, because no shard has it any more. It changes nothing. */
