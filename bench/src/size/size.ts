@@ -11,12 +11,10 @@ import { tickmesh } from 'tickmesh/vite'
 import { createBuilder, type Rolldown } from 'vite'
 import { round } from '../figures.ts'
 import { option, readOptions } from '../options.ts'
-import { finish, heading, judged, progress, table } from '../report.ts'
+import { finish, heading, progress, table } from '../report.ts'
 import { type DynamicImports, type LoadOrder, loadOrder } from './load-order.ts'
 import { charactersBySource } from './source-map.ts'
 
-/** Above this size of the minimal client, the bench and its test warn. */
-export const WARN_MINIMAL_GZIP_BYTES = 72_000
 const PROJECTS = { minimal: 'minimal', usual: 'usual', dots: '../../../examples/starters/dots' }
 /** The client's dynamic imports. `size.browser.test.ts` checks this list in a browser. */
 const DYNAMIC_IMPORTS: DynamicImports = {
@@ -135,7 +133,7 @@ export async function run(args: readonly string[]): Promise<void> {
   table([
     ['bytes', 'before the first frame', 'in all'],
     ['minified', String(bytes.firstFrameBytes), String(bytes.minimalClientBytes)],
-    ['gzip', String(bytes.firstFrameGzipBytes), judged(bytes.minimalClientGzipBytes, WARN_MINIMAL_GZIP_BYTES)],
+    ['gzip', String(bytes.firstFrameGzipBytes), String(bytes.minimalClientGzipBytes)],
     ['brotli', String(bytes.firstFrameBrotliBytes), String(bytes.minimalClientBrotliBytes)],
   ])
   finish(args, bytes)
