@@ -80,7 +80,7 @@ export function memberRows({ cluster, ring, rooms }, colour) {
       { text: String(own.reduce((sum, { players }) => sum + players, 0)) },
       { text: clock === undefined ? '' : `${clock.offsetMs.toFixed(2)} ± ${(clock.errorMs ?? 0).toFixed(2)} ms` },
       { text: seen?.tags.buildName ?? seen?.tags.schema ?? '' },
-      { text: seen?.tags.build ?? '' },
+      { text: seen?.tags.code ?? '' },
       link === undefined ? { text: url } : { text: url, href: link },
     ]
   })
@@ -103,7 +103,7 @@ export function memberRows({ cluster, ring, rooms }, colour) {
       '',
       '',
       tags.buildName ?? tags.schema ?? '',
-      tags.build ?? '',
+      tags.code ?? '',
       address,
     ]
     rows.push(cells.map((text) => ({ text, style: 'dim' })))
@@ -164,14 +164,11 @@ export function standbyRows(state) {
   const leaving = new Map(
     moves.moving.map(({ room, to, step }) => [room, `to ${nameOf(to)}: ${MOVE_STEPS[step] ?? step}`]),
   )
-  const own = standby.rooms.flatMap(({ id, tick, heldTick, mode, holders }) => {
+  const own = standby.rooms.flatMap(({ id, tick, heldTick, holders }) => {
     const behind =
       heldTick === null || heldTick === undefined || !Number.isFinite(heldTick) ? '' : String(tick - heldTick)
     const first = { text: id }
-    const rest = [
-      { text: mode, style: mode === 'inputs' ? 'dim' : 'warn' },
-      { text: leaving.get(id) ?? '', style: 'warn' },
-    ]
+    const rest = [{ text: leaving.get(id) ?? '', style: 'warn' }]
     if (holders.length === 0)
       return [
         [
@@ -202,10 +199,9 @@ export function standbyRows(state) {
     { text: '' },
     { text: `tick ${tick}`, style: 'dim' },
     { text: '' },
-    { text: '' },
   ])
   return {
-    heads: ['room', 'owner', 'standby', 'lag', 'uncommitted ticks', 'receives', 'migration'],
+    heads: ['room', 'owner', 'standby', 'lag', 'uncommitted ticks', 'migration'],
     rows: [...own, ...copies],
   }
 }

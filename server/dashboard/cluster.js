@@ -24,8 +24,8 @@ export function clusterView() {
   const { takenOver, replayMaxMs } = state.hosting
   const hosting =
     takenOver === 0 ? '' : `${takenOver} taken over by this shard, replayed in ${replayMaxMs.toFixed(1)} ms at most`
-  const { bytesSent, bytesReceived, replaced, diverged } = cluster.standby
-  const standby = `${bytes(bytesSent)} sent, ${bytes(bytesReceived)} received, ${replaced} slow standbys replaced, ${diverged} copies diverged`
+  const { bytesSent, bytesReceived, replaced } = cluster.standby
+  const standby = `${bytes(bytesSent)} sent, ${bytes(bytesReceived)} received, ${replaced} slow standbys replaced`
   const wide = true
   return [
     html`<div class="title"><h1>${text(cluster.cluster)} · ${text(cluster.name)}</h1><p id="badges" class="row">${badges(state)}</p></div>`,

@@ -86,7 +86,6 @@ export {
   TELEPORT_MASK,
   TELEPORT_UNIT,
 } from './game/compiled-game.ts'
-export { codeFingerprint } from './game/fingerprint.ts'
 export type {
   AnyView,
   Attributes,
@@ -150,6 +149,7 @@ export { JournalStream, STREAM_INPUTS, type StreamMode } from './journal/journal
 export { JournalVerifier } from './journal/journal-verifier.ts'
 export { endRecord, type JournalSink, JournalWriter, journalHead } from './journal/journal-writer.ts'
 export { KeyframeEncoder, packBlocks } from './journal/keyframe-encoder.ts'
+export { saveOpaque } from './journal/opaque-state.ts'
 export { recordAt, recordsOf } from './journal/open-journal.ts'
 export { Replica } from './journal/replica.ts'
 export { continueFrom, copySnapshots } from './journal/resume-simulation.ts'

@@ -1,5 +1,4 @@
 /** Declarations decide whether a jump is drawn and hit relative to the parent that it started from. */
-import { codeFingerprint } from '@tickmesh/shared/internal'
 import {
   bool,
   defineGame,
@@ -106,10 +105,9 @@ it.each([
   expect(() => gameOf(setup)).toThrow(text)
 })
 
-it('declaring the flag changes the fingerprint, but not the schema', () => {
+it('declaring the flag does not change the schema', () => {
   const games = [bool(), groundedFlag()].map((grounded) => gameOf({ flag: { grounded } }))
   expect(new Set(games.map(({ schemaHash }) => schemaHash)).size).toBe(1)
-  expect(new Set(games.map(codeFingerprint)).size).toBe(2)
 })
 
 it.each([

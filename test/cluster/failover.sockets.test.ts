@@ -40,7 +40,7 @@ async function expectAllThere(): Promise<void> {
   )
   const created = shards.logged('rules-created').map(({ room }) => room)
   expect(created.sort()).toEqual(MATCHES)
-  expect(shards.events.filter(({ event }) => /replay-|not-deterministic/.test(event))).toEqual([])
+  expect(shards.events.filter(({ event }) => /replay-/.test(event))).toEqual([])
 }
 
 // This test comes first, because it allows no lost connection since the matches began.

@@ -233,5 +233,5 @@ export class MigratingMatch<S extends Shape> {
 }
 
 function standbyStream(append: (record: TickRecord) => void = () => {}, urls: readonly string[] = []) {
-  return { mode: 'inputs', heldTick: Number.POSITIVE_INFINITY, urls, append, mayRest: true } as const
+  return { heldTick: Number.POSITIVE_INFINITY, urls, append, mayRest: true } as const
 }

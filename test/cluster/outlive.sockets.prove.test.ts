@@ -190,30 +190,9 @@ it(
 )
 
 it(
-  'the log names entity and field of a game that is not deterministic; its room switches to mode "states" and survives a kill',
+  'a game that is not deterministic survives a move and a kill without a warning',
   async () => {
     const cluster = await RelayShards.start({ variant: { chance: true } })
-    const player = await cluster.join('den')
-    await cluster.settled(['den'])
-    await shoots(player, 1)
-    await eventually('somebody to notice', () => cluster.logged('cluster-not-deterministic').length > 0)
-    expect(cluster.logged('cluster-not-deterministic')[0]?.message).toMatch(/walker.*luck/)
-    await eventually('states', () => cluster.owner('den').room('den')?.mode === 'states')
-    await cluster.settled(['den'])
-    await shoots(player, 2)
-    await cluster.kill([cluster.owner('den')], REPORTED)
-    await shoots(player, 3)
-    await cluster.settled(['den'])
-    await shoots(player, 4)
-    expect(player.attributes.restored).toBe(1)
-  },
-  SLOW,
-)
-
-it(
-  'in mode "states", a game that is not deterministic survives a move and a kill without a warning',
-  async () => {
-    const cluster = await RelayShards.start({ variant: { chance: true }, cluster: { standby: { mode: 'states' } } })
     const player = await cluster.join('den')
     await cluster.settled(['den'])
     await shoots(player, 1)
@@ -224,7 +203,7 @@ it(
     await shoots(player, 3)
     await cluster.settled(['den'])
     expect([player.stats.moves, player.stats.failovers]).toEqual([1, 1])
-    expect(cluster.logged('cluster-not-deterministic', 'cluster-replay-differs')).toEqual([])
+    expect(cluster.logged('cluster-replay-differs')).toEqual([])
   },
   SLOW,
 )
@@ -235,7 +214,6 @@ it(
     const cluster = await RelayShards.start({ variant: { interest: true }, buildsDiffer: true })
     const [player, other] = await Promise.all([cluster.join('den'), cluster.join('den')])
     await cluster.settled(['den'])
-    expect(cluster.owner('den').room('den')?.mode).toBe('states')
     await shoots(player, 1)
     await cluster.move('den')
     await shoots(player, 2)
@@ -244,7 +222,7 @@ it(
     await shoots(player, 3)
     await shoots(other, 1)
     await eventually('both to be seen', () => shotsOf(other, player.seat) === 3 && shotsOf(player, other.seat) === 1)
-    expect(cluster.logged('cluster-not-deterministic', 'cluster-replay-differs')).toEqual([])
+    expect(cluster.logged('cluster-replay-differs')).toEqual([])
   },
   SLOW,
 )

@@ -90,7 +90,6 @@ async function hideAndShow({ rates, rttMs, link, room: kind, throttleMs, needsLo
     },
   })
   const standby = {
-    mode: 'inputs',
     heldTick: Infinity,
     urls: ['ws://standby.test'],
     append() {},

@@ -52,7 +52,7 @@ async function play({ link = 'auto', rttMs = 80, hasInterest, isIdle, hasStandby
     },
   })
   const { scheduler } = lab
-  const standby = { mode: 'inputs', heldTick: Infinity, urls: [STANDBY], append() {}, mayRest: true } as const
+  const standby = { heldTick: Infinity, urls: [STANDBY], append() {}, mayRest: true } as const
   if (hasStandby) lab.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby })
   const net = { hasUdp: true, hasUdpDown: true, deadBeforeMs: -1, stalledUntilMs: 0, dials: 0, standbyDials: 0 }
   const tap = (inner: Link, isDown = false): Link => {

@@ -99,7 +99,7 @@ describe.each([
     const store = open()
     const server = new TestServer(game, version.rules, { roomIdleMs: 60_000 })
     const append = (record: TickRecord) => store.record('main', record)
-    const standby = { mode: 'inputs', heldTick: Number.POSITIVE_INFINITY, urls: [], append } as const
+    const standby = { heldTick: Number.POSITIVE_INFINITY, urls: [], append } as const
     const { backup, forRules } = server.host.runner.openRoom('main', { epoch: [1, 1, 1], standby })
     const { file } = store.began('main', { generation: 1, view: 1, k: 1 }, () => backup.keyframe('for-restart'))
     const flushed = () => {

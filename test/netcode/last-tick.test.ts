@@ -224,7 +224,6 @@ describe('what happens in the last tick of a match', () => {
       const second = new RoomHost(game, rules, { timer, seed: 2 })
       const records: Parameters<ReturnType<typeof second.runner.openReplica>['append']>[0][] = []
       const standby = {
-        mode: 'inputs',
         heldTick: endTick - 1,
         urls: [],
         append: (record: (typeof records)[number]) => void records.push(record),

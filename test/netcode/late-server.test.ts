@@ -65,7 +65,6 @@ function lateLab({ standby, rests = false, onJoin, ...options }: Setting = {}) {
     tapTimer: server.tapTimer,
   })
   const stream = {
-    mode: 'inputs',
     heldTick: Number.POSITIVE_INFINITY,
     urls: [STANDBY],
     append() {},

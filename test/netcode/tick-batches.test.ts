@@ -347,7 +347,7 @@ describe('a room whose players aim all the time', () => {
 
   it('lets frames wait for a silent standby for one tick, and not for a whole group', async () => {
     const match = new Match()
-    const standby = { mode: 'inputs' as const, heldTick: Number.POSITIVE_INFINITY, urls: [], append: () => {} }
+    const standby = { heldTick: Number.POSITIVE_INFINITY, urls: [], append: () => {} }
     match.lab.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby })
     const [{ room }] = await match.start()
     expect((await match.second()).wakes).toBe(20)

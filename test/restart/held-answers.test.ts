@@ -6,14 +6,12 @@ import { SpectatedCluster } from '../cluster/spectated-cluster.ts'
 
 const LONG = { tags: ['long'] }
 
-/** Its world is too large for checkpoints, so each answer waits for a save. */
 const game = defineGame({
   id: 'vault',
   tickRate: 10,
   input: {},
   entities: {},
   attributes: { room: { chest: 0 } },
-  opaque: { create: () => ({}), save: () => new Uint8Array(300_000), load() {} },
   messages: { toServer: { stash: request({}) } },
 })
 
@@ -29,7 +27,8 @@ async function waiting(exit = (_room, _player) => {}) {
     room.setAttributes({ chest: room.attributes.chest + 1 })
     exit(room, player)
   }
-  const version = { game, rules: { lasting: true, messages: { stash } }, store }
+  // With `upgrade.back`, each answer waits for a save.
+  const version = { game, rules: { lasting: true, upgrade: { back: { to: 'zero' } }, messages: { stash } }, store }
   cluster = new SpectatedCluster(game, [version, version, version])
   const ann = await cluster.join({ auth: 'ann' })
   await cluster.run(1_500)

@@ -1,4 +1,5 @@
 /** What was answered is saved, even if no code of that match can run again. In virtual time. */
+import { saveOpaque } from '@tickmesh/shared/internal'
 import { defineGame, int, list, SeededRandom, serverOnly } from 'tickmesh'
 import { assert, describe, expect, it } from 'vitest'
 import { rounds } from '../../scripts/rigs/rounds.ts'
@@ -55,13 +56,12 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
     expect(await audit(game)).toEqual(SAVED)
   })
 
-  it('a match whose steps have changed keeps its trades', LONG, async () => {
+  it('a match whose steps have changed resumes with its trades', LONG, async () => {
     const { start, audit, bugs, rig } = await crashed(rules)
     bugs.drift = 2
     start()
-    // A persistent world needs no steps to resume, so its `onLeave` runs, and banks both bags.
-    const expected = kind === 'a persistent world' ? [0, 0, 199] : SAVED
-    expect([await audit(), rig.events().includes('match-not-saved')]).toEqual([expected, false])
+    // It needs no steps to resume, so its `onLeave` runs, and banks both bags.
+    expect([await audit(), rig.events().includes('match-not-saved')]).toEqual([[0, 0, 199], false])
   })
 })
 
@@ -337,12 +337,14 @@ describe('a persistent world that grows', () => {
   })
 })
 
-describe('the checkpoints of a persistent world with `opaque`', () => {
-  /** `opaque` counts the ticks, and has `bytes` bytes. The database is cut off once Ann is in. */
-  async function playing({ bytes = 1, isCut = true, exit = (_room, _player) => {}, host = {} } = {}) {
+describe('a persistent world with `opaque`', () => {
+  const BACK = { back: { to: 'one' } }
+
+  /** `opaque` counts the ticks, and has `bytes` bytes. The database is cut off once Ann is in. With `waits`, the rules have `upgrade.back`. */
+  async function playing({ bytes = 1, waits = false, isCut = true, exit = (_room, _player) => {}, host = {} } = {}) {
     const gold = goldRig({
       host,
-      rules: { ...KINDS['a persistent world'], ...KINDS['saved fields'], onLeave() {} },
+      rules: { ...KINDS['a persistent world'], ...KINDS['saved fields'], onLeave() {}, upgrade: waits ? BACK : true },
     })
     const { rig, bugs, definition, toServer, rules, start, enter } = gold
     const faults = { isCut: false, isUnanswered: false, failsToSave: false, bytes }
@@ -359,7 +361,10 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
       load: (own, saved) => own.fill(saved[0]),
     }
     const entities = { clock, miner: { fields: { gold: int(0, 999) } } }
-    const game = defineGame({ ...definition, opaque, entities, messages: { toServer } })
+    const [one, two] = ['one', 'two'].map((build) =>
+      defineGame({ ...definition, build, opaque, entities, messages: { toServer } }),
+    )
+    const game = waits ? two : one
     rules.messages.win = (room) => room.setAttributes({ chest: room.attributes.chest + 1 })
     const { stash } = rules.messages
     rules.messages.stash = (room, player) => {
@@ -374,125 +379,116 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     await rig.run(1_500)
     faults.isCut = isCut
     const room = first.host.runner.roomNamed('den')
-    async function restart(drift, server = first) {
+    async function restart(server = first, changes = {}) {
       server.kill()
       void ann.client.leave()
-      bugs.drift = drift
-      const { host, keeper } = start({ game })
+      const { host, keeper } = start({ game, ...changes })
       await rig.finish(keeper.ready())
       return host
     }
-    /** Ann's gold, the chest, and the bank, after a replay that differs. */
+    /** Ann's gold, the chest, and the bank, after a crash and a rollback. */
     async function audit(server = first) {
-      const host = await restart(2, server)
-      const bag = await gold.bagOf('ann', game)
-      await enter('cid', 'den', game)
+      bugs.drift = 2
+      const host = await restart(server, { game: one, rules: { ...rules, upgrade: true } })
+      const bag = await gold.bagOf('ann', one)
+      await enter('cid', 'den', one)
       return [bag, host.rooms.get('den').attributes.chest, gold.banked()]
     }
-    return { ...gold, game, faults, first, ann, room, restart, audit }
+    return { ...gold, game, two, line, faults, first, ann, room, restart, audit }
   }
 
-  it('keep what was answered, and its effects do not wait for the database', LONG, async () => {
-    const { rig, ann, banked, audit } = await playing()
+  it.each([1, 300_000])('of %i bytes keeps what was answered, and waits for no database', LONG, async (bytes) => {
+    const { rig, ann, banked, audit } = await playing({ bytes })
     for (const what of ['sell', 'stash', 'stash']) await ann.ask(what)
     await rig.run(500)
     expect(banked()).toBe(10)
     expect([await audit(), rig.events().includes('match-not-saved')]).toEqual([[88, 2, 10], false])
   })
 
-  it('leave an ordinary restart its exact state', LONG, async () => {
-    const { rig, ann, restart } = await playing()
+  it.each([1, 300_000])('of %i bytes resumes with the state of its last tick', LONG, async (bytes) => {
+    const { rig, ann, restart } = await playing({ bytes })
     await ann.ask('sell')
     await rig.run(700)
-    const { world, context } = (await restart(1)).runner.roomNamed('den').match.sim
+    const { world, context } = (await restart()).runner.roomNamed('den').match.sim
     expect(context.opaque[0]).toBe(world.byName.clock.at(0).time)
   })
 
-  it('of a chatty room are fewer than its messages, and catch up', LONG, async () => {
-    const { rig, ann, room, audit } = await playing({ bytes: 100_000 })
-    const ticks = new Set()
-    for (let i = 0; i < 40; i++) {
-      ann.client.send('win', {})
-      await rig.run(100)
-      const notes = []
-      room.saves.fallbackStates[0].note(notes, 'all')
-      ticks.add(notes[0][1])
-    }
-    await rig.run(700)
-    expect(ticks.size).toBeLessThan(17)
-    expect(await audit()).toEqual([100, 40, 0])
-  })
-
-  it('stop if it is too large, and nothing is answered before a save', LONG, async () => {
-    const { rig, ann, banked, audit } = await playing({ bytes: 300_000 })
+  it('and `upgrade.back` answers nothing before a save', LONG, async () => {
+    const { rig, ann, banked, audit } = await playing({ waits: true })
     const answered = asking(ann, 'sell')
     await rig.run(1_500)
-    expect([answered, rig.events().includes('checkpoints-stopped'), banked()]).toEqual([[], true, 0])
+    expect([answered, banked()]).toEqual([[], 0])
     expect(await audit()).toEqual([100, 0, 0])
   })
 
-  describe('that stop after answers', () => {
-    /** A sale and a stash are answered, and no save has them. The next stash makes the world too large for a checkpoint. */
-    async function stopped(setting = {}, fault = {}) {
-      const gold = await playing(setting)
-      const { rig, ann, bugs, faults } = gold
+  describe('that gets `upgrade.back` by a deploy after answers', () => {
+    /** A sale and a stash are answered, and no save has them. The new release then takes two more requests. */
+    async function deployed(fault = {}) {
+      const gold = await playing()
+      const { rig, ann, bugs, faults, first, two, line } = gold
       bugs.bankIsDown = true
       for (const what of ['sell', 'stash']) await ann.ask(what)
-      Object.assign(faults, { bytes: 300_000, ...fault })
-      const late = ['stash', 'sell'].reduce((answered, what) => asking(ann, what, answered), [])
-      await rig.run(500)
-      expect([late, rig.events().includes('checkpoints-stopped')]).toEqual([[], true])
-      return gold
+      await first.stop(1_000)
+      void ann.client.leave()
+      const refusesSaves = (store) => ({
+        ask: (name, asked, done) => (name === 'save' ? line(store) : store).ask(name, asked, done),
+      })
+      const release = { game: two, rules: { ...gold.rules, upgrade: BACK }, line: refusesSaves }
+      Object.assign(faults, fault)
+      const second = gold.start(release)
+      await rig.finish(second.keeper.ready())
+      await rig.run(20_000, () => second.host.rooms.get('den')?.tick > gold.room.match.tick + 5)
+      const kept = () =>
+        second.host.runner
+          .roomNamed('den')
+          .core.states.notes('session')
+          .some(([kind]) => kind === 'fallback')
+      return { ...gold, release, second, kept }
     }
 
-    it('keep those answers and their effects', LONG, async () => {
-      const { rig, bugs, audit } = await stopped()
+    it('keeps those answers and their effects in a rollback', LONG, async () => {
+      const { rig, bugs, audit, second } = await deployed()
       bugs.bankIsDown = false
-      expect([await audit(), rig.events().includes('match-not-saved')]).toEqual([[89, 1, 10], false])
+      expect([await audit(second), rig.events().includes('match-not-saved')]).toEqual([[89, 1, 10], false])
     })
 
-    it('keep them through a throw and a restart', LONG, async () => {
-      const { rig, bugs, game, start, first, audit } = await stopped()
+    it('keeps them through a throw and a restart', LONG, async () => {
+      const { rig, bugs, start, release, second, audit } = await deployed()
       bugs.tick = true
       await rig.run(100)
       bugs.tick = false
       await rig.run(1_000)
-      first.kill()
-      const refusesSaves = (store) => ({ ask: (...asked) => asked[0] === 'save' || store.ask(...asked) })
-      const second = start({ game, line: refusesSaves })
+      second.kill()
+      const third = start(release)
+      await rig.finish(third.keeper.ready())
       await rig.run(5_000)
-      expect([rig.events().includes('room-failed'), second.host.rooms.has('den')]).toEqual([true, true])
+      expect([rig.events().includes('room-failed'), third.host.rooms.has('den')]).toEqual([true, true])
       bugs.bankIsDown = false
-      expect(await audit(second)).toEqual([89, 1, 10])
+      expect(await audit(third)).toEqual([89, 1, 10])
     })
 
-    it('do not overwrite a later save whose confirmation was lost', LONG, async () => {
-      const { rig, bugs, audit, banked } = await stopped({}, { isCut: false, isUnanswered: true })
-      await rig.run(500)
+    it('keeps them if a later save arrives without its confirmation', LONG, async () => {
+      const { rig, bugs, audit, banked, second } = await deployed({ isCut: false, isUnanswered: true })
       bugs.bankIsDown = false
-      const [bag, chest] = await audit()
+      const [bag, chest] = await audit(second)
       await rig.run(3_000)
-      expect([bag, chest, banked()]).toEqual([78, 2, 20])
+      expect([bag, chest, banked()]).toEqual([89, 1, 10])
     })
 
-    it('leave nothing in the copies once a save is confirmed', LONG, async () => {
-      const { rig, faults, ann, room } = await playing({ isCut: false })
-      const kept = () => room.core.states.notes('session').some(([kind]) => kind === 'fallback')
-      await ann.ask('stash')
-      faults.bytes = 300_000
-      const answered = asking(ann, 'stash')
-      await rig.run(500, kept)
+    it('leaves nothing in the copies once a save is confirmed', LONG, async () => {
+      const { rig, faults, kept } = await deployed()
       expect(kept()).toBe(true)
-      await rig.run(1_500)
-      expect([answered, kept()]).toEqual([['stash'], false])
+      faults.isCut = false
+      await rig.run(15_000, () => !kept())
+      expect(kept()).toBe(false)
     })
   })
 
   describe.each(EXITS)('with a handler that answers and %s', (_, exit, code) => {
     it.each([
-      ['carry the answer through an outage', { bytes: 1, isCut: true }, 'answered', 99],
-      ['that have stopped leave the answer to a save', { bytes: 300_000, isCut: false }, 'answered', 99],
-      ['that have stopped drop the answer in an outage', { bytes: 300_000, isCut: true }, code, 100],
+      ['carries the answer through an outage', { isCut: true }, 'answered', 99],
+      ['with `upgrade.back` leaves the answer to a save', { waits: true, isCut: false }, 'answered', 99],
+      ['with `upgrade.back` drops the answer in an outage', { waits: true, isCut: true }, code, 100],
     ])('%s', LONG, async (_, setting, outcome, gold) => {
       const { rig, ann, audit } = await playing({ exit, ...setting })
       const outcomes = settling(ann, 'stash')
@@ -501,8 +497,8 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     })
   })
 
-  it('that have stopped let a kicked player neither act nor watch while its answer waits', LONG, async () => {
-    const { rig, first, ann, room } = await playing({ bytes: 300_000, exit: (room, one) => room.kick(one, 'Bye.') })
+  it('and `upgrade.back` lets a kicked player neither act nor watch while its answer waits', LONG, async () => {
+    const { rig, first, ann, room } = await playing({ waits: true, exit: (room, one) => room.kick(one, 'Bye.') })
     const outcomes = settling(ann, 'stash')
     await rig.run(300)
     const { snapshots } = room.seats.players[0]
@@ -518,8 +514,8 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     expect([outcomes, room.seats.players]).toEqual([['KICKED'], []])
   })
 
-  it('that have stopped drop a waiting answer when the server stops', LONG, async () => {
-    const { rig, first, ann } = await playing({ bytes: 300_000 })
+  it('and `upgrade.back` drops a waiting answer when the server stops', LONG, async () => {
+    const { rig, first, ann } = await playing({ waits: true })
     const outcomes = settling(ann, 'stash')
     await rig.run(500)
     first.host.close()
@@ -527,8 +523,8 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     expect(outcomes).toEqual(['SERVER_STOPPING'])
   })
 
-  it('that have stopped hold an answer through a restart, until the next server has saved', LONG, async () => {
-    const { rig, game, start, first, ann } = await playing({ bytes: 300_000 })
+  it('and `upgrade.back` holds an answer through a restart, until the next server has saved', LONG, async () => {
+    const { rig, game, start, first, ann } = await playing({ waits: true })
     const outcomes = settling(ann, 'stash')
     await rig.run(500)
     await first.stop(1_000)
@@ -543,9 +539,9 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     expect([outcomes, host.rooms.get('den').attributes.chest]).toEqual([['answered'], 1])
   })
 
-  it('that have stopped hold an answer that an unsynced journal brings back', LONG, async () => {
+  it('and `upgrade.back` holds an answer that an unsynced journal brings back', LONG, async () => {
     const { rig, game, start, first, ann } = await playing({
-      bytes: 300_000,
+      waits: true,
       host: { syncsJournal: false },
     })
     const answered = asking(ann, 'stash')
@@ -561,58 +557,41 @@ describe('the checkpoints of a persistent world with `opaque`', () => {
     ])
   })
 
-  it('that have stopped leave an answer to a save, which follows within a second', LONG, async () => {
-    const { rig, ann, audit } = await playing({ bytes: 300_000, isCut: false })
+  it('and `upgrade.back` leaves an answer to a save, which follows within a second', LONG, async () => {
+    const { rig, ann, audit } = await playing({ waits: true, isCut: false })
     const answered = asking(ann, 'stash')
     await rig.run(1_500, () => answered.length > 0)
     expect([answered, await audit()]).toEqual([['stash'], [99, 1, 0]])
   })
 
-  it('that have stopped hold an answer through a reconnect and a throw, until the database is back', LONG, async () => {
-    const { rig, bugs, faults, first, ann } = await playing({ bytes: 300_000 })
-    const answered = asking(ann, 'stash')
-    await rig.run(500)
-    first.links[0].close({ code: 'CONNECTION_LOST', message: '' })
-    await rig.run(1_500)
-    expect([answered, ann.client.connection.state, ann.client.stats.reconnects]).toEqual([[], 'connected', 1])
-    bugs.tick = true
-    await rig.run(100)
-    bugs.tick = false
-    await rig.run(1_000)
-    expect([answered, rig.events().includes('room-failed')]).toEqual([[], true])
-    faults.isCut = false
-    await rig.run(8_000, () => answered.length > 0)
-    expect([answered, first.host.rooms.get('den').attributes.chest]).toEqual([['stash'], 1])
-  })
-
-  it('are made at once for a burst of answers', LONG, async () => {
-    const { rig, ann } = await playing({ bytes: 100_000 })
-    const answered = []
-    for (let i = 0; i < 10; i++) {
-      asking(ann, 'stash', answered)
+  it(
+    'and `upgrade.back` holds an answer through a reconnect and a throw, until the database is back',
+    LONG,
+    async () => {
+      const { rig, bugs, faults, first, ann } = await playing({ waits: true })
+      const answered = asking(ann, 'stash')
+      await rig.run(500)
+      first.links[0].close({ code: 'CONNECTION_LOST', message: '' })
+      await rig.run(1_500)
+      expect([answered, ann.client.connection.state, ann.client.stats.reconnects]).toEqual([[], 'connected', 1])
+      bugs.tick = true
       await rig.run(100)
-      expect(answered.length).toBeGreaterThanOrEqual(i)
-    }
-  })
+      bugs.tick = false
+      await rig.run(1_000)
+      expect([answered, rig.events().includes('room-failed')]).toEqual([[], true])
+      faults.isCut = false
+      await rig.run(8_000, () => answered.length > 0)
+      expect([answered, first.host.rooms.get('den').attributes.chest]).toEqual([['stash'], 1])
+    },
+  )
 
-  it('that are delayed have every answer', LONG, async () => {
-    const { rig, ann, audit } = await playing({ bytes: 100_000 })
-    const answered = []
-    for (let i = 0; i < 20; i++) {
-      asking(ann, 'stash', answered)
-      await rig.run(100)
-    }
-    const { length } = answered
-    expect(length).toBeGreaterThan(14)
-    expect((await audit())[1]).toBeGreaterThanOrEqual(length)
-  })
-
-  it('a keyframe for which `opaque.save` has thrown counts as a replay that differs', LONG, async () => {
+  it('whose `opaque.save` throws has the state of its last record in a keyframe', LONG, async () => {
     const { faults, room } = await playing()
-    const copy = () => new RoomReplica(room.match.game, room.backup.keyframe('for-restart'), { nowMs: () => 0 })
-    expect(copy().diverged).toBeUndefined()
     faults.failsToSave = true
-    expect(copy().diverged).toBe(room.match.tick)
+    const { diverged, match } = new RoomReplica(room.match.game, room.backup.keyframe('for-restart'), {
+      nowMs: () => 0,
+    })
+    expect([diverged, ...saveOpaque(match.sim)]).toEqual([undefined, room.match.sim.context.opaque[0]])
   })
 })
 
@@ -637,7 +616,7 @@ it('no step runs again once its replay has crashed the server', LONG, async () =
   expect([steps, await audit()]).toEqual([0, SAVED])
 })
 
-describe('saved fields of a match whose ticks cannot be computed again', () => {
+describe('saved fields of a match that crashes, and whose steps then change', () => {
   const miner = (room, seat) => room.world.miner.ownedBy(seat)
   const read = ({ room, rules }, seat) => rules.character.of(room.players.get(seat))
 
@@ -652,7 +631,7 @@ describe('saved fields of a match whose ticks cannot be computed again', () => {
       },
       [75, 115, 10],
     ],
-    ['nothing else happens', () => {}, [90, 110, 0]],
+    ['nothing else happens', () => {}, [85, 115, 0]],
     ['a player is kicked', ({ room }) => room.kick(room.players.get(2), 'Bye.'), [85, 115, 0]],
     ['a player travels', ({ room }) => room.travel(room.players.get(1), { room: 'cave' }), [85, 115, 0]],
     ['the room closes', ({ room }) => room.close(), [85, 115, 0]],

@@ -64,7 +64,8 @@ async function answered({
   faults.isCut = isCut
   for (const what of ['sell', 'stash']) await ann.ask(what)
 
-  const ended = (server = first) => rig.run(15_000, () => !server.host.rooms.has('den'))
+  // After a deploy, a failing room is first held for three minutes.
+  const ended = (server = first) => rig.run(server === first ? 15_000 : 200_000, () => !server.host.rooms.has('den'))
   /** Ann's gold, the chest, and the bank, once all faults are gone. */
   async function audit(server = first, of = game) {
     Object.assign(faults, { isCut: false, losesReplies: false, failsToSave: false, bytes: 1 })
@@ -86,11 +87,6 @@ const FAULTS = [
     '`opaque` jumps past the limit',
     { hasOpaque: true },
     ({ faults }) => Object.assign(faults, { bytes: TOO_MANY_BYTES }),
-  ],
-  [
-    'a world with `upgrade.back` jumps past the limit',
-    { rules: { upgrade: { back: { to: 'zero' } } } },
-    ({ due }) => due.push((room) => addCrates(room, 300)),
   ],
   [
     'the last hooks pass the limit',
@@ -126,19 +122,25 @@ describe.each(FAULTS)('when %s', (_, setting, cause) => {
   })
 })
 
-it('a room that is not persistent keeps its saved fields when `opaque.save` throws', async () => {
+it('a world with `upgrade.back` that jumps past the limit keeps what it has answered', async () => {
+  const gold = await answered({ rules: { upgrade: { back: { to: 'zero' } } } })
+  gold.due.push((room) => addCrates(room, 300))
+  await gold.ended()
+  expect(await gold.audit()).toEqual(KEPT)
+})
+
+it('a room that is not persistent ends from its last good tick when `opaque.save` throws, and its `onLeave` counts', async () => {
   const gold = await answered({ hasOpaque: true, rules: { lasting: false }, isCut: true })
   gold.faults.failsToSave = true
   gold.due.push(() => assert.fail('another mistake'))
   await gold.ended()
-  expect(gold.rig.events()).toContain('match-not-resumed')
-  expect(await gold.audit()).toEqual([89, 0, 10])
+  expect(await gold.audit()).toEqual([0, 0, 99])
 })
 
 it('a request that is not answered yet is undone with its effect', async () => {
   const gold = await answered({ hasOpaque: true })
   gold.faults.bytes = TOO_MANY_BYTES
-  await expect(gold.ann.ask('sell')).rejects.toMatchObject({ code: 'ROOM_LOST' })
+  await expect(gold.ann.ask('sell')).rejects.toMatchObject({ code: 'INTERNAL' })
   expect(await gold.audit()).toEqual(KEPT)
 })
 
@@ -201,7 +203,7 @@ describe.each([
   ['stop', (server) => server.stop(1_000)],
   ['crash', (server) => server.kill()],
 ])('a deploy after a %s, during an outage of the database', (_, end) => {
-  it('keeps the answers if its `opaque` outgrows a checkpoint, and the match is then refused', async () => {
+  it('keeps the answers if its `opaque` is large, and the match is then refused', async () => {
     const gold = await answered({ hasOpaque: true, isCut: true, rules: { onLeave() {} } })
     const { rig, faults } = gold
     await end(gold.first)
@@ -211,10 +213,9 @@ describe.each([
     const second = gold.start({ game })
     await rig.finish(second.keeper.ready())
     await rig.run(20_000, () => second.host.rooms.get('den')?.tick > 60)
-    expect(rig.events()).toContain('checkpoints-stopped')
     const { matchId } = second.host.runner.roomNamed('den').parts.hooks.lateCalls
     second.kill()
-    second.volume.note = { crashes: 2, room: 'den', culprits: Array(4).fill(matchId) }
+    second.volume.note = { crashes: 2, room: 'den', culprits: Array(3).fill(matchId) }
     faults.isCut = false
     const third = gold.start({ game })
     expect([await gold.audit(third, game), rig.events().includes('match-not-saved')]).toEqual([KEPT, false])
@@ -231,7 +232,6 @@ describe.each([
     const second = gold.start({ game: gold.version({ build: 'two' }), rules })
     await rig.finish(second.keeper.ready())
     await rig.run(20_000, () => second.host.rooms.get('den')?.tick > 60)
-    expect(rig.events()).toContain('checkpoints-stopped')
     second.kill()
     faults.isCut = false
     const third = gold.start()
@@ -367,7 +367,7 @@ it.each([
   expect(await gold.audit(other)).toEqual(result)
 })
 
-it('a checkpoint is saved with its level', async () => {
+it('the last record is saved with its level', async () => {
   const gold = await answered({
     hasOpaque: true,
     hasLevel: true,
@@ -378,7 +378,7 @@ it('a checkpoint is saved with its level', async () => {
   expect([await gold.audit(), gold.first.host.rooms.get('den').level]).toEqual([KEPT, { wall: 7 }])
 })
 
-it('a world with `upgrade.back` that passes the limit just before its server closes is saved from its checkpoint', async () => {
+it('a world with `upgrade.back` that passes the limit just before its server closes keeps what it has answered', async () => {
   const gold = await answered({ rules: { upgrade: { back: { to: 'zero' } } } })
   gold.due.push((room) => addCrates(room, 300))
   await gold.rig.run(500, () => gold.due.length === 0)

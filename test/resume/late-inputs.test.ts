@@ -116,16 +116,10 @@ describe('in a cluster', LONG, () => {
     const desyncs = () => cluster.rig.shards.flatMap(({ notes }) => notes).filter((note) => /differ|desync/i.test(note))
     return { cluster, player, core, desyncs }
   }
-  const inMode = (mode) => ({ hosting: () => ({ mode }) })
   const neverWaits = { options: () => ({ maxInputWaitMs: 0 }) }
 
-  it.each([
-    ['inputs', 0],
-    ['inputs', 70],
-    ['states', 45],
-    ['inputs', 500],
-  ])('a standby with %s takes over %i ms after the stall has ended', async (mode, ms) => {
-    const { cluster, player, core, desyncs } = await stalled(inMode(mode))
+  it.each([0, 45, 70, 500])('a standby takes over %i ms after the stall has ended', async (ms) => {
+    const { cluster, player, core, desyncs } = await stalled({})
     player.thaw()
     await cluster.run(ms)
     cluster.kill(cluster.owner)

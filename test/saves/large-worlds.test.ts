@@ -24,7 +24,7 @@ const rules = defineRules(game, {
     for (let n = 0; n < CHESTS; n++) room.spawn('chest', { items: Array.from({ length: ITEMS }, item) })
   },
 })
-const STANDBY = { mode: 'inputs', heldTick: Number.POSITIVE_INFINITY, urls: [], append() {} } as const
+const STANDBY = { heldTick: Number.POSITIVE_INFINITY, urls: [], append() {} } as const
 
 function start(database?: LabOptions<never>['database']) {
   const watch = new GoldAuditor()

@@ -6,11 +6,10 @@ import { buildNameWith, namesOfGames } from './version-names.ts'
 describe.each(releasesSince('0.8.0'))('a game keeps what %s has computed', (release) => {
   const { games, buildNames } = JSON.parse(readStored(release, 'version-names.json').toString())
 
-  it.each([{ edition: 5 }, {}])('its schema hash and code fingerprint, with %j', (options) => {
-    // A standby of that release has other step rules, so it must get a room's results instead of its inputs.
-    const expected = Object.entries<{ standbyBuilds: string[] }>(games).map(([name, stored]) => [
+  it.each([{ edition: 5 }, {}])('its schema hash, with %j', (options) => {
+    const expected = Object.entries<{ schemaHash: number }>(games).map(([name, { schemaHash }]) => [
       name,
-      { ...stored, standbyBuilds: stored.standbyBuilds.map((build) => `${build} s6`) },
+      { schemaHash },
     ])
     expect(namesOfGames(options)).toEqual(Object.fromEntries(expected))
   })

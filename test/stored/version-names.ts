@@ -2,26 +2,21 @@
  * The names by which pages, shards and stored matches tell one version of a game from another. Stored values belong to
  * these games, so they must not change.
  */
-import { codeFingerprint } from '@tickmesh/shared/internal'
 import * as tickmesh from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { physics3d } from 'tickmesh/physics3d'
-import { standbyBuild } from '../../server/src/shard/standby-build-id.ts'
 import { sourceHash } from '../../tickmesh/src/vite/source-hash.ts'
 
 const { angle, bool, circle, entityRef, fixed, groundedFlag, int, parentRef, parts, platformRef, press } = tickmesh
 
-/** A fingerprint has the text of each function, which would otherwise depend on the compiler. */
-const code = (text: string) => Object.assign(() => {}, { toString: () => text })
-
+const step = () => {}
 const place = fixed(-64, 64, 1 / 256)
 const flat = { x: place, y: place }
-const step = code('step')
 const walker = { ...flat, z: place, vx: place, vy: place, vz: place, tick: int(0, 2 ** 31 - 1) }
 
 function bodies(physics: { fields: object; body(options: never): object }, kind: string): object {
   const body = physics.body({ shape: { kind, radius: 1 }, mass: 2 } as never)
-  return { entities: { ball: { fields: physics.fields, body, step, onContact: code('onContact') } } }
+  return { entities: { ball: { fields: physics.fields, body, step, onContact: step } } }
 }
 
 const GAMES: Readonly<Record<string, () => object>> = {
@@ -49,7 +44,7 @@ const GAMES: Readonly<Record<string, () => object>> = {
     up: 'y',
     level: tickmesh.level(),
     entities: {
-      hero: { fields: { ...walker, grounded: groundedFlag(), on: platformRef() }, motion: code('motion'), step },
+      hero: { fields: { ...walker, grounded: groundedFlag(), on: platformRef() }, motion: step, step },
     },
   }),
   bodies2d: () => ({ predict: 'near', ...bodies(physics2d(), 'circle') }),
@@ -65,18 +60,8 @@ const MODULES: Readonly<Record<string, (line: string) => string>> = {
 /** `options` go into `defineGame`. */
 export function namesOfGames(options: object) {
   const named = Object.entries(GAMES).map(([name, definition]) => {
-    const define = (more: object) => {
-      const game = tickmesh.defineGame({ id: name, input: {}, ...definition(), ...options, ...more } as never)
-      // With attachments, `predict` is a function of Tickmesh, whose spaces depend on the compiler.
-      return { ...game, predict: String(game.predict).replace(/\s/g, '') as 'own' }
-    }
-    const game = define({})
-    const standbyBuilds = [
-      standbyBuild(game, undefined),
-      standbyBuild(define({ build: 'b1' }), undefined),
-      standbyBuild(game, 'given'),
-    ]
-    return [name, { schemaHash: game.schemaHash, codeFingerprint: codeFingerprint(game), standbyBuilds }]
+    const game = tickmesh.defineGame({ id: name, input: {}, ...definition(), ...options } as never)
+    return [name, { schemaHash: game.schemaHash }]
   })
   return Object.fromEntries(named)
 }

@@ -63,7 +63,7 @@ class Play implements Notes {
   #ticks = 0
 
   constructor(scenario: Scenario, leftOut: Failures | undefined) {
-    const { calls, development, journal } = scenario
+    const { calls, development } = scenario
     const note = (what: string, value: unknown) => this.note(what, value)
     const wait = (ms = 1.5 * TICK_MS) =>
       new Promise<void>((resolve) => this.#lab.scheduler.at(this.#lab.scheduler.now() + ms, resolve))
@@ -116,7 +116,6 @@ class Play implements Notes {
     this.#main = host.runner.openRoom(MAIN, {
       created: scenario.room === 'ranked' ? { [ROSTER]: { id: 'ranked-1', queue: 'duel', teams } } : {},
       standby: {
-        mode: journal,
         heldTick: Number.POSITIVE_INFINITY,
         urls: [],
         append: (one) => this.#records.push(one),
@@ -248,9 +247,7 @@ class Play implements Notes {
     for (const record of isNew ? [] : records) replica.append(record)
     replica.replay(Number.POSITIVE_INFINITY)
     this.#script.isReplaying = false
-    const state = replica.diverged === replica.tick ? this.#main.backup.stateAt(replica.tick) : undefined
-    if (replica.diverged !== undefined)
-      this.#faults.add(`the replica differs${state ? `: ${replica.explain(state)}` : ''}`)
+    if (replica.diverged !== undefined) this.#faults.add('the replica differs')
     const world = replica.match.sim.world.byName as unknown as WorldView<Game>
     this.noteChange('replica', { ...plainWorld(world), hash: replica.hash() })
     for (const [name, state] of Object.entries<RoomState>(ROOM_STATES)) {

@@ -70,7 +70,6 @@ export interface Call {
 
 export interface Scenario {
   readonly room: 'ordinary' | 'persistent' | 'ranked'
-  readonly journal: 'inputs' | 'states'
   readonly hasInterest: boolean
   readonly development: boolean
   readonly calls: readonly Call[]
@@ -105,7 +104,6 @@ function callOf(kind: Kind): fc.Arbitrary<Call> {
 
 export const scenarios: fc.Arbitrary<Scenario> = fc.record({
   room: fc.constantFrom('ordinary', 'persistent', 'ranked'),
-  journal: fc.constantFrom('inputs', 'states'),
   hasInterest: fc.boolean(),
   development: fc.boolean(),
   calls: fc.array(fc.oneof(...ALL_KINDS.map(callOf)), { minLength: 1, maxLength: 10, size: 'max' }),
@@ -122,5 +120,5 @@ export function everything(kind: Kind): Scenario {
     { kind, before, stretches, ending: 'throws', catches: true, pauseTicks: 4 },
     { kind: 'message', stretches: [next], ending: 'returns', by: 1 },
   ]
-  return { room: roomFor(kind) ?? 'ordinary', journal: 'inputs', hasInterest: false, development: false, calls }
+  return { room: roomFor(kind) ?? 'ordinary', hasInterest: false, development: false, calls }
 }

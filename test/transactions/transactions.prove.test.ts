@@ -18,7 +18,7 @@ import {
 
 const SLOW = { timeout: 3_600_000 }
 const SETTINGS: readonly Partial<Scenario>[] = [
-  { journal: 'states', hasInterest: true },
+  { hasInterest: true },
   { development: true, room: 'persistent' },
   { room: 'ranked' },
 ]

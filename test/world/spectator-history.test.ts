@@ -33,7 +33,7 @@ function hoard(length: number, host: object, tickRate = 60) {
 it('spectators, a standby, a recording and a slow client add nothing to the lists of a match', async () => {
   const alone = hoard(8, {})
   const kept = hoard(8, { spectators: {}, record: () => ({ sink: { write: () => {}, end: () => {} }, startedAt: '' }) })
-  const standby = { mode: 'states', heldTick: Number.POSITIVE_INFINITY, urls: [], append: () => {} } as const
+  const standby = { heldTick: Number.POSITIVE_INFINITY, urls: [], append: () => {} } as const
   alone.lab.host.runner.openRoom('main')
   kept.lab.host.runner.openRoom('main', { epoch: [1, 1, 1], standby })
   await alone.lab.join({ path: PATH, displayHz: 0 })

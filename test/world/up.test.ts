@@ -1,5 +1,4 @@
 /** One declaration says which field is the height. Every part obeys it, or is refused. */
-import { codeFingerprint } from '@tickmesh/shared/internal'
 import { circle, defineGame, fixed, int, keepOut, keepOutOfWalls, placeIndex, type ShapeOf } from 'tickmesh'
 import type { Interest } from 'tickmesh/server'
 import { testMatch } from 'tickmesh/testing'
@@ -101,9 +100,8 @@ it('a place index follows an entity that moves on the ground', async () => {
   expect(found).toEqual([2])
 })
 
-it('`up` changes the fingerprint of the code, but not the schema', () => {
+it('`up` does not change the schema', () => {
   const games = [define(), define('y'), define('z')]
-  expect(new Set(games.map(codeFingerprint)).size).toBe(3)
   expect(new Set(games.map(({ schemaHash }) => schemaHash)).size).toBe(1)
 })
 

@@ -33,7 +33,7 @@ const dir = mkdtempSync(`${tmpdir()}/tickmesh-garbage-`)
 const journals = new RestartJournals(dir, (_, message) => process.stderr.write(message), true)
 const timer = { nowMs: () => 0, wakeAt: () => () => {} }
 const rooms = new JournaledRooms({ host: (): KeepingHost => room.host, journals, timer, wallMs: () => 0, log() {} })
-const nowhere = { mode: 'inputs', heldTick: 2 ** 29, urls: [], append() {}, copy: () => true } as const
+const nowhere = { heldTick: 2 ** 29, urls: [], append() {}, copy: () => true } as const
 const open: RoomKeeper['open'] = (id, make) => {
   // The players of `ServerRoom` cannot read snapshots with an epoch.
   const withStandby = (standby: StandbyStream) => make({ standby } as Parameters<typeof make>[0])

@@ -20,7 +20,7 @@ const log = ({ level, message }: LogLine) => void (level === 'error' && console.
 const entropy = () => Math.floor(Math.random() * 2 ** 32)
 const { saves, close: closeDatabase } = await openDatabase({ database }, { timer, log, entropy })
 /** Takes the records for standbys, and never lets the room wait. */
-const standby = { mode: 'inputs', heldTick: Number.POSITIVE_INFINITY, urls: [], append() {} } as const
+const standby = { heldTick: Number.POSITIVE_INFINITY, urls: [], append() {} } as const
 const EPOCH = [1, 1, 1] as const
 
 let turn = stopwatch()

@@ -73,7 +73,7 @@ export async function playScenario<Outcome extends Disturbance>(
     }
     const account = await players.account(shards)
     const bots = await players.tallies()
-    const desyncs = shards.events.filter(({ event }) => /replay-differs|not-deterministic|replay-failed/.test(event))
+    const desyncs = shards.events.filter(({ event }) => /replay-differs|replay-failed/.test(event))
     problems.push(...bots.flatMap(({ why }) => why || []), ...desyncs.map(({ message }) => message))
     const figures = {
       clients: bots.length,

@@ -98,9 +98,9 @@ function statusOf({ url, cluster }: Pick<Server, 'url' | 'cluster'>): ShardStatu
     view: views.view?.number ?? 0,
     members: members.sort().join(),
     authority: views.authority,
-    rooms: standby.rooms.map(({ id, tick, mode, epoch, holders }) => {
+    rooms: standby.rooms.map(({ id, tick, epoch, holders }) => {
       const standbys = holders.flatMap(({ state, life }) => (state === 'holding' ? life : []))
-      return { id, tick, mode, epoch, standbys }
+      return { id, tick, epoch, standbys }
     }),
     listed: [...(cluster.lobby?.rooms() ?? [])].map(({ id, owner, epoch, state }) => ({ id, owner, epoch, state })),
     moving: moves.moving.length + moves.inLine + moves.stranded,

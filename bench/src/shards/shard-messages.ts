@@ -33,7 +33,6 @@ export interface ShardEvent {
 export interface RunningRoom {
   readonly id: string
   readonly tick: number
-  readonly mode: string
   readonly epoch: RoomEpoch
   /** The ids of the shards that have a complete copy of the room. */
   readonly standbys: readonly string[]

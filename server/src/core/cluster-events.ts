@@ -49,7 +49,6 @@ export const CLUSTER_EVENTS = {
   'room-lost': 'error',
   'room-not-restored': 'error',
   'cannot-stand-by': 'warn',
-  'not-deterministic': 'warn',
   'replay-differs': 'warn',
   'replay-failed': 'error',
   'journal-damaged': 'error',

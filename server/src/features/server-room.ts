@@ -57,7 +57,7 @@ export class ServerRoom extends CoreRoom {
     features.add(saves?.characters)
     features.add(this.core.answers?.owned)
     states.add(saves?.characters?.copies)
-    for (const part of saves?.fallbackStates ?? []) states.add(part)
+    states.add(saves?.fallback)
     const ranked = features.add(options.saves?.ranking?.forRoom(options, parts))
 
     features.services = { saves, ranked, watches, spectators: feed }

@@ -155,11 +155,6 @@ export interface HostOptions {
   /** On a shard of a cluster: the cluster's time in ms, to which the clients of all its rooms synchronize. */
   readonly clusterMs?: () => number
   /**
-   * On a shard of a cluster: identifies the build of the game's code, so that standbys can tell whether they run the
-   * same code.
-   */
-  readonly build?: string
-  /**
    * Called when a room has ended and its effects, such as saving scores, are finished, or need its copies no longer. Its standbys
    * may then delete their copies.
    */
@@ -271,7 +266,6 @@ export function roomSettings(options: HostOptions) {
 
     idleMs: options.roomIdleMs ?? 5000,
     groupsTicks: options.groupsTicks ?? true,
-    build: options.build,
     mayAct: options.mayAct,
     caller,
     saves: options.saves,

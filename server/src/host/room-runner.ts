@@ -47,7 +47,6 @@ const SMALL_KEYFRAME_BYTES = 65_536
 /** For a room that has neither journal nor standbys, and records its ticks only to know the last good one. */
 const UNCOPIED: { readonly standby: StandbyStream; readonly copies: RoomCopies } = {
   standby: {
-    mode: 'states',
     heldTick: Number.POSITIVE_INFINITY,
     urls: [],
     mayRest: true,

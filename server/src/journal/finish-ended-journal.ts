@@ -45,7 +45,7 @@ export function finishRefusedReplica({ host, keeping }: ResumeOptions, id: strin
   const { strikes = 0 } = keeping?.crashes?.crashOf(matchId) ?? {}
   const copy = { source: replica, stateTables: replica.stateTables, strikes, mayResumeElsewhere: true }
   blaming(keeping?.crashes, matchId, () => {
-    if (strikes <= MAX_STRIKES.replay) replica.replay(Number.POSITIVE_INFINITY)
+    if (strikes <= MAX_STRIKES.read) replica.replay(Number.POSITIVE_INFINITY)
     // Their requests were answered, and their effects may have run.
     if (replica.waiting > 0) replica.close('updating-tables')
     void host.recovery?.finishEnded(id, copy)

@@ -75,7 +75,7 @@ export class JournaledRooms {
     this.#rooms.get(id)?.stream.room?.ending?.release()
     const { generation = 1, view = 0 } = before ?? {}
     const epoch = { generation, view: Math.max(view + 1, Math.floor(wallMs())), k: 0 }
-    const stream = new RoomStandbyStream('inputs', (record) => journals?.record(id, record))
+    const stream = new RoomStandbyStream((record) => journals?.record(id, record))
     stream.standbyTick = Number.POSITIVE_INFINITY
     stream.mayRest = true
     stream.isJournalOnly = true

@@ -5,7 +5,6 @@ import { awaitHooks, quiesceRooms, UPDATING } from '../host/quiesce-rooms.ts'
 import type { RoomHost } from '../host/room-host.ts'
 import { describeDiskError } from '../log/disk-error.ts'
 import type { Log } from '../log/log-line.ts'
-import type { StandbyMode } from '../room/match/standby-stream.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { CrashCountFile, crashNoteIn } from './crash-count-file.ts'
 import { CrashLoopGuard, type CrashNote, noteUnder } from './crash-loop-guard.ts'
@@ -76,17 +75,6 @@ export class ShardJournals {
       this.#siblings = siblingsOf(journalDir, disk)
         .filter((name) => hasJournals(this.#folderOf(name), disk))
         .map((name) => ({ name }))
-  }
-
-  /**
-   * What a tick's record has by default. A sibling applies states far sooner than it resimulates inputs, and cannot
-   * diverge. A standby also saves the cost of physics. But states carry a game's `opaque` only once a second.
-   */
-  get mode(): StandbyMode {
-    const games = this.#host.games.all.map(({ game }) => game)
-    if (games.some(({ opaque }) => opaque !== undefined)) return 'inputs'
-    const isExpensive = games.every((game) => game.physics !== undefined)
-    return isExpensive || this.store?.syncsAll === true ? 'states' : 'inputs'
   }
 
   /** Call this with each membership, before the shard claims its copies. */

@@ -8,7 +8,7 @@
 import type { ServerRoom } from '../features/server-room.ts'
 import type { RoomCopies } from '../host/restart-persistence-api.ts'
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
-import type { Keyframe, KeyframeUse, StandbyMode, StandbyStream, TickRecord } from '../room/match/standby-stream.ts'
+import type { Keyframe, KeyframeUse, StandbyStream, TickRecord } from '../room/match/standby-stream.ts'
 import type { JournalProgress, JournalStore } from './journal-store.ts'
 import type { RoomEpoch } from './owner-epoch.ts'
 
@@ -22,7 +22,6 @@ export type StreamedRoom = Pick<
 export const NOT_YET = -1
 
 export class RoomStandbyStream implements StandbyStream, RoomCopies {
-  mode: StandbyMode
   /** The last tick that all standbys have. Infinity if the room needs no standbys. */
   standbyTick = NOT_YET
   mayRest = false
@@ -42,8 +41,7 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
   #syncingTick: number | undefined
   #queuedTick: number | undefined
 
-  constructor(mode: StandbyMode, send: (record: TickRecord) => void) {
-    this.mode = mode
+  constructor(send: (record: TickRecord) => void) {
     this.#send = send
   }
 
@@ -126,10 +124,6 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
     return room.backup.keyframe(use)
   }
 
-  stateAt(tick: number): Uint8Array | undefined {
-    return this.room?.backup.stateAt(tick)
-  }
-
   heldTo(tick: number): void {
     if (tick === this.standbyTick) return
     this.standbyTick = tick
@@ -141,8 +135,7 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
     this.room?.backup.mayRestChanged()
   }
 
-  standbysChanged(standbys: readonly string[], urls: readonly string[], mode: StandbyMode): void {
-    this.mode = mode
+  standbysChanged(standbys: readonly string[], urls: readonly string[]): void {
     this.standbys = standbys
     if (urls.length === this.urls.length && urls.every((url, at) => url === this.urls[at])) return
     this.urls = urls

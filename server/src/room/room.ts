@@ -7,7 +7,7 @@
  */
 
 import type { CloseReason } from '@tickmesh/shared'
-import type { CompiledGame } from '@tickmesh/shared/internal'
+import { type CompiledGame, saveOpaque } from '@tickmesh/shared/internal'
 import type { TickedRoom, TickHandle } from '../tick/tick-loop.ts'
 import type { TimeSlicedJob } from '../tick/time-sliced-jobs.ts'
 import type { UntypedRules } from './api/check-rules.ts'
@@ -313,12 +313,13 @@ export class CoreRoom implements TickedRoom {
   restore(replica: Upgraded, late?: Uint8Array): void {
     try {
       resumeRoom({ ...this.core, output: this.traffic.output }, replica, 'session', late)
+      const { stateTables, unconverted, match } = replica
+      this.backup.adopted = { stateTables, unconverted, opaque: match.tick > 0 ? saveOpaque(match.sim) : undefined }
     } catch (error) {
       this.abandon({ code: 'INTERNAL', message: 'The room could not be restored. Join again.' })
       throw error
     }
     this.backup.original = replica.original
-    this.backup.adopted = { stateTables: replica.stateTables, unconverted: replica.unconverted }
     this.lifecycle.restored()
   }
 

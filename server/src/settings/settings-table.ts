@@ -408,14 +408,9 @@ const cluster = {
   'cluster.standby.mode': shard(
     'standby-mode',
     choice('inputs', 'states'),
-    'what standbys receive each tick; use states for games that are not deterministic',
-    { usual: 'inputs' },
+    'has no effect: standbys always get states',
   ),
-  'cluster.standby.build': shard(
-    'standby-build',
-    text('VERSION'),
-    "the version of the game's code; by default a hash of its functions",
-  ),
+  'cluster.standby.build': shard('standby-build', text('VERSION'), 'has no effect'),
   'cluster.standby.journalDir': shard(
     'journal-dir',
     folder,

@@ -52,7 +52,6 @@ import type { ClusterFigures, ServeClusterOptions, ServerCluster } from './optio
 import { publicUrl } from './public-url.ts'
 import { returnMsOf } from './return-deadline.ts'
 import { RoomFinder } from './room-finder.ts'
-import { standbyBuildOfAll } from './standby-build-id.ts'
 import { WebPageServer } from './web-page-server.ts'
 
 export interface ClusterServerParts extends Omit<ShardJournalOptions, 'returnMs'> {
@@ -312,10 +311,7 @@ export class ClusterServer {
         code: this.#parts.codeHash?.slice(0, CODE_DIGITS),
         durableBans: this.#parts.durableBans,
         upgrades: host.games.upgrader.isAllowed,
-        build: standbyBuildOfAll(games, standby.build),
         holders: standby.holders ?? 1,
-        standbyMode: standby.mode ?? journals.mode,
-        auditsDeterminism: standby.mode === undefined,
         rebalance,
         samplePresence: this.#options.samplePresence,
         region: this.#parts.region,
@@ -366,7 +362,7 @@ export class ClusterServer {
 
   #hostRooms(host: RoomHost, journals: ShardJournals, note: NoteEvent, crashNotices?: CrashNotices): HostedRooms {
     const { store, crashes } = journals
-    const { standby = {}, onRoomLost } = this.#options
+    const { onRoomLost } = this.#options
     const { log } = this.#parts
     const ingress = this.#ingress
     const release = host.runner.recovery?.release
@@ -382,7 +378,6 @@ export class ClusterServer {
       upgrader: host.games.upgrader,
       life: () => this.#runtime?.node,
       nowMs: () => performance.now(),
-      mode: standby.mode ?? journals.mode,
       get carries() {
         return ingress.sharesUrl
       },

@@ -10,7 +10,6 @@ import type { RingSample } from '../cluster/ownership/hash-ring-sample.ts'
 import type { CreateRequest, LocateAnswer } from '../core/room-location.ts'
 import type { ClusterAddress, ShardId } from '../core/shard-id.ts'
 import type { LobbyApi } from '../lobby/state/lobby-api.ts'
-import type { StandbyMode } from '../room/match/standby-stream.ts'
 
 /**
  * Whether the dashboard is on. `true`: it answers only requests from this machine. With a token of at least 16
@@ -60,19 +59,9 @@ export interface StandbyOptions {
    * The shards of one machine use their disk instead.
    */
   readonly holders?: 0 | 1 | 2
-  /**
-   * What other shards get for each tick of a room, to keep their copies up to date.
-   * - `inputs`, the usual default: the players' inputs and everything else that went into the tick. The standby resimulates
-   *   the tick.
-   * - `states`: the result of the tick. Choose it if the game is not deterministic, or is too expensive to simulate
-   *   twice. After a takeover, state that the game keeps outside of its entities (its `opaque` option) may then be up
-   *   to a second old. This is the default for a game with `physics` and no `opaque`.
-   */
-  readonly mode?: StandbyMode
-  /**
-   * Identifies the game's code. Standbys with other code get results of ticks instead of inputs. By default this is the
-   * game's build name and a hash of its own functions. The hash does not notice changes in functions that they import.
-   */
+  /** Has no effect: standbys always get states. */
+  readonly mode?: 'inputs' | 'states'
+  /** Has no effect. */
   readonly build?: string
   /**
    * A folder in which this shard saves its rooms, so that they resume after a restart of the whole cluster. Each

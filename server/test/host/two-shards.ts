@@ -17,7 +17,7 @@ export const SECOND: EpochTriple = [1, 2, 1]
 const OFFSET_MS = 123_456.5
 
 export function line(append: (record: TickRecord) => void = () => {}): StandbyStream {
-  return { mode: 'inputs', heldTick: Number.POSITIVE_INFINITY, urls: [], append }
+  return { heldTick: Number.POSITIVE_INFINITY, urls: [], append }
 }
 
 export interface TwoShards {

@@ -49,7 +49,7 @@ function clusterStatus(): ClusterStatus {
             life: shardId,
             schema: '5c4e3a00',
             buildName: at === 4 ? 'v1' : 'v2',
-            build: '77e1b2c0',
+            code: '77e1b2c0',
           },
         })),
         { name: 'serf-1', address: '127.0.0.1:9000', incarnation: 3, state: 'alive', tags: { role: 'ops' } },
@@ -76,18 +76,18 @@ function clusterStatus(): ClusterStatus {
     standby: {
       rooms: [
         {
-          ...{ id: 'match-1', epoch: { generation: 7, view: 12, k: 1 }, mode: 'inputs', tick: 900, heldTick: 899 },
+          ...{ id: 'match-1', epoch: { generation: 7, view: 12, k: 1 }, tick: 900, heldTick: 899 },
           holders: [{ life: lives[1] ?? '', state: 'holding', tick: 899, lagMs: 1.5 }],
         },
         {
-          ...{ id: 'match-6', epoch: { generation: 7, view: 12, k: 2 }, mode: 'states', tick: 50, holders: [] },
+          ...{ id: 'match-6', epoch: { generation: 7, view: 12, k: 2 }, tick: 50, holders: [] },
           heldTick: Number.POSITIVE_INFINITY,
         },
       ],
       held: [
         { id: 'match-2', owner: lives[1] ?? '', epoch: { generation: 7, view: 11, k: 4 }, tick: 7000, isHolder: true },
       ],
-      ...{ bytesSent: 3_400_000, bytesReceived: 2_100_000, replaced: 1, diverged: 0 },
+      ...{ bytesSent: 3_400_000, bytesReceived: 2_100_000, replaced: 1 },
     },
     moves: {
       moving: [{ room: 'match-1', to: lives[2] ?? '', step: 'gathering', sinceMs: 1 }],

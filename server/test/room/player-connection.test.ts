@@ -57,7 +57,7 @@ it.each([
 })
 
 it('a player who is removed during a tick is told once the standbys have that tick', () => {
-  const stream = { mode: 'inputs', heldTick: 4, urls: [], append: () => {} } as const
+  const stream = { heldTick: 4, urls: [], append: () => {} } as const
   const heldTo = (heldTick: number) => Object.assign(stream, { heldTick })
   const link = new KeptLink()
   const receivers: { connection: PlayerConnection }[] = []

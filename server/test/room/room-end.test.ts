@@ -21,7 +21,7 @@ it('a room that was made with attributes waits five minutes for its first player
 })
 
 it('the end waits until the standbys have the last tick, but at most a second', () => {
-  const standby = { mode: 'inputs', heldTick: 0, urls: [], append: () => {} } as const
+  const standby = { heldTick: 0, urls: [], append: () => {} } as const
   const { closePolicy, seats, time, calls, features } = partsOf({}, { standby })
   closePolicy.reason = { code: 'ROOM_CLOSED', message: 'over' }
   closePolicy.endTick(10, seats, time.handle, features)

@@ -52,7 +52,7 @@ describe('the output of a room', () => {
   })
 
   it('waits for the standbys, but frames at most until the next tick begins', () => {
-    const standby = { mode: 'inputs' as const, heldTick: 0, urls: [], append: () => {} }
+    const standby = { heldTick: 0, urls: [], append: () => {} }
     const { begin, end, frames, output } = outputOf({ standby })
     const { ticksPerSnapshot } = walkers
     const run = (): void => {

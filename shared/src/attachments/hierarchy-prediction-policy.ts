@@ -22,7 +22,6 @@ import { WorldHierarchy } from './world-hierarchy.ts'
 
 export class HierarchyPredictionPolicy {
   readonly predict: PredictRule
-  readonly code: string
   readonly schema: HierarchySchema
   readonly #given: PredictRule
   readonly ground: string
@@ -36,7 +35,6 @@ export class HierarchyPredictionPolicy {
     this.schema = new HierarchySchema(entities, up)
     this.#given = given
     this.ground = groundAxisOf(up)
-    this.code = JSON.stringify([this.schema.attachable.map(({ refs }) => refs), String(given)])
     this.predict =
       given === 'all' || given === 'near'
         ? given

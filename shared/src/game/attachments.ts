@@ -57,8 +57,6 @@ interface Drawing {
 }
 
 export interface Attachments {
-  /** All that decides how children move, for the fingerprint of the game's code. */
-  readonly code: string
   linksOf(world: object): Hierarchy
   /** Also makes `context.seenBy` put children on their parents. */
   carrierFor(simulation: object): Propagator

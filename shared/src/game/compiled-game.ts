@@ -236,7 +236,7 @@ export interface CompiledGame {
   readonly step: ((world: object, ctx: object) => void) | undefined
   /** @internal Trained statistics that make snapshots smaller, or '' if the game has none. */
   readonly prior: string
-  /** @internal The step and motion functions, from which `codeFingerprint` computes a hash. */
+  /** @internal The step and motion functions, whose source text the checks read. */
   readonly code: readonly unknown[]
   /** @internal */
   readonly opaque:

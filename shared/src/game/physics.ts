@@ -85,7 +85,7 @@ export interface BodyStepper {
 export interface CompiledPhysics {
   /** By the index of the entity type. Undefined for types without a body. */
   readonly bodies: readonly (CompiledBody | undefined)[]
-  /** All that decides how bodies move, for the fingerprint of the game's code. */
+  /** The `onContact` of each entity type, whose source text the checks read. */
   readonly code: readonly unknown[]
   /** The code for `predict: 'near'`: a `NearPrediction`. */
   readonly near: object

@@ -1,6 +1,6 @@
 /**
- * Writes a running match as a stream of records. From these, other servers (standbys) compute a live copy of the match,
- * and recordings are replayed. For each tick, call `beforeStep`, `afterStep` and `tick`, in this order.
+ * Writes a running match as a stream of records. A recording calls `beforeStep`, `afterStep` and `tick` for each tick.
+ * Journals and standbys get only states, from `draftState`.
  *
  * No record needs the game's server code: it contains what this code changed in the world before and after the steps.
  * FORMAT.md describes the format.
@@ -16,11 +16,12 @@ import { LISTED_EVENTS } from '../world/event-log.ts'
 import type { SnapshotRing } from '../world/snapshot-ring.ts'
 import { eventsNoteOf, writeEvents } from './journal-events.ts'
 import { type JournalNote, packNote } from './journal-metadata.ts'
+import { saveOpaque } from './opaque-state.ts'
 import { progressWidth, saveProgress } from './resume-simulation.ts'
 import { hashTickSigned, settleAll, writeWorldDelta } from './world-delta.ts'
 
 /**
- * What the records of the stream contain. With `inputs`, they have the inputs of each tick, and standbys compute the
+ * What the records of the stream contain. With `inputs`, they have the inputs of each tick, and a replay computes the
  * tick again. With `states`, they have the resulting world.
  */
 export type StreamMode = 'inputs' | 'states'
@@ -46,20 +47,16 @@ export class JournalStream {
   private readonly after: Int32Array
   private endedTick = 0
   private progress: Int32Array
-  /** What `endedTick` and `progress` were before `draftTick`. */
+  /** What `endedTick` and `progress` were before `draftState`. */
   private earlierTick = 0
   private earlierProgress: Int32Array
   private stepEvents = 0
   /** False if `before` and `after` were left out in this tick, because its record has only the result. */
   private watchesSteps = true
-  /**
-   * True if the newest `opaque` state of the game was not sent to the standbys yet. In the mode `states`, it is sent
-   * only once a second.
-   */
+  /** True if a replay lacks the newest `opaque` state. In the mode `states`, `tick` writes it only once a second. */
   private opaqueIsOld = false
-  private savedOpaque: Uint8Array = new Uint8Array(0)
   private readonly writer = new ByteWriter()
-  /** Has the record that `writeTick` wrote, until the next call of any method. @internal */
+  /** Has the record that `draftState` wrote, until the next call of any method. @internal */
   bytes = new Uint8Array(FIRST_BYTES)
 
   /** Create this object between two ticks of the simulation. */
@@ -103,34 +100,32 @@ export class JournalStream {
   /**
    * Returns the record of the tick that just ended. Call it after `world.settle()`, and after the world was stored in
    * the history. `wanted` says what the record contains. If the mode was `states` until now, the first record with
-   * `inputs` can still contain the resulting world: standbys first need the newest `opaque` state of the game.
+   * `inputs` can still contain the resulting world: a replay first needs the newest `opaque` state of the game.
    */
   tick(notes: readonly JournalNote[], wanted: StreamMode): Uint8Array {
-    const length = this.writeTick(notes, wanted)
+    const { game, sim } = this
+    const { tick } = sim.world
+    const isRepeatable = sim.inputs.isRepeatable && sim.events.count(tick) <= LISTED_EVENTS
+    const mode = isRepeatable && this.watchesSteps ? wanted : 'states'
+    const hasInputs = mode === 'inputs' && !this.opaqueIsOld
+    const hasOpaque = !hasInputs && game.opaque !== undefined && (mode === 'inputs' || tick % game.tickRate === 0)
+    if (!hasInputs) this.opaqueIsOld = game.opaque !== undefined && !hasOpaque
+    const length = this.draft(notes, hasInputs, hasOpaque ? saveOpaque(sim) : undefined)
+    this.keepTick()
     return this.bytes.slice(0, length)
   }
 
   /**
-   * Like `tick`, but leaves the record in `bytes`, and returns its length. An ordinary tick allocates nothing. With
-   * `needsOpaque`, the copy gets this tick's `opaque` state in any mode. @internal
+   * Leaves the result of the tick that just ended in `bytes`, and returns its length. Either `keepTick` or `undoTick`
+   * follows. An ordinary tick allocates nothing. @internal
    */
-  writeTick(notes: readonly JournalNote[], wanted: StreamMode, needsOpaque = false): number {
-    const length = this.draftTick(notes, wanted, needsOpaque)
-    this.keepTick()
-    return length
+  draftState(notes: readonly JournalNote[], opaque: Uint8Array | undefined): number {
+    return this.draft(notes, false, opaque)
   }
 
-  /** Like `writeTick`, but call `keepTick` or `undoTick` next. @internal */
-  draftTick(notes: readonly JournalNote[], wanted: StreamMode, needsOpaque: boolean): number {
+  private draft(notes: readonly JournalNote[], hasInputs: boolean, opaque: Uint8Array | undefined): number {
     const { game, sim, ended, before, after, writer } = this
     const { tick, ints } = sim.world
-    const isRepeatable = sim.inputs.isRepeatable && sim.events.count(tick) <= LISTED_EVENTS
-    const mode = isRepeatable && this.watchesSteps ? wanted : 'states'
-    const hasInputs = mode === 'inputs' && !this.opaqueIsOld
-    const isOpaqueDue = needsOpaque || mode === 'inputs' || tick % game.tickRate === 0
-    const hasOpaque = !hasInputs && game.opaque !== undefined && isOpaqueDue
-    if (!hasInputs) this.opaqueIsOld = game.opaque !== undefined && !hasOpaque
-    const opaque = hasOpaque ? [this.saveOpaque()] : NO_BLOBS
     const eventsNote = eventsNoteOf(sim, tick)
     const all = eventsNote === undefined ? notes : [...notes, eventsNote]
     const packed = all.length === 0 ? NO_BLOBS : all.map(packNote)
@@ -150,7 +145,7 @@ export class JournalStream {
       writeEvents(writer, sim, tick, hasInputs ? this.stepEvents : 0)
       writeBlobs(writer, packed)
       writer.u32(hash)
-      if (!hasInputs) writeBlobs(writer, opaque)
+      if (!hasInputs) writeBlobs(writer, opaque === undefined ? NO_BLOBS : [opaque])
       this.writeProgress(writer)
     } while (this.growIfFull())
     return writer.position
@@ -193,17 +188,15 @@ export class JournalStream {
    * Returns everything that is needed to continue after the newest tick: the world, and past snapshots and events. Call
    * this between two ticks. `notes` must describe all current players and attributes. Only the snapshots of the
    * newest `historyTicks` ticks are included, and only as many as fit into `maxBytes` together with the world.
-   *
-   * With `onOpaqueError`, a throw in `opaque.save` goes there, and the keyframe has what the game has saved last.
    */
   keyframe(
     notes: readonly JournalNote[],
     historyTicks = this.history.capacity,
     maxBytes = MAX_BYTES,
-    onOpaqueError?: (error: unknown) => void,
+    opaque = saveOpaque(this.sim),
   ): Uint8Array {
     const { history, endedTick, ended } = this
-    const rest = this.afterWorld([...notes, ...this.pastEventsNotes()], onOpaqueError)
+    const rest = this.afterWorld([...notes, ...this.pastEventsNotes()], opaque)
     return this.pack((writer) => {
       writer.varint(endedTick)
       this.writeWorld(writer, this.nothing, ended)
@@ -225,8 +218,7 @@ export class JournalStream {
   }
 
   /** Returns the part of a keyframe that follows the world and its past snapshots. */
-  afterWorld(notes: readonly JournalNote[], onOpaqueError?: (error: unknown) => void): Uint8Array {
-    const opaque = this.saveOpaque(onOpaqueError)
+  afterWorld(notes: readonly JournalNote[], opaque = saveOpaque(this.sim)): Uint8Array {
     const packed = notes.map(packNote)
     return this.pack((writer) => {
       writer.u8(0)
@@ -242,17 +234,6 @@ export class JournalStream {
   pastEventsNotes(): JournalNote[] {
     const notes = this.eventTicks().map((tick) => eventsNoteOf(this.sim, tick))
     return notes.filter((note) => note !== undefined)
-  }
-
-  /** Returns the world at the end of an earlier tick, or undefined if that tick is too old. */
-  stateAt(tick: number): Uint8Array | undefined {
-    const snapshot = this.history.find(tick)
-    if (snapshot === undefined) return undefined
-    return this.pack((writer) => {
-      writer.varint(tick)
-      this.writeWorld(writer, this.nothing, snapshot)
-      writeEvents(writer, this.sim, tick, 0)
-    })
   }
 
   private writeWorld(writer: ByteWriter, from: Int32Array, to: Int32Array): void {
@@ -277,17 +258,6 @@ export class JournalStream {
       )
     this.bytes = new Uint8Array(this.bytes.length * 2)
     return true
-  }
-
-  private saveOpaque(onError?: (error: unknown) => void): Uint8Array {
-    try {
-      this.savedOpaque = this.game.opaque?.save(this.sim.context.opaque) ?? new Uint8Array(0)
-    } catch (error) {
-      if (onError === undefined) throw error
-      onError(error)
-      this.opaqueIsOld = true
-    }
-    return this.savedOpaque
   }
 
   /**

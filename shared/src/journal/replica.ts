@@ -1,8 +1,7 @@
 /**
  * A copy of a match, which is computed from the records of `JournalStream`. They come from the server that runs the
  * room, or from a file. After each `apply`, the copy has what the original had at the end of that tick, and can
- * continue the match from that tick. Only the game's `opaque` state can be up to a second old, if the records contain
- * states instead of inputs.
+ * continue the match from that tick. The game's `opaque` state is that of the last record that has it or computes it.
  */
 
 import { ByteReader } from '../bytes/byte-reader.ts'
@@ -17,9 +16,10 @@ import { rememberWorld } from '../world/scratch-world-copy.ts'
 import { SnapshotRing } from '../world/snapshot-ring.ts'
 import { FORMER_STEP_RULES } from './format.ts'
 import { JournalError } from './journal-error.ts'
-import { addNotedEvents, listedCount, readEvents } from './journal-events.ts'
+import { addNotedEvents, readEvents } from './journal-events.ts'
 import { type EventsNote, JournalMetadata, type JournalNote, unpackNote } from './journal-metadata.ts'
 import { STREAM_INPUTS, STREAM_STATES, STREAM_STILL } from './journal-stream.ts'
+import { keepOpaque, loadKeptOpaque } from './opaque-state.ts'
 import { progressWidth, resumeAfter } from './resume-simulation.ts'
 import { hashTick, settleAll, WorldDeltaReader } from './world-delta.ts'
 
@@ -142,7 +142,7 @@ export class Replica {
       const opaque = reader.raw(reader.varint())
       this.readNotes()
       this.countPresses()
-      this.loadOpaque(opaque)
+      keepOpaque(sim, opaque)
       this.readPlayers()
       this.readEventLog()
       this.addNotedEvents()
@@ -214,16 +214,7 @@ export class Replica {
     return hashTick(this.sim, this.tick)
   }
 
-  /**
-   * Finds out where this copy differs from the original. `state` is what the original's `JournalStream.stateAt`
-   * returned for the current tick. Returns a description of the first difference, or undefined if there is none. Throws
-   * JournalError `corrupt` if `state` is damaged.
-   */
-  explain(state: Uint8Array): string | undefined {
-    return this.differenceTo(state) ?? this.eventsDifference()
-  }
-
-  /** Like `explain`, but compares only the worlds. `state` can also be a keyframe. */
+  /** Describes the first difference from the world in `state`, a keyframe of the current tick. Throws JournalError `corrupt`. */
   differenceTo(state: Uint8Array, offset = 0): string | undefined {
     this.reader.start(state)
     const tick = this.readPlace(offset)
@@ -233,23 +224,6 @@ export class Replica {
     }
     runToCompletion(this.readWorld())
     return describeDifference(this.game, this.scratch, this.sim.world.ints, this.sim.world.blocks)
-  }
-
-  private eventsDifference(): string | undefined {
-    const { sim, tick } = this
-    const { events } = sim
-    const from = events.at(tick, 0)
-    const mine = events.ints.slice(from, from + events.count(tick) * events.stride)
-    const count = events.count(tick)
-    const listed = mine.subarray(0, listedCount(sim, tick) * events.stride)
-    events.begin(tick)
-    this.readEvents(tick)
-    const theirs = events.ints.subarray(events.at(tick, 0), events.at(tick, events.count(tick)))
-    const isSame = theirs.length === listed.length && listed.every((int, at) => int === theirs[at])
-    events.begin(tick)
-    for (let n = 0; n < count; n++) events.add(tick, 0, 0)
-    if (count > 0) events.ints.set(mine, events.at(tick, 0))
-    return isSame ? undefined : 'its events'
   }
 
   private guarded(run: () => void): void {
@@ -292,6 +266,7 @@ export class Replica {
     const { sim } = this
     this.applyDifference('the changes before the steps cannot be read')
     this.readPlayers()
+    this.loadOpaque()
     try {
       sim.step(tick)
     } catch (error) {
@@ -449,15 +424,12 @@ export class Replica {
   private readNewOpaque(): void {
     const count = this.reader.varint()
     if (count > 1) throw this.damaged('the opaque state cannot be read')
-    if (count === 1) this.loadOpaque(this.reader.raw(this.reader.varint()))
+    if (count === 1) keepOpaque(this.sim, this.reader.raw(this.reader.varint()))
   }
 
-  private loadOpaque(bytes: Uint8Array): void {
-    const { game, sim } = this
-    if (!this.reader.ok) throw this.damaged('the opaque state cannot be read')
-    if (game.opaque === undefined) return
+  private loadOpaque(): void {
     try {
-      game.opaque.load(sim.context.opaque, bytes)
+      loadKeptOpaque(this.sim)
     } catch (error) {
       throw this.damaged(`the opaque state cannot be loaded (${String(error).slice(0, 120)})`)
     }

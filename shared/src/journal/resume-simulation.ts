@@ -6,6 +6,7 @@ import type { SimulationContext } from '../sim/step-context.ts'
 import { EVENT_INDEX, EVENT_KEY, type EventLog } from '../world/event-log.ts'
 import type { SnapshotRing } from '../world/snapshot-ring.ts'
 import { markFormerEnds } from './former-rules/former-timer-ends.ts'
+import { saveOpaque } from './opaque-state.ts'
 
 export function progressWidth(game: CompiledGame): number {
   return 3 + game.events.length
@@ -66,7 +67,7 @@ export function continueFrom(sim: Simulation, other: Simulation, takes = false):
   const progress = new Int32Array(progressWidth(game))
   saveProgress(other.context, progress)
   resumeAfter(sim, tick, progress)
-  if (game.opaque !== undefined) game.opaque.load(sim.context.opaque, game.opaque.save(other.context.opaque))
+  game.opaque?.load(sim.context.opaque, saveOpaque(other))
 }
 
 function copyEvents(to: EventLog, from: EventLog, newest: number): void {

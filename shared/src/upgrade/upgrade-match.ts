@@ -6,6 +6,7 @@
  */
 
 import type { JournalNote } from '../journal/journal-metadata.ts'
+import { saveOpaque } from '../journal/opaque-state.ts'
 import type { Replica } from '../journal/replica.ts'
 import { progressWidth, resumeAfter, saveProgress } from '../journal/resume-simulation.ts'
 import type { Simulation } from '../sim/simulation.ts'
@@ -45,7 +46,7 @@ export function* upgradeMatch(
 }
 
 function upgradeOpaque(old: Simulation, next: Simulation, conversion: SchemaConversion): void {
-  const bytes = conversion.carryBytes('opaque', old.game.opaque?.save(old.context.opaque))
+  const bytes = conversion.carryBytes('opaque', old.game.opaque && saveOpaque(old))
   try {
     if (bytes !== undefined) next.game.opaque?.load(next.context.opaque, bytes)
   } catch (error) {

@@ -1,5 +1,5 @@
 import { angle, circle, defineGame, fixed, float32, int, parts, placeIndex, sphere } from '@tickmesh/shared'
-import { type CompiledEntity, codeFingerprint } from '@tickmesh/shared/internal'
+import type { CompiledEntity } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 
 const place = fixed(0, 100, 1 / 16)
@@ -43,11 +43,10 @@ describe('the position of a type', () => {
     })
   })
 
-  it('changes the fingerprint of the code, but not the schema', () => {
+  it('does not change the schema', () => {
     const plain = gameOf({ fields: renamed })
     const placed = gameOf({ fields: { ...renamed, top: fixed(0, 100, 1 / 16, { slide: false }) }, position })
     expect(placed.schemaHash).toBe(plain.schemaHash)
-    expect(codeFingerprint(placed)).not.toBe(codeFingerprint(plain))
   })
 
   it.each<[object, RegExp]>([

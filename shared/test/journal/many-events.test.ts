@@ -1,9 +1,11 @@
 /** Ticks with more events than a record lists. */
+
 import { expect, it } from 'vitest'
 import { defineGame } from '../../src/definition/define-game.ts'
 import { int } from '../../src/fields/field.ts'
 import { JournalStream, STREAM_INPUTS, STREAM_STATES } from '../../src/journal/journal-stream.ts'
 import { Replica } from '../../src/journal/replica.ts'
+import { hashTick } from '../../src/journal/world-delta.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
 import { SnapshotRing } from '../../src/world/snapshot-ring.ts'
 
@@ -42,13 +44,13 @@ const eventsOf = ({ events }: Simulation) =>
   COUNTS.map((_, tick) => events.ints.slice(events.at(tick, 0), events.at(tick, events.count(tick))).join())
 
 it('a copy gets all events, from records and from a keyframe', () => {
-  const { sim, stream, copy, run } = record()
+  const { sim, copy, run } = record()
   const follower = copy()
   for (let tick = 1; tick < COUNTS.length; tick++) {
     const bytes = run(tick)
     expect(bytes[0]).toBe((COUNTS[tick] ?? 0) > 128 ? STREAM_STATES : STREAM_INPUTS)
     expect(follower.apply(bytes)).toBe(true)
-    expect(follower.explain(stream.stateAt(tick) ?? expect.unreachable())).toBeUndefined()
+    expect(follower.hash()).toBe(hashTick(sim, tick))
   }
   expect(COUNTS.map((_, tick) => sim.events.count(tick))).toEqual(COUNTS)
   expect(eventsOf(follower.sim)).toEqual(eventsOf(sim))

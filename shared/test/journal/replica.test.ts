@@ -1,13 +1,13 @@
 /** Tests copies of a match that follow its stream, and can continue the match from there. */
 
-import { defineGame, int, JournalError, press, SeededRandom } from '@tickmesh/shared'
+import { JournalError, SeededRandom } from '@tickmesh/shared'
 import {
   type CompiledGame,
-  codeFingerprint,
   Replica,
   type Simulation,
   type SnapshotRing,
   type StreamMode,
+  saveOpaque,
 } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -37,7 +37,7 @@ function stateOf({ sim, history }: { readonly sim: Simulation; readonly history:
     stamps: sim.inputs.stamps.join(),
     pressed: sim.inputs.pressed.join(),
     pressTotals: sim.inputs.pressTotals.join(),
-    opaque: lively.opaque?.save(sim.context.opaque).join(),
+    opaque: saveOpaque(sim).join(),
     progress: progress.join(),
     acting: sim.context.tick,
     settled: sim.world.tables.map((_, index) => sim.world.settledCount(index)).join(),
@@ -135,26 +135,20 @@ describe('a replica', () => {
     expect(first).toBeGreaterThan(0)
     expect(results.slice(first).includes(true)).toBe(false)
     expect(replica.tick).toBe(200)
-    const state = owner.stream.stateAt(200) as Uint8Array
-    expect(replica.explain(state)).toMatch(/rocket|spark|player|count|id|seed|events/)
+    const state = owner.stream.keyframe(owner.notesAt(200))
+    expect(replica.differenceTo(state)).toMatch(/rocket|spark|player|count|id|seed/)
     replica.load(owner.stream.keyframe(owner.notesAt(200)))
-    expect(replica.explain(state)).toBeUndefined()
+    expect(replica.differenceTo(state)).toBeUndefined()
     expect(replica.apply(owner.run('states'))).toBe(true)
     expect(stateOf({ ...replica, history: replica.history }).world).toBe(stateOf(owner).world)
   })
 
-  it('names the entity and the field that differ, or the events', () => {
+  it('names the entity and the field that differ', () => {
     const { owner, replica } = followed(4, 60, 'inputs')
-    const state = owner.stream.stateAt(60) as Uint8Array
+    const state = owner.stream.keyframe(owner.notesAt(60))
     const [player] = replica.sim.world.tables[0] ?? []
     Object.assign(player as object, { hp: 3 })
-    expect(replica.explain(state)).toMatch(/^player\.hp of entity 1: /)
-    const other = followed(4, 60, 'inputs').replica
-    other.sim.events.add(60, 1, 7)
-    const before = other.hash()
-    expect(other.explain(state)).toBe('its events')
-    expect(other.hash()).toBe(before)
-    expect(owner.stream.stateAt(20)).toBeUndefined()
+    expect(replica.differenceTo(state)).toMatch(/^player\.hp of entity 1: /)
   })
 
   it('does not change when it gets a record that is not for the next tick', () => {
@@ -169,7 +163,7 @@ describe('a replica', () => {
   it('throws nothing but JournalError for damaged data, and recovers with a sound keyframe', { tags: ['long'] }, () => {
     const { owner } = followed(7, 50, 'inputs')
     const keyframe = owner.stream.keyframe(owner.notesAt(50))
-    const state = owner.stream.stateAt(50) as Uint8Array
+    const state = owner.stream.keyframe(owner.notesAt(50))
     const twin = new LivelySim(7)
     for (let tick = 1; tick <= 50; tick++) twin.run('inputs')
     const records = [owner.run('inputs'), twin.run('states')]
@@ -183,7 +177,7 @@ describe('a replica', () => {
     const check = (edits: readonly (readonly [number, number])[], cut: number) => {
       const tries = [
         () => replica.load(damage(keyframe, edits, cut)),
-        () => replica.explain(damage(state, edits, cut)),
+        () => replica.differenceTo(damage(state, edits, cut)),
         ...records.map((record) => () => replica.apply(damage(record, edits, cut))),
       ]
       for (const attempt of tries) {
@@ -200,31 +194,5 @@ describe('a replica', () => {
     fc.assert(fc.property(fc.array(edit, { maxLength: 5 }), fc.oneof(fc.constant(0), fc.nat(5000)), check), {
       numRuns: rounds(100, 300),
     })
-  })
-})
-
-describe('the fingerprint of a game', () => {
-  it('changes with a step function, even if the schema does not', () => {
-    const make = (step: (p: { x: number }) => void) =>
-      defineGame({
-        id: 'tiny',
-        tickRate: 30,
-        snapshotRate: 30,
-        input: { go: press() },
-        entities: { p: { max: 1, fields: { x: int(0, 9) }, step } },
-      })
-    const one = make((p) => {
-      p.x = 1
-    })
-    const same = make((p) => {
-      p.x = 1
-    })
-    const two = make((p) => {
-      p.x = 2
-    })
-    expect(codeFingerprint(one)).toMatch(/^[0-9a-f]{8}$/)
-    expect(two.schemaHash).toBe(one.schemaHash)
-    expect(codeFingerprint(same)).toBe(codeFingerprint(one))
-    expect(codeFingerprint(two)).not.toBe(codeFingerprint(one))
   })
 })

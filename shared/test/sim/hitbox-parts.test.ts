@@ -1,7 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, expectTypeOf, it } from 'vitest'
 import type { ShapeOf } from '../../src/definition/define-game.ts'
-import { codeFingerprint } from '../../src/game/fingerprint.ts'
 import type { UntypedEntity } from '../../src/game/untyped-definition.ts'
 import {
   angle,
@@ -169,13 +168,11 @@ describe('a hitbox with parts', () => {
     expect(scene(parts({ ring: circle('wide') }), [{ wide: 50 }]).shoot(45)?.part).toBe('ring')
   })
 
-  it('counts in the fingerprint, as a plain hitbox never did, and not in the schema', () => {
+  it('does not count in the schema', () => {
     const games = [circle(1), circle(2), parts({ a: circle(1) }), parts({ a: circle(1, { at: { x: 'chin' } }) })].map(
       (hitbox) => gameOf(hitbox),
     )
     expect(new Set(games.map(({ schemaHash }) => schemaHash)).size).toBe(1)
-    const prints = games.map(codeFingerprint)
-    expect(prints.map((print) => prints.indexOf(print))).toEqual([0, 0, 2, 3])
   })
 
   it.each<[RegExp, () => unknown]>([

@@ -7,7 +7,6 @@ import { checkBody, checkOptions, checkScenery, wrong } from './check-declaratio
 import { compileModel } from './compile-bodies.ts'
 import type { EngineLoader } from './engine-loader.ts'
 import { GamePhysics } from './game-physics.ts'
-import { RAPIER_PACKAGES } from './rapier-package.ts'
 import { withZUp } from './z-up.ts'
 
 const EARTH = 9.81
@@ -103,9 +102,7 @@ export class PhysicsSetup {
       model.sceneryTree.build()
       return model
     }
-    const { version } = RAPIER_PACKAGES[loader.dimensions]
-    const data = JSON.stringify([version, settings, scenery, declared.map(({ options }) => options)])
-    const code = [data, ...Object.values(entities).map(({ onContact }) => onContact), ...(isOfLevel ? [scenery] : [])]
+    const code = Object.values(entities).map(({ onContact }) => onContact)
     return new GamePhysics(loader, compile, isOfLevel, code)
   }
 }

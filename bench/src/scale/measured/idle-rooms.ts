@@ -110,7 +110,7 @@ export class IdleRooms {
     const room: Hosted = { epoch, match, holders: [], tick, tickMs: nowMs, isHalted: false }
     this.hosted.set(id, room)
     const keyframe = () => ({ tick: room.tick, about: NOTHING, journal: WORLD, session: NOTHING })
-    node.standby.protect(id, epoch, { keyframe, stateAt: () => undefined }, nowMs)
+    node.standby.protect(id, epoch, { keyframe }, nowMs)
     this.#tick(id, room, nowMs)
     this.#list(id)
     return true
@@ -148,7 +148,6 @@ function replicaFrom(tick: number): StandbyReplica {
       replica.tick = record.tick
     },
     replay: () => {},
-    explain: () => '',
     close: () => {},
   }
   return replica

@@ -108,7 +108,6 @@ export class PlayedRooms {
       holdSeats: (...asked) => this.#holdSeats(...asked),
       wallMs: () => machine.clock.wallMs,
       mayAct: () => rules.play.mayAct(shard.node.mayAct(machine.clock.localMs)),
-      build: 'simulated',
       clusterMs: () => shard.node.clusterMs(machine.clock.localMs),
       onRoomEnded: (room) => this.#hosted.ended(room),
       onEffectsDone: (room) => this.#ended(room),
@@ -132,7 +131,6 @@ export class PlayedRooms {
       upgrader: this.#upgrader(),
       life: () => shard.node,
       nowMs: () => this.#timer.nowMs(),
-      mode: this.mode,
       keeping: { crashes, database: around.memory && ground.stage.database?.link(machine) },
       log: ({ event, message }) => note(event, message),
       wake: () => {},
@@ -164,10 +162,6 @@ export class PlayedRooms {
       return journal
     })()
     return journals
-  }
-
-  get mode(): ShardJournals['mode'] {
-    return this.#journals?.mode ?? 'inputs'
   }
 
   get #sharesDisk(): boolean {
@@ -247,13 +241,20 @@ export class PlayedRooms {
         if (epoch !== undefined && !this.#sharesDisk) this.#witness.committed(room, epoch, tick, hasStandby)
         callbacks.heldTo(room, rules.play.heldTick(tick))
       },
-      holdersChanged: (room, standbys, mode) => {
+      holdersChanged: (room, standbys) => {
         this.#standbys.set(room, standbys.length)
-        callbacks.holdersChanged(room, standbys, mode)
+        callbacks.holdersChanged(room, standbys)
       },
-      diverged: (room, tick, what) => {
-        callbacks.diverged(room, tick, what)
-        invariants.accuse('standby computed another state', `${room} tick ${tick}: ${what}`)
+      openReplica: (room, epoch, keyframe) => {
+        const replica = callbacks.openReplica(room, epoch, keyframe)
+        const replay = replica?.replay.bind(replica)
+        if (replica === undefined || replay === undefined) return undefined
+        replica.replay = (maxMs) => {
+          replay(maxMs)
+          if (replica.diverged !== undefined)
+            invariants.accuse('standby computed another state', `${room} tick ${replica.diverged}`)
+        }
+        return replica
       },
       close: (room, why) => {
         this.#stops(room)
@@ -392,9 +393,6 @@ export class PlayedRooms {
       return {
         ...room,
         standby: {
-          get mode() {
-            return standby.mode
-          },
           get heldTick() {
             return heldTick()
           },

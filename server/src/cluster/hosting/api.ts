@@ -11,7 +11,7 @@ import type { JournalStore } from '../../journal/journal-store.ts'
 import type { ResumeOptions } from '../../journal/resume-journal.ts'
 import type { LobbyApi } from '../../lobby/state/lobby-api.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
-import type { Keyframe, StandbyMode, StandbyStream } from '../../room/match/standby-stream.ts'
+import type { Keyframe, StandbyStream } from '../../room/match/standby-stream.ts'
 import type { Headroom } from '../../tick/headroom.ts'
 import type { MigrationCallbacks } from '../migration/migration-api.ts'
 import type { OwnershipCallbacks } from '../ownership/api.ts'
@@ -79,7 +79,6 @@ export interface HostingOptions extends ResumeOptions {
   readonly life: () => HostingNode | undefined
   /** Must be the clock that the cluster node uses. */
   readonly nowMs: () => number
-  readonly mode: StandbyMode
   readonly hasSeveralGames?: boolean
   /** Whether any shard could take a room of this version, if this one drains. */
   readonly hasTarget?: (version: string | undefined) => boolean

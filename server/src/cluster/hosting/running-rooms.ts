@@ -103,7 +103,7 @@ export class RunningRooms {
     if (replica.diverged !== undefined)
       this.#options.note(
         'replay-differs',
-        `the room "${id}" continues from a copy that differs from the original since tick ${replica.diverged}: the game is not deterministic. Fix its step function, or set standby.mode to "states"`,
+        `the room "${id}" continues from a copy that differs from the original since tick ${replica.diverged}.`,
       )
     this.close(id, 'lost-ownership')
     const { created } = replica.head
@@ -122,8 +122,8 @@ export class RunningRooms {
     open: (about: Omit<HostedRoom, 'created'>) => HostedServerRoom,
     inherits = false,
   ): boolean {
-    const { mode, note, nowMs, store, wake } = this.#options
-    const stream = new RoomStandbyStream(mode, (record) => {
+    const { note, nowMs, store, wake } = this.#options
+    const stream = new RoomStandbyStream((record) => {
       if (this.#node?.standby.append(id, record, nowMs()) === true) wake()
       store?.record(id, record)
     })

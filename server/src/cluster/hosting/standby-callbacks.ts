@@ -13,11 +13,11 @@ export function standbyCallbacks(
 ) {
   return {
     heldTo: (id, tick) => running.entries.get(id)?.stream.heldTo(tick),
-    holdersChanged: (id, standbys, mode) => {
+    holdersChanged: (id, standbys) => {
       const membership = options.carries === true ? undefined : options.life()?.view
       const urls =
         membership === undefined ? [] : standbys.flatMap((shardId) => memberOf(membership, shardId)?.url ?? [])
-      running.entries.get(id)?.stream.standbysChanged(standbys, urls, mode)
+      running.entries.get(id)?.stream.standbysChanged(standbys, urls)
     },
     mayRestChanged: (id, mayRest) => running.entries.get(id)?.stream.mayRestChanged(mayRest),
     mayCopy: () => options.headroom?.shortage('copy') === undefined,
@@ -32,13 +32,6 @@ export function standbyCallbacks(
         )
         return undefined
       }
-    },
-    diverged: (id, tick, what) => {
-      const problem = `the room "${id}" and the copy on its standby differ in tick ${tick}: ${what}`
-      options.note(
-        'not-deterministic',
-        `${problem}. The game is not deterministic, so standbys get states instead of inputs from now on. Fix its step function, or set standby.mode to "states"`,
-      )
     },
     orphaned: (copy, replica) => recovery.putReplica(copy, replica),
   } satisfies StandbyCallbacks

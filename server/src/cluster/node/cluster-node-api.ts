@@ -9,7 +9,6 @@ import type { PeerLane } from '../../core/protocol-interface.ts'
 import type { ClusterAddress, ShardId } from '../../core/shard-id.ts'
 import type { LobbyRules } from '../../lobby/state/convergence-rules.ts'
 import type { LobbyOptions } from '../../lobby/state/lobby.ts'
-import type { StandbyMode } from '../../room/match/standby-stream.ts'
 import type { GossipMember } from '../gossip/swim-api.ts'
 import type { Bootstrap, MembershipStatus, SavedMembership, SelfDescription } from '../membership/api.ts'
 import type { LeaseTimes, MembershipRules } from '../membership/lease-rules.ts'
@@ -71,14 +70,8 @@ export interface ClusterNodeOptions {
   readonly capacity?: number
   /** Computes XXH32, a fast hash, of a string. */
   readonly hash: (text: string) => number
-  /** Identifies the game's code. A standby with other code gets states instead of inputs. */
-  readonly build?: string
   /** How many other shards have a live copy of each room; 1 by default. */
   readonly holders?: number
-  /** What the standbys get in each tick: the players' inputs (the default) or the room's state. */
-  readonly standbyMode?: StandbyMode
-  /** @internal See `StandbyOptions`. */
-  readonly auditsDeterminism?: boolean
   /** The decisions that keep the protocols safe. Only tests set them: the simulation must find wrong ones. */
   readonly roomRules?: RoomRules
   readonly jobRules?: JobRules

@@ -150,10 +150,7 @@ export class ClusterNode {
     const standby = new Standby(
       {
         life: shardId,
-        build: options.build ?? '',
         holders: options.holders ?? 1,
-        mode: options.standbyMode ?? 'inputs',
-        auditsDeterminism: options.auditsDeterminism,
         candidates: (room) => rooms.eachCandidate(room),
         slackMs: (other) => membership.slackMs(other),
       },

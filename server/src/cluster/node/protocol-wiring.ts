@@ -13,9 +13,6 @@ import type { RecoveringRoomListings } from './recovering-room-listings.ts'
 /** The state of a shard, as it tells others by gossip. */
 export type TagStatus = 'joining' | 'ready' | 'draining' | 'leaving'
 
-/** The dashboard shows this many characters of the code's fingerprint. */
-const MAX_BUILD_LENGTH = 24
-
 export function tagsOf(options: ClusterNodeOptions, status: TagStatus): Record<string, string> {
   const { cluster, life: shardId, schema, version = schema, buildName = '', self } = options
   const { url, zone, weight } = self
@@ -24,9 +21,8 @@ export function tagsOf(options: ClusterNodeOptions, status: TagStatus): Record<s
   const tags = { role: 'tickmesh', cluster, life: shardId, url, zone, ...game, capacity, status }
   const named = { ...tags, ...(buildName !== '' && { buildName }) }
   const coded = { ...named, ...(options.code !== undefined && { code: options.code }) }
-  const shown = { ...coded, build: (options.build ?? '').slice(0, MAX_BUILD_LENGTH) }
   // Only operators read the build and the zone in the tags, so a long URL is no reason to refuse the start.
-  return [shown, coded, named, tags].find((more) => tagsFit({ ...more, status: 'draining' })) ?? { ...tags, zone: '' }
+  return [coded, named, tags].find((more) => tagsFit({ ...more, status: 'draining' })) ?? { ...tags, zone: '' }
 }
 
 export function makeSwim(

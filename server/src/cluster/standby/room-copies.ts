@@ -16,7 +16,6 @@ import type { CopiedRoom } from './standby-api.ts'
 import type { StandbyContext } from './standby-context.ts'
 import {
   keyframeOf,
-  MAX_DIFF_LENGTH,
   type RecordsMessage,
   type ReplicateMessage,
   type StandbyMessage,
@@ -40,11 +39,9 @@ const REPLAY_BUDGET_MS = 4
 /** One call of `replay` computes ticks of at most this many rooms. */
 const REPLAY_ROOMS = 2
 const REPLAY_PAUSE_MS = 1
-const REPORT_DIVERGED_MS = 500
 
 type OfStream = { readonly room: string; readonly epoch: RoomEpoch; readonly line: number }
 type OfKeyframe = Pick<ReplicateMessage, 'epoch' | 'line' | 'tick' | 'sizes'> & { readonly owner: ShardId }
-type StateMessage = Extract<StandbyMessage, { readonly t: 'state' }>
 
 export class RoomCopies {
   readonly #copies = new Map<string, RoomCopy>()
@@ -146,8 +143,7 @@ export class RoomCopies {
     const before = arriving.pieces.have
     const have = this.#incoming.add(arriving, bytes, offset, nowMs)
     this.#context.counts.bytesReceived += have - before
-    const { build } = this.#context.options
-    this.#context.send(from, { t: 'got', room, epoch, line, bytes: have, build, finishesEnds: true })
+    this.#context.send(from, { t: 'got', room, epoch, line, bytes: have, build: '', finishesEnds: true })
     if (have === arriving.size) this.#open(room, arriving, nowMs)
   }
 
@@ -204,17 +200,6 @@ export class RoomCopies {
     this.#context.send(from, { t: 'dropped', room, epoch, line })
   }
 
-  /** Reports how this copy differs from the owner's state, at the tick where the two began to differ. */
-  reportDivergence(from: ShardId, { room, line, tick, bytes }: StateMessage): void {
-    const copy = this.#copies.get(room)
-    if (copy?.owner !== from || copy.line !== line || copy.hasReportedDiff || copy.replica.diverged !== tick) return
-    copy.hasReportedDiff = true
-    const what = copy.replica.explain(bytes).slice(0, MAX_DIFF_LENGTH)
-    this.#context.counts.diverged++
-    this.#context.send(from, { t: 'explained', ...streamOf(copy), tick, what })
-    this.#context.callbacks.diverged(room, tick, what)
-  }
-
   /** Asks silent owners whether their copies are still needed, and deletes copies that have become useless. */
   poll(nowMs: number): void {
     this.#incoming.deleteSilent(nowMs)
@@ -265,17 +250,12 @@ export class RoomCopies {
   #replayOne(copy: RoomCopy, nowMs: number): void {
     const before = copy.replica.waiting
     copy.replica.replay(REPLAY_BUDGET_MS)
-    // If only the time has run out, continue soon. Otherwise wait longer: either all ticks are computed, or this copy
-    // differs from the owner's room.
+    // If only the time has run out, continue soon. Otherwise all ticks are computed, or the copy is damaged.
     const { waiting } = copy.replica
     copy.replayMs = nowMs + (waiting > 0 && waiting < before ? REPLAY_PAUSE_MS : REPLAY_EVERY_MS)
     // Moves the room to the end of the list, so that other rooms come first next time.
     this.#copies.delete(copy.id)
     this.#copies.set(copy.id, copy)
-    const { diverged } = copy.replica
-    if (diverged === undefined || copy.hasReportedDiff || nowMs - copy.reportedDivergedMs < REPORT_DIVERGED_MS) return
-    copy.reportedDivergedMs = nowMs
-    this.#context.send(copy.owner, { t: 'diverged', ...streamOf(copy), tick: diverged })
   }
 
   #open(room: string, { owner, epoch, line, tick, sizes, pieces }: ChunkedTransfer<OfKeyframe>, nowMs: number): void {

@@ -25,9 +25,6 @@ export class RoomCopy implements CopiedRoom, CopyPosition {
   /** When this shard learned that the room has a newer owner. Infinity: it knows of none. */
   fencedMs = Number.POSITIVE_INFINITY
   replayMs: number
-  /** When the owner was last told that this copy differs from its room. */
-  reportedDivergedMs = Number.NEGATIVE_INFINITY
-  hasReportedDiff = false
   /**
    * - `incomplete`: it may lack ticks that other standbys have, so the room must not be resumed from it.
    * - `inherited`: it has replaced the complete copy from an earlier owner. It counts like that one, until the fence.
@@ -64,8 +61,9 @@ export class RoomCopy implements CopiedRoom, CopyPosition {
     return this.replica.waiting >= MAX_WAITING
   }
 
-  /** Adds a tick that the owner has sent. Returns false if its data are damaged. */
+  /** Adds a tick that the owner has sent. Returns false if its data are damaged, or if the copy differs from the room. */
   append(record: TickRecord): boolean {
+    if (this.replica.diverged !== undefined) return false
     this.isIdle = record.restsUntil !== undefined
     try {
       this.replica.append(record)

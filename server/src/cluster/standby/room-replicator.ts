@@ -9,12 +9,12 @@
 
 import type { RoomEpoch } from '../../core/membership.ts'
 import type { ShardId } from '../../core/shard-id.ts'
-import type { StandbyMode, TickRecord } from '../../room/match/standby-stream.ts'
+import type { TickRecord } from '../../room/match/standby-stream.ts'
 import type { ReliableMessages } from './reliable-messages.ts'
 import { firstTickOf, ReplicationLog } from './replication-log.ts'
 import type { JournalSource, ProtectedStatus } from './standby-api.ts'
 import type { StandbyContext } from './standby-context.ts'
-import { MAX_RECORD_BYTES, MAX_STATE_BYTES, type StandbyMessage } from './standby-messages.ts'
+import { MAX_RECORD_BYTES, type StandbyMessage } from './standby-messages.ts'
 import { StandbySender } from './standby-sender.ts'
 
 const MAX_LOG_BYTES = 8 * 1024 * 1024
@@ -28,8 +28,6 @@ const LEAVE_ZONE_MS = 2_000
 const AVOID_MS = 10_000
 /** A record that waits for the next tick is sent alone if none follows within this time. */
 const RECORD_WAITS_MS = 100
-const EXPLAIN_MS = 2_000
-const NOT_KEPT = 'the difference is unknown, because the two states could not be compared'
 
 export class RoomReplicator {
   readonly id: string
@@ -42,12 +40,8 @@ export class RoomReplicator {
   readonly #reliableMessages: ReliableMessages
   readonly #log = new ReplicationLog(-1)
   readonly #avoided = new Map<ShardId, number>()
-  #mode: StandbyMode
-  readonly #preferredMode: StandbyMode
   /** The standbys that can resume the room, as last reported to it. */
   #reported: readonly ShardId[] = []
-  /** The first tick for which a standby had another result. From then on, standbys get states instead of inputs. */
-  #diverged: { readonly tick: number; explainByMs: number } | undefined
   #replacedMs = Number.NEGATIVE_INFINITY
   /** When to replace a standby that is in this shard's zone. Undefined if there is none, or no other zone. */
   #leaveZoneMs: number | undefined
@@ -74,7 +68,6 @@ export class RoomReplicator {
       readonly id: string
       readonly epoch: RoomEpoch
       readonly hadEarlierOwner: boolean
-      readonly isAudited: boolean
     },
     source: JournalSource,
   ) {
@@ -82,8 +75,6 @@ export class RoomReplicator {
     this.epoch = room.epoch
     this.#fence = room.hadEarlierOwner ? 'wanted' : 'done'
     this.#source = source
-    this.#mode = context.options.mode
-    this.#preferredMode = room.isAudited ? 'inputs' : context.options.mode
     this.#context = context
     this.#reliableMessages = reliableMessages
   }
@@ -116,7 +107,6 @@ export class RoomReplicator {
   get isQuiet(): boolean {
     if (this.#mustChoose || this.#avoided.size > 0 || this.#fence === 'out') return false
     if (this.#leaveZoneMs !== undefined) return false
-    if (this.#diverged !== undefined && this.#diverged.explainByMs !== Number.POSITIVE_INFINITY) return false
     for (const { state, isOpen, isKnowing, tick } of this.standbys.values())
       if (state !== 'holding' || !isOpen || !isKnowing || tick < this.#log.newest) return false
     return true
@@ -124,7 +114,6 @@ export class RoomReplicator {
 
   receive(standby: StandbySender, message: StandbyMessage, nowMs: number): void {
     if (message.t === 'fence' || message.t === 'fenced') return
-    if (message.t === 'explained') return this.#reportDivergence(message.tick, message.what)
     if (message.t === 'dropped') {
       if (standby.state !== 'leaving' || message.line < standby.line) return
       this.standbys.delete(standby.shardId)
@@ -157,8 +146,6 @@ export class RoomReplicator {
       if (standby.role.isRegular && this.#isSlow(standby, nowMs)) this.#mustChoose = true
     }
     this.#trimLog(nowMs)
-    const diverged = this.#diverged
-    if (diverged !== undefined && nowMs >= diverged.explainByMs) this.#reportDivergence(diverged.tick, NOT_KEPT)
     this.#update(nowMs)
   }
 
@@ -193,14 +180,12 @@ export class RoomReplicator {
       lagMs: standby.lagMs(nowMs),
     }))
     const { id, epoch, committedTick } = this
-    return { id, epoch, mode: this.#mode, tick: Math.max(0, this.#log.newest), heldTick: committedTick, holders }
+    return { id, epoch, tick: Math.max(0, this.#log.newest), heldTick: committedTick, holders }
   }
 
   #answered(standby: StandbySender, message: StandbyMessage, nowMs: number): void {
     switch (message.t) {
       case 'got':
-        this.#mustReport ||= standby.build !== message.build
-        return standby.acknowledged(message, nowMs)
       case 'held':
       case 'need': {
         const { canResume } = standby
@@ -210,8 +195,6 @@ export class RoomReplicator {
       }
       case 'refused':
         return this.#avoid(standby, nowMs, true)
-      case 'diverged':
-        return this.#onDivergence(standby, message.tick, nowMs)
       default:
         return
     }
@@ -227,7 +210,7 @@ export class RoomReplicator {
       this.#removeSurplus(nowMs)
       this.#chooseStandbys(nowMs)
     }
-    if (this.#mustReport) this.#report(nowMs)
+    if (this.#mustReport) this.#report()
     this.#commit(nowMs)
     let mayIdle = true
     for (const standby of this.standbys.values()) {
@@ -477,45 +460,15 @@ export class RoomReplicator {
       if ((standby.needsTicksAfter ?? log.newest) < log.newest) standby.restart(nowMs)
   }
 
-  #onDivergence({ shardId, line }: StandbySender, tick: number, nowMs: number): void {
-    const bytes = this.#source.stateAt(tick)
-    const isKept = bytes !== undefined && bytes.length <= MAX_STATE_BYTES
-    const { id: room, epoch } = this
-    if (isKept) this.#context.send(shardId, { t: 'state', room, epoch, line, tick, bytes })
-    if (this.#diverged !== undefined) return
-    this.#context.counts.diverged++
-    this.#diverged = { tick, explainByMs: nowMs + EXPLAIN_MS }
-    this.#mustReport = true
-    if (!isKept) this.#reportDivergence(tick, NOT_KEPT)
-  }
-
-  /** Reports what differed between the room and a standby's copy. Further calls for the same difference do nothing. */
-  #reportDivergence(tick: number, what: string): void {
-    const diverged = this.#diverged
-    if (diverged?.tick !== tick || diverged.explainByMs === Number.POSITIVE_INFINITY) return
-    diverged.explainByMs = Number.POSITIVE_INFINITY
-    this.#context.callbacks.diverged(this.id, tick, what)
-  }
-
-  #modeNow(): StandbyMode {
-    const { options } = this.#context
-    const isOther = ({ build }: StandbySender) => build !== undefined && build !== options.build
-    return this.#diverged !== undefined || [...this.standbys.values()].some(isOther) ? 'states' : this.#preferredMode
-  }
-
-  /** Tells the room if its standbys with complete copies have changed, or what they get of each tick. */
-  #report(nowMs: number): void {
+  /** Tells the room if its standbys with complete copies have changed. */
+  #report(): void {
     this.#mustReport = false
     const { rules, callbacks } = this.#context
     const all = [...this.standbys.values()]
     this.#required = all.filter((standby) => rules.isRequired(standby))
     const standbys = all.filter(({ canResume }) => canResume).map(({ shardId }) => shardId)
-    const mode = this.#modeNow()
-    const isOtherMode = mode !== this.#mode
-    if (!isOtherMode && String(standbys) === String(this.#reported)) return
+    if (String(standbys) === String(this.#reported)) return
     this.#reported = standbys
-    this.#mode = mode
-    callbacks.holdersChanged(this.id, standbys, mode)
-    if (isOtherMode) for (const standby of all) if (standby.state !== 'leaving') standby.restart(nowMs)
+    callbacks.holdersChanged(this.id, standbys)
   }
 }

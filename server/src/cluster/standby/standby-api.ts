@@ -8,29 +8,21 @@
 
 import type { RoomEpoch } from '../../core/membership.ts'
 import type { ShardId } from '../../core/shard-id.ts'
-import type { Keyframe, StandbyMode, StandbyReplica } from '../../room/match/standby-stream.ts'
+import type { Keyframe, StandbyReplica } from '../../room/match/standby-stream.ts'
 import type { StandbyState } from './standby-rules.ts'
 
 /** Where the owner gets keyframes, which are full snapshots of a room. */
 export interface JournalSource {
   /** Returns a keyframe of the room's present state. Call this only between two ticks. */
   keyframe(): Keyframe
-  /**
-   * Returns the game state at the end of an earlier tick. A standby compares it with its copy, to report what differs.
-   * Returns undefined if that state is not kept any more.
-   */
-  stateAt(tick: number): Uint8Array | undefined
 }
 
 /** What the standby protocol calls on its shard. These functions must not call the protocol back. */
 export interface StandbyCallbacks {
   /** Called on the owner when all standbys have the ticks up to `tick`. Infinity: the room needs no standby. */
   heldTo(room: string, tick: number): void
-  /**
-   * Called on the owner when the list of standbys with complete copies has changed, or when `mode` has. `mode` says
-   * whether standbys get the inputs of each tick or the state after it. A new mode applies from the next keyframe on.
-   */
-  holdersChanged(room: string, standbys: readonly ShardId[], mode: StandbyMode): void
+  /** Called on the owner when the list of standbys with complete copies has changed. */
+  holdersChanged(room: string, standbys: readonly ShardId[]): void
   /**
    * Called on the owner when the room has to stay awake from now on, or may go idle again. It has to stay awake for a
    * planned migration. This function may call `append`.
@@ -46,11 +38,6 @@ export interface StandbyCallbacks {
   /** @internal Whether the room waits for memory to resume here, so that its copy must stay. */
   awaitsMemory?(room: string): boolean
   /**
-   * Called on the owner and on the standby if the two computed the same tick with different results. The game is then
-   * not deterministic. `what` describes the difference.
-   */
-  diverged(room: string, tick: number, what: string): void
-  /**
    * Called on a standby that has left the cluster, with each complete copy. If this returns true, the caller keeps the
    * copy. Otherwise it is closed.
    */
@@ -59,17 +46,8 @@ export interface StandbyCallbacks {
 
 export interface StandbyOptions {
   readonly life: ShardId
-  /**
-   * The version of the game's code. If a standby runs another version, standbys get the state after each tick instead
-   * of the inputs, because it might compute ticks differently.
-   */
-  readonly build: string
   /** How many standbys each room has: 0, 1 or 2. There are fewer if the cluster has not enough other shards. */
   readonly holders: number
-  /** What standbys get of each tick: the inputs, or the state after it, for a game that is not deterministic. */
-  readonly mode: StandbyMode
-  /** Whether a sample of the rooms sends inputs whatever `mode` says, so that standbys still find a desync. */
-  readonly auditsDeterminism?: boolean | undefined
   /**
    * Returns the shards that could be standbys of a room, best first. Shards in other zones come first, because they do not
    * fail together with this shard. Draining shards are included only if there are no others. This shard is not included.
@@ -101,7 +79,6 @@ export interface StandbyShardStatus {
 export interface ProtectedStatus {
   readonly id: string
   readonly epoch: RoomEpoch
-  readonly mode: StandbyMode
   readonly tick: number
   readonly heldTick: number
   readonly holders: readonly StandbyShardStatus[]
@@ -116,6 +93,4 @@ export interface StandbyStatus {
   readonly bytesReceived: number
   /** How often a standby was replaced because it was slow. */
   readonly replaced: number
-  /** How often a standby's copy differed from the room. */
-  readonly diverged: number
 }

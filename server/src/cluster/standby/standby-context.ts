@@ -9,7 +9,7 @@ export interface StandbyContext {
   readonly options: StandbyOptions
   readonly rules: StandbyRules
   readonly callbacks: StandbyCallbacks
-  readonly counts: { bytesSent: number; bytesReceived: number; replaced: number; diverged: number }
+  readonly counts: { bytesSent: number; bytesReceived: number; replaced: number }
   /**
    * How many keyframes are being sent to each shard. The number is limited, so that the data waiting on a connection
    * stays bounded.

@@ -30,14 +30,13 @@ export const BATCH_BYTES = 256 * 1024
 export const BATCH_RECORDS = 1_024
 /** If a tick takes more bytes than this, it is not sent: standbys get a new keyframe instead. */
 export const MAX_RECORD_BYTES = 2 * 1024 * 1024
-export const MAX_STATE_BYTES = 2 * 1024 * 1024
-export const MAX_DIFF_LENGTH = 2_000
 
 /** The greatest safe integer is refused, because the receiver may add 1 to the value. */
 const isCount = (value: unknown): value is number => isWhole(value, 0, Number.MAX_SAFE_INTEGER - 1)
 const COUNT = is(isCount)
 const TICK = whole(1, 0x7fff_ffff)
-const BUILD = text(128)
+/** Only 0.8.0 reads this. Its owners send states to a standby whose build differs from theirs, and theirs is never empty. */
+const BUILD = optional(text(128))
 /** Anything but `true` counts as false. */
 const MARK: Validator<boolean> = (value) => value === true
 const SIZES = is(
@@ -83,12 +82,6 @@ const MESSAGE = kindsOf('t', {
   /** Owner to standby: delete the copy if it began with keyframe number `line` or an earlier one. */
   drop: OF_STREAM,
   dropped: OF_STREAM,
-  /** Standby to owner: it computed a different result for this tick. */
-  diverged: { ...OF_STREAM, tick: COUNT },
-  /** Owner to standby: the owner's result for a tick that the standby has computed differently. */
-  state: { ...OF_STREAM, tick: COUNT, bytes: bytes(MAX_STATE_BYTES) },
-  /** Standby to owner: what differed, as text for people. */
-  explained: { ...OF_STREAM, tick: COUNT, what: text(MAX_DIFF_LENGTH) },
   /**
    * New owner to all other shards: accept nothing from earlier owners of this room. If `drops` is true, also delete the
    * copies from earlier owners, because the new owner has a standby now.

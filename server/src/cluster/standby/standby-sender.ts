@@ -61,8 +61,6 @@ export class StandbySender implements StandbyState {
   isKnowing = false
   /** The standby has all ticks up to this tick. -1: it has none. */
   tick = -1
-  /** The version of the standby's game code. Undefined until its first answer. */
-  build: string | undefined
   /** Sequence number of the newest keyframe that was sent to the standby. 0 if none was sent. */
   line = 0
   /**
@@ -168,11 +166,7 @@ export class StandbySender implements StandbyState {
 
   /** Notes what the standby has by now, and sends what it lacks. */
   acknowledged(message: Acknowledgement, nowMs: number): void {
-    if (message.t === 'got') {
-      this.build = message.build
-      this.#onBytesAcked(message.bytes, nowMs)
-      return
-    }
+    if (message.t === 'got') return this.#onBytesAcked(message.bytes, nowMs)
     if (message.t === 'held') this.isKnowing = message.counts
     this.#onTicksAcked(message.tick, nowMs)
     if (message.t === 'need') this.#resendAfter(message.tick, nowMs)
@@ -308,12 +302,12 @@ export class StandbySender implements StandbyState {
 
   /** Sends as many chunks as may be unacknowledged. `atLeastOne`: also an empty keyframe needs a chunk. */
   #sendChunks({ tick, sizes, bytes: all, window }: Transfer, atLeastOne = false): void {
-    const { options, counts } = this.#context
+    const { counts } = this.#context
     for (let isDue = atLeastOne; isDue || window.isOpen(all.length); isDue = false) {
       const offset = window.take(all.length)
       const bytes = all.subarray(offset, window.sent)
       counts.bytesSent += bytes.length
-      this.#send({ t: 'hold', ...this.#room, line: this.line, build: options.build, tick, sizes, offset, bytes })
+      this.#send({ t: 'hold', ...this.#room, line: this.line, build: '', tick, sizes, offset, bytes })
     }
   }
 

@@ -19,7 +19,6 @@ import { STANDBY_RULES, type StandbyRules } from './standby-rules.ts'
 
 const MOVED_MS = 30_000
 const MAX_MOVED = 10_000
-const AUDIT_EVERY_ROOMS = 16
 /** How often the timeouts of copies are checked. They last seconds, so this is often enough. */
 const COPIES_POLL_MS = 700
 
@@ -45,7 +44,6 @@ export class Standby implements Protocol<StandbyMessage> {
    */
   readonly #moved = new Map<string, { readonly epoch: RoomEpoch; readonly untilMs: number }>()
   #keyframeSeq = 0
-  #openedRooms = 0
   #hasLeft = false
   #nowMs = 0
   #pollMs = Number.POSITIVE_INFINITY
@@ -62,7 +60,7 @@ export class Standby implements Protocol<StandbyMessage> {
       options,
       rules,
       callbacks,
-      counts: { bytesSent: 0, bytesReceived: 0, replaced: 0, diverged: 0 },
+      counts: { bytesSent: 0, bytesReceived: 0, replaced: 0 },
       keyframes: new Map(),
       get members() {
         return members()
@@ -117,16 +115,9 @@ export class Standby implements Protocol<StandbyMessage> {
     this.#copies.forget(room)
     this.#copies.fence(room, epoch, nowMs)
     const hadEarlierOwner = this.#takenOver.delete(room) || this.#moved.has(room)
-    const { auditsDeterminism = false, holders } = this.#context.options
-    const isAudited = auditsDeterminism && holders > 0 && ++this.#openedRooms % AUDIT_EVERY_ROOMS === 0
     this.#rooms.set(
       room,
-      new RoomReplicator(
-        this.#context,
-        this.#reliableMessages,
-        { id: room, epoch, hadEarlierOwner, isAudited },
-        source,
-      ),
+      new RoomReplicator(this.#context, this.#reliableMessages, { id: room, epoch, hadEarlierOwner }, source),
     )
     this.#monitor(room, nowMs)
     this.#pollMs = nowMs
@@ -277,8 +268,6 @@ export class Standby implements Protocol<StandbyMessage> {
         return this.#copies.onRecords(from, message, nowMs)
       case 'drop':
         return this.#copies.drop(from, message)
-      case 'state':
-        return this.#copies.reportDivergence(from, message)
       case 'fence':
         if (message.drops) this.#copies.dropOutdated(room, epoch, nowMs)
         else this.#copies.fence(room, epoch, nowMs)

@@ -7,7 +7,7 @@ import { type Replica, type SchemaConversion, UpgradeRefusal, type World } from 
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import { SESSIONS } from '../../room/players/session-state.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
-import { COMPLETE_FIELDS, NEWER_FIELDS, RUN, SAVED_ROWS } from '../../room/state/save-session-state.ts'
+import { NEWER_FIELDS, RUN, SAVED_ROWS } from '../../room/state/save-session-state.ts'
 import { splitKey } from '../../store/row-key.ts'
 import {
   type CharacterData,
@@ -101,7 +101,6 @@ export class ArrivingCharacters {
     }
     // The rows now have the newest values of all saved fields.
     replicaStateTables.of(NEWER_FIELDS).clear()
-    replicaStateTables.apply([NEWER_FIELDS.noteOf(COMPLETE_FIELDS)])
     for (const run of replicaStateTables.rowsOf(RUN))
       replicaStateTables.apply([RUN.noteOf({ ...run, savedFields: this.#next.rules.savedFields })])
   }

@@ -1,6 +1,6 @@
 /**
  * A last save that is ready to be sent, for a room that may be unable to make its own. The copies keep it until a later
- * save is confirmed: when checkpoints stop, and when a room reverts to it.
+ * save is confirmed: when a world with `upgrade.back` resumes, and when an ended room reverts to it.
  *
  * It has the ids of the saves known at its tick. So if a later save has reached the database, the fence refuses it.
  */

@@ -15,8 +15,6 @@ export interface SlotParts {
   readonly match: { readonly transaction: Transaction }
   readonly log: Log
   warn(event: string, message: string): void
-  /** Called when a row has got new content. */
-  onWritten(): void
   /** Removes a player for good. */
   dismiss(player: ServerPlayer, reason: CloseReason): void
 }
@@ -70,7 +68,6 @@ export class LoadedCharacter implements Owner {
     this.loaded = undefined
     if (this.key === undefined) return
     this.#parts.run.write(this.key, content, withinMs)
-    this.#parts.onWritten()
   }
 
   /** `before` names the leaderboards in which the character had a score. */

@@ -11,7 +11,7 @@ import {
   runToCompletion,
   ticksUntilTimerEnds,
 } from '@tickmesh/shared/internal'
-import type { UntypedRules } from '../../room/api/check-rules.ts'
+import { functionsOf, type UntypedRules } from '../../room/api/check-rules.ts'
 import { headOf, packHead } from '../../room/backup/keyframe-header.ts'
 import { packNotes } from '../../room/backup/state-change-codec.ts'
 import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
@@ -33,7 +33,6 @@ import { type SaveSessionWorld, WORLD_ROW } from './save-session-api.ts'
 import { removeInventory } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
 import { bytesOfWorld, packWorld, refuseIfTooLarge, withWayBack } from './stored-world.ts'
-import type { WorldCheckpoints } from './world-checkpoints.ts'
 
 export interface WorldParts {
   readonly match: Match
@@ -76,9 +75,10 @@ export class PersistentWorld implements SaveSessionWorld {
   dueTick: number | undefined
   /** Stands for the world in its save session. Its data is the name of the room's last conversion, so that standbys know it, too. */
   row = WORLD_ROW
+  /** True if a release that is rolled back could not save the room's copies, because it lacks `upgrade.back`. */
+  readonly needsWayBack: boolean
   readonly #parts: WorldParts
   readonly #savedFields: readonly SavedField[]
-  readonly #checkpoints: WorldCheckpoints | undefined
   /** Undefined without a journal or standby, because a crash then undoes answers anyway. */
   readonly #commit: OutputCommit | undefined
   #attributes: object | undefined
@@ -105,16 +105,16 @@ export class PersistentWorld implements SaveSessionWorld {
   #last: IncrementalWork<Content> | 'unfit' | undefined
   #packer: KeyframeEncoder | undefined
   /** A save may still be using `#packer`. */
-  #checkpointPacker: KeyframeEncoder | undefined
+  #measuringPacker: KeyframeEncoder | undefined
   #packing: TimeSlicedJob<Content> | undefined
 
-  constructor(key: string, parts: WorldParts, savedFields: readonly SavedField[], checkpoints?: WorldCheckpoints) {
+  constructor(key: string, parts: WorldParts, savedFields: readonly SavedField[]) {
     this.key = key
     this.#parts = parts
     parts.match.writes.addSavedWorld()
     this.#savedFields = savedFields
-    this.#checkpoints = checkpoints
     this.#commit = parts.options.standby?.isUncopied === true ? undefined : parts.commit
+    this.needsWayBack = parts.options.standby?.isUncopied !== true && functionsOf(parts.rules).back !== undefined
     parts.states.add(new ReplicatedTable(ASIDE))
   }
 
@@ -135,9 +135,9 @@ export class PersistentWorld implements SaveSessionWorld {
     return this.#parts.effects.size > 0
   }
 
-  /** True if the room may have to revert: it lacks the checkpoints that it needs, or may outgrow its limit. */
+  /** True if the room may have to revert: in a rollback, or because it may outgrow its limit. */
   get holdsEffects(): boolean {
-    return this.#isNearLimit || this.#checkpoints?.hasStopped === true
+    return this.#isNearLimit || this.needsWayBack
   }
 
   holdAnswers(committedTick: number, save: SaveStatus): void {
@@ -147,8 +147,7 @@ export class PersistentWorld implements SaveSessionWorld {
     commit.overdueTick = match.tick - Math.ceil((MAX_END_WAIT_MS * match.game.tickRate) / 1000)
     if (!this.holdsEffects && closePolicy.reason !== UNFIT) {
       // If no copy delays the output, an answer still waits for the end of its tick, which may outgrow the limit.
-      const measuredTick = commit.waits ? Number.POSITIVE_INFINITY : committedTick
-      commit.durableTick = this.#checkpoints?.durableTick(committedTick) ?? measuredTick
+      commit.durableTick = commit.waits ? Number.POSITIVE_INFINITY : committedTick
       this.#answeredTick = Math.max(this.#answeredTick, Math.min(this.#outputTick, committedTick))
     } else if (this.dueTick === undefined && !save.isUnsaved) {
       // Nothing has changed since the last save, so a revert would undo nothing.
@@ -171,8 +170,7 @@ export class PersistentWorld implements SaveSessionWorld {
 
   recorded(bytes: number, save: SaveStatus): WorldTooLarge | undefined {
     this.#grownBytes = Math.min(this.#grownBytes + bytes, MAX_WORLD_BYTES)
-    // Each answer of a room with checkpoints has one, which measures the world.
-    if (this.#commit === undefined || this.#checkpoints !== undefined) return undefined
+    if (this.#commit === undefined) return undefined
     const savedTick = save.ticks.saved ?? 0
     // Without an unsaved answer or effect, the next save is soon enough.
     if (this.#outputTick <= savedTick) return undefined
@@ -181,34 +179,26 @@ export class PersistentWorld implements SaveSessionWorld {
     if (this.#isNearLimit && !hasAnswered) return undefined
     if (this.#copiedBytes + this.#grownBytes < (this.#isNearLimit ? MAX_WORLD_BYTES : MEASURE_AT_BYTES))
       return undefined
-    const worldBytes = bytesOfWorld(this.checkpoint())
+    const worldBytes = bytesOfWorld(this.#measure())
     if (worldBytes <= MAX_WORLD_BYTES || !hasAnswered || this.#parts.match.isOver) return undefined
     return new WorldTooLarge(worldBytes)
   }
 
   /** Packs the world at once, as the last save from a copy needs it. Only an effect that answers waits for the world to wake. */
-  checkpoint(keepsEffects = false): MovingRoom {
+  #measure(keepsEffects = false): MovingRoom {
     const { match, effects, closePolicy } = this.#parts
     const { world } = match.sim
     const { tick } = world
     const leftOut = effects.pending.flatMap(({ id, answerTo }) => (answerTo === undefined && !keepsEffects ? id : []))
-    this.#checkpointPacker ??= new KeyframeEncoder(match.sim)
+    this.#measuringPacker ??= new KeyframeEncoder(match.sim)
     world.tick = closePolicy.savedTick ?? tick
     try {
-      const copy = runToCompletion(this.#copy(this.#checkpointPacker, () => leftOut))
+      const copy = runToCompletion(this.#copy(this.#measuringPacker, () => leftOut))
       this.#measured(bytesOfWorld(copy) + effects.limits.bytes, copy.tick)
       return copy
     } finally {
       world.tick = tick
     }
-  }
-
-  /** Saves at once, because effects have run on the strength of the last checkpoint. */
-  checkpointsStopped(cause: string): void {
-    const { match, options } = this.#parts
-    this.dueTick = match.tick
-    const message = `the room makes no more checkpoints, because ${cause}. If it cannot resume after a crash, it may revert to its last checkpoint or save.`
-    options.log({ level: 'warn', event: 'checkpoints-stopped', message, room: options.id })
   }
 
   /** Call this when the tick's snapshot is stored. Returns true once when a save becomes due. */
@@ -274,7 +264,7 @@ export class PersistentWorld implements SaveSessionWorld {
     this.#last = this.#tried(() => {
       match.sim.settle()
       // Once the end is recorded, it is too late to go back to the record before it.
-      if (this.#outputTick > (save.ticks.saved ?? 0)) refuseIfTooLarge(this.checkpoint(keepsEffects))
+      if (this.#outputTick > (save.ticks.saved ?? 0)) refuseIfTooLarge(this.#measure(keepsEffects))
       return this.#capture()
     })
     world.tick = tick

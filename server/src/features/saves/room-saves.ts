@@ -2,7 +2,6 @@
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { withError } from '../../log/log-line.ts'
-import { functionsOf } from '../../room/api/check-rules.ts'
 import type { RoomFeature, SavesService } from '../../room/extension/room-feature.ts'
 import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
@@ -20,14 +19,12 @@ import { FallbackSave, type PreparedSave } from './fallback-save.ts'
 import type { LastSave } from './last-save.ts'
 import type { OwnedEffects } from './owned-effects.ts'
 import { PersistentWorld, type WorldParts } from './persistent-world.ts'
-import { ReplicatedSavedFields } from './replicated-saved-fields.ts'
 import { RoomCharacters } from './room-characters.ts'
 import { type RecordedRoom, saveOfLastRecord } from './save-of-last-record.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
 import type { SaveSession } from './save-session.ts'
 import { NO_ROOM } from './save-session-api.ts'
 import { savedFieldsOf } from './saved-fields.ts'
-import { WorldCheckpoints } from './world-checkpoints.ts'
 import { WorldClaim } from './world-claim.ts'
 import { type LoadingRoom, WorldLoader } from './world-loader.ts'
 import type { WorldTakeoverRequests } from './world-takeover-requests.ts'
@@ -68,10 +65,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly state = RUN
   readonly run: SaveSession
   readonly characters: RoomCharacters | undefined
-  /** Undefined if the room has no saved fields, has no copies, or cannot be saved without its world anyway. */
-  readonly #newerFields: ReplicatedSavedFields | undefined
-  readonly #checkpoints: WorldCheckpoints | undefined
-  readonly #fallback: FallbackSave
+  readonly fallback: FallbackSave
   readonly #outbox: SessionParts['outbox']
   keepsOpen = false
   lastSave: LastSave | undefined
@@ -97,7 +91,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   ) {
     const { match, rules, handle, options, dismiss } = parts
     this.run = run
-    this.#fallback = new FallbackSave(run.ticks)
+    this.fallback = new FallbackSave(run.ticks)
     this.#outbox = outbox
     this.#loads = loads
     this.#parts = parts
@@ -117,35 +111,17 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         owned,
         log,
         dismiss,
-        onWritten: () => this.#newerFields?.makeDue(),
       })
     const [{ answers }, { characters }] = [parts, this]
-    const [isCopied, lasts] = [options.standby?.isUncopied !== true, claims !== undefined]
-    if (lasts)
+    if (claims !== undefined)
       match.transaction.listeners.onWorldWrite = (owner) => {
         match.transaction.hasUnsavedChange ||= owner === 0 || rules.keepEntities === true
       }
-    if (isCopied && lasts && (match.game.opaque !== undefined || functionsOf(rules).back))
-      this.#checkpoints = new WorldCheckpoints({
-        match,
-        capture: () => (this.isWaking || match.tick === 0 ? undefined : this.#world?.checkpoint()),
-        answerTick: () => parts.commit?.answerTick ?? 0,
-        onStopped: (cause) => {
-          this.#keepFallback(this.#prepareFallback())
-          this.#world?.checkpointsStopped(cause)
-        },
-      })
-    if (characters?.belongings !== undefined && isCopied && (!lasts || this.#checkpoints !== undefined))
-      this.#newerFields = new ReplicatedSavedFields(characters.belongings, match.game.seatRows, lasts)
     if (answers !== undefined && characters !== undefined)
       answers.owned = new CharacterAnswers({ ...parts, answers, characters, owned, run, database, outbox })
     run.room = {
       savedFields: rules.savedFields,
-      beforeSave: () => {
-        this.characters?.belongings?.refreshAll()
-        this.#newerFields?.makeDue()
-        this.#checkpoints?.makeDue()
-      },
+      beforeSave: () => this.characters?.belongings?.refreshAll(),
       leaverEffects: () => parts.effects.handoverOfLeavers(run.ticks.saved ?? -1),
       onWanted: (key, isEdit) => {
         if (key === this.#world?.key && claims?.yields === true) {
@@ -167,14 +143,9 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
       },
     }
     if (claims === undefined) return
-    this.#world = new PersistentWorld(worldKey(match.game.id, options.id), parts, fields, this.#checkpoints)
+    this.#world = new PersistentWorld(worldKey(match.game.id, options.id), parts, fields)
     this.#worldLoader = new WorldLoader(this.#world, run, loads, { region: claims.region, home })
     run.world = this.#world
-  }
-
-  /** The states from which a match that cannot resume is saved. */
-  get fallbackStates(): readonly (StateOwner | undefined)[] {
-    return [this.#checkpoints, this.#newerFields, this.#fallback]
   }
 
   get isWaking(): boolean {
@@ -220,8 +191,10 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   stored(tick: number): void {
     const { run } = this
-    const { feed, options } = this.#parts
+    const { feed, options, backup } = this.#parts
     const world = this.#world
+    // The release before may have answered unsaved ticks, and after a rollback it could not save this release's.
+    if (world?.needsWayBack === true && backup.adopted !== undefined) this.#keepFallback(this.#prepareFallback())
     if (world?.endTick(tick) === true) run.write(world.key, world.row, 0)
     run.endTick(tick)
     // An ended room keeps its standbys only for a minute, and an outage may last longer.
@@ -335,9 +308,9 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   #keepFallback(save: PreparedSave | undefined): void {
     if (save === undefined) return
     const last = this.lastSave
-    // A world's last save may repeat a save that is newer than its last checkpoint, and must not be followed by that.
+    // A world's last save may repeat a save that is newer than this one, and must not be followed by it.
     const isSent = last?.isDropping === true && (!last.isOfWorld || this.run.ticks.reverted === save.tick)
-    this.#fallback.keep(save, isSent ? last.save.id : undefined)
+    this.fallback.keep(save, isSent ? last.save.id : undefined)
   }
 
   /** Keeps the room as it is for its last save. Returns false if it must go back to an earlier one. */

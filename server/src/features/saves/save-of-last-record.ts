@@ -38,8 +38,7 @@ function ownCopy(
   const { game, sim } = match
   const head = { ...headOf(match, rules, options, 'for-upgrade'), saves }
   function readWorld() {
-    // `opaque` cannot go back a tick, so a checkpoint or the replicated saved fields stand in for the world.
-    if (game.opaque !== undefined || !backup.hasLastGood) throw new Error('it has no last good tick')
+    if (!backup.hasLastGood) throw new Error('it has no last good tick')
     const replica = new RoomReplica(game, backup.lastGood('for-upgrade'), options.clock)
     return { head, match: replica.match, version: { game, rules } }
   }

@@ -20,8 +20,6 @@ export class SavedFieldStorage {
   readonly #transaction: Transaction
   /** For each of `fields`: its encoded value when `hasChanged` last ran, which the next call compares with. */
   readonly #raws: Int32Array
-  /** For each of `fields`: 1 if its value has changed since it was last copied into the character (`markTaken`). */
-  readonly #isNewer: Uint8Array
   /** The world's tick when `hasChanged` last ran. */
   #tick = 0
 
@@ -32,7 +30,6 @@ export class SavedFieldStorage {
     this.seat = seat
     this.fields = fields.filter(({ type }) => type === table.type)
     this.#raws = new Int32Array(this.fields.length)
-    this.#isNewer = new Uint8Array(this.fields.length)
     this.vault = table.objects.makeDetached()
     this.holder = this.vault
   }
@@ -42,13 +39,12 @@ export class SavedFieldStorage {
     if (this.#transaction.depth === 0) return
     this.#world.seal()
     const { holder, isNewInVault, vault, fields } = this
-    const [raws, isNewer, tick] = [this.#raws.slice(), this.#isNewer.slice(), this.#tick]
+    const [raws, tick] = [this.#raws.slice(), this.#tick]
     const inVault = fields.map(({ offset }) => rawOf(vault, offset))
     this.#transaction.onUndo(() => {
       this.#hold(holder, inVault)
       this.isNewInVault = isNewInVault
       this.#raws.set(raws)
-      this.#isNewer.set(isNewer)
       this.#tick = tick
     })
   }
@@ -106,7 +102,6 @@ export class SavedFieldStorage {
       if (!this.#differsAt(at)) continue
       hasChanged = true
       this.#raws[at] = raw
-      this.#isNewer[at] = 1
     }
     this.#tick = this.#world.tick
     return hasChanged
@@ -118,16 +113,6 @@ export class SavedFieldStorage {
     const raw = rawOf(this.holder, offset)
     if (raw !== this.#raws[at]) return true
     return field.timer !== undefined && this.#world.tick !== this.#tick && ticksUntilEnd(raw, this.#tick) > 0
-  }
-
-  /** Call this when the character has the values of all fields. */
-  markTaken(): void {
-    this.#isNewer.fill(0)
-  }
-
-  /** The fields whose values the character may lack. */
-  get newerFields(): SavedField[] {
-    return this.fields.filter((_, at) => this.#isNewer[at] === 1)
   }
 
   /** The world has gone back to a moment in which `holder` had the values. The vault goes back to the last `hasChanged`. */

@@ -84,21 +84,7 @@ export class SavedFieldSync {
     const values: Record<string, unknown> = {}
     for (const { holder, fields } of this.#holdingsOf(seat))
       for (const { name } of fields) values[name] = savedValueOf(holder, name)
-    for (const holding of this.#holdingsOf(seat)) holding.markTaken()
     this.#owners[seat]?.take(values)
-  }
-
-  /** The tick of the newest change that a saved character lacks, or 0. */
-  changedTickOf(seat: number): number {
-    return this.#owners[seat]?.key === undefined ? 0 : (this.#changedTicks[seat] ?? 0)
-  }
-
-  /** The values that the character lacks. Unlike `refresh`, this costs nothing for the rest of its data. */
-  newerValuesOf(seat: number): Values {
-    const values: Record<string, unknown> = {}
-    for (const { holder, newerFields } of this.#holdingsOf(seat))
-      for (const { name } of newerFields) values[name] = savedValueOf(holder, name)
-    return values
   }
 
   /** The earliest change comes first, because equal scores go by the order of the writes. */
@@ -117,7 +103,6 @@ export class SavedFieldSync {
         if (!equalPlain(savedValueOf(holder, name), values[name])) Reflect.set(holder, name, values[name])
       }
     this.#hasChanged(seat)
-    for (const holding of this.#holdingsOf(seat)) holding.markTaken()
   }
 
   /** Game code is about to write a field. Returns whether it is a saved one. */

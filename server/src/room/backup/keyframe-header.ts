@@ -33,7 +33,7 @@ export type BugRecord = readonly [bug: number, code: number]
 export interface StandbyHead {
   readonly game: string
   readonly schema: number
-  /** Identifies the build of the game's code. A shard with another build cannot compute the room's ticks. */
+  /** Always empty. Shards of 0.8.0 require it. */
   readonly build: string
   /** The game's build name, if it has one. With the schema, it is the version of the match. */
   readonly buildName?: string
@@ -83,7 +83,7 @@ export function headOf(
   return {
     game: game.id,
     schema: game.schemaHash,
-    build: options.build ?? '',
+    build: '',
     ...(game.build !== undefined && { buildName: game.build }),
     tickRate: game.tickRate,
     worldInts: game.worldInts,

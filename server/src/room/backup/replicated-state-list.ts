@@ -42,7 +42,6 @@ export const ROOM_STATES = {
   ANNOUNCEMENT,
   WATCHES,
   CHARACTER_COPIES,
-  // These stay last, because their owners read the notes of the others.
   WORLD_CHECKPOINT,
   FALLBACK,
   NEWER_FIELDS,

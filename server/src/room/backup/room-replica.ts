@@ -81,7 +81,7 @@ export class RoomReplica implements StandbyReplica {
     this.game = game
     this.clock = clock
     this.maxWaiting = Math.ceil((game.tickRate * MAX_WAITING_MS) / 1000)
-    // A shard with a later revision sends results instead of inputs.
+    // The records of a later revision have states, so they need no physics.
     const physicsRevision = Math.min(head.physicsRevision ?? 1, PHYSICS_REVISION)
     this.match =
       parts.match ??
@@ -162,21 +162,15 @@ export class RoomReplica implements StandbyReplica {
     this.newest = tick
   }
 
-  /** Computes waiting ticks. Stops at a tick whose result differs from the owner's, unless `maxMs` is infinite. */
-  replay(maxMs: number): void {
-    this.compute(maxMs, maxMs !== Number.POSITIVE_INFINITY)
-  }
-
   /** Computes waiting ticks, so that the room can continue from this copy. Returns false if there are more. */
   catchUp(maxMs: number): boolean {
-    this.compute(maxMs, false)
+    this.replay(maxMs)
     return this.waiting === 0 || this.isDamaged
   }
 
-  private compute(maxMs: number, stopsAtDifference: boolean): void {
+  replay(maxMs: number): void {
     const untilMs = maxMs === Number.POSITIVE_INFINITY ? maxMs : this.clock.nowMs() + maxMs
     while (this.waiting > 0 && !this.isDamaged) {
-      if (stopsAtDifference && this.diverged !== undefined) break
       if (untilMs !== Number.POSITIVE_INFINITY && this.clock.nowMs() >= untilMs) break
       if (this.isRead) this.replayNext()
       else this.readNext()
@@ -208,14 +202,6 @@ export class RoomReplica implements StandbyReplica {
     } catch {
       this.isDamaged = true
       this.diverged ??= tick
-    }
-  }
-
-  explain(state: Uint8Array): string {
-    try {
-      return this.match.explain(state) ?? 'no entity, field or event differs'
-    } catch (error) {
-      return `the states cannot be compared (${String(error).slice(0, 200)})`
     }
   }
 

@@ -2,7 +2,6 @@
 
 import { NetError } from '@tickmesh/shared'
 import { EFFECTS } from '../effects/replicated-side-effects.ts'
-import type { Stepper } from '../match/match.ts'
 import type { Keyframe, KeyframeUse } from '../match/standby-stream.ts'
 import { type CopiedParts, StandbyRecorder } from './standby-recorder.ts'
 import { packNotes, unpackNotes } from './state-change-codec.ts'
@@ -13,9 +12,8 @@ export class StandbyBackup {
   /** The copy of another version from which the room was converted, until it completes a tick. A rollback loses nothing of it. */
   original: MovingRoom | undefined = undefined
   /** What the room has resumed from, until it completes a tick. */
-  adopted: Pick<Upgraded, 'stateTables' | 'unconverted'> | undefined = undefined
-  /** Runs the steps without copying them. */
-  private readonly stepper: Stepper
+  adopted: (Pick<Upgraded, 'stateTables' | 'unconverted'> & { readonly opaque: Uint8Array | undefined }) | undefined =
+    undefined
   private standby: StandbyRecorder | undefined
   /** The newest tick that was copied, or from which the match has resumed. */
   private tick = 0
@@ -24,15 +22,11 @@ export class StandbyBackup {
 
   constructor(parts: CopiedParts) {
     this.parts = parts
-    this.stepper = parts.match.stepper
   }
 
   /** Call this when a persistent room has got its world, or has learnt that it is new. */
   woke(): void {
-    const { match } = this.parts
-    if (match.tick === 0) return
-    match.stepper = this.stepper
-    this.record()
+    if (this.parts.match.tick > 0) this.record()
   }
 
   /** Copies each tick from now on. Call this between two ticks, once the room is ready to run. */
@@ -42,10 +36,9 @@ export class StandbyBackup {
   }
 
   private record(): void {
-    const { match, options } = this.parts
+    const { options } = this.parts
     if (options.standby === undefined) return
-    this.standby = new StandbyRecorder(this.parts, options.standby, this.standby)
-    match.stepper = this.standby
+    this.standby = new StandbyRecorder(this.parts, options.standby, this.standby, this.adopted?.opaque)
   }
 
   /** Call this after each tick, when its snapshot has been stored. */
@@ -111,11 +104,6 @@ export class StandbyBackup {
   /** What a new standby needs to continue after the newest tick. Throws BAD_STATE in a room without standbys. */
   keyframe(use: KeyframeUse = 'for-standby'): Keyframe {
     return this.stream.keyframe(use)
-  }
-
-  /** Returns the world at the end of an earlier tick, or undefined if that is no longer kept. */
-  stateAt(tick: number): Uint8Array | undefined {
-    return this.stream.stateAt(tick)
   }
 
   private get stream(): StandbyRecorder {

@@ -1,18 +1,18 @@
-/** Sends each tick to the room's standbys. Some changes may be sent twice, which does no harm. */
+/** Sends the state after each tick to the room's journal and standbys. Some changes may be sent twice, which does no harm. */
 
 import { JournalStream, packedLevelOf, revisionNote } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../api/check-rules.ts'
 import { isEffectAfter } from '../effects/replicated-side-effects.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
-import type { Stepper } from '../match/match.ts'
 import type { RoomGuard } from '../match/room-guard.ts'
 import type { RoomOptions } from '../match/room-options.ts'
-import type { Keyframe, KeyframeUse, StandbyMode, StandbyStream } from '../match/standby-stream.ts'
+import type { Keyframe, KeyframeUse, StandbyStream } from '../match/standby-stream.ts'
 import { batchTicksOf } from '../output/tick-batching.ts'
 import type { StateNote } from '../state/replicated-state-api.ts'
 import type { ReplicatedStateRegistry } from '../state/replicated-state-registry.ts'
 import { headOf, packHead, unpackHead } from './keyframe-header.ts'
 import { MetadataChangeTracker, type TrackedParts } from './metadata-change-tracker.ts'
+import { OpaqueLog } from './opaque-log.ts'
 import { STATE_OF_KIND } from './replicated-state-list.ts'
 import { SessionLog } from './session-log.ts'
 import { packNotes } from './state-change-codec.ts'
@@ -37,8 +37,9 @@ interface PackedHead {
  * oldest snapshots are left out. They serve only to judge shots in the next half second.
  */
 const MAX_WORLDS_BYTES = 56 * 1024 * 1024
+const NO_BYTES = new Uint8Array(0)
 
-export class StandbyRecorder implements Stepper {
+export class StandbyRecorder {
   /** The tick of the newest record. */
   tick: number
   /** False while a record is being made. If that throws, the last good tick is gone. */
@@ -47,7 +48,8 @@ export class StandbyRecorder implements Stepper {
   private readonly firstTick: number
   private readonly parts: CopiedParts
   private readonly standbyStream: StandbyStream
-  private readonly inner: Stepper
+  /** Undefined if the game has no `opaque` state. */
+  private readonly opaque: OpaqueLog | undefined
   private readonly stream: JournalStream
   private readonly taker: MetadataChangeTracker
   private readonly notes: StateNote[] = []
@@ -58,12 +60,13 @@ export class StandbyRecorder implements Stepper {
   /** Each copy begins with a keyframe. Until the first one was taken, records have no reader, and stay empty. */
   private isCopied: boolean
 
-  /** `before` has made the copies so far, of a persistent room that had no world yet. */
-  constructor(parts: CopiedParts, standbyStream: StandbyStream, before?: StandbyRecorder) {
-    const { match, states } = parts
+  /** `before` has made the copies so far, of a persistent room that had no world yet. `opaque`: the state from which it has resumed. */
+  constructor(parts: CopiedParts, standbyStream: StandbyStream, before?: StandbyRecorder, opaque?: Uint8Array) {
+    const { match, states, features } = parts
     this.parts = parts
     this.standbyStream = standbyStream
-    this.inner = match.stepper
+    // An item could be both in an older `opaque` state and in a save.
+    this.opaque = match.game.opaque && new OpaqueLog(match.sim, features.services.saves === undefined, opaque)
     this.stream = new JournalStream(match.sim, match.history)
     this.taker = new MetadataChangeTracker(parts)
     this.isCopied = before?.isCopied === true
@@ -84,21 +87,22 @@ export class StandbyRecorder implements Stepper {
     return isTicking ? notes.filter((note) => !isEffectAfter(note, this.tick)) : notes
   }
 
-  step(tick: number): void {
-    if (!this.isCopied) return this.inner.step(tick)
-    this.stream.beforeStep(this.mode)
-    this.inner.step(tick)
-    this.stream.afterStep()
+  /** Sends a tick to the standbys. Its snapshot must have been stored. */
+  endTick(tick: number, restsUntil?: number): void {
+    const { opaque } = this
+    // If `opaque.save` throws, the tick before is still the last good one.
+    const isDue = opaque !== undefined && (opaque.isDue(tick) || restsUntil !== undefined)
+    this.record(tick, restsUntil, isDue ? opaque.read() : undefined)
   }
 
-  /** Sends a tick to the standbys. Call this when the tick's snapshot has been stored. */
-  endTick(tick: number, restsUntil?: number, mode = this.mode): void {
+  private record(tick: number, restsUntil: number | undefined, opaque: Uint8Array | undefined): void {
     this.isWhole = false
     this.taker.look()
     this.notes.length = 0
     this.parts.states.noteChanges(this.notes)
     const { stream, standbyStream } = this
-    const length = this.isCopied ? stream.draftTick(this.taker.notes, mode, this.needsOpaque) : 0
+    const changedOpaque = opaque === this.opaque?.bytes ? undefined : opaque
+    const length = this.isCopied ? stream.draftState(this.taker.notes, changedOpaque) : 0
     const session = packNotes(this.notes)
     const { level } = this.parts.match.sim.world
     const save = this.parts.features.services.saves?.run
@@ -106,6 +110,7 @@ export class StandbyRecorder implements Stepper {
     if (refusal !== undefined) this.refuseTick(refusal)
     if (this.isCopied) stream.keepTick()
     else stream.begin()
+    this.opaque?.logged(tick, opaque)
     this.tick = tick
     this.restsUntil = restsUntil
     this.sessionLog.add(session)
@@ -135,7 +140,7 @@ export class StandbyRecorder implements Stepper {
     sim.events.begin(tick)
     world.tick = tick
     try {
-      this.endTick(tick, undefined, 'states')
+      this.record(tick, undefined, this.opaque?.isCurrent === true ? this.opaque.bytes : undefined)
     } finally {
       world.tick = seenTick
     }
@@ -170,44 +175,28 @@ export class StandbyRecorder implements Stepper {
     })
   }
 
-  /** A persistent world must not keep an older `opaque` state than its effects and answers. */
-  private get needsOpaque(): boolean {
-    const { features, match } = this.parts
-    if (match.game.opaque === undefined || features.services.saves?.run.world === undefined) return false
-    for (let i = 0; i < this.notes.length; i++) {
-      const kind = this.notes[i]?.[0]
-      if (kind === 'effect' || kind === 'checkpoint') return true
-    }
-    return false
-  }
-
-  private get mode(): StandbyMode {
-    const { hooks, features, match } = this.parts
-    // Shots are judged by what each client was sent, which standbys do not know with interest management.
-    if (hooks.rules.interest !== undefined) return 'states'
-    // A persistent world must be saved even if its steps cannot run again. But states have `opaque` only once a second,
-    // so such a game has checkpoints instead.
-    if (features.services.saves?.run.world !== undefined && match.game.opaque === undefined) return 'states'
-    return this.standbyStream.mode
+  /** False if the newest record has left the copies with an older `opaque` state. */
+  private get isExact(): boolean {
+    return this.opaque?.isCurrent !== false
   }
 
   /** Returns everything that a new standby needs to continue after the newest tick. Call this between two ticks. */
   keyframe(use: KeyframeUse): Keyframe {
     this.isCopied = true
-    // A journal or a standby cannot wait for its keyframe. An upgrade can, and a stop ends the match with its saves.
     const { time, guard } = this.parts
-    const mayFail = use === 'for-upgrade' || (use === 'for-restart' && time.state === 'stopped')
-    let hasOldOpaque = false
-    const onOpaqueError = (error: unknown): void => {
+    try {
+      if (!this.isExact) this.opaque?.readForKeyframe()
+    } catch (error) {
+      // A journal or a standby cannot wait for its keyframe. An upgrade can, and a stop ends the match with its saves.
+      if (use === 'for-upgrade' || (use === 'for-restart' && time.state === 'stopped')) throw error
       guard.caught(error)
-      hasOldOpaque = true
     }
-    const keyframe = this.keyframeWith(use, this.sessionLog.restart(), mayFail ? undefined : onOpaqueError)
-    const head = hasOldOpaque ? unpackHead(keyframe.about) : undefined
-    return head === undefined ? keyframe : { ...keyframe, about: packHead({ ...head, hasOldOpaque }) }
+    const keyframe = this.keyframeWith(use, this.sessionLog.restart(), this.opaque?.bytes ?? NO_BYTES)
+    const head = this.isExact ? undefined : unpackHead(keyframe.about)
+    return head === undefined ? keyframe : { ...keyframe, about: packHead({ ...head, hasOldOpaque: true }) }
   }
 
-  /** Like `keyframe`, in a tick that has thrown. Only a game's `opaque` keeps what that tick's steps have done. */
+  /** Like `keyframe`, in a tick that has thrown. Unless it `isExact`, `opaque` keeps what that tick's steps have done. */
   lastGood(use: KeyframeUse): Keyframe {
     // The tick may go on, so it gets back its inputs, which the keyframe must not have.
     const { pressed, stamps } = this.parts.match.sim.inputs
@@ -216,7 +205,7 @@ export class StandbyRecorder implements Stepper {
     stamps.fill(-1)
     this.restsUntil = undefined
     try {
-      return this.keyframeWith(use, this.sessionLog.pack())
+      return this.keyframeWith(use, this.sessionLog.pack(), this.isExact ? this.opaque?.bytes : undefined)
     } finally {
       pressed.set(kept.pressed)
       stamps.set(kept.stamps)
@@ -224,7 +213,7 @@ export class StandbyRecorder implements Stepper {
     }
   }
 
-  private keyframeWith(use: KeyframeUse, session: Uint8Array, onOpaqueError?: (error: unknown) => void): Keyframe {
+  private keyframeWith(use: KeyframeUse, session: Uint8Array, opaque: Uint8Array | undefined): Keyframe {
     const { match } = this.parts
     const { about, historyTicks } = this.headFor(use)
     // Before the first tick, the level may not be packed yet. That tick leads to a new keyframe.
@@ -233,7 +222,7 @@ export class StandbyRecorder implements Stepper {
       this.taker.state(),
       historyTicks,
       MAX_WORLDS_BYTES - (level?.length ?? 0),
-      onOpaqueError,
+      opaque,
     )
     return { tick: this.tick, about, journal, session, ...(level && { level }) }
   }
@@ -256,9 +245,5 @@ export class StandbyRecorder implements Stepper {
     const head = headOf(match, hooks.rules, options, use)
     this.head = { key, about: packHead({ ...head, ...changing }), historyTicks: head.historyTicks }
     return this.head
-  }
-
-  stateAt(tick: number): Uint8Array | undefined {
-    return this.stream.stateAt(tick)
   }
 }

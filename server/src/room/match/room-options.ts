@@ -68,8 +68,6 @@ export interface RoomOptions {
   readonly onJoinSettled?: ((hasThrown: boolean) => void) | undefined
   /** What the room's copies record of the release that runs it. */
   readonly release?: RecordedRelease | undefined
-  /** Identifies the game's code. Standbys with another build get the result of each tick, not its inputs. */
-  readonly build?: string | undefined
   /** Tries failed effects again after the room's end. Without it, they get one last attempt. */
   readonly timer?: TickTimer | undefined
   /** Called once when the standbys may drop their copies: the effects and the last save are done, or the end was a minute ago. */

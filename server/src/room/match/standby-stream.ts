@@ -1,9 +1,9 @@
 /** What a room sends to its standbys, so that they can continue it. Types only. */
 
-/** Everything that went into one tick, or all ticks that an idle room has skipped. The byte arrays are not changed later, so the receiver may keep them. */
+/** The result of one tick, or all ticks that an idle room has skipped. The byte arrays are not changed later, so the receiver may keep them. */
 export interface TickRecord {
   readonly tick: number
-  /** What happened in the simulation, as returned by `JournalStream.tick`. */
+  /** What happened in the simulation, as written by `JournalStream`. Journals of earlier releases may have inputs instead. */
   readonly journal: Uint8Array
   /** What else has changed: players, timers, effects and so on, as returned by `packNotes`. Empty if nothing has. */
   readonly session: Uint8Array
@@ -36,14 +36,7 @@ export interface Keyframe {
  */
 export type KeyframeUse = 'for-standby' | 'for-restart' | 'for-upgrade'
 
-/**
- * What standbys receive. `inputs`: each tick's inputs, which they resimulate. `states`: each tick's result, which takes
- * more bandwidth, but works for games that are not deterministic.
- */
-export type StandbyMode = 'inputs' | 'states'
-
 export interface StandbyStream {
-  readonly mode: StandbyMode
   /** The newest tick that all standbys have. Infinity: there is no standby to wait for. */
   readonly heldTick: number
   /** The addresses at which clients can reach the standbys, best first. Each change replaces the whole list. */
@@ -67,7 +60,7 @@ export interface StandbyStream {
   copy?(tick: number, journal: Uint8Array, length: number, session: Uint8Array): boolean
 }
 
-/** A room's copy on a standby, which computes the same ticks as the owner. */
+/** A room's copy on a standby, which applies the states that the owner sends. */
 export interface StandbyReplica {
   /** The newest tick that has arrived, whether it is computed yet or not. */
   readonly tick: number
@@ -76,9 +69,7 @@ export interface StandbyReplica {
   append(record: TickRecord): void
   /** Computes stored ticks, for about `maxMs` milliseconds at most. If `maxMs` is infinite, computes all of them. */
   replay(maxMs: number): void
-  /** The first tick since the last keyframe whose result differs from the owner's. Undefined: none does. */
+  /** The first tick since the last keyframe whose hash differs from the owner's. Undefined: none does. */
   readonly diverged: number | undefined
-  /** Says which entity and field differ from `state`, the owner's world at the tick `diverged`. */
-  explain(state: Uint8Array): string
   close(): void
 }

@@ -71,7 +71,7 @@ export const SAVED_ROWS = table<SavedRow>({
   max: 16_384,
 })
 
-/** The JSON of a seat's saved fields that are newer than its row. See replicated-saved-fields.ts. */
+/** The JSON of a seat's saved fields that are newer than its row. Only journals of 0.8.0 and earlier have it. */
 export const NEWER_FIELDS = table<{ readonly seat: number; readonly json: string }>({
   kind: 'fields',
   lasts: 'session',
@@ -84,7 +84,7 @@ export const COMPLETE_FIELDS = { seat: 0, json: '' }
 
 const BYTES = is((value): value is Uint8Array => value instanceof Uint8Array)
 
-/** A persistent world as a save has it, without its level. See world-checkpoints.ts. */
+/** A persistent world as a save has it, without its level. Only journals of 0.8.0 and earlier have it. */
 export const WORLD_CHECKPOINT = table<{
   readonly tick: number
   /** The size of the level that belongs to it, or 0. */

@@ -31,7 +31,6 @@ function shard(carries = false) {
     host,
     life: () => ({ lobby, standby, view }) as unknown as HostingNode,
     nowMs: () => server.scheduler.now(),
-    mode: 'inputs',
     carries,
     wake: () => {},
     note: (event, message) => notes.push(`${event}: ${message}`),

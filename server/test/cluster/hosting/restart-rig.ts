@@ -157,7 +157,6 @@ export class RestartedShard extends RigNode {
       life: () => this.node,
       // A real clock goes on while the shard handles a message.
       nowMs: () => this.nowMs + 0.01,
-      mode: 'inputs',
       wake: () => this.wake(),
       note: (event, message) => this.note(event, message),
       store: this.journals,

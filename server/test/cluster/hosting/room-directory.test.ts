@@ -94,7 +94,6 @@ function shard(options: Partial<HostOptions> = {}, rules: Partial<Rules<Walkers>
     host: host.runner,
     life: () => ({ lobby: lobby as never, standby: unprotected as never, view: undefined }),
     nowMs: () => server.scheduler.now(),
-    mode: 'inputs',
     wake: () => {},
     note: () => {},
     onOpened: (room) => gate.opened(room),

@@ -113,7 +113,6 @@ export class RigNode extends SimulatedProcess {
       heldTo: () => {},
       holdersChanged: () => {},
       openReplica: () => undefined,
-      diverged: () => {},
     } satisfies Partial<ClusterNodeHost>
   }
 

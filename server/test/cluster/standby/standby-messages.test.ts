@@ -7,7 +7,6 @@ import {
   BATCH_RECORDS,
   CHUNK_BYTES,
   MAX_RECORD_BYTES,
-  MAX_STATE_BYTES,
   parseStandbyMessage,
   type StandbyMessage,
 } from '../../../src/cluster/standby/standby-messages.ts'
@@ -32,9 +31,6 @@ const MESSAGES: readonly StandbyMessage[] = [
   { t: 'refused', ...of, why: 'full' },
   { t: 'drop', ...of },
   { t: 'dropped', ...of },
-  { t: 'diverged', ...of, tick: 5 },
-  { t: 'state', ...of, tick: 5, bytes: bytes(MAX_STATE_BYTES) },
-  { t: 'explained', ...of, tick: 5, what: 'player 3: x' },
   { t: 'fence', room: 'r-1', epoch: of.epoch, drops: true },
   { t: 'fenced', room: 'r-1', epoch: of.epoch, drops: false },
 ]
@@ -83,8 +79,6 @@ describe('standby messages', () => {
       { ...records, records: [bytes(1)] },
       { ...records, records: [bytes(1), 'x'] },
       { ...records, records: Array.from({ length: 2 * BATCH_RECORDS + 2 }, () => bytes(0)) },
-      { t: 'state', ...of, tick: 1, bytes: bytes(MAX_STATE_BYTES + 1) },
-      { t: 'explained', ...of, tick: 1, what: 'x'.repeat(2_001) },
       { t: 'refused', ...of, why: 'bored' },
       { t: 'unheard', ...of },
     ].entries())

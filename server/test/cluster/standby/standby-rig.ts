@@ -10,7 +10,7 @@ import { STANDBY_RULES, type StandbyRules } from '../../../src/cluster/standby/s
 import { compareEpochs, type Membership, type RoomEpoch } from '../../../src/core/membership.ts'
 import type { PeerLane } from '../../../src/core/protocol-interface.ts'
 import type { ShardId } from '../../../src/core/shard-id.ts'
-import type { Keyframe, StandbyMode, StandbyReplica, TickRecord } from '../../../src/room/match/standby-stream.ts'
+import type { Keyframe, StandbyReplica, TickRecord } from '../../../src/room/match/standby-stream.ts'
 import { lifeOf, memberOf, membershipOf, numbers } from '../ownership/test-membership.ts'
 
 const FAIR: Weather = { delayMs: 1, spreadMs: 3 }
@@ -41,14 +41,12 @@ export class ToyReplica implements StandbyReplica {
   isClosed = false
   /** The copy treats the record of this tick as damaged. -1: none. */
   breaksAt = -1
-  readonly mode: StandbyMode
 
   constructor(epoch: RoomEpoch, keyframe: Keyframe) {
     this.epoch = epoch
     this.from = keyframe.tick
     this.tick = keyframe.tick
     this.replayed = keyframe.tick
-    this.mode = keyframe.about[0] === 1 ? 'states' : 'inputs'
   }
 
   get waiting(): number {
@@ -73,10 +71,6 @@ export class ToyReplica implements StandbyReplica {
     this.replayed = this.tick
   }
 
-  explain(state: Uint8Array): string {
-    return `state of ${state.length} bytes differs`
-  }
-
   close(): void {
     this.isClosed = true
   }
@@ -85,7 +79,6 @@ export class ToyReplica implements StandbyReplica {
 export interface ToyRoom {
   readonly epoch: RoomEpoch
   tick: number
-  mode: StandbyMode
   holders: readonly ShardId[]
   /** The newest tick that all standbys have, as the protocol last reported it. */
   heldTo: number
@@ -105,7 +98,6 @@ export class Shard extends SimulatedProcess {
   readonly standby: Standby
   view: Membership | undefined
   readonly rooms = new Map<string, ToyRoom>()
-  readonly diverged: string[] = []
   keyframeBytes = 40
   mayWait = (_tick: number) => false
   recordBytes = 4
@@ -114,15 +106,12 @@ export class Shard extends SimulatedProcess {
   slackMs = 0
   replicas: ToyReplica[] = []
 
-  constructor(rig: Rig, { holders: standbys, rules, build, more }: RigOptions) {
+  constructor(rig: Rig, { holders: standbys, rules }: RigOptions) {
     super(rig)
     this.standby = new Standby(
       {
         life: this.shardId,
-        build: build(this.index),
         holders: standbys,
-        mode: 'inputs',
-        ...more,
         slackMs: (other) => this.slackMs + (rig.of(other)?.slackMs ?? 0),
         candidates: () =>
           (this.view?.members ?? [])
@@ -131,11 +120,10 @@ export class Shard extends SimulatedProcess {
       },
       {
         heldTo: (room, tick) => rig.heldTo(this, room, tick),
-        holdersChanged: (room, shardIds, mode) => {
+        holdersChanged: (room, shardIds) => {
           const toy = this.rooms.get(room)
           if (toy === undefined) return
           toy.holders = shardIds
-          toy.mode = mode
           rig.holdersChanged(room, toy.epoch, shardIds)
         },
         mayRestChanged: (room, mayRest) => {
@@ -148,7 +136,6 @@ export class Shard extends SimulatedProcess {
           this.replicas.push(replica)
           return replica
         },
-        diverged: (room, tick, what) => this.diverged.push(`${room} ${tick} ${what}`),
       },
       { send: (to, message, lane) => rig.carry(this, to, message, lane) },
       rules,
@@ -190,11 +177,9 @@ export interface RigOptions {
   readonly weather: Weather
   readonly holders: number
   readonly rules: StandbyRules
-  readonly build: (shard: number) => string
-  readonly more?: { readonly mode: StandbyMode; readonly auditsDeterminism: boolean }
 }
 
-const TRUE: RigOptions = { seed: 1, weather: FAIR, holders: 1, rules: STANDBY_RULES, build: () => 'b' }
+const TRUE: RigOptions = { seed: 1, weather: FAIR, holders: 1, rules: STANDBY_RULES }
 
 export class Rig extends SimulatedNetwork<Shard> {
   readonly shards = this.endpoints
@@ -244,7 +229,6 @@ export class Rig extends SimulatedNetwork<Shard> {
     const room: ToyRoom = {
       epoch,
       tick,
-      mode: 'inputs',
       holders: [],
       heldTo: Number.POSITIVE_INFINITY,
       committedIn: 0,
@@ -255,11 +239,10 @@ export class Rig extends SimulatedNetwork<Shard> {
     const source = {
       keyframe: () => ({
         tick: room.tick,
-        about: Uint8Array.of(room.mode === 'states' ? 1 : 0),
+        about: Uint8Array.of(0),
         journal: new Uint8Array(shard.keyframeBytes),
         session: new Uint8Array(3),
       }),
-      stateAt: () => new Uint8Array(5),
     }
     shard.standby.protect(id, epoch, source, this.nowMs)
     return room

@@ -13,11 +13,11 @@ function standbyOf(keyframeBytes: number) {
   const log = new ReplicationLog(4)
   const sent: StandbyMessage[] = []
   const context: StandbyContext = {
-    options: { life: 'aa', build: 'b', holders: 1, mode: 'inputs', candidates: () => [] },
+    options: { life: 'aa', holders: 1, candidates: () => [] },
     rules: STANDBY_RULES,
-    callbacks: { heldTo() {}, holdersChanged() {}, openReplica: () => undefined, diverged() {} },
+    callbacks: { heldTo() {}, holdersChanged() {}, openReplica: () => undefined },
     zoneOf: () => 'unknown',
-    counts: { bytesSent: 0, bytesReceived: 0, replaced: 0, diverged: 0 },
+    counts: { bytesSent: 0, bytesReceived: 0, replaced: 0 },
     keyframes: new Map(),
     members: new Set(['aa', 'bb']),
     send: (_to, message) => sent.push(message),

@@ -156,16 +156,15 @@ describe('standby', () => {
     expect(room.tick - room.heldTo).toBeLessThanOrEqual(1)
   })
 
-  it('switches to states for good when a standby computes another result, and both shards report the difference', () => {
+  it('sends a new keyframe to a standby whose copy differs', () => {
     const rig = new Rig(2)
     const room = rig.open(0, 'r')
     rig.run(300)
     const replica = rig.shard(1).replicas[0] as ToyReplica
     replica.diverged = 7
     rig.run(600)
-    expect(room.mode).toBe('states')
-    expect(rig.shard(1).replicas.at(-1)?.mode).toBe('states')
-    for (const shard of rig.shards) expect(shard.diverged).toEqual(['r 7 state of 5 bytes differs'])
+    expect([replica.isClosed, rig.shard(1).replicas.length]).toEqual([true, 2])
+    expect(room.tick - room.heldTo).toBeLessThanOrEqual(1)
     expect(rig.violations).toEqual([])
   })
 
@@ -182,29 +181,6 @@ describe('standby', () => {
     rig.run(2_000)
     expect(replica.waiting).toBeGreaterThan(60)
     expect(tries).toBeLessThan(12)
-  })
-
-  it.each([
-    [true, 2],
-    [false, 0],
-  ])('with states and audits %s, %i of 32 rooms send inputs', (auditsDeterminism, count) => {
-    const rig = new Rig(2, { more: { mode: 'states', auditsDeterminism } })
-    const rooms = Array.from({ length: 32 }, (_, at) => rig.open(0, `r${at}`))
-    rig.run(1_000)
-    expect(rooms.filter(({ mode }) => mode === 'inputs')).toHaveLength(count)
-    expect(rig.violations).toEqual([])
-  })
-
-  it('sends states while a standby runs another build', () => {
-    const rig = new Rig(3, { build: (shard) => (shard === 1 ? 'new' : 'old') })
-    const room = rig.open(0, 'r')
-    rig.run(300)
-    expect([room.mode, room.holders]).toEqual(['states', [lifeOf(1)]])
-    expect(rig.shard(1).replicas.at(-1)?.mode).toBe('states')
-    rig.install([0, 2])
-    rig.run(300)
-    expect([room.mode, room.holders]).toEqual(['inputs', [lifeOf(2)]])
-    expect(rig.shard(2).replicas.at(-1)?.mode).toBe('inputs')
   })
 
   it('tries another shard when one cannot take a copy', () => {

@@ -84,7 +84,6 @@ describe('the replica of a room', () => {
     replica.append(bad)
     replica.replay(Number.POSITIVE_INFINITY)
     expect([replica.replayed, replica.diverged, replica.isDamaged]).toEqual([20, 21, true])
-    expect(typeof replica.explain(new Uint8Array(3))).toBe('string')
   })
 
   it('gets the sessions of the ticks that it skips, and then has no world', () => {

@@ -9,7 +9,6 @@ import { partsOf } from '../parts-rig.ts'
 it('a standby computes the same match from the copy and the ticks that it gets', () => {
   const records: TickRecord[] = []
   const standby = {
-    mode: 'inputs',
     heldTick: 0,
     urls: [],
     append: (record: TickRecord) => records.push(record),

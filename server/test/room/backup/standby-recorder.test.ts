@@ -1,9 +1,11 @@
 /** Tests the records that a room sends to its standbys. */
+
 import { Replica } from '@tickmesh/shared/internal'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { packHead, type StandbyHead, unpackHead } from '../../../src/room/backup/keyframe-header.ts'
 import { ReplicaStateTables } from '../../../src/room/backup/replica-state-tables.ts'
+import { RoomReplica } from '../../../src/room/backup/room-replica.ts'
 import { packNotes, unpackNotes } from '../../../src/room/backup/state-change-codec.ts'
 import { CLOSING } from '../../../src/room/lifecycle/closing-state.ts'
 import type { StateNote } from '../../../src/room/state/replicated-state-api.ts'
@@ -32,7 +34,6 @@ describe('records', () => {
     expect(later.every(({ journal }) => replica.apply(journal))).toBe(true)
     expect(replica.sim.world.ints).toEqual(core.match.sim.world.ints)
     expect([...replica.book.players.keys()]).toEqual([1, 2])
-    expect(replica.explain(core.backup.stateAt(core.match.tick) ?? new Uint8Array(0))).toBeUndefined()
   })
 
   it('may wait only between snapshots, and only if they have no news of players', () => {
@@ -45,21 +46,17 @@ describe('records', () => {
     expect(waiting.filter(({ tick, session }) => hasSnapshot(tick) || session.length > 0)).toEqual([])
   })
 
-  it('switch between inputs and states when the stream asks for it, and are always states if the game has interest', () => {
-    const { server, core, line: standbyStream } = protectedRoom()
-    server.join()
-    core.backup.keyframe()
-    standbyStream.mode = 'states'
-    server.run(20)
-    const states = standbyStream.records.at(-1)?.journal[0]
-    standbyStream.mode = 'inputs'
-    server.run(20)
-    expect(standbyStream.records.at(-1)?.journal[0]).not.toBe(states)
-    const partial = protectedRoom({ interest: { visible: () => true } as never }, {})
-    partial.core.backup.keyframe()
-    partial.server.run(100)
-    expect(partial.line.records.at(-1)?.journal[0]).toBe(states)
-    expect(core.match.isOver).toBe(false)
+  it('have states, so that a standby runs no step', () => {
+    const { server, core, line } = protectedRoom()
+    const client = server.join()
+    const { game } = core.match
+    const entities = game.entities.map((type) => ({ ...type, step: () => expect.unreachable() }))
+    const replica = new RoomReplica({ ...game, entities }, core.backup.keyframe(), { nowMs: () => 0 })
+    const from = line.records.length
+    server.play([client], 30, [60])
+    for (const record of line.records.slice(from)) replica.append(record)
+    replica.replay(Number.POSITIVE_INFINITY)
+    expect([replica.diverged, replica.match.sim.world.ints]).toEqual([undefined, core.match.sim.world.ints])
   })
 
   it('contain who joins with which resume token, who loses the connection, resumes, plays and leaves', async () => {

@@ -4,7 +4,7 @@ import type { ServerRoom } from '../../../src/features/server-room.ts'
 import type { HostOptions } from '../../../src/host/host-options.ts'
 import type { Rules } from '../../../src/index.ts'
 import { unpackNotes } from '../../../src/room/backup/state-change-codec.ts'
-import type { StandbyMode, StandbyStream, TickRecord } from '../../../src/room/match/standby-stream.ts'
+import type { StandbyStream, TickRecord } from '../../../src/room/match/standby-stream.ts'
 import type { StateNote } from '../../../src/room/state/replicated-state-api.ts'
 import { type RawClient, TestServer } from '../../raw-client.ts'
 import { makeWalkers, type Walkers, walkerRules } from '../../test-game.ts'
@@ -13,7 +13,6 @@ export const EPOCH = [1, 1, 1] as const
 export const LOST: CloseReason = { code: 'CONNECTION_LOST', message: '' }
 
 export class FakeStream implements StandbyStream {
-  mode: StandbyMode = 'inputs'
   heldTick = Number.POSITIVE_INFINITY
   mayRest = false
   urls: readonly string[] = []

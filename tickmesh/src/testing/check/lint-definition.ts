@@ -64,11 +64,11 @@ function isPlainAngle({ kind, smooth, rawMin, rawMax, step }: AnyField): boolean
 /** The checks during play cannot see these two, because they are no calls of functions. */
 function adviseOnCode({ name, index }: CompiledEntity, game: Game, problemCollector: ProblemCollector): void {
   // The game's code has its own step first, then the step and the motion of each entity type. That of its physics has
-  // the settings first, then the onContact of each type.
+  // the onContact of each type.
   const functions = {
     step: game.code[1 + 2 * index],
     motion: game.code[2 + 2 * index],
-    onContact: game.physics?.code[1 + index],
+    onContact: game.physics?.code[index],
   }
   for (const [part, run] of Object.entries(functions)) {
     const code = String(run ?? '').replace(COMMENTS_AND_TEXTS, ' ')

@@ -21,7 +21,7 @@ const ROOM = 'main'
 /** Only a room with a standby stream makes keyframes. This one discards the ticks. */
 const PLACE = {
   epoch: [1, 1, 1],
-  standby: { mode: 'states', heldTick: Infinity, urls: [], mayRest: true, append() {}, copy: () => true },
+  standby: { heldTick: Infinity, urls: [], mayRest: true, append() {}, copy: () => true },
 } as const
 /** A server waits 1.5 s for the players, and 10 s for `onRestore`. */
 const FIRST_TICK_MS = 12_000

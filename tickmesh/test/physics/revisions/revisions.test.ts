@@ -1,18 +1,10 @@
 import { readFileSync } from 'node:fs'
-import {
-  codeFingerprint,
-  headRecord,
-  packRecords,
-  recordAt,
-  recordsOf,
-  SnapshotDecoder,
-} from '@tickmesh/shared/internal'
+import { headRecord, packRecords, recordAt, recordsOf, SnapshotDecoder } from '@tickmesh/shared/internal'
 import { defineGame, openJournal, Replay } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { packHead, unpackHead } from '../../../../server/src/room/backup/keyframe-header.ts'
 import { upgraderOf } from '../../../../server/src/room/backup/upgrade-room.ts'
-import { standbyBuild } from '../../../../server/src/shard/standby-build-id.ts'
 import { line } from '../../../../server/test/host/two-shards.ts'
 import { TestServer } from '../../../../server/test/raw-client.ts'
 import * as ravine from './ravine.ts'
@@ -154,13 +146,6 @@ describe('a stored room', () => {
     const replica = upgraderOf({ game, rules: { upgrade: true } }).upgrade(keyframe, records)
     expect(replica.match.sim.world.physicsRevision).toBe(5)
   })
-})
-
-it("a standby's build names the revision of the physics", () => {
-  const { game } = makeWorkshop(2)
-  expect([standbyBuild(game, 'v7'), standbyBuild(ravine.game, 'v7')]).toEqual(['v7 p5 s6', 'v7 p4 s6'])
-  expect(standbyBuild(game, undefined)).not.toBe(codeFingerprint(game))
-  expect(standbyBuild(game, 'v'.repeat(128)).length).toBeLessThanOrEqual(128)
 })
 
 it('a game without bodies has revision 4 whatever its fields are called', () => {

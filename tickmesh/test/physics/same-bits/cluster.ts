@@ -42,26 +42,24 @@ class Shard extends RigNode {
       entropy: () => random.uint32(),
       directory: gate,
       mayAct,
-      build: 'playground',
       clusterMs: () => this.node.clusterMs(nowMs()),
       record: () => watcher.record(),
       log: (line) => line.level === 'error' && watcher.problem(JSON.stringify(line)),
     })
     const note = (event: string, message: string) => {
-      if (['not-deterministic', 'room-lost', 'replay-failed'].includes(event)) watcher.problem(message)
+      if (['replay-differs', 'room-lost', 'replay-failed'].includes(event)) watcher.problem(message)
     }
     this.hosted = new HostedRooms({
       host: watcher.tap(this.host.runner),
       life: () => this.node,
       nowMs,
-      mode: 'inputs',
       wake: () => this.wake(),
       note,
       onOpened: (room) => gate.opened(room),
     })
     const { lease } = this.host.runner
     this.begin(
-      { ...FOUNDED_BY_THREE, build: 'playground', holders: 1, standbyMode: 'inputs' },
+      { ...FOUNDED_BY_THREE, holders: 1 },
       {
         ...this.hosted.callbacks,
         leaseChanged: (held) => (held ? lease.thaw() : lease.freeze()),

@@ -1,6 +1,5 @@
 /** Bodies together with other features of a room. */
 import { SeededRandom } from '@tickmesh/shared'
-import { codeFingerprint } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import { Lab } from '../../../src/testing/lab.ts'
 import { makePlayground, PILE, playgroundRules, scriptedInput } from './playground.ts'
@@ -41,13 +40,6 @@ it.each([2, 3] as const)(
     expect(new Set(alone).size).toBeGreaterThan(30)
   },
 )
-
-it('the fingerprint of the code changes with a mass, and with the scenery', () => {
-  const options = [{}, {}, { crateMass: 5 }, { groundFriction: 0.7 }]
-  const [plain, again, ...changed] = options.map((each) => codeFingerprint(makePlayground(2, each).game))
-  expect(again).toBe(plain)
-  expect(new Set([plain, ...changed]).size).toBe(3)
-})
 
 /** Returns a function that gives the places of the bodies in the newest display frame. */
 function screenOf(room) {
