@@ -1,6 +1,7 @@
 import { NetError } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../scripts/rigs/rounds.ts'
+import { retryDelayMs } from '../../server/src/room/effects/retry-delay.ts'
 import { tableWith } from './table-game.ts'
 
 const WEBSOCKET = { rttMs: 60 }
@@ -57,7 +58,9 @@ describe('a still room', () => {
 
   it('starts an effect at once, tries it again on time, and rests when it is done', async () => {
     const triesMs: number[] = []
-    const save = async () => {
+    let id = ''
+    const save = async (effect: { id: string }) => {
+      id = effect.id
       if (triesMs.push(lab.scheduler.now()) < 3) throw new Error('the database is down')
     }
     const { lab, work, room } = await tableWith({ effects: { save } })
@@ -66,7 +69,9 @@ describe('a still room', () => {
     const startMs = lab.scheduler.now()
     room.effect('save')
     await work(4_000)
-    expect(triesMs.map((ms) => Math.floor((ms - startMs) / 200) * 200)).toEqual([0, 1_000, 3_000])
+    const waitsMs = triesMs.map((ms, n) => ms - (triesMs[n - 1] ?? startMs))
+    const dueInMs = [0, ...[0, 1].map((failures) => retryDelayMs(id, failures, undefined))]
+    expect(waitsMs.map((ms, n) => Math.floor((ms - (dueInMs[n] ?? 0)) / 200))).toEqual([0, 0, 0])
     expect(room.stats.isResting).toBe(true)
   })
 

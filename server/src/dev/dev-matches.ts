@@ -13,7 +13,7 @@ import { functionsOf } from '../room/api/check-rules.ts'
 import { unpackHead } from '../room/backup/keyframe-header.ts'
 import { upgradeLevel } from '../room/backup/upgrade-level.ts'
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
-import { KeyedSideEffectQueues } from '../room/effects/keyed-side-effect-queues.ts'
+import { EffectDispatcher } from '../room/effects/effect-dispatcher.ts'
 import { operatorsInMemory } from '../store/memory-admin-operations.ts'
 import { MemoryStore } from '../store/memory-store.ts'
 import { CrashReplay, type DevServerParts } from './crash-replay.ts'
@@ -42,7 +42,7 @@ export class DevMatches {
   /** Set while a server has a crash file open. */
   replay: CrashReplay | undefined
   readonly #journals = new MemoryJournals()
-  readonly #effectKeys = new KeyedSideEffectQueues()
+  readonly #effectKeys = new EffectDispatcher()
   readonly #crash: CrashReport | undefined
   /** The packed levels of the matches that waited when this server started, by room id. */
   #levelsBefore = new Map<string, Uint8Array | undefined>()

@@ -6,7 +6,6 @@
 
 import { NetError } from '@tickmesh/shared'
 import type { Log } from '../log/log-line.ts'
-import { givenUpLine, SERVER_STOPPED } from '../room/effects/side-effect-errors.ts'
 import type { SideEffectQueue } from '../room/effects/side-effect-queue.ts'
 import type { RoomEnding } from '../room/lifecycle/room-ending.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
@@ -121,8 +120,8 @@ export class ClosingRooms {
 
   private report(): void {
     const waiting = [...this.rooms].filter(({ hooks }) => hooks !== undefined)
-    for (const { id, effects, ending } of this.rooms) {
-      if (ending === undefined) effects.leave((effect) => givenUpLine(id, effect, SERVER_STOPPED))
+    for (const { effects, ending } of this.rooms) {
+      if (ending === undefined) effects.leave()
       else ending.stop(UPDATING)
     }
     if (waiting.length === 0) return

@@ -5,7 +5,7 @@ import type { EpochTriple, HelloMessage } from '@tickmesh/shared/internal'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { EffectRules } from '../room/api/side-effect-api.ts'
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
-import type { KeyedSideEffectQueues } from '../room/effects/keyed-side-effect-queues.ts'
+import type { EffectDispatcher } from '../room/effects/effect-dispatcher.ts'
 import type { StandbyStream } from '../room/match/standby-stream.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 
@@ -25,7 +25,7 @@ export interface RoomCopies {
 
 export interface RoomKeeper {
   /** Set if the previous server ran in this process, as under `tickmesh dev`. Its effects' calls may still run. */
-  readonly effectKeys?: KeyedSideEffectQueues | undefined
+  readonly effectKeys?: EffectDispatcher | undefined
   attach(vacate: Vacate): void
   /**
    * Resolves when a client may enter this room, or without one, when all stored rooms have resumed. Undefined if that is so

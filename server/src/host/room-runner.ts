@@ -17,7 +17,7 @@ import { roomOffsetMs } from '../room/backup/clock-after-resume.ts'
 import { refuseIncompatible } from '../room/backup/resume-room.ts'
 import { RoomReplica } from '../room/backup/room-replica.ts'
 import { packToClient } from '../room/connection/player-connection.ts'
-import { KeyedSideEffectQueues } from '../room/effects/keyed-side-effect-queues.ts'
+import { EffectDispatcher } from '../room/effects/effect-dispatcher.ts'
 import type { RoomOptions } from '../room/match/room-options.ts'
 import type { Keyframe, StandbyStream } from '../room/match/standby-stream.ts'
 import type { TickTimers } from '../room/rules/tick-timers.ts'
@@ -108,7 +108,7 @@ export class RoomRunner {
   private readonly places = new WeakMap<ServerRoom, RoomPlace | undefined>()
   private readonly options: HostOptions
   private readonly maxRooms: number
-  private readonly keyedSideEffectQueues: KeyedSideEffectQueues
+  private readonly dispatcher: EffectDispatcher
   private readonly adoptedTimers = new Map<string, TickTimers>()
   private readonly settings: ReturnType<typeof roomSettings>
 
@@ -117,11 +117,11 @@ export class RoomRunner {
     this.parts = parts
     this.options = options
     this.maxRooms = options.maxRooms ?? DEFAULT_MAX_ROOMS
-    this.keyedSideEffectQueues = keeper?.effectKeys ?? new KeyedSideEffectQueues()
-    this.keyedSideEffectQueues.calls.crashes = crashes
-    this.keyedSideEffectQueues.clock = { wallMs: options.wallMs ?? (() => timer.nowMs()), clusterMs: options.clusterMs }
+    this.dispatcher = keeper?.effectKeys ?? new EffectDispatcher()
+    this.dispatcher.calls.crashes = crashes
+    this.dispatcher.clock = { wallMs: options.wallMs ?? (() => timer.nowMs()), clusterMs: options.clusterMs }
     // The replay of a crash must deliver nothing.
-    if (options.crashReplay === undefined) options.saves?.openOutbox(this.keyedSideEffectQueues)
+    if (options.crashReplay === undefined) options.saves?.openOutbox(this.dispatcher)
     this.settings = roomSettings(options)
     this.unfinished = new ClosingRooms(timer, parts.log)
     this.formerFeeds = new DrainingSpectatorFeeds(timer, this.rooms)
@@ -153,7 +153,7 @@ export class RoomRunner {
       games: this.parts.games,
       rooms: this.rooms,
       unfinished: this.unfinished,
-      effectKeys: this.keyedSideEffectQueues,
+      effectKeys: this.dispatcher,
       copiesOf: (room) => (this.rooms.get(room.id) === room ? this.places.get(room)?.copies : undefined),
       openReplica: (keyframe) => this.openReplica(keyframe),
       replace: (room, replica) => this.replace(room, replica),
@@ -285,7 +285,7 @@ export class RoomRunner {
       release: this.recovery?.deploys.recorded,
       travels,
       slicedJobs: this.parts.slicedJobs,
-      effectKeys: this.keyedSideEffectQueues,
+      effectKeys: this.dispatcher,
       game: game.id,
       adoptedTimers: cluster?.adoptedTimers ?? this.adoptedTimers,
       extras: this.loop.extras,

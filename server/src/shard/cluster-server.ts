@@ -327,7 +327,7 @@ export class ClusterServer {
           this.#attachLobby(host)
           if (before === undefined) this.#finder.joined()
           // A shard that has died or left may have had effects in the outbox.
-          host.runner.recovery?.effectKeys.outbox?.lookAgain()
+          host.runner.recovery?.effectKeys.lookAgain()
           this.pages.membersChanged(members)
           ingress.membersChanged(members, this.operator.address)
         },

@@ -69,7 +69,7 @@ const PAGES: Readonly<Record<string, readonly Limit[]>> = {
   ],
   'manual/effects.md': [
     ['A call without one can hang', 'server/src/room/effects/effect-calls.ts', 'HANG_MS =', 1000],
-    ['`await room.effectsDone', 'server/src/room/effects/keyed-side-effect-queues.ts', 'MAX_WAIT_MS =', 1000],
+    ['`await room.effectsDone', 'server/src/room/effects/key-waiters.ts', 'MAX_WAIT_MS =', 1000],
   ],
 }
 

@@ -26,7 +26,7 @@ function repeat(inKeyframe: string[], afterAwait: string[] = []) {
     for (const [name = '', data = ''] of texts.map((text) => text.split(' '))) effects.add(9, name, { data, bytes: 1 })
   }
   add(['pay ann', 'pay bob', 'result won'])
-  effects.outlive({ isSaving: () => false, committedTick: () => -1, added() {}, done() {} })
+  effects.outlive(() => {})
   add(afterAwait)
   return { pending: effects.pending.map(({ id, name, data }) => `${id.at(-1)} ${name} ${data}`), givenUp }
 }

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { LogLine } from '../../src/log/log-line.ts'
 import { ReplicaStateTables } from '../../src/room/backup/replica-state-tables.ts'
 import { unpackNotes } from '../../src/room/backup/state-change-codec.ts'
-import { KeyedSideEffectQueues } from '../../src/room/effects/keyed-side-effect-queues.ts'
+import { EffectDispatcher } from '../../src/room/effects/effect-dispatcher.ts'
 import { EFFECTS } from '../../src/room/effects/replicated-side-effects.ts'
 import { SideEffectQueue } from '../../src/room/effects/side-effect-queue.ts'
 import type { ResumeContext } from '../../src/room/state/replicated-state-api.ts'
@@ -63,25 +63,25 @@ describe('an effect', () => {
     expect([done, resumed.add(81, 'score', NO_DATA)]).toEqual(['main/00000001/81/0', 'main/00000001/81/e0'])
   })
 
-  it('that fails is tried again after 1 s, 2 s and 4 s, with the same id', async () => {
+  it('that fails is tried again within 1 s, 2 s and 4 s, with the same id', async () => {
     const tries: [number, string][] = []
     const { server, room } = protectedRoom({
       effects: {
         score: async ({ id }) => {
-          tries.push([Math.round(server.scheduler.now() / 100) / 10, id])
+          tries.push([server.scheduler.now(), id])
           if (tries.length < 4) throw new Error('the database is down')
         },
       },
     })
     server.join()
     room().effect('score')
-    const from = Math.round(server.scheduler.now() / 100) / 10
     for (let n = 0; n < 100; n++) {
       server.run(100)
       await Promise.resolve()
       await Promise.resolve()
     }
-    expect(tries.map(([at]) => Math.round(at - from))).toEqual([0, 1, 3, 7])
+    const shares = tries.slice(1).map(([atMs], n) => (atMs - (tries[n]?.[0] ?? 0)) / (1_000 * 2 ** n))
+    expect(shares.map((share) => share >= 0.5 && share <= 1.12)).toEqual([true, true, true])
     expect(new Set(tries.map(([, id]) => id)).size).toBe(1)
     expect(server.lines.filter(({ event }) => event === 'effect-failed')).toHaveLength(3)
   })
@@ -221,7 +221,7 @@ describe('an effect', () => {
   it('that another shard has queued earlier keeps its version, and replaces no newer write that waits here', () => {
     const calls: unknown[] = []
     const shard = (clusterMs: number) => {
-      const effectKeys = new KeyedSideEffectQueues()
+      const effectKeys = new EffectDispatcher()
       effectKeys.clock = { wallMs: () => 0, clusterMs: () => clusterMs }
       const save = ({ version }: { version?: number }) => void calls.push(version)
       return (id: string) => new SideEffectQueue({ save }, { id, publicSeed: 1, log() {}, effectKeys })
@@ -250,13 +250,7 @@ describe('an effect', () => {
     sideEffectQueue.add(1, 'good', NO_DATA)
     sideEffectQueue.add(1, 'bad', NO_DATA)
     sideEffectQueue.run(1, 0)
-    sideEffectQueue.outlive({
-      isSaving: () => false,
-      committedTick: () => 1,
-      added() {},
-      done: () => void ends.push('done'),
-    })
-    sideEffectQueue.look()
+    sideEffectQueue.outlive(({ is }) => void (is === 'emptied' && ends.push('done')))
     good.resolve()
     await settled()
     expect([ends, lines]).toEqual([[], []])

@@ -2,7 +2,7 @@
  * Knows which effects with a key this server has in the outbox, or on their way there. A room's effect with the same name
  * and key is newer, so it waits until those rows are replaced. All other effects run without asking the database.
  */
-import type { EndedEffect } from '../../room/effects/effect-outbox.ts'
+import type { RoomEntry } from '../../room/effects/effect-entry.ts'
 import { mayReplace, slotOf } from '../../room/effects/write-order.ts'
 import type { KeyedEffect } from '../../store/outbox-api.ts'
 
@@ -30,10 +30,6 @@ export class OutboxKeys {
   readonly #entries = new Map<string, Map<string, Entry>>()
   /** By name and key, the ids in the request that is under way. */
   readonly #sending = new Map<string, Set<string>>()
-  /** Effects that rooms ran before the outbox's keys were loaded. Maps each name and key to the newest effect's id. */
-  readonly #calledEarly = new Map<string, string>()
-  /** The ids of the rows that such a call has overtaken. They must never run. */
-  readonly #overtaken = new Set<string>()
   readonly #onFull: () => void
 
   constructor(onFull: () => void) {
@@ -76,21 +72,10 @@ export class OutboxKeys {
     entries?.delete(id)
     if (entries?.size === 0) this.#entries.delete(key)
     this.toReplace.delete(id)
-    this.#overtaken.delete(id)
-  }
-
-  /** Call this if a room calls the effect while the keys are unknown. The next `read` replaces the older rows. */
-  callEarly(effect: KeyedEffect): void {
-    if (this.#calledEarly.size < MAX_KEYS) this.#calledEarly.set(slotOf(effect), effect.id)
-    else this.#onFull()
-  }
-
-  isOvertaken(id: string): boolean {
-    return this.#overtaken.has(id)
   }
 
   /** Whether a room may run this effect. Puts the rows that it must wait for on the list `toReplace`. */
-  isClear(effect: KeyedEffect & Pick<EndedEffect, 'isInherited'>, queuedMs: number): boolean {
+  isClear(effect: KeyedEffect & Pick<RoomEntry, 'isInherited'>, queuedMs: number): boolean {
     if (this.#sending.size + this.#entries.size === 0) return true
     const { key } = effect
     if (this.#sending.get(slotOf(effect))?.has(effect.id) === false) return false
@@ -116,27 +101,13 @@ export class OutboxKeys {
       if (entry.revision <= revision) entry.isActive = active.has(id)
   }
 
-  /**
-   * `found` are all pending rows. Without `foundMs`, they are older than the effects of all rooms.
-   * `isComplete`: no earlier process has added rows since this request was sent.
-   */
-  read(found: readonly KeyedEffect[], revision: number, foundMs: number | undefined, isComplete: boolean): void {
+  /** `found` are all pending rows. Without `foundMs`, they are older than the effects of all rooms. */
+  read(found: readonly KeyedEffect[], revision: number, foundMs: number | undefined): void {
     const ids = new Set(found.map(({ id }) => id))
     for (const [key, entries] of this.#entries)
       for (const [id, entry] of entries)
         if (entry.revision <= revision && !ids.has(id)) this.delete({ ...entry, id, key })
-    for (const row of found.filter((one) => this.#isBehindEarlyCall(one))) {
-      this.#overtaken.add(row.id)
-      this.toReplace.set(row.id, row)
-    }
-    if (isComplete) this.#calledEarly.clear()
     this.add(found, revision, foundMs)
     if (found.length >= MAX_KEYS) this.#onFull()
-  }
-
-  #isBehindEarlyCall(row: KeyedEffect): boolean {
-    if ((this.#calledEarly.get(slotOf(row)) ?? row.id) === row.id) return false
-    // This process may have added the row after that call.
-    return this.#entries.get(row.key)?.has(row.id) !== true && this.#sending.get(slotOf(row))?.has(row.id) !== true
   }
 }

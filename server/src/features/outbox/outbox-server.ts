@@ -1,7 +1,7 @@
 /** What the outbox needs to know of a server: its games, and the functions of their effects. */
 import { handlesAnswer, renamedEffect } from '../../room/api/check-rules.ts'
 import type { EffectFunctions } from '../../room/api/side-effect-api.ts'
-import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
+import type { EffectDispatcher } from '../../room/effects/effect-dispatcher.ts'
 import { effectFunctionsOf } from '../../room/effects/packed-answer.ts'
 import type { SavingGame } from '../saves/saved-fields.ts'
 import type { OutboxServer } from './outbox.ts'
@@ -11,14 +11,12 @@ interface Games {
   readonly ranking: { readonly effects: EffectFunctions } | undefined
 }
 
-export function outboxServerOf(server: Games, keys: KeyedSideEffectQueues): OutboxServer {
+export function outboxServerOf(server: Games, dispatcher: EffectDispatcher): OutboxServer {
   const { games } = server
   return {
     games: games.map(({ game }) => game.id),
     hasEffects: server.ranking !== undefined || games.some(({ rules }) => rules.effects !== undefined),
-    calls: keys.calls,
-    wallMs: () => keys.clock.wallMs(),
-    onKeysChanged: () => keys.recheck(),
+    dispatcher,
     functionOf({ game, name, owner }) {
       const version = games.find((one) => one.game.id === game)
       if (version === undefined) return undefined

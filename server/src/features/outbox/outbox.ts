@@ -6,14 +6,15 @@
  * server uses the database anyway. Otherwise it sends nothing, so that a serverless database can sleep.
  */
 import type { Log } from '../../log/log-line.ts'
-import type { EffectHandover, EffectOutbox, EndedEffect, EndedEffects } from '../../room/effects/effect-outbox.ts'
+import type { RoomEntry } from '../../room/effects/effect-entry.ts'
+import type { EffectHandover, EffectOutbox, EndedEffects } from '../../room/effects/effect-outbox.ts'
 import { Database } from '../../store/database.ts'
-import { type Claimed, type KeyedEffect, MAX_CRASHES, PARK_REASONS, type ParkReason } from '../../store/outbox-api.ts'
+import { type Claimed, type KeyedEffect, MAX_CRASHES, PARK_REASONS } from '../../store/outbox-api.ts'
 import type { Given, Operation, Result, Store } from '../../store/store-api.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
+import { type CallingParts, ClaimedRows, parkedLine } from './claimed-rows.ts'
 import { DatabaseClock } from './database-clock.ts'
-import { type AddedEffect, type HandoverHost, OutboxHandover, outboxRowOf } from './effect-handover.ts'
-import { type CallingParts, OutboxCalls, parkedLine } from './outbox-calls.ts'
+import { type HandoverHost, OutboxHandover, outboxRowOf, type Sending } from './effect-handover.ts'
 import { MAX_KEYS, OutboxKeys } from './outbox-keys.ts'
 
 export interface OutboxOptions {
@@ -26,6 +27,8 @@ export interface OutboxOptions {
   readonly origin: string | undefined
   /** False if the store ends with this process. */
   readonly isDurable: boolean
+  /** Set if the outbox is this file. Its store then logs its own problems. */
+  readonly file?: string
   drawId(): string
 }
 
@@ -33,9 +36,6 @@ export interface OutboxServer extends CallingParts {
   readonly games: readonly string[]
   /** False if no game has any. The server then asks for none. */
   readonly hasEffects: boolean
-  wallMs(): number
-  /** Called when `room.effectsDone` may have to wait no longer. */
-  onKeysChanged(): void
 }
 
 const LEASE_MS = 15_000
@@ -63,6 +63,7 @@ const STAY_MS = 600_000
 /** Clocks drift, so a new effect with a key causes a claim, which reads the database's clock, if the last is this old. */
 const COMPARE_CLOCKS_MS = 60_000
 const LAST_REPORT_MS = 500
+const FAILED_IN_ROOM = 'It has failed in its room. The log says why: look for "effect-failed".'
 const NEVER = Number.POSITIVE_INFINITY
 
 export class Outbox implements EffectOutbox {
@@ -74,7 +75,7 @@ export class Outbox implements EffectOutbox {
   readonly #clock = new DatabaseClock()
   #comparedMs = 0
   #server: OutboxServer | undefined
-  #calls: OutboxCalls | undefined
+  #calls: ClaimedRows | undefined
   #claimer: string | undefined
   /** The effects that this process has added, and that may be pending. The oldest comes first. */
   readonly #own = new Set<string>()
@@ -107,7 +108,12 @@ export class Outbox implements EffectOutbox {
   /** Call this once, before any room opens. */
   start(server: OutboxServer): void {
     this.#server = server
-    this.#calls = new OutboxCalls(server, this.#options.log, () => this.#work())
+    this.#calls = new ClaimedRows(
+      server,
+      this.#options.log,
+      () => this.#nowMs,
+      () => this.#work(),
+    )
     this.#planLook(true)
     this.#wakeAt(this.#nowMs)
   }
@@ -134,7 +140,11 @@ export class Outbox implements EffectOutbox {
 
   /** Whether a server without players should stay up. */
   get isBusy(): boolean {
-    return (this.#calls?.running ?? 0) > 0 || (this.#own.size > 0 && this.#nowMs - this.#addedMs < STAY_MS)
+    return (this.#calls?.size ?? 0) > 0 || (this.#own.size > 0 && this.#nowMs - this.#addedMs < STAY_MS)
+  }
+
+  get claimed(): object | undefined {
+    return this.#calls
   }
 
   get #nowMs(): number {
@@ -161,7 +171,7 @@ export class Outbox implements EffectOutbox {
   }
 
   keyFreed(): void {
-    this.#whileWorking(() => this.#calls?.startBlocked(this.#nowMs))
+    this.#whileWorking(() => this.#calls?.advance())
   }
 
   handoverOf(effects: EndedEffects): EffectHandover {
@@ -173,16 +183,20 @@ export class Outbox implements EffectOutbox {
     return new OutboxHandover(effects, this.#handoverHost)
   }
 
-  async park(
-    place: Pick<EndedEffects, 'game' | 'room'>,
-    effect: EndedEffect,
-    parkedBecause: ParkReason,
-  ): Promise<void> {
-    const row = outboxRowOf(place, effect, this.#origin)
-    await this.#database.request('addEffects', { effects: [{ ...row, parkedBecause }] })
-    this.#keys.add([row])
-    this.#options.log(parkedLine(row, PARK_REASONS[parkedBecause]))
-    this.lookAgain()
+  keep(effects: EndedEffects, done: (problem?: string) => void): void {
+    const { log, file } = this.#options
+    const rows = effects.pending().map((effect) => outboxRowOf(effects, effect, this.#origin))
+    this.#database.ask('addEffects', { effects: rows }, (answer) => {
+      if (!answer.ok) return done(answer.problem)
+      this.#keys.add(rows)
+      for (const row of rows) {
+        const message = `rules.effects.${row.name} (${row.id}) is not done yet. The next server finds it in ${file}, so do not apply it by hand.`
+        if (row.parkedBecause !== undefined) log(parkedLine(row, PARK_REASONS[row.parkedBecause]))
+        else log({ level: 'warn', event: 'effects-left', message, room: row.room })
+      }
+      this.lookAgain()
+      done()
+    })
   }
 
   get #handoverHost(): HandoverHost {
@@ -198,7 +212,7 @@ export class Outbox implements EffectOutbox {
         return database.problem === undefined ? 'ready' : 'away'
       },
       claim: () => this.#lease,
-      added: (rows, sentMs) => this.#added(rows, sentMs),
+      added: (sent) => this.#added(sent),
     }
   }
 
@@ -211,31 +225,34 @@ export class Outbox implements EffectOutbox {
     return { claimer: this.#claimer, leaseMs: LEASE_MS }
   }
 
-  #added(rows: readonly AddedEffect[], sentMs: number): void {
-    const nowMs = this.#nowMs
-    if (this.#state === 'closed') return
-    this.#addedMs = nowMs
+  /** The effects change their source. Each keeps its running call, or the time of its next one. */
+  #added({ rows, sentMs }: Sending): void {
+    const [nowMs, server, calls] = [this.#nowMs, this.#server, this.#calls]
+    if (server === undefined || calls === undefined) return
+    const finished = new Set([...rows.keys()].filter(({ isFinished }) => isFinished === true))
     this.#whileWorking(() => {
+      for (const effect of rows.keys()) {
+        // The outbox orders writes by their arrival, so no older one may follow.
+        if (server.dispatcher.all.has(effect)) server.dispatcher.replaceOlder(effect)
+        effect.table.finish(effect)
+      }
+      if (this.#state === 'closed') return
+      this.#addedMs = nowMs
       this.#renewBy(sentMs + POLL_MS)
-      for (const { row, isFinished, dueMs, failures } of rows) {
+      for (const [effect, row] of rows) {
         if (row.parkedBecause !== undefined) {
           this.#options.log(parkedLine(row, PARK_REASONS[row.parkedBecause]))
           this.#dueMs.claim = nowMs
           continue
         }
-        const effect = { ...row, attempts: failures + 1, crashes: 0 }
         const [oldest = ''] = this.#own.add(row.id)
         if (this.#own.size > MAX_OWN) this.#own.delete(oldest)
         // After a late answer, another server may have the row by now.
         const isOwn = row.claim !== undefined && nowMs - sentMs < LEASE_MS - POLL_MS
-        if (isFinished) this.#calls?.finish(effect)
-        else if (isOwn && dueMs > nowMs)
-          this.#calls?.retry(
-            effect,
-            dueMs - nowMs,
-            'It has failed in its room. The log says why: look for "effect-failed".',
-          )
-        else if (isOwn || this.#server?.calls.startedMs(row.id) !== undefined) this.#calls?.start(effect, nowMs)
+        if (finished.has(effect)) calls.finish(row)
+        else if (isOwn && effect.dueMs > nowMs) calls.giveBack(row, FAILED_IN_ROOM, effect.dueMs - nowMs)
+        else if (isOwn || server.dispatcher.calls.startedMs(row.id) !== undefined)
+          calls.add({ ...row, attempts: effect.failures + 1, crashes: 0 })
         else this.#dueMs.claim = nowMs
       }
     })
@@ -243,24 +260,27 @@ export class Outbox implements EffectOutbox {
 
   /** Call this before new calls start. */
   #renewBy(atMs: number): void {
-    this.#dueMs.renew = this.#calls?.running === 0 ? atMs : Math.min(this.#dueMs.renew, atMs)
+    this.#dueMs.renew = this.#calls?.size === 0 ? atMs : Math.min(this.#dueMs.renew, atMs)
   }
 
-  lowestVersion(key: string): number | undefined {
-    const databaseMs = this.#server && this.#clock.timeAt(this.#server.wallMs())
+  timeMs(): number | undefined {
+    const databaseMs = this.#server && this.#clock.timeAt(this.#server.dispatcher.clock.wallMs())
     if (databaseMs === undefined) return undefined
     if (this.#nowMs - this.#comparedMs >= COMPARE_CLOCKS_MS) {
       this.#comparedMs = this.#dueMs.claim = this.#nowMs
       this.#wakeAt(this.#nowMs)
     }
-    return Math.max(databaseMs * 1000, this.#keys.highestVersion(key) + 1)
+    return databaseMs
   }
 
-  isKeyClear(effect: KeyedEffect & Pick<EndedEffect, 'isInherited'>, queuedMs: number): boolean {
+  highestVersion(key: string): number {
+    return this.#keys.highestVersion(key)
+  }
+
+  isKeyClear(effect: KeyedEffect & Pick<RoomEntry, 'isInherited'>, queuedMs: number): boolean {
     if (this.#awaitsKeys) return false
     const { size } = this.#keys.toReplace
     const isClear = this.#keys.isClear(effect, queuedMs)
-    if (isClear && this.#areKeysUnknown) this.#keys.callEarly(effect)
     if (this.#keys.toReplace.size > size) this.#wakeAt(this.#nowMs)
     return isClear
   }
@@ -269,14 +289,8 @@ export class Outbox implements EffectOutbox {
     return this.#awaitsKeys || (this.isAvailable && this.#keys.isActive(key))
   }
 
-  get #areKeysUnknown(): boolean {
-    return this.takesEffects && this.#keysRead !== this.#keysWanted
-  }
-
   get #awaitsKeys(): boolean {
-    if (!this.#areKeysUnknown) return false
-    // A working database that refuses the request probably has no outbox.
-    return this.isAvailable || this.#refusals === 0 || this.#options.database.problem !== undefined
+    return this.takesEffects && this.#keysRead !== this.#keysWanted
   }
 
   hurry(key: string): void {
@@ -301,7 +315,7 @@ export class Outbox implements EffectOutbox {
       while (isBusy() && this.#nowMs < endMs) await new Promise<void>((go) => timer.wakeAt(this.#nowMs + 20, go))
     }
     const isReporting = () => this.#calls?.hasOutcomes === true
-    await waitWhile(() => this.#own.size + (this.#calls?.running ?? 0) > 0 || isReporting(), untilMs)
+    await waitWhile(() => this.#own.size + (this.#calls?.size ?? 0) > 0 || isReporting(), untilMs)
     const left = this.#own.size
     this.#own.clear()
     this.#calls?.releaseAll()
@@ -338,20 +352,17 @@ export class Outbox implements EffectOutbox {
   }
 
   /** Returns false if nothing is due. It has then set the timer. */
-  #askNext(server: OutboxServer, calls: OutboxCalls): boolean {
+  #askNext(server: OutboxServer, calls: ClaimedRows): boolean {
     const [nowMs, due] = [this.#nowMs, this.#dueMs]
     if (nowMs >= due.poll) this.#poll(nowMs)
     const steps: (readonly [atMs: number, ask: () => void])[] = [[due.keys, () => this.#readKeys(server)]]
     if (this.isAvailable) {
       // Outcomes come first, so that no claim gets an effect that is done.
-      steps.unshift([calls.hasOutcomes ? nowMs : calls.running > 0 ? due.renew : NEVER, () => this.#report(calls)])
+      steps.unshift([calls.hasOutcomes ? nowMs : calls.size > 0 ? due.renew : NEVER, () => this.#report(calls)])
       steps.push(
         [this.#keys.toReplace.size > 0 ? due.replace : NEVER, () => this.#replace()],
         [due.hurry, () => this.#hurry(server)],
-        [
-          calls.running < MAX_RUNNING ? Math.max(due.claim, calls.aloneUntilMs) : NEVER,
-          () => this.#claim(server, calls),
-        ],
+        [calls.size < MAX_RUNNING ? Math.max(due.claim, calls.aloneUntilMs) : NEVER, () => this.#claim(server, calls)],
       )
     }
     const step = nowMs < this.#notBeforeMs ? undefined : steps.find(([atMs]) => atMs <= nowMs)
@@ -387,7 +398,7 @@ export class Outbox implements EffectOutbox {
         if (this.#state === 'closed') return
         if (answer.ok) use(answer.result)
         else this.#failed(answer.problem)
-        this.#server?.onKeysChanged()
+        this.#server?.dispatcher.recheck()
       }),
     )
   }
@@ -399,6 +410,7 @@ export class Outbox implements EffectOutbox {
     this.#refusals = this.#options.database.problem === undefined ? this.#refusals + 1 : 0
     if (this.#state === 'missing' || this.#refusals < MAX_REFUSALS) return
     this.#state = 'missing'
+    if (this.#options.file !== undefined) return
     const message = `the database has no outbox for this server: ${problem}. So the effects of an ended match wait in this process and in the match's copies, and answers do not wait for players who have left.`
     this.#options.log({ level: 'warn', event: 'outbox-missing', message })
   }
@@ -407,16 +419,16 @@ export class Outbox implements EffectOutbox {
     const [{ revision }, wanted] = [this.#keys, this.#keysWanted]
     this.#ask('keyedEffects', { games, origin: this.#origin, limit: MAX_KEYS }, (keys) => {
       this.#state = 'available'
-      this.#keys.read(keys, revision, wanted === this.#keysRead ? this.#nowMs : undefined, wanted === this.#keysWanted)
+      this.#keys.read(keys, revision, wanted === this.#keysRead ? this.#nowMs : undefined)
       this.#keysRead = wanted
       this.#keysReadMs = this.#nowMs
       if (wanted === this.#keysWanted) this.#dueMs.keys = NEVER
     })
   }
 
-  #report(calls: OutboxCalls): void {
+  #report(calls: ClaimedRows): void {
     const sentMs = this.#nowMs
-    calls.watch(sentMs)
+    calls.advance()
     const { confirm, ...report } = calls.report()
     this.#ask('settleEffects', { ...this.#lease, ...report }, () => {
       const due = this.#dueMs
@@ -458,7 +470,7 @@ export class Outbox implements EffectOutbox {
     })
   }
 
-  #claim(server: OutboxServer, calls: OutboxCalls): void {
+  #claim(server: OutboxServer, calls: ClaimedRows): void {
     const [sentMs, own] = [this.#nowMs, [...this.#own]]
     const only = this.#isStopping ? own : undefined
     const claim = {
@@ -471,9 +483,9 @@ export class Outbox implements EffectOutbox {
     // A handover may ask for another claim while this one is under way. If this one fails, the timer repeats it.
     this.#dueMs.claim = sentMs + RETRY_MS
     if (only?.length === 0) return
-    const sentWallMs = server.wallMs()
+    const sentWallMs = server.dispatcher.clock.wallMs()
     this.#ask('claimEffects', claim, (claimed) => {
-      if (claimed.nowMs !== undefined) this.#clock.compare(claimed.nowMs, sentWallMs, server.wallMs())
+      if (claimed.nowMs !== undefined) this.#clock.compare(claimed.nowMs, sentWallMs, server.dispatcher.clock.wallMs())
       this.#comparedMs = this.#nowMs
       if (this.#dueMs.claim === sentMs + RETRY_MS) this.#dueMs.claim = this.#nowMs + nextClaimInMs(claimed)
       if (claimed.nextInMs === null) for (const id of own) this.#own.delete(id)
@@ -483,10 +495,7 @@ export class Outbox implements EffectOutbox {
       this.#renewBy(sentMs + POLL_MS)
       for (const effect of claimed.parked)
         this.#options.log(parkedLine(effect, `${MAX_CRASHES} processes in a row have died during its call`))
-      for (const effect of claimed.effects) {
-        if (this.#keys.isOvertaken(effect.id)) calls.finish(effect)
-        else calls.start(effect, this.#nowMs)
-      }
+      for (const effect of claimed.effects) calls.add(effect)
     })
   }
 

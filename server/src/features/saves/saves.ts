@@ -7,7 +7,7 @@
 import { NetError } from '@tickmesh/shared'
 import type { Log } from '../../log/log-line.ts'
 import { isPersistent } from '../../room/api/check-rules.ts'
-import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
+import type { EffectDispatcher } from '../../room/effects/effect-dispatcher.ts'
 import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
 import { knownSavesOf, RUN } from '../../room/state/save-session-state.ts'
@@ -170,9 +170,9 @@ export class Saves {
   }
 
   /** @internal Begins to deliver the effects of the games that `check` has got. */
-  openOutbox(keys: KeyedSideEffectQueues): void {
-    keys.outbox = this.outbox
-    this.outbox.start(outboxServerOf(this, keys))
+  openOutbox(dispatcher: EffectDispatcher): void {
+    dispatcher.outbox = this.outbox
+    this.outbox.start(outboxServerOf(this, dispatcher))
   }
 
   /** Returns undefined if the room's game saves nothing. */

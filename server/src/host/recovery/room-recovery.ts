@@ -13,7 +13,7 @@ import type { Log } from '../../log/log-line.ts'
 import type { ThrownCall } from '../../log/thrown-call.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import { WorldTooLarge } from '../../room/backup/upgrade-timers-and-effects.ts'
-import type { KeyedSideEffectQueues } from '../../room/effects/keyed-side-effect-queues.ts'
+import type { EffectDispatcher } from '../../room/effects/effect-dispatcher.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
 import type { PendingRoomWork } from '../../room/room.ts'
@@ -35,7 +35,7 @@ export interface RecoveryHost {
   readonly games: HostedGames
   readonly rooms: ReadonlyMap<string, ServerRoom>
   readonly unfinished: ClosingRooms
-  readonly effectKeys: KeyedSideEffectQueues
+  readonly effectKeys: EffectDispatcher
   /** Undefined if the room cannot be replaced. */
   copiesOf(room: ServerRoom): RoomCopies | undefined
   openReplica(keyframe: Keyframe): RoomReplica
@@ -137,7 +137,7 @@ export class RoomRecovery {
     return work.ending?.whenFinished
   }
 
-  get effectKeys(): KeyedSideEffectQueues {
+  get effectKeys(): EffectDispatcher {
     return this.#host.effectKeys
   }
 

@@ -1,6 +1,5 @@
 /** What the queue offers for effects that answer. Another part keeps those and copies them, and the queue only makes their calls. */
 import type { Occasion } from '../match/match.ts'
-import type { CallOwner } from './effect-calls.ts'
 import type { PendingEffect } from './replicated-side-effects.ts'
 
 export interface Answering {
@@ -25,11 +24,4 @@ export interface AnsweringCalls {
   withdraw(id: string, onLateResult?: (result: unknown) => void): void
   /** From now on, the queue keeps the effect, and ignores its result. Returns false if it is not unfinished. */
   makeOrdinary(id: string): boolean
-}
-
-/** A closure in the queue would keep its room in memory for as long as the call runs. */
-export function resultOwner(onResult: (result: unknown) => void): CallOwner {
-  return (outcome) => {
-    if (outcome.ok) onResult(outcome.result)
-  }
 }

@@ -7,14 +7,14 @@ import { isThenable } from '../../log/catch-game-errors.ts'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import type { Log } from '../../log/log-line.ts'
 import type { Effect } from '../api/side-effect-api.ts'
-import type { PendingEffect } from './replicated-side-effects.ts'
+import type { Entry } from './effect-entry.ts'
 
 /** If a function has not finished after this time, the log says so. */
 const SLOW_MS = 30_000
 /** After this time, a call with a key counts as failed. Otherwise one call that hangs would stop all newer saves. */
 const HANG_MS = 60_000
 /** A call without a key has no time limit while its room runs. After that it has, or its effect would wait for ever. */
-export const ENDED_HANG_MS = 600_000
+const ENDED_HANG_MS = 600_000
 /** Beyond this many calls without an owner, the oldest is forgotten. Only promises that never settle add up to that. */
 const MAX_ORPHANS = 16_384
 
@@ -23,21 +23,23 @@ export type CallOutcome =
   | { readonly ok: false; readonly error: unknown }
 
 /** Gets the outcome of a call. A call that has failed by hanging may still report its success later. */
-export type CallOwner = (outcome: CallOutcome) => void
+type CallOwner = (outcome: CallOutcome) => void
 
-type CalledEffect = Pick<PendingEffect, 'id' | 'name' | 'key'>
-
-export interface CallSite {
-  /** The id of the room that has queued the effect. */
-  readonly id: string
-  readonly log: Log
-}
+type CalledEffect = Pick<Entry, 'id' | 'name' | 'key' | 'room'>
 
 interface Call extends CalledEffect {
-  readonly site: CallSite
+  readonly log: Log
   readonly startedMs: number
-  readonly owners: Set<CallOwner>
+  /** By the entry, or whatever else waits for the outcome. */
+  readonly owners: Map<object, CallOwner>
   isSlow: boolean
+}
+
+/** A closure in a room's table would keep that room in memory for as long as the call runs. */
+export function resultOwner(onResult: (result: unknown) => void): CallOwner {
+  return (outcome) => {
+    if (outcome.ok) onResult(outcome.result)
+  }
 }
 
 /** Finds the effect that crashes the process. */
@@ -83,21 +85,13 @@ export class EffectCalls {
    * Calls `run`, unless the effect's call runs already. Either way, `owner` gets the outcome: before this returns, if
    * `run` is not `async`. Ask `isBlocked` first.
    */
-  start(
-    effect: CalledEffect & Pick<PendingEffect, 'data' | 'version'>,
-    run: (effect: Effect) => unknown,
-    site: CallSite,
-    nowMs: number,
-    owner: CallOwner,
-  ): void {
-    const { id, name, key, data, version } = effect
-    if (this.own(id, owner)) return
-    const call: Call = { id, name, key, site, startedMs: nowMs, owners: new Set([owner]), isSlow: false }
+  start(entry: Entry, run: (effect: Effect) => unknown, log: Log, nowMs: number, owner: CallOwner): void {
+    const { id, name, key, room, data, version } = entry
+    if (this.own(id, entry, owner)) return
+    const call: Call = { id, name, key, room, log, startedMs: nowMs, owners: new Map([[entry, owner]]), isSlow: false }
     this.#byId.set(id, call)
     if (key !== undefined) this.#byKey.set(key, (this.#byKey.get(key) ?? new Set<Call>()).add(call))
-    const outcome = this.#invoke(call, () =>
-      run({ id, room: site.id, data, ...(version !== undefined && { version }) }),
-    )
+    const outcome = this.#invoke(call, () => run({ id, room, data, ...(version !== undefined && { version }) }))
     if (!outcome.ok || !isThenable(outcome.result)) return this.#settle(call, outcome)
     Promise.resolve(outcome.result).then(
       (result) => this.#settle(call, { ok: true, result }),
@@ -106,29 +100,31 @@ export class EffectCalls {
   }
 
   /** Lets `owner` get the outcome of the effect's running call. Returns false if none runs. */
-  own(id: string, owner: CallOwner): boolean {
+  own(id: string, holder: object, owner: CallOwner): boolean {
     const call = this.#byId.get(id)
     if (call === undefined) return false
-    call.owners.add(owner)
+    call.owners.set(holder, owner)
     this.#orphans.delete(call)
     return true
   }
 
   /** The call runs on, and keeps its key. */
-  disown(id: string, owner: CallOwner): void {
+  disown(id: string, holder: object): void {
     const call = this.#byId.get(id)
-    if (call === undefined || !call.owners.delete(owner) || call.owners.size > 0) return
+    if (call === undefined || !call.owners.delete(holder) || call.owners.size > 0) return
     const [oldest] = this.#orphans.add(call)
     if (oldest === undefined || this.#orphans.size <= MAX_ORPHANS) return
     this.#settle(oldest, { ok: false, error: new Error(`it has not finished, like ${MAX_ORPHANS} newer calls.`) })
   }
 
-  /** Logs a slow call, and fails one that hangs with a key. An owner calls this at `nextWatchMs`, or more often. */
-  watch(id: string, nowMs: number): void {
+  /** Logs a slow call, and fails one that hangs with a key, or after its match `hasEnded`. */
+  watch(id: string, nowMs: number, hasEnded = false): void {
     const call = this.#byId.get(id)
     if (call === undefined) return
-    const { name, key, startedMs, site } = call
-    if (key !== undefined && nowMs - startedMs >= HANG_MS) return this.timeOut(id, HANG_MS)
+    const { name, key, room, startedMs, log } = call
+    const limitMs = key === undefined ? ENDED_HANG_MS : HANG_MS
+    if ((key !== undefined || hasEnded) && nowMs - startedMs >= limitMs)
+      return this.#settle(call, { ok: false, error: new Error(`it has not finished within ${limitMs / 1000} s.`) })
     if (call.isSlow || nowMs - startedMs < SLOW_MS) return
     call.isSlow = true
     const again =
@@ -136,24 +132,7 @@ export class EffectCalls {
         ? 'It runs again only if its promise rejects'
         : `Newer effects with its key wait for it, until ${HANG_MS / 1000} s are over`
     const message = `rules.effects.${name} has been running for ${SLOW_MS / 1000} s. ${again}, so give what it waits for a time limit.`
-    site.log({ level: 'warn', event: 'effect-slow', message, room: site.id })
-  }
-
-  /** Lets a running call count as failed. */
-  timeOut(id: string, limitMs: number): void {
-    const call = this.#byId.get(id)
-    if (call !== undefined)
-      this.#settle(call, { ok: false, error: new Error(`it has not finished within ${limitMs / 1000} s.`) })
-  }
-
-  timeOutAfter(id: string, limitMs: number, nowMs: number): void {
-    if (nowMs - (this.startedMs(id) ?? nowMs) >= limitMs) this.timeOut(id, limitMs)
-  }
-
-  nextWatchMs(id: string): number {
-    const call = this.#byId.get(id)
-    if (call === undefined || (call.isSlow && call.key === undefined)) return Number.POSITIVE_INFINITY
-    return call.startedMs + (call.isSlow ? HANG_MS : SLOW_MS)
+    log({ level: 'warn', event: 'effect-slow', message, room })
   }
 
   #invoke(call: Call, run: () => unknown): CallOutcome {
@@ -170,16 +149,16 @@ export class EffectCalls {
   }
 
   #settle(call: Call, outcome: CallOutcome): void {
-    const { id, name, key, site, owners } = call
+    const { id, name, key, room, log, owners } = call
     const isRunning = this.#byId.get(id) === call
     // A call that hung has counted as failed already.
     if (!isRunning && !outcome.ok) return
     if (isRunning) this.#remove(call)
     if (!outcome.ok && owners.size === 0) {
       const problem = `rules.effects.${name} failed and does not run again here, unless its match resumes`
-      site.log(failureLine('effect-failed', problem, outcome.error, { room: site.id }))
+      log(failureLine('effect-failed', problem, outcome.error, { room }))
     }
-    for (const owner of [...owners]) owner(outcome)
+    for (const owner of [...owners.values()]) owner(outcome)
     if (key !== undefined && !this.#byKey.has(key)) this.#onKeyFree(key)
   }
 

@@ -1,38 +1,14 @@
-/** What rooms need of the database's outbox. `features/outbox` implements it, so only a server with a database loads that. */
+/** What rooms need of an outbox. `features/outbox` implements it, so only a server that needs one loads that. */
 import type { KeyedEffect, OutboxEffect, ParkReason } from '../../store/outbox-api.ts'
-import type { PendingEffect } from './replicated-side-effects.ts'
-
-export interface EndedEffect extends PendingEffect {
-  /** Whether the effect comes from the copy that its room has resumed from. */
-  readonly isInherited: boolean
-  /** The account of the player whose `onLeave` has queued the effect. */
-  account?: string | undefined
-  /** Set if the effect must not run until an operator says so. Copies do not keep this. */
-  readonly parkedBecause?: ParkReason | undefined
-  running: boolean
-  failures: number
-  /** When the next attempt is due. */
-  dueMs: number
-  /** True once a newer effect with its name and key is final. */
-  isSuperseded?: boolean
-  /** True once it is done, or replaced. */
-  isFinished?: boolean
-}
+import type { RoomEntry } from './effect-entry.ts'
 
 /** The effects of a room that has ended, or of the players who have left a running one. */
 export interface EndedEffects {
   readonly game: string
-  readonly room: string
-  /** Those that the queue keeps, oldest first. */
-  pending(): readonly EndedEffect[]
+  /** Those that the room keeps, oldest first. */
+  pending(): readonly RoomEntry[]
   /** Undefined for an effect that may run. */
-  whyParked(effect: EndedEffect): ParkReason | undefined
-  /** The newest tick whose effects may run. */
-  committedTick(): number
-  /** Whether the room's last save has yet to be answered. */
-  isSaving(): boolean
-  /** Forgets an effect that the outbox has. */
-  release(id: string): void
+  whyParked(effect: RoomEntry): ParkReason | undefined
 }
 
 /** Moves `EndedEffects` into the outbox. */
@@ -47,8 +23,8 @@ export interface EffectHandover {
   saved(): void
   /** Call this when no answer to that save will come. The effects stay in their room. */
   cancel(): void
-  /** Adds the effects that no save carries. */
-  advance(): void
+  /** Adds the effects up to this tick by a request of their own, because no save carries them. */
+  advance(committedTick: number): void
 }
 
 export type CarriedEffects = Pick<EffectHandover, 'forSave' | 'saved'> & { isUndecided(): boolean }
@@ -56,21 +32,24 @@ export type CarriedEffects = Pick<EffectHandover, 'forSave' | 'saved'> & { isUnd
 export interface EffectOutbox {
   /** False if the database has no outbox, or ends with this process. */
   readonly takesEffects: boolean
-  /** Keeps an effect of a running room for an operator. Rejects if the database does not confirm that. */
-  park(place: Pick<EndedEffects, 'game' | 'room'>, effect: EndedEffect, why: ParkReason): Promise<void>
+  /** The dispatcher's source for the rows that this process has claimed. */
+  readonly claimed: object | undefined
+  /** Adds effects that this process does not call any more. `done` gets the problem if that is not confirmed. */
+  keep(effects: EndedEffects, done: (problem?: string) => void): void
   handoverOf(effects: EndedEffects): EffectHandover
   /**
    * Whether no older effect with this name and key can still leave the outbox. If one can, this begins to replace it.
    * Otherwise the caller must call the effect now.
    */
-  isKeyClear(effect: KeyedEffect & Pick<EndedEffect, 'isInherited'>, queuedMs: number): boolean
-  /** The database's time in microseconds, or more if a row with this key is ahead of it. Undefined until that is known. */
-  lowestVersion(key: string): number | undefined
+  isKeyClear(effect: KeyedEffect & Pick<RoomEntry, 'isInherited'>, queuedMs: number): boolean
+  /** The database's time. Undefined until that is known. */
+  timeMs(): number | undefined
+  /** Of the rows with this key, or 0. */
+  highestVersion(key: string): number
   /** Whether `room.effectsDone` must wait for the outbox. */
   hasKey(key: string): boolean
   hurry(key: string): void
-  /** Call this when another server may have left effects. `isSuccessor`: that was this server's previous process. */
   lookAgain(isSuccessor?: boolean): void
-  /** Call this when a call with a key has ended. */
+  /** A call with a key has ended. */
   keyFreed(): void
 }

@@ -1,7 +1,7 @@
 /** The texts that say which effects are lost, and which hold up the others. */
 import { NetError } from '@tickmesh/shared'
 import type { LogLine } from '../../log/log-line.ts'
-import type { UnfinishedEffect } from './keyed-side-effect-queues.ts'
+import type { Entry } from './effect-entry.ts'
 import type { PendingEffect } from './replicated-side-effects.ts'
 
 /** The log never leaves out lines with these events, because each has data that may exist nowhere else. */
@@ -10,6 +10,9 @@ export const STALE = 'effects-stale'
 export const ANSWER_FAILED = 'answer-failed'
 
 export const SERVER_STOPPED = 'the server has stopped'
+
+/** What may have an effect after this server has stopped. `outbox`: the database has not confirmed that. */
+export type Heir = 'journal' | 'save' | 'world' | 'standbys' | 'outbox' | undefined
 
 type LostEffect = Pick<PendingEffect, 'name' | 'data' | 'key' | 'version'> & { readonly id?: string }
 
@@ -39,14 +42,16 @@ export function givenUpLine(room: string, effect: LostEffect, why: string): LogL
 }
 
 /** A request without an answer may have put the effect into the outbox. */
-export function unconfirmedLine(room: string, effect: LostEffect): LogLine {
+function unconfirmedLine(room: string, effect: LostEffect): LogLine {
   const fate =
     'was given up, because the server has stopped before the database confirmed that the outbox has it. If "tickmesh effects list" shows it, a server delivers it. Otherwise see whether it was done, and if not, do it by hand.'
   return lostLine({ level: 'error', event: GIVEN_UP, room }, effect, fate)
 }
 
-/** What a stopping server says of an effect that another process may still deliver. */
-export function leftLine(room: string, effect: PendingEffect, to: 'journal' | 'standbys' | 'save' | 'world'): LogLine {
+/** What a stopping server says of an effect that it has not delivered. */
+export function leftLine(room: string, effect: PendingEffect, to: Heir): LogLine {
+  if (to === undefined) return givenUpLine(room, effect, SERVER_STOPPED)
+  if (to === 'outbox') return unconfirmedLine(room, effect)
   if (to === 'journal') {
     const message = `rules.effects.${effect.name} (${effect.id}) is not done yet. The next server finds it in the journal, so do not apply it by hand.`
     return { level: 'warn', event: 'effects-left', message, room }
@@ -77,12 +82,7 @@ export function staleLine(room: string, effect: PendingEffect): LogLine {
 }
 
 /** `oldest` is the effect that has been unfinished for the longest time, and `runningMs` the age of its call. */
-export function tooManyEffects(
-  name: string,
-  how: string,
-  oldest: UnfinishedEffect | undefined,
-  runningMs: number,
-): NetError {
+export function tooManyEffects(name: string, how: string, oldest: Entry | undefined, runningMs: number): NetError {
   const problem = `this room already has ${how} unfinished effects, so it cannot start "${name}".${oldest === undefined ? '' : ` The oldest is rules.effects.${oldest.name}, which ${stateOf(oldest, runningMs)}.`}`
   return new NetError(
     'BAD_STATE',
@@ -91,7 +91,7 @@ export function tooManyEffects(
   )
 }
 
-function stateOf({ running, failures }: UnfinishedEffect, runningMs: number): string {
+function stateOf({ running, failures }: Entry, runningMs: number): string {
   if (running) return `has been running for ${Math.round(runningMs / 1000)} s`
   if (failures > 0) return `has failed ${failures} times. The log says why: look for "effect-failed"`
   return 'waits for its turn'

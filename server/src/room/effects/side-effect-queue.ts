@@ -1,12 +1,9 @@
 /**
- * Runs a room's effects: things that happen outside of the match, such as saving a score. An effect waits until all
- * standbys have the tick that started it. If the game's function fails, it runs again after 1 s, 2 s, 4 s and so on,
- * with at most 30 s in between. After the room's end, the database's outbox takes the effects. Without one, they
- * stay here and in the room's copies until they succeed.
+ * A room's table of pending effects: things that happen outside of the match, such as saving a score. Its copies have the
+ * table, too. The room says which ticks are final, and the dispatcher calls their effects. After the room's end, the
+ * database's outbox takes them. Without one, they stay here and in the room's copies until they succeed.
  */
 
-import { failureLine } from '../../log/game-error-log-line.ts'
-import type { LogLine } from '../../log/log-line.ts'
 import { PARK_REASONS, type ParkReason } from '../../store/outbox-api.ts'
 import { type CheckedData, packedBytes } from '../api/check-timer-and-effect-data.ts'
 import type { Effect, EffectFunctions } from '../api/side-effect-api.ts'
@@ -14,46 +11,37 @@ import type { Occasion } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable } from '../state/replicated-table.ts'
-import { type Answering, type AnsweringCalls, type HeldEffect, resultOwner } from './answering-calls.ts'
-import { type CallOutcome, ENDED_HANG_MS } from './effect-calls.ts'
+import type { Answering, AnsweringCalls, HeldEffect } from './answering-calls.ts'
+import { resultOwner } from './effect-calls.ts'
+import { EffectDispatcher } from './effect-dispatcher.ts'
+import type { Outcome, RoomEntry, RoomSource } from './effect-entry.ts'
 import { EffectIds } from './effect-ids.ts'
-import type { EffectHandover, EndedEffect, EndedEffects } from './effect-outbox.ts'
-import { KeyedSideEffectQueues, type UnfinishedEffect } from './keyed-side-effect-queues.ts'
+import type { EffectHandover, EndedEffects } from './effect-outbox.ts'
 import type { RepeatedEnd } from './repeated-end.ts'
 import { EFFECTS, isUnsaved, type PendingEffect } from './replicated-side-effects.ts'
-import { droppedLine, givenUpLine, SERVER_STOPPED, tooManyEffects } from './side-effect-errors.ts'
+import { droppedLine, givenUpLine, type Heir, leftLine, SERVER_STOPPED, tooManyEffects } from './side-effect-errors.ts'
 import { mayReplace } from './write-order.ts'
 
 /** Standbys accept 4,096. */
 const MAX_PENDING = 4_000
 const MAX_PENDING_BYTES = 16_777_216
-const FIRST_RETRY_MS = 1_000
-const MAX_RETRY_MS = 30_000
-const POLL_EVERY_MS = 250
+/** Standbys may be stopping, too. */
+const UNSURE_HEIRS: readonly Heir[] = [undefined, 'outbox', 'standbys']
 
-export function retryDelayMs(earlierFailures: number): number {
-  return Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** earlierFailures)
-}
-
-/** Stands in for the room after its end. */
-export interface Afterlife {
-  /** Whether the room's last save has yet to be answered. */
-  isSaving(): boolean
-  /** The newest tick whose effects may run. */
-  committedTick(): number
-  /** An `async` function of the rules has gone on after the end, and has started an effect. */
-  added(id: string): void
-  /** The copies must drop an effect. */
-  dropped?(): void
-  /** No effect is left. */
-  done(): void
-}
+/**
+ * What happens in the table of an ended room.
+ * - `added`: an `async` function of the rules has gone on after the end, and has started an effect.
+ * - `dropped`: the copies must drop an effect.
+ * - `due`: an effect may be able to run.
+ * - `emptied`: no effect is left.
+ */
+export type TableChange = { readonly is: 'added'; readonly id: string } | { readonly is: 'dropped' | 'due' | 'emptied' }
 
 export interface EffectsOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'log' | 'timer' | 'caller'> {
   /** The id of the room's game, for the outbox. */
   readonly game?: string | undefined
-  /** The unfinished effects with a key of all rooms of the server. */
-  readonly effectKeys?: KeyedSideEffectQueues | undefined
+  /** The server's dispatcher. */
+  readonly effectKeys?: EffectDispatcher | undefined
 }
 
 export class SideEffectQueue implements StateOwner {
@@ -65,11 +53,17 @@ export class SideEffectQueue implements StateOwner {
   }
   private readonly rules: EffectFunctions
   private readonly options: EffectsOptions
-  private readonly keys: KeyedSideEffectQueues
-  private readonly effects = new ReplicatedTable<PendingEffect, UnfinishedEffect>(EFFECTS)
+  private readonly dispatcher: EffectDispatcher
+  private readonly effects = new ReplicatedTable<PendingEffect, RoomEntry>(EFFECTS)
   private readonly ids: EffectIds
-  /** What the queues of other rooms may do to an effect with their key. */
-  private readonly forOthers: UnfinishedEffect['room'] = {
+  private readonly source: RoomSource = {
+    log: (line) => this.options.log(line),
+    nowMs: () => this.runMs ?? this.nowMs,
+    hasEnded: () => this.onChange !== undefined,
+    awaits: (effect) => this.effects.get(effect.id) === effect && this.onHeldDrop === undefined,
+    call: (effect, given) => this.call(effect, given),
+    park: (effect, why) => this.park(effect, why),
+    settled: (effect, outcome) => this.settled(effect, outcome),
     isHeld: () => this.onHeldDrop !== undefined,
     hurry: (key) => this.hurry(key),
     finish: (effect) => this.finish(effect),
@@ -82,7 +76,7 @@ export class SideEffectQueue implements StateOwner {
     },
     withdraw: (id, onLateResult) => {
       const effect = this.effects.get(id)
-      if (onLateResult !== undefined) this.keys.calls.own(id, resultOwner(onLateResult))
+      if (onLateResult !== undefined) this.dispatcher.calls.own(id, onLateResult, resultOwner(onLateResult))
       if (effect !== undefined) this.forget(effect)
     },
     makeOrdinary: (id) => {
@@ -101,18 +95,18 @@ export class SideEffectQueue implements StateOwner {
   private onHeldDrop: ((id: string) => void) | undefined
   /** The effects of later ticks are dropped, because their changes are not saved. */
   private revertedTick = Number.POSITIVE_INFINITY
-  private afterlife: Afterlife | undefined
+  /** Set once the room has ended. */
+  private onChange: ((change: TableChange) => void) | undefined
   private handover: EffectHandover | undefined
   /** The time that `run` has got, until it returns. */
   private runMs: number | undefined
-  private cancelLook: (() => void) | undefined
 
   constructor(rules: EffectFunctions = {}, { effectKeys, id, game, publicSeed, log, timer, caller }: EffectsOptions) {
     this.rules = rules
     // Effects outlive their room. The other options would keep it in memory.
     this.options = { id, game, publicSeed, log, timer, caller }
     this.ids = new EffectIds(id, publicSeed)
-    this.keys = effectKeys ?? new KeyedSideEffectQueues()
+    this.dispatcher = effectKeys ?? new EffectDispatcher()
   }
 
   get pending(): readonly PendingEffect[] {
@@ -132,10 +126,9 @@ export class SideEffectQueue implements StateOwner {
     if (replaced !== undefined) this.finish(replaced)
     const effect = { ...this.draw(tick, name, data, occasion), key }
     this.keep(effect, bytes).account = occasion !== undefined && 'account' in occasion ? occasion.account : undefined
-    if (this.afterlife === undefined) return effect.id
+    if (this.onChange === undefined) return effect.id
     this.dropAfter(this.revertedTick)
-    this.afterlife.added(effect.id)
-    this.look()
+    this.onChange({ is: 'added', id: effect.id })
     return effect.id
   }
 
@@ -163,11 +156,11 @@ export class SideEffectQueue implements StateOwner {
     const { repeatedEnd, options, ids } = this
     if (repeatedEnd === undefined) return false
     const isPending = repeatedEnd.match(name, data)
-    const followsAwait = this.afterlife !== undefined
+    const followsAwait = this.onChange !== undefined
     if (!isPending && (followsAwait || repeatedEnd.haveHooksRun === 'unknown')) return false
     // An effect that is done has used up its id.
     if (!isPending) ids.inTick(tick)
-    const isRepeated = (effect: UnfinishedEffect) => !followsAwait && effect.tick === tick && !effect.isInherited
+    const isRepeated = (effect: RoomEntry) => !followsAwait && effect.tick === tick && !effect.isInherited
     const earlier = [...this.effects.values()].filter(isRepeated)
     for (const effect of earlier) this.forget(effect)
     if (repeatedEnd.haveHooksRun === 'yes') return true
@@ -194,8 +187,8 @@ export class SideEffectQueue implements StateOwner {
     for (const effect of stateTables.rowsOf(EFFECTS)) {
       this.ids.inherit(effect.id)
       const kept = this.keep(effect, packedBytes(effect.data))
-      if (this.keys.isOutdated(kept)) this.finish(kept)
-      else kept.running = this.keys.calls.own(kept.id, kept.owner)
+      if (this.dispatcher.isOutdated(kept)) this.finish(kept)
+      else this.dispatcher.attach(this.source, kept)
     }
   }
 
@@ -216,8 +209,10 @@ export class SideEffectQueue implements StateOwner {
    * standbys may already have it. Otherwise a game that saves in each tick would never get anything saved. Those of the
    * two ticks before stay, because the room may end without its last tick and its last hooks.
    */
-  private replacedBy(tick: number, name: string, key: string | undefined): UnfinishedEffect | undefined {
-    const waiting = this.keys.like({ name, key }).filter(({ room, running }) => room === this.forOthers && !running)
+  private replacedBy(tick: number, name: string, key: string | undefined): RoomEntry | undefined {
+    const waiting = this.dispatcher
+      .like({ name, key })
+      .filter(({ table, running }) => table === this.source && !running)
     if (waiting.length > 1 && waiting.at(-1)?.tick === this.recordOf(tick)) return waiting.at(-1)
     return waiting.length > 3 ? waiting[1] : undefined
   }
@@ -233,32 +228,29 @@ export class SideEffectQueue implements StateOwner {
     if (!isFull && this.limits.bytes + held.bytes - (replaced?.bytes ?? 0) + bytes <= MAX_PENDING_BYTES) return
     const how = isFull ? `${MAX_PENDING}` : `${MAX_PENDING_BYTES / 2 ** 20} MiB of`
     const [oldest] = this.effects.values()
-    const error = tooManyEffects(name, how, oldest, this.nowMs - (this.keys.calls.startedMs(oldest?.id ?? '') ?? 0))
+    const error = tooManyEffects(
+      name,
+      how,
+      oldest,
+      this.nowMs - (this.dispatcher.calls.startedMs(oldest?.id ?? '') ?? 0),
+    )
     this.options.log(givenUpLine(this.options.id, { name, data }, error.text))
     throw error
   }
 
-  private keep(pending: PendingEffect, bytes: number, answering?: Answering): UnfinishedEffect {
-    const isInherited = this.ids.isInherited(pending.id)
-    const effect: UnfinishedEffect = {
+  private keep(pending: PendingEffect, bytes: number, answering?: Answering): RoomEntry {
+    const effect = this.dispatcher.add({
       ...pending,
-      key: pending.key,
-      version: pending.key === undefined ? undefined : (pending.version ?? this.keys.newVersion(pending.key)),
-      rank: this.keys.rankOf(pending, this.forOthers, isInherited),
-      room: this.forOthers,
-      isInherited,
+      room: answering?.room ?? this.options.id,
+      table: this.source,
+      isInherited: this.ids.isInherited(pending.id),
       bytes,
       queuedMs: this.nowMs,
       answering,
-      owner: (outcome) => this.settled(effect, outcome),
-      running: false,
-      failures: 0,
-      dueMs: Number.NEGATIVE_INFINITY,
-    }
+    })
     if (answering === undefined) this.effects.set(effect)
     else this.effects.setLocal(effect)
     this.limits.bytes += bytes
-    this.keys.add(effect)
     return effect
   }
 
@@ -266,50 +258,49 @@ export class SideEffectQueue implements StateOwner {
   run(committedTick: number, nowMs: number, savedTick = committedTick): void {
     if (this.stopped !== undefined) return
     this.runMs = nowMs
-    for (const effect of this.effects.values()) {
-      if (effect.running) this.keys.calls.watch(effect.id, nowMs)
-      else if (effect.tick > committedTick || this.goesWithSave(effect, savedTick)) continue
-      else if (!this.isReplaced(effect, committedTick)) this.runIfDue(effect, nowMs)
-    }
+    for (const effect of this.effects.values())
+      if (effect.running || this.mayRun(effect, committedTick, savedTick))
+        this.dispatcher.advance(this.source, effect, nowMs)
     this.runMs = undefined
   }
 
+  private mayRun(effect: RoomEntry, committedTick: number, savedTick: number): boolean {
+    if (effect.tick > committedTick || this.goesWithSave(effect, savedTick)) return false
+    if (this.isReplaced(effect, committedTick)) return false
+    // An inherited effect may be what has crashed the last process. Only the outbox counts that.
+    return !effect.isInherited || this.handover?.isPossible !== true
+  }
+
   /** A leaver's effect takes the room's others with its name and key along, so that they keep their order. */
-  private goesWithSave(effect: UnfinishedEffect, savedTick: number): boolean {
+  private goesWithSave(effect: RoomEntry, savedTick: number): boolean {
     if (effect.key === undefined) return isUnsaved(effect, savedTick)
-    return this.keys.like(effect).some((other) => other.room === this.forOthers && isUnsaved(other, savedTick))
+    return this.dispatcher.like(effect).some((other) => other.table === this.source && isUnsaved(other, savedTick))
   }
 
   /** For the next save of a running room. Undefined if no leaver's effect waits for it, or without a database. */
   handoverOfLeavers(savedTick: number): EffectHandover | undefined {
-    const isMeant = (effect: UnfinishedEffect) => this.goesWithSave(effect, savedTick)
+    const isMeant = (effect: RoomEntry) => this.goesWithSave(effect, savedTick)
     if (![...this.effects.values()].some(isMeant)) return undefined
-    return this.handoverOf({ isSaving: () => true, committedTick: () => savedTick }, isMeant)
+    return this.dispatcher.outbox?.handoverOf(this.forOutbox(isMeant))
   }
 
-  private handoverOf(
-    save: Pick<EndedEffects, 'isSaving' | 'committedTick'>,
-    isMeant = (_effect: UnfinishedEffect) => true,
-  ): EffectHandover | undefined {
-    return this.keys.outbox?.handoverOf({
-      ...save,
+  private forOutbox(isMeant = (_effect: RoomEntry) => true): EndedEffects {
+    return {
       game: this.options.game ?? '',
-      room: this.options.id,
-      whyParked: (effect) => this.whyParked(effect),
+      whyParked: (effect) => this.dispatcher.whyParked(effect),
       // An effect that answers has its own place.
       pending: () => [...this.effects.values()].filter((effect) => effect.answering === undefined && isMeant(effect)),
-      release: (id) => this.release(id),
-    })
+    }
   }
 
   /** Drops an effect if a newer one with the same name and key can run instead. The next attempt is due as before. */
-  private isReplaced(effect: UnfinishedEffect, committedTick: number): boolean {
+  private isReplaced(effect: RoomEntry, committedTick: number): boolean {
     if (effect.key === undefined) return false
-    const alike = this.keys.like(effect)
+    const alike = this.dispatcher.like(effect)
     for (const older of alike.slice(0, alike.indexOf(effect)))
-      if (older.room !== this.forOthers && mayReplace(effect, older)) older.room.dropFromCopies(older)
+      if (older.table !== this.source && mayReplace(effect, older)) older.table.dropFromCopies(older)
     const newer = alike.findLast(
-      ({ room, tick, running }) => room === this.forOthers && !running && tick <= committedTick,
+      ({ table, tick, running }) => table === this.source && !running && tick <= committedTick,
     )
     if (newer === undefined || newer === effect) return false
     newer.failures = Math.max(newer.failures, effect.failures)
@@ -318,55 +309,36 @@ export class SideEffectQueue implements StateOwner {
     return true
   }
 
-  private runIfDue(effect: UnfinishedEffect, nowMs: number): void {
-    // It may be what has crashed the last process. Only the outbox counts that.
-    if (effect.isInherited && this.handover?.isPossible === true) return
-    if (effect.dueMs <= nowMs && !this.keys.mustWait(effect, nowMs)) this.perform(effect, nowMs)
+  private call(effect: RoomEntry, given: Effect): unknown {
+    const rule = this.rules[effect.name]
+    if (rule !== undefined) return rule(given)
+    // The effect waits in a journal or an outbox for a version that has its function.
+    throw new Error(`the function rules.effects.${effect.name} does not exist. Add it to the rules.`)
   }
 
-  private perform(effect: UnfinishedEffect, nowMs: number): void {
-    const { name } = effect
-    // Without an outbox, the effect waits in the match's journal for a version that has its function.
-    const isUnknown = this.handover?.isPossible === true && this.rules[name] === undefined
-    const why = this.whyParked(effect) ?? (isUnknown ? 'unknown' : undefined)
-    const rule = why === undefined ? this.rules[name] : () => this.park(effect, why)
-    if (rule === undefined)
-      return this.failed(
-        effect,
-        new Error(`the function rules.effects.${name} does not exist. Add it to the rules.`),
-        nowMs,
-      )
-    effect.running = true
-    this.keys.begin(effect)
-    const room = effect.answering?.room
-    const run = room === undefined ? rule : (given: Effect) => rule({ ...given, room })
-    this.keys.calls.start(effect, run, this.options, nowMs, effect.owner)
-  }
-
-  /** Stands in for the effect's function. If that rejects, it is tried again like any other. */
-  private park(effect: UnfinishedEffect, why: ParkReason): unknown {
+  private park(effect: RoomEntry, why: ParkReason): Promise<void> | void {
     const { id: room, game = '', log } = this.options
-    const { outbox } = this.keys
-    return outbox?.takesEffects
-      ? outbox.park({ game, room }, effect, why)
-      : log(givenUpLine(room, effect, PARK_REASONS[why]))
+    const { outbox, file } = this.dispatcher
+    const place = outbox?.takesEffects === true ? outbox : file
+    if (place === undefined) return log(givenUpLine(room, effect, PARK_REASONS[why]))
+    return new Promise((resolve, reject) =>
+      place.keep({ game, pending: () => [effect], whyParked: () => why }, (problem) =>
+        problem === undefined ? resolve() : reject(new Error(`it cannot be parked: ${problem}`)),
+      ),
+    )
   }
 
-  private whyParked({ id, parkedBecause }: EndedEffect): ParkReason | undefined {
-    return parkedBecause ?? (this.keys.calls.crashes?.isBlamed?.(id) === true ? 'crash' : undefined)
-  }
-
-  /** Gets the outcome of a call, which an earlier room of this match may have started. */
-  private settled(effect: UnfinishedEffect, outcome: CallOutcome): void {
-    if (this.effects.get(effect.id) !== effect || this.onHeldDrop !== undefined) return
-    if (outcome.ok) this.finish(effect)
-    else this.failed(effect, outcome.error, this.runMs ?? this.nowMs)
-    if (outcome.ok) effect.answering?.onResult(outcome.result)
-    if (this.runMs === undefined) this.look()
+  private settled(effect: RoomEntry, outcome: Outcome): void {
+    if (outcome.is !== 'failed') {
+      this.finish(effect)
+      effect.answering?.onResult(outcome.is === 'done' ? outcome.result : undefined)
+    }
+    if (this.runMs === undefined) this.onChange?.({ is: 'due' })
   }
 
   /** Forgets an effect that is done, or that a newer one has replaced. */
-  private finish(effect: UnfinishedEffect): void {
+  private finish(effect: RoomEntry): void {
+    if (this.effects.get(effect.id) !== effect) return
     effect.isFinished = true
     if (effect.key !== undefined) this.dropFromCopies(effect)
     this.forget(effect)
@@ -374,28 +346,19 @@ export class SideEffectQueue implements StateOwner {
   }
 
   /** Rooms resume in any order, so an outdated write in one room's copy could overwrite a newer one of another room. */
-  private dropFromCopies(effect: UnfinishedEffect): void {
+  private dropFromCopies(effect: RoomEntry): void {
     effect.isSuperseded = true
     if (!this.effects.keepLocal(effect)) return
     this.onHeldDrop?.(effect.id)
-    if (this.afterlife === undefined) return
-    this.afterlife.dropped?.()
-    this.keys.onObsolete?.(this.options.id, effect.id)
+    if (this.onChange === undefined) return
+    this.onChange({ is: 'dropped' })
+    this.dispatcher.onObsolete?.(this.options.id, effect.id)
   }
 
-  private forget(effect: UnfinishedEffect): void {
+  private forget(effect: RoomEntry): void {
     if (!(effect.answering ? this.effects.forget(effect.id) : this.effects.delete(effect.id))) return
     this.limits.bytes -= effect.bytes
-    this.keys.calls.disown(effect.id, effect.owner)
-    this.keys.delete(effect, this.stopped !== undefined)
-  }
-
-  private failed(effect: UnfinishedEffect, error: unknown, nowMs: number): void {
-    effect.running = false
-    effect.dueMs = nowMs + retryDelayMs(effect.failures)
-    effect.failures++
-    const { log, id: room } = this.options
-    log(failureLine('effect-failed', `rules.effects.${effect.name} failed and will run again`, error, { room }))
+    this.dispatcher.delete(effect, this.stopped !== undefined)
   }
 
   /**
@@ -403,13 +366,13 @@ export class SideEffectQueue implements StateOwner {
    * meanwhile, so it ignores outcomes, and `onDrop` must remove from its journal what a newer effect has replaced.
    */
   hold(onDrop?: (id: string) => void): void {
-    const { calls } = this.keys
     this.onHeldDrop = onDrop
     for (const effect of this.effects.values()) {
-      calls.disown(effect.id, effect.owner)
-      effect.running = onDrop === undefined && calls.own(effect.id, effect.owner)
+      this.dispatcher.calls.disown(effect.id, effect)
+      effect.running = false
+      if (onDrop === undefined) this.dispatcher.attach(this.source, effect)
     }
-    this.keys.recheck()
+    this.dispatcher.recheck()
   }
 
   /** Tries failed effects again at once: those with this key, or all. */
@@ -419,7 +382,7 @@ export class SideEffectQueue implements StateOwner {
       effect.failures = 0
       effect.dueMs = Number.NEGATIVE_INFINITY
     }
-    this.look()
+    if (this.runMs === undefined) this.onChange?.({ is: 'due' })
   }
 
   /** Drops all effects, because another room continues the match. Functions that already run cannot be stopped. */
@@ -427,60 +390,46 @@ export class SideEffectQueue implements StateOwner {
     this.stopped =
       'a stop or a migration replaced the room while the function that asked for it was waiting. Call room.effect before the first await'
     this.clear()
-    this.endIfDone()
   }
 
   private clear(): void {
     for (const effect of this.effects.values()) this.forget(effect)
-    this.cancelLook?.()
-  }
-
-  /** Call this when the room has ended, and then `look`. The result is undefined without a database. */
-  outlive(afterlife: Afterlife): EffectHandover | undefined {
-    if (this.onHeldDrop !== undefined) this.hold()
-    this.afterlife = afterlife
-    this.handover = this.handoverOf(afterlife)
-    return this.handover
-  }
-
-  private release(id: string): void {
-    const effect = this.effects.get(id)
-    if (effect === undefined) return
-    // The outbox orders writes by their arrival, so no older one may follow.
-    this.keys.begin(effect)
-    this.finish(effect)
-  }
-
-  /** After the room's end, runs the effects that are due, and sets the timer for the next ones. */
-  look(): void {
-    const { afterlife } = this
-    if (afterlife === undefined || this.size === 0) return
-    const { timer } = this.options
-    const { nowMs } = this
-    for (const { id } of this.pending) this.keys.calls.timeOutAfter(id, ENDED_HANG_MS, nowMs)
-    this.run(afterlife.committedTick(), nowMs)
-    this.handover?.advance()
-    this.cancelLook?.()
-    if (this.size > 0) this.cancelLook = timer?.wakeAt(this.nextLookMs(nowMs), () => this.look())
-  }
-
-  private nextLookMs(nowMs: number): number {
-    let next = nowMs + MAX_RETRY_MS
-    for (const { id, running, dueMs } of this.effects.values())
-      next = Math.min(next, running ? this.keys.calls.nextWatchMs(id) : Math.max(dueMs, nowMs + POLL_EVERY_MS))
-    return next
-  }
-
-  /** Call this when the server stops. `lineOf` says what becomes of each effect. */
-  leave(lineOf: (effect: PendingEffect) => LogLine): void {
-    this.stopped = SERVER_STOPPED
-    // A newer write with the same key stands for an older one.
-    for (const effect of this.effects.values()) if (effect.isSuperseded !== true) this.options.log(lineOf(effect))
-    this.clear()
     this.endIfDone()
   }
 
+  /** The room has ended, so `run` needs another caller. The result is undefined without a database. */
+  outlive(onChange: (change: TableChange) => void): EffectHandover | undefined {
+    if (this.onHeldDrop !== undefined) this.hold()
+    this.onChange = onChange
+    this.handover = this.dispatcher.outbox?.handoverOf(this.forOutbox())
+    return this.handover
+  }
+
+  /** The server stops. The outbox file gets each effect that no other place is sure to have. */
+  leave(heirOf: (effect: PendingEffect) => Heir = () => undefined): void {
+    const { id: room, game = '', log } = this.options
+    const { file } = this.dispatcher
+    this.stopped = SERVER_STOPPED
+    // A newer write with the same key stands for an older one.
+    const left = [...this.effects.values()].filter(({ isSuperseded }) => isSuperseded !== true)
+    const heirs = new Map(left.map((effect) => [effect, heirOf(effect)]))
+    const report = (effect: RoomEntry) => log(leftLine(room, effect, heirs.get(effect)))
+    const needsFile = (effect: RoomEntry) =>
+      file !== undefined && effect.answering === undefined && UNSURE_HEIRS.includes(heirs.get(effect))
+    for (const effect of left) if (!needsFile(effect)) report(effect)
+    const kept = left.filter(needsFile)
+    // A standby may deliver this write and newer ones before the file is read.
+    const mayBeStale = (effect: RoomEntry) => effect.key !== undefined && heirs.get(effect) === 'standbys'
+    const whyParked = (effect: RoomEntry) =>
+      this.dispatcher.whyParked(effect) ?? (mayBeStale(effect) ? 'stale' : undefined)
+    if (kept.length > 0)
+      file?.keep({ game, pending: () => kept, whyParked }, (problem) => {
+        if (problem !== undefined) for (const effect of kept) report(effect)
+      })
+    this.clear()
+  }
+
   private endIfDone(): void {
-    if (this.size === 0) this.afterlife?.done()
+    if (this.size === 0) this.onChange?.({ is: 'emptied' })
   }
 }

@@ -2,7 +2,7 @@
  * Ranks the keyed effects of this process by age. A room that resumes from a copy may bring back an effect that this
  * process has seen before. That effect keeps its rank, so it never overwrites a write that has begun meanwhile.
  */
-import type { EndedEffect } from './effect-outbox.ts'
+import type { Entry } from './effect-entry.ts'
 import type { PendingEffect } from './replicated-side-effects.ts'
 
 /** Each table forgets its oldest entry beyond this. A forgotten effect ranks as new, like one from another shard. */
@@ -10,7 +10,7 @@ const MAX_REMEMBERED = 8_192
 /** More than all stored matches can hold. */
 const STORED_RANKS = 2 ** 32
 
-export interface RankedEffect extends Pick<PendingEffect, 'id' | 'name' | 'key'> {
+interface RankedEffect extends Pick<PendingEffect, 'id' | 'name' | 'key'> {
   /** Higher for newer effects. */
   readonly rank: number
 }
@@ -68,7 +68,7 @@ export class WriteOrder {
 
 /** An effect from another shard ranks as new, but may be older than one that waits here. It must not replace that one. */
 export function mayReplace(
-  effect: Pick<EndedEffect, 'version' | 'isInherited'>,
+  effect: Pick<Entry, 'version' | 'isInherited'>,
   other: Pick<PendingEffect, 'version'>,
 ): boolean {
   return !effect.isInherited || (other.version ?? 0) <= (effect.version ?? 0)

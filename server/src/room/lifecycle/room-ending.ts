@@ -13,14 +13,8 @@ import type { Log } from '../../log/log-line.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import { MAX_END_WAIT_MS } from '../connection/output-commit.ts'
 import type { EffectHandover } from '../effects/effect-outbox.ts'
-import {
-  givenUpLine,
-  leftLine,
-  SERVER_STOPPED,
-  unconfirmedLine,
-  unprotectedLine,
-} from '../effects/side-effect-errors.ts'
-import type { SideEffectQueue } from '../effects/side-effect-queue.ts'
+import { unprotectedLine } from '../effects/side-effect-errors.ts'
+import type { SideEffectQueue, TableChange } from '../effects/side-effect-queue.ts'
 import type { LastSaveControl, SaveStatus } from '../extension/room-feature.ts'
 
 /** The room's standbys and journal. */
@@ -101,13 +95,7 @@ export class RoomEnding {
 
   start(): void {
     const { effects, save, lastSave } = this.#parts
-    this.#handover = effects.outlive({
-      isSaving: () => save?.state === 'ending' && save.isUnsaved,
-      committedTick: () => (this.#mayRunEffects ? (save?.acceptedTick ?? Number.POSITIVE_INFINITY) : -1),
-      added: (id) => (this.#copies === undefined ? void this.#unrecorded.add(id) : this.#copies.record('added')),
-      dropped: () => this.#copies?.record('dropped'),
-      done: () => this.#settle(),
-    })
+    this.#handover = effects.outlive((change) => this.#changed(change))
     const handover = this.#handover
     if (handover !== undefined)
       lastSave?.carry({
@@ -119,6 +107,31 @@ export class RoomEnding {
         isUndecided: () => handover.isUndecided,
       })
     this.advance()
+  }
+
+  #changed(change: TableChange): void {
+    if (change.is === 'emptied') return this.#settle()
+    if (change.is === 'dropped') return this.#copies?.record('dropped')
+    if (change.is === 'added' && this.#copies === undefined) this.#unrecorded.add(change.id)
+    if (change.is === 'added') this.#copies?.record('added')
+    this.#runEffects()
+  }
+
+  /** Runs the effects that are due, moves those that no save carries into the outbox, and sets the timer. */
+  #runEffects(): void {
+    const { effects, save, timer } = this.#parts
+    const committedTick = () => (this.#mayRunEffects ? (save?.acceptedTick ?? Number.POSITIVE_INFINITY) : -1)
+    const nowMs = timer?.nowMs() ?? 0
+    effects.run(committedTick(), nowMs)
+    if (save?.state !== 'ending' || !save.isUnsaved) this.#handover?.advance(committedTick())
+    if (this.#cancelPoll !== undefined || (this.state === 'over' && effects.size === 0)) return
+    const waitMs = this.#ageMs < POLL.forMs ? POLL.firstMs : POLL.laterMs
+    this.#cancelPoll = timer?.wakeAt(nowMs + waitMs, () => this.advance(), false, true)
+  }
+
+  #stopPolling(): void {
+    this.#cancelPoll?.()
+    this.#cancelPoll = undefined
   }
 
   /** Call this if the room has ended from a stored journal, which stays until its work is done. */
@@ -133,8 +146,9 @@ export class RoomEnding {
 
   /** Call this when the copies have got another record. */
   advance(): void {
-    const { effects, save, lastSave, timer } = this.#parts
-    if (this.state === 'over') return
+    const { effects, save, lastSave } = this.#parts
+    this.#stopPolling()
+    if (this.state === 'over') return this.#runEffects()
     const commits = this.state === 'committing' && this.#isRecorded
     if (commits) {
       this.state = 'finishing'
@@ -146,10 +160,7 @@ export class RoomEnding {
     const mayBeSaved = save?.state === 'ending' && save.isUnsaved && lastSave?.isDropping !== true
     if (!mayBeSaved || this.#ageMs >= MAX_END_WAIT_MS) this.#endAnswers()
     effects.dropAfter(save?.ticks.reverted)
-    effects.look()
-    this.#cancelPoll?.()
-    const waitMs = this.#ageMs < POLL.forMs ? POLL.firstMs : POLL.laterMs
-    this.#cancelPoll = timer?.wakeAt(timer.nowMs() + waitMs, () => this.advance(), false, true)
+    this.#runEffects()
     this.#settle()
   }
 
@@ -189,20 +200,21 @@ export class RoomEnding {
 
   /** Call this when the server can wait no longer. The log says what becomes of each effect. */
   stop(reason: CloseReason): void {
-    const { id, effects, save, lastSave } = this.#parts
+    const { effects, save, lastSave } = this.#parts
     // A server in a page has no next process.
     if (!HAS_SHARDS) {
       this.abandon(reason)
-      return effects.leave((effect) => givenUpLine(id, effect, SERVER_STOPPED))
+      return effects.leave()
     }
-    const heir = this.#isJournaled ? 'journal' : this.#copies?.heir?.()
+    const copy = this.#isJournaled ? 'journal' : this.#copies?.heir?.()
     this.abandon(reason)
-    effects.leave((effect) => {
-      if (heir !== undefined && !this.#unrecorded.has(effect.id)) return leftLine(id, effect, heir)
+    effects.leave(({ id, tick }) => {
+      const heir = this.#unrecorded.has(id) ? undefined : copy
       const acceptedTick = save?.acceptedTick
-      if (acceptedTick !== undefined && effect.tick > acceptedTick) return leftLine(id, effect, 'save')
-      if (acceptedTick !== undefined && lastSave?.isOfWorld === true) return leftLine(id, effect, 'world')
-      return this.awaitsOutbox ? unconfirmedLine(id, effect) : givenUpLine(id, effect, SERVER_STOPPED)
+      if (heir === 'journal') return heir
+      if (acceptedTick !== undefined && tick > acceptedTick) return 'save'
+      if (acceptedTick !== undefined && lastSave?.isOfWorld === true) return 'world'
+      return heir ?? (this.awaitsOutbox ? 'outbox' : undefined)
     })
   }
 
@@ -227,6 +239,7 @@ export class RoomEnding {
 
   #settle(): void {
     const { effects, hooks, lastSave } = this.#parts
+    if (this.state === 'over' && effects.size === 0) this.#stopPolling()
     if (this.state === 'committing' || this.state === 'over') return
     const isBusy = this.hasDurableWork || (this.#hadCopies && hooks.running > 0)
     if (!isBusy || (this.#ageMs >= KEEP_MS && !this.needsStandbys)) this.release()
@@ -246,6 +259,6 @@ export class RoomEnding {
     this.#endAnswers()
     this.state = 'over'
     this.#copies = undefined
-    this.#cancelPoll?.()
+    if (this.#parts.effects.size === 0) this.#stopPolling()
   }
 }
