@@ -295,6 +295,23 @@ it('a server whose database has no outbox says so, and delivers from its rooms',
   expect([banked(), rig.events()]).toEqual([100, ['outbox-missing']])
 })
 
+it.each(['claimEffects', 'settleEffects'])(
+  'a server says so if only %s keeps failing, and again when its outbox works',
+  async (request) => {
+    const { rig, win, wire, bugs, banked } = await playing()
+    const told = () => rig.events().filter((event) => event.startsWith('outbox-'))
+    bugs.bankIsDown = true
+    wire.fails = (name) => name === request
+    await win()
+    bugs.bankIsDown = false
+    await rig.run(15_000)
+    expect([banked(), told()]).toEqual([0, ['outbox-stalled']])
+    wire.fails = () => false
+    await rig.run(20_000, () => banked() > 0)
+    expect([banked(), told()]).toEqual([100, ['outbox-stalled', 'outbox-back']])
+  },
+)
+
 describe('a server that stops while the database is away', () => {
   it.each([
     ['leaves a payout to the journal', {}, ['effects-left'], 100],

@@ -1,8 +1,9 @@
 /** PostgreSQL as hosts give it: their URLs, their poolers, and what can be wrong with them. */
 import { networkInterfaces } from 'node:os'
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { openStore } from '../../server/src/database/open-store.ts'
+import { connectionsTo, run } from '../../server/src/database/postgres-store.ts'
 import type { StoreRpcClient } from '../../server/src/database/store-rpc-client.ts'
 import { checkPlace } from '../../server/src/doctor/database.ts'
 import { examineServer } from '../../server/src/doctor/doctor.ts'
@@ -145,6 +146,14 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
       await expectRefusal(pooled('missing'), 'Create the database')
       await expectRefusal(pooled('pooled?options=-c%20work_mem%3D8MB'), 'Remove them')
       await expectRefusal(pooled('pooled?sslmode=require'), 'Turn TLS on')
+    })
+
+    it('a statement that times out is cancelled behind the pooler', async () => {
+      const client = await connectionsTo(pooled())
+      onTestFinished(() => client.connections.close())
+      await expect(run(client, ['SELECT pg_sleep(60)'], 1_000)).rejects.toThrow('did not answer in time')
+      const running = `SELECT 1 FROM pg_stat_activity WHERE state = 'active' AND query = 'SELECT pg_sleep(60)'`
+      await vi.waitFor(async () => expect(await postgres.sql(running)).toEqual([]), 10_000)
     })
 
     it('two servers share a player, and a crash of the pooler loses no save', async () => {

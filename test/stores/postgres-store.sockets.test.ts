@@ -160,6 +160,18 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
     expect(await (await askerOf(anyStore).room()).take('frozen', 0)).toMatchObject({ kind: 'taken', data: '1' })
   })
 
+  it('a call that times out is cancelled in the database, and changes nothing', async () => {
+    const store = await open(await newDatabase('slow'))
+    onTestFinished(() => store.close())
+    const sql = (text: string) => postgres.sql(text, 'slow')
+    await sql(`CREATE FUNCTION nap() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(60); RETURN NEW; END';
+      CREATE TRIGGER nap BEFORE INSERT ON tickmesh_runs FOR EACH ROW EXECUTE FUNCTION nap()`)
+    await expect(askerOf(() => store).ask('openRun', null)).rejects.toThrow('did not answer in time')
+    const running = `SELECT 1 FROM pg_stat_activity WHERE datname = 'slow' AND query LIKE 'CALL%'`
+    await vi.waitFor(async () => expect(await sql(running)).toEqual([]), 10_000)
+    expect(await sql('SELECT * FROM tickmesh_runs')).toEqual([])
+  })
+
   it('a wrong password, missing rights and a newer format stop the start, and the doctor finds them', async () => {
     const url = await newDatabase('newer')
     expect((await checkPlace(url, true, false)).level).toBe('ok')

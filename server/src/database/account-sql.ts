@@ -89,7 +89,7 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
       {
         as: 'rooms',
         // A stored procedure of an earlier release leaves the place of the run before it.
-        sql: `SELECT substr(place, length(run) + 2) AS room ${OWN_ROWS} AND substr(place, 1, length(run) + 1) = run || ' '
+        sql: `SELECT substr(place, length(run) + 2) AS room ${OWN_ROWS} AND COALESCE(substr(place, 1, length(run) + 1) = run || ' ', false)
               AND EXISTS (SELECT 1 FROM tickmesh_runs WHERE id = run AND seen_ms > :now - ${SILENT_MS})`,
       },
       { as: 'logins', sql: `SELECT issuer, subject ${OWN_LOGINS}` },

@@ -65,7 +65,9 @@ export const GUEST_SQL: Transactions<keyof GuestOperations> = {
       { as: 'pages', sql: `SELECT COUNT(*) AS examined, MAX(hash) AS last FROM ${PAGE}` },
       {
         as: 'entries',
-        sql: `SELECT hash, board FROM (SELECT hash FROM ${PAGE} WHERE ${IS_ABSENT}) AS gone LEFT JOIN tickmesh_scores ON account = hash`,
+        // An absent guest has no removed score. The condition keeps PostgreSQL from reading the whole index.
+        sql: `SELECT hash, board FROM (SELECT hash FROM ${PAGE} WHERE ${IS_ABSENT}) AS gone
+              LEFT JOIN tickmesh_scores AS scores ON scores.account = gone.hash AND is_removed = 0`,
       },
     ],
     result({ pages, entries }, { after }) {

@@ -39,14 +39,14 @@ const ALIKE = `SELECT 1 FROM ${OUTBOX} AS other WHERE other.slot = own.slot AND 
 const IS_UNANSWERED = `${isAny(IS_PENDING)} AND own.outcome IS NULL`
 const IS_RETRIED_WITH_ALL = `(COALESCE(own.state, '') = 'waiting' OR COALESCE(own.state, '') = 'parked' AND own.parked_because = 'crash')`
 const IS_OLDER = '(other.serial, other.id) < (own.serial, own.id)'
-const IS_HELD = `EXISTS (SELECT 1 FROM tickmesh_saved AS saved CROSS JOIN tickmesh_runs AS runs
-  WHERE saved.key = own.owner AND runs.id = saved.run AND runs.seen_ms > :now - ${SILENT_MS})`
+const IS_HELD = `EXISTS (SELECT 1 FROM tickmesh_runs
+  WHERE id = (SELECT run FROM tickmesh_saved WHERE key = own.owner) AND seen_ms > :now - ${SILENT_MS})`
 const CRASHES = 'crashes + CASE WHEN claimer = :claimer THEN 0 ELSE 1 END'
 
 function claim(condition: string, limit: string): string {
   return `UPDATE ${OUTBOX} SET state = 'running', claimer = :claimer, due_ms = :now + :leaseMs, attempts = attempts + 1
     WHERE id IN (SELECT id FROM ${OUTBOX} AS own WHERE state = 'waiting' AND due_ms <= :now AND ${OF_GAMES} AND ${condition}
-      AND (:takesAny = 1 OR id IN ${listed(':only')}) AND NOT ${IS_HELD}
+      AND (:takesAny = 1 OR COALESCE(id, '') IN ${listed(':only')}) AND NOT ${IS_HELD}
       AND NOT EXISTS (${ALIKE} AND (other.state = 'running' OR other.state = 'waiting' AND ${IS_OLDER}))
       ORDER BY due_ms, serial LIMIT ${limit} FOR UPDATE SKIP LOCKED)
     AND COALESCE(state, '') = 'waiting' RETURNING ${EFFECT}, attempts, crashes, added_ms, serial`
@@ -67,7 +67,7 @@ const ADD_EFFECTS = `INSERT INTO ${OUTBOX} AS own (${EFFECT}, origin, digest, sl
   WHERE own.digest <> excluded.digest AND own.state <> 'running'`
 const PARK_ANSWERS = `UPDATE ${OUTBOX} AS own SET state = 'parked', parked_because = 'answer', outcome = given.answer, error = given.error
   FROM ${tableOf(':unhandled', { id: 'text', answer: 'text', error: 'text' })} AS given
-  WHERE own.id = given.id AND own.owner IS NOT NULL`
+  WHERE own.id = given.id AND COALESCE(own.owner, '') <> ''`
 const REMOVE_EFFECTS = `DELETE FROM ${OUTBOX} WHERE id IN ${listed(':removed')}`
 /** The last steps of a save. */
 export const EFFECTS_OF_SAVE = {

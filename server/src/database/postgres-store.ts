@@ -41,6 +41,8 @@ const LIMITED = `${NOT_MIGRATED}, so saves work as in the earlier Tickmesh. Late
 const DEFERRED =
   'a backup or another long query is reading the tables, so their migration waits for its end. Until then, saves work as in the earlier Tickmesh, and later features are off. The server keeps trying, and needs no restart.'
 const RETRY_MIGRATION_MS = 5_000
+/** A call that times out is undone. A sweep may have to delete large rows, and nothing waits for it. */
+const SWEEP_MS = 10_000
 
 /** A migration builds indexes, so it gets another second for each megabyte of its tables. */
 const READ_EXTRA_MS = `SELECT (pg_relation_size(to_regclass('tickmesh_scores')) + pg_relation_size(to_regclass('tickmesh_saved'))) / 1000 AS ms`
@@ -204,14 +206,14 @@ class PostgresStore implements Backend {
     const [only] = calls
     const found: Found[] =
       only !== undefined && calls.length === 1
-        ? [await this.#call(only)]
-        : await this.#call(batchCallOf(BATCH_PROCEDURE, calls))
+        ? [await this.#call(only, requests[0]?.name === 'sweep' ? SWEEP_MS : ANSWER_MS)]
+        : await this.#call(batchCallOf(BATCH_PROCEDURE, calls), ANSWER_MS)
     return requests.map((request, at) => outcomeOf(request, found[at] ?? {}))
   }
 
   /** The loser of a deadlock runs again. */
-  async #call({ sql, values }: Call) {
-    const call = () => run(this.#postgres, [sql], ANSWER_MS, values)
+  async #call({ sql, values }: Call, maxMs: number) {
+    const call = () => run(this.#postgres, [sql], maxMs, values)
     const row = await call().catch((error: RequestError) => (error.state === DEADLOCK ? call() : Promise.reject(error)))
     return row.answer
   }

@@ -3,6 +3,7 @@
  * it answers. So a server that freezes or is cut off, at any byte, holds no lock.
  */
 import { createHash } from 'node:crypto'
+import { DISABLED_PLANS, withFixedPlan } from './fixed-plans.ts'
 import { PARAMETER, type Statements, type Value } from './transaction.ts'
 
 export interface Procedure {
@@ -11,12 +12,6 @@ export interface Procedure {
 }
 
 const TYPES = { text: 'text', number: 'double precision', list: 'jsonb' }
-
-/**
- * Each statement has an index. Without these settings, a plan that was made while a table was small would read all of
- * it later.
- */
-const PLANS = ['enable_seqscan', 'enable_bitmapscan', 'enable_hashjoin', 'enable_mergejoin', 'enable_material', 'jit']
 
 const inputsOf = (parameters: Statements['parameters']) =>
   Object.entries(parameters).map(([name, kind]) => `_${name} ${TYPES[kind]}`)
@@ -40,7 +35,7 @@ export function procedureOf(operation: string, { parameters, isDurable, steps }:
       SET LOCAL lock_timeout = 2500;
       SET LOCAL extra_float_digits = 3;
       SET LOCAL plan_cache_mode = force_${plan}_plan;
-      ${PLANS.map((setting) => `SET LOCAL ${setting} = off;`).join(' ')}
+      ${DISABLED_PLANS.map((setting) => `SET LOCAL ${setting} = off;`).join(' ')}
       <<steps>> BEGIN
         ${stepsText(steps)}
       END;
@@ -128,9 +123,9 @@ export function batchCallOf({ name }: Procedure, calls: readonly Call[]): Call {
 }
 
 function stepText(step: Statements['steps'][number]): string {
-  if (typeof step === 'string') return `${step};`
+  if (typeof step === 'string') return `${withFixedPlan(step)};`
   const end = step.endsIf === undefined ? '' : `EXIT steps WHEN returned ${step.endsIf === 'none' ? '=' : '<>'} '[]';`
-  const read = `WITH step AS (${step.sql}) SELECT COALESCE(jsonb_agg(step), '[]') INTO returned FROM step;
+  const read = `WITH step AS (${withFixedPlan(step.sql)}) SELECT COALESCE(jsonb_agg(step), '[]') INTO returned FROM step;
     answer = answer || jsonb_build_object('${step.as}', returned); ${end}`
   return step.needs === undefined ? read : `IF answer -> '${step.needs}' <> '[]' THEN ${read} END IF;`
 }

@@ -3,6 +3,7 @@ import { Socket } from 'node:net'
 import { NetError } from '@tickmesh/shared'
 import type { Client, ClientConfig, QueryResult } from 'pg'
 import { addCommand } from '../platform/package-manager.ts'
+import { cancelStatement } from './postgres-cancel.ts'
 import { isInPrivateNetwork, keepInPrivateNetwork } from './private-network.ts'
 import { readStoreTls, type StoreTls } from './store-tls.ts'
 
@@ -64,25 +65,37 @@ export class PostgresConnections {
   /**
    * Sends the statements in one message, so they are one transaction, and a client that is cut off holds no lock.
    * Returns the result of the last statement, after the commit. Only a single statement can have `values`.
+   * If `signal` aborts, it rejects at once, and cancels the statement in the database.
    */
   async run(statements: readonly string[], signal: AbortSignal, values?: unknown[]): Promise<QueryResult | undefined> {
     const connection = await this.#take(signal)
-    // pg rejects what it is waiting for when its socket closes.
-    const abort = () => this.#drop(connection)
-    signal.addEventListener('abort', abort)
+    let abort = (): void => {}
     try {
-      signal.throwIfAborted()
-      connection.socket.ref()
-      const results = await connection.client.query(statements.join('; '), values)
+      const results = await new Promise<QueryResult>((resolve, reject) => {
+        signal.throwIfAborted()
+        abort = () => reject(signal.reason)
+        signal.addEventListener('abort', abort)
+        connection.socket.ref()
+        connection.client.query(statements.join('; '), values).then(resolve, reject)
+      })
       this.#keep(connection)
       // For several statements, pg returns an array.
       return [results].flat().at(-1)
     } catch (error) {
-      this.#drop(connection)
+      if (signal.aborted) this.#cancel(connection)
+      else this.#drop(connection)
       throw error
     } finally {
       signal.removeEventListener('abort', abort)
     }
+  }
+
+  /** A pooler forgets a connection's statement when it closes. So it stays open, but unused, until that is cancelled. */
+  #cancel(connection: Connection): void {
+    const { client, socket } = connection
+    connection.isConnected = false
+    socket.unref()
+    void cancelStatement(client, socket, `${client.host}/.s.PGSQL.${client.port}`).then(() => this.#drop(connection))
   }
 
   /** How many connections are idle or in use. */

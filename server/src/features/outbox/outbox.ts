@@ -16,6 +16,7 @@ import { type CallingParts, ClaimedRows, parkedLine } from './claimed-rows.ts'
 import { DatabaseClock } from './database-clock.ts'
 import { type HandoverHost, OutboxHandover, outboxRowOf, type Sending } from './effect-handover.ts'
 import { MAX_KEYS, OutboxKeys } from './outbox-keys.ts'
+import { OutboxStallLog } from './outbox-stall-log.ts'
 
 export interface OutboxOptions {
   readonly store: Store
@@ -73,6 +74,7 @@ export class Outbox implements EffectOutbox {
   readonly #database: Database
   readonly #keys = new OutboxKeys(() => this.#logTooManyKeys())
   readonly #clock = new DatabaseClock()
+  readonly #stalls: OutboxStallLog
   #comparedMs = 0
   #server: OutboxServer | undefined
   #calls: ClaimedRows | undefined
@@ -101,6 +103,7 @@ export class Outbox implements EffectOutbox {
 
   constructor(options: OutboxOptions) {
     this.#options = options
+    this.#stalls = new OutboxStallLog(options.log)
     this.#warmMs = options.timer.nowMs() + WARM_UP_MS
     this.#database = new Database(options.store, options.timer, () => {})
   }
@@ -396,6 +399,10 @@ export class Outbox implements EffectOutbox {
       this.#whileWorking(() => {
         this.#isAsking = false
         if (this.#state === 'closed') return
+        // An outage of the whole database, and a missing outbox, have their own lines.
+        const isStall = this.isAvailable && this.#options.database.problem === undefined
+        if (answer.ok) this.#stalls.worked(name, this.#nowMs)
+        else if (isStall) this.#stalls.failed(name, answer.problem, this.#nowMs)
         if (answer.ok) use(answer.result)
         else this.#failed(answer.problem)
         this.#server?.dispatcher.recheck()
