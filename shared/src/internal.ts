@@ -53,7 +53,7 @@ export {
   WATCHED,
   type WorldObserver,
 } from './fields/row-view.ts'
-export type { TimerReads } from './fields/timer-hooks.ts'
+export type { LateTimerClock, TimerColumn, TimerReads } from './fields/timer-hooks.ts'
 export { printAsPlain } from './fields/to-plain.ts'
 export { groundAxisOf } from './fields/up-axis.ts'
 export { refuses, type WritePolicy } from './fields/write-policy.ts'
@@ -299,7 +299,7 @@ export { isSlowDevice, SLOW_DISPLAY_HZ, SLOW_FRAME_MS, slowScheduler } from './t
 export { VirtualScheduler } from './time/virtual-scheduler.ts'
 export { ticksUntilTimerEnds } from './timers/next-timer-end.ts'
 export { noteSavedEnd, unseenEndOf } from './timers/saved-timer.ts'
-export { isMark } from './timers/seen-timer.ts'
+export { isMark, isUnseenBySteps } from './timers/seen-timer.ts'
 export { ticksUntilEnd } from './timers/stored-timer.ts'
 export { convertibleShare, fieldText, isSameField } from './upgrade/convert-value.ts'
 export { packDowngrade } from './upgrade/downgrade.ts'

@@ -60,7 +60,9 @@ export interface TimerReads {
   /** True unless a step or a command is running. */
   isInRules(): boolean
   /** A step or a command has marked a timer's end as seen. */
-  seenBySteps(): void
+  seenBySteps(entity: RowView, column: TimerColumn, tick: number): void
+  /** True if other steps have seen the end in `tick`, or in the ticks that the running step has missed just before it. */
+  wasSeenWithout(entity: RowView, column: TimerColumn, tick: number): boolean
   /** Set while the commands of a late tick run. The world then has the present tick. */
   late?: LateTimerClock | undefined
 }

@@ -46,12 +46,14 @@ export function ranOut<Entity extends { readonly id: number }>(entity: Entity, n
   const tick = timerReads?.late?.tick ?? world.tick
   if (!hasEnded(stored, tick)) return false
   const reader = timerReads?.isInRules() ? RULES : STEPS
-  if ((seenBy(stored) & reader) !== 0) return (seeingIn(stored, tick) & reader) !== 0
+  if ((seeingIn(stored, tick) & reader) !== 0) return true
+  if (reader === STEPS && timerReads?.wasSeenWithout(view, column, tick)) return true
+  if ((seenBy(stored) & reader) !== 0) return false
   // An end that gets no mark must not be reported twice. A client cannot mark what it does not predict.
   if (view.locked > UNLOCKED || !view.alive || (stored > 0 && stored <= instantEndsUntil)) return stored === tick
   if (isRefused(view, column.place)) return false
   view.ints[at] = markSeen(stored, reader, tick)
-  if (reader === STEPS) timerReads?.seenBySteps()
+  if (reader === STEPS) timerReads?.seenBySteps(view, column, tick)
   return true
 }
 

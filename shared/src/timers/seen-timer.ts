@@ -34,6 +34,10 @@ export function seenBy(stored: number): number {
   return isMark(stored) ? (stored >> SEEN_SHIFT) & BOTH : 0
 }
 
+export function isUnseenBySteps(stored: number, tick: number): boolean {
+  return hasEnded(stored, tick) && (seenBy(stored) & STEPS) === 0
+}
+
 /** The readers that have first seen the end in `tick`. */
 export function seeingIn(stored: number, tick: number): number {
   return isMark(stored) && ((stored ^ tick) & TICK_MASK) === 0 ? (stored >> SEEING_SHIFT) & BOTH : 0

@@ -8,16 +8,15 @@ import {
   HistoryLifetimes,
   LazyLagCompensation,
   PackedEventLog,
-  phase,
   Simulation,
   SyncTest,
-  type TimerReads,
   WorldHistory,
 } from '@tickmesh/shared/internal'
 import { firstListing, type KeptListing, seatsOf } from '../api/room-listing.ts'
 import { AttributeSet } from './attribute-set.ts'
 import { ReleaseLog } from './release-log.ts'
 import type { RoomOptions } from './room-options.ts'
+import { RoomTimerReads } from './room-timer-reads.ts'
 import { RoomWritePolicy } from './room-write-policy.ts'
 import { ShotOriginValidator } from './shot-origin-validator.ts'
 import { Transaction } from './transaction.ts'
@@ -62,6 +61,8 @@ export class Match {
   readonly history: WorldHistory
   readonly lifetimes: HistoryLifetimes
   readonly origins: ShotOriginValidator
+  /** Undefined in a game without `timer` fields. */
+  readonly timerReads: RoomTimerReads | undefined
   private readonly releases: ReleaseLog | undefined
   readonly random: SeededRandom
   readonly attributes: AttributeSet
@@ -105,7 +106,10 @@ export class Match {
     this.lifetimes = this.trackLifetimes()
     this.sim.publicSeed = publicSeed
     this.sim.world.mixesKeys = development
-    if (game.entities.some(({ timers }) => timers)) this.sim.world.timerReads = this.followTimerReads()
+    // Commands run after the steps, when the world has the room's tick.
+    if (game.entities.some(({ timers }) => timers))
+      this.timerReads = new RoomTimerReads(this.sim, () => this.inTick && this.sim.world.tick === this.tick)
+    this.sim.world.timerReads = this.timerReads
     this.sim.world.blocks?.keepFor(this.history.capacity)
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
     this.origins = new ShotOriginValidator(this)
@@ -114,19 +118,6 @@ export class Match {
     this.random = new SeededRandom(secretSeed)
     this.attributes = new AttributeSet(game.roomAttributes, 'room', this.transaction)
     this.listing = firstListing(created)
-  }
-
-  private followTimerReads(): TimerReads {
-    const { world, inputs } = this.sim
-    return {
-      hasReadTimeLeft: false,
-      // Commands run after the steps, when the world has the room's tick.
-      isInRules: () => !phase.isInSteps && !(this.inTick && world.tick === this.tick),
-      seenBySteps() {
-        // After a rollback, the previous release must not compute this tick.
-        inputs.isRepeatable = false
-      },
-    }
   }
 
   private trackLifetimes(): HistoryLifetimes {

@@ -58,12 +58,18 @@ export class CommandDispatcher {
 
   /** Calls the game's server code for each command of this tick. Call this after the steps, in their transaction. */
   run(): void {
-    const { commands } = this.match.sim
+    const { sim, timerReads } = this.match
+    const { commands } = sim
     this.inCommands = true
     try {
       if (this.events.length > 0) this.emitQueued()
-      for (let i = 0; i < commands.length; i++) this.call(commands[i] as QueuedCommand, this.senders[i] as Culprit)
+      for (let i = 0; i < commands.length; i++) {
+        const sender = this.senders[i] as Culprit
+        if (timerReads !== undefined) timerReads.commandSender = sender.entity
+        this.call(commands[i] as QueuedCommand, sender)
+      }
     } finally {
+      if (timerReads !== undefined) timerReads.commandSender = 0
       this.inCommands = false
     }
   }

@@ -76,7 +76,7 @@ export class LateTickRunner {
     this.commands = commands
     this.pace = new CatchUpPace(match.sim, rules, commands, maxWaitMs)
     const predictedTicks = new PredictedTicks(match.sim, match.history, match.origins.pathTicks)
-    this.gate = new OpenTickGate(match.sim, predictedTicks, this.pace)
+    this.gate = new OpenTickGate(match, predictedTicks, this.pace)
     this.reads = new LateReads(match, this.gate, maxWaitMs)
     this.counts = new Int32Array(match.game.entities.length)
     match.origins.latePath = (entity, tick) => this.pathOf(entity, tick)
@@ -141,6 +141,10 @@ export class LateTickRunner {
     sim.events.begin(presentTick, gate.lateEvents)
     this.firstTick = fromTick
     pace.start(open, fromTick - 1)
+    for (let i = 0; i < open.count; i++) {
+      const entity = open.entities[i] as SavedEntity
+      match.timerReads?.stepGoesBack(entity.view.id, Math.max(fromTick, entity.fromTick))
+    }
     for (let tick = fromTick; tick < presentTick && !match.isOver; tick++) {
       sim.inputs.clear()
       const inputTick = input.resolveTick(tick, seat, sim)
@@ -212,7 +216,12 @@ export class LateTickRunner {
     }
     gate.predictedTicks.add(open, tick, match.tick)
     this.running = this.laterWrites = undefined
-    return laterWrites?.isDropped !== true && !this.reads.isDropped
+    const isDropped = laterWrites?.isDropped === true || this.reads.isDropped
+    for (let i = 0; isDropped && i < open.count; i++) {
+      const { view, fromTick } = open.entities[i] as SavedEntity
+      if (fromTick <= tick) match.timerReads?.stepMissed(view.id, tick)
+    }
+    return !isDropped
   }
 
   private step(open: OpenTicks): boolean {

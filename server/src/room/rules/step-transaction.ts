@@ -57,7 +57,10 @@ export class StepTransaction {
     const { sim } = parts.match
     this.#parts = parts
     this.presses = new PressFilter(sim, parts.players)
-    this.#culprits = new CulpritFilter(sim, (entity, seat) => this.presses.noteFrozen(entity, seat, sim.world.tick))
+    this.#culprits = new CulpritFilter(sim, (entity, seat) => {
+      this.presses.noteFrozen(entity, seat, sim.world.tick)
+      parts.match.timerReads?.stepMissed(entity, sim.world.tick)
+    })
     parts.events.onThrow = (failed) => this.#threw(failed)
     sim.context.onThrow = (error) => {
       const culprit = new Culprit().note(sim)
