@@ -184,10 +184,10 @@ function spiesOf({ predict, hasBody = false, readsLevel = false }) {
     level: level<{ pace: number }>(),
     input: {
       ...{ move: stick(), wave: publicInput(button()), vote: int(0, 9), agrees: button(), aim: stick() },
-      ...{ plan: privateInput(int(0, 9)), play: press({ card: int(0, 9) }), shout: press() },
+      ...{ plan: privateInput(int(0, 9)), play: press({ card: int(0, 9) }), shout: press(), yell: press() },
     },
-    events: { footstep: at, shouted: { by: entityRef(), ...at }, vanished: at },
-    commands: { shout: { by: entityRef() } },
+    events: { footstep: at, shouted: { by: entityRef(), ...at }, vanished: at, yelled: at },
+    commands: { shout: { by: entityRef() }, yell: at },
     entities: {
       ...(hasBody && { ball }),
       hand: { fields: at },
@@ -200,13 +200,14 @@ function spiesOf({ predict, hasBody = false, readsLevel = false }) {
         motion(spy, { move }, _dt, map) {
           spy.x += move.x * (readsLevel ? map.pace : 1)
         },
-        step(spy, { wave, vote, agrees, aim, plan, play, shout }, ctx) {
+        step(spy, { wave, vote, agrees, aim, plan, play, shout, yell }, ctx) {
           ctx.move(spy)
           spy.waves = wave
           spy.choice = vote + plan + Number(agrees) + Math.round(aim.x + 1) + (play ? play.card : 0)
           if (!ctx.predicting && spy.draws > 0) spy.drawn = Math.floor(ctx.secretRandom() * 999)
           if (spy.isLoud) ctx.emit('footstep', spy)
           if (shout) ctx.command('shout', { by: spy.id })
+          if (yell) ctx.command('yell', spy)
           if (!spy.isDoomed) return
           ctx.emit('vanished', spy)
           ctx.despawn(spy)
@@ -216,17 +217,23 @@ function spiesOf({ predict, hasBody = false, readsLevel = false }) {
   })
 }
 
+const NEAR = { radius: 300, around: ['spy'] }
+const visible = (_room, _viewer, entity) => !entity.isCloaked
+
 /** Returns all that the rival gets. Its client asks for every input, and rests and walks in turns. */
-async function spyOn(game, hasInterest: boolean, secret: (match) => unknown) {
+async function spyOn(game, interest: object | undefined, secret: (match) => unknown) {
   const rules = defineRules(game, {
-    ...(hasInterest && { interest: { grid: { radius: 300, around: ['spy'] }, visible: (_, __, it) => !it.isCloaked } }),
+    ...(interest && { interest }),
     onCreate: (room) => room.setLevel({ pace: 1 }),
     onJoin(room, player) {
       player.team = player.seat
       room.spawn('spy', { owner: player.seat, x: 100, y: 100, isCloaked: player.seat === 1 })
       room.spawn('hand', { owner: player.seat, x: 100, y: 100 })
     },
-    commands: { shout: (room, { by }) => room.emit('shouted', { by, x: 110, y: 100 }) },
+    commands: {
+      shout: (room, { by }) => room.emit('shouted', { by, x: 110, y: 100 }),
+      yell: (room, position) => room.emit('yelled', position),
+    },
   })
   const lab = new Lab({ seed: 1, game, rules, development: false })
   const got: string[] = []
@@ -244,7 +251,8 @@ async function spyOn(game, hasInterest: boolean, secret: (match) => unknown) {
   await lab.run(300)
   links[0].send('reliable', packControl({ t: 'held', inputs: 2 ** 32 - 1 }))
   await lab.run(1_200)
-  secret({ spy: lab.host.rooms.get('main').world.spy.ownedBy(1), held: held.spy, client })
+  const room = lab.host.rooms.get('main')
+  secret({ room, spy: room.world.spy.ownedBy(1), held: held.spy, client })
   for (const x of [0, 1, 0]) {
     held.rival.move.x = x
     await lab.run(300)
@@ -267,14 +275,17 @@ const HIDDEN = {
   'its events': ({ spy }) => Object.assign(spy, { isLoud: true }),
   'the event of its last tick': ({ spy }) => Object.assign(spy, { isDoomed: true }),
   'an event of the rules that names it': ({ client }) => client.press('shout'),
+  'an event of the rules that has only its position': ({ client }) => client.press('yell'),
+  'a hidden spawn': ({ room }) => room.spawn('hand', { x: 900 }),
 }
 
 describe.each([false, true])('with interest: %s, a rival gets the same bytes whatever the secrets', (hasInterest) => {
   for (const [name, mode] of Object.entries(MODES))
     it(`with predict: ${name}`, { tags: ['long'] }, async () => {
       const game = spiesOf(mode)
-      const usual = (await spyOn(game, hasInterest, () => {})).join()
-      const shows = async (secret) => (await spyOn(game, hasInterest, secret)).join() !== usual
+      const interest = hasInterest ? { grid: NEAR, visible } : undefined
+      const usual = (await spyOn(game, interest, () => {})).join()
+      const shows = async (secret) => (await spyOn(game, interest, secret)).join() !== usual
       const leaked: string[] = []
       for (const [kind, secret] of Object.entries({ ...SECRETS, ...(hasInterest && HIDDEN) }))
         if (await shows(secret)) leaked.push(kind)
@@ -282,4 +293,36 @@ describe.each([false, true])('with interest: %s, a rival gets the same bytes wha
       // The control: what is public does change the bytes.
       expect(await shows(({ held }) => Object.assign(held, { wave: true, move: { x: 1, y: 0 } }))).toBe(true)
     })
+})
+
+describe('with interest, a rival gets the same bytes', { tags: ['long'] }, () => {
+  const game = spiesOf({ predict: 'own' })
+  const gotWith = async (interest: object, secret) => (await spyOn(game, interest, secret)).join()
+
+  it('wherever a hidden entity is near a bullet that the rules have spawned for that rival', async () => {
+    const hiding = (x: number) =>
+      gotWith({ grid: NEAR }, ({ room }) => [room.spawn('hand', { owner: 2, x: 900 }), room.spawn('hand', { x })])
+    expect(await hiding(950)).toBe(await hiding(800))
+    await expect(gotWith({ grid: { x: 'x', y: 'y', radius: 300 } }, () => {})).rejects.toThrow('which entities see')
+  })
+
+  it.each([
+    ['cloaked, in a game without a grid', { visible }, 100],
+    ['just out of view', { grid: NEAR }, 430],
+  ])('if the rules emit the position of an entity that is %s', async (_, interest, x) => {
+    const yelling = (yells: boolean) =>
+      gotWith(interest, ({ room }) => {
+        const spy = room.spawn('spy', { x, y: 100, isCloaked: true })
+        if (yells) room.emit('yelled', spy)
+      })
+    expect(await yelling(true)).toBe(await yelling(false))
+  })
+
+  it('whatever hidden entity the rules have spawned before a visible one, whose id only counts it', async () => {
+    const after = (type?: string, values?: object) =>
+      gotWith({ grid: NEAR, visible }, ({ room }) => [type && room.spawn(type, values), room.spawn('hand')])
+    const afterHand = await after('hand', { x: 900 })
+    expect(await after('spy', { x: 100, isCloaked: true })).toBe(afterHand)
+    expect(await after()).not.toBe(afterHand)
+  })
 })

@@ -42,7 +42,7 @@ export type Speed = (
   run?: boolean,
 ) => number | undefined
 
-export const NEAR = { grid: { x: 'x', y: 'y', radius: 300 } } as const
+export const NEAR = { grid: { around: ['hero'], radius: 300 } } as const
 
 /** Tile n is at x = 100 n, and the hero of seat n at x = 1,000 n. */
 export function dungeon(speedOf: Speed, interest: Interest<Dungeon> | null = NEAR, predict: 'own' | 'all' = 'own') {

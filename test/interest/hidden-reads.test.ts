@@ -78,7 +78,7 @@ describe('a predicted step that needs what interest hides', () => {
   })
 
   it('is named if `center` looks away from the hero', async () => {
-    const played = dungeon(sumWithin(100), { ...NEAR, center: () => ({ x: 4000, y: 0 }) })
+    const played = dungeon(sumWithin(100), { grid: { radius: 300 }, center: () => ({ x: 4000, y: 0 }) })
     expect(await warningsOf(played)).toEqual([expect.stringContaining('tile.within')])
   })
 
@@ -161,7 +161,7 @@ describe('a predicted body', () => {
     const lines: string[] = []
     const match = new YardMatch(
       () => {},
-      { interest: { grid: { x: 'x', y: 'y', radius } } },
+      { interest: { grid: { around: ['player'], radius } } },
       { log: ({ event, message }) => void (event === 'hidden-read' && lines.push(message)) },
     )
     await match.join({ x: 0, y: 0 })

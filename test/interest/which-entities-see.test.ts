@@ -10,26 +10,24 @@ const place = fixed(0, 1000, 1 / 256)
 const fields = { x: place, y: place }
 
 describe('a bullet that passes a distant player', () => {
-  const gameOf = (bullets: number) =>
-    defineGame({
-      id: 'corridor',
-      input: { fire: press() },
-      messages: { toClient: { hum: {} } },
-      entities: {
-        hero: {
-          fields,
-          step(hero, { fire }, ctx) {
-            for (let n = 0; fire && n < bullets; n++) ctx.spawn('bullet', { x: hero.x, vx: 600 })
-          },
-        },
-        bullet: {
-          fields: { ...fields, vx: place },
-          motion: linear(['x', 'vx']),
-          step: (bullet, _input, ctx) => (bullet.x > 400 ? ctx.despawn(bullet) : ctx.move(bullet)),
+  const game = defineGame({
+    id: 'corridor',
+    input: { fire: press() },
+    messages: { toClient: { hum: {} } },
+    entities: {
+      hero: {
+        fields,
+        step(hero, { fire }, ctx) {
+          if (fire) ctx.spawn('bullet', { x: hero.x, vx: 600 })
         },
       },
-    })
-  const [game, volley] = [gameOf(1), gameOf(20)]
+      bullet: {
+        fields: { ...fields, vx: place },
+        motion: linear(['x', 'vx']),
+        step: (bullet, _input, ctx) => (bullet.x > 400 ? ctx.despawn(bullet) : ctx.move(bullet)),
+      },
+    },
+  })
   type Corridor = ShapeOf<typeof game>
   const rulesOf = (interest: Interest<Corridor>): Rules<Corridor> => ({
     interest,
@@ -40,9 +38,9 @@ describe('a bullet that passes a distant player', () => {
     },
   })
 
-  async function fire(interest: Interest<Corridor>, played = game) {
+  async function fire(interest: Interest<Corridor>) {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
-    const match = testMatch(played, rulesOf(interest))
+    const match = testMatch(game, rulesOf(interest))
     const [ann] = [await match.join(), await match.join()]
     let isShown = false
     ann.room.onFrame((view) => {
@@ -63,23 +61,14 @@ describe('a bullet that passes a distant player', () => {
     expect(seen).toEqual({ isShown: true, isHeard: true, warnings: [] })
   })
 
-  it('shows nothing if the rule does not say which types see, and development warns once', async () => {
-    const seen = await fire({ grid: { x: 'x', y: 'y', radius: 80 } })
-    expect(seen).toEqual({ isShown: false, isHeard: false, warnings: [expect.stringContaining("around: ['hero']")] })
-  })
-
-  it('shows nothing with that rule in a volley of more bullets than clients predict', { tags: ['long'] }, async () => {
-    const seen = await fire({ grid: { x: 'x', y: 'y', radius: 80 } }, volley)
-    expect(seen).toMatchObject({ isShown: false, isHeard: false })
-  })
-
-  it('is a warning of checkGame with that rule', { tags: ['long'] }, async () => {
+  it('is an error of checkGame if the rule does not say which types see', { tags: ['long'] }, async () => {
     const problems = await checkGame({ game, rules: rulesOf({ grid: { x: 'x', y: 'y', radius: 80 } }) }, { seconds: 2 })
-    expect(problems).toContainEqual(expect.objectContaining({ level: 'warning', code: 'UNDECLARED_VISION' }))
+    expect(problems).toMatchObject([{ level: 'error', remedy: expect.stringContaining("around: ['hero']") }])
   })
 
   it.each<[Interest<Corridor>, string]>([
     [{ grid: { radius: 80 } }, 'does not say which entities see'],
+    [{ grid: { x: 'x', y: 'y', radius: 80 } }, 'does not say which entities see'],
     [{ grid: { radius: 80, around: [] } }, 'around is []'],
     [{ grid: { radius: 80, around: ['heroe' as never] } }, 'These have a place: hero, bullet'],
     [{ grid: { radius: 80, around: 'hero' as never } }, 'around is "hero"'],
@@ -87,26 +76,6 @@ describe('a bullet that passes a distant player', () => {
   ])('cannot be fired with the rule %j', async (interest, text) => {
     await expect(fire(interest)).rejects.toThrow(text)
   })
-})
-
-it('a type that steps spawn gives vision without `around`, if players own no other', { tags: ['long'] }, async () => {
-  const game = defineGame({
-    id: 'cells',
-    input: { split: press() },
-    entities: {
-      cell: { fields, step: (_cell, { split }, ctx) => void (split && ctx.spawn('cell', { x: 500 })) },
-      food: { fields },
-    },
-  })
-  const match = testMatch(game, {
-    interest: { grid: { x: 'x', y: 'y', radius: 80 } },
-    onCreate: (room) => void room.spawn('food', { x: 510 }),
-    onJoin: (room, { seat }) => void room.spawn('cell', { owner: seat }),
-  })
-  const ann = await match.join()
-  ann.press('split')
-  await match.run(500)
-  expect(ann.state('food')).toHaveLength(1)
 })
 
 describe('bees that a page predicts, and that need more than 4,000 bytes a second', { tags: ['long'] }, () => {

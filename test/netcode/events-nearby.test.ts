@@ -63,7 +63,7 @@ describe('the event of a step', { tags: ['long'] }, () => {
   const game = defineGame({
     id: 'ambush',
     input: {},
-    events: { shot: { target: entityRef() }, whistle: {} },
+    events: { shot: { target: entityRef() }, whistle: {}, boom: at },
     entities: {
       hero: {
         fields: { ...at, isCloaked: bool(), target: entityRef(), reveals: bool(), dies: bool() },
@@ -80,7 +80,7 @@ describe('the event of a step', { tags: ['long'] }, () => {
   })
 
   /** An unowned hero shoots at the player three times, once in each tick of a snapshot interval. */
-  async function play(shooter: object, more = {}) {
+  async function play(shooter: object | undefined, more = {}) {
     const heard: string[] = []
     const warnings: string[] = []
     const lab = new Lab({
@@ -91,7 +91,8 @@ describe('the event of a step', { tags: ['long'] }, () => {
         onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }),
         onTick(room) {
           const { tick, world } = room
-          if (tick === 20) for (let n = 0; n < 3; n++) room.spawn('hero', shooter)
+          if (tick === 30 && shooter === undefined) room.emit('boom', { x: 10, y: 10 })
+          if (tick === 20 && shooter) for (let n = 0; n < 3; n++) room.spawn('hero', shooter)
           const hero = [...world.hero].filter(({ owner }) => owner === 0).at(tick - 43)
           if (hero && tick >= 40 && tick < 43) hero.target = world.hero.ownedBy(1).id
         },
@@ -100,7 +101,7 @@ describe('the event of a step', { tags: ['long'] }, () => {
       log: ({ event, message }) => void (event === 'hidden-event' && warnings.push(message.split(' ')[0])),
     })
     const client = await lab.join({ path: { rttMs: 20 } })
-    for (const name of ['shot', 'whistle']) client.onEvent(name, () => heard.push(name))
+    for (const name of ['shot', 'whistle', 'boom']) client.onEvent(name, () => heard.push(name))
     await lab.run(1_200)
     return { heard, warnings }
   }
@@ -120,4 +121,22 @@ describe('the event of a step', { tags: ['long'] }, () => {
       expect(await play(shooter)).toEqual({ heard: ['whistle'], warnings: ['events.shot'] })
     },
   )
+
+  it.each([
+    ['no player with `visible`, and development says so', {}, ['whistle'], ['events.boom']],
+    ['a player near it without `visible`', { visible: undefined }, ['whistle', 'boom'], []],
+    [
+      'a player if `hears` adds it',
+      { hears: (...[, , name, , isSeen]) => isSeen || name === 'boom' },
+      ['whistle', 'boom'],
+      [],
+    ],
+  ])('or of the rules, which has only a position, reaches %s', async (_name, more, heard, warnings) => {
+    expect(await play(undefined, more)).toEqual({ heard, warnings })
+  })
+
+  it('stays on the server if `hears` passes on `isSeen`', async () => {
+    const hears = (...[, , , , isSeen]) => isSeen
+    expect(await play({ isCloaked: true }, { hears })).toEqual({ heard: ['whistle'], warnings: [] })
+  })
 })

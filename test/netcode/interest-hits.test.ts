@@ -29,7 +29,7 @@ describe('lag compensation with interest', () => {
       shots.push({ seen: [...seen].filter((p) => p.id !== shooter.id).map(copy), hit })
       judged.set(shooter.owner, shots)
     })
-    const interest = { grid: { x: 'x', y: 'y', radius: 500 }, budgetBytesPerSecond: 500 }
+    const interest = { grid: { around: ['player'] as const, radius: 500 }, budgetBytesPerSecond: 500 }
     const lab = new Lab<Duel>({ game, rules: { ...duelRules, interest }, seed: 22 })
     const drawn = new Map<number, SeenPlayer[][]>()
     const rooms: Room<Duel>[] = []

@@ -246,7 +246,7 @@ function aviaryOf(sight: Sight) {
   })
   const isSecret = ({ x, isCloaked }: { x: number; isCloaked: number }) => (x > 1_000 || isCloaked === 1 ? 1 : 0)
   const hidden = sight === 'visible' ? { isCloaked: 1 } : { x: 3_000 }
-  const grid = { x: 'x', y: 'y', radius: 200 } as const
+  const grid = { around: ['hero'], radius: 200 } as const
   const rules = defineRules(game, {
     ...(sight === 'distance' && { interest: { grid } }),
     ...(sight === 'visible' && {

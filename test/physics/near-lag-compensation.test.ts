@@ -49,7 +49,7 @@ async function shoot(
 describe("ctx.seenBy with predict: 'near'", () => {
   it.each([
     ['', {}],
-    [', also with interest management', { interest: { grid: { x: 'x', y: 'y', radius: 1_000 } } }],
+    [', also with interest management', { interest: { grid: { around: ['player'], radius: 1_000 } } }],
   ] as const)(
     'gives distant bodies exactly as drawn, and nearer ones within their radius%s',
     { meta: rotating(2) },

@@ -156,7 +156,7 @@ describe("with predict: 'near', a screen shows", () => {
   })
 
   it('a ball that enters and leaves the area of interest once', { tags: ['long'] }, async () => {
-    const match = new YardMatch(undefined, { interest: { grid: { x: 'x', y: 'y', radius: 300 } } })
+    const match = new YardMatch(undefined, { interest: { grid: { around: ['player'], radius: 300 } } })
     const screen = await match.join(HOME)
     const tickOf = await roll(match, -1_000, 34, 5)
     await match.lab.run(7_000)

@@ -50,7 +50,7 @@ const game = defineGame({
 })
 type Parties = NonNullable<typeof game.shape>
 
-const NEAR = { grid: { x: 'x', y: 'y', radius: 100 } }
+const NEAR = { grid: { around: ['hero', 'pet'] as const, radius: 100 } }
 /** Seats 1 and 2 are team 7, seat 3 is team 8, and seat 4 has none. */
 const rules: Rules<Parties> = {
   onJoin(room, player) {

@@ -20,8 +20,9 @@ const game = defineGame({
 type Castle = NonNullable<typeof game.shape>
 type Room = RulesRoomOf<typeof game>
 
+const RADII = { radius: 100, leaveRadius: 120 }
 const NEAR: Interest<Castle> = {
-  grid: { x: 'x', y: 'y', radius: 100, leaveRadius: 120 },
+  grid: { ...RADII, around: ['hero'] },
   extents: {
     wall: { width: 'length', height: 20 },
     rope(rope, box) {
@@ -90,6 +91,7 @@ describe('several centres', () => {
   it('each show what is within their own radius, and keep it a little longer', async () => {
     const { ann, act, heard } = await castle({
       ...NEAR,
+      grid: RADII,
       center: (room, { seat }) => [
         room.world.hero.ownedBy(seat),
         seat === 1 ? { x: 4000, y: 0, viewRadius: 500 } : undefined,
@@ -110,7 +112,7 @@ describe('several centres', () => {
     [[{ x: 0, y: 0, viewRadius: Number.NaN }], 'viewRadius is NaN'],
   ])('that cannot be used are named once in the log', async (centres, problem) => {
     const lines: string[] = []
-    const rules = { interest: { ...NEAR, center: () => centres } }
+    const rules = { interest: { ...NEAR, grid: RADII, center: () => centres } }
     const lab = new Lab({ game, rules, seed: 1, log: ({ event, message }) => void lines.push(`${event} ${message}`) })
     await lab.join({ path: { rttMs: 20, jitterMs: 0 }, sample: () => ({}) })
     await lab.run(300)

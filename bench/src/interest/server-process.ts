@@ -49,7 +49,7 @@ function rulesOf(plan: ServerPlan, meter: TickMeter, truth: TruthLog): Rules<Int
     onJoin(room, { seat }) {
       room.spawn('ship', { owner: seat, x: hashRandom(3, seat, 0, 0) * size, y: hashRandom(3, seat, 1, 0) * size })
     },
-    ...(plan.interest ? { interest: { grid: { x: 'x', y: 'y', radius: VIEW_RADIUS } } } : {}),
+    ...(plan.interest ? { interest: { grid: { around: ['ship'], radius: VIEW_RADIUS } } } : {}),
     onTick(room) {
       meter.tick(phase, room.tick, room.players.size, performance.now())
       const { ship, crate } = room.world

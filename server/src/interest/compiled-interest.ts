@@ -20,7 +20,6 @@ import {
 } from '@tickmesh/shared/internal'
 import { guarded, guardInterest, type InterestErrors, UNGUARDED } from './guard-interest.ts'
 import type { ExtentBox, UntypedInterest } from './interest-api.ts'
-import { SeeingTypes } from './seeing-types.ts'
 
 /** The checked extent of an entity type: a function, or a width and a height, each a field or a number. */
 type Extent =
@@ -53,6 +52,8 @@ export interface InterestTable {
   /** Undefined if the entities are points. */
   readonly extent: Extent | undefined
   readonly always: boolean
+  /** True if the entities give their owner vision, unless the rule has `center`. */
+  readonly sees: boolean
   /** True if the rule has a `grid`, and nothing says that the type has a place, not even in other fields. */
   readonly isPlaceless: boolean
   /** True if the type `isPlaceless`, and has `max: 1`. */
@@ -81,7 +82,6 @@ export interface CompiledInterest {
   /** The room's lists, texts and grids. */
   readonly store: CollectionBlockStore | undefined
   readonly tables: readonly InterestTable[]
-  readonly seeing: SeeingTypes
   readonly total: number
   /** For each entity: the index of its type in `tables`. */
   readonly typeOf: Uint16Array
@@ -185,6 +185,7 @@ function tableOf(plan: TypePlan, first: number, declared: Declared): InterestTab
     y,
     extent: extentOf(plan, declared),
     always: rule.always?.includes(plan.type.name) ?? false,
+    sees: x !== undefined && y !== undefined && (rule.grid?.around?.includes(plan.type.name) ?? true),
     isPlaceless: isPlaceless(plan, declared),
     isRoomState: plan.type.max === 1 && isPlaceless(plan, declared),
     goesOn: goesOnByItself(plan),
@@ -214,9 +215,8 @@ function checkAround({ grid, center }: UntypedInterest, tables: readonly Interes
   const placed = tables.filter(({ x, y }) => x && y).map(({ plan }) => plan.type.name)
   const remedy = `List the types that see for their owner, such as around: ['${placed[0]}']. These have a place: ${placed.join(', ')}.`
   if (around === undefined) {
-    // Released games name both fields, and get the default of `SeeingTypes`.
-    if (center === undefined && placed.length > 1 && (grid?.x === undefined || grid.y === undefined))
-      throw refuse('.grid does not say which entities see.', remedy)
+    // A soldier should give vision and a bullet should not, but nothing else tells them apart.
+    if (center === undefined && placed.length > 1) throw refuse('.grid does not say which entities see.', remedy)
   } else if (center !== undefined) throw refuse(' has both `center` and `grid.around`.', 'Remove one of them.')
   else if (!Array.isArray(around) || around.length === 0 || around.some((name) => !placed.includes(name)))
     throw refuse(`.grid.around is ${JSON.stringify(around)}.`, remedy)
@@ -294,7 +294,6 @@ export function compileInterest(
     grounds: new Map(tables.flatMap(({ plan, x, y }) => (x && y ? [[plan.type.name, { x: x.name, y: y.name }]] : []))),
     store,
     tables,
-    seeing: new SeeingTypes(rule, tables),
     total,
     typeOf,
     radius,

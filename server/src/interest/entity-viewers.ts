@@ -94,10 +94,8 @@ export class EntityViewers {
     const { viewpoints, nearest } = this
     const { world } = this.sources
     nearest.fill(Number.POSITIVE_INFINITY)
-    const { seeing, tables } = this.setup
-    seeing.look(world.ints)
-    for (const { x, y, index, plan } of tables) {
-      if (seeing.sees[index] === 0 || x === undefined || y === undefined) continue
+    for (const { x, y, index, plan, sees } of this.setup.tables) {
+      if (!sees || x === undefined || y === undefined) continue
       const table = world.table(index)
       for (let row = 0; row < table.count; row++) {
         const seat = world.ints[plan.owners + row] ?? 0

@@ -1,7 +1,7 @@
 /**
  * Selects the events that each client gets. It gets the events of its own player, and those whose emitter it sees. An event
- * without an emitter goes to those who see an entity that it names. If it names none, it goes to those near its position,
- * and without a position to all. If the game has a `hears` rule, that rule decides instead.
+ * without an emitter goes to those who see an entity that it names. If it names none, it goes to those who see its position,
+ * and without a position to all. If the game has a `hears` rule, that rule has the last word.
  *
  * The server decides this once per client and event. Later messages that repeat the event follow the same decision.
  */
@@ -14,6 +14,7 @@ import {
   type EventLog,
   type EventSource,
   emitterOf,
+  fieldOrAxis,
   findRow,
   HEADER_COUNTS,
   MAX_EVENTS_PER_TICK,
@@ -42,9 +43,13 @@ const HIDDEN = 1
 const NOWHERE = 2
 type Sight = typeof SEEN | typeof HIDDEN | typeof NOWHERE
 
+export type MissCause = 'hidden entity' | 'only a position'
+
 interface EventPlace {
   /** Indices of the event's fields that refer to an entity. */
   readonly refs: Int32Array
+  /** True if the event has a field that is named like an x coordinate, even if the game has no `grid` to measure it. */
+  readonly isLocated: boolean
   /** Index of the field with the x coordinate. -1: the event has no position. */
   readonly x: number
   /** Index of the field with the y coordinate. -1: the event has no position. */
@@ -56,6 +61,7 @@ interface EventPlace {
 
 function placesOf(game: CompiledGame, setup: CompiledInterest): EventPlace[] {
   const grounds = [setup.ground, ...setup.grounds.values()]
+  const namesOfX = ['x', setup.ground?.x, ...game.entities.map((type) => fieldOrAxis(type, 'x')?.name)]
   return game.events.map(({ fields }) => {
     const numberNamed = (name: string | undefined) =>
       fields.findIndex((each) => each.name === name && each.field.names.length === 0)
@@ -68,6 +74,7 @@ function placesOf(game: CompiledGame, setup: CompiledInterest): EventPlace[] {
     const refs = fields.flatMap(({ name, field }, at) => (field.kind === 'entityRef' && name !== EMITTER ? [at] : []))
     return {
       refs: Int32Array.from(refs),
+      isLocated: x >= 0 || namesOfX.some((name) => numberNamed(name) >= 0),
       x,
       y,
       stepX: stepOf(x),
@@ -81,8 +88,8 @@ export class EventFilter implements EventSource {
   ints: Int32Array
   /** For how many ticks `ClientInterest.events` must have room. */
   readonly keptTicks: number
-  /** Set only in development. Gets the name of an event that a player does not get, although it affects them. */
-  onMissed: ((event: string) => void) | undefined = undefined
+  /** Set only in development. Gets the name of an event that a player does not get, although it may affect them. */
+  onMissed: ((event: string, cause: MissCause) => void) | undefined = undefined
   /** The same memory as `ints`, to read `float32` fields. */
   private floats: Float32Array
   private readonly setup: CompiledInterest
@@ -222,7 +229,9 @@ export class EventFilter implements EventSource {
     const count = log.count(tick)
     viewer.events.clear(tick)
     for (let n = 0; n < count; n++) {
-      if (this.isFor(viewer, log.at(tick, n), tick, now, current)) viewer.events.add(tick, n)
+      const at = log.at(tick, n)
+      const isSeen = this.isFor(viewer, at, tick, now, current)
+      if (this.setup.rule.hears === undefined ? isSeen : this.ask(viewer, at, isSeen)) viewer.events.add(tick, n)
     }
   }
 
@@ -230,7 +239,6 @@ export class EventFilter implements EventSource {
     const { ints, setup } = this
     const place = this.places[ints[at + EVENT_INDEX] ?? 0]
     if (place === undefined) return false
-    if (setup.rule.hears !== undefined) return this.ask(viewer, at)
     const seat = seatOfKey(ints[at + EVENT_KEY] ?? 0)
     if (seat === viewer.seat) return true
     const emitter = emitterOf(setup.game, ints, at)
@@ -247,7 +255,16 @@ export class EventFilter implements EventSource {
       if (named === HIDDEN) namesHidden = true
     }
     if (namesHidden) return this.withhold(viewer, place, at, current)
-    return place.x >= 0 ? this.isWithin(setup.leaveRadius, place, at) : place.refs.length === 0
+    // An entity that stands beyond `radius` may still be hidden, so `leaveRadius` does not count.
+    const isNear = place.x >= 0 ? this.isWithin(setup.radius, place, at) : place.refs.length === 0
+    if (setup.rule.visible === undefined || !place.isLocated) return isNear
+    // `visible` judges only entities. The position may be that of a cloaked one, in the fog, or on another floor.
+    if (isNear || place.x < 0) this.onMissed?.(this.nameAt(at), 'only a position')
+    return false
+  }
+
+  private nameAt(at: number): string {
+    return this.setup.game.events[this.ints[at + EVENT_INDEX] ?? 0]?.name ?? ''
   }
 
   /** In development, reports an event that names the player's own entity, or that only distance hides but is close by. */
@@ -259,7 +276,7 @@ export class EventFilter implements EventSource {
       const named = this.placeOf(ints[at + EVENT_FIELDS + (place.refs[n] ?? 0)] ?? 0, current)
       isAffected ||= named >= 0 && this.ownerAt(named, current) === seat
     }
-    if (isAffected) onMissed(setup.game.events[ints[at + EVENT_INDEX] ?? 0]?.name ?? '')
+    if (isAffected) onMissed(this.nameAt(at), 'hidden entity')
     return false
   }
 
@@ -279,7 +296,7 @@ export class EventFilter implements EventSource {
     const at = this.placeOf(id, current)
     if (at < 0) return this.sightOfEnded(viewer, id, tick)
     if (!hasBit(this.finder.seen, at)) return this.isPlaceless(at, current) ? NOWHERE : HIDDEN
-    return tick === now || this.wasTold(viewer, id) || this.cameIntoView(at, id, tick, now, current) ? SEEN : HIDDEN
+    return tick === now || this.wasInView(viewer, id) || this.cameIntoView(at, id, tick, now, current) ? SEEN : HIDDEN
   }
 
   /**
@@ -295,11 +312,11 @@ export class EventFilter implements EventSource {
   }
 
   private sightOfEnded(viewer: ClientInterest, id: number, tick: number): Sight {
-    if (this.wasTold(viewer, id)) return SEEN
+    if (this.wasInView(viewer, id)) return SEEN
     return this.unseenIn(viewer, id, tick) ?? this.unseenIn(viewer, id, tick - 1) ?? NOWHERE
   }
 
-  /** For an ended entity that the client has never got. Returns undefined if the snapshot of `tick` lacks it. */
+  /** For an ended entity that was not in the client's view. Returns undefined if the snapshot of `tick` lacks it. */
   private unseenIn({ seat, sent }: ClientInterest, id: number, tick: number): Sight | undefined {
     const memory = this.history.find(tick)
     const at = memory === undefined ? -1 : this.placeOf(id, memory)
@@ -325,11 +342,11 @@ export class EventFilter implements EventSource {
     return this.setup.tables[this.setup.typeOf[at] ?? 0] as InterestTable
   }
 
-  private wasTold({ sent }: ClientInterest, id: number): boolean {
+  /** True if the entity was in view in the client's newest snapshot, even if it has waited for the byte budget. */
+  private wasInView({ sent }: ClientInterest, id: number): boolean {
     const memory = this.history.find(sent.newest)
     const at = memory === undefined ? -1 : this.placeOf(id, memory)
-    const n = sent.findNewest(at)
-    return n >= 0 && sent.isThere(n)
+    return sent.findNewest(at) >= 0
   }
 
   private placeOf(id: number, memory: Int32Array): number {
@@ -344,9 +361,9 @@ export class EventFilter implements EventSource {
   }
 
   /** Asks the game's own `hears` rule. This allocates an object for each event. */
-  private ask(viewer: ClientInterest, at: number): boolean {
+  private ask(viewer: ClientInterest, at: number, isSeen: boolean): boolean {
     const { rule, game } = this.setup
     const { name, values } = readEvent(game, this.ints, at)
-    return rule.hears?.(this.finder.rulesRoom, viewer.forRules, name, values) === true
+    return rule.hears?.(this.finder.rulesRoom, viewer.forRules, name, values, isSeen) === true
   }
 }

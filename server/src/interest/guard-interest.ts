@@ -31,16 +31,16 @@ function watch(errors: InterestErrors, name: InterestFunction, result: PromiseLi
 }
 
 /** `self` is the function's `this`. */
-export function guarded<A, B, C, D, Result>(
+export function guarded<A, B, C, D, E, Result>(
   errors: InterestErrors,
   name: InterestFunction,
-  run: (a: A, b: B, c: C, d: D) => Result,
+  run: (a: A, b: B, c: C, d: D, e: E) => Result,
   fallback: Result,
   self?: object,
-): (a: A, b: B, c?: C, d?: D) => Result {
-  return (a, b, c, d) => {
+): (a: A, b: B, c?: C, d?: D, e?: E) => Result {
+  return (a, b, c, d, e) => {
     try {
-      const result = run.call(self, a, b, c as C, d as D)
+      const result = run.call(self, a, b, c as C, d as D, e as E)
       catchRejection(errors, name, result)
       return result
     } catch (error) {

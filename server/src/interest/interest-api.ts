@@ -60,8 +60,7 @@ export interface InterestOf<S extends Shape, Room, Player> {
   readonly grid?: {
     /**
      * The entity types that give their owner vision. A player sees around all such entities that it owns. Set
-     * this or `center` if several types have a position. You may omit both only if the grid names `x` and `y`. If
-     * players then own several types, those that their steps spawn give no vision, and the others do.
+     * this or `center` if several types have a position.
      */
     readonly around?: readonly EntityName<S>[]
     /** The numeric field with an entity's first coordinate on the ground. Default: the x of its type's `position`. */
@@ -131,15 +130,18 @@ export interface InterestOf<S extends Shape, Room, Player> {
    * Returns whether a player gets this event. Without this function, a player gets these events:
    * - its own events, and those of the steps of entities that it sees
    * - other events, such as those of the rules, if it sees an entity that they name
-   * - if they name no entity: those within `leaveRadius`, and those without a position
+   * - if they name no entity: those without a position, and in a game without `visible` those within `radius`
    *
-   * An event has a position if it has the same position fields as an entity.
+   * An event has a position if it has the same position fields as an entity. `isSeen` is the answer of that list.
+   *
+   *     hears: (_room, _viewer, event, _fields, isSeen) => isSeen || event === 'thunder'
    */
   hears?(
     room: Room,
     viewer: Player,
     event: keyof S['events'] & string,
     fields: Readonly<Record<string, unknown>>,
+    isSeen: boolean,
   ): boolean
   /**
    * Bytes per second that snapshots to one player may take on average: at least 100, or `Infinity`. Updates that do

@@ -6,6 +6,7 @@ import type { CompiledGame, Simulation, SnapshotEncoder, SnapshotRing } from '@t
 import { DEFAULT_STALENESS_MS } from './compiled-interest.ts'
 import { CulledHitTargets } from './culled-hit-targets.ts'
 import { hiddenHitWarning } from './culled-hit-warning.ts'
+import type { MissCause } from './event-filter.ts'
 import { Interest } from './interest.ts'
 import type { UntypedInterest } from './interest-api.ts'
 import { InterestErrorLog, type InterestErrorOptions } from './interest-error-log.ts'
@@ -45,12 +46,10 @@ export function makeInterest(
     errors: new InterestErrorLog(world, options),
     watchedTicks,
   })
-  if (development)
+  if (development && rule.hears === undefined)
     interest.events.onMissed = missedEventWarning((message) =>
       log({ level: 'warn', event: 'hidden-event', message, room: id }),
     )
-  if (development)
-    interest.setup.seeing.warn = (message) => log({ level: 'warn', event: 'vision-undeclared', message, room: id })
   const targets = new CulledHitTargets(interest.setup, interest, history)
   sim.context.views = rule.hitsHidden === false ? interest : targets
   if (rule.hitsHidden === undefined && rule.visible !== undefined)
@@ -60,14 +59,19 @@ export function makeInterest(
   return interest
 }
 
+const MISSED: Readonly<Record<MissCause, string>> = {
+  'hidden entity':
+    'did not reach a player that it affects, because it comes from a hidden entity. If that player may know of it, decide in `interest.hears`, or let the rules emit it and name an entity that the player sees.',
+  'only a position':
+    'reached no player, because it has a position but no entity, and `interest.visible` may hide what is there. Emit it in the step of an entity, name one in an entityRef() field, or decide in `interest.hears`.',
+}
+
 /** Warns once for each kind of event. */
-function missedEventWarning(warn: (message: string) => void): (event: string) => void {
+function missedEventWarning(warn: (message: string) => void): (event: string, cause: MissCause) => void {
   const reported = new Set<string>()
-  return (event) => {
+  return (event, cause) => {
     if (reported.has(event)) return
     reported.add(event)
-    warn(
-      `events.${event} did not reach a player that it affects, because it comes from a hidden entity. If that player may know of it, decide in \`interest.hears\`, or let the rules emit it and name an entity that the player sees.`,
-    )
+    warn(`events.${event} ${MISSED[cause]}`)
   }
 }

@@ -73,7 +73,6 @@ export class VisibleSetFinder {
     this.centresFor = undefined
     this.seenFor = undefined
     const { ints } = world
-    this.setup.seeing.look(ints)
     this.links = world.game.attachments?.linksOf(world)
     this.anywhere.fill(0)
     for (const { first, index, plan, always } of tables) {
@@ -197,13 +196,13 @@ export class VisibleSetFinder {
 
   private takeOwned(seat: number): void {
     const { centres, grid } = this
-    const { seeing, typeOf } = this.setup
+    const { tables, typeOf } = this.setup
     const { starts, items } = this.owned
     const end = starts[seat + 1] ?? 0
     centres.clear()
     for (let n = starts[seat] ?? 0; n < end; n++) {
       const at = items[n] ?? 0
-      if (seeing.sees[typeOf[at] ?? 0] === 1) centres.addFrom(grid.x, grid.y, at)
+      if (tables[typeOf[at] ?? 0]?.sees) centres.addFrom(grid.x, grid.y, at)
     }
   }
 

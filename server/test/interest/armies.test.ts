@@ -27,7 +27,7 @@ function battle(units: readonly Place[], foes: readonly Place[], rule: Partial<U
   for (const foe of foes) Object.assign(world.spawn(0, world.takeId(), 2), foe)
   for (const { x, y } of units) Object.assign(world.spawn(1, world.takeId(), 1), { x, y })
   world.settle()
-  const grid = { x: 'x', y: 'y', radius: RADIUS, leaveRadius: LEAVE_RADIUS }
+  const grid = { radius: RADIUS, leaveRadius: LEAVE_RADIUS, ...(!rule.center && { around: ['unit'] }) }
   const setup = compileInterest(new SnapshotEncoder(game).layout, { grid, ...rule })
   const viewer = new ClientInterest(setup, 1, {}, 0)
   const had = foes.flatMap((_, at) => (at % 2 === 0 ? [at] : []))

@@ -8,7 +8,7 @@ import type { UntypedInterest } from '../../src/interest/interest-api.ts'
 import { TestServer } from '../raw-client.ts'
 import { InterestLab } from './interest-lab.ts'
 
-const grid = { x: 'x', y: 'y', radius: 250 }
+const grid = { radius: 250, around: ['mover', 'walker', 'leaf', 'stone'] }
 
 /** Returns what a seat may see of a snapshot, as one line of text for each entity. */
 function rowsOf({ game, encoder }: InterestLab, memory: Int32Array | undefined, seat: number): string {
@@ -178,7 +178,7 @@ describe('interest', () => {
           if (isBang && !there.has(by)) continue
           // An unowned score has no position, so the position of its event decides.
           const [x, y] = [3, 4].map((place) => (events.ints[at + place] ?? 0) / 16) as [number, number]
-          const isNear = lab.ownPlaces(client.seat).some((place) => Math.hypot(place.x - x, place.y - y) <= 290)
+          const isNear = lab.ownPlaces(client.seat).some((place) => Math.hypot(place.x - x, place.y - y) <= grid.radius)
           const emitter = lab.sim.world.find(by)
           const known = !isBang || ids.has(by) || (emitter?.type === 'score' && emitter.owner === 0 && isNear)
           expect(heard.has(eventsOf(lab, events, lab.tick)[k] ?? '')).toBe(known)

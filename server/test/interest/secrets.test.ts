@@ -57,7 +57,7 @@ const secretAt = (secret: number, tick: number) => (secret === 0 ? 0 : secret + 
 function rulesWith(secret: number): Rules<Vault> {
   let safe = 0
   return {
-    interest: { grid: { x: 'x', y: 'y', radius: 300 }, budgetBytesPerSecond: 600 },
+    interest: { grid: { around: ['agent'], radius: 300 }, budgetBytesPerSecond: 600 },
     onCreate(room) {
       safe = room.spawn('safe', { x: FAR, y: FAR, code: secret, key: secret }).id
       for (let n = 0; n < 4; n++) room.spawn('safe', { x: 100 * n, y: 200, code: n, key: secret })

@@ -6,8 +6,7 @@ import type { ProblemCollector } from './problem.ts'
 const PLACES: Readonly<Record<string, string>> = { 'effect-failed': 'rules.effects', 'room-failed': 'step' }
 
 /** Warnings about the game's code. Those about time are left out, because the check's time is virtual. */
-const WARNINGS: Readonly<Record<string, { readonly code: string; readonly where?: string }>> = {
-  'vision-undeclared': { code: 'UNDECLARED_VISION', where: 'rules.interest' },
+const WARNINGS: Readonly<Record<string, { readonly code: string }>> = {
   'hidden-event': { code: 'HIDDEN_EVENT' },
   'attribute-not-as-declared': { code: 'WRONG_ATTRIBUTE' },
   'attributes-nearly-full': { code: 'LIMIT_REACHED' },

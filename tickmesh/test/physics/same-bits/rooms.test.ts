@@ -60,7 +60,7 @@ const placesIn = (world) =>
 
 it.each([
   { feature: 'an input delay', join: { inputDelayTicks: 3 } },
-  { feature: 'interest', rules: { interest: { grid: { x: 'x', y: 'y', radius: 13 } } }, hidden: { weight: [] } },
+  { feature: 'interest', rules: { interest: { grid: { around: ['player'], radius: 13 } } }, hidden: { weight: [] } },
   { feature: 'a spectator', watches: true },
 ])(
   'with $feature, a screen shows the bodies where they come to rest on the server',

@@ -2,7 +2,7 @@
 import type { MakeFeature } from '../feature.ts'
 import { teamOf } from '../schema.ts'
 
-const GRID = { x: 'x', y: 'y', radius: 250, leaveRadius: 300 } as const
+const GRID = { around: ['hero'], radius: 250, leaveRadius: 300 } as const
 
 export const interest: MakeFeature = (stage) => ({
   rules: () => ({
