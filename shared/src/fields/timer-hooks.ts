@@ -63,6 +63,12 @@ export interface TimerReads {
   seenBySteps(entity: RowView, column: TimerColumn, tick: number): void
   /** True if other steps have seen the end in `tick`, or in the ticks that the running step has missed just before it. */
   wasSeenWithout(entity: RowView, column: TimerColumn, tick: number): boolean
+  /** Notes that the step of an entity, or `GAME_STEP`, was left out of a tick, or undone. */
+  stepMissed(id: number, tick: number): void
+  /** Notes that a step runs the ticks from `tick` on again. */
+  stepGoesBack(id: number, tick: number): void
+  /** While a command runs: the step that has sent it, for which `ranOut` answers. Otherwise 0. */
+  commandSender: number
   /** Set while the commands of a late tick run. The world then has the present tick. */
   late?: LateTimerClock | undefined
 }

@@ -20,8 +20,6 @@ import {
   type View,
   WATCHED,
 } from '@tickmesh/shared/internal'
-import type { Match } from '../match/match.ts'
-import type { RoomTimerReads } from '../match/room-timer-reads.ts'
 import type { CatchUpPace } from './catch-up-pace.ts'
 import { InputReaders } from './input-readers.ts'
 import type { OpenTicks } from './open-ticks.ts'
@@ -48,7 +46,6 @@ export class OpenTickGate implements StepGate {
   private readonly sim: Simulation
   readonly readers: InputReaders
   private readonly pace: CatchUpPace
-  private readonly timerReads: RoomTimerReads | undefined
   /** The open ticks to which the running step belongs, and its entity. */
   private running: OpenTicks | undefined = undefined
   private stepping: View | undefined = undefined
@@ -61,8 +58,7 @@ export class OpenTickGate implements StepGate {
   /** By seat. */
   private readonly backups: readonly OpenTicksBackup[]
 
-  constructor({ sim, timerReads }: Match, predictedTicks: PredictedTicks, pace: CatchUpPace) {
-    this.timerReads = timerReads
+  constructor(sim: Simulation, predictedTicks: PredictedTicks, pace: CatchUpPace) {
     this.pace = pace
     this.sim = sim
     this.predictedTicks = predictedTicks
@@ -176,7 +172,7 @@ export class OpenTickGate implements StepGate {
     const entity = open.list(type, view, this.presentTick)
     world.seal()
     open.prepare(entity, this.presentTick)
-    if (open.kind === 'postponed') return this.timerReads?.stepMissed(view.id, world.tick)
+    if (open.kind === 'postponed') return world.timerReads?.stepMissed(view.id, world.tick)
     // Journals lack the kind of a tick, so standbys and recordings get the result of a guess.
     if (open.kind === 'guessed') inputs.isRepeatable = false
     const onlyMoves = open.kind === 'guessed' && type.motion !== undefined
@@ -184,7 +180,7 @@ export class OpenTickGate implements StepGate {
     if (onlyMoves) this.guessMovement(open, entity)
     else if (hasRun) this.noteWritten(open)
     else this.undoWritten(entity)
-    if (!hasRun) this.timerReads?.stepMissed(view.id, world.tick)
+    if (!hasRun) world.timerReads?.stepMissed(view.id, world.tick)
     world.seal()
     if (open.noteStep(entity, world.tick) && !open.isCatchingUp) this.pace.show(entity, world.tick)
   }

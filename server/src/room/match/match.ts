@@ -61,8 +61,6 @@ export class Match {
   readonly history: WorldHistory
   readonly lifetimes: HistoryLifetimes
   readonly origins: ShotOriginValidator
-  /** Undefined in a game without `timer` fields. */
-  readonly timerReads: RoomTimerReads | undefined
   private readonly releases: ReleaseLog | undefined
   readonly random: SeededRandom
   readonly attributes: AttributeSet
@@ -108,8 +106,7 @@ export class Match {
     this.sim.world.mixesKeys = development
     // Commands run after the steps, when the world has the room's tick.
     if (game.entities.some(({ timers }) => timers))
-      this.timerReads = new RoomTimerReads(this.sim, () => this.inTick && this.sim.world.tick === this.tick)
-    this.sim.world.timerReads = this.timerReads
+      this.sim.world.timerReads = new RoomTimerReads(this.sim, () => this.inTick && this.sim.world.tick === this.tick)
     this.sim.world.blocks?.keepFor(this.history.capacity)
     this.stepper = syncTest ? new SyncTest(this.sim) : this.sim
     this.origins = new ShotOriginValidator(this)

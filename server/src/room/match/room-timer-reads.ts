@@ -25,7 +25,6 @@ interface TickRange {
 export class RoomTimerReads implements TimerReads {
   hasReadTimeLeft = false
   late: LateTimerClock | undefined = undefined
-  /** While a command runs: the step that has sent it, which it asks for. Otherwise 0. */
   commandSender = 0
   readonly #sim: Simulation
   readonly #isInCommands: () => boolean
@@ -74,7 +73,6 @@ export class RoomTimerReads implements TimerReads {
     return missed !== undefined && missed.to === tick - 1 && missed.from <= missedTick && missedTick <= missed.to
   }
 
-  /** Notes that a step was left out of a tick, or undone. */
   stepMissed(id: number, tick: number): void {
     this.#forgetOld(tick)
     const missed = this.#missed.get(id)
@@ -83,7 +81,6 @@ export class RoomTimerReads implements TimerReads {
     missed.to = tick
   }
 
-  /** Notes that a step runs the ticks from `tick` on again. */
   stepGoesBack(id: number, tick: number): void {
     const missed = this.#missed.get(id)
     if (missed !== undefined) missed.to = Math.min(missed.to, tick - 1)

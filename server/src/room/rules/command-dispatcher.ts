@@ -58,8 +58,8 @@ export class CommandDispatcher {
 
   /** Calls the game's server code for each command of this tick. Call this after the steps, in their transaction. */
   run(): void {
-    const { sim, timerReads } = this.match
-    const { commands } = sim
+    const { commands, world } = this.match.sim
+    const { timerReads } = world
     this.inCommands = true
     try {
       if (this.events.length > 0) this.emitQueued()

@@ -76,7 +76,7 @@ export class LateTickRunner {
     this.commands = commands
     this.pace = new CatchUpPace(match.sim, rules, commands, maxWaitMs)
     const predictedTicks = new PredictedTicks(match.sim, match.history, match.origins.pathTicks)
-    this.gate = new OpenTickGate(match, predictedTicks, this.pace)
+    this.gate = new OpenTickGate(match.sim, predictedTicks, this.pace)
     this.reads = new LateReads(match, this.gate, maxWaitMs)
     this.counts = new Int32Array(match.game.entities.length)
     match.origins.latePath = (entity, tick) => this.pathOf(entity, tick)
@@ -143,7 +143,7 @@ export class LateTickRunner {
     pace.start(open, fromTick - 1)
     for (let i = 0; i < open.count; i++) {
       const entity = open.entities[i] as SavedEntity
-      match.timerReads?.stepGoesBack(entity.view.id, Math.max(fromTick, entity.fromTick))
+      sim.world.timerReads?.stepGoesBack(entity.view.id, Math.max(fromTick, entity.fromTick))
     }
     for (let tick = fromTick; tick < presentTick && !match.isOver; tick++) {
       sim.inputs.clear()
@@ -219,7 +219,7 @@ export class LateTickRunner {
     const isDropped = laterWrites?.isDropped === true || this.reads.isDropped
     for (let i = 0; isDropped && i < open.count; i++) {
       const { view, fromTick } = open.entities[i] as SavedEntity
-      if (fromTick <= tick) match.timerReads?.stepMissed(view.id, tick)
+      if (fromTick <= tick) sim.world.timerReads?.stepMissed(view.id, tick)
     }
     return !isDropped
   }

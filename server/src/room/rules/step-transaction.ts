@@ -59,7 +59,7 @@ export class StepTransaction {
     this.presses = new PressFilter(sim, parts.players)
     this.#culprits = new CulpritFilter(sim, (entity, seat) => {
       this.presses.noteFrozen(entity, seat, sim.world.tick)
-      parts.match.timerReads?.stepMissed(entity, sim.world.tick)
+      sim.world.timerReads?.stepMissed(entity, sim.world.tick)
     })
     parts.events.onThrow = (failed) => this.#threw(failed)
     sim.context.onThrow = (error) => {
