@@ -33,7 +33,7 @@ function outboxPanel(skip) {
       'All effects are due now, except those that are parked for another reason than a crash.',
     )
   const heads = ['Effect', 'State', 'Age', 'Attempts', '', 'Data and last error']
-  const content = html`${table(heads, effects.map(rowOf), { id: 'outbox', empty: 'No effect waits in the database.' })}
+  const content = html`${table(heads, effects.map(rowOf), { id: 'outbox', empty: 'No effect waits in the outbox.' })}
     <p class="row">${turn('Older', skip - PAGE_EFFECTS, skip === 0)}${turn('Newer', skip + PAGE_EFFECTS, effects.length < PAGE_EFFECTS)}
       ${button('Retry all', retryAll, { needs: 'change', disabled: totals?.pending === 0 })}</p>`
   const note = totals && `${count(totals.pending)} pending, of which ${count(totals.parked)} parked. The oldest first.`

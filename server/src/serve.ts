@@ -14,6 +14,7 @@ import { DEFAULT_LIMITS, type Limits, limitsAddresses } from './connections/limi
 import { directUrl } from './connections/listen-url.ts'
 import { originRoute } from './connections/origin-check-route.ts'
 import type { ServerDatabase } from './database/server-database.ts'
+import type { ServerOutbox } from './database/server-outbox.ts'
 import { RequestEchoRoute } from './doctor/request-echo-route.ts'
 import { processVariable } from './env/normalize-setting.ts'
 import { betweenTickWorkOf } from './host/between-tick-work.ts'
@@ -50,7 +51,13 @@ import type { Rules } from './room/api/rules-api.ts'
 import { ServerBans } from './server-bans.ts'
 import { type Server, type ServerParts, serverOf } from './server-handle.ts'
 import { checkRegion } from './settings/check-region.ts'
-import { crashDirOf, givenUpEffectsFileOf, journalDirOf } from './settings/journal-dir.ts'
+import {
+  crashDirOf,
+  givenUpEffectsFileOf,
+  journalDirOf,
+  keepsOutboxFile,
+  outboxFileOf,
+} from './settings/journal-dir.ts'
 import { serverNeedsDatabase } from './settings/needs-database.ts'
 import { refuseUnknownOptions } from './settings/refuse-unknown-options.ts'
 import type { InnerOptions, ServeOptions } from './settings/serve-options.ts'
@@ -109,7 +116,7 @@ async function assemble<S extends Shape>(
   const { keepPast } = dashboard
   const certificate = tls && app === undefined ? await CertificateRenewal.open(tls, log) : undefined
   const rooms = await openRooms(game, rules, options, { log, limits, development, opened, keepPast })
-  const { host, cluster, kept, ownLobby, database, bans, accounts, record, accept, parking } = rooms
+  const { host, cluster, kept, ownLobby, database, outbox, bans, accounts, record, accept, parking } = rooms
   const expectsReturns = (): boolean => host.expectsReturns
   const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
   let isClosed = false
@@ -151,7 +158,7 @@ async function assemble<S extends Shape>(
   const routes = [...operations.routes, rtc.take, originRoute(path, guard), new RequestEchoRoute(path, options).take]
   const lobby = () => cluster?.operator.lobby ?? ownLobby?.lobby
   const shown = { log, lines, database, bans, accounts, record, lobby, chores, keeper: kept?.hostOptions.keeper }
-  routes.push(dashboard.open({ ...shown, host: host as unknown as RoomHost, shard: cluster, url: () => url() }))
+  routes.push(dashboard.open({ ...shown, outbox, host: host as unknown as RoomHost, shard: cluster, url: () => url() }))
   const { knock, ask } = admissionOf(guard, operations)
   let carrier = 'other'
   const findFile = cluster?.pages.findFile
@@ -219,6 +226,8 @@ async function openRooms<S extends Shape>(
   const files = recording === undefined ? undefined : new MatchRecordingFiles(recording.dir, log, options.retention)
   const kept = await keptOf(options, game, { database, log, host: () => host as unknown as RoomHost })
   opened.push(kept)
+  const outbox = await outboxOf(options, allRules, database, log)
+  opened.push({ close: async () => outbox?.file?.outbox.close(0) })
   const crashDir = crashDirOf(options)
   const crashFolder = crashDir === undefined ? undefined : new CrashFolder(crashDir, log)
   const parking = new ClientParking(options.parkAfterMs, log)
@@ -232,6 +241,7 @@ async function openRooms<S extends Shape>(
     ...headroom,
     timer: new RealTickTimer(),
     saves: database?.saves,
+    outboxFile: outbox?.file,
     rewindsRooms: true,
     crashFolder,
     lacksWebRtc: options.webrtc === undefined,
@@ -268,6 +278,7 @@ async function openRooms<S extends Shape>(
     kept,
     ownLobby,
     database,
+    outbox,
     bans,
     files,
     crashFolder,
@@ -292,7 +303,7 @@ function wrappedLink(link: Link, wrapLink: InnerOptions['wrapLink'], log: Log): 
 
 /** What health checks and metrics read of the rooms. */
 function watchedOf<S extends Shape>(
-  { host, parking, cluster, kept, database }: Awaited<ReturnType<typeof openRooms<S>>>,
+  { host, parking, cluster, kept, database, outbox }: Awaited<ReturnType<typeof openRooms<S>>>,
   options: InnerOptions,
   log: Log,
 ) {
@@ -303,7 +314,8 @@ function watchedOf<S extends Shape>(
     keepsMatches: options.keepMatches === true && (kept ?? cluster) !== undefined,
     unsavedRooms: kept?.unsavedRooms,
     saves: database?.saves,
-    outbox: database?.outboxGauge,
+    outbox: outbox?.gauge,
+    outboxFile: outbox?.file?.outbox,
     paths: { journals: journalDirOf(options), database: database?.file, recordings: options.record?.dir },
     sharedPort: options.sharedPort,
     awaitHooks: (leftMs: number) => awaitHooks(host.runner.rooms.values(), outsideWorld().timer, leftMs),
@@ -448,6 +460,19 @@ function outsideWorld() {
 async function databaseOf(options: InnerOptions, log: Log, mayAct: () => boolean): Promise<ServerDatabase> {
   const { openDatabase } = await import('./database/server-database.ts')
   return openDatabase(options, { log, mayAct, ...outsideWorld() })
+}
+
+/** The code of the outbox is loaded only here and with the database, because many games have no effects. */
+async function outboxOf(
+  options: InnerOptions,
+  allRules: readonly object[],
+  database: ServerDatabase | undefined,
+  log: Log,
+): Promise<ServerOutbox | undefined> {
+  if (database === undefined && !allRules.some((rules) => 'effects' in rules)) return undefined
+  const { openOutbox } = await import('./database/server-outbox.ts')
+  const path = keepsOutboxFile(options) ? outboxFileOf(options) : undefined
+  return openOutbox({ database, path, origin: options.cluster?.name ?? '', log, ...outsideWorld() })
 }
 
 /** The code that keeps a single server's matches is loaded only here. */

@@ -54,11 +54,11 @@ it.each(['rejects', 'throws later'])('a room whose tick %s ends alone after cras
 
 // In CI, blame.test.ts checks this in virtual time.
 if (rounds(0, 1) > 0)
-  it('an effect that exits after an await is given up after crash 2, and its match resumes', async () => {
+  it('an effect that exits after an await is parked after crash 2, and its match resumes', async () => {
     const { start } = machine()
     for (let crash = 0; crash < 2; crash++) expect(await start('an async effect', 'exits').ended).toBe(1)
     const { text } = start('an async effect', 'exits')
-    await soon(text).toMatch(/effects-given-up bad .*crashed the server/)
+    await soon(text).toMatch(/effect-parked bad .*crashed the server/)
     expect(text()).toContain('2 of 2 matches')
   })
 

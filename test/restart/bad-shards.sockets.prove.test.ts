@@ -85,11 +85,11 @@ it.each([
   { place: 'an effect', fault: 'exits', crashes: 1 },
   { place: 'an async effect', fault: 'hangs', crashes: ASYNC_CRASHES },
 ])(
-  '$place that $fault is given up after crash $crashes, and its match continues',
+  '$place that $fault is parked after crash $crashes, and its match continues',
   async ({ place, fault, crashes }) => {
     const { good, bad, text, faults } = await cluster(place, fault)
     bad.request('sabotage', {}).catch(() => {})
-    await soon(text).toMatch(/effects-given-up .*crashed the server/)
+    await soon(text).toMatch(/effect-parked .*crashed the server/)
     await Promise.all([ping(good), ping(bad)])
     expect([faults(), text().includes('disposed')]).toEqual([crashes, false])
   },

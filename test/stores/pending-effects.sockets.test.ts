@@ -111,9 +111,15 @@ it('a server without a database counts the effects of its rooms', async () => {
   onTestFinished(() => client.leave())
   await expect.poll(async () => (await metrics())['oldest_seconds rooms']).toBeGreaterThan(0)
   expect(await call('effects.rooms', {})).toMatchObject([{ result: { pending: 1, oldest: [{ name: 'pay' }] } }])
-  expect(await call('effects', {})).toBeNull()
+  expect(await call('effects', {})).toMatchObject({ effects: [] })
   finish()
-  await expect.poll(metrics).toEqual({ 'pending rooms': 0, 'oldest_seconds rooms': 0, parked: 0 })
+  await expect.poll(metrics).toEqual({
+    'pending rooms': 0,
+    'oldest_seconds rooms': 0,
+    'pending outbox': 0,
+    'oldest_seconds outbox': 0,
+    parked: 0,
+  })
 })
 
 it('the metrics of an idle server let a serverless database sleep, and the oldest effect still ages', async () => {

@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { NetError } from '@tickmesh/shared'
-import { bare, processVariable, withHome, withMeantNames } from '../env/normalize-setting.ts'
+import { bare, isUnderTest, processVariable, withHome, withMeantNames } from '../env/normalize-setting.ts'
 import { A_VARIABLE, whyNoPath } from '../env/validate-path.ts'
 import { DEFAULT_DATABASE } from './default-database.ts'
 import { isUrl } from './thread-messages.ts'
@@ -69,9 +69,7 @@ export function serverDatabaseLocation({ database, supervisorFolder, isUnderDev 
   if (database !== undefined) return { where: readDatabase(database) }
   const doubt = unusedOffer(supervisorFolder)
   if (doubt === undefined) return { where: DEFAULT_DATABASE }
-  // Vitest and Jest set the first variable, and `node --test` sets the second.
-  const isTest = processVariable('NODE_ENV') === 'test' || processVariable('NODE_TEST_CONTEXT') !== ''
-  if (isUnderDev || isTest) return { where: DEFAULT_DATABASE, doubt }
+  if (isUnderDev || isUnderTest()) return { where: DEFAULT_DATABASE, doubt }
   throw new NetError('BAD_ARGUMENT', doubt.problem, doubt.remedy)
 }
 

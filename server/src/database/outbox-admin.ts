@@ -2,6 +2,7 @@
 import { NetError } from '@tickmesh/shared'
 import { parseJson } from '@tickmesh/shared/internal'
 import { PackedAnswer } from '../room/effects/packed-answer.ts'
+import type { Requests } from '../store/database.ts'
 import type { OutboxEntry } from '../store/outbox-api.ts'
 import { type AccountContext, checked } from './account-context.ts'
 
@@ -64,6 +65,16 @@ export function outboxAdmin({ database, record }: Pick<AccountContext, 'database
       const done = { by, action: 'effects.drop', account: effect.account, detail: `${effect.name} ${effect.id}` }
       await record.add(done, { ...done, detail: `${done.detail} ${JSON.stringify(effect.data)}` })
       return effect
+    },
+  }
+}
+
+/** Sends an operator's requests to the database's outbox and to the file. Each of these requests returns a list. */
+export function bothOutboxes(places: readonly Requests[]): Requests {
+  return {
+    async request(name, given) {
+      const lists = await Promise.all(places.map((place) => place.request(name, given)))
+      return lists.flat() as (typeof lists)[number]
     },
   }
 }

@@ -20,7 +20,6 @@ import { operatorRequests } from './admin-requests.ts'
 import { databaseName, type PlaceOptions, serverDatabaseLocation } from './database-location.ts'
 import { GuestVisits } from './guest-visits.ts'
 import { dialStore, openStore } from './open-store.ts'
-import { OutboxGauge } from './outbox-gauge.ts'
 import { dailyPruning } from './prune-guests.ts'
 import { isUrl, NOT_MIGRATED, type Warn } from './thread-messages.ts'
 
@@ -47,9 +46,8 @@ export interface ServerDatabase {
   readonly issuers: ReadIssuers
   /** Their failures do not mark the database as away. */
   readonly operatorRequests: Requests
-  readonly outboxGauge: OutboxGauge
-  /** Call this after an operator has retried or dropped effects. */
-  outboxChanged(): void
+  /** How many requests the database has answered. Undefined if it never sleeps. */
+  readonly answered: (() => number) | undefined
   /** The size of an SQLite file with its log. Undefined for other databases. */
   fileBytes(): number | undefined
   /** Call this after the last saves. */
@@ -76,16 +74,10 @@ export async function openDatabase(
   const origin = shard === undefined ? undefined : inRegion(shard, region)
   const saves = new Saves({ ...parts, store, passesWorlds, onVisit, region, origin, isVolatile: where === 'memory' })
   const database = operatorRequests(store, parts.timer)
-  const answered = isUrl(where) ? () => store.answered ?? 0 : undefined
-  const outboxGauge = new OutboxGauge({ database, answered, nowMs: () => parts.timer.nowMs() })
   return {
     saves,
     operatorRequests: database,
-    outboxGauge,
-    outboxChanged() {
-      outboxGauge.forget()
-      saves.outbox.lookAgain()
-    },
+    answered: isUrl(where) ? () => store.answered ?? 0 : undefined,
     file: isUrl(where) || where === 'memory' ? undefined : resolve(options.supervisorFolder ?? '', where),
     shared: isUrl(where) ? store : undefined,
     openAccounts({ bans, runner }, record, keeper) {

@@ -37,3 +37,8 @@ export function decodedText(bytes: Uint8Array): string {
   const mark = ((bytes[0] ?? 0) << 8) | (bytes[1] ?? 0)
   return new TextDecoder(mark === 0xfffe ? 'utf-16le' : mark === 0xfeff ? 'utf-16be' : 'utf-8').decode(bytes)
 }
+
+/** Vitest and Jest set the first variable, and `node --test` sets the second. */
+export function isUnderTest(): boolean {
+  return processVariable('NODE_ENV') === 'test' || processVariable('NODE_TEST_CONTEXT') !== ''
+}

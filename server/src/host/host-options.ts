@@ -7,7 +7,9 @@ import type { Authenticate } from '../connections/authentication.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import type { RoomDirectory } from '../connections/room-directory.ts'
 import type { TicketKeys } from '../connections/tickets.ts'
+import type { Outbox } from '../features/outbox/outbox.ts'
 import type { Recording } from '../features/recording/journal-recorder.ts'
+import type { SavingGame } from '../features/saves/saved-fields.ts'
 import type { Saves } from '../features/saves/saves.ts'
 import { type SpectatorLimits, spectatorLimits } from '../features/spectators/spectator-limits.ts'
 import type { GameplayCounters } from '../log/gameplay-counters.ts'
@@ -15,6 +17,7 @@ import type { Log } from '../log/log-line.ts'
 import type { GameWithRules } from '../room/api/game-with-rules.ts'
 import type { StandbyBackup } from '../room/backup/standby-backup.ts'
 import type { CrashBlame } from '../room/effects/effect-calls.ts'
+import type { EffectDispatcher } from '../room/effects/effect-dispatcher.ts'
 import type { StandbyStream } from '../room/match/standby-stream.ts'
 import type { LoginCheck } from '../store/account-resolver.ts'
 import type { LogHistogram } from '../tick/log-histogram.ts'
@@ -174,6 +177,10 @@ export interface HostOptions {
   readonly isEdited?: boolean
   /** @internal Under `tickmesh dev --crash`. */
   readonly crashReplay?: ReplayedMatch | undefined
+  /** @internal Keeps the effects that neither a database nor a journal has. Only `serve` passes it. */
+  readonly outboxFile?:
+    | { readonly outbox: Outbox; open(dispatcher: EffectDispatcher, games: readonly SavingGame[]): void }
+    | undefined
   /** @internal Keeps the last good state of rooms that fail. */
   readonly crashFolder?: CrashKeeper | undefined
   /** @internal */

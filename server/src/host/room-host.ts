@@ -265,8 +265,13 @@ export class RoomHost<S extends Shape = Shape> {
    * exits.
    */
   async finished(effectsMs = 0): Promise<void> {
+    const { saves, outboxFile, timer } = this.options
+    const maxMs = Math.max(MIN_WAIT_MS, effectsMs)
+    const untilMs = timer.nowMs() + maxMs
+    outboxFile?.outbox.beginStop()
     const roomsDone = this.runner.unfinished.finished(effectsMs)
-    await Promise.all([roomsDone, this.options.saves?.close(Math.max(MIN_WAIT_MS, effectsMs), roomsDone)])
+    const fileDone = outboxFile && roomsDone.then(() => outboxFile.outbox.close(untilMs))
+    await Promise.all([roomsDone, saves?.close(maxMs, roomsDone), fileDone])
   }
 }
 

@@ -121,7 +121,10 @@ export class RoomRunner {
     this.dispatcher.calls.crashes = crashes
     this.dispatcher.clock = { wallMs: options.wallMs ?? (() => timer.nowMs()), clusterMs: options.clusterMs }
     // The replay of a crash must deliver nothing.
-    if (options.crashReplay === undefined) options.saves?.openOutbox(this.dispatcher)
+    if (options.crashReplay === undefined) {
+      options.saves?.openOutbox(this.dispatcher)
+      options.outboxFile?.open(this.dispatcher, parts.games.all)
+    }
     this.settings = roomSettings(options)
     this.unfinished = new ClosingRooms(timer, parts.log)
     this.formerFeeds = new DrainingSpectatorFeeds(timer, this.rooms)

@@ -18,6 +18,7 @@ export const ENDED_LEVEL = '-level'
 const LENT = '-lent'
 export const CRASH = '.crash'
 export const GIVEN_UP_EFFECTS = 'given-up-effects.jsonl'
+export const OUTBOX = '.outbox'
 /** With `--shards`, each shard has such a folder in the journal folder. */
 export const SHARD_FOLDER = /^shard-\d+$/
 export const CRASH_COUNTS = 'server'
@@ -25,7 +26,7 @@ export const CRASH_COUNTS = 'server'
 /** Patterns as in `.gitignore`. These names are private wherever they are. */
 export const JOURNAL_FILES = [
   ...[ENDING, BESIDE, ENDING + ASIDE, NEXT_LEVEL, LEVEL + ASIDE, FINISHED].map((ending) => `*${ending}`),
-  ...[ENDED, ENDED + ENDED_LEVEL, ENDED + LENT, CRASH].map((ending) => `*${ending}`),
+  ...[ENDED, ENDED + ENDED_LEVEL, ENDED + LENT, CRASH, OUTBOX, `${OUTBOX}.new`].map((ending) => `*${ending}`),
   GIVEN_UP_EFFECTS,
 ]
 

@@ -9,7 +9,7 @@ const MAX_WAIT_MS = 500
 
 export interface EffectsSource {
   readonly runner: Pick<RoomRunner, 'recovery' | 'loop'>
-  /** Undefined on a server without a database. */
+  /** Undefined on a server without an outbox. */
   readonly outbox: Pick<OutboxGauge, 'read' | 'last'> | undefined
 }
 

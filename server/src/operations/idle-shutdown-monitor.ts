@@ -15,6 +15,7 @@ export interface IdleServer {
   readonly parking?: ClientParking
   /** Whether the next server resumes the matches, so that a drain need not wait for them. */
   readonly keepsMatches?: boolean
+  readonly outboxFile?: Pick<Saves['outbox'], 'isBusy'> | undefined
   readonly saves?: Pick<Saves, 'unsavedRooms' | 'database' | 'outbox'> | undefined
 }
 
@@ -44,11 +45,11 @@ export class IdleShutdownMonitor {
   }
 
   #hasWork(): boolean {
-    const { host, saves } = this.#server
+    const { host, saves, outboxFile } = this.#server
     const { rooms, unfinished } = host.runner
     // The shutdown saves, but would give up on a database that is away.
     if (saves?.database.problem !== undefined && rooms.size + saves.unsavedRooms > 0) return true
-    if (!unfinished.isEmpty || saves?.outbox.isBusy === true) return true
+    if (!unfinished.isEmpty || saves?.outbox.isBusy === true || outboxFile?.isBusy === true) return true
     return [...rooms.values()].some(({ parts, lifecycle }) => parts.effects.size + lifecycle.calls.running > 0)
   }
 }

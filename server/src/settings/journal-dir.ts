@@ -1,5 +1,6 @@
-import { join } from 'node:path'
-import { DEFAULT_JOURNAL_DIR, GIVEN_UP_EFFECTS } from '../journal/file-names.ts'
+import { basename, dirname, join } from 'node:path'
+import { isUnderTest } from '../env/normalize-setting.ts'
+import { DEFAULT_JOURNAL_DIR, GIVEN_UP_EFFECTS, OUTBOX, SHARD_FOLDER } from '../journal/file-names.ts'
 import type { InnerOptions, ServeOptions } from './serve-options.ts'
 
 /** The folder for journals, or undefined if the server writes none. */
@@ -13,6 +14,23 @@ export function journalDirOf({
 
 export function givenUpEffectsFileOf(options: ServeOptions): string {
   return join(journalDirOf(options) ?? options.matchesDir ?? DEFAULT_JOURNAL_DIR, GIVEN_UP_EFFECTS)
+}
+
+/** The shards of a machine share the file, so that it outlasts a change of their number. */
+export function outboxFileOf(options: InnerOptions): string {
+  const { matchesDir, cluster, isUnderDev } = options
+  const dir =
+    journalDirOf(options) ?? matchesDir ?? (cluster?.dataDir ? join(cluster.dataDir, 'journals') : DEFAULT_JOURNAL_DIR)
+  // `dev` must not call the effects of a production server in the same folder, nor leave it any.
+  return join(
+    SHARD_FOLDER.test(basename(dir)) ? dirname(dir) : dir,
+    `${isUnderDev === true ? 'dev' : 'effects'}${OUTBOX}`,
+  )
+}
+
+/** A test must not leave effects to the next test or to a real server, unless it names a folder. */
+export function keepsOutboxFile(options: ServeOptions): boolean {
+  return !isUnderTest() || (journalDirOf(options) ?? options.matchesDir ?? options.cluster?.dataDir) !== undefined
 }
 
 /** The folder for crash files. A server of your own that writes no journals keeps those only if it has `matchesDir`. */

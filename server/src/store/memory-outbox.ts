@@ -1,4 +1,4 @@
-/** The outbox of the store in memory. */
+/** The outbox of the store in memory, and of `OutboxFile`. */
 import {
   type Claim,
   type ClaimedEffect,
@@ -12,7 +12,7 @@ import {
   PARKED_LOOK_MS,
 } from './outbox-api.ts'
 
-interface Row {
+export interface OutboxRow {
   effect: OutboxEffect
   state: OutboxEntry['state'] | 'finished'
   readonly origin: string
@@ -28,21 +28,22 @@ interface Row {
   answer?: string
 }
 
-const isActive = ({ state }: Row) => state === 'waiting' || state === 'running'
-const isPending = (row: Row) => isActive(row) || row.state === 'parked'
-const isRetriedWithAll = ({ state, parkedBecause }: Row) =>
+const isActive = ({ state }: OutboxRow) => state === 'waiting' || state === 'running'
+export const isPending = (row: OutboxRow) => isActive(row) || row.state === 'parked'
+const isRetriedWithAll = ({ state, parkedBecause }: OutboxRow) =>
   state === 'waiting' || (state === 'parked' && parkedBecause === 'crash')
-const isOrdered = ({ effect }: Row) => effect.key !== undefined && effect.owner === undefined
-const claimedOf = ({ effect, attempts, crashes }: Row): ClaimedEffect => ({ ...effect, attempts, crashes })
+const isOrdered = ({ effect }: OutboxRow) => effect.key !== undefined && effect.owner === undefined
+const claimedOf = ({ effect, attempts, crashes }: OutboxRow): ClaimedEffect => ({ ...effect, attempts, crashes })
 
 export class MemoryOutbox {
   /** The oldest comes first. */
-  readonly #rows = new Map<string, Row>()
+  readonly #rows: Map<string, OutboxRow>
   readonly #nowMs: () => number
   readonly #isHeld: (owner: string) => boolean
 
   /** `isHeld`: whether a living save session holds this row. */
-  constructor(nowMs: () => number, isHeld: (owner: string) => boolean) {
+  constructor(nowMs: () => number, isHeld: (owner: string) => boolean, rows = new Map<string, OutboxRow>()) {
+    this.#rows = rows
     this.#nowMs = nowMs
     this.#isHeld = isHeld
   }
@@ -97,7 +98,8 @@ export class MemoryOutbox {
       return rows.filter(isPending).map(({ effect }) => effect.id)
     },
     hurryEffects: ({ games, ids, keys, isAll }) => {
-      const isNamed = ({ effect: { id, key } }: Row) => ids.includes(id) || (key !== undefined && keys.includes(key))
+      const isNamed = ({ effect: { id, key } }: OutboxRow) =>
+        ids.includes(id) || (key !== undefined && keys.includes(key))
       const rows = this.#pending(games).filter((row) => isActive(row) && isNamed(row))
       for (const row of isAll ? this.#pending(games) : rows)
         if (row.state === 'waiting') row.dueMs = Math.min(row.dueMs, this.#nowMs())
@@ -195,7 +197,7 @@ export class MemoryOutbox {
     const nowMs = this.#nowMs()
     this.#rows.delete(effect.id)
     if (effect.key !== undefined) effect.version ??= Math.round(nowMs * 1000)
-    const row: Row = { effect, origin, state: 'waiting', addedMs: nowMs, dueMs: nowMs, attempts: 0, crashes: 0 }
+    const row: OutboxRow = { effect, origin, state: 'waiting', addedMs: nowMs, dueMs: nowMs, attempts: 0, crashes: 0 }
     const claimed = claim && {
       state: 'running' as const,
       claimer: claim.claimer,
@@ -205,12 +207,12 @@ export class MemoryOutbox {
     this.#rows.set(effect.id, { ...row, ...claimed, ...parked })
   }
 
-  #pending(games?: readonly string[]): Row[] {
+  #pending(games?: readonly string[]): OutboxRow[] {
     return [...this.#rows.values()].filter((row) => isPending(row) && (games?.includes(row.effect.game) ?? true))
   }
 
   /** Returns the effects that are parked now. */
-  #expireLeases({ games, claimer }: Claim): Row[] {
+  #expireLeases({ games, claimer }: Claim): OutboxRow[] {
     const expired = this.#pending(games).filter(({ state, dueMs }) => state === 'running' && dueMs <= this.#nowMs())
     for (const row of expired) {
       if (row.claimer !== claimer) row.crashes++
@@ -221,8 +223,8 @@ export class MemoryOutbox {
   }
 
   /** Finishes the effects that newer ones replace, and returns those that may be claimed. */
-  #due(games: readonly string[]): Row[] {
-    const slotOf = ({ effect }: Row) => JSON.stringify([effect.name, effect.key])
+  #due(games: readonly string[]): OutboxRow[] {
+    const slotOf = ({ effect }: OutboxRow) => JSON.stringify([effect.name, effect.key])
     const ordered = this.#pending(games).filter(isOrdered)
     /** For each name, key and origin, the highest version of the rows that were added later. */
     const later = new Map<string, number>()
@@ -233,10 +235,10 @@ export class MemoryOutbox {
       if (isActive(row)) later.set(slotOf(row) + row.origin, Math.max(highest, version))
     }
     // Each key goes to the effect that runs, or else to the oldest.
-    const first = new Map<string, Row>()
+    const first = new Map<string, OutboxRow>()
     for (const row of ordered.filter(isActive))
       if (row.state === 'running' || !first.has(slotOf(row))) first.set(slotOf(row), row)
-    const isFree = (row: Row) =>
+    const isFree = (row: OutboxRow) =>
       row.effect.owner === undefined ? (first.get(slotOf(row)) ?? row) === row : !this.#isHeld(row.effect.owner)
     const nowMs = this.#nowMs()
     return this.#pending(games)
@@ -244,7 +246,7 @@ export class MemoryOutbox {
       .sort((a, b) => a.dueMs - b.dueMs)
   }
 
-  #finish(row: Row | undefined, answer?: string, isDropped = false): void {
+  #finish(row: OutboxRow | undefined, answer?: string, isDropped = false): void {
     if (row === undefined || !isPending(row)) return
     const { id, key, owner } = row.effect
     // A late report of its call must not release a parked answer.

@@ -4,6 +4,7 @@ import type { LogLine } from '../../src/log/log-line.ts'
 import { ReplicaStateTables } from '../../src/room/backup/replica-state-tables.ts'
 import { unpackNotes } from '../../src/room/backup/state-change-codec.ts'
 import { EffectDispatcher } from '../../src/room/effects/effect-dispatcher.ts'
+import type { EffectOutbox } from '../../src/room/effects/effect-outbox.ts'
 import { EFFECTS } from '../../src/room/effects/replicated-side-effects.ts'
 import { SideEffectQueue } from '../../src/room/effects/side-effect-queue.ts'
 import type { ResumeContext } from '../../src/room/state/replicated-state-api.ts'
@@ -161,6 +162,22 @@ describe('an effect', () => {
     expect(ended).toEqual([])
     server.host.runner.unfinished.makeWay('main')
     expect([ended, server.lines.at(-1)?.event]).toEqual([['main'], 'effects-unprotected'])
+  })
+
+  it('goes into the outbox file at a stop unless a journal has it, and is parked if a standby may overtake it', () => {
+    const heirs = [undefined, 'outbox', 'standbys', 'journal', 'save', 'world'] as const
+    const kept = heirs.map((heir) => {
+      const effectKeys = new EffectDispatcher()
+      const effects = new SideEffectQueue({ a() {} }, { id: 'r', publicSeed: 1, log() {}, effectKeys })
+      for (const key of [undefined, 'ann']) effects.add(1, 'a', NO_DATA, key)
+      const rows: string[] = []
+      const keep: EffectOutbox['keep'] = ({ pending, whyParked }) =>
+        void rows.push(...pending().map((effect) => whyParked(effect) ?? 'waits'))
+      effectKeys.file = { keep } as EffectOutbox
+      effects.leave(() => heir)
+      return rows.join()
+    })
+    expect(kept).toEqual(['waits,waits', 'waits,waits', 'waits,stale', '', '', ''])
   })
 
   it('succeeds when the database comes back minutes after the room has ended', async () => {

@@ -1,12 +1,23 @@
-/** `tickmesh effects`: lists, retries and drops the effects in the database's outbox, also while the server runs. */
-import { EFFECTS_PER_PAGE, outboxAdmin } from '@tickmesh/server/database'
+/** `tickmesh effects`: lists, retries and drops the effects in the database's outbox and in the outbox file, also while the server runs. */
+import { existsSync } from 'node:fs'
+import {
+  bothOutboxes,
+  type Database,
+  DEFAULT_DATABASE,
+  EFFECTS_PER_PAGE,
+  OutboxFile,
+  operatorRequests,
+  outboxAdmin,
+} from '@tickmesh/server/database'
+import { outboxFileOf, processVariable, serverNeedsDatabase } from '@tickmesh/server/internal'
 import { FLAG, readArguments, readCount, TEXT } from '../commands/command-line.ts'
-import { DATABASE_FLAGS } from '../commands/game-database.ts'
+import { DATABASE_FLAGS, presentGame } from '../commands/game-database.ts'
+import { gamesOf } from '../project/game-module.ts'
 import { ProjectError } from '../project/project-error.ts'
 import { printable } from './escape-control-characters.ts'
-import { OPERATOR, recordIn, withDatabase } from './with-database.ts'
+import { OPERATOR, recordIn, timer, withDatabase } from './with-database.ts'
 
-const FLAGS = { ...DATABASE_FLAGS, game: TEXT, account: TEXT, skip: TEXT, json: FLAG } as const
+const FLAGS = { ...DATABASE_FLAGS, 'matches-dir': TEXT, game: TEXT, account: TEXT, skip: TEXT, json: FLAG } as const
 const LIST_FLAGS = ['game', 'account', 'skip'] as const
 const MAX_IDS = 10_000
 
@@ -66,12 +77,34 @@ export async function run(args: readonly string[]): Promise<number> {
     throw new ProjectError('Write: npx tickmesh effects list, effects retry [ID...], or effects drop ID...')
   const stray = name === 'list' ? undefined : LIST_FLAGS.find((flag) => flags[flag] !== undefined)
   if (stray !== undefined) throw new ProjectError(`--${stray} belongs to list, not to ${name}.`)
-  await withDatabase(flags, async (database) => {
-    const outbox = outboxAdmin({ database, record: recordIn(database) }, OPERATOR)
+  const { file, hasDatabase, options } = await placesOf(flags)
+  const work = async (database?: Database): Promise<void> => {
+    const inFile = operatorRequests(new OutboxFile(file, Date.now), timer)
+    const requests = bothOutboxes(database === undefined ? [inFile] : [database, inFile])
+    const outbox = outboxAdmin({ database: requests, record: recordIn(database) }, OPERATOR)
     const ids = [...new Set(words)]
     // A mistyped id changes nothing, wherever it stands.
     for (const id of ids) await outbox.pending(id)
     await verb({ outbox, ids, flags })
-  })
+  }
+  await (hasDatabase ? withDatabase(flags, work, options) : work())
   return 0
+}
+
+/** Looks where the server does. The game's code runs only if no database is named. */
+async function placesOf(flags: Task['flags']) {
+  const named = () =>
+    (flags.database ?? flags['database-url-file']) ||
+    processVariable('TICKMESH_DATABASE') ||
+    processVariable('TICKMESH_DATABASE_URL_FILE')
+  // Loading the game also loads its `.env` files.
+  const game = named() === '' ? await presentGame() : undefined
+  const matchesDir =
+    flags['matches-dir'] || processVariable('TICKMESH_JOURNAL_DIR') || processVariable('TICKMESH_MATCHES_DIR')
+  const file = outboxFileOf(matchesDir === '' ? (game?.options ?? {}) : { matchesDir })
+  const database = named() || game?.options.database
+  const rules = game && gamesOf(game).map((one) => one.rules)
+  const usesDefault =
+    game && rules ? serverNeedsDatabase(rules, game.options) : existsSync(DEFAULT_DATABASE) || !existsSync(file)
+  return { file, hasDatabase: database === undefined ? usesDefault : database !== 'memory', options: game?.options }
 }

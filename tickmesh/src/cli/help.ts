@@ -49,8 +49,9 @@ ${CONFIG_FLAG}
   tickmesh account new-season NAME [--gain] resets a leaderboard, and archives its entries as NAME@1, NAME@2 and so on
   tickmesh account bans|boards              lists the bans, or the leaderboards
   tickmesh account record [ID] [--skip 100] prints the audit log
-  tickmesh effects list [--json]            lists the effects that wait in the database's outbox, oldest first
+  tickmesh effects list [--json]            lists the effects that wait in the outbox, oldest first
       [--game ID] [--account ID] [--skip 100]
+      [--matches-dir DIR]                   selects the folder of the outbox file, also for retry and drop
   tickmesh effects retry [ID...] [--json]   makes these effects due now, or all that wait or have crashed
   tickmesh effects drop ID... [--json]      gives these effects up, and prints them
   tickmesh undo [NAME] [--yes]              lists the conversions of saves, or previews undoing one; --yes undoes it

@@ -14,7 +14,7 @@ const { SUDO_USER, USER, USERNAME } = process.env
 export const OPERATOR = `${SUDO_USER || USER || USERNAME || 'someone'} (command line)`
 
 /** A command's log is stderr, so that stdout has only what was asked for. */
-export function recordIn(database: Database): AuditLog {
+export function recordIn(database: Database | undefined): AuditLog {
   const record = new AuditLog(
     ({ message }) => console.error(printable(message)),
     () => randomInt(2 ** 32),
@@ -26,8 +26,9 @@ export function recordIn(database: Database): AuditLog {
 export async function withDatabase(
   flags: Parameters<typeof findDatabase>[0],
   work: (database: Database, where: string) => Promise<void>,
+  options?: Parameters<typeof findDatabase>[1],
 ): Promise<void> {
-  const where = await findDatabase(flags)
+  const where = await findDatabase(flags, options)
   const store = await visitStore(where)
   const database = new Database(store, timer, () => {})
   try {

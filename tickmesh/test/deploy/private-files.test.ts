@@ -7,6 +7,7 @@ import { privateForVite, privateInPackage } from '../../src/project/private-file
 const OF_A_SERVER = [
   ...['a.journal', 'a.journal.new', 'a.journal.lost', 'a.level', 'a.level.new', 'a.level.lost', 'a.finished.lost'],
   ...['a.1-2-3.ended', 'a.1-2-3.ended-level', 'a.1-2-3.ended-lent', 'given-up-effects.jsonl', 'server'],
+  ...['effects.outbox', 'effects.outbox.new'],
 ]
 
 it("all files of a journal folder are private, but not an author's own with such a name", () => {

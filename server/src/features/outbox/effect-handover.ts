@@ -20,6 +20,8 @@ export interface HandoverHost {
   claim(): OutboxEffect['claim']
   /** The database has these rows. The room may have called their effects while the request was under way. */
   added(sent: Sending): void
+  /** A request has failed. Returns whether it may have worked anyway. */
+  failed(): boolean
 }
 
 export interface Sending {
@@ -107,6 +109,7 @@ export class OutboxHandover implements EffectHandover {
     const { database, timer } = this.#host
     database.ask('addEffects', { effects: [...sending.rows.values()] }, ({ ok }) => {
       if (ok) this.#commit(sending)
+      else if (!this.#host.failed()) this.cancel()
       else if (this.isPossible) timer.wakeAt(timer.nowMs() + RETRY_MS, () => this.#send(sending), false, true)
     })
   }

@@ -94,6 +94,7 @@ export class Outbox implements EffectOutbox {
   #refusals = 0
   #notBeforeMs = Number.NEGATIVE_INFINITY
   #addedMs = Number.NEGATIVE_INFINITY
+  #fileAwayUntilMs = Number.NEGATIVE_INFINITY
   #seenRequests = 0
   #hurriesAll = false
   #isStopping = false
@@ -203,7 +204,7 @@ export class Outbox implements EffectOutbox {
   }
 
   get #handoverHost(): HandoverHost {
-    const { timer, database } = this.#options
+    const { timer, database, file } = this.#options
     return {
       database: this.#database,
       timer,
@@ -212,10 +213,16 @@ export class Outbox implements EffectOutbox {
       readiness: () => {
         if (!this.takesEffects) return 'never'
         if (!this.isAvailable) return 'unknown'
+        // What stays in ended rooms counts towards their bound.
+        if (file !== undefined && (this.#own.size >= MAX_OWN || this.#nowMs < this.#fileAwayUntilMs)) return 'away'
         return database.problem === undefined ? 'ready' : 'away'
       },
       claim: () => this.#lease,
       added: (sent) => this.#added(sent),
+      failed: () => {
+        this.#fileAwayUntilMs = this.#nowMs + SLOW_POLL_MS
+        return file === undefined
+      },
     }
   }
 
@@ -313,7 +320,7 @@ export class Outbox implements EffectOutbox {
   /** Waits until the server's own effects are delivered, at most until `untilMs`. The others stay in the outbox. */
   async close(untilMs: number): Promise<void> {
     if (this.#state === 'closed') return
-    const { timer, log } = this.#options
+    const { timer, log, file = "the database's outbox" } = this.#options
     const waitWhile = async (isBusy: () => boolean, endMs: number) => {
       while (isBusy() && this.#nowMs < endMs) await new Promise<void>((go) => timer.wakeAt(this.#nowMs + 20, go))
     }
@@ -327,7 +334,7 @@ export class Outbox implements EffectOutbox {
     await waitWhile(isReporting, this.#nowMs + LAST_REPORT_MS)
     this.#state = 'closed'
     this.#cancelWake?.()
-    const message = `the server stops, and leaves up to ${left} effects in the database's outbox. Any server with the game delivers them, so do not apply them by hand.`
+    const message = `the server stops, and leaves up to ${left} effects in ${file}. The next server delivers them, so do not apply them by hand.`
     if (left > 0) log({ level: 'warn', event: 'effects-left', message })
   }
 

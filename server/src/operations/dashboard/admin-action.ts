@@ -3,6 +3,7 @@
 import type { BetweenTickWorkQueue } from '../../connections/between-tick-work-queue.ts'
 import type { Accounts } from '../../database/accounts.ts'
 import type { ServerDatabase } from '../../database/server-database.ts'
+import type { ServerOutbox } from '../../database/server-outbox.ts'
 import type { ServerRoom } from '../../features/server-room.ts'
 import type { RoomKeeper } from '../../host/restart-persistence-api.ts'
 import type { RoomHost } from '../../host/room-host.ts'
@@ -31,6 +32,8 @@ export interface ConsoleParts {
   readonly chores: BetweenTickWorkQueue
   /** Undefined if the server has no database. */
   readonly database: ServerDatabase | undefined
+  /** Undefined if it has no effects either. */
+  readonly outbox: ServerOutbox | undefined
   readonly bans: {
     ban(subject: unknown, options?: BanOptions, by?: string): Promise<void>
     unban(subject: unknown, by?: string): Promise<void>

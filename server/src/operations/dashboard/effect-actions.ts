@@ -19,27 +19,27 @@ export const EFFECT_ACTIONS: Actions = {
   'effects.drop': changing((admin, { id }) => admin.drop(id)),
 }
 
-/** Null without a database. */
+/** Null without an outbox. */
 async function outboxPage(args: Args, context: ActionContext) {
-  const { database } = context
-  if (database === undefined) return null
+  const { outbox } = context
+  if (outbox === undefined) return null
   const effects = (await adminOf(context).list(args)).map((effect) => {
     const data = JSON.stringify(effect.data)
     return { ...effect, data: data.length > SHOWN_DATA_LENGTH ? `${cutText(data, SHOWN_DATA_LENGTH)}…` : data }
   })
-  database.outboxGauge.forget()
-  return { effects, totals: await database.outboxGauge.read() }
+  outbox.gauge.forget()
+  return { effects, totals: await outbox.gauge.read() }
 }
 
 function changing(run: (admin: ReturnType<typeof outboxAdmin>, args: Args) => Promise<unknown>): Action {
   return {
     needs: 'change',
     isRecorded: true,
-    run: (args, context) => run(adminOf(context), args).finally(() => context.database?.outboxChanged()),
+    run: (args, context) => run(adminOf(context), args).finally(() => context.outbox?.changed()),
   }
 }
 
-function adminOf({ database, record, who }: ActionContext) {
-  if (database !== undefined) return outboxAdmin({ database: database.operatorRequests, record }, who)
-  throw new NetError('BAD_STATE', 'this server has no database, so it has no outbox.', 'Start it with --database.')
+function adminOf({ outbox, record, who }: ActionContext) {
+  if (outbox !== undefined) return outboxAdmin({ database: outbox.requests, record }, who)
+  throw new NetError('BAD_STATE', 'this server has no outbox, because its games have no effects.')
 }

@@ -19,10 +19,10 @@ export type RoomList = ReturnType<typeof listOf>
 export const OVERVIEW_ACTIONS: Actions = {
   overview: {
     needs: 'read',
-    async run(_, { call, database }) {
+    async run(_, { call, outbox }) {
       // The overview must not wait for a database that is away.
-      void database?.outboxGauge.read()
-      return overviewOf((await call('overview.shard', {})) as ShardAnswer<Figures>[], database?.outboxGauge.last)
+      void outbox?.gauge.read()
+      return overviewOf((await call('overview.shard', {})) as ShardAnswer<Figures>[], outbox?.gauge.last)
     },
   },
   'overview.shard': { needs: 'read', at: 'all', run: (_, context) => figuresHere(context) },

@@ -65,7 +65,7 @@ export function leftLine(room: string, effect: PendingEffect, to: Heir): LogLine
 }
 
 export function unprotectedLine(room: string, count: number, why: string): LogLine {
-  const message = `the standbys drop this ended match, because ${why}. This shard keeps retrying its ${count} effects, but a crash would lose them. Give the cluster journals or a database.`
+  const message = `the standbys drop this ended match, because ${why}. This shard keeps retrying its ${count} effects, but they are lost if its disk is. Give the cluster a database.`
   return { level: 'warn', event: 'effects-unprotected', message, room }
 }
 

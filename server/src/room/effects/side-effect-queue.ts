@@ -405,6 +405,11 @@ export class SideEffectQueue implements StateOwner {
     return this.handover
   }
 
+  /** For an ended room whose effects nothing else protects. Undefined if the server has no outbox file. */
+  handoverToFile(): EffectHandover | undefined {
+    return this.dispatcher.file?.handoverOf(this.forOutbox())
+  }
+
   /** The server stops. The outbox file gets each effect that no other place is sure to have. */
   leave(heirOf: (effect: PendingEffect) => Heir = () => undefined): void {
     const { id: room, game = '', log } = this.options

@@ -49,6 +49,8 @@ const KEEP_MS = 60_000
 const SHORT_KEEP_MS = 5_000
 /** How long a journal waits for the last save and for `async` hooks. For effects, it waits without limit. */
 const MAX_MS = 600_000
+/** Most effects are done by then, so the outbox file exists only in times of trouble. */
+const FILE_AFTER_MS = 1_000
 const POLL = { firstMs: 20, forMs: 1_000, laterMs: 500 }
 
 export class RoomEnding {
@@ -70,6 +72,7 @@ export class RoomEnding {
   readonly #hadCopies: boolean
   #copies: EndCopies | undefined
   #handover: EffectHandover | undefined
+  #fileHandover: EffectHandover | undefined
   #isJournaled: boolean
   /** The effects that `async` hooks have added since the copies were let go. */
   readonly #unrecorded = new Set<string>()
@@ -124,9 +127,20 @@ export class RoomEnding {
     const nowMs = timer?.nowMs() ?? 0
     effects.run(committedTick(), nowMs)
     if (save?.state !== 'ending' || !save.isUnsaved) this.#handover?.advance(committedTick())
+    if (effects.size > 0 && this.#ageMs >= FILE_AFTER_MS && this.#isUnprotected) {
+      this.#fileHandover ??= effects.handoverToFile()
+      this.#fileHandover?.advance(committedTick())
+    }
     if (this.#cancelPoll !== undefined || (this.state === 'over' && effects.size === 0)) return
     const waitMs = this.#ageMs < POLL.forMs ? POLL.firstMs : POLL.laterMs
     this.#cancelPoll = timer?.wakeAt(nowMs + waitMs, () => this.advance(), false, true)
+  }
+
+  /** Whether a crash would lose the effects, and no database is going to take them. */
+  get #isUnprotected(): boolean {
+    const { save } = this.#parts
+    if (this.awaitsOutbox || (save?.state === 'ending' && save.isUnsaved)) return false
+    return !this.#isJournaled && this.#copies?.heir?.() === undefined
   }
 
   #stopPolling(): void {
