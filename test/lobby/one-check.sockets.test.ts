@@ -1,8 +1,9 @@
 // @module-tag long
 /** Every way into a room passes `authenticate` with that room, on a single server and in a cluster. */
+import { createHmac, randomUUID } from 'node:crypto'
 import { defineCharacter, defineGame, defineRules, watchable } from 'tickmesh'
 import { join, type Lobby, lobby, spectate } from 'tickmesh/client'
-import { type AuthRequest, type Server, serve } from 'tickmesh/server'
+import { type AuthRequest, makeTickets, type Server, serve } from 'tickmesh/server'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 
 const game = defineGame({ id: 'club', tickRate: 20, maxPlayers: 2, input: {}, entities: {}, watch: watchable() })
@@ -11,8 +12,12 @@ const key = Buffer.alloc(32, 7).toString('base64')
 const REFUSED = { code: 'UNAUTHENTICATED' }
 const link = 'websocket'
 
+/** What the hook answers to further tokens. */
+const tokens = new Map<unknown, () => unknown>()
+
 /** Ann may enter every room. Bob may enter only the lobby, `main`, and the rooms whose ids begin with `open`. */
 function authenticate({ auth, room, ticketIdentity }: AuthRequest) {
+  if (tokens.has(auth)) return tokens.get(auth)?.()
   const id = auth === 'used up' ? ticketIdentity : auth
   return (id === 'ann' || (id === 'bob' && /^(|main|open.*)$/.test(room))) && id
 }
@@ -52,25 +57,55 @@ describe.each([
 
   it.each([
     ['create', (visitor: Lobby) => visitor.create({})],
-    ['quick match', (visitor: Lobby) => visitor.quickMatch({ attributes: { mode: 'duel' } })],
     ['find', async (visitor: Lobby) => visitor.find((await (await visit('ann', 0)).create({})).room)],
   ])('a place from %s admits only a player whom the hook accepts for its room', async (_, placeOf) => {
     const place = await placeOf(await visit('bob'))
     await expect(join(game, place, { link })).rejects.toMatchObject(REFUSED)
-    // The refusal has used up neither the ticket nor its seat.
+    // The refusal has not used up the ticket.
     const room = await join(game, place.url, { link, ticket: place.ticket ?? '', auth: 'ann' })
     expect(roomOf(place.room).players.get(room.seat)?.identity).toBe('ann')
     await room.leave()
   })
 
-  it('each member of a party is checked for the room that its leader chooses', async () => {
+  it('a refused player frees its reserved seat', async () => {
+    const ann = await visit('ann', 0)
+    const place = await (await visit('bob')).find((await ann.create({})).room)
+    await expect(ann.find(place.room)).rejects.toMatchObject({ code: 'ROOM_FULL' })
+    await expect(join(game, place, { link })).rejects.toMatchObject(REFUSED)
+    await ann.find(place.room)
+  })
+
+  it('quick match passes over a room that refuses the player, and reserves no seat in it', async () => {
     const [ann, bob] = [await visit('ann', 0), await visit('bob')]
+    const attributes = { mode: 'duel' }
+    await ann.create({ room: 'duel-of-ann', attributes })
+    await expect.poll(() => ann.rooms.some(({ id }) => id === 'duel-of-ann'), { timeout: 5_000 }).toBe(true)
+    await expect(bob.quickMatch({ attributes })).rejects.toMatchObject(REFUSED)
+    await ann.create({ room: 'open-duel', attributes })
+    const lists = () => [ann, bob].every(({ rooms }) => rooms.some(({ id }) => id === 'open-duel'))
+    await expect.poll(lists, { timeout: 5_000 }).toBe(true)
+    const room = await join(game, await bob.quickMatch({ attributes }), { link })
+    expect(room.id).toBe('open-duel')
+    await room.leave()
+    await ann.find('duel-of-ann')
+  })
+
+  it.each([
+    ['has expired', 'cy', () => false],
+    ['takes long to check', 'dee', () => new Promise(() => {})],
+  ])('quick match leaves a token that %s to the join', async (_, auth, later) => {
+    tokens.set(auth, () => auth)
+    const visitor = await visit(auth)
+    tokens.set(auth, later)
+    const place = await visitor.quickMatch({ attributes: { mode: auth } })
+    await (await join(game, place, { link, auth: 'ann' })).leave()
+  })
+
+  it.each([0, count - 1])('a party gets no room that refuses a member on server %i', async (at) => {
+    const [ann, bob] = [await visit('ann', 0), await visit('bob', at)]
     await bob.joinParty((await ann.createParty()).code)
     await expect.poll(() => ann.party?.members.length, { timeout: 5_000 }).toBe(2)
-    const called = new Promise((resolve) => bob.onCalled((place) => resolve(join(game, place, { link }))))
-    const refused = expect(called).rejects.toMatchObject(REFUSED)
-    await (await join(game, await ann.quickMatch({ attributes: { mode: 'party' } }), { link })).leave()
-    await refused
+    await expect(ann.quickMatch({ attributes: { mode: 'party' } })).rejects.toMatchObject(REFUSED)
   })
 
   it('a hook for single-use tokens gets the identity of the lobby, and still judges the room', async () => {
@@ -121,6 +156,29 @@ it('a refused traveller keeps its character, and a ticket that the game has issu
     const back = await room.joinAgain()
     expect(purse.of(bob(back.seat)).gold).toBe(1)
     await back.leave()
+  } finally {
+    await server.close()
+  }
+})
+
+it("a ticket that a server of the last release has signed is checked, and a backend's is not", async () => {
+  const tickets = { audience: 'club', keys: [{ id: 'k', secret: key }] }
+  const options = { host: '127.0.0.1', port: 0, log() {}, tickets, authenticate, limits: { maxBusyShare: 1 } }
+  const server = await serve(game, rules, options)
+  const hex = () => randomUUID().replaceAll('-', '')
+  const signed = (jti: string, header = {}) => {
+    const claims = { room: 'vault', jti, sub: 'bob', aud: 'club', exp: Date.now() / 1000 + 30 }
+    const parts = [{ alg: 'HS256', kid: 'k', ...header }, claims]
+    const text = parts.map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.')
+    return `${text}.${createHmac('sha256', key).update(text).digest('base64url')}`
+  }
+  const enter = async (ticket: string, auth = 'bob') => (await join(game, server.url, { link, ticket, auth })).leave()
+  try {
+    await expect(enter(signed(hex()))).rejects.toMatchObject(REFUSED)
+    await enter(signed(hex()), 'ann')
+    await enter(signed(randomUUID()))
+    await enter(signed(hex(), { typ: 'JWT' }))
+    await enter(await makeTickets({ ...tickets, nowMs: Date.now }).issue({ room: 'vault', id: hex() }))
   } finally {
     await server.close()
   }

@@ -1,4 +1,5 @@
 /** The result of checking a client's hello: who the client is, and where its room runs. */
+import type { LobbyCredentials } from './authentication.ts'
 import type { RemoteRoom } from './room-directory.ts'
 import type { Ticket } from './tickets.ts'
 
@@ -9,6 +10,8 @@ export interface AdmissionGrant {
   /** The guest secret that the client should keep. */
   readonly guest?: string | undefined
   readonly ticket?: Ticket
+  /** Set for a client of the lobby, if the server has `authenticate`. */
+  readonly credentials?: LobbyCredentials
   /** True for a bot of this process. It gives its seat to a person if the room is full. */
   readonly isBot?: boolean
   readonly botIndex?: number | undefined

@@ -11,7 +11,7 @@ export interface AuthRequest {
   readonly auth: string | undefined
   /** The room that the client wants to join. Empty if it opens the lobby. */
   readonly room: string
-  /** Plain data from the client. Not checked yet. */
+  /** Plain data from the client. Not checked yet. Undefined in the lobby, also when quick match asks for a room. */
   readonly options: unknown
   /**
    * The client's address, such as `203.0.113.7`. An IPv6 address is given as its network, such as `2001:db8:1:2::/64`.
@@ -28,6 +28,9 @@ export interface AuthRequest {
    */
   readonly ticketIdentity?: unknown
 }
+
+/** What the hook was asked when a client entered the lobby. Quick match asks with it again, for each room that it tries. */
+export type LobbyCredentials = Pick<AuthRequest, 'auth' | 'address' | 'identity'>
 
 /**
  * Identifies a client. Return plain data, which your server code gets as `player.identity`. To refuse the client,
@@ -50,6 +53,10 @@ export class AuthTimeout extends Error {
 /** Errors of the hook with these codes are sent to the client. Others are only logged, and the client gets INTERNAL. */
 export const TELLABLE = new Set(['UNAUTHENTICATED', 'JOIN_REFUSED'])
 
+export function isRefusal(error: unknown): error is NetError {
+  return error instanceof NetError && TELLABLE.has(error.code)
+}
+
 /** Returns the identity. Throws a NetError, which is sent to the client. */
 export async function identify(
   authenticate: Authenticate,
@@ -69,8 +76,7 @@ export async function identify(
     identity = await authenticate(request, signal)
     if (identity !== undefined) assertPlain(identity, 'the identity')
   } catch (error) {
-    if (error instanceof NetError && TELLABLE.has(error.code))
-      throw new NetError(error.code, withoutAuth(error.text), '')
+    if (isRefusal(error)) throw new NetError(error.code, withoutAuth(error.text), '')
     if (!signal.aborted) {
       const problem =
         'the authenticate hook threw an error, so a client was refused. Fix the hook, or return false to refuse a client on purpose. The cause'

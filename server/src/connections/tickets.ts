@@ -12,13 +12,14 @@
  * - `exp`: at most five minutes from now
  * - `seat`, optional: the seat that the player should get, from 1
  * - `sub` or `identity`, optional: a string or plain data that says who this is
- * - `authenticate`, optional: true if the ticket does not replace the game's `authenticate` hook. The server sets it
- *   on the tickets of the lobby and of travel, because the game's code has not admitted those players to the room
+ * - `authenticate`, optional: true if the ticket does not replace the game's `authenticate` hook. It is true on the
+ *   tickets of the lobby and of travel, because the game's code has not admitted those players to the room
  */
 
 import { createHmac, randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
 import { assertPlain, checkOptions, copyPlain, isRoomId } from '@tickmesh/shared/internal'
+import type { JWTPayload } from 'jose'
 import { JOSEError, JWTExpired } from 'jose/errors'
 import { jwtVerify } from 'jose/jwt/verify'
 import { checkRoomId } from './check-room-id.ts'
@@ -158,7 +159,7 @@ export function signTicket(
     jti: id,
     ...(seat === undefined ? {} : { seat }),
     ...who,
-    ...(needsCheck && { authenticate: true }),
+    authenticate: needsCheck,
   }
   const [keyId = ''] = secrets.keys()
   // `jose` signs only asynchronously, but `room.travel` needs its tickets within the tick.
@@ -191,7 +192,7 @@ async function verify(
     return secret
   }
   try {
-    const { payload } = await jwtVerify(token, keyOf, {
+    const { payload, protectedHeader } = await jwtVerify(token, keyOf, {
       algorithms: ['HS256'],
       audience,
       clockTolerance: TOLERANCE_S,
@@ -206,11 +207,20 @@ async function verify(
     if (seat !== undefined && !isSeat(seat)) throw invalid()
     if (expiresMs - nowMs > MAX_TICKET_MS + 2 * TOLERANCE_S * 1000) throw invalid()
     if (identity !== undefined) assertPlain(identity, 'the identity')
-    return { id: jti, room, seat, identity, expiresMs, ...(payload.authenticate === true && { needsCheck: true }) }
+    const needsCheck = (payload.authenticate ?? isOfFormerServer(protectedHeader, payload)) === true
+    return { id: jti, room, seat, identity, expiresMs, ...(needsCheck && { needsCheck }) }
   } catch (error) {
     if (!(error instanceof JWTExpired)) throw invalid()
     throw new NetError('TICKET_EXPIRED', 'this ticket has expired.', 'Get a new one, and join at once.')
   }
+}
+
+/**
+ * The last release signs the tickets of its lobby, of travel and of `server.reserve` alike, without `authenticate`. So
+ * none of them replaces the hook. Their form differs from that of `makeTickets`, and of the usual JWT libraries.
+ */
+function isOfFormerServer({ typ }: { readonly typ?: string }, { jti = '', iat, iss }: JWTPayload): boolean {
+  return /^[0-9a-f]{32}$/.test(jti) && typ === undefined && iat === undefined && iss === undefined
 }
 
 function isSeat(value: unknown): value is number {

@@ -10,6 +10,7 @@ import { hashText, NEW_LEVEL, packedLevelOf, versionText } from '@tickmesh/share
 import { hashOf } from '#secret-hash'
 import { MAX_TICKET_MS, makeTickets, signTicket } from '#tickets'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
+import { isRefusal } from '../connections/authentication.ts'
 import type { Limits } from '../connections/limits.ts'
 import { DisconnectedPlayerIpSlot, type PerIpLimits } from '../connections/per-ip-limits.ts'
 import type { Ticket, Tickets, TicketsOptions, TicketToSign } from '../connections/tickets.ts'
@@ -88,7 +89,7 @@ export class Admission {
   private readonly usedTickets = new UsedTickets(MAX_USED_TICKETS)
   /** Finds the shard that runs a room. Undefined on a server that is not part of a cluster. */
   private readonly routing: RoomRouting | undefined
-  private readonly who: ClientAuthenticator
+  readonly who: ClientAuthenticator
 
   constructor(runner: Rooms, limits: Limits, options: AdmissionOptions) {
     this.runner = runner
@@ -215,9 +216,16 @@ export class Admission {
     if (hello.resume !== undefined) return NOTHING_TO_CHECK
     const { auth, room = DEFAULT_ROOM, options, spectate } = hello
     const request = { auth, room, options: withPass(options).options, address, spectate: spectate !== undefined }
-    const withTicket = (ticket: Ticket) =>
-      this.runIdentityCheck(hello, { ...request, room: ticket.room }, signal(), ticket)
-    if (hello.ticket !== undefined) return this.checkTicket(hello.ticket, hello.room).then(withTicket)
+    const run = (ticket?: Ticket) => {
+      const asked = { ...request, room: ticket?.room ?? room }
+      const checked = this.runIdentityCheck(hello, asked, signal(), ticket)
+      // A refused player holds no seat. Its ticket stays valid, for any seat that is free when it tries again.
+      checked.catch((error: unknown) => {
+        if (isRefusal(error)) this.reservations.release(asked.room, [ticket?.id, withPass(options).travelId])
+      })
+      return checked
+    }
+    if (hello.ticket !== undefined) return this.checkTicket(hello.ticket, hello.room).then(run)
     if (tickets?.required === true) {
       throw new NetError(
         'UNAUTHENTICATED',
@@ -225,7 +233,7 @@ export class Admission {
         'Get a ticket, and pass it to join().',
       )
     }
-    return this.who.isNeeded ? this.runIdentityCheck(hello, request, signal()) : { room }
+    return this.who.isNeeded ? run() : { room }
   }
 
   /** Many clients can get their turn at once, so the limit applies here again. */

@@ -2,7 +2,7 @@
 import { NetError } from '@tickmesh/shared'
 import { hashOf } from '#secret-hash'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
-import { type AuthRequest, identify } from '../connections/authentication.ts'
+import { type AuthRequest, identify, isRefusal, type LobbyCredentials } from '../connections/authentication.ts'
 import type { Limits } from '../connections/limits.ts'
 import type { Ticket } from '../connections/tickets.ts'
 import type { AccountResolver, Credentials, Identity } from '../store/account-resolver.ts'
@@ -14,6 +14,8 @@ type Options = Pick<HostOptions, 'authenticate' | 'development' | 'loginCheck' |
 
 /** A client waits for the database for this share of `limits.handshakeMs`, so that the refusal can name the cause. */
 const WAIT_SHARE = 0.8
+/** Quick match waits 5 s for a room's seats. */
+const PREVIEW_MS = 1_500
 
 export class ClientAuthenticator {
   readonly #bans: Bans
@@ -59,7 +61,41 @@ export class ClientAuthenticator {
     }
     const identity = authenticate === undefined ? known?.identity : await identify(authenticate, asked, signal, log)
     this.#bans.refuse(identity)
-    return { ...known, room, identity, ...(ticket && { ticket }) }
+    const grant = { ...known, room, identity, ...(ticket && { ticket }) }
+    if (room !== '' || authenticate === undefined) return grant
+    const { auth, address } = request
+    return { ...grant, credentials: { auth, address, ...(known && { identity: known.identity }) } }
+  }
+
+  /**
+   * Rejects if the hook would refuse a player of the lobby for this room. It admits no player: the join is checked again.
+   * So a hook that fails or is slow leaves the decision to the join.
+   */
+  async preview(room: string, credentials: LobbyCredentials, ticketIdentity: unknown): Promise<void> {
+    const { authenticate, log, timer } = this.#options
+    if (authenticate === undefined) return
+    const limit = new AbortController()
+    // Between shards, a missing token becomes null.
+    const auth = credentials.auth ?? undefined
+    const request = { ...credentials, auth, options: undefined, spectate: false, ticketIdentity }
+    const errorFor = (room: string): Promise<unknown> =>
+      identify(authenticate, { ...request, room }, limit.signal, log).then(
+        () => undefined,
+        (error: unknown) => error,
+      )
+    const verdict = errorFor(room).then(async (error) => {
+      if (!isRefusal(error) || limit.signal.aborted) return undefined
+      // If the lobby is refused, too, the token has expired since. The client joins with a fresh one.
+      return (await errorFor('')) === undefined ? error : undefined
+    })
+    const refusal = await new Promise((resolve) => {
+      const cancel = timer.wakeAt(timer.nowMs() + PREVIEW_MS, () => {
+        limit.abort()
+        resolve(undefined)
+      })
+      void verdict.then(resolve).then(cancel)
+    })
+    if (refusal !== undefined) throw refusal
   }
 }
 

@@ -181,6 +181,7 @@ export class Handshake {
       this.identified(grant)
       const proxy = lobby.enter(hello, this.link, grant.identity, {
         address,
+        credentials: grant.credentials,
         refuse: (code, message) => this.session.refuse(code, message),
         left: () => this.session.drop('LEFT', 'The client left the lobby.'),
         refuseIfFull: () => admission.joinQueue.refuseIfAllFull(),

@@ -1,12 +1,14 @@
 /** How the host hands a client's connection over to the lobby. */
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import type { Link, LobbyHello } from '@tickmesh/shared/internal'
+import type { LobbyCredentials } from '../connections/authentication.ts'
 import type { ProxyConnection } from '../connections/room-directory.ts'
 
 /** What the lobby can do with a client's connection. */
 export interface LobbyConnection {
   /** The client's address, as the limits count it. */
   readonly address?: string
+  readonly credentials?: LobbyCredentials | undefined
   /** Drops the client because of a message that it sent. */
   refuse(code: NetErrorCode, message: string): void
   /** Closes the connection because the client asked to leave. */

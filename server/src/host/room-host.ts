@@ -219,6 +219,11 @@ export class RoomHost<S extends Shape = Shape> {
     return this.admission.reservations.reserve(room, identities, { ms, askers })
   }
 
+  /** Rejects if `authenticate` would refuse a player of the lobby for this room. */
+  previewJoin(...asked: Parameters<Admission['who']['preview']>): Promise<void> {
+    return this.admission.who.preview(...asked)
+  }
+
   /** Reserves seats for travellers whom another shard sends here. Throws NOT_READY unless the room runs here. */
   holdSeats(room: string, version: string, travelIds: readonly string[]): void {
     this.admission.reservations.openAndHold(room, version, travelIds)

@@ -145,6 +145,16 @@ export class SeatReservations {
       throw new NetError('NOT_READY', `the room "${id}" moves.`, 'Try again in a second.')
   }
 
+  /** `ids` are those of tickets or travels. */
+  release(id: string, ids: readonly (string | undefined)[]): void {
+    const room = this.parts.rooms.roomNamed(id)
+    for (const one of ids) {
+      if (one === undefined || room?.seats.free.has(one) !== true) continue
+      room.time.handle.wake()
+      room.seats.free.release(one)
+    }
+  }
+
   private refuseIfClosed(): void {
     this.parts.rooms.refuseIfStopping(true)
     this.parts.rooms.lease.refuseIfFrozen()

@@ -5,12 +5,13 @@
 import { type LobbyPlace, NetError, type NetErrorCode } from '@tickmesh/shared'
 import { versionsCompatible } from '@tickmesh/shared/internal'
 import type { LobbyBackend } from './lobby-service.ts'
+import type { SeekingPlayer } from './matchmaking/criteria.ts'
 import type { LobbyApi } from './state/lobby-api.ts'
 
 export interface LatePartyMembersOptions {
   readonly backend: LobbyBackend
-  /** Returns the identity of each lobby client of this shard, by id. */
-  readonly identities: (asked: readonly string[]) => ReadonlyMap<string, unknown>
+  /** Returns lobby clients of this shard, by id. */
+  readonly seekers: (asked: readonly string[]) => ReadonlyMap<string, SeekingPlayer>
   /** Tells party members on all shards which room they join. */
   readonly call: (party: string, places: ReadonlyMap<string, LobbyPlace>) => void
   readonly onFailure: (error: unknown) => void
@@ -86,16 +87,16 @@ export class LatePartyMembers {
   }
 
   private async bring(member: string, party: string, match: Match, lobby: LobbyApi): Promise<void> {
-    const { backend, identities, call } = this.options
+    const { backend, seekers, call } = this.options
     const { room, url } = match.place
     try {
-      let known = identities([member])
-      if (!known.has(member) && !backend.isAlone)
-        known = await backend.identitiesOf([member], lobby.shardsServing([member]))
+      let seeker = seekers([member]).get(member)
+      if (seeker === undefined && !backend.isAlone)
+        seeker = (await backend.seekersOf([member], lobby.shardsServing([member]))).get(member)
       // The member is just connecting to another shard. Look again.
-      if (!known.has(member)) return void match.called.delete(member)
+      if (seeker === undefined) return void match.called.delete(member)
       const version = lobby.person(member)?.version
-      const place = await backend.find(room, { id: member, identity: known.get(member) }, version)
+      const place = await backend.find(room, seeker, version)
       call(party, new Map([[member, place]]))
     } catch (error) {
       if (!(error instanceof NetError)) throw error

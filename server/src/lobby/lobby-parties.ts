@@ -24,7 +24,7 @@ export interface LobbyPartiesOptions {
 }
 
 /** A party member who has lost the connection to this shard, and may come back. */
-interface AwayMember extends Pick<LobbyClientInfo, 'name' | 'identity' | 'version'> {
+interface AwayMember extends Pick<LobbyClientInfo, 'name' | 'identity' | 'credentials' | 'version'> {
   /** The seat of this member in a match that has begun in the meantime, or just before the connection broke. */
   place: LobbyPlace | undefined
 }
@@ -76,7 +76,7 @@ export class LobbyParties {
     const { backend, onFailure } = options
     this.late = new LatePartyMembers({
       backend,
-      identities: (asked) => this.identities(asked),
+      seekers: (asked) => this.seekers(asked),
       call: (party, places) => this.callAll(party, places),
       onFailure,
     })
@@ -126,10 +126,10 @@ export class LobbyParties {
 
   /** Call this when a client's connection has ended. `isOver`: the client will not come back. */
   disconnected(lobby: LobbyApi, client: LobbyClient, isOver: boolean): void {
-    const { id, name, identity, version } = client.about
+    const { id, name, identity, credentials, version } = client.about
     const party = lobby.parties.of(id)
     if (party !== undefined && !isOver && this.away.size < MAX_AWAY) {
-      this.away.set(id, { name, identity, version, place: client.unheardCall })
+      this.away.set(id, { name, identity, credentials, version, place: client.unheardCall })
       lobby.setPresent({ id, name, where: AWAY, version })
       return
     }
@@ -217,16 +217,15 @@ export class LobbyParties {
     this.missing = missing
   }
 
-  /**
-   * Returns the identities of this shard's clients. `asked` has their ids, and ids of parties, which stand for all
-   * members.
-   */
-  identities(asked: readonly string[]): ReadonlyMap<string, unknown> {
+  /** Returns this shard's clients. `asked` has their ids, and ids of parties, which stand for all members. */
+  seekers(asked: readonly string[]): ReadonlyMap<string, SeekingPlayer> {
     const { backend, clients } = this.options
-    const known = new Map<string, unknown>()
+    const known = new Map<string, SeekingPlayer>()
     const add = (id: string): void => {
       const person = clients.get(id)?.about ?? this.away.get(id)
-      if (person !== undefined) known.set(id, person.identity)
+      if (person === undefined) return
+      const { identity, credentials } = person
+      known.set(id, { id, identity, ...(credentials && { credentials }) })
     }
     for (const one of asked) {
       add(one)
@@ -260,13 +259,12 @@ export class LobbyParties {
     const { backend, timer } = this.options
     for (;;) {
       const members = lobby.parties.party(id)?.members ?? first
-      const known = new Map(this.identities([...members, id]))
+      const known = new Map(this.seekers([...members, id]))
       const shards = lobby.shardsServing(members)
-      const others = backend.isAlone ? [] : await backend.identitiesOf([...members, id], shards)
-      for (const [member, identity] of others) if (!known.has(member)) known.set(member, identity)
+      const others = backend.isAlone ? [] : await backend.seekersOf([...members, id], shards)
+      for (const [member, seeker] of others) if (!known.has(member)) known.set(member, seeker)
       // No shard knows a member whose shard has died, until the member has connected to another shard.
-      if (members.every((member) => known.has(member)) || timer.nowMs() >= untilMs)
-        return [...known].map(([member, identity]) => ({ id: member, identity }))
+      if (members.every((member) => known.has(member)) || timer.nowMs() >= untilMs) return [...known.values()]
       await this.wait()
     }
   }

@@ -90,7 +90,11 @@ export class LobbyRequests {
         'only the leader of your party can start matchmaking.',
         'Wait for the leader, or leave the party.',
       )
-    const alone = { players: [seatOf(client)], version: client.about.version }
+    const { credentials } = client.about
+    const alone = {
+      players: [{ ...seatOf(client), ...(credentials && { credentials }) }],
+      version: client.about.version,
+    }
     const { players, version } = party === undefined ? alone : await this.parties.gather(lobby, party, client)
     const seeker = { players, attributes, skill, skillRange, version, ...(mayCreate ? {} : { mayCreate }) }
     // A party gets its match even if the leader has lost the connection.

@@ -20,9 +20,10 @@ import type { Membership } from '../core/membership.ts'
 import { ROOM_ID, text, UNCHECKED } from '../core/message-field-validators.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN } from '../core/room-location.ts'
 import type { ShardId } from '../core/shard-id.ts'
+import type { ClientAuthenticator } from '../host/client-authenticator.ts'
 import type { ReservedSeats } from '../host/seat-reservations.ts'
 import { GameVersionCache } from './game-version-cache.ts'
-import type { MatchCriteria, SeekingPlayer } from './matchmaking/criteria.ts'
+import { CREDENTIALS, isCredentials, type MatchCriteria, type SeekingPlayer } from './matchmaking/criteria.ts'
 import { SEATS } from './matchmaking/matchmaker.ts'
 import type { MatchmakingService } from './matchmaking/matchmaking-service.ts'
 import type { Answer } from './matchmaking/peer-rpc.ts'
@@ -51,7 +52,7 @@ export interface LobbyRuntime {
 /** The members of parties that other shards ask for. */
 export interface LobbyMembers {
   /** `asked` has ids of clients, and ids of parties, which stand for all members. */
-  identities(asked: readonly string[]): ReadonlyMap<string, unknown>
+  seekers(asked: readonly string[]): ReadonlyMap<string, SeekingPlayer>
   /** Tells members which room their party joins. */
   call(party: string, places: ReadonlyMap<string, LobbyPlace>): void
 }
@@ -65,6 +66,9 @@ export type ReserveSeats = (
   identities: readonly unknown[],
   askers?: readonly unknown[],
 ) => Promise<ReservedSeats>
+
+/** Rejects if `authenticate` refuses a player of the lobby for a room. */
+export type PreviewJoin = ClientAuthenticator['preview']
 
 /** Reserves seats for travellers in a room that runs here, or throws a NetError. */
 export type HoldSeats = (room: string, version: string, travelIds: readonly string[]) => void
@@ -93,9 +97,9 @@ const ANY_TEXT = is((value): value is string => typeof value === 'string')
 const readIds = readerOf(listOf(ANY_TEXT, MAX_IDS))
 const readSummons = readerOf(listOf(listOf(ANY_TEXT, 8), MAX_IDS))
 const readSeatRequest = readerOf(
-  record<{ readonly room: string; readonly players: readonly Pick<SeekingPlayer, 'identity'>[] }>({
+  record<{ readonly room: string; readonly players: readonly Omit<SeekingPlayer, 'id'>[] }>({
     room: ROOM_ID,
-    players: listOf(record({ identity: UNCHECKED }), MAX_IDS),
+    players: listOf(record<Omit<SeekingPlayer, 'id'>>({ identity: UNCHECKED, credentials: CREDENTIALS }), MAX_IDS),
   }),
 )
 
@@ -124,21 +128,24 @@ export class LobbyService {
   }
 
   /** Answers requests from other shards. Call this each time the shard has joined the cluster. */
-  attach(members: LobbyMembers, hold?: HoldSeats): void {
+  attach(members: LobbyMembers, preview: PreviewJoin, hold?: HoldSeats): void {
     const node = this.#runtime()?.node
     if (node === undefined || node.services === this.#attached) return
     const { services } = node
     this.onAttach?.(node)
     this.#attached = services
-    services.calls.handle(SEATS, (body, _from, _nowMs, answer) => void this.#keepSeats(body).then(answer))
+    services.calls.handle(SEATS, (body, _from, _nowMs, answer) => void this.#keepSeats(body, preview).then(answer))
     services.calls.handle(HOLD, (body, _from, _nowMs, answer) => {
       const asked = readHold(body)
       if (asked === undefined) return answer(MALFORMED)
       void answerOf(() => hold?.(asked.room, asked.version, asked.ids) ?? null).then(answer)
     })
     services.calls.handle(WHO, (body, _from, _nowMs, answer) => {
-      const known = members.identities(readIds(body) ?? [])
-      answer({ ok: true, body: [...known].map(([id, identity]) => [id, identity ?? null]) })
+      const known = [...members.seekers(readIds(body) ?? []).values()]
+      answer({
+        ok: true,
+        body: known.map(({ id, identity, credentials }) => [id, identity ?? null, credentials ?? null]),
+      })
     })
     services.calls.handle(SUMMON, (body, _from, _nowMs, answer) => {
       members.call(...summonsOf(body))
@@ -249,21 +256,25 @@ export class LobbyService {
   }
 
   /**
-   * Returns the identities of lobby clients that other shards serve. `asked` has their ids, and ids of parties, which
+   * Returns the lobby clients that other shards serve. `asked` has their ids, and ids of parties, which
    * stand for all members. Ids that no shard knows are left out. It asks only `shards`, if they are given.
    */
-  async identitiesOf(asked: readonly string[], shards?: ReadonlySet<ShardId>): Promise<ReadonlyMap<string, unknown>> {
+  async seekersOf(
+    asked: readonly string[],
+    shards?: ReadonlySet<ShardId>,
+  ): Promise<ReadonlyMap<string, SeekingPlayer>> {
     const { node, nowMs } = this.#needRuntime()
     const { services } = node
-    const known = new Map<string, unknown>()
+    const known = new Map<string, SeekingPlayer>()
     const answers = othersAmong(node, shards).map(async (shardId) => {
       // A shard that does not answer counts as knowing none of the clients.
       const answer = await this.#asked((done) => services.calls.ask(shardId, WHO, asked, nowMs, done, WHO_MS)).catch(
         () => [],
       )
       for (const entry of Array.isArray(answer) ? answer : []) {
-        const [id, identity]: unknown[] = Array.isArray(entry) ? entry : []
-        if (typeof id === 'string' && known.size < MAX_IDS) known.set(id, identity ?? undefined)
+        const [id, identity, credentials]: unknown[] = Array.isArray(entry) ? entry : []
+        if (typeof id === 'string' && known.size < MAX_IDS)
+          known.set(id, { id, identity: identity ?? undefined, ...(isCredentials(credentials) && { credentials }) })
       }
     })
     await Promise.all(answers)
@@ -357,11 +368,12 @@ export class LobbyService {
    * Reserves a seat for each player, or for none. In a cluster without keys, it reserves nothing
    * and returns empty tickets.
    */
-  async #keepSeats(body: unknown): Promise<Answer> {
+  async #keepSeats(body: unknown, preview: PreviewJoin): Promise<Answer> {
     const { room, players = [] } = readSeatRequest(body) ?? {}
     if (room === undefined || players.length === 0) return MALFORMED
     return answerOf(async () => {
       const identities = players.map(({ identity }) => identity ?? undefined)
+      await Promise.all(players.map(({ credentials }, at) => credentials && preview(room, credentials, identities[at])))
       if (this.#encrypts) return this.#reserve(room, identities)
       return { ...(await this.#reserve(room, [], identities)), tickets: players.map(() => '') }
     })

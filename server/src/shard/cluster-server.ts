@@ -398,7 +398,11 @@ export class ClusterServer {
 
   /** A shard that rejoins has a new node. It can get rooms, and requests for their seats, once it is a member. */
   #attachLobby(host: RoomHost): void {
-    this.#lobbyService.attach(this.#lobby.parties, (...asked) => host.holdSeats(...asked))
+    this.#lobbyService.attach(
+      this.#lobby.parties,
+      (...asked) => host.previewJoin(...asked),
+      (...asked) => host.holdSeats(...asked),
+    )
   }
 
   async #keepSeats(room: string, identities: readonly unknown[], askers?: readonly unknown[]): Promise<ReservedSeats> {

@@ -122,7 +122,7 @@ class Rig {
         this.asked.push(seeker)
         return seeker.players.map(({ id }) => ({ room: 'match', url: 'ws://b', ticket: `for ${id}` }))
       },
-      identitiesOf: async () => this.away,
+      seekersOf: async () => new Map([...this.away].map(([id, identity]) => [id, { id, identity }])),
       summon: (_party, places) => void this.summoned.push(places),
     }
     const late = {

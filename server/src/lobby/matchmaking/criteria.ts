@@ -4,6 +4,7 @@ import {
   flag,
   is,
   isLobbyAttributes,
+  isRecord,
   isText,
   listOf,
   optional,
@@ -11,6 +12,7 @@ import {
   record,
   where,
 } from '@tickmesh/shared/internal'
+import type { LobbyCredentials } from '../../connections/authentication.ts'
 import { FINITE, text, UNCHECKED } from '../../core/message-field-validators.ts'
 import type { ListedRoom } from '../state/lobby-api.ts'
 
@@ -35,6 +37,8 @@ export interface SeekingPlayer {
   readonly id: string
   /** Plain data that the game sees as `player.identity`. */
   readonly identity: unknown
+  /** With these, the room's shard asks `authenticate` before it reserves a seat. */
+  readonly credentials?: LobbyCredentials | undefined
 }
 
 const MAX_PARTY = 64
@@ -51,7 +55,11 @@ export function suitability(room: ListedRoom, seeker: MatchCriteria): number | u
   return distance > seeker.skillRange ? undefined : fullness + 2 * (1 - distance / (seeker.skillRange + 1))
 }
 
-const PLAYERS = listOf(record<SeekingPlayer>({ id: text(MAX_TEXT), identity: UNCHECKED }), MAX_PARTY)
+export const CREDENTIALS = optional(is(isCredentials))
+const PLAYERS = listOf(
+  record<SeekingPlayer>({ id: text(MAX_TEXT), identity: UNCHECKED, credentials: CREDENTIALS }),
+  MAX_PARTY,
+)
 const readSeeker = readerOf(
   record<Partial<MatchCriteria> & Pick<MatchCriteria, 'players'>>({
     players: where(PLAYERS, ({ length }) => length > 0),
@@ -66,6 +74,10 @@ const readSeeker = readerOf(
 export function parseMatchCriteria(value: unknown): MatchCriteria | undefined {
   const seeker = readSeeker(value)
   return seeker && { attributes: {}, skill: undefined, skillRange: DEFAULT_SKILL_RANGE, ...seeker }
+}
+
+export function isCredentials(value: unknown): value is LobbyCredentials {
+  return isRecord(value) && typeof value.address === 'string' && typeof (value.auth ?? '') === 'string'
 }
 
 function isAttributes(value: unknown): value is LobbyAttributes {

@@ -38,7 +38,7 @@ export interface MatchHost {
 const MATCH = 'match'
 /**
  * The name of the request in which the matchmaker asks a room's shard for seats. The request has `{room, players: [{id,
- * identity}]}`. The reply has `{tickets, seats}`: a ticket for each player, and how many players the room takes. Rooms
+ * identity, credentials}]}`. The reply has `{tickets, seats}`: a ticket for each player, and how many players the room takes. Rooms
  * whose rules may still set `seats` leave it out.
  */
 export const SEATS = 'seats'
@@ -130,7 +130,7 @@ export class Matchmaker {
     if (room === undefined) return this.#awaitNewRoom(search, nowMs)
     this.#takeSeats(room, seeker, nowMs, (taken) => {
       if (taken.ok || taken.code === 'BAD_ARGUMENT') return answer(taken)
-      // The room is full or gone by now, or its shard did not answer. Try the next best room.
+      // The room is full or gone by now, or refuses a player, or its shard did not answer. Try the next best room.
       refusals.push(room.id)
       this.#find(search, this.#host.calls.nowMs)
     })
