@@ -512,4 +512,5 @@ export { type LifeEvent, type Lifetimes, lifetimeWindow, perTickLifetimes, unlis
 export { packedLevelOf, useLevel } from './world/load-level.ts'
 export { maxSnapshots, SnapshotRing } from './world/snapshot-ring.ts'
 export { isAfterPress, isKeyOfTick, seatOfKey } from './world/spawn-key.ts'
+export { guardUndeclaredProperties } from './world/undeclared-properties.ts'
 export { FIRST_KEYED_ID, invalidateSpatialIndex, type Table, type View, World } from './world/world.ts'

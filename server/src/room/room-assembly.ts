@@ -133,10 +133,7 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
   const missed = core.states.add(new MissedEvents(match, players, interest, inputWaitMsOf(game, options)))
   const sources = { history, held: history.held, events: sim.events, world: sim.world, interest, lifetimes, missed }
   const replication = new Replication(game, codecs, sources, options, onPlainType)
-  const changes = new AttributeBroadcast(match, players, (bytes, change) => {
-    hooks.checks.attributesSent(change)
-    features.emit('broadcast', bytes, change)
-  })
+  const changes = new AttributeBroadcast(match, players, (bytes, change) => features.emit('broadcast', bytes, change))
 
   const inputQueue = new InputPacketQueue(2 * game.maxPlayers, options.clock)
   const inbox = new MessageInbox(match, hooks, time, changes, options)

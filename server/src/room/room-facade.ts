@@ -41,6 +41,7 @@ import type { HookRunner } from './rules/hook-runner.ts'
 import type { TickTimers } from './rules/tick-timers.ts'
 import { waitAfterCommit } from './rules/wait-after-commit.ts'
 import type { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
+import { refuseToll } from './seats/refuse-toll.ts'
 import type { Seats } from './seats/seats.ts'
 
 type Values = Readonly<Record<string, unknown>>
@@ -342,6 +343,9 @@ export class RoomFacade {
     const leaving = this.#tell(player, 'room.travel')
     const { match, transfers } = this.#parts
     if (leaving === undefined || match.isOver || !transfers.begin(leaving, destination, match.transaction)) return false
+    const characters = this.#parts.features.services.saves?.characters
+    if (characters !== undefined && destination.noRefund !== true)
+      refuseToll(match.transaction, () => characters.lossOf(leaving.forRules))
     match.transaction.onCommit(() => this.#ignoreMessages(leaving))
     return true
   }

@@ -143,21 +143,6 @@ describe('mistakes in rules, in development', () => {
     expect(warnings(server)).toEqual([expect.stringContaining('Add the function rules.messages.say.')])
   })
 
-  it('names attributes that the game does not declare, or not with this type', () => {
-    const onJoin: Rules<Walkers>['onJoin'] = (room, player) => {
-      const patch: object = { name: 7, points: 3, team: 'red' }
-      player.setAttributes(patch)
-      room.setAttributes(patch)
-    }
-    const server = withRules({ onJoin }, { development: true })
-    server.play([server.join()], 5)
-    const all = warnings(server).join('\n')
-    expect(all).toContain('attributes.player.name was set to a value of type number')
-    expect(all).toContain('attributes.player.team was set, but the game does not declare it.')
-    expect(all).toContain('attributes.room.team was set, but the game does not declare it.')
-    expect(all).not.toContain('player.points')
-  })
-
   it('refuses a player object where a seat belongs', () => {
     const server = withRules(
       { onJoin: (room, player) => void room.spawn('walker', { owner: player as unknown as number }) },

@@ -32,7 +32,9 @@ export function defineRecord(proto: object, name: string, column: ListColumn, ma
 function recordOf(source: FieldSource, accessors: PropertyDescriptorMap): object {
   const record = Object.defineProperty({}, GET_VIEW, { value: () => source.view })
   if (FULL_TEXTS) printAsPlain(record)
-  return Object.defineProperties(record, accessors)
+  Object.defineProperties(record, accessors)
+  // In a room, an undeclared part throws. A record must stay a plain object, so its prototype cannot do that.
+  return source.view.world.policy ? Object.preventExtensions(record) : record
 }
 
 /** All records of a field share these functions. Otherwise, V8 would store each record as a dictionary. */

@@ -104,7 +104,7 @@ export const KNOWN_OPTIONS = {
   'room.joinDestination': 'inputDelayTicks maxRollbackTicks sample signal',
   'room.list': 'attributes state',
   'room.request': 'timeoutMs',
-  'room.travel': 'game options room',
+  'room.travel': 'game noRefund options room',
   'roomAddress': 'parameter url',
   'sceneryOf': 'bounce friction group ignores name objects offset property scale sensor shapes tiles wholeTiles',
   'sceneryOf>offset': 'x y',

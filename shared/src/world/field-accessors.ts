@@ -174,7 +174,7 @@ function defineEnumeration(proto: object, name: string, { place, field, offset }
 }
 
 /** What game code gets for a flags field: an object with one property per flag. */
-class FlagSet {
+export class FlagSet {
   declare readonly _source: FieldSource
   constructor(source: FieldSource) {
     addHidden(this, { _source: source })

@@ -66,17 +66,13 @@ it('checkGame names what development warns of', { tags: ['long'] }, async () => 
   const rules = defineRules(game, {
     onJoin(room) {
       room.attributes.chat.push('hello')
-      room.setAttributes({ score: 'one' as never })
       if (room.tick < 0) setTimeout(() => {})
     },
     // This must compile, too.
     timers: { respawn: (_room, { id }: { id: number }) => id },
   })
   const problems = await checkGame({ game, rules }, { seconds: 1 })
-  expect(problems.map(({ code, where }) => `${code} ${where}`).sort()).toEqual([
-    'GLOBAL_TIMER rules.onJoin',
-    'WRONG_ATTRIBUTE attributes.room.score',
-  ])
+  expect(problems.map(({ code, where }) => `${code} ${where}`).sort()).toEqual(['GLOBAL_TIMER rules.onJoin'])
 })
 
 it.each([

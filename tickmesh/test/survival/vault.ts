@@ -54,7 +54,8 @@ export const rules = defineRules(game, {
   messages: {
     look: (_room, player) => bag.of(player),
     buy: (room, player) => pay(room, player, 'sword'),
-    ferry: (room, player, { to }) => void (room.travel(player, { room: to }) && pay(room, player, 'toll')),
+    ferry: (room, player, { to }) =>
+      void (room.travel(player, { room: to, noRefund: true }) && pay(room, player, 'toll')),
   },
   effects: {
     pay: (effect) => (mistake === 'bad' && effect.data.account === 'cursed' ? process.exit(1) : send(effect)),

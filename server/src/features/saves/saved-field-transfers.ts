@@ -63,7 +63,10 @@ export class SavedFieldTransfers implements WorldObserver {
     if (entity.world.clamping && observed !== undefined) return true
     if (observed?.kind === 'former' || !entity.alive) this.#refuse(missedPlayer(field, entity))
     if (observed === undefined) {
-      if (entity === this.#holdingOf(entity, entity.owner)?.holder) this.#match.transaction.changedSavedData()
+      const holding = this.#holdingOf(entity, entity.owner)
+      if (entity !== holding?.holder) return true
+      this.#match.transaction.changedSavedData()
+      holding.writing()
     } else if (takesOver(entity, observed.holding)) this.#refuse(overwritten(field))
     else if (!observed.written.includes(field))
       this.#observe(entity, { ...observed, written: [...observed.written, field] })

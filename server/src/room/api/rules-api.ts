@@ -488,7 +488,7 @@ export interface Room<S extends Shape = Shape> {
    *
    *     if (!room.travel(player, { game: 'cave', room: 'cave-7' })) room.warn(player, 'The gate is stuck.')
    *
-   * Charge a toll in the destination's `onJoin`, so that only a player who arrives pays it.
+   * A call that also takes something from the player's character throws. Charge a toll in the destination's `onJoin`.
    *
    * With `keepPlaying` or React's hooks, the player also arrives:
    *
@@ -746,4 +746,9 @@ export interface Destination {
    * tamper with it.
    */
   readonly options?: Readonly<Record<string, unknown>>
+  /**
+   * Lets this call take something from the player's character, such as a penalty for a death. It stays taken even if the
+   * player never arrives. Without this, such a call throws, and is undone.
+   */
+  readonly noRefund?: boolean
 }

@@ -158,6 +158,12 @@ export interface SavesService {
   /** Runs instead of a tick while `isWaking`. Returns true when the room can run. */
   wake(): boolean
   whenSaved(): Promise<void>
+  readonly characters: CharactersService | undefined
+}
+
+interface CharactersService {
   /** A character has a `key` if it is saved. */
-  readonly characters: { slotOf(player: object): { readonly key: string | undefined } | undefined } | undefined
+  slotOf(player: object): { readonly key: string | undefined } | undefined
+  /** The path of a value that the running call has taken from the player's character or saved fields. */
+  lossOf(player: object): string | undefined
 }

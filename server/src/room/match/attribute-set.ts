@@ -10,6 +10,7 @@ import {
   isNearlyFull,
   measuredAttributes,
 } from './attribute-limits.ts'
+import { assertDeclared } from './declared-attributes.ts'
 import type { Transaction } from './transaction.ts'
 
 type Values = Readonly<Record<string, unknown>>
@@ -34,7 +35,11 @@ export class AttributeSet {
         if (owner === 'room') transaction.listeners.onWorldWrite?.(0)
         return isOpen
       },
-      next: (data, before) => checkedAttributes(owner, data, before),
+      next(data, before) {
+        const version = checkedAttributes(owner, data, before)
+        assertDeclared(owner, initial, version.value, before.value)
+        return version
+      },
     })
     this.known = this.now
   }
@@ -62,7 +67,7 @@ export class AttributeSet {
     return fullness(this.owner, this.#state.committed)
   }
 
-  /** Merges `patch`, where undefined removes a property. Throws BAD_ARGUMENT if it is not plain data, or too large. */
+  /** Merges `patch`, where undefined removes a property. Throws BAD_ARGUMENT if it is undeclared, not plain, or too large. */
   merge(patch: Values): void {
     if (!isObject(patch))
       throw new NetError('BAD_ARGUMENT', 'the attributes are not a plain object.', 'Set an object such as {score: 1}.')

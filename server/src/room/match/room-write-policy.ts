@@ -6,6 +6,7 @@
 import { NetError } from '@tickmesh/shared'
 import {
   type CompiledField,
+  guardUndeclaredProperties,
   MAX_COMMANDS,
   MAX_EVENTS_PER_TICK,
   phase,
@@ -25,6 +26,7 @@ export class RoomWritePolicy implements WritePolicy {
   readonly #savedWithWorld = new Set<string>()
 
   constructor(sim: Simulation) {
+    guardUndeclaredProperties()
     this.#sim = sim
     this.#guardedInSteps = new Set(sim.game.commands.flatMap(({ fields }) => fields.map(({ place }) => place)))
   }

@@ -27,6 +27,8 @@ export class Transaction {
   changes = 0
   /** Numbers the calls, and the times between them. While an `async` function waits, all calls share its number. */
   call = 0
+  /** Numbers the transactions. Unlike `call`, it differs for each. */
+  serial = 0
   /** True if the open transaction has the number of earlier calls, which a rollback then keeps. */
   sharesCall = false
   /** True if saved data has changed since this was reset, or since the rules began to wait for `room.save()`. */
@@ -52,6 +54,7 @@ export class Transaction {
 
   begin(): void {
     this.finish()
+    this.serial = (this.serial + 1) % 2 ** 30
     this.#countCall()
     if (this.#depth === 0) this.sharesCall = this.listeners.beforeChange !== undefined
     const at = 3 * this.#depth++

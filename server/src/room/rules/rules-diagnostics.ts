@@ -1,20 +1,15 @@
 /**
  * Finds mistakes in a game's server code, and logs each of them once in a room: limits that it reaches, and in
- * development also attributes that it declares wrongly, and functions that are called while their last call
- * still waits.
+ * development also functions that are called while their last call still waits.
  */
-import { type AttributePatch, type CompiledGame, FULL_TEXTS } from '@tickmesh/shared/internal'
+import { type CompiledGame, FULL_TEXTS } from '@tickmesh/shared/internal'
 import type { AttributeSet } from '../match/attribute-set.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
-import type { BroadcastChange } from '../players/attribute-changes.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { AsyncHookOverlapDetector } from './async-hook-overlap-detector.ts'
 
-type Values = Readonly<Record<string, unknown>>
-
 export class RulesDiagnostics {
-  private readonly game: CompiledGame
   private readonly options: RoomOptions
   private readonly overlaps: AsyncHookOverlapDetector | undefined
   /** What was logged: the names of places. */
@@ -22,7 +17,6 @@ export class RulesDiagnostics {
 
   constructor(game: CompiledGame, options: RoomOptions) {
     const { id, log, development } = options
-    this.game = game
     this.options = options
     if (!development) return
     this.overlaps = new AsyncHookOverlapDetector(id, log)
@@ -43,13 +37,6 @@ export class RulesDiagnostics {
       const player = players[i]
       if (player?.attributes.isNearlyFull === true) this.warnOfSize(player.attributes)
     }
-  }
-
-  /** Call this with each change of attributes that clients get. */
-  attributesSent({ room, players = [] }: BroadcastChange): void {
-    if (!this.options.development) return
-    this.checkTypes('room', this.game.roomAttributes, room)
-    for (const [, patch] of players) this.checkTypes('player', this.game.playerAttributes, patch)
   }
 
   /** Call this when a function that is called again and again has returned a promise. `of` is the function or its timer. */
@@ -78,31 +65,10 @@ export class RulesDiagnostics {
     )
   }
 
-  /** Finds attributes with a wrong name or type, which TypeScript does not find in programs without types. */
-  private checkTypes(owner: string, declared: Values, patch: AttributePatch | null | undefined): void {
-    for (const [name, value] of Object.entries(patch?.set ?? {})) {
-      const wanted = typeOf(declared[name])
-      const isDeclared = Object.hasOwn(declared, name)
-      const isOpen = wanted === 'null' || wanted === 'undefined' || value === null
-      if (isDeclared && (isOpen || wanted === typeOf(value))) continue
-      const place = `attributes.${owner}.${name}`
-      const problem = isDeclared
-        ? `${place} was set to a value of type ${typeOf(value)}, but its declared initial value is of type ${wanted}.`
-        : `${place} was set, but the game does not declare it. An optional one is declared, too: \`${name}: undefined as string | undefined\`.`
-      const remedy = 'Correct the write, or the declaration in defineGame.'
-      this.warn(`type ${place}`, 'attribute-not-as-declared', `${problem} ${remedy}`)
-    }
-  }
-
   /** Logs a problem, unless a problem at the same place was logged before. */
   private warn(place: string, event: string, message: string): void {
     if (this.logged.has(place)) return
     this.logged.add(place)
     this.options.log({ level: 'warn', event, message, room: this.options.id })
   }
-}
-
-function typeOf(value: unknown): string {
-  if (value === null) return 'null'
-  return Array.isArray(value) ? 'array' : typeof value
 }

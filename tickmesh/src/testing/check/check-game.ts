@@ -20,7 +20,6 @@ import { withUnknownOptions } from './unknown-options.ts'
 
 /** A game can work in spite of these, so they must not fail its tests. */
 const ONLY_IN_COMMAND = [
-  'UNDECLARED_FIELD',
   'WRONG_SAMPLE',
   'HIDDEN_GUESS',
   'HIDDEN_EVENT',

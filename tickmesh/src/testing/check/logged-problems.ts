@@ -8,7 +8,6 @@ const PLACES: Readonly<Record<string, string>> = { 'effect-failed': 'rules.effec
 /** Warnings about the game's code. Those about time are left out, because the check's time is virtual. */
 const WARNINGS: Readonly<Record<string, { readonly code: string }>> = {
   'hidden-event': { code: 'HIDDEN_EVENT' },
-  'attribute-not-as-declared': { code: 'WRONG_ATTRIBUTE' },
   'attributes-nearly-full': { code: 'LIMIT_REACHED' },
   'team-not-shared': { code: 'IGNORED_VALUE' },
 }

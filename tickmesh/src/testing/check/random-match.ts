@@ -21,7 +21,6 @@ import { MatchStatistics } from './match-statistics.ts'
 import type { ProblemCollector, Verdict } from './problem.ts'
 import { RenderVsServerComparer } from './render-vs-server-comparer.ts'
 import type { RoomOptions } from './throwaway-match.ts'
-import { findUndeclaredFields } from './undeclared-fields.ts'
 import { watchUndeclaredTargets } from './undeclared-positions.ts'
 import { WorldCheckpoint } from './world-checkpoint.ts'
 
@@ -234,8 +233,6 @@ export class RandomMatch {
       if (room === undefined) return
       record.look(room)
       this.#screens?.look()
-      const world = this.#world
-      if (world !== undefined) findUndeclaredFields(world, this.#problemCollector)
       if (tick === Math.floor(ticks / 2)) this.#keepMoment(this.#samples)
     }
   }

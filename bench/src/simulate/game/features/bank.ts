@@ -165,7 +165,7 @@ function bankRules(stage: FeatureContext, bank: Bank, { machine, options: { time
     messages: {
       buy: (room, player) => pay(room, player, 'order'),
       ferry(room, player, { to }) {
-        if (!room.travel(player, { room: ROOMS[to] ?? TOWN })) return
+        if (!room.travel(player, { room: ROOMS[to] ?? TOWN, noRefund: true })) return
         pay(room, player, 'toll')
         mayThrowSoon(room.id, 'toll')
       },
