@@ -9,7 +9,6 @@ const game = defineGame({
   id: 'undeclared',
   tickRate: 20,
   input: {},
-  globals: { round: int(0, 9) },
   attributes: { room: { score: 0, chat: ['hi'], winner: undefined as string | undefined }, player: { name: '' } },
   entities: {
     hero: {
@@ -45,7 +44,6 @@ describe.each([true, false])('with development: %s', (development) => {
     ['hero.gold was written', (room) => Object.assign(heroOf(room), { gold: 1 })],
     ['"stuned"', (room) => Object.assign(heroOf(room).state, { stuned: true })],
     ['cuont', (room) => Object.assign(heroOf(room).hand, { cuont: 1 })],
-    ['ruond', (room) => Object.assign(room.globals, { ruond: 1 })],
     ['attributes.room.scroe', (room) => room.setAttributes({ scroe: 1 } as never)],
     ['attributes.room.scroe', (room) => Object.assign(room.attributes, { scroe: [1] })],
     ['of type string', (room) => room.setAttributes({ score: '1' as never })],

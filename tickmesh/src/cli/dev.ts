@@ -8,14 +8,14 @@ import { labelParts } from '../commands/bench/report-page/network-condition-labe
 import { FLAG, readArguments, readPort, TEXT } from '../commands/command-line.ts'
 import { ownClient, requireViteClient } from '../project/own-client.ts'
 import { ProjectError } from '../project/project-error.ts'
-import { builtClient, ownBuiltClient, sharedGame } from '../share/dev-client.ts'
-import { otherMachinesPlugin } from '../share/other-machines.ts'
 import { startSharing } from '../share/share-by-tunnel.ts'
-import { SharedPageBuilder } from '../share/shared-page-builder.ts'
+import { sharedGame } from '../share/shared-dev-game.ts'
 import { DEV_COMMAND, type DevCommand } from '../vite/dev-game.ts'
 import { badNetworkPlugin, type DevNetwork } from '../vite/network-conditioner.ts'
+import { otherMachinesPlugin } from '../vite/other-machines.ts'
 import { devGameOf, tickmesh } from '../vite/plugin.ts'
 import { inProject } from '../vite/project-folder.ts'
+import { SharedPageBuilder } from '../vite/shared-page-builder.ts'
 import { slowDevicePlugin } from '../vite/slow-device.ts'
 import { readCrash } from './dev-crash.ts'
 import { listenForKeys } from './dev-keys.ts'
@@ -59,8 +59,7 @@ export async function run(args: readonly string[]): Promise<number> {
     throw new ProjectError("A crash file has players' data, so --crash cannot be used with --share.")
   if (values.share) requireViteClient('"dev --share"', 'Build the game, and run: npx tickmesh start --share')
   if (values.device !== undefined) requireViteClient('--device', "Use your browser's CPU throttling.")
-  const client = ownClient()
-  const hasOwnClient = client !== undefined
+  const hasOwnClient = ownClient() !== undefined
   const crash = await readCrash(values.crash, values.seat)
   const { port, host = crash && 'localhost' } = values
   // The game's server reads its settings from the variables.
@@ -77,8 +76,7 @@ export async function run(args: readonly string[]): Promise<number> {
       listenOnAllAddresses,
       hasOwnClient && withoutViteClient,
       simulated,
-      page.plugin,
-      otherMachinesPlugin((server) => (hasOwnClient ? ownBuiltClient(server, client) : builtClient(server, page))),
+      otherMachinesPlugin(page),
       commandPlugin(crash, () => vite),
     ]),
     clearScreen: false,

@@ -3,17 +3,11 @@ import { isIP } from 'node:net'
 import type { ServeOptions } from '@tickmesh/server'
 import { renderUnicodeCompact } from 'uqr'
 import { ProjectError } from '../project/project-error.ts'
-import type { PageOptions } from '../static-page/page-headers.ts'
-import { type PageServer, servePage } from '../static-page/static-files.ts'
+import { type BuiltPage, pageServerCache } from '../static-page/page-server-cache.ts'
 import { openTunnel } from './tunnel.ts'
 import { openGateway } from './tunnel-gateway.ts'
 
 export const SHARE = '--share'
-
-export interface BuiltPage {
-  readonly folder: string
-  readonly options: PageOptions
-}
 
 export interface SharedGame {
   /** The URL path of the page. */
@@ -21,16 +15,6 @@ export interface SharedGame {
   /** A URL of the game's server. Only its host and port count. */
   server(): Promise<string | undefined>
   page(): Promise<BuiltPage | undefined>
-}
-
-/** Returns a function that lists a page's folder only when the page has changed. */
-export function pageServerCache(): (page: BuiltPage) => PageServer {
-  let listed: { readonly key: string; readonly serve: PageServer } | undefined
-  return (page) => {
-    const key = JSON.stringify(page)
-    if (listed?.key !== key) listed = { key, serve: servePage(page.folder, page.options) }
-    return listed.serve
-  }
 }
 
 /** Opens the tunnel, or throws if no program is there. Call the result once the game runs and handles Ctrl-C. */

@@ -1,5 +1,5 @@
 /**
- * A dev server serves the files of the project, under `vite --host` to the whole network. But journals, recordings and databases have secrets. So Vite must
+ * A dev server serves the files of the project, to every program on this machine. But journals, recordings and databases have secrets. So Vite must
  * refuse them, as it refuses `.env`. A recording in `public` is still served.
  */
 

@@ -1,2 +1,2 @@
 /** `tickmesh/vite`: the Vite plugin that runs the game server inside the dev server. */
-export { tickmesh } from './plugin.ts'
+export { tickmesh } from './plain-vite.ts'

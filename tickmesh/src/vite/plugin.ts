@@ -44,7 +44,7 @@ import { writeManifest } from './write-manifest.ts'
 
 const NAME = 'tickmesh'
 
-/** Runs your game server inside Vite's dev server. `tickmesh dev` adds this plugin automatically. */
+/** A dev server that listens also needs `otherMachinesPlugin`. */
 export function tickmesh(): Plugin {
   checkViteVersion()
   let game: DevGame | undefined

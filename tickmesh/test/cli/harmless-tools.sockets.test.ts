@@ -1,6 +1,7 @@
 // @module-tag long
-/** Tools leave production alone, and `tickmesh dev` keeps its sources to this machine. */
+/** Tools leave production alone, and a dev server keeps its sources to this machine. */
 import { existsSync, readdirSync, rmSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
 import { join } from 'tickmesh/client'
 import { checkGame, syncTest } from 'tickmesh/testing'
 import { expect, it, onTestFinished, vi } from 'vitest'
@@ -76,6 +77,7 @@ it('replay runs beside the server that has made the recording, and leaves its fi
   const replay = project.run('replay', 'touched/recordings', '--allow-truncated', ...LOCAL)
   const [, address = ''] = await replay.prints(/Watch it at (http:[^#\s]+)/)
   expect(await greeting(address)).toBe('refused')
+  await expectNoSources(new URL(address).origin, project.folder)
   await replay.prints(/rules\.effects\.\w+ would run now/)
   expect(recordings()).toEqual(before)
   expect(touched().filter((name) => !/saves|recordings|sock/.test(name))).toEqual([])
@@ -127,6 +129,20 @@ it('dev gives other machines the built client and the game, and reloads them whe
   project.change('src/page.ts', 'document.title =', "document.title = 'edited' +")
   await soon(() => get('/tickmesh-reload.js')).not.toBe(reload)
   expect((await scripts())[0]).toContain('edited')
+})
+
+it('plain Vite with the plugin gives other machines only the built client and the game', async () => {
+  const { project } = payingProject()
+  project.write({
+    'own.config.mjs': "import { tickmesh } from 'tickmesh/vite'\nexport default { plugins: [tickmesh()] }",
+  })
+  const vite = fileURLToPath(new URL('bin/vite.js', import.meta.resolve('vite/package.json')))
+  const running = project.runProgram([vite, '--config', 'own.config.mjs', '--configLoader', 'native', ...LOCAL], {})
+  const [, origin = ''] = await running.prints(/(http:\S+)\//)
+  const get = async (path: string) => (await ask(origin, path, 'GET', PHONE)).body
+  const code = await get(/src="(.*?)"/.exec(await get('/'))?.[1] ?? '')
+  expect([code.includes('greeting'), code.includes('SERVER_SECRET')]).toEqual([true, false])
+  await expectNoSources(origin, project.folder)
 })
 
 it("dev gives other machines only the files of the author's own bundler", async () => {

@@ -51,6 +51,11 @@ it('shows what dev has recorded in the unchanged page, and dev gives the file to
   await page.reload()
   await page.locator('tickmesh-scrubber .track').waitFor(PATIENCE)
   expect(await page.evaluate(beforeEnd)).toBe(1)
+
+  const phone = await browser.newPage({ extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.7' } })
+  await phone.goto(url, PATIENCE)
+  await expect.poll(() => phone.title(), PATIENCE).toBe('hello')
+  expect(await phone.content()).not.toContain('/@vite/client')
 })
 
 it('answers programs in JSON, and refuses a file in one line', async () => {

@@ -5,8 +5,11 @@ import { type Connect, createServer, type Plugin, type ViteDevServer } from 'vit
 import { requireViteClient } from '../../project/own-client.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { sendText } from '../../static-page/send-file.ts'
+import { otherMachinesPlugin } from '../../vite/other-machines.ts'
 import { tickmesh } from '../../vite/plugin.ts'
+import { preludeScript } from '../../vite/prelude-script.ts'
 import { inProject } from '../../vite/project-folder.ts'
+import { SharedPageBuilder } from '../../vite/shared-page-builder.ts'
 
 export interface ShowRecordingOptions {
   /** The folder of the game. */
@@ -20,7 +23,6 @@ export interface ShowRecordingOptions {
 }
 
 const FIRST_PORT = 5180
-const SCRIPT = '/@tickmesh/replay.js'
 const THIS_MACHINE = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/
 
 export async function showRecording(showing: ShowRecordingOptions): Promise<ViteDevServer> {
@@ -29,8 +31,13 @@ export async function showRecording(showing: ShowRecordingOptions): Promise<Vite
   requireViteClient('Showing a recording', 'To only check it, add --check.', root)
   // Only the client for development lets a recording answer `join`.
   process.env.NODE_ENV = 'development'
+  // A page that is still open from an earlier command must not get this recording.
+  const path = `/@tickmesh/recording-${randomUUID()}`
+  const options = JSON.stringify({ allowTruncated: true, seat: showing.seat })
+  const prelude = `import { replayOnJoin } from 'tickmesh/replay'\nreplayOnJoin('${path}', ${options})\n`
+  const forOthers = otherMachinesPlugin(new SharedPageBuilder(prelude))
   const vite = await createServer({
-    ...inProject(root, 'dev', [tickmesh(), recordingInPage(showing)]),
+    ...inProject(root, 'dev', [tickmesh(), recordingAt(path, showing), preludeScript(prelude), forOthers]),
     // `tickmesh dev` may run beside this, and bundles other entries.
     cacheDir: resolve(root, 'node_modules/.vite/replay'),
     clearScreen: false,
@@ -44,9 +51,7 @@ export async function showRecording(showing: ShowRecordingOptions): Promise<Vite
   })
 }
 
-function recordingInPage({ bytes, seat, host }: ShowRecordingOptions): Plugin {
-  // A page that is still open from an earlier command must not get this recording.
-  const path = `/@tickmesh/recording-${randomUUID()}`
+function recordingAt(path: string, { bytes, host }: ShowRecordingOptions): Plugin {
   const sendRecording: Connect.NextHandleFunction = ({ url, headers }, response, next) => {
     if (url !== path) return next()
     // A project's `allowedHosts` could let in another site that points its own name at this machine.
@@ -59,25 +64,13 @@ function recordingInPage({ bytes, seat, host }: ShowRecordingOptions): Plugin {
   }
   return {
     name: 'tickmesh:replay',
-    // Before the plugin that answers for missing files.
+    // Before the plugins that answer for missing files, and for other machines.
     enforce: 'pre',
     config({ optimizeDeps }) {
       // Vite would find the entry only when the page runs, and then reload the page.
       const isBundled = import.meta.url.includes('/node_modules/') && !optimizeDeps?.exclude?.includes('tickmesh')
       return isBundled ? { optimizeDeps: { include: ['tickmesh/replay'] } } : undefined
     },
-    configureServer(vite) {
-      vite.middlewares.use(sendRecording)
-    },
-    resolveId: (id) => (id === SCRIPT ? SCRIPT : undefined),
-    load(id) {
-      if (id !== SCRIPT) return undefined
-      const options = JSON.stringify({ allowTruncated: true, seat })
-      return `import { replayOnJoin } from 'tickmesh/replay'\nreplayOnJoin('${path}', ${options})\n`
-    },
-    transformIndexHtml: {
-      order: 'pre',
-      handler: () => [{ tag: 'script', attrs: { type: 'module', src: SCRIPT }, injectTo: 'head-prepend' }],
-    },
+    configureServer: { order: 'pre', handler: (vite) => void vite.middlewares.use(sendRecording) },
   }
 }

@@ -1,21 +1,28 @@
-/** Builds the page that `tickmesh dev` gives to other machines, with the `.env` files of `dev`. Its arguments are a folder, the base and `--config`. */
+/** Builds the page that a dev server gives to other machines, with the `.env` files of that server. `SharedPageBuilder` starts it. */
 import { createBuilder } from 'vite'
 import { takeConfigFlag } from '../project/vite-config-file.ts'
-import { explainError } from '../vite/explain-error.ts'
-import { pageElsewhere } from '../vite/out-dir.ts'
-import { tickmesh } from '../vite/plugin.ts'
-import { inProject } from '../vite/project-folder.ts'
+import { explainError } from './explain-error.ts'
+import { pageElsewhere } from './out-dir.ts'
+import { tickmesh } from './plugin.ts'
+import { preludeScript } from './prelude-script.ts'
+import { inProject } from './project-folder.ts'
 import { reloadScriptInBuild } from './reload-script.ts'
 
-const [folder = '', base = '/'] = takeConfigFlag(process.argv.slice(2))
+const [folder = '', root = '.', base = '/', mode = 'development', prelude = ''] = takeConfigFlag(process.argv.slice(2))
 // This runs after each edit, so it must be quick.
 process.env.BROTLI_QUALITY ||= '5'
 try {
-  const plugins = [tickmesh(), pageElsewhere(folder), reloadScriptInBuild(base)]
+  const plugins = [
+    tickmesh(),
+    pageElsewhere(folder),
+    reloadScriptInBuild(base),
+    prelude !== '' && preludeScript(prelude),
+  ]
   const builder = await createBuilder({
     ...inProject('.', 'dev', plugins),
+    root,
     base,
-    mode: 'development',
+    mode,
     logLevel: 'warn',
   })
   const { client } = builder.environments

@@ -1,4 +1,4 @@
-/** Under `tickmesh dev`, other machines and friends of `--share` get a built page, because Vite's own is made of the project's source files. */
+/** Under a dev server, other machines and friends of `--share` get a built page, because Vite's own is made of the project's source files. */
 import { fork } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
@@ -6,9 +6,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { extname, join } from 'node:path'
-import type { Plugin } from 'vite'
-import { isPrivate } from '../project/private-files.ts'
-import { findViteConfig } from '../project/vite-config-file.ts'
+import type { ResolvedConfig } from 'vite'
+import { projectFolder } from './project-folder.ts'
 
 const BUILDER = new URL(`./page-build-process${extname(import.meta.url)}`, import.meta.url)
 
@@ -21,41 +20,40 @@ export interface PageBuild {
 /** Make this object before Vite starts, which adds the secrets of `.env` to the variables. */
 export class SharedPageBuilder {
   readonly #variables = { ...process.env }
+  readonly #prelude: string
   #folder: string | undefined
   #count = 0
   #hasChanged = true
   /** The newest build that succeeded. */
   #built: Promise<PageBuild | undefined> = Promise.resolve(undefined)
 
-  /** Add this plugin to the dev server. A changed configuration or `.env` file starts the dev server anew. */
-  readonly plugin: Plugin = {
-    name: 'tickmesh:shared-page',
-    configureServer: () => this.#changed(),
-    watchChange: (file) => {
-      // A running game keeps writing such files.
-      if (!isPrivate(file) && !file.endsWith('.tickmesh')) this.#changed()
-    },
+  /** `prelude` is the code of a module that the page runs first. */
+  constructor(prelude = '') {
+    this.#prelude = prelude
   }
 
   /** Builds the page if a file has changed. */
-  current(base: string): Promise<PageBuild | undefined> {
-    if (this.#hasChanged) this.#built = this.#built.then((before) => this.#build(base, before))
+  current(config: ResolvedConfig): Promise<PageBuild | undefined> {
+    if (this.#hasChanged) this.#built = this.#built.then((before) => this.#build(config, before))
     this.#hasChanged = false
     return this.#built
   }
 
-  #changed(): void {
+  changed(): void {
     this.#hasChanged = true
   }
 
   /** In a process of its own, a build neither holds up the ticks nor changes the variables of the running game. */
-  async #build(base: string, before: PageBuild | undefined): Promise<PageBuild | undefined> {
+  async #build(config: ResolvedConfig, before: PageBuild | undefined): Promise<PageBuild | undefined> {
     this.#folder ??= temporaryFolder()
     const folder = join(this.#folder, String(++this.#count))
     const execArgv = process.execArgv.filter((flag) => !flag.startsWith('--inspect'))
-    const config = findViteConfig('.', 'dev')
-    const args = [folder, base, ...(config === undefined ? [] : ['--config', config])]
-    const [code] = await once(fork(BUILDER, args, { env: this.#variables, execArgv }), 'exit')
+    const { root, base, mode, configFile } = config
+    const args = [folder, root, base, mode, this.#prelude, ...(configFile ? ['--config', configFile] : [])]
+    const [code] = await once(
+      fork(BUILDER, args, { cwd: projectFolder(config), env: this.#variables, execArgv }),
+      'exit',
+    )
     const built = code === 0 ? { folder, hash: await hashOf(folder) } : undefined
     const unused = built === undefined ? folder : before?.folder
     if (unused !== undefined) rmSync(unused, { recursive: true, force: true, maxRetries: 3 })

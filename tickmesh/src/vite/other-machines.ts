@@ -1,5 +1,5 @@
 /**
- * Under `tickmesh dev`, other machines get only the client's files and the game's connections. Vite would give them
+ * Under a dev server, other machines get only the client's files and the game's connections. Vite would give them
  * every source file, and its WebSocket would show them the server's code around each error.
  */
 import { randomUUID } from 'node:crypto'
@@ -7,35 +7,37 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { isThisMachine } from '@tickmesh/server/internal'
 import type { Plugin, ViteDevServer } from 'vite'
+import { isPrivate } from '../project/private-files.ts'
 import { pathOf } from '../static-page/page-paths.ts'
 import { sendText } from '../static-page/send-file.ts'
-import { gameRequests, isViteSocket } from '../vite/connection-proxy.ts'
-import { isProxied } from '../vite/dev-url-fallback.ts'
-import { devGameOf } from '../vite/plugin.ts'
+import { gameRequests, isViteSocket } from './connection-proxy.ts'
+import { type CurrentClient, currentClient } from './dev-client.ts'
+import { isProxied } from './dev-url-fallback.ts'
+import { devGameOf } from './plugin.ts'
 import { RELOAD_SCRIPT, reloadScript } from './reload-script.ts'
+import type { SharedPageBuilder } from './shared-page-builder.ts'
 
-export interface ClientFiles {
-  /** Changes whenever the files do. */
-  readonly version: string
-  serve(request: IncomingMessage, response: ServerResponse): void
-}
+const NOT_READY = 'The game cannot start. The terminal of the dev server says why.\n'
 
-/** Waits for files that are being built. Returns undefined if there are none. */
-export type CurrentClient = () => Promise<ClientFiles | undefined>
-
-const NOT_READY = 'The game cannot start. The terminal of "tickmesh dev" says why.\n'
-
-export function otherMachinesPlugin(clientOf: (vite: ViteDevServer) => CurrentClient): Plugin {
+export function otherMachinesPlugin(builder: SharedPageBuilder): Plugin {
   return {
     name: 'tickmesh:other-machines',
     enforce: 'pre',
+    watchChange(file) {
+      // A running game keeps writing such files.
+      if (!isPrivate(file) && !file.endsWith('.tickmesh')) builder.changed()
+    },
     configureServer: {
       // Other plugins have routes that show sources, too.
       order: 'pre',
       handler(vite) {
+        // Without an HTTP server, as in Vitest, no game runs.
+        if (vite.httpServer === null) return
+        // A changed configuration or `.env` file starts the dev server anew.
+        builder.changed()
         refuseViteSockets(vite)
         const toGame = gameRequests(vite, async () => devGameOf(vite)?.reloader.running())
-        const toClient = clientRequests(vite, clientOf(vite))
+        const toClient = clientRequests(vite, currentClient(vite, builder))
         vite.middlewares.use((request, response, next) => {
           if (isOfThisMachine(request) || isProxied(vite, request.url)) next()
           else toGame(request, response, () => void toClient(request, response).catch(() => response.destroy()))
