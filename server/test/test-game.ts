@@ -22,7 +22,10 @@ export function makeWalkers(trace: Trace = { presses: [], throwAt: -1 }, rates =
       toServer: { say: { text: text(40), n: int(0, 100) } },
       toClient: { said: { text: text(40), seat: int(0, 16) } },
     },
-    attributes: { room: { map: 'plain', round: 0 }, player: { name: '', points: 0 } },
+    attributes: {
+      room: { map: 'plain', round: 0, list: undefined as string[] | undefined },
+      player: { name: '', points: 0 },
+    },
     entities: {
       walker: {
         max: 16,

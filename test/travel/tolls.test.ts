@@ -41,7 +41,7 @@ async function ferry(act: Act, { travelsFirst = false, noRefund = false, awaits 
   ann.send('board')
   const error = await match.run(1_000).catch((error: Error) => error)
   await match.run(1_000)
-  const [player] = match.roomOf(game, ann.roomId)?.players.values() ?? []
+  const [player] = match.roomOf(game, ann.roomId ?? '')?.players.values() ?? []
   return { error: error?.message, room: ann.roomId, saved: character.of(player ?? expect.unreachable()) }
 }
 

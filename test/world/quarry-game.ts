@@ -9,7 +9,7 @@ export const quarry = defineGame({
   snapshotRate: 30,
   maxPlayers: 4,
   input: { move: stick(), split: press() },
-  roomAttributes: { best: null as unknown },
+  attributes: { room: { best: null as unknown } },
   events: { cracked: { x, size: int(0, 100) } },
   messages: { toClient: { found: { marks: flags('wet', 'hot'), ores: list(int(0, 99), 4) } } },
   entities: {

@@ -1,5 +1,5 @@
 /** The result of checking a client's hello: who the client is, and where its room runs. */
-import type { LobbyCredentials } from './authentication.ts'
+import type { LobbyCredentials } from './lobby-credentials.ts'
 import type { RemoteRoom } from './room-directory.ts'
 import type { Ticket } from './tickets.ts'
 

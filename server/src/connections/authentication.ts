@@ -29,9 +29,6 @@ export interface AuthRequest {
   readonly ticketIdentity?: unknown
 }
 
-/** What the hook was asked when a client entered the lobby. Quick match asks with it again, for each room that it tries. */
-export type LobbyCredentials = Pick<AuthRequest, 'auth' | 'address' | 'identity'>
-
 /**
  * Identifies a client. Return plain data, which your server code gets as `player.identity`. To refuse the client,
  * return false, null or undefined, or throw `new NetError('UNAUTHENTICATED', why, remedy)`, whose text is sent to the

@@ -1,7 +1,7 @@
 /** How the host hands a client's connection over to the lobby. */
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import type { Link, LobbyHello } from '@tickmesh/shared/internal'
-import type { LobbyCredentials } from '../connections/authentication.ts'
+import type { LobbyCredentials } from '../connections/lobby-credentials.ts'
 import type { ProxyConnection } from '../connections/room-directory.ts'
 
 /** What the lobby can do with a client's connection. */

@@ -342,10 +342,12 @@ export class RoomFacade {
     if (this.#options.development) checkOptions('room.travel', destination)
     const leaving = this.#tell(player, 'room.travel')
     const { match, transfers } = this.#parts
-    if (leaving === undefined || match.isOver || !transfers.begin(leaving, destination, match.transaction)) return false
+    if (leaving === undefined || match.isOver) return false
     const characters = this.#parts.features.services.saves?.characters
+    // A travel that returns false would lose its toll, too.
     if (characters !== undefined && destination.noRefund !== true)
       refuseToll(match.transaction, () => characters.lossOf(leaving.forRules))
+    if (!transfers.begin(leaving, destination, match.transaction)) return false
     match.transaction.onCommit(() => this.#ignoreMessages(leaving))
     return true
   }

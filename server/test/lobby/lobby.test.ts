@@ -498,8 +498,8 @@ describe('the lobby', () => {
     expect(rig.asked).toEqual([
       {
         players: [
-          { id: ada.you, identity: { id: 'ada' } },
-          { id: bo.you, identity: { id: 'bo' } },
+          { id: ada.you, identity: { id: 'ada' }, credentials: { auth: 'ada', address: expect.any(String) } },
+          { id: bo.you, identity: { id: 'bo' }, credentials: { auth: 'bo', address: expect.any(String) } },
           { id: 'there-1', identity: { id: 'cy' } },
         ],
         attributes: { region: 'eu' },

@@ -279,7 +279,8 @@ it('any changes give the same data as with plain objects, or none if their call 
   for (let round = 0; round < searchRounds(60, 600, 30_000); round++) {
     const random = new SeededRandom(searchSeed(1) + round)
     let model: Tree = { isRoot: true, a: [{ n: 1 }, { n: 2 }, [3], 4], b: { c: { d: [] } } }
-    const { set, call } = setUp(model)
+    const { set, call } = setUp({ isRoot: true, a: null, b: null, c: null, d: null })
+    set.adopt(model)
     const client = copyPlain(model) as Tree
     let version = measuredAttributes('room', set.now)
     for (let step = 0; step < 12; step++) {

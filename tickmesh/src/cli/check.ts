@@ -8,6 +8,7 @@ import { CapturedFunctionDetector } from '../commands/check/captured-function-de
 import { type LateInputPath, lateInputPath, lateInputText } from '../commands/check/late-input-path.ts'
 import { adviseOnMath } from '../commands/check/lint-deterministic-math.ts'
 import { adviseOnKeys, adviseOnSource, readSource } from '../commands/check/lint-sources.ts'
+import { locateProblems } from '../commands/check/locate-problems.ts'
 import { findTypeErrors } from '../commands/check/type-errors.ts'
 import { adviseOnDatabase } from '../commands/check/unnamed-database.ts'
 import { FLAG, readArguments, readCount, readRoomOptions, TEXT } from '../commands/command-line.ts'
@@ -54,7 +55,8 @@ export async function run(args: readonly string[]): Promise<number> {
   // Node reports an unhandled rejection only between two turns of the event loop, and a short match needs none.
   await setImmediate()
   const ofGame = withLateErrors(ofPlay, late.list).map((problem) => findingOf(problem, root))
-  const findings = [...withoutRepeats(ofGame), ...ofTypes].sort(errorsFirst)
+  const sources = await Promise.all(sourceFiles(root).map((path) => readSource(root, path)))
+  const findings = [...locateProblems(withoutRepeats(ofGame), sources), ...ofTypes].sort(errorsFirst)
   const ok = findings.every(({ level }) => level !== 'error')
   if (values.json === true) console.log(JSON.stringify({ ok, problems: findings, ...facts }))
   else {

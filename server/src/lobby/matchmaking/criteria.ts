@@ -12,7 +12,7 @@ import {
   record,
   where,
 } from '@tickmesh/shared/internal'
-import type { LobbyCredentials } from '../../connections/authentication.ts'
+import type { LobbyCredentials } from '../../connections/lobby-credentials.ts'
 import { FINITE, text, UNCHECKED } from '../../core/message-field-validators.ts'
 import type { ListedRoom } from '../state/lobby-api.ts'
 

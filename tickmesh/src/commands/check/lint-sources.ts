@@ -22,7 +22,7 @@ type Node = SyntaxNode & { readonly [Name in Child]?: Node | null } & {
 } & { readonly operator?: string }
 
 /** A node, and the nodes that contain it, from the innermost to the module. */
-interface Spot {
+export interface Spot {
   readonly node: Node
   readonly around: readonly Node[]
   readonly file: SourceFile
@@ -88,7 +88,7 @@ export function adviseOnSource(files: readonly SourceFile[]): PlacedProblem[] {
   return [...found.filter(isFirst), ...unusedCharacter(spots), ...savedValuesInSpawns(spots)]
 }
 
-function spotsIn(file: SourceFile): Spot[] {
+export function spotsIn(file: SourceFile): Spot[] {
   const spots = new Map<Node | undefined, Spot>()
   let tree: unknown
   try {

@@ -24,6 +24,8 @@ const LENIENT = {
 const MISTAKES = /^(1[01]\d\d|2(305|339|345|349|353|367|448|540|55[12459]|561|588|724|820))$/
 const SYNTAX = /^1[01]\d\d$/
 const NO_INPUTS = /^TS1800[23]:/
+/** Other modules may be aliases, which only the bundler knows. */
+const MISSING_ENTRY = /^Cannot find module '(tickmesh\/|prom-client)/
 const INDEXED_MAP = /because type '(Readonly)?Map<.*Did you mean to call/
 /** Without annotations, the checker cannot know the kind of an element, what an object or a list will get, or which text a variable has. */
 const UNTYPED = [
@@ -149,7 +151,10 @@ function problemsIn(output: string, root: string, isStrict: boolean): PlacedProb
       const isForeign = /^\.\.\/|node_modules\//.test(path)
       const stopsCheck = path.endsWith('.json') || (isForeign && SYNTAX.test(code))
       if ((isForeign && !stopsCheck && !isStrict) || OF_A_FRAMEWORK.test(text)) return []
-      const isLikely = INDEXED_MAP.test(text) || (MISTAKES.test(code) && !UNTYPED.some((noise) => noise.test(text)))
+      const isLikely =
+        INDEXED_MAP.test(text) ||
+        MISSING_ENTRY.test(text) ||
+        (MISTAKES.test(code) && !UNTYPED.some((noise) => noise.test(text)))
       if (!isStrict && !isLikely && !stopsCheck) return []
       // A game runs in spite of errors in its tsconfig.json or in other packages, of unused names (6…), and of missing
       // annotations (7…).
