@@ -303,7 +303,7 @@ export class LobbyShards {
       scheduler,
     )
     const shard = { life, lobby, services, server, desk, lister, isUp: true, view: membershipOf(0, [life]) }
-    queueMicrotask(() => service.attach(desk.parties, async () => {}))
+    queueMicrotask(() => service.attach(desk.parties))
     return shard
   }
 

@@ -7,6 +7,7 @@ import { type CloseReason, type Game, NetError, type NetErrorCode, SeededRandom,
 import { checkNamesOf, FULL_TEXTS, type Link } from '@tickmesh/shared/internal'
 import { checkMessageSizes } from '../connections/check-message-sizes.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
+import type { LobbyCredentials } from '../connections/lobby-credentials.ts'
 import { spectatorLimits } from '../features/spectators/spectator-limits.ts'
 import { zeroGameplayCounters } from '../log/gameplay-counters.ts'
 import { logAdvice } from '../log/log-usage-warning.ts'
@@ -209,19 +210,21 @@ export class RoomHost<S extends Shape = Shape> {
     return tickets[0] ?? ''
   }
 
-  /** Like `reserve`, for players who stay together: all get a seat, or none. In a rush they wait in line. For the lobby. */
-  reserveAll(
+  /**
+   * Like `reserve`, for players who stay together: all get a seat, or none. In a rush they wait in line. For the lobby.
+   * Players with `credentials` must pass `authenticate` first.
+   */
+  async reserveAll(
     room: string,
     identities: readonly unknown[],
     ms?: number,
-    askers?: readonly unknown[],
+    askers: readonly unknown[] = identities,
+    credentials: readonly (LobbyCredentials | undefined)[] = [],
   ): Promise<ReservedSeats> {
-    return this.admission.reservations.reserve(room, identities, { ms, askers })
-  }
-
-  /** Rejects if `authenticate` would refuse a player of the lobby for this room. */
-  previewJoin(...asked: Parameters<Admission['who']['preview']>): Promise<void> {
-    return this.admission.who.preview(...asked)
+    const { who, reservations } = this.admission
+    const previews = credentials.flatMap((one, at) => (one === undefined ? [] : who.preview(room, one, askers[at])))
+    if (previews.length > 0) await Promise.all(previews)
+    return await reservations.reserve(room, identities, { ms, askers })
   }
 
   /** Reserves seats for travellers whom another shard sends here. Throws NOT_READY unless the room runs here. */

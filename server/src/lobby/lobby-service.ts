@@ -20,7 +20,6 @@ import type { Membership } from '../core/membership.ts'
 import { ROOM_ID, text, UNCHECKED } from '../core/message-field-validators.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN } from '../core/room-location.ts'
 import type { ShardId } from '../core/shard-id.ts'
-import type { ClientAuthenticator } from '../host/client-authenticator.ts'
 import type { ReservedSeats } from '../host/seat-reservations.ts'
 import { GameVersionCache } from './game-version-cache.ts'
 import { CREDENTIALS, isCredentials, type MatchCriteria, type SeekingPlayer } from './matchmaking/criteria.ts'
@@ -65,10 +64,8 @@ export type ReserveSeats = (
   room: string,
   identities: readonly unknown[],
   askers?: readonly unknown[],
+  credentials?: readonly SeekingPlayer['credentials'][],
 ) => Promise<ReservedSeats>
-
-/** Rejects if `authenticate` refuses a player of the lobby for a room. */
-export type PreviewJoin = ClientAuthenticator['preview']
 
 /** Reserves seats for travellers in a room that runs here, or throws a NetError. */
 export type HoldSeats = (room: string, version: string, travelIds: readonly string[]) => void
@@ -128,13 +125,13 @@ export class LobbyService {
   }
 
   /** Answers requests from other shards. Call this each time the shard has joined the cluster. */
-  attach(members: LobbyMembers, preview: PreviewJoin, hold?: HoldSeats): void {
+  attach(members: LobbyMembers, hold?: HoldSeats): void {
     const node = this.#runtime()?.node
     if (node === undefined || node.services === this.#attached) return
     const { services } = node
     this.onAttach?.(node)
     this.#attached = services
-    services.calls.handle(SEATS, (body, _from, _nowMs, answer) => void this.#keepSeats(body, preview).then(answer))
+    services.calls.handle(SEATS, (body, _from, _nowMs, answer) => void this.#keepSeats(body).then(answer))
     services.calls.handle(HOLD, (body, _from, _nowMs, answer) => {
       const asked = readHold(body)
       if (asked === undefined) return answer(MALFORMED)
@@ -368,14 +365,14 @@ export class LobbyService {
    * Reserves a seat for each player, or for none. In a cluster without keys, it reserves nothing
    * and returns empty tickets.
    */
-  async #keepSeats(body: unknown, preview: PreviewJoin): Promise<Answer> {
+  async #keepSeats(body: unknown): Promise<Answer> {
     const { room, players = [] } = readSeatRequest(body) ?? {}
     if (room === undefined || players.length === 0) return MALFORMED
     return answerOf(async () => {
       const identities = players.map(({ identity }) => identity ?? undefined)
-      await Promise.all(players.map(({ credentials }, at) => credentials && preview(room, credentials, identities[at])))
-      if (this.#encrypts) return this.#reserve(room, identities)
-      return { ...(await this.#reserve(room, [], identities)), tickets: players.map(() => '') }
+      const credentials = players.map((player) => player.credentials)
+      if (this.#encrypts) return this.#reserve(room, identities, identities, credentials)
+      return { ...(await this.#reserve(room, [], identities, credentials)), tickets: players.map(() => '') }
     })
   }
 }

@@ -29,7 +29,7 @@ export interface StandaloneLobbyOptions
   readonly maxPlayers: number
 }
 
-type Host = Pick<RoomHost, 'games' | 'previewJoin' | 'runner' | 'reserveAll' | 'sleeping'>
+type Host = Pick<RoomHost, 'games' | 'runner' | 'reserveAll' | 'sleeping'>
 
 const LIST_EVERY_MS = 250
 /** How long a seat is reserved for a player who has found the room in the lobby. */
@@ -70,10 +70,11 @@ export class StandaloneLobby implements LobbyRuntime {
       () => lobby,
       (event, message) => log({ level: 'info', event, message }),
     )
-    const reserve: ReserveSeats = (room, identities) => this.#needHost().reserveAll(room, identities, SEAT_MS)
+    const reserve: ReserveSeats = (room, identities, ...more) =>
+      this.#needHost().reserveAll(room, identities, SEAT_MS, ...more)
     const service = new LobbyService(() => this, reserve, true)
     this.#server = new LobbyServer({ ...options, backend: service })
-    service.attach(this.#server.parties, (...asked) => this.#needHost().previewJoin(...asked))
+    service.attach(this.#server.parties)
   }
 
   /** Options for the server's `RoomHost`. Tickets are signed with a random key, so only this process accepts them. */

@@ -343,10 +343,10 @@ export class RoomFacade {
     const leaving = this.#tell(player, 'room.travel')
     const { match, transfers } = this.#parts
     if (leaving === undefined || match.isOver) return false
-    const characters = this.#parts.features.services.saves?.characters
+    const character = this.#parts.features.services.saves?.characters?.slotOf(leaving.forRules)
     // A travel that returns false would lose its toll, too.
-    if (characters !== undefined && destination.noRefund !== true)
-      refuseToll(match.transaction, () => characters.lossOf(leaving.forRules))
+    if (character !== undefined && destination.noRefund !== true)
+      refuseToll(match.transaction, () => character.lossInCall())
     if (!transfers.begin(leaving, destination, match.transaction)) return false
     match.transaction.onCommit(() => this.#ignoreMessages(leaving))
     return true

@@ -32,7 +32,7 @@ import type { JournalStore } from '../journal/journal-store.ts'
 import { type ShardJournalOptions, ShardJournals } from '../journal/shard-journals.ts'
 import type { LobbyOptions } from '../lobby/lobby-options.ts'
 import { type LobbyRanks, LobbyServer } from '../lobby/lobby-server.ts'
-import { LobbyService } from '../lobby/lobby-service.ts'
+import { LobbyService, type ReserveSeats } from '../lobby/lobby-service.ts'
 import type { DurableBans } from '../lobby/state/bans.ts'
 import { callGuarded } from '../log/catch-game-errors.ts'
 import { failureLine } from '../log/game-error-log-line.ts'
@@ -398,14 +398,10 @@ export class ClusterServer {
 
   /** A shard that rejoins has a new node. It can get rooms, and requests for their seats, once it is a member. */
   #attachLobby(host: RoomHost): void {
-    this.#lobbyService.attach(
-      this.#lobby.parties,
-      (...asked) => host.previewJoin(...asked),
-      (...asked) => host.holdSeats(...asked),
-    )
+    this.#lobbyService.attach(this.#lobby.parties, (...asked) => host.holdSeats(...asked))
   }
 
-  async #keepSeats(room: string, identities: readonly unknown[], askers?: readonly unknown[]): Promise<ReservedSeats> {
+  async #keepSeats(...[room, identities, ...more]: Parameters<ReserveSeats>): Promise<ReservedSeats> {
     const host = this.#host
     if (host === undefined || this.#rooms?.epochOf(room) === undefined)
       throw new NetError(
@@ -413,7 +409,7 @@ export class ClusterServer {
         `the room "${room}" does not run on this shard at the moment.`,
         'Try again in a second.',
       )
-    return host.reserveAll(room, identities, SEAT_MS, askers)
+    return host.reserveAll(room, identities, SEAT_MS, ...more)
   }
 
   /**

@@ -4,15 +4,12 @@ import { RowView } from '../fields/row-view.ts'
 import type { View } from './entity-view.ts'
 import { FlagSet } from './field-accessors.ts'
 
-let isGuarded = false
-
 /**
  * Only a property that an object lacks gets to the end of its prototype chain, so declared fields cost nothing. Clients
  * and replays have no `policy`, and may keep their own data on an entity.
  */
 export function guardUndeclaredProperties(): void {
-  if (isGuarded) return
-  isGuarded = true
+  if (Object.getPrototypeOf(RowView.prototype) !== Object.prototype) return
   guard(RowView.prototype, (view) => view)
   guard(FlagSet.prototype, (flags) => flags._source?.view)
 }

@@ -2,27 +2,26 @@
 import { toPlain } from '@tickmesh/shared'
 import type { Transaction } from '../../room/match/transaction.ts'
 import type { Values } from './character-data.ts'
-import type { LoadedCharacter } from './loaded-character.ts'
 import type { SavedFieldStorage } from './saved-field-storage.ts'
 
 export class CallLosses {
   readonly #transaction: Pick<Transaction, 'serial'>
-  /** Each character before its first `change` in the transaction with this serial number. */
-  readonly #before = new WeakMap<LoadedCharacter, { readonly serial: number; readonly value: Values }>()
+  /** The character before its first `change` in the transaction with this serial number. */
+  #before: { readonly serial: number; readonly value: Values } | undefined
 
   constructor(transaction: Pick<Transaction, 'serial'>) {
     this.#transaction = transaction
   }
 
-  changed(slot: LoadedCharacter, before: Values): void {
+  changed(before: Values): void {
     const { serial } = this.#transaction
-    if (this.#before.get(slot)?.serial !== serial) this.#before.set(slot, { serial, value: before })
+    if (this.#before?.serial !== serial) this.#before = { serial, value: before }
   }
 
   /** Returns the path of a value that the call has lowered or removed, such as `bag.arrows`. */
-  find(slot: LoadedCharacter, holdings: readonly SavedFieldStorage[]): string | undefined {
-    const before = this.#before.get(slot)
-    const inCharacter = before?.serial === this.#transaction.serial ? lostPart(before.value, slot.value) : undefined
+  find(now: Values, holdings: readonly SavedFieldStorage[]): string | undefined {
+    const before = this.#before
+    const inCharacter = before?.serial === this.#transaction.serial ? lostPart(before.value, now) : undefined
     return (inCharacter ?? holdings.map(lostField).find((path) => path !== undefined))?.join('.')
   }
 }

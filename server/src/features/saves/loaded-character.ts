@@ -5,11 +5,14 @@ import type { Log, LogLine } from '../../log/log-line.ts'
 import type { Transaction } from '../../room/match/transaction.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { Hold } from '../../store/store-api.ts'
+import { CallLosses } from './call-losses.ts'
 import { type CharacterData, type Definition, packCharacter, type Values } from './character-data.ts'
 import type { SaveSession } from './save-session.ts'
+import type { SavedFieldStorage } from './saved-field-storage.ts'
 import type { Owner } from './saved-field-sync.ts'
 
 export interface SlotParts {
+  holdingsOf(seat: number): readonly SavedFieldStorage[]
   readonly definition: Definition
   readonly run: SaveSession
   readonly match: { readonly transaction: Transaction }
@@ -30,6 +33,7 @@ export class LoadedCharacter implements Owner {
   loaded: (Hold & { readonly isChanged: boolean }) | undefined
   /** Undefined for a bot, whose character is not saved. */
   readonly key: string | undefined
+  readonly losses: CallLosses
   readonly #parts: SlotParts
 
   constructor(player: ServerPlayer, key: string | undefined, data: CharacterData, parts: SlotParts) {
@@ -37,6 +41,11 @@ export class LoadedCharacter implements Owner {
     this.data = data
     this.key = key
     this.#parts = parts
+    this.losses = new CallLosses(parts.match.transaction)
+  }
+
+  lossInCall(): string | undefined {
+    return this.losses.find(this.value, this.#parts.holdingsOf(this.player.seat))
   }
 
   get value(): Values {

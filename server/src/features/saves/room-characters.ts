@@ -14,7 +14,6 @@ import type { HookRunner } from '../../room/rules/hook-runner.ts'
 import type { SavedRow } from '../../room/state/save-session-state.ts'
 import { accountOf } from '../../store/account.ts'
 import { hasScores } from '../../store/leaderboard-cache.ts'
-import { CallLosses } from './call-losses.ts'
 import { CharacterCopies } from './character-copies.ts'
 import {
   type CharacterData,
@@ -31,7 +30,7 @@ import type { SaveRowLoader } from './save-row-loader.ts'
 import { SavedFieldSync } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
 
-export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
+export interface CharacterParts extends Omit<SlotParts, 'definition' | 'holdingsOf' | 'warn'> {
   readonly room: string
   readonly match: Match
   readonly hooks: Pick<HookRunner, 'lateCalls' | 'rules'>
@@ -70,15 +69,14 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   /** By key: the players who have their character, and those who wait for it. */
   readonly #holders = new Map<string, ServerPlayer>()
   readonly #waiting = new Map<string, ServerPlayer>()
-  readonly #losses: CallLosses
   #isEditing = false
 
   constructor(definition: Definition, parts: CharacterParts) {
     const { match, fields, log } = parts
     this.definition = definition
-    this.#parts = { ...parts, definition, warn: onceInRoom(log) }
+    const holdingsOf = (seat: number) => this.belongings?.holdingsOf(seat) ?? []
+    this.#parts = { ...parts, definition, holdingsOf, warn: onceInRoom(log) }
     this.belongings = fields.length === 0 ? undefined : new SavedFieldSync(match, fields)
-    this.#losses = new CallLosses(match.transaction)
     this.copies = new CharacterCopies(match)
     match.transaction.listeners.onPlainDataWrite = () => this.copies.noteWrite()
     match.sim.world.onFieldWrite = (entity, place) => {
@@ -229,11 +227,6 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     this.belongings?.endTick()
   }
 
-  lossOf(player: object): string | undefined {
-    const slot = this.#slots.get(player)
-    return slot && this.#losses.find(slot, this.belongings?.holdingsOf(slot.player.seat) ?? [])
-  }
-
   read(player: object): object {
     return this.#refreshed(player).value
   }
@@ -267,7 +260,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   #commitEdit(slot: LoadedCharacter, data: CharacterData): void {
     const before = slot.value
     if (!slot.set(data)) return
-    this.#losses.changed(slot, before)
+    slot.losses.changed(before)
     this.#parts.match.transaction.changedSavedData()
     this.belongings?.write(slot.player.seat)
   }

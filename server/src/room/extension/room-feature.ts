@@ -158,12 +158,12 @@ export interface SavesService {
   /** Runs instead of a tick while `isWaking`. Returns true when the room can run. */
   wake(): boolean
   whenSaved(): Promise<void>
-  readonly characters: CharactersService | undefined
+  readonly characters: { slotOf(player: object): CharacterSlot | undefined } | undefined
 }
 
-interface CharactersService {
-  /** A character has a `key` if it is saved. */
-  slotOf(player: object): { readonly key: string | undefined } | undefined
-  /** The path of a value that the running call has taken from the player's character or saved fields. */
-  lossOf(player: object): string | undefined
+interface CharacterSlot {
+  /** Set if the character is saved. */
+  readonly key: string | undefined
+  /** The path of a value that the running call has taken from the character or its saved fields. */
+  lossInCall(): string | undefined
 }
