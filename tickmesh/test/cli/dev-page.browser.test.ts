@@ -25,6 +25,7 @@ it("plays from the machine's address, and shows warnings of the server in the pa
   const setNotes = "room.setAttributes(Object.fromEntries(['a', 'b', 'c'].map((name) => [name, 'x'.repeat(13_000)])))"
   project.change('src/game.ts', "room.spawn('dot', { owner: seat })", setNotes)
   project.change('src/game.ts', '{ seat }', '_player')
+  project.change('src/game.ts', "{ greeting: '' }", "{ greeting: '', a: '', b: '', c: '' }")
   const dev = project.run('dev', '--port', '0')
   const [, local = ''] = await dev.prints(/Play on this machine: {2}(http:\S+)/)
   // A machine without a network has no address for phones.
