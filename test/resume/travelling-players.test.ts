@@ -7,7 +7,7 @@ it('a room and its standbys keep the newest 1,000 departures, and forget those t
   let nowMs = 0
   const travels = { book: () => ({ game: 'town', room: 'inn' }), remember() {} }
   const options = { id: 'main', graceMs: 15_000, clock: { nowMs: () => nowMs }, standby: {}, travels }
-  const departures = new OutgoingPlayerTransfers('town', [], { dismissOnceFinal() {}, whenTravelIsFinal() {} }, options)
+  const departures = new OutgoingPlayerTransfers('town', [], { dismissOnceLogged() {} }, { afterLogged() {} }, options)
   const outsideCalls = { onUndo() {}, onCommit: (run) => run() }
   const send = (id: string) =>
     departures.begin({ id, who: {}, stay: { state: 'here' }, connection: {} }, {}, outsideCalls)
@@ -33,6 +33,6 @@ it('a departure outlasts an outage if the copy still has the seat of its player'
   const players = [{ id: 'seated', connection: { end() {} } }]
   const rows = ['gone', 'seated'].map((player) => ({ departure: { player, to: { room: 'inn' }, untilMs: 45_000 } }))
   const match = { book: { epochMs: 0 }, tick: 1, sim: { game: { tickRate: 20 } } }
-  new OutgoingPlayerTransfers('town', players, {}, options).adopt({ stateTables: { rowsOf: () => rows }, match })
+  new OutgoingPlayerTransfers('town', players, {}, {}, options).adopt({ stateTables: { rowsOf: () => rows }, match })
   expect(remember.mock.calls.map(([, untilMs]) => untilMs)).toEqual([45_000, 145_000])
 })

@@ -3,7 +3,7 @@ import { OUTBOX } from '../../../server/src/database/outbox-table.ts'
 import { OwnedEffects } from '../../../server/src/features/saves/owned-effects.ts'
 import { EffectCalls } from '../../../server/src/room/effects/effect-calls.ts'
 import { SideEffectQueue } from '../../../server/src/room/effects/side-effect-queue.ts'
-import { RoomOutput } from '../../../server/src/room/output/room-output.ts'
+import { Commit } from '../../../server/src/room/match/commit.ts'
 import { replacing, type SeededBug } from './seeded-bug.ts'
 import { mistaken, type SimRules } from './sim-rules.ts'
 
@@ -56,7 +56,7 @@ export const BANK_MISTAKES: readonly SeededBug[] = [
   {
     name: 'a travel is announced before its tick is final',
     what: 'a throw undoes the toll, but not the travel',
-    plant: replacing(RoomOutput.prototype, 'whenFinal', () => (action) => action(true)),
+    plant: replacing(Commit.prototype, 'afterLogged', () => (action) => action(true)),
     ...THROWING,
     breaks: 'travel without its tick',
   },

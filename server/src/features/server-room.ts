@@ -39,7 +39,7 @@ export class ServerRoom extends CoreRoom {
   ) {
     super(game, rules, codecs, options, schedule)
     const { features, states, match, time } = this.core
-    const { interest, notifier, output, onPlainType, commit } = this.traffic
+    const { interest, notifier, output, onPlainType, held } = this.traffic
     const { handle } = time
     /** Removes a player for good, even if its connection is lost. */
     const dismiss = (player: ServerPlayer, reason: CloseReason): void => {
@@ -50,7 +50,7 @@ export class ServerRoom extends CoreRoom {
     const { spectators } = options
     const feed = spectators && new SpectatorFeed(match, codecs, notifier, options, spectators, onPlainType)
     const { seats, backup } = this
-    const parts = { ...this.core, rules, seats, backup, output, commit, feed, handle, options, dismiss }
+    const parts = { ...this.core, rules, seats, backup, output, held, feed, handle, options, dismiss }
     features.add(feed && new SpectatorFeature(feed, this.core))
     const watches = features.add(states.add(game.watch && new KillCams(this.core, codecs, interest)))
     const saves = features.add(states.add(options.saves?.forRoom(parts)))
@@ -61,6 +61,7 @@ export class ServerRoom extends CoreRoom {
     const ranked = features.add(options.saves?.ranking?.forRoom(options, parts))
 
     features.services = { saves, ranked, watches, spectators: feed }
+    this.core.commit.saves = saves
     this.feed = feed
     this.saves = saves
     this.ranked = ranked

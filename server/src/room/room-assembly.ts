@@ -11,7 +11,8 @@ import type { RoomStats } from './api/rules-api.ts'
 import type { EffectRules } from './api/side-effect-api.ts'
 import { ALL_STATES } from './backup/replicated-state-list.ts'
 import type { GameCodecs } from './connection/game-codecs.ts'
-import { OutputCommit } from './connection/output-commit.ts'
+import { Commit } from './match/commit.ts'
+import { HeldOutput } from './connection/held-output.ts'
 import { effectFunctionsOf } from './effects/packed-answer.ts'
 import { type EffectsOptions, SideEffectQueue } from './effects/side-effect-queue.ts'
 import { FeatureRegistry } from './extension/feature-registry.ts'
@@ -78,7 +79,8 @@ export function assembleCore(
   const guard = new RoomGuard(match, time.handle, options)
   match.transaction.listeners.onFault = (error) => guard.failLater(error)
   const features = new FeatureRegistry(guard)
-  const closePolicy = new RoomClosePolicy(options)
+  const commit = new Commit(options.standby)
+  const closePolicy = new RoomClosePolicy(options, commit)
   const hooks = new HookRunner(rules, new RulesDiagnostics(game, options), options, match)
   const events = new CommandDispatcher(match, hooks)
   const steps = new StepTransaction({ match, players, features, hooks, events })
@@ -103,6 +105,7 @@ export function assembleCore(
     batchTicks,
     time,
     guard,
+    commit,
     closePolicy,
     hooks,
     events,
@@ -116,7 +119,7 @@ export function assembleCore(
 
 /** What clients send, and what they get. */
 export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: RoomOptions) {
-  const { features, players, match, batchTicks, time, guard, closePolicy, hooks } = core
+  const { features, players, match, batchTicks, time, guard, commit, closePolicy, hooks } = core
   const { game, history, sim } = match
   const { rules } = hooks
   const { id: room, log, standby } = options
@@ -142,9 +145,9 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
   const batching = new TickBatching(batchTicks, time, players, ignoresMessages ? undefined : inbox)
   const notifier = new RoomNotifier({ match, time, players, changes, features, batching }, options)
   core.states.add(notifier.announcement.kept)
-  const commit = standby && new OutputCommit(standby, players)
+  const held = standby && new HeldOutput(commit, players, game.tickRate)
   const output = new RoomOutput(
-    { match, time, players, notifier, replication, features, commit, closePolicy, guard },
+    { match, time, players, notifier, replication, features, commit, held, closePolicy, guard },
     options,
   )
   return {
@@ -158,7 +161,7 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
     inbox,
     batching,
     notifier,
-    commit,
+    held,
     output,
   }
 }
@@ -166,14 +169,14 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
 /** Builds the parts that track players: seats, teams, sessions and reservations. */
 export function assemblePlayers(core: CoreParts, traffic: TrafficParts, options: AssemblyOptions) {
   const { states, features, players, match, time, hooks } = core
-  const { inputQueue, inbox, notifier, commit, output } = traffic
+  const { inputQueue, inbox, notifier, held, output } = traffic
   const teams = states.add(new PlayerTeams(match, players, () => features.services.ranked, options))
   const seats = new Seats(
     players,
-    { match, time, hooks, inputQueue, inbox, notifier, commit, teams, features },
+    { match, time, hooks, inputQueue, inbox, notifier, held, teams, features },
     options,
   )
-  const transfers = states.add(new OutgoingPlayerTransfers(match.game.id, players, output, options))
+  const transfers = states.add(new OutgoingPlayerTransfers(match.game.id, players, output, core.commit, options))
   states.add(transfers.due)
   if (hooks.rules.onLeave !== undefined) states.add(new UnfinishedJoins({ match, seats, log: options.log }))
   states.add(new ReplicatedPlayerSessions({ match, time, hooks, seats }, options))

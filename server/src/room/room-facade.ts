@@ -335,7 +335,7 @@ export class RoomFacade {
     if (kicked === undefined) return
     const { match, output } = this.#parts
     const reason = { code: 'KICKED', message } as const
-    dismissAtCommit(match.transaction, kicked, reason, () => output.dismissOnceFinal(kicked, reason))
+    dismissAtCommit(match.transaction, kicked, reason, () => output.dismissOnceLogged(kicked, reason))
   }
 
   travel(player: Player, destination: Destination): boolean {

@@ -103,7 +103,7 @@ export class CoreRoom implements TickedRoom {
     this.core = assembleCore(game, rules, options, (batchTicks) => schedule(this, batchTicks))
     this.traffic = assembleTraffic(this.core, codecs, options)
     this.seating = assemblePlayers(this.core, this.traffic, options)
-    const { states, features, match, time, guard, closePolicy, hooks, timers, effects, answers, lateTicks } = this.core
+    const { states, features, match, time, guard, commit, closePolicy, hooks, timers, effects, answers, lateTicks } = this.core
     const { inputQueue, inbox, replication, interest, notifier, output } = this.traffic
     const { seats } = this.seating
 
@@ -116,7 +116,7 @@ export class CoreRoom implements TickedRoom {
       seats,
       states,
       notifier,
-      output,
+      commit,
       backup,
       features,
       closePolicy,
@@ -256,7 +256,7 @@ export class CoreRoom implements TickedRoom {
     closePolicy.endOnceCommitted()
   }
 
-  /** Call this between two ticks when all standbys have another tick. Sends what has waited for this. */
+  /** Another tick is logged. Sends what has waited for this. */
   committed(): void {
     this.ending?.advance()
     if (this.match.isOver || this.match.inTick || this.time.state === 'stopped') return
@@ -265,19 +265,12 @@ export class CoreRoom implements TickedRoom {
     this.closePolicy.endOnceCommitted()
   }
 
-  /** Starts the effects of the ticks that all standbys have, and that the database cannot refuse. */
+  /** Starts the save and the effects that may leave by now. */
   private runEffects(): void {
-    const { standby, mayAct } = this.options
-    this.core.features.emit('committed', standby?.heldTick ?? this.match.tick)
-    if (this.core.effects.size === 0 || (mayAct !== undefined && !mayAct())) return
-    if (this.lifecycle.isHeld) return
-    // An effect that began after the last tick waits for the next one, also if the room needs no standby.
-    const save = this.core.features.services.saves?.run
-    const { tick } = this.match
-    const savedTick = save === undefined ? undefined : (save.ticks.saved ?? -1)
-    const safeTick = save?.world?.holdsEffects === true ? savedTick : undefined
-    const acceptedTick = Math.min(tick, save?.acceptedTick ?? tick, safeTick ?? tick)
-    this.core.effects.run(Math.min(standby?.heldTick ?? acceptedTick, acceptedTick), this.time.nowMs(), savedTick)
+    const { commit, features, effects } = this.core
+    features.emit('committed', commit.loggedTick)
+    if (effects.size === 0 || this.options.mayAct?.() === false || this.lifecycle.isHeld) return
+    effects.run(commit.effectsUpTo, this.time.nowMs(), commit.savedTick)
   }
 
   /** Called by the tick loop when it stops all ticks, because this shard has lost its lease. The console calls it, too. */

@@ -1,8 +1,8 @@
 import type { Link } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { OutputCommit } from '../../src/room/connection/output-commit.ts'
+import { HeldOutput } from '../../src/room/connection/held-output.ts'
+import { Commit } from '../../src/room/match/commit.ts'
 import { NO_LINK, PlayerConnection } from '../../src/room/connection/player-connection.ts'
-import type { StandbyStream } from '../../src/room/match/standby-stream.ts'
 
 const WELCOME = Uint8Array.of(0)
 
@@ -13,12 +13,13 @@ function connected() {
   let tick = 0
   const standby = { heldTick: Number.POSITIVE_INFINITY }
   const receivers: { connection: PlayerConnection }[] = []
-  const commit = new OutputCommit(standby as StandbyStream, receivers)
-  const connection = new PlayerConnection(NO_LINK, { clock: { nowMs: () => nowMs }, commit, maxSilenceMs: 15_000 })
+  const commit = new Commit(standby)
+  const held = new HeldOutput(commit, receivers, 60)
+  const connection = new PlayerConnection(NO_LINK, { clock: { nowMs: () => nowMs }, held, maxSilenceMs: 15_000 })
   receivers.push({ connection })
   const endTick = () => {
-    commit.end(++tick)
-    commit.release()
+    commit.continueAfter(++tick)
+    held.release()
   }
   connection.sendWelcome(WELCOME, [])
   endTick()
@@ -34,7 +35,7 @@ function connected() {
     },
     setStandbyBehind(isBehind: boolean): void {
       standby.heldTick = isBehind ? tick : Number.POSITIVE_INFINITY
-      commit.release()
+      held.release()
     },
     /** Returns the first message that a new connection brings to a client that has `heard` messages. */
     comeBack(heard: number): number | undefined {

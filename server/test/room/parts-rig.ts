@@ -8,6 +8,7 @@ import { ALL_STATES } from '../../src/room/backup/replicated-state-list.ts'
 import { SideEffectQueue } from '../../src/room/effects/side-effect-queue.ts'
 import { FeatureRegistry } from '../../src/room/extension/feature-registry.ts'
 import { InputPacketQueue } from '../../src/room/inputs/input-packet-queue.ts'
+import { Commit } from '../../src/room/match/commit.ts'
 import { RoomClosePolicy } from '../../src/room/lifecycle/room-close-policy.ts'
 import { Match } from '../../src/room/match/match.ts'
 import { RoomGuard } from '../../src/room/match/room-guard.ts'
@@ -104,13 +105,14 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   const teams = new PlayerTeams(match, players, () => undefined, options)
   const seats = new Seats(
     players,
-    { match, time, hooks, inputQueue, inbox, notifier, teams, features, commit: undefined },
+    { match, time, hooks, inputQueue, inbox, notifier, teams, features, held: undefined },
     options,
   )
   const states = new ReplicatedStateRegistry(ALL_STATES)
   const effects = states.add(new SideEffectQueue({}, options))
   const timers = states.add(new TickTimers(match, hooks, handle, options))
-  const closePolicy = new RoomClosePolicy(options)
-  const copied = { match, time, seats, states, features, guard, timers, effects, hooks, closePolicy, options }
+  const commit = new Commit(options.standby)
+  const closePolicy = new RoomClosePolicy(options, commit)
+  const copied = { match, time, seats, states, features, guard, timers, effects, hooks, commit, closePolicy, options }
   return { ...copied, inbox, notifier, scheduler, timer, calls, copied }
 }

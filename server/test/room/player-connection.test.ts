@@ -1,6 +1,7 @@
 import { decodeControl, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
-import { OutputCommit } from '../../src/room/connection/output-commit.ts'
+import { HeldOutput } from '../../src/room/connection/held-output.ts'
+import { Commit } from '../../src/room/match/commit.ts'
 import { PlayerConnection, packToClient } from '../../src/room/connection/player-connection.ts'
 import { KeptLink } from './parts-rig.ts'
 
@@ -61,19 +62,21 @@ it('a player who is removed during a tick is told once the standbys have that ti
   const heldTo = (heldTick: number) => Object.assign(stream, { heldTick })
   const link = new KeptLink()
   const receivers: { connection: PlayerConnection }[] = []
-  const commit = new OutputCommit(stream, receivers)
-  const connection = new PlayerConnection(link, { clock, commit })
+  const commit = new Commit(stream)
+  const held = new HeldOutput(commit, receivers, 60)
+  const connection = new PlayerConnection(link, { clock, held })
   receivers.push({ connection })
-  commit.end(4)
+  commit.continueAfter(4)
   connection.sendWelcome(text('welcome'), [])
-  commit.end(5)
+  commit.continueAfter(5)
   heldTo(5)
-  commit.release()
-  commit.begin(6)
+  held.release()
+  commit.beginTick(6)
   connection.end({ code: 'KICKED', message: 'out' })
   expect([read(link), link.closed, connection.isOpen]).toEqual([['welcome'], false, false])
-  commit.end(6)
+  commit.completeTick()
+  commit.endTick()
   heldTo(6)
-  commit.release()
+  held.release()
   expect([read(link), link.closed]).toEqual([['welcome', 'bye'], true])
 })

@@ -1,7 +1,7 @@
 import { PROVISIONAL_SNAPSHOT, TAGGED_SNAPSHOT } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { makeGameCodecs } from '../../src/room/connection/game-codecs.ts'
-import { OutputCommit } from '../../src/room/connection/output-commit.ts'
+import { HeldOutput } from '../../src/room/connection/held-output.ts'
 import type { RoomOptions } from '../../src/room/match/room-options.ts'
 import { RoomOutput } from '../../src/room/output/room-output.ts'
 import { PlayerLifetimes } from '../../src/room/snapshots/player-lifetimes.ts'
@@ -13,12 +13,12 @@ import { KeptLink, partsOf } from './parts-rig.ts'
 function outputOf(more: Partial<RoomOptions>) {
   const parts = partsOf({}, { epoch: [1, 1, 1], ...more })
   const { seats, match, options, scheduler } = parts
-  const commit = options.standby && new OutputCommit(options.standby, seats.players)
+  const held = options.standby && new HeldOutput(parts.commit, seats.players, 60)
   const { history, sim } = match
   const lifetimes = new PlayerLifetimes(match.lifetimes, history, undefined)
   const sources = { history, held: history, events: sim.events, world: sim.world, lifetimes }
   const replication = new Replication(walkers, makeGameCodecs(walkers), sources, options, () => {})
-  const sending = { ...parts, players: seats.players, replication, commit }
+  const sending = { ...parts, players: seats.players, replication, held }
   const output = new RoomOutput(sending, options)
   const link = new KeptLink()
   seats.admit(link, { id: 'ann' })

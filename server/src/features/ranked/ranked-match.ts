@@ -10,7 +10,7 @@ import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { Match } from '../../room/match/match.ts'
 import { relist } from '../../room/match/relist.ts'
-import type { RoomOutput } from '../../room/output/room-output.ts'
+import type { Commit } from '../../room/match/commit.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { HookRunner } from '../../room/rules/hook-runner.ts'
 import type { TickTimers } from '../../room/rules/tick-timers.ts'
@@ -24,7 +24,7 @@ export interface RankedParts {
   readonly hooks: HookRunner
   readonly timers: TickTimers
   readonly effects: SideEffectQueue
-  readonly output: Pick<RoomOutput, 'whenFinal'>
+  readonly commit: Pick<Commit, 'afterLogged'>
   readonly closePolicy: { reason: CloseReason | undefined }
   dismiss(player: ServerPlayer, reason: CloseReason): void
 }
@@ -84,7 +84,7 @@ export class RankedMatch implements RoomFeature {
       parts.closePolicy.reason ??= CALLED_OFF
       const present = this.#accountsOf(parts.players.filter(isPlaying))
       const stoodUp = this.#members.filter(({ account }) => present.includes(account))
-      parts.output.whenFinal((isFinal) => isFinal && calledOff(stoodUp))
+      parts.commit.afterLogged((isLogged) => isLogged && calledOff(stoodUp))
     })
   }
 

@@ -16,10 +16,11 @@ import { headOf, packHead } from '../../room/backup/keyframe-header.ts'
 import { packNotes } from '../../room/backup/state-change-codec.ts'
 import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
 import { MAX_WORLD_BYTES, WorldTooLarge } from '../../room/backup/upgrade-timers-and-effects.ts'
-import { MAX_END_WAIT_MS, type OutputCommit } from '../../room/connection/output-commit.ts'
+import type { HeldOutput } from '../../room/connection/held-output.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import type { SaveStatus } from '../../room/extension/room-feature.ts'
 import { LAST_TICK, type RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
+import type { Commit } from '../../room/match/commit.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import { ASIDE } from '../../room/state/orphaned-data-state.ts'
@@ -41,7 +42,8 @@ export interface WorldParts {
   readonly effects: SideEffectQueue
   readonly players: readonly unknown[]
   readonly closePolicy: RoomClosePolicy
-  readonly commit: OutputCommit | undefined
+  readonly commit: Commit
+  readonly held: HeldOutput | undefined
   readonly options: RoomOptions
 }
 
@@ -80,7 +82,7 @@ export class PersistentWorld implements SaveSessionWorld {
   readonly #parts: WorldParts
   readonly #savedFields: readonly SavedField[]
   /** Undefined without a journal or standby, because a crash then undoes answers anyway. */
-  readonly #commit: OutputCommit | undefined
+  readonly #held: HeldOutput | undefined
   #attributes: object | undefined
   #revision = 0
   #hadPlayers = false
@@ -113,8 +115,8 @@ export class PersistentWorld implements SaveSessionWorld {
     this.#parts = parts
     parts.match.writes.addSavedWorld()
     this.#savedFields = savedFields
-    this.#commit = parts.options.standby?.isUncopied === true ? undefined : parts.commit
-    this.needsWayBack = parts.options.standby?.isUncopied !== true && functionsOf(parts.rules).back !== undefined
+    this.#held = parts.commit.hasCopies ? parts.held : undefined
+    this.needsWayBack = parts.commit.hasCopies && functionsOf(parts.rules).back !== undefined
     parts.states.add(new ReplicatedTable(ASIDE))
   }
 
@@ -135,32 +137,22 @@ export class PersistentWorld implements SaveSessionWorld {
     return this.#parts.effects.size > 0
   }
 
-  /** True if the room may have to revert: in a rollback, or because it may outgrow its limit. */
-  get holdsEffects(): boolean {
-    return this.#isNearLimit || this.needsWayBack
+  /** True if a logged tick may be impossible to save: after a rollback, or because the world may outgrow its limit. */
+  get mayRevert(): boolean {
+    return this.#isNearLimit || this.needsWayBack || this.#parts.closePolicy.reason === UNFIT
   }
 
-  holdAnswers(committedTick: number, save: SaveStatus): void {
-    const commit = this.#commit
-    if (commit === undefined) return
-    const { match, closePolicy } = this.#parts
-    commit.overdueTick = match.tick - Math.ceil((MAX_END_WAIT_MS * match.game.tickRate) / 1000)
-    if (!this.holdsEffects && closePolicy.reason !== UNFIT) {
-      // If no copy delays the output, an answer still waits for the end of its tick, which may outgrow the limit.
-      commit.durableTick = commit.waits ? Number.POSITIVE_INFINITY : committedTick
-      this.#answeredTick = Math.max(this.#answeredTick, Math.min(this.#outputTick, committedTick))
-    } else if (this.dueTick === undefined && !save.isUnsaved) {
-      // Nothing has changed since the last save, so a revert would undo nothing.
-      commit.durableTick = save.ticks.newest
-    } else {
-      commit.durableTick = save.ticks.saved ?? -1
-      if (commit.answerTick > commit.durableTick) this.#saveSoon(commit.answerTick)
-    }
+  /** Clients have been sent the messages of all ticks up to `tick`, except for the answers that wait for a save. */
+  published(tick: number): void {
+    const held = this.#held
+    if (held === undefined) return
+    if (!this.mayRevert) this.#answeredTick = Math.max(this.#answeredTick, Math.min(this.#outputTick, tick))
+    else if (held.answerTick > this.#parts.commit.answersUpTo) this.#saveSoon(held.answerTick)
   }
 
   /** The newest tick with an answer or an effect, which a revert would undo or repeat. */
   get #outputTick(): number {
-    return Math.max(this.#commit?.answerTick ?? 0, this.#effectTick, this.#answeredTick)
+    return Math.max(this.#held?.answerTick ?? 0, this.#effectTick, this.#answeredTick)
   }
 
   /** Call this when the room resumes from a copy, which does not say which of its ticks have had answers. */
@@ -170,7 +162,7 @@ export class PersistentWorld implements SaveSessionWorld {
 
   recorded(bytes: number, save: SaveStatus): WorldTooLarge | undefined {
     this.#grownBytes = Math.min(this.#grownBytes + bytes, MAX_WORLD_BYTES)
-    if (this.#commit === undefined) return undefined
+    if (this.#held === undefined) return undefined
     const savedTick = save.ticks.saved ?? 0
     // Without an unsaved answer or effect, the next save is soon enough.
     if (this.#outputTick <= savedTick) return undefined
@@ -220,7 +212,7 @@ export class PersistentWorld implements SaveSessionWorld {
     const { effects } = this.#parts
     if (effects.revision !== this.#effectsRevision) this.#effectTick = tick
     this.#effectsRevision = effects.revision
-    if (!this.holdsEffects || this.#effectTick === this.#hurriedTick) return
+    if (!this.mayRevert || this.#effectTick === this.#hurriedTick) return
     this.#hurriedTick = this.#effectTick
     for (const effect of effects.pending) this.#saveSoon(effect.tick)
   }

@@ -122,7 +122,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     run.room = {
       savedFields: rules.savedFields,
       beforeSave: () => this.characters?.belongings?.refreshAll(),
-      leaverEffects: () => parts.effects.handoverOfLeavers(run.ticks.saved ?? -1),
+      leaverEffects: () => parts.effects.handoverOfLeavers(parts.commit.savedTick),
       onWanted: (key, isEdit) => {
         if (key === this.#world?.key && claims?.yields === true) {
           log({
@@ -182,6 +182,18 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   committed(tick: number): void {
     this.run.committed(tick)
+  }
+
+  published(tick: number): void {
+    this.#world?.published(tick)
+  }
+
+  get mayRevert(): boolean {
+    return this.#world?.mayRevert === true
+  }
+
+  get isUpToDate(): boolean {
+    return this.run.state === 'open' && !this.run.isUnsaved && this.dueTick === undefined
   }
 
   /** Whether a save has a part of the world, where code that throws may leave half a change. */

@@ -8,6 +8,7 @@
 
 import { NetError } from '@tickmesh/shared'
 import {
+  assert,
   type CompiledGame,
   FORMER_STEP_RULES,
   type IncrementalWork,
@@ -151,9 +152,10 @@ export class RoomReplica implements StandbyReplica {
 
   /**
    * If the room is idle, skips the ticks that were due before `clusterMs`, as its owner would on waking. Stops before the
-   * next tick that is sure to run. Call this only when no ticks wait, to continue the room.
+   * next tick that is sure to run.
    */
   skipRest(clusterMs: number): void {
+    assert(this.waiting === 0 || this.isDamaged, 'a copy skips ticks only after it has applied all records')
     const { match, restsUntil = 0 } = this
     const dueTick = Math.floor(((clusterMs - match.book.epochMs) * this.game.tickRate) / 1000)
     const tick = Math.min(dueTick, restsUntil - 1)

@@ -1,6 +1,7 @@
 /** Copies a running match to its standbys, which can continue it. */
 
 import { NetError } from '@tickmesh/shared'
+import { assert } from '@tickmesh/shared/internal'
 import { EFFECTS } from '../effects/replicated-side-effects.ts'
 import type { Keyframe, KeyframeUse } from '../match/standby-stream.ts'
 import { type CopiedParts, StandbyRecorder } from './standby-recorder.ts'
@@ -24,13 +25,14 @@ export class StandbyBackup {
     this.parts = parts
   }
 
-  /** Call this when a persistent room has got its world, or has learnt that it is new. */
+  /** A persistent room has got its world, or has learnt that it is new. */
   woke(): void {
     if (this.parts.match.tick > 0) this.record()
   }
 
-  /** Copies each tick from now on. Call this between two ticks, once the room is ready to run. */
+  /** Copies each tick from now on. */
   start(): void {
+    assert(this.standby === undefined && !this.parts.match.inTick, 'copying starts once, between two ticks')
     this.tick = this.parts.match.tick
     this.record()
   }
@@ -41,7 +43,6 @@ export class StandbyBackup {
     this.standby = new StandbyRecorder(this.parts, options.standby, this.standby, this.adopted?.opaque)
   }
 
-  /** Call this after each tick, when its snapshot has been stored. */
   endTick(tick: number): void {
     const { restsUntil } = this
     this.tick = tick
@@ -85,17 +86,18 @@ export class StandbyBackup {
     return standby === undefined || standby.mayRest === true
   }
 
-  /** Call this between two ticks when the standbys' `mayRest` has changed. */
+  /** Wakes the room if its standbys now need each tick. */
   mayRestChanged(): void {
     if (!this.mayRest) this.parts.time.handle.wake()
   }
 
-  /** Call this before `endTick` if the room is going to go idle. `untilTick` is the next tick that is sure to run. */
+  /** The room goes idle after the running tick. `untilTick` is the next tick that is sure to run. */
   idleUntil(untilTick: number): void {
+    assert(this.tick < this.parts.match.tick, "a tick's record says whether the room goes idle")
     if (untilTick > this.parts.match.tick + 1) this.restsUntil = untilTick
   }
 
-  /** Call this between two ticks, when an idle period has left out the ticks up to `tick`. */
+  /** An idle period has left out the ticks up to `tick`. */
   skipTo(tick: number): void {
     this.standby?.skipTo(tick, tick - this.tick)
     this.tick = tick

@@ -1,6 +1,6 @@
 /** Sends the state after each tick to the room's journal and standbys. Some changes may be sent twice, which does no harm. */
 
-import { JournalStream, packedLevelOf, revisionNote } from '@tickmesh/shared/internal'
+import { assert, JournalStream, packedLevelOf, revisionNote } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../api/check-rules.ts'
 import { isEffectAfter } from '../effects/replicated-side-effects.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
@@ -87,8 +87,9 @@ export class StandbyRecorder {
     return isTicking ? notes.filter((note) => !isEffectAfter(note, this.tick)) : notes
   }
 
-  /** Sends a tick to the standbys. Its snapshot must have been stored. */
+  /** Sends a tick to the standbys. */
   endTick(tick: number, restsUntil?: number): void {
+    assert(this.parts.match.history.newestTick === tick, "a tick's snapshot is stored before its record is made")
     const { opaque } = this
     // If `opaque.save` throws, the tick before is still the last good one.
     const isDue = opaque !== undefined && (opaque.isDue(tick) || restsUntil !== undefined)
@@ -180,8 +181,9 @@ export class StandbyRecorder {
     return this.opaque?.isCurrent !== false
   }
 
-  /** Returns everything that a new standby needs to continue after the newest tick. Call this between two ticks. */
+  /** Returns everything that a new standby needs to continue after the newest tick. */
   keyframe(use: KeyframeUse): Keyframe {
+    assert(!this.parts.match.inTick, 'a keyframe is made between two ticks')
     this.isCopied = true
     const { time, guard } = this.parts
     try {

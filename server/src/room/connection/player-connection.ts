@@ -14,14 +14,14 @@ import {
   type Travel,
 } from '@tickmesh/shared/internal'
 import type { LevelSender } from './level-sender.ts'
-import { Outbox, type OutputCommit } from './output-commit.ts'
+import { type HeldOutput, Outbox } from './held-output.ts'
 import { QueuedMessages } from './queued-messages.ts'
 import { ResendBuffer } from './resend-buffer.ts'
 
 export interface ConnectionOptions {
   readonly clock: { nowMs(): number }
-  /** Keeps messages back until all standbys have their tick. Undefined in a room without standbys. */
-  readonly commit?: OutputCommit | undefined
+  /** Keeps messages back until their tick is logged. Undefined in a room without a log. */
+  readonly held?: HeldOutput | undefined
   /** After this time without a message from the client, its connection ends. */
   readonly maxSilenceMs?: number | undefined
 }
@@ -123,12 +123,12 @@ export class PlayerConnection {
   private readonly queued = new QueuedMessages()
   private readonly clock: { nowMs(): number }
 
-  constructor(link: Link, { clock, commit, maxSilenceMs = MAX_SILENCE_MS }: ConnectionOptions) {
+  constructor(link: Link, { clock, held, maxSilenceMs = MAX_SILENCE_MS }: ConnectionOptions) {
     this.link = link
     this.clock = clock
     this.messages = new ResendBuffer(maxSilenceMs)
-    if (commit === undefined) return
-    this.outbox = new Outbox(commit, {
+    if (held === undefined) return
+    this.outbox = new Outbox(held, {
       transmit: (bytes) => this.transmit(bytes),
       welcomeSent: () => {
         this.welcome = 'sent'

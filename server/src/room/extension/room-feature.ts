@@ -5,6 +5,7 @@ import type { Ranked } from '../api/rules-api.ts'
 import type { HeldEffect } from '../effects/answering-calls.ts'
 import type { CarriedEffects } from '../effects/effect-outbox.ts'
 import type { PendingEffect } from '../effects/replicated-side-effects.ts'
+import type { CommitSaves } from '../match/commit.ts'
 import type { BroadcastChange } from '../players/attribute-changes.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { PlayerWatches } from '../players/player-facade.ts'
@@ -88,12 +89,8 @@ export interface Services {
   readonly spectators?: { readonly count: number; readonly ignoredMessages: number } | undefined
 }
 
-/** A persistent room's world, whose output must not outlast a revert. */
+/** A persistent room's world, which may be too large for a save. */
 export interface RevertibleWorld {
-  /** Each effect waits for a save of its tick. */
-  readonly holdsEffects: boolean
-  /** Sets the room's `OutputCommit.durableTick` to the newest tick that it would keep if its replay or its next save failed. */
-  holdAnswers(committedTick: number, save: SaveStatus): void
   /**
    * Call this with the size of each record, before the copies get it. The world has grown by about this much at most.
    * Returns an error if the tick must fail, because no save could hold it, and a revert would undo an answer.
@@ -144,15 +141,13 @@ export interface OwnedAnswers extends RoomFeature {
   run(): void
 }
 
-export interface SavesService {
+export interface SavesService extends CommitSaves {
   readonly head: SavesHead
   readonly run: SaveStatus
   /** Set when the room has closed, if it has a save to make. */
   readonly lastSave: LastSaveControl | undefined
   /** Closes the room if the database refuses it, and returns whether it does. */
   closeIfRefused(): boolean
-  /** Whether a save has a part of the world, so that a room that closes on a throw reverts. */
-  readonly savesFromWorld: boolean
   /** True until a persistent room has its world. */
   readonly isWaking: boolean
   /** Runs instead of a tick while `isWaking`. Returns true when the room can run. */

@@ -13,7 +13,7 @@ import type { Match } from '../match/match.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import { skipTicks } from '../match/skip-ticks.ts'
 import type { RoomNotifier } from '../output/room-notifier.ts'
-import type { RoomOutput } from '../output/room-output.ts'
+import type { Commit } from '../match/commit.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { assumeSnapshotsAcked, beginIdle, endIdle, mayIdle } from '../players/player-idle-mode.ts'
 import type { Seats } from '../seats/seats.ts'
@@ -27,7 +27,7 @@ export interface IdleParts {
   readonly seats: Seats
   readonly states: ReplicatedStateRegistry
   readonly notifier: RoomNotifier
-  readonly output: RoomOutput
+  readonly commit: Commit
   readonly backup: StandbyBackup
   readonly features: FeatureRegistry
   readonly closePolicy: RoomClosePolicy
@@ -56,14 +56,14 @@ export class IdleController {
 
   /** Call this when the tick's snapshot is stored, before the tick goes to standbys and players. */
   endTick(tick: number): void {
-    const { match, seats, output, backup } = this.parts
+    const { match, seats, commit, backup } = this.parts
     const movement = this.detector.check(this.idleBlocker())
     for (let i = 0; i < seats.players.length; i++) {
       const player = seats.players[i] as ServerPlayer
       const stillTick = this.detector.sinceFor(player.seat)
       if (stillTick === tick) endIdle(player, match)
       // A takeover must not undo the world that an idle client has.
-      else if (player.snapshots.idle.tick < 0 && output.committedTick >= stillTick && mayIdle(player, match, stillTick))
+      else if (player.snapshots.idle.tick < 0 && commit.isLogged(stillTick) && mayIdle(player, match, stillTick))
         beginIdle(player)
       if (player.snapshots.idle.tick >= 0) assumeSnapshotsAcked(player, match)
     }
@@ -92,7 +92,7 @@ export class IdleController {
     if (!this.isOn) return
     this.isOn = false
     this.lock(UNLOCKED)
-    const { match, seats, features, output, backup, closePolicy } = this.parts
+    const { match, seats, features, commit, backup, closePolicy } = this.parts
     const skipped = tick - match.tick
     if (skipped <= 0) return
     features.emit('skipped', match.tick, tick)
@@ -103,7 +103,7 @@ export class IdleController {
     }
     if (seats.disconnected.count > 0) seats.disconnected.updateAwayTicks(tick)
     closePolicy.skip(skipped)
-    output.skipTo(tick)
+    commit.skipTo(tick)
     backup.skipTo(tick)
   }
 

@@ -4,10 +4,11 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { failureLine } from '../../log/game-error-log-line.ts'
-import type { OutputCommit } from '../connection/output-commit.ts'
+import type { HeldOutput } from '../connection/held-output.ts'
 import { END_OF_MATCH } from '../effects/effect-ids.ts'
 import type { SideEffectQueue } from '../effects/side-effect-queue.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
+import type { Commit } from '../match/commit.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { MessageInbox } from '../messages/message-inbox.ts'
@@ -31,7 +32,8 @@ export interface ClosingParts {
   readonly seats: Seats
   readonly inbox: MessageInbox
   readonly output: RoomOutput
-  readonly commit: OutputCommit | undefined
+  readonly commit: Commit
+  readonly held: HeldOutput | undefined
   /** `recordEnd` returns the tick of its record. */
   readonly backup: { recordEnd(): number }
 }
@@ -53,8 +55,7 @@ export function closeRoom(
   const hasCopies = standby !== undefined && match.tick > 0
   match.isOver = true
   match.inTick = false
-  // The room will revert to its last save, which lacks their tolls.
-  if (parts.time.hasThrown && saves?.savesFromWorld === true) output.cancelTravels()
+  if (parts.time.hasThrown && saves?.savesFromWorld === true) output.undoOpenTick()
   const endOutput = output.finish(hasCopies && !isStopping)
   effects.beginEnd(closePolicy.stage === 'unknown' || closePolicy.stage === 'unrecorded', closePolicy.repeatedEnd)
   const returns = isStopping && standby?.afterStop?.returns === true
@@ -103,16 +104,16 @@ function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean
 }
 
 function copiesOf(
-  { backup, commit }: ClosingParts,
+  { backup, commit, held }: ClosingParts,
   { id, standby, mayAct, log }: RoomOptions,
   endOutput: EndCopies['endOutput'],
 ): EndCopies {
   let recordedTick = -1
   return {
     endOutput,
-    endAnswers: (areSaved) => commit?.endAnswers(areSaved),
+    endAnswers: (areSaved) => held?.endAnswers(areSaved),
     heir: () => standby?.afterStop?.heir,
-    isCommitted: () => (standby?.heldTick ?? recordedTick) >= recordedTick && mayAct?.() !== false,
+    isCommitted: () => commit.isLogged(recordedTick) && mayAct?.() !== false,
     record(what) {
       try {
         const tick = backup.recordEnd()

@@ -275,7 +275,6 @@ export class Lifecycle {
   /** Call this when the room's state was restored from a copy. Then call `waitForPlayers` or `goOn`. */
   restored(): void {
     for (const { messages } of this.parts.seats.players) messages.inherited = messages.applied
-    this.parts.output.restored()
     this.hasResumed = true
     this.isRestored = true
     this.parts.time.state = 'waiting'

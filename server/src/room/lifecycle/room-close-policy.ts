@@ -11,9 +11,11 @@
  * Bots do not count: they come and go with the people.
  */
 import type { CloseReason } from '@tickmesh/shared'
+import { assert } from '@tickmesh/shared/internal'
 import type { TickHandle } from '../../tick/tick-loop.ts'
 import type { RepeatedEnd } from '../effects/repeated-end.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
+import type { Commit } from '../match/commit.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import { type Seats, UNPLAYED_MS } from '../seats/seats.ts'
 
@@ -61,6 +63,7 @@ export class RoomClosePolicy {
   /** True if the room runs an outdated version. It then ends as soon as it is empty, so that new clients can use its id. */
   isOutdated = false
   private readonly options: RoomOptions
+  private readonly commit: Commit
   /** The last tick of the match. -1: the room does not end. */
   private lastTick = -1
   /** The tick at which a resumed room ends without running another, or -1. */
@@ -71,7 +74,8 @@ export class RoomClosePolicy {
   /** True while the room waits for players, although it is empty. */
   isAwaited: boolean
 
-  constructor(options: RoomOptions) {
+  constructor(options: RoomOptions, commit: Commit) {
+    this.commit = commit
     this.options = options
     this.isAwaited = Object.keys(options.created ?? {}).length > 0
   }
@@ -111,19 +115,19 @@ export class RoomClosePolicy {
     return this.isAwaited && seats.free.taken === 0
   }
 
-  /** Decides whether this tick is the last. Call this before the tick goes to the standbys, so that they learn it. */
+  /** Decides whether this tick is the last. */
   endTick(tick: number, seats: Seats, handle: TickHandle, featureRegistry: FeatureRegistry): void {
+    assert(tick > this.commit.tick, "a tick's record says whether it is the last")
     if (tick >= LAST_TICK) this.reason ??= OUT_OF_TICKS
     if (this.reason === undefined) this.endIfIdle(seats, handle, featureRegistry)
     if (this.reason !== undefined) this.lastTick = tick
   }
 
-  /** Closes the room once its standbys have the last tick, so that the last snapshot is final, or after 1 s. */
+  /** Closes the room once its last tick is logged, so that the last snapshot is final, or after 1 s. */
   endOnceCommitted(tick = this.lastTick, tickRate = Number.POSITIVE_INFINITY): void {
-    const { standby, onEnd } = this.options
     if (this.reason === undefined || !this.isDue) return
-    const isCommitted = standby === undefined || standby.heldTick >= this.lastTick
-    if (isCommitted || tick - this.lastTick > (tickRate * MAX_COMMIT_MS) / 1000) onEnd(this.reason)
+    const isLogged = this.commit.isLogged(this.lastTick)
+    if (isLogged || tick - this.lastTick > (tickRate * MAX_COMMIT_MS) / 1000) this.options.onEnd(this.reason)
   }
 
   private endIfIdle(

@@ -1,23 +1,22 @@
 /**
- * Sends a room's output at the end of each tick: changed attributes and snapshots. In a room
- * with standbys, the output waits until they have the tick.
+ * Sends a room's output at the end of each tick, once that tick is logged: changed attributes and snapshots.
  *
- * Snapshots wait at most until the next tick is due. If they are sent before the standbys have the tick, they are marked
+ * Snapshots wait at most until the next tick is due. If they are sent before their tick is logged, they are marked
  * as provisional.
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { type EpochTriple, MAX_WINDOW_TICKS } from '@tickmesh/shared/internal'
 import type { RoomListing } from '../api/room-listing.ts'
-import type { OutputCommit } from '../connection/output-commit.ts'
+import type { HeldOutput } from '../connection/held-output.ts'
 import { packToClient } from '../connection/player-connection.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
+import type { Commit } from '../match/commit.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomGuard } from '../match/room-guard.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Replication } from '../snapshots/replication.ts'
-import { type FinalAction, FinalTickActions } from './final-tick-actions.ts'
 import type { RoomNotifier } from './room-notifier.ts'
 
 export interface OutputParts {
@@ -28,8 +27,9 @@ export interface OutputParts {
   readonly replication: Replication
   readonly features: FeatureRegistry
   readonly guard: RoomGuard
-  /** Undefined in a room without standbys. */
-  readonly commit: OutputCommit | undefined
+  readonly commit: Commit
+  /** Undefined in a room without a log. */
+  readonly held: HeldOutput | undefined
   /** `reason` is set if the room ends after this tick. */
   readonly closePolicy: { readonly reason: CloseReason | undefined }
 }
@@ -55,16 +55,10 @@ export class RoomOutput {
   private readonly messageAckTicks: number
   /** The tick whose snapshots were not sent yet; NO_TICK: there is none. */
   private pendingSnapshotTick = NO_TICK
-  /** The newest tick that has run. */
-  private tick = 0
-  private isOver = false
   /** Players who were removed in this tick, and why. */
   private readonly dismissed: { readonly player: ServerPlayer; readonly reason: CloseReason }[] = []
-  private readonly actions = new FinalTickActions()
-  /** The travels of later ticks are cancelled. */
-  private lastTravelTick = Number.POSITIVE_INFINITY
-  /** The room's listing after its newest tick, and after its newest final one. Undefined before its first tick here. */
-  private listings: { newest: RoomListing | undefined; final: RoomListing | undefined } | undefined
+  /** The room's listing after its newest tick, and after its newest logged one. Undefined before its first tick here. */
+  private listings: { newest: RoomListing | undefined; logged: RoomListing | undefined } | undefined
 
   constructor(parts: OutputParts, { mayAct = () => true, timer }: RoomOptions) {
     this.timer = timer
@@ -73,29 +67,13 @@ export class RoomOutput {
     this.messageAckTicks = Math.max(1, Math.round((MESSAGE_ACK_MS * parts.match.game.tickRate) / 1000))
   }
 
-  /** Call this for a restored room that continues after `tick`. */
+  /** For a restored room that continues after `tick`. */
   startAfter(tick: number): void {
     this.listings = undefined
-    this.advanceTo(tick)
+    this.parts.commit.continueAfter(tick)
   }
 
-  /** Call this when a restored room has all its state. The answers that it sends again may have to wait. */
-  restored(): void {
-    this.holdAnswers(Math.min(this.committedTick, this.tick))
-  }
-
-  private advanceTo(tick: number): void {
-    this.tick = tick
-    this.parts.commit?.end(tick)
-  }
-
-  /** Call this between two ticks when an idle period has left out the ticks up to `tick`. */
-  skipTo(tick: number): void {
-    this.parts.commit?.skipTo(tick)
-    this.advanceTo(tick)
-  }
-
-  /** Call this when the room stops for a migration. The next shard sends only snapshots of later ticks. */
+  /** The room stops for a migration. The next shard sends only snapshots of later ticks. */
   stop(): void {
     this.flush()
     // No copy has a travel that began after the last tick, nor its toll. So that player stays in the match.
@@ -106,15 +84,15 @@ export class RoomOutput {
 
   /** Marks all later snapshots with this epoch. */
   renew(epoch: EpochTriple, reason: CloseReason): void {
-    if (this.mayAct()) this.parts.commit?.hurryEnds()
+    if (this.mayAct()) this.parts.held?.hurryEnds()
     this.parts.replication.retag(epoch)
     this.parts.features.emit('stayed', epoch, reason)
   }
 
-  /** Call this before each tick. Sends the snapshots of the previous one, even if the standbys do not have it yet. */
+  /** Sends the snapshots of the previous tick, even if it is not logged yet. */
   beginTick(tick: number): void {
     this.flush()
-    this.parts.commit?.begin(tick)
+    this.parts.commit.beginTick(tick)
   }
 
   /** Sends the waiting snapshots now, because the next tick begins, or because no more ticks run here. */
@@ -122,7 +100,7 @@ export class RoomOutput {
     if (this.mayAct()) {
       this.release()
       if (this.pendingSnapshotTick !== NO_TICK)
-        this.sendSnapshots(this.pendingSnapshotTick, this.pendingSnapshotTick - this.committedTick)
+        this.sendSnapshots(this.pendingSnapshotTick, this.pendingSnapshotTick - this.parts.commit.loggedTick)
     }
     this.clearPendingSnapshot()
   }
@@ -139,30 +117,24 @@ export class RoomOutput {
    */
   dismiss(player: ServerPlayer, reason: CloseReason): void {
     const { connection } = player
-    if (!player.seated || !connection.isOpen || connection.welcome === 'missing' || this.isOver)
+    if (!player.seated || !connection.isOpen || connection.welcome === 'missing' || this.parts.match.isOver)
       return connection.end(reason)
     if (connection.isEnding) return
     connection.endReason = reason
     this.dismissed.push({ player, reason })
   }
 
-  /** Like `dismiss`, for a call of the rules. A client that reconnects before the tick is final has to try again. */
-  dismissOnceFinal(player: ServerPlayer, reason: CloseReason): void {
+  /** Like `dismiss`, for a call of the rules. A client that reconnects before the tick is logged has to try again. */
+  dismissOnceLogged(player: ServerPlayer, reason: CloseReason): void {
     const { pass } = player.who
     pass?.suspend(true)
-    this.whenFinal(() => pass?.suspend(false))
+    this.parts.commit.afterLogged(() => pass?.suspend(false))
     this.dismiss(player, reason)
   }
 
-  /** Like `whenFinal`, but `cancelTravels` drops the action. */
-  whenTravelIsFinal(run: () => void): void {
-    const tick = this.openTick
-    this.whenFinal((isFinal) => isFinal && tick <= this.lastTravelTick && run())
-  }
-
-  /** Takes back the travels since the last complete tick. Call this before `finish`. */
-  cancelTravels(): void {
-    this.lastTravelTick = this.tick
+  /** Takes back the travels and other actions since the last complete tick, because the room's save will lack their tolls. */
+  undoOpenTick(): void {
+    this.parts.commit.undoOpenTick()
     for (const { player } of this.takeTravellers()) player.connection.endReason = undefined
   }
 
@@ -172,36 +144,24 @@ export class RoomOutput {
     return all.filter(({ reason }) => reason.code === 'TRAVEL')
   }
 
-  private get openTick(): number {
-    return this.parts.commit?.openTick ?? this.tick + 1
-  }
-
-  /** Delays an action until the tick that runs now or comes next is final. Without copies, only a revert undoes a tick. */
-  whenFinal(action: FinalAction): void {
-    const { commit, features } = this.parts
-    const mayBeUndone = commit !== undefined || features.services.saves?.savesFromWorld === true
-    if (mayBeUndone && !this.isOver) this.actions.add(this.openTick, action)
-    else action(true)
-  }
-
-  /** Call this when the room is dropped without an end. */
+  /** The room is dropped without an end. */
   abandon(): void {
-    this.actions.settle(false)
-    if (this.mayAct()) this.parts.commit?.hurryEnds()
+    this.parts.commit.close(false)
+    if (this.mayAct()) this.parts.held?.hurryEnds()
   }
 
   /** What the lobby may show of the room. */
   get listing(): RoomListing | undefined {
-    return this.listings === undefined ? this.parts.match.listing : this.listings.final
+    return this.listings === undefined ? this.parts.match.listing : this.listings.logged
   }
 
   // A function of its own: with its closure, `endTick` would allocate memory in every tick.
   private listingChanged(listing: RoomListing | undefined): void {
-    const listings = this.listings ?? { newest: listing, final: listing }
+    const listings = this.listings ?? { newest: listing, logged: listing }
     this.listings = listings
     listings.newest = listing
-    this.whenFinal((isFinal) => {
-      if (isFinal) listings.final = listing
+    this.parts.commit.afterLogged((isLogged) => {
+      if (isLogged) listings.logged = listing
     })
   }
 
@@ -215,10 +175,10 @@ export class RoomOutput {
   }
 
   private sendLast(players: readonly ServerPlayer[]): void {
-    const { replication, time, guard } = this.parts
-    const { tick } = this
+    const { replication, time, guard, commit } = this.parts
+    const { tick } = commit
     if (guard.hasFailed) return
-    replication.uncommittedTicks = Math.max(0, tick - this.committedTick)
+    replication.uncommittedTicks = tick - commit.loggedTick
     try {
       replication.sendLast(players, tick, time.nowMs(), time.dueMs(tick))
     } catch (error) {
@@ -227,100 +187,84 @@ export class RoomOutput {
   }
 
   /**
-   * Call this before the connections close. Sends the last snapshot. If the end `isRecorded`, uncommitted messages wait
-   * for the returned function. Otherwise they leave now.
+   * Sends the last snapshot. If the end `isRecorded`, the messages of ticks that are not logged wait for the returned
+   * function. Otherwise they leave now.
    */
   finish(isRecorded = false): (reason?: CloseReason) => void {
-    const { commit } = this.parts
+    const { commit, held } = this.parts
     const maySend = this.mayAct()
-    this.isOver = true
-    this.holdAnswers(isRecorded ? Math.min(this.committedTick, this.tick) : this.committedTick)
-    if (!isRecorded) this.actions.settle(maySend)
-    else if (maySend) this.releaseActions()
-    if (!isRecorded) commit?.close(maySend)
-    else if (maySend) commit?.release()
-    const endOutput = isRecorded ? commit?.holdEnd() : undefined
+    if (isRecorded) {
+      commit.beginEnd()
+      if (maySend) this.releaseMessages()
+    } else {
+      commit.close(maySend)
+      held?.close(maySend)
+    }
+    const endOutput = isRecorded ? held?.holdEnd() : undefined
     this.clearPendingSnapshot()
     this.disconnectDismissed()
     if (maySend) this.sendLast(this.parts.players)
-    return this.actions.before((reason) => {
-      if (reason === undefined) this.holdAnswers(Number.POSITIVE_INFINITY)
+    return (reason) => {
+      commit.close(reason === undefined)
       endOutput?.(reason)
-    })
+    }
   }
 
-  /** Call this after each tick, once the tick is in the history and was sent to the standbys. */
+  /** The tick is in the history, and was sent to the log. */
   endTick(tick: number): void {
-    const { notifier, features, commit, time } = this.parts
-    this.tick = tick
+    const { notifier, features, commit, held, time } = this.parts
+    commit.completeTick()
     // If this shard has lost its lease during this tick, it sends nothing now.
     const maySend = this.mayAct()
     if (maySend) {
       this.sendShortLived(tick - 1)
       notifier.changes.tellAll()
       this.sendMessageAcks(tick % this.messageAckTicks === 0)
-      if (commit === undefined) this.releaseActions()
+      // Without a log, messages do not wait, so a traveller's seat must be asked for now.
+      if (held === undefined) commit.runLoggedActions()
       if (this.dismissed.length > 0) this.disconnectDismissed()
     }
     const { listing } = this.parts.match
-    if (commit !== undefined && (this.listings === undefined || listing !== this.listings.newest))
+    if (held !== undefined && (this.listings === undefined || listing !== this.listings.newest))
       this.listingChanged(listing)
     features.emit('sealed', tick)
-    commit?.end(tick)
+    commit.endTick()
     this.pendingSnapshotTick = tick
-    if (commit !== undefined || !maySend) this.parts.replication.prepare(tick)
+    if (held !== undefined || !maySend) this.parts.replication.prepare(tick)
     if (!maySend) return
     this.release()
     if (this.pendingSnapshotTick === NO_TICK) return
-    if (tick - this.committedTick > MAX_STANDBY_LAG_TICKS) this.flush()
+    if (tick - commit.loggedTick > MAX_STANDBY_LAG_TICKS) this.flush()
     else if (time.batchTicks > 1 && tick % time.batchTicks === 0)
       this.cancelFlush = this.timer?.wakeAt(time.dueMs(tick + 1), this.flushLate)
   }
 
-  /** Sends the waiting output of all ticks that the standbys have received by now. Call this between two ticks. */
+  /** Sends the waiting output of the ticks that are logged by now. Within a tick, that tick's end does so. */
   committed(): void {
-    if (this.parts.commit?.inTick !== true && this.mayAct()) this.release()
-  }
-
-  /** The newest tick that all standbys have. Without standbys, nothing has to wait. */
-  get committedTick(): number {
-    return this.parts.commit?.committedTick ?? Number.POSITIVE_INFINITY
+    if (this.parts.commit.phase === 'between-ticks' && this.mayAct()) this.release()
   }
 
   /** Actions come before the messages of their tick, so that a traveller's seat is asked for before its client leaves. */
-  private releaseActions(): void {
-    const { committedTick, tick } = this
-    this.actions.release(committedTick < tick ? committedTick : tick)
-  }
-
-  /** Decides which answers may leave, now that the copies have `committedTick`. */
-  private holdAnswers(committedTick: number): void {
-    const { commit, features } = this.parts
-    const save = features.services.saves?.run
-    if (commit === undefined || save === undefined) return
-    save.world?.holdAnswers(committedTick, save)
-    const { reverted } = save.ticks
-    if (reverted !== undefined && reverted < commit.durableTick) commit.durableTick = reverted
+  private releaseMessages(): void {
+    this.parts.commit.runLoggedActions()
+    this.parts.held?.release()
   }
 
   private release(): void {
-    const { commit, features } = this.parts
-    this.releaseActions()
-    this.holdAnswers(Math.min(this.committedTick, this.tick))
-    commit?.release()
-    const { committedTick } = this
-    if (this.pendingSnapshotTick !== NO_TICK && this.pendingSnapshotTick <= committedTick) {
+    this.releaseMessages()
+    const { loggedTick } = this.parts.commit
+    if (this.pendingSnapshotTick !== NO_TICK && this.pendingSnapshotTick <= loggedTick) {
       this.sendSnapshots(this.pendingSnapshotTick, 0)
       this.clearPendingSnapshot()
     }
-    features.emit('published', committedTick < this.tick ? committedTick : this.tick)
+    this.parts.features.emit('published', loggedTick)
   }
 
   /** Sends an extra snapshot for entities that live only between two usual ones. An overloaded room sends none. */
   private sendShortLived(tick: number): void {
     const { replication, players, time } = this.parts
     if (time.pace.governor.level > 0) return
-    replication.uncommittedTicks = this.parts.commit === undefined ? 0 : Math.max(0, tick - this.committedTick)
+    replication.uncommittedTicks = Math.max(0, tick - this.parts.commit.loggedTick)
     replication.sendShortLived(players, tick, time.nowMs(), time.dueMs(tick))
   }
 

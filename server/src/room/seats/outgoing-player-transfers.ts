@@ -5,6 +5,7 @@
 import { is, isRecord, isTravel, type Travel } from '@tickmesh/shared/internal'
 import type { Destination } from '../api/rules-api.ts'
 import { RECONNECTABLE_CODES, travelReason } from '../connection/player-connection.ts'
+import type { Commit } from '../match/commit.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { Transaction } from '../match/transaction.ts'
 import type { RoomOutput } from '../output/room-output.ts'
@@ -50,7 +51,7 @@ export interface TravelService {
   remember(departure: Departure, untilMs: number, isNew: boolean): void
 }
 
-type Output = Pick<RoomOutput, 'dismissOnceFinal' | 'whenTravelIsFinal'>
+type Output = Pick<RoomOutput, 'dismissOnceLogged'>
 type Options = RoomOptions & { readonly travels?: TravelService }
 
 /** A client tries to resume for the grace time, and at most this much longer. */
@@ -65,6 +66,7 @@ export class OutgoingPlayerTransfers implements StateOwner {
   readonly #players: readonly ServerPlayer[]
   readonly #game: string
   readonly #output: Output
+  readonly #commit: Commit
   readonly #options: Options
   /** Only in a room with standbys. The oldest comes first. */
   readonly #recent = new ReplicatedTable(DEPARTURES)
@@ -72,10 +74,11 @@ export class OutgoingPlayerTransfers implements StateOwner {
   readonly #newDepartures: Departure[] = []
   readonly #newlyDue = new Map<string, Travel>()
 
-  constructor(game: string, players: readonly ServerPlayer[], output: Output, options: Options) {
+  constructor(game: string, players: readonly ServerPlayer[], output: Output, commit: Commit, options: Options) {
     this.#game = game
     this.#players = players
     this.#output = output
+    this.#commit = commit
     this.#options = options
   }
 
@@ -88,7 +91,7 @@ export class OutgoingPlayerTransfers implements StateOwner {
     if (isArriving(player)) {
       this.#newlyDue.set(player.id, to)
       transaction.onUndo(() => this.#newlyDue.delete(player.id))
-      transaction.onCommit(() => this.#output.whenTravelIsFinal(() => travels?.reserve(to)))
+      transaction.onCommit(() => this.#afterLogged(() => travels?.reserve(to)))
     } else dismissAtCommit(transaction, player, travelReason(to), () => this.#depart(player, to))
     return true
   }
@@ -116,8 +119,8 @@ export class OutgoingPlayerTransfers implements StateOwner {
     const { known = null, newest = null } = player.who.pass?.secrets() ?? {}
     const departure = { player: player.id, known, newest, to, untilMs: this.#expiryMs }
     if (this.#options.standby !== undefined) this.#newDepartures.push(departure)
-    this.#output.whenTravelIsFinal(() => this.#announce(departure, true))
-    this.#output.dismissOnceFinal(player, travelReason(to))
+    this.#afterLogged(() => this.#announce(departure, true))
+    this.#output.dismissOnceLogged(player, travelReason(to))
   }
 
   #announce(departure: Departure, isNew: boolean): void {
@@ -139,11 +142,15 @@ export class OutgoingPlayerTransfers implements StateOwner {
     this.#recent.note(notes, which)
   }
 
+  #afterLogged(run: () => void): void {
+    this.#commit.afterLogged((isLogged) => isLogged && run())
+  }
+
   /** Also removes the players who have left, but still have their seats in the copy. */
   adopt({ stateTables, match }: ResumeContext): void {
     const { standby, isRewound } = this.#options
     // After a throw, the journal and the standbys may still lack the last good tick.
-    const isFinal = isRewound !== true || (standby?.heldTick ?? match.tick) >= match.tick
+    const isLogged = isRewound !== true || this.#commit.isLogged(match.tick)
     const lastTickMs = match.book.epochMs + (match.tick * 1000) / match.sim.game.tickRate
     for (const { departure } of stateTables.rowsOf(DEPARTURES)) {
       const leftMs = departure.untilMs - this.#options.graceMs - SLACK_MS
@@ -153,9 +160,9 @@ export class OutgoingPlayerTransfers implements StateOwner {
       const announce = () => this.#announce(kept, leftMs > lastTickMs - ASKED_MS)
       if (standby !== undefined) this.#keep(kept)
       player?.connection.end(travelReason(departure.to))
-      if (player !== undefined && !isFinal) {
-        this.#output.whenTravelIsFinal(announce)
-        this.#output.dismissOnceFinal(player, travelReason(departure.to))
+      if (player !== undefined && !isLogged) {
+        this.#afterLogged(announce)
+        this.#output.dismissOnceLogged(player, travelReason(departure.to))
       } else announce()
     }
   }

@@ -9,7 +9,7 @@ import { turnedAway } from '../../log/game-error-log-line.ts'
 import { zeroGameplayCounters } from '../../log/gameplay-counters.ts'
 import { accountOf } from '../../store/account.ts'
 import type { Player } from '../api/rules-api.ts'
-import type { OutputCommit } from '../connection/output-commit.ts'
+import type { HeldOutput } from '../connection/held-output.ts'
 import { NO_LINK, packToClient, RECONNECTABLE_CODES } from '../connection/player-connection.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { InputPacketQueue } from '../inputs/input-packet-queue.ts'
@@ -58,7 +58,7 @@ export interface SeatsParts {
   readonly teams: PlayerTeams
   readonly features: FeatureRegistry
   /** Undefined in a room without standbys. */
-  readonly commit: OutputCommit | undefined
+  readonly held: HeldOutput | undefined
 }
 
 export class Seats {
@@ -115,7 +115,7 @@ export class Seats {
   }
 
   private add(seat: number, who: Newcomer, link: Link): ServerPlayer {
-    const { match, hooks, commit } = this.parts
+    const { match, hooks, held } = this.parts
     const { game, window, tick } = match
     const wakeRoom = () => this.parts.time.handle.wake()
     const options = {
@@ -123,7 +123,7 @@ export class Seats {
       tick,
       window,
       // A bot ends with this process, so it may know what a failover would undo.
-      commit: who.isBot === true ? undefined : commit,
+      held: who.isBot === true ? undefined : held,
       lateCalls: hooks.lateCalls,
       teams: this.parts.teams,
       watches: this.parts.features.services.watches,

@@ -1,7 +1,6 @@
 /**
- * Holds back messages about a tick until all standbys, the shards with live copies of the room, have that tick.
- * Otherwise, if this shard died, a standby could continue the room without something that a player already knows. Rooms
- * without standbys do not use this.
+ * Holds back the messages of a tick until that tick is logged. Otherwise, if this process died, another could continue the
+ * room without something that a player already knows. Rooms without a log do not use this.
  *
  * Messages stay in order. If too many bytes wait in a room, the player with the most of them is disconnected. Its
  * client reconnects by itself.
@@ -10,7 +9,7 @@
  * time. After that, the connection ends without the answer and the messages behind it.
  */
 import type { CloseReason } from '@tickmesh/shared'
-import type { StandbyStream } from '../match/standby-stream.ts'
+import type { Commit } from '../match/commit.ts'
 
 /** A client's connection, as its outbox uses it. Each function acts at once. */
 interface Target {
@@ -33,102 +32,63 @@ const MAX_WAITING_BYTES = 4_194_304
 const MESSAGE_COST_BYTES = 64
 /** The end of a connection waits this long behind an answer whose tick can be reverted. */
 export const MAX_END_WAIT_MS = 3_000
+const ALL = Number.POSITIVE_INFINITY
 const TOO_SLOW: CloseReason = {
   code: 'TOO_SLOW',
   message: 'Too many messages were waiting for this player. The client reconnects by itself.',
 }
 
-export class OutputCommit {
-  /** New output belongs to this tick: the tick that runs now or, between two ticks, the next one. */
-  openTick = 1
-  inTick = false
+export class HeldOutput {
+  readonly commit: Commit
   waitingBytes = 0
-  /** The answers of later ticks wait longer than other output, because a persistent room could still revert those ticks. */
-  durableTick = Number.POSITIVE_INFINITY
   /** The newest tick with an answer to a request. */
   answerTick = 0
-  /** The end of a connection no longer waits for an answer if it belongs to this tick, or an earlier one. */
-  overdueTick = -1
-  private readonly stream: StandbyStream
   private readonly receivers: readonly Receiver[]
-  private ended = false
+  private readonly maxEndWaitTicks: number
   /** The outboxes of an ended room, which has forgotten its players. */
   private lastOutboxes: readonly Outbox[] = []
-  /** The newest idle period skipped the ticks after `idleAfter`, up to and including `skippedTo`. */
-  private idleAfter = 0
-  private skippedTo = 0
 
-  constructor(stream: StandbyStream, receivers: readonly Receiver[]) {
-    this.stream = stream
+  constructor(commit: Commit, receivers: readonly Receiver[], tickRate: number) {
+    this.commit = commit
     this.receivers = receivers
+    this.maxEndWaitTicks = Math.ceil((MAX_END_WAIT_MS * tickRate) / 1000)
   }
 
-  /** The newest tick that all standbys have. With the last tick before an idle period, they know all skipped ones, too. */
-  get committedTick(): number {
-    let tick = this.stream.heldTick
-    // A throw undoes its tick, so even without standbys, output waits until its tick is complete.
-    if (tick >= this.openTick) tick = this.openTick - 1
-    return tick >= this.idleAfter ? Math.max(tick, this.skippedTo) : tick
-  }
-
-  /** True if new output has to wait until all standbys have the current tick. */
-  get waits(): boolean {
-    return !this.ended && this.committedTick < this.openTick
-  }
-
-  begin(tick: number): void {
-    this.openTick = tick
-    this.inTick = true
-  }
-
-  /** Call this after a tick, when the tick was passed on to the standbys. */
-  end(tick: number): void {
-    this.openTick = tick + 1
-    this.inTick = false
-  }
-
-  /** Call this between two ticks when an idle period has left out the ticks up to `tick`. */
-  skipTo(tick: number): void {
-    this.idleAfter = this.openTick - 1
-    this.skippedTo = tick
-  }
-
-  /** Sends the waiting output of all ticks that every standby has by now. */
+  /** Sends the waiting output of all logged ticks. */
   release(): void {
-    const { committedTick } = this
-    for (let i = 0; i < this.receivers.length; i++) this.receivers[i]?.connection.outbox?.release(committedTick)
+    const { loggedTick, tick } = this.commit
+    for (let i = 0; i < this.receivers.length; i++) {
+      const outbox = this.receivers[i]?.connection.outbox
+      outbox?.release(loggedTick)
+      outbox?.endUpTo(Math.min(loggedTick, tick - this.maxEndWaitTicks))
+    }
   }
 
-  /** Call this before the room drops all connections. A removed player who waits behind an answer learns its reason now. */
+  /** Lets the removed players who wait behind an answer learn their reason, before the room drops all connections. */
   hurryEnds(): void {
-    this.overdueTick = this.openTick
-    for (const { connection } of this.receivers) connection.outbox?.endIfOverdue(this.committedTick)
+    for (const { connection } of this.receivers) connection.outbox?.endUpTo(this.commit.loggedTick)
   }
 
-  /** Sends what waits, or drops it if this shard may not speak for the room. Later output is sent at once. */
+  /** Sends what waits, or drops it if this shard may not speak for the room. */
   close(maySend: boolean): void {
-    this.ended = true
-    this.inTick = false
-    this.overdueTick = this.openTick
-    for (const { connection } of this.receivers)
-      maySend ? connection.outbox?.release(Number.POSITIVE_INFINITY) : connection.outbox?.drop()
+    for (const { connection } of this.receivers) {
+      if (!maySend) connection.outbox?.drop()
+      connection.outbox?.release(ALL)
+      connection.outbox?.endUpTo(ALL)
+    }
   }
 
   /** Holds the output of the room's end. The result sends it, or with a reason, disconnects the players without it. */
   holdEnd(): (reason?: CloseReason) => void {
     this.lastOutboxes = this.receivers.flatMap(({ connection }) => connection.outbox ?? [])
-    this.inTick = true
     return (reason) => {
-      this.ended = true
-      for (const outbox of this.lastOutboxes)
-        reason === undefined ? outbox.release(Number.POSITIVE_INFINITY) : outbox.drop(reason)
+      for (const outbox of this.lastOutboxes) reason === undefined ? outbox.release(ALL) : outbox.drop(reason)
     }
   }
 
   /** Ends the connections of an ended room whose answers have waited for its last save. */
   endAnswers(areSaved: boolean): void {
-    if (areSaved) this.durableTick = Number.POSITIVE_INFINITY
-    for (const outbox of this.lastOutboxes) areSaved ? outbox.release(Number.POSITIVE_INFINITY) : outbox.drop()
+    for (const outbox of this.lastOutboxes) areSaved ? outbox.release(ALL, ALL) : outbox.drop()
     this.lastOutboxes = []
   }
 
@@ -157,32 +117,34 @@ export class Outbox {
   /** Incremented when a connection of the player ends, so that `release` notices if its own messages have ended it. */
   private links = 0
   private readonly waiting: Waiting[] = []
-  private readonly commit: OutputCommit
+  private readonly held: HeldOutput
+  private readonly commit: Commit
   private readonly target: Target
 
-  constructor(commit: OutputCommit, target: Target) {
-    this.commit = commit
+  constructor(held: HeldOutput, target: Target) {
+    this.held = held
+    this.commit = held.commit
     this.target = target
   }
 
   /** True if new output for this player cannot be sent at once. */
   get isWaiting(): boolean {
-    return this.waiting.length > 0 || this.commit.waits
+    return this.waiting.length > 0 || this.commit.phase !== 'over'
   }
 
   /** Whether a removed player stays connected for now. Otherwise a takeover could undo the removal. */
   get holdsEnd(): boolean {
-    return this.commit.inTick && this.isWaiting
+    return this.commit.phase === 'in-tick' || this.commit.phase === 'ending'
   }
 
   /** True if an answer cannot be sent at once, even if other output can. */
   get holdsAnswers(): boolean {
-    return this.commit.openTick > this.commit.durableTick
+    return this.commit.openTick > this.commit.answersUpTo
   }
 
   add(bytes: Uint8Array, kind: Waiting['kind'] = 'other'): void {
     const tick = this.commit.openTick
-    if (kind === 'answer') this.commit.answerTick = tick
+    if (kind === 'answer') this.held.answerTick = tick
     this.push({ tick, bytes, kind, end: undefined })
   }
 
@@ -194,33 +156,33 @@ export class Outbox {
     const cost = costOf(item)
     this.waiting.push(item)
     this.bytes += cost
-    this.commit.added(cost)
+    this.held.added(cost)
   }
 
-  /** Sends the waiting output of all ticks up to `committedTick`, in order. */
-  release(committedTick: number): void {
+  /** Sends the waiting output of all ticks up to `upTo`, in order. It stops at an answer that has to wait longer. */
+  release(upTo: number, answersUpTo?: number): void {
     const { waiting } = this
     if (waiting.length === 0) return
     let count = 0
     for (; count < waiting.length; count++) {
       const item = waiting[count]
-      if (item === undefined || item.tick > committedTick) break
-      if (item.kind === 'answer' && item.tick > this.commit.durableTick) break
+      if (item === undefined || item.tick > upTo) break
+      if (item.kind === 'answer' && item.tick > (answersUpTo ?? this.commit.answersUpTo)) break
     }
     if (count > 0) this.send(waiting.splice(0, count))
-    this.endIfOverdue(committedTick)
   }
 
-  endIfOverdue(committedTick: number): void {
+  /** Closes the connection without the messages that wait, if its end belongs to a tick up to `tick`. */
+  endUpTo(tick: number): void {
     const last = this.waiting.at(-1)
-    if (last?.end !== undefined && last.tick <= committedTick && last.tick <= this.commit.overdueTick) this.drop()
+    if (last?.end !== undefined && last.tick <= tick) this.drop()
   }
 
   private send(items: readonly Waiting[]): void {
     for (const item of items) {
       const cost = costOf(item)
       this.bytes -= cost
-      this.commit.waitingBytes -= cost
+      this.held.waitingBytes -= cost
     }
     const { links, target } = this
     for (const item of items) {
@@ -242,7 +204,7 @@ export class Outbox {
   /** Drops everything that waits, because the player's connection has ended. */
   clear(): void {
     this.links++
-    this.commit.waitingBytes -= this.bytes
+    this.held.waitingBytes -= this.bytes
     this.bytes = 0
     this.waiting.length = 0
   }

@@ -1,6 +1,6 @@
 /** Tests when a room with standbys sends messages and snapshots to its players. */
 import { describe, expect, it } from 'vitest'
-import { OutputCommit } from '../../../src/room/connection/output-commit.ts'
+import { Commit } from '../../../src/room/match/commit.ts'
 import { EPOCH, LOST, protectedRoom } from './standby-rig.ts'
 
 describe('a room with standbys', () => {
@@ -47,20 +47,20 @@ describe('a room with standbys', () => {
 
   it('counts the ticks that a rest has skipped as committed once the tick before them is', () => {
     const { core, line, hold, tick } = protectedRoom()
-    const commit = new OutputCommit(line, [])
+    const commit = new Commit(line)
     line.mayRest = true
     tick(20)
     const last = core.match.tick
     expect(line.records.at(-1)?.restsUntil).toBeGreaterThan(20)
-    commit.end(last)
+    commit.continueAfter(last)
     commit.skipTo(20)
     hold(last - 1)
-    expect(commit.committedTick).toBe(last - 1)
+    expect(commit.loggedTick).toBe(last - 1)
     hold(last)
-    expect(commit.committedTick).toBe(20)
-    commit.end(21)
+    expect(commit.loggedTick).toBe(20)
+    commit.continueAfter(21)
     hold(21)
-    expect(commit.committedTick).toBe(21)
+    expect(commit.loggedTick).toBe(21)
   })
 
   it('says in its keyframes that it rests, so that a restored room continues by the clock', () => {
