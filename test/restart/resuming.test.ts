@@ -8,6 +8,7 @@ import { keepAsClosed } from '../../server/src/journal/keep-closed-room.ts'
 import { ResumingRooms } from '../../server/src/journal/resuming-rooms.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'
+import { logInputs } from '../../server/test/room/backup/log-inputs.ts'
 import { hostsRig } from './hosts-rig.ts'
 
 /** With another `drift.by`, the same version of the game computes other ticks. */
@@ -39,13 +40,14 @@ describe('a single server', () => {
     { saves: true, by: 2, resumes: false },
     { saves: false, by: 2, resumes: true },
   ])(
-    'refuses a replay only if it differs and the game saves: %o',
+    'refuses a replay of inputs only if it differs and the game saves: %o',
     { tags: ['long'] },
     async ({ saves, by, resumes }) => {
       const { drift, ...version } = drifting({ saves })
       const rig = hostsRig()
       const old = rig.start(version)
       const ann = await rig.join('ann', 'lake', version.game)
+      logInputs(old.host.runner.roomNamed('lake'))
       await rig.run(1_000)
       old.kill()
       drift.by = by
@@ -155,6 +157,7 @@ describe('shards', () => {
     rig.ask(0, 'lake', [])
     rig.run(300)
     const keyframe = structuredClone(owner().server.host.runner.roomNamed('lake').backup.keyframe('for-restart'))
+    logInputs(owner().server.host.runner.roomNamed('lake'))
     owner().journals.record = (_, record) => void records.push(structuredClone(record))
     rig.run(500)
     return { keyframe, records }
@@ -168,7 +171,7 @@ describe('shards', () => {
     { by: 1, keeps: true, note: { crashes: 2, room: 'lake', suspect: 'lake' }, isTaken: false },
     { by: 1, keeps: true, note: { crashes: 2, room: 'other' }, isTaken: true },
     { by: 1, keeps: true, note: { crashes: 5 }, isTaken: true },
-  ])('check a journal as a single server does: %j', { tags: ['long'] }, ({ by, keeps, note, isTaken }) => {
+  ])('check a journal of inputs as a single server does: %j', { tags: ['long'] }, ({ by, keeps, note, isTaken }) => {
     const version = drifting()
     const journal = journalOf(version)
     version.drift.by = by

@@ -143,7 +143,7 @@ describe('in a cluster', LONG, () => {
 
   it.each(['fails over', 'migrates'])('a late press that always throws stays dropped when the room %s', async (how) => {
     const game = minerGame({ inStep: throwsAtSecondDig })
-    const { cluster, player, core, desyncs } = await stalled({ game, ...inMode('inputs') })
+    const { cluster, player, core, desyncs } = await stalled({ game })
     player.thaw()
     await cluster.run(1_500)
     if (how === 'migrates') expect(await cluster.move()).toBe('moved')

@@ -177,7 +177,6 @@ describe('a replica', () => {
     const check = (edits: readonly (readonly [number, number])[], cut: number) => {
       const tries = [
         () => replica.load(damage(keyframe, edits, cut)),
-        () => replica.differenceTo(damage(state, edits, cut)),
         ...records.map((record) => () => replica.apply(damage(record, edits, cut))),
       ]
       for (const attempt of tries) {
@@ -186,6 +185,9 @@ describe('a replica', () => {
         if (error !== undefined) expect(error).toBeInstanceOf(JournalError)
         if (cut > 0 && edits.length === 0) expect(error).toMatchObject({ what: 'corrupt' })
       }
+      replica.load(keyframe)
+      const ofState = problemOf(() => replica.differenceTo(damage(state, edits, cut)))
+      if (ofState !== undefined) expect(ofState).toBeInstanceOf(JournalError)
       for (const record of records) {
         replica.load(keyframe)
         expect(replica.apply(record)).toBe(true)

@@ -3,6 +3,7 @@ import { axis, defineGame, type Field, int, press, type Shape } from '@tickmesh/
 import { expect, it } from 'vitest'
 import type { Rules } from '../../../src/index.ts'
 import type { RawClient } from '../../raw-client.ts'
+import { logInputs } from '../../room/backup/log-inputs.ts'
 import { type RestartedShard, RestartRig, type Version } from './restart-rig.ts'
 
 interface Counter {
@@ -317,12 +318,14 @@ it.each([
 })
 
 /** Restarts all shards with `next`, and a journal of the old version that has `ticks` ticks after its keyframe. */
-function restarted(next: Version, ticks: number, first = OLD) {
+function restarted(next: Version, ticks: number, first = OLD, hasInputs = true) {
   const { old, players } = playing(next, first)
   const records: Parameters<typeof old.journals.record>[1][] = []
   old.journals.record = (_, record) => void records.push(record)
   const keyframe = old.server.host.runner.roomNamed('main')?.backup.keyframe('for-restart')
-  // Both players send each input in time. The journal stores a guessed tick as a state, which any version can read.
+  const room = old.server.host.runner.roomNamed('main')
+  if (hasInputs && room !== undefined) logInputs(room)
+  // Both players send each input in time, because a guessed tick is always stored as a state.
   for (let n = 0; n < 6; n++) {
     players[0].input(old.server.nextTick(players[0]), [0], [n === 0 ? 1 : 0])
     old.server.play([players[1]], 1)
@@ -341,6 +344,11 @@ it('a shard that starts with the journal of another version upgrades the match',
 
 it('after a crash, a build with the same schema computes the last ticks itself, and upgrades the match', () => {
   const shard = restarted(version('new', { hp: int(0, 100, { initial: 80 }) }, { upgrade: true }), 5)
+  expect(countersOf(shard).map(({ shots }) => shots)).toEqual([1, 0])
+})
+
+it('after a crash, a build with another schema upgrades a journal of states', { tags: ['long'] }, () => {
+  const shard = restarted(version('new', { mana: int(0, 9) }, { upgrade: true }), 5, undefined, false)
   expect(countersOf(shard).map(({ shots }) => shots)).toEqual([1, 0])
 })
 

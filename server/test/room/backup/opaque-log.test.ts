@@ -23,7 +23,7 @@ function logged(bytes: number, valueAt: (tick: number) => number) {
         own.value = saved[0] ?? 0
       },
     },
-    step: (ctx) => void Object.assign(ctx.opaque, { value: valueAt(ctx.tick) }),
+    step: (_world, ctx) => void Object.assign(ctx.opaque, { value: valueAt(ctx.tick) }),
   })
   const server = new TestServer(game, {}, { roomIdleMs: 60_000 })
   const standby = new FakeStream()
