@@ -3,7 +3,6 @@
 import { randomUUID } from 'node:crypto'
 import { messageOf } from '@tickmesh/shared/internal'
 import type { ServerDatabase } from './database/server-database.ts'
-import { NOT_MIGRATED } from './database/thread-messages.ts'
 import type { HostOptions } from './host/host-options.ts'
 import { RESTART_MS } from './host/restart-persistence-api.ts'
 import { DeployHandover } from './journal/deploy-handover.ts'
@@ -15,6 +14,7 @@ import { within } from './journal/timeouts.ts'
 import { openJournalFolder } from './lock-journals.ts'
 import type { Log } from './log/log-line.ts'
 import { Database, type Requests } from './store/database.ts'
+import { NOT_MIGRATED } from './store/unknown-operation.ts'
 import type { TickTimer } from './tick/tick-timer.ts'
 
 interface Setting {

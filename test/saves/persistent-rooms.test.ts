@@ -202,8 +202,7 @@ it('a newer version converts the world once, and gets an edited level each time'
 it.each<[string, (saved: Content) => Partial<Content>]>([
   ['checksum is wrong', ({ data }) => ({ data: data.slice(0, -8) })],
   ['damaged', () => ({ data: '' })],
-  ['it has format 3', () => ({ version: 3 })],
-  ['larger than', () => ({ data: 'A'.repeat(6_000_000) })],
+  ['it has format 4', () => ({ version: 4 })],
 ])('a world is refused, and stays as it is: %s', async (cause, spoil) => {
   const first = await withCoin()
   const tapDatabase = (store: Store): Store => ({

@@ -2,6 +2,7 @@
 import { axis, defineCharacter, defineGame, defineRules, type Game, grid, int, level, list, type Rules } from 'tickmesh'
 import { readWorld } from '../../server/src/features/saves/stored-world.ts'
 import type { Content, Store } from '../../server/src/store/store-api.ts'
+import { piecesOf } from '../../server/src/store/world-pieces.ts'
 
 export const purse = defineCharacter({ initial: { gold: 10 } })
 
@@ -53,15 +54,22 @@ export class GoldAuditor {
   worldWrites = 0
   /** Which requests get no answer: those that never arrive, and those that do. */
   loses: 'nothing' | 'requests' | 'answers' = 'nothing'
+  readonly #chains = new Map<string, string[]>()
   readonly #states: Map<string, Content>[] = []
 
   tap = (store: Store): Store => ({
     ask: (name, given, done) => {
       if (this.loses === 'requests') return
+      if (given !== null && 'chain' in given && 'text' in given) {
+        const texts = this.#chains.get(given.chain) ?? []
+        this.#chains.set(given.chain, Object.assign(texts, { [given.at]: given.text }))
+      }
       store.ask(name, given, (answer) => {
         if (answer.ok && answer.result === 'saved' && given !== null && 'known' in given) {
           for (const { key, content } of given.rows) {
-            if (content?.data) this.rows.set(key, { ...content, data: content.data })
+            const pieces = content && key.startsWith('room:') ? piecesOf(content) : undefined
+            const data = pieces ? this.#chains.get(pieces.chain)?.slice(0, pieces.count).join('') : content?.data
+            if (content && data) this.rows.set(key, { ...content, data })
             if (content !== undefined && key.startsWith('room:')) this.worldWrites++
           }
           this.#states.push(new Map(this.rows))

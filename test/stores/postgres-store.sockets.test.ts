@@ -13,6 +13,7 @@ import { guestSuite } from './guest-suite.ts'
 import { historySuite } from './history-suite.ts'
 import { operatorSuite } from './operator-suite.ts'
 import { outboxSuite } from './outbox-suite.ts'
+import { piecesSuite } from './pieces-suite.ts'
 import { type PostgresProcess, startPostgres } from './postgres-process.ts'
 import { savingServer } from './saving-server.ts'
 import { askerOf, race, storeSuite, written } from './store-suite.ts'
@@ -54,6 +55,7 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
   undoSuite(anyStore)
   operatorSuite(anyStore)
   historySuite(anyStore)
+  piecesSuite(anyStore)
   guestSuite(async () => {
     const sql = (text: string) => postgres.sql(text, 'suite')
     await sql('TRUNCATE tickmesh_decisions, tickmesh_scores, tickmesh_record, tickmesh_logins, tickmesh_saved CASCADE')

@@ -11,6 +11,7 @@ import { guestSuite } from './guest-suite.ts'
 import { historySuite } from './history-suite.ts'
 import { operatorSuite } from './operator-suite.ts'
 import { outboxSuite } from './outbox-suite.ts'
+import { piecesSuite } from './pieces-suite.ts'
 import { askerOf, storeSuite, written } from './store-suite.ts'
 import { undoSuite } from './undo-suite.ts'
 
@@ -28,6 +29,7 @@ describe('the store in memory', () => {
   outboxSuite(() => store)
   operatorSuite(() => store)
   historySuite(() => store, pass)
+  piecesSuite(() => store)
 })
 
 describe('SQLite', () => {
@@ -38,6 +40,7 @@ describe('SQLite', () => {
   undoSuite(() => store)
   operatorSuite(() => store)
   historySuite(() => store, pass)
+  piecesSuite(() => store)
   outboxSuite(() => store)
   guestSuite(async () => {
     const own = open(':memory:')

@@ -2,8 +2,8 @@
 import { NetError } from '@tickmesh/shared'
 import { Database, type Requests } from '../store/database.ts'
 import type { Store } from '../store/store-api.ts'
+import { NOT_MIGRATED, UNKNOWN_OPERATION } from '../store/unknown-operation.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
-import { NOT_MIGRATED, UNKNOWN_OPERATION } from './thread-messages.ts'
 
 export function operatorRequests(store: Store, timer: TickTimer): Requests {
   return {

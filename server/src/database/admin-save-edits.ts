@@ -50,7 +50,7 @@ async function rewriteTogether(database: Requests, keys: string[], rewrite: Rewr
   }
   try {
     await Promise.all(keys.map(take))
-    if (rows.length === 0 || (await database.request('save', { run, id: SAVE, known: [''], rows })) === 'lost')
+    if (rows.length === 0 || (await database.request('save', { run, id: SAVE, known: [''], rows })) !== 'saved')
       return keys
     save = SAVE
     return keys.filter((key) => !rows.some((row) => row.key === key))

@@ -97,11 +97,11 @@ export class ConnectionPoolQueue {
     // If a renewal is late, other servers delete this server's runs. A late handover has the same effect.
     if (name === 'renew' || name.endsWith('Handover')) return this.#lanes.locks
     if (name === 'absentGuests' || name === 'deleteGuests' || /effect/i.test(name)) return this.#lanes.saves
-    return name === 'save' || name === 'endRun' || name === 'sweep' ? this.#lanes.saves : this.#lanes.joins
+    return ['save', 'addPiece', 'endRun', 'sweep'].includes(name) ? this.#lanes.saves : this.#lanes.joins
   }
 
   #lengthOf({ name, given }: Queued): number {
-    // A row without an account is a world, so the answer can have megabytes.
+    // A row without an account is a world, so the answer can be large.
     if (!BATCHED.includes(name) || (name === 'take' && (given as Take).account === undefined)) return ALONE
     if (name !== 'save') return 0
     const { id, rows, effects = [] } = given as Save

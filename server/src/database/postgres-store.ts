@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
 import type { Given, Operation } from '../store/store-api.ts'
+import { NOT_MIGRATED } from '../store/unknown-operation.ts'
 import { isPermanentError, postgresAt, postgresProblem, sqlStateOf } from '../store-client/postgres-url.ts'
 import {
   ANSWER_MS,
@@ -22,15 +23,7 @@ import {
 import { TRANSACTIONS } from './sql-statements.ts'
 import { batchCallOf, type Call, callOf, type StoredProcedure } from './stored-procedures.ts'
 import { CREATE_META, checkFormat, MIGRATIONS, READ_FORMAT } from './table-schema.ts'
-import {
-  type Backend,
-  failure,
-  NOT_MIGRATED,
-  type Opening,
-  type Outcome,
-  type Request,
-  type Warn,
-} from './thread-messages.ts'
+import { type Backend, failure, type Opening, type Outcome, type Request, type Warn } from './thread-messages.ts'
 import { type Found, type Transaction, type Value, valuesOf } from './transaction.ts'
 
 const DEADLOCK = '40P01'
@@ -199,6 +192,9 @@ class PostgresStore implements Backend {
       if (procedure === undefined) throw new Error(NOT_MIGRATED)
       // A server finds the outbox by this request. It must find none if its saves would leave their effects out.
       if (name === 'keyedEffects' && !chooseProcedure('save', stored)?.inputs.includes('_effects'))
+        throw new Error(NOT_MIGRATED)
+      // Likewise, a world must not go into pieces that its save would neither check nor clean up.
+      if (name === 'addPiece' && !chooseProcedure('save', stored)?.inputs.includes('_lastpiece'))
         throw new Error(NOT_MIGRATED)
       const values = name === 'sweep' ? {} : valuesOf(transactionOf(name), given as Given<Operation>)
       return callOf(procedure, { ...values, drawn: randomUUID() })

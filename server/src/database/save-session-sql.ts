@@ -14,9 +14,11 @@ import {
   type Taken,
   type Wanted,
 } from '../store/store-api.ts'
+import { PIECE_LETTERS } from '../store/world-pieces.ts'
 import { EFFECTS_OF_SAVE, effectRows, effectsOf, OWNED_EFFECTS } from './outbox-sql.ts'
 import { dropStatesOf } from './save-history-sql.ts'
 import { type Statements, type Transactions, tableOf, typed } from './transaction.ts'
+import { PIECES_OF_SAVE } from './world-piece-sql.ts'
 
 const HOLDS = tableOf(':holds', { key: 'text', hold: 'bigint' })
 const RECLAIMS = tableOf(':reclaims', { key: 'text', hold: 'bigint' })
@@ -143,8 +145,13 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       edits: 'number',
       region: 'text',
       moves: 'number',
+      cuts: 'number',
     },
-    derive: ({ isEdit, movesHome }) => ({ edits: isEdit ? 1 : 0, moves: movesHome ? 1 : 0 }),
+    derive: ({ isEdit, movesHome, mayCut }) => ({
+      edits: isEdit ? 1 : 0,
+      moves: movesHome ? 1 : 0,
+      cuts: mayCut ? 1 : 0,
+    }),
     // A room outlives a crash of the database, and would then trade with a character that it does not hold.
     isDurable: true,
     steps: [
@@ -175,8 +182,12 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
                 WHEN hold > 0 THEN hold + 1
                 ELSE (SELECT CAST(value AS bigint) + 1 FROM tickmesh_meta WHERE name = 'deleted_hold') END
               WHERE key = :key AND COALESCE(run, :run) = :run AND (run = :run OR :edits = 1 OR NOT ${AWAITS_EDIT})
-              RETURNING hold, version, data`,
+              RETURNING hold, version, CASE WHEN :cuts = 1 THEN substr(data, 1, ${PIECE_LETTERS}) ELSE data END AS data`,
         endsIf: 'none',
+      },
+      {
+        as: 'cut',
+        sql: `SELECT key FROM tickmesh_saved WHERE :cuts = 1 AND key = :key AND octet_length(data) > ${PIECE_LETTERS}`,
       },
       `INSERT INTO tickmesh_meta SELECT ${HOME}, :region WHERE :region IS NOT NULL
        ON CONFLICT (name) DO UPDATE SET value = excluded.value`,
@@ -187,7 +198,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       },
       { as: 'effects', sql: OWNED_EFFECTS },
     ],
-    result({ homes, rows, scores = [], effects = [] }) {
+    result({ homes, rows, cut = [], scores = [], effects = [] }) {
       const [home] = typed<{ value: string }>(homes)
       if (home !== undefined) return { kind: 'elsewhere', region: home.value }
       const [row] = typed<Omit<Extract<Taken, { kind: 'taken' }>, 'kind'>>(rows)
@@ -195,6 +206,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       return {
         kind: 'taken',
         ...row,
+        ...(cut.length > 0 && { isCut: true as const }),
         ...(scores.length > 0 && { scores: typed<Score>(scores) }),
         ...(effects.length > 0 && { effects: effectsOf<OwnedEffect>(effects) }),
       }
@@ -213,10 +225,12 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       reclaims: 'list',
       mayReclaim: 'number',
       ...EFFECTS_OF_SAVE.parameters,
+      ...PIECES_OF_SAVE.parameters,
     },
     isDurable: true,
     derive: ({ rows, reclaims, effects = [] }) => ({
       ...outboxChanges(rows, effects),
+      ...PIECES_OF_SAVE.derive(rows),
       reclaims: reclaims ?? [],
       mayReclaim: reclaims === undefined ? 0 : 1,
       holds: rows.filter(({ mayBeFree }) => !mayBeFree).map(holdOf),
@@ -242,6 +256,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
     steps: [
       ...RECLAIM,
       { as: 'before', sql: 'SELECT save FROM tickmesh_runs WHERE id = :run FOR UPDATE' },
+      ...PIECES_OF_SAVE.checks,
       {
         as: 'fenced',
         sql: `UPDATE tickmesh_runs SET save = :id
@@ -268,6 +283,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       { as: 'oldest', needs: 'kept', sql: dropStatesOf(JUST_KEPT) },
       `UPDATE tickmesh_saved AS saved SET version = given.version, data = given.data, player_name = COALESCE(given.name, player_name)
        FROM ${CONTENTS} AS given WHERE ${IS_OWN_LOCK}`,
+      PIECES_OF_SAVE.cleanUp,
       `INSERT INTO tickmesh_scores AS scores (board, account, name, score, base, reached_ms, source)
        SELECT given.board, saved.account, given.name, given.score - ${BASE}, ${BASE}, :now + given.late, saved.key
        FROM ${SCORES} AS given CROSS JOIN tickmesh_saved AS saved
@@ -286,9 +302,10 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       `UPDATE tickmesh_saved AS saved SET run = NULL FROM ${FREED} AS given WHERE ${IS_OWN_LOCK}`,
       ...EFFECTS_OF_SAVE.steps,
     ],
-    result({ tombstones, gone = [], before, fenced }, { id }) {
+    result({ tombstones, gone = [], before, missing = [], fenced }, { id }) {
       const lastSave = (tombstones?.[0] ?? before?.[0])?.save
       if (fenced?.length === 1 || lastSave === id) return 'saved'
+      if (missing.length > 0) return 'incomplete'
       return gone.length === 0 ? 'lost' : { lastSave: String(lastSave), gone: gone.map(({ key }) => String(key)) }
     },
   },

@@ -15,13 +15,14 @@ import { MemoryStore } from '../store/memory-store.ts'
 import type { RetentionOptions } from '../store/retention-options.ts'
 import { inRegion } from '../store/row-key.ts'
 import type { Store } from '../store/store-api.ts'
+import { NOT_MIGRATED } from '../store/unknown-operation.ts'
 import { type Accounts, accountsFor } from './accounts.ts'
 import { operatorRequests } from './admin-requests.ts'
 import { databaseName, type PlaceOptions, serverDatabaseLocation } from './database-location.ts'
 import { GuestVisits } from './guest-visits.ts'
 import { dialStore, openStore } from './open-store.ts'
 import { dailyPruning } from './prune-guests.ts'
-import { isUrl, NOT_MIGRATED, type Warn } from './thread-messages.ts'
+import { isUrl, type Warn } from './thread-messages.ts'
 
 export interface DatabaseOptions extends PlaceOptions {
   readonly cluster?: { readonly name?: string | undefined }

@@ -5,20 +5,13 @@ import { type FileHandle, open, rename, rm, writeFile } from 'node:fs/promises'
 import type { Socket } from 'node:net'
 import { dirname } from 'node:path'
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises'
+import { UNKNOWN_OPERATION } from '../store/unknown-operation.ts'
 import { TRANSACTIONS } from './sql-statements.ts'
 import { loadSqlite } from './sqlite-driver.ts'
 import { jsonChannel, ownFile } from './sqlite-lock-socket.ts'
 import { type SqliteRequest, SqliteStore } from './sqlite-store.ts'
 import { wipeSteps } from './sqlite-wipe.ts'
-import {
-  type Backend,
-  failure,
-  type Opening,
-  type Outcome,
-  type Request,
-  UNKNOWN_OPERATION,
-  type Warn,
-} from './thread-messages.ts'
+import { type Backend, failure, type Opening, type Outcome, type Request, type Warn } from './thread-messages.ts'
 
 /** No request of a batch is answered before its commit, so batches stay short. */
 const MAX_BATCH = 32

@@ -27,6 +27,7 @@ function translated(sql: string): string {
     .replaceAll('jsonb_agg(jsonb_build_object', 'json_group_array(json_object')
     .replaceAll('AS jsonb', 'AS text')
     .replaceAll('GREATEST', 'MAX')
+    .replaceAll('octet_length', 'length')
 }
 
 export class SqliteStore implements Store {

@@ -18,11 +18,6 @@ export interface Reply {
 /** The id of a thread's first reply, which says whether it has opened the database. */
 export const OPENED = 0
 
-/** The problem with which the owner of an SQLite file refuses an operation. Other releases compare it, so never change it. */
-export const UNKNOWN_OPERATION = 'the process that has the database open runs an earlier Tickmesh'
-/** The problem of an operation for which PostgreSQL has no procedure. */
-export const NOT_MIGRATED = 'the database user lacks the rights for the tables and procedures of this Tickmesh'
-
 /** Reports that a database works only in part. A thread sends such a warning as a string. */
 export type Warn = (message: string) => void
 

@@ -1,9 +1,12 @@
-/** The SQL for worlds of persistent rooms that sleep. Rooms load and save them like any other row. */
+/** The SQL for worlds of persistent rooms: their pieces, and those that sleep. Rooms take and save their rows like any other. */
 import type { WorldOperations } from '../store/store-api.ts'
+import { PIECE_LETTERS } from '../store/world-pieces.ts'
 import { evictSilent, HOME, SILENCE } from './save-session-sql.ts'
-import type { Transactions } from './transaction.ts'
+import { type Transactions, tableOf, typed } from './transaction.ts'
+import { IS_OWN_PIECE, pieceName, piecePrefix } from './world-piece-sql.ts'
 
 const OWN_ROW = 'FROM tickmesh_saved WHERE key = :key'
+const ASKED = tableOf(':names', { place: 'integer', piece: 'text' })
 
 export const WORLD_SQL: Transactions<keyof WorldOperations> = {
   hasWorld: {
@@ -13,7 +16,8 @@ export const WORLD_SQL: Transactions<keyof WorldOperations> = {
     result: ({ worlds }) => worlds?.length === 1,
   },
   deleteWorld: {
-    parameters: { key: 'text', ...SILENCE },
+    parameters: { key: 'text', ...SILENCE, prefix: 'text' },
+    derive: ({ key }) => ({ prefix: piecePrefix(key) }),
     isDurable: true,
     steps: [
       ...evictSilent(`id IN (SELECT run ${OWN_ROW})`),
@@ -21,8 +25,59 @@ export const WORLD_SQL: Transactions<keyof WorldOperations> = {
       // The row stays, so that its hold never repeats.
       'UPDATE tickmesh_saved SET version = 0, data = NULL WHERE key = :key AND run IS NULL',
       `DELETE FROM tickmesh_earlier WHERE key IN (SELECT key ${OWN_ROW} AND run IS NULL)`,
-      `DELETE FROM tickmesh_meta WHERE name = ${HOME} AND EXISTS (SELECT 1 ${OWN_ROW} AND run IS NULL)`,
+      `DELETE FROM tickmesh_meta WHERE (name = ${HOME} OR ${IS_OWN_PIECE}) AND EXISTS (SELECT 1 ${OWN_ROW} AND run IS NULL)`,
     ],
     result: ({ worlds = [] }) => (worlds.every(({ run }) => run === null) ? 'deleted' : 'busy'),
+  },
+  addPiece: {
+    parameters: { key: 'text', hold: 'number', name: 'text', before: 'text', text: 'text' },
+    derive: ({ key, chain, at }) => ({
+      name: pieceName(key, chain, at),
+      before: at === 0 ? null : pieceName(key, chain, at - 1),
+    }),
+    // The save that names the piece is durable, and checks that it is there.
+    isDurable: false,
+    steps: [
+      // Whatever deletes pieces has this lock, too. So a chain never has a gap.
+      {
+        as: 'worlds',
+        sql: `SELECT key ${OWN_ROW} AND hold = :hold AND (run IS NOT NULL OR data IS NOT NULL) FOR UPDATE`,
+        endsIf: 'none',
+      },
+      `INSERT INTO tickmesh_meta SELECT :name, :text
+       WHERE :before IS NULL OR EXISTS (SELECT 1 FROM tickmesh_meta WHERE name = :before) ON CONFLICT DO NOTHING`,
+    ],
+    result: () => null,
+  },
+  readPieces: {
+    parameters: { key: 'text', hold: 'number', start: 'number', names: 'list' },
+    derive: ({ key, chain, from, count }) => ({
+      start: from * PIECE_LETTERS + 1,
+      names:
+        chain === undefined
+          ? []
+          : Array.from({ length: count }, (_, place) => ({ place, piece: pieceName(key, chain, from + place) })),
+    }),
+    isDurable: false,
+    steps: [
+      {
+        as: 'pieces',
+        sql: `SELECT place, value AS text FROM (
+                SELECT place, meta.value, SUM(octet_length(meta.value)) OVER (ORDER BY place) AS letters
+                FROM ${ASKED} AS asked CROSS JOIN tickmesh_meta AS meta WHERE meta.name = asked.piece) AS found
+              WHERE letters <= ${PIECE_LETTERS} ORDER BY place`,
+      },
+      // This comes last, so the row was still held when its pieces were read.
+      {
+        as: 'worlds',
+        sql: `SELECT substr(data, CAST(:start AS integer), ${PIECE_LETTERS}) AS text ${OWN_ROW} AND hold = :hold AND run IS NOT NULL`,
+      },
+    ],
+    result({ worlds, pieces }, { chain }) {
+      const [row] = typed<{ text: string | null }>(worlds)
+      if (row === undefined) return null
+      if (chain === undefined) return [row.text ?? '']
+      return typed<{ place: number; text: string }>(pieces).flatMap(({ place, text }, at) => (place === at ? text : []))
+    },
   },
 }

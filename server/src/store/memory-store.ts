@@ -4,7 +4,7 @@ import type { OperatorOperations } from './admin-api.ts'
 import type { GuestOperations } from './guest-api.ts'
 import { retainedStates } from './history-retention.ts'
 import { MemoryOutbox } from './memory-outbox.ts'
-import { causeOf } from './row-key.ts'
+import { causeOf, isWorldKey } from './row-key.ts'
 import {
   type Answer,
   type Ban,
@@ -27,6 +27,7 @@ import {
   type Store,
   type Written,
 } from './store-api.ts'
+import { PIECE_LETTERS, piecesOf } from './world-pieces.ts'
 
 interface Row {
   readonly account: string | undefined
@@ -40,6 +41,8 @@ interface Row {
   name?: string | undefined
   room?: string | undefined
   home?: string | undefined
+  /** The pieces of a world, by their chain. */
+  chains?: Map<string, string[]> | undefined
   earlier?: readonly (EarlierState & Readonly<{ hold: number; data: string; scores: Score[]; edit: string }>)[]
 }
 
@@ -159,6 +162,8 @@ export class MemoryStore implements Store {
         const row = this.#rows.get(change.key)
         return { ...change, row: row?.run === run && row.hold === change.hold ? row : undefined }
       })
+      if (changes.some(({ key, row, content }) => row && content && isWorldKey(key) && lacksPieces(row, content)))
+        return 'incomplete'
       if (state === undefined || !known.includes(state.save)) return 'lost'
       if (changes.some(({ row, mayBeFree, heldAfter }) => !row && (!mayBeFree || heldAfter === state.save)))
         return 'lost'
@@ -194,8 +199,27 @@ export class MemoryStore implements Store {
     deleteWorld: ({ key, ...silence }) => {
       const row = this.#rows.get(key)
       if (row !== undefined && !this.#claim(row, silence)) return 'busy'
-      if (row !== undefined) Object.assign(row, { version: 0, data: null, earlier: [], home: undefined })
+      if (row !== undefined)
+        Object.assign(row, { version: 0, data: null, earlier: [], home: undefined, chains: undefined })
       return 'deleted'
+    },
+    addPiece: ({ key, hold, chain, at, text }) => {
+      const row = this.#rows.get(key)
+      if (row?.hold !== hold || (row.run ?? row.data) === null) return null
+      row.chains ??= new Map()
+      const pieces = row.chains.get(chain) ?? []
+      if (pieces.length === at) row.chains.set(chain, [...pieces, text])
+      return null
+    },
+    readPieces: ({ key, hold, chain, from, count }) => {
+      const row = this.#rows.get(key)
+      if (row?.hold !== hold || row.run === undefined) return null
+      if (chain === undefined) return [row.data?.slice(from * PIECE_LETTERS, (from + 1) * PIECE_LETTERS) ?? '']
+      let letters = 0
+      return (row.chains?.get(chain) ?? []).slice(from, from + count).filter(({ length }) => {
+        letters += length
+        return letters <= PIECE_LETTERS
+      })
     },
     history: ({ key }) => {
       const { version = 0, data = null, earlier = [] } = this.#rows.get(key) ?? {}
@@ -350,6 +374,8 @@ export class MemoryStore implements Store {
       ])
     }
     Object.assign(row, { version: content.version, data: content.data })
+    for (const chain of row.chains?.keys() ?? [])
+      if (![row, ...(row.earlier ?? [])].some((state) => piecesOf(state)?.chain === chain)) row.chains?.delete(chain)
     if (content.boards === undefined) return
     const { name, scores, deleted } = content.boards
     row.name = name || row.name
@@ -399,6 +425,11 @@ export class MemoryStore implements Store {
       return ms > 0 ? [{ subject, ms: Number.isFinite(ms) ? ms : null, reason }] : []
     })
   }
+}
+
+function lacksPieces({ chains }: Row, content: Written): boolean {
+  const pieces = piecesOf(content)
+  return pieces !== undefined && (chains?.get(pieces.chain)?.length ?? 0) < pieces.count
 }
 
 function ratingOf({ mu, sigma }: Partial<Rating> = {}): Rating | null {

@@ -18,6 +18,10 @@ export function inRegion(text: string, region: string | undefined): string {
   return region === undefined ? text : `${text} (in ${region})`
 }
 
+export function isWorldKey(key: string): boolean {
+  return key.startsWith(WORLD_PREFIX)
+}
+
 export function isPlayerKey(key: string): boolean {
   return key.startsWith(CHARACTER_PREFIX)
 }

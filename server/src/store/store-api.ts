@@ -100,6 +100,8 @@ export interface Take extends Silence {
   readonly region?: string | undefined
   /** The save session gets the row even if the world has had another home. */
   readonly movesHome?: boolean | undefined
+  /** The store may answer with the first `PIECE_LETTERS` of a longer text. `readPieces` gets the rest. */
+  readonly mayCut?: boolean | undefined
 }
 
 export type Taken =
@@ -109,6 +111,7 @@ export type Taken =
       readonly hold: number
       readonly version: number
       readonly data: string | null
+      readonly isCut?: true
       readonly scores?: readonly Score[]
       /** The effects in the outbox whose owner this row is, oldest first, if there are any. */
       readonly effects?: readonly OwnedEffect[]
@@ -147,8 +150,11 @@ export interface SaveSessionOperations {
    * The fence. If `id` is the save session's last save, this changes nothing, and returns `saved`. It returns `lost`, and changes
    * nothing, if the save session's last save is not `known`, or if the save session lacks a hold that must not be free. Only a save with
    * `reclaims` can get an `Eviction`, which changes nothing either.
+   *
+   * A save is `incomplete`, and writes nothing, if its world names pieces that the store lacks. One that writes a world
+   * deletes the chains that the world and its earlier states do not name.
    */
-  save(given: Save): 'saved' | 'lost' | Eviction
+  save(given: Save): 'saved' | 'lost' | 'incomplete' | Eviction
   /** Deletes the save session, and frees all its rows, if `save` is its last one. */
   endRun(given: { readonly run: string; readonly save: string }): null
   /** Notes by the database's clock that these runs are alive. An evicted run is `missing`, although it may still save. */
@@ -158,8 +164,17 @@ export interface SaveSessionOperations {
 export interface WorldOperations {
   /** Whether a world was saved in this row. */
   hasWorld(given: { readonly key: string }): boolean
-  /** Empties the row, and deletes its earlier states and its home, unless a living save session holds it. */
+  /** Empties the row, and deletes its pieces, its earlier states and its home, unless a living save session holds it. */
   deleteWorld(given: { readonly key: string } & Silence): 'deleted' | 'busy'
+  /** Does nothing if the chain has this piece, or lacks the one before it, or if others have taken or deleted the row. */
+  addPiece(given: Hold & { readonly chain: string; readonly at: number; readonly text: string }): null
+  /**
+   * Up to `count` pieces from the number `from` on, as many as have `PIECE_LETTERS` together. Without a `chain`, the row's
+   * own text counts as pieces of that length. Null if the row is no longer held.
+   */
+  readPieces(
+    given: Hold & { readonly chain?: string | undefined; readonly from: number; readonly count: number },
+  ): readonly string[] | null
 }
 
 /** A small record that says which server runs a deployment's rooms, and the packed rooms on their way to the next one. */

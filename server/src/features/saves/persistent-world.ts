@@ -33,7 +33,7 @@ import { WORLD_SAVE_AFTER_MS } from './save-session.ts'
 import { type SaveSessionWorld, WORLD_ROW } from './save-session-api.ts'
 import { removeInventory } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
-import { bytesOfWorld, packWorld, refuseIfTooLarge, withWayBack } from './stored-world.ts'
+import { bytesOfWorld, packForSave, refuseIfTooLarge, withWayBack } from './stored-world.ts'
 
 export interface WorldParts {
   readonly match: Match
@@ -316,7 +316,7 @@ export class PersistentWorld implements SaveSessionWorld {
   *#packed(copying: IncrementalWork<MovingRoom>): IncrementalWork<Content> {
     const { options } = this.#parts
     const world = yield* copying
-    const content = yield* packWorld(world)
+    const content = yield* packForSave(world)
     this.notBeforeMs = options.clock.nowMs() + Math.min(MAX_PAUSE_MS, bytesOfWorld(world) / BYTES_PER_MS)
     this.#measured(bytesOfWorld(world), world.tick)
     return { ...content, ...(this.row.data !== '' && { conversion: this.row.data }) }

@@ -144,7 +144,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     }
     if (claims === undefined) return
     this.#world = new PersistentWorld(worldKey(match.game.id, options.id), parts, fields)
-    this.#worldLoader = new WorldLoader(this.#world, run, loads, { region: claims.region, home })
+    this.#worldLoader = new WorldLoader(this.#world, run, loads, database, { region: claims.region, home })
     run.world = this.#world
   }
 

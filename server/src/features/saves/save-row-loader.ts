@@ -14,7 +14,8 @@ export interface LoadHost extends SaveSessionHost {
   wants(key: string): void
 }
 
-export interface RowRequest extends Pick<Take, 'key' | 'account' | 'name' | 'room' | 'region' | 'movesHome'> {
+export interface RowRequest
+  extends Pick<Take, 'key' | 'account' | 'name' | 'room' | 'region' | 'movesHome' | 'mayCut'> {
   /** Must add the row to the save session. */
   taken(row: Extract<Taken, { kind: 'taken' }>): void
   failed(error: NetError): void
@@ -98,7 +99,7 @@ export class SaveRowLoader {
 
   #ask(load: Load): void {
     const [run, host] = [this.#run, this.#host]
-    const { key, account, name, region, movesHome } = load
+    const { key, account, name, region, movesHome, mayCut } = load
     const room = load.room && inRegion(load.room, host.region)
     // A player who has just left gets its row from the database again, because another room may have had it since.
     if (!this.#isCurrent(load) || load.isAsking || run.state !== 'open' || run.rows.has(key)) return
@@ -106,7 +107,7 @@ export class SaveRowLoader {
     load.isAsking = true
     this.#taking++
     this.isChecked = false
-    const take = { run: run.id, key, account, name, room, region, movesHome, ...host.silence() }
+    const take = { run: run.id, key, account, name, room, region, movesHome, mayCut, ...host.silence() }
     host.database.ask('take', take, (answer) => {
       this.#taking--
       const taken = answer.ok ? answer.result : undefined

@@ -6,6 +6,8 @@ import type { Content, Store } from '../../store/store-api.ts'
 
 export interface SaveSessionHost {
   readonly database: Store
+  /** The same, for a request whose failure is no outage. */
+  readonly unwatched?: Store
   nowMs(): number
   after(ms: number, run: () => void): void
   drawId(): string

@@ -49,6 +49,7 @@ import type { Content, Eviction, Hold, RowChange, Save, Wanted } from '../../sto
 import type { PreparedSave } from './fallback-save.ts'
 import { LastSave } from './last-save.ts'
 import { OwnedEffects } from './owned-effects.ts'
+import { SaveSender } from './save-sender.ts'
 import { NO_ROOM, type SaveSessionHost, type SaveSessionWorld, WORLD_ROW } from './save-session-api.ts'
 import { SessionTicks } from './session-ticks.ts'
 
@@ -109,6 +110,7 @@ export class SaveSession implements SaveStatus {
   /** The last save, once the room has ended. */
   #last: LastSave | undefined
   readonly #host: SaveSessionHost
+  readonly #sender: SaveSender
   readonly #owned: OwnedEffects
   readonly #rows = new Map<string, Row>()
   /** Keys of rows whose newest state the standbys lack. */
@@ -128,7 +130,14 @@ export class SaveSession implements SaveStatus {
   /** Shortens the wait for the first save, so that rooms which begin together do not save together. */
   #waitShare: number
 
-  constructor(host: SaveSessionHost, firstWaitShare: number, owned = new OwnedEffects(), ticks = new SessionTicks()) {
+  constructor(
+    host: SaveSessionHost,
+    firstWaitShare: number,
+    owned = new OwnedEffects(),
+    ticks = new SessionTicks(),
+    sender = new SaveSender(host),
+  ) {
+    this.#sender = sender
     this.ticks = ticks
     this.#owned = owned
     this.#waitShare = firstWaitShare
@@ -313,11 +322,11 @@ export class SaveSession implements SaveStatus {
     const again = () => host.after(RETRY_MS, () => this.#send(pending))
     if (this.#pending !== pending) return
     if (!host.mayAct()) return again()
-    host.database.ask('save', pending.save, (answer) => {
+    this.#sender.send(pending.save, this.state === 'ending', (outcome) => {
       if (this.#pending !== pending) return
-      if (!answer.ok) again()
-      else if (answer.result === 'saved') this.#confirmed(pending)
-      else if (answer.result !== 'lost') this.#evicted(pending, answer.result)
+      if (outcome === undefined) again()
+      else if (outcome === 'saved') this.#confirmed(pending)
+      else if (outcome !== 'lost') this.#evicted(pending, outcome)
       else if (pending.save.reclaims === undefined) this.#reclaim(pending)
       else this.stop('lost')
     })
@@ -348,6 +357,7 @@ export class SaveSession implements SaveStatus {
   }
 
   #dropPending(): void {
+    this.#sender.cancel()
     this.#pending?.leavers?.cancel()
     this.#pending = undefined
   }

@@ -29,6 +29,7 @@ import { RoomSaves, type SavesParts } from './room-saves.ts'
 import { lastSaveOfCopy, type MatchCopy } from './rows-of-copy.ts'
 import { DatabaseClock, RENEW_MS, SaveLockTimeout, SILENT_MS } from './save-lock-timeout.ts'
 import { type LoadHost, SaveRowLoader } from './save-row-loader.ts'
+import { SaveSender } from './save-sender.ts'
 import { SaveSession } from './save-session.ts'
 import { WORLD_ROW } from './save-session-api.ts'
 import { type SavingGame, savedFieldsOf } from './saved-fields.ts'
@@ -108,6 +109,7 @@ export class Saves {
     this.#host = {
       carriesEffects: () => this.outbox.carriesEffects,
       database: this.database,
+      unwatched: new Database(store, timer, () => {}),
       region: options.region,
       mayAct,
       nowMs: () => timer.nowMs(),
@@ -190,7 +192,8 @@ export class Saves {
     if (parts.rules.character === undefined && !lasts) return undefined
     const owned = new OwnedEffects()
     const ticks = parts.features.add(new SessionTicks())
-    const run = new SaveSession(this.#host, 1 - ((this.#runs.size * GOLDEN_RATIO) % 1), owned, ticks)
+    const sender = new SaveSender(this.#host, parts.options.slicedJobs)
+    const run = new SaveSession(this.#host, 1 - ((this.#runs.size * GOLDEN_RATIO) % 1), owned, ticks, sender)
     const loads = new SaveRowLoader(run, this.#host)
     this.#runs.set(run, loads)
     const { database, outbox } = this

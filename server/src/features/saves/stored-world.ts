@@ -1,6 +1,8 @@
 /**
- * Turns the world of a persistent room into the text that is saved, and back. The row's version is that of this format:
- * a CRC-32 in 8 hex digits, then the base64 of a packed keyframe, which describes its game, and has no players.
+ * Turns the world of a persistent room into the text that is saved, and back. The row's version is that of this format.
+ *
+ * A *line* is a CRC-32 in 8 hex digits, and then base64. The first line has a packed keyframe, which describes its game, and
+ * has no players. In the text of a world in pieces, each further line has a patch for the result of the lines before it.
  */
 
 import { NetError } from '@tickmesh/shared'
@@ -33,21 +35,32 @@ import { LAST_TICK } from '../../room/lifecycle/room-close-policy.ts'
 import { isPresent, releaseEntities, setPresent } from '../../room/match/seat-presence.ts'
 import { TIMERS } from '../../room/rules/tick-timers.ts'
 import type { Content } from '../../store/store-api.ts'
+import { IN_PIECES, PIECE_LETTERS } from '../../store/world-pieces.ts'
+import { applyPatch } from './byte-patch.ts'
 
 /** Node and browsers both have these functions. */
 declare function btoa(binary: string): string
 declare function atob(base64: string): string
 
-/** Raise this when the keyframe's layout changes, and keep reading the earlier ones: worlds sleep for years. */
-const WORLD_FORMAT = 2
+/** A world in pieces that a save has yet to send has only `bytes`. */
+export interface PackedWorld extends Content {
+  readonly bytes?: Uint8Array
+}
+
+/** The format of a single line. Add a format when the keyframe's layout changes, and keep reading these: worlds sleep for years. */
+export const WHOLE = 2
 /** The same layout, with nothing set aside. Releases up to 0.8.0 wrote it. */
 const OLDEST_FORMAT = 1
+export const LINE_BREAK = '\n'
 const SUM_DIGITS = 8
-/** A multiple of 3, so that the pieces of base64 fit together. */
-const PIECE_BYTES = 6_144
-const PIECE_LETTERS = (PIECE_BYTES / 3) * 4
-const ROOMY_BYTES = MAX_WORLD_BYTES + 1_024
-const LIMITS = { maxBytes: ROOMY_BYTES, maxDepth: 2, maxElements: 16, maxStringBytes: ROOMY_BYTES }
+/** A multiple of 3, so that the parts of base64 fit together. */
+const STEP_BYTES = 6_144
+const STEP_LETTERS = (STEP_BYTES / 3) * 4
+/** Releases without pieces open no longer text. */
+export const MAX_WHOLE_LETTERS = (4_194_304 + 1_024) / 0.75
+/** All parts of a world but its `opaque` state have limits of their own, which add up to less than 96 MiB. */
+const MAX_BYTES = 134_217_728
+const LIMITS = { maxBytes: MAX_BYTES, maxDepth: 2, maxElements: 16, maxStringBytes: MAX_BYTES }
 const PART = is((value: unknown): value is Uint8Array => value instanceof Uint8Array)
 const readKeyframe = readerOf(
   record<MovingRoom>({
@@ -82,28 +95,40 @@ export function refuseIfTooLarge(world: MovingRoom): void {
     )
 }
 
-/** Throws TOO_LARGE. */
+/** Returns the text of the whole world. Throws TOO_LARGE. */
 export function* packWorld(world: MovingRoom): IncrementalWork<Content> {
   refuseIfTooLarge(world)
-  const bytes = encodeControl(world, LIMITS)
-  let [text, sum] = ['', 0]
-  for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
-    const piece = bytes.subarray(at, at + PIECE_BYTES)
-    yield piece.length
-    sum = crc32(piece, 0, piece.length, sum)
-    text += btoa(Reflect.apply(String.fromCharCode, undefined, piece))
-  }
-  return { version: WORLD_FORMAT, data: digitsOf(sum) + text }
+  return { version: WHOLE, data: yield* lineOf(encodeControl(world, LIMITS)) }
 }
 
-/** Returns the world in this version of the game, with empty seats. Throws JOIN_REFUSED with the cause. */
+/** Like `packWorld`, but leaves a world of more than one piece as bytes, because its save needs only their change. */
+export function* packForSave(world: MovingRoom): IncrementalWork<PackedWorld> {
+  refuseIfTooLarge(world)
+  if (bytesOfWorld(world) < PIECE_LETTERS * 0.74) return yield* packWorld(world)
+  // The encoder's result is a part of a much larger buffer.
+  const bytes = new Uint8Array(encodeControl(world, LIMITS))
+  yield bytes.length
+  return { version: WHOLE, data: '', bytes }
+}
+
+export function* lineOf(bytes: Uint8Array): IncrementalWork<string> {
+  let [text, sum] = ['', 0]
+  for (let at = 0; at < bytes.length; at += STEP_BYTES) {
+    const part = bytes.subarray(at, at + STEP_BYTES)
+    yield part.length
+    sum = crc32(part, 0, part.length, sum)
+    text += btoa(Reflect.apply(String.fromCharCode, undefined, part))
+  }
+  return digitsOf(sum) + text
+}
+
+/** Returns the world in this version of the game, with empty seats. A world in pieces needs their text as its `data`. Throws JOIN_REFUSED with the cause. */
 export function readWorld(next: NextVersion, content: Content): RoomReplica {
   return runToCompletion(readWorldInSteps(next, content))
 }
 
 export function* readWorldInSteps(next: NextVersion, { version, data }: Content): IncrementalWork<RoomReplica> {
-  if (version > WORLD_FORMAT) refuse(`it has format ${version}, but this Tickmesh knows only up to ${WORLD_FORMAT}`)
-  if (data.length * 0.75 > ROOMY_BYTES) refuse(`it is larger than ${MAX_WORLD_BYTES} bytes`)
+  if (version > IN_PIECES) refuse(`it has format ${version}, but this Tickmesh knows only up to ${IN_PIECES}`)
   try {
     if (version < OLDEST_FORMAT) throw new Error(`there is no format ${version}`)
     return yield* converted(next, yield* keyframeOf(data))
@@ -115,20 +140,31 @@ export function* readWorldInSteps(next: NextVersion, { version, data }: Content)
 }
 
 function* keyframeOf(data: string): IncrementalWork<MovingRoom> {
-  const bytes = new Uint8Array(Math.ceil(data.length * 0.75))
+  if (data === '') throw new Error('pieces of it are missing')
+  const [first = '', ...patches] = data.split(LINE_BREAK)
+  let bytes = yield* bytesOfLine(first)
+  for (const line of patches) {
+    bytes = applyPatch(bytes, yield* bytesOfLine(line), MAX_BYTES)
+    yield bytes.length
+  }
+  const decoded = decodeControl(bytes, LIMITS)
+  yield bytes.length
+  const keyframe = decoded.ok ? readKeyframe(decoded.value) : undefined
+  if (keyframe === undefined) throw new Error('its parts cannot be read')
+  return keyframe
+}
+
+function* bytesOfLine(line: string): IncrementalWork<Uint8Array> {
+  const bytes = new Uint8Array(Math.ceil(line.length * 0.75))
   let [length, sum] = [0, 0]
-  for (let from = SUM_DIGITS; from < data.length; from += PIECE_LETTERS) {
-    const binary = atob(data.slice(from, from + PIECE_LETTERS))
+  for (let from = SUM_DIGITS; from < line.length; from += STEP_LETTERS) {
+    const binary = atob(line.slice(from, from + STEP_LETTERS))
     for (let at = 0; at < binary.length; at++) bytes[length++] = binary.charCodeAt(at)
     sum = crc32(bytes, length - binary.length, length, sum)
     yield binary.length
   }
-  if (!data.startsWith(digitsOf(sum))) throw new Error('its checksum is wrong')
-  const decoded = decodeControl(bytes.subarray(0, length), LIMITS)
-  yield length
-  const keyframe = decoded.ok ? readKeyframe(decoded.value) : undefined
-  if (keyframe === undefined) throw new Error('its parts cannot be read')
-  return keyframe
+  if (!line.startsWith(digitsOf(sum))) throw new Error('its checksum is wrong')
+  return bytes.subarray(0, length)
 }
 
 function* converted(next: NextVersion, keyframe: MovingRoom): IncrementalWork<RoomReplica> {

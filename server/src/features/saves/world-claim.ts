@@ -45,6 +45,7 @@ export class WorldClaim {
       key,
       region,
       movesHome: home !== undefined,
+      mayCut: true,
       elsewhere,
       taken: ({ hold, data }) => {
         // Without content, the save session frees the row again.

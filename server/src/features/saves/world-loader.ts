@@ -9,7 +9,7 @@ import { type NewRoom, resumeRoom } from '../../room/backup/resume-room.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { Seats } from '../../room/seats/seats.ts'
-import type { Taken } from '../../store/store-api.ts'
+import { databaseUnavailable, type Store } from '../../store/store-api.ts'
 import type { TimeSlicedJob } from '../../tick/time-sliced-jobs.ts'
 import type { SpectatorFeed } from '../spectators/spectator-feed.ts'
 import { livesElsewhere } from './home-region.ts'
@@ -18,6 +18,7 @@ import type { SaveRowLoader } from './save-row-loader.ts'
 import type { SaveSession } from './save-session.ts'
 import { WORLD_ROW } from './save-session-api.ts'
 import { readWorldInSteps } from './stored-world.ts'
+import { WorldFetcher } from './world-fetcher.ts'
 
 export interface LoadingRoom extends NewRoom {
   readonly seats: Seats
@@ -26,8 +27,8 @@ export interface LoadingRoom extends NewRoom {
 }
 
 type State =
-  | { readonly name: 'new' | 'loading' }
-  | { readonly name: 'loaded'; readonly row: Extract<Taken, { kind: 'taken' }> }
+  | { readonly name: 'new' | 'loading' | 'empty' }
+  | { readonly name: 'fetching'; readonly fetcher: WorldFetcher }
   | { readonly name: 'reading'; readonly job: TimeSlicedJob<RoomReplica> }
   | { readonly name: 'refused'; readonly reason: CloseReason; readonly untilMs: number }
 
@@ -44,10 +45,12 @@ export class WorldLoader {
   readonly #world: PersistentWorld
   readonly #run: SaveSession
   readonly #loads: SaveRowLoader
+  readonly #database: Store
   readonly #regions: Regions
   #state: State = { name: 'new' }
 
-  constructor(world: PersistentWorld, run: SaveSession, loads: SaveRowLoader, regions: Regions) {
+  constructor(world: PersistentWorld, run: SaveSession, loads: SaveRowLoader, database: Store, regions: Regions) {
+    this.#database = database
     this.#regions = regions
     this.#world = world
     this.#run = run
@@ -56,14 +59,10 @@ export class WorldLoader {
 
   /** Call this in place of a tick. Returns true when the room can run. */
   look(parts: LoadingRoom): boolean {
-    const { match, hooks, seats, feed, options } = parts
+    const { seats, feed, options } = parts
     if (this.#state.name === 'new') this.#load(options)
-    if (this.#state.name === 'loaded') {
-      const { version, data } = this.#state.row
-      if (data === null) return true
-      const work = readWorldInSteps({ game: match.game, rules: hooks.rules }, { version, data })
-      this.#state = { name: 'reading', job: options.slicedJobs.start(work) }
-    }
+    if (this.#state.name === 'empty') return true
+    if (this.#state.name === 'fetching') this.#fetch(parts, this.#state.fetcher)
     if (this.#state.name === 'reading' && this.#state.job.isDone && this.#wake(parts, this.#state.job)) return true
     if (this.#state.name !== 'refused') return false
     const { reason, untilMs } = this.#state
@@ -75,7 +74,17 @@ export class WorldLoader {
 
   /** Call this when the room has ended. */
   cancel(): void {
+    if (this.#state.name === 'fetching') this.#state.fetcher.cancel()
     if (this.#state.name === 'reading') this.#state.job.cancel()
+  }
+
+  #fetch({ match, hooks, options }: LoadingRoom, fetcher: WorldFetcher): void {
+    fetcher.poll(options.clock.nowMs())
+    const { result } = fetcher
+    if (result === undefined) return
+    if (result === 'unavailable') return this.#refuse(databaseUnavailable().reason, Number.NEGATIVE_INFINITY)
+    const work = readWorldInSteps({ game: match.game, rules: hooks.rules }, result)
+    this.#state = { name: 'reading', job: options.slicedJobs.start(work) }
   }
 
   #load({ id, clock }: RoomOptions): void {
@@ -88,10 +97,14 @@ export class WorldLoader {
       key,
       region,
       movesHome: home !== undefined,
+      mayCut: true,
       elsewhere,
-      taken: (row) => {
-        this.#run.add({ key, hold: row.hold }, WORLD_ROW)
-        this.#state = { name: 'loaded', row }
+      taken: ({ hold, data, ...row }) => {
+        this.#run.add({ key, hold }, WORLD_ROW)
+        this.#state =
+          data === null
+            ? { name: 'empty' }
+            : { name: 'fetching', fetcher: new WorldFetcher(this.#database, { key, hold }, { ...row, data }) }
       },
       failed: ({ reason }) => {
         this.#state = { name: 'refused', reason, untilMs: Number.NEGATIVE_INFINITY }

@@ -1,0 +1,152 @@
+/**
+ * Sends the saves of one save session to the database, and chooses the form in which a large world is stored.
+ *
+ * - While its room runs, the world goes ahead of the save, as pieces. The save then only names them.
+ * - The last save first tries the whole world, which the last release can open. If that is slow, the same save also goes
+ *   out with pieces. Both have the same id and the same world, so it does not matter which arrives first.
+ */
+import { type IncrementalWork, runToCompletion } from '@tickmesh/shared/internal'
+import { isWorldKey } from '../../store/row-key.ts'
+import type { Answer, Content, RowChange, Save, Store } from '../../store/store-api.ts'
+import { isUnknownOperation } from '../../store/unknown-operation.ts'
+import { PIECE_LETTERS, rowOf } from '../../store/world-pieces.ts'
+import type { TimeSlicedJobs } from '../../tick/time-sliced-jobs.ts'
+import type { SaveSessionHost } from './save-session-api.ts'
+import { lineOf, MAX_WHOLE_LETTERS, type PackedWorld, WHOLE } from './stored-world.ts'
+import { WorldChain } from './world-chain.ts'
+
+/** Undefined: the save has to be sent again. */
+export type SaveOutcome = Exclude<Extract<Answer<'save'>, { ok: true }>['result'], 'incomplete'> | undefined
+
+interface Attempt {
+  readonly save: Save
+  readonly row: RowChange
+  readonly world: PackedWorld
+  readonly isLast: boolean
+  done(outcome: SaveOutcome): void
+}
+
+/** Half of the time that a stopping server waits for its saves. */
+const WHOLE_MS = 2_000
+
+export class SaveSender {
+  readonly #host: SaveSessionHost
+  readonly #jobs: TimeSlicedJobs | undefined
+  /** Only a save with a large world has one. */
+  #attempt: Attempt | undefined
+  #job: { cancel(): void } | undefined
+  /** `world` is the one that the chain ends with. */
+  #written: { readonly chain: WorldChain; readonly world: PackedWorld } | undefined
+  /** Kept while a save is repeated. */
+  #line: { readonly world: PackedWorld; readonly text: string } | undefined
+
+  /** Without `jobs`, a world is encoded at once. */
+  constructor(host: SaveSessionHost, jobs?: TimeSlicedJobs) {
+    this.#host = host
+    this.#jobs = jobs
+  }
+
+  /** Replaces the save that is under way. Calls `done` at most once. */
+  send(save: Save, isLast: boolean, done: Attempt['done']): void {
+    this.cancel()
+    const row = save.rows.find(({ key }) => isWorldKey(key))
+    const world = row?.content as PackedWorld | undefined
+    if (row === undefined || world === undefined || (world.bytes === undefined && world.data.length <= PIECE_LETTERS))
+      return this.#host.database.ask('save', save, (answer) => done(outcomeOf(answer)))
+    const attempt = { save, row, world, isLast, done }
+    this.#attempt = attempt
+    if (isLast && (world.bytes === undefined ? world.data.length : world.bytes.length / 0.75) <= MAX_WHOLE_LETTERS)
+      this.#tryWhole(attempt)
+    else this.#sendInPieces(attempt)
+  }
+
+  /** Sends nothing more of the save that is under way. */
+  cancel(): void {
+    this.#attempt = undefined
+    this.#job?.cancel()
+  }
+
+  #tryWhole(attempt: Attempt): void {
+    let isWaiting = true
+    const giveUp = (): void => {
+      if (!isWaiting) return
+      isWaiting = false
+      this.#sendInPieces(attempt)
+    }
+    this.#run(attempt, this.#textOf(attempt.world), (data) => {
+      this.#host.after(WHOLE_MS, giveUp)
+      this.#save(attempt, this.#host.unwatched ?? this.#host.database, { version: WHOLE, data }, giveUp)
+    })
+  }
+
+  #sendInPieces(attempt: Attempt): void {
+    this.#run(attempt, this.#chainTo(attempt), (chain) => this.#sendNextPiece(attempt, chain))
+  }
+
+  *#chainTo({ world, isLast }: Attempt): IncrementalWork<WorldChain> {
+    const written = this.#written
+    if (written?.world === world) return written.chain
+    // A last save has no time for a new chain.
+    const open = written?.chain.isFull === true && !isLast ? undefined : written?.chain
+    const isExtended = open !== undefined && world.bytes !== undefined && (yield* open.extendTo(world.bytes))
+    const chain = isExtended ? open : new WorldChain(this.#host.drawId(), yield* this.#textOf(world), world.bytes)
+    this.#written = { chain, world }
+    return chain
+  }
+
+  *#textOf(world: PackedWorld): IncrementalWork<string> {
+    if (world.bytes === undefined) return world.data
+    if (this.#line?.world !== world) this.#line = { world, text: yield* lineOf(world.bytes) }
+    return this.#line.text
+  }
+
+  #sendNextPiece(attempt: Attempt, chain: WorldChain): void {
+    const { database } = this.#host
+    const [text] = chain.unsent
+    if (text === undefined) return this.#save(attempt, database, rowOf(chain))
+    const { key, hold } = attempt.row
+    const at = chain.count - chain.unsent.length
+    database.ask('addPiece', { key, hold, chain: chain.chain, at, text }, (answer) => {
+      if (this.#attempt !== attempt) return
+      if (answer.ok) {
+        chain.unsent.shift()
+        return this.#sendNextPiece(attempt, chain)
+      }
+      if (!isUnknownOperation(answer.problem)) return this.#end(attempt, undefined)
+      this.#written = undefined
+      this.#run(attempt, this.#textOf(attempt.world), (data) => this.#save(attempt, database, { version: WHOLE, data }))
+    })
+  }
+
+  #save(attempt: Attempt, database: Store, form: Content, failed = () => this.#end(attempt, undefined)): void {
+    // Encoding and pieces take time, in which the lease may have ended.
+    if (!this.#host.mayAct()) return this.#end(attempt, undefined)
+    const { bytes: _bytes, ...content } = { ...attempt.world, ...form }
+    const rows = attempt.save.rows.map((row) => (row === attempt.row ? { ...row, content } : row))
+    database.ask('save', { ...attempt.save, rows }, (answer) => {
+      if (this.#attempt !== attempt) return
+      if (!answer.ok) return failed()
+      if (answer.result === 'incomplete') this.#written = undefined
+      if (answer.result === 'saved') this.#line = undefined
+      this.#end(attempt, outcomeOf(answer))
+    })
+  }
+
+  #run<Result>(attempt: Attempt, work: IncrementalWork<Result>, then: (result: Result) => void): void {
+    if (this.#attempt !== attempt) return
+    if (this.#jobs === undefined) return then(runToCompletion(work))
+    const job = this.#jobs.start(work, ({ result }) => then(result()))
+    // A job that was done at once may have started the next one.
+    if (!job.isDone) this.#job = job
+  }
+
+  #end(attempt: Attempt, outcome: SaveOutcome): void {
+    if (this.#attempt !== attempt) return
+    this.cancel()
+    attempt.done(outcome)
+  }
+}
+
+function outcomeOf(answer: Answer<'save'>): SaveOutcome {
+  return answer.ok && answer.result !== 'incomplete' ? answer.result : undefined
+}
