@@ -89,6 +89,7 @@ export interface RunResult extends PlayCounts {
   readonly throws?: Readonly<Record<string, number>>
   readonly culprits?: Readonly<Record<string, number>>
   readonly 'lost-welcomes'?: Readonly<Record<string, number>>
+  readonly growth?: Readonly<Record<string, number>>
   readonly bank?: Readonly<Record<string, number>>
   /** What the host of a single server did, and what became of the matches. */
   readonly single?: Readonly<Record<string, number>>
@@ -132,6 +133,7 @@ export const COUNTED = [
   'bank',
   'culprits',
   'lost-welcomes',
+  'growth',
 ] as const
 /** The number of machines that are not in the cluster at the start. They join and leave during the run. */
 const SPARE_MACHINES = 2
@@ -519,7 +521,7 @@ function resultOfSingle(run: SingleRun): RunResult {
 function resultOf(run: Run | SingleRun) {
   const { settings, invariants, trace, time, network } = run
   const counts = countsOf(run.play)
-  const [saves, ranked, requests, operator, payouts, throws, bank, culprits, lostWelcomes] = COUNTED.map(
+  const [saves, ranked, requests, operator, payouts, throws, bank, culprits, lostWelcomes, growth] = COUNTED.map(
     (name) => merge(run.play.byName.get(name)?.map(({ counts }) => counts?.()) ?? []) as RunResult['saves'],
   )
   const { joins, failovers: takeovers, moves, matchesLost: roomsLost, setBacks } = counts
@@ -546,6 +548,7 @@ function resultOf(run: Run | SingleRun) {
     ...(throws && { throws }),
     ...(bank && { bank }),
     ...(culprits && { culprits }),
+    ...(growth && { growth }),
     ...(lostWelcomes && { 'lost-welcomes': lostWelcomes }),
   }
 }

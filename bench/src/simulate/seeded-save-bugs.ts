@@ -3,7 +3,8 @@ import { SchemaConversion } from '@tickmesh/shared/internal'
 import type { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
 import { ArrivingCharacters } from '../../../server/src/features/saves/arriving-characters.ts'
 import { CharacterValidator } from '../../../server/src/features/saves/character-validator.ts'
-import type { Content, Operations, Save } from '../../../server/src/store/store-api.ts'
+import type { Content, Operations, RowChange, Save } from '../../../server/src/store/store-api.ts'
+import { piecesOf, rowOf } from '../../../server/src/store/world-pieces.ts'
 import { buildOf } from './game/builds.ts'
 import { replacing, type SeededBug } from './seeded-bug.ts'
 import { mistaken, type SimRules } from './sim-rules.ts'
@@ -36,6 +37,12 @@ function withOperations(change: (real: Wrapped, sqlite: SqliteStore, build?: str
 /** Such a save skips the rows that its run no longer holds, instead of failing. */
 function withoutHolds(save: Save): Save {
   return { ...save, rows: save.rows.map((row) => ({ ...row, mayBeFree: true, heldAfter: undefined })) }
+}
+
+/** The town of `growth` fills at most three pieces, so any later one has a patch. */
+function withoutLastPatch(row: RowChange): RowChange {
+  const pieces = row.content && piecesOf(row.content)
+  return pieces && pieces.count > 3 ? { ...row, content: rowOf({ ...pieces, count: pieces.count - 1 }) } : row
 }
 
 /** If only the database has grave faults, players trade the most. */
@@ -196,5 +203,15 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
     ...RELEASES,
     breaks: 'world lost what was built',
     firstSeed: 5,
+  },
+  {
+    name: 'a save names only the pieces of the save before',
+    what: 'the world is then older than its characters',
+    rules: withOperations((real) => ({
+      save: ({ rows, ...save }) => real.save({ ...save, rows: rows.map(withoutLastPatch) }),
+    })),
+    ...DOUBLES,
+    features: ['saves', 'growth'],
+    withinSeeds: 5,
   },
 ]

@@ -1,11 +1,15 @@
 /** The database of a simulated cluster: the real SQL on SQLite in memory. It counts the coins after each transaction. */
 import type { SeededRandom } from '@tickmesh/shared'
 import { OUTBOX } from '../../../server/src/database/outbox-table.ts'
+import { withPieces } from '../../../server/src/database/read-all-saves.ts'
 import type { loadSqlite } from '../../../server/src/database/sqlite-driver.ts'
 import { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
+import { pieceName } from '../../../server/src/database/world-piece-sql.ts'
 import { SILENT_MS } from '../../../server/src/features/saves/save-lock-timeout.ts'
 import type { OutboxEntry } from '../../../server/src/store/outbox-api.ts'
+import { isWorldKey } from '../../../server/src/store/row-key.ts'
 import type { Answer, Given, Operation, Store } from '../../../server/src/store/store-api.ts'
+import { CHAIN_LETTERS, IN_PIECES, PIECE_LETTERS, piecesOf, rowOf } from '../../../server/src/store/world-pieces.ts'
 import { type CoinCensus, READ_ROWS, type SavedRow } from '../saves/coins/coin-census.ts'
 import { OutboxClaims } from './outbox-claims.ts'
 import type { ServerHome } from './play/gameplay-api.ts'
@@ -22,6 +26,8 @@ interface Backup {
 
 const FREQUENT_READS: ReadonlySet<Operation> = new Set(['readHandover', 'bans'])
 const BROKEN = { ok: false, problem: 'the connection broke' } as const
+/** A piece is not durable before its save. So a crash of the database may lose it, although it was confirmed. */
+const LOST_PIECES = 0.05
 
 export class SimDatabase {
   readonly line: StoreConnection
@@ -30,7 +36,8 @@ export class SimDatabase {
   /** The results of ranked matches that have changed ratings. */
   readonly results: Given<'rate'>[] = []
   readonly counts = { transactions: 0, saves: 0, savesFenced: 0, runsDeleted: 0, restores: 0 }
-  /** The rows after each transaction that has changed them. */
+  readonly pieceCounts = { addedPieces: 0, incompleteSaves: 0, pieceReads: 0 }
+  /** The rows after each transaction that has changed them. A world in pieces has their text. */
   readonly versions: Backup[] = []
   /** Runs that another room has deleted for their silence. */
   readonly deleted = new Set<string>()
@@ -45,6 +52,8 @@ export class SimDatabase {
   readonly #sqlite: SqliteStore
   readonly #around: Around
   readonly #random: SeededRandom
+  /** The text of the pieces that the world's row names. */
+  #joined = { row: '', data: '' }
   #clockAheadMs = 0
   #clockJumpedMs = Number.NEGATIVE_INFINITY
 
@@ -110,14 +119,27 @@ export class SimDatabase {
     for (const [run, savedMs] of this.#savedMs) if (savedMs >= atMs) this.undone.add(run)
     sqlite.query('DELETE FROM tickmesh_saved')
     sqlite.query('DELETE FROM tickmesh_runs')
+    sqlite.query(`DELETE FROM tickmesh_meta WHERE name LIKE 'piece of %'`)
     // These backups lack the outbox. An order must not outlive the payment of its price.
     sqlite.query(`DELETE FROM ${OUTBOX} WHERE owner IS NOT NULL`)
     for (const row of rows) {
       const names = Object.keys(row)
       const insert = `INSERT INTO tickmesh_saved (${names.join()}) VALUES (${names.map(() => '?').join()})`
-      sqlite.query(insert, Object.values({ ...row, run: null }))
+      sqlite.query(insert, Object.values({ ...row, ...this.#restorePieces(row), run: null }))
     }
     this.#countCoins()
+  }
+
+  /** Returns the content of the row, if its world is in pieces. */
+  #restorePieces({ key, version, data }: SavedRow) {
+    if (!isWorldKey(key) || version !== IN_PIECES || data === null) return undefined
+    const chain = `${this.counts.restores}`.padStart(CHAIN_LETTERS, '0')
+    const count = Math.ceil(data.length / PIECE_LETTERS)
+    for (let at = 0; at < count; at++) {
+      const text = data.slice(at * PIECE_LETTERS, (at + 1) * PIECE_LETTERS)
+      this.#sqlite.query('INSERT INTO tickmesh_meta VALUES (?, ?)', [pieceName(key, chain, at), text])
+    }
+    return rowOf({ chain, count })
   }
 
   resultsOf(room: string): Given<'rate'>[] {
@@ -134,6 +156,11 @@ export class SimDatabase {
       this.#clockAheadMs += SILENT_MS
       this.#clockJumpedMs = time.now()
     }
+    if (name === 'addPiece' && this.#random.next() < LOST_PIECES) return { ok: true, result: null } as Answer<Name>
+    if (name === 'addPiece') this.pieceCounts.addedPieces++
+    if (name === 'readPieces') this.pieceCounts.pieceReads++
+    // Only a save deletes pieces.
+    if (name === 'save') this.#joined.row = ''
     const mayDelete = name === 'take' && (given as Given<'take'>).silentMs !== undefined
     const runs = mayDelete ? this.#runs() : []
     const scores = name === 'rate' ? this.#scores() : ''
@@ -143,6 +170,7 @@ export class SimDatabase {
     })
     this.counts.transactions++
     if (!answer.ok) invariants.accuse('SQL failed', `${name}: ${answer.problem}`)
+    else if (answer.result === 'incomplete') this.pieceCounts.incompleteSaves++
     else if (name === 'save') {
       this.counts[answer.result === 'saved' ? 'saves' : 'savesFenced']++
       const { run } = given as Given<'save'>
@@ -167,9 +195,17 @@ export class SimDatabase {
     return this.#sqlite.query('SELECT id FROM tickmesh_runs').map(({ id }) => String(id))
   }
 
+  #withPieces(row: SavedRow): SavedRow {
+    const { key, version, data } = row
+    if (data === null || !isWorldKey(key) || piecesOf(row) === undefined) return row
+    if (this.#joined.row !== data)
+      this.#joined = { row: data, data: withPieces(this.#sqlite, { key, version, data }).data }
+    return { ...row, data: this.#joined.data }
+  }
+
   #countCoins(): void {
     const { invariants, time } = this.#around
-    const rows = this.#sqlite.query(READ_ROWS) as unknown as SavedRow[]
+    const rows = (this.#sqlite.query(READ_ROWS) as unknown as SavedRow[]).map((row) => this.#withPieces(row))
     const before = this.rows
     if (rows.length === before.length && rows.every(({ data }, at) => data === before[at]?.data)) return
     this.versions.push({ atMs: time.now(), rows })
@@ -180,5 +216,6 @@ export class SimDatabase {
 }
 
 function withoutData(key: string, value: unknown): unknown {
-  return key === 'data' || key === 'boards' ? undefined : value
+  const isText = typeof value === 'string' && value.length > 1_000
+  return key === 'data' || key === 'boards' || isText ? undefined : value
 }

@@ -22,6 +22,8 @@ const keyOf = (account: string) => `player:main:${account}`
 
 export class CoinCensus {
   readonly accounts: readonly string[]
+  /** Called with each saved world that is read. */
+  onWorld: ((world: ReturnType<typeof readWorld>) => void) | undefined
   /** Reading a world takes long, and most transactions do not change it. */
   #world = { data: '', coins: [] as number[] }
   readonly #version: () => Version
@@ -55,7 +57,9 @@ export class CoinCensus {
     if (data === null) return []
     if (key.startsWith('player:')) return (JSON.parse(data) as Purse).coins
     if (data !== this.#world.data) {
-      const { world } = readWorld(this.#version(), { version, data }).match.sim
+      const saved = readWorld(this.#version(), { version, data })
+      const { world } = saved.match.sim
+      this.onWorld?.(saved)
       this.#world = { data, coins: coinsOn(world.byName as unknown as WithCoins) }
     }
     return this.#world.coins

@@ -32,6 +32,7 @@ const SHARES = {
   culprits: 0.5,
   fuses: 0.5,
   'lost-welcomes': 0.4,
+  growth: 0.4,
 } as const
 
 export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'boxes' | 'kept-journals'
@@ -69,6 +70,6 @@ export function featuresOf(seed: number, choice: FeatureChoice): FeatureName[] {
   if (hasSaves === true) chosen.add('saves')
   if (hasBank) for (const name of OF_BANK.always) chosen.add(name)
   if (isSingle === true || machines !== undefined) chosen.delete('shared-disk')
-  if (!chosen.has('saves')) chosen.delete('bank')
+  if (!chosen.has('saves')) for (const name of ['bank', 'growth'] as const) chosen.delete(name)
   return ALL_FEATURES.filter((name) => chosen.has(name))
 }

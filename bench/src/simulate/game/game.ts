@@ -15,6 +15,7 @@ import { deaths } from './features/deaths.ts'
 import { effects } from './features/effects.ts'
 import { fuses } from './features/fuses.ts'
 import { gates } from './features/gates.ts'
+import { growth } from './features/growth.ts'
 import { interest } from './features/interest.ts'
 import { belongings } from './features/inventory.ts'
 import { watch } from './features/kill-cam.ts'
@@ -79,6 +80,7 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   culprits: [culprits],
   fuses: [fuses],
   'lost-welcomes': [lostWelcomes],
+  growth: [growth],
 }
 
 /**

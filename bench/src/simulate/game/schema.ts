@@ -240,6 +240,7 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
         table: { fields: { wick: timer(10), wickEndTick: count() } },
       },
     },
+    growth: { attributes: { room: { firstDeed: 0, nextDeed: 0 } } },
     stalls: stallsOf(),
     watch: { watch: watchable({ maxMsAgo: WATCH_MS }) },
     shots: {
