@@ -1,4 +1,4 @@
-/** Worlds that nearly have the 4 MiB that can be saved, each made of one kind of thing, and a room with a large level. */
+/** Worlds of nearly 4 MiB, each made of one kind of thing, and a room with a large level. */
 import { defineGame, defineRules, grid, int, level, list, SeededRandom } from 'tickmesh'
 
 export const WORLDS = ['grid', 'lists', 'entities'] as const

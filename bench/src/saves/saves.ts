@@ -1,8 +1,8 @@
 /**
  * `npm run bench -- saves` checks with real processes that no kill doubles a coin, and measures what saving costs.
- *   --only kills,cost,stalls,scale,far   --databases postgres,sqlite   --json
+ *   --only kills,cost,stalls,writes,scale,far   --databases postgres,sqlite   --json
  *   kills: --kills 100 --seed 1     cost: --players 1000 --seconds 6 --rounds 3     scale: --characters 1000000
- *   far: --rooms 100 --round-trip-ms 250 --connections 4 --joins 20
+ *   far: --rooms 100 --round-trip-ms 250 --connections 4 --joins 20     writes: --minutes 11
  */
 import { option, readOptions } from '../options.ts'
 import { figuresTable, finish, heading } from '../report.ts'
@@ -14,12 +14,14 @@ import { measureFar } from './remote-database.ts'
 import { FEW, measureScale } from './scale.ts'
 import { buildSavingServers } from './single-server.ts'
 import { measureStalls, STALL_GOALS } from './stalls.ts'
+import { measureWrites } from './world-writes.ts'
 
-const PARTS = ['kills', 'cost', 'stalls', 'scale', 'far'] as const
+const PARTS = ['kills', 'cost', 'stalls', 'writes', 'scale', 'far'] as const
 const GOALS = {
   ...{ coinsDoubled: 0, coinsMissing: 0, durableActsLost: 0 },
   ...{ latenessP50Ratio: 1.2, latenessP99Ratio: 1.2, joinLongerMs: 20 },
   ...STALL_GOALS,
+  ...{ sentKilobytesPerSecond: 50, loggedKilobytesPerSecond: 50 },
   ...{ joinRatio: 2, boardRatio: 2, loadQueryRatio: 2, boardQueryRatio: 2 },
   ...{ findNameManyMs: 200, findCommonNameManyMs: 200 },
   ...{ joinMaxMs: 2_000, newRoomJoinMaxMs: 2_000, takeOverJoinMaxMs: 2_000, crowdJoinMaxMs: 2_000 },
@@ -38,6 +40,7 @@ export async function run(args: readonly string[]): Promise<void> {
     rooms: option.number(100, 1, 1_000),
     roundTripMs: option.number(250, 0, 1_000),
     connections: option.number(4, 2, 100),
+    minutes: option.number(11, 0.1, 60),
     joins: option.number(20, 1, 1_000),
   })
   const built = await buildSavingServers()
@@ -54,6 +57,9 @@ export async function run(args: readonly string[]): Promise<void> {
     } else if (part === 'stalls') {
       heading('The longest stall that a world of nearly 4 MiB causes')
       for (const kind of WORLDS) columns[kind] = await measureStalls(plan.built, kind)
+    } else if (part === 'writes') {
+      heading(`What a town of 3 MB writes to PostgreSQL for six edits a second, over ${plan.minutes} minutes`)
+      if (plan.kinds.includes('postgres')) columns = await measureWrites(plan.minutes)
     } else if (part === 'far') {
       heading(`${plan.rooms} saving rooms, with PostgreSQL at a round trip of ${plan.roundTripMs} ms`)
       if (plan.kinds.includes('postgres')) columns = { postgres: await measureFar(plan) }
