@@ -68,7 +68,7 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
   )
 })
 
-it('a world that turns out too large in its last save reverts, and pays nothing', LONG, async () => {
+it('a world with megabytes of timers makes its last save, and pays', LONG, async () => {
   const bell = 'bell'.repeat(12)
   const rules = { ...KINDS['a persistent world'], timers: { [bell]() {} } }
   const { rig, start, enter, bagOf, banked } = goldRig({ host: { keepsMatches: false }, rules })
@@ -79,7 +79,7 @@ it('a world that turns out too large in its last save reverts, and pays nothing'
   for (let n = 0; n < 4_000; n++) room.schedule(bell, 60_000, 'x'.repeat(1_020))
   room.close()
   await rig.run(3_000)
-  expect([await bagOf('ann'), banked(), rig.events().includes('world-not-saved')]).toEqual([100, 0, true])
+  expect([await bagOf('ann'), banked(), rig.events().includes('world-not-saved')]).toEqual([0, 100, false])
 })
 
 it('a revert keeps the save that is under way, together with its effects', async () => {

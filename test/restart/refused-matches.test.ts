@@ -228,8 +228,8 @@ const EXITS = [
 
 describe('a persistent world that grows', () => {
   /** `stash` also adds crates of about 16 kB each: as many as the next entry of `loads` says. */
-  async function playing(loads, exit = (_room, _player) => {}, host = {}) {
-    const gold = goldRig({ host, rules: { ...KINDS['a persistent world'], onLeave() {} } })
+  async function playing(loads) {
+    const gold = goldRig({ rules: { ...KINDS['a persistent world'], onLeave() {} } })
     const { rig, definition, toServer, rules, start, enter } = gold
     const crate = { fields: { items: serverOnly(list(int(0, 2 ** 30), 4_000)) }, max: 400 }
     const entities = { clock: { fields: {} }, miner: { fields: { gold: int(0, 999) } }, crate }
@@ -239,7 +239,6 @@ describe('a persistent world that grows', () => {
       stash(room, player)
       for (let left = loads.shift() ?? 0; left > 0; left--)
         room.spawn('crate', { items: Array.from({ length: 4_000 }, () => random.int(0, 2 ** 30)) })
-      exit(room, player)
     }
     const faults = { isCut: false }
     const first = start({ game, line: (store) => ({ ask: (...asked) => faults.isCut || store.ask(...asked) }) })
@@ -248,92 +247,27 @@ describe('a persistent world that grows', () => {
     return { ...gold, game, faults, first, ann }
   }
 
-  it.each([
-    ['goes on', undefined, 'ROOM_LOST'],
-    ['closes the room', (room) => room.close(), 'ROOM_CLOSED'],
-  ])('beyond its limit gives no answer, if the handler %s', LONG, async (_, exit, code) => {
-    const { rig, game, ann, bagOf } = await playing([300], exit)
-    const outcomes = settling(ann, 'stash')
-    await rig.run(15_000, () => outcomes.length > 0)
-    expect([outcomes, await bagOf('ann', game)]).toEqual([[code], 100])
-  })
-
-  it.each([true, false])(
-    'beyond its limit after an answer ends from the tick before: synced %s',
-    LONG,
-    async (syncsJournal) => {
-      const { rig, game, ann, bagOf, enter, first } = await playing([1, 300], undefined, { syncsJournal })
-      await ann.ask('stash')
-      const outcomes = settling(ann, 'stash')
-      await rig.run(15_000, () => outcomes.length > 0)
-      expect([outcomes, await bagOf('ann', game)]).toEqual([['INTERNAL'], 99])
-      await enter('cid', 'den', game)
-      const { attributes, world } = first.host.rooms.get('den')
-      expect([attributes.chest, world.crate.count, rig.events().includes('world-not-saved')]).toEqual([1, 1, false])
-    },
-  )
-
-  it('beyond its limit during an outage keeps the answers from before it was near', LONG, async () => {
-    const { rig, game, faults, ann, bagOf } = await playing([1, 250, 5, 40])
+  it('answers through an outage, however large it gets, and keeps every answer', LONG, async () => {
+    const { rig, game, faults, ann, bagOf, enter, first } = await playing([1, 250, 5, 100])
     faults.isCut = true
-    await ann.ask('stash')
-    const answered = []
-    for (let i = 0; i < 3; i++) {
-      asking(ann, 'stash', answered)
-      await rig.run(1_500)
-    }
+    for (let i = 0; i < 4; i++) await ann.ask('stash')
     faults.isCut = false
-    expect([answered, await bagOf('ann', game)]).toEqual([[], 97])
-  })
-
-  it.each([
-    ['goes on', undefined],
-    ['closes the room', (room) => room.close()],
-  ])('beyond its limit gives no answer before an unsynced journal, if the handler %s', LONG, async (_, exit) => {
-    const { rig, game, ann, bagOf } = await playing([300], exit, { syncsJournal: false })
-    const answered = asking(ann, 'stash')
+    first.host.rooms.get('den').close()
     await rig.run(8_000)
-    expect([answered, await bagOf('ann', game)]).toEqual([[], 100])
+    expect(await bagOf('ann', game)).toBe(96)
+    await enter('cid', 'den', game)
+    const { attributes, world } = first.host.rooms.get('den')
+    expect([attributes.chest, world.crate.count]).toEqual([4, 356])
   })
 
-  it('quickly up to its limit keeps every answered request', LONG, async () => {
-    const { rig, game, ann, bagOf } = await playing(Array(12).fill(25))
-    let answers = 0
-    for (; answers < 12; answers++) {
-      const outcomes = settling(ann, 'stash')
-      await rig.run(15_000, () => outcomes.length > 0)
-      if (outcomes[0] !== 'answered') break
-    }
-    expect(answers).toBeGreaterThan(9)
-    expect([await bagOf('ann', game), rig.events().includes('world-not-saved')]).toEqual([100 - answers, true])
-  })
-
-  it.each([
-    ['with a journal holds only the answer to a change', true, []],
-    ['without a journal holds no answer', false, ['answered']],
-  ])('near its limit %s', LONG, async (_, keepsMatches, ofChange) => {
-    const { rig, faults, ann } = await playing([230], undefined, { keepsMatches })
+  it('refuses only the request that would pass the `max` of a type, and undoes it', LONG, async () => {
+    const { rig, game, ann, bagOf, first } = await playing([390, 11, 10])
+    await ann.ask('stash')
+    await expect(ann.ask('stash')).rejects.toThrow()
     await ann.ask('stash')
     await rig.run(12_000)
-    faults.isCut = true
-    const read = settling(ann, 'look')
-    await rig.run(300)
-    const changed = settling(ann, 'stash')
-    await rig.run(300)
-    expect([rig.events().includes('world-near-limit'), read, changed]).toEqual([true, ['answered'], ofChange])
-  })
-
-  it('and shrinks again answers through an outage, however much it has changed', LONG, async () => {
-    const clear = (room) => {
-      for (const crate of [...room.world.crate].slice(0, -50)) room.despawn(crate)
-    }
-    const { rig, faults, ann } = await playing(Array(6).fill(50), clear)
-    faults.isCut = true
-    for (let i = 0; i < 6; i++) {
-      const outcomes = settling(ann, 'stash')
-      await rig.run(300)
-      expect(outcomes).toEqual(['answered'])
-    }
+    expect([ann.client.open, first.host.rooms.get('den').world.crate.count]).toEqual([true, 400])
+    expect(await bagOf('ann', game)).toBe(98)
   })
 })
 

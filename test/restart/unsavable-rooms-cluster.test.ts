@@ -1,7 +1,7 @@
 // @module-tag long
 /** A persistent room's own state cannot be saved, and its shard dies or drains before the fallback is. In virtual time. */
 import { defineCharacter, defineGame, int, request } from 'tickmesh'
-import { expect, it } from 'vitest'
+import { assert, expect, it } from 'vitest'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { SpectatedCluster } from '../cluster/spectated-cluster.ts'
 
@@ -11,14 +11,18 @@ it.each([
   ['a failover', (cluster) => cluster.kill(cluster.owner)],
   ['a drain', (cluster) => cluster.drain()],
 ])('an answered trade survives %s during an outage of the database', async (_, change) => {
-  const faults = { isCut: false, bytes: 1 }
+  const faults = { isCut: false, failsToSave: false }
   const [bank, saved] = [new Map(), []]
   const game = defineGame({
     id: 'vault',
     tickRate: 10,
     input: {},
     entities: {},
-    opaque: { create: () => ({}), save: () => new Uint8Array(faults.bytes), load() {} },
+    opaque: {
+      create: () => ({}),
+      save: () => (faults.failsToSave ? assert.fail('a mistake') : new Uint8Array(1)),
+      load() {},
+    },
     messages: { toServer: { sell: request({ price: int(0, 99) }) } },
   })
   let cluster: SpectatedCluster<never> | undefined
@@ -45,7 +49,7 @@ it.each([
   await cluster.run(1_500)
   faults.isCut = true
   await cluster.until(ann.request('sell', { price: 10 }))
-  faults.bytes = 4_300_000
+  faults.failsToSave = true
   const unanswered = ann.request('sell', { price: 20 }).catch(({ code }) => code)
   await cluster.run(1_000)
   change(cluster)

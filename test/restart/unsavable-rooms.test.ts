@@ -4,7 +4,6 @@ import { defineCharacter, defineGame, int, level, list, SeededRandom, serverOnly
 import { assert, describe, expect, it } from 'vitest'
 import { goldRig, KINDS } from './gold-rig.ts'
 
-const TOO_MANY_BYTES = 4_300_000
 const random = new SeededRandom(1)
 const crate = { fields: { items: serverOnly(list(int(0, 2 ** 30), 4_000)) }, max: 400 }
 const entities = { clock: { fields: {} }, miner: { fields: { gold: int(0, 999) } }, crate }
@@ -84,14 +83,17 @@ const KEPT = [89, 1, 10]
 const FAULTS = [
   ['`opaque.save` throws', { hasOpaque: true }, ({ faults }) => Object.assign(faults, { failsToSave: true })],
   [
-    '`opaque` jumps past the limit',
+    '`opaque.save` throws only in the last save',
     { hasOpaque: true },
-    ({ faults }) => Object.assign(faults, { bytes: TOO_MANY_BYTES }),
-  ],
-  [
-    'the last hooks pass the limit',
-    { rules: { onDispose: (room) => room.attributes.chest > 0 && addCrates(room, 300) } },
-    ({ due }) => due.push((room) => room.close()),
+    ({ due, faults, rules }) => {
+      const { onLeave } = rules
+      rules.onLeave = (...given) => {
+        faults.failsToSave ||= given[0].world.crate.count > 0
+        return onLeave(...given)
+      }
+      due.push((room) => addCrates(room, 1))
+      due.push((room) => room.close())
+    },
   ],
 ]
 
@@ -122,13 +124,6 @@ describe.each(FAULTS)('when %s', (_, setting, cause) => {
   })
 })
 
-it('a world with `upgrade.back` that jumps past the limit keeps what it has answered', async () => {
-  const gold = await answered({ rules: { upgrade: { back: { to: 'zero' } } } })
-  gold.due.push((room) => addCrates(room, 300))
-  await gold.ended()
-  expect(await gold.audit()).toEqual(KEPT)
-})
-
 it('a room that is not persistent ends from its last good tick when `opaque.save` throws, and its `onLeave` counts', async () => {
   const gold = await answered({ hasOpaque: true, rules: { lasting: false }, isCut: true })
   gold.faults.failsToSave = true
@@ -139,64 +134,25 @@ it('a room that is not persistent ends from its last good tick when `opaque.save
 
 it('a request that is not answered yet is undone with its effect', async () => {
   const gold = await answered({ hasOpaque: true })
-  gold.faults.bytes = TOO_MANY_BYTES
+  gold.faults.failsToSave = true
   await expect(gold.ann.ask('sell')).rejects.toMatchObject({ code: 'INTERNAL' })
   expect(await gold.audit()).toEqual(KEPT)
 })
 
-it('pending effects that make a world too large go into the outbox', async () => {
-  const gold = await answered()
-  gold.rules.effects.report = () => assert.fail('the backend is down')
-  gold.due.push((room) => addCrates(room, 170))
-  for (let i = 0; i < 4; i++)
-    gold.due.push((room) => {
-      for (let left = 10; left > 0; left--) room.effect('report', 'x'.repeat(60_000))
-    })
-  await gold.ended()
-  gold.rules.effects.report = () => {}
-  expect([await gold.audit(), gold.rig.events().includes('world-not-saved')]).toEqual([KEPT, true])
-})
-
-it('a resumed room whose first tick passes the limit ends from the tick before', async () => {
+it.each([
+  ['resumes it', 0],
+  ['saves it from its journal', 3],
+])('after a crash with a world of 5 MB, the next server %s, and pays once', async (_, strikes) => {
   const gold = await answered({ isCut: true, rules: { onLeave() {} } })
+  gold.due.push((room) => addCrates(room, 330))
+  await gold.rig.run(3_000)
+  const { matchId } = gold.first.host.runner.roomNamed('den').parts.hooks.lateCalls
   gold.first.kill()
-  gold.due.push((room) => addCrates(room, 300))
+  void gold.ann.client.leave()
+  if (strikes > 0) gold.first.volume.note = { crashes: 2, room: 'den', culprits: Array(strikes).fill(matchId) }
   gold.faults.isCut = false
   const second = gold.start()
-  await gold.rig.run(20_000, () => gold.due.length === 0)
-  await gold.ended(second)
-  expect(await gold.audit(second)).toEqual(KEPT)
-})
-
-it('a resumed room that must revert drops the effects of its unsaved ticks', async () => {
-  const gold = await answered({ rules: { onLeave() {} } })
-  gold.bugs.bankIsDown = false
-  await gold.rig.run(25_000)
-  gold.due.push((room) => {
-    addCrates(room, 300)
-    room.setAttributes({ chest: 0 })
-    room.effect('deposit', 1)
-  })
-  await gold.rig.run(500, () => gold.due.length === 0)
-  gold.first.kill()
-  const second = gold.start()
-  await gold.rig.run(5_000)
-  expect(await gold.audit(second)).toEqual(KEPT)
-})
-
-it('an effect that has run is not paid again after the world passes the limit', async () => {
-  const gold = await answered({ rules: { onLeave() {} } })
-  gold.bugs.bankIsDown = false
-  await gold.rig.run(12_000)
-  gold.due.push((room) => {
-    room.setAttributes({ chest: 0 })
-    room.effect('deposit', 1)
-  })
-  await gold.rig.run(500)
-  expect(gold.banked()).toBe(11)
-  gold.due.push((room) => addCrates(room, 300))
-  await gold.ended()
-  expect(await gold.audit()).toEqual([89, 0, 11])
+  expect([await gold.audit(second), second.host.rooms.get('den').world.crate.count]).toEqual([KEPT, 330])
 })
 
 describe.each([
@@ -247,11 +203,11 @@ describe('without an outbox', () => {
     'a server that %s the ended match pays the effects of a fallback save that has arrived',
     async (_, changes, more) => {
       const gold = await answered({ hasOpaque: true, hasOutbox: false })
-      gold.faults.bytes = TOO_MANY_BYTES
+      gold.faults.failsToSave = true
       await gold.ended()
       await gold.rig.run(1_000)
       gold.first.kill()
-      gold.faults.bytes = 1
+      gold.faults.failsToSave = false
       const game = gold.version(changes)
       const second = gold.start({ game, rules: { ...gold.rules, ...more } })
       await gold.rig.finish(second.keeper.ready())
@@ -378,8 +334,8 @@ it('the last record is saved with its level', async () => {
   expect([await gold.audit(), gold.first.host.rooms.get('den').level]).toEqual([KEPT, { wall: 7 }])
 })
 
-it('a world with `upgrade.back` that passes the limit just before its server closes keeps what it has answered', async () => {
-  const gold = await answered({ rules: { upgrade: { back: { to: 'zero' } } } })
+it('a world with `upgrade.back` that grows by megabytes just before its server closes keeps what it has answered', async () => {
+  const gold = await answered({ rules: { upgrade: { back: { to: 'zero' } }, onLeave() {} } })
   gold.due.push((room) => addCrates(room, 300))
   await gold.rig.run(500, () => gold.due.length === 0)
   gold.first.host.close()
@@ -403,7 +359,7 @@ it.each([
   rules.effects.write = ({ data }) => void written.push(data)
   rig.beforeWrite = (_server, what) => what.startsWith('write') && assert.fail('the disk is full')
   for (const values of ticks) due.push((room) => write(room, values))
-  due.push((room) => write(room, [97]) && Object.assign(faults, { bytes: TOO_MANY_BYTES }))
+  due.push((room) => write(room, [97]) && Object.assign(faults, { failsToSave: true }))
   await rig.run(1_000)
   rig.beforeWrite = () => {}
   await rig.run(5_000)

@@ -225,14 +225,13 @@ it.each<[string, (saved: Content) => Partial<Content>]>([
   expect(coinsIn(room())).toEqual([3])
 })
 
-it('a world that grows too large closes its room, and saves no character without it', async () => {
-  const { lab, join, room, watch, events } = await withCoin({ effects: { note: () => new Promise(() => {}) } })
+it('a world with megabytes of pending effects is saved together with its character', { tags: ['long'] }, async () => {
+  const { lab, room, watch } = await withCoin({ effects: { note: () => new Promise(() => {}) } })
   for (let n = 0; n < 80; n++) room().effect('note', Array(20).fill('x'.repeat(3_000)))
   const saved = room().save()
-  await lab.run(200)
-  await expect(saved).rejects.toThrow('cannot be confirmed')
-  await join()
-  expect([coinsIn(room()), watch.gold, events()]).toEqual([[], 10, expect.arrayContaining(['world-not-saved'])])
+  await lab.run(300)
+  await saved
+  expect([watch.gold, watch.rows.get('room:town:main')?.version]).toEqual([7, 3])
 })
 
 it('a world that has run for a year is played as on its first day, and the log warns of its age', async () => {

@@ -162,7 +162,7 @@ it('a world that shrinks into its row and grows again begins a new chain', async
   expect([row().version, saved(), events]).toEqual([3, live(), []])
 })
 
-it('the pieces of a world that keeps changing take at most about twice its size', async () => {
+it('the pieces of a world that keeps changing take at most about three times its size', async () => {
   const { join, room, pixels, save, live, saved, pieceLetters } = town(60)
   await join()
   await save()
@@ -171,7 +171,7 @@ it('the pieces of a world that keeps changing take at most about twice its size'
     for (const sign of [...room().world.sign].slice(0, 20)) room().despawn(sign)
     for (let n = 0; n < 20; n++) room().spawn('sign', { pixels: pixels() })
     await save()
-    expect(pieceLetters()).toBeLessThan(2.5 * whole)
+    expect(pieceLetters()).toBeLessThan(3.5 * whole)
   }
   expect(saved()).toBe(live())
 })

@@ -97,8 +97,6 @@ it.each([
   [{ name: 'suspected' }, 'old', 'none retrying 1'],
   [{ name: 'suspected' }, 'edited', 'none retrying 1'],
   [{ name: 'suspected' }, 'new', 'rewind held, and then enter retrying'],
-  [{ name: 'threw', hasLastGood: true, isFutile: true }, 'new', 'rewind held, and then enter ending'],
-  [{ name: 'threw', hasLastGood: true, isFutile: true }, 'old', 'rewind ending'],
 ] as const)('after one failure, %j in a release that is %s leads to: %s', (event, release, outcome) => {
   const before = { name: 'retrying', failures: 1, failedTick: 401 } as const
   const { state, action } = decide(before, event, { ...FACTS, release })

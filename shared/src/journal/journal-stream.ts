@@ -47,9 +47,6 @@ export class JournalStream {
   private readonly after: Int32Array
   private endedTick = 0
   private progress: Int32Array
-  /** What `endedTick` and `progress` were before `draftState`. */
-  private earlierTick = 0
-  private earlierProgress: Int32Array
   private stepEvents = 0
   /** False if `before` and `after` were left out in this tick, because its record has only the result. */
   private watchesSteps = true
@@ -70,7 +67,6 @@ export class JournalStream {
     this.before = new Int32Array(game.worldInts)
     this.after = new Int32Array(game.worldInts)
     this.progress = new Int32Array(progressWidth(game))
-    this.earlierProgress = new Int32Array(progressWidth(game))
     this.begin()
   }
 
@@ -111,13 +107,12 @@ export class JournalStream {
     const hasOpaque = !hasInputs && game.opaque !== undefined && (mode === 'inputs' || tick % game.tickRate === 0)
     if (!hasInputs) this.opaqueIsOld = game.opaque !== undefined && !hasOpaque
     const length = this.draft(notes, hasInputs, hasOpaque ? saveOpaque(sim) : undefined)
-    this.keepTick()
     return this.bytes.slice(0, length)
   }
 
   /**
-   * Leaves the result of the tick that just ended in `bytes`, and returns its length. Either `keepTick` or `undoTick`
-   * follows. An ordinary tick allocates nothing. @internal
+   * Leaves the result of the tick that just ended in `bytes`, and returns its length.
+   * An ordinary tick allocates nothing. @internal
    */
   draftState(notes: readonly JournalNote[], opaque: Uint8Array | undefined): number {
     return this.draft(notes, false, opaque)
@@ -131,9 +126,7 @@ export class JournalStream {
     const packed = all.length === 0 ? NO_BLOBS : all.map(packNote)
     const hash = hashTickSigned(sim, tick)
     if (hasInputs) settleAll(game, after)
-    this.swapProgress()
     saveProgress(sim.context, this.progress)
-    this.earlierTick = this.endedTick
     this.endedTick = tick
     do {
       writer.start(this.bytes)
@@ -148,24 +141,8 @@ export class JournalStream {
       if (!hasInputs) writeBlobs(writer, opaque === undefined ? NO_BLOBS : [opaque])
       this.writeProgress(writer)
     } while (this.growIfFull())
+    saveWorld(sim.world, ended)
     return writer.position
-  }
-
-  /** Makes the drafted tick the newest one. `bytes` keeps its record. @internal */
-  keepTick(): void {
-    saveWorld(this.sim.world, this.ended)
-  }
-
-  /** Forgets the drafted tick, so that a keyframe has the tick before it. @internal */
-  undoTick(): void {
-    this.endedTick = this.earlierTick
-    this.swapProgress()
-  }
-
-  private swapProgress(): void {
-    const { progress } = this
-    this.progress = this.earlierProgress
-    this.earlierProgress = progress
   }
 
   /**

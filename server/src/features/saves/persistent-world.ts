@@ -8,14 +8,12 @@ import {
   KeyframeEncoder,
   messageOf,
   packedLevelOf,
-  runToCompletion,
   ticksUntilTimerEnds,
 } from '@tickmesh/shared/internal'
 import { functionsOf, type UntypedRules } from '../../room/api/check-rules.ts'
 import { headOf, packHead } from '../../room/backup/keyframe-header.ts'
 import { packNotes } from '../../room/backup/state-change-codec.ts'
 import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
-import { MAX_WORLD_BYTES, WorldTooLarge } from '../../room/backup/upgrade-timers-and-effects.ts'
 import type { HeldOutput } from '../../room/connection/held-output.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import type { SaveStatus } from '../../room/extension/room-feature.ts'
@@ -33,7 +31,7 @@ import { WORLD_SAVE_AFTER_MS } from './save-session.ts'
 import { type SaveSessionWorld, WORLD_ROW } from './save-session-api.ts'
 import { removeInventory } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
-import { bytesOfWorld, packForSave, refuseIfTooLarge, withWayBack } from './stored-world.ts'
+import { bytesOfWorld, packForSave, withWayBack } from './stored-world.ts'
 
 export interface WorldParts {
   readonly match: Match
@@ -50,9 +48,6 @@ export interface WorldParts {
 /** A save waits 1 ms for this many bytes of the save before. So a small world frees a leaver's character at once. */
 const BYTES_PER_MS = 1_000
 const MAX_PAUSE_MS = 1_000
-const NEAR_LIMIT_BYTES = MAX_WORLD_BYTES * 0.75
-/** A world that may have grown to this size is measured. The gap to `NEAR_LIMIT_BYTES` keeps that rare. */
-const MEASURE_AT_BYTES = MAX_WORLD_BYTES * 0.875
 const UNFIT: CloseReason = {
   code: 'ROOM_LOST',
   message: 'The world of this room cannot be saved, so it and its players go back to an earlier state. Join again.',
@@ -88,13 +83,6 @@ export class PersistentWorld implements SaveSessionWorld {
   #hadPlayers = false
   #isAsked = false
   #hasWarned = false
-  #isNearLimit = false
-  /** The world had at most `#copiedBytes` when it was last copied, in `#copiedTick`. Its records since have `#grownBytes`. */
-  #copiedBytes = MAX_WORLD_BYTES
-  #copiedTick = 0
-  #grownBytes = 0
-  /** No answer or effect of a later tick has left the server. */
-  #answeredTick = 0
   /** The newest tick in which the pending effects have changed. */
   #effectTick = 0
   /** The `#effectTick` for which a save was last requested. */
@@ -106,8 +94,6 @@ export class PersistentWorld implements SaveSessionWorld {
   #leftOut: readonly string[] | 'all' = []
   #last: IncrementalWork<Content> | 'unfit' | undefined
   #packer: KeyframeEncoder | undefined
-  /** A save may still be using `#packer`. */
-  #measuringPacker: KeyframeEncoder | undefined
   #packing: TimeSlicedJob<Content> | undefined
 
   constructor(key: string, parts: WorldParts, savedFields: readonly SavedField[]) {
@@ -137,60 +123,16 @@ export class PersistentWorld implements SaveSessionWorld {
     return this.#parts.effects.size > 0
   }
 
-  /** True if a logged tick may be impossible to save: after a rollback, or because the world may outgrow its limit. */
+  /** True if a logged tick may be impossible to save, as after a rollback. */
   get mayRevert(): boolean {
-    return this.#isNearLimit || this.needsWayBack || this.#parts.closePolicy.reason === UNFIT
+    return this.needsWayBack || this.#parts.closePolicy.reason === UNFIT
   }
 
-  /** Clients have been sent the messages of all ticks up to `tick`, except for the answers that wait for a save. */
-  published(tick: number): void {
+  /** Call this when clients have been sent a tick's messages, except for the answers that wait for a save. */
+  published(): void {
     const held = this.#held
-    if (held === undefined) return
-    if (!this.mayRevert) this.#answeredTick = Math.max(this.#answeredTick, Math.min(this.#outputTick, tick))
-    else if (held.answerTick > this.#parts.commit.answersUpTo) this.#saveSoon(held.answerTick)
-  }
-
-  /** The newest tick with an answer or an effect, which a revert would undo or repeat. */
-  get #outputTick(): number {
-    return Math.max(this.#held?.answerTick ?? 0, this.#effectTick, this.#answeredTick)
-  }
-
-  /** Call this when the room resumes from a copy, which does not say which of its ticks have had answers. */
-  resumed(): void {
-    this.#answeredTick = this.#parts.match.tick
-  }
-
-  recorded(bytes: number, save: SaveStatus): WorldTooLarge | undefined {
-    this.#grownBytes = Math.min(this.#grownBytes + bytes, MAX_WORLD_BYTES)
-    if (this.#held === undefined) return undefined
-    const savedTick = save.ticks.saved ?? 0
-    // Without an unsaved answer or effect, the next save is soon enough.
-    if (this.#outputTick <= savedTick) return undefined
-    const hasAnswered = this.#answeredTick > savedTick
-    // Near the limit, new answers wait already. Only those that have left need to know of more growth.
-    if (this.#isNearLimit && !hasAnswered) return undefined
-    if (this.#copiedBytes + this.#grownBytes < (this.#isNearLimit ? MAX_WORLD_BYTES : MEASURE_AT_BYTES))
-      return undefined
-    const worldBytes = bytesOfWorld(this.#measure())
-    if (worldBytes <= MAX_WORLD_BYTES || !hasAnswered || this.#parts.match.isOver) return undefined
-    return new WorldTooLarge(worldBytes)
-  }
-
-  /** Packs the world at once, as the last save from a copy needs it. Only an effect that answers waits for the world to wake. */
-  #measure(keepsEffects = false): MovingRoom {
-    const { match, effects, closePolicy } = this.#parts
-    const { world } = match.sim
-    const { tick } = world
-    const leftOut = effects.pending.flatMap(({ id, answerTo }) => (answerTo === undefined && !keepsEffects ? id : []))
-    this.#measuringPacker ??= new KeyframeEncoder(match.sim)
-    world.tick = closePolicy.savedTick ?? tick
-    try {
-      const copy = runToCompletion(this.#copy(this.#measuringPacker, () => leftOut))
-      this.#measured(bytesOfWorld(copy) + effects.limits.bytes, copy.tick)
-      return copy
-    } finally {
-      world.tick = tick
-    }
+    if (held !== undefined && this.mayRevert && held.answerTick > this.#parts.commit.answersUpTo)
+      this.#saveSoon(held.answerTick)
   }
 
   /** Call this when the tick's snapshot is stored. Returns true once when a save becomes due. */
@@ -200,7 +142,7 @@ export class PersistentWorld implements SaveSessionWorld {
     if (this.dueTick === undefined && (tick >= LAST_TICK || this.#hasChanged(tick)))
       this.dueTick = tick + Math.round((WORLD_SAVE_AFTER_MS * match.game.tickRate) / 1000)
     this.#watchEffects(tick)
-    // An empty room ends soon, and then has no standbys. A new world shows at once whether it is too large.
+    // An empty room ends soon, and then has no standbys. A new world is saved at once, so that `onCreate` runs only once.
     const isUrgent = (this.#hadPlayers && players.length === 0 && this.dueTick !== undefined) || tick === 1
     this.#hadPlayers = players.length > 0
     if (this.#isAsked || !(isUrgent || (this.dueTick !== undefined && tick >= this.dueTick))) return false
@@ -246,7 +188,7 @@ export class PersistentWorld implements SaveSessionWorld {
   }
 
   /** Keeps the world as it is now for the last save. Returns false if that is not possible. */
-  freeze(save: SaveStatus, keepsEffects: boolean): boolean {
+  freeze(): boolean {
     const { closePolicy, match } = this.#parts
     if (closePolicy.reason === UNFIT) return false
     const { world } = match.sim
@@ -255,8 +197,6 @@ export class PersistentWorld implements SaveSessionWorld {
     world.tick = closePolicy.savedTick
     this.#last = this.#tried(() => {
       match.sim.settle()
-      // Once the end is recorded, it is too late to go back to the record before it.
-      if (this.#outputTick > (save.ticks.saved ?? 0)) refuseIfTooLarge(this.#measure(keepsEffects))
       return this.#capture()
     })
     world.tick = tick
@@ -279,46 +219,28 @@ export class PersistentWorld implements SaveSessionWorld {
 
   /** Copies the world now, and returns the work that packs the copy. */
   #capture(): IncrementalWork<Content> {
-    const { match, effects } = this.#parts
-    // The last save replaces the one before it.
-    this.#packing?.cancel()
-    this.#packer ??= new KeyframeEncoder(match.sim)
-    const leftOut = () => (this.#leftOut === 'all' ? effects.pending.map(({ id }) => id) : this.#leftOut)
-    return this.#packed(this.#copy(this.#packer, leftOut))
-  }
-
-  #copy(packer: KeyframeEncoder, leftOut: () => readonly string[]): IncrementalWork<MovingRoom> {
     const { match, rules, options } = this.#parts
     const { sim, attributes } = match
-    this.#copiedBytes = Math.min(this.#copiedBytes + this.#grownBytes, MAX_WORLD_BYTES)
-    this.#copiedTick = sim.world.tick
-    this.#grownBytes = 0
+    // The last save replaces the one before it.
+    this.#packing?.cancel()
+    this.#packer ??= new KeyframeEncoder(sim)
     // A woken room draws new seeds, so the database need not know the secret seed.
     const about = packHead({ ...headOf(match, rules, options, 'for-upgrade'), secretSeed: 0 })
-    const journal = packer.capture(attributes.now, (ints) => removeInventory(sim, this.#savedFields, ints))
-    return this.#completed({ tick: sim.world.tick, about }, journal, leftOut)
+    const journal = this.#packer.capture(attributes.now, (ints) => removeInventory(sim, this.#savedFields, ints))
+    return this.#packed({ tick: sim.world.tick, about }, journal)
   }
 
   /** The first step takes the timers and effects. So the last save leaves out the effects that are done when it begins. */
-  *#completed(
-    head: Pick<MovingRoom, 'tick' | 'about'>,
-    packing: IncrementalWork<Uint8Array>,
-    leftOutIds: () => readonly string[],
-  ): IncrementalWork<MovingRoom> {
-    const { match, rules, states } = this.#parts
-    const leftOut = new Set<unknown>(leftOutIds())
+  *#packed(head: Pick<MovingRoom, 'tick' | 'about'>, packing: IncrementalWork<Uint8Array>): IncrementalWork<Content> {
+    const { match, rules, states, effects, options } = this.#parts
+    const leftOut = new Set<unknown>(this.#leftOut === 'all' ? effects.pending.map(({ id }) => id) : this.#leftOut)
     const session = packNotes(states.notes('world').filter(([kind, id]) => kind !== 'effect' || !leftOut.has(id)))
     const level = packedLevelOf(match.sim.world)?.bytes
     const keyframe = { ...head, journal: yield* packing, session, ...(level && { level }) }
-    return yield* withWayBack({ game: match.game, rules }, keyframe)
-  }
-
-  *#packed(copying: IncrementalWork<MovingRoom>): IncrementalWork<Content> {
-    const { options } = this.#parts
-    const world = yield* copying
+    const world = yield* withWayBack({ game: match.game, rules }, keyframe)
     const content = yield* packForSave(world)
     this.notBeforeMs = options.clock.nowMs() + Math.min(MAX_PAUSE_MS, bytesOfWorld(world) / BYTES_PER_MS)
-    this.#measured(bytesOfWorld(world), world.tick)
+    this.#warnIfOld(world.tick)
     return { ...content, ...(this.row.data !== '' && { conversion: this.row.data }) }
   }
 
@@ -335,15 +257,11 @@ export class PersistentWorld implements SaveSessionWorld {
     }
   }
 
-  #measured(bytes: number, tick: number): void {
-    // A large save takes some ticks to pack, in which a newer copy may have been measured.
-    if (tick < this.#copiedTick) return
-    this.#copiedBytes = bytes
-    this.#isNearLimit = bytes >= NEAR_LIMIT_BYTES
-    if (this.#hasWarned || (!this.#isNearLimit && tick < LAST_TICK / 2)) return
+  #warnIfOld(tick: number): void {
+    if (this.#hasWarned || tick < LAST_TICK / 2) return
     this.#hasWarned = true
     const { log, id } = this.#parts.options
-    const message = `the world has ${bytes} of at most ${MAX_WORLD_BYTES} bytes, beyond which it cannot be saved. It has run ${tick} of ${LAST_TICK} ticks, after which its room closes once, and room.tick begins anew.`
+    const message = `the world has run ${tick} of ${LAST_TICK} ticks, after which its room closes once, and room.tick begins anew.`
     log({ level: 'warn', event: 'world-near-limit', message, room: id })
   }
 }

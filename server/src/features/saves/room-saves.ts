@@ -66,7 +66,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly run: SaveSession
   readonly characters: RoomCharacters | undefined
   readonly fallback: FallbackSave
-  readonly #outbox: SessionParts['outbox']
   keepsOpen = false
   lastSave: LastSave | undefined
   /** Called when a row is wanted before the resumed room has saved. A room that does not tick cannot free it. */
@@ -92,7 +91,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     const { match, rules, handle, options, dismiss } = parts
     this.run = run
     this.fallback = new FallbackSave(run.ticks)
-    this.#outbox = outbox
     this.#loads = loads
     this.#parts = parts
     this.#region = claims?.region
@@ -184,8 +182,8 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     this.run.committed(tick)
   }
 
-  published(tick: number): void {
-    this.#world?.published(tick)
+  published(): void {
+    this.#world?.published()
   }
 
   get mayRevert(): boolean {
@@ -271,7 +269,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
       return world
     }
     world.row = { version: row.version, data: row.data }
-    world.resumed()
     if (conversion !== undefined) world.converted(conversion)
     return undefined
   }
@@ -284,7 +281,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         this.#claim = undefined
         this.#world = world
         this.run.world = world
-        world.resumed()
         this.run.write(world.key, world.row, 0)
       },
       failed: (cause) => {
@@ -331,6 +327,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     if (closePolicy.stage === 'reverted') return false
     if (time.hasThrown && this.savesFromWorld) return false
     // Before the first tick, `onCreate` may not be done.
-    return this.#world === undefined || (match.tick > 0 && this.#world.freeze(this.run, this.#outbox.isMissing))
+    return this.#world === undefined || (match.tick > 0 && this.#world.freeze())
   }
 }

@@ -1,6 +1,5 @@
 /** What a save session needs of its server, its room and its world. */
 import type { EffectHandover } from '../../room/effects/effect-outbox.ts'
-import type { RevertibleWorld } from '../../room/extension/room-feature.ts'
 import type { SavedFieldNames } from '../../room/state/save-session-state.ts'
 import type { Content, Store } from '../../store/store-api.ts'
 
@@ -37,7 +36,7 @@ export interface SaveSessionRoom {
 export const NO_ROOM: SaveSessionRoom = { onNews() {}, onWanted() {}, onGone() {}, beforeSave() {} }
 
 /** The world of a persistent room. It is copied only when a save begins, so it is of the same tick as the characters. */
-export interface SaveSessionWorld extends RevertibleWorld {
+export interface SaveSessionWorld {
   readonly key: string
   /** No save begins before this time. */
   readonly notBeforeMs: number

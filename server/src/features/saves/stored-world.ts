@@ -29,7 +29,6 @@ import {
   originOf,
   upgradeReplica,
 } from '../../room/backup/upgrade-room.ts'
-import { MAX_WORLD_BYTES } from '../../room/backup/upgrade-timers-and-effects.ts'
 import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
 import { LAST_TICK } from '../../room/lifecycle/room-close-policy.ts'
 import { isPresent, releaseEntities, setPresent } from '../../room/match/seat-presence.ts'
@@ -86,24 +85,13 @@ export function* withWayBack(version: NextVersion, world: MovingRoom): Increment
   }
 }
 
-export function refuseIfTooLarge(world: MovingRoom): void {
-  if (bytesOfWorld(world) > MAX_WORLD_BYTES)
-    throw new NetError(
-      'TOO_LARGE',
-      `it has ${bytesOfWorld(world)} bytes with its level, but ${MAX_WORLD_BYTES} are the most.`,
-      'Split it into several rooms.',
-    )
-}
-
 /** Returns the text of the whole world. Throws TOO_LARGE. */
 export function* packWorld(world: MovingRoom): IncrementalWork<Content> {
-  refuseIfTooLarge(world)
   return { version: WHOLE, data: yield* lineOf(encodeControl(world, LIMITS)) }
 }
 
 /** Like `packWorld`, but leaves a world of more than one piece as bytes, because its save needs only their change. */
 export function* packForSave(world: MovingRoom): IncrementalWork<PackedWorld> {
-  refuseIfTooLarge(world)
   if (bytesOfWorld(world) < PIECE_LETTERS * 0.74) return yield* packWorld(world)
   // The encoder's result is a part of a much larger buffer.
   const bytes = new Uint8Array(encodeControl(world, LIMITS))

@@ -5,7 +5,9 @@ import { makePatch } from './byte-patch.ts'
 import { LINE_BREAK, lineOf } from './stored-world.ts'
 
 /** A wake applies each patch to the whole world. */
-const MAX_PATCHES = 256
+const MAX_PATCHES = 512
+/** The patches may be this many times as long as the whole world. So new chains add half to what the patches cost. */
+const PATCH_SHARE = 2
 
 export class WorldChain implements Pieces {
   readonly chain: string
@@ -15,14 +17,13 @@ export class WorldChain implements Pieces {
   /** The world after the last piece. Undefined if only its text was known. */
   #bytes: Uint8Array | undefined
   #patches = 0
-  /** Once the patches are as long as the whole world, a new chain at most doubles what they have cost. */
   #lettersLeft: number
 
   /** `drawn` is a random id, and `line` is the text of `bytes`. */
   constructor(drawn: string, line: string, bytes: Uint8Array | undefined) {
     this.chain = drawn.padStart(CHAIN_LETTERS, '0').slice(-CHAIN_LETTERS)
     this.#bytes = bytes
-    this.#lettersLeft = line.length
+    this.#lettersLeft = PATCH_SHARE * line.length
     this.#add(line)
   }
 

@@ -69,15 +69,14 @@ function arrived({ crash }: Event<'arrived'>, facts: Facts): Decision {
   }
 }
 
-function threw(state: RecoveryState, { hasLastGood, isFutile }: Event<'threw'>, facts: Facts): Decision | undefined {
+function threw(state: RecoveryState, { hasLastGood }: Event<'threw'>, facts: Facts): Decision | undefined {
   // No code of the game runs in these states.
   if (state.name === 'stored' || state.name === 'held' || state.name === 'over') return undefined
   if (!hasLastGood || (state.name === 'ending' && !state.mayRestore)) return { state: OVER, action: 'close' }
   if (state.name === 'ending') return { state: ending(false), action: 'rewind' }
   if (facts.release === 'edited' && facts.maySuspend) return { state: suspended(facts, true), action: 'rewind' }
   const failures = state.name === 'retrying' && !hasRecovered(state, facts) ? state.failures : 0
-  if (isFutile !== true && failures + 1 < MAX_FAILURES)
-    return { state: retrying(failures + 1, facts), action: 'rewind' }
+  if (failures + 1 < MAX_FAILURES) return { state: retrying(failures + 1, facts), action: 'rewind' }
   return { state: mayRollBack(facts) ? suspended(facts, true) : ending(true), action: 'rewind' }
 }
 

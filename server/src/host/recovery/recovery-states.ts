@@ -34,9 +34,9 @@ export type RecoveryEvent =
   | { readonly name: 'arrived'; readonly crash: Crash['kind'] | undefined }
   /**
    * An error that the room cannot undo in place. A room has no last good tick before it has completed one, or if nothing
-   * records its ticks. `isFutile` is true if a retry would meet the same error.
+   * records its ticks.
    */
-  | { readonly name: 'threw'; readonly hasLastGood: boolean; readonly isFutile?: boolean }
+  | { readonly name: 'threw'; readonly hasLastGood: boolean }
   /** The room undoes its throws in place, but they point to the release. */
   | { readonly name: 'suspected' }
   /** A new player needs this very room. */

@@ -12,7 +12,6 @@ import { failureLine } from '../../log/game-error-log-line.ts'
 import type { Log } from '../../log/log-line.ts'
 import type { ThrownCall } from '../../log/thrown-call.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
-import { WorldTooLarge } from '../../room/backup/upgrade-timers-and-effects.ts'
 import type { EffectDispatcher } from '../../room/effects/effect-dispatcher.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
@@ -174,8 +173,7 @@ export class RoomRecovery {
     const hasLastGood = this.#canGoBack(room)
     const hold = hasLastGood && this.#suspected.has(room) ? this.#decide(room, { name: 'suspected' }) : undefined
     const isHold = hold?.action === 'rewind'
-    const isFutile = error instanceof WorldTooLarge
-    const { state, action } = isHold ? hold : this.#decide(room, { name: 'threw', hasLastGood, isFutile })
+    const { state, action } = isHold ? hold : this.#decide(room, { name: 'threw', hasLastGood })
     if (state.name === 'ending' || state.name === 'over') this.#endedByError(room)
     // `undone` has counted and reported the throw that leads to a hold.
     if (!isHold) this.failures++

@@ -673,8 +673,6 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    *
    * While another server still holds the world, players get `NOT_READY`. A running room never has to give its world up.
    *
-   * The 4 MiB of a packed world include timers, effects, and up to 2 MiB that are set aside.
-   *
    * After 2,145,386,496 ticks, which are 414 waking days at 60 Hz, any room closes with ROOM_CLOSED. A persistent room
    * logs `world-near-limit` after half of that time. After it has closed, it wakes at tick 1 with its whole world, and
    * its timers keep their remaining time. If you have stored tick numbers, correct them in `onRestore`.

@@ -31,9 +31,6 @@ export class MetadataChangeTracker {
   private readonly seats: readonly KnownSeat[]
   private roomAttributes: Readonly<PlainObject>
   private tickZeroMs: number
-  /** What the last `look` has replaced. */
-  private readonly replaced: { readonly known: KnownSeat; readonly before: KnownSeat }[] = []
-  private earlierAttributes = NONE
 
   constructor(parts: TrackedParts) {
     this.parts = parts
@@ -53,8 +50,6 @@ export class MetadataChangeTracker {
     const { now } = parts.match.attributes
     const players = parts.seats.players
     notes.length = 0
-    if (this.replaced.length > 0) this.replaced.length = 0
-    this.earlierAttributes = this.roomAttributes
     if (tickZeroMs !== this.tickZeroMs) {
       this.tickZeroMs = tickZeroMs
       notes.push(['epoch', tickZeroMs])
@@ -74,15 +69,8 @@ export class MetadataChangeTracker {
     }
   }
 
-  /** Forgets the players and attributes that the last `look` has found. */
-  undo(): void {
-    this.roomAttributes = this.earlierAttributes
-    for (const { known, before } of this.replaced) Object.assign(known, before)
-  }
-
   private lookAt(seat: number, known: KnownSeat, player: ServerPlayer | undefined): void {
     if (known.player === player && (player === undefined || player.attributes.now === known.attributes)) return
-    this.replaced.push({ known, before: { ...known } })
     if (known.player !== player) {
       if (known.player !== undefined) this.notes.push(['leave', seat])
       if (player !== undefined) this.notes.push(['join', seat, player.id])

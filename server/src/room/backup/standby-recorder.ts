@@ -16,7 +16,6 @@ import { OpaqueLog } from './opaque-log.ts'
 import { STATE_OF_KIND } from './replicated-state-list.ts'
 import { SessionLog } from './session-log.ts'
 import { packNotes } from './state-change-codec.ts'
-import { MAX_WORLD_BYTES } from './upgrade-timers-and-effects.ts'
 
 export interface CopiedParts extends TrackedParts {
   readonly options: RoomOptions
@@ -106,11 +105,7 @@ export class StandbyRecorder {
     const length = this.isCopied ? stream.draftState(this.taker.notes, changedOpaque) : 0
     const session = packNotes(this.notes)
     const { level } = this.parts.match.sim.world
-    const save = this.parts.features.services.saves?.run
-    const refusal = save?.world?.recorded(level === this.level ? length + session.length : MAX_WORLD_BYTES, save)
-    if (refusal !== undefined) this.refuseTick(refusal)
-    if (this.isCopied) stream.keepTick()
-    else stream.begin()
+    if (!this.isCopied) stream.begin()
     this.opaque?.logged(tick, opaque)
     this.tick = tick
     this.restsUntil = restsUntil
@@ -121,14 +116,6 @@ export class StandbyRecorder {
     const record = { tick, journal: stream.bytes.slice(0, length), session, restsUntil, mayWait: this.mayWait(tick) }
     standbyStream.append(level === this.level ? record : { ...record, hasNewLevel: true })
     this.level = level
-  }
-
-  /** No copy gets the tick that is being recorded, and the one before it stays the last good tick. */
-  private refuseTick(error: Error): never {
-    if (this.isCopied) this.stream.undoTick()
-    this.taker.undo()
-    this.isWhole = true
-    throw error
   }
 
   /** Sends what the last hooks have changed, as one more tick without steps. Returns that tick. */

@@ -10,7 +10,6 @@ import {
   gameFromDescription,
   type IncrementalWork,
   isVersionOf,
-  KeyframeEncoder,
   packDowngrade,
   type RenamedFrom,
   Replica,
@@ -33,14 +32,7 @@ import { packHead, unpackHead } from './keyframe-header.ts'
 import { RoomReplica } from './room-replica.ts'
 import { packNotes } from './state-change-codec.ts'
 import { upgradeLevel } from './upgrade-level.ts'
-import {
-  asideOf,
-  keepAside,
-  MAX_WORLD_BYTES,
-  tooLarge,
-  upgradeCalls,
-  worldNotesOf,
-} from './upgrade-timers-and-effects.ts'
+import { asideOf, keepAside, upgradeCalls } from './upgrade-timers-and-effects.ts'
 
 /** The version to which a room moves on. */
 export interface NextVersion {
@@ -272,11 +264,6 @@ export function* upgradeReplica(
     tickRate: game.tickRate,
     historyTicks: 1,
   })
-  if (conversion.lasts && conversion.hasChanged) {
-    const journal = yield* new KeyframeEncoder(match.sim).capture(match.book.attributes)
-    const bytes = about.length + journal.length + packNotes(worldNotesOf(stateTables)).length + (level?.length ?? 0)
-    if (bytes > MAX_WORLD_BYTES) throw tooLarge(`it would have ${bytes} bytes`, MAX_WORLD_BYTES, conversion)
-  }
   if (!readsOldMessages(from, conversion.described)) stateTables.rowsOf(SESSIONS).forEach(forgetSaid)
   const keyframe = { tick, about, journal: new Uint8Array(0), session: packNotes([]), ...(level && { level }) }
   const replica = new RoomReplica(game, keyframe, NO_CLOCK, { stateTables, match })

@@ -20,17 +20,6 @@ import type { ConversionReport, StateNote, Version } from '../state/replicated-s
 import type { Table } from '../state/replicated-table.ts'
 import type { ReplicaStateTables } from './replica-state-tables.ts'
 
-export const MAX_WORLD_BYTES = 4_194_304
-
-/** Fails a tick that has made a persistent world too large to save. A retry would only do the same. */
-export class WorldTooLarge extends Error {
-  constructor(bytes: number) {
-    super(
-      `the world has grown to ${bytes} bytes, but a save takes at most ${MAX_WORLD_BYTES}. Split it into several rooms.`,
-    )
-  }
-}
-
 /** Throws if the rows that were set aside are damaged. */
 export function asideOf(replicaStateTables: ReplicaStateTables): OrphanedData {
   const pieces = replicaStateTables.rowsOf(ASIDE)
@@ -42,8 +31,7 @@ export function asideOf(replicaStateTables: ReplicaStateTables): OrphanedData {
 /** Replaces what is aside by the result of the conversion. Throws UpgradeRefusal. */
 export function keepAside(replicaStateTables: ReplicaStateTables, conversion: SchemaConversion): void {
   const bytes = packOrphanedData(conversion.aside)
-  if (bytes.length > MAX_ASIDE_BYTES)
-    throw tooLarge(`${bytes.length} bytes would be set aside`, MAX_ASIDE_BYTES, conversion)
+  if (bytes.length > MAX_ASIDE_BYTES) throw tooMuchAside(bytes.length, conversion)
   const keys = [...keysIn(conversion.aside)]
   const pieces = replicaStateTables.of(ASIDE)
   pieces.clear()
@@ -53,13 +41,13 @@ export function keepAside(replicaStateTables: ReplicaStateTables, conversion: Sc
   }
 }
 
-export function tooLarge(what: string, max: number, { cuts }: SchemaConversion): UpgradeRefusal {
+function tooMuchAside(bytes: number, { cuts }: SchemaConversion): UpgradeRefusal {
   const places = new Set(cuts.flatMap(({ place, fate }) => (fate === 'aside' || fate === 'waiting' ? place : [])))
   const remedy =
     places.size === 0
       ? 'Let a function of rules.upgrade.entities drop entities'
       : `Declare these places again, or add them to rules.upgrade.renamedFrom or .dropped: ${[...places].join(', ')}`
-  return new UpgradeRefusal(`${what}, but ${max} are the most. ${remedy}`)
+  return new UpgradeRefusal(`${bytes} bytes would be set aside, but ${MAX_ASIDE_BYTES} are the most. ${remedy}`)
 }
 
 /** The states that a saved world has. */

@@ -89,22 +89,11 @@ export interface Services {
   readonly spectators?: { readonly count: number; readonly ignoredMessages: number } | undefined
 }
 
-/** A persistent room's world, which may be too large for a save. */
-export interface RevertibleWorld {
-  /**
-   * Call this with the size of each record, before the copies get it. The world has grown by about this much at most.
-   * Returns an error if the tick must fail, because no save could hold it, and a revert would undo an answer.
-   */
-  recorded(bytes: number, save: SaveStatus): Error | undefined
-}
-
 /** A room's save session, which outlives the room. */
 export interface SaveStatus {
   /** `lost`: the database refuses the room. */
   readonly state: 'open' | 'inherited' | 'doubted' | 'ending' | 'lost' | 'over'
   readonly isUnsaved: boolean
-  /** Set while the session saves the world of a persistent room. */
-  readonly world: RevertibleWorld | undefined
   /** Set while the database may refuse the ticks after this one. Their effects wait. */
   readonly acceptedTick: number | undefined
   readonly ticks: {
