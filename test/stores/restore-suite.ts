@@ -168,21 +168,89 @@ export function restoreSuite(rig: RestoreRig): void {
     ])
   })
 
-  it('no room from before the restore can save afterwards', async () => {
+  /** A stopped server has kept Ann's match in the room "den", and the backup is from then. */
+  async function keptMatch() {
     const [where, backup] = [await rig.create(), newPath()]
-    const { run, row } = await on(where, async ({ room, sql }) => {
+    const stop = () => on(where, async ({ sql }) => sql('UPDATE tickmesh_runs SET seen_ms = 0'))
+    const { run, row } = await on(where, async ({ ask, room }) => {
       const { run, hold, save } = await room()
       const row = await hold('ann')
-      await save('a', [''], written(row, 'saved'))
-      await sql('UPDATE tickmesh_runs SET seen_ms = 0')
+      await ask('take', { run, key: row.key, room: 'den' })
+      await save('a', [''], written(row, 'bet'))
       return { run, row }
     })
+    await stop()
     await rig.backUp(where, backup)
+    const save = (to: string, id: string, known: string) =>
+      on(to, ({ ask }) => ask('save', { run, id, known: [known], rows: [{ ...written(row, id), frees: false }] }))
+    return { where, backup, run, save, stop }
+  }
+
+  it('a kept match can save after a move, and after the restore of a backup that has its last save', async () => {
+    const { where, backup, save } = await keptMatch()
+    for (const [to, replaces] of [
+      [await rig.create(), 'nothing'],
+      [await rig.create(), 'own'],
+      [where, 'own'],
+    ] as const) {
+      await restore(backup, to, replaces)
+      expect(await save(to, 'b', 'a')).toBe('saved')
+    }
+  })
+
+  it.each(['saved', 'taken a character'])('refuses to lose a kept match that has %s since the backup', async (what) => {
+    const { where, backup, run, save, stop } = await keptMatch()
+    if (what === 'saved') await save(where, 'b', 'a')
+    else await on(where, ({ ask }) => ask('take', { run, key: 'bob', account: 'bob', room: 'den' }))
+    await stop()
+    for (const replaces of ['own', 'anything'] as const)
+      await expect(restore(backup, where, replaces)).rejects.toThrow(
+        /lost: 1 \("den"\).*Start the server.*--drop-matches/,
+      )
+    await restore(backup, where, 'own', { dropsMatches: true })
+    for (const known of ['a', 'b']) expect(await save(where, 'c', known)).toBe('lost')
+    await on(where, async ({ room }) => expect(await (await room()).take('ann')).toMatchObject({ data: 'bet' }))
+  })
+
+  it('no copy of a match that has ended since the backup can save afterwards', async () => {
+    const { where, backup, run, save } = await keptMatch()
+    await on(where, ({ ask }) => ask('endRun', { run, save: 'a' }))
     await restore(backup, where, 'own')
-    await on(where, async ({ ask, room }) => {
-      expect(await ask('save', { run, id: 'b', known: ['a'], rows: [written(row, 'stale')] })).toBe('lost')
-      expect(await (await room()).take('ann')).toMatchObject({ kind: 'taken', data: 'saved' })
+    expect(await save(where, 'stale', 'a')).toBe('lost')
+    await on(where, async ({ room }) => expect(await (await room()).take('ann')).toMatchObject({ data: 'bet' }))
+  })
+
+  it('an account that was erased since the backup stays erased, although a room of the backup has it', async () => {
+    const { where, backup, run } = await keptMatch()
+    await on(where, async ({ ask }) => {
+      await ask('endRun', { run, save: 'a' })
+      await ask('deleteAccount', { account: 'ann' })
     })
+    await restore(backup, where, 'own')
+    await on(where, async ({ ask }) => expect((await ask('exportAccount', { account: 'ann' })).characters).toEqual([]))
+  })
+
+  it('rooms that a stopped server has left in the database survive a move and a restore, but old ones do not return', async () => {
+    const { where, backup } = await backedUp()
+    const leave = (text: string, before: string, record: string) =>
+      on(where, async ({ ask }) => {
+        await ask('swapHandover', { name: 'game', before, record, dropsParts: true })
+        await ask('writeHandover', { name: 'game', part: '0', text })
+      })
+    const roomsIn = (to: string) => on(to, ({ ask }) => ask('readHandover', { name: 'game', part: '0' }))
+    const [stopped, moved, empty] = [newPath(), await rig.create(), await rig.create()]
+    await leave('Monday', '', '{"parts":1}')
+    await rig.backUp(where, stopped)
+    await restore(stopped, moved, 'nothing')
+    expect(await roomsIn(moved)).toBe('Monday')
+    await expect(restore(stopped, empty, 'own')).rejects.toThrow(/move-database.*--drop-matches/)
+    await restore(stopped, empty, 'own', { dropsMatches: true })
+    expect(await roomsIn(empty)).toBe('')
+    await leave('Tuesday', '{"parts":1}', '{"parts":1,"serial":2}')
+    for (const file of [stopped, backup]) {
+      await restore(file, where, 'own')
+      expect(await roomsIn(where)).toBe('Tuesday')
+    }
   })
 
   it('refuses a damaged or foreign file, and the backup of other players, and changes nothing', async () => {

@@ -2,8 +2,8 @@
 import type { HandoverOperations } from '../store/store-api.ts'
 import type { Found, Transactions } from './transaction.ts'
 
-/** The matches in a backup do not fit the restored saves. */
-export const FORGET_HANDOVERS = `DELETE FROM tickmesh_meta WHERE name LIKE 'handover %'`
+export const IS_HANDOVER = `name LIKE 'handover %'`
+export const HANDOVER_RECORDS = `SELECT value FROM tickmesh_meta WHERE name LIKE 'handover of %'`
 
 /** With the quotes, no deployment's prefix begins with another's. */
 const prefixOf = (name: string) => `handover part of ${JSON.stringify(name)} `

@@ -68,7 +68,8 @@ function erase(backup: SqliteBackupFile): number {
     for (const rows of backup.batches({ name, columns: [column] }))
       for (const { [column]: account } of rows) {
         if (typeof account !== 'string' || !hashes.delete(hashOf(account))) continue
-        store.ask('deleteAccount', { account }, (answer) => {
+        // A save session of the backup must not keep the account's character.
+        store.ask('deleteAccount', { account, silentMs: 0 }, (answer) => {
           if (!answer.ok) throw new Error(answer.problem)
         })
         // The erasure keeps its true time, which the present database has.

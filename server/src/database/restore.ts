@@ -7,8 +7,9 @@ import { randomUUID } from 'node:crypto'
 import { existsSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isOwned } from './back-up.ts'
-import { FORGET_HANDOVERS } from './deploy-handover-sql.ts'
+import { IS_HANDOVER } from './deploy-handover-sql.ts'
 import { seeAllGuests } from './guest-sql.ts'
+import { fitMatches, hasHandedOverRooms, keepPresentHandovers, type LostMatches } from './kept-matches.ts'
 import { type Reapplied, reapplyBansAndErasures } from './reapply-bans-and-erasures.ts'
 import { type Target, whileOwned, withTarget } from './restore-target.ts'
 import { copyFile, inFolder, putInPlace, SqliteBackupFile } from './sqlite-backup-file.ts'
@@ -16,6 +17,11 @@ import { failure } from './thread-messages.ts'
 
 /** Which data a restore may replace: none, that of the backup's own game, or any. */
 export type Replaces = 'nothing' | 'own' | 'anything'
+
+export interface RestoreOptions {
+  /** Restores even if matches that wait for the next server are then lost. */
+  readonly dropsMatches?: boolean | undefined
+}
 
 export interface Restored {
   readonly characters: number
@@ -25,10 +31,17 @@ export interface Restored {
 }
 
 const TO_REPLACE = 'To restore anyway, add --replace. The present data is then kept in a file.'
+const TO_DROP = 'To restore anyway, and give those matches up, add --drop-matches.'
+const MAX_NAMED_ROOMS = 10
 const COUNT = `SELECT COUNT(account) AS characters, COUNT(*) - COUNT(account) AS worlds FROM tickmesh_saved WHERE data IS NOT NULL`
 
 /** `file` is never changed. Both places are absolute. Throws an Error whose message has the remedy. */
-export async function restore(file: string, where: string, replaces: Replaces): Promise<Restored> {
+export async function restore(
+  file: string,
+  where: string,
+  replaces: Replaces,
+  options: RestoreOptions = {},
+): Promise<Restored> {
   if (!existsSync(file) || !statSync(file).isFile()) throw new Error(`There is no file ${file}.`)
   const source = realpathSync(file)
   if (existsSync(where) && realpathSync(where) === source)
@@ -37,7 +50,7 @@ export async function restore(file: string, where: string, replaces: Replaces): 
     withTarget(where, (target) =>
       inFolder(`${target.prefix}.unfinished-restore`, async (folder) => {
         const copy = await checkedCopy(source, join(folder, 'backup.db'))
-        return replace(target, copy, join(folder, 'present.db'), replaces).finally(() => copy.close())
+        return replace(target, copy, join(folder, 'present.db'), replaces, options).finally(() => copy.close())
       }),
     )
   if (replaces === 'nothing') return whileOwned(source, work)
@@ -63,9 +76,13 @@ async function checkedCopy(file: string, path: string): Promise<SqliteBackupFile
   }
 }
 
-async function replace(target: Target, copy: SqliteBackupFile, present: string, replaces: Replaces): Promise<Restored> {
-  // The database refuses each save of a run that it lacks. So no journal and no surviving server can write its old state.
-  copy.store.query('DELETE FROM tickmesh_runs')
+async function replace(
+  target: Target,
+  copy: SqliteBackupFile,
+  present: string,
+  replaces: Replaces,
+  options: RestoreOptions,
+): Promise<Restored> {
   await target.copyTo(present)
   const carried = await carryFrom(present, copy)
   if (carried !== undefined && replaces === 'nothing')
@@ -78,9 +95,13 @@ async function replace(target: Target, copy: SqliteBackupFile, present: string, 
     throw new Error(
       `The database has other players than the backup. Check that both are of the same game. ${TO_REPLACE}`,
     )
-  copy.store.query(FORGET_HANDOVERS)
-  // The visits since the backup may be lost.
-  if (replaces !== 'nothing') copy.store.query(seeAllGuests(String(Date.now())))
+  // A move changes nothing, so all matches resume.
+  if (replaces !== 'nothing') {
+    const loss = keepMatches(copy, present, carried)
+    if (loss !== undefined && options.dropsMatches !== true) throw new Error(`${loss} ${TO_DROP}`)
+    // The visits since the backup may be lost.
+    copy.store.query(seeAllGuests(String(Date.now())))
+  }
   // An idle server may outlast the restore. A new revision makes it read the bans again.
   copy.store.query(`UPDATE tickmesh_meta SET value = ? WHERE name = 'ban_revision'`, [randomUUID()])
   const [{ characters, worlds } = {}] = copy.store.query(COUNT)
@@ -92,6 +113,27 @@ async function replace(target: Target, copy: SqliteBackupFile, present: string, 
   }
   await target.replaceBy(copy)
   return { characters: Number(characters), worlds: Number(worlds), before: carried && { ...carried, kept } }
+}
+
+/** Returns which matches would be lost, and how to avoid that. Undefined if there are none. */
+function keepMatches(copy: SqliteBackupFile, present: string, carried: Reapplied | undefined): string | undefined {
+  // If a server has resumed the backup's rooms since, they would pay out again.
+  const hadRooms = hasHandedOverRooms(copy)
+  copy.store.query(`DELETE FROM tickmesh_meta WHERE ${IS_HANDOVER}`)
+  // Nothing is known about a damaged database, so each save session stays. It refuses a match that has saved since.
+  if (carried?.problem !== undefined) return undefined
+  if (statSync(present).size > 0) keepPresentHandovers(copy, present)
+  if (carried !== undefined) return lossText(fitMatches(copy, present))
+  if (!hadRooms || hasHandedOverRooms(copy)) return undefined
+  return 'The backup has matches that a stopped server has left for the next one. If no server has run since, use "tickmesh move-database", which keeps them.'
+}
+
+function lossText(lost: LostMatches | undefined): string | undefined {
+  if (lost === undefined) return undefined
+  const { count, rooms, lastSeenMs } = lost
+  const named = rooms.slice(0, MAX_NAMED_ROOMS).map((room) => `"${room}"`)
+  const which = named.length === 0 ? '' : ` (${named.join(', ')}${count > named.length ? ', …' : ''})`
+  return `Unfinished matches have saved since the backup, so they could not resume, and what is at stake in them would be lost: ${count}${which}, last seen at ${new Date(lastSeenMs).toISOString()}. Start the server, let them end or close them in the console, stop it, and try again.`
 }
 
 /** Returns undefined if the present database is empty. */

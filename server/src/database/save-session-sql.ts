@@ -67,6 +67,7 @@ const IS_SILENT = 'seen_ms <= :now - :silentMs AND seen_ms <= COALESCE(:clockMs,
 const IS_AHEAD = 'seen_ms > :now + 1000'
 /** With a save session's id behind it, this is the id of its tombstone: an empty save session, which earlier releases only sweep. */
 const TOMBSTONE_OF = `'evicted ' ||`
+export const IS_TOMBSTONE = `id LIKE 'evicted %'`
 /** Taking a row changes its hold. Deleting a world only empties it. */
 const IS_UNTOUCHED = `saved.key = given.key AND saved.hold = given.hold AND COALESCE(saved.run, '') = ''
   AND COALESCE(saved.account, saved.data) IS NOT NULL`

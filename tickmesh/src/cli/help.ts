@@ -58,6 +58,7 @@ ${CONFIG_FLAG}
       [--account ID] [--world ROOM] [--before 2030-01-31T18:00Z] [--reset]
   tickmesh backup FILE                      copies the game's database into an SQLite file, even while the server runs
   tickmesh restore FILE [--replace]         replaces the game's database with a backup
+      [--drop-matches]                      restores even if unfinished matches are then lost
   tickmesh move-database [FILE]             copies the game's SQLite file into an empty PostgreSQL database
 ${DATABASE_FLAG}
   tickmesh --version                        prints the version of Tickmesh

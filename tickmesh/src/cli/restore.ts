@@ -7,6 +7,7 @@ import {
   isUrl,
   placeOf,
   type Replaces,
+  type RestoreOptions,
   restore,
 } from '@tickmesh/server/database'
 import { FLAG, readArguments } from '../commands/command-line.ts'
@@ -16,13 +17,14 @@ import { ProjectError } from '../project/project-error.ts'
 const AGAIN = 'Repeat those with "tickmesh account".'
 
 export async function run(args: readonly string[]): Promise<number> {
-  const { values, names } = readArguments(args, { ...DATABASE_FLAGS, replace: FLAG }, 1)
+  const { values, names } = readArguments(args, { ...DATABASE_FLAGS, replace: FLAG, 'drop-matches': FLAG }, 1)
   const [file] = names
   if (!file) throw new ProjectError('Name the backup: npx tickmesh restore data/monday.db')
   const where = await findDatabase(values)
   if (where === 'memory')
     throw new ProjectError('A database in memory cannot be restored. Name another with --database.')
-  const { before } = await fill(file, where, values.replace ? 'anything' : 'own', 'restored')
+  const options = { dropsMatches: values['drop-matches'] }
+  const { before } = await fill(file, where, values.replace ? 'anything' : 'own', 'restored', options)
   if (before === undefined) {
     console.warn(`The database was empty, so it knows of no erasures, bans and unbans since the backup. ${AGAIN}`)
     return 0
@@ -52,10 +54,12 @@ export async function move(args: readonly string[]): Promise<number> {
   return 0
 }
 
-async function fill(file: string, where: string, replaces: Replaces, verb: string) {
-  const done = await restore(placeOf(checkedPath(file, 'The file')), placeOf(where), replaces).catch((error: Error) => {
-    throw new ProjectError(`${file} was not ${verb}. ${error.message}`)
-  })
+async function fill(file: string, where: string, replaces: Replaces, verb: string, options?: RestoreOptions) {
+  const done = await restore(placeOf(checkedPath(file, 'The file')), placeOf(where), replaces, options).catch(
+    (error: Error) => {
+      throw new ProjectError(`${file} was not ${verb}. ${error.message}`)
+    },
+  )
   console.log(
     `Copied ${file} to ${databaseName(where)}, and checked all rows: characters ${done.characters}, worlds ${done.worlds}.`,
   )
