@@ -1,6 +1,6 @@
 /** Suspended and failing rooms meet the rest of a server: its metrics, console, lobby, bots, spectators and sleep. */
 import { spectateOver } from '@tickmesh/client'
-import { defineBots, NetError } from 'tickmesh'
+import { defineBots, defineCharacter, NetError } from 'tickmesh'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { lobbyOver } from '../../client-sdk/src/lobby/lobby.ts'
 import { StandaloneLobby } from '../../server/src/lobby/standalone-lobby.ts'
@@ -91,6 +91,52 @@ it('a single server whose release is failing says so, and stays ready for the pl
     expect.stringContaining(why),
   ])
   expect(rig.events().filter((event) => event === 'release-failing')).toHaveLength(1)
+})
+
+describe('a release that admits no one', { tags: ['long'] }, () => {
+  const mistake = () => JSON.parse('a mistake')
+  /** Bob, Cat and Dan have played before. The new release has these changes to its rules. */
+  async function lockedOut(changes) {
+    const { rig, rules, first, start, enter } = await marketRig({ codeHash: 'good' })
+    for (const name of ['bob', 'cat', 'dan']) {
+      const { client, ask } = await enter(name)
+      await ask('sell')
+      await rig.finish(client.leave())
+    }
+    await first.stop()
+    const { host } = start({ codeHash: 'bad', wallMs: () => rig.time.now(), rules: { ...rules, ...changes } })
+    await rig.run(3_000)
+    async function failureAfter(names, room = 'den') {
+      for (const name of names) await expect(enter(name, room)).rejects.toThrow()
+      await rig.run(500)
+      return host.runner.recovery.release.failure
+    }
+    return { rig, enter, failureAfter }
+  }
+
+  it.each([
+    ['onJoin throws', { onJoin: mistake }, 'den'],
+    ['onJoin never ends', { onJoin: () => new Promise(() => {}) }, 'den'],
+    ['onCreate throws', { onCreate: mistake }, 'pit'],
+    ['a migration throws', { character: defineCharacter({ initial: {}, migrations: [mistake] }) }, 'pit'],
+  ])('is failing once three different players could not join one room, because %s', async (_, changes, room) => {
+    const { rig, failureAfter } = await lockedOut(changes)
+    expect(await failureAfter(['bob', 'bob', 'bob', 'cat'], room)).toBeUndefined()
+    expect(await failureAfter(['dan'], room)).toMatch(/kept 3 players from joining/)
+    expect(rig.events().filter((event) => event === 'release-failing')).toHaveLength(1)
+  })
+
+  it('is healthy again when a player gets in', async () => {
+    const { enter, failureAfter } = await lockedOut({ onJoin: (_, { identity }) => identity === 'eve' || mistake() })
+    expect(await failureAfter(['bob', 'cat', 'dan'])).toBeDefined()
+    await enter('eve')
+    expect(await failureAfter(['bob', 'cat', 'dan'])).toBeUndefined()
+  })
+
+  it('is healthy if onJoin refuses on purpose', async () => {
+    const onJoin = () => Promise.reject(new NetError('JOIN_REFUSED', 'no entry.', 'Go away.'))
+    expect(await (await lockedOut({ onJoin })).failureAfter(['bob', 'cat', 'dan'])).toBeUndefined()
+  })
 })
 
 describe('rooms that fail before their first tick', { tags: ['long'] }, () => {

@@ -146,6 +146,7 @@ export class RoomHost<S extends Shape = Shape> {
       clockDrift: new ClockDriftLog(this.sessions, log),
       serverMs: () => options.clusterMs?.() ?? timer.nowMs(),
       sessionEnded: (session: Session) => this.sessions.delete(session),
+      joinFailed: (identity, address) => this.runner.recovery?.joinFailed(identity, address),
       peerDropped: (code) => void this.dropped.set(code, (this.dropped.get(code) ?? 0) + 1),
     }
   }

@@ -285,6 +285,7 @@ export class RoomRunner {
       onThrow: (call: ThrownCall) => this.recovery?.undid(room, call),
       countInterestError: () => void (this.recovery && this.recovery.interestErrors++),
       onJoinSettled: (hasThrown: boolean) => this.recovery?.joinSettled(room, hasThrown),
+      onJoinFailed: (identity: unknown) => this.recovery?.joinFailed(identity),
       release: this.recovery?.deploys.recorded,
       travels,
       slicedJobs: this.parts.slicedJobs,

@@ -29,6 +29,8 @@ export interface SessionHost {
   /** The time that clients synchronize to, in ms. */
   serverMs(): number
   sessionEnded(session: object): void
+  /** An error of the game or the server has kept a person out. */
+  joinFailed(identity: unknown, address: string | undefined): void
   peerDropped(code: NetErrorCode): void
 }
 

@@ -120,6 +120,9 @@ export class Session implements LinkReceiver, InputReader {
     this.closing = true
     // Faults in the client's messages were already counted by `refuse`. Count other faults, such as timeouts.
     if (!this.isDropCounted && FAULTS.has(reason.code)) this.host.peerDropped(reason.code)
+    const isUnseated = this.isEntering || (phase.name === 'playing' && !phase.participant.player.hasSat)
+    if (reason.code === 'INTERNAL' && isUnseated && this.info.isBot !== true)
+      this.host.joinFailed(this.identity, this.info.address)
     if (phase.name === 'checked') phase.abort.abort()
     else if (phase.name === 'early') phase.inputs.takeBack()
     // The shard that proxied this client would have said if the client had gone. So it is that shard that has gone.

@@ -81,12 +81,14 @@ export class ReleaseTrial {
 
 function failedRoomsOf(shards: readonly ShardProcess[]): string | undefined {
   const tallies = shards.flatMap(({ pulse }) => pulse?.release ?? [])
-  const sum = (name: 'failedRooms' | 'healthyRooms' | 'failedStarts') =>
-    tallies.reduce((total, tally) => total + tally[name], 0)
+  const sum = (name: 'failedRooms' | 'healthyRooms' | 'failedStarts' | 'failedJoins') =>
+    tallies.reduce((total, tally) => total + (tally[name] ?? 0), 0)
   return releaseFailureOf({
     failedRooms: sum('failedRooms'),
     healthyRooms: sum('healthyRooms'),
     failedStarts: sum('failedStarts'),
     hasStarted: tallies.some(({ hasStarted }) => hasStarted),
+    failedJoins: sum('failedJoins'),
+    hasAdmitted: tallies.some(({ hasAdmitted }) => hasAdmitted),
   })
 }

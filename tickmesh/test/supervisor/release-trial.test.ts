@@ -105,6 +105,11 @@ it('a build in which no new match can begin is undone, although each shard has s
   expect([await rollSideBySide(fleet, NEW), builds()]).toEqual([false, ALL_OLD])
 })
 
+it('a build that admits no one is undone, although each shard has refused only one player', async () => {
+  const { fleet, builds } = playedFleet({ newReport: { failedJoins: 1, hasAdmitted: false } })
+  expect([await rollSideBySide(fleet, NEW), builds()]).toEqual([false, ALL_OLD])
+})
+
 it('a failing build with a new character migration is not undone, and the next roll restores the size', async () => {
   const { fleet, seen, builds } = playedFleet({ fails: onNew, newReport: { saveFormat: '1' } })
   expect([await rollSideBySide(fleet, NEW), builds()]).toEqual([false, ['old', 'old', ...ALL_NEW]])

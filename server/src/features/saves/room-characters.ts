@@ -31,6 +31,7 @@ import { SavedFieldSync } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
 
 export interface CharacterParts extends Omit<SlotParts, 'definition' | 'holdingsOf' | 'warn'> {
+  readonly onJoinFailed?: ((identity: unknown) => void) | undefined
   readonly room: string
   readonly match: Match
   readonly hooks: Pick<HookRunner, 'lateCalls' | 'rules'>
@@ -145,6 +146,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
         } catch (error) {
           run.add({ key, hold })
           log(refusedLine(key, player, error))
+          this.#parts.onJoinFailed?.(identity)
           failed(error instanceof NetError ? error : new NetError('INTERNAL', 'the game has an error.', ''))
         }
       },

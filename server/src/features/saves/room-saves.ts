@@ -109,6 +109,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         owned,
         log,
         dismiss,
+        onJoinFailed: options.onJoinFailed,
       })
     const [{ answers }, { characters }] = [parts, this]
     if (claims !== undefined)

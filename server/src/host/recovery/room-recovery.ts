@@ -17,6 +17,7 @@ import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
 import type { PendingRoomWork } from '../../room/room.ts'
 import { RESTART_WAIT_MS } from '../../room/seats/reconnecting-players.ts'
+import { accountOf } from '../../store/account.ts'
 import type { ClosingRooms } from '../closing-rooms.ts'
 import type { HostedGames } from '../hosted-games.ts'
 import type { RoomCopies } from '../restart-persistence-api.ts'
@@ -25,7 +26,7 @@ import { DeployTracker } from './deploy-tracker.ts'
 import { endWithoutWorld } from './ending-without-world.ts'
 import { decide, RECOVERED_SECONDS } from './recovery-machine.ts'
 import { type Crash, type Decision, type RecoveryEvent, type RecoveryState, ROLLBACK_MS } from './recovery-states.ts'
-import { ReleaseHealth } from './release-health.ts'
+import { type FailedStage, ReleaseHealth } from './release-health.ts'
 import { type UndoneCallOptions, UndoneCalls } from './undone-calls.ts'
 import type { UnreadCopy } from './unread-copy.ts'
 
@@ -194,7 +195,13 @@ export class RoomRecovery {
   joinSettled(room: ServerRoom, hasThrown: boolean): void {
     if (hasThrown && this.#isReleaseNew) this.#countFailure(room.id, 'start')
     // A room from another process says nothing about `onCreate`.
-    if (!hasThrown && !this.#states.has(room)) this.release.started()
+    if (!hasThrown) this.release.admitted(!this.#states.has(room))
+  }
+
+  /** Hears that an error has kept a person out. Without an account, all clients of one address are one person. */
+  joinFailed(identity: unknown, address?: string): void {
+    const person = accountOf(identity) ?? address
+    if (person !== undefined && this.#isReleaseNew) this.#countFailure(person, 'join')
   }
 
   #endedByError(room: ServerRoom): void {
@@ -203,7 +210,7 @@ export class RoomRecovery {
     else if (room.match.tick === 0) this.#countFailure(room.id, 'start')
   }
 
-  #countFailure(id: string, stage: 'match' | 'start'): void {
+  #countFailure(id: string, stage: FailedStage): void {
     if (!this.release.failed(id, stage)) return
     const message = `this release is failing: ${this.release.failure}. Stop its rollout, and roll back.`
     this.#log({ level: 'error', event: 'release-failing', message })

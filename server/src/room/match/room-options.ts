@@ -66,6 +66,8 @@ export interface RoomOptions {
   readonly countInterestError?: (() => void) | undefined
   /** Called when a person has joined, or was refused because `onJoin` has thrown. */
   readonly onJoinSettled?: ((hasThrown: boolean) => void) | undefined
+  /** Called when a person's `onJoin` takes too long, or its character or the room's world cannot be loaded. */
+  readonly onJoinFailed?: ((identity: unknown) => void) | undefined
   /** What the room's copies record of the release that runs it. */
   readonly release?: RecordedRelease | undefined
   /** Tries failed effects again after the room's end. Without it, they get one last attempt. */

@@ -248,7 +248,10 @@ export class Seats {
   }
 
   refuseJoining(reason: CloseReason): void {
-    for (const { connection } of [...this.joining, ...this.pendingJoins.players]) connection.end(reason)
+    for (const { connection, who } of [...this.joining, ...this.pendingJoins.players]) {
+      if (reason.code === 'JOIN_REFUSED') this.options.onJoinFailed?.(who.identity)
+      connection.end(reason)
+    }
   }
 
   /** Players who are not back after a migration or a takeover count as away from now on. */
@@ -351,6 +354,7 @@ export class Seats {
     this.emptySeat(player)
     player.stay.state = 'gone'
     if (reason.code === 'INTERNAL' && player.who.isBot !== true) this.options.onJoinSettled?.(true)
+    if (reason.code === 'TIMED_OUT') this.options.onJoinFailed?.(player.who.identity)
     // Any other client tries again, so its seat stays reserved.
     if (reason.code === 'JOIN_REFUSED') this.free.releaseFor(player)
     player.connection.end(reason)
