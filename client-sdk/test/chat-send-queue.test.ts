@@ -4,9 +4,10 @@ import { ChatSendQueue } from '../src/lobby/chat-send-queue.ts'
 
 function chat() {
   const scheduler = new VirtualScheduler()
+  const host = { now: () => scheduler.now(), at: scheduler.at.bind(scheduler), random: () => 0.5 }
   const lobby = { isConnected: true }
   const sent: { readonly text: string; readonly atMs: number }[] = []
-  const lines = new ChatSendQueue(scheduler, (message) => {
+  const lines = new ChatSendQueue(host, (message) => {
     if (lobby.isConnected) sent.push({ text: (message as { text: string }).text, atMs: scheduler.now() })
     return lobby.isConnected
   })
@@ -33,7 +34,7 @@ it('chat lines wait while the lobby is not connected', () => {
   run(5_000)
   expect(sent).toEqual([])
   lobby.isConnected = true
-  lines.flush()
+  lines.connected(true)
   expect(sent).toHaveLength(1)
 })
 

@@ -7,7 +7,7 @@ import { askerOf } from './store-suite.ts'
 const [ONE, TWO, THREE] = ['1'.repeat(16), '2'.repeat(16), '3'.repeat(16)]
 
 /** Opens a save session that holds this world. */
-export async function holdWorld({ ask, room }: Pick<ReturnType<typeof askerOf>, 'ask' | 'room'>, key: string) {
+async function holdWorld({ ask, room }: Pick<ReturnType<typeof askerOf>, 'ask' | 'room'>, key: string) {
   const session = await room()
   const taken = await ask('take', { run: session.run, key, mayCut: true })
   if (taken.kind !== 'taken') throw new Error(`${key} is ${taken.kind}`)

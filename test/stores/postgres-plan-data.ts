@@ -93,6 +93,8 @@ export const REQUESTS: { readonly [Name in Operation]: readonly Given<Name>[] } 
     { run: 'r550', id: 's2', known: [''], rows: [], reclaims: list((n) => ({ key: `k${n}`, hold: 1 }), 700) },
   ],
   endRun: [{ run: 'r32', save: '' }],
+  addPiece: [0, 1].map((at) => ({ key: WORLD, hold: 1, chain: CHAIN, at, text: 'text' })),
+  readPieces: [{ chain: CHAIN }, {}].map((source) => ({ key: WORLD, hold: 1, from: 0, count: 2, ...source })),
   hasWorld: [{ key: 'k40' }],
   deleteWorld: [{ key: 'k552', ...silence }],
   readHandover: [{ name: 'game' }],

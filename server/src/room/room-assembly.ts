@@ -11,7 +11,6 @@ import type { RoomStats } from './api/rules-api.ts'
 import type { EffectRules } from './api/side-effect-api.ts'
 import { ALL_STATES } from './backup/replicated-state-list.ts'
 import type { GameCodecs } from './connection/game-codecs.ts'
-import { Commit } from './match/commit.ts'
 import { HeldOutput } from './connection/held-output.ts'
 import { effectFunctionsOf } from './effects/packed-answer.ts'
 import { type EffectsOptions, SideEffectQueue } from './effects/side-effect-queue.ts'
@@ -19,6 +18,7 @@ import { FeatureRegistry } from './extension/feature-registry.ts'
 import { InputPacketQueue } from './inputs/input-packet-queue.ts'
 import { closingState } from './lifecycle/closing-state.ts'
 import { RoomClosePolicy } from './lifecycle/room-close-policy.ts'
+import { Commit } from './match/commit.ts'
 import { Match, watchedTicksOf } from './match/match.ts'
 import { LobbyListingState, RandomGeneratorState } from './match/replicated-match-state.ts'
 import { RoomGuard } from './match/room-guard.ts'
@@ -171,11 +171,7 @@ export function assemblePlayers(core: CoreParts, traffic: TrafficParts, options:
   const { states, features, players, match, time, hooks } = core
   const { inputQueue, inbox, notifier, held, output } = traffic
   const teams = states.add(new PlayerTeams(match, players, () => features.services.ranked, options))
-  const seats = new Seats(
-    players,
-    { match, time, hooks, inputQueue, inbox, notifier, held, teams, features },
-    options,
-  )
+  const seats = new Seats(players, { match, time, hooks, inputQueue, inbox, notifier, held, teams, features }, options)
   const transfers = states.add(new OutgoingPlayerTransfers(match.game.id, players, output, core.commit, options))
   states.add(transfers.due)
   if (hooks.rules.onLeave !== undefined) states.add(new UnfinishedJoins({ match, seats, log: options.log }))

@@ -103,7 +103,8 @@ export class CoreRoom implements TickedRoom {
     this.core = assembleCore(game, rules, options, (batchTicks) => schedule(this, batchTicks))
     this.traffic = assembleTraffic(this.core, codecs, options)
     this.seating = assemblePlayers(this.core, this.traffic, options)
-    const { states, features, match, time, guard, commit, closePolicy, hooks, timers, effects, answers, lateTicks } = this.core
+    const { states, features, match, time, guard, commit, closePolicy, hooks, timers, effects, answers, lateTicks } =
+      this.core
     const { inputQueue, inbox, replication, interest, notifier, output } = this.traffic
     const { seats } = this.seating
 

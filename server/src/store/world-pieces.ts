@@ -1,6 +1,6 @@
 /**
  * How a store keeps a large world. Its text is in a *chain* of numbered pieces, which never change, and its row only names
- * the chain and a count. So pieces can be written ahead of a save, which is then as small and as atomic as any other.
+ * the chain and a count. So pieces can be written ahead of a save, which is then as small and as atomic as the others.
  */
 import type { Written } from './store-api.ts'
 

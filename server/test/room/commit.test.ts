@@ -5,7 +5,7 @@ import { Commit } from '../../src/room/match/commit.ts'
 const ALL = Number.POSITIVE_INFINITY
 
 /** Tick 10 is complete, 8 is logged, and 3 is saved. */
-function commitOf(saves = {}, run = {}, log = { heldTick: 8 }) {
+function commitOf(saves = {}, run = {}, log: ConstructorParameters<typeof Commit>[0] = { heldTick: 8 }) {
   const commit = new Commit(log)
   const ticks = { saved: 3, reverted: undefined }
   const usual = { savesFromWorld: true, mayRevert: false, isUpToDate: false }

@@ -1,8 +1,8 @@
 import type { Link } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { HeldOutput } from '../../src/room/connection/held-output.ts'
-import { Commit } from '../../src/room/match/commit.ts'
 import { NO_LINK, PlayerConnection } from '../../src/room/connection/player-connection.ts'
+import { Commit } from '../../src/room/match/commit.ts'
 
 const WELCOME = Uint8Array.of(0)
 

@@ -1,8 +1,8 @@
 import { decodeControl, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import { HeldOutput } from '../../src/room/connection/held-output.ts'
-import { Commit } from '../../src/room/match/commit.ts'
 import { PlayerConnection, packToClient } from '../../src/room/connection/player-connection.ts'
+import { Commit } from '../../src/room/match/commit.ts'
 import { KeptLink } from './parts-rig.ts'
 
 const text = (t: string) => packToClient({ t })

@@ -8,7 +8,7 @@ import type { Simulation } from '../sim/simulation.ts'
 import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, LISTED_EVENTS, MAX_EVENTS_PER_TICK } from '../world/event-log.ts'
 import type { EventsNote } from './journal-metadata.ts'
 
-export function listedCount({ events }: Simulation, tick: number): number {
+function listedCount({ events }: Simulation, tick: number): number {
   return Math.min(events.count(tick), LISTED_EVENTS)
 }
 

@@ -13,8 +13,8 @@ import {
   SERVER_CONTROL_LIMITS,
   type Travel,
 } from '@tickmesh/shared/internal'
-import type { LevelSender } from './level-sender.ts'
 import { type HeldOutput, Outbox } from './held-output.ts'
+import type { LevelSender } from './level-sender.ts'
 import { QueuedMessages } from './queued-messages.ts'
 import { ResendBuffer } from './resend-buffer.ts'
 

@@ -104,7 +104,7 @@ it('a match whose shard is removed before another has a copy keeps its journal, 
   shard?.journals.put('main', SAVED)
   rig.run(5_000)
   expect(shard?.rooms.epochOf('main')).toBeDefined()
-  shard?.rooms.callbacks.holdersChanged('main', [], 'inputs')
+  shard?.rooms.callbacks.holdersChanged('main', [])
   shard?.rooms.callbacks.close('main', 'removed')
   shard?.rooms.closeAll(true)
   expect(shard?.rooms.callbacks.holds()).toMatchObject([{ id: 'main', mayBeStale: true }])

@@ -54,7 +54,7 @@ describe('a shard of a large cluster', () => {
     const keyframe = () => ({ tick: 1, about: NOTHING, journal: new Uint8Array(1), session: NOTHING })
     for (const id of numbers(ROOMS).map((room) => `room-${room}`))
       rig.at(0).call((node, nowMs) => {
-        node.standby.protect(id, EPOCH, { keyframe, stateAt: () => undefined }, nowMs)
+        node.standby.protect(id, EPOCH, { keyframe }, nowMs)
         node.standby.append(id, { tick: 1, journal: NOTHING, session: NOTHING, restsUntil: 2 }, nowMs)
         node.lobby.put(listed(id))
       })
