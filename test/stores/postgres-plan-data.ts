@@ -1,5 +1,6 @@
 /** Full tables, and a request of each kind that reaches as many of its statements as possible. */
 import type { Given, Operation } from '../../server/src/store/store-api.ts'
+import { CHAIN_LETTERS, rowOf } from '../../server/src/store/world-pieces.ts'
 
 /** How many rows each table has. */
 export const ROWS = 6_000
@@ -7,6 +8,9 @@ export const ROWS = 6_000
 export const ACTIVE = 600
 /** How many items each list of a request has. */
 export const LISTED = 20
+
+const WORLD = 'room:game:town'
+const CHAIN = 'c'.repeat(CHAIN_LETTERS)
 
 const NOW = '(extract(epoch FROM now()) * 1000)'
 const EACH = 'FROM generate_series(1, :rows) AS n'
@@ -37,8 +41,11 @@ export const TABLES = INSERTS.map((sql) => sql.slice(0, sql.indexOf(' ')))
 /** These tables become empty again, and then grow in bursts. */
 export const QUEUES = ['tickmesh2_outbox', 'tickmesh_runs', 'tickmesh_results', 'tickmesh_bans', 'tickmesh_meta']
 
+const WORLD_ROW = `tickmesh_saved (key, run, hold) VALUES ('${WORLD}', 'r1', 1)`
+
 export const fill = (rows = ROWS, activeRows = ACTIVE) =>
-  INSERTS.map((sql) => `INSERT INTO ${sql}`)
+  [...INSERTS, WORLD_ROW]
+    .map((sql) => `INSERT INTO ${sql}`)
     .join('; ')
     .replaceAll(':rows', String(rows))
     .replaceAll(':active', String(activeRows))
@@ -88,13 +95,19 @@ export const REQUESTS: { readonly [Name in Operation]: readonly Given<Name>[] } 
     { run: 'r30', key: 'k550', account: 'a550', region: 'eu', ...silence },
     { run: 'r30', key: 'k31', account: 'a31', ...silence },
   ],
+  addPiece: [0, 1].map((at) => ({ key: WORLD, hold: 1, chain: CHAIN, at, text: 'text' })),
+  readPieces: [{ chain: CHAIN }, {}].map((source) => ({ key: WORLD, hold: 1, from: 0, count: 2, ...source })),
   save: [
+    {
+      run: 'r1',
+      id: 's0',
+      known: [''],
+      rows: [{ key: WORLD, hold: 1, frees: false, mayBeFree: false, content: rowOf({ chain: CHAIN, count: 2 }) }],
+    },
     { run: 'r0', id: 's1', known: [''], rows: changedRows(1), effects: names('saved').map(effect) },
     { run: 'r550', id: 's2', known: [''], rows: [], reclaims: list((n) => ({ key: `k${n}`, hold: 1 }), 700) },
   ],
   endRun: [{ run: 'r32', save: '' }],
-  addPiece: [0, 1].map((at) => ({ key: WORLD, hold: 1, chain: CHAIN, at, text: 'text' })),
-  readPieces: [{ chain: CHAIN }, {}].map((source) => ({ key: WORLD, hold: 1, from: 0, count: 2, ...source })),
   hasWorld: [{ key: 'k40' }],
   deleteWorld: [{ key: 'k552', ...silence }],
   readHandover: [{ name: 'game' }],

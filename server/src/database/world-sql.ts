@@ -25,7 +25,10 @@ export const WORLD_SQL: Transactions<keyof WorldOperations> = {
       // The row stays, so that its hold never repeats.
       'UPDATE tickmesh_saved SET version = 0, data = NULL WHERE key = :key AND run IS NULL',
       `DELETE FROM tickmesh_earlier WHERE key IN (SELECT key ${OWN_ROW} AND run IS NULL)`,
-      `DELETE FROM tickmesh_meta WHERE (name = ${HOME} OR ${IS_OWN_PIECE}) AND EXISTS (SELECT 1 ${OWN_ROW} AND run IS NULL)`,
+      // With an OR, PostgreSQL may read the whole table.
+      ...[`name = ${HOME}`, IS_OWN_PIECE].map(
+        (isOwn) => `DELETE FROM tickmesh_meta WHERE ${isOwn} AND EXISTS (SELECT 1 ${OWN_ROW} AND run IS NULL)`,
+      ),
     ],
     result: ({ worlds = [] }) => (worlds.every(({ run }) => run === null) ? 'deleted' : 'busy'),
   },
