@@ -32,7 +32,7 @@ const SHARES = {
   culprits: 0.5,
   fuses: 0.5,
   'lost-welcomes': 0.4,
-  growth: 0.4,
+  growth: 0.6,
 } as const
 
 export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'boxes' | 'kept-journals'
