@@ -73,7 +73,7 @@ export function table(onJoin, { rules: more, server: options, keepsMatches = tru
     },
     /** The next server has only the database. */
     async loseMatch(id = 'den') {
-      await rig.finish(self.room(id).saves.whenSaved())
+      await rig.finish(self.room(id).saves.run.whenSaved())
       gates.length = 0
       rig.route().kill()
       rig.route().files.clear()

@@ -57,7 +57,6 @@ export class ServerRoom extends CoreRoom {
     features.add(saves?.characters)
     features.add(this.core.answers?.owned)
     states.add(saves?.characters?.copies)
-    states.add(saves?.fallback)
     const ranked = features.add(options.saves?.ranking?.forRoom(options, parts))
 
     features.services = { saves, ranked, watches, spectators: feed }

@@ -88,7 +88,7 @@ async function save(room: ServerRoom, until: Until): Promise<boolean> {
     isSaved = true
   }
   // A room whose saves the database refuses logs that itself.
-  if (isTicking(room)) room.saves?.whenSaved().then(saved, saved)
+  if (isTicking(room)) room.saves?.run.whenSaved().then(saved, saved)
   await until(room, () => isSaved, SAVED_MS)
   return isSaved || !isTicking(room)
 }

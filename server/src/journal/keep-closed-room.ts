@@ -38,7 +38,7 @@ export async function keepAsClosed(room: ServerRoom, { journals, epoch, withWayB
     const closed = isOver() ? undefined : withoutPlayers(room)
     const runNote = closed && saves.lastSave?.outliveRoom()
     // If the save fails, the journal from before stays. The database decides at the next start whether that one fits.
-    const [saved] = await Promise.allSettled([saves.whenSaved(), shelved])
+    const [saved] = await Promise.allSettled([saves.run.whenSaved(), shelved])
     if (saved.status === 'rejected') return
     if (closed === undefined || runNote === undefined) return journals.drop(id)
     // Effects that have finished since the room closed must not run again.

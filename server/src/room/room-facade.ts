@@ -300,7 +300,7 @@ export class RoomFacade {
       transaction.beforeEnd(() => {
         transaction.hasUnsavedChange = false
       })
-    return waitAfterCommit(transaction, () => saves.whenSaved(), onUse)
+    return waitAfterCommit(transaction, () => saves.run.whenSaved(), onUse)
   }
 
   async board(name: string, options: { readonly limit?: number; readonly player?: Player } = {}): Promise<Board> {

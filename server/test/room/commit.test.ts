@@ -8,8 +8,12 @@ const ALL = Number.POSITIVE_INFINITY
 function commitOf(saves = {}, run = {}, log: ConstructorParameters<typeof Commit>[0] = { heldTick: 8 }) {
   const commit = new Commit(log)
   const ticks = { saved: 3, reverted: undefined }
-  const usual = { savesFromWorld: true, mayRevert: false, isUpToDate: false }
-  commit.saves = { ...usual, run: { acceptedTick: undefined, ticks, ...run }, ...saves }
+  const usual = { savesFromWorld: true, mayRevert: false, dueTick: 20 }
+  commit.saves = {
+    ...usual,
+    run: { state: 'open', isUnsaved: false, acceptedTick: undefined, ticks, ...run },
+    ...saves,
+  }
   commit.continueAfter(10)
   return commit
 }
@@ -18,7 +22,8 @@ it.each([
   ['an ordinary room', commitOf(), 8, ALL],
   ['a room that the database may refuse', commitOf({}, { acceptedTick: 5 }), 5, ALL],
   ['a room that may revert', commitOf({ mayRevert: true }), 3, 3],
-  ['such a room without changes', commitOf({ mayRevert: true, isUpToDate: true }), 3, 10],
+  ['such a room without changes', commitOf({ mayRevert: true, dueTick: undefined }), 3, 10],
+  ['such a room during a save', commitOf({ mayRevert: true, dueTick: undefined }, { isUnsaved: true }), 3, 3],
   ['such a room without copies', commitOf({ mayRevert: true }, {}, { heldTick: ALL, isUncopied: true }), 3, ALL],
   ['a room that has reverted', commitOf({}, { acceptedTick: 3, ticks: { saved: 3, reverted: 6 } }), 3, 6],
 ])('%s lets out the effects and answers that no revert undoes', (_, commit, effects, answers) => {

@@ -65,11 +65,11 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly state = RUN
   readonly run: SaveSession
   readonly characters: RoomCharacters | undefined
-  readonly fallback: FallbackSave
   keepsOpen = false
   lastSave: LastSave | undefined
   /** Called when a row is wanted before the resumed room has saved. A room that does not tick cannot free it. */
   onRowWanted: (() => void) | undefined
+  readonly #fallback: FallbackSave
   readonly #loads: SaveRowLoader
   readonly #parts: SavesParts
   readonly #region: string | undefined
@@ -90,7 +90,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   ) {
     const { match, rules, handle, options, dismiss } = parts
     this.run = run
-    this.fallback = new FallbackSave(run.ticks)
+    this.#fallback = parts.states.add(new FallbackSave(run.ticks))
     this.#loads = loads
     this.#parts = parts
     this.#region = claims?.region
@@ -175,10 +175,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     return this.run.isUnsaved || this.run.state === 'lost' || this.#loads.size > 0 ? 'a save is not done' : undefined
   }
 
-  whenSaved(): Promise<void> {
-    return this.run.whenSaved()
-  }
-
   committed(tick: number): void {
     this.run.committed(tick)
   }
@@ -189,10 +185,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   get mayRevert(): boolean {
     return this.#world?.mayRevert === true
-  }
-
-  get isUpToDate(): boolean {
-    return this.run.state === 'open' && !this.run.isUnsaved && this.dueTick === undefined
   }
 
   /** Whether a save has a part of the world, where code that throws may leave half a change. */
@@ -319,7 +311,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     const last = this.lastSave
     // A world's last save may repeat a save that is newer than this one, and must not be followed by it.
     const isSent = last?.isDropping === true && (!last.isOfWorld || this.run.ticks.reverted === save.tick)
-    this.fallback.keep(save, isSent ? last.save.id : undefined)
+    this.#fallback.keep(save, isSent ? last.save.id : undefined)
   }
 
   /** Keeps the room as it is for its last save. Returns false if it must go back to an earlier one. */

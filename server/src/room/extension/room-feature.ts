@@ -132,7 +132,7 @@ export interface OwnedAnswers extends RoomFeature {
 
 export interface SavesService extends CommitSaves {
   readonly head: SavesHead
-  readonly run: SaveStatus
+  readonly run: SaveStatus & { whenSaved(): Promise<void> }
   /** Set when the room has closed, if it has a save to make. */
   readonly lastSave: LastSaveControl | undefined
   /** Closes the room if the database refuses it, and returns whether it does. */
@@ -141,7 +141,6 @@ export interface SavesService extends CommitSaves {
   readonly isWaking: boolean
   /** Runs instead of a tick while `isWaking`. Returns true when the room can run. */
   wake(): boolean
-  whenSaved(): Promise<void>
   readonly characters: { slotOf(player: object): CharacterSlot | undefined } | undefined
 }
 

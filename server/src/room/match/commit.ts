@@ -14,9 +14,11 @@ export interface CommitSaves {
   readonly savesFromWorld: boolean
   /** True while the room's logged ticks may be impossible to save. Its answers and effects then wait for a save. */
   readonly mayRevert: boolean
-  /** True if nothing has changed since the last save. */
-  readonly isUpToDate: boolean
+  /** Set if a persistent world has changed since its last save began. */
+  readonly dueTick: number | undefined
   readonly run: {
+    readonly state: string
+    readonly isUnsaved: boolean
     /** Set while the database may refuse the ticks after this one. */
     readonly acceptedTick: number | undefined
     readonly ticks: { readonly saved: number | undefined; readonly reverted: number | undefined }
@@ -85,7 +87,8 @@ export class Commit {
     const { reverted } = saves.run.ticks
     if (reverted !== undefined) return reverted
     if (!saves.mayRevert || !this.hasCopies) return ALL
-    return saves.isUpToDate ? this.tick : this.savedTick
+    const isUpToDate = saves.run.state === 'open' && !saves.run.isUnsaved && saves.dueTick === undefined
+    return isUpToDate ? this.tick : this.savedTick
   }
 
   /** Delays an action until the open tick is logged. It runs at once if nothing can undo that tick. */
