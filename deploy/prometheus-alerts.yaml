@@ -223,7 +223,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} cannot write to its disk. Matches wait for it, or would not survive a restart."
-          action: Free space under --data-dir, --matches-dir and --journal-dir, or fix their rights.
+          action: Free space under --data-dir and --matches-dir, or fix their rights.
 
       - alert: TickmeshDatabase
         expr: tickmesh_database_away_seconds > 0

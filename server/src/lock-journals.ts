@@ -35,7 +35,7 @@ export async function openJournalFolder(
     const { volume, crashes } = file.read(timer, codeHash)
     gatherJournals(dir, 0)
     const note: NoteEvent = (event, message) => log({ level: CLUSTER_EVENTS[event], event, message })
-    const journals = new RestartJournals(dir, note, true)
+    const journals = new RestartJournals(dir, note)
     return { volume, journals, crashes, deployedMs: file.deployedMs, close: () => journals.close().then(release) }
   } catch (error) {
     release()

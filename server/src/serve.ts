@@ -57,6 +57,7 @@ import {
   journalDirOf,
   keepsOutboxFile,
   outboxFileOf,
+  withJournalDirKept,
 } from './settings/journal-dir.ts'
 import { serverNeedsDatabase } from './settings/needs-database.ts'
 import { refuseUnknownOptions } from './settings/refuse-unknown-options.ts'
@@ -90,7 +91,7 @@ export async function serve<S extends Shape>(
   checkRetention(options.retention)
   checkCrashIdentity(options.crashIdentity)
   const opened: Opened = []
-  return assemble(game, rules, options, opened).catch(async (error: unknown) => {
+  return assemble(game, rules, withJournalDirKept(options), opened).catch(async (error: unknown) => {
     for (const part of opened.reverse()) await part?.close()
     throw error
   })
@@ -531,7 +532,6 @@ async function shardOf(
     collect: single && ((store) => single.collectMatches(setting, store)),
     isOneMachine,
     journalDir,
-    keepMatches,
     codeHash: server.codeHash,
     hangMs: server.ops?.hangMs,
     database: database?.saves.database,

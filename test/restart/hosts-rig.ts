@@ -28,7 +28,6 @@ export function hostsRig({
   sharesDatabase = false,
   hasVolume = true,
   keepsMatches = true,
-  syncsJournal = true,
   census = new CoinCensus(5),
 } = {}) {
   const lab = new Lab({ seed, game: coinGame, rules: coinRules() })
@@ -80,7 +79,7 @@ export function hostsRig({
     const wallMs = () => time.now()
     const user = { timer, entropy, isAlive: () => server.isAlive, beforeWrite: (what) => rig.beforeWrite(server, what) }
     const note = (event, message) => log({ level: CLUSTER_EVENTS[event], event, message })
-    const journals = new RestartJournals('.', note, syncsJournal, {
+    const journals = new RestartJournals('.', note, {
       disk: wrapDisk(new SimDisk(disk.files, user).calls),
     })
     const stack = []

@@ -473,24 +473,6 @@ describe('a persistent world with `opaque`', () => {
     expect([outcomes, host.rooms.get('den').attributes.chest]).toEqual([['answered'], 1])
   })
 
-  it('and `upgrade.back` holds an answer that an unsynced journal brings back', LONG, async () => {
-    const { rig, game, start, first, ann } = await playing({
-      waits: true,
-      host: { syncsJournal: false },
-    })
-    const answered = asking(ann, 'stash')
-    await rig.run(2_000)
-    first.kill()
-    const line = (store) => ({ ask: (...asked) => asked[0] === 'save' || store.ask(...asked) })
-    const { host } = start({ game, line })
-    await rig.run(4_000)
-    expect([answered, ann.client.connection.state, host.rooms.get('den').attributes.chest]).toEqual([
-      [],
-      'connected',
-      1,
-    ])
-  })
-
   it('and `upgrade.back` leaves an answer to a save, which follows within a second', LONG, async () => {
     const { rig, ann, audit } = await playing({ waits: true, isCut: false })
     const answered = asking(ann, 'stash')

@@ -1,10 +1,9 @@
 /** Which stored matches resume, on a single server and on shards, and what happens to the others. */
-import { defineCharacter, defineGame, int } from 'tickmesh'
+import { defineGame, int } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { purse } from '../../bench/src/saves/coins/coin-game.ts'
 import { readWorld } from '../../server/src/features/saves/stored-world.ts'
 import { CrashLoopGuard } from '../../server/src/journal/crash-loop-guard.ts'
-import { keepAsClosed } from '../../server/src/journal/keep-closed-room.ts'
 import { ResumingRooms } from '../../server/src/journal/resuming-rooms.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'
@@ -255,98 +254,5 @@ describe('shards', () => {
       for (const shard of rig.shards) Object.assign(shard.node.standby.replicaOf('lake') ?? {}, { diverged: 5 })
     })
     expect([heir, givenUp(lines)]).toEqual([undefined, []])
-  })
-
-  describe('after a clean stop without keepMatches', () => {
-    const bag = defineCharacter({ initial: { gems: 0, gold: 5 } })
-    const entities = { chest: { fields: { gems: int(0, 9) } }, hero: { fields: { gold: int(0, 9) } } }
-
-    /** Ann takes two of the chest's three gems: one when she joins, and one when the server stops. */
-    async function restarted(more = {}, { isSaved = true, beforeStop = (_room) => {}, meanwhile = () => {} } = {}) {
-      const game = defineGame({ id: 'chests', tickRate: 10, input: {}, entities })
-      const calls = []
-      const take = (room, player) => {
-        const [chest] = room.world.chest
-        if (chest.gems > 0) bag.change(player, (own) => own.gems++)
-        chest.gems = Math.max(0, chest.gems - 1)
-      }
-      const rules = {
-        ...{ character: bag, savedFields: { hero: ['gold'] }, ...more },
-        effects: { bye: () => void calls.push('bye'), ...more.effects },
-        onCreate: (room) => void room.spawn('chest', { gems: 3 }),
-        onJoin(room, player) {
-          room.spawn('hero', { owner: player.seat })
-          take(room, player)
-        },
-        onLeave(room, player) {
-          calls.push('onLeave')
-          take(room, player)
-          room.effect('bye')
-        },
-        onDispose: () => void calls.push('onDispose'),
-      }
-      const memory = new MemoryStore(() => 0)
-      let later = (answer) => answer()
-      const store = { ask: (...asked) => later(() => memory.ask(...asked)) }
-      const old = shards({ game, rules }, { keeps: false, store })
-      const room = await old.enter()
-      beforeStop(room)
-      await old.rig.run(300)
-      const { journals, rooms, server } = old.owner()
-      const put = (keyframe) => journals.put('lake', { keyframe: structuredClone(keyframe), records: [] })
-      put(room.backup.keyframe('for-restart'))
-      Object.assign(journals, { shelved() {}, began: (_id, _epoch, keyframe) => put(keyframe()) })
-      const epoch = rooms.closing().get('lake')
-      const kept = keepAsClosed(room, { journals, epoch, withWayBack: (keyframe) => keyframe })
-      later = (answer) => isSaved && old.rig.time.at(old.rig.time.now() + 5, answer)
-      server.host.close()
-      void server.host.finished()
-      for (let turn = 0; turn < 50; turn++) await old.rig.run(100)
-      await kept
-      later = (answer) => answer()
-      rooms.callbacks.holds()
-      meanwhile(memory)
-      const next = shards({ game, rules }, { keeps: false, store })
-      if (journals.load('lake') !== undefined) next.rig.shards[0].journals.put('lake', journals.load('lake'))
-      next.rig.run(10_000)
-      const { world, players } = (await next.enter()).forRules
-      const own = [...players.values()].map((player) => bag.of(player))
-      return { calls, own, chest: [...world.chest][0].gems, gold: [...world.hero].map(({ gold }) => gold).sort() }
-    }
-
-    it.each([
-      ['a room with characters', {}, [5]],
-      ['a room that keeps entities, but not their saved fields,', { keepEntities: true }, [0, 5]],
-      ['a persistent world', { lasting: true }, [5]],
-    ])('%s comes back as its hooks left it, and they run once', { tags: ['long'] }, async (_, more, gold) => {
-      const calls = ['onLeave', 'onDispose', 'bye']
-      expect(await restarted(more)).toEqual({ calls, own: [{ gems: 3, gold: 5 }], chest: 0, gold })
-    })
-
-    it('the answers of the match and of a character each arrive once', { tags: ['long'] }, async () => {
-      const heard = []
-      let isOpen = false
-      const rules = {
-        effects: { ask: () => (isOpen ? 'yes' : JSON.parse('')) },
-        answers: { ask: (_room, { data }) => void heard.push(data) },
-      }
-      const beforeStop = ({ forRules }) => {
-        forRules.effect('ask', 'match')
-        forRules.effect('ask', 'ann', { player: forRules.players.get(1) })
-      }
-      await restarted(rules, { beforeStop, meanwhile: () => (isOpen = true) })
-      expect(heard.sort()).toEqual(['ann', 'match'])
-    })
-
-    it('a closed room begins anew if the database does not know its last save', { tags: ['long'] }, async () => {
-      expect((await restarted({}, { meanwhile: (memory) => memory.restart(() => 0) })).chest).toBe(2)
-    })
-
-    it('a room whose last save fails comes back as it was before, so no gem is lost or doubled', {
-      tags: ['long'],
-    }, async () => {
-      const { own, chest } = await restarted({}, { isSaved: false })
-      expect(own.at(-1).gems + chest).toBe(3)
-    })
   })
 })

@@ -136,7 +136,7 @@ describe('without a volume', () => {
     await enter('bob')
     await first.stop()
     const [dir, log] = [mkdtempSync(`${tmpdir()}/tickmesh-collect-`), () => {}]
-    const store = new RestartJournals(dir, log, true, { shard: { id: () => undefined, hasLease: () => false } })
+    const store = new RestartJournals(dir, log, { shard: { id: () => undefined, hasLease: () => false } })
     onTestFinished(() => store.close().then(() => rmSync(dir, { recursive: true })))
     const timer = { nowMs: () => rig.time.now(), wakeAt: (ms, run) => rig.time.at(ms, run) }
     const shared = rig.database.link({ index: 0, accept: (run) => run() })

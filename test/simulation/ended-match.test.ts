@@ -25,7 +25,7 @@ it.each(['before', 'after'])('a returning shard pays for a match whose standby h
       network.after(6_000, () => owner.start())
     })
   }
-  const features = ['journals', 'kept-journals', 'payouts'] as const
+  const features = ['journals', 'payouts'] as const
   const result = await runSimulation({ seed: 1, shards: 5, holders: 1, minutes: 0.3, faults: [], features, script })
   expect([result.violations, result.payouts?.excused], result.lastEvents.join('\n')).toEqual([[], 0])
 })

@@ -25,7 +25,7 @@ it('the new owner starts their effects only when its journal has them', async ()
     network.after(14_000, () => Object.assign(seen, { afterwards: calls() }))
     network.after(14_000, () => owner.start())
   }
-  const features = ['journals', 'kept-journals', 'effects'] as const
+  const features = ['journals', 'effects'] as const
   const result = await runSimulation({ seed: 1, shards: 5, holders: 1, minutes: 0.5, faults: [], features, script })
   expect([seen, result.violations], result.lastEvents.join('\n')).toEqual([
     { takenOver: true, whileFull: 0, afterwards: 1 },

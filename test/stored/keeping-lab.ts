@@ -25,7 +25,7 @@ export function keepingLab(program: Program, stored: Files, options: Pick<LabOpt
   const log: Log = ({ level, event, message }) => {
     if (level === 'warn' || level === 'error') problems.push(`${event}: ${message}`)
   }
-  const journals = new RestartJournals('.', () => {}, true, { disk })
+  const journals = new RestartJournals('.', () => {}, { disk })
   const keeper = new RestartCoordinator({
     ...{ timer, journals, log },
     ...{ wallMs: timer.nowMs, host: () => lab.host, database: undefined },

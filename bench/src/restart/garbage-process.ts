@@ -30,7 +30,7 @@ const game = defineGame({
 })
 
 const dir = mkdtempSync(`${tmpdir()}/tickmesh-garbage-`)
-const journals = new RestartJournals(dir, (_, message) => process.stderr.write(message), true)
+const journals = new RestartJournals(dir, (_, message) => process.stderr.write(message))
 const timer = { nowMs: () => 0, wakeAt: () => () => {} }
 const rooms = new JournaledRooms({ host: (): KeepingHost => room.host, journals, timer, wallMs: () => 0, log() {} })
 const nowhere = { heldTick: 2 ** 29, urls: [], append() {}, copy: () => true } as const

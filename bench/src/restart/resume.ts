@@ -105,7 +105,7 @@ export async function run(args: readonly string[]): Promise<void> {
 
 /** A server refuses a player id that it has already, so each copy gets its own. */
 async function multiply(dir: string, rooms: number, ids: readonly string[]): Promise<void> {
-  const journals = new RestartJournals(dir, (_, message) => console.error(message), true)
+  const journals = new RestartJournals(dir, (_, message) => console.error(message))
   const [{ epoch } = {}, journal] = [journals.found[0], journals.load('main')]
   if (epoch === undefined || journal === undefined) throw new Error('The room has left no journal.')
   for (let at = 1; at < rooms; at++) {

@@ -405,7 +405,7 @@ class Run {
       store,
       steps: [this.faults.steps, this.faults.upgradeSteps],
       sharedDisk,
-      keepMatches: sharedDisk !== undefined || this.features.includes('kept-journals'),
+      keepMatches: sharedDisk !== undefined || this.features.includes('journals'),
       standbys: sharedDisk ? 0 : (this.settings.holders ?? (this.#random.next() < 0.7 ? 1 : 2)),
       play: () => this.play,
       onView: (membership) => this.#onView(membership),

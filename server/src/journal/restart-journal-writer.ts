@@ -2,7 +2,7 @@
  * Writes one room's restart file, in the order of the calls. Ticks collect in a buffer that is reused. At most one
  * write waits behind the running one, and it takes all that has collected by then. So a slow disk builds no backlog.
  *
- * Node's thread pool does the work, with one exception. If output waits for the journal, the file stays open, and ticks
+ * Node's thread pool does the work, with one exception. The file stays open, and ticks
  * are appended on this thread. That only copies them to the page cache, which survives a crash of the process, and
  * costs far less than waking another thread. After two slow appends in a row, the thread pool takes over for a
  * minute. A single one may only mean that the process had no core.
@@ -19,7 +19,6 @@ export const SLOW_FOR_MS = 60_000
 
 /** What all writers of a folder share. */
 export interface Pace {
-  readonly isSynced: boolean
   wasSlow: boolean
   slowUntilMs: number
 }
@@ -133,8 +132,6 @@ export class RestartJournalWriter {
       file = await this.#disk.open(beside, O_WRONLY | O_CREAT | O_TRUNC, 0o600)
       await file.writeFile(content)
       if (ticks.length > 0) await file.writeFile(ticks)
-      // Some file systems report a full disk only when the file is closed.
-      if (!this.#pace.isSynced) await file.close()
       if (!this.#mayWrite()) throw new NoLeaseError('this shard has no lease')
       await this.#disk.rename(beside, this.#base + ENDING)
       if (replacesLevel) await this.#disk.rename(this.#base + NEXT_LEVEL, this.#base + LEVEL)
@@ -144,7 +141,7 @@ export class RestartJournalWriter {
       throw error
     }
     done()
-    await this.#hold(this.#pace.isSynced ? file : undefined)
+    await this.#hold(file)
   }
 
   close(): Promise<void> {

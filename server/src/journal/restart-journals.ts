@@ -24,7 +24,7 @@ interface FolderOptions {
 }
 
 export class RestartJournals implements JournalStore {
-  readonly sync: JournalStore['sync']
+  readonly sync = (room: string) => this.#rooms.get(room)?.sync()
   readonly syncsAll: boolean
   readonly files: StoredJournalFiles
   readonly #shard: FolderOptions['shard']
@@ -41,20 +41,19 @@ export class RestartJournals implements JournalStore {
   #begun = 0
 
   /** Reads the journals in the folder. Throws BAD_ARGUMENT if the folder cannot be created or read. */
-  constructor(dir: string, note: NoteJournal, isSynced = false, options: FolderOptions = {}) {
+  constructor(dir: string, note: NoteJournal, options: FolderOptions = {}) {
     const { disk = REAL_DISK, shard, syncsAll = false } = options
-    this.sync = isSynced ? (room) => this.#rooms.get(room)?.sync() : undefined
     this.syncsAll = syncsAll
-    this.files = new StoredJournalFiles(dir, note, disk, isSynced, shard && { syncsAll, hasLease: shard.hasLease })
+    this.files = new StoredJournalFiles(dir, note, disk, shard && { syncsAll, hasLease: shard.hasLease })
     this.files.ended.whenRetired = (room) => this.#closing.get(room)
     this.#shard = shard
 
     this.#dir = dir
-    this.#log = new DiskTroubleLog(note, isSynced)
+    this.#log = new DiskTroubleLog(note)
     this.#folder = {
       disk,
       syncsAll,
-      pace: { isSynced, wasSlow: false, slowUntilMs: 0 },
+      pace: { wasSlow: false, slowUntilMs: 0 },
       failed: (journal, error) => this.#log.failed(journal, error, () => this.unsaved, disk.clock.now()),
     }
     this.#stopFlushing = disk.every(FLUSH_MS, () => this.flush(disk.clock.now()), true)

@@ -20,8 +20,8 @@ const REWRITE = { ms: 5_000, bytes: 8 * 1024 * 1024 }
 const FAILOVER_REWRITE = { ms: 1_000, maxBytes: 256 * 1024 }
 /** An idle room gets a new file after this time. Only a file's head says how long the room idles. */
 const IDLE_MS = 750
-/** After a failure, the room is saved from its present state. That is urgent if output waits for it. */
-const RETRY_MS = { urgent: 1_000, usual: 10_000 }
+/** After a failure, the room is saved from its present state. */
+const RETRY_MS = 1_000
 /** A write that spans this many flushes is slow. Time would also count a stall of the process. */
 const SLOW_FLUSHES = 5
 
@@ -155,8 +155,7 @@ export class RoomJournal implements JournalProgress {
   }
 
   #isDue(ageMs: number): boolean {
-    if (this.health === 'failed')
-      return this.file.jobs === 0 && ageMs > RETRY_MS[this.#folder.pace.isSynced ? 'urgent' : 'usual']
+    if (this.health === 'failed') return this.file.jobs === 0 && ageMs > RETRY_MS
     if (this.#content === 'inherited') return false
     if (this.#content === 'outdated' || this.#bytes > REWRITE.bytes) return true
     return this.#isIdle ? this.#content === 'ticks' && ageMs > IDLE_MS : ageMs > this.#rewriteMs

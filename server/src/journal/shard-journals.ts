@@ -12,16 +12,14 @@ import { crashReporter } from './crashing-room-reporter.ts'
 import { type Disk, REAL_DISK } from './file-system.ts'
 import { freezeRoom } from './freeze-room-for-shutdown.ts'
 import type { NoteJournal } from './journal-store.ts'
-import { keepAsClosed } from './keep-closed-room.ts'
-import type { RoomEpoch } from './owner-epoch.ts'
 import { RestartJournals } from './restart-journals.ts'
 import { hasJournals, siblingsOf } from './shard-folders.ts'
 import { countUnwritten, STOP_MS } from './timeouts.ts'
 
 export interface ShardJournalOptions {
+  /** Set with `keepMatches`. */
   readonly journalDir?: string | undefined
   readonly codeHash?: string | undefined
-  readonly keepMatches?: boolean | undefined
   /** Whether all shards run on this machine. Their folders then lie side by side, and have their names. */
   readonly isOneMachine?: boolean
   /** How long a room that blocks a sibling waits for it. */
@@ -51,22 +49,22 @@ export class ShardJournals {
   readonly #blamed = new Map<string, { readonly room: string | undefined; readonly untilMs: number }>()
 
   constructor(options: ShardJournalOptions, host: RoomHost, note: NoteJournal, hasStandbys: boolean) {
-    const { journalDir, keepMatches = false, isOneMachine = false, timer, disk = REAL_DISK } = options
-    const isShared = keepMatches && isOneMachine
+    const { journalDir, isOneMachine = false, timer, disk = REAL_DISK } = options
+    const isShared = journalDir !== undefined && isOneMachine
     this.isShared = isShared
     this.#options = options
     this.#host = host
     this.#note = note
     // Without `keepMatches`, only other shards keep this one's crash notes.
-    if (!keepMatches && disk === REAL_DISK) {
+    if (journalDir === undefined && disk === REAL_DISK) {
       this.crashes = new CrashLoopGuard({ crashes: 0 }, () => {}, timer, crashReporter, options.codeHash)
       this.crashes.start()
     }
     if (journalDir === undefined) return
     const syncsAll = isShared && !hasStandbys
     const shard = isShared ? { id: () => this.#shardId, hasLease: host.runner.lease.mayAct } : undefined
-    this.store = new RestartJournals(journalDir, note, keepMatches, { disk, shard, syncsAll })
-    if (keepMatches && disk === REAL_DISK) this.#crashCountFile = new CrashCountFile(journalDir)
+    this.store = new RestartJournals(journalDir, note, { disk, shard, syncsAll })
+    if (disk === REAL_DISK) this.#crashCountFile = new CrashCountFile(journalDir)
     this.crashes ??= this.#crashCountFile?.read(timer, options.codeHash).crashes
     host.runner.recovery?.deploys.deployed(this.#crashCountFile?.deployedMs)
     // After a crash of all shards, the first members also offer the rooms of a late sibling. Otherwise new rooms take
@@ -150,21 +148,12 @@ export class ShardJournals {
   }
 
   /** Call this before the server ends its rooms. */
-  stopping(epochs: ReadonlyMap<string, RoomEpoch>, leftMs = STOP_MS): Promise<void> | undefined {
-    const journals = this.store
+  stopping(leftMs = STOP_MS): Promise<void> | undefined {
     const { runner, games } = this.#host
-    if (journals === undefined) return undefined
-    const { withWayBack } = games.upgrader
-    const keep = () => void this.#lastWrites.push(...journals.keep(withWayBack))
     // On the last shard of a version, the matches that no other version can take have had their time, and end.
-    if (this.#options.keepMatches === true)
-      return runner.state === 'outdated' ? undefined : this.release(() => true, leftMs).then(keep)
-    keep()
-    for (const [id, epoch] of epochs) {
-      const room = runner.roomNamed(id)
-      if (room !== undefined) this.#lastWrites.push(keepAsClosed(room, { journals, epoch, withWayBack }))
-    }
-    return undefined
+    if (runner.state === 'outdated') return undefined
+    const keep = () => void this.#lastWrites.push(...(this.store?.keep(games.upgrader.withWayBack) ?? []))
+    return this.release(() => true, leftMs).then(keep)
   }
 
   /** Call this before the shard leaves the cluster. A slow disk gets `withinMs`. Returns whether all rooms are stored. */

@@ -64,10 +64,9 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
     this.#syncQueued()
   }
 
-  get afterStop(): NonNullable<StandbyStream['afterStop']> {
-    const returns = this.#store !== undefined && this.#sync === undefined
-    if (this.#store !== undefined && (!returns || this.isJournalOnly)) return { returns, heir: 'journal' }
-    return { returns, heir: this.standbys.length > 0 ? 'standbys' : undefined }
+  get heir(): StandbyStream['heir'] {
+    if (this.#store !== undefined) return 'journal'
+    return this.standbys.length > 0 ? 'standbys' : undefined
   }
 
   continueWith(room: StreamedRoom): void {

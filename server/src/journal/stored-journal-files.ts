@@ -43,19 +43,17 @@ export class StoredJournalFiles {
   readonly #dir: string
   readonly #note: NoteJournal
   readonly #disk: Disk
-  readonly #isSynced: boolean
   readonly #siblingDirs = new Set<string>()
   /** The folders of siblings that are not members, each with the rooms whose journals `findLateOrphans` has passed over. */
   readonly #absent = new Map<string, Set<string>>()
   readonly #shared: SharedFolder | undefined
 
   /** Reads the journals in the folder. Throws BAD_ARGUMENT if the folder cannot be created or read. */
-  constructor(dir: string, note: NoteJournal, disk: Disk, isSynced: boolean, shared?: SharedFolder) {
+  constructor(dir: string, note: NoteJournal, disk: Disk, shared?: SharedFolder) {
     this.#shared = shared
     this.#dir = dir
     this.#note = note
     this.#disk = disk
-    this.#isSynced = isSynced
     this.ended = new EndedJournalFiles(dir, note, disk, (id, path, levelPath) => {
       const name = new TextEncoder().encode(basename(path))
       this.#attempt(`mark ${path} as finished`, () =>
@@ -104,7 +102,7 @@ export class StoredJournalFiles {
       // The level comes first, because a sibling that adopts the room deletes it last.
       const level = disk.existsSync(levelPath) ? new Uint8Array(disk.readFileSync(levelPath)) : undefined
       const content = new Uint8Array(disk.readFileSync(path))
-      if (content.length === 0 && this.#isSynced) {
+      if (content.length === 0) {
         damaged(
           `the match in the room "${id}" does not resume: ${path} is empty, because the disk was full or had failed. Its players keep their last save`,
         )
@@ -344,7 +342,7 @@ function filesIn(dir: string, disk: Disk): string[] {
     throw new NetError(
       'BAD_ARGUMENT',
       `the folder ${dir}, in which this shard should save its rooms, cannot be used: ${cause}.`,
-      `${remedy} Or set \`standby.journalDir\` to another folder.`,
+      `${remedy} Or set \`matchesDir\` to another folder.`,
     )
   }
 }

@@ -3,13 +3,19 @@ import { isUnderTest } from '../env/normalize-setting.ts'
 import { DEFAULT_JOURNAL_DIR, GIVEN_UP_EFFECTS, OUTBOX, SHARD_FOLDER } from '../journal/file-names.ts'
 import type { InnerOptions, ServeOptions } from './serve-options.ts'
 
+/** `cluster.standby.journalDir` means `keepMatches` in that folder. */
+export function withJournalDirKept<Options extends ServeOptions>(options: Options): Options {
+  if (options.cluster?.standby?.journalDir === undefined || options.keepMatches === true) return options
+  return { ...options, keepMatches: true, keepsOnDiskOnly: options.deployment === undefined }
+}
+
 /** The folder for journals, or undefined if the server writes none. */
 export function journalDirOf({
   cluster,
   keepMatches,
   matchesDir = DEFAULT_JOURNAL_DIR,
 }: ServeOptions): string | undefined {
-  return cluster?.standby?.journalDir ?? (keepMatches === true ? matchesDir : undefined)
+  return keepMatches === true ? (cluster?.standby?.journalDir ?? matchesDir) : undefined
 }
 
 export function givenUpEffectsFileOf(options: ServeOptions): string {

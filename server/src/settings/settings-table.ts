@@ -411,11 +411,7 @@ const cluster = {
     'has no effect: standbys always get states',
   ),
   'cluster.standby.build': shard('standby-build', text('VERSION'), 'has no effect'),
-  'cluster.standby.journalDir': shard(
-    'journal-dir',
-    folder,
-    'persists matches in this directory, so that they resume after a full cluster restart',
-  ),
+  'cluster.standby.journalDir': shard('journal-dir', folder, 'the same as --keep-matches --matches-dir'),
   'cluster.ingress': shard(
     'ingress',
     choice('redirect', 'proxy'),

@@ -275,7 +275,7 @@ export class ClusterServer {
     const { log } = this.#parts
     const note = clusterLog(log)
     const { standby = {}, rebalance = true } = this.#options
-    const { hangMs, keepMatches } = this.#parts
+    const { hangMs } = this.#parts
     const returnMs = returnMsOf(hangMs)
     const journals = new ShardJournals({ ...this.#parts, returnMs }, host, note, standby.holders !== 0)
     const crashNotices = this.#crashNoticesOf(journals, returnMs)
@@ -315,7 +315,7 @@ export class ClusterServer {
         rebalance,
         samplePresence: this.#options.samplePresence,
         region: this.#parts.region,
-        returnMs: keepMatches === true ? returnMs : 0,
+        returnMs: store === undefined ? 0 : returnMs,
       },
       events: {
         leaseChanged: (hasLease) => {
@@ -498,8 +498,10 @@ export class ClusterServer {
 
   /** Call this before the server ends its rooms. Rooms with a journal on disk then resume after a restart. */
   stopping(leftMs?: number): Promise<void> | undefined {
-    this.#finder.isStopping = this.#parts.keepMatches === true
-    return this.#rooms && this.#journals?.store && this.#journals.stopping(this.#rooms.closing(), leftMs)
+    if (this.#journals?.store === undefined) return undefined
+    this.#finder.isStopping = true
+    this.#rooms?.closing()
+    return this.#journals.stopping(leftMs)
   }
 
   /** Leaves the cluster. Call this when all rooms have ended. Returns whether all kept matches are stored. */

@@ -63,10 +63,7 @@ export interface StandbyOptions {
   readonly mode?: 'inputs' | 'states'
   /** Has no effect. */
   readonly build?: string
-  /**
-   * A folder in which this shard saves its rooms, so that they resume after a restart of the whole cluster. Each
-   * shard needs a folder of its own.
-   */
+  /** The same as `keepMatches` with this `matchesDir`. Each shard needs a folder of its own. */
   readonly journalDir?: string
 }
 

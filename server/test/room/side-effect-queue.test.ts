@@ -154,7 +154,7 @@ describe('an effect', () => {
       throw new Error('no')
     }
     const { server, room, line } = protectedRoom({ effects: { score } }, { onEffectsDone: (id) => void ended.push(id) })
-    Object.assign(line, { afterStop: { returns: false, heir: 'standbys' } })
+    Object.assign(line, { heir: 'standbys' })
     server.join()
     room().effect('score')
     room().close()

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, isAbsolute, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { readSettings, type ServeOptions, type Variables } from '@tickmesh/server'
-import { VERSION } from '@tickmesh/server/internal'
+import { VERSION, withJournalDirKept } from '@tickmesh/server/internal'
 import { BUILT_GAME, BUILT_PAGE, BUILT_SERVER, CODE_HASH, COPY_OF } from './build-output-paths.ts'
 import { loadBuiltEnv } from './env-files.ts'
 import { type GameModule, liveGameModule } from './game-module.ts'
@@ -102,5 +102,5 @@ export function builtPage(root = ''): string {
 
 /** The options that `src/server.ts` exports, with what the operator set by flags and variables on top. */
 export function startOptions(own: ServeOptions, args: readonly string[], variables: Variables): ServeOptions {
-  return readSettings(args, variables, { ...own, port: own.port ?? DEFAULT_PORT })
+  return withJournalDirKept(readSettings(args, variables, { ...own, port: own.port ?? DEFAULT_PORT }))
 }

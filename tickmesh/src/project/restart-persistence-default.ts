@@ -9,7 +9,6 @@ import { lockJournals } from './journal-lock.ts'
 /** Returns the options to add, if any. `isOneMachine`: `cluster` is that of `--shards`, without other machines. */
 export function keepByDefault(options: ServeOptions, isOneMachine = false): InnerOptions | undefined {
   const { keepMatches, matchesDir, cluster } = options
-  // With --journal-dir, a stop runs other hooks.
   if (cluster?.standby?.journalDir !== undefined) return undefined
   const kept = turnOnByDefault(options)
   if (cluster === undefined || isOneMachine) return kept

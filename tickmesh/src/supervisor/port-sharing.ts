@@ -60,12 +60,18 @@ export async function withSharedJournals(
   const added = keepByDefault(given, isOneMachine)
   if (!isOneMachine && added === undefined) return given
   const kept = { ...given, ...added }
-  const dir = kept.keepMatches === true ? journalDirOf(kept) : undefined
+  const dir = journalDirOf(kept)
   if (dir === undefined) return given
-  if (!(await supervisor.ask('lockJournals', dir, ANSWER_MS))) return { ...given, keepMatches: false }
+  if (!(await supervisor.ask('lockJournals', dir, ANSWER_MS))) return withoutJournals(given)
   if (!isOneMachine) return { ...kept, formerJournalDir: formerJournalDirOf(given) }
   const { cluster = { cluster: CLUSTER } } = kept
   return { ...kept, cluster: { ...cluster, standby: { ...cluster.standby, holders: cluster.standby?.holders ?? 0 } } }
+}
+
+function withoutJournals(options: SharingOptions): SharingOptions {
+  const { cluster } = options
+  const { journalDir: _journalDir, ...standby } = cluster?.standby ?? {}
+  return { ...options, keepMatches: false, ...(cluster && { cluster: { ...cluster, standby } }) }
 }
 
 /** Whether the settings lead to other machines. Unlike `sharingOptions`, this logs nothing. */

@@ -61,7 +61,7 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
     if (hasOtherMachines) return { ...read, supervisorFolder }
     const hasJournals = read.cluster?.standby?.journalDir !== undefined
     // The shards of `tickmesh cluster` get folders of their own only with --journal-dir.
-    keepsMatches = hasJournals && read.keepMatches === true
+    keepsMatches = hasJournals
     const shareDatabase = (where: string) => supervisor.ask('shareDatabase', { where, hasJournals }, DATABASE_MS)
     const distance = role.trial && { wrapLink: delayed(role.trial.rttMs, read.wrapLink) }
     const options = { ...read, ...distance, keepMatches: keepsMatches, shareDatabase, supervisorFolder }

@@ -61,7 +61,7 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   // The answer to an act is that of the last part that handles it.
   saves: [belongings, saves, lasting, travel, limits],
   versions: [versions],
-  // Shards then write journals, and all restart at once more often.
+  // Shards then have `keepMatches`, standbys and a disk each, and all restart at once more often.
   journals: [],
   operator: [operator],
   deaths: [deaths],
@@ -71,8 +71,6 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   boxes: [boxes],
   // Shards then have `keepMatches` and no standbys, and resume each other's journals.
   'shared-disk': [],
-  // With `journals`, shards then have both standbys and `keepMatches`.
-  'kept-journals': [],
   payouts: [payouts],
   throws: [throws],
   stalls: [stalls, lasers, gates],

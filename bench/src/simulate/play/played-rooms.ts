@@ -149,8 +149,7 @@ export class PlayedRooms {
     const { files, beforeWrite } = this.#machine.journals
     const trouble = this.#around.play().diskTrouble
     const disk = new SimDisk(files, { timer, trouble, entropy, beforeWrite, isAlive: () => !this.#isGone }).calls
-    const { keepMatches } = this.#around
-    const options = { journalDir: self.name, keepMatches, isOneMachine: isShared, returnMs: 0, disk, timer, log }
+    const options = { journalDir: self.name, isOneMachine: isShared, returnMs: 0, disk, timer, log }
     const journals = new ShardJournals(options, this.host as RoomHost, note, !isShared)
     const { store } = journals
     // A shared disk replaces the standbys, so it gets their stricter checks.

@@ -67,7 +67,7 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
     const trouble = ground.play().diskTrouble
     const disk = new SimDisk(volume.disk.files, { timer, trouble, entropy, beforeWrite, isAlive }).calls
     const note: NoteEvent = (event, message) => log({ level: CLUSTER_EVENTS[event], event, message })
-    const journals = this.#witnessed(new RestartJournals('.', note, true, { disk }))
+    const journals = this.#witnessed(new RestartJournals('.', note, { disk }))
     this.#journals = journals
     const keeperFor = (saves: Saves | undefined): RestartCoordinator => {
       const database = saves?.database

@@ -77,10 +77,9 @@ export class HostedRooms {
     this.#takeovers.left(isReplaced)
   }
 
-  /** @internal Call this before the server stops and closes its rooms. Returns their epochs. */
-  closing(): Map<string, RoomEpoch> {
+  /** @internal Call this before the server stops and closes its rooms. */
+  closing(): void {
     this.#running.isClosing = true
-    return new Map([...this.#running.entries].map(([id, { epoch }]) => [id, epoch]))
   }
 
   /** @internal Whether another shard would resume the room if this one left. `sharesDisk`: they can read its journal. */

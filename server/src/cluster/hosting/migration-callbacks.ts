@@ -125,7 +125,7 @@ function resumeUpgraded(
   if (replica.tick !== tick) return false
   options.life()?.standby.succeed(id, epoch, nowMs())
   // If this version fails, a rollback resumes the match from its state before the conversion.
-  const keyframe = store?.sync && unpackUpgradeState(state, level)
+  const keyframe = store && unpackUpgradeState(state, level)
   const inherits =
     keyframe !== undefined && store?.receive?.({ id, epoch, journal: { keyframe, records: [] } }) === true
   if (!running.restore(id, epoch, replica, { inherits })) {

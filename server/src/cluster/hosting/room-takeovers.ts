@@ -224,7 +224,7 @@ export class RoomTakeovers {
     const matchId = matchIdIn(id, replica)
     const how = {
       isStored,
-      isRestarted: isStored && store?.sync !== undefined,
+      isRestarted: isStored && store !== undefined,
       crash: keeping?.crashes?.crashOf(matchId),
       inherits,
     }

@@ -70,8 +70,7 @@ export class RunningRooms {
    */
   ended(id: string): void {
     const [{ store }, hosted] = [this.#options, this.#rooms.get(id)]
-    if (hosted === undefined || store?.sync === undefined || store.syncsAll === true)
-      return this.#listingPublisher.unlist(id)
+    if (hosted === undefined || store === undefined || store.syncsAll === true) return this.#listingPublisher.unlist(id)
     this.#listingPublisher.hide(id, hosted.epoch)
   }
 
@@ -199,7 +198,7 @@ export class RunningRooms {
     const ending = this.#rooms.get(id)?.stream.room?.ending
     if (!this.#rooms.delete(id)) return false
     if (why === 'moved') ending?.abandon(NOT_OWNER)
-    store?.ended(id, why === 'ended' && store.sync !== undefined ? ending?.whenFinished : undefined)
+    store?.ended(id, why === 'ended' ? ending?.whenFinished : undefined)
     this.#node?.standby.unprotect(id, why, this.#options.nowMs())
     return true
   }

@@ -1,14 +1,12 @@
 /** The save that frees an ended room's rows: when it begins, and when the save session leaves the database after it. */
 import type { CarriedEffects } from '../../room/effects/effect-outbox.ts'
 import type { LastSaveControl, SaveStatus } from '../../room/extension/room-feature.ts'
-import type { StateNote } from '../../room/state/replicated-state-api.ts'
 import type { Save, Store } from '../../store/store-api.ts'
 
 interface LastSaveParts {
   readonly session: SaveStatus & { readonly world: { readonly hasEffects: boolean } | undefined }
   readonly host: { readonly database: Store; nowMs(): number; after(ms: number, run: () => void): void }
   send(): void
-  runNote(): StateNote
 }
 
 /** Without an outbox, the last save of a world waits this long for its effects, because those that it contains run again on waking. */
@@ -54,12 +52,6 @@ export class LastSave implements LastSaveControl {
     if (this.#fate !== 'awaits-copies') return
     this.#fate = how === 'kept' ? 'stays' : 'ends'
     this.#endSession()
-  }
-
-  /** Keeps the save session in the database. The result gives the note for a copy of the closed room. */
-  outliveRoom(): () => StateNote {
-    this.#fate = 'stays'
-    return this.#parts.runNote
   }
 
   confirmed(): void {

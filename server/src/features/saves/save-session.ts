@@ -417,7 +417,7 @@ export class SaveSession implements SaveStatus {
     // Without an outbox, a world's effects run before its last save, which would otherwise keep them until it wakes.
     if (this.world === undefined || earlier !== undefined || this.#host.carriesEffects?.() === true)
       this.#acceptUpTo(earliest(this.acceptedTick, this.#unsavedAfter))
-    const parts = { session: this, host: this.#host, send: () => this.#sendLast(), runNote: () => this.#runNote() }
+    const parts = { session: this, host: this.#host, send: () => this.#sendLast() }
     const [run] = earlier?.stateTables.rowsOf(RUN) ?? []
     const drawn = { ...this.#draw(), ...(run && { known: knownSavesOf(run) }) }
     const last = this.#end(new LastSave(drawn, parts, waitsForCommit && this.acceptedTick !== undefined), how)

@@ -58,10 +58,8 @@ export function closeRoom(
   if (parts.time.hasThrown && saves?.savesFromWorld === true) output.undoOpenTick()
   const endOutput = output.finish(hasCopies && !isStopping)
   effects.beginEnd(closePolicy.stage === 'unknown' || closePolicy.stage === 'unrecorded', closePolicy.repeatedEnd)
-  const returns = isStopping && standby?.afterStop?.returns === true
-  runLastHooks(parts, reason, returns)
-  const isMatchOver = !returns || closePolicy.reason !== undefined || match.listing?.ranked !== undefined
-  parts.answers?.end(saves?.head.world !== undefined || !isMatchOver)
+  runLastHooks(parts, reason)
+  parts.answers?.end(saves?.head.world !== undefined)
   features.emit('ended', 'closed', reason)
   effects.dropAfter(saves?.run.ticks.reverted)
   timers.stop(saves?.head.world !== undefined)
@@ -84,8 +82,7 @@ export function closeRoom(
   return new RoomEnding(remains, copies, isStopping ? STOP_COMMIT_MS : undefined)
 }
 
-/** `returns`: the room comes back, and is disposed again. */
-function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean): void {
+function runLastHooks(parts: ClosingParts, reason: CloseReason): void {
   const { hooks, features, closePolicy, seats, inbox } = parts
   const { saves } = features.services
   const isRefused = saves?.run.state === 'lost'
@@ -98,7 +95,7 @@ function runLastHooks(parts: ClosingParts, reason: CloseReason, returns: boolean
   inbox.clear()
   seats.end(reason, callsRules)
   if (!callsRules || saves?.isWaking === true) return
-  hooks.occasion = returns ? undefined : END_OF_MATCH
+  hooks.occasion = END_OF_MATCH
   hooks.call('onDispose', undefined, (rules, room) => rules.onDispose?.(room))
   hooks.occasion = undefined
 }
@@ -112,7 +109,7 @@ function copiesOf(
   return {
     endOutput,
     endAnswers: (areSaved) => held?.endAnswers(areSaved),
-    heir: () => standby?.afterStop?.heir,
+    heir: () => standby?.heir,
     isCommitted: () => commit.isLogged(recordedTick) && mayAct?.() !== false,
     record(what) {
       try {

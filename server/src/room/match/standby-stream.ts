@@ -45,13 +45,8 @@ export interface StandbyStream {
   readonly mayRest?: boolean
   /** @internal True if no journal or standby gets the records. */
   readonly isUncopied?: boolean
-  /** @internal What happens if the server stops now. */
-  readonly afterStop?: {
-    /** True if the room closes, and yet resumes at the next start. */
-    readonly returns: boolean
-    /** Who finishes the work of an ended match. */
-    readonly heir: 'journal' | 'standbys' | undefined
-  }
+  /** @internal Who finishes the work of an ended match if the server stops now. */
+  readonly heir?: 'journal' | 'standbys' | undefined
   append(record: TickRecord): void
   /**
    * Takes an ordinary tick in place of `append`, so that it needs no record. Only the first `length` bytes of `journal`

@@ -18,7 +18,8 @@ function playing(): RestartRig {
 }
 
 function store({ rooms, server }: RestartedShard): string[] {
-  const ids = [...rooms.closing().keys()]
+  rooms.closing()
+  const ids = [...server.host.rooms.keys()]
   for (const id of ids) server.host.runner.dropRoom(id, UPDATING)
   return ids
 }

@@ -40,7 +40,7 @@ function folders() {
   onTestFinished(() => rmSync(dir, { recursive: true }))
   const [one, two] = [join(dir, 'shard-1'), join(dir, 'shard-2')]
   for (const folder of [one, two]) mkdirSync(folder)
-  return { dir, one, two, open: () => new StoredJournalFiles(one, () => {}, REAL_DISK, true) }
+  return { dir, one, two, open: () => new StoredJournalFiles(one, () => {}, REAL_DISK) }
 }
 
 /** Each copy has a level of its own. */

@@ -57,7 +57,7 @@ function fail(code: string, ...names: string[]): void {
 
 /** Opening the folder again without closing it shows what a crash would leave. */
 function opened(): RestartJournals {
-  const folder = new RestartJournals(dir, (event, message) => notes.push(`${event}: ${message}`), true)
+  const folder = new RestartJournals(dir, (event, message) => notes.push(`${event}: ${message}`))
   folders.push(folder)
   return folder
 }

@@ -9,14 +9,12 @@ import { RestartJournalWriter } from '../../../src/journal/restart-journal-write
 
 const bytesOf = (length: number, first: number) => Uint8Array.from({ length }, (_, at) => first + at)
 
-describe.each([true, false])('a restart file, with isSynced: %s', (isSynced) => {
+describe('a restart file', () => {
   async function begun(level?: Uint8Array) {
     const dir = mkdtempSync(join(tmpdir(), 'journals-'))
     const base = join(dir, 'den')
     const errors: unknown[] = []
-    const writer = new RestartJournalWriter(base, { isSynced, wasSlow: false, slowUntilMs: 0 }, (error) =>
-      errors.push(error),
-    )
+    const writer = new RestartJournalWriter(base, { wasSlow: false, slowUntilMs: 0 }, (error) => errors.push(error))
     onTestFinished(async () => {
       await writer.close()
       rmSync(dir, { recursive: true })
@@ -26,7 +24,7 @@ describe.each([true, false])('a restart file, with isSynced: %s', (isSynced) => 
       expected = [content]
       writer.replace(content, level, () => {})
     }
-    function add(length: number, sessionLength = 0): void {
+    function addTick(length: number, sessionLength = 0): void {
       const [journal, session] = [bytesOf(length + 9, expected.length), bytesOf(sessionLength, 100)]
       writer.add(journal, length, session)
       if (sessionLength > 0) expected.push(packRecords([{ kind: RECORD_SESSION, content: session }]))
@@ -40,7 +38,7 @@ describe.each([true, false])('a restart file, with isSynced: %s', (isSynced) => 
     }
     replace(bytesOf(20, 1))
     await writer.last
-    return { base, errors, writer, replace, add, expectWritten }
+    return { base, errors, writer, replace, addTick, expectWritten }
   }
 
   it.each([
@@ -49,37 +47,37 @@ describe.each([true, false])('a restart file, with isSynced: %s', (isSynced) => 
     ['large sessions', 3, 5, 20_000],
     ['a tick that fits only without the frames of its records', 1, 2_035, 2_036],
   ])('has all that was buffered before the buffer grew for %s', async (_, count, length, sessionLength) => {
-    const { add, expectWritten } = await begun()
-    add(6)
-    for (let n = 0; n < count; n++) add(length, sessionLength)
+    const { addTick, expectWritten } = await begun()
+    addTick(6)
+    for (let n = 0; n < count; n++) addTick(length, sessionLength)
     await expectWritten()
   })
 
   it('has each tick once and in order, although the buffer is reused while writes wait', async () => {
-    const { writer, replace, add, expectWritten } = await begun()
+    const { writer, replace, addTick, expectWritten } = await begun()
     replace(bytesOf(30, 2))
     for (const length of [40, 7, 25]) {
-      add(length)
+      addTick(length)
       writer.flush()
     }
     await expectWritten()
-    add(12)
+    addTick(12)
     await expectWritten()
   })
 
   it('lacks the ticks that were buffered before it was replaced', async () => {
-    const { replace, add, expectWritten } = await begun()
-    add(10)
+    const { replace, addTick, expectWritten } = await begun()
+    addTick(10)
     replace(bytesOf(5, 2))
-    add(11)
+    addTick(11)
     await expectWritten()
   })
 
   it('is not created again for ticks alone', async () => {
-    const { base, errors, writer, add } = await begun()
+    const { base, errors, writer, addTick } = await begun()
     void writer.close()
     writer.queue(() => rmSync(base + ENDING))
-    add(10)
+    addTick(10)
     writer.flush()
     await writer.last
     expect([existsSync(base + ENDING), errors]).toMatchObject([false, [{ code: 'ENOENT' }]])

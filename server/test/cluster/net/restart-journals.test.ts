@@ -346,7 +346,7 @@ describe('journals on disk', () => {
   it('need a folder, and say what is wrong with it', () => {
     const path = join(dir, 'file')
     writeFileSync(path, '')
-    expect(() => new RestartJournals(path, () => {})).toThrow(/cannot be used: EEXIST.*standby\.journalDir/s)
+    expect(() => new RestartJournals(path, () => {})).toThrow(/cannot be used: EEXIST.*matchesDir/s)
   })
 
   it('that cannot be written do not stop a match, and the error is logged once', async () => {
@@ -395,7 +395,7 @@ it.each([
   await first.close()
   let left = renames
   const rename = (from: string, to: string) => (left-- > 0 ? REAL_DISK.rename(from, to) : Promise.resolve())
-  const dying = new RestartJournals(dir, () => {}, false, { disk: { ...REAL_DISK, rename } })
+  const dying = new RestartJournals(dir, () => {}, { disk: { ...REAL_DISK, rename } })
   dying.began('den', EPOCH, withLevel(2))
   await dying.close()
   expect(opened().load('den')?.keyframe).toMatchObject({ tick: kept, level: bytes(kept) })

@@ -25,7 +25,7 @@ function twoShards(syncsAll = true) {
     const [dir, note, state] = [join(root, name), vi.fn(), { id: name, hasLease: true }]
     const disk = { ...REAL_DISK, every: () => () => {} }
     const shard = { id: () => state.id, hasLease: () => state.hasLease }
-    const store = new RestartJournals(dir, note, true, { disk, shard, syncsAll })
+    const store = new RestartJournals(dir, note, { disk, shard, syncsAll })
     const recovery = new StoredRoomRecovery({ store, note, log: note, nowMs: () => 0, host: { openReplica: vi.fn() } })
     return { dir, note, state, disk, store, recovery }
   }
