@@ -41,6 +41,7 @@ export const CLUSTER_EVENTS = {
   'room-goes-on': 'info',
   'room-upgraded': 'info',
   'room-waits': 'warn',
+  'room-displaced': 'warn',
   'room-not-upgraded': 'warn',
   'room-not-kept': 'warn',
   'room-not-moved': 'warn',

@@ -399,7 +399,9 @@ export class RoomRunner {
     )
     room.restore(replica)
     room.start(undefined)
-    return room.close(room.closePolicy.reason ?? GAME_ERROR)
+    const close = () => room.close(room.closePolicy.reason ?? GAME_ERROR)
+    const restoring = room.closePolicy.haveHooksRun ? undefined : room.lifecycle.restoreToEnd()
+    return restoring?.then(close) ?? close()
   }
 
   /** Lets players connect before their room moves here. Without a `replica`, the migration is cancelled. */

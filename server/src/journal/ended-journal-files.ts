@@ -6,13 +6,13 @@
 import { join } from 'node:path'
 import { hashLevel } from '@tickmesh/shared/internal'
 import { describeDiskError } from '../log/disk-error.ts'
+import { withoutEffect } from './edit-journal.ts'
 import { ASIDE, BESIDE, ENDED_LEVEL, ENDING, LEVEL } from './file-names.ts'
 import type { Disk } from './file-system.ts'
 import type { EndedFile, EndedJournal, NoteJournal, StoppedRoom } from './journal-store.ts'
 import { moveJournal } from './move-journal.ts'
 import { endedName, type RoomEpoch } from './owner-epoch.ts'
 import { packStopped, readRestartFile } from './restart-file.ts'
-import { withoutEffect } from './without-effect.ts'
 
 export const ENDED_NAME = /^(.+)\.\d+-\d+-\d+\.ended$/
 

@@ -22,12 +22,14 @@ export const OUTBOX = '.outbox'
 /** With `--shards`, each shard has such a folder in the journal folder. */
 export const SHARD_FOLDER = /^shard-\d+$/
 export const CRASH_COUNTS = 'server'
+export const MATCH_HISTORY = 'match-history.jsonl'
 
 /** Patterns as in `.gitignore`. These names are private wherever they are. */
 export const JOURNAL_FILES = [
   ...[ENDING, BESIDE, ENDING + ASIDE, NEXT_LEVEL, LEVEL + ASIDE, FINISHED].map((ending) => `*${ending}`),
   ...[ENDED, ENDED + ENDED_LEVEL, ENDED + LENT, CRASH, OUTBOX, `${OUTBOX}.new`].map((ending) => `*${ending}`),
   GIVEN_UP_EFFECTS,
+  MATCH_HISTORY,
 ]
 
 /** An author's own files may have these names too. So they are private only beside one of `JOURNAL_FILES`. */

@@ -2,7 +2,7 @@
 import { type IncrementalWork, messageOf } from '@tickmesh/shared/internal'
 import { MAX_STRIKES } from '../host/recovery/unread-copy.ts'
 import type { RoomReplica } from '../room/backup/room-replica.ts'
-import { hasEnded } from '../room/lifecycle/closing-state.ts'
+import { hasEnded, isEndDue } from '../room/lifecycle/closing-state.ts'
 import type { EndedJournal } from './journal-store.ts'
 import { blaming, matchIdIn, type ResumeOptions, replayJournal, replicaStatesOf } from './resume-journal.ts'
 
@@ -10,7 +10,8 @@ import { blaming, matchIdIn, type ResumeOptions, replayJournal, replicaStatesOf 
 export function* finishEndedJournal(options: ResumeOptions, ended: EndedJournal): IncrementalWork<Promise<unknown>> {
   const { id, journal, file } = ended
   try {
-    if (!hasEnded(replicaStatesOf(journal))) throw new Error('it was refused, or a power cut has taken its end')
+    const states = replicaStatesOf(journal)
+    if (!hasEnded(states) && !isEndDue(states)) throw new Error('it was refused, or a power cut has taken its end')
     const replica = yield* replayJournal(options, id, journal)
     const finish = () => options.host.recovery?.finishEnded(id, replica)
     return Promise.resolve(blaming(options.keeping?.crashes, matchIdIn(id, replica), finish)?.then(file?.remove))

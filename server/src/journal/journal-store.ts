@@ -11,6 +11,7 @@ export type NoteJournal = (
   event:
     | `journal-${'damaged' | 'unreadable' | 'failed' | 'replaced' | 'saved' | 'slow'}`
     | 'room-not-restored'
+    | 'room-displaced'
     | 'replay-failed',
   message: string,
 ) => void
@@ -55,6 +56,8 @@ export interface JournalProgress {
   readonly isSuperseded: boolean
   /** Call this when the room stops for a migration. If it stays after all, begin another journal. */
   handOff(): void
+  /** Calls `written` once the file has the state of the room under this owner. Call this when the journal has begun. */
+  whenWritten(written: () => void): void
 }
 
 /** An ended match whose effects or last save may be unfinished. */
@@ -86,6 +89,8 @@ export interface JournalStore {
     put(room: StoppedRoom): boolean
     /** Frees the room id of a stored match that has ended. Undefined if it has no file, or if that fails. */
     retire(room: string): EndedFile | undefined
+    /** Replaces a stored journal by this one, and leaves it to `ended`. Returns false if that fails. */
+    retireAs(room: StoppedRoom): boolean
     /** Takes the journal of the sibling from which the room has migrated. That needs no free space. */
     adoptFromSibling(room: string): void
     /** Reads the journals of this cluster generation that absent siblings have, and that are not known yet. */

@@ -20,6 +20,10 @@ export interface CopyClaim {
   readonly mayBeStale?: boolean | undefined
   /** @internal Its journal is still on the shared disk, where a takeover or the match's end would have removed it. */
   readonly isOwnerless?: boolean | undefined
+  /** @internal The match's public seed, from a shard that keeps a `MatchHistory`. */
+  readonly match?: number | undefined
+  /** @internal With `match`: the copy is a stored journal. */
+  readonly isJournal?: boolean | undefined
 }
 
 /** Returns a negative number if `a` is older than `b`. */

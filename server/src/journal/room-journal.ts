@@ -70,6 +70,7 @@ export class RoomJournal implements JournalProgress {
   readonly #folder: JournalFolderParts
   /** The syncs that wait for a retry. A room has one at a time. */
   readonly #waiting: (() => void)[] = []
+  #onWritten: (() => void) | undefined
   #levelHash: number | undefined
   #isIdle = false
   /** Whether the room has stopped for a migration, and had a file then. */
@@ -113,6 +114,10 @@ export class RoomJournal implements JournalProgress {
   handOff(): void {
     this.#isHandedOff = this.#folder.disk.existsSync(this.path)
     this.#rewriteMs = Number.POSITIVE_INFINITY
+  }
+
+  whenWritten(written: () => void): void {
+    this.#onWritten = written
   }
 
   /** Without the lease, a sibling may have taken the journal. A second file would bring the match back after its end. */
@@ -200,6 +205,8 @@ export class RoomJournal implements JournalProgress {
   }
 
   #replaced(): void {
+    this.#onWritten?.()
+    this.#onWritten = undefined
     // A later keyframe has failed meanwhile, so this file lacks ticks.
     if (this.health === 'failed') return
     this.health = 'saved'

@@ -14,6 +14,7 @@ import type { ReplicaStateTables } from '../room/backup/replica-state-tables.ts'
 import type { Upgraded } from '../room/backup/upgrade-room.ts'
 import { hasEnded } from '../room/lifecycle/closing-state.ts'
 import { chooseCopy } from './choose-copy.ts'
+import { withEndDue, withoutEffect } from './edit-journal.ts'
 import { finishEndedJournal, finishWithoutRules, logUnrestored } from './finish-ended-journal.ts'
 import {
   claimOf,
@@ -25,7 +26,8 @@ import {
 } from './journal-store.ts'
 import { type CopyClaim, endedName } from './owner-epoch.ts'
 import { type ResumeOptions, replayJournal, replicaStatesOf } from './resume-journal.ts'
-import { withoutEffect } from './without-effect.ts'
+
+const DISPLACED = 'The match has ended, because a new one has taken its room while its server was away.'
 
 export interface StoredOptions extends ResumeOptions {
   readonly store?: JournalStore | undefined
@@ -44,7 +46,7 @@ export class RoomsAwaitingResume {
   readonly unfinished = new Map<string, StoppedRoom>()
   readonly #options: StoredOptions
   /** Received ones that the disk has not taken, and whose work has yet to start. */
-  readonly #endedInMemory = new Set<StoppedRoom>()
+  readonly #endedInMemory = new Set<EndedJournal>()
   /** Copies that the disk may lack. Each has been a running room of one server, so `maxRooms` bounds them. */
   readonly #inMemory = new Map<string, StoppedRoom>()
 
@@ -90,7 +92,7 @@ export class RoomsAwaitingResume {
     if (this.unfinished.has(name) || isAmong(this.claims, room)) return
     if (this.#options.store?.files?.ended.put(room) !== true) {
       this.#options.notOnDisk?.(room)
-      this.#endedInMemory.add(room)
+      this.#endedInMemory.add({ ...room, file: undefined })
     }
     this.unfinished.set(name, room)
   }
@@ -152,11 +154,25 @@ export class RoomsAwaitingResume {
     void finishWithoutRules(this.#options, { ...room, file }).then(this.track(room))
   }
 
+  /** Frees the room's id. `finishEnded` then ends the match with its hooks, and so does the next process after a crash. */
+  end(id: string): void {
+    const { store } = this.#options
+    const [before, claim] = [this.load(id), this.claims.find((one) => one.id === id)]
+    if (before === undefined || claim === undefined) return
+    // No hook has been promised anything before the first tick.
+    if (claim.tick === 0) return this.drop(id)
+    const room = { id, epoch: claim.epoch, journal: withEndDue(before, DISPLACED) }
+    this.#inMemory.delete(id)
+    if (store?.files?.retireAs(room) === true) return
+    // On a full disk, the file can only be renamed. After a crash, it would end without its hooks.
+    this.#endedInMemory.add({ ...room, file: store?.files?.retire(id) })
+  }
+
   /** Starts the unfinished work of ended matches that have given up their room ids. Each step computes one tick. */
   *finishEnded(): IncrementalWork {
     for (const ended of this.#options.store?.files?.ended.take() ?? []) yield* this.#finish(ended)
     for (const room of this.#endedInMemory) {
-      yield* this.#finish({ ...room, file: undefined })
+      yield* this.#finish(room)
       this.#endedInMemory.delete(room)
     }
   }

@@ -12,6 +12,8 @@ import { crashReporter } from './crashing-room-reporter.ts'
 import { type Disk, REAL_DISK } from './file-system.ts'
 import { freezeRoom } from './freeze-room-for-shutdown.ts'
 import type { NoteJournal } from './journal-store.ts'
+import type { MatchHistory } from './match-history.ts'
+import { MatchHistoryFile } from './match-history-file.ts'
 import { RestartJournals } from './restart-journals.ts'
 import { hasJournals, siblingsOf } from './shard-folders.ts'
 import { countUnwritten, STOP_MS } from './timeouts.ts'
@@ -42,6 +44,7 @@ export class ShardJournals {
   readonly #host: RoomHost
   readonly #note: NoteJournal
   readonly #crashCountFile: CrashCountFile | undefined
+  readonly #historyFile: MatchHistoryFile | undefined
   readonly #lastWrites: unknown[] = []
   #siblings: Members = []
   #shardId: string | undefined
@@ -64,6 +67,8 @@ export class ShardJournals {
     const syncsAll = isShared && !hasStandbys
     const shard = isShared ? { id: () => this.#shardId, hasLease: host.runner.lease.mayAct } : undefined
     this.store = new RestartJournals(journalDir, note, { disk, shard, syncsAll })
+    // A shared disk has one journal for each room, so none is stale.
+    if (!isShared) this.#historyFile = new MatchHistoryFile(journalDir, disk, note)
     if (disk === REAL_DISK) this.#crashCountFile = new CrashCountFile(journalDir)
     this.crashes ??= this.#crashCountFile?.read(timer, options.codeHash).crashes
     host.runner.recovery?.deploys.deployed(this.#crashCountFile?.deployedMs)
@@ -73,6 +78,10 @@ export class ShardJournals {
       this.#siblings = siblingsOf(journalDir, disk)
         .filter((name) => hasJournals(this.#folderOf(name), disk))
         .map((name) => ({ name }))
+  }
+
+  get history(): MatchHistory | undefined {
+    return this.#historyFile?.history
   }
 
   /** Call this with each membership, before the shard claims its copies. */
@@ -161,7 +170,7 @@ export class ShardJournals {
     const { timer, log } = this.#options
     const untilMs = timer.nowMs() + withinMs
     const unwritten = await countUnwritten(timer, untilMs, this.#lastWrites)
-    await countUnwritten(timer, untilMs, [this.store?.close()])
+    await countUnwritten(timer, untilMs, [this.store?.close().then(() => this.#historyFile?.close())])
     const message = `the last state of ${unwritten} matches is not on disk. They resume from a standby or an older journal, or end.`
     if (unwritten > 0) log({ level: 'error', event: 'matches-stored', message })
     this.crashes?.stop()

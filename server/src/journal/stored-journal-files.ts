@@ -264,6 +264,17 @@ export class StoredJournalFiles {
     return file
   }
 
+  retireAs(room: StoppedRoom): boolean {
+    const { id, epoch, journal } = room
+    const { level } = journal.keyframe
+    const write = () => this.#write(id, ENDING, packStopped(room, level && hashLevel(level)))
+    if (this.rooms.get(id)?.dir !== this.#dir || !this.#attempt(`save ${join(this.#dir, id + ENDING)}`, write))
+      return false
+    if (this.retire(id) === undefined) return false
+    this.ended.find(this.#dir, endedName(id, epoch))
+    return true
+  }
+
   setAside(id: string): string {
     const dir = this.rooms.get(id)?.dir ?? this.#dir
     const path = join(dir, id + ENDING)

@@ -4,6 +4,7 @@
  */
 
 import { type IncrementalWork, messageOf, UpgradeRefusal } from '@tickmesh/shared/internal'
+import { unpackHead } from '../room/backup/keyframe-header.ts'
 import type { ReplicaStateTables } from '../room/backup/replica-state-tables.ts'
 import { RoomReplica } from '../room/backup/room-replica.ts'
 import { EFFECTS } from '../room/effects/replicated-side-effects.ts'
@@ -12,6 +13,7 @@ import { hasEnded } from '../room/lifecycle/closing-state.ts'
 import type { StandbyReplica } from '../room/match/standby-stream.ts'
 import { chooseCopy } from './choose-copy.ts'
 import type { NoteJournal } from './journal-store.ts'
+import type { MatchHistory } from './match-history.ts'
 import { type CopyClaim, compareEpochs, type RoomEpoch } from './owner-epoch.ts'
 import { replicaStatesOf, UnsafeResumeError } from './resume-journal.ts'
 import { RoomsAwaitingResume, type StoredOptions } from './rooms-awaiting-resume.ts'
@@ -23,6 +25,7 @@ const MAX_REPLICAS = 20_000
 
 interface OfferOptions extends Omit<StoredOptions, 'refused'> {
   readonly note: NoteJournal
+  readonly history?: MatchHistory | undefined
   nowMs(): number
 }
 
@@ -79,9 +82,31 @@ export class StoredRoomRecovery {
       else this.#closeReplica(id)
     }
     for (const id of this.#offers.keys()) if (!claims.has(id)) this.#offers.delete(id)
-    return [...claims.values()].flatMap(
-      (claim) => this.#offer(claim, claim.epoch.generation < generation && !this.#replaced.has(claim.id)) ?? [],
-    )
+    return [...claims.values()].flatMap((claim) => {
+      const offer = this.#offer(claim, claim.epoch.generation < generation && !this.#replaced.has(claim.id))
+      return offer === undefined ? [] : { ...offer, ...this.#matchIn(claim.id) }
+    })
+  }
+
+  #matchIn(id: string): Pick<CopyClaim, 'match' | 'isJournal'> {
+    if (this.#options.history === undefined) return {}
+    const replica = this.#replicas.get(id)?.replica
+    if (replica !== undefined) return { match: replica.head.publicSeed >>> 0 }
+    const journal = this.stored.load(id)
+    const head = journal && unpackHead(journal.keyframe.about)
+    return head === undefined ? {} : { match: head.publicSeed >>> 0, isJournal: true }
+  }
+
+  /** Ends the match of the journal with this epoch, because another has had its room's name. Returns its public seed. */
+  displaced(id: string, epoch: RoomEpoch): number | undefined {
+    const offer = this.#offers.get(id)
+    if (offer === undefined || compareEpochs(offer.claim.epoch, epoch) !== 0) return undefined
+    const { match } = this.#matchIn(id)
+    const message = `the saved match in the room "${id}" ends with its hooks, because a new room has taken its name while this shard was away`
+    this.#options.note('room-displaced', message)
+    this.stored.end(id)
+    this.resumed(id)
+    return match
   }
 
   #offer(claim: CopyClaim, isOfEarlierCluster: boolean): CopyClaim | undefined {

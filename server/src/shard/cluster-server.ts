@@ -161,7 +161,8 @@ export class ClusterServer {
       newerShard: () => this.#runtime?.node?.versions.later,
       isOutdated: () => this.#drains !== undefined && this.isLastOfVersion,
     })
-    const finder = new RoomFinder(runtime, this.#earlier, parts.areAllHere)
+    const returnMs = parts.journalDir === undefined ? 0 : returnMsOf(parts.hangMs)
+    const finder = new RoomFinder(runtime, this.#earlier, { returnMs, areAllHere: parts.areAllHere })
     this.#finder = finder
     const hosting = () => this.#rooms?.counts ?? NO_HOSTING
     const release = () => this.#host && releaseReportOf(this.#host)
@@ -361,7 +362,7 @@ export class ClusterServer {
   }
 
   #hostRooms(host: RoomHost, journals: ShardJournals, note: NoteEvent, crashNotices?: CrashNotices): HostedRooms {
-    const { store, crashes } = journals
+    const { store, crashes, history } = journals
     const { onRoomLost } = this.#options
     const { log } = this.#parts
     const ingress = this.#ingress
@@ -390,6 +391,7 @@ export class ClusterServer {
       note,
       log,
       crashNotices,
+      history,
       keeping: { crashes, database: this.#parts.database },
       ...(store && { store }),
       ...(onRoomLost === undefined ? {} : { onLost: (room: string) => this.#reportLostRoom(room, onRoomLost) }),

@@ -7,8 +7,8 @@ import type { PreviousGenerationShards } from '../cluster/membership/previous-ge
 import type { ClusterNode } from '../cluster/node/cluster-node.ts'
 import { type CreateRequest, type LocateAnswer, NOT_IN } from '../core/room-location.ts'
 
-/** When a cluster is started anew, shards that ran in the old one join it within this time. */
-const REWRITE_MS = 10_000
+/** When a cluster is started anew, shards that ran in the old one usually join it within this time. */
+const REJOIN_MS = 10_000
 
 const MAY_RETURN: LocateAnswer = {
   kind: 'unknown',
@@ -28,6 +28,14 @@ interface FinderNode extends Pick<ClusterNode, 'mayAct' | 'view'> {
   readonly versions: Pick<ClusterNode['versions'], 'runsElsewhere' | 'isCurrent'>
 }
 
+interface FinderOptions {
+  /** How long the names of rooms wait for a shard of the earlier cluster, because it may have their journals. */
+  readonly returnMs?: number
+  /** True if it is known that no further shard can bring a match back. */
+  readonly areAllHere?: (() => boolean) | undefined
+  readonly nowMs?: () => number
+}
+
 type Ask = (node: FinderNode, nowMs: number, done: (answer: LocateAnswer) => void) => void
 
 export class RoomFinder implements RoomSource {
@@ -35,22 +43,25 @@ export class RoomFinder implements RoomSource {
   isStopping = false
   readonly #runtime: () => FinderRuntime | undefined
   readonly #earlier: PreviousGenerationShards
-  /** True if it is known that no further shard can bring a match back. */
-  readonly #areAllHere: () => boolean
+  readonly #options: FinderOptions
   /** Callbacks of requests that are not answered yet. */
   readonly #waiting = new Set<(answer: LocateAnswer) => void>()
   /** When this shard installed its first membership of the present generation. */
   #joinedMs = Number.NEGATIVE_INFINITY
 
   /** `runtime` returns undefined until this server has opened its cluster port. */
-  constructor(runtime: () => FinderRuntime | undefined, earlier: PreviousGenerationShards, areAllHere = () => false) {
-    this.#areAllHere = areAllHere
+  constructor(
+    runtime: () => FinderRuntime | undefined,
+    earlier: PreviousGenerationShards,
+    options: FinderOptions = {},
+  ) {
+    this.#options = options
     this.#runtime = runtime
     this.#earlier = earlier
   }
 
   mayAct(): boolean {
-    return this.#runtime()?.node?.mayAct(performance.now()) === true
+    return this.#runtime()?.node?.mayAct(this.#nowMs) === true
   }
 
   async locate(id: string): Promise<LocateAnswer> {
@@ -77,12 +88,12 @@ export class RoomFinder implements RoomSource {
   }
 
   isAnewSince(generation: number): boolean {
-    return (this.#runtime()?.node?.view?.generation ?? 0) > generation && this.#isAnew
+    return (this.#runtime()?.node?.view?.generation ?? 0) > generation && this.#isAnewWithin(REJOIN_MS)
   }
 
   /** Call this when this shard has joined the cluster. */
   joined(): void {
-    this.#joinedMs = performance.now()
+    this.#joinedMs = this.#nowMs
   }
 
   /** Call this when this shard has left the cluster. Answers all open requests. */
@@ -90,14 +101,19 @@ export class RoomFinder implements RoomSource {
     for (const done of this.#waiting) done(LEFT_CLUSTER)
   }
 
-  get #isAnew(): boolean {
-    return performance.now() - this.#joinedMs < REWRITE_MS && !this.#areAllHere()
+  get #nowMs(): number {
+    return this.#options.nowMs?.() ?? performance.now()
+  }
+
+  #isAnewWithin(ms: number): boolean {
+    return this.#nowMs - this.#joinedMs < ms && this.#options.areAllHere?.() !== true
   }
 
   /** Whether a shard that has not joined the new cluster yet may bring back a match of the earlier one. */
   #mayReturn(): boolean {
     const membership = this.#runtime()?.node?.view
-    return this.#isAnew && membership !== undefined && this.#earlier.areMissing(membership)
+    const waitMs = Math.max(REJOIN_MS, this.#options.returnMs ?? 0)
+    return this.#isAnewWithin(waitMs) && membership !== undefined && this.#earlier.areMissing(membership)
   }
 
   #ask(ask: Ask): Promise<LocateAnswer> {

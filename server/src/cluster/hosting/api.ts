@@ -8,6 +8,7 @@ import type { ServerRoom } from '../../features/server-room.ts'
 import type { Crash } from '../../host/recovery/recovery-states.ts'
 import type { RoomCopies } from '../../host/restart-persistence-api.ts'
 import type { JournalStore } from '../../journal/journal-store.ts'
+import type { MatchHistory } from '../../journal/match-history.ts'
 import type { ResumeOptions } from '../../journal/resume-journal.ts'
 import type { LobbyApi } from '../../lobby/state/lobby-api.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
@@ -15,6 +16,7 @@ import type { Keyframe, StandbyStream } from '../../room/match/standby-stream.ts
 import type { Headroom } from '../../tick/headroom.ts'
 import type { MigrationCallbacks } from '../migration/migration-api.ts'
 import type { OwnershipCallbacks } from '../ownership/api.ts'
+import type { Ownership } from '../ownership/ownership.ts'
 import type { CrashNotices } from '../standby/crash-notices.ts'
 import type { StandbyApi } from '../standby/standby.ts'
 import type { StandbyCallbacks } from '../standby/standby-api.ts'
@@ -66,6 +68,7 @@ export interface ShardCallbacks extends OwnershipCallbacks, StandbyCallbacks, Mi
 export interface HostingNode {
   readonly lobby: LobbyApi
   readonly standby: StandbyApi
+  readonly rooms: Pick<Ownership, 'resumed'>
   readonly view: Membership | undefined
 }
 
@@ -89,6 +92,8 @@ export interface HostingOptions extends ResumeOptions {
   readonly note: NoteEvent
   /** Writes journals to disk, so that rooms can resume after all shards were restarted. */
   readonly store?: JournalStore
+  /** @internal Set if the journals are on a disk that no other shard reads. */
+  readonly history?: MatchHistory | undefined
   /** Called when a room starts to run here. Players who wait for it can join now. */
   readonly onOpened?: (room: string) => void
   /** Called on the room's coordinator when a room was lost together with all its standbys. */

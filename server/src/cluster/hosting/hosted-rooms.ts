@@ -109,7 +109,7 @@ function ownershipCallbacks(
   options: HostingOptions,
   running: RunningRooms,
   takeovers: RoomTakeovers,
-  recovery: Pick<StoredRoomRecovery, 'withdraw' | 'continued' | 'outdated'>,
+  recovery: Pick<StoredRoomRecovery, 'withdraw' | 'continued' | 'outdated' | 'displaced'>,
 ) {
   const { host } = options
   return {
@@ -129,6 +129,12 @@ function ownershipCallbacks(
     isFull: (shardId) => takeovers.isFull(shardId),
     prepare: (id, maxMs) => takeovers.prepare(id, maxMs),
     takeOver: (id, epoch) => takeovers.takeOver(id, epoch),
+    history: options.history,
+    matchOf: (id) => options.history && running.matchOf(id),
+    displaced: (id, epoch, next) => {
+      const match = running.isClosing ? undefined : recovery.displaced(id, epoch)
+      if (match !== undefined) running.noteResumed({ id, epoch: next, match }, true)
+    },
     holds: () => takeovers.holds(),
     lost: (id) => takeovers.lost(id),
     continued: (id) => recovery.continued(id),

@@ -26,7 +26,7 @@ interface TakenCopy {
   readonly inherits: boolean
 }
 
-type Running = Pick<RunningRooms, 'entries' | 'isClosing' | 'epochOf' | 'restore' | 'resumeStopped'>
+type Running = Pick<RunningRooms, 'entries' | 'isClosing' | 'epochOf' | 'matchOf' | 'restore' | 'resumeStopped'>
 
 export class RoomTakeovers {
   readonly counts: { -readonly [K in keyof HostingCounts]: HostingCounts[K] } = { ...NO_HOSTING }
@@ -100,12 +100,17 @@ export class RoomTakeovers {
     if (membership !== undefined && !this.#running.isClosing)
       for (const claim of this.#recovery.claims(membership.generation)) claims.set(claim.id, claim)
     for (const claim of standby?.held.values() ?? [])
-      if (claim.isHolder && this.#bestCopy(claim.id) === 'standby') claims.set(claim.id, claim)
+      if (claim.isHolder && this.#bestCopy(claim.id) === 'standby') claims.set(claim.id, this.#withMatch(claim))
     for (const id of this.#running.entries.keys()) {
       const claim = this.#stoppedClaim(id)
       if (claim !== undefined && (!claims.has(id) || this.#bestCopy(id) === 'stopped')) claims.set(id, claim)
     }
     return [...claims.values()]
+  }
+
+  #withMatch({ id, epoch, tick }: CopyClaim): CopyClaim {
+    const replica = this.#options.history && this.#node?.standby.replicaOf(id)
+    return { id, epoch, tick, match: replica instanceof RoomReplica ? replica.head.publicSeed >>> 0 : undefined }
   }
 
   lost(id: string): void {
@@ -120,7 +125,12 @@ export class RoomTakeovers {
   #stoppedClaim(id: string): CopyClaim | undefined {
     const hosted = this.#running.entries.get(id)
     if (hosted?.stoppedAfter === undefined || hosted.stream.journal?.isSuperseded === true) return undefined
-    return { id, epoch: hosted.epoch, tick: hosted.stoppedAfter }
+    return {
+      id,
+      epoch: hosted.epoch,
+      tick: hosted.stoppedAfter,
+      match: this.#options.history && this.#running.matchOf(id),
+    }
   }
 
   /** Which of this shard's copies would resume. `stopped` is the room itself, stopped for a migration. */

@@ -3,6 +3,7 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
 import type { RoomEpoch } from '../../core/membership.ts'
+import type { MatchFact } from '../../journal/match-history.ts'
 import { NOT_YET, RoomStandbyStream } from '../../journal/standby-stream.ts'
 import type { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
 import { ListingPublisher } from '../../lobby/state/listing-publisher.ts'
@@ -64,6 +65,18 @@ export class RunningRooms {
     return hosted?.stoppedAfter === undefined ? hosted?.epoch : undefined
   }
 
+  /** The public seed of the match in a room that runs here, has ended here, or was stopped here for a migration. */
+  matchOf(id: string): number | undefined {
+    const seed = this.#rooms.get(id)?.stream.room?.match.seeds.publicSeed
+    return seed === undefined ? undefined : seed >>> 0
+  }
+
+  /** Records that the journals of earlier owners are stale. Otherwise other shards learn it with the next claims. */
+  noteResumed(fact: MatchFact & { readonly match: number }, tellsAll: boolean): void {
+    this.#options.history?.add(fact)
+    if (tellsAll) this.#node?.rooms.resumed(fact.id, fact.epoch, fact.match, this.#options.nowMs())
+  }
+
   /**
    * A room has ended. It keeps its standbys until the game has finished its work. If they die with this shard,
    * its journal counts only if the cluster misses the room. So such a room stays in the lobby, hidden.
@@ -107,12 +120,22 @@ export class RunningRooms {
     this.close(id, 'lost-ownership')
     const { created } = replica.head
     const more = { created, ...how }
-    return this.start(
+    const isStarted = this.start(
       id,
       epoch,
       (about) => this.#options.host.restoreRoom(id, { ...about, ...more }, replica, late),
       inherits,
     )
+    // After a live migration, the last owner deletes its journal, or else its removal sends the claims.
+    if (isStarted) this.#noteWhenWritten(id, epoch, late === undefined)
+    return isStarted
+  }
+
+  /** Until this owner's journal has the match, that of the last owner may be the only one. */
+  #noteWhenWritten(id: string, epoch: RoomEpoch, tellsAll: boolean): void {
+    const [journal, match] = [this.#rooms.get(id)?.stream.journal, this.matchOf(id)]
+    if (this.#options.history === undefined || match === undefined) return
+    journal?.whenWritten(() => this.noteResumed({ id, epoch, match }, tellsAll))
   }
 
   start(
@@ -158,6 +181,7 @@ export class RunningRooms {
     hosted.stoppedAfter = undefined
     hosted.stream.standbyTick = NOT_YET
     if (store !== undefined) hosted.stream.writeTo(store, id, epoch)
+    this.#noteWhenWritten(id, epoch, true)
     room.lifecycle.stay(epochTriple(epoch))
     this.#node?.standby.unprotect(id, 'moved', nowMs())
     this.#node?.standby.protect(id, epoch, hosted.stream, nowMs())

@@ -81,6 +81,9 @@ export function listingCallbacks(
     prepare: (id, maxMs) => host.prepare?.(id, maxMs) !== false,
     continued: (id) => host.continued?.(id),
     outdated: (id, epoch) => host.outdated?.(id, epoch),
+    history: host.history,
+    matchOf: (id) => host.matchOf?.(id),
+    displaced: (...given) => host.displaced?.(...given),
     holds: () => host.holds(),
     findLateCopies: (...asked) => host.findLateCopies?.(...asked) ?? [],
     lost: (id, epoch) => {

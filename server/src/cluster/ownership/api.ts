@@ -5,6 +5,7 @@
 
 import type { RoomEpoch } from '../../core/membership.ts'
 import type { ShardId } from '../../core/shard-id.ts'
+import type { MatchHistory } from '../../journal/match-history.ts'
 import type { CopyClaim } from '../../journal/owner-epoch.ts'
 
 export type { CopyClaim }
@@ -30,6 +31,12 @@ export interface OwnershipCallbacks {
   continued?(id: string): void
   /** @internal This shard's copies of a room up to this epoch are out of date. */
   outdated?(id: string, epoch: RoomEpoch): void
+  /** @internal Set if this shard keeps journals on a disk of its own. */
+  readonly history?: MatchHistory | undefined
+  /** @internal With `history`: the public seed of the match in a room that runs here. */
+  matchOf?(id: string): number | undefined
+  /** @internal Another match has had the room's name. This shard ends the match of its journal with this epoch, under `next`. */
+  displaced?(id: string, epoch: RoomEpoch, next: RoomEpoch): void
   /** The rooms that this shard does not run, but could resume, for example because it is their standby. */
   holds(): Iterable<CopyClaim>
   /** @internal Finds copies that removed shards have written until their leases ended. `holds` then has those it can resume. */

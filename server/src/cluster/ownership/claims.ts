@@ -14,13 +14,16 @@ import { CHUNK_ROOMS, type RoomMessageBody } from './messages.ts'
 const WINDOW = 8
 
 /** Keys on the wire: `rooms` run on the sender, `held` are its copies, `gone` are ownerless, and `over` have ended. */
-export type ClaimChunk = Pick<Extract<RoomMessageBody, { readonly t: 'claims' }>, 'rooms' | 'held' | 'gone' | 'over'>
+export type ClaimChunk = Pick<
+  Extract<RoomMessageBody, { readonly t: 'claims' }>,
+  'rooms' | 'held' | 'gone' | 'over' | 'history'
+>
 
 /** A report to which rooms can be added. */
-type GrowingClaims = { readonly [List in keyof ClaimChunk]: ClaimChunk[List][number][] }
+type GrowingClaims = { readonly [List in keyof ClaimChunk]: NonNullable<ClaimChunk[List]>[number][] }
 
-export function noClaims(): GrowingClaims {
-  return { rooms: [], held: [], gone: [], over: [] }
+export function noClaims(hasHistory = false): GrowingClaims {
+  return { rooms: [], held: [], gone: [], over: [], ...(hasHistory && { history: [] }) }
 }
 
 interface Report {
@@ -96,13 +99,15 @@ export class OutgoingClaims {
 
 /** Splits a report into parts. An empty report is one empty part. */
 function chunksOf(claims: ClaimChunk): ClaimChunk[] {
-  const { rooms, held: copies, gone, over } = claims
-  if (rooms.length + copies.length + gone.length + over.length <= CHUNK_ROOMS) return [claims]
+  const { rooms, held: copies, gone, over, history = [] } = claims
+  if (rooms.length + copies.length + gone.length + over.length + history.length <= CHUNK_ROOMS) return [claims]
+  const none = noClaims(claims.history !== undefined)
   return [
-    ...parts(rooms).map((part) => ({ ...noClaims(), rooms: part })),
-    ...parts(copies).map((part) => ({ ...noClaims(), held: part })),
-    ...parts(gone).map((part) => ({ ...noClaims(), gone: part })),
-    ...parts(over).map((part) => ({ ...noClaims(), over: part })),
+    ...parts(rooms).map((part) => ({ ...none, rooms: part })),
+    ...parts(copies).map((part) => ({ ...none, held: part })),
+    ...parts(gone).map((part) => ({ ...none, gone: part })),
+    ...parts(over).map((part) => ({ ...none, over: part })),
+    ...parts(history).map((part) => ({ ...none, history: part })),
   ]
 }
 

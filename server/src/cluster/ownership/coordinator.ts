@@ -9,6 +9,7 @@ import type { ShardId } from '../../core/shard-id.ts'
 import type { ClaimChunk } from './claims.ts'
 import type { InstalledMembership, OwnershipContext } from './context.ts'
 import { CoordinatorRoomTable } from './coordinator-room-table.ts'
+import { LateJournals } from './late-journals.ts'
 import type { CoordinatorAnswer, RoomClaim } from './messages.ts'
 import { BEING_TAKEN_OVER, OwnerAssignment } from './owner-assignment.ts'
 import { whyUndecided } from './ownership-rules.ts'
@@ -21,6 +22,7 @@ export class Coordinator {
   readonly rooms: CoordinatorRoomTable
   readonly assignment: OwnerAssignment
   readonly reassignment: Reassignment
+  readonly lateJournals: LateJournals
   readonly #failover: RoomFailover
   readonly #superseded: SupersededOwners
   readonly #context: OwnershipContext
@@ -38,6 +40,7 @@ export class Coordinator {
     this.rooms = new CoordinatorRoomTable(context, installed, before?.rooms)
     this.#superseded = new SupersededOwners(context.send)
     this.assignment = new OwnerAssignment(context, this.rooms, owner, {
+      creating: (id) => this.lateJournals.nameTaken(id),
       postponed: (id, left, nowMs) => this.#failover.postponed(id, left, nowMs),
       lost: (id, newest, nowMs) => {
         this.rooms.ownerless.add(id, newest)
@@ -47,7 +50,8 @@ export class Coordinator {
       },
     })
     this.reassignment = new Reassignment(context, this.rooms, () => this.assignment.nextEpoch())
-    this.#failover = new RoomFailover(context, this.rooms, this.#superseded, this.assignment)
+    this.lateJournals = new LateJournals(context, this.rooms, () => this.assignment.nextEpoch())
+    this.#failover = new RoomFailover(context, this.rooms, this.#superseded, this.assignment, this.lateJournals)
   }
 
   get nextMs(): number {
@@ -57,11 +61,13 @@ export class Coordinator {
   onClaims(
     from: ShardId,
     part: { readonly chunk: number; readonly chunks: number },
-    { rooms, held: copies, gone, over: ended }: ClaimChunk,
+    chunk: ClaimChunk,
     nowMs: number,
   ): void {
     const { claims, ownerless, locations } = this.rooms
+    const { rooms, held: copies, gone, over: ended } = chunk
     if (!claims.received(from, part.chunk, part.chunks)) return
+    this.lateJournals.onClaims(from, chunk)
     for (const { id, epoch } of rooms)
       if (this.rooms.coordinates(id) && this.rooms.isPlausibleEpoch(epoch) && !claims.hasEnded(from, id))
         this.#resolveClaim(from, id, epoch, nowMs)

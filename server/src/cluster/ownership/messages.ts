@@ -17,6 +17,7 @@ import {
 } from '@tickmesh/shared/internal'
 import type { MembershipId } from '../../core/membership-id.ts'
 import { COUNT, EPOCH, ROOM_ID, readerWithMembership, SHARD_ID, text } from '../../core/message-field-validators.ts'
+import { MATCH_FACT } from '../../journal/match-history.ts'
 import type { CopyClaim } from './api.ts'
 
 export type RoomClaim = Validated<typeof CLAIMS>[number]
@@ -45,18 +46,27 @@ const BODY = kindsOf('t', {
   /**
    * A member's report to a coordinator after the membership has changed. It lists the rooms that the member runs
    * (`rooms`), those of which it has copies (`held`), those whose owner was removed (`gone`), and those that have ended
-   * (`over`). A long report is sent in parts. `chunk` is the index of this part, from 0.
+   * (`over`). A long report is sent in parts. `chunk` is the index of this part, from 0. Only a member with a
+   * `history` names matches, and gets the messages `displaced` and `resumed`.
    */
   claims: {
     chunk: COUNT,
     chunks: COUNT,
-    rooms: CLAIMS,
+    rooms: listOf(MATCH_FACT, CHUNK_ROOMS),
     held: listOf(
-      record<CopyClaim>({ ...CLAIM, tick: COUNT, mayBeStale: optional(flag), isOwnerless: optional(flag) }),
+      record<CopyClaim>({
+        ...CLAIM,
+        tick: COUNT,
+        mayBeStale: optional(flag),
+        isOwnerless: optional(flag),
+        match: optional(COUNT),
+        isJournal: optional(flag),
+      }),
       CHUNK_ROOMS,
     ),
     gone: CLAIMS,
     over: CLAIMS,
+    history: optional(listOf(MATCH_FACT, CHUNK_ROOMS)),
   },
   claimed: { chunk: COUNT },
   /** To an owner: close the room, because its epoch is not the latest. `epoch` is the later one. */
@@ -104,6 +114,10 @@ const BODY = kindsOf('t', {
   over: { ...CLAIM, hasEnded: optional(flag) },
   /** From a coordinator, to a shard with a copy: the shard `owner` has taken over the room. */
   taken: { owner: SHARD_ID, ...CLAIM },
+  /** From a coordinator: another match has had the room's name. End the match of this journal, as its owner with epoch `next`. */
+  displaced: { ...CLAIM, next: EPOCH },
+  /** From a new owner to all: its journal has the match. This counts under any membership. */
+  resumed: { ...CLAIM, match: COUNT },
 })
 
 /** Returns undefined for anything that is not a valid message, such as one from an incompatible version. */

@@ -52,6 +52,8 @@ interface PendingAssignment {
 }
 
 export interface AssignmentEvents {
+  /** A new room is about to get this id. */
+  creating(id: string): void
   /** No shard can be asked to resume the room now. `left`: the shards with a copy that were not asked yet. */
   postponed(id: string, left: readonly StandbyCandidate[], nowMs: number): void
   /** All shards with a copy have refused to resume the room. `newest`: the greatest epoch of these copies. */
@@ -175,6 +177,7 @@ export class OwnerAssignment {
   }
 
   #open(room: PendingAssignment['room'], waiter: Waiter, nowMs: number): void {
+    this.#events.creating(room.id)
     const pending = this.#begin(room, undefined)
     pending.waiters = [waiter]
     const { callbacks } = this.#context

@@ -20,6 +20,10 @@ export class OwnerlessRooms {
     return this.#epochs.has(id)
   }
 
+  epochOf(id: string): RoomEpoch | undefined {
+    return this.#epochs.get(id)
+  }
+
   /** Whether the room is ownerless, and has had no owner since the one with this epoch. */
   isOwnerlessSince(id: string, epoch: RoomEpoch): boolean {
     const last = this.#epochs.get(id)

@@ -31,6 +31,10 @@ export interface StandbyCandidate {
   readonly mayBeStale?: boolean | undefined
   /** @internal */
   readonly isOwnerless?: boolean | undefined
+  /** @internal */
+  readonly match?: number | undefined
+  /** @internal */
+  readonly isJournal?: boolean | undefined
 }
 
 /**

@@ -205,6 +205,12 @@ export class Ownership implements Protocol<RoomMessage> {
     this.#owner.ended(id, nowMs)
   }
 
+  /** This shard's journal has a match that it has resumed under this epoch. Tells the others, whose journals are stale now. */
+  resumed(id: string, epoch: RoomEpoch, match: number, nowMs: number): void {
+    for (const to of this.#coordinator?.lateJournals.historians ?? [])
+      if (to !== this.#context.shardId) this.#send(to, { t: 'resumed', id, epoch, match }, nowMs)
+  }
+
   /**
    * Asks the coordinator for the epoch with which the shard `to` may run the room. This is needed to
    * move a room, or to resume it here after a failed migration. The callback is called once. It gets undefined if there
@@ -262,7 +268,8 @@ export class Ownership implements Protocol<RoomMessage> {
     if (installed === undefined || compareMemberships(message.view, installed.membership) > 0)
       this.#earlyClaims.keep(from, message)
     if (installed === undefined || !installed.shardIds.has(from)) return
-    if (!this.#context.rules.acceptsMembership(idOf(installed.membership), message.view)) return
+    const isAccepted = this.#context.rules.acceptsMembership(idOf(installed.membership), message.view)
+    if (!isAccepted && message.t !== 'resumed') return
     this.#receive(from, message, nowMs)
     this.#coordinator?.recoverRooms(nowMs)
   }
@@ -318,19 +325,27 @@ export class Ownership implements Protocol<RoomMessage> {
         return this.#context.onRoomEnded(message.id, message.epoch)
       case 'taken':
         return this.#owner.onTakenOver(message.id, message.owner, message.epoch)
+      case 'displaced':
+        return this.#context.callbacks.displaced?.(message.id, message.epoch, message.next)
+      case 'resumed':
+        return this.#context.callbacks.history?.add({ id: message.id, epoch: message.epoch, match: message.match })
     }
   }
 
   /**
    * Reports to each coordinator the rooms that it coordinates: those that this shard runs, those of which it has
-   * copies, those that have lost their owners, and those that have ended.
+   * copies, those that have lost their owners, those that have ended, and their history.
    */
   #sendClaims({ ring, shardIds }: InstalledMembership, coordinator: Coordinator, nowMs: number): void {
     const { shardId: self, ended, callbacks } = this.#context
-    const claims = new Map([...shardIds].map((shardId) => [shardId, noClaims()]))
+    const { history } = callbacks
+    const claims = new Map([...shardIds].map((shardId) => [shardId, noClaims(history !== undefined)]))
     const claimsFor = (id: string) => claims.get(ring.coordinatorOf(id))
-    for (const claim of this.#owner.claims()) claimsFor(claim.id)?.rooms.push(claim)
-    for (const { id, epoch, tick, mayBeStale, isOwnerless } of callbacks.holds()) {
+    for (const claim of this.#owner.claims()) {
+      const match = callbacks.matchOf?.(claim.id)
+      claimsFor(claim.id)?.rooms.push({ ...claim, ...(match !== undefined && { match }) })
+    }
+    for (const { id, epoch, tick, mayBeStale, isOwnerless, match, isJournal } of callbacks.holds()) {
       if (this.#owner.owned.has(id)) continue
       claimsFor(id)?.held.push({
         id,
@@ -338,6 +353,8 @@ export class Ownership implements Protocol<RoomMessage> {
         tick,
         ...(mayBeStale && { mayBeStale }),
         ...(isOwnerless && { isOwnerless }),
+        ...(match !== undefined && { match }),
+        ...(isJournal && { isJournal }),
       })
       // The lobby may never have listed the room.
       if (isOwnerless) coordinator.rooms.markOwnerless(id, epoch)
@@ -345,6 +362,7 @@ export class Ownership implements Protocol<RoomMessage> {
     for (const claim of coordinator.rooms.ownerless.claims())
       if (!coordinator.rooms.coordinates(claim.id)) claimsFor(claim.id)?.gone.push(claim)
     for (const claim of ended.recent(nowMs)) claimsFor(claim.id)?.over.push(claim)
+    for (const fact of history?.facts ?? []) claimsFor(fact.id)?.history?.push(fact)
     coordinator.onClaims(self, { chunk: 0, chunks: 1 }, claims.get(self) ?? noClaims(), nowMs)
     claims.delete(self)
     this.#outgoingClaims = new OutgoingClaims(this.#context.send, claims)
@@ -374,6 +392,16 @@ function isUnknownToCoordinator(id: string, before: InstalledMembership, now: In
 }
 
 /** Messages that can be too long for a datagram are sent by stream, and so are those that are never repeated. */
+const BY_STREAM: ReadonlySet<RoomMessageBody['t']> = new Set([
+  'claims',
+  'make',
+  'open',
+  'over',
+  'taken',
+  'displaced',
+  'resumed',
+])
+
 function laneOf({ t }: RoomMessageBody): PeerLane {
-  return t === 'claims' || t === 'make' || t === 'open' || t === 'over' || t === 'taken' ? 'stream' : 'datagram'
+  return BY_STREAM.has(t) ? 'stream' : 'datagram'
 }

@@ -8,6 +8,7 @@ import type { ShardId } from '../../core/shard-id.ts'
 import type { CopyClaim } from './api.ts'
 import { LEASE_CHECK_MS, type OwnershipContext } from './context.ts'
 import type { CoordinatorRoomTable } from './coordinator-room-table.ts'
+import type { LateJournals } from './late-journals.ts'
 import type { OwnerAssignment } from './owner-assignment.ts'
 import type { CoordinatorKnowledge, StandbyCandidate } from './ownership-rules.ts'
 import type { SupersededOwners } from './superseded-owners.ts'
@@ -17,6 +18,7 @@ export class RoomFailover {
   readonly #rooms: CoordinatorRoomTable
   readonly #superseded: SupersededOwners
   readonly #assignment: OwnerAssignment
+  readonly #lateJournals: LateJournals
   /** Rooms that may need a new owner, with the shards that have copies of them. */
   readonly #copies = new Map<string, readonly StandbyCandidate[]>()
   /** When to try again to check all rooms. Undefined: nothing has changed since the last check. */
@@ -28,7 +30,9 @@ export class RoomFailover {
     rooms: CoordinatorRoomTable,
     superseded: SupersededOwners,
     assignment: OwnerAssignment,
+    lateJournals: LateJournals,
   ) {
+    this.#lateJournals = lateJournals
     this.#context = context
     this.#rooms = rooms
     this.#superseded = superseded
@@ -100,9 +104,10 @@ export class RoomFailover {
     return true
   }
 
-  #recoverRoom(id: string, claimedCopies: readonly StandbyCandidate[], nowMs: number): void {
+  #recoverRoom(id: string, claimed: readonly StandbyCandidate[], nowMs: number): void {
     const { rules } = this.#context
     if (this.#superseded.has(id)) return
+    const claimedCopies = this.#lateJournals.settle(id, claimed, nowMs)
     // A returning shard's copy could revive a room that has ended. So it counts only if the room is recorded as ownerless.
     // A journal on a shared disk may also be that of a later owner, which died before it could write its epoch.
     const { ownerless } = this.#rooms

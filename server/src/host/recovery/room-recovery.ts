@@ -42,7 +42,7 @@ export interface RecoveryHost {
   /** Returns undefined if that fails, and the match is lost. */
   replace(room: ServerRoom, replica: RoomReplica): ServerRoom | undefined
   /** Restores and closes an ended match, while another room may have its id. */
-  closeUnregistered(id: string, replica: RoomReplica): PendingRoomWork
+  closeUnregistered(id: string, replica: RoomReplica): PendingRoomWork | Promise<PendingRoomWork>
 }
 
 /** A part of `HostOptions`, which pure code cannot import. */
@@ -132,9 +132,12 @@ export class RoomRecovery {
       copy instanceof RoomReplica
         ? this.#host.closeUnregistered(id, copy)
         : endWithoutWorld(copy, { id, games, effectKeys, saves, timer, caller, log: this.#log })
-    work.ending?.comesFromJournal()
-    unfinished.add(work)
-    return work.ending?.whenFinished
+    const finish = (closed: Awaited<typeof work>) => {
+      closed.ending?.comesFromJournal()
+      unfinished.add(closed)
+      return closed.ending?.whenFinished
+    }
+    return work instanceof Promise ? work.then(finish) : finish(work)
   }
 
   get effectKeys(): EffectDispatcher {

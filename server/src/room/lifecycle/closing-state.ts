@@ -38,6 +38,11 @@ export function hasEnded(copy: Rows): boolean {
   return copy.rowsOf(CLOSING).some(({ stage }) => stage === 'ended' || stage === 'reverted')
 }
 
+/** Whether the copy's match has run its last tick, and its last hooks are next. */
+export function isEndDue(copy: Rows): boolean {
+  return copy.rowsOf(CLOSING).some(({ stage }) => stage === 'due')
+}
+
 /** Call this after a copy has applied a tick. Releases up to 0.6.0 recorded no tick after the last hooks. */
 export function markEndOfTick(copy: Rows): void {
   for (const row of copy.rowsOf(CLOSING)) row.stage ??= 'unrecorded'

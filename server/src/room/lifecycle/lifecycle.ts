@@ -14,6 +14,7 @@
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { type EpochTriple, hashTick } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
+import { failureLine } from '../../log/game-error-log-line.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { InputPacketQueue } from '../inputs/input-packet-queue.ts'
 import type { Match } from '../match/match.ts'
@@ -159,6 +160,26 @@ export class Lifecycle {
     // If the first tick has to wait, copies for standbys must name the tick that they contain.
     if (isThenable(result)) match.tick = lastTick
     this.prepare(result, 'onRestore')
+  }
+
+  /**
+   * Calls `onRestore` in a room that ends without a tick. Returns a promise if that is `async`. Whether it fails or takes
+   * too long, the last hooks follow.
+   */
+  restoreToEnd(): Promise<unknown> | undefined {
+    const { id, timer, log } = this.options
+    const failed = (error: unknown) =>
+      log(failureLine('hook-failed', 'rules.onRestore failed in a match that ends. The cause', error, { room: id }))
+    try {
+      const result = this.parts.lifecycleHooks.onRestore()
+      if (!isThenable(result)) return undefined
+      return new Promise((resolve, reject) => {
+        const cancel = timer?.wakeAt(timer.nowMs() + MAX_PREPARATION_MS, () => reject(tooSlow('onRestore')))
+        this.parts.hooks.count(result).finally(cancel).then(resolve, reject)
+      }).catch(failed)
+    } catch (error) {
+      return void failed(error)
+    }
   }
 
   /** `result` is what the function `rules[name]` returned. */
