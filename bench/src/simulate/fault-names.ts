@@ -13,6 +13,8 @@
  * - `restart-all`: all shards restart at once.
  * - `crash-loop`, `power-cut`, `disk`: all servers crash six times in a row; their disk loses recent writes; it is slow,
  *   hung or full. Only servers with `keepMatches` have these.
+ * - `late-boot`: a match's owner crashes with its standbys, or with all shards, and needs up to 40 s to start. Only shards with
+ *   a disk each have this.
  *
  * Some seeds have only `move`, `duplicate`, `reorder` and `wall`, which no player may notice. Every seventh has only
  * `slow`, and then no shard may be removed.
@@ -40,6 +42,7 @@ export const FAULTS = [
   'crash-loop',
   'power-cut',
   'disk',
+  'late-boot',
 ] as const
 
 export type FaultName = (typeof FAULTS)[number]

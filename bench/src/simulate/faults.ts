@@ -9,7 +9,7 @@ import type { VirtualScheduler } from '@tickmesh/shared/internal'
 import { LAN, type SimulatedNetwork } from '../../../shared/test/network/simulated-network.ts'
 import { hasCrashLoops, hasRestores } from './disk-faults.ts'
 import { FAULTS, type FaultName } from './fault-names.ts'
-import type { FeatureName } from './game/feature-names.ts'
+import { type FeatureName, hasOwnDisks } from './game/feature-names.ts'
 import type { Machine } from './machine.ts'
 import type { GameplayApi } from './play/gameplay-api.ts'
 import { STEPS, StepFaults, type StepGround, type StepWhat, stepName, UPGRADE_STEPS } from './step-faults.ts'
@@ -57,6 +57,7 @@ const OFTEN: ReadonlySet<FaultName> = new Set([
   'move',
   'power-cut',
   'disk',
+  'late-boot',
 ])
 
 /** No player may notice these. Some runs have no others, so that they can check that. */
@@ -73,6 +74,8 @@ const WHOLE_MACHINE_SHARE = 0.4
 
 const PAYOUT_CRASH_SHARE = 0.12
 const LOOP_LOOK_MS = 500
+/** Half of these take longer than the name of a room waits. */
+const LATE_BOOT_MS = { min: 6_000, max: 40_000 }
 
 export function restartAtOnce(machines: readonly Machine[]): void {
   const running = machines.filter(({ listens }) => listens)
@@ -95,6 +98,7 @@ export class Faults {
   readonly #strikesSteps: boolean
   readonly #meanGapMs: number
   readonly #hasJournals: boolean
+  readonly #hasOwnDisks: boolean
   readonly #restoresDisks: boolean
   #stopped = false
 
@@ -103,7 +107,8 @@ export class Faults {
     this.#random = random
     const { features } = field
     this.#hasJournals = features.includes('journals') || features.includes('shared-disk')
-    this.#restoresDisks = this.#hasJournals && !features.includes('shared-disk') && hasRestores(field.seed)
+    this.#hasOwnDisks = hasOwnDisks(features)
+    this.#restoresDisks = this.#hasOwnDisks && hasRestores(field.seed)
     // Without journals, restarts of the whole cluster happen only in a quarter of the runs.
     const rare = random.next() < 0.25 || this.#hasJournals
     const isGentleSeed = field.seed % GENTLE_EVERY === 0 && given.length === FAULTS.length
@@ -117,13 +122,13 @@ export class Faults {
     this.#wildClocks = random.next() < 0.3
     this.#meanGapMs = MEAN_GAPS_MS[needsCalm && !this.isGentle ? random.int(0, 2) : 0] ?? MEAN_GAP_MS
     // `StepFaults` causes the fault `step`, so it is not chosen here.
-    const sharesDisk = features.includes('shared-disk')
     const fits: Partial<Record<FaultName, boolean>> = {
       step: false,
-      disk: sharesDisk,
+      disk: this.#hasJournals,
       'restart-all': rare,
-      'crash-loop': sharesDisk && hasCrashLoops(field.seed),
-      'power-cut': sharesDisk && hasRestores(field.seed),
+      'crash-loop': this.#hasJournals && hasCrashLoops(field.seed),
+      'power-cut': this.#hasJournals && hasRestores(field.seed),
+      'late-boot': this.#hasOwnDisks,
     }
     const drawn = allowed.filter((name) => fits[name] !== false)
     this.#strikesSteps = allowed.includes('step')
@@ -253,7 +258,9 @@ export class Faults {
       case 'power-cut':
         return this.#cutPower()
       case 'disk':
-        return this.#field.play().diskTrouble.strike(this.#random)
+        return this.#troubleDisks()
+      case 'late-boot':
+        return this.#bootLate()
       case 'step':
         return
     }
@@ -284,8 +291,10 @@ export class Faults {
       return true
     }
     const isOnlyMachine = this.#field.hasAuthority && this.#field.machines.length === 1
-    if (isOnlyMachine && this.#random.next() < 0.3) machine.replace()
-    else machine.crash('crashes')
+    if (isOnlyMachine && this.#random.next() < 0.3) {
+      machine.replace()
+      if (this.#hasOwnDisks) this.#field.play().stage.matches.excuseAll('lost volume')
+    } else machine.crash('crashes')
     this.#mayRestoreDisk(machine)
     this.#after(this.#drawMs(30, 6_000), () => machine.start())
     return true
@@ -301,6 +310,7 @@ export class Faults {
     if (!this.#restoresDisks || this.#random.next() < 0.5) return
     trace.add(time.now(), 'gets older journals', index)
     journals.restore(this.#random)
+    this.#field.play().stage.matches.excuseAll('restored volume')
   }
 
   #strikeAt(what: StepWhat, at: number, from: number, to: number): boolean {
@@ -365,6 +375,32 @@ export class Faults {
     }
   }
 
+  #troubleDisks(): void {
+    const { machines, play } = this.#field
+    const some = this.#hasOwnDisks
+      ? machines.flatMap(({ index }) => (this.#random.next() < 0.5 ? index : []))
+      : undefined
+    play().diskTrouble.strike(this.#random, some)
+  }
+
+  /** A run has one late boot, because it has to wait for it. */
+  #bootLate(): void {
+    const { machines, time } = this.#field
+    const owner = machines.find(({ process }) => (process?.played.running.size ?? 0) > 0)
+    if (owner === undefined || machines.some(({ bootsAtMs }) => bootsAtMs > 0)) return
+    const standbys = machines.filter(({ process }) =>
+      [...(process?.node.standby.held.values() ?? [])].some((copy) => copy.owner === owner.process?.shardId),
+    )
+    const { min, max } = LATE_BOOT_MS
+    const isAlone = this.#random.next() < 0.3 && this.isSpared(owner)
+    const withStandbys = this.#random.next() < 0.5 && this.isSpared(owner, ...standbys)
+    owner.bootLate(time.now() + min + (max - min) * this.#random.next())
+    // Its match continues, so its journal is stale in the next cluster.
+    if (isAlone) this.#after(this.#drawMs(2_000, min), () => this.#restartAll())
+    else if (withStandbys) for (const standby of standbys) this.#crash(standby)
+    else this.#restartAll()
+  }
+
   /** Each crash follows soon after a match has resumed. */
   #crashLoop(left: number): void {
     const hasResumed = this.#field.machines.some(({ process }) => (process?.played.running.size ?? 0) > 0)
@@ -374,12 +410,12 @@ export class Faults {
 
   #cutPower(): void {
     const { machines, play, time, trace } = this.#field
-    const disk = machines[0]?.journals
-    disk?.backUp()
+    const disks = (this.#hasOwnDisks ? machines : machines.slice(0, 1)).map(({ journals }) => journals)
+    for (const disk of disks) disk.backUp()
     this.#after(this.#drawMs(200, 5_000), () => {
       trace.add(time.now(), 'the power is cut', -1)
       this.#restartAll()
-      disk?.cutPower(this.#random)
+      for (const disk of disks) disk.cutPower(this.#random)
       play().stage.matches.excuseAll('power cut')
     })
   }

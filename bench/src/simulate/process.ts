@@ -6,15 +6,13 @@ import { ClusterNode, type ClusterNodeHost, type RoomEpoch, type ShardId } from 
 import { SeededRandom } from '@tickmesh/shared'
 import { type CompiledGame, versionText } from '@tickmesh/shared/internal'
 import type { Accused } from './invariants.ts'
+import { RETURN_MS } from './play/owners.ts'
 import { PlayedRooms } from './play/played-rooms.ts'
 import type { ProcessHost } from './process-host.ts'
 import type { SimEnvironment } from './sim-environment.ts'
 import { hashText } from './sim-rules.ts'
 import { openSockets } from './sockets.ts'
 import { StubRooms } from './stub-rooms.ts'
-
-/** As on a real shard with `keepMatches`. */
-const RETURN_MS = 20_000
 
 export class Process implements Accused {
   readonly shardId: ShardId
@@ -131,6 +129,7 @@ export class Process implements Accused {
       load: () => Math.max(light.load, callbacks.load()),
       remember: (memory) => {
         machine.journals.membership = memory
+        played.earlier.remember(memory)
       },
       leaseChanged: (hasLease) => {
         note(hasLease ? 'has a lease' : 'has no lease')
@@ -141,6 +140,7 @@ export class Process implements Accused {
         const names = members.map(({ name }) => name.slice(-1)).join('')
         note('installs membership', `${generation}.${number} of ${names}`)
         invariants.installed(this, membership, before)
+        if (before === undefined) played.finder.joined()
         onView(membership)
       },
       lifeEnded: (reason, isReplaced) => {

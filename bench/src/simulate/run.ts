@@ -18,7 +18,7 @@ import { whatIsWrong } from './convergence-check.ts'
 import { Faults, restartAtOnce } from './faults.ts'
 import { FIRST_BUILD } from './game/builds.ts'
 import { merge } from './game/feature.ts'
-import { type FeatureName, featuresOf } from './game/feature-names.ts'
+import { type FeatureName, featuresOf, hasOwnDisks } from './game/feature-names.ts'
 import { Invariants, type Violation } from './invariants.ts'
 import { Machine } from './machine.ts'
 import { MachineClock } from './machine-clock.ts'
@@ -234,9 +234,9 @@ class Run {
       }
     }
     this.#buildMachines()
-    const keepsMatches = features.includes('shared-disk')
+    const sharesDisk = features.includes('shared-disk')
     if (hasVersions) for (const machine of machines) machine.build = FIRST_BUILD
-    if (hasVersions || keepsMatches) {
+    if (hasVersions || sharesDisk) {
       const isSpared = (machine: Machine) => this.faults.isSpared(machine)
       this.releases = new Releases(
         {
@@ -265,8 +265,9 @@ class Run {
       openSqlite,
       twin: new SecretLeakCheck(secrets),
     }
-    const how = { features, isPlayed, isQuiet, hasFaults, isGentle, wildClocks, keepsMatches }
-    this.play = new GameplayDriver({ ...around, ...how }, new SeededRandom(this.#random.uint32()))
+    const how = { features, isPlayed, isQuiet, hasFaults, isGentle, wildClocks }
+    const disks = { hasOwnDisks: hasOwnDisks(features), keepsMatches: sharesDisk || hasOwnDisks(features) }
+    this.play = new GameplayDriver({ ...around, ...how, ...disks }, new SeededRandom(this.#random.uint32()))
     const { database } = this.play.stage
     if (database !== undefined) {
       const names = seed % RESTORES_EVERY === 0 ? ([...DATABASE_FAULTS, 'backup', 'backup'] as const) : DATABASE_FAULTS
@@ -300,6 +301,7 @@ class Run {
     if (this.settings.isQuiet === true) return
     this.faults.heal()
     for (const faults of storeFaults) faults.heal()
+    await passUntil(this.time, Math.max(this.time.now(), ...this.machines.map(({ bootsAtMs }) => bootsAtMs)))
     await this.#finishRelease()
     for (const client of this.clients) client.stop()
     this.#isCalm = true

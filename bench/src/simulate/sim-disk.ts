@@ -20,7 +20,7 @@ export type DiskFiles = Map<string, Record<string, SimFile>>
 
 interface DiskUser {
   readonly timer: TickTimer
-  readonly trouble?: DiskTrouble | undefined
+  readonly trouble?: Pick<DiskTrouble, 'delayMs' | 'isFull'> | undefined
   entropy(): number
   isAlive(): boolean
   /** Called before each change. If it kills the process, the change is lost, except for some of the bytes to write. */

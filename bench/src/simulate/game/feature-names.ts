@@ -73,3 +73,7 @@ export function featuresOf(seed: number, choice: FeatureChoice): FeatureName[] {
   if (!chosen.has('saves')) for (const name of ['bank', 'growth'] as const) chosen.delete(name)
   return ALL_FEATURES.filter((name) => chosen.has(name))
 }
+
+/** Whether the shards of a cluster with these features have `keepMatches`, standbys and a disk each. */
+export const hasOwnDisks = (features: readonly FeatureName[]): boolean =>
+  features.includes('journals') && !features.includes('shared-disk')

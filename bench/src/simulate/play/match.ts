@@ -25,6 +25,8 @@ export class Match {
   /** The state with which the match's record begins. */
   readonly first: Beginning
   newestTick: number
+  /** When that tick has run. */
+  tickedMs = 0
   /** The newest tick that every standby has received. A standby is a shard with a live copy of the match. */
   committedTick = -1
   /** Identifies the match's owner. Each new owner gets a greater epoch than the one before. */
@@ -135,6 +137,7 @@ export class Match {
     }
     if (tick > this.#closingTick) this.#invariants.accuse('continues after its end', `${this.room}: ${this.over}`)
     this.newestTick = last
+    this.tickedMs = this.#invariants.nowMs()
     if (!this.#isProtected && stillTicks === undefined) this.#finalTick = tick
     this.records.add(epoch, tick, recorded)
   }

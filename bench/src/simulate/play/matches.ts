@@ -16,6 +16,8 @@ export class Matches {
   readonly runsSetBack = new Set<string>()
   readonly excuses: Excuses
   readonly keepsMatches: boolean
+  /** Whether a match that was given up still has to pay, because its journal returns. */
+  readonly #paysLost: boolean
   readonly #invariants: Invariants
   readonly #whoHasIt: (room: string, match: Match) => string | undefined
 
@@ -23,7 +25,7 @@ export class Matches {
 
   constructor(
     invariants: Invariants,
-    keepsMatches: boolean,
+    { keepsMatches, paysLost }: { readonly keepsMatches: boolean; readonly paysLost: boolean },
     whoHasIt: (room: string, match: Match) => string | undefined,
     onSetBack: (room: string) => void,
   ) {
@@ -33,6 +35,7 @@ export class Matches {
     }
     this.excuses = new Excuses(invariants.nowMs)
     this.keepsMatches = keepsMatches
+    this.#paysLost = paysLost
     this.#invariants = invariants
     this.#whoHasIt = whoHasIt
   }
@@ -139,7 +142,7 @@ export class Matches {
     const match = this.of(room)
     if (match === undefined || match.over !== undefined) return
     match.over = why
-    if (why === 'lost') this.excuses.add(match.key, 'lost match')
+    if (why === 'lost' && !this.#paysLost) this.excuses.add(match.key, 'lost match')
   }
 
   /**

@@ -3,6 +3,9 @@
 import type { Match } from './match.ts'
 import type { PlayedMachine } from './played-machine.ts'
 
+/** How long the name of a room waits for a shard that may have its journal. */
+export const RETURN_MS = 20_000
+
 export function ownerOf<Machine extends PlayedMachine>(
   machines: readonly Machine[],
   room: string,

@@ -8,17 +8,18 @@ import {
   type HostedRoom,
   HostedRooms,
   type KeptHost,
-  type LocateAnswer,
   type RoomEpoch,
   RoomGate,
   type ShardCallbacks,
 } from '@tickmesh/server/cluster'
 import type { RoomHost } from '@tickmesh/server/host'
 import type { EpochTriple, Link } from '@tickmesh/shared/internal'
+import { PreviousGenerationShards } from '../../../../server/src/cluster/membership/previous-generation-shards.ts'
 import { RESTART_MS } from '../../../../server/src/host/restart-persistence-api.ts'
 import type { CrashLoopGuard } from '../../../../server/src/journal/crash-loop-guard.ts'
 import type { NoteJournal } from '../../../../server/src/journal/journal-store.ts'
 import { ShardJournals } from '../../../../server/src/journal/shard-journals.ts'
+import { type FinderRuntime, RoomFinder } from '../../../../server/src/shard/room-finder.ts'
 import type { BuildName } from '../game/builds.ts'
 import { type Accused, epochText } from '../invariants.ts'
 import type { ProcessHost } from '../process-host.ts'
@@ -27,6 +28,7 @@ import { SimDisk } from '../sim-disk.ts'
 import type { SimEnvironment } from '../sim-environment.ts'
 import type { HostGround, KeptRoom, PlayedHost, RoomWitness } from './gameplay-api.ts'
 import { MachineTimer } from './machine-timer.ts'
+import { RETURN_MS } from './owners.ts'
 import type { Attributes } from './played-machine.ts'
 import { openCrashGuard, watchRewinds } from './witness-recovery.ts'
 
@@ -38,11 +40,7 @@ export interface PlayedShard extends Accused {
 
 const MAX_ROOMS = 20
 const LIST_EVERY_MS = 250
-/** Every other process also writes its journals this often. It loses no tick in most crashes, so more can be checked. */
-const EAGER_FLUSH_MS = 20
 const PATIENCE_MS = 3_500
-/** After a restart of all shards, returning players wait this long for the one that has their match. */
-const LATE_SHARD_MS = 10_000
 export const GRACE_MS = 120_000
 export const ROOM_IDLE_MS = 5_000
 
@@ -52,12 +50,13 @@ export class PlayedRooms {
   readonly callbacks: ShardCallbacks
   readonly running = new Map<string, RoomEpoch>()
   readonly build: BuildName | undefined
+  readonly earlier = new PreviousGenerationShards()
+  readonly finder: RoomFinder
   readonly #machine: ProcessHost
   readonly #around: SimEnvironment
   readonly #shard: PlayedShard
   readonly #witness: RoomWitness
   readonly #timer: MachineTimer
-  readonly #startedMs: number
   readonly #gate: RoomGate
   readonly #hosted: HostedRooms
   readonly #journals: ShardJournals | undefined
@@ -77,10 +76,10 @@ export class PlayedRooms {
     this.#shard = shard
     this.#witness = ground.witness
     this.#timer = new MachineTimer(machine, around.time)
-    this.#startedMs = this.#timer.nowMs()
     const { invariants, trace, time, rules } = around
     const note = (event: string, message: string): void => trace.add(time.now(), `${event}:`, machine.index, message)
-    this.#gate = new RoomGate(() => this.#source(), {
+    this.finder = this.#openFinder()
+    this.#gate = new RoomGate(() => this.finder, {
       owned: (room) => this.#hosted.epochOf(room),
       standsBy: (room) => this.#hosted.standsBy(room),
       nowMs: () => this.#timer.nowMs(),
@@ -136,6 +135,7 @@ export class PlayedRooms {
       wake: () => {},
       note,
       ...(store && { store }),
+      history: this.#journals?.history,
       onOpened: (room) => this.#gate.opened(room),
       onLost: (room) => this.#witness.lost(room),
     })
@@ -145,16 +145,15 @@ export class PlayedRooms {
 
   #openJournals(note: NoteJournal, { entropy, log }: HostGround['options']): ShardJournals {
     const [timer, isShared] = [this.#timer, this.#sharesDisk]
-    const { boot, index, self } = this.#machine
+    const { index, self } = this.#machine
     const { files, beforeWrite } = this.#machine.journals
-    const trouble = this.#around.play().diskTrouble
+    const trouble = this.#around.play().diskTrouble.on(index)
     const disk = new SimDisk(files, { timer, trouble, entropy, beforeWrite, isAlive: () => !this.#isGone }).calls
     const options = { journalDir: self.name, isOneMachine: isShared, returnMs: 0, disk, timer, log }
     const journals = new ShardJournals(options, this.host as RoomHost, note, !isShared)
     const { store } = journals
     // A shared disk replaces the standbys, so it gets their stricter checks.
     if (store === undefined || isShared) return journals
-    if ((boot + index) % 2 === 0) disk.every(EAGER_FLUSH_MS, () => store.flush(timer.nowMs()))
     replacing(store, 'load', (real) => (room) => {
       const journal = real.call(store, room)
       if (journal !== undefined) this.#fromDisk.add(journal.keyframe)
@@ -172,13 +171,9 @@ export class PlayedRooms {
   }
 
   create(id: string, attributes: Attributes, onCreated: () => void): void {
-    const { node } = this.#shard
-    const nowMs = this.#timer.nowMs()
-    node.call(nowMs, () =>
-      node.rooms.create({ id, attributes }, nowMs, ({ kind }) => {
-        if (kind === 'here' || kind === 'there') onCreated()
-      }),
-    )
+    void this.finder.create({ id, attributes }).then(({ kind }) => {
+      if (kind === 'here' || kind === 'there') onCreated()
+    })
   }
 
   leaseChanged(hasLease: boolean): void {
@@ -340,8 +335,8 @@ export class PlayedRooms {
 
   /** Does what the lobby's service does in a real shard. */
   async #holdSeats(id: string, version: string, travelIds: readonly string[]): Promise<void> {
-    const found = await this.#source()?.create({ id, version })
-    if (found?.kind !== 'here' && found?.kind !== 'there') return
+    const found = await this.finder.create({ id, version })
+    if (found.kind !== 'here' && found.kind !== 'there') return
     const { byAddress, network, play } = this.#around
     const url = found.kind === 'there' ? found.place.url : this.#machine.self.url
     const owner = [...byAddress.values()].find(({ self }) => self.url === url)
@@ -349,20 +344,13 @@ export class PlayedRooms {
     if (owner !== undefined) network.stream(this.#machine.index, owner.index, hold, () => {})
   }
 
-  #source(): ConstructorParameters<typeof RoomGate>[0] extends () => infer Source ? Source : never {
-    const { node } = this.#shard
-    const ask = (question: (done: (answer: LocateAnswer) => void, nowMs: number) => void): Promise<LocateAnswer> =>
-      new Promise((resolve) => this.#machine.accept((_, nowMs) => node.call(nowMs, () => question(resolve, nowMs))))
-    return {
-      mayAct: () => node.mayAct(this.#machine.clock.localMs),
-      locate: (id) => ask((done, nowMs) => node.rooms.locate(id, nowMs, done)),
-      create: ({ id = '', version }) =>
-        ask((done, nowMs) => node.rooms.create({ id, ...(version !== undefined && { version }) }, nowMs, done)),
-      runsElsewhere: (version) => node.versions.runsElsewhere(version),
-      isCurrent: (version) => node.versions.isCurrent(version),
-      isAnewSince: (generation) =>
-        (node.view?.generation ?? 0) > generation && this.#timer.nowMs() < this.#startedMs + LATE_SHARD_MS,
-    }
+  #openFinder(): RoomFinder {
+    const call: FinderRuntime['call'] = (use) =>
+      this.#machine.accept((_, nowMs) => this.#shard.node.call(nowMs, () => use(this.#shard.node, nowMs)))
+    const returnMs = this.#around.keepMatches === true ? RETURN_MS : 0
+    const nowMs = () => this.#machine.clock.localMs
+    this.earlier.remember(this.#machine.journals.membership)
+    return new RoomFinder(() => ({ node: this.#shard.node, call }), this.earlier, { returnMs, nowMs })
   }
 
   /** Like `this.host`, but also records each new room, takeover and tick, for the simulation's checks. */

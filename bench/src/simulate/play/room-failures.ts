@@ -36,6 +36,8 @@ export class RoomFailures {
   inStep: InStep | undefined
   /** The keys of the matches that a server has finished without a room. */
   readonly finishedUnread: string[] = []
+  /** The keys of the matches that a shard has ended with their hooks, because new ones had their names. */
+  readonly displaced: string[] = []
   /** The ids of the effects that crash their process on purpose. */
   readonly poisoned = new Set<string>()
   /** For each machine, a function that simulates `process.exit`: its crash guard records the running match or effect as the cause. */

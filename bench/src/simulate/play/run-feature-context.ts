@@ -7,17 +7,21 @@ import type { FeatureName } from '../game/feature-names.ts'
 import type { Sim, SimWorld } from '../game/schema.ts'
 import type { Invariants } from '../invariants.ts'
 import type { ClientSession } from './client-session.ts'
+import type { Match } from './match.ts'
 import { Matches } from './matches.ts'
-import { ownerOf, standbyOf } from './owners.ts'
+import { ownerOf, RETURN_MS, standbyOf } from './owners.ts'
 import type { SimPlayer } from './player.ts'
 import { RoomFailures } from './room-failures.ts'
 
 export interface StageOptions extends Pick<FeatureContext, 'time' | 'machines' | 'twin' | 'isGentle'> {
   readonly invariants: Invariants
-  /** True on a single server, and on shards that share a disk. */
+  /** True on a single server, and on shards with journals. */
   readonly keepsMatches: boolean
+  readonly hasOwnDisks?: boolean
   readonly features: readonly FeatureName[]
 }
+
+const FASTEST_CLOCK = 1.08
 
 export class RunFeatureContext implements FeatureContext {
   readonly time: FeatureContext['time']
@@ -45,11 +49,13 @@ export class RunFeatureContext implements FeatureContext {
     this.isGentle = options.isGentle
     // Some builds refuse the journals of others.
     const keepsAll = this.has('shared-disk') && !this.has('versions')
+    const awaitsJournals = options.hasOwnDisks === true && !this.has('versions')
     this.matches = new Matches(
       options.invariants,
-      options.keepsMatches,
+      { keepsMatches: options.keepsMatches, paysLost: awaitsJournals },
       (room, match) => {
         if (this.matches.excuses.for(match.key, 'match') !== undefined) return undefined
+        if (awaitsJournals && this.#mayReturn(match)) return 'a shard may still return with its journal'
         const isOnDisk = keepsAll && match.committedTick > 0
         return isOnDisk ? 'its journal is on the shared disk' : standbyOf(this.machines, room, match)
       },
@@ -58,6 +64,11 @@ export class RunFeatureContext implements FeatureContext {
       },
     )
     this.failures = new RoomFailures(this.matches)
+  }
+
+  #mayReturn({ key, committedTick, tickedMs }: Match): boolean {
+    const isOnDisk = committedTick > 0 && this.matches.excuses.for(key, 'ticks') === undefined
+    return isOnDisk && this.time.now() < tickedMs + RETURN_MS / FASTEST_CLOCK
   }
 
   has(feature: FeatureName): boolean {

@@ -27,7 +27,12 @@ export function watchRewinds(copies: RoomCopies | undefined, rewound: (room: Kep
 export function watchUnreadEnds({ runner: { recovery } }: PlayedHost, { matches, failures }: FeatureContext): void {
   if (recovery === undefined) return
   replacing(recovery, 'finishEnded', (real) => (id, copy) => {
-    if (!('source' in copy)) return real.call(recovery, id, copy)
+    if (!('source' in copy)) {
+      const key = matchKey(id, copy.head.publicSeed)
+      if (!hasEnded(copy.stateTables)) failures.displaced.push(key)
+      if (!hasEnded(copy.stateTables)) matches.withKey(key)?.finishedAt(copy.tick)
+      return real.call(recovery, id, copy)
+    }
     const { source, stateTables } = copy
     const head = 'head' in source ? source.head : unpackHead(source.keyframe.about)
     const key = head === undefined ? '' : matchKey(id, head.publicSeed)

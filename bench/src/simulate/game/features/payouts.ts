@@ -59,7 +59,11 @@ export const payouts: MakeFeature = (stage) => {
     began: ({ id, match, forRules }) => void keys.set(forRules, matchKey(id, match.seeds.publicSeed)),
     rules: ({ options, machine }) => ({
       onJoin: (room, { id }) => void joined.set(id, keyOf(room)),
-      onRestore: (room) => runs('onRestore', room),
+      onRestore(room) {
+        // A displaced match is never registered, so it has not `began`.
+        if (!keys.has(room)) keys.set(room, stage.failures.displaced.at(-1) ?? '')
+        runs('onRestore', room)
+      },
       onTick(room) {
         runs('onTick', room)
         if (time.now() < closeMs || stage.isResting || stage.isGentle || isRanked(room.id)) return
@@ -93,6 +97,11 @@ export const payouts: MakeFeature = (stage) => {
     },
     whatIsWrong: () =>
       unpaid().flatMap(({ occasion, match, excuse }) => (excuse ? [] : `${occasion} in ${match} was never paid`)),
-    counts: () => ({ paid: ledger.count, repeated: ledger.repeated, excused: unpaid().length }),
+    counts: () => ({
+      paid: ledger.count,
+      repeated: ledger.repeated,
+      excused: unpaid().length,
+      displaced: stage.failures.displaced.length,
+    }),
   }
 }
