@@ -12,6 +12,8 @@ import { FAULTS, type FaultName } from './fault-names.ts'
 import { type FeatureName, hasOwnDisks } from './game/feature-names.ts'
 import type { Machine } from './machine.ts'
 import type { GameplayApi } from './play/gameplay-api.ts'
+import type { Match } from './play/match.ts'
+import { RETURN_MS } from './play/owners.ts'
 import { STEPS, StepFaults, type StepGround, type StepWhat, stepName, UPGRADE_STEPS } from './step-faults.ts'
 import { LOOP_CRASHES } from './throw-trials.ts'
 import type { Trace } from './trace.ts'
@@ -367,6 +369,7 @@ export class Faults {
   }
 
   #restartAll(): void {
+    this.#forgetLateShards()
     for (const machine of this.#field.machines) {
       if (machine.process === undefined) continue
       machine.crash('crashes with all others')
@@ -394,16 +397,37 @@ export class Faults {
     const { min, max } = LATE_BOOT_MS
     const isAlone = this.#random.next() < 0.3 && this.isSpared(owner)
     const withStandbys = this.#random.next() < 0.5 && this.isSpared(owner, ...standbys)
+    const known = this.#knownMatchesOf(owner)
     owner.bootLate(time.now() + min + (max - min) * this.#random.next())
     // Its match continues, so its journal is stale in the next cluster.
     if (isAlone) this.#after(this.#drawMs(2_000, min), () => this.#restartAll())
     else if (withStandbys) for (const standby of standbys) this.#crash(standby)
     else this.#restartAll()
+    for (const match of known) match.awaitedUntilMs = time.now() + RETURN_MS / (1 + WORST_RATE)
+  }
+
+  /** The matches of a voter that all shards list. A shard that is cut off cannot know that any other is missing. */
+  #knownMatchesOf({ process: owner }: Machine): Match[] {
+    const { machines, play } = this.#field
+    const nodes = machines.flatMap(({ process }) => process?.node ?? [])
+    const isKnown = (room: string) =>
+      nodes.every(
+        ({ view, lobby }) => view?.voters.includes(owner?.shardId ?? '') && lobby.room(room)?.owner === owner?.shardId,
+      )
+    return [...(owner?.played.running.keys() ?? [])]
+      .filter(isKnown)
+      .flatMap((room) => play().stage.matches.of(room) ?? [])
+  }
+
+  /** A new cluster waits only for the members of the one just before it. */
+  #forgetLateShards(): void {
+    for (const match of this.#field.play().stage.matches.all) match.awaitedUntilMs = 0
   }
 
   /** Each crash follows soon after a match has resumed. */
   #crashLoop(left: number): void {
     const hasResumed = this.#field.machines.some(({ process }) => (process?.played.running.size ?? 0) > 0)
+    if (hasResumed) this.#forgetLateShards()
     if (hasResumed) restartAtOnce(this.#field.machines)
     if (left > 1 || !hasResumed) this.#after(LOOP_LOOK_MS, () => this.#crashLoop(left - Number(hasResumed)))
   }

@@ -293,6 +293,7 @@ export class ClusterServer {
       player: (socket) => (socket.alpnProtocol === CONSOLE_STREAM ? this.calls.take(socket) : passed.take(socket)),
       callbacks: {
         ...rooms.callbacks,
+        reservedMs: () => this.#finder.reservedMs,
         isWatched: () => this.#heldInDrain.size > 0 || rooms.callbacks.isWatched(),
         holds: () => {
           const node = this.#runtime?.node

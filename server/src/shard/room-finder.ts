@@ -24,7 +24,7 @@ export interface FinderRuntime {
 }
 
 interface FinderNode extends Pick<ClusterNode, 'mayAct' | 'view'> {
-  readonly rooms: Pick<ClusterNode['rooms'], 'create' | 'locate'>
+  readonly rooms: Pick<ClusterNode['rooms'], 'create' | 'locate' | 'reservedUntilMs'>
   readonly versions: Pick<ClusterNode['versions'], 'runsElsewhere' | 'isCurrent'>
 }
 
@@ -46,8 +46,8 @@ export class RoomFinder implements RoomSource {
   readonly #options: FinderOptions
   /** Callbacks of requests that are not answered yet. */
   readonly #waiting = new Set<(answer: LocateAnswer) => void>()
-  /** When this shard installed its first membership of the present generation. */
-  #joinedMs = Number.NEGATIVE_INFINITY
+  /** When this shard installed its first membership of the present generation. Infinity until then. */
+  #joinedMs = Number.POSITIVE_INFINITY
 
   /** `runtime` returns undefined until this server has opened its cluster port. */
   constructor(
@@ -88,7 +88,7 @@ export class RoomFinder implements RoomSource {
   }
 
   isAnewSince(generation: number): boolean {
-    return (this.#runtime()?.node?.view?.generation ?? 0) > generation && this.#isAnewWithin(REJOIN_MS)
+    return (this.#runtime()?.node?.view?.generation ?? 0) > generation && this.#isAnew
   }
 
   /** Call this when this shard has joined the cluster. */
@@ -98,6 +98,7 @@ export class RoomFinder implements RoomSource {
 
   /** Call this when this shard has left the cluster. Answers all open requests. */
   left(): void {
+    this.#joinedMs = Number.POSITIVE_INFINITY
     for (const done of this.#waiting) done(LEFT_CLUSTER)
   }
 
@@ -105,15 +106,25 @@ export class RoomFinder implements RoomSource {
     return this.#options.nowMs?.() ?? performance.now()
   }
 
-  #isAnewWithin(ms: number): boolean {
-    return this.#nowMs - this.#joinedMs < ms && this.#options.areAllHere?.() !== true
+  get #isAnew(): boolean {
+    return this.#nowMs - this.#joinedMs < REJOIN_MS && this.#options.areAllHere?.() !== true
+  }
+
+  /** For how long this shard still waits for a shard of the earlier cluster that it misses. */
+  get reservedMs(): number {
+    const membership = this.#runtime()?.node?.view
+    if (membership === undefined || !this.#earlier.areMissing(membership) || this.#options.areAllHere?.() === true)
+      return 0
+    const waitMs = Math.max(REJOIN_MS, this.#options.returnMs ?? 0)
+    // The first claims are sent before `joined` is called.
+    return Math.max(0, Math.min(this.#joinedMs, this.#nowMs) + waitMs - this.#nowMs)
   }
 
   /** Whether a shard that has not joined the new cluster yet may bring back a match of the earlier one. */
   #mayReturn(): boolean {
-    const membership = this.#runtime()?.node?.view
-    const waitMs = Math.max(REJOIN_MS, this.#options.returnMs ?? 0)
-    return this.#isAnewWithin(waitMs) && membership !== undefined && this.#earlier.areMissing(membership)
+    return (
+      this.reservedMs > 0 || this.#nowMs < (this.#runtime()?.node?.rooms.reservedUntilMs ?? Number.NEGATIVE_INFINITY)
+    )
   }
 
   #ask(ask: Ask): Promise<LocateAnswer> {

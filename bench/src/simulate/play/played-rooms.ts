@@ -225,6 +225,7 @@ export class PlayedRooms {
     return {
       ...callbacks,
       ...(upgrades && { upgrades: () => upgrades }),
+      reservedMs: () => this.finder.reservedMs,
       holds: () => {
         this.#journals?.membersChanged(this.#shard.node.view?.members ?? [])
         return callbacks.holds()

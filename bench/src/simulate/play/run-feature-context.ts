@@ -7,9 +7,8 @@ import type { FeatureName } from '../game/feature-names.ts'
 import type { Sim, SimWorld } from '../game/schema.ts'
 import type { Invariants } from '../invariants.ts'
 import type { ClientSession } from './client-session.ts'
-import type { Match } from './match.ts'
 import { Matches } from './matches.ts'
-import { ownerOf, RETURN_MS, standbyOf } from './owners.ts'
+import { ownerOf, standbyOf } from './owners.ts'
 import type { SimPlayer } from './player.ts'
 import { RoomFailures } from './room-failures.ts'
 
@@ -20,8 +19,6 @@ export interface StageOptions extends Pick<FeatureContext, 'time' | 'machines' |
   readonly hasOwnDisks?: boolean
   readonly features: readonly FeatureName[]
 }
-
-const FASTEST_CLOCK = 1.08
 
 export class RunFeatureContext implements FeatureContext {
   readonly time: FeatureContext['time']
@@ -55,7 +52,9 @@ export class RunFeatureContext implements FeatureContext {
       { keepsMatches: options.keepsMatches, paysLost: awaitsJournals },
       (room, match) => {
         if (this.matches.excuses.for(match.key, 'match') !== undefined) return undefined
-        if (awaitsJournals && this.#mayReturn(match)) return 'a shard may still return with its journal'
+        const isAwaited =
+          this.time.now() < match.awaitedUntilMs && this.matches.excuses.for(match.key, 'ticks') === undefined
+        if (awaitsJournals && isAwaited) return 'a shard may still return with its journal'
         const isOnDisk = keepsAll && match.committedTick > 0
         return isOnDisk ? 'its journal is on the shared disk' : standbyOf(this.machines, room, match)
       },
@@ -64,11 +63,6 @@ export class RunFeatureContext implements FeatureContext {
       },
     )
     this.failures = new RoomFailures(this.matches)
-  }
-
-  #mayReturn({ key, committedTick, tickedMs }: Match): boolean {
-    const isOnDisk = committedTick > 0 && this.matches.excuses.for(key, 'ticks') === undefined
-    return isOnDisk && this.time.now() < tickedMs + RETURN_MS / FASTEST_CLOCK
   }
 
   has(feature: FeatureName): boolean {

@@ -82,6 +82,7 @@ export function listingCallbacks(
     continued: (id) => host.continued?.(id),
     outdated: (id, epoch) => host.outdated?.(id, epoch),
     history: host.history,
+    reservedMs: () => host.reservedMs?.() ?? 0,
     matchOf: (id) => host.matchOf?.(id),
     displaced: (...given) => host.displaced?.(...given),
     holds: () => host.holds(),

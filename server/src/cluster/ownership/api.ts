@@ -33,6 +33,8 @@ export interface OwnershipCallbacks {
   outdated?(id: string, epoch: RoomEpoch): void
   /** @internal Set if this shard keeps journals on a disk of its own. */
   readonly history?: MatchHistory | undefined
+  /** @internal With `history`: for how long this shard still waits for a shard of the earlier cluster. */
+  reservedMs?(): number
   /** @internal With `history`: the public seed of the match in a room that runs here. */
   matchOf?(id: string): number | undefined
   /** @internal Another match has had the room's name. This shard ends the match of its journal with this epoch, under `next`. */

@@ -19,11 +19,15 @@ export type ClaimChunk = Pick<
   'rooms' | 'held' | 'gone' | 'over' | 'history'
 >
 
-/** A report to which rooms can be added. */
-type GrowingClaims = { readonly [List in keyof ClaimChunk]: NonNullable<ClaimChunk[List]>[number][] }
+/** What each part of a report repeats. Only a shard with a history has it. */
+type Heading = Pick<ClaimChunk, 'awaited' | 'reservedMs'>
+type Lists = Omit<ClaimChunk, keyof Heading>
 
-export function noClaims(hasHistory = false): GrowingClaims {
-  return { rooms: [], held: [], gone: [], over: [], ...(hasHistory && { history: [] }) }
+/** A report to which rooms can be added. */
+type GrowingClaims = Heading & { readonly [List in keyof Lists]: NonNullable<Lists[List]>[number][] }
+
+export function noClaims(heading?: Heading): GrowingClaims {
+  return { rooms: [], held: [], gone: [], over: [], ...(heading && { ...heading, history: [] }) }
 }
 
 interface Report {
@@ -101,7 +105,7 @@ export class OutgoingClaims {
 function chunksOf(claims: ClaimChunk): ClaimChunk[] {
   const { rooms, held: copies, gone, over, history = [] } = claims
   if (rooms.length + copies.length + gone.length + over.length + history.length <= CHUNK_ROOMS) return [claims]
-  const none = noClaims(claims.history !== undefined)
+  const none = { ...claims, ...noClaims(claims.history && {}) }
   return [
     ...parts(rooms).map((part) => ({ ...none, rooms: part })),
     ...parts(copies).map((part) => ({ ...none, held: part })),

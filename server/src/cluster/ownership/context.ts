@@ -39,6 +39,8 @@ export interface InstalledMembership {
   readonly takeoverFromMs: number
   /** Until this time, a removed shard may rejoin with the journals of its rooms. */
   readonly lostFromMs: number
+  /** The same for each such shard, by its name. */
+  readonly awaited: ReadonlyMap<string, number>
 }
 
 export interface OwnershipContext extends Required<Omit<ClusterRoomsOptions, 'life' | 'mayAct' | 'onOver' | 'rules'>> {

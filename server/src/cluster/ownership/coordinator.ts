@@ -67,7 +67,7 @@ export class Coordinator {
     const { claims, ownerless, locations } = this.rooms
     const { rooms, held: copies, gone, over: ended } = chunk
     if (!claims.received(from, part.chunk, part.chunks)) return
-    this.lateJournals.onClaims(from, chunk)
+    this.lateJournals.onClaims(from, chunk, nowMs)
     for (const { id, epoch } of rooms)
       if (this.rooms.coordinates(id) && this.rooms.isPlausibleEpoch(epoch) && !claims.hasEnded(from, id))
         this.#resolveClaim(from, id, epoch, nowMs)

@@ -2,6 +2,7 @@
  * What a coordinator does with the journal of a shard that was absent. Its match has either continued elsewhere, or is
  * unfinished. An unfinished match resumes if its room's name is free. Otherwise it is *displaced*, and its shard ends it.
  */
+import { compareEpochs, isSameEpoch, memberOf } from '../../core/membership.ts'
 import type { ShardId } from '../../core/shard-id.ts'
 import { chooseCopy } from '../../journal/choose-copy.ts'
 import type { RoomEpoch } from '../../journal/owner-epoch.ts'
@@ -13,6 +14,9 @@ import type { StandbyCandidate } from './ownership-rules.ts'
 export class LateJournals {
   /** The members that keep a history. */
   readonly historians = new Set<ShardId>()
+  reservedUntilMs = Number.NEGATIVE_INFINITY
+  /** The names of the shards that any member has seen removed a moment ago. */
+  readonly #awaited = new Set<string>()
   readonly #context: OwnershipContext
   readonly #rooms: CoordinatorRoomTable
   readonly #nextEpoch: () => RoomEpoch
@@ -25,9 +29,11 @@ export class LateJournals {
     this.#nextEpoch = nextEpoch
   }
 
-  onClaims(from: ShardId, { rooms, history }: ClaimChunk): void {
+  onClaims(from: ShardId, { rooms, history, awaited = [], reservedMs = 0 }: ClaimChunk, nowMs: number): void {
     if (history === undefined) return
     this.historians.add(from)
+    if (reservedMs > 0) this.reservedUntilMs = Math.max(this.reservedUntilMs, nowMs + reservedMs)
+    for (const name of awaited) this.#awaited.add(name)
     for (const { id, match } of rooms) this.#running.set(id, match)
     for (const fact of history) this.#context.callbacks.history?.add(fact)
   }
@@ -44,8 +50,10 @@ export class LateJournals {
     const { history } = callbacks
     if (history === undefined) return [...claimed]
     const isStale = (copy: StandbyCandidate) => copy.isJournal === true && history.hasContinued({ id, ...copy })
-    const current = claimed.filter((copy) => !isStale(copy))
-    const displaced = current.filter((copy) => this.#isDisplaced(id, copy, current))
+    const current = claimed
+      .filter((copy) => !isStale(copy))
+      .map((copy) => (this.#isUnfinished(id, copy) ? { ...copy, mayBeStale: false, isUnfinished: true } : copy))
+    const displaced = current.filter((copy) => 'isUnfinished' in copy && this.#isDisplaced(id, copy, current))
     for (const copy of displaced) {
       const { life, epoch, match } = copy
       const isNewest = chooseCopy(displaced.filter((other) => other.match === match)) === copy
@@ -55,20 +63,32 @@ export class LateJournals {
     return current.filter((copy) => !displaced.includes(copy))
   }
 
-  #isDisplaced(id: string, copy: StandbyCandidate, all: readonly StandbyCandidate[]): boolean {
-    const { callbacks, ended, rules } = this.#context
-    const { locations, installed, ownerless } = this.#rooms
+  /** Whether it is certain that no other shard has continued or ended the match of a journal that is not known to be stale. */
+  #isUnfinished(id: string, copy: StandbyCandidate): boolean {
+    const { installed, ownerless } = this.#rooms
     if (copy.isJournal !== true || copy.match === undefined) return false
     // A shard without a history may have continued the match unrecorded.
     if (this.historians.size < installed.shardIds.size) return false
-    // The cluster has run on without this shard, so it has noticed if the match was lost.
-    if (copy.mayBeStale === true && callbacks.history?.wasDisplaced({ id, ...copy }) !== true) return false
-    const place = locations.get(id)
-    const successor = place === undefined ? chooseCopy(all)?.match : this.#running.get(id)
-    if (successor === undefined) return false
-    if (successor !== copy.match) return true
-    // The room that took the name has come and gone.
-    const isFree = rules.needsNewOwner({ held: copy.epoch, run: undefined, over: ended.epochOf(id) })
-    return place === undefined && (!isFree || (copy.mayBeStale === true && !ownerless.isOwnerlessSince(id, copy.epoch)))
+    if (copy.mayBeStale !== true) return true
+    // The cluster has run on without this shard, whose disk may be from a backup. A short absence rules that out.
+    if (this.#awaited.has(memberOf(installed.membership, copy.life)?.name ?? '')) return !this.#hasEnded(id, copy)
+    return (
+      ownerless.isOwnerlessSince(id, copy.epoch) ||
+      this.#context.callbacks.history?.wasDisplaced({ id, ...copy }) === true
+    )
+  }
+
+  #hasEnded(id: string, { epoch }: StandbyCandidate): boolean {
+    const ended = this.#context.ended.epochOf(id)
+    return ended !== undefined && isSameEpoch(ended, epoch)
+  }
+
+  #isDisplaced(id: string, { epoch, match }: StandbyCandidate, all: readonly StandbyCandidate[]): boolean {
+    const isRunning = this.#rooms.locations.has(id)
+    const successor = isRunning ? this.#running.get(id) : chooseCopy(all)?.match
+    if (successor !== match) return successor !== undefined
+    // A room that has taken the name may have ended since.
+    const ended = this.#context.ended.epochOf(id)
+    return !isRunning && ended !== undefined && compareEpochs(ended, epoch) > 0
   }
 }

@@ -30,6 +30,8 @@ export type RoomMessage = { readonly view: MembershipId } & RoomMessageBody
 export const CHUNK_ROOMS = 400
 /** The most `claims` messages for one report. So a member can report up to 400,000 rooms to one coordinator. */
 const MAX_CHUNKS = 1_000
+export const MAX_AWAITED = 32
+const MAX_NAME = 1_024
 
 const CLAIM = { id: ROOM_ID, epoch: EPOCH }
 const VERSION = optional(text(16))
@@ -67,6 +69,10 @@ const BODY = kindsOf('t', {
     gone: CLAIMS,
     over: CLAIMS,
     history: optional(listOf(MATCH_FACT, CHUNK_ROOMS)),
+    /** The names of the shards that were removed so recently that rooms still wait for them. */
+    awaited: optional(listOf(text(MAX_NAME), MAX_AWAITED)),
+    /** For how long all names still wait, because the sender misses a shard of the earlier cluster. */
+    reservedMs: optional(COUNT),
   },
   claimed: { chunk: COUNT },
   /** To an owner: close the room, because its epoch is not the latest. `epoch` is the later one. */

@@ -29,7 +29,7 @@ import { EndedRooms } from './ended-rooms.ts'
 import { makeRing } from './hash-ring.ts'
 import { type RingSample, sampleRing } from './hash-ring-sample.ts'
 import { LocationRequests } from './location-requests.ts'
-import type { RoomClaim, RoomMessage, RoomMessageBody } from './messages.ts'
+import { MAX_AWAITED, type RoomClaim, type RoomMessage, type RoomMessageBody } from './messages.ts'
 import { ownershipRules } from './ownership-rules.ts'
 import { ReassignmentRequests } from './reassignment-requests.ts'
 import { RoomOwner } from './room-owner.ts'
@@ -98,6 +98,11 @@ export class Ownership implements Protocol<RoomMessage> {
     return [...(this.#coordinator?.rooms.claims.waitingFor ?? [])]
   }
 
+  /** Until then, another member waits for a shard of the earlier cluster, which may have the journal of any room. */
+  get reservedUntilMs(): number {
+    return this.#coordinator?.lateJournals.reservedUntilMs ?? Number.NEGATIVE_INFINITY
+  }
+
   get nextMs(): number {
     return Math.min(
       this.#outgoingClaims.nextMs,
@@ -118,13 +123,16 @@ export class Ownership implements Protocol<RoomMessage> {
   ): void {
     const last = this.#installed
     if (this.#hasLeft || (last !== undefined && compareMemberships(membership, last.membership) <= 0)) return
-    const hasShrunk = last?.membership.members.some(({ life }) => memberOf(membership, life) === undefined)
+    const removed = last?.membership.members.filter(({ life }) => memberOf(membership, life) === undefined) ?? []
+    const returnByMs = nowMs + (this.#context.returnMs ?? 0)
+    const awaited = [...(last?.awaited ?? []), ...removed.map(({ name }) => [name, returnByMs] as const)]
     const installed: InstalledMembership = {
       membership,
       ring: makeRing(membership, this.#context.hash, last?.ring),
       shardIds: new Set(membership.members.map((member) => member.life)),
       takeoverFromMs: Math.max(takeoverFromMs, last?.takeoverFromMs ?? Number.NEGATIVE_INFINITY),
-      lostFromMs: last === undefined || hasShrunk ? nowMs + (this.#context.returnMs ?? 0) : last.lostFromMs,
+      lostFromMs: last === undefined || removed.length > 0 ? returnByMs : last.lostFromMs,
+      awaited: new Map(awaited.filter(([, untilMs]) => nowMs < untilMs).slice(-MAX_AWAITED)),
     }
     this.#installed = installed
     const coordinator = new Coordinator(this.#context, installed, this.#owner, this.#coordinator)
@@ -336,10 +344,11 @@ export class Ownership implements Protocol<RoomMessage> {
    * Reports to each coordinator the rooms that it coordinates: those that this shard runs, those of which it has
    * copies, those that have lost their owners, those that have ended, and their history.
    */
-  #sendClaims({ ring, shardIds }: InstalledMembership, coordinator: Coordinator, nowMs: number): void {
+  #sendClaims({ ring, shardIds, awaited }: InstalledMembership, coordinator: Coordinator, nowMs: number): void {
     const { shardId: self, ended, callbacks } = this.#context
     const { history } = callbacks
-    const claims = new Map([...shardIds].map((shardId) => [shardId, noClaims(history !== undefined)]))
+    const heading = history && { awaited: [...awaited.keys()], reservedMs: Math.ceil(callbacks.reservedMs?.() ?? 0) }
+    const claims = new Map([...shardIds].map((shardId) => [shardId, noClaims(heading)]))
     const claimsFor = (id: string) => claims.get(ring.coordinatorOf(id))
     for (const claim of this.#owner.claims()) {
       const match = callbacks.matchOf?.(claim.id)
