@@ -59,7 +59,7 @@ it.each([
 ])('after an older copy has ended, a saved effect still counts as committed if it was: %o', (row) => {
   const invariants = new Invariants(new Trace(), () => 0)
   const ignore = () => undefined
-  const matches = new Matches(invariants, true, ignore, ignore)
+  const matches = new Matches(invariants, { keepsMatches: true, paysLost: false }, ignore, ignore)
   const epoch = { generation: 1, view: 1, k: 1 }
   const at = (tick: number) => ({ base: { tick }, head: { publicSeed: 0xab } }) as Beginning
   matches.opened('town', epoch, at(120))

@@ -24,7 +24,7 @@ it.each([
     const findOwner = () => machines.find(({ process }) => process?.played.running.has(ROOM))
     const isRunning = () => findOwner() !== undefined
     const isStopped = () => !isRunning()
-    const [heirId] = findOwner()?.process?.node.rooms.candidatesFor(ROOM) ?? []
+    const [heirId] = findOwner()?.process?.node.rooms.eachCandidate(ROOM) ?? []
     const heir = machines.find(({ process }) => process?.shardId === heirId)
     const left = () => machines.flatMap(({ process }) => process ?? [])
     const isRemoved = () => left().every(({ node }) => node.view?.members.length === left().length)

@@ -23,6 +23,8 @@ export class DiskFaults {
    * answers a vote on a new list of members.
    */
   membership: SavedMembership | undefined
+  /** The machine cannot start before this time. */
+  mountsAtMs = 0
   readonly #backups: DiskFiles[] = []
   #planned: { readonly step: string; kill(what: string): void } | undefined
 

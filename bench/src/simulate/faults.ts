@@ -390,7 +390,7 @@ export class Faults {
   #bootLate(): void {
     const { machines, time } = this.#field
     const owner = machines.find(({ process }) => (process?.played.running.size ?? 0) > 0)
-    if (owner === undefined || machines.some(({ bootsAtMs }) => bootsAtMs > 0)) return
+    if (owner === undefined || machines.some(({ journals }) => journals.mountsAtMs > 0)) return
     const standbys = machines.filter(({ process }) =>
       [...(process?.node.standby.held.values() ?? [])].some((copy) => copy.owner === owner.process?.shardId),
     )
@@ -398,12 +398,16 @@ export class Faults {
     const isAlone = this.#random.next() < 0.3 && this.isSpared(owner)
     const withStandbys = this.#random.next() < 0.5 && this.isSpared(owner, ...standbys)
     const known = this.#knownMatchesOf(owner)
-    owner.bootLate(time.now() + min + (max - min) * this.#random.next())
+    const backMs = time.now() + min + (max - min) * this.#random.next()
+    owner.crash(`crashes, and is back at ${Math.round(backMs)}`)
+    owner.journals.mountsAtMs = backMs
+    time.at(backMs, () => owner.start())
     // Its match continues, so its journal is stale in the next cluster.
     if (isAlone) this.#after(this.#drawMs(2_000, min), () => this.#restartAll())
     else if (withStandbys) for (const standby of standbys) this.#crash(standby)
     else this.#restartAll()
-    for (const match of known) match.awaitedUntilMs = time.now() + RETURN_MS / (1 + WORST_RATE)
+    const { awaitedUntilMs } = this.#field.play().stage.matches
+    for (const match of known) awaitedUntilMs.set(match, time.now() + RETURN_MS / (1 + WORST_RATE))
   }
 
   /** The matches of a voter that all shards list. A shard that is cut off cannot know that any other is missing. */
@@ -421,7 +425,7 @@ export class Faults {
 
   /** A new cluster waits only for the members of the one just before it. */
   #forgetLateShards(): void {
-    for (const match of this.#field.play().stage.matches.all) match.awaitedUntilMs = 0
+    this.#field.play().stage.matches.awaitedUntilMs.clear()
   }
 
   /** Each crash follows soon after a match has resumed. */

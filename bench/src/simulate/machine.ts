@@ -31,8 +31,6 @@ export class Machine implements ProcessHost {
   process: Process | undefined
   patch = 0
   boot = 0
-  /** The machine cannot start before this time. */
-  bootsAtMs = 0
   readonly #around: SimEnvironment
   readonly #random: SeededRandom
   readonly #inbox: ((process: Process, nowMs: number) => void)[] = []
@@ -84,7 +82,7 @@ export class Machine implements ProcessHost {
 
   start(): void {
     const { rules, time, trace } = this.#around
-    if (this.process !== undefined || time.now() < this.bootsAtMs) return
+    if (this.process !== undefined || time.now() < this.journals.mountsAtMs) return
     this.boot++
     const shardId = rules.shell.nextShardId(() => this.#random.uint32(), this.#lastShardId)
     this.#lastShardId = shardId
@@ -110,12 +108,6 @@ export class Machine implements ProcessHost {
     this.#datagrams.length = 0
     this.#inbox.length = 0
     this.#hungUntilMs = 0
-  }
-
-  bootLate(atMs: number): void {
-    this.crash(`crashes, and is back at ${Math.round(atMs)}`)
-    this.bootsAtMs = atMs
-    this.#around.time.at(atMs, () => this.start())
   }
 
   /** The machine dies for good. A fresh one takes its place behind its URL, with another name and address. */

@@ -301,7 +301,7 @@ class Run {
     if (this.settings.isQuiet === true) return
     this.faults.heal()
     for (const faults of storeFaults) faults.heal()
-    await passUntil(this.time, Math.max(this.time.now(), ...this.machines.map(({ bootsAtMs }) => bootsAtMs)))
+    await passUntil(this.time, Math.max(this.time.now(), ...this.machines.map(({ journals }) => journals.mountsAtMs)))
     await this.#finishRelease()
     for (const client of this.clients) client.stop()
     this.#isCalm = true

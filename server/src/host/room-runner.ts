@@ -18,6 +18,7 @@ import { refuseIncompatible } from '../room/backup/resume-room.ts'
 import { RoomReplica } from '../room/backup/room-replica.ts'
 import { packToClient } from '../room/connection/player-connection.ts'
 import { EffectDispatcher } from '../room/effects/effect-dispatcher.ts'
+import { restoreToEnd } from '../room/lifecycle/restore-to-end.ts'
 import type { RoomOptions } from '../room/match/room-options.ts'
 import type { Keyframe, StandbyStream } from '../room/match/standby-stream.ts'
 import type { TickTimers } from '../room/rules/tick-timers.ts'
@@ -400,7 +401,8 @@ export class RoomRunner {
     room.restore(replica)
     room.start(undefined)
     const close = () => room.close(room.closePolicy.reason ?? GAME_ERROR)
-    const restoring = room.closePolicy.haveHooksRun ? undefined : room.lifecycle.restoreToEnd()
+    const about = { id, timer: this.options.timer, log: this.parts.log }
+    const restoring = room.closePolicy.haveHooksRun ? undefined : restoreToEnd(room.parts, about)
     return restoring?.then(close) ?? close()
   }
 

@@ -76,13 +76,13 @@ export class CoreRoom implements TickedRoom {
   readonly parts: SeatParts &
     Pick<CoreParts, 'guard' | 'hooks' | 'timers' | 'effects' | 'answers' | 'lateTicks'> &
     Pick<TrafficParts, 'interest' | 'output'> & {
+      readonly lifecycleHooks: LifecycleHooks
       /** Lets a crash file replace the inputs of a tick. */
       beforeSteps?: (() => void) | undefined
     }
   protected readonly core: CoreParts
   protected readonly traffic: TrafficParts
   private readonly seating: SeatingParts
-  private readonly lifecycleHooks: LifecycleHooks
   private readonly idle: IdleController
   private readonly options: RoomOptions
   private readonly presentSteps: TickSteps
@@ -123,7 +123,6 @@ export class CoreRoom implements TickedRoom {
       closePolicy,
     })
     const lifecycleHooks = new LifecycleHooks(hooks)
-    this.lifecycleHooks = lifecycleHooks
     this.lifecycle = new Lifecycle(
       { match, time, hooks, lifecycleHooks, seats, inputQueue, output, notifier, features, idle },
       options,
@@ -141,6 +140,7 @@ export class CoreRoom implements TickedRoom {
     this.parts = {
       match,
       time,
+      lifecycleHooks,
       seats,
       inputQueue,
       inbox,
@@ -298,7 +298,7 @@ export class CoreRoom implements TickedRoom {
   private reportDrain(): void {
     const { notifier } = this
     if (notifier.stopsInMs !== undefined)
-      this.lifecycleHooks.onDrain(notifier.stopsInMs, notifier.newVersion !== undefined)
+      this.parts.lifecycleHooks.onDrain(notifier.stopsInMs, notifier.newVersion !== undefined)
     notifier.stopsInMs = undefined
     this.closePolicy.isOutdated = notifier.newVersion !== undefined
   }
@@ -330,7 +330,7 @@ export class CoreRoom implements TickedRoom {
       core.guard.end()
       this.ending = closeRoom({ ...core, ...traffic, seats, backup }, options, reason, isStopping)
       this.ending.start()
-      this.lifecycleHooks.onUnload()
+      this.parts.lifecycleHooks.onUnload()
     }
     return { id, hooks: hooks.calls, effects, ending: this.ending }
   }
@@ -351,7 +351,7 @@ export class CoreRoom implements TickedRoom {
     this.traffic.inbox.clear()
     this.core.timers.stop(true)
     this.core.effects.stop()
-    this.lifecycleHooks.onUnload()
+    this.parts.lifecycleHooks.onUnload()
   }
 
   get stats(): RoomStats {

@@ -24,7 +24,7 @@ export interface FinderRuntime {
 }
 
 interface FinderNode extends Pick<ClusterNode, 'mayAct' | 'view'> {
-  readonly rooms: Pick<ClusterNode['rooms'], 'create' | 'locate' | 'reservedUntilMs'>
+  readonly rooms: Pick<ClusterNode['rooms'], 'create' | 'locate' | 'lateJournals'>
   readonly versions: Pick<ClusterNode['versions'], 'runsElsewhere' | 'isCurrent'>
 }
 
@@ -122,9 +122,8 @@ export class RoomFinder implements RoomSource {
 
   /** Whether a shard that has not joined the new cluster yet may bring back a match of the earlier one. */
   #mayReturn(): boolean {
-    return (
-      this.reservedMs > 0 || this.#nowMs < (this.#runtime()?.node?.rooms.reservedUntilMs ?? Number.NEGATIVE_INFINITY)
-    )
+    const others = this.#runtime()?.node?.rooms.lateJournals
+    return this.reservedMs > 0 || (others !== undefined && this.#nowMs < others.reservedUntilMs)
   }
 
   #ask(ask: Ask): Promise<LocateAnswer> {

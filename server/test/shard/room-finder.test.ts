@@ -27,7 +27,7 @@ function started(answer: LocateAnswer | undefined): { finder: RoomFinder; join(n
       return membershipOf(4, names)
     },
     mayAct: () => true,
-    rooms: { locate, create: locate, reservedUntilMs: 0 },
+    rooms: { locate, create: locate, lateJournals: undefined },
     versions: { runsElsewhere: () => false, isCurrent: () => false },
   }
   const runtime: FinderRuntime = { node, call: (use) => use(node, 0) }

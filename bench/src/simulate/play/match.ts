@@ -25,8 +25,6 @@ export class Match {
   /** The state with which the match's record begins. */
   readonly first: Beginning
   newestTick: number
-  /** Until then, no new match may take the room's name, because a shard that boots late has the journal. */
-  awaitedUntilMs = 0
   /** The newest tick that every standby has received. A standby is a shard with a live copy of the match. */
   committedTick = -1
   /** Identifies the match's owner. Each new owner gets a greater epoch than the one before. */

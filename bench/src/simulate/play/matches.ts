@@ -14,6 +14,8 @@ export class Matches {
   /** How often a match has lost ticks that were final, and the ids that those matches had in the database. */
   setBacks = 0
   readonly runsSetBack = new Set<string>()
+  /** Until then, no new match may take a match's name, because a shard that boots late has its journal. */
+  readonly awaitedUntilMs = new Map<Match, number>()
   readonly excuses: Excuses
   readonly keepsMatches: boolean
   /** Whether a match that was given up still has to pay, because its journal returns. */

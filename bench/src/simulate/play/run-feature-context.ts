@@ -53,7 +53,8 @@ export class RunFeatureContext implements FeatureContext {
       (room, match) => {
         if (this.matches.excuses.for(match.key, 'match') !== undefined) return undefined
         const isAwaited =
-          this.time.now() < match.awaitedUntilMs && this.matches.excuses.for(match.key, 'ticks') === undefined
+          this.time.now() < (this.matches.awaitedUntilMs.get(match) ?? 0) &&
+          this.matches.excuses.for(match.key, 'ticks') === undefined
         if (awaitsJournals && isAwaited) return 'a shard may still return with its journal'
         const isOnDisk = keepsAll && match.committedTick > 0
         return isOnDisk ? 'its journal is on the shared disk' : standbyOf(this.machines, room, match)

@@ -68,7 +68,7 @@ export interface ShardCallbacks extends OwnershipCallbacks, StandbyCallbacks, Mi
 export interface HostingNode {
   readonly lobby: LobbyApi
   readonly standby: StandbyApi
-  readonly rooms: Pick<Ownership, 'resumed'>
+  readonly rooms: Pick<Ownership, 'lateJournals'>
   readonly view: Membership | undefined
 }
 

@@ -74,7 +74,8 @@ export class RunningRooms {
   /** Records that the journals of earlier owners are stale. Otherwise other shards learn it with the next claims. */
   noteResumed(fact: MatchFact & { readonly match: number }, tellsAll: boolean): void {
     this.#options.history?.add(fact)
-    if (tellsAll) this.#node?.rooms.resumed(fact.id, fact.epoch, fact.match, this.#options.nowMs())
+    if (tellsAll)
+      this.#node?.rooms.lateJournals?.announceResumed(fact.id, fact.epoch, fact.match, this.#options.nowMs())
   }
 
   /**

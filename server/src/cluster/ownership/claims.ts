@@ -16,7 +16,7 @@ const WINDOW = 8
 /** Keys on the wire: `rooms` run on the sender, `held` are its copies, `gone` are ownerless, and `over` have ended. */
 export type ClaimChunk = Pick<
   Extract<RoomMessageBody, { readonly t: 'claims' }>,
-  'rooms' | 'held' | 'gone' | 'over' | 'history'
+  'rooms' | 'held' | 'gone' | 'over' | 'history' | 'awaited' | 'reservedMs'
 >
 
 /** What each part of a report repeats. Only a shard with a history has it. */

@@ -12,9 +12,10 @@ import type { CoordinatorRoomTable } from './coordinator-room-table.ts'
 import type { StandbyCandidate } from './ownership-rules.ts'
 
 export class LateJournals {
-  /** The members that keep a history. */
-  readonly historians = new Set<ShardId>()
+  /** Until then, a member waits for a shard of the earlier cluster, which may have the journal of any room. */
   reservedUntilMs = Number.NEGATIVE_INFINITY
+  /** The members that keep a history. */
+  readonly #historians = new Set<ShardId>()
   /** The names of the shards that any member has seen removed a moment ago. */
   readonly #awaited = new Set<string>()
   readonly #context: OwnershipContext
@@ -31,11 +32,17 @@ export class LateJournals {
 
   onClaims(from: ShardId, { rooms, history, awaited = [], reservedMs = 0 }: ClaimChunk, nowMs: number): void {
     if (history === undefined) return
-    this.historians.add(from)
+    this.#historians.add(from)
     if (reservedMs > 0) this.reservedUntilMs = Math.max(this.reservedUntilMs, nowMs + reservedMs)
     for (const name of awaited) this.#awaited.add(name)
     for (const { id, match } of rooms) this.#running.set(id, match)
     for (const fact of history) this.#context.callbacks.history?.add(fact)
+  }
+
+  /** This shard's journal has a match that it has resumed under this epoch. Tells the others, whose journals are stale now. */
+  announceResumed(id: string, epoch: RoomEpoch, match: number, nowMs: number): void {
+    const { shardId: self, send } = this.#context
+    for (const to of this.#historians) if (to !== self) send(to, { t: 'resumed', id, epoch, match }, nowMs)
   }
 
   /** A new room takes this name. */
@@ -68,7 +75,7 @@ export class LateJournals {
     const { installed, ownerless } = this.#rooms
     if (copy.isJournal !== true || copy.match === undefined) return false
     // A shard without a history may have continued the match unrecorded.
-    if (this.historians.size < installed.shardIds.size) return false
+    if (this.#historians.size < installed.shardIds.size) return false
     if (copy.mayBeStale !== true) return true
     // The cluster has run on without this shard, whose disk may be from a backup. A short absence rules that out.
     if (this.#awaited.has(memberOf(installed.membership, copy.life)?.name ?? '')) return !this.#hasEnded(id, copy)

@@ -28,6 +28,7 @@ import { EarlyClaimBuffer } from './early-claim-buffer.ts'
 import { EndedRooms } from './ended-rooms.ts'
 import { makeRing } from './hash-ring.ts'
 import { type RingSample, sampleRing } from './hash-ring-sample.ts'
+import type { LateJournals } from './late-journals.ts'
 import { LocationRequests } from './location-requests.ts'
 import { MAX_AWAITED, type RoomClaim, type RoomMessage, type RoomMessageBody } from './messages.ts'
 import { ownershipRules } from './ownership-rules.ts'
@@ -98,9 +99,9 @@ export class Ownership implements Protocol<RoomMessage> {
     return [...(this.#coordinator?.rooms.claims.waitingFor ?? [])]
   }
 
-  /** Until then, another member waits for a shard of the earlier cluster, which may have the journal of any room. */
-  get reservedUntilMs(): number {
-    return this.#coordinator?.lateJournals.reservedUntilMs ?? Number.NEGATIVE_INFINITY
+  /** @internal Undefined until this shard has joined a cluster. */
+  get lateJournals(): Pick<LateJournals, 'reservedUntilMs' | 'announceResumed'> | undefined {
+    return this.#coordinator?.lateJournals
   }
 
   get nextMs(): number {
@@ -160,11 +161,6 @@ export class Ownership implements Protocol<RoomMessage> {
    * The shards of a room's version that could get a copy of it, best first. Shards in another zone than this one
    * come first. Draining shards are included only if there are no others. This shard is never included.
    */
-  candidatesFor(id: string): readonly ShardId[] {
-    return [...this.eachCandidate(id)]
-  }
-
-  /** @internal Like `candidatesFor`, but finds each shard only when it is asked for. */
   *eachCandidate(id: string): Iterable<ShardId> {
     if (this.#installed === undefined) return
     const { ring, membership } = this.#installed
@@ -211,12 +207,6 @@ export class Ownership implements Protocol<RoomMessage> {
   /** Call this when a room that this shard runs has ended. */
   ended(id: string, nowMs: number): void {
     this.#owner.ended(id, nowMs)
-  }
-
-  /** This shard's journal has a match that it has resumed under this epoch. Tells the others, whose journals are stale now. */
-  resumed(id: string, epoch: RoomEpoch, match: number, nowMs: number): void {
-    for (const to of this.#coordinator?.lateJournals.historians ?? [])
-      if (to !== this.#context.shardId) this.#send(to, { t: 'resumed', id, epoch, match }, nowMs)
   }
 
   /**

@@ -14,7 +14,6 @@
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { type EpochTriple, hashTick } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
-import { failureLine } from '../../log/game-error-log-line.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { InputPacketQueue } from '../inputs/input-packet-queue.ts'
 import type { Match } from '../match/match.ts'
@@ -63,7 +62,7 @@ interface Preparation {
 /** Why a restored room must not tick yet, even when its players are back. */
 type Blocker = 'database' | 'held'
 
-const MAX_PREPARATION_MS = 10_000
+export const MAX_PREPARATION_MS = 10_000
 /** If a snapshot was due at most this many ms ago, stop the room at once, and otherwise after the next one. */
 const FRESH_MS = 5
 /** A tick has usually finished this long after it was due, in ms. */
@@ -160,26 +159,6 @@ export class Lifecycle {
     // If the first tick has to wait, copies for standbys must name the tick that they contain.
     if (isThenable(result)) match.tick = lastTick
     this.prepare(result, 'onRestore')
-  }
-
-  /**
-   * Calls `onRestore` in a room that ends without a tick. Returns a promise if that is `async`. Whether it fails or takes
-   * too long, the last hooks follow.
-   */
-  restoreToEnd(): Promise<unknown> | undefined {
-    const { id, timer, log } = this.options
-    const failed = (error: unknown) =>
-      log(failureLine('hook-failed', 'rules.onRestore failed in a match that ends. The cause', error, { room: id }))
-    try {
-      const result = this.parts.lifecycleHooks.onRestore()
-      if (!isThenable(result)) return undefined
-      return new Promise((resolve, reject) => {
-        const cancel = timer?.wakeAt(timer.nowMs() + MAX_PREPARATION_MS, () => reject(tooSlow('onRestore')))
-        this.parts.hooks.count(result).finally(cancel).then(resolve, reject)
-      }).catch(failed)
-    } catch (error) {
-      return void failed(error)
-    }
   }
 
   /** `result` is what the function `rules[name]` returned. */
@@ -362,7 +341,7 @@ export class Lifecycle {
   }
 }
 
-function tooSlow(name: string): NetError {
+export function tooSlow(name: string): NetError {
   return new NetError(
     'TIMED_OUT',
     `rules.${name} did not finish within ${MAX_PREPARATION_MS / 1000} s.`,

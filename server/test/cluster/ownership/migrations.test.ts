@@ -202,7 +202,7 @@ it('standbys of a room are other members that do not drain, or draining ones if 
   const candidates = (...draining: number[]): string[] => {
     const members = ALL.map((shard) => ({ ...memberOf(shard), draining: draining.includes(shard) }))
     rig.shard(0).rooms.viewInstalled(membershipOf(members, number++), undefined, 0, 0)
-    return [...rig.shard(0).rooms.candidatesFor(ID)].sort()
+    return [...rig.shard(0).rooms.eachCandidate(ID)].sort()
   }
   expect(candidates()).toEqual([lifeOf(1), lifeOf(2), lifeOf(3)])
   expect(candidates(1, 2)).toEqual([lifeOf(3)])

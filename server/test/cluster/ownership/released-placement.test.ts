@@ -23,7 +23,7 @@ function placements(): number {
   ]
   const found = steps.map((members, at) => {
     rooms.viewInstalled(membershipOf(members, at + 1), undefined, 0, 0)
-    return [rooms.sampleRing(200), numbers(200).map((room) => rooms.candidatesFor(`room-${room}`))]
+    return [rooms.sampleRing(200), numbers(200).map((room) => [...rooms.eachCandidate(`room-${room}`)])]
   })
   return hash(JSON.stringify(found))
 }
