@@ -19,6 +19,7 @@ function drifting({ saves = true } = {}) {
     tickRate: 10,
     input: {},
     entities: { raft: { fields: { x: int(0, 999) }, step } },
+    attributes: { room: { mayor: undefined as string | undefined } },
   })
   const rules = {
     ...(saves && { character: purse }),
