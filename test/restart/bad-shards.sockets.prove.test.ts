@@ -48,14 +48,14 @@ function supervisor(options = {}) {
     child.on('exit', (code) => running.delete(shard) && !isOver && code !== 0 && start(place, fault))
     return Object.assign(shard, listening)
   }
-  return { start, text: () => text }
+  return { start, running, text: () => text }
 }
 
 const sizeSeenBy = ({ child }) => child.send('size') && once(child, 'message').then(([size]) => size)
 const enter = ({ url }, room) => join(game, url, { room, link: 'websocket', retryMs: 30_000, development: false })
 
 async function cluster(place, fault, options = {}) {
-  const { start, text } = supervisor(options)
+  const { start, running, text } = supervisor(options)
   const first = await start(place, fault)
   // Both rooms begin on the first shard.
   const [good, bad] = [await enter(first, 'good'), await enter(first, 'bad')]
@@ -63,7 +63,15 @@ async function cluster(place, fault, options = {}) {
   for (const shard of await Promise.all([start(place, fault), start(place, fault)]))
     await soon(() => sizeSeenBy(shard)).toBe(3)
   for (const client of [good, bad]) await client.request('ping', {})
-  return { first, good, bad, text, faults: () => text().match(/^fault$/gm)?.length ?? 0 }
+  return { first, running, good, bad, text, faults: () => text().match(/^fault$/gm)?.length ?? 0 }
+}
+
+async function startDatabase() {
+  const postgres = await startPostgres([])
+  onTestFinished(() => postgres.end())
+  await postgres.sql(`CREATE USER game PASSWORD 'secret'`)
+  await postgres.sql('CREATE DATABASE game OWNER game')
+  return `postgres://game:secret@127.0.0.1:${postgres.port}/game`
 }
 
 const ping = (client) => client.request('ping', {}, { timeoutMs: 60_000 })
@@ -102,12 +110,7 @@ it.each([
 ])(
   'with a database, $place that $fault parks the effect after crash $crashes',
   async ({ place, fault, crashes }) => {
-    const postgres = await startPostgres([])
-    onTestFinished(() => postgres.end())
-    await postgres.sql(`CREATE USER game PASSWORD 'secret'`)
-    await postgres.sql('CREATE DATABASE game OWNER game')
-    const database = `postgres://game:secret@127.0.0.1:${postgres.port}/game`
-    const { good, bad, text, faults } = await cluster(place, fault, { database })
+    const { good, bad, text, faults } = await cluster(place, fault, { database: await startDatabase() })
     bad.request('sabotage', {}).catch(() => {})
     await soon(text).toMatch(/effect-parked .*crashed/)
     await Promise.all([ping(good), place === 'the outbox' || ping(bad)])
@@ -115,6 +118,17 @@ it.each([
   },
   120_000,
 )
+
+it('a timer in a saved world takes down two shards, and then all refuse that world', async () => {
+  const { first, running, good, text, faults } = await cluster('a timer', 'exits', { database: await startDatabase() })
+  const visit = (shard) => enter(shard, 'town').then((client) => onTestFinished(() => void client.leave()), String)
+  await (await enter(first, 'town')).request('sabotage', {})
+  await expect.poll(() => visit([...running][0]), { timeout: 150_000, interval: 1_000 }).toContain('has crashed')
+  await soon(() => [...running].filter(({ url }) => url !== undefined)).toHaveLength(3)
+  for (const shard of running) await soon(() => visit(shard)).toContain('has crashed')
+  await ping(good)
+  expect([faults(), text().includes('row-blamed')]).toEqual([2, true])
+}, 240_000)
 
 it('a player who is slow to retry follows a held room to the shard of the rollback', async () => {
   const { start, text } = supervisor()

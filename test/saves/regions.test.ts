@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { BlamedRows } from '../../server/src/features/saves/blamed-rows.ts'
 import { SaveRowLoader } from '../../server/src/features/saves/save-row-loader.ts'
 import { SaveSession } from '../../server/src/features/saves/save-session.ts'
 import { regionsLab } from './regions-lab.ts'
@@ -122,7 +123,8 @@ it('a world that a region inherits while it runs gets its home there', async () 
   const host = { database: away(10), nowMs: () => clock.now(), drawId: String, mayAct: () => true, wants() {} }
   const after = (ms: number, work: () => void) => void clock.at(clock.now() + ms, work)
   const inherited = Object.assign(new SaveSession({ ...host, after }, 1), { id: 'run-1', state: 'inherited' })
-  new SaveRowLoader(inherited, { ...host, after, silence: () => ({}) }).settle('room:town:main', 'eu')
+  const blamed = new BlamedRows(host.database, () => {})
+  new SaveRowLoader(inherited, { ...host, after, blamed, silence: () => ({}) }).settle('room:town:main', 'eu')
   await expect(us.join('bob')).rejects.toMatchObject({ code: 'NOT_READY' })
   Object.assign(inherited, { state: 'open' })
   await run(1_100)

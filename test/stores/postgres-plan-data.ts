@@ -30,7 +30,8 @@ const INSERTS = [
   `tickmesh_bans SELECT 'banned' || n, NULL, '' ${EACH}`,
   `tickmesh_decisions SELECT 'guest', 'a' || n, ${NOW} - 3600000 ${EACH}`,
   `tickmesh_record SELECT 'e' || n, n, 'ann', 'ban', 'a' || n, '' ${EACH}`,
-  `tickmesh_meta SELECT 'home of w' || n, 'eu' ${EACH}`,
+  `tickmesh_meta SELECT 'home of w' || n, 'eu' ${EACH}
+   UNION ALL SELECT 'blame of k' || n, CAST(${NOW} - n % 2 * 90000000 AS bigint) || ' 1 - 3;' ${EACH} WHERE n <= :active`,
   `tickmesh2_outbox (id, state, game, room, name, data, origin, key, slot, owner, claimer, serial, added_ms, due_ms)
    SELECT 'e' || n, ${active(`CASE WHEN n % 3 = 0 THEN 'running' ELSE 'waiting' END`, `'finished'`)}, 'game', 'main', 'pay', '{}', '',
      ${active(`'"' || n || '"'`)}, ${active(`'slot' || n`)}, ${active(`CASE WHEN n % 2 = 0 THEN 'k' || n END`)}, 'me', 1, n,
@@ -54,7 +55,7 @@ export const fill = (rows = ROWS, activeRows = ACTIVE) =>
 export const empty = (tables: readonly string[], keepsLast = false) =>
   tables
     .map((table) => {
-      const isAdded = table === 'tickmesh_meta' ? `name LIKE 'home of %'` : 'true'
+      const isAdded = table === 'tickmesh_meta' ? `name LIKE '% of %'` : 'true'
       return `DELETE FROM ${table} WHERE ${isAdded} AND NOT (${keepsLast} AND ctid = (SELECT ctid FROM ${table} ORDER BY ctid DESC LIMIT 1))`
     })
     .join('; ')
@@ -93,6 +94,7 @@ export const REQUESTS: { readonly [Name in Operation]: readonly Given<Name>[] } 
   renew: [{ runs: names('r', 30), listsRows: true }, { runs: [] }],
   take: [
     { run: 'r30', key: 'k550', account: 'a550', region: 'eu', ...silence },
+    { run: 'r30', key: 'k556', account: 'a556', isEdit: true, ...silence },
     { run: 'r30', key: 'k31', account: 'a31', ...silence },
   ],
   addPiece: [0, 1].map((at) => ({ key: WORLD, hold: 1, chain: CHAIN, at, text: 'text' })),
@@ -107,6 +109,7 @@ export const REQUESTS: { readonly [Name in Operation]: readonly Given<Name>[] } 
     { run: 'r0', id: 's1', known: [''], rows: changedRows(1), effects: names('saved').map(effect) },
     { run: 'r550', id: 's2', known: [''], rows: [], reclaims: list((n) => ({ key: `k${n}`, hold: 1 }), 700) },
   ],
+  blameRow: ['k552', 'k2000'].map((key) => ({ key, entry: '1 - 3' })),
   endRun: [{ run: 'r32', save: '' }],
   hasWorld: [{ key: 'k40' }],
   deleteWorld: [{ key: 'k552', ...silence }],

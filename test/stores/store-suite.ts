@@ -1,5 +1,6 @@
 /** The tests that every store must pass. They share one store, so each uses names of its own. */
 import { expect, it, vi } from 'vitest'
+import { entryOf, refusalMsOf } from '../../server/src/store/row-blame.ts'
 import type { Given, Operation, Result, RowChange, Store } from '../../server/src/store/store-api.ts'
 
 export function askerOf(store: () => Store) {
@@ -34,6 +35,29 @@ export function written(row: RowChange, data: string, scores: Record<string, num
 
 export function storeSuite(store: () => Store): void {
   const { ask, room, saved } = askerOf(store)
+
+  it("a row's blame comes with each take, until an operator's take lifts it, or its account is erased", async () => {
+    const { run, take, hold } = await room()
+    const { key, hold: held } = await hold('culprit')
+    const refusalMs = async () => {
+      const taken = await take('culprit')
+      return taken.kind === 'taken' && taken.blame !== undefined ? refusalMsOf(taken.blame, 'bad') : undefined
+    }
+    const strike = (at: number) => ask('blameRow', { key, entry: entryOf({ key, hold: at, isShared: false }, 'bad') })
+    expect(await refusalMs()).toBeUndefined()
+    await strike(held + 1)
+    await strike(held + 1)
+    expect(await refusalMs()).toBe(0)
+    await strike(held)
+    expect(await refusalMs()).toBeGreaterThan(590_000)
+    await ask('take', { run, key, account: 'culprit', isEdit: true })
+    await strike(held)
+    expect(await refusalMs()).toBe(0)
+    await ask('endRun', { run, save: '' })
+    await ask('deleteAccount', { account: 'culprit' })
+    await strike(held)
+    expect(await (await room()).take('culprit')).not.toHaveProperty('blame')
+  })
 
   it('the first region that gets a world stays its home, until the world is moved or deleted', async () => {
     const key = 'room:quest:harbour'

@@ -4,6 +4,7 @@ import { SILENT_MS } from '../features/saves/save-lock-timeout.ts'
 import { type AccountData, type AccountOperations, type Ban, type EarlierData, NOTED } from '../store/store-api.ts'
 import { GUESTS, keepHoldsOf } from './guest-sql.ts'
 import { disownEffects } from './outbox-sql.ts'
+import { deleteBlameOf } from './row-blame-sql.ts'
 import { evictSilent, SILENCE } from './save-session-sql.ts'
 import { type Transactions, typed } from './transaction.ts'
 
@@ -132,6 +133,7 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
         endsIf: 'some',
       },
       keepHoldsOf(OWN_ROWS),
+      deleteBlameOf(OWN_ROWS),
       ...disownEffects(`SELECT key ${OWN_ROWS}`),
       // A join may have created another row since the check. Earlier states go with their rows.
       `DELETE ${OWN_ROWS} AND run IS NULL`,

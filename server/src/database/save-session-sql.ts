@@ -8,6 +8,7 @@ import {
   EDIT_WAIT_MS,
   type Hold,
   KEEP_EVERY_MS,
+  type RowBlame,
   type RowChange,
   type SaveSessionOperations,
   type Score,
@@ -16,6 +17,7 @@ import {
 } from '../store/store-api.ts'
 import { PIECE_LETTERS } from '../store/world-pieces.ts'
 import { EFFECTS_OF_SAVE, effectRows, effectsOf, OWNED_EFFECTS } from './outbox-sql.ts'
+import { ADD_BLAME, liftBlame, READ_BLAME } from './row-blame-sql.ts'
 import { dropStatesOf } from './save-history-sql.ts'
 import { type Statements, type Transactions, tableOf, typed } from './transaction.ts'
 import { PIECES_OF_SAVE } from './world-piece-sql.ts'
@@ -198,8 +200,11 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
               WHERE saved.key = :key AND ${IS_OWN_SCORE}`,
       },
       { as: 'effects', sql: OWNED_EFFECTS },
+      liftBlame(':edits = 1'),
+      { as: 'blames', sql: READ_BLAME },
     ],
-    result({ homes, rows, cut = [], scores = [], effects = [] }) {
+    result({ homes, rows, cut = [], scores = [], effects = [], blames }) {
+      const [blame] = typed<RowBlame>(blames)
       const [home] = typed<{ value: string }>(homes)
       if (home !== undefined) return { kind: 'elsewhere', region: home.value }
       const [row] = typed<Omit<Extract<Taken, { kind: 'taken' }>, 'kind'>>(rows)
@@ -210,6 +215,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
         ...(cut.length > 0 && { isCut: true as const }),
         ...(scores.length > 0 && { scores: typed<Score>(scores) }),
         ...(effects.length > 0 && { effects: effectsOf<OwnedEffect>(effects) }),
+        ...(blame && { blame }),
       }
     },
   },
@@ -309,6 +315,12 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       if (missing.length > 0) return 'incomplete'
       return gone.length === 0 ? 'lost' : { lastSave: String(lastSave), gone: gone.map(({ key }) => String(key)) }
     },
+  },
+  blameRow: {
+    parameters: { key: 'text', entry: 'text' },
+    isDurable: true,
+    steps: [ADD_BLAME],
+    result: () => null,
   },
   endRun: {
     parameters: { run: 'text', save: 'text' },

@@ -5,6 +5,7 @@ import { HANDOVER_SQL } from './deploy-handover-sql.ts'
 import { FORGET_PASSERS_BY, GUEST_SQL } from './guest-sql.ts'
 import { BOARD_SQL } from './leaderboard-sql.ts'
 import { FORGET_FINISHED_EFFECTS, OUTBOX_SQL } from './outbox-sql.ts'
+import { FORGET_OLD_BLAME } from './row-blame-sql.ts'
 import { EARLIER_SQL } from './save-history-sql.ts'
 import { RUN_SQL } from './save-session-sql.ts'
 import type { Statements, Transactions } from './transaction.ts'
@@ -40,5 +41,6 @@ export const SWEEP: Statements = {
      WHERE (key, serial) IN (SELECT key, serial FROM tickmesh_earlier WHERE at_ms < :now - ${EARLIER_DAYS * DAY_MS} LIMIT 1000)`,
     FORGET_PASSERS_BY,
     FORGET_FINISHED_EFFECTS,
+    FORGET_OLD_BLAME,
   ],
 }

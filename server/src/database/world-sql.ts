@@ -1,6 +1,7 @@
 /** The SQL for worlds of persistent rooms: their pieces, and those that sleep. Rooms take and save their rows like any other. */
 import type { WorldOperations } from '../store/store-api.ts'
 import { PIECE_LETTERS } from '../store/world-pieces.ts'
+import { liftBlame } from './row-blame-sql.ts'
 import { evictSilent, HOME, SILENCE } from './save-session-sql.ts'
 import { type Transactions, tableOf, typed } from './transaction.ts'
 import { IS_OWN_PIECE, pieceName, piecePrefix } from './world-piece-sql.ts'
@@ -25,6 +26,7 @@ export const WORLD_SQL: Transactions<keyof WorldOperations> = {
       // The row stays, so that its hold never repeats.
       'UPDATE tickmesh_saved SET version = 0, data = NULL WHERE key = :key AND run IS NULL',
       `DELETE FROM tickmesh_earlier WHERE key IN (SELECT key ${OWN_ROW} AND run IS NULL)`,
+      liftBlame('run IS NULL'),
       // With an OR, PostgreSQL may read the whole table.
       ...[`name = ${HOME}`, IS_OWN_PIECE].map(
         (isOwn) => `DELETE FROM tickmesh_meta WHERE ${isOwn} AND EXISTS (SELECT 1 ${OWN_ROW} AND run IS NULL)`,

@@ -2,6 +2,7 @@
 
 import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple, HelloMessage } from '@tickmesh/shared/internal'
+import type { CrashRecord } from '../features/saves/blamed-rows.ts'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { EffectRules } from '../room/api/side-effect-api.ts'
 import type { MovingRoom } from '../room/backup/upgrade-room.ts'
@@ -51,6 +52,12 @@ export interface RoomKeeper {
   running(id?: string): void
   /** Whether this effect has crashed an earlier process. */
   isBlamed?(effectId: string): boolean
+  readonly rowCrashes?: RowCrashes | undefined
+}
+
+/** The guard that notes this process's crashes. It calls `rowsOf` while a match's code crashes or hangs. */
+export interface RowCrashes extends CrashRecord {
+  rowsOf: (room: string, matchId: string) => readonly string[]
 }
 
 /** The match of a crash file. */

@@ -130,6 +130,7 @@ export class RoomRunner {
     this.unfinished = new ClosingRooms(timer, parts.log)
     this.formerFeeds = new DrainingSpectatorFeeds(timer, this.rooms)
     if (HAS_SHARDS) this.recovery = new RoomRecovery(this.recoveryHost(), options, parts.log)
+    this.recovery?.blameRows(keeper?.rowCrashes)
     this.loop = new TickLoop(timer, {
       memory: options.memory,
       onFailure: (room, error) => {

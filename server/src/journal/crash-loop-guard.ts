@@ -7,6 +7,8 @@
  * whose code runs. A kill from outside can hit any code, so that is only a suspect until it is hit twice in a row.
  * A shard is also on probation when it takes over a room, because that room may have crashed its last shard.
  * It inherits that shard's note, from their common disk or through cluster/standby/crash-notices.ts.
+ *
+ * A note against a match also names the saved rows that were in use, because their data would crash the next match, too.
  */
 
 import type { Crash } from '../host/recovery/recovery-states.ts'
@@ -56,6 +58,8 @@ const TAKEOVER_MS = 2_000
 const MAX_CRASHES = 5
 /** The previous process's matches and effects arrive within this time. After it, its blame is forgotten. */
 const BLAME_MS = RESTART_MS + 60_000
+/** A blocked shard repeats or takes back its note. One that has been silent for this long is dead. */
+const CONFIRMED_MS = 60_000
 
 /** The crashes of one release say nothing against the next. */
 export function noteUnder(code: string | undefined, found: CrashNote): CrashNote {
@@ -69,13 +73,15 @@ function culpritsIn({ culprits, room, suspect }: CrashNote): readonly string[] {
 
 export class CrashLoopGuard implements CrashMonitor {
   observer: NoteObserver | undefined
+  /** Returns the culprits that stand for the rows on which this match's code runs now. */
+  rowsOf: (room: string, matchId: string) => readonly string[] = () => []
+  readonly code: string | undefined
   readonly #write: (note: CrashNote) => void
   readonly #timer: TickTimer
   readonly #reporter: CrashReporter | undefined
   readonly #blameUntilMs: number
   /** One note for each match, so that ticks allocate none. */
   readonly #notes = new Map<string | undefined, CrashNote>()
-  readonly #code: string | undefined
   /** An effect may run within a tick. Index 0 stands for no code of the game. */
   readonly #stack: (string | undefined)[] = [undefined]
   #depth = 0
@@ -100,7 +106,7 @@ export class CrashLoopGuard implements CrashMonitor {
     code?: string,
   ) {
     this.#previousNote = noteUnder(code, found)
-    this.#code = code
+    this.code = code
     this.#write = write
     this.#timer = timer
     this.#reporter = reporter
@@ -145,14 +151,24 @@ export class CrashLoopGuard implements CrashMonitor {
   }
 
   #strikesOf(id: string): number {
-    return strikesOf(this.#allCulprits, id)
+    return strikesOf(this.allCulprits, id)
   }
 
-  get #allCulprits(): readonly string[] {
+  get allCulprits(): readonly string[] {
+    return this.#culpritsOlderThan(0)
+  }
+
+  /** Leaves out the culprits of shards that may still take their blame back. */
+  get confirmedCulprits(): readonly string[] {
+    return this.#culpritsOlderThan(CONFIRMED_MS)
+  }
+
+  #culpritsOlderThan(ageMs: number): readonly string[] {
+    const nowMs = this.#timer.nowMs()
     let all = this.#culprits
     for (const [shard, { culprits, untilMs }] of this.#inherited) {
-      if (this.#timer.nowMs() < untilMs) all = mergeCulprits(all, culprits)
-      else this.#inherited.delete(shard)
+      if (nowMs >= untilMs) this.#inherited.delete(shard)
+      else if (nowMs + BLAME_MS >= untilMs + ageMs) all = mergeCulprits(all, culprits)
     }
     return all
   }
@@ -164,7 +180,7 @@ export class CrashLoopGuard implements CrashMonitor {
   /** Takes over the note of a shard that has died or hangs, because this one may get its rooms. It replaces that shard's last. */
   inherit(note: CrashNote, shard = ''): void {
     const { suspect, suspectId, code } = note
-    if (code !== this.#code) return
+    if (code !== this.code) return
     const culprits = culpritsIn(note)
     if (culprits.length > 0) this.#inherited.set(shard, { culprits, untilMs: this.#timer.nowMs() + BLAME_MS })
     else this.#inherited.delete(shard)
@@ -174,7 +190,7 @@ export class CrashLoopGuard implements CrashMonitor {
 
   /** A crash loop moves from shard to shard with its room. So each continues the count of the last that was removed. */
   continueCount({ crashes, room, code }: CrashNote): void {
-    this.#inheritedCrashes = room === undefined && code === this.#code ? crashes : 0
+    this.#inheritedCrashes = room === undefined && code === this.code ? crashes : 0
   }
 
   running(id?: string): void {
@@ -186,7 +202,8 @@ export class CrashLoopGuard implements CrashMonitor {
     const current = this.#stack[this.#depth]
     const known = this.#notes.get(current)
     const note = known ?? this.#noteFor(current)
-    if (known === undefined && !isEffect(current ?? '')) this.#notes.set(current, note)
+    // The rows of a blamed match change.
+    if (known === undefined && note.room === undefined && !isEffect(current ?? '')) this.#notes.set(current, note)
     this.#write(note)
     this.observer?.runs(note, current)
   }
@@ -211,14 +228,15 @@ export class CrashLoopGuard implements CrashMonitor {
   }
 
   #noteAgainst(id: string): CrashNote {
-    const [room, earlier] = [roomOf(id), this.#allCulprits]
+    const [room, earlier] = [roomOf(id), this.allCulprits]
     const suspect = strikesOf(earlier, id) > 0 ? room : undefined
-    return { ...this.#plainNote(), room, suspect, culprits: [...earlier, id].slice(-MAX_CULPRITS) }
+    const rows = isEffect(id) ? [] : this.rowsOf(room, id).filter((row) => !earlier.includes(row))
+    return { ...this.#plainNote(), room, suspect, culprits: [...earlier, ...rows, id].slice(-MAX_CULPRITS) }
   }
 
   #plainNote(): CrashNote {
     const culprits = this.#culprits
-    return { crashes: this.#crashes, code: this.#code, ...(culprits.length > 0 && { culprits }) }
+    return { crashes: this.#crashes, code: this.code, ...(culprits.length > 0 && { culprits }) }
   }
 
   #blame(id: string | undefined, state: ProcessState = 'running'): void {

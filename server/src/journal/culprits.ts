@@ -1,6 +1,7 @@
 /**
  * Reads a list of what was blamed for the recent crashes, with one entry for each crash. A culprit is the id of a match, or
- * of an effect. The notes of releases up to 0.7.0 have a room's name, which stands for any match in that room.
+ * of an effect. The strikes against its rows (store/row-blame.ts) stand before a match. The notes of releases up to 0.7.0
+ * have a room's name, which stands for any match in that room.
  */
 
 /** After crashes by this many of its effects, a match is blamed too. Otherwise it could queue new ones for ever. */

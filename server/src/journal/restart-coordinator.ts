@@ -115,6 +115,10 @@ export class RestartCoordinator implements RoomKeeper {
     this.#parts.crashes?.running(id)
   }
 
+  get rowCrashes() {
+    return this.#parts.crashes
+  }
+
   isBlamed(effectId: string): boolean {
     return this.#parts.crashes?.isBlamed(effectId) === true
   }

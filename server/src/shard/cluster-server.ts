@@ -282,6 +282,7 @@ export class ClusterServer {
     const crashNotices = this.#crashNoticesOf(journals, returnMs)
     const { store } = journals
     this.#journals = journals
+    host.runner.recovery?.blameRows(journals.crashes)
     if (store !== undefined) await this.#parts.collect?.(store)
     const games = host.games.all
     const rooms = this.#hostRooms(host, journals, note, crashNotices)

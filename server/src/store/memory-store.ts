@@ -4,6 +4,7 @@ import type { OperatorOperations } from './admin-api.ts'
 import type { GuestOperations } from './guest-api.ts'
 import { retainedStates } from './history-retention.ts'
 import { MemoryOutbox } from './memory-outbox.ts'
+import { LIFTED, MAX_BLAME_LENGTH } from './row-blame.ts'
 import { causeOf, isWorldKey } from './row-key.ts'
 import {
   type Answer,
@@ -43,6 +44,7 @@ interface Row {
   home?: string | undefined
   /** The pieces of a world, by their chain. */
   chains?: Map<string, string[]> | undefined
+  blame?: string
   earlier?: readonly (EarlierState & Readonly<{ hold: number; data: string; scores: Score[]; edit: string }>)[]
 }
 
@@ -142,6 +144,7 @@ export class MemoryStore implements Store {
       row.name = name ?? row.name
       row.room = room
       row.home = region ?? row.home
+      if (isEdit) this.#liftBlame(row)
       const [scores, effects] = [this.#scoresOf(row), this.#outbox.ownedBy(key)]
       return {
         kind: 'taken',
@@ -150,7 +153,13 @@ export class MemoryStore implements Store {
         data: row.data,
         ...(scores.length > 0 && { scores }),
         ...(effects.length > 0 && { effects }),
+        ...(row.blame !== undefined && { blame: { text: row.blame, nowMs: this.#nowMs() } }),
       }
+    },
+    blameRow: ({ key, entry }) => {
+      const row = this.#rows.get(key)
+      if (row !== undefined) this.#blame(row, entry)
+      return null
     },
     save: (save) => {
       const { run, id, known, rows } = save
@@ -201,6 +210,7 @@ export class MemoryStore implements Store {
       if (row !== undefined && !this.#claim(row, silence)) return 'busy'
       if (row !== undefined)
         Object.assign(row, { version: 0, data: null, earlier: [], home: undefined, chains: undefined })
+      if (row !== undefined) this.#liftBlame(row)
       return 'deleted'
     },
     addPiece: ({ key, hold, chain, at, text }) => {
@@ -333,6 +343,14 @@ export class MemoryStore implements Store {
     this.#runs.set(run, { save: lastSave, seenMs: this.#nowMs() })
     for (const { key } of reclaims) Object.assign(this.#rows.get(key) ?? {}, { run, isWanted: false })
     return undefined
+  }
+
+  #blame(row: Row, entry: string): void {
+    row.blame = `${Math.floor(this.#nowMs())} ${entry};${row.blame ?? ''}`.slice(0, MAX_BLAME_LENGTH)
+  }
+
+  #liftBlame(row: Row): void {
+    if (row.blame !== undefined) this.#blame(row, `${row.hold} ${LIFTED}`)
   }
 
   /** Returns whether the row is free now. If it is not, marks it as wanted. */

@@ -9,6 +9,12 @@ import type { OperatorOperations } from './admin-api.ts'
 import type { GuestOperations } from './guest-api.ts'
 import type { OutboxEffect, OutboxOperations, OwnedChanges, OwnedEffect } from './outbox-api.ts'
 
+/** See row-blame.ts. `text` has the entries, the newest first. Each is `<ms> <hold> <code> <weight>;`, by the database's clock. */
+export interface RowBlame {
+  readonly text: string
+  readonly nowMs: number
+}
+
 /** One time that a save session has held a row. `hold` grows whenever a free row is taken, so it never repeats for a key. */
 export interface Hold {
   readonly key: string
@@ -115,6 +121,8 @@ export type Taken =
       readonly scores?: readonly Score[]
       /** The effects in the outbox whose owner this row is, oldest first, if there are any. */
       readonly effects?: readonly OwnedEffect[]
+      /** Only if `blameRow` has named this row lately. */
+      readonly blame?: RowBlame
     }
   /** Another run holds the row, which is now marked as wanted. */
   | { readonly kind: 'busy' }
@@ -155,6 +163,8 @@ export interface SaveSessionOperations {
    * deletes the chains that the world and its earlier states do not name.
    */
   save(given: Save): 'saved' | 'lost' | 'incomplete' | Eviction
+  /** Adds an entry to the blame of a row that exists. An operator's `take`, and `deleteWorld`, add one that lifts it. */
+  blameRow(given: { readonly key: string; readonly entry: string }): null
   /** Deletes the save session, and frees all its rows, if `save` is its last one. */
   endRun(given: { readonly run: string; readonly save: string }): null
   /** Notes by the database's clock that these runs are alive. An evicted run is `missing`, although it may still save. */

@@ -1,12 +1,15 @@
 /** Takes rows for a save session. If another room holds a row, it asks again until that room has saved and freed it. */
 import { NetError } from '@tickmesh/shared'
+import type { IncrementalWork } from '@tickmesh/shared/internal'
 import { inRegion } from '../../store/row-key.ts'
 import { databaseUnavailable, type Silence, type Take, type Taken, type Wanted } from '../../store/store-api.ts'
+import type { BlamedRows } from './blamed-rows.ts'
 import type { SaveSession } from './save-session.ts'
 import type { SaveSessionHost } from './save-session-api.ts'
 
 export interface LoadHost extends SaveSessionHost {
   readonly region?: string | undefined
+  readonly blamed: BlamedRows
   silence(): Silence
   /** Returns the id of an empty save session that the caller may keep, if one is ready. */
   spareRun?(): string | undefined
@@ -116,9 +119,25 @@ export class SaveRowLoader {
       if (taken?.kind === 'elsewhere' && this.#isCurrent(load) && this.#loads.delete(key))
         return load.elsewhere?.(taken.region)
       if (taken?.kind !== 'taken') return this.#askLater(load, taken !== undefined)
-      if (this.#isCurrent(load) && this.#loads.delete(key)) load.taken(taken)
+      if (this.#isCurrent(load) && this.#loads.delete(key)) this.#deliver(load, taken)
       else if (!run.rows.has(key)) this.wanted({ key, hold: taken.hold })
     })
+  }
+
+  #deliver(load: Load, taken: Extract<Taken, { kind: 'taken' }>): void {
+    const { blamed } = this.#host
+    const row = { key: load.key, hold: taken.hold }
+    const refusal = blamed.refusalOf(row.key, taken)
+    // This runs a character's migrations.
+    if (refusal === undefined) return blamed.during(row, () => load.taken(taken))
+    this.wanted(row)
+    load.failed(refusal)
+  }
+
+  /** Returns work that converts a loaded row. If it crashes the process, the row is blamed. */
+  converting<Result>(key: string, work: IncrementalWork<Result>): IncrementalWork<Result> {
+    const row = this.#run.rows.get(key)
+    return row === undefined ? work : this.#host.blamed.duringSteps({ key, hold: row.hold }, work)
   }
 
   #askLater(load: Load, isBusy: boolean): void {

@@ -21,6 +21,7 @@ import { Outbox } from '../outbox/outbox.ts'
 import { outboxServerOf } from '../outbox/outbox-server.ts'
 import type { Ranking } from '../ranked/ranking.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
+import { BlamedRows } from './blamed-rows.ts'
 import { checkDefinition, type Definition, nameOf } from './character-data.ts'
 import { namedHome } from './home-region.ts'
 import { OwnedEffects } from './owned-effects.ts'
@@ -68,6 +69,8 @@ export class Saves {
   readonly worlds: WorldTakeoverRequests
   /** @internal */
   readonly outbox: Outbox
+  /** @internal */
+  readonly blamed: BlamedRows
   /** The host gets this from here, so that servers without a database do not load its code. */
   readonly ArrivingCharacters = ArrivingCharacters
   /** All games of the server. */
@@ -106,7 +109,9 @@ export class Saves {
       isDurable: isVolatile !== true,
       drawId,
     })
+    this.blamed = new BlamedRows(store, log)
     this.#host = {
+      blamed: this.blamed,
       carriesEffects: () => this.outbox.carriesEffects,
       database: this.database,
       unwatched: new Database(store, timer, () => {}),
@@ -266,6 +271,7 @@ export class Saves {
     const isIdle = [...this.#runs].every(([run, loads]) => run.rows.size === 0 && !run.isUnsaved && loads.isIdle)
     if (isIdle || isAway || !mayAct) this.#spare?.end()
     else this.#spare?.keep()
+    if (!isAway) this.blamed.report()
     if (!mayAct) return
     // Before it falls silent, the server frees the rows that its save sessions hold unawares.
     const unchecked = isIdle ? [...this.#runs].filter(([run, loads]) => run.id !== undefined && !loads.isChecked) : []

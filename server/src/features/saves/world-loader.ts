@@ -84,7 +84,7 @@ export class WorldLoader {
     if (result === undefined) return
     if (result === 'unavailable') return this.#refuse(databaseUnavailable().reason, Number.NEGATIVE_INFINITY)
     const work = readWorldInSteps({ game: match.game, rules: hooks.rules }, result)
-    this.#state = { name: 'reading', job: options.slicedJobs.start(work) }
+    this.#state = { name: 'reading', job: options.slicedJobs.start(this.#loads.converting(this.#world.key, work)) }
   }
 
   #load({ id, clock }: RoomOptions): void {

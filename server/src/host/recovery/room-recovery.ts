@@ -20,13 +20,14 @@ import { RESTART_WAIT_MS } from '../../room/seats/reconnecting-players.ts'
 import { accountOf } from '../../store/account.ts'
 import type { ClosingRooms } from '../closing-rooms.ts'
 import type { HostedGames } from '../hosted-games.ts'
-import type { RoomCopies } from '../restart-persistence-api.ts'
+import type { RoomCopies, RowCrashes } from '../restart-persistence-api.ts'
 import { causeOf, crashReportOf } from './crash-report.ts'
 import { DeployTracker } from './deploy-tracker.ts'
 import { endWithoutWorld } from './ending-without-world.ts'
 import { decide, RECOVERED_SECONDS } from './recovery-machine.ts'
 import { type Crash, type Decision, type RecoveryEvent, type RecoveryState, ROLLBACK_MS } from './recovery-states.ts'
 import { type FailedStage, ReleaseHealth } from './release-health.ts'
+import { rowsInUse } from './rows-in-use.ts'
 import { type UndoneCallOptions, UndoneCalls } from './undone-calls.ts'
 import type { UnreadCopy } from './unread-copy.ts'
 
@@ -52,6 +53,7 @@ interface RecoveryOptions extends Pick<RoomOptions, 'caller' | 'restartMs'>, Und
   readonly clusterMs?: (() => number) | undefined
   readonly wallMs?: (() => number) | undefined
   readonly isEdited?: boolean
+  readonly development?: boolean | undefined
 }
 
 export const GAME_ERROR: CloseReason = {
@@ -104,6 +106,17 @@ export class RoomRecovery {
       () => [...host.rooms.values()].filter(isHealthy).length,
       () => options.timer.nowMs(),
     )
+  }
+
+  /** Lets the crashes of this process count against saved rows. An author's edits change the code unnoticed. */
+  blameRows(crashes: RowCrashes | undefined): void {
+    const { saves, isEdited, development } = this.#options
+    if (crashes === undefined || saves === undefined || isEdited || development) return
+    saves.blamed.crashes = crashes
+    crashes.rowsOf = (id, matchId) => {
+      const room = this.#host.rooms.get(id)
+      return room?.parts.hooks.lateCalls.matchId === matchId ? rowsInUse(room) : []
+    }
   }
 
   stateOf(room: ServerRoom): RecoveryState {

@@ -5,7 +5,7 @@
 import { isAsyncFunction } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import type { UntypedRules } from '../api/check-rules.ts'
-import { type CallContext, DepartedPlayerGuard } from '../api/departed-player-guard.ts'
+import { type CallContext, DepartedPlayerGuard, type Stay } from '../api/departed-player-guard.ts'
 import type { Match, Occasion } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -42,6 +42,8 @@ export class HookRunner {
   hasBegun = false
   /** Set while `onLeave`, `onDispose` or a function of `answers` runs, up to its first `await`. Their effects are named after it. */
   occasion: Occasion | undefined = undefined
+  /** The player of the call that is on the stack. */
+  player: ServerPlayer | undefined = undefined
   readonly calls = new PendingAsyncHooks()
   /** Gets each message of the game while a console looks at the room. `who` is a seat, or else names several players. */
   tap: ((way: 'from' | 'to', who: number | string, name: string, values: unknown) => void) | undefined = undefined
@@ -87,7 +89,7 @@ export class HookRunner {
           isWaiting: false,
         }
       : undefined
-    const { running } = this
+    const { running, player: outerPlayer } = this
     const outer = caller?.context
     if (stretches.running === 0) stretches.close()
     const { changes, hasUnsavedChange } = transaction
@@ -97,6 +99,7 @@ export class HookRunner {
     this.setContext(context)
     stretches.running++
     this.running = options
+    this.player = player
     try {
       const result = run()
       if (isThenable(result)) {
@@ -112,10 +115,17 @@ export class HookRunner {
     } finally {
       stretches.running--
       this.running = running
+      this.player = outerPlayer
       transaction.hasUnsavedChange = hasUnsavedChange
       this.setContext(outer)
       caller?.running()
     }
+  }
+
+  /** The stay of the player whose call goes on after an `await` at this moment. */
+  get awaitingStay(): Stay | undefined {
+    const context = this.options.caller?.context
+    return context?.isWaiting === true && context.matchId === this.lateCalls.matchId ? context.stay : undefined
   }
 
   /** Call this before the room is changed by anything but its rules, as by a tick or its end. */
