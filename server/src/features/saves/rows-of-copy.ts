@@ -4,7 +4,7 @@ import { packHead, type StandbyHead } from '../../room/backup/keyframe-header.ts
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
 import { packNotes } from '../../room/backup/state-change-codec.ts'
-import type { NextVersion } from '../../room/backup/upgrade-room.ts'
+import type { MovingRoom, NextVersion } from '../../room/backup/upgrade-room.ts'
 import { worldNotesOf } from '../../room/backup/upgrade-timers-and-effects.ts'
 import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
 import { CLOSING } from '../../room/lifecycle/closing-state.ts'
@@ -45,33 +45,35 @@ interface LastSaveOfCopy {
   readonly stateTables: ReplicaStateTables
   readonly contents?: ReadonlyMap<string, Content> | undefined
   /** Why the match cannot be saved. */
-  readonly problem?: string
+  readonly problem?: string | undefined
 }
+
+/** What a save takes from outside the rows. */
+interface SavedState {
+  fieldsOf(seat: number): object
+  world?(): MovingRoom
+}
+
+/** Returns undefined if the match has not begun. */
+type StateReader = (copy: MatchCopy, isPersistent: boolean) => SavedState | undefined
 
 export function lastSaveOfCopy(copy: MatchCopy): LastSaveOfCopy {
   const { stateTables } = copy
   if (stateTables.rowsOf(CLOSING)[0]?.stage === 'reverted') return readFallback(stateTables) ?? { stateTables }
-  try {
-    return { stateTables, contents: rowsOfCopy(copy) }
-  } catch (error) {
-    return saveOfCheckpoint(copy) ?? readFallback(stateTables) ?? { stateTables, problem: messageOf(error) }
+  let problem: string | undefined
+  for (const read of [loggedState, stateBesideInputs]) {
+    try {
+      return { stateTables, contents: rowsOfCopy(copy, read) }
+    } catch (error) {
+      problem ??= messageOf(error)
+    }
   }
-}
-
-/** A world can be readable, but have grown too large since its last checkpoint. */
-function saveOfCheckpoint(copy: MatchCopy): LastSaveOfCopy | undefined {
-  const readWorld = (): never => {
-    throw new Error('its world cannot be saved')
-  }
-  try {
-    return { stateTables: copy.stateTables, contents: rowsOfCopy({ ...copy, readWorld }) }
-  } catch {
-    return undefined
-  }
+  return readFallback(stateTables) ?? { stateTables, problem }
 }
 
 /** Returns the content of each row, or undefined if the match has nothing to save. Throws if it cannot be saved whole. */
-function rowsOfCopy({ head, stateTables, level, readWorld }: MatchCopy): Map<string, Content> | undefined {
+function rowsOfCopy(copy: MatchCopy, read: StateReader): Map<string, Content> | undefined {
+  const { head, stateTables, level } = copy
   const [{ savedFields = {} } = {}] = stateTables.rowsOf(RUN)
   const rows = stateTables.rowsOf(SAVED_ROWS)
   if (rows.length === 0) return undefined
@@ -86,42 +88,47 @@ function rowsOfCopy({ head, stateTables, level, readWorld }: MatchCopy): Map<str
   })
   const hasFields = seated.length > 0 && Object.keys(savedFields).length > 0
   if (!hasFields && worldRow === undefined) return contents
-  const newerFields = stateTables.of(NEWER_FIELDS)
-  const checkpoint = checkpointOf(stateTables, level)
-  let world: CopiedWorld | undefined
-  try {
-    // The world comes first, because it also has what steps have done since the fields were last noted.
-    const read = readWorld()
-    // Without the values of those functions, the earlier build would refuse the world after a rollback.
-    if (worldRow !== undefined && head.backTo !== undefined && read.version === undefined)
-      throw new Error('its world needs `rules.upgrade.back`')
-    world = read
-  } catch (error) {
-    if (worldRow === undefined ? !newerFields.has(COMPLETE_FIELDS.seat) : checkpoint === undefined) throw error
-  }
-  if (world?.match.tick === 0) return undefined
+  const state = read(copy, worldRow !== undefined)
+  if (state === undefined) return undefined
   for (const { key, version, data, seat } of seated) {
     const stored = readStored(data)
     if (stored === undefined) throw new Error(`the row "${key}" is damaged`)
-    const newer: object = world
-      ? savedValuesOf(world.match.sim, savedFields, seat)
-      : JSON.parse(newerFields.get(seat)?.json ?? '{}')
-    contents.set(key, { version, data: storedText({ ...stored.data, ...newer }, stored.removed) })
+    contents.set(key, { version, data: storedText({ ...stored.data, ...state.fieldsOf(seat) }, stored.removed) })
   }
-  if (worldRow === undefined) return contents
-  const saved = world ? savedWorldOf(world, level, stateTables, savedFields) : checkpoint
-  if (saved === undefined) return contents
-  const content = runToCompletion(packWorld({ ...saved, ...(level && { level }) }))
+  if (worldRow === undefined || state.world === undefined) return contents
+  const content = runToCompletion(packWorld({ ...state.world(), ...(level && { level }) }))
   const conversion = worldRow.data !== '' && { conversion: worldRow.data }
   return contents.set(worldRow.key, { ...content, ...conversion })
 }
 
-/** A standby may not have read its level yet, and a world that is saved without it would never open. */
-function checkpointOf(tables: ReplicaStateTables, level: Uint8Array | undefined) {
-  const [row] = tables.rowsOf(WORLD_CHECKPOINT)
-  if (row === undefined) return undefined
-  const { levelBytes, ...world } = row
-  return levelBytes === (level?.length ?? 0) ? world : undefined
+/** The state after the copy's last tick. */
+function loggedState(
+  { head, stateTables, level, readWorld }: MatchCopy,
+  isPersistent: boolean,
+): SavedState | undefined {
+  const [{ savedFields = {} } = {}] = stateTables.rowsOf(RUN)
+  const copied = readWorld()
+  // Without the values of those functions, the earlier build would refuse the world after a rollback.
+  if (isPersistent && head?.backTo !== undefined && copied.version === undefined)
+    throw new Error('its world needs `rules.upgrade.back`')
+  if (copied.match.tick === 0) return undefined
+  return {
+    fieldsOf: (seat) => savedValuesOf(copied.match.sim, savedFields, seat),
+    world: () => savedWorldOf(copied, level, stateTables, savedFields),
+  }
+}
+
+/** Copies of 0.8.0 and earlier have inputs, which may replay differently. So they also have saved fields, and a checkpoint of the world. */
+function stateBesideInputs({ stateTables, level }: MatchCopy, isPersistent: boolean): SavedState {
+  const fields = stateTables.of(NEWER_FIELDS)
+  const fieldsOf = (seat: number): object => JSON.parse(fields.get(seat)?.json ?? '{}')
+  if (!isPersistent && fields.has(COMPLETE_FIELDS.seat)) return { fieldsOf }
+  const [checkpoint] = stateTables.rowsOf(WORLD_CHECKPOINT)
+  if (!isPersistent || checkpoint === undefined) throw new Error('it has nothing beside its ticks')
+  const { levelBytes, ...world } = checkpoint
+  // A standby may not have read its level yet, and a world that is saved without it would never open.
+  if (levelBytes !== (level?.length ?? 0)) throw new Error('its checkpoint lacks the level')
+  return { fieldsOf, world: () => world }
 }
 
 function savedWorldOf(
