@@ -21,7 +21,10 @@ async function waiting(exit = (_room, _player) => {}) {
   let cluster: SpectatedCluster<never> | undefined
   const memory = new MemoryStore(() => cluster?.nowMs ?? 0)
   const store = {
-    ask: (name, asked, done) => (faults.isCut && name === 'save' ? done({ ok: false }) : memory.ask(name, asked, done)),
+    ask: (name, asked, done) =>
+      faults.isCut && name === 'save'
+        ? done({ ok: false, problem: 'the connection broke' })
+        : memory.ask(name, asked, done),
   }
   function stash(room, player) {
     room.setAttributes({ chest: room.attributes.chest + 1 })

@@ -56,6 +56,16 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
     expect(await audit(game)).toEqual(SAVED)
   })
 
+  it('a version with other fields upgrades the match, although its server has crashed', LONG, async () => {
+    const { start, audit, definition, toServer, calls } = await crashed(rules)
+    const clock = { fields: { time: int(0, 999), hour: int(0, 9) } }
+    const entities = { clock, miner: { fields: { gold: int(0, 999) } } }
+    const game = defineGame({ ...definition, entities, messages: { toServer } })
+    start({ game })
+    const total = (await audit(game)).reduce((sum, gold) => sum + gold)
+    expect([total, calls[0]]).toEqual([199, 'onRestore'])
+  })
+
   it('a match whose steps have changed resumes with its trades', LONG, async () => {
     const { start, audit, bugs, rig } = await crashed(rules)
     bugs.drift = 2
@@ -223,7 +233,7 @@ function settling({ client }, what) {
 const EXITS = [
   ['kicks', (room, player) => room.kick(player, 'Bye.'), 'KICKED'],
   ['closes the room', (room) => room.close(), 'ROOM_CLOSED'],
-  ['travels', (room, player) => room.travel(player, { room: 'cave' }), 'TRAVEL'],
+  ['travels', (room, player) => room.travel(player, { room: 'cave', noRefund: true }), 'TRAVEL'],
 ]
 
 describe('a persistent world that grows', () => {

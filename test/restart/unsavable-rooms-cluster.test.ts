@@ -28,7 +28,7 @@ it.each([
   let cluster: SpectatedCluster<never> | undefined
   const memory = new MemoryStore(() => cluster?.nowMs ?? 0)
   function ask(name, asked, done) {
-    if (faults.isCut && name === 'save') return done({ ok: false })
+    if (faults.isCut && name === 'save') return done({ ok: false, problem: 'the connection broke' })
     memory.ask(name, asked, (answer) => {
       if (name === 'save' && answer.result === 'saved') saved.push(...asked.rows)
       done(answer)

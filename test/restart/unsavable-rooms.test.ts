@@ -49,9 +49,13 @@ async function answered({
   const line = (store) => ({
     ask(name, asked, done) {
       if (!hasOutbox && /effect/i.test(name)) return done({ ok: false, problem: 'old' })
-      if (faults.isAway) return done({ ok: false })
-      if (faults.isCut && name === 'save') return done({ ok: false })
-      store.ask(name, asked, faults.losesReplies && name === 'save' ? () => done({ ok: false }) : done)
+      if (faults.isAway) return done({ ok: false, problem: 'the connection broke' })
+      if (faults.isCut && name === 'save') return done({ ok: false, problem: 'the connection broke' })
+      store.ask(
+        name,
+        asked,
+        faults.losesReplies && name === 'save' ? () => done({ ok: false, problem: 'the connection broke' }) : done,
+      )
     },
   })
   const start = (changes) => gold.start({ game, line, ...changes })
