@@ -23,6 +23,7 @@ const commands: Readonly<Record<string, () => Promise<{ run(args: readonly strin
   levels: () => import('./levels/levels.ts'),
   links: () => import('./links/links.ts'),
   load: () => import('./load/load.ts'),
+  logging: () => import('./restart/logging.ts'),
   math: () => import('./math/math.ts'),
   memory: () => import('./memory/memory.ts'),
   migrate: () => import('./migrate/migrate.ts'),

@@ -200,7 +200,12 @@ export const parts: readonly Part[] = [
       page('operations/index.md', 'Overview', 'which page an operator needs'),
       page('operations/settings.md', 'Settings', 'how flags and variables set the options of a server'),
       page('operations/database.md', 'The database', 'SQLite or PostgreSQL, backups, and the data of one player'),
-      page('operations/save-failures.md', 'Saves in failures', 'what a crash, an outage or a failed replay costs'),
+      page('operations/durability.md', 'Durability', 'what is logged and saved, and what survives each failure'),
+      page(
+        'operations/save-failures.md',
+        'Saves in failures',
+        'rooms that cannot resume or save, and taken characters',
+      ),
       page('operations/console.md', 'Admin console', 'live rooms and their replays; players, saves and bans'),
       page('operations/monitoring.md', 'Monitoring', 'health, metrics, logs'),
       page('operations/stopping.md', 'Graceful shutdown', 'draining a server or a shard, and how long to wait'),

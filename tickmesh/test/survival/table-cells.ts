@@ -1,5 +1,5 @@
 /**
- * The table "What survives what" of docs/operations/keeping-matches.md. Each cell has its text, and the trials that prove it.
+ * The table "What survives what" of docs/operations/durability.md. Each cell has its text, and the trials that prove it.
  * A trial begins with six running matches. It gets the documented set-up, plus its own `flags`.
  */
 import { cpSync, readdirSync, rmSync, statSync, truncateSync } from 'node:fs'
@@ -219,7 +219,7 @@ export const TABLE = [
       'resumes through PostgreSQL, with the `--keep-matches` that `tickmesh deploy` sets',
       goesOn('a deploy', withoutVolume('SIGTERM'), { ...KEEP, ...POSTGRES }),
     ],
-    ['ends', ends('a deploy', withoutVolume('SIGTERM'), POSTGRES)],
+    ['reverts', ends('a deploy', withoutVolume('SIGTERM'), POSTGRES)],
     ['migrates', goesOn('a deploy', rollWithoutVolumes)],
   ],
   [
@@ -255,7 +255,7 @@ export const TABLE = [
     ['a sibling resumes it', goesOn('a short drain', takenOverAfter('SIGTERM'), SHORT_DRAIN)],
     ['its standby resumes it', goesOn('a short drain', takenOverAfter('SIGTERM'), SHORT_DRAIN)],
   ],
-  ['a tick throws', ['resumes', aThrow], ['resumes', aThrow], ['resumes', aThrow]],
+  ['a tick throws', ['continues without that call', aThrow], ['the same', aThrow], ['the same', aThrow]],
   [
     'a release keeps throwing or crashing',
     ['waits for the rollback', ...badReleases('restart')],
@@ -264,7 +264,7 @@ export const TABLE = [
   ],
   [
     'a room hangs or crashes its process',
-    ['only that room stops', ...badRooms],
+    ['that match is saved, and the others resume', ...badRooms],
     ['the same', ...badRooms],
     ['the same', ...badRooms],
   ],
@@ -280,14 +280,28 @@ export const TABLE = [
   ],
   [
     'a machine dies with its disk',
-    ['ends', ends('a loss', withoutVolume('SIGKILL'), POSTGRES)],
-    ['ends', ends('a loss', withoutVolume('SIGKILL'), POSTGRES)],
+    ['reverts', ends('a loss', withoutVolume('SIGKILL'), POSTGRES)],
+    ['reverts', ends('a loss', withoutVolume('SIGKILL'), POSTGRES)],
     ['its standby resumes it', goesOn('a loss', machineDies)],
   ],
   [
     'a power cut, or a restored backup',
-    ['is set back, or ends if it no longer fits the saves', powerCut, restoredBackup],
+    ['is set back, or reverts if it no longer fits the saves', powerCut, restoredBackup],
     ['the same', powerCut, restoredBackup],
     ['the same', powerCut, restoredBackup],
+  ],
+]
+
+/** The table's last rows are the same in each set-up. Each has its event, its text, and a file that tests it in virtual time. */
+export const SHARED_ROWS = [
+  ['the new version cannot take the match', 'is saved', 'test/restart/refused-matches.test.ts'],
+  ['`opaque.save` keeps throwing', 'is saved', 'test/restart/unsavable-rooms.test.ts'],
+  ['the disk is full, or fails', 'continues, but nothing is logged', 'test/restart/bad-disk.test.ts'],
+  ['the database is down', 'continues, but nothing is saved', 'test/restart/refused-matches.test.ts'],
+  ['your backend is down', 'continues, and its effects wait', 'test/restart/outbox.test.ts'],
+  [
+    'a server is cut off for 15 s, and a character is taken',
+    'continues without that player, or reverts',
+    'test/restart/fence.test.ts',
   ],
 ]

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { ADDRESS_SETTINGS, CLUSTER, documentedFlags, ONE_PROCESS, SET_UPS, SHARDS } from './documented-set-ups.ts'
-import { TABLE } from './table-cells.ts'
+import { SHARED_ROWS, TABLE } from './table-cells.ts'
 
 const read = (path) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8').replaceAll('\r', '')
 const withoutComments = (text) => text.replace(/(^|\s)#.*/g, '')
@@ -54,13 +54,15 @@ const trialsOf = (setUp) => TABLE.flatMap(([, ...cells]) => cells[SET_UPS.indexO
 
 describe('the table "What survives what"', () => {
   it('says in the manual what its trials prove', () => {
-    const [, section] = read('docs/operations/keeping-matches.md').split(/^## What survives what|^## Settings/m)
+    const [, section] = read('docs/operations/durability.md').split(/^## What survives what/m)
     const rows = section
       .replace(/\[([^\]]*)\]\([^)]*\)/g, '$1')
       .match(/^\| .*/gm)
       .map((row) => row.slice(2, -2).split(' | '))
     const proven = TABLE.map(([event, ...cells]) => [event, ...cells.map(([text]) => text)])
-    expect(rows).toEqual([['event', ...SET_UPS], ...proven])
+    const shared = SHARED_ROWS.map(([event, text]) => [event, text, 'the same', 'the same'])
+    expect(rows).toEqual([['event', ...SET_UPS], ...proven, ...shared])
+    for (const [, , file] of SHARED_ROWS) expect(read(file)).toContain('expect(')
   })
 
   it('has a trial for each cell, which adds --keep-matches only if the cell names it', () => {

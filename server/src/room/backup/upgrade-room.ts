@@ -170,7 +170,7 @@ export function originOf(game: CompiledGame, keyframe: MovingRoom): Origin {
 }
 
 function upgradeRoom(next: NextVersion, keyframe: MovingRoom, records: readonly TickRecord[]): RoomReplica {
-  // After a crash, the last ticks must be computed again. With the same schema, the new steps can do that.
+  // A journal of 0.8.0 or earlier has inputs. With the same schema, the new steps can compute their ticks.
   const form = formOfCopy(next.game, keyframe, records)
   const usesNewSteps = records.length > 0 && form !== undefined
   const origin: Origin =
