@@ -7,6 +7,7 @@
  *     --seconds 60    the measured time of each match, after as much to warm up
  *     --json          the last line is one JSON object
  */
+import type { Rules } from '@tickmesh/server'
 import type { InputSample, Shape } from '@tickmesh/shared'
 import type { RoomKeeper } from '../../../server/src/host/restart-persistence-api.ts'
 import type { StandbyStream } from '../../../server/src/room/match/standby-stream.ts'
@@ -43,7 +44,7 @@ async function measure(starter: Starter, seconds: number) {
     ended() {},
     running() {},
   }
-  const lab = new Lab({ game, rules: rules as object, seed: 1, development: false, keeper })
+  const lab = new Lab({ game, rules: rules as Rules<Shape>, seed: 1, development: false, keeper })
   const players = Math.min(8, game.maxPlayers)
   for (let seed = 1; seed <= players; seed++) {
     const sample = randomPlayer(game, seed) as () => InputSample<Shape['inputs']>
