@@ -12,6 +12,7 @@ export const fee = (_room, player) => give(player, -3)
 export const game = defineGame({
   ...{ id: 'table', tickRate: 10, maxPlayers: 2, input: {} },
   entities: { chip: { fields: { gold: int(0, 99) } } },
+  attributes: { room: { guests: 0 }, player: { fee: 0 } },
   messages: { toServer: { look: request({}, { gold: int(0, 99) }) }, toClient: { greeted: {} } },
 })
 
