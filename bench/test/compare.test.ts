@@ -2,7 +2,7 @@
 /** Tests how two bench results are compared, and which old result files are refused. */
 import { stripVTControlCharacters } from 'node:util'
 import { NetError } from '@tickmesh/shared'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { formatComparison } from '../../tickmesh/src/commands/bench/comparison-text.ts'
 import type { QualityCell, QualityResult } from '../src/quality/quality-result.ts'
@@ -78,8 +78,8 @@ describe('comparing results', () => {
     expect(Math.min(...weights)).toBeGreaterThanOrEqual(1 - 1e-9)
   })
 
-  it('matches cells by their network condition, in any order', () => {
-    fc.assert(
+  it('matches cells by their network condition, in any order', async () => {
+    await fc.assert(
       fc.property(fc.shuffledSubarray([...base.cells], { minLength: base.cells.length }), (cells) => {
         const comparison = compareResults(fromJson({ ...base, cells }), base)
         expect(comparison).toMatchObject({ changes: [], missing: [], added: [] })

@@ -1,6 +1,6 @@
 // @module-tag long
 /** Tests the latency bench on virtual time, where the true delays are known. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rotating } from '../../scripts/rigs/rounds.ts'
 import { ProgressMeter } from '../../tickmesh/src/commands/bench/progress-meter.ts'
@@ -148,9 +148,9 @@ describe('a log of presses', () => {
 })
 
 describe('a distribution', () => {
-  it('has the percentiles of its values to four digits, and counts each value in one step', () => {
+  it('has the percentiles of its values to four digits, and counts each value in one step', async () => {
     const values = fc.array(fc.double({ min: 0, max: 5_000, noNaN: true }), { minLength: 1, maxLength: 500 })
-    fc.assert(
+    await fc.assert(
       fc.property(values, (times) => {
         const { count, p50Ms, p99Ms, maxMs, steps } = distributionOf(times)
         expect(count).toBe(times.length)

@@ -120,7 +120,7 @@ describe('the TCP relay', () => {
     const chunk = Buffer.alloc(65_536)
     socket.on('error', () => {})
     // Writes until neither the relay nor the kernel accepts any more.
-    for (let quiet = 0; quiet < 10; ) {
+    for (let quiet = 0; quiet < 10;) {
       if (socket.writableLength < 1_000_000) {
         socket.write(chunk)
         written += chunk.length
@@ -213,7 +213,7 @@ describe('the UDP relay', () => {
       if (n % 5 === 0) await new Promise((resolve) => setTimeout(resolve, 1))
     }
     // Waits until no more datagrams arrive. Those that are still missing are lost.
-    for (let lastSize = -1, size = 0; size !== lastSize; ) {
+    for (let lastSize = -1, size = 0; size !== lastSize;) {
       lastSize = size
       await new Promise((resolve) => setTimeout(resolve, 200))
       size = heard.reduce((sum, mine) => sum + mine.size, 0)

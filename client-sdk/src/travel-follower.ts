@@ -20,10 +20,7 @@ import { isVersionMismatch } from './session/version-mismatch.ts'
  * `(options) => playLocally(game, rules, options)`.
  */
 export type PlayTarget<S extends Shape> =
-  | string
-  | Regions
-  | LobbyPlace
-  | ((options: JoinOptions<S>) => Promise<Room<S>>)
+  string | Regions | LobbyPlace | ((options: JoinOptions<S>) => Promise<Room<S>>)
 
 /** A game into which the player may travel: see `otherGame`. */
 export interface OtherGame {

@@ -1,5 +1,5 @@
 /** Messages from the server reach the page once and in order, even if links fail or the page listens late. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { GameMessageEncoder } from '../src/session/game-message-encoder.ts'
 import { pond } from './pond-game.ts'
@@ -16,7 +16,7 @@ describe('messages from the server', () => {
     expect(got).toEqual(['first', 'second', 'third'])
   })
 
-  it('arrive once and in order, also over links that were opened in advance, even if the server has dropped some', () => {
+  it('arrive once and in order, also over links that were opened in advance, even if the server has dropped some', async () => {
     const step = fc.oneof(
       { weight: 8, arbitrary: fc.constant('say' as const) },
       { weight: 6, arbitrary: fc.constant('arrive' as const) },
@@ -25,7 +25,7 @@ describe('messages from the server', () => {
       { weight: 1, arbitrary: fc.constant('be welcome there' as const) },
       { weight: 1, arbitrary: fc.constant('lose the link' as const) },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
         const messages = new GameMessageEncoder(pond, 0)
         const got: number[] = []

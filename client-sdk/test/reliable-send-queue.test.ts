@@ -1,5 +1,5 @@
 /** Messages to the server are applied once and in order, at a pace that it accepts, even if links or shards fail. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ReliableSendQueue } from '../src/session/reliable-send-queue.ts'
 
@@ -7,7 +7,7 @@ const bytesOf = (n: number) => Uint8Array.from([n & 255, n >> 8])
 const numberOf = (bytes: Uint8Array | undefined) => (bytes?.[0] ?? 0) + 256 * (bytes?.[1] ?? 0)
 
 describe('messages to the server', () => {
-  it('are applied once and in order, even if links lose messages and servers remember only committed ones', () => {
+  it('are applied once and in order, even if links lose messages and servers remember only committed ones', async () => {
     const step = fc.oneof(
       { weight: 6, arbitrary: fc.constant('say' as const) },
       { weight: 6, arbitrary: fc.constant('flush' as const) },
@@ -16,7 +16,7 @@ describe('messages to the server', () => {
       { weight: 1, arbitrary: fc.constant('lose the link' as const) },
       { weight: 1, arbitrary: fc.constant('lose the server' as const) },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(step, { maxLength: 300, size: 'max' }),
         fc.nat(9),

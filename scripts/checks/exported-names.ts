@@ -12,7 +12,7 @@ import {
   SymbolFlags,
   type Type,
   TypeFlags,
-} from 'typescript/unstable/sync'
+} from 'typescript/sync'
 import { UNPUBLISHED_ENTRY } from '../package/package-fields.ts'
 
 /**

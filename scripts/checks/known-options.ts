@@ -2,14 +2,7 @@
  * Reads from the types which options each public function takes. `npm run names` writes them into a table, with which
  * `checkOptions` finds misspelt ones. `npm run check` fails if the table is stale, or if a function has no such call.
  */
-import {
-  type Checker,
-  type Symbol as Named,
-  SignatureKind,
-  SymbolFlags,
-  type Type,
-  TypeFlags,
-} from 'typescript/unstable/sync'
+import { type Checker, type Symbol as Named, SignatureKind, SymbolFlags, type Type, TypeFlags } from 'typescript/sync'
 import { isOurPublicMember, readEntries } from './exported-names.ts'
 
 export const TABLE = 'shared/src/options/known-options.ts'

@@ -99,7 +99,7 @@ async function save() {
   /** @type {ReplayClip | undefined} */
   const clip = own.clip ?? (await act('past.hold', { room }))
   const parts = []
-  for (let from = 0; clip !== undefined; ) {
+  for (let from = 0; clip !== undefined;) {
     /** @type {{ base64: string, next?: number } | undefined} */
     const part = await act('past.file', { room, clip: clip.lastTick, from })
     if (part === undefined) break

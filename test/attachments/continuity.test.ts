@@ -1,6 +1,6 @@
 /** Whatever changes a player's parent or timeline, each screen draws a continuous path, in the right place. */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { float32 } from 'tickmesh'
 import { describe, expect, it, vi } from 'vitest'
 import { rotating, searchRounds } from '../../scripts/rigs/rounds.ts'
@@ -54,7 +54,7 @@ describe.each(Object.keys(MODES))('with the prediction of %s', (mode) => {
   )
 
   it('no other sequence of them does', { ...LONG, meta: searches }, async () => {
-    const property = fc.asyncProperty(actions, fc.constantFrom(100, 160, 40), (acts, rttMs) =>
+    const property = fc.property(actions, fc.constantFrom(100, 160, 40), (acts, rttMs) =>
       expectNoJump(mode, acts, rttMs),
     )
     await fc.assert(property, { numRuns: searchRounds(1, 9, 300), endOnFailure: true })
@@ -65,7 +65,7 @@ describe.each(['lifts', 'own'])('on an obstacle course with %s predicted', (mode
   it('a runner who leaps off any platform lands on the ground, without a skid, and is hit as drawn', LONG, async () => {
     const tenths = (max) => fc.integer({ min: -max, max }).map((value) => value / 10)
     const courses = fc.record({ spin: tenths(15), climb: tenths(20), rttMs: fc.constantFrom(100, 40, 160) })
-    const property = fc.asyncProperty(courses, async (course) => {
+    const property = fc.property(courses, async (course) => {
       const { lab, run, runner, rival, screens, judged } = await playCourse(mode, course)
       const drawn = []
       run(1)

@@ -1,6 +1,6 @@
 /** Tests that other players stand on a mesh's moving platform, on the screen and for shots. */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   bool,
   defineGame,
@@ -188,7 +188,7 @@ it.each([
       },
     }
     const legs = fc.array(fc.tuple(fc.integer({ min: 600, max: 900 }), fc.boolean()), { minLength: 4, maxLength: 6 })
-    const property = fc.asyncProperty(legs, async (walks) => {
+    const property = fc.property(legs, async (walks) => {
       const lab = new Lab({ game, rules, seed: 1, spectators: {} })
       const move = { x: 0, y: 0 }
       const path = { rttMs: 100 }

@@ -1,5 +1,5 @@
 /** Tests that a child keeps its place on a turning parent. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { angle, cos, defineGame, fixed, float32, NO_ENTITY, parentRef, press, sin } from 'tickmesh'
 import { checkGame, testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
@@ -64,12 +64,12 @@ it('checkGame finds no problem with a child on a turning parent', { tags: ['long
   expect(await checkGame(carousel(), { seconds: 6 })).toEqual([])
 })
 
-it('a quaternion that is turned on the grid is near the true product, and can be turned back exactly', () => {
+it('a quaternion that is turned on the grid is near the true product, and can be turned back exactly', async () => {
   const parts = (max) => fc.array(fc.integer({ min: -max, max }), { minLength: 4, maxLength: 4 })
   const quaternions = fc.oneof(parts(1), parts(1000)).filter((all) => all.some(Boolean))
   const poseOf = (all) => Float64Array.of(0, 0, 0, ...all.map((part) => part / Math.hypot(...all)))
   const steps = new Float64Array(4).fill(1 / 4096)
-  fc.assert(
+  await fc.assert(
     fc.property(quaternions.map(poseOf), quaternions.map(poseOf), (turn, own) => {
       const start = own.slice(3).map((part) => Math.round(part * 4096) + 0)
       const turned = start.slice()
@@ -85,11 +85,11 @@ it('a quaternion that is turned on the grid is near the true product, and can be
   )
 })
 
-it('any rotation on the grid is near the true one, and can be undone exactly', () => {
+it('any rotation on the grid is near the true one, and can be undone exactly', async () => {
   const ints = (max, length) => fc.array(fc.integer({ min: -max, max }), { minLength: length, maxLength: length })
   const quaternions = fc.oneof(ints(1, 4), ints(1000, 4)).filter((parts) => parts.some(Boolean))
   const steps = Float64Array.of(STEP, STEP / 4, STEP)
-  fc.assert(
+  await fc.assert(
     fc.property(quaternions, ints(100_000, 3), (quaternion, start) => {
       const pose = Float64Array.of(0, 0, 0, ...quaternion.map((part) => part / Math.hypot(...quaternion)))
       const point = Float64Array.from(start)

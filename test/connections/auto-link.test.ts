@@ -1,7 +1,7 @@
 /** `link: 'auto'` is no worse than a WebSocket on the same network. */
 import { angle, axis, circle, defineGame, fixed, press } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { rotating, searchRounds } from '../../scripts/rigs/rounds.ts'
@@ -90,7 +90,7 @@ describe("link: 'auto' keeps up with a WebSocket", () => {
       downlink: bandwidth,
       groupsTicks: fc.boolean(),
     })
-    await fc.assert(fc.asyncProperty(network, expectNoWorse), {
+    await fc.assert(fc.property(network, expectNoWorse), {
       numRuns: searchRounds(4, 50, 100),
       endOnFailure: true,
     })

@@ -39,7 +39,7 @@ class RawPeer {
     })
     this.ended = new Promise((resolve) => socket.once('close', () => resolve(this.why || 'CUT')))
     socket.on('error', () => {})
-    socket.on('data', (chunk) => finder.read(chunk))
+    socket.on('data', (chunk: Buffer) => finder.read(chunk))
     socket.on('end', () => socket.end())
   }
 
@@ -51,7 +51,7 @@ class RawPeer {
     )
     return new Promise((resolve, reject) => {
       socket.once('error', reject)
-      socket.once('data', (answer) => {
+      socket.once('data', (answer: Buffer) => {
         const end = answer.indexOf('\r\n\r\n')
         if (!answer.toString('latin1').startsWith('HTTP/1.1 101')) return reject(new Error(answer.toString()))
         const peer = new RawPeer(socket)

@@ -227,7 +227,7 @@ describe('a resting player', () => {
     for (let tap = 1; tap <= 40; tap++) {
       held.right = true
       // A timer can be a millisecond late, so a fixed time could include two ticks.
-      for (const { tick } = ben; ben.tick === tick; ) await work(2)
+      for (const { tick } = ben; ben.tick === tick;) await work(2)
       held.right = false
       await work(300 + 15 * tap)
     }

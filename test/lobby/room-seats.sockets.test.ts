@@ -76,7 +76,7 @@ describe.each([
   it('six quick matches at the same moment fill three rooms for two', { tags }, async () => {
     await start(FOR_TWO)
     expect(sizesOf(await matchSix())).toEqual([2, 2, 2])
-    await expect.poll(listed, PATIENCE).toEqual(['2/2 full', '2/2 full', '2/2 full'])
+    await expect.poll(() => listed(), PATIENCE).toEqual(['2/2 full', '2/2 full', '2/2 full'])
   })
 
   it('they also do if onCreate sets the seats after it has waited', { tags: ['long'] }, async () => {
@@ -91,7 +91,7 @@ describe.each([
       },
     })
     expect((await matchSix()).filter((id) => id === 'JOIN_REFUSED')).toHaveLength(4)
-    await expect.poll(listed, { timeout: 3_000 }).toEqual([`2/${duel.maxPlayers} open`])
+    await expect.poll(() => listed(), { timeout: 3_000 }).toEqual([`2/${duel.maxPlayers} open`])
   })
 
   it('the options of a new room reach its rules, but no list and no player', { tags }, async () => {

@@ -2,7 +2,7 @@
  * Generates an obstacle course: a game with hazards, pickups, gates, buffs and stuns, and a player who runs through it.
  * The game records its hero's path in a field, so whatever the server takes back also leaves the record.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { axis, bool, clamp, defineGame, grid, int, press, timer } from 'tickmesh'
 import { START, scriptedMatch, TICK_MS } from './late-inputs-rig.ts'
 

@@ -1,5 +1,5 @@
 /** Whatever code writes a game's hazards, pickups, gates, buffs and stuns, a stall gains nothing against them. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { defineGame, fixed, stick } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { searchRounds, searchSeed } from '../../scripts/rigs/rounds.ts'
@@ -8,7 +8,7 @@ import { courses, playCourse } from './late-inputs-course.ts'
 import { scriptedMatch } from './late-inputs-rig.ts'
 
 function search(arbitrary, numRuns, seed) {
-  const property = fc.asyncProperty(arbitrary, async (course) => {
+  const property = fc.property(arbitrary, async (course) => {
     expect(violationsIn(await playCourse(course))).toEqual([])
   })
   return fc.assert(property, { numRuns, seed: searchSeed(seed), endOnFailure: true })

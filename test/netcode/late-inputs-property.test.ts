@@ -1,5 +1,5 @@
 /** However an untouched player's inputs are delayed within the limits, it ends in the same state as without delay. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { axis, button, defineGame, fixed, int, linear, list, press } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { searchRounds, searchSeed } from '../../scripts/rigs/rounds.ts'
@@ -120,7 +120,7 @@ it('late inputs end in the same state, events and commands, without a correction
   const stalls = fc.array(stall, { minLength: 4, maxLength: 8 })
   const link = fc.constantFrom('ordered', 'ordered', 'delayed', 'lost')
   await fc.assert(
-    fc.asyncProperty(moves, stalls, link, fc.boolean(), async (moves, stalls, link, groupsTicks) => {
+    fc.property(moves, stalls, link, fc.boolean(), async (moves, stalls, link, groupsTicks) => {
       const punctual = await play(moves, [], link, groupsTicks)
       expect(punctual).toMatchObject({ corrections: 0, withdrawn: [], problems: [] })
       expect(await play(moves, stalls, link, groupsTicks)).toEqual(punctual)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { fairMatches } from '../../server/src/lobby/matchmaking/team-balancing.ts'
 
@@ -24,10 +24,10 @@ it('teams get equal sums of skills', () => {
   expect(teams.map((team) => team.reduce((sum, { skill }) => sum + skill, 0))).toEqual([80, 80])
 })
 
-it('all matches are full, and no player is in two', () => {
+it('all matches are full, and no player is in two', async () => {
   const players = fc.array(fc.record({ skill: fc.nat(50), sinceMs: fc.nat(60_000) }), { maxLength: 40, size: 'max' })
   const shapes = fc.record({ teams: fc.integer({ min: 2, max: 4 }), size: fc.integer({ min: 1, max: 4 }) })
-  fc.assert(
+  await fc.assert(
     fc.property(players, shapes, (waiting, shape) => {
       const matches = matchesOf(waiting, shape, 200_000)
       const count = shape.teams * shape.size

@@ -14,7 +14,7 @@ function crashing() {
   Object.assign(rules, { effects: { ...rules.effects, poison: exit }, onTick: () => bugs.exits && exit() })
   servers.push(gold.start())
   async function run(ms) {
-    for (let leftMs = ms; leftMs > 0; ) {
+    for (let leftMs = ms; leftMs > 0;) {
       leftMs -= await rig.run(leftMs, () => !servers.at(-1).isAlive)
       if (servers.at(-1).isAlive) continue
       bugs.exits = false

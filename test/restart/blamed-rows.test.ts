@@ -68,7 +68,7 @@ async function planted(place, room = 'town') {
   }
   /** Runs the host, which restarts each process that has exited. */
   async function run(ms, isDone = () => false) {
-    for (const untilMs = rig.time.now() + ms; rig.time.now() < untilMs && !isDone(); ) {
+    for (const untilMs = rig.time.now() + ms; rig.time.now() < untilMs && !isDone();) {
       await rig.run(250)
       if (!state.server.isAlive) start()
     }

@@ -11,7 +11,7 @@ process.on('message', async (digs: number) => {
   const room = await joining
   const look = () => room.request('look', {}, { timeoutMs: 60_000 })
   let seen = await look()
-  for (const untilHoles = seen.holes + digs; seen.holes < untilHoles; ) {
+  for (const untilHoles = seen.holes + digs; seen.holes < untilHoles;) {
     room.press('dig')
     for (const { holes } = seen; seen.holes === holes; seen = await look()) await wait(50)
   }

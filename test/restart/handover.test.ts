@@ -20,7 +20,7 @@ async function playing(host, makeOptions = () => ({})) {
 /** Joins a new room as `join` does, which tries again after NOT_READY. Returns how long that took. */
 async function newcomerMs(rig) {
   const fromMs = rig.time.now()
-  for (let hasJoined = false; !hasJoined; ) {
+  for (let hasJoined = false; !hasJoined;) {
     const refusal = await rig.join('trader-4', 'cave-2').then(
       () => undefined,
       ({ code }) => code,

@@ -1,5 +1,5 @@
 /** No release or rollback loses, changes or doubles what is in a lasting world. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { bool, defineGame, entityRef, enumeration, flags, grid, int, level, list, record, textField } from 'tickmesh'
 import { testMatch, testUpgrade } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
@@ -202,10 +202,10 @@ it('all things can be renamed, and a rollback undoes that with what players have
 
 it('after any sequence of smaller and renamed versions, the first one finds all that it had', {
   tags: ['long'],
-}, () => {
+}, async () => {
   const versions = [FIRST, RENAMED, ...SMALLER.map(([, changes]) => changed(changes))]
   const withLevel = versions.filter(({ game }) => game.level !== undefined)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...withLevel.keys()), { minLength: 2, maxLength: 5 }), (order) => {
       // A version that knows neither name of a renamed thing cannot undo the rename. The renaming version can.
       const saved = through(SAVED, ...order.map((at) => withLevel[at]), RENAMED)

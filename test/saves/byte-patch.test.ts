@@ -1,6 +1,6 @@
 // @module-tag long
 import { runToCompletion } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { SeededRandom } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { searchRounds } from '../../scripts/rigs/rounds.ts'
@@ -13,9 +13,9 @@ function noise(seed: number, length: number, values = 256): Uint8Array {
 
 const EDIT = fc.record({ place: fc.nat(), removed: fc.nat(100), added: fc.uint8Array({ maxLength: 100 }) })
 
-it('a patch leads to the new bytes, and costs little more than the edits', () => {
+it('a patch leads to the new bytes, and costs little more than the edits', async () => {
   const sizes = fc.oneof(fc.nat(70), fc.nat(20_000))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), sizes, fc.constantFrom(1, 2, 256), fc.array(EDIT), (seed, length, values, edits) => {
       const old = noise(seed, length, values)
       const edited = [...old]

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { defineCharacter, defineGame, defineRules, type Player } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it, vi } from 'vitest'
@@ -144,11 +144,11 @@ it('a change in a call that throws reaches neither the character nor a save', as
   expect([writes, [...(room?.players.values() ?? [])].map((player) => hero.of(player).gold)]).toEqual([0, [10]])
 })
 
-it('the size that changes add up is that of the saved text, to the byte', () => {
+it('the size that changes add up is that of the saved text, to the byte', async () => {
   const definition = { initial: { gold: 0, bag: [] } }
   const value = fc.oneof(fc.jsonValue({ maxDepth: 3, stringUnit: 'binary' }), fc.constantFrom(undefined, '\ud83d'))
   const changes = fc.array(fc.tuple(fc.constantFrom('gold', 'bag', 'é"'), value))
-  fc.assert(
+  await fc.assert(
     fc.property(changes, (all) => {
       let character = packCharacter(definition, definition.initial, [])
       for (const [name, one] of all)

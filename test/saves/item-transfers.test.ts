@@ -1,5 +1,5 @@
 /** Saved fields move at the moment of a spawn, despawn or change of owner. Each write counts once, or throws. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { angle, defineCharacter, defineGame, defineRules, float32, int, list, toPlain } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
@@ -157,7 +157,7 @@ it('each write counts once or throws, in any order of spawns, despawns, changes 
   const met = new Set<string>()
   // In the small tables, spawns take the rows of despawned entities.
   await fc.assert(
-    fc.asyncProperty(scripts, fc.constantFrom(2, 4, 64), fc.boolean(), (...drawn) => play(...drawn, met)),
+    fc.property(scripts, fc.constantFrom(2, 4, 64), fc.boolean(), (...drawn) => play(...drawn, met)),
     { numRuns: searchRounds(15, 150, 4_000), unbiased: true },
   )
   expect(met.size).toBe(9)

@@ -1,6 +1,6 @@
 // @module-tag long
 /** No release or rollback loses, changes or doubles what a player owns or a lasting world has, unless the author's code says so. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { rounds, searchRounds } from '../../scripts/rigs/rounds.ts'
 import { CHANGES, play, step } from './releases/steps.ts'
@@ -53,7 +53,7 @@ it('nothing is lost by any sequence of releases and rollbacks', async () => {
   for (const style of STYLES) {
     const numRuns = style === 'declared' ? searchRounds(4, 24, 200) : searchRounds(2, 10, 100)
     await fc.assert(
-      fc.asyncProperty(steps, (drawn) => play(style, drawn, (what) => met.push(what))),
+      fc.property(steps, (drawn) => play(style, drawn, (what) => met.push(what))),
       { numRuns, unbiased: true },
     )
   }

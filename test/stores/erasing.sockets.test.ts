@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it, onTestFinished } from 'vitest'
 import { searchRounds } from '../../scripts/rigs/rounds.ts'
 import { hashOf } from '../../server/src/database/account-sql.ts'
@@ -156,7 +156,7 @@ it('whatever was written before and during a wipe, and wherever it is killed, on
   const idsOf = (kind: string) => Array.from({ length: 60 }, (_, at) => `${100 + at}${kind}`)
   const [erased, kept] = [idsOf('vanish'), idsOf('stays')]
   const layouts = fc.constantFrom('page_size = 4096', 'page_size = 1024', 'page_size = 65536', 'auto_vacuum = FULL')
-  const property = fc.asyncProperty(fc.nat(), fc.boolean(), layouts, async (seed, wasSecure, layout) => {
+  const property = fc.property(fc.nat(), fc.boolean(), layouts, async (seed, wasSecure, layout) => {
     const { file: beside, holding } = await usedFile()
     const [file, killed] = [`${beside}.live`, `${beside}.killed`]
     const sqlite = openSqlite(file)

@@ -1,5 +1,5 @@
 /** A scenario is a room's setting, and the calls of the game's code that happen in it. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { StepPlace } from './game.ts'
 import { IN_RULES, IN_STEPS, IN_WORLD } from './operations.ts'
 

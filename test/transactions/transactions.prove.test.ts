@@ -1,5 +1,5 @@
 /** The long search of transactions.test.ts, and the proof that it notices each operation. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { searchRounds, searchSeed } from '../../scripts/rigs/rounds.ts'
 import { differenceOf, expectUndone } from './expect-undone.ts'
@@ -26,7 +26,7 @@ const SETTINGS: readonly Partial<Scenario>[] = [
 describe('a call that throws has changed nothing', () => {
   it('at any point of any sequence of calls', SLOW, () =>
     fc.assert(
-      fc.asyncProperty(scenarios, async (scenario) => void (await expectUndone(scenario))),
+      fc.property(scenarios, async (scenario) => void (await expectUndone(scenario))),
       { seed: searchSeed(2), numRuns: searchRounds(300, 300, 5_000) },
     ),
   )

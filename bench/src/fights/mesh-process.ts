@@ -40,7 +40,7 @@ function largeLevel(): LevelMesh {
   const onGround = (mesh: LevelMesh, x = within(88), z = within(88)) =>
     placed(mesh, within(4), [x, groundAt(x, z) - 0.2, z])
   const parts: LevelMesh[] = [hills]
-  for (let count = hills.triangles.length / 3; count < TRIANGLES; ) {
+  for (let count = hills.triangles.length / 3; count < TRIANGLES;) {
     const part = onGround(obstacle(random))
     parts.push(part)
     count += part.triangles.length / 3

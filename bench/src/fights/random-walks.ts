@@ -42,7 +42,7 @@ function staysInside(mesh: LevelMesh, judge: MeshBVH, random: SeededRandom, step
 export function countFailedWalks(walks: number, seed: number): number {
   const random = new SeededRandom(seed)
   let failed = 0
-  for (let done = 0; done < walks; ) {
+  for (let done = 0; done < walks;) {
     const mesh = playground(random)
     const judge = peerTreeOf(mesh)
     for (const end = Math.min(walks, done + WALKS_IN_A_ROOM); done < end; done++)

@@ -75,7 +75,7 @@ export class AttackSocket {
     tally.attempts++
     this.socket = connect({ port: target.port, host: '127.0.0.1', localAddress: plan.from, noDelay: true })
     this.socket.on('connect', () => (plan.upgrade ? this.upgrade(target) : this.open()))
-    this.socket.on('data', (chunk) => this.onData(chunk))
+    this.socket.on('data', (chunk: Buffer) => this.onData(chunk))
     this.socket.on('error', (error: NodeJS.ErrnoException) => this.onError(error))
     this.socket.on('end', () => this.socket.end())
     this.socket.on('close', () => this.onClose())

@@ -106,7 +106,7 @@ function relayDirection(
     if (waitingBytes > PAUSE_ABOVE_BYTES) source.pause()
     else if (waitingBytes < RESUME_BELOW_BYTES && source.isPaused()) source.resume()
   }
-  source.on('data', (chunk) => {
+  source.on('data', (chunk: Buffer) => {
     count(chunk.length)
     for (let at = 0; at < chunk.length; at += SEGMENT_BYTES) {
       line.send('reliable', chunk.subarray(at, at + SEGMENT_BYTES))

@@ -36,7 +36,7 @@ async function stallOf(start: () => unknown, isDone: () => boolean): Promise<num
   await wait(1)
   beginAnew()
   start()
-  for (let isOver = false; !isOver; ) {
+  for (let isOver = false; !isOver;) {
     isOver = isDone()
     await wait(1)
     const { cpuMicros, wallMs } = turn()

@@ -192,7 +192,7 @@ export class InputSender {
   #sendAll(fromTick: number, toTick: number, nowMs: number): void {
     const { inputs } = this.#sources.prediction
     const first = this.#inputFrom(Math.max(fromTick, this.sent.withheldTick + 1))
-    for (let from = first; from <= toTick; ) {
+    for (let from = first; from <= toTick;) {
       let tick = Math.min(toTick, from + MAX_RECORDS - 2)
       while (inputs.find(tick) < 0) tick--
       this.#send(tick, nowMs, from === first || this.#link.ordered ? tick - from + 1 : MAX_RECORDS)

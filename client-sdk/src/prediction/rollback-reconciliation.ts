@@ -506,7 +506,7 @@ export class RollbackPrediction {
     const heldStart = seatBase + SEAT_LEVELS * seatRows
     const heldEnd = heldStart + levels.length * seatRows
     const nextTickSetsHeld = this.#onTimeInputSlot(tick + 1) >= 0
-    for (let at = HEADER_TICK; ; ) {
+    for (let at = HEADER_TICK; ;) {
       at = firstDifference(game, predicted, snapshot, at + 1)
       if (at < 0) return true
       const isOwnHeldInput = at >= heldStart && at < heldEnd && (at - heldStart) % seatRows === this.seat
@@ -524,7 +524,7 @@ export class RollbackPrediction {
       const owners = type.base + COLUMN_OWNER * type.rows
       const predictedCount = predicted[HEADER_COUNTS + type.index] ?? 0
       const serverCount = authoritative[HEADER_COUNTS + type.index] ?? 0
-      for (let predictedRow = 0, serverRow = 0; predictedRow < predictedCount || serverRow < serverCount; ) {
+      for (let predictedRow = 0, serverRow = 0; predictedRow < predictedCount || serverRow < serverCount;) {
         const predictedId = predictedRow < predictedCount ? (predicted[ids + predictedRow] ?? 0) : Infinity
         const serverId = serverRow < serverCount ? (authoritative[ids + serverRow] ?? 0) : Infinity
         const differs =

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { byteRate, figure, milliseconds, percentage, roundUp } from '../../src/netgraph/axis-scale.ts'
 
@@ -9,8 +9,8 @@ describe('the scales and numbers of a net graph', () => {
     expect([0, -3, Number.NaN].map(roundUp)).toEqual([1, 1, 1])
   })
 
-  it('never end below the largest value, nor far above it', () => {
-    fc.assert(
+  it('never end below the largest value, nor far above it', async () => {
+    await fc.assert(
       fc.property(fc.double({ min: 1e-3, max: 1e9, noNaN: true }), (value) => {
         const top = roundUp(value)
         expect(top).toBeGreaterThanOrEqual(value * 0.999998)

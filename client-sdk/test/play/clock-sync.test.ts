@@ -1,5 +1,5 @@
 /** Checks the client's clock against the true server time. docs/benchmarks/networks.md quotes these bounds. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { ClockSync } from '../../src/clock-sync/clock-sync.ts'
@@ -235,8 +235,8 @@ describe('the server time on a client', () => {
     }),
   )
 
-  it('never runs backwards except in a counted step, and is right again after fifteen quiet seconds', () => {
-    fc.assert(
+  it('never runs backwards except in a counted step, and is right again after fifteen quiet seconds', async () => {
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 12 }), fc.integer({ min: 1, max: 1e6 }), (events, seed) => {
         const lab = running(near, seed, 0, 1)
         for (const one of events) {

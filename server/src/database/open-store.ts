@@ -29,7 +29,7 @@ export function openStore(
     const thread = startThread({ ...opening, where, endsRuns: opening.endsRuns && starts++ === 0 })
     const ended = new Promise((resolve) => thread.once('exit', resolve))
     await new Promise<void>((resolve, reject) => {
-      thread.on('error', (error) => reject(withPreloadHint(error)))
+      thread.on('error', (error: Error) => reject(withPreloadHint(error)))
       thread.on('message', (reply: Reply | string) => {
         if (typeof reply === 'string') warn(reply)
         else if (reply.id !== OPENED) receive(reply)
@@ -37,7 +37,9 @@ export function openStore(
         else reject(new Error(reply.outcome.problem))
       })
     })
-    thread.on('error', (error) => broken(withPreloadHint(error))).on('exit', () => broken('its thread has ended'))
+    thread
+      .on('error', (error: Error) => broken(withPreloadHint(error)))
+      .on('exit', () => broken('its thread has ended'))
     return {
       send: (request) => thread.postMessage(request),
       async close() {

@@ -175,7 +175,7 @@ function lock(path: string, waitMs: number): () => void {
   const folder = `${path}.lock`
   const unlock = () => fs.rmSync(folder, { recursive: true, force: true })
   fs.mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-  for (const untilMs = performance.now() + waitMs; performance.now() < untilMs; ) {
+  for (const untilMs = performance.now() + waitMs; performance.now() < untilMs;) {
     try {
       fs.mkdirSync(folder)
       return unlock

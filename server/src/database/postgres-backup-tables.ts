@@ -69,7 +69,7 @@ export class PostgresBackupTables implements Tables {
     for (const { bytes, rows } of SIZES) {
       await this.#query(`DECLARE copied NO SCROLL CURSOR FOR SELECT row_to_json(copied.*) AS row FROM "${table.name}" AS copied
                          WHERE octet_length(ROW(copied.*)::text) ${bytes}`)
-      for (let count = rows; count === rows; ) {
+      for (let count = rows; count === rows;) {
         const batch = await this.#query(`FETCH ${rows} FROM copied`)
         count = batch.length
         yield batch.map(({ row }) => row as Row)

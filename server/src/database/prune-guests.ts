@@ -83,7 +83,7 @@ export async function pruneGuests(
 
   const summary = () => `${deleted} of ${guests} recorded guests, not seen for ${days} days`
   try {
-    for (let after: string | undefined = ''; after !== undefined; ) after = await prunePage(after)
+    for (let after: string | undefined = ''; after !== undefined;) after = await prunePage(after)
   } finally {
     if (deleted > 0 && !isDryRun) await record.add({ by, action: 'prune-guests', detail: summary() })
   }

@@ -71,7 +71,7 @@ export class SqliteBackupFile implements Tables {
       let [row] = statement.all([Number.MIN_SAFE_INTEGER])
       while (row !== undefined) {
         const rows: Row[] = []
-        for (let size = 0; row !== undefined && size < BATCH_CHARACTERS && rows.length < BATCH_ROWS; ) {
+        for (let size = 0; row !== undefined && size < BATCH_CHARACTERS && rows.length < BATCH_ROWS;) {
           rows.push(row)
           size += Object.values(row).join().length
           row = statement.all([Number(row.rowid)])[0]

@@ -173,7 +173,7 @@ class SqliteFile implements Backend {
 }
 
 async function* partsOf(file: FileHandle): AsyncGenerator<Uint8Array> {
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const { buffer, bytesRead } = await file.read({ buffer: Buffer.allocUnsafe(1 << 20), position })
     if (bytesRead === 0) return
     position += bytesRead

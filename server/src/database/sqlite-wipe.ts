@@ -17,7 +17,7 @@ const FRAME_HEADER_BYTES = 24
 export function* wipeSteps(store: SqliteStore, path: string, file: number, stepPages = STEP_PAGES): Generator<number> {
   store.query('PRAGMA wal_autocheckpoint = 0')
   try {
-    for (let next = 1, changed: number[] = []; ; ) {
+    for (let next = 1, changed: number[] = []; ;) {
       if (store.query('PRAGMA wal_checkpoint(TRUNCATE)')[0]?.busy !== 0) throw new Error('its log is in use')
       // SQLite would write the old bytes back from its cache.
       store.query('PRAGMA shrink_memory')

@@ -32,7 +32,7 @@ export async function* statesByRow(
     for (const key of new Set(earlier.map((state) => state.key))) yield await statesOf(database, key)
     return
   }
-  for (let from = world === undefined ? '' : WORLD_PREFIX; ; ) {
+  for (let from = world === undefined ? '' : WORLD_PREFIX; ;) {
     const rows = new Map<string, EarlierState[]>()
     for (const state of await database.request('earlierStates', { from, limit: PAGE_ROWS }))
       rows.set(state.key, [...(rows.get(state.key) ?? []), state])

@@ -43,7 +43,7 @@ export class HibernatedRooms {
     checkRoomId(id)
     const { game } = gameId === undefined ? (this.#games.ownerOf(id) ?? this.#games.first) : this.#games.need(gameId)
     const key = worldKey(game.id, id)
-    for (const untilMs = timer.nowMs() + DELETE_MS; timer.nowMs() < untilMs; ) {
+    for (const untilMs = timer.nowMs() + DELETE_MS; timer.nowMs() < untilMs;) {
       if (keeper !== undefined) await keeper.resumeStored(id)
       // The caller may be a function of this very room, so the room does not close before the first `await`.
       if ((await saves.database.request('deleteWorld', { key, ...saves.silence })) === 'deleted') return

@@ -12,9 +12,7 @@ export interface Centre {
 
 /** What `center` may return: a point on the ground, or an entity. */
 type Lookout<S extends Shape> =
-  | Centre
-  | (Omit<Centre, 'y'> & { readonly z: number })
-  | { readonly id: number; readonly type: EntityName<S> }
+  Centre | (Omit<Centre, 'y'> & { readonly z: number }) | { readonly id: number; readonly type: EntityName<S> }
 
 /** The box that an entity covers. It already contains the entity's position, if the entity has one. */
 export interface ExtentBox {

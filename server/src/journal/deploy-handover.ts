@@ -82,7 +82,7 @@ export class DeployHandover {
       slowestMs = Math.max(slowestMs, timer.nowMs() - fromMs)
       return answer
     }
-    for (let read = await timed(this.#rows.read()); ; ) {
+    for (let read = await timed(this.#rows.read()); ;) {
       const { holder = this.#own, wantedBy, state, text } = read
       if (this.#holds(read) && wantedBy === undefined && state === undefined) return 'acquired'
       if (holder.code !== this.#own.code) this.deployedMs = this.#own.startedMs

@@ -85,7 +85,7 @@ export class RestartJournalWriter {
     this.#length = 0
     try {
       // On a full disk, a write may take only some bytes. The next one then throws.
-      for (let at = 0; at < length; ) at += this.#disk.writeSync(this.#file.fd, this.#buffer, at, length - at)
+      for (let at = 0; at < length;) at += this.#disk.writeSync(this.#file.fd, this.#buffer, at, length - at)
     } catch (error) {
       this.#fail(error)
     }

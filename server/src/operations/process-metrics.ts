@@ -3,14 +3,14 @@
  * starts to sample the event loop's delay, every 20 ms.
  */
 
-import { type IntervalHistogram, monitorEventLoopDelay, performance } from 'node:perf_hooks'
+import { type ELDHistogram, monitorEventLoopDelay, performance } from 'node:perf_hooks'
 import type { Metric } from './prometheus-format.ts'
 
 const SAMPLE_MS = 20
 const NANOSECONDS = 1e9
 
 export class ProcessMetrics {
-  private histogram: IntervalHistogram | undefined
+  private histogram: ELDHistogram | undefined
   private before = performance.eventLoopUtilization()
 
   /** The figures of the event loop are those since the last call. */
@@ -51,7 +51,7 @@ export class ProcessMetrics {
 }
 
 /** The histogram includes the sampling interval, so that is subtracted. */
-function delay(histogram: IntervalHistogram, percentile: number): number {
+function delay(histogram: ELDHistogram, percentile: number): number {
   if (histogram.count === 0) return 0
   return Math.max(0, histogram.percentile(percentile) / NANOSECONDS - SAMPLE_MS / 1000)
 }

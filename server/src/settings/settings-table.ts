@@ -32,12 +32,7 @@ import {
 
 /** Options with these values are set by one flag, although some are objects. */
 type Whole =
-  | string
-  | number
-  | boolean
-  | readonly unknown[]
-  | Authority
-  | { readonly begin: number; readonly end: number }
+  string | number | boolean | readonly unknown[] | Authority | { readonly begin: number; readonly end: number }
 
 type PathBelow<Name extends string, Value> = Value extends (...given: never[]) => unknown
   ? never

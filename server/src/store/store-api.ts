@@ -353,8 +353,7 @@ export type Result<Name extends Operation> = ReturnType<Operations[Name]>
 
 /** After a problem, the operation may have happened or not. The problem's text is for the log, and has no password. */
 export type Answer<Name extends Operation> =
-  | { readonly ok: true; readonly result: Result<Name> }
-  | { readonly ok: false; readonly problem: string }
+  { readonly ok: true; readonly result: Result<Name> } | { readonly ok: false; readonly problem: string }
 
 export interface Store {
   /** Never throws. It calls `done` at most once, perhaps before it returns. */

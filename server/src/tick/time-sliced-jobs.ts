@@ -80,7 +80,7 @@ export class TimeSlicedJobs {
 
   #slice(job: Pick<TimeSlicedJob, 'isDone' | 'step'>, lengths: number): void {
     const startMs = this.#timer.nowMs()
-    for (let values = 0; !job.isDone && values < lengths * SLICE_VALUES; ) {
+    for (let values = 0; !job.isDone && values < lengths * SLICE_VALUES;) {
       values += job.step()
       if (this.#timer.nowMs() - startMs >= lengths * SLICE_MS) break
     }

@@ -80,8 +80,7 @@ export interface UwsModule {
 }
 
 export type FoundUws =
-  | { readonly found: true; readonly uws: UwsModule }
-  | { readonly found: false; readonly problem: string }
+  { readonly found: true; readonly uws: UwsModule } | { readonly found: false; readonly problem: string }
 
 /**
  * Finds the module, or says why it cannot be used. It needs glibc: on a Linux without it, such as Alpine, the module may

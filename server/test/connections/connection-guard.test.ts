@@ -1,7 +1,7 @@
 /**
  * Tests how the connection guard counts the connections of each address, and that it never tracks too many addresses.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import { ConnectionGuard, type Entry } from '../../src/connections/connection-guard.ts'
 import { IpRangeSet, originalAddress, parseAddress, rateLimitKey } from '../../src/connections/ip-range-set.ts'
@@ -39,15 +39,15 @@ describe('an address', () => {
       expect(parseAddress(text), text).toBeUndefined()
   })
 
-  it('never makes the parser throw, and is counted the same in each notation', () => {
-    fc.assert(
+  it('never makes the parser throw, and is counted the same in each notation', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom(...'0123456789abcdef:.,%[]/ x') }), (text) => {
         parseAddress(text)
       }),
     )
     const isCounted = (text: string) => counted(text) !== undefined
-    fc.assert(fc.property(fc.ipV6(), isCounted))
-    fc.assert(fc.property(fc.ipV4(), (text) => isCounted(text) && counted(`::ffff:${text}`) === counted(text)))
+    await fc.assert(fc.property(fc.ipV6(), isCounted))
+    await fc.assert(fc.property(fc.ipV4(), (text) => isCounted(text) && counted(`::ffff:${text}`) === counted(text)))
   })
 })
 
@@ -88,8 +88,8 @@ describe('X-Forwarded-For', () => {
     expect(from('/run/game.sock', '1.2.3.4')).toBe('unknown')
   })
 
-  it('yields the rightmost untrusted address, whatever a client wrote before it', () => {
-    fc.assert(
+  it('yields the rightmost untrusted address, whatever a client wrote before it', async () => {
+    await fc.assert(
       fc.property(fc.string({ maxLength: 200 }), (made) => {
         expect(from('10.0.0.1', `${made},203.0.113.7, 10.0.0.9`)).toBe('203.0.113.7')
       }),
@@ -186,9 +186,9 @@ describe('the connection guard', () => {
     expect(max).toBeLessThanOrEqual(512)
   })
 
-  it('counts connections exactly after any sequence of events', () => {
+  it('counts connections exactly after any sequence of events', async () => {
     const step = fc.record({ who: fc.nat(5), act: fc.constantFrom('knock', 'admit', 'leave', 'again'), pick: fc.nat() })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
         const guard = keep({ connectionsPerAddress: 4, maxConnections: 12, maxPending: 6 })
         const open: { entry: Entry; admitted: boolean }[] = []

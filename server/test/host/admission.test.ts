@@ -1,6 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import { NetError } from '@tickmesh/shared'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { HostOptions } from '../../src/host/host-options.ts'
 import { type AuthRequest, makeTickets, type Rules } from '../../src/index.ts'
@@ -307,7 +307,7 @@ describe('a reserved seat', () => {
   }, async () => {
     const deed = fc.constantFrom('join', 'auth', 'reserve', 'reserve', 'use', 'use', 'leave', 'wait')
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.array(deed, { maxLength: 8 }), { maxLength: 6 }), async (rounds) => {
+      fc.property(fc.array(fc.array(deed, { maxLength: 8 }), { maxLength: 6 }), async (rounds) => {
         let max = 0
         const server = start(
           { tickets: TICKETS, authenticate: ({ auth }) => (auth === undefined ? 'guest' : turn().then(() => auth)) },

@@ -3,7 +3,7 @@
  * be late, lost, repeated or reordered. The server must count each press once, and must not suspect the player.
  */
 import { ByteWriter, createInputHead, INPUT, InputCodec } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import type { RawClient } from '../raw-client.ts'
@@ -52,9 +52,9 @@ function sendAt(shards: TwoShards, client: RawClient, bytes: Uint8Array, { lost,
 describe('a player who sends inputs over two links', () => {
   it.each([['a planned move'], ['a failover']])(
     'is never dropped or suspected during %s, and each press counts once',
-    (how) => {
+    async (how) => {
       const isPlanned = how === 'a planned move'
-      fc.assert(
+      await fc.assert(
         fc.property(steps, fc.integer({ min: 3, max: 18 }), (all, aheadAt) => {
           const shards = twoShards()
           const { first, second, core, replica } = shards

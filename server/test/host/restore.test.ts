@@ -3,7 +3,7 @@
  * time, without a cluster.
  */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import type { ServerRoom } from '../../src/features/server-room.ts'
@@ -248,8 +248,8 @@ describe('a room whose shard died', () => {
     expect(second.host.stats.players).toBe(2)
   })
 
-  it('counts each press once, whichever inputs arrived before the failure', { tags: ['long'] }, () => {
-    fc.assert(
+  it('counts each press once, whichever inputs arrived before the failure', { tags: ['long'] }, async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: 2 }), { minLength: 20, maxLength: 60 }),
         fc.nat(15),

@@ -1,5 +1,5 @@
 import { createLinkPair, INPUT, type Link } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { ConnectionGuard } from '../../src/connections/connection-guard.ts'
@@ -512,13 +512,13 @@ interface Actor {
 describe('any sequence of joins, losses, resumes and leaves', () => {
   it('never gives a player two links or a seat two players, and each player joins and leaves once', {
     tags: ['long'],
-  }, () => {
+  }, async () => {
     const deed = fc.record({
       who: fc.nat({ max: 5 }),
       what: fc.constantFrom('join', 'lose', 'resume', 'wrong', 'again', 'leave', 'talk', 'wait', 'grace'),
       ms: fc.nat({ max: 40 }),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(deed, { maxLength: 60 }), (deeds) => {
         const joined: string[] = []
         const left: string[] = []

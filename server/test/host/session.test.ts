@@ -1,6 +1,6 @@
 import { NetError } from '@tickmesh/shared'
 import { PROTOCOL_VERSION } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { TestServer } from '../raw-client.ts'
 import { walkerRules, walkers } from '../test-game.ts'
@@ -167,7 +167,7 @@ describe('the limits of one connection', () => {
     expect(client.closed).toBeUndefined()
   })
 
-  it('drop a client that sends random bytes, while another client plays on', { tags: ['long'] }, () => {
+  it('drop a client that sends random bytes, while another client plays on', { tags: ['long'] }, async () => {
     const server = start()
     const good = server.join()
     let dropped = 0
@@ -176,7 +176,7 @@ describe('the limits of one connection', () => {
       fc.uint8Array({ maxLength: 64 }).map((rest) => Uint8Array.from([1, ...rest])),
       fc.uint8Array({ maxLength: 64 }).map((rest) => Uint8Array.from([2, ...rest])),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, fc.boolean(), (garbage, joined) => {
         const bad = joined ? server.join() : server.connect()
         bad.link.send('reliable', garbage)

@@ -1,7 +1,7 @@
 /** Players with many units: what they see, and how the work grows with their number. */
 import { defineGame, float32, SeededRandom } from '@tickmesh/shared'
 import { SnapshotEncoder, World } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { rounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
 import { hasBit } from '../../src/interest/bit-set.ts'
@@ -40,7 +40,7 @@ function battle(units: readonly Place[], foes: readonly Place[], rule: Partial<U
   return { finder, viewer, map }
 }
 
-it('any number of units see the same points and boxes as measuring each pair, with the same nearest distance', () => {
+it('any number of units see the same points and boxes as measuring each pair, with the same nearest distance', async () => {
   const coordinate = fc.integer({ min: -60, max: 60 }).map((n) => n * 10)
   const viewRadius = fc.constantFrom(RADIUS, RADIUS, RADIUS, 0, 20, 80)
   const unit = fc.record({ x: coordinate, y: coordinate, viewRadius })
@@ -53,7 +53,7 @@ it('any number of units see the same points and boxes as measuring each pair, wi
   ]
   const options = fc.record({ hasExtent: fc.boolean(), hasCenter: fc.boolean(), odd: fc.constantFrom(...outliers) })
   const some = { minLength: 1, maxLength: 150, size: 'max' } as const
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(unit, some), fc.array(foe, some), options, (army, foes, { hasExtent, hasCenter, odd }) => {
       const units = [...army, ...odd.filter(({ x }) => hasCenter || !Number.isNaN(x))]
       const { finder } = battle(hasCenter ? army : units, foes, {

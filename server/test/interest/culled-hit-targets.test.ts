@@ -1,6 +1,6 @@
 import { circle, defineGame, fixed, linear } from '@tickmesh/shared'
 import { SnapshotEncoder, type SnapshotSource, World, worldAtStamp } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { compileInterest } from '../../src/interest/compiled-interest.ts'
 import { CulledHitTargets, targetTypesOf } from '../../src/interest/culled-hit-targets.ts'
@@ -35,10 +35,10 @@ function snapshotsOf(ids: readonly (readonly number[])[], error: number): Snapsh
 const haresOf = (world: World) =>
   [...(world.byName.hare ?? [])].map((hare) => [hare.id, Reflect.get(hare, 'x')] as const)
 
-it('keeps each entity as the page had it, and adds the others at the same moment while there is room', () => {
+it('keeps each entity as the page had it, and adds the others at the same moment while there is room', async () => {
   const ids = fc.subarray([1, 2, 3, 4, 5, 6, 7, 8, 9], { maxLength: MAX })
   const both = ids.chain((real) => fc.tuple(fc.constant(real), fc.subarray(real)))
-  fc.assert(
+  await fc.assert(
     fc.property(both, both, fc.integer({ min: 0, max: 1 }), fc.nat(255), (a, b, newer, fraction) => {
       const [real, page] = [snapshotsOf([a[0], b[0]], 0), snapshotsOf([a[1], b[1]], 1)]
       const [whole, past] = [new World(game), new World(game)]

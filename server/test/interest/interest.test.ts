@@ -1,6 +1,6 @@
 import { axis, defineGame, entityRef, fixed, int } from '@tickmesh/shared'
 import { EVENT_FIELDS, type EventLog, HEADER_COUNTS, type View } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
 import type { Interest } from '../../src/index.ts'
@@ -38,14 +38,14 @@ function eventsOf({ game }: InterestLab, log: EventLog, tick: number): string[] 
 describe('interest', () => {
   it('leaves each client with exactly the state that the server remembers for it, despite lost frames and any changes', {
     tags: ['long'],
-  }, () => {
+  }, async () => {
     const rule = fc.record({
       grid: fc.constant(grid),
       always: fc.constantFrom([], ['score']),
       budgetBytesPerSecond: fc.constantFrom(300, 1_000, 4_000, 100_000),
       maxStalenessMs: fc.constantFrom(100, 200, 500),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(
         rule,
         fc.nat(1_000_000),

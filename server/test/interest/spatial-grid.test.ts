@@ -1,6 +1,6 @@
 import { defineGame, float32 } from '@tickmesh/shared'
 import { SnapshotEncoder, World } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { rounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
 import { hasBit } from '../../src/interest/bit-set.ts'
@@ -16,14 +16,14 @@ const point = fc.record({ x: coordinate, y: coordinate })
 const side = fc.constantFrom(0, 20, 190, 200, 210, 900)
 const thing = fc.record({ x: coordinate, y: coordinate, width: side, height: side })
 
-it('the grid finds the same points and boxes as measuring the distance to each, also with fewer buckets than cells', () => {
+it('the grid finds the same points and boxes as measuring the distance to each, also with fewer buckets than cells', async () => {
   const things = fc.array(thing, { minLength: 1, maxLength: 100, size: 'max' })
   const search = fc.record({
     cell: fc.constantFrom(10, 100, 1_000),
     viewRadius: fc.constantFrom(undefined, 0, 30, 500, 1e12, Number.POSITIVE_INFINITY),
     hasExtent: fc.boolean(),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(things, point, search, (points, centre, { cell, viewRadius, hasExtent }) => {
       const dot = { max: 128, fields: { x: float32(), y: float32(), width: float32(), height: float32() } }
       if (centre.x < 0) dot.max = points.length

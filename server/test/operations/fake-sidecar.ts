@@ -44,7 +44,7 @@ export class StandInSidecar {
   /** Resolves after this many more reports of health. */
   async pings(count: number): Promise<void> {
     const pings = (): number => this.paths.filter((path) => path === '/health').length
-    for (const wanted = pings() + count; pings() < wanted; ) await once(this.events, 'request')
+    for (const wanted = pings() + count; pings() < wanted;) await once(this.events, 'request')
   }
 
   private async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -3,7 +3,7 @@
  * and readable text.
  */
 import { stripVTControlCharacters } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { LogLine } from '../../src/log/log-line.ts'
 import { LogRateLimiter } from '../../src/operations/log-rate-limiter.ts'
@@ -86,7 +86,7 @@ describe('the removal of secrets from the log', () => {
   const secret = fc.stringMatching(/^\w{8}[\w.~+/-]{0,50}$/).filter((text) => !REDACTED.includes(text))
   const name = fc.constantFrom(...SECRET_NAMES, 'access_token', 'Set-Cookie', 'AUTH')
 
-  it('removes the value of each secret name from free text, in any notation', () => {
+  it('removes the value of each secret name from free text, in any notation', async () => {
     const forms: ((key: string, value: string) => string)[] = [
       (key, value) => `the hook failed: ${key}=${value}, sorry`,
       (key, value) => `{"${key}":"${value}","t":"hello"}`,
@@ -96,7 +96,7 @@ describe('the removal of secrets from the log', () => {
       (_key, value) => `bearer ${value} was refused`,
       (_key, value) => `no such user: eyJhbGciOiJI.${value.replaceAll(/[^\w-]/g, '')}.abc`,
     ]
-    fc.assert(
+    await fc.assert(
       fc.property(name, secret, fc.constantFrom(...forms), (key, value, form) => {
         const bare = value.replaceAll(/[^\w-]/g, '')
         const text = scrubText(form(key, value))

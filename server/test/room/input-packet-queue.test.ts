@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { InputPacketQueue, type InputReader } from '../../src/room/inputs/input-packet-queue.ts'
@@ -45,14 +45,14 @@ describe('input messages that arrive between two ticks', () => {
     expect(read).toEqual([['b', [2], 0]])
   })
 
-  it('reach their readers as if each were read at once, whatever their number and size', () => {
+  it('reach their readers as if each were read at once, whatever their number and size', async () => {
     const message = fc.record({ from: fc.nat(2), bytes: fc.uint8Array({ maxLength: 200, size: 'max' }) })
     const short = fc.record({ from: fc.nat(2), bytes: fc.uint8Array({ maxLength: 20 }) })
     const events = fc.array(fc.oneof(message, short, short, fc.constant('tick' as const)), {
       maxLength: 60,
       size: 'max',
     })
-    fc.assert(
+    await fc.assert(
       fc.property(events, (all) => {
         const { clock, inputQueue, read, readerOf } = setUp()
         const plain: unknown[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { SentSnapshots } from '../../src/room/connection/sent-snapshots.ts'
 import { ViewStampValidator } from '../../src/room/inputs/view-stamp-validator.ts'
@@ -16,14 +16,14 @@ const viewOf = ({ older, newer, fraction }: ViewStampValidator) =>
   older === newer ? older + fraction : older + ((newer - older) * fraction) / 256
 
 describe('view stamps', () => {
-  it('always resolve to snapshots that were sent, never backwards, and never outside the window', () => {
+  it('always resolve to snapshots that were sent, never backwards, and never outside the window', async () => {
     const claim = fc.record({
       older: fc.integer({ min: -1, max: 200 }),
       span: fc.nat(20),
       fraction: fc.nat(255),
       press: fc.boolean(),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(claim, { maxLength: 40 }), (claims) => {
         const window = { oldestView: 0, oldestKept: 0 }
         const { sent, stamps } = setUp(every3, window)

@@ -1,6 +1,6 @@
 import { defineGame, int } from '@tickmesh/shared'
 import { type CompiledGame, World } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { WorldCopier } from '../../src/room/match/world-copier.ts'
 
@@ -15,7 +15,7 @@ function resize(world: World, index: number, count: number): void {
   world.settle()
 }
 
-it('a copy equals its world, whichever room has used its memory before', () => {
+it('a copy equals its world, whichever room has used its memory before', async () => {
   const change = fc.record({ room: fc.nat(1), few: fc.nat(4), many: fc.nat(400) })
   const property = fc.property(fc.array(change, { minLength: 5 }), (changes) => {
     const worlds = [new World(game), new World(game)]
@@ -29,5 +29,5 @@ it('a copy equals its world, whichever room has used its memory before', () => {
       expect(copy.findIndex((value, at) => value !== world.ints[at])).toBe(-1)
     }
   })
-  fc.assert(property, { seed: 1, numRuns: 20 })
+  await fc.assert(property, { seed: 1, numRuns: 20 })
 })

@@ -1,5 +1,5 @@
 /** Tests how the tick loop shares a busy process between played, empty and resting rooms, in virtual time. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { RoomDeadlineHeap } from '../../src/tick/room-deadline-heap.ts'
 import { TickLoop } from '../../src/tick/tick-loop.ts'
@@ -162,7 +162,7 @@ it('resting rooms that wake late, because they all wake at once, do not count as
   expect([loop.lostPlayed.share(machine.nowMs()), loop.lostEmpty.share(machine.nowMs())]).toEqual([0, 0])
 })
 
-it('the queue always has the earliest entry first', () => {
+it('the queue always has the earliest entry first', async () => {
   const step = fc.tuple(fc.nat(19), fc.option(fc.nat(50), { freq: 3 }))
   const property = fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
     const entries = Array.from({ length: 20 }, () => ({ wakeMs: 0, queueIndex: 0 }))
@@ -183,5 +183,5 @@ it('the queue always has the earliest entry first', () => {
     }
     return true
   })
-  fc.assert(property)
+  await fc.assert(property)
 })

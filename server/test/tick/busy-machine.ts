@@ -36,7 +36,7 @@ export class BusyMachine implements TickTimer {
   }
 
   #workThrottled(ms: number): void {
-    for (let leftMs = ms; leftMs > 0; ) {
+    for (let leftMs = ms; leftMs > 0;) {
       const period = Math.floor(this.#nowMs / QUOTA_PERIOD_MS)
       if (period !== this.#usedPeriod) [this.#usedPeriod, this.#usedMs] = [period, 0]
       const untilThrottledMs = period * QUOTA_PERIOD_MS + this.throttledFromMs - this.#nowMs

@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { LogHistogram } from '../../src/tick/log-histogram.ts'
 
 describe('the histogram', () => {
-  it('returns every quantile within 10 %, and the exact maximum', () => {
-    fc.assert(
+  it('returns every quantile within 10 %, and the exact maximum', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.double({ min: 0.002, max: 100_000, noNaN: true }), { minLength: 1, maxLength: 300 }),
         fc.double({ min: 0, max: 1, noNaN: true }),

@@ -1,6 +1,6 @@
 /** Tests the tick loop in virtual time, with timers that fire early, late, and after stalls. */
 import { VirtualScheduler } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { type TickedRoom, TickLoop } from '../../src/tick/tick-loop.ts'
@@ -157,8 +157,8 @@ describe('the tick loop', () => {
     for (const count of ran) expect(Math.abs(count - (ran[0] ?? 0))).toBeLessThanOrEqual(6)
   })
 
-  it('numbers ticks without a gap, starts none early, and limits how late they are', { tags: ['long'] }, () => {
-    fc.assert(
+  it('numbers ticks without a gap, starts none early, and limits how late they are', { tags: ['long'] }, async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.array(

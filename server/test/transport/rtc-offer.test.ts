@@ -1,5 +1,5 @@
 /** Tests how the server reads the WebRTC offers of real browsers, and what it passes on to the native library. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { readOffer, writeOffer } from '../../src/transport/rtc-offer.ts'
 
@@ -66,14 +66,14 @@ describe('a WebRTC offer', () => {
     expect(writeOffer(offer, true).match(/a=candidate/g)).toHaveLength(1)
   })
 
-  it('is written again from checked values only, whatever it contained', { tags: ['long'] }, () => {
+  it('is written again from checked values only, whatever it contained', { tags: ['long'] }, async () => {
     const lines = CHROMIUM.split('\r\n')
     const rubbish = fc.oneof(
       fc.string(),
       fc.constantFrom(...lines),
       fc.string().map((text) => `a=${text}`),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(lines.length), rubbish), { maxLength: 6 }), (changes) => {
         const changed = [...lines]
         for (const [at, line] of changes) changed.splice(at, 1, line)

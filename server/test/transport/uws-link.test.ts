@@ -2,7 +2,7 @@
  * Tests the link over uWebSockets.js with an in-memory socket. The socket records which of its functions are called.
  */
 import type { Link } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { UwsLink } from '../../src/transport/uws-link.ts'
 import type { UwsSocket } from '../../src/transport/uws-module.ts'
@@ -102,7 +102,7 @@ describe('the link over uWebSockets.js', () => {
       maxLength: 40,
     })
     await fc.assert(
-      fc.asyncProperty(sends, async (all) => {
+      fc.property(sends, async (all) => {
         const outbox = new UwsOutbox()
         const peers = Array.from({ length: 4 }, () => open(outbox))
         for (const [n, { of, length }] of all.entries()) peers[of]?.link.send('reliable', canary(of, n, length))

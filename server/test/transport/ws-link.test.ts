@@ -5,7 +5,7 @@
 import type { IncomingMessage } from 'node:http'
 import { Duplex } from 'node:stream'
 import { type Link, WEBSOCKET_CLOSE_CODES } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { WsTransport } from '../../src/transport/ws-transport.ts'
 import { Recorder } from '../link-conformance.ts'
@@ -94,7 +94,7 @@ function framesOf({ payload, cuts, ping }: { payload: Uint8Array; cuts: readonly
 describe('the WebSocket link', () => {
   it('reads the same messages wherever the network cuts the stream', { tags: ['long'] }, async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(messages, { maxLength: 12 }),
         fc.array(fc.integer({ min: 1, max: 200 }), { minLength: 1, maxLength: 10 }),
         async (sent, sizes) => {
@@ -132,7 +132,7 @@ describe('the WebSocket link', () => {
         .map(([opcode, payload]) => frame(opcode & 0x7f, payload, opcode > 127)),
     )
     await fc.assert(
-      fc.asyncProperty(fc.array(frames, { maxLength: 8 }), async (parts) => {
+      fc.property(fc.array(frames, { maxLength: 8 }), async (parts) => {
         const { socket, at } = open({ closeTimeoutMs: 1 })
         for (const part of parts) {
           socket.push(Buffer.from(part))

@@ -75,7 +75,7 @@ export class HierarchyPredictionPolicy {
   lineOf<Entity extends object>(entity: Entity): Entity[] {
     const line: object[] = []
     const world = (entity as View).world as World
-    for (let at = entity as View | undefined; at !== undefined && !line.includes(at); ) {
+    for (let at = entity as View | undefined; at !== undefined && !line.includes(at);) {
       line.unshift(at)
       const { type } = world.byName[at.type] as Table
       at = world.find(parentIdOf(this.schema.kinds[type.index] as HierarchyType, at.ints, at.row))

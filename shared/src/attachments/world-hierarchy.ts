@@ -166,7 +166,7 @@ export class WorldHierarchy implements Hierarchy {
         hadCycle = true
         n--
       }
-      for (let depth = depths[at] as number; length > 0; ) depths[path[--length] as number] = ++depth
+      for (let depth = depths[at] as number; length > 0;) depths[path[--length] as number] = ++depth
     }
     return hadCycle
   }

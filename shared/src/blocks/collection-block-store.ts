@@ -163,7 +163,7 @@ export class CollectionBlockStore {
     if (this.#used > this.#buckets.length) {
       const old = this.#buckets
       this.#buckets = Array.from({ length: 2 ** (33 - Math.clz32(this.#used)) })
-      for (const first of old) for (let each = first; each !== undefined; ) each = this.#link(each)
+      for (const first of old) for (let each = first; each !== undefined;) each = this.#link(each)
     }
     this.#link(block)
   }

@@ -68,7 +68,7 @@ export class CollectionFieldRegistry {
         while (from < known && (baseline?.[ids + from] ?? 0) < id) from++
         out[offset + row] = from < known && baseline?.[ids + from] === id ? (baseline[offset + from] ?? 0) : 0
       }
-      for (let row = -1; ; ) {
+      for (let row = -1; ;) {
         const gap = decodeResidual(decoder, models, base + BLOCK_MODELS.rowGap)
         if (gap === 0) break
         row += gap

@@ -94,7 +94,7 @@ export class RangeEncoder implements BitSink {
   }
 
   encodeDirect(value: number, bitCount: number): void {
-    for (let left = bitCount < 32 ? bitCount : 32; left > 0; ) {
+    for (let left = bitCount < 32 ? bitCount : 32; left > 0;) {
       const count = left > 8 ? 8 : left
       left -= count
       this.#range >>>= count
@@ -195,7 +195,7 @@ export class RangeDecoder {
   /** The reverse of `encodeDirect`. Returns an unsigned number. */
   decodeDirect(bitCount: number): number {
     let value = 0
-    for (let left = bitCount < 32 ? bitCount : 32; left > 0; ) {
+    for (let left = bitCount < 32 ? bitCount : 32; left > 0;) {
       const count = left > 8 ? 8 : left
       left -= count
       this.#range >>>= count

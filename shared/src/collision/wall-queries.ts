@@ -45,7 +45,7 @@ function leaveDeepestWall({ kinds, shapes, boxes, skips, leaves }: WallBvh): boo
   let deepest = 0
   let pushX = 0
   let pushY = 0
-  for (let node = 0; node < skips.length; ) {
+  for (let node = 0; node < skips.length;) {
     const isNear =
       Math.abs(x - (boxes[4 * node] as number)) <= radius + (boxes[4 * node + 2] as number) &&
       Math.abs(y - (boxes[4 * node + 1] as number)) <= radius + (boxes[4 * node + 3] as number)
@@ -121,7 +121,7 @@ function shortenRay(tree: WallBvh): boolean {
   const dx = query[2] as number
   const dy = query[3] as number
   let hasHit = false
-  for (let node = 0; node < skips.length; ) {
+  for (let node = 0; node < skips.length;) {
     const x = (boxes[4 * node] as number) - ox
     const y = (boxes[4 * node + 1] as number) - oy
     const halfX = boxes[4 * node + 2] as number

@@ -10,16 +10,7 @@ import { checkName, definitionError } from './definition-assertions.ts'
 import type { TimerHooks } from './timer-hooks.ts'
 
 export type FieldKind =
-  | 'int'
-  | 'fixed'
-  | 'angle'
-  | 'bool'
-  | 'flags'
-  | 'enumeration'
-  | 'entityRef'
-  | 'float32'
-  | 'timer'
-  | BlockKind
+  'int' | 'fixed' | 'angle' | 'bool' | 'flags' | 'enumeration' | 'entityRef' | 'float32' | 'timer' | BlockKind
 type BlockKind = 'list' | 'record' | 'textField' | 'cells'
 
 /** Who gets a field's value: all clients, the entity's owner, the owner and its teammates, or only the server. */

@@ -160,10 +160,7 @@ export interface CompiledMessage {
 }
 
 export type PredictRule =
-  | 'own'
-  | 'near'
-  | 'all'
-  | ((entity: object, seat: number, world: object, level: unknown) => boolean)
+  'own' | 'near' | 'all' | ((entity: object, seat: number, world: object, level: unknown) => boolean)
 
 /** How the steps of an old file differ from today's. Only `journal/former-rules` compiles a game with these, to replay it. */
 export interface FormerRules {

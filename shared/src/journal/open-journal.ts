@@ -117,7 +117,7 @@ export function* recordsOf(bytes: Uint8Array): Generator<RecordPlace> {
   let last: RecordPlace | undefined
   /** The tick of the newest keyframe. */
   let keyframeTick = -1
-  for (let at = HEADER_BYTES; at < written; ) {
+  for (let at = HEADER_BYTES; at < written;) {
     const kind = reader.start(bytes, at).u8()
     if (last?.kind === RECORD_END) throw corrupt(at, 'there are bytes after the end')
     if (kind < RECORD_HEAD || kind > RECORD_LEVEL) throw corrupt(at, `a record has the unknown kind ${kind}`)

@@ -303,7 +303,7 @@ export class Replica {
   /** `scratch` must have the world of the keyframe. */
   private *readHistory(): IncrementalWork {
     const { history, reader, scratch, readTick } = this
-    for (let last = 0; ; ) {
+    for (let last = 0; ;) {
       const code = reader.varint()
       if (code === 0 && reader.ok) return
       const tick = readTick - (code - 1)
@@ -328,7 +328,7 @@ export class Replica {
   private readStamps(): void {
     const { reader, readTick } = this
     const { seatRows } = this.game
-    for (let seat = 0; ; ) {
+    for (let seat = 0; ;) {
       const gap = reader.varint()
       if (gap === 0) return
       seat += gap
@@ -345,7 +345,7 @@ export class Replica {
     const { reader } = this
     const { seatRows, presses } = this.game
     const { inputs } = this.sim
-    for (let seat = 0; ; ) {
+    for (let seat = 0; ;) {
       const gap = reader.varint()
       if (gap === 0) return
       seat += gap
@@ -383,7 +383,7 @@ export class Replica {
 
   private readEventLog(): void {
     const { reader, sim } = this
-    for (let last = 0; ; ) {
+    for (let last = 0; ;) {
       const code = reader.varint()
       if (code === 0 && reader.ok) return
       const tick = this.readTick - (code - 1)

@@ -35,7 +35,7 @@ export function followPath(path: readonly number[]): void {
   const round = path[path.length - 4] as number
   const seconds = (onPath[3] as number) - Math.floor((onPath[3] as number) / round) * round
   let stop = 0
-  for (let last = (path.length >> 2) - 1; last - stop > 1; ) {
+  for (let last = (path.length >> 2) - 1; last - stop > 1;) {
     const middle = (stop + last) >> 1
     if ((path[4 * middle] as number) <= seconds) stop = middle
     else last = middle

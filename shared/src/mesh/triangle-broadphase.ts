@@ -38,7 +38,7 @@ export class TriangleBroadphase {
     const south = this.z - part.z + this.radius
     const bottom = this.bottom - part.y
     const top = this.top - part.y
-    for (let node = 0, waiting = 0; ; ) {
+    for (let node = 0, waiting = 0; ;) {
       const isNear =
         (boxes[node] as number) <= east &&
         (boxes[node + 3] as number) >= west &&

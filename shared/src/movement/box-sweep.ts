@@ -210,7 +210,7 @@ function nextLeaf({ boxes, skips, leaves }: WallBvh, first: number, axis: number
   const length = (sweep.half[axis] as number) + nearestWall.reach / 2
   const across = state[side] as number
   const breadth = sweep.half[side] as number
-  for (let node = first; node < skips.length; ) {
+  for (let node = first; node < skips.length;) {
     const isNear =
       Math.abs(along - (boxes[4 * node + axis] as number)) <= length + (boxes[4 * node + 2 + axis] as number) &&
       Math.abs(across - (boxes[4 * node + side] as number)) <= breadth + (boxes[4 * node + 2 + side] as number)

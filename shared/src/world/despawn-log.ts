@@ -41,7 +41,7 @@ export class DespawnLog {
 
   #firstFrom(tick: number, id: number): number {
     let low = 0
-    for (let high = this.#end / this.#width; low < high; ) {
+    for (let high = this.#end / this.#width; low < high;) {
       const middle = (low + high) >> 1
       const at = middle * this.#width
       const order = (this.ints[at] as number) - tick || (this.ints[at + COLUMNS + COLUMN_ID] as number) - id

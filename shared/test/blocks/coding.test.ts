@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { searchRounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
 import { ByteReader } from '../../src/bytes/byte-reader.ts'
@@ -135,8 +135,8 @@ function damaged(bytes: Uint8Array, random: SeededRandom): Uint8Array {
 }
 
 describe('lists, texts and grids in snapshots and journals', () => {
-  it('arrive as they are, whatever has changed', { tags: ['long'] }, () => {
-    fc.assert(
+  it('arrive as they are, whatever has changed', { tags: ['long'] }, async () => {
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const [sim, copy, { world, take }, random] = [server(), server(), client(), new SeededRandom(seed)]
         const reader = new WorldDeltaReader(game, copy.world.blocks)

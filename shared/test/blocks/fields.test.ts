@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { watchCells } from '../../src/collections/cell-change-tracker.ts'
 import {
@@ -46,12 +46,12 @@ function setUp(development = true) {
 }
 
 describe('lists', () => {
-  it('do what an array does, also across ticks and after a rollback', () => {
+  it('do what an array does, also across ticks and after a rollback', async () => {
     const change = fc.tuple(
       fc.constantFrom('push', 'insert', 'set', 'removeAt', 'pop', 'shift', 'clear', 'tick', 'back'),
       fc.nat(99),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 60 }), (changes) => {
         const { world, heroes } = setUp()
         world.settle()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { defineGame, flags, grid, int, list, record, textField, toPlain } from '../../src/index.ts'
 import { Simulation } from '../../src/sim/simulation.ts'
@@ -126,9 +126,9 @@ describe('lists, records, flags and texts', () => {
     ['rules', false],
     ['steps', true],
     ['steps', false],
-  ])('do what plain data does, in %s (development: %s)', { tags: ['long'] }, (where, development) => {
+  ])('do what plain data does, in %s (development: %s)', { tags: ['long'] }, async (where, development) => {
     const move = fc.tuple(fc.constantFrom(...Object.keys(IDIOMS)), fc.boolean(), fc.nat(99), fc.nat(), fc.nat())
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(move, { maxLength: 6 }), { maxLength: 6 }), (ticks) => {
         const { sim, a, b } = setUp(development)
         let plain = [firstSeat(10), firstSeat(20)]

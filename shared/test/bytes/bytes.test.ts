@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { searchRounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
 import { ByteReader } from '../../src/bytes/byte-reader.ts'
@@ -18,8 +18,8 @@ const item = fc.oneof(
 )
 
 describe('the byte writer and reader', () => {
-  it('restore any sequence, and notice if it is cut short', () => {
-    fc.assert(
+  it('restore any sequence, and notice if it is cut short', async () => {
+    await fc.assert(
       fc.property(fc.array(item, { minLength: 1, maxLength: 40 }), fc.nat(5), (items, offset) => {
         const bytes = new Uint8Array(512)
         writer.start(bytes, offset)

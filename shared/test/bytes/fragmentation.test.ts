@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { FragmentReassembler, FragmentSendWindow } from '../../src/bytes/fragmentation.ts'
 
-it('pieces arrive whole although some are lost or repeated, and no more than the window is on its way', () => {
+it('pieces arrive whole although some are lost or repeated, and no more than the window is on its way', async () => {
   const fates = fc.array(fc.constantFrom(0, 1, 2), { maxLength: 40 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), fc.integer({ min: 1, max: 30 }), fates, (bytes, size, copies) => {
       const window = new FragmentSendWindow(size, 3 * size)
       const arriving = new FragmentReassembler()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { searchRounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
 import { type BitSink, FRESH_MODEL, freshModels, type ModelTable, modelWord } from '../../src/bytes/bit-model.ts'
@@ -91,9 +91,11 @@ describe('the range coder', () => {
   const encoder = new RangeEncoder()
   const decoder = new RangeDecoder()
 
-  it('restores any sequence of bits, direct bits, symbols and residuals, at any offset', { tags: ['long'] }, () => {
+  it('restores any sequence of bits, direct bits, symbols and residuals, at any offset', {
+    tags: ['long'],
+  }, async () => {
     const words = fc.array(fc.nat(2 ** 32 - 1), { minLength: 1, maxLength: MODELS })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyOp, { maxLength: 200 }), words, fc.nat(9), (ops, start, offset) => {
         const models = freshModels(MODELS)
         models.set(start)
@@ -114,10 +116,10 @@ describe('the range coder', () => {
     )
   })
 
-  it('writes the same bytes and learns the same from runs of zeros and ones as from single bits', () => {
+  it('writes the same bytes and learns the same from runs of zeros and ones as from single bits', async () => {
     const word = fc.tuple(fc.double({ min: 1e-7, max: 1 - 1e-7, noNaN: true }), fc.nat(255))
     const run = fc.record({ bit: fc.nat(1), first: fc.nat(31), count: fc.nat(400) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word, { minLength: 64, maxLength: 64 }), fc.array(run), (words, runs) => {
         const [inRuns, singly] = [true, false].map((usesRuns) => {
           const models = Uint32Array.from(words, ([probability, seen]) => modelWord(probability, seen))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { NetError } from '../../src/errors/error.ts'
 import { type AnyField, angle, bool, enumeration, fixed, flags, float32, int } from '../../src/fields/field.ts'
@@ -13,7 +13,7 @@ describe('toRaw and fromRaw', () => {
     expect([0.5, 1.5, 2.5, -0.5, -1.5, -2.5].map((value) => write(field, value))).toEqual([0, 2, 2, 0, -2, -2])
   })
 
-  it('restore every value on the grid', () => {
+  it('restore every value on the grid', async () => {
     const fields = [
       int(-5, 1000),
       fixed(-3, 7, 1 / 127),
@@ -22,7 +22,7 @@ describe('toRaw and fromRaw', () => {
       bool(),
       enumeration('a', 'b', 'c'),
     ]
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...fields), fc.nat(), (field, seed) => {
         const raw = field.rawMin + (seed % (field.rawMax - field.rawMin + 1))
         expect(toRaw(field, fromRaw(field, raw), true, 'x')).toBe(raw)
@@ -46,8 +46,8 @@ describe('toRaw and fromRaw', () => {
     }
   })
 
-  it('wrap any finite angle', () => {
-    fc.assert(
+  it('wrap any finite angle', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 4, max: 24 }), fc.double({ min: -1e6, max: 1e6, noNaN: true }), (bits, value) => {
         const field = angle(bits)
         const raw = toRaw(field, value, true, 'x')

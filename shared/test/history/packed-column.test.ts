@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { searchRounds } from '../../../scripts/rigs/rounds.ts'
 import { maxPackedInts, packColumn, unpackColumn } from '../../src/history/packed-column.ts'
@@ -16,10 +16,10 @@ function roundTrip(values: readonly number[]): number {
   return end - 3
 }
 
-it('gives back a column whose values grow from 8 to 32 bits', () => {
+it('gives back a column whose values grow from 8 to 32 bits', async () => {
   const run = (limit: number) => fc.array(fc.integer({ min: -limit, max: limit - 1 }), { maxLength: 20 })
   const property = fc.property(run(2 ** 7), run(2 ** 15), run(2 ** 31), (...runs) => void roundTrip(runs.flat()))
-  fc.assert(property, { numRuns: searchRounds(100, 300, 10_000) })
+  await fc.assert(property, { numRuns: searchRounds(100, 300, 10_000) })
 })
 
 it.each([

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { searchRounds } from '../../../scripts/rigs/rounds.ts'
 import { HEADER_COUNTS, HEADER_TICK } from '../../src/game/compiled-game.ts'
@@ -46,7 +46,7 @@ function worldOf(tick: number, counts: readonly number[], seed = tick): Int32Arr
 
 const headerOf = (world: Int32Array | undefined) => world?.subarray(0, tablesBase(game)).join()
 
-it('gives back each tick exactly, also full worlds, after gaps, when stored again, and in a copy', () => {
+it('gives back each tick exactly, also full worlds, after gaps, when stored again, and in a copy', async () => {
   const count = fc.oneof(fc.nat(4), fc.nat(MAX), fc.constant(MAX))
   const gap = fc.constantFrom(1, 1, 1, 1, 1, 0, 4, 25)
   const step = fc.record({
@@ -75,7 +75,7 @@ it('gives back each tick exactly, also full worlds, after gaps, when stored agai
     expect(copy.newestTick).toBe(history.newestTick)
     for (let at = tick + 1; at > tick - CAPACITY; at--) expect(copy.find(at)?.join()).toBe(truth.get(at)?.join())
   })
-  fc.assert(property, RUNS)
+  await fc.assert(property, RUNS)
 })
 
 it('keeps a found world for a snapshot interval, however many others are read', () => {
@@ -133,7 +133,7 @@ it('a tick cache frees what a burst of reads has made, and replaces what a burst
 
 const eventsOf = (log: EventLog, tick: number) => log.ints.slice(log.at(tick, 0), log.at(tick, log.count(tick))).join()
 
-it('a packed event log has what a plain one has, in any order of ticks', () => {
+it('a packed event log has what a plain one has, in any order of ticks', async () => {
   const step = fc.record({ tick: fc.nat(12), begins: fc.boolean(), count: fc.oneof(fc.nat(3), fc.nat(140)) })
   const property = fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
     const logs = [new EventLog(game, 8), new PackedEventLog(game, 8)]
@@ -149,7 +149,7 @@ it('a packed event log has what a plain one has, in any order of ticks', () => {
       expect(packed).toBe(plain)
     }
   })
-  fc.assert(property, RUNS)
+  await fc.assert(property, RUNS)
 })
 
 it('a packed event log shrinks after a burst, and then keeps its memory', () => {

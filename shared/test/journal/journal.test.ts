@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { JournalError, NetError, openJournal, Replay } from '@tickmesh/shared'
 import { ByteReader, ByteWriter, type JournalProblem } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { crc32 } from '../../src/journal/crc32.ts'
@@ -40,7 +40,7 @@ interface Part {
 function partsOf(bytes: Uint8Array): Part[] {
   const parts: Part[] = []
   const reader = new ByteReader()
-  for (let start = 10; start < bytes.length; ) {
+  for (let start = 10; start < bytes.length;) {
     const kind = reader.start(bytes, start).u8()
     const length = reader.varint()
     const payload = reader.position
@@ -262,7 +262,9 @@ describe('a replay', () => {
     expect(['diverged', 'corrupt']).toContain(problemOf(press))
   })
 
-  it('of forged records with correct checksums ends, and throws nothing but JournalError', { tags: ['long'] }, () => {
+  it('of forged records with correct checksums ends, and throws nothing but JournalError', {
+    tags: ['long'],
+  }, async () => {
     const parts = partsOf(short)
     const run = (which: number, edits: readonly (readonly [number, number])[]) => {
       const bytes = forged(
@@ -276,12 +278,12 @@ describe('a replay', () => {
       expect(outcome(bytes, true)).toSatisfy((result) => result === 'sound' || result instanceof NetError)
     }
     const edit = fc.tuple(fc.nat(400), fc.integer({ min: 0, max: 255 }))
-    fc.assert(fc.property(fc.nat(parts.length - 1), fc.array(edit, { minLength: 1, maxLength: 6 }), run), {
+    await fc.assert(fc.property(fc.nat(parts.length - 1), fc.array(edit, { minLength: 1, maxLength: 6 }), run), {
       numRuns: rounds(250, 1000),
     })
   })
 
-  it('of random bytes or absurd lengths throws nothing but JournalError', () => {
+  it('of random bytes or absurd lengths throws nothing but JournalError', async () => {
     const opening = short.subarray(0, partsOf(short)[2]?.start)
     const check = (start: Uint8Array, rest: Uint8Array) => {
       const bytes = new Uint8Array(Buffer.concat([start, rest]))
@@ -289,7 +291,7 @@ describe('a replay', () => {
         expect(outcome(bytes, allow)).toSatisfy((it) => it === 'sound' || it instanceof JournalError)
     }
     const starts = fc.constantFrom(new Uint8Array(0), short.subarray(0, 10), opening)
-    fc.assert(fc.property(starts, fc.uint8Array({ maxLength: 200 }), check), { numRuns: rounds(250, 1000) })
+    await fc.assert(fc.property(starts, fc.uint8Array({ maxLength: 200 }), check), { numRuns: rounds(250, 1000) })
     check(opening, Uint8Array.of(3, 0xff, 0xff, 0xff, 0xff, 0x0f))
     check(opening, Uint8Array.of(3, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff))
   })

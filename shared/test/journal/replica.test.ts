@@ -9,7 +9,7 @@ import {
   type StreamMode,
   saveOpaque,
 } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { progressWidth, saveProgress } from '../../src/journal/resume-simulation.ts'
@@ -76,7 +76,7 @@ describe('a replica', () => {
 
   it('equals its owner in each tick, from any keyframe and with any mix of records, and can continue the match exactly', {
     tags: ['long'],
-  }, () => {
+  }, async () => {
     const check = (seed: number, from: number, follow: number, modes: 'inputs' | 'states' | 'mixed') => {
       const owner = new LivelySim(seed)
       const random = new SeededRandom(seed)
@@ -106,7 +106,7 @@ describe('a replica', () => {
       expect(stateOf(standby)).toEqual(stateOf(owner))
     }
     const modes = fc.constantFrom('inputs' as const, 'states' as const, 'mixed' as const)
-    fc.assert(fc.property(fc.nat(9999), fc.nat(150), fc.integer({ min: 1, max: 150 }), modes, check), {
+    await fc.assert(fc.property(fc.nat(9999), fc.nat(150), fc.integer({ min: 1, max: 150 }), modes, check), {
       numRuns: rounds(4, 12),
     })
   })
@@ -160,7 +160,9 @@ describe('a replica', () => {
     expect(stateOf(replica)).toEqual(before)
   })
 
-  it('throws nothing but JournalError for damaged data, and recovers with a sound keyframe', { tags: ['long'] }, () => {
+  it('throws nothing but JournalError for damaged data, and recovers with a sound keyframe', {
+    tags: ['long'],
+  }, async () => {
     const { owner } = followed(7, 50, 'inputs')
     const keyframe = owner.stream.keyframe(owner.notesAt(50))
     const state = owner.stream.keyframe(owner.notesAt(50))
@@ -193,7 +195,7 @@ describe('a replica', () => {
         expect(replica.apply(record)).toBe(true)
       }
     }
-    fc.assert(fc.property(fc.array(edit, { maxLength: 5 }), fc.oneof(fc.constant(0), fc.nat(5000)), check), {
+    await fc.assert(fc.property(fc.array(edit, { maxLength: 5 }), fc.oneof(fc.constant(0), fc.nat(5000)), check), {
       numRuns: rounds(100, 300),
     })
   })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { deflateSync, inflateSync, strFromU8, strToU8 } from 'fflate'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { beginLevel, finishLevel, unpackLevelIncrementally } from '../../src/level/incremental-level-codec.ts'
@@ -32,7 +32,7 @@ it.each([50, 20_000])('a new level of %d tiles does not keep the earlier ones fr
   expect(open(13)).toBe(earlier[1])
 })
 
-it('a large level is the same JSON in steps as at once, in both directions', { tags: ['long'] }, () => {
+it('a large level is the same JSON in steps as at once, in both directions', { tags: ['long'] }, async () => {
   const property = fc.property(fc.jsonValue({ maxDepth: 2 }), fc.nat(), (value, salt) => {
     const odd = [value, '"\\],[{é😀', -0, 1e21, -1.5, [], {}, { gone: undefined }]
     const large = [salt, ...tilesOf(5_000, 900), ...Array(150).fill(odd)]
@@ -45,7 +45,7 @@ it('a large level is the same JSON in steps as at once, in both directions', { t
       expect([JSON.stringify(level) === text, isFrozen(level)]).toEqual([true, true])
     expect(Reflect.get(data, 7)[1]).toStrictEqual(JSON.parse(JSON.stringify(odd)))
   })
-  fc.assert(property, { numRuns: 3 })
+  await fc.assert(property, { numRuns: 3 })
 })
 
 it('rooms share the work on a level, and its result, even if one of them gives up', () => {

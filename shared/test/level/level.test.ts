@@ -1,5 +1,5 @@
 import { inflateRawSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { searchRounds } from '../../../scripts/rigs/rounds.ts'
 import { defineGame, fixed, level, perLevel, privateInput, stick } from '../../src/index.ts'
@@ -34,7 +34,7 @@ function download(messages: readonly Uint8Array[]): unknown[] {
 }
 
 describe('a packed level', () => {
-  it('has the values of its JSON text, for the server, the SDK and a client that is written from PROTOCOL.md', () => {
+  it('has the values of its JSON text, for the server, the SDK and a client that is written from PROTOCOL.md', async () => {
     const property = fc.property(anyLevel, fc.integer({ min: 1, max: 40 }), (given, pieceBytes) => {
       const packed = packLevel(given)
       const pieces = piecesOf(packed, pieceBytes)
@@ -42,7 +42,7 @@ describe('a packed level', () => {
       expect(strangersLevel(pieces, inflateRawSync)).toEqual(packed.data)
       expect(download(pieces)).toEqual([packed.data])
     })
-    fc.assert(property, { numRuns })
+    await fc.assert(property, { numRuns })
   })
 
   it('has what a client gets, where JSON changes a value', () => {
@@ -64,7 +64,7 @@ describe('a packed level', () => {
     expect(packLevel({ walls: [1, 2, 4] }).data).toEqual({ walls: [1, 2, 4] })
   })
 
-  it('never throws for damaged bytes or pieces, and then gives no other level', () => {
+  it('never throws for damaged bytes or pieces, and then gives no other level', async () => {
     const change = fc.tuple(fc.nat(), fc.nat(), fc.integer({ min: 1, max: 255 }), fc.boolean())
     const property = fc.property(anyLevel, change, (given, [which, at, bits, isCut]) => {
       const packed = packLevel(given)
@@ -76,7 +76,7 @@ describe('a packed level', () => {
       const pieces = piecesOf(packed, 16).map((piece, n, { length }) => (n === which % length ? damaged(piece) : piece))
       for (const result of download(pieces)) expect([packed.data, 'MALFORMED', 'RESUME_REFUSED']).toContain(result)
     })
-    fc.assert(property, { numRuns })
+    await fc.assert(property, { numRuns })
   })
 
   it('is used once if pieces come twice, and is not mixed with another one', () => {

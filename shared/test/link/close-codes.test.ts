@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { NetErrorCode } from '../../src/errors/error.ts'
 import {
@@ -25,8 +25,8 @@ describe('close codes', () => {
     }
   })
 
-  it('cut a long text at a whole character within 120 bytes', () => {
-    fc.assert(
+  it('cut a long text at a whole character within 120 bytes', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...codes), fc.string({ unit: 'grapheme', maxLength: 200 }), (code, message) => {
         const { code: number, text } = toWebSocketClose({ code, message })
         expect(byteLength(text)).toBeLessThanOrEqual(120)

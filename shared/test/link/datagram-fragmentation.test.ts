@@ -1,5 +1,5 @@
 /** Tests how messages are split into datagrams, over paths that lose, reorder and repeat them. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   DatagramFragmenter,
@@ -42,12 +42,12 @@ const sent = fc.array(
 )
 
 describe('splitting datagrams', () => {
-  it('delivers only whole and unchanged messages, whatever the path does', { tags: ['long'] }, () => {
+  it('delivers only whole and unchanged messages, whatever the path does', { tags: ['long'] }, async () => {
     const path = fc.array(fc.record({ at: fc.nat(10_000), late: fc.nat(8), copies: fc.integer({ min: 0, max: 2 }) }), {
       minLength: 200,
       maxLength: 200,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(sent, path, (kinds, fates) => {
         const messages = kinds.map(({ length, first }, id) => message(id, length, first))
         const arriving = split(...messages).flatMap((datagram, n) => {
@@ -108,14 +108,14 @@ describe('splitting datagrams', () => {
     expect(join([a2, a1, b2, b1]).messages).toEqual([message(1, 2_000), message(2, 2_000)])
   })
 
-  it('tells malformed datagrams from late ones, and accepts any bytes without throwing', () => {
+  it('tells malformed datagrams from late ones, and accepts any bytes without throwing', async () => {
     const part = (place: number, length: number) => Uint8Array.of(0xff, 0, 1, place, ...new Uint8Array(length))
     for (const datagram of [Uint8Array.of(0xff), part(0, 0), part(0x12, 5), part(0x10, 5), part(0x11, 1_147)])
       expect(join([datagram]).results).toEqual(['malformed'])
     // Both parts claim to belong to the same message. But the first says that the message has two parts, and the second
     // says three.
     expect(join([part(0x10, 1_146), part(0x22, 5)]).results).toEqual(['partial', 'malformed'])
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 1_300 }).map((bytes) => bytes.fill(0xff, 0, 1))), (datagrams) => {
         for (const bytes of join(datagrams).messages) expect(bytes.length).toBeLessThanOrEqual(MAX_SPLIT_BYTES)
       }),

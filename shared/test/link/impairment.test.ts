@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { Impairment, type ImpairmentChange, type ImpairmentOptions, NEVER } from '../../src/link/impairment.ts'
@@ -241,7 +241,7 @@ describe('an impairment model that is changed while it runs', () => {
     expect(model.datagramArrival(0, 10)).toBe(50)
   })
 
-  it('never lets ordered arrivals go back in time or fall into a freeze', () => {
+  it('never lets ordered arrivals go back in time or fall into a freeze', async () => {
     const change: fc.Arbitrary<ImpairmentChange> = fc.record(
       {
         delayMs: fc.integer({ min: 0, max: 300 }),
@@ -260,7 +260,7 @@ describe('an impairment model that is changed while it runs', () => {
       change: fc.option(fc.tuple(change, fc.boolean()), { nil: undefined }),
       freezeMs: fc.option(fc.integer({ min: 0, max: 1_000 }), { nil: undefined }),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), fc.array(step, { minLength: 1, maxLength: 60 }), (seed, steps) => {
         const model = new Impairment({ seed })
         let nowMs = 0

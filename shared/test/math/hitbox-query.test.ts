@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import type { Hitbox2, Hitbox3 } from '../../src/collision/hitbox.ts'
@@ -27,13 +27,13 @@ const solid: readonly [string, fc.Arbitrary<Hitbox3>][] = [
 ]
 
 describe.each(flat)('queries against a %s', (_, hitboxes) => {
-  test('find the first point that a ray meets, as sampling along the ray does', { tags: ['long'] }, () => {
+  test('find the first point that a ray meets, as sampling along the ray does', { tags: ['long'] }, async () => {
     const answers = { hit: 0, miss: 0, inside: 0 }
     const origin = fc.oneof(
       fc.tuple(place, place),
       fc.tuple(aim, aim).map(([x, y]) => [10 + x, -20 + y] as const),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(hitboxes, angle, origin, aim, aim, reach, (hitbox, turn, [ox, oy], ax, ay, maxDistance) => {
         const [cx, cy] = [10, -20]
         const length = Math.hypot(cx + ax - ox, cy + ay - oy)
@@ -51,9 +51,9 @@ describe.each(flat)('queries against a %s', (_, hitboxes) => {
     expect(answers.inside).toBeGreaterThan(10)
   })
 
-  test('agree with sampling for rays along the axes', { tags: ['long'] }, () => {
+  test('agree with sampling for rays along the axes', { tags: ['long'] }, async () => {
     const axis = fc.constantFrom([1, 0], [0, 1], [-1, 0], [0, -1]) as fc.Arbitrary<[number, number]>
-    fc.assert(
+    await fc.assert(
       fc.property(hitboxes, angle, aim, aim, axis, (hitbox, turn, ox, oy, [dx, dy]) => {
         const hit = hitbox.ray(0, 0, turn, ox, oy, dx, dy, 100)
         const along = (t: number): number => distance2(hitbox, 0, 0, turn, ox + dx * t, oy + dy * t)
@@ -65,9 +65,9 @@ describe.each(flat)('queries against a %s', (_, hitboxes) => {
 
   test('find an overlap with a circle exactly if its centre is within its radius of the shape', {
     tags: ['long'],
-  }, () => {
+  }, async () => {
     const answers = [0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(hitboxes, angle, place, place, real(0, 60), (hitbox, turn, x, y, radius) => {
         const gap = distance2(hitbox, 3, 4, turn, x, y) - radius
         fc.pre(Math.abs(gap) > 1e-7)
@@ -80,8 +80,8 @@ describe.each(flat)('queries against a %s', (_, hitboxes) => {
     expect(Math.min(...answers)).toBeGreaterThan(100)
   })
 
-  test('find nothing if a number is NaN', () => {
-    fc.assert(
+  test('find nothing if a number is NaN', async () => {
+    await fc.assert(
       fc.property(hitboxes, fc.integer({ min: 0, max: 6 }), (hitbox, bad) => {
         const [cx = 0, cy = 0, ox = 0, oy = 0, dx = 0, dy = 0, far = 0] = [0, 0, -90, 0, 1, 0, 200].map((v, i) =>
           i === bad ? Number.NaN : v,
@@ -94,14 +94,14 @@ describe.each(flat)('queries against a %s', (_, hitboxes) => {
 })
 
 describe.each(solid)('queries against a %s', (_, hitboxes) => {
-  test('find the first point that a ray meets, as sampling along the ray does', { tags: ['long'] }, () => {
+  test('find the first point that a ray meets, as sampling along the ray does', { tags: ['long'] }, async () => {
     const answers = { hit: 0, miss: 0, inside: 0 }
     const target = fc.tuple(aim, aim, aim)
     const origin = fc.oneof(
       fc.tuple(place, place, place),
       fc.tuple(aim, aim, aim).map(([x, y, z]) => [10 + x, -20 + y, 5 + z] as const),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(hitboxes, angle, origin, target, reach, (hitbox, turn, [ox, oy, oz], [ax, ay, az], maxDistance) => {
         const [cx, cy, cz] = [10, -20, 5]
         const length = Math.hypot(cx + ax - ox, cy + ay - oy, cz + az - oz)
@@ -120,11 +120,11 @@ describe.each(solid)('queries against a %s', (_, hitboxes) => {
     expect(answers.inside).toBeGreaterThan(10)
   })
 
-  test('agree with sampling for rays along the axes', { tags: ['long'] }, () => {
+  test('agree with sampling for rays along the axes', { tags: ['long'] }, async () => {
     const axis = fc.constantFrom([1, 0, 0], [0, 1, 0], [0, 0, 1], [-1, 0, 0], [0, -1, 0], [0, 0, -1]) as fc.Arbitrary<
       [number, number, number]
     >
-    fc.assert(
+    await fc.assert(
       fc.property(hitboxes, angle, aim, aim, aim, axis, (hitbox, turn, ox, oy, oz, [dx, dy, dz]) => {
         const hit = hitbox.ray(0, 0, 0, turn, ox, oy, oz, dx, dy, dz, 100)
         const along = (t: number): number => distance3(hitbox, 0, 0, 0, turn, ox + dx * t, oy + dy * t, oz + dz * t)
@@ -136,9 +136,9 @@ describe.each(solid)('queries against a %s', (_, hitboxes) => {
 
   test('find an overlap with a sphere exactly if its centre is within its radius of the shape', {
     tags: ['long'],
-  }, () => {
+  }, async () => {
     const answers = [0, 0]
-    fc.assert(
+    await fc.assert(
       fc.property(hitboxes, angle, place, place, place, real(0, 90), (hitbox, turn, x, y, z, radius) => {
         const gap = distance3(hitbox, 3, 4, 5, turn, x, y, z) - radius
         fc.pre(Math.abs(gap) > 1e-7)
@@ -151,12 +151,12 @@ describe.each(solid)('queries against a %s', (_, hitboxes) => {
     expect(Math.min(...answers)).toBeGreaterThan(100)
   })
 
-  test('find nothing if a number is NaN', () => {
+  test('find nothing if a number is NaN', async () => {
     for (let bad = 0; bad < 10; bad++) {
       const [cx = 0, cy = 0, cz = 0, ox = 0, oy = 0, oz = 0, dx = 0, dy = 0, dz = 0, far = 0] = [
         0, 0, 0, -90, 0, 0, 1, 0, 0, 200,
       ].map((v, i) => (i === bad ? Number.NaN : v))
-      const hitbox = fc.sample(hitboxes, { numRuns: 1, seed: bad })[0] ?? sphere(1)
+      const [hitbox = sphere(1)] = await fc.sample(hitboxes, { numRuns: 1, seed: bad })
       expect(hitbox.ray(cx, cy, cz, 0.3, ox, oy, oz, dx, dy, dz, far)).toBe(-1)
       if (bad < 6) expect(hitbox.touches(cx, cy, cz, 0.3, ox + 90, oy, oz, 5)).toBe(false)
     }

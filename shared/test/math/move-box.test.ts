@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Wall } from '../../src/collision/wall-collision.ts'
 import { keepOutOfWalls, rayWalls } from '../../src/collision/wall-queries.ts'
@@ -127,7 +127,7 @@ describe.each([0, 1 / 256, 0.1, 1])('with positions in steps of %s', (step) => {
     expect(new Set(last.map(({ vx }) => vx))).toEqual(new Set([120, -120]))
   })
 
-  test('no speed takes a box out of a room of thin walls, or across a wall in it', { tags: ['long'] }, () => {
+  test('no speed takes a box out of a room of thin walls, or across a wall in it', { tags: ['long'] }, async () => {
     const place = fc.integer({ min: -1000, max: 1000 }).map((tenths) => tenths / 10)
     const size = fc.integer({ min: 0, max: 40 })
     const anyWall = fc.oneof(
@@ -138,7 +138,7 @@ describe.each([0, 1 / 256, 0.1, 1])('with positions in steps of %s', (step) => {
     const speed = fc.oneof(...[300, 3_000, 1e6].map((max) => fc.integer({ min: -max, max })))
     const room = [line(-170, 0, 0, -230), line(0, -230, 170, 0), line(170, 0, 90, 150), line(-170, 0, -90, 150)]
     const kicks = fc.array(fc.record({ vx: speed, vy: speed }), { minLength: 8 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyWall), kicks, fc.constantFrom(0, 0.7), (inner, velocities, bounce) => {
         const outer = [...room, line(-90, 150, 90, 150)]
         const walls = [...outer, ...inner]

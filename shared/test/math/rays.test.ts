@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { circleTouchesBox, circleTouchesCircle } from '../../src/collision/overlap2d.ts'
 import { sphereTouchesSphere } from '../../src/collision/overlap3d.ts'
@@ -64,8 +64,8 @@ describe('edge cases of rays', () => {
 describe('a ray against a thin wall', () => {
   const place = real(-100, 100)
 
-  test('meets each point of the wall at its distance, from both sides', () => {
-    fc.assert(
+  test('meets each point of the wall at its distance, from both sides', async () => {
+    await fc.assert(
       fc.property(place, place, place, place, place, place, real(0.01, 0.99), (ox, oy, ax, ay, bx, by, part) => {
         const x = ax + (bx - ax) * part
         const y = ay + (by - ay) * part

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 /** Draws numbers evenly from a range. `fc.double` alone would mostly give numbers close to zero. */
 export function real(min: number, max: number): fc.Arbitrary<number> {

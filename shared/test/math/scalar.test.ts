@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { angleDelta, clamp, hypot, lerp, roundHalfEven, wrapAngle } from '../../src/math/scalar.ts'
 import { real } from './real.ts'
@@ -29,8 +29,8 @@ describe('roundHalfEven', () => {
     expect(roundHalfEven(x)).toBe(expected)
   })
 
-  test('gives the nearest whole number, the even one of two equally near ones, and never -0', () => {
-    fc.assert(
+  test('gives the nearest whole number, the even one of two equally near ones, and never -0', async () => {
+    await fc.assert(
       fc.property(real(-1e12, 1e12), (x) => {
         const floor = Math.floor(x)
         const below = x - floor
@@ -43,8 +43,8 @@ describe('roundHalfEven', () => {
 })
 
 describe('angles', () => {
-  test('wrapAngle keeps the direction and lands in [-pi, pi)', () => {
-    fc.assert(
+  test('wrapAngle keeps the direction and lands in [-pi, pi)', async () => {
+    await fc.assert(
       fc.property(real(-1e5, 1e5), (angle) => {
         const wrapped = wrapAngle(angle)
         expect(wrapped >= -Math.PI && wrapped < Math.PI).toBe(true)
@@ -54,8 +54,8 @@ describe('angles', () => {
     )
   })
 
-  test('wrapAngle stays in range for any finite number and gives NaN for the rest', () => {
-    fc.assert(
+  test('wrapAngle stays in range for any finite number and gives NaN for the rest', async () => {
+    await fc.assert(
       fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (angle) => {
         const wrapped = wrapAngle(angle)
         expect(wrapped >= -Math.PI && wrapped < Math.PI).toBe(true)
@@ -107,9 +107,9 @@ describe('clamp, lerp and hypot', () => {
     expect([lerp(2, 6, 0), lerp(2, 6, 0.25), lerp(2, 6, 1), lerp(2, 6, 2)]).toEqual([2, 3, 6, 10])
   })
 
-  test('hypot agrees with the engine, without overflow or underflow in between', () => {
+  test('hypot agrees with the engine, without overflow or underflow in between', async () => {
     const any = fc.double({ noNaN: true })
-    fc.assert(
+    await fc.assert(
       fc.property(any, any, any, (x, y, z) => {
         const expected = Math.hypot(x, y, z)
         if (expected === INFINITY) expect(hypot(x, y, z)).toBe(INFINITY)

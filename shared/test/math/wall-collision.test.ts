@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { circleTouchesBox, circleTouchesCircle } from '../../src/collision/overlap2d.ts'
 import { keepOut } from '../../src/collision/wall-collision.ts'
@@ -49,10 +49,10 @@ describe('a circle in a wall', () => {
     expect(pushed(Number.NaN, 50, box)).toEqual({ x: Number.NaN, y: 50, isPushed: false })
   })
 
-  test('is out of it afterwards, and never went further than it had to', () => {
+  test('is out of it afterwards, and never went further than it had to', async () => {
     const place = real(-60, 60)
     const size = real(1, 50)
-    fc.assert(
+    await fc.assert(
       fc.property(place, place, size, size, size, (x, y, radius, width, height) => {
         const circle = { x, y }
         keepOut(circle, radius, { x: 3, y: -4, width, height })

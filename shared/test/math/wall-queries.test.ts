@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { rayBox, rayCircle, raySegment } from '../../src/collision/rays2d.ts'
 import { keepOut, type Wall } from '../../src/collision/wall-collision.ts'
@@ -13,9 +13,9 @@ const anyWall: fc.Arbitrary<Wall> = fc.oneof(
   fc.record({ ax: place, ay: place, bx: place, by: place }),
 )
 
-test('one wall among many far ones pushes as keepOut does', () => {
+test('one wall among many far ones pushes as keepOut does', async () => {
   const far = Array.from({ length: 40 }, (_, n) => ({ x: 100 * n - 2000, y: n % 2 ? 200 : -200, radius: 9 }))
-  fc.assert(
+  await fc.assert(
     fc.property(anyWall, place, place, size, (wall, x, y, radius) => {
       // On a line, either side is right.
       fc.pre(!('ax' in wall) || (wall.bx - wall.ax) * (y - wall.ay) !== (wall.by - wall.ay) * (x - wall.ax))
@@ -32,12 +32,12 @@ test('one wall among many far ones pushes as keepOut does', () => {
   )
 })
 
-test('a ray finds exactly the distance that a test of every wall finds', () => {
+test('a ray finds exactly the distance that a test of every wall finds', async () => {
   const straight = fc.constantFrom([1, 0], [0, 1], [-1, 0], [0, -1])
   const slanted = place.map((angle) => [Math.cos(angle), Math.sin(angle)])
   const length = fc.oneof(size, fc.constant(Number.POSITIVE_INFINITY))
   const walls = fc.array(anyWall, { maxLength: 30 })
-  fc.assert(
+  await fc.assert(
     fc.property(walls, place, place, fc.oneof(straight, slanted), length, (all, x, y, [dx = 0, dy = 0], max) => {
       const ray = [2 * x, 2 * y, dx, dy, max] as const
       const distanceTo = (wall: Wall) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, expectTypeOf, it } from 'vitest'
 import type { ShapeOf } from '../../src/definition/define-game.ts'
 import type { UntypedEntity } from '../../src/game/untyped-definition.ts'
@@ -130,7 +130,7 @@ describe('a hitbox with parts', () => {
     expect([visits(1, 5), visits(0, 0.5), visits(3, 0.5)]).toEqual([[[2, 'unit', 'head']], [[2, 'unit', 'body']], []])
   })
 
-  it('is found by `within` wherever a ray hits it, with and without an index', { tags: ['long'] }, () => {
+  it('is found by `within` wherever a ray hits it, with and without an index', { tags: ['long'] }, async () => {
     const near = fc.integer({ min: -40, max: 40 }).map((n) => n / 8)
     const size = fc.integer({ min: 0, max: 32 }).map((n) => n / 8)
     const unit = fc.record({
@@ -159,7 +159,7 @@ describe('a hitbox with parts', () => {
       expect(expected).toContain(hit.id)
       expect(found).toEqual(expected)
     })
-    fc.assert(property, { numRuns: 30 })
+    await fc.assert(property, { numRuns: 30 })
     expect(hits).toBeGreaterThan(10)
   })
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { defineGame } from '../../src/definition/define-game.ts'
@@ -26,9 +26,9 @@ function chase(): Match {
 }
 
 describe('the world that a player saw', () => {
-  it('has exactly the positions that were drawn', () => {
+  it('has exactly the positions that were drawn', async () => {
     const match = chase()
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(26), fc.integer({ min: 1, max: 3 }), fc.nat(255), (older, apart, fraction) => {
         const drawn = new World(duel)
         const [a, b] = [match.history.find(older), match.history.find(older + apart)]
@@ -191,7 +191,7 @@ describe('a ray', () => {
     expect(seen.raycast(me, 0, { origin: { x: 50, y: 0 } })?.distance).toBe(0)
   })
 
-  it('finds the same as trying every hitbox, wherever they are', () => {
+  it('finds the same as trying every hitbox, wherever they are', async () => {
     const at = fc.integer({ min: -99, max: 99 })
     const turn = fc.double({ min: -3, max: 3, noNaN: true })
     const placed = fc.oneof(
@@ -200,7 +200,7 @@ describe('a ray', () => {
       fc.record({ type: fc.constantFrom('ball', 'pillar'), x: at, y: at, z: at }),
     )
     const direction = fc.tuple(at, at, at)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(placed, { minLength: 1, maxLength: 40 }), turn, direction, (list, angle, [dx, dy, dz]) => {
         fc.pre(dx !== 0 || dy !== 0 || dz !== 0)
         const origin = { x: 1, y: 2, z: 3 }

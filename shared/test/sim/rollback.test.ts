@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { describeDifference } from '../../src/diagnostics/sync-test.ts'
@@ -62,8 +62,8 @@ function advance(match: Match, tick: number, inputs: readonly Played[]): void {
 }
 
 describe('a simulation', () => {
-  it('with equal inputs has equal hashes over 200 ticks', { tags: ['long'] }, () => {
-    fc.assert(
+  it('with equal inputs has equal hashes over 200 ticks', { tags: ['long'] }, async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const inputs = inputsOf(seed)
         const [one, other] = [start(), start()]
@@ -81,8 +81,10 @@ describe('a simulation', () => {
     )
   })
 
-  it('that rolls back and computes again reaches the same state as one that never did', { tags: ['long'] }, () => {
-    fc.assert(
+  it('that rolls back and computes again reaches the same state as one that never did', {
+    tags: ['long'],
+  }, async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.array(fc.tuple(fc.nat(TICKS - 1), fc.integer({ min: 1, max: 12 })), { maxLength: 20 }),

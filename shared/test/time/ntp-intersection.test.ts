@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { intersection } from '../../src/time/ntp-intersection.ts'
 
@@ -24,7 +24,7 @@ describe('the intersection of clocks', () => {
     expect(intersection([around(0, 3), around(1, 3), around(30, 3), around(31, 3)])).toBeUndefined()
   })
 
-  it('contains the true time if more than half of the clocks are right and the others are far off', () => {
+  it('contains the true time if more than half of the clocks are right and the others are far off', async () => {
     const honest = fc.record({
       errorMs: fc.double({ min: 0.01, max: 50, noNaN: true }),
       /** How far the clock is off, as a share of its stated error. */
@@ -37,7 +37,7 @@ describe('the intersection of clocks', () => {
       ),
       errorMs: fc.double({ min: 0.01, max: 50, noNaN: true }),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(honest, { minLength: 1, maxLength: 9 }),
         fc.array(liar, { maxLength: 8 }),

@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { WindowedQuantile } from '../../src/time/quantile.ts'
 
 describe('the windowed quantile', () => {
-  it('equals the quantile of the sorted values in the window', () => {
-    fc.assert(
+  it('equals the quantile of the sorted values in the window', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.record({ passedMs: fc.integer({ min: 0, max: 40 }), value: fc.integer({ min: -5, max: 5 }) }), {
           maxLength: 200,

@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { VirtualScheduler } from '../../src/time/virtual-scheduler.ts'
 
 describe('the virtual scheduler', () => {
-  it('runs timers in the order of their times, then of their creation, and skips cancelled ones', () => {
-    fc.assert(
+  it('runs timers in the order of their times, then of their creation, and skips cancelled ones', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.record({ timeMs: fc.integer({ min: 0, max: 20 }), cancelled: fc.boolean() }), { maxLength: 300 }),
         (specs) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import {
   angle,
@@ -154,12 +154,12 @@ it('a description survives JSON, and gives the memory of its game', () => {
   expect(read && placesOf(gameFromDescription(read))).toEqual(placesOf(OLD))
 })
 
-it('a change counts as harmless exactly if every value of the old field carries over', () => {
+it('a change counts as harmless exactly if every value of the old field carries over', async () => {
   const numbers = fc
     .tuple(fc.integer({ min: -20, max: 20 }), fc.integer({ min: 1, max: 40 }), fc.constantFrom(0.1, 0.25, 0.5, 1, 3))
     .map(([low, steps, step]) => fixed(low * step, (low + steps) * step, step))
   const fields = fc.oneof(numbers, fc.integer({ min: 4, max: 7 }).map(angle))
-  fc.assert(
+  await fc.assert(
     fc.property(fields, fc.oneof(fields, fc.constant(float32())), (from, to) => {
       const raws = Array.from({ length: from.rawMax - from.rawMin + 1 }, (_, n) => from.rawMin + n)
       expect(convertibleShare(from, to) === 'all').toBe(raws.every((raw) => convertValue(from, to, raw) !== undefined))

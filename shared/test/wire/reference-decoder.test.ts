@@ -3,7 +3,7 @@
  * encoders write, and to write what the real decoders read.
  */
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
 import { ByteReader } from '../../src/bytes/byte-reader.ts'
@@ -124,8 +124,8 @@ describe('a client written only from PROTOCOL.md', () => {
 
   it('decodes bodies and tails of any world against any baseline, with trends, motions and events', {
     tags: ['long'],
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(
         fc.integer(),
         fc.nat(games.length - 1),

@@ -72,7 +72,7 @@ export class Stream {
 
   direct(bits: number): number {
     let value = 0
-    for (let left = bits; left > 0; ) {
+    for (let left = bits; left > 0;) {
       const count = Math.min(8, left)
       left -= count
       this.range >>>= count

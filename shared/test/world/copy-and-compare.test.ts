@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { defineGame } from '../../src/definition/define-game.ts'
@@ -35,8 +35,8 @@ function differences(a: Int32Array, b: Int32Array): number[] {
 describe('copyWorld', () => {
   it('gives the same memory as a copy of everything, whether tables grow, shrink or overflow', {
     tags: ['long'],
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(fc.array(spawns, { maxLength: 4 }), (worlds) => {
         const to = new Int32Array(game.worldInts)
         for (const [n, counts] of worlds.entries()) {
@@ -59,8 +59,8 @@ describe('copyWorld', () => {
 })
 
 describe('comparing worlds', () => {
-  it('finds the same first difference as a look at everything', { tags: ['long'] }, () => {
-    fc.assert(
+  it('finds the same first difference as a look at everything', { tags: ['long'] }, async () => {
+    await fc.assert(
       fc.property(spawns, spawns, fc.boolean(), fc.nat(), (one, other, isAlike, pick) => {
         const worlds = [worldWith(one), worldWith(isAlike ? one : other)] as const
         for (const world of worlds) world.settle()

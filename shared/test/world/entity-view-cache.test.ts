@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { searchRounds } from '../../../scripts/rigs/rounds.ts'
 import { defineGame } from '../../src/definition/define-game.ts'
@@ -17,7 +17,7 @@ const game = defineGame({
 })
 const change = fc.tuple(fc.constantFrom('spawn', 'spawn', 'despawn', 'settle', 'save', 'load'), fc.nat(1_100))
 
-it('an object shows the same entity after any spawns, despawns and rollbacks', { tags: ['long'] }, () => {
+it('an object shows the same entity after any spawns, despawns and rollbacks', { tags: ['long'] }, async () => {
   const check = (isClient: boolean, changes: readonly (readonly [string, number])[]) => {
     const world = new World(game, { hidesServerFields: isClient })
     const table = world.table(1)
@@ -36,7 +36,7 @@ it('an object shows the same entity after any spawns, despawns and rollbacks', {
         expect([view.id, Reflect.get(view, 'tag'), view.alive]).toEqual([id, id, table.get(id) === view])
     }
   }
-  fc.assert(fc.property(fc.boolean(), fc.array(change, { maxLength: 60, size: 'max' }), check), {
+  await fc.assert(fc.property(fc.boolean(), fc.array(change, { maxLength: 60, size: 'max' }), check), {
     numRuns: searchRounds(100, 300, 10_000),
   })
 })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type AnyField, angle, fixed, int } from '../../src/fields/field.ts'
 import { toRaw } from '../../src/fields/quantize.ts'
@@ -36,9 +36,9 @@ describe('the fields of an entity', () => {
     expect(p.hp).toBe(0)
   })
 
-  it('round as toRaw does, whatever the step', () => {
+  it('round as toRaw does, whatever the step', async () => {
     const kinds = [int(-1000, 1000), fixed(-7, 9, 1 / 127), fixed(0, 50, 0.1), fixed(-4, 4, 1 / 1024), angle(10)]
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom<AnyField>(...kinds),
         fc.double({ min: -2000, max: 2000, noNaN: true }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { HEADER_TICK } from '../../src/game/compiled-game.ts'
 import { heldInputOffset } from '../../src/world/input-view.ts'
@@ -126,8 +126,8 @@ describe('interpolation', () => {
     expect([out.tick, out.ints[aim]]).toEqual([30, 30])
   })
 
-  it('at fraction 0 equals the older snapshot exactly, if no entity was added since', () => {
-    fc.assert(
+  it('at fraction 0 equals the older snapshot exactly, if no entity was added since', async () => {
+    await fc.assert(
       fc.property(crowd, fc.array(fieldsOfPlayer, { minLength: 3, maxLength: 3 }), (before, fields) => {
         const later = before.map(({ id }, n) => ({ id, fields: fields[n] ?? {} }))
         const a = makeZoo()
@@ -138,8 +138,8 @@ describe('interpolation', () => {
     )
   })
 
-  it('gives equal worlds for equal moments, whatever was drawn before', () => {
-    fc.assert(
+  it('gives equal worlds for equal moments, whatever was drawn before', async () => {
+    await fc.assert(
       fc.property(crowd, crowd, crowd, fc.nat(255), (other, before, after, fraction) => {
         const [o, a, b, used] = [makeZoo(), makeZoo(), makeZoo(), makeZoo()]
         fill(other)(o)
@@ -155,8 +155,8 @@ describe('interpolation', () => {
     )
   })
 
-  it('stays between the two values, and moves on with the fraction', { tags: ['long'] }, () => {
-    fc.assert(
+  it('stays between the two values, and moves on with the fraction', { tags: ['long'] }, async () => {
+    await fc.assert(
       fc.property(fieldsOfPlayer, fieldsOfPlayer, fc.nat(254), (before, after, fraction) => {
         const [now, next] = [player(before, after, fraction), player(before, after, fraction + 1)]
         const [a, b] = [player(before, before, 0), player(after, after, 0)]

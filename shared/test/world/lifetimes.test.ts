@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { ByteReader } from '../../src/bytes/byte-reader.ts'
 import { defineGame, fixed, linear } from '../../src/index.ts'
@@ -44,7 +44,7 @@ it('after a long gap, new entities do not push a lasting one out of a full table
   expect(halfway(a, b)).toEqual(idsFrom(101).map((id) => [id, 100]))
 })
 
-it('spawns and despawns survive encoding, and a cut list is refused', () => {
+it('spawns and despawns survive encoding, and a cut list is refused', async () => {
   const [baseline, between, current] = [
     snapshot(0, idsFrom(1)),
     snapshot(3, idsFrom(2 ** 30)),
@@ -54,7 +54,7 @@ it('spawns and despawns survive encoding, and a cut list is refused', () => {
     age: fc.nat(5),
     values: fc.tuple(fc.integer({ min: -9, max: 900 }), fc.option(fc.nat(600), { nil: undefined })),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(events, (event) => {
       const encoder = new LifetimeEncoder({ game, find: () => event })
       encoder.begin(baseline, current, 6, 6)
@@ -71,9 +71,9 @@ it('spawns and despawns survive encoding, and a cut list is refused', () => {
   )
 })
 
-it('random bytes never decode to a value outside its field', () => {
+it('random bytes never decode to a value outside its field', async () => {
   const current = snapshot(3, idsFrom(1))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 12 }), (bytes) => {
       const events = decodeLifetimes(game, new ByteReader().start(bytes), undefined, current)?.values() ?? []
       return [...events].every(({ values: [x = 0, vx = 0] }) => x <= 900 && vx <= 600)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { searchRounds } from '../../../scripts/rigs/rounds.ts'
 import type { Hitbox } from '../../src/collision/hitbox.ts'
@@ -110,7 +110,7 @@ const SEARCH = { numRuns: searchRounds(60, 180, 5000), endOnFailure: true }
 describe('within', () => {
   it('visits what a loop visits, in its order, while visitors move, spawn, despawn, throw and ask again', {
     tags: ['long'],
-  }, () => {
+  }, async () => {
     const property = fc.property(numbers, cells, starts, scripts, (field, cell, start, script) => {
       const run = (ask: (world: World) => Ask, more = {}) => {
         const world = worldOf({ x: field, y: field }, more)
@@ -120,10 +120,10 @@ describe('within', () => {
       expect(run(byTable)).toEqual(expected)
       expect(run(byTable, { index: placeIndex(cell) })).toEqual(expected)
     })
-    fc.assert(property, SEARCH)
+    await fc.assert(property, SEARCH)
   })
 
-  it('finds the same hitboxes with an index as without', { tags: ['long'] }, () => {
+  it('finds the same hitboxes with an index as without', { tags: ['long'] }, async () => {
     const hitboxes = fc.constantFrom<Hitbox>(
       circle(1.5),
       circle(1, { y: 'z' }),
@@ -139,7 +139,7 @@ describe('within', () => {
       }
       expect(run({ index: placeIndex(cell, plane) })).toEqual(run())
     })
-    fc.assert(property, SEARCH)
+    await fc.assert(property, SEARCH)
   })
 
   function line(count: number, options?: WorldOptions): World {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { defineGame } from '../../src/definition/define-game.ts'
 import { int } from '../../src/fields/field.ts'
@@ -21,8 +21,8 @@ describe('the ring of snapshots', () => {
     expect([-1, 0, 3, 4].map((tick) => ring.find(tick))).toEqual([undefined, undefined, undefined, undefined])
   })
 
-  it('keeps copies of exactly the newest ticks', () => {
-    fc.assert(
+  it('keeps copies of exactly the newest ticks', async () => {
+    await fc.assert(
       fc.property(fc.nat(1000), fc.nat(20), (from, more) => {
         const ring = filled(from, from + more)
         expect(ring.newestTick).toBe(from + more)
@@ -74,8 +74,8 @@ describe('the ring of snapshots', () => {
     expect(memories.size).toBe(10)
   })
 
-  it('finds what was put, after any gaps and steps back', () => {
-    fc.assert(
+  it('finds what was put, after any gaps and steps back', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: -6, max: 20 }), { maxLength: 80 }), (steps) => {
         const ring = new SnapshotRing(16, 6)
         let kept: number[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { KEY_ORDINALS, makeKey, seatOfKey } from '../../src/world/spawn-key.ts'
 import { FIRST_KEYED_ID } from '../../src/world/world.ts'
@@ -6,8 +6,8 @@ import { FIRST_KEYED_ID } from '../../src/world/world.ts'
 const parts = fc.tuple(fc.nat(1000), fc.boolean(), fc.nat(2 ** 14 - 1), fc.nat(KEY_ORDINALS - 1))
 
 describe('a spawn key', () => {
-  it('is above all counted ids, fits into 32 bits and contains its seat', () => {
-    fc.assert(
+  it('is above all counted ids, fits into 32 bits and contains its seat', async () => {
+    await fc.assert(
       fc.property(parts, ([seat, byPress, at, ordinal]) => {
         const key = makeKey(seat, byPress, at, ordinal)
         expect(key).toBeGreaterThanOrEqual(FIRST_KEYED_ID)
@@ -17,8 +17,8 @@ describe('a spawn key', () => {
     )
   })
 
-  it('differs if any of its parts differs', () => {
-    fc.assert(
+  it('differs if any of its parts differs', async () => {
+    await fc.assert(
       fc.property(parts, parts, (a, b) => {
         fc.pre(a.some((part, n) => part !== b[n]))
         expect(makeKey(...a)).not.toBe(makeKey(...b))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { defineGame } from '../../src/definition/define-game.ts'
 import { bool, fixed, int } from '../../src/fields/field.ts'
@@ -206,8 +206,8 @@ function act(world: World, list: readonly Action[]): Map<number, number> {
 }
 
 describe('a world after random actions', () => {
-  it('contains exactly their result, sorted and without traces of removed entities', () => {
-    fc.assert(
+  it('contains exactly their result, sorted and without traces of removed entities', async () => {
+    await fc.assert(
       fc.property(actions, (list) => {
         const world = makeZoo()
         const expected = act(world, list)
@@ -225,8 +225,8 @@ describe('a world after random actions', () => {
     )
   })
 
-  it('is restored exactly from a snapshot, and continues in the same way', () => {
-    fc.assert(
+  it('is restored exactly from a snapshot, and continues in the same way', async () => {
+    await fc.assert(
       fc.property(actions, actions, (first, then) => {
         const world = makeZoo()
         act(world, first)
@@ -242,8 +242,8 @@ describe('a world after random actions', () => {
     )
   })
 
-  it('has another hash if any value differs', () => {
-    fc.assert(
+  it('has another hash if any value differs', async () => {
+    await fc.assert(
       fc.property(actions, fc.nat(), fc.integer({ min: 1, max: 2 ** 31 - 1 }), (list, at, flip) => {
         const world = makeZoo()
         act(world, list)

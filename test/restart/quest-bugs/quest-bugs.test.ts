@@ -68,7 +68,7 @@ async function play(bug) {
     return isOver()
   }
   async function run(ms) {
-    for (const untilMs = rig.time.now() + ms; rig.time.now() < untilMs && !isOver(); )
+    for (const untilMs = rig.time.now() + ms; rig.time.now() < untilMs && !isOver();)
       // A client predicts the same step. In a browser, its error only reaches the page's console.
       await rig.run(untilMs - rig.time.now(), watchBob).catch((error) => {
         if (!/quest-bugs.*client-sdk/s.test(error.stack)) throw error

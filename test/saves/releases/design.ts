@@ -1,17 +1,7 @@
 /** Describes a release of a small game as plain data, and makes the next release from it by one edit. */
 
 export type Kind =
-  | 'type'
-  | 'field'
-  | 'value'
-  | 'grid'
-  | 'timer'
-  | 'hero'
-  | 'property'
-  | 'purse'
-  | 'bag'
-  | 'item'
-  | 'part'
+  'type' | 'field' | 'value' | 'grid' | 'timer' | 'hero' | 'property' | 'purse' | 'bag' | 'item' | 'part'
 
 /** Something that the game declares. A rename keeps its id only if the author says that it is one. */
 export interface Thing {

@@ -1,5 +1,5 @@
 /** Draws releases and rollbacks, and plays them. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { DeployScenario, TRAVELS, type Travel } from './deploy-scenario.ts'
 import { EDITS, type Edit, edited, FIRST } from './design.ts'
 import type { Style } from './version.ts'

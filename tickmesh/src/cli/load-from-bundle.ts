@@ -1,6 +1,6 @@
 /** Makes Node load the installed package from its bundle, so that a server starts sooner. See `scripts/package/bundle-server.mjs`. */
 import { existsSync, readdirSync } from 'node:fs'
-import { nodeModule } from '../project/node-module-compat.ts'
+import nodeModule from 'node:module'
 
 const FILES = new URL('../', import.meta.url).href
 const BUNDLE = new URL('../../bundle/', FILES)
@@ -9,11 +9,11 @@ const CORE = new URL('../../shared/dist/errors/error.js', FILES).href
 
 /** The game's own imports get the bundle too, because game and server must share one copy of Tickmesh. */
 export async function useBundle(): Promise<void> {
-  const { node, bun, deno } = process.versions
-  const hasHooks = Number.parseInt(node, 10) >= 24 && (bun ?? deno) === undefined
+  const { bun, deno } = process.versions
+  const hasHooks = (bun ?? deno) === undefined
   if (!hasHooks || !existsSync(BUNDLE) || (await isPreloaded())) return
   const bundled = new Set(readdirSync(BUNDLE))
-  nodeModule.registerHooks?.({
+  nodeModule.registerHooks({
     resolve(specifier, context, next) {
       const found = next(specifier, context)
       const name = `entry-${found.url.slice(FILES.length).replaceAll('/', '-')}`
@@ -25,12 +25,12 @@ export async function useBundle(): Promise<void> {
 /** Whether a script of `node --import` has loaded Tickmesh's files already. Node loads no module twice. */
 async function isPreloaded(): Promise<boolean> {
   let isCached = true
-  const hooks = nodeModule.registerHooks?.({
+  const hooks = nodeModule.registerHooks({
     load(url, context, next) {
       if (url === CORE) isCached = false
       return next(url, context)
     },
   })
-  await import(CORE).finally(() => hooks?.deregister())
+  await import(CORE).finally(() => hooks.deregister())
   return isCached
 }

@@ -56,7 +56,7 @@ function isInBackground(shell: number): boolean {
 /** Empty if npm is not found. Then only the end of this program's parent counts. */
 function processesUpToNpm(parent: number): readonly number[] {
   const ids: number[] = []
-  for (let id = parent; id > 1 && ids.length < MAX_ANCESTORS; ) {
+  for (let id = parent; id > 1 && ids.length < MAX_ANCESTORS;) {
     const found = look(id)
     if (found === undefined) return []
     ids.push(id)

@@ -101,7 +101,7 @@ export class CoastingPlan implements PartialPrediction {
     const ids = this.#ids.ints
     const ends = this.#ends
     for (let n = 0; n < ends.length; n++) {
-      for (let low = n === 0 ? 0 : (ends.ints[n - 1] ?? 0), high = ends.ints[n] ?? 0; low < high; ) {
+      for (let low = n === 0 ? 0 : (ends.ints[n - 1] ?? 0), high = ends.ints[n] ?? 0; low < high;) {
         const middle = (low + high) >> 1
         if (ids[middle] === id) return middle
         if ((ids[middle] ?? 0) < id) low = middle + 1

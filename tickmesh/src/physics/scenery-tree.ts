@@ -31,7 +31,7 @@ export class SceneryTree {
   meets(box: Float64Array, groups: number): boolean {
     const nodes = this.build()
     const { pieces, ends } = nodes
-    for (let node = 0; node < ends.length; ) {
+    for (let node = 0; node < ends.length;) {
       const piece = pieces[node] ?? 0
       const end = ends[node] ?? 0
       const isIgnored = piece !== SEVERAL_PIECES && !groupsCollide(groups, this.#scenery[piece]?.groups ?? 0)
@@ -45,7 +45,7 @@ export class SceneryTree {
   markNear(reach: Float64Array, at: number, isNear: Uint8Array): void {
     const nodes = this.build()
     const { pieces, ends } = nodes
-    for (let node = 0; node < ends.length; ) {
+    for (let node = 0; node < ends.length;) {
       const piece = pieces[node] ?? 0
       const end = ends[node] ?? 0
       const isMarked = piece !== SEVERAL_PIECES && isNear[piece] === 1

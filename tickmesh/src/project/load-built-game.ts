@@ -1,5 +1,6 @@
 /** Loads a game that `tickmesh build` has built, and the options with which `tickmesh start` serves it. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import nodeModule from 'node:module'
 import { basename, isAbsolute, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { readSettings, type ServeOptions, type Variables } from '@tickmesh/server'
@@ -8,7 +9,6 @@ import { BUILT_GAME, BUILT_PAGE, BUILT_SERVER, CODE_HASH, COPY_OF } from './buil
 import { loadBuiltEnv } from './env-files.ts'
 import { type GameModule, liveGameModule } from './game-module.ts'
 import { limitWasmCompiler } from './limit-wasm-compiler.ts'
-import { nodeModule } from './node-module-compat.ts'
 import { ownClient, serverDirOf } from './own-client.ts'
 import { ProjectError } from './project-error.ts'
 import { checkPublicFiles } from './public-folder-guard.ts'

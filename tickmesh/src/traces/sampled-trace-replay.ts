@@ -23,7 +23,7 @@ export function roundTripLink({ samples, loss }: RoundTrips, startMs: number, se
   return (timeMs) => {
     if (random.next() >= Math.sqrt(1 - loss)) return Number.POSITIVE_INFINITY
     let low = 0
-    for (let high = samples.length - 1; low < high; ) {
+    for (let high = samples.length - 1; low < high;) {
       const middle = (low + high) >> 1
       if ((samples[middle]?.endMs ?? 0) > (timeMs - startMs) % loopMs) high = middle
       else low = middle + 1

@@ -1,6 +1,6 @@
 import { deflateSync, gzipSync } from 'node:zlib'
 import { listenToAdvice } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { NetError } from 'tickmesh'
 import {
   flipsAt,
@@ -35,9 +35,9 @@ describe('tile layers', () => {
   test.each(['', 'zlib', 'gzip'] as const)(
     'base64 with the compression "%s" gives the same cells as a list',
     { tags: ['long'] },
-    (name) => {
+    async (name) => {
       const cell = fc.integer({ min: 0, max: 2 ** 32 - 1 })
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(cell, { maxLength: 800, size: 'max' }), (cells) => {
           expect(cellsOf(tiles([cells], encoded(PACK[name](bytesOf(cells)), name)))).toEqual(cells)
           expect(cellsOf(tiles([cells]))).toEqual(cells)
@@ -291,12 +291,12 @@ describe('files', () => {
     }
   })
 
-  test('any value in any place gives plain data or BAD_ARGUMENT', { tags: ['long'] }, () => {
+  test('any value in any place gives plain data or BAD_ARGUMENT', { tags: ['long'] }, async () => {
     // Random keys would fill the log with warnings.
     onTestFinished(listenToAdvice(() => {}))
     const described = { ...CHEST, objectgroup: objects(THINGS.slice(0, 4)) }
     const whole = mapOf([tiles(SQUARE), objects(THINGS)], { tilesets: [tileset({ tiles: [described] })] })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 190 }), fc.oneof(fc.jsonValue(), fc.double()), (place, other) => {
         let count = 0
         const changed = JSON.parse(JSON.stringify(whole), (_, value) => (count++ === place ? other : value))

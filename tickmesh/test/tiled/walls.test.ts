@@ -1,5 +1,5 @@
 import { DeterminismGuard } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { moveBox, rayWalls } from 'tickmesh'
 import { readTiled, sceneryOf, wallsOf } from 'tickmesh/tiled'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -30,9 +30,9 @@ test('an offset moves walls and scenery after the scale, and `boxes` declares th
   expect(() => wallsOf(map, 'walls', { offset: { x: Number.NaN, y: 0 } })).toThrow('`offset` has x NaN')
 })
 
-test('merged walls cover each solid cell once, and no other', () => {
+test('merged walls cover each solid cell once, and no other', async () => {
   const row = fc.array(fc.nat(2), { minLength: 7, maxLength: 7 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(row, { minLength: 1 }), (rows) => {
       const walls = wallsOf(readTiled(mapOf([tiles(rows)])), 'walls', { scale: 1 / 16 })
       const covering = (x: number, y: number) => walls.filter((wall) => rayWalls(x, y, 1, 0, 0, [wall]) === 0).length

@@ -158,7 +158,7 @@ async function joinPlayer(seed: number, displayHz: number, offsetMs: number, fro
 /** The player runs out for 0.1 to 0.5 s, turns, and runs back through the middle. So it never reaches a wall. */
 function turnTimes(random: SeededRandom, fromMs: number, toMs: number): number[] {
   const times: number[] = []
-  for (let middleMs = fromMs; ; ) {
+  for (let middleMs = fromMs; ;) {
     const outMs = 100 + 400 * random.next()
     if (middleMs + outMs >= toMs) return times
     times.push(middleMs + outMs)

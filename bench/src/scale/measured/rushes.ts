@@ -93,7 +93,7 @@ function answerQueue({ rig }: Fleet, shard: GameShard, opened: string[]): void {
 /** `waiting` has the time at which each search began. */
 function report(shard: GameShard, matchmaker: GameShard, waiting: Map<Search, number>): void {
   shard.call((node, nowMs) => {
-    for (const all = [...waiting]; all.length > 0; ) {
+    for (const all = [...waiting]; all.length > 0;) {
       const batch = all.splice(0, MAX_REPORTED)
       const searches = batch.map(([search, fromMs]) => ({ ...search, waitedMs: Math.round(nowMs - fromMs) }))
       node.services.calls.ask(matchmaker.node.life, QUEUE, searches, nowMs, (answer) => {

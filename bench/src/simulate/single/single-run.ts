@@ -143,7 +143,7 @@ export class SingleRun {
     this.#start(this.#current)
     this.databaseFaults?.start(DATABASE_FAULT_GAP_MS, 0)
     // Only the time with a server counts, so that long gaps do not shorten the play.
-    for (let leftMs = this.settings.minutes * 60_000 - 10_000; ; ) {
+    for (let leftMs = this.settings.minutes * 60_000 - 10_000; ;) {
       const playMs = PLAY_MS.min + (PLAY_MS.max - PLAY_MS.min) * random.next()
       await this.#pass(playMs / 2)
       this.#volume?.disk.backUp()

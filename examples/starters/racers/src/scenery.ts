@@ -96,7 +96,7 @@ function scatter(count: number, parts: readonly [BufferGeometry, string, height:
     return mesh
   })
   const place = new Object3D()
-  for (let index = 0; index < count; ) {
+  for (let index = 0; index < count;) {
     const [x, y] = [(Math.random() - 0.5) * 2 * ISLAND, (Math.random() - 0.5) * 2 * ISLAND]
     if (!isFree(x, y, ROAD + nearest) || Math.hypot(x, y) > ISLAND - 12) continue
     const size = 0.7 + Math.random() * 0.8

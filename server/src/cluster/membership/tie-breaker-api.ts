@@ -12,8 +12,7 @@ export interface Stored {
 }
 
 export type AuthorityRequest =
-  | { readonly kind: 'read' }
-  | { readonly kind: 'replace'; readonly before: Stored; readonly value: string }
+  { readonly kind: 'read' } | { readonly kind: 'replace'; readonly before: Stored; readonly value: string }
 
 export type AuthorityAnswer =
   | { readonly kind: 'stored'; readonly stored: Stored }

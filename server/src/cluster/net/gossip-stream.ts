@@ -79,7 +79,7 @@ export function exchangeGossip(
     result = 'failed'
     socket.write(keyring.sealStream(request))
   })
-  socket.on('data', (bytes) => {
+  socket.on('data', (bytes: Buffer) => {
     const read = stream.take(bytes)
     if (read === 'more') return
     result = read

@@ -177,7 +177,7 @@ export class PeerTransport {
     if (isPlayer) return this.#options.player(socket)
     const frames = new FrameDecoder()
     socket.setKeepAlive(true, 2_000)
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       const sound = frames.take(bytes, (frame) => this.#take(frame))
       if (sound) return
       this.#counts.malformed++

@@ -25,7 +25,7 @@ export function* makePatch(old: Uint8Array, next: Uint8Array): IncrementalWork<U
   }
   writer.varint(next.length)
   // `shift` is how far the last copy has moved. Most edits move nothing, so that place is tried first.
-  for (let at = 0, shift = 0, yieldedAt = 0; at + BLOCK_BYTES <= next.length; ) {
+  for (let at = 0, shift = 0, yieldedAt = 0; at + BLOCK_BYTES <= next.length;) {
     if (at - yieldedAt >= STEP_BYTES) {
       yield at - yieldedAt
       yieldedAt = at

@@ -300,7 +300,7 @@ export class PlayerViewHistory implements EventSource {
     const presentCount = present[HEADER_COUNTS + index] ?? 0
     let surplus = type.grid !== undefined ? 0 : surplusOf(this.#seen.table(index), this.#present, this.#predicts)
     let to = 0
-    for (let old = 0, now = 0; (old < seenCount || now < presentCount) && to < type.max; ) {
+    for (let old = 0, now = 0; (old < seenCount || now < presentCount) && to < type.max;) {
       const order =
         old === seenCount ? 1 : now === presentCount ? -1 : (seen[ids + old] ?? 0) - (present[ids + now] ?? 0)
       const entity = order >= 0 ? this.#present.table(index).viewAt(now) : this.#seen.table(index).viewAt(old)

@@ -19,8 +19,7 @@ const ENDED_HANG_MS = 600_000
 const MAX_ORPHANS = 16_384
 
 export type CallOutcome =
-  | { readonly ok: true; readonly result: unknown }
-  | { readonly ok: false; readonly error: unknown }
+  { readonly ok: true; readonly result: unknown } | { readonly ok: false; readonly error: unknown }
 
 /** Gets the outcome of a call. A call that has failed by hanging may still report its success later. */
 type CallOwner = (outcome: CallOutcome) => void

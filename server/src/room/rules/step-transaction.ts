@@ -72,7 +72,7 @@ export class StepTransaction {
   run(tick: number, steps: TickSteps): void {
     const { match, features } = this.#parts
     const { transaction } = match
-    for (this.#run = 1; ; ) {
+    for (this.#run = 1; ;) {
       this.#culprits.beginRun(tick)
       features.emit('beforeSteps')
       transaction.begin()

@@ -295,7 +295,7 @@ export class Seats {
   enterAndLeave(): void {
     while (this.isDue(this.leaving)) this.remove(this.leaving.shift())
     if (this.pendingJoins.size > 0) this.pendingJoins.settle(this.ranMs)
-    for (let at = 0; this.isDue(this.joining, at); ) {
+    for (let at = 0; this.isDue(this.joining, at);) {
       // A player who has to wait, as for its saved character, does not hold up those behind it.
       if (this.isLoading(this.joining[at])) at++
       else this.callOnJoin(this.joining.splice(at, 1)[0])

@@ -163,7 +163,7 @@ export class BotView {
     const isAllPresent = predictsAll(game)
     let isPlayback = true
     plan.begin(type)
-    for (let rowA = 0, rowB = 0, then = 0, now = 0; plan.count < type.max; ) {
+    for (let rowA = 0, rowB = 0, then = 0, now = 0; plan.count < type.max;) {
       const idA = rowA < countA ? (a[ids + rowA] as number) : NO_MORE
       const idB = rowB < countB ? (b[ids + rowB] as number) : NO_MORE
       const idThen = then < type.max ? Math.min(idA, idB) : NO_MORE

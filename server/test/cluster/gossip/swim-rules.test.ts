@@ -1,5 +1,5 @@
 /** What a single gossip member accepts and refuses, and how its times and queues work. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { BroadcastQueue } from '../../../src/cluster/gossip/broadcast-queue.ts'
 import { MAX_MEMBERS } from '../../../src/cluster/gossip/member-table.ts'
@@ -287,7 +287,7 @@ describe('what a member refuses', () => {
     expect(refusedBy(swim)).toEqual({ stranger: 1, relay: 2 })
   })
 
-  it('ignores random bytes and damaged packets and streams, without throwing', () => {
+  it('ignores random bytes and damaged packets and streams, without throwing', async () => {
     const { network, swim } = lone()
     const good = packets.pack(
       [aliveOf(member(1)), accuse('suspect', 'shard-0', 3), accuse('dead', 'nobody', 1)].map((m) => packets.encode(m)),
@@ -296,7 +296,7 @@ describe('what a member refuses', () => {
     const state = streams.encode({ kind: 'pushPull', join: true, nodes: [member(1)], userState: new Uint8Array(0) })
     const seen = () => JSON.stringify([...swim.members.values()].map((known) => known.snapshot()))
     const before = seen()
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 200 }),
         fc.nat(good.length - 1),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { formatAddress, isReachable, joinAddress, parseAddress } from '../../../src/cluster/gossip/addresses.ts'
 import { decodeLzw } from '../../../src/cluster/gossip/lzw.ts'
@@ -237,7 +237,9 @@ test('refuses a stream that announces too much data, before the data arrives', (
   expect(streams.read(new Uint8Array(4097)).kind).toBe('refused')
 })
 
-test('random and damaged bytes never make a decoder throw or exceed the message limit', { tags: ['long'] }, () => {
+test('random and damaged bytes never make a decoder throw or exceed the message limit', {
+  tags: ['long'],
+}, async () => {
   const names = ['compound_ping_plus_alive', 'crc_wrapped_alive', 'compressed_compound_ack_plus_alive', 'alive']
   const streams = new StreamCodec()
   const damaged = fc
@@ -251,7 +253,7 @@ test('random and damaged bytes never make a decoder throw or exceed the message 
       for (const [at, value] of changes) if (at < bytes.length) bytes[at] = value
       return bytes
     })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(damaged, fc.uint8Array({ maxLength: 300 })), (bytes) => {
       expect(read(bytes).messages.length).toBeLessThanOrEqual(255)
       streams.read(bytes)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { LOBBY_LIMITS, LOBBY_RULES } from '../../../src/lobby/state/convergence-rules.ts'
 import { CrdtState } from '../../../src/lobby/state/crdt/crdt-state.ts'
@@ -75,8 +75,8 @@ const history = fc.array(step, { maxLength: 40 }).map((steps) => {
 })
 
 describe('lobby data that several shards write', () => {
-  it('merges associatively, commutatively and idempotently', { tags: ['long'] }, () => {
-    fc.assert(
+  it('merges associatively, commutatively and idempotently', { tags: ['long'] }, async () => {
+    await fc.assert(
       fc.property(history, ([a, b, c]) => {
         const expected = joinOf(a, b, c).text
         expect(joinOf(c, b, a).text).toBe(expected)
@@ -88,8 +88,8 @@ describe('lobby data that several shards write', () => {
     )
   })
 
-  it('is the same after operations in any order as after merging whole states', () => {
-    fc.assert(
+  it('is the same after operations in any order as after merging whole states', async () => {
+    await fc.assert(
       fc.property(history, ([a, b, c]) => {
         const whole = joinOf(a, b, c)
         expect(a.follow(b) && a.follow(c)).toBe(true)
@@ -125,8 +125,8 @@ describe('lobby entries that one shard writes', () => {
 
   it('are the same in every copy, whether sent whole or in parts, directly or through another copy, with or without tombstones', {
     tags: ['long'],
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(fc.array(write, { maxLength: 60 }), fc.integer({ min: 60, max: 400 }), (writes, budget) => {
         const author = new ShardEntries(lifeOf(1), testHash, LOBBY_RULES)
         const near = new ShardEntries(lifeOf(1), testHash, LOBBY_RULES)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rotating, rounds } from '../../../../scripts/rigs/rounds.ts'
 import type { ShardId } from '../../../src/core/shard-id.ts'
@@ -99,9 +99,9 @@ describe('lobbies on unreliable networks', () => {
     },
   )
 
-  it('agree on who is present, also about people who change the shard: one connection is enough', () => {
+  it('agree on who is present, also about people who change the shard: one connection is enough', async () => {
     const step = fc.record({ shard: fc.nat(2), person: fc.nat(1), where: fc.constantFrom('lobby', AWAY, undefined) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), fc.array(step, { maxLength: 16 }), (seed, steps) => {
         const net = new LobbyNet(seed)
         for (const index of [1, 2, 3]) net.add(index)

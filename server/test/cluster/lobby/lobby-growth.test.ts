@@ -1,5 +1,5 @@
 /** What the lobby's replication costs in a large cluster. With pushes to 3 members at a time, 13 shards are large. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import { LOBBY_LIMITS, LOBBY_RULES, type LobbyLimits } from '../../../src/lobby/state/convergence-rules.ts'
 import { CrdtState } from '../../../src/lobby/state/crdt/crdt-state.ts'
@@ -212,12 +212,12 @@ describe('parties', () => {
     return { store: 'parties', dot: { life, counter }, stamp: { wallMs: counter, count: 0, life }, key, value } as const
   }
 
-  it('follow any changes to the same result as reading all entries', () => {
+  it('follow any changes to the same result as reading all entries', async () => {
     const players = ['ada', 'bo', 'cy']
     const player = fc.constantFrom(...players)
     const value = fc.oneof(player, fc.tuple(player), fc.constant(null))
     const step = fc.tuple(fc.nat(11), fc.option(fc.tuple(fc.constantFrom('A', 'B', 'C'), value)), fc.boolean())
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 10, maxLength: 40 }), (steps) => {
         const store = new DotStore('parties', new MerkleTree(testHash))
         const followed = partiesOf(store)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { type MatchCriteria, suitability } from '../../../src/lobby/matchmaking/criteria.ts'
 import { RoomIndex } from '../../../src/lobby/matchmaking/room-index.ts'
@@ -44,9 +44,9 @@ function bestOf(rooms: Iterable<ListedRoom>, seeker: MatchCriteria, except: read
 
 it('the index chooses the same room as a search of all rooms, after any changes, and while it is being built', {
   tags: ['long'],
-}, () => {
+}, async () => {
   const step = fc.tuple(fc.array(ROOM, { maxLength: 20 }), ID, SEEKER, fc.array(ID, { maxLength: 6 }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 8, maxLength: 12 }), (steps) => {
       const indexes = [new RoomIndex((shard) => shard), new RoomIndex((shard) => shard, 2)]
       const rooms = new Map<string, ListedRoom>()

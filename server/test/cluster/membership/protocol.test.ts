@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import { MembershipHistory } from '../../../src/cluster/consensus/membership-history.ts'
@@ -326,7 +326,7 @@ describe('the membership history', () => {
 })
 
 describe('the message parser', () => {
-  it('never throws, and accepts its own output unchanged', { tags: ['long'] }, () => {
+  it('never throws, and accepts its own output unchanged', { tags: ['long'] }, async () => {
     const text = fc.constantFrom(
       'ask',
       'answer',
@@ -365,7 +365,7 @@ describe('the message parser', () => {
       { kind: text, ...Object.fromEntries(keys.map((key) => [key, any])) },
       { requiredKeys: ['kind'] },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.anything(), shape), (value) => {
         const parsed = parseMembershipMessage(value)
         if (parsed !== undefined) expect(parseMembershipMessage(parsed)).toEqual(parsed)

@@ -1,5 +1,5 @@
 /** Tests that voters spread over the zones, so that any one zone may fail. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { chooseVoters, spreadVoters } from '../../../src/cluster/membership/choose-voters.ts'
 import { chooseChange } from '../../../src/cluster/membership/next-membership.ts'
@@ -27,9 +27,9 @@ function criticalIn(members: readonly Member[], voters: readonly string[]): stri
 }
 
 describe('the choice of voters', () => {
-  it('ends with no critical zone among three or more, changes one voter in a step, and never makes a zone critical', () => {
+  it('ends with no critical zone among three or more, changes one voter in a step, and never makes a zone critical', async () => {
     const zones = fc.array(fc.constantFrom(...'aaabbcd'), { minLength: 1, maxLength: 16 })
-    fc.assert(
+    await fc.assert(
       fc.property(zones, fc.integer({ min: 1, max: 7 }), (letters, first) => {
         const members = membersIn(letters.join(''))
         const oldest = members.slice(0, first).map(({ life }) => life)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, test } from 'vitest'
 import type { MigrationCallbacks, MoveOutcome, MoveParts } from '../../../src/cluster/migration/migration-api.ts'
 import { type MigrationMessage, parseMigrationMessage } from '../../../src/cluster/migration/migration-messages.ts'
@@ -210,7 +210,7 @@ describe('a move', () => {
   })
 })
 
-test('the parser returns a valid move message or nothing', () => {
+test('the parser returns a valid move message or nothing', async () => {
   const room = { room: 'r', next: epochOf(2) }
   const view = { generation: 1, number: 1 }
   const known: readonly MigrationMessage[] = [
@@ -226,7 +226,7 @@ test('the parser returns a valid move message or nothing', () => {
   for (const message of known) {
     expect(parseMigrationMessage(message)).toEqual(message)
     for (const field of Object.keys(message))
-      fc.assert(
+      await fc.assert(
         fc.property(values, (value) => {
           const parsed = parseMigrationMessage({ ...message, [field]: value })
           if (parsed !== undefined) expect(parseMigrationMessage(parsed)).toEqual(parsed)

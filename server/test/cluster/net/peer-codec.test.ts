@@ -1,5 +1,5 @@
 import { encodeControl } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { packEnvelope, unpackEnvelope } from '../../../src/cluster/net/peer-codec.ts'
 import { COMMIT } from '../../../src/cluster/net/tick-commit-codec.ts'
@@ -35,8 +35,8 @@ const commits = fc.oneof(
 )
 
 describe('commits between shards', () => {
-  it('arrive unchanged in their binary form', () => {
-    fc.assert(
+  it('arrive unchanged in their binary form', async () => {
+    await fc.assert(
       fc.property(commits, (body) => {
         const bytes = pack(envelope(A, B, body))
         expect(bytes[0]).toBe(COMMIT)
@@ -52,10 +52,10 @@ describe('commits between shards', () => {
     expect(parseStandbyMessage(unpack(bytes)?.body)).toEqual(HELD)
   })
 
-  it('are refused if they are cut short, and never throw if they are damaged', () => {
+  it('are refused if they are cut short, and never throw if they are damaged', async () => {
     const whole = pack(envelope(A, B, HELD))
     for (let length = 0; length < whole.length; length++) expect(unpack(whole.subarray(0, length))).toBeUndefined()
-    fc.assert(
+    await fc.assert(
       fc.property(commits, fc.nat(), fc.nat(255), (body, at, byte) => {
         const bytes = pack(envelope(A, B, body))
         bytes[at % bytes.length] = byte

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { openJournal, Replay } from '@tickmesh/shared'
 import { ByteWriter } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { REAL_DISK } from '../../../src/journal/file-system.ts'
 import { RestartJournals } from '../../../src/journal/restart-journals.ts'
@@ -318,7 +318,7 @@ describe('journals on disk', () => {
       fc.nat(whole.length - 1).map((at) => ({ at, put: undefined })),
       fc.tuple(fc.nat(), fc.uint8Array({ minLength: 1, maxLength: 12 })).map(([at, put]) => ({ at, put })),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(damage, fc.nat(whole.length), ({ at, put }, end) => {
         const file = Buffer.from(whole.subarray(0, put === undefined ? end : whole.length))
         if (put === undefined) file[at % Math.max(1, file.length)] = 0xa5

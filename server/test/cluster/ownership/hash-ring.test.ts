@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import { makeRing } from '../../../src/cluster/ownership/hash-ring.ts'
@@ -27,8 +27,8 @@ const membersNamed = (all: readonly string[]) => all.map((name, i) => memberOf(i
 describe('the hash ring', () => {
   it('gives at most 1.3/n of the rooms another coordinator when one of n shards leaves, and only those of that shard', {
     tags: ['long'],
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(names({ min: 3, max: 50 }), fc.nat(), (all, pick) => {
         const members = membersNamed(all)
         const gone = members[pick % members.length]
@@ -43,9 +43,9 @@ describe('the hash ring', () => {
     )
   })
 
-  it('gives each shard a share of 20,000 rooms by its weight, within 25 %', () => {
+  it('gives each shard a share of 20,000 rooms by its weight, within 25 %', async () => {
     const weights = fc.array(fc.constantFrom(10, 25, 50, 75, 100), { minLength: 3, maxLength: 10 })
-    fc.assert(
+    await fc.assert(
       fc.property(weights, (all) => {
         const counts = countsOf(homesIn(all.map((weight, i) => memberOf(i, { weight }))))
         const sum = all.reduce((total, weight) => total + weight, 0)
@@ -76,8 +76,8 @@ describe('the hash ring', () => {
     expect(counts.size).toBe(5)
   })
 
-  it('depends on the names of the members, not on their order or their shard ids', () => {
-    fc.assert(
+  it('depends on the names of the members, not on their order or their shard ids', async () => {
+    await fc.assert(
       fc.property(names({ min: 2, max: 12 }), fc.nat(), (all, seed) => {
         const members = membersNamed(all)
         const turned = members.map((_, i) => members[(i + seed) % members.length] ?? memberOf(0)).reverse()
@@ -92,10 +92,10 @@ describe('the hash ring', () => {
     )
   })
 
-  it('is the same whether it is built anew or from the ring before, even if points collide', () => {
+  it('is the same whether it is built anew or from the ring before, even if points collide', async () => {
     const colliding = (text: string) => hash(text) & 0xfff0_0000
     const change = fc.record({ isThere: fc.boolean(), draining: fc.boolean(), zone: fc.constantFrom('a', 'b', 'c') })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(change, { minLength: 12, maxLength: 12 }), { minLength: 4 }), (steps) => {
         let ring = makeRing(membershipOf([memberOf(5)]), colliding)
         for (const step of steps) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseRoomMessage, type RoomMessage } from '../../../src/cluster/ownership/messages.ts'
 import { lifeOf } from './test-membership.ts'
@@ -75,8 +75,8 @@ describe('messages about rooms', () => {
     expect(parseRoomMessage({ ...make, id: 'x'.repeat(65) })).toBeUndefined()
   })
 
-  it('never make the parser throw', () => {
-    fc.assert(
+  it('never make the parser throw', async () => {
+    await fc.assert(
       fc.property(fc.anything(), fc.constantFrom(...EXAMPLES), fc.string(), (value, example, key) => {
         parseRoomMessage(value)
         parseRoomMessage({ ...example, [key]: value })

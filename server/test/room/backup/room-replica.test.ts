@@ -2,7 +2,7 @@
 
 import { NetError } from '@tickmesh/shared'
 import { encodeControl } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { packHead, type StandbyHead, unpackHead } from '../../../src/room/backup/keyframe-header.ts'
 import { ReplicaStateTables } from '../../../src/room/backup/replica-state-tables.ts'
@@ -141,8 +141,8 @@ describe('ReplicaStateTables', () => {
     fc.tuple(fc.constant('unreserve' as const), seat),
   )
 
-  it('gets the same state from packed notes, also if each comes twice', () => {
-    fc.assert(
+  it('gets the same state from packed notes, also if each comes twice', async () => {
+    await fc.assert(
       fc.property(fc.array(note, { maxLength: 60 }), (notes) => {
         const [stateTables, again] = [new ReplicaStateTables(), new ReplicaStateTables()]
         expect(stateTables.apply(notes)).toBe(true)
@@ -184,7 +184,7 @@ describe('the inputs in a handoff', () => {
     expect(bytes.length).toBeGreaterThan(200_000)
   })
 
-  it('can be read back, and damaged ones are refused or at least valid for the game', () => {
+  it('can be read back, and damaged ones are refused or at least valid for the game', async () => {
     const { core, server } = match()
     const client = server.join()
     for (let n = 1; n < 9; n++)
@@ -194,7 +194,7 @@ describe('the inputs in a handoff', () => {
     const late = unpackMigrationInputs(bytes, game)
     expect(late?.map((player) => player.seat)).toEqual([1, 3])
     expect(late?.[1]?.ticks.length).toBeGreaterThanOrEqual(8)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
         const broken = bytes.slice()
         broken[at] = (broken[at] ?? 0) ^ flip
@@ -206,7 +206,7 @@ describe('the inputs in a handoff', () => {
       }),
       { numRuns: 400 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.anything(), (anything) => {
         let packed: Uint8Array
         try {

@@ -1,7 +1,7 @@
 /** Tests the records that a room sends to its standbys. */
 
 import { Replica } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { packHead, type StandbyHead, unpackHead } from '../../../src/room/backup/keyframe-header.ts'
 import { ReplicaStateTables } from '../../../src/room/backup/replica-state-tables.ts'
@@ -190,7 +190,7 @@ describe('session notes', () => {
     expect(unpackHead(packHead(head))).toEqual(head)
   })
 
-  it('are refused if they are damaged', { tags: ['long'] }, () => {
+  it('are refused if they are damaged', { tags: ['long'] }, async () => {
     const whole = packNotes(notes.slice(0, 7))
     expect(unpackNotes(whole.subarray(0, whole.length - 1))).toBeUndefined()
     expect(unpackNotes(new Uint8Array([...whole, 0]))).toBeUndefined()
@@ -202,7 +202,7 @@ describe('session notes', () => {
     ])
       expect(unpackNotes(packNotes([bad as never]))).toBeUndefined()
     expect(unpackHead(packHead({ ...head, schema: -1 }))).toBeUndefined()
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(whole.length - 1), fc.nat(255), (at, byte) => {
         const damaged = whole.slice()
         damaged[at] = byte

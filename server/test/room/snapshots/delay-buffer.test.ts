@@ -8,7 +8,7 @@ import {
   Simulation,
   WorldHistory,
 } from '@tickmesh/shared/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { searchRounds } from '../../../../scripts/rigs/rounds.ts'
 import { DelayBuffer } from '../../../src/features/spectators/delay-buffer.ts'
@@ -38,7 +38,7 @@ const contentsOf = (world: Int32Array | undefined, blocks: CollectionBlockStore 
     .subarray(HEADER_TICK + 1)
     .join()
 
-it('spectators and kill cams get each tick with its lists, texts and grids, also after idle periods and a resume', () => {
+it('spectators and kill cams get each tick with its lists, texts and grids, also after idle periods and a resume', async () => {
   const step = fc.record({
     count: fc.oneof(fc.nat(4), fc.constant(MAX + 1)),
     value: fc.nat(99),
@@ -85,5 +85,5 @@ it('spectators and kill cams get each tick with its lists, texts and grids, also
       firstTick = tick
     }
   })
-  fc.assert(property, { numRuns: searchRounds(25, 300, 10_000) })
+  await fc.assert(property, { numRuns: searchRounds(25, 300, 10_000) })
 })

@@ -27,7 +27,7 @@ export function writeOrigins(writer: ByteWriter, ring: InputRing, newestTick: nu
  * origins that they lack. Only that allocates, once for each tick with an origin.
  */
 export function readOrigins(reader: ByteReader, newestTick: number, ring?: InputRing): number {
-  for (let minAge = 0; ; ) {
+  for (let minAge = 0; ;) {
     const byte = reader.u8()
     if ((byte & MARK) !== MARK) return byte
     const age = byte >> 4

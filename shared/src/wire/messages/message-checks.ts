@@ -2,8 +2,7 @@
 import { FULL_TEXTS } from '#texts'
 
 export type Parsed<Message> =
-  | { readonly ok: true; readonly message: Message }
-  | { readonly ok: false; readonly problem: string }
+  { readonly ok: true; readonly message: Message } | { readonly ok: false; readonly problem: string }
 
 export function accept<Message>(message: Message): Parsed<Message> {
   return { ok: true, message }

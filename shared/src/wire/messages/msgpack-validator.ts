@@ -229,7 +229,7 @@ class MsgpackValidator {
  * half of an emoji, are replaced by U+FFFD.
  */
 function repairUtf8(bytes: Uint8Array, start: number, end: number): boolean {
-  for (let i = start; i < end; ) {
+  for (let i = start; i < end;) {
     const lead = bytes[i++] ?? 0
     if (lead < 0x80) continue
     if (lead < 0xc2 || lead > 0xf4) return false

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { rounds, searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import { BitReader } from '../../../src/bytes/bit-reader.ts'
@@ -39,8 +39,8 @@ function contentOf(ring: InputRing, tick: number): { row: number[]; stamps: numb
   }
 }
 
-test('bits of any width are restored', () => {
-  fc.assert(
+test('bits of any width are restored', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.integer({ min: 0, max: 0xffff_ffff }), fc.integer({ min: 0, max: 32 })), { maxLength: 60 }),
       (items) => {
@@ -85,8 +85,8 @@ test('a message of one tick takes 12 to 15 bytes with its kind', () => {
 for (const game of [arenaGame, richGame]) {
   test(`the server restores what a client sent, despite lost, repeated and reordered messages (${game.id})`, {
     tags: ['long'],
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 0, max: 100_000 }), fc.boolean(), (seed, start, lossy) => {
         const unit = units(seed)
         const codec = new InputCodec(game)

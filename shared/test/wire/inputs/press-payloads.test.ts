@@ -1,5 +1,5 @@
 /** The values of presses in input messages, and in the definition of a game. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { searchRounds } from '../../../../scripts/rigs/rounds.ts'
 import { ByteReader } from '../../../src/bytes/byte-reader.ts'
@@ -69,7 +69,7 @@ function decode(bytes: Uint8Array) {
 }
 
 describe('the values of presses in an input message', () => {
-  it('are restored for the newest 32 presses, from the bytes that PROTOCOL.md describes', () => {
+  it('are restored for the newest 32 presses, from the bytes that PROTOCOL.md describes', async () => {
     const property = fc.property(anyPresses, (presses) => {
       const sent = presses.map((made, index) => (game.presses[index]?.values === undefined ? [] : made.slice(-32)))
       const bytes = encode(presses)
@@ -79,10 +79,10 @@ describe('the values of presses in an input message', () => {
       const input = { tick: TICK, levels: [], presses: counters, stamp: undefined, pressStamps: [] }
       expect(writeInputs(game, head, [input], sent).subarray(1)).toEqual(bytes)
     })
-    fc.assert(property, { numRuns: searchRounds(30, 90, 2_000) })
+    await fc.assert(property, { numRuns: searchRounds(30, 90, 2_000) })
   })
 
-  it('never throw if they are damaged: they are refused and change nothing, or they are in range', () => {
+  it('never throw if they are damaged: they are refused and change nothing, or they are in range', async () => {
     const property = fc.property(anyPresses, fc.nat(), fc.nat(255), fc.nat(3), (presses, place, byte, cut) => {
       const bytes = encode(presses)
       bytes[place % bytes.length] = byte
@@ -95,7 +95,7 @@ describe('the values of presses in an input message', () => {
           )
       }
     })
-    fc.assert(property, { numRuns: searchRounds(150, 450, 5_000) })
+    await fc.assert(property, { numRuns: searchRounds(150, 450, 5_000) })
   })
 })
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { rounds, searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import { applyPatch, isAttributePatch } from '../../../src/wire/messages/attribute-patch.ts'
@@ -27,8 +27,8 @@ const { tree } = fc.letrec<{ tree: unknown; object: Data }>((tie) => ({
 }))
 const attributes = fc.dictionary(key, tree, { maxKeys: 5, noNullPrototype: true })
 
-test('a patch turns the old attributes into the new ones, also after it was sent', { tags: ['long'] }, () => {
-  fc.assert(
+test('a patch turns the old attributes into the new ones, also after it was sent', { tags: ['long'] }, async () => {
+  await fc.assert(
     fc.property(attributes, attributes, fc.integer(), (before, other, seed) => {
       const near = seed % 2 === 0 ? other : change(before, seeded(seed))
       const after = copyPlain(near) as Data
@@ -127,10 +127,10 @@ test('a list that has changed for the most part is sent whole', () => {
   for (const top of [[], TOP.toReversed()]) expect(diffAttributes({ top: TOP }, { top })).toEqual({ set: { top } })
 })
 
-test('a patch turns any list into any other, also for a reader that needs whole lists', () => {
+test('a patch turns any list into any other, also for a reader that needs whole lists', async () => {
   const item = fc.oneof(fc.nat(2), fc.record({ n: fc.nat(2), in: fc.array(fc.nat(1), { maxLength: 3 }) }))
   const splices = fc.array(fc.tuple(fc.nat(40), fc.nat(3), fc.array(item, { maxLength: 3 })), { maxLength: 4 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(item, { maxLength: 40, size: 'max' }), splices, (list, edits) => {
       const before = copyPlain({ a: { list } }) as Data
       const edited = edits.reduce((now, [at, count, added]) => now.toSpliced(at, count, ...added), list)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import { decodeControl, encodeControl } from '../../../src/wire/messages/control-codec.ts'
@@ -33,8 +33,8 @@ const jsonLike = fc.letrec((tie) => ({
 })).value
 
 describe('control messages', () => {
-  it('restore any JSON-like value', { tags: ['long'] }, () => {
-    fc.assert(
+  it('restore any JSON-like value', { tags: ['long'] }, async () => {
+    await fc.assert(
       fc.property(jsonLike, (value) => {
         expect(decodeControl(encodeControl(value))).toEqual({ ok: true, value })
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { decodeControl, encodeControl } from '../../../src/wire/messages/control-codec.ts'
 import {
@@ -70,8 +70,8 @@ describe('messages to the lobby', () => {
     expect(parseLobbyClientMessage(message).ok).toBe(false)
   })
 
-  it('any value is accepted or refused without throwing, and filters stay within their bounds', () => {
-    fc.assert(
+  it('any value is accepted or refused without throwing, and filters stay within their bounds', async () => {
+    await fc.assert(
       fc.property(
         fc.object({ maxDepth: 3 }),
         fc.constantFrom('filter', 'match', 'party', 'say', 'lobby'),

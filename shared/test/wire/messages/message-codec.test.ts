@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { rounds, searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import type { CompiledMessage } from '../../../src/game/compiled-game.ts'
@@ -29,8 +29,8 @@ const record = fc.record({
   words: fc.string({ unit: 'grapheme', maxLength: 6 }).filter((words) => words.length <= 20),
 })
 
-test('a message whose values are on their grid is restored after it was sent', () => {
-  fc.assert(
+test('a message whose values are on their grid is restored after it was sent', async () => {
+  await fc.assert(
     fc.property(record, (values) => {
       const sent = decodeControl(encodeControl(encodeMessage(all, values)))
       expect(sent.ok && decodeMessage(all, sent.value)).toEqual(values)
@@ -122,9 +122,9 @@ test('values that do not match the declaration are refused', () => {
   }
 })
 
-test('strange and mutated lists never throw, and accepted ones can be sent again', () => {
+test('strange and mutated lists never throw, and accepted ones can be sent again', async () => {
   const random = seeded(searchSeed(0x3e5))
-  const samples = fc.sample(record, { numRuns: 50, seed: 5 }).map((values) => encodeMessage(all, values))
+  const samples = (await fc.sample(record, { numRuns: 50, seed: 5 })).map((values) => encodeMessage(all, values))
   const total = searchRounds(10_000, 30_000, 1_000_000)
   let accepted = 0
   for (let round = 0; round < total; round++) {

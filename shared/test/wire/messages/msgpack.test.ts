@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds, searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import * as small from '../../../src/wire/messages/msgpack-browser.ts'
@@ -60,8 +60,8 @@ const packs = (codec: typeof full, value: unknown): string => {
 }
 
 describe('the small msgpack for browsers and the full one for servers', () => {
-  it('encode values to equal bytes, and decode these to equal values', () => {
-    fc.assert(
+  it('encode values to equal bytes, and decode these to equal values', async () => {
+    await fc.assert(
       fc.property(jsonLike, (value) => {
         const packed = packs(small, value)
         expect(packed).toBe(packs(full, value))

@@ -1,5 +1,5 @@
 /** Lists, records and bytes in messages, and the declaration of requests. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { searchRounds } from '../../../../scripts/rigs/rounds.ts'
 import { hashText } from '../../../src/bytes/hash.ts'
@@ -60,8 +60,8 @@ function overTheWire(sent: unknown, changes: readonly (readonly [number, number]
 }
 
 describe('a message with four levels of lists and records', () => {
-  test('is restored after it was sent', () => {
-    fc.assert(
+  test('is restored after it was sent', async () => {
+    await fc.assert(
       fc.property(values, (given) => {
         expect(decodeMessage(drawn, overTheWire(encodeMessage(drawn, given)))).toEqual(given)
       }),
@@ -69,10 +69,10 @@ describe('a message with four levels of lists and records', () => {
     )
   })
 
-  test('with damaged bytes is accepted exactly if PROTOCOL.md allows it, and never throws', () => {
+  test('with damaged bytes is accepted exactly if PROTOCOL.md allows it, and never throws', async () => {
     const verdicts = new Set<boolean>()
     const declared = draw.fields.map(({ field }) => field)
-    fc.assert(
+    await fc.assert(
       fc.property(values, damage, (given, changes) => {
         const sent = overTheWire(encodeMessage(draw, given), changes)
         const isAccepted = decodeMessage(draw, sent) !== undefined
@@ -122,7 +122,7 @@ test('a damaged answer never throws: its request gets values that fit, fails, or
     onClose: () => () => {},
   }
   await fc.assert(
-    fc.asyncProperty(values, damage, async (given, changes) => {
+    fc.property(values, damage, async (given, changes) => {
       let timeOut = () => {}
       const at = (_timeMs: number, run: () => void) => {
         timeOut = run

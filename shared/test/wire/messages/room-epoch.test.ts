@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import {
   type EpochTriple,
@@ -12,7 +12,7 @@ import { tagOf } from '../reference-messages.ts'
 const part = fc.oneof(fc.nat(3), fc.nat({ max: Number.MAX_SAFE_INTEGER }))
 const epoch: fc.Arbitrary<EpochTriple> = fc.tuple(part, part, part)
 
-it('the lower of two epochs is stale, by generation, then membership, then k', () => {
+it('the lower of two epochs is stale, by generation, then membership, then k', async () => {
   const inOrder: EpochTriple[] = [
     [0, 9, 9],
     [1, 0, 7],
@@ -24,7 +24,7 @@ it('the lower of two epochs is stale, by generation, then membership, then k', (
       expect(isStaleEpoch(a, b)).toBe(i < j)
     })
   })
-  fc.assert(fc.property(epoch, epoch, (a, b) => !(isStaleEpoch(a, b) && isStaleEpoch(b, a))))
+  await fc.assert(fc.property(epoch, epoch, (a, b) => !(isStaleEpoch(a, b) && isStaleEpoch(b, a))))
 })
 
 it('no epoch is stale as long as none is known, and afterwards a missing epoch is', () => {
@@ -33,8 +33,8 @@ it('no epoch is stale as long as none is known, and afterwards a missing epoch i
   expect(isStaleEpoch(undefined, [0, 0, 0])).toBe(true)
 })
 
-it('the tag of an epoch is the byte that PROTOCOL.md defines, and rarely equal for successive epochs', () => {
-  fc.assert(fc.property(epoch, (a) => epochTag(a) === tagOf(a)))
+it('the tag of an epoch is the byte that PROTOCOL.md defines, and rarely equal for successive epochs', async () => {
+  await fc.assert(fc.property(epoch, (a) => epochTag(a) === tagOf(a)))
   expect(epochTag(undefined)).toBe(NO_TAG)
   let equal = 0
   for (let k = 0; k < 1000; k++) if (epochTag([1, 7, k]) === epochTag([1, 7, k + 1])) equal++

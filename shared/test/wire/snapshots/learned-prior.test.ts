@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { freshModels, modelWord } from '../../../src/bytes/bit-model.ts'
 import { RangeDecoder, RangeEncoder } from '../../../src/bytes/range-coder.ts'
@@ -13,7 +13,7 @@ test('the example of a learned prior in PROTOCOL.md sets the models that the pag
   expect(models).toEqual(expected)
 })
 
-test('any bytes give bit models with which bits are decoded as they were encoded', { tags: ['long'] }, () => {
+test('any bytes give bit models with which bits are decoded as they were encoded', { tags: ['long'] }, async () => {
   const bits = fc.array(fc.tuple(fc.nat(3), fc.nat(1)), { size: 'medium' })
   const byte = fc.oneof(fc.constantFrom(0, 0, 0xf0, 0xff), fc.nat(255))
   const property = fc.property(fc.array(byte), bits, (prior, coded) => {
@@ -28,7 +28,7 @@ test('any bytes give bit models with which bits are decoded as they were encoded
     decoder.start(bytes, 0, encoder.finish())
     expect(coded.map(([index]) => [index, decoder.decodeBit(theirs, index)])).toEqual(coded)
   })
-  fc.assert(property, { seed: 1, numRuns: 300 })
+  await fc.assert(property, { seed: 1, numRuns: 300 })
 })
 
 test('the numbers of priors run from 1 to 15, and never become 0', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import type { CompiledGame } from '../../../src/game/compiled-game.ts'
@@ -52,8 +52,8 @@ class Pair {
 const pairs = games.map((game) => new Pair(game))
 
 describe('the snapshot codec', () => {
-  it('restores any world from any baseline, view and age, with its events', { tags: ['long'] }, () => {
-    fc.assert(
+  it('restores any world from any baseline, view and age, with its events', { tags: ['long'] }, async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.nat(2), fc.integer({ min: 1, max: 64 }), (seed, which, ticks) => {
         const game = games[which] as CompiledGame
         expect(pairs[which]?.trip(randomBody(new SeededRandom(seed), game, ticks))).toBe('')
@@ -62,8 +62,8 @@ describe('the snapshot codec', () => {
     )
   })
 
-  it('restores any world without a baseline', () => {
-    fc.assert(
+  it('restores any world without a baseline', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.nat(2), fc.nat(8), (seed, which, ticks) => {
         const game = games[which] as CompiledGame
         const body = randomBody(new SeededRandom(seed), game, 10)
@@ -73,8 +73,8 @@ describe('the snapshot codec', () => {
     )
   })
 
-  it("restores the fields of the owner and its team, and its presses, and nobody else's", () => {
-    fc.assert(
+  it("restores the fields of the owner and its team, and its presses, and nobody else's", async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.nat(3), fc.boolean(), (seed, which, full) => {
         const game = games[which] as CompiledGame
         const pair = pairs[which] as Pair

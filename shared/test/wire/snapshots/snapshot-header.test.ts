@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import { ByteReader } from '../../../src/bytes/byte-reader.ts'
@@ -97,8 +97,8 @@ const anyHead = fc
     }
   })
 
-test('every head is restored if the expected tick is near its own', () => {
-  fc.assert(
+test('every head is restored if the expected tick is near its own', async () => {
+  await fc.assert(
     fc.property(anyHead, fc.integer({ min: -32_768, max: 32_767 }), (head, offset) => {
       const bytes = encoded(head)
       expect(bytes.length).toBeLessThanOrEqual(MAX_FRAME_HEAD_BYTES)
@@ -177,9 +177,9 @@ test('heads that no encoder writes are refused', () => {
   expect(read([usual | lastFrame | allUsed | rare, 5, 0, 0, 0, 3])).toBe(true)
 })
 
-test('random, mutated and cut heads never throw, and refused ones change nothing', () => {
+test('random, mutated and cut heads never throw, and refused ones change nothing', async () => {
   const random = seeded(searchSeed(0x51ed))
-  const samples = fc.sample(anyHead, { numRuns: 200, seed: 7 }).map((head) => encoded(head))
+  const samples = (await fc.sample(anyHead, { numRuns: 200, seed: 7 })).map((head) => encoded(head))
   const reader = new ByteReader()
   const writer = new ByteWriter()
   const head = steady()

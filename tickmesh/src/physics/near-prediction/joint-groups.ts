@@ -47,7 +47,7 @@ export function claimAttached({ all, count }: BodyTrajectories<BodyTrajectory>, 
 export function bodyOf<B extends BodyTrajectory>({ tables }: BodyTrajectories<B>, id: number): B | undefined {
   for (let n = 0; id !== 0 && n < tables.length; n++) {
     const { bodies, count } = tables[n] as BodyTable<B>
-    for (let low = 0, high = count; low < high; ) {
+    for (let low = 0, high = count; low < high;) {
       const middle = (low + high) >> 1
       const body = bodies[middle] as B
       if (body.id === id) return body

@@ -39,7 +39,7 @@ export class PredictionFalloff {
       body.wanted = body.owner === seat ? 0 : 1
       open[n] = body
     }
-    for (let left = count; left > 0; ) {
+    for (let left = count; left > 0;) {
       let nearest = 0
       for (let n = 1; n < left; n++)
         if ((open[n] as BodyTrajectory).wanted < (open[nearest] as BodyTrajectory).wanted) nearest = n

@@ -116,7 +116,7 @@ async function measure(ms: number): Promise<PlayerFigures> {
   let overloaded = 0
   let playerMs = 0
   dropped = 0
-  for (let atMs = performance.now(), untilMs = atMs + ms; atMs < untilMs; ) {
+  for (let atMs = performance.now(), untilMs = atMs + ms; atMs < untilMs;) {
     await wait(SAMPLE_EVERY_MS)
     const passedMs = performance.now() - atMs
     atMs += passedMs
