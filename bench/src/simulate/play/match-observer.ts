@@ -114,7 +114,11 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
 const levelOf = ({ sim }: KeptRoom['match']) => sim.world.level as object | undefined
 
 function beginningOf({ match, backup, forRules }: KeptRoom): Beginning {
+  // `recorded` is called as the last act of a tick, when the state is complete.
+  const { inTick } = match
+  match.inTick = false
   const { tick, journal } = backup.keyframe()
+  match.inTick = inTick
   return {
     game: match.game,
     base: { tick, journal: journal.slice() },
