@@ -17,7 +17,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { filesWith, longestFirst, restOf } from './scripts/prove/plan.ts'
 import { type Part, readTimes } from './scripts/prove/recorded-times.ts'
 import { commitOf } from './scripts/rigs/rotation.ts'
-import { FOR_SERVERS, FOR_SHORT_RUNS, HAS_MAGLEV, UNBUNDLED_FLAGS } from './scripts/rigs/source-flags.ts'
+import { FOR_SHORT_RUNS, SOURCE_FLAGS, UNBUNDLED_FLAGS } from './scripts/rigs/source-flags.ts'
 import { projectOf, readSources, type TestFile } from './scripts/rigs/test-files.ts'
 
 // Tests compare paths. The temporary folder is behind a link on macOS, and may have a short name (RUNNER~1) on Windows.
@@ -82,9 +82,8 @@ function optionsOf(file: TestFile, part: Part): TestUserConfig {
   const forNode = isQuick && kind === 'unit' ? /\.ts$/ : PACKAGE_SOURCES
   // Tests in virtual time start only one process for each core, so they can afford the modules as they are published,
   // and a large heap.
-  const loader = file.needs === 'nothing' ? [...UNBUNDLED_FLAGS, '--initial-old-space-size=512'] : FOR_SERVERS
-  // Without Maglev, the long tests are faster with all optimizations.
-  const isShortRun = isQuick || (part === 'long' && HAS_MAGLEV)
+  const loader = file.needs === 'nothing' ? [...UNBUNDLED_FLAGS, '--initial-old-space-size=512'] : SOURCE_FLAGS
+  const isShortRun = part !== 'prove'
   return {
     pool: 'forks',
     setupFiles: ['./scripts/rigs/equal-bytes.ts', './scripts/rigs/fixed-seed.ts'],

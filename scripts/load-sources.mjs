@@ -6,23 +6,16 @@
  * The loader only removes types, so imports must name their files.
  */
 import nodeModule from 'node:module'
-import { MessageChannel } from 'node:worker_threads'
+import { hooksFor } from './loader/hooks.mjs'
 import { mapStackTraces } from './loader/stack-traces.mjs'
 
-const { port1, port2 } = new MessageChannel()
 const query = new URL(import.meta.url).searchParams
-const data = { isBundled: !query.has('unbundled'), isProduction: query.has('production'), sourceMaps: port2 }
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
-// A loader thread takes about a quarter of a program's start. Hooks without one are tested from 24.24 on.
-if (major > 24 || (major === 24 && minor >= 24)) {
-  const { initialize, load, resolve } = await import('./loader/hooks.mjs')
-  initialize(data)
-  Reflect.get(nodeModule, 'registerHooks')({ load, resolve })
-} else {
-  const options = { data: { ...data, hasThread: true }, transferList: [port2] }
-  nodeModule.register('./loader/hooks.mjs', import.meta.url, options)
-}
-mapStackTraces(port1)
+const sourceMaps = new Map()
+const options = { isBundled: !query.has('unbundled'), isProduction: query.has('production'), sourceMaps }
+// The Node of rigs/node-for-uws.ts has no such hooks.
+if (process.env.BORROWED_NODE === undefined) nodeModule.registerHooks(hooksFor(options))
+else (await import('tsx/esm/api')).register()
+mapStackTraces(sourceMaps)
 
 // Child processes inherit these flags, but may start in another folder.
 process.execArgv = process.execArgv.map((flag) => (/^\..*\/load-sources\.mjs$/.test(flag) ? import.meta.url : flag))

@@ -66,10 +66,8 @@ function provideExec() {
 }
 
 function checkNode() {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
-  if (major < 20 || (major === 20 && minor < 19)) {
-    throw new Error(`Node ${process.versions.node} is too old: Tickmesh needs 20.19 or newer (https://nodejs.org).`)
-  }
+  if (Number.parseInt(process.versions.node, 10) < 26)
+    throw new Error(`Node ${process.versions.node} is too old: Tickmesh needs 26 or newer (https://nodejs.org).`)
 }
 
 try {

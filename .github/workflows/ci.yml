@@ -27,29 +27,11 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           # The version in the images of `tickmesh deploy`.
-          node-version: 24
+          node-version: 26
           cache: npm
       - name: Install the npm that package.json names
         run: npm install --global "$(node --print 'require("./package.json").packageManager')"
       - run: .ci/run
-
-  # The oldest supported version, and the only one on which the tests of uWebSockets.js and all allocation tests run.
-  node-20:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0
-          persist-credentials: false
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 20
-          cache: npm
-      - name: Install the npm that package.json names
-        run: npm install --global "$(node --print 'require("./package.json").packageManager')"
-      - run: npm test
-      - run: npm run test:long
 
   # The long tests need the signals and programs of Linux. Other systems run the quick tests, and make a game.
   other-systems:
@@ -68,7 +50,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm test
       - run: npm run new ../my-game

@@ -21,7 +21,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
           # A test runs `npm run docs`, which has packages of its own.
           cache-dependency-path: |

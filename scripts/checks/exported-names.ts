@@ -1,9 +1,7 @@
-/**
- * Asks the compiler which names the entries of a package export. TypeScript 7 answers only through its `unstable` API,
- * so a new version of TypeScript may need changes in this file.
- */
+/** Asks the compiler which names the entries of a package export. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { createFileSystemLayer } from 'typescript/fs'
 import {
   API,
   type Checker,
@@ -43,9 +41,10 @@ export function readEntries<Result>(
     include: [],
     files: entries.map(([, file]) => file),
   })
-  const api = new API({ cwd: root, fs: { readFile: (path) => (path === config ? text : undefined) } })
+  const api = new API({ cwd: root })
   try {
-    const project = api.updateSnapshot({ openProjects: [config] }).getProject(config)
+    const fileSystem = createFileSystemLayer([[config, text]])
+    const project = api.createSnapshot({ openProjects: [config], fileSystem }).getConfiguredProject(config)
     if (project === undefined) throw new Error(`The compiler could not open the sources in ${root}.`)
     const { program, checker } = project
     const modules = new Map(

@@ -8,7 +8,7 @@ import { cacheFolder, hashOf, sourceMapComment, writeAtomically } from './cache.
 
 const require = createRequire(import.meta.url)
 const CACHE = cacheFolder()
-export const COMPILER_OPTIONS = { target: 'node20', typescript: { onlyRemoveTypeImports: true } }
+export const COMPILER_OPTIONS = { target: 'node26', typescript: { onlyRemoveTypeImports: true } }
 const COMPILER = JSON.stringify([COMPILER_OPTIONS, require('rolldown/package.json').version])
 
 /**
@@ -16,9 +16,10 @@ const COMPILER = JSON.stringify([COMPILER_OPTIONS, require('rolldown/package.jso
  * @param {string} path
  * @param {string} source
  * @param {Record<string, string>} define expressions to replace
- * @param {typeof import('rolldown/utils')} compiler
  */
-export function compile(path, source, define = {}, { transformSync } = require('rolldown/utils')) {
+export function compile(path, source, define = {}) {
+  /** @type {typeof import('rolldown/utils')} */
+  const { transformSync } = require('rolldown/utils')
   const options = { ...COMPILER_OPTIONS, define, sourcemap: true }
   const { code, map, errors } = transformSync(path, source, { ...options, tsconfig: false })
   if (errors.length > 0) throw new SyntaxError(errors.map(({ message }) => message).join('\n'))
@@ -26,7 +27,7 @@ export function compile(path, source, define = {}, { transformSync } = require('
 }
 
 /**
- * Hooks without a thread cannot `require` rolldown while the program is still importing it. Another process compiles then.
+ * Hooks cannot `require` rolldown while the program is still importing it. Another process compiles then.
  * @param {string} path
  * @param {string} source
  * @returns {ReturnType<typeof compile>}
@@ -44,22 +45,15 @@ function compileDuringImports(path, source) {
   return JSON.parse(execFileSync(process.execPath, ['--input-type=module', '--eval', program], options).toString())
 }
 
-/**
- * @param {string} path
- * @param {boolean} hasThread On Node 22, a loader thread cannot `require` rolldown, so the result may be a promise.
- */
-export function compileWithCache(path, hasThread) {
+/** @param {string} path */
+export function compileWithCache(path) {
   const source = readFileSync(path, 'utf8')
   const file = join(CACHE, `${hashOf([COMPILER, path, source])}.js`)
   if (existsSync(file)) return readFileSync(file, 'utf8')
-  /** @param {ReturnType<typeof compile>} compiled */
-  function keep({ code, map }) {
-    const sourceMap = { ...map, sources: [pathToFileURL(path)], sourcesContent: undefined }
-    const text = code + sourceMapComment(path, `${file}.map`)
-    writeAtomically(`${file}.map`, JSON.stringify(sourceMap))
-    writeAtomically(file, text)
-    return text
-  }
-  if (!hasThread) return keep(compileDuringImports(path, source))
-  return import('rolldown/utils').then((compiler) => keep(compile(path, source, {}, compiler)))
+  const { code, map } = compileDuringImports(path, source)
+  const sourceMap = { ...map, sources: [pathToFileURL(path)], sourcesContent: undefined }
+  const text = code + sourceMapComment(path, `${file}.map`)
+  writeAtomically(`${file}.map`, JSON.stringify(sourceMap))
+  writeAtomically(file, text)
+  return text
 }

@@ -1,7 +1,4 @@
-/**
- * The hooks that load-sources.mjs registers. The packages' sources come from the build, and other files one by one.
- * In the program's own thread, Node's next hook returns its result. In a loader thread, it returns a promise.
- */
+/** The hooks that load-sources.mjs registers. The packages' sources come from the build, and other files one by one. */
 import { dirname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isCheckout, PACKAGES } from './build-inputs.mjs'
@@ -11,14 +8,6 @@ import { readBuild } from './read-build.mjs'
 
 const IN_PACKAGE = new RegExp(String.raw`^(.+)[\\/](?:${PACKAGES.join('|')})[\\/]src[\\/]`)
 const PRODUCTION_CONDITIONS = ['source', 'browser', 'production']
-
-/** @type {{ isBundled: boolean, isProduction?: boolean, hasThread?: boolean, sourceMaps?: import('node:worker_threads').MessagePort }} */
-let options = { isBundled: true }
-
-/** @param {typeof options} given */
-export function initialize(given) {
-  options = given
-}
 
 /**
  * Maps the root of a checkout to its build. There can be several, because a test may also load an earlier release.
@@ -34,48 +23,42 @@ function builtModule(path) {
   return builds.get(root)?.(path)
 }
 
-/** @type {import('node:module').LoadHook} */
-export function load(url, context, nextLoad) {
-  const { protocol, pathname, search } = new URL(url)
-  if (protocol !== 'file:' || !/\.tsx?$/.test(pathname)) return nextLoad(url, context)
-  const path = fileURLToPath(url)
-  // An import with a query asks for a new instance of the module.
-  const built = options.isBundled && search === '' && builtModule(path)
-  const source = built || compileWithCache(path, options.hasThread === true)
-  return typeof source === 'string' ? moduleOf(url, source) : source.then((text) => moduleOf(url, text))
-}
-
 /**
- * @param {string} url
- * @param {string} source
+ * @param {{ isBundled: boolean, isProduction: boolean, sourceMaps: Map<string, URL> }} options
+ * @returns {import('node:module').RegisterHooksOptions}
  */
-function moduleOf(url, source) {
-  const map = sourceMapOf(source)
-  if (map !== undefined) options.sourceMaps?.postMessage({ url, map })
-  return { format: 'module', source, shortCircuit: true }
-}
-
-/** @type {Map<string, import('node:module').ResolveFnOutput>} */
-const resolved = new Map()
-
-/**
- * Node asks the file system again for each import of a file, and most files are imported many times.
- * @type {import('node:module').ResolveHook}
- */
-export function resolve(specifier, context, nextResolve) {
-  const { parentURL = '' } = context
-  if (!parentURL.endsWith('.ts')) return nextResolve(specifier, context)
-  // `require` may get another file of the same package.
-  if (!context.conditions.includes('import')) return nextResolve(specifier, context)
-  const key = specifier.startsWith('.') ? new URL(specifier, parentURL).href : `${specifier} in ${dirname(parentURL)}`
-  // Chunks exist only in the build.
-  if (key.endsWith('.chunk.ts')) return { url: key, shortCircuit: true }
-  const remember = (/** @type {import('node:module').ResolveFnOutput} */ output) => {
-    resolved.set(key, output)
-    return { ...output, shortCircuit: true }
+export function hooksFor({ isBundled, isProduction, sourceMaps }) {
+  /**
+   * Node asks the file system again for each import of a file, and most files are imported many times.
+   * @type {Map<string, import('node:module').ResolveFnOutput>}
+   */
+  const resolved = new Map()
+  return {
+    load(url, context, nextLoad) {
+      const { protocol, pathname, search } = new URL(url)
+      if (protocol !== 'file:' || !/\.tsx?$/.test(pathname)) return nextLoad(url, context)
+      const path = fileURLToPath(url)
+      // An import with a query asks for a new instance of the module.
+      const source = (isBundled && search === '' && builtModule(path)) || compileWithCache(path)
+      const map = sourceMapOf(source)
+      if (map !== undefined) sourceMaps.set(url, new URL(map, url))
+      return { format: 'module', source, shortCircuit: true }
+    },
+    resolve(specifier, context, nextResolve) {
+      const { parentURL = '' } = context
+      if (!parentURL.endsWith('.ts')) return nextResolve(specifier, context)
+      // `require` may get another file of the same package.
+      if (!context.conditions.includes('import')) return nextResolve(specifier, context)
+      const key = specifier.startsWith('.')
+        ? new URL(specifier, parentURL).href
+        : `${specifier} in ${dirname(parentURL)}`
+      // Chunks exist only in the build.
+      if (key.endsWith('.chunk.ts')) return { url: key, shortCircuit: true }
+      // Only Tickmesh's own `#imports` get these conditions. Vitest and other dependencies must keep their code for Node.
+      const conditions = isProduction && specifier.startsWith('#') ? PRODUCTION_CONDITIONS : context.conditions
+      const found = resolved.get(key) ?? nextResolve(specifier, { ...context, conditions })
+      resolved.set(key, found)
+      return { ...found, shortCircuit: true }
+    },
   }
-  // Only Tickmesh's own `#imports` get these conditions. Vitest and other dependencies must keep their code for Node.
-  const conditions = options.isProduction && specifier.startsWith('#') ? PRODUCTION_CONDITIONS : context.conditions
-  const found = resolved.get(key) ?? nextResolve(specifier, { ...context, conditions })
-  return 'url' in found ? remember(found) : found.then(remember)
 }

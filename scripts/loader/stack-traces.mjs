@@ -5,17 +5,11 @@
 import { readFileSync } from 'node:fs'
 import { SourceMap } from 'node:module'
 import { fileURLToPath } from 'node:url'
-import { receiveMessageOnPort } from 'node:worker_threads'
 
-/** @param {import('node:worker_threads').MessagePort} port gets the URLs of each loaded module and of its map */
-export function mapStackTraces(port) {
-  /** @type {Map<string, URL | SourceMap>} */
-  const maps = new Map()
-
+/** @param {Map<string, URL | SourceMap>} maps gets the URL of each loaded module, with that of its map */
+export function mapStackTraces(maps) {
   /** @param {string} url */
   function mapOf(url) {
-    for (let got = receiveMessageOnPort(port); got !== undefined; got = receiveMessageOnPort(port))
-      maps.set(got.message.url, new URL(got.message.map, got.message.url))
     const known = maps.get(url)
     if (!(known instanceof URL)) return known
     try {

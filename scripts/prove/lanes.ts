@@ -8,7 +8,6 @@ import { closeSync, mkdtempSync, openSync, rmSync } from 'node:fs'
 import { getPriority, setPriority, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { projectOf, type Sources, type TestFile } from '../rigs/test-files.ts'
-import { environmentOf, fastNode, needsOwnNode } from './fast-node.ts'
 import type { LaneMessage } from './lane-process.ts'
 import { installProgramsFor } from './needed-programs.ts'
 import { OUTPUT_FOLDER } from './results.ts'
@@ -39,12 +38,13 @@ export async function runLanes(files: readonly TestFile[], options: RunOptions):
   installProgramsFor(files, sources)
   const compileCache = mkdtempSync(join(tmpdir(), 'tickmesh-compiled-'))
 
-  async function runVitest(lane: Lane, own: readonly TestFile[], execPath: string, log: number): Promise<void> {
+  async function runLane(lane: Lane): Promise<void> {
+    const own = files.filter((file) => laneOf(file) === lane)
     if (own.length === 0 || signal?.aborted) return
-    const env = { ...environmentOf(execPath), NODE_COMPILE_CACHE: compileCache }
+    const log = openSync(join(OUTPUT_FOLDER, `${lane}.log`), 'w')
+    const env = { ...process.env, NODE_COMPILE_CACHE: compileCache }
     // vitest.config.ts looks for the argument `run`.
     const child = fork(new URL('lane-process.ts', import.meta.url), ['run'], {
-      execPath,
       env,
       stdio: ['ignore', log, log, 'ipc'],
     })
@@ -54,21 +54,6 @@ export async function runLanes(files: readonly TestFile[], options: RunOptions):
     child.on('message', onMessage).send({ paths: own.map(({ path }) => path), mode })
     await Promise.all([once(child, 'exit'), once(child, 'disconnect')])
     signal?.removeEventListener('abort', stop)
-  }
-
-  async function runLane(lane: Lane): Promise<void> {
-    const own = files.filter((file) => laneOf(file) === lane)
-    if (own.length === 0) return
-    // The quick tests always test this machine's Node.
-    const stays = ({ path }: TestFile) => mode === 'test' || needsOwnNode(path, sources)
-    const execPath = own.every(stays) ? process.execPath : await fastNode()
-    const moved = execPath === process.execPath ? [] : own.filter((file) => !stays(file))
-    const staying = own.filter((file) => !moved.includes(file))
-    const log = openSync(join(OUTPUT_FOLDER, `${lane}.log`), 'w')
-    const onOwnNode = runVitest(lane, staying, process.execPath, log)
-    // Tests that only compute need not wait for the last file of the other Node.
-    if (lane !== 'computing') await onOwnNode
-    await Promise.all([onOwnNode, runVitest(lane, moved, execPath, log)])
     closeSync(log)
   }
 

@@ -6,7 +6,6 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
-import { nodeOf } from '../rigs/other-node.ts'
 import { SOURCE_FLAGS, UNBUNDLED_FLAGS } from '../rigs/source-flags.ts'
 
 const LONG = { tags: ['long'] }
@@ -35,9 +34,9 @@ function checkout() {
     write(`${name}/src/index.ts`, '')
   }
   for (const [path, text] of Object.entries(FILES)) write(path, text)
-  async function run(code: string, flags = SOURCE_FLAGS, node = process.execPath): Promise<string> {
+  async function run(code: string, flags = SOURCE_FLAGS): Promise<string> {
     const args = [...flags, '--input-type=module', '--eval', code]
-    return (await promisify(execFile)(node, args, { cwd: join(root, 'server/src') })).stdout.trim()
+    return (await promisify(execFile)(process.execPath, args, { cwd: join(root, 'server/src') })).stdout.trim()
   }
   return { root, write, run, room: join(root, 'server/src/inner/room.ts') }
 }
@@ -56,12 +55,6 @@ it.for([
 ] as const)('a stack trace names the line of the source: %s', LONG, async ([, flags]) => {
   const { run, room } = checkout()
   await expect(run("import { fail } from './index.ts'; fail()", [...flags])).rejects.toThrow(`(${room}:4:`)
-})
-
-// CI runs everything else on Node 20 and 24.
-it('Node 22 compiles a file that is not in the cache yet', { ...LONG, timeout: 120_000 }, async () => {
-  const { run } = checkout()
-  expect(await run("import './program.ts'", UNBUNDLED_FLAGS, await nodeOf('22'))).toBe('The program ran.')
 })
 
 it('no edit leaves a stale build, also if several processes start at once', LONG, async () => {

@@ -157,8 +157,10 @@ it('each write counts once or throws, in any order of spawns, despawns, changes 
   const met = new Set<string>()
   // In the small tables, spawns take the rows of despawned entities.
   await fc.assert(
-    fc.property(scripts, fc.constantFrom(2, 4, 64), fc.boolean(), (...drawn) => play(...drawn, met)),
-    { numRuns: searchRounds(15, 150, 4_000), unbiased: true },
+    fc.property(scripts, fc.constantFrom(2, 4, 64), fc.boolean(), (given, max, development) =>
+      play(given, max, development, met),
+    ),
+    { numRuns: searchRounds(15, 150, 4_000), plugins: [fc.unbiased()] },
   )
   expect(met.size).toBe(9)
 })

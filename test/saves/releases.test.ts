@@ -54,7 +54,7 @@ it('nothing is lost by any sequence of releases and rollbacks', async () => {
     const numRuns = style === 'declared' ? searchRounds(4, 24, 200) : searchRounds(2, 10, 100)
     await fc.assert(
       fc.property(steps, (drawn) => play(style, drawn, (what) => met.push(what))),
-      { numRuns, unbiased: true },
+      { numRuns, plugins: [fc.unbiased()] },
     )
   }
   const isRare = (what: string) => met.filter((one) => one.startsWith(what)).length < searchRounds(1, 1, 5)

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync 
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, describe, expect, it } from 'vitest'
-import { FOR_SERVERS } from '../../scripts/rigs/source-flags.ts'
+import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
 import { PRIVATE_MODE } from '../../scripts/rigs/windows.ts'
 import { restore } from '../../server/src/database/restore.ts'
 import { copyFile } from '../../server/src/database/sqlite-backup-file.ts'
@@ -49,7 +49,7 @@ describe('a restore to SQLite', { tags: ['long'], timeout: 120_000 }, () => {
 
   it('the command refuses files that a server uses, and works when it has stopped', async () => {
     const [where, backup] = [newPath(), newPath()]
-    const program = [...FOR_SERVERS, join(import.meta.dirname, '../../tickmesh/src/cli/main.ts')]
+    const program = [...SOURCE_FLAGS, join(import.meta.dirname, '../../tickmesh/src/cli/main.ts')]
     const { server, visit } = await savingServer(where)
     await visit('ann')
     await expect(restore(await fileWith('other'), where, 'anything')).rejects.toThrow('Stop it first')

@@ -7,7 +7,7 @@ import type * as Uws from 'uWebSockets.js'
 /** Throws unless the module is the native one. */
 export async function loadNativeUws(): Promise<Omit<typeof Uws, 'default'>> {
   const { platform, arch, version } = process
-  const refusal = `uWebSockets.js has no native code for Node ${version} on ${platform} ${arch}. Use Node 20, or measure on ws.`
+  const refusal = `uWebSockets.js has no native code for Node ${version} on ${platform} ${arch}. Run \`npm run bench -- figures --only libraries\`, or measure on ws.`
   const { default: uws } = await import('uWebSockets.js').catch((cause: unknown) => {
     throw new Error(refusal, { cause })
   })

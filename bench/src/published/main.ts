@@ -11,12 +11,12 @@
  */
 import { execFileSync } from 'node:child_process'
 import { ensureServers } from '../../../scripts/install/servers.mjs'
-import { nodeOf } from '../../../scripts/rigs/other-node.ts'
+import { nodeForUws } from '../../../scripts/rigs/node-for-uws.ts'
 import { option, readOptions } from '../options.ts'
 import { machineText } from '../peers/markdown-table.ts'
 import { problemText } from '../problem-text.ts'
 import { finish, heading, progress } from '../report.ts'
-import { commandOf, nodeMajorOf, PART_NAMES, type PartName, roundsOf } from './parts.ts'
+import { commandOf, needsUws, PART_NAMES, type PartName, roundsOf } from './parts.ts'
 import { type PartResult, readResults, saveResults } from './results.ts'
 import { runBench } from './run-bench.ts'
 import { checkMarkers, renderBlocks, writeDocs } from './write-docs.ts'
@@ -55,9 +55,10 @@ export async function run(args: readonly string[]): Promise<void> {
 
 async function measure(name: PartName, isQuick: boolean): Promise<PartResult> {
   const command = commandOf(name, isQuick)
-  const major = nodeMajorOf(name)
-  const node = major === undefined ? process.execPath : await nodeOf(major)
-  const machine = machineText(execFileSync(node, ['--print', 'process.versions.node'], { encoding: 'utf8' }).trim())
+  const node = needsUws(name) ? await nodeForUws() : { path: process.execPath, env: process.env }
+  const machine = machineText(
+    execFileSync(node.path, ['--print', 'process.versions.node'], { encoding: 'utf8' }).trim(),
+  )
   const fromMs = performance.now()
   const outputs: PartResult['outputs'] = []
   while (outputs.length < (isQuick ? 1 : roundsOf(name))) {

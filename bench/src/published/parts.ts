@@ -7,8 +7,6 @@ interface Part {
   readonly quick: string
   /** How often the command runs, if the bench has no rounds of its own. */
   readonly rounds?: number
-  /** The major version of Node that the part needs. The default is the running version. */
-  readonly node?: string
 }
 
 export const STARTERS = ['dots', 'crates', 'land', 'party', 'racers', 'quest', 'strike', 'football'] as const
@@ -52,8 +50,6 @@ const PARTS = {
     command: 'peers --only hand-written-ws,tickmesh-ws,hand-written-uws,tickmesh-uws',
     full: '--rounds 3',
     quick: '--quick --rooms 3 --seconds 1',
-    // The repository's copy of uWebSockets.js has no native code for later versions.
-    node: '20',
   },
   proxy: { command: 'proxy', full: '--rounds 3', quick: '--players 16 --warm-up 1 --seconds 1 --rounds 1' },
   corrections: { command: 'corrections', full: '--seconds 120', quick: '--seconds 2' },
@@ -73,7 +69,6 @@ export function roundsOf(name: PartName): number {
   return rounds
 }
 
-export function nodeMajorOf(name: PartName): string | undefined {
-  const { node }: Part = PARTS[name]
-  return node
+export function needsUws(name: PartName): boolean {
+  return PARTS[name].command.includes('-uws')
 }

@@ -10,11 +10,12 @@ const MAIN = fileURLToPath(new URL('../main.ts', import.meta.url))
 const MAX_SILENCE_MS = 240_000
 
 /** Resolves with the bench's JSON. It ignores the exit code, which is also 1 if only one row is invalid. */
-export async function runBench(command: string, node: string): Promise<object> {
+export async function runBench(command: string, node: { path: string; env: NodeJS.ProcessEnv }): Promise<object> {
   // The process group lets us also end the servers that a crashed bench leaves behind.
-  const child = spawn(node, [...SOURCE_FLAGS, '--expose-gc', MAIN, ...command.split(' '), '--json'], {
+  const child = spawn(node.path, [...SOURCE_FLAGS, '--expose-gc', MAIN, ...command.split(' '), '--json'], {
     stdio: ['ignore', 'pipe', 'inherit'],
     detached: true,
+    env: node.env,
   })
   const killGroup = () => {
     try {

@@ -78,14 +78,14 @@ it('a page goes on at another shard, by WebSocket and WebRTC, when the shard tha
       .sort()
   const other = await start('b', [shard.cluster?.address ?? ''])
   try {
-    await expect.poll(members, { timeout: 20_000 }).toEqual(['a', 'b'])
+    await expect.poll(() => members(), { timeout: 20_000 }).toEqual(['a', 'b'])
     // Shard a cannot remove b without b's vote, and b votes only once it knows that it is a member.
     await expect.poll(() => members(other), { timeout: 20_000 }).toEqual(['a', 'b'])
     await expect.poll(() => other.cluster?.status()?.views.leaseLeftMs, { timeout: 20_000 }).toBeGreaterThan(0)
   } finally {
     await other.close()
   }
-  await expect.poll(members, { timeout: 20_000 }).toEqual(['a'])
+  await expect.poll(() => members(), { timeout: 20_000 }).toEqual(['a'])
 
   const connect = async (origin: string) => {
     const page = new WebSocket(shard?.url ?? '', { origin })

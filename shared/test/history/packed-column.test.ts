@@ -18,7 +18,7 @@ function roundTrip(values: readonly number[]): number {
 
 it('gives back a column whose values grow from 8 to 32 bits', async () => {
   const run = (limit: number) => fc.array(fc.integer({ min: -limit, max: limit - 1 }), { maxLength: 20 })
-  const property = fc.property(run(2 ** 7), run(2 ** 15), run(2 ** 31), (...runs) => void roundTrip(runs.flat()))
+  const property = fc.property(run(2 ** 7), run(2 ** 15), run(2 ** 31), (a, b, c) => void roundTrip([...a, ...b, ...c]))
   await fc.assert(property, { numRuns: searchRounds(100, 300, 10_000) })
 })
 

@@ -1,14 +1,14 @@
 import { once } from 'node:events'
-import { Duplex, PassThrough } from 'node:stream'
+import { duplexPair } from 'node:stream'
 import { expect, it } from 'vitest'
 import { ProcessRpc } from '../../src/processes/process-rpc.ts'
 import { ControlChannel } from '../../src/supervisor/control-channel.ts'
 
 function connect() {
-  const [up, down] = [new PassThrough(), new PassThrough()]
-  const supervisor = new ControlChannel(Duplex.from({ readable: up, writable: down }))
+  const [near, pipe] = duplexPair()
+  const supervisor = new ControlChannel(near)
   new ProcessRpc(supervisor, { double: (value: number) => 2 * value }, String)
-  return { up, supervisor, pipe: Duplex.from({ readable: down, writable: up }) }
+  return { near, supervisor, pipe }
 }
 
 it('calls, answers and orders pass through the pipe', async () => {
@@ -20,11 +20,11 @@ it('calls, answers and orders pass through the pipe', async () => {
 })
 
 it('half a line of a shard that was killed is ignored', async () => {
-  const { up, supervisor } = connect()
+  const { near, supervisor, pipe } = connect()
   const messages: unknown[] = []
   supervisor.on('message', (message) => messages.push(message))
-  up.end('{"t":"one"}\n{"t":"tw')
-  await once(up, 'close')
+  pipe.end('{"t":"one"}\n{"t":"tw')
+  await once(near, 'end')
   await new Promise(setImmediate)
   expect(messages).toEqual([{ t: 'one' }])
 })

@@ -6,7 +6,7 @@
  *   --bots 0                 replaces the `fill` of the starter's bots
  *   --room-data 0            MB that the rules keep for each room. Fewer rooms then fill the memory, with less CPU time
  *   --flags="--spectators"   more flags for the server
- *   --node PATH              by default Node 24, from npm
+ *   --node PATH              by default this Node
  *   --out FOLDER             gets server.log and samples.jsonl as the run goes, and then result.json
  * The exit code is 1 after a kill, a crash or a lost match, or if the emptied server refuses a room.
  */
@@ -15,7 +15,6 @@ import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { freePort, freePortsInARow } from '../../../../scripts/rigs/free-ports.ts'
-import { nodeOf } from '../../../../scripts/rigs/other-node.ts'
 import { IMAGE_NODE_FLAGS } from '../../../../tickmesh/src/commands/deploy/dockerfile.ts'
 import { MAX_SHARDS } from '../../../../tickmesh/src/supervisor/shard-count.ts'
 import { run as runCommand } from '../../../../tickmesh/test/package/commands.ts'
@@ -110,7 +109,7 @@ async function startServer(starter: StarterGame, plan: Plan, port: number, event
   let hasStarted = false
   const container = new ImitatedContainer({
     folder: starter.folder,
-    command: [plan.node ?? (await nodeOf('24')), ...IMAGE_NODE_FLAGS, 'node_modules/.bin/tickmesh', 'start', ...flags],
+    command: [plan.node ?? process.execPath, ...IMAGE_NODE_FLAGS, 'node_modules/.bin/tickmesh', 'start', ...flags],
     variables: { ...(await starter.deployedVariables()), TICKMESH_TRUST_LOOPBACK: 'true' },
     limitBytes: plan.memory * MB,
     onLine(line) {

@@ -9,7 +9,7 @@ class Wait extends Promise<void> {
 
 /** Both `await` and `return` read this property of a subclass at once. */
 const USED_PROPERTY = 'then'
-Object.defineProperty(Wait.prototype, USED_PROPERTY, {
+Reflect.defineProperty(Wait.prototype, USED_PROPERTY, {
   get(this: Wait) {
     this.onUse?.()
     return Promise.prototype.then
