@@ -4,9 +4,18 @@ import { join } from 'tickmesh/client'
 import { serve } from 'tickmesh/server'
 import { afterAll, assert, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
+import { backUp } from '../../server/src/database/back-up.ts'
+import { SqliteBackupFile } from '../../server/src/database/sqlite-backup-file.ts'
 import { type PostgresProcess, startPostgres } from '../stores/postgres-process.ts'
 import { CHESTS, GUESTS, village, villageRules } from './games/village.ts'
-import { readStored, releasesSince, restoreDump, rotatingReleasesSince, temporaryFolder } from './stored-files.ts'
+import {
+  readStored,
+  releasesSince,
+  restoreDump,
+  rotatingReleasesSince,
+  temporaryFolder,
+  unpackStored,
+} from './stored-files.ts'
 
 async function expectVillage(database: string): Promise<void> {
   const server = await serve(village, villageRules, {
@@ -34,6 +43,7 @@ async function expectVillage(database: string): Promise<void> {
   ])
   await expect(enter(GUESTS.cy)).rejects.toMatchObject({ code: 'JOIN_REFUSED' })
   await Promise.all(clients.map((client) => client.leave()))
+  await server.close()
 }
 
 function sqliteFile(release: string, name: string): string {
@@ -50,6 +60,27 @@ for (const { release, options } of rotatingReleasesSince('0.3.0'))
 it.each(releasesSince('0.4.0'))('a world gets back what %s has set aside', (release) =>
   expectVillage(sqliteFile(release, 'village-set-aside.db.gz')),
 )
+
+describe.each(['wasm', 'node'])('a SQLite file of 0.8.0 that a kill has left, with the driver %s', (driver) => {
+  it.each([
+    ['killed', 2],
+    ['hot-journal', 0],
+  ])('is whole, and so is its backup: %s', async (how, trades) => {
+    const file = `${unpackStored('0.8.0', `village-${how}-${driver}`)}/village.db`
+    await backUp(file, `${file}.backup`)
+    for (const path of [file, `${file}.backup`]) {
+      await expectVillage(path)
+      const opened = await SqliteBackupFile.open(path)
+      onTestFinished(() => opened.close())
+      await opened.check()
+      const rows = opened.store.query("SELECT data FROM tickmesh_saved WHERE key IN ('left', 'right')")
+      // The fifth save was confirmed before the kill, and is only in the log.
+      expect(rows.map(({ data }) => data === rows[0]?.data && Number.parseInt(String(data), 10) >= 5)).toEqual(
+        Array(trades).fill(true),
+      )
+    }
+  })
+})
 
 describe.skipIf(findServer('postgres') === undefined)('PostgreSQL', () => {
   let postgres: PostgresProcess

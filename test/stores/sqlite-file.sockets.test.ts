@@ -12,6 +12,7 @@ import { operatorRequests } from '../../server/src/database/admin-requests.ts'
 import { dialStore, openStore } from '../../server/src/database/open-store.ts'
 import { checkPlace } from '../../server/src/doctor/database.ts'
 import { timer } from '../../tickmesh/src/cli/with-database.ts'
+import { folderOfRelease, hasLastRelease, LAST_RELEASE } from '../cluster/last-release/peers.ts'
 import { savingServer } from './saving-server.ts'
 import { askerOf, storeSuite } from './store-suite.ts'
 
@@ -85,6 +86,27 @@ it('of servers that start at once on one file, one gets it', LONG, async () => {
   const refusals = starts.flatMap((start) => (start.status === 'rejected' ? String(start.reason) : []))
   expect(refusals).toEqual(Array(2).fill(expect.stringContaining('Another server uses this file')))
   expect((await checkPlace(file, false, false)).remedy).toContain('Another server')
+})
+
+it.skipIf(!hasLastRelease)(
+  'a server and one of the last release refuse the file that the other has',
+  LONG,
+  async () => {
+    const older = await import(join(folderOfRelease(LAST_RELEASE), 'server/src/database/sqlite-file.ts'))
+    const opening = { where: newFile(), endsRuns: true }
+    const owner = await older.openSqliteFile(opening)
+    await expect(savingServer(opening.where)).rejects.toThrow('Another server uses this file')
+    await owner.close()
+    await savingServer(opening.where)
+    await expect(older.openSqliteFile(opening)).rejects.toThrow('Another server uses this file')
+  },
+)
+
+it('another program cannot open the file of a running server', LONG, async () => {
+  const file = newFile()
+  await savingServer(file)
+  const read = `new (require('node:sqlite').DatabaseSync)(process.argv[1]).exec('SELECT * FROM tickmesh_saved')`
+  await expect(promisify(execFile)(process.execPath, ['--eval', read, file])).rejects.toThrow('database is locked')
 })
 
 it('a server that cannot start gives its file up, and leaves a foreign file as it is', LONG, async () => {

@@ -33,9 +33,14 @@ describe('the store in memory', () => {
 })
 
 describe('SQLite', () => {
-  const sqlite = open(':memory:')
   const statements = new Set<string>()
-  const store = new SqliteStore({ ...sqlite, prepare: (sql) => statements.add(sql) && sqlite.prepare(sql) }, host)
+  function openRecorded() {
+    const sqlite = open(':memory:')
+    const prepare = sqlite.prepare.bind(sqlite)
+    sqlite.prepare = (sql) => statements.add(sql) && prepare(sql)
+    return sqlite
+  }
+  const store = new SqliteStore(openRecorded(), host)
   storeSuite(() => store)
   undoSuite(() => store)
   operatorSuite(() => store)
@@ -43,11 +48,8 @@ describe('SQLite', () => {
   piecesSuite(() => store)
   outboxSuite(() => store)
   guestSuite(async () => {
-    const own = open(':memory:')
-    const empty = new SqliteStore(
-      { ...own, prepare: (sql) => statements.add(sql) && own.prepare(sql) },
-      { ...host, nowMs: Date.now },
-    )
+    const own = openRecorded()
+    const empty = new SqliteStore(own, { ...host, nowMs: Date.now })
     onTestFinished(() => empty.close())
     return { store: empty, sql: (text) => own.exec(text) }
   })

@@ -89,12 +89,10 @@ function startThread(workerData: Opening): Worker {
   const here = fileURLToPath(import.meta.url)
   const program = join(dirname(here), `database-thread${extname(here)}`)
   if (!existsSync(program)) throw new Error("It needs Tickmesh's own files. Mark tickmesh as external in your bundler.")
-  // Some versions of Node warn that their SQLite is experimental.
-  const execArgv = ['--no-warnings']
-  const options = { workerData, execArgv, resourceLimits: { maxYoungGenerationSizeMb: 6 } }
+  const options = { workerData, execArgv: [], resourceLimits: { maxYoungGenerationSizeMb: 6 } }
   if (extname(here) !== '.ts') return new Worker(program, options)
   // In Tickmesh's repository, the program is TypeScript, and a thread inherits no loader.
   const load = (path: string) => `import(${JSON.stringify(pathToFileURL(path))})`
   const script = `${load(join(here, '../../../../scripts/load-sources.mjs'))}.then(() => ${load(program)})`
-  return new Worker(script, { ...options, eval: true, execArgv: [...execArgv, '--conditions=source'] })
+  return new Worker(script, { ...options, eval: true, execArgv: ['--conditions=source'] })
 }

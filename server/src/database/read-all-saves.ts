@@ -57,5 +57,5 @@ export function withPieces(store: Pick<SqliteStore, 'query'>, row: StoredRow): S
 }
 
 function remove(path: string): void {
-  for (const part of ['', '-wal', '.lock']) rmSync(path + part, { recursive: true, force: true })
+  for (const part of ['', '-wal']) rmSync(path + part, { force: true })
 }

@@ -60,7 +60,6 @@ async function replaceFile(path: string, copy: SqliteBackupFile): Promise<void> 
   const { uid, gid } = statSync(path)
   if (process.getuid?.() === 0) chownSync(next, uid, gid)
   // The old log would damage the new file, so it must go. Its saves first move into the old file, in case of a kill.
-  rmSync(`${path}.lock`, { recursive: true, force: true })
   await runAlone(path, 'PRAGMA wal_checkpoint(TRUNCATE)').catch((error: unknown) => {
     if (!/malformed|not a database/.test(String(error))) throw error
   })

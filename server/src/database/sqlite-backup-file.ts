@@ -13,9 +13,10 @@ import {
 } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import type { DatabaseSync } from 'node:sqlite'
 import { columnsOf, type Table, type Tables } from './copy-tables.ts'
 import { OUTBOX } from './outbox-table.ts'
-import { loadSqlite, type Sqlite } from './sqlite-driver.ts'
+import { loadSqlite } from './sqlite-driver.ts'
 import { SqliteStore } from './sqlite-store.ts'
 import type { Row, Value } from './transaction.ts'
 
@@ -31,10 +32,10 @@ export class SqliteBackupFile implements Tables {
   readonly store: SqliteStore
   /** In the order of their creation, which the foreign keys allow. */
   readonly tables: readonly Table[]
-  readonly #sqlite: Sqlite
+  readonly #sqlite: DatabaseSync
   #isOpen = true
 
-  private constructor(path: string, sqlite: Sqlite) {
+  private constructor(path: string, sqlite: DatabaseSync) {
     this.path = path
     this.#sqlite = sqlite
     this.store = new SqliteStore(sqlite, { nowMs: Date.now, drawId: randomUUID })
@@ -67,19 +68,16 @@ export class SqliteBackupFile implements Tables {
   *batches(table: Table): Generator<readonly Row[]> {
     const sql = `SELECT rowid AS rowid, ${columnsOf(table)} FROM main."${table.name}" WHERE rowid > ? ORDER BY rowid LIMIT 1`
     const statement = this.#sqlite.prepare(sql)
-    try {
-      let [row] = statement.all([Number.MIN_SAFE_INTEGER])
-      while (row !== undefined) {
-        const rows: Row[] = []
-        for (let size = 0; row !== undefined && size < BATCH_CHARACTERS && rows.length < BATCH_ROWS;) {
-          rows.push(row)
-          size += Object.values(row).join().length
-          row = statement.all([Number(row.rowid)])[0]
-        }
-        yield rows
+    const after = (rowid: number) => statement.get(rowid) as Row | undefined
+    let row = after(Number.MIN_SAFE_INTEGER)
+    while (row !== undefined) {
+      const rows: Row[] = []
+      for (let size = 0; row !== undefined && size < BATCH_CHARACTERS && rows.length < BATCH_ROWS;) {
+        rows.push(row)
+        size += Object.values(row).join().length
+        row = after(Number(row.rowid))
       }
-    } finally {
-      statement.free()
+      yield rows
     }
   }
 
@@ -88,13 +86,9 @@ export class SqliteBackupFile implements Tables {
     const statement = this.#sqlite.prepare(
       `INSERT INTO "${name}" (${columnsOf(table)}) VALUES (${columns.map(() => '?')})`,
     )
-    try {
-      this.#sqlite.exec('BEGIN')
-      for (const row of rows) statement.all(columns.map((column) => row[column] as Value))
-      this.#sqlite.exec('COMMIT')
-    } finally {
-      statement.free()
-    }
+    this.#sqlite.exec('BEGIN')
+    for (const row of rows) statement.run(...columns.map((column) => row[column] as Value))
+    this.#sqlite.exec('COMMIT')
   }
 
   close(): void {
@@ -103,13 +97,11 @@ export class SqliteBackupFile implements Tables {
   }
 }
 
-async function openFile(path: string): Promise<Sqlite> {
-  // Some versions of Node warn that their SQLite is experimental.
-  process.removeAllListeners('warning')
+async function openFile(path: string): Promise<DatabaseSync> {
   return (await loadSqlite())(path)
 }
 
-/** The build for WebAssembly reads a file with a write-ahead log only under an exclusive lock. */
+/** Under an exclusive lock, SQLite creates no `-shm` file beside the database. */
 export async function runAlone(path: string, sql: string): Promise<void> {
   const sqlite = await openFile(path)
   try {
@@ -119,9 +111,9 @@ export async function runAlone(path: string, sql: string): Promise<void> {
   }
 }
 
-/** After a crash, the newest saves are only in the write-ahead log, so this copies that, too. */
+/** After a crash, the file is whole only with its write-ahead log or rollback journal, so this copies those, too. */
 export async function copyFile(from: string, to: string): Promise<void> {
-  for (const part of existsSync(`${from}-wal`) ? ['', '-wal'] : [''])
+  for (const part of ['', ...['-wal', '-journal'].filter((log) => existsSync(from + log))])
     await writeFile(to + part, createReadStream(from + part), { mode: 0o600, flush: true })
 }
 

@@ -1,6 +1,6 @@
 /** Owns an SQLite file, and answers the requests of this process and of others. */
 import { randomUUID } from 'node:crypto'
-import { existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs'
 import { type FileHandle, open, rename, rm, writeFile } from 'node:fs/promises'
 import type { Socket } from 'node:net'
 import { dirname } from 'node:path'
@@ -29,8 +29,6 @@ export async function openSqliteFile({ where, endsRuns, finishesWipe }: Opening,
   let file: SqliteFile | undefined
   const release = await ownFile(path, (socket) => file?.accept(socket))
   try {
-    // The build for WebAssembly locks with this folder, and a killed process leaves it behind.
-    rmSync(`${path}.lock`, { recursive: true, force: true })
     const store = new SqliteStore(openSqlite(path), { nowMs: Date.now, drawId: randomUUID })
     if (endsRuns) store.query('DELETE FROM tickmesh_runs')
     file = new SqliteFile(path, store, { release, warn, finishesWipe })

@@ -1,9 +1,9 @@
 /** Runs the operations on SQLite, synchronously. A server has this in a thread of its own. */
+import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import type { Answer, Given, Operation, Store } from '../store/store-api.ts'
 import { SQLITE_GUEST_TRIGGERS } from './guest-triggers.ts'
 import { CREATE_OUTBOX, OUTBOX } from './outbox-table.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
-import type { Sqlite, SqliteStatement } from './sqlite-driver.ts'
 import { ADDITIONS, CREATE_META, checkFormat, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './table-schema.ts'
 import { failure } from './thread-messages.ts'
 import { type Found, PARAMETER, type Row, type Statements, type Value, valuesOf } from './transaction.ts'
@@ -31,16 +31,16 @@ function translated(sql: string): string {
 }
 
 export class SqliteStore implements Store {
-  readonly #sqlite: Sqlite
+  readonly #sqlite: DatabaseSync
   readonly #host: SqliteHost
-  readonly #prepared = new Map<string, { readonly statement: SqliteStatement; readonly names: readonly string[] }>()
+  readonly #prepared = new Map<string, { readonly statement: StatementSync; readonly names: readonly string[] }>()
 
   /** Creates or migrates the tables. If that throws, `sqlite` is closed. */
-  constructor(sqlite: Sqlite, host: SqliteHost) {
+  constructor(sqlite: DatabaseSync, host: SqliteHost) {
     this.#sqlite = sqlite
     this.#host = host
     try {
-      // The build for WebAssembly survives a kill only with a write-ahead log, and has that only with an exclusive lock.
+      // The exclusive lock keeps other programs out, because wipes and backups use the file's bytes directly.
       sqlite.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA journal_size_limit = 16777216')
       sqlite.exec('PRAGMA foreign_keys = ON; PRAGMA temp_store = MEMORY; PRAGMA cache_size = -16384')
       sqlite.exec('PRAGMA secure_delete = ON')
@@ -94,16 +94,10 @@ export class SqliteStore implements Store {
 
   /** Runs one statement, with `?` for each value. */
   query(sql: string, values: readonly Value[] = []): Row[] {
-    const statement = this.#sqlite.prepare(sql)
-    try {
-      return statement.all(values)
-    } finally {
-      statement.free()
-    }
+    return this.#sqlite.prepare(sql).all(...values) as Row[]
   }
 
   close(): void {
-    this.#freeStatements()
     this.#sqlite.close()
   }
 
@@ -114,8 +108,6 @@ export class SqliteStore implements Store {
       this.#sqlite.exec('COMMIT')
       return result
     } catch (error) {
-      // In the build for WebAssembly, a statement that has failed fails again.
-      this.#freeStatements()
       // After some errors, SQLite has rolled back by itself. The savepoint then begins a transaction to roll back.
       this.#sqlite.exec('SAVEPOINT failed; ROLLBACK')
       throw error
@@ -130,7 +122,7 @@ export class SqliteStore implements Store {
     for (const step of steps) {
       if (typeof step !== 'string' && step.needs !== undefined && !found[step.needs]?.length) continue
       const { statement, names } = this.#prepare(typeof step === 'string' ? step : step.sql)
-      const rows = statement.all(names.map(read))
+      const rows = statement.all(...names.map(read)) as Row[]
       if (typeof step === 'string') continue
       found[step.as] = rows
       if (step.endsIf === (rows.length > 0 ? 'some' : 'none')) break
@@ -145,10 +137,5 @@ export class SqliteStore implements Store {
     }
     this.#prepared.set(sql, prepared)
     return prepared
-  }
-
-  #freeStatements(): void {
-    for (const { statement } of this.#prepared.values()) statement.free()
-    this.#prepared.clear()
   }
 }
