@@ -8,7 +8,6 @@ import { VERSION, withJournalDirKept } from '@tickmesh/server/internal'
 import { BUILT_GAME, BUILT_PAGE, BUILT_SERVER, CODE_HASH, COPY_OF } from './build-output-paths.ts'
 import { loadBuiltEnv } from './env-files.ts'
 import { type GameModule, liveGameModule } from './game-module.ts'
-import { limitWasmCompiler } from './limit-wasm-compiler.ts'
 import { ownClient, serverDirOf } from './own-client.ts'
 import { ProjectError } from './project-error.ts'
 import { checkPublicFiles } from './public-folder-guard.ts'
@@ -71,7 +70,6 @@ export function loadToServe(build?: BuiltFolders): Promise<GameModule> {
   // Node would read the source map of each package at once, and Rapier's has megabytes.
   const nodeFlags = `${process.execArgv} ${process.env.NODE_OPTIONS}`
   nodeModule.setSourceMapsSupport?.(true, { nodeModules: nodeFlags.includes('--enable-source-maps') })
-  limitWasmCompiler()
   return loadBuiltGame(build)
 }
 
