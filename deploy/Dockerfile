@@ -1,6 +1,6 @@
 # A shard that runs the arena. Build it in the repository's root: docker build -f deploy/Dockerfile -t tickmesh-shard .
 # For a game of your own, take the one of docs/guide/deploying.md.
-FROM node:24-trixie-slim AS build
+FROM node:26-trixie-slim AS build
 WORKDIR /build
 COPY . .
 RUN npm ci
@@ -8,12 +8,12 @@ RUN npm ci
 RUN node --conditions=source --import tsx examples/arena/src/build.ts
 
 # The packages that `tickmesh` needs to run, in the versions of the lock file.
-FROM node:24-trixie-slim AS packages
+FROM node:26-trixie-slim AS packages
 WORKDIR /packages
 COPY .npmrc package.json package-lock.json ./
 RUN npm ci --omit=dev --workspaces=false --ignore-scripts
 
-FROM node:24-trixie-slim
+FROM node:26-trixie-slim
 WORKDIR /opt/tickmesh
 COPY --from=packages /packages ./
 COPY --from=build /build/lib lib

@@ -56,7 +56,7 @@ function collect(): void {
   // Node warns that the function is experimental, which an operator can do nothing about.
   process.emitWarning = () => {}
   try {
-    vm.measureMemory?.({ execution: 'eager' }).catch(() => {})
+    vm.measureMemory({ execution: 'eager' }).catch(() => {})
   } finally {
     process.emitWarning = emitWarning
   }

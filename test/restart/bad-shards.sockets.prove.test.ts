@@ -10,8 +10,6 @@ import { startPostgres } from '../stores/postgres-process.ts'
 import { game } from './bad-shard-process.ts'
 
 const soon = (read) => expect.poll(read, { timeout: 60_000, interval: 100 })
-/** Before Node 24, only the tracing after a crash follows an effect past an `await`. */
-const ASYNC_CRASHES = Number.parseInt(process.versions.node, 10) >= 24 ? 1 : 2
 const KEYS = [Buffer.alloc(32, 7).toString('base64')]
 
 function supervisor(options = {}) {
@@ -90,31 +88,31 @@ it('a loop in one room pauses the other only for a failover, and no second shard
 }, 90_000)
 
 it.each([
-  { place: 'an effect', fault: 'exits', crashes: 1 },
-  { place: 'an async effect', fault: 'hangs', crashes: ASYNC_CRASHES },
+  { place: 'an effect', fault: 'exits' },
+  { place: 'an async effect', fault: 'hangs' },
 ])(
-  '$place that $fault is parked after crash $crashes, and its match continues',
-  async ({ place, fault, crashes }) => {
+  '$place that $fault is parked after one crash, and its match continues',
+  async ({ place, fault }) => {
     const { good, bad, text, faults } = await cluster(place, fault)
     bad.request('sabotage', {}).catch(() => {})
     await soon(text).toMatch(/effect-parked .*crashed the server/)
     await Promise.all([ping(good), ping(bad)])
-    expect([faults(), text().includes('disposed')]).toEqual([crashes, false])
+    expect([faults(), text().includes('disposed')]).toEqual([1, false])
   },
   90_000,
 )
 
 it.each([
-  { place: 'an effect', fault: 'exits', crashes: 1 },
-  { place: 'the outbox', fault: 'hangs', crashes: ASYNC_CRASHES },
+  { place: 'an effect', fault: 'exits' },
+  { place: 'the outbox', fault: 'hangs' },
 ])(
-  'with a database, $place that $fault parks the effect after crash $crashes',
-  async ({ place, fault, crashes }) => {
+  'with a database, $place that $fault parks the effect after one crash',
+  async ({ place, fault }) => {
     const { good, bad, text, faults } = await cluster(place, fault, { database: await startDatabase() })
     bad.request('sabotage', {}).catch(() => {})
     await soon(text).toMatch(/effect-parked .*crashed/)
     await Promise.all([ping(good), place === 'the outbox' || ping(bad)])
-    expect([faults(), text().includes('effects-given-up')]).toEqual([crashes, false])
+    expect([faults(), text().includes('effects-given-up')]).toEqual([1, false])
   },
   120_000,
 )

@@ -13,16 +13,10 @@ const MB = 1024 ** 2
 const DAY_MS = 86_400_000
 /** The last day with security fixes for each version of Node, by https://github.com/nodejs/Release. */
 const NODE_ENDS: Readonly<Record<number, string>> = {
-  20: '2026-04-30',
-  21: '2024-06-01',
-  22: '2027-04-30',
-  23: '2025-06-01',
-  24: '2028-04-30',
-  25: '2026-06-01',
   26: '2029-04-30',
   27: '2030-04-30',
 }
-const OLDEST_NODE = [20, 19] as const
+const OLDEST_NODE = 26
 const NODE_REMEDY = 'Install a Node with long-term support, from https://nodejs.org.'
 
 export async function* checkMachine(options: ServeOptions, isRunning: boolean): Findings {
@@ -42,10 +36,9 @@ export async function* checkMachine(options: ServeOptions, isRunning: boolean): 
 }
 
 export function checkNode(version: string, nowMs: number): Finding {
-  const [major = 0, minor = 0] = version.replace(/^v/, '').split('.').map(Number)
-  const [oldestMajor, oldestMinor] = OLDEST_NODE
-  if (major < oldestMajor || (major === oldestMajor && minor < oldestMinor)) {
-    const message = `This is Node ${version}, but Tickmesh needs ${oldestMajor}.${oldestMinor} or newer.`
+  const major = Number.parseInt(version.slice(1), 10)
+  if (major < OLDEST_NODE) {
+    const message = `This is Node ${version}, but Tickmesh needs ${OLDEST_NODE} or newer.`
     return problem('NODE_TOO_OLD', message, 'The server may not start, or fail during a match.', NODE_REMEDY)
   }
   const end = NODE_ENDS[major]

@@ -11,15 +11,15 @@ const CHECK_AFTER_MS = 1_000
 const BRIEF = { depth: 0, customInspect: false, colors: false, maxStringLength: 0 }
 
 /**
- * Before Node 24, an enabled storage makes each timer and each read from a socket slower. So it is disabled soon after
- * the rules were called, unless one of their functions is still waiting.
+ * Promise hooks make every promise of the process slower. So they are stopped soon after the rules were called, unless
+ * one of their functions is still waiting.
  */
 export class NodeCaller implements Caller {
   readonly #storage = new AsyncLocalStorage<CallContext | undefined>()
   /** The calls since the last check that run or have waited. Each keeps its player in memory. */
   #called: CallContext[] = []
   /** True once a check has found a waiting function. Tracking one that never ends would keep its room in memory. */
-  #staysEnabled = false
+  #keepsHooks = false
   readonly #later: (run: () => void) => void
   readonly #watchers = new WeakMap<object, () => void>()
   /** The watchers of the promises that were settled in this microtask. */
@@ -38,7 +38,7 @@ export class NodeCaller implements Caller {
     this.#storage.enterWith(context)
     // An outer call is set again when its inner one ends.
     while (this.#called.at(-1)?.isWaiting === false) this.#called.pop()
-    if (context === undefined || this.#staysEnabled) return
+    if (context === undefined || this.#keepsHooks) return
     if (this.#stopHooks === undefined) this.#later(() => this.#check())
     this.#stopHooks ??= this.#startHooks()
     this.#called.push(context)
@@ -77,16 +77,15 @@ export class NodeCaller implements Caller {
   }
 
   #check(): void {
-    this.#staysEnabled = this.#called.some(({ isWaiting }) => isWaiting)
+    this.#keepsHooks = this.#called.some(({ isWaiting }) => isWaiting)
     this.#called = []
-    if (this.#staysEnabled) return
-    this.#storage.disable()
+    if (this.#keepsHooks) return
     this.#stopHooks?.()
     this.#stopHooks = undefined
   }
 }
 
-/** All servers of the process share this caller: in Node 20, each further storage makes every promise slower. */
+/** All servers of the process share this caller: each further set of hooks makes every promise slower. */
 export const caller: Caller | undefined = new NodeCaller((run) => setTimeout(run, CHECK_AFTER_MS).unref())
 
 executingRoomTracker.ofAsyncHook = () => {

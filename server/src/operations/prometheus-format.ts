@@ -1,4 +1,4 @@
-/** Writes figures in Prometheus's text format. Its client library needs Node 22, and would only join these lines. */
+/** Writes figures in Prometheus's text format. Its client library would only join these lines. */
 import type { LogHistogram } from '../tick/log-histogram.ts'
 
 /**

@@ -87,9 +87,9 @@ export function memoryLimitsReader(read = readText): () => MemoryLimits {
     const inherited = inherits ? inheritedBytes() : 0
     if (own && isTighter(inherited)) limits.push(...limitOfGroup(read, own, 'a parent cgroup', inherited))
     // Node reports the lower of a group's hard and soft limit, or a limit that has no files here.
-    const reported = process.constrainedMemory?.() ?? 0
+    const reported = process.constrainedMemory()
     if (isTighter(reported) && groups.every((group) => setting(group, 'soft') !== reported))
-      limits.push(reportedLimit('the container', reported, () => process.availableMemory?.() ?? freemem()))
+      limits.push(reportedLimit('the container', reported, () => process.availableMemory()))
     const [smallest = reportedLimit('the machine', totalmem(), freemem), ...others] = limits.sort(
       (a, b) => a.limitBytes - b.limitBytes,
     )

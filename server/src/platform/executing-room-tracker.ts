@@ -1,9 +1,5 @@
 /** Knows which match's or effect's code runs now, so that a hang or a crash of the process can be blamed on it. */
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { otherRuntime } from './detect-js-runtime.ts'
-
-/** From Node 24 on, an async context costs other promises nothing. */
-const HAS_CHEAP_CONTEXTS = Number.parseInt(process.versions.node, 10) >= 24 && otherRuntime() === undefined
 
 class ExecutingRoomTracker {
   /** Returns the room of a hook that continues after an `await`, if that is known without tracing. */
@@ -16,7 +12,9 @@ class ExecutingRoomTracker {
   #isTracing = false
 
   get id(): string | undefined {
-    return this.#stack[this.#depth] ?? this.#storage.getStore() ?? this.#effect.getStore()?.()
+    // Timers and sockets keep their context after tracing has ended.
+    const traced = this.#isTracing ? this.#storage.getStore() : undefined
+    return this.#stack[this.#depth] ?? traced ?? this.#effect.getStore()?.()
   }
 
   /** Call this with a room before its code, and without one after it. */
@@ -31,10 +29,10 @@ class ExecutingRoomTracker {
    * has finished, because a connection that it has opened keeps its context.
    */
   follow<Result>(idWhileRunning: () => string | undefined, call: () => Result): Result {
-    return HAS_CHEAP_CONTEXTS ? this.#effect.run(idWhileRunning, call) : call()
+    return this.#effect.run(idWhileRunning, call)
   }
 
-  /** Tracing follows a room into its promises and callbacks. It slows all of them down, so it is usually off. */
+  /** Tracing follows a room into its promises and callbacks. That allocates in each call of a room's code, so it is usually off. */
   trace(isOn: boolean): void {
     this.#isTracing = isOn
     if (!isOn) this.#storage.disable()

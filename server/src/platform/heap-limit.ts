@@ -18,7 +18,7 @@ const SEMI_SPACES = 3
 export function oldGenerationBytes(
   heapBytes = getHeapStatistics().heap_size_limit,
   flags = `${process.env.NODE_OPTIONS ?? ''} ${process.execArgv.join(' ')}`,
-  memoryBytes = Math.min(totalmem(), process.constrainedMemory?.() || totalmem()),
+  memoryBytes = Math.min(totalmem(), process.constrainedMemory() || totalmem()),
 ): number {
   const flag = (name: string): number =>
     Number([...flags.replaceAll('_', '-').matchAll(new RegExp(`--${name}[= ]([\\d.]+)`, 'g'))].at(-1)?.[1] ?? 0)

@@ -7,7 +7,7 @@ import { listenWs } from './ws-listener.ts'
 
 /** The releases are those of https://github.com/uNetworking/uWebSockets.js. Other releases support other versions of Node. */
 const INSTALL_IT =
-  'To install it with npm, for Node 22, 24 or 26 on Linux with glibc 2.38 or newer, macOS or Windows: npm install --allow-git=all uNetworking/uWebSockets.js#v20.67.0'
+  'To install it with npm, for Node 26 on Linux with glibc 2.38 or newer, macOS or Windows: npm install --allow-git=all uNetworking/uWebSockets.js#v20.67.0'
 
 /** If uWebSockets.js cannot be used, `ws` listens instead, and the log says why. Throws PORT_IN_USE. */
 export async function listenOn(

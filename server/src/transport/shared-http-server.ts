@@ -14,14 +14,14 @@ export interface AttachedGame {
   onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void
 }
 
-/** Node 22.21 and 24.9 have added this function. */
-type NewerServer = Server & { shouldUpgradeCallback?: (request: IncomingMessage) => boolean }
+/** `@types/node` has this function only as an option. */
+type UpgradingServer = Server & { shouldUpgradeCallback: (request: IncomingMessage) => boolean }
 
 const shared = new WeakMap<Server, SharedHttpServer>()
 
 /** Returns a function that gives the game's paths back to the app. Throws BAD_ARGUMENT if another game has them. */
 export function attachGame(http: Server, game: AttachedGame): () => void {
-  const server = shared.get(http) ?? new SharedHttpServer(http)
+  const server = shared.get(http) ?? new SharedHttpServer(http as UpgradingServer)
   shared.set(http, server)
   server.add(game)
   return () => server.remove(game)
@@ -33,14 +33,13 @@ class SharedHttpServer {
   #isChangingListeners = false
 
   /** The changes to `http` stay, because other code may have wrapped them since. Without games they do nothing. */
-  constructor(http: NewerServer) {
+  constructor(http: UpgradingServer) {
     this.#http = http
     const emit: (event: string, ...given: unknown[]) => boolean = http.emit.bind(http)
     http.emit = (event: string, ...given: unknown[]) => this.#takes(event, given) || emit(event, ...given)
-    const shouldUpgrade = http.shouldUpgradeCallback?.bind(http)
-    if (shouldUpgrade !== undefined)
-      http.shouldUpgradeCallback = (request) =>
-        this.#gameFor('upgrade', request) !== undefined || (!this.#standsIn && shouldUpgrade(request))
+    const shouldUpgrade = http.shouldUpgradeCallback.bind(http)
+    http.shouldUpgradeCallback = (request) =>
+      this.#gameFor('upgrade', request) !== undefined || (!this.#standsIn && shouldUpgrade(request))
     http.on('newListener', (event) => {
       if (event === 'upgrade') this.#standIn(false)
     })
@@ -118,7 +117,8 @@ class SharedHttpServer {
 
 /**
  * An app without WebSockets expects requests with `Upgrade` as plain ones. Java's HTTP client and `curl --http2` send
- * them. So the server reads the request again, without the `Connection` header that asks for the upgrade.
+ * them. If one arrives as a handshake anyway, as from Fastify's second server, the server reads it again, without the
+ * `Connection` header that asks for the upgrade.
  */
 function readAsPlainRequest(http: Server, request: IncomingMessage, socket: Duplex, head: Buffer): void {
   const { method, url, httpVersion, rawHeaders } = request

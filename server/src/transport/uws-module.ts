@@ -111,7 +111,7 @@ const HEADER_VARIABLE = 'UWS_HTTP_MAX_HEADERS_SIZE'
 async function loadUws(): Promise<unknown> {
   process.env[HEADER_VARIABLE] ??= String(MAX_HEADER_BYTES)
   try {
-    // With `import`, release 20.71 fails, and a missing binary crashes Node 20. Bundlers do not follow this `require`.
+    // With `import`, release 20.71 fails. Bundlers do not follow this `require`.
     return process.getBuiltinModule('node:module').createRequire(import.meta.url)('uWebSockets.js')
   } catch (error) {
     // In a bundle, `import.meta.url` may be missing or name another folder, so only `import` finds the package.

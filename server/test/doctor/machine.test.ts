@@ -16,11 +16,8 @@ function filesOf(texts: Readonly<Record<string, string>>) {
 }
 
 test.each([
-  ['v18.20.8', 'problem'],
-  ['v20.18.0', 'problem'],
-  ['v20.20.2', 'warning'],
-  ['v22.22.0', 'ok'],
-  ['v25.1.0', 'warning'],
+  ['v20.20.2', 'problem'],
+  ['v25.1.0', 'problem'],
   ['v26.3.0', 'ok'],
   ['v30.0.0', 'ok'],
 ])('Node %s is a %s at the end of 2026', (version, level) => {
@@ -28,8 +25,8 @@ test.each([
 })
 
 test('a version of Node is good until the end of its last day', () => {
-  expect(checkNode('v22.0.0', Date.UTC(2027, 3, 30, 12)).level).toBe('ok')
-  expect(checkNode('v22.0.0', Date.UTC(2027, 4, 1, 1)).level).toBe('warning')
+  expect(checkNode('v26.0.0', Date.UTC(2029, 3, 30, 12)).level).toBe('ok')
+  expect(checkNode('v26.0.0', Date.UTC(2029, 4, 1, 1)).level).toBe('warning')
 })
 
 test('finds the CPU limit of a container, which sees only its own group', () => {

@@ -1,4 +1,4 @@
-import { AsyncLocalStorage } from 'node:async_hooks'
+import v8 from 'node:v8'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { NodeCaller } from '../../src/host/caller-node.ts'
 import type { CallContext } from '../../src/room/api/departed-player-guard.ts'
@@ -11,14 +11,15 @@ afterEach(() => {
   vi.restoreAllMocks()
 })
 
-it('the storage is disabled after functions that do not wait, and a later one that waits still knows its call', async () => {
-  const disable = vi.spyOn(AsyncLocalStorage.prototype, 'disable')
+it('the promise hooks are stopped after functions that do not wait, and a later one that waits still knows its call', async () => {
+  const stop = vi.fn()
+  const start = vi.spyOn(v8.promiseHooks, 'createHook').mockReturnValue(stop)
   const caller = new NodeCaller((run) => setTimeout(run, 1_000))
   const [ann, bob] = [newCall(), newCall()]
   caller.context = ann
   caller.context = undefined
   vi.advanceTimersByTime(5_000)
-  expect(disable).toHaveBeenCalledOnce()
+  expect(stop).toHaveBeenCalledOnce()
   expect(vi.getTimerCount()).toBe(0)
 
   let answer = (): void => {}
@@ -35,9 +36,7 @@ it('the storage is disabled after functions that do not wait, and a later one th
   }
   answer()
   expect(await seen).toBe(bob)
-  expect(disable).toHaveBeenCalledOnce()
-  // The next test file of this process must not find the storage enabled.
-  ;(disable.mock.contexts[0] as AsyncLocalStorage<CallContext>).disable()
+  expect([start.mock.calls.length, stop.mock.calls.length]).toEqual([2, 1])
 })
 
 it("reads a promise's state at once, whatever its value says", () => {

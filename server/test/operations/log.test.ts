@@ -171,7 +171,6 @@ describe('the default log', () => {
     const [, , ...trace] = stripVTControlCharacters(prettyLine({ ...line, stack }, new Date(0))).split(/(\n)/)
     expect(trace.join('')).toMatch(/^Error: [ \w]*\n\tat game\.ts:1$/)
     const lines: LogLine[] = []
-    // Node 20 counts a bell right after a colour code as part of that code, and Node 24 does not.
     scrubbed((seen) => lines.push(seen))({ ...line, message: 'red \u001b[31mtext \u001b[0m!\u0007', stack })
     expect(lines[0]?.message).toBe('red text ! ')
     expect(lines[0]?.stack).toMatch(/^Error: [ \w]*\n\tat game\.ts:1$/)

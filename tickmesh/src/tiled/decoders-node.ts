@@ -1,4 +1,4 @@
-import zlib from 'node:zlib'
+import { zstdDecompressSync } from 'node:zlib'
 import { XmlElement as ParsedElement, parseXml, XmlText } from '@rgrove/parse-xml'
 import type { Decoders, XmlElement } from './decoders.ts'
 
@@ -11,13 +11,8 @@ function elementOf({ name, attributes, children }: ParsedElement): XmlElement {
   }
 }
 
-/** Node has Zstandard since version 22.15. */
-const { zstdDecompressSync } = zlib as {
-  zstdDecompressSync?: (packed: Uint8Array, options: { maxOutputLength: number }) => Uint8Array
-}
-
 export const decoders: Decoders = {
   // The parser throws if there is no root element.
   parseXml: (text) => elementOf(parseXml(text).root as ParsedElement),
-  unzstd: zstdDecompressSync && ((packed, maxBytes) => zstdDecompressSync(packed, { maxOutputLength: maxBytes || 1 })),
+  unzstd: (packed, maxBytes) => zstdDecompressSync(packed, { maxOutputLength: maxBytes || 1 }),
 }

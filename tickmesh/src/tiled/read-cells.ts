@@ -125,7 +125,7 @@ const damaged = (place: string, why: string) =>
 
 function fromZstd(packed: Uint8Array, count: number, place: string): Uint8Array {
   if (decoders.unzstd === undefined)
-    throw mapError(`The compression "zstd" of ${place} can be read only in Node 22.15 or newer.`, OTHER_FORMAT)
+    throw mapError(`The compression "zstd" of ${place} cannot be read in a browser.`, OTHER_FORMAT)
   try {
     return decoders.unzstd(packed, 4 * count)
   } catch (error) {

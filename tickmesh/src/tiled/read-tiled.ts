@@ -35,7 +35,7 @@ interface Reading {
  *     const read = (path: string) => readFileSync(new URL(path, folder))
  *     const map = readTiled(read('cave.tmj'), { files: read })
  *
- * Layers may be CSV, or base64 with zlib, gzip or no compression. Zstandard needs Node 22.15. A map may have up to
+ * Layers may be CSV, or base64 with zlib, gzip or no compression. Browsers cannot read Zstandard. A map may have up to
  * 16,777,216 cells across all layers. Bytes may be UTF-8 or UTF-16.
  */
 export function readTiled(file: unknown, options: TiledOptions = {}): TiledMap {

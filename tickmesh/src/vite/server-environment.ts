@@ -50,7 +50,7 @@ function serverBuild(config: vite.UserConfig, command: 'build' | 'serve'): Build
     copyPublicDir: false,
     sourcemap: true,
     minify: false,
-    target: 'node20.19',
+    target: 'node26',
     ...(command === 'serve'
       ? {}
       : {

@@ -26,7 +26,7 @@ it('deterministic-math survives tree shaking, and reports a minifier that replac
 it('a bundler for Node needs none of the optional packages, and webpack is told to leave them alone', async () => {
   const alias = { 'node-datachannel': 'missing-1', 'uWebSockets.js': 'missing-2', pg: 'missing-3' }
   const entries = ENTRIES.filter((entry) => entry !== 'tickmesh/vite')
-  const options = { platform: 'node', format: 'esm', target: 'node20', external: RAPIER, alias } as const
+  const options = { platform: 'node', format: 'esm', target: 'node26', external: RAPIER, alias } as const
   const { code, warnings } = await bundle(importing(entries), options)
   expect(warnings).toEqual([])
   const ignored = [...code.matchAll(/webpackIgnore: true \*\/\s*"(.*?)"/g)].map(([, name]) => name)

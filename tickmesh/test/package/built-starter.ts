@@ -1,10 +1,9 @@
-/** Runs a starter as its image does, whichever version of Node runs the tests. */
+/** Runs a starter as its image does. */
 import { appendFile, cp } from 'node:fs/promises'
 import { join as pathOf } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import type * as Dots from '../../../examples/starters/dots/src/game.ts'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
-import { nodeOf } from '../../../scripts/rigs/other-node.ts'
 import type * as Client from '../../src/client.ts'
 import { IMAGE_NODE_FLAGS, IMAGE_VARIABLES } from '../../src/commands/deploy/dockerfile.ts'
 import { run, type Servers } from './commands.ts'
@@ -14,15 +13,12 @@ const PATIENCE = { timeout: 60_000 }
 
 /** `source` is a new game from the starter dots, with its packages installed. */
 export async function expectImageToSurviveKill(source: string, servers: Servers): Promise<void> {
-  const node = await nodeOf('24')
+  const node = process.execPath
   const image = pathOf(source, '../image')
   await run(source, [node, TICKMESH, 'build'])
   await run(source, [node, TICKMESH, 'prune', image])
   await cp(pathOf(source, 'dist'), pathOf(image, 'dist'), { recursive: true })
-  await appendFile(
-    pathOf(image, 'dist/server/game.mjs'),
-    "\nconsole.log(process.version, import.meta.resolve('tickmesh'))",
-  )
+  await appendFile(pathOf(image, 'dist/server/game.mjs'), "\nconsole.log(import.meta.resolve('tickmesh'))")
 
   const port = await freePort()
   const variables = Object.entries(IMAGE_VARIABLES).map((pair) => pair.join('='))
@@ -37,7 +33,7 @@ export async function expectImageToSurviveKill(source: string, servers: Servers)
     `--port=${port}`,
   ]
   const page = await servers.serve(image, port, start)
-  expect(servers.output()).toMatch(/v24\.\S+ \S+\/image\/node_modules\/tickmesh\/lib\/bundle\//)
+  expect(servers.output()).toMatch(/\/image\/node_modules\/tickmesh\/lib\/bundle\//)
 
   const { join }: typeof Client = await import(pathOf(source, 'node_modules/tickmesh/lib/tickmesh/dist/client.js'))
   const { game }: typeof Dots = await import(pathOf(source, 'dist/server/game.mjs'))

@@ -250,7 +250,7 @@ export function newGameSuite(starter: string): void {
   })
 
   if (starter === 'dots')
-    it('runs from lib/bundle on Node 24 once it is built, and its match survives a kill', { timeout: SLOW }, () =>
+    it('runs from lib/bundle once it is built, and its match survives a kill', { timeout: SLOW }, () =>
       expectImageToSurviveKill(gameFolder(), servers),
     )
 

@@ -1,5 +1,5 @@
 /**
- * Runs on each version of Node, beside an installed package. Serves a game, plays it, asks for the server's health, and
+ * Runs beside an installed package. Serves a game, plays it, asks for the server's health, and
  * prints what happened.
  */
 import { connect } from 'node:net'

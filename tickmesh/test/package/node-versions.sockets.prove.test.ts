@@ -1,15 +1,14 @@
-/**
- * Serves and plays a game from the packed package on each version of Node that users have, with and without
- * uWebSockets.js. The versions come from npm.
- */
+/** Serves and plays a game from the packed package, with and without uWebSockets.js. Older versions of Node come from npm. */
+import { spawnSync } from 'node:child_process'
 import { cp, mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import { nodeOf } from '../../../scripts/rigs/other-node.ts'
 import { run } from './commands.ts'
 import { PackedPackage } from './packed-package.ts'
 
 const SLOW = 300_000
+const TICKMESH = 'node_modules/tickmesh/bin/tickmesh.js'
 /** The only release of uWebSockets.js on npm. It has native code up to Node 20. */
 const UWS = 'uWebSockets.js@npm:@trufflesuite/uws-js-unofficial@20.30.0-unofficial.0'
 
@@ -42,37 +41,46 @@ export async function onServer({ url, port }) {
 }`
 
 it.each([
-  ['22', 'tickmesh/dist', []],
-  ['24', 'bundle', []],
-  ['26', 'bundle', []],
-  ['24', 'tickmesh/dist', ['--import=tickmesh/server']],
-])('on Node %s, "tickmesh start" runs from lib/%s with the flags %j', { timeout: SLOW }, async (major, from, flags) => {
+  ['bundle', []],
+  ['tickmesh/dist', ['--import=tickmesh/server']],
+])('"tickmesh start" runs from lib/%s with the flags %j', { timeout: SLOW }, async (from, flags) => {
   for (const part of ['server', 'page']) await mkdir(join(packed.folder, 'dist', part), { recursive: true })
   await writeFile(join(packed.folder, 'dist/page/index.html'), '<!doctype html>')
   await writeFile(join(packed.folder, 'dist/server/game.mjs'), BUILT_GAME)
-  const start = ['node_modules/tickmesh/bin/tickmesh.js', 'start', '--host=127.0.0.1', '--port=0', '--sleep-after-ms=1']
-  const printed = await run(packed.folder, [await nodeOf(major), ...flags, ...start])
+  const start = [TICKMESH, 'start', '--host=127.0.0.1', '--port=0', '--sleep-after-ms=1']
+  const printed = await run(packed.folder, [process.execPath, ...flags, ...start])
   expect(printed).toContain(`/lib/${from}/`)
   expect(printed).toContain('seat 1 200 200 200')
   expect(printed).not.toContain('NON_DETERMINISTIC')
 })
 
-describe.each(['20', '22', '24', '26'])('Node %s', (major) => {
-  it.for(['auto', 'uWebSockets.js'])(
-    'serves and plays a game with the transport %s',
-    { timeout: SLOW },
-    async (transport, context) => {
-      const node = await nodeOf(major).catch((error: Error) =>
-        context.skip(`npm cannot get Node ${major}: ${error.message}`),
-      )
-      const printed = await run(packed.folder, [node, 'node-program.mjs', transport])
-      // Node may print warnings after the result.
-      const result = JSON.parse(printed.split('\n')[0] ?? '')
-      expect(result.node).toMatch(new RegExp(`^v${major}\\.`))
-      const isNative = transport !== 'auto' && major === '20'
-      expect(result.transport).toBe(isNative ? 'uWebSockets.js' : 'ws')
-      expect(result.log.includes('transport-missing')).toBe(transport !== 'auto' && !isNative)
-      expect(result.answers).toEqual(isNative ? ['200 true'] : ['200 true', '200 true'])
-    },
-  )
-})
+it.for(['12', '20', '24'])(
+  'on Node %s, the command only says which Node it needs',
+  { timeout: SLOW },
+  async (major) => {
+    const { status, stdout, stderr } = spawnSync(await nodeOf(major), [TICKMESH, 'start'], {
+      cwd: packed.folder,
+      encoding: 'utf8',
+    })
+    expect([status, stdout]).toEqual([1, ''])
+    expect(stderr).toMatch(new RegExp(`^Tickmesh needs Node 26 or newer, but this is Node ${major}\\..*\n$`))
+  },
+)
+
+it.for([
+  ['26', 'auto', 'ws'],
+  ['26', 'uWebSockets.js', 'ws'],
+  ['20', 'uWebSockets.js', 'uWebSockets.js'],
+] as const)(
+  'Node %s serves and plays a game with the transport %s, on %s',
+  { timeout: SLOW },
+  async ([major, asked, used]) => {
+    const printed = await run(packed.folder, [await nodeOf(major), 'node-program.mjs', asked])
+    // Node may print warnings after the result.
+    const result = JSON.parse(printed.split('\n')[0] ?? '')
+    expect(result.node).toMatch(new RegExp(`^v${major}\\.`))
+    expect(result.transport).toBe(used)
+    expect(result.log.includes('transport-missing')).toBe(asked !== 'auto' && used === 'ws')
+    expect(result.answers).toEqual(used === 'ws' ? ['200 true', '200 true'] : ['200 true'])
+  },
+)

@@ -6,8 +6,7 @@ import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { run } from './commands.ts'
 
-/** The last version that runs on Node 20. */
-const VERDACCIO = 'verdaccio@6.8.0'
+const VERDACCIO = 'verdaccio@6.10.4'
 const PROGRAM = `process.on('disconnect', () => process.exit())
 require('verdaccio').runServer('./config.yaml').then((server) => {
   server.listen(0, '127.0.0.1', () => process.send(server.address().port))

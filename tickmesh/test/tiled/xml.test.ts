@@ -28,12 +28,11 @@ test.each([
   expect(readTiled(tmx(layer(data)))).toEqual(fromJson([tiles([CELLS.slice(0, 2), CELLS.slice(2)])]))
 })
 
-test('Zstandard is read if Node has it, and otherwise the error says what to do', () => {
+test('Zstandard is read', () => {
   // One frame with one uncompressed block.
   const frame = (bytes: Buffer) =>
     Buffer.from([0x28, 0xb5, 0x2f, 0xfd, 0x20, bytes.length, (bytes.length << 3) | 1, 0, 0, ...bytes])
   const read = (packed: Buffer) => () => tileLayer(readTiled(tmx(layer(base64(packed, 'zstd')))), 'walls').cells
-  if (!('zstdDecompressSync' in zlib)) return expect(read(frame(BYTES))).toThrow(/Node 22\.15.*Tile Layer Format/)
   expect(read(frame(BYTES))()).toEqual(CELLS)
   expect(read(frame(Buffer.alloc(20)))).toThrow('has more than 4 cells')
   expect(read(BYTES)).toThrow('damaged or cut off')

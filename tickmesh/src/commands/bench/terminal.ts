@@ -2,8 +2,7 @@
 import { stripVTControlCharacters, styleText } from 'node:util'
 
 export function heading(text: string): void {
-  // Node 20 writes a list of styles even into a file.
-  console.log(`\n${styleText('bold', styleText('cyan', text))}`)
+  console.log(`\n${styleText(['bold', 'cyan'], text)}`)
 }
 
 export function progress(text: string): void {

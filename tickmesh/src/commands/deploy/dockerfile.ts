@@ -56,7 +56,7 @@ export function dockerfile(project: Project, hasVolumeOfRoot: boolean): string {
   const values = Object.entries(publicValues).filter(([name]) => name !== 'VITE_SERVER_URL')
   const carried = Object.entries(settings.carried).map(envLine).join('')
   const kept = settings.kept.length > 0 ? `${KEPT_NOTE}${settings.kept.join(', ')}\n` : ''
-  return `FROM node:24-trixie AS build
+  return `FROM node:26-trixie AS build
 WORKDIR /game
 ENV CI=true${program.includes('yarn') ? ' YARN_NODE_LINKER=node-modules' : ''}
 COPY . .
@@ -65,7 +65,7 @@ RUN ${program} ${install}
 ${values.map(envLine).join('')}${memberBuilds(project, program)}${game && `WORKDIR /game/${game}\n`}RUN ${buildCommand(project, program, tickmesh)}
 RUN ${tickmesh} prune /pruned
 
-FROM node:24-trixie-slim
+FROM node:26-trixie-slim
 WORKDIR /game
 COPY --from=build /game/${game}package.json ./
 COPY --from=build /pruned/node_modules node_modules

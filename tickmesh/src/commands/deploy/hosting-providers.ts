@@ -317,7 +317,7 @@ export default railway.defineRailway(() => {
   return {
     files: { Dockerfile: dockerfile(plan.project, !postgres), '.railway/railway.ts': script },
     steps: [
-      `Install Railway's CLI, and its SDK, which needs Node 22: ${addCommand(`-D -E ${RAILWAY_SDK}`)}`,
+      `Install Railway's CLI, and its SDK: ${addCommand(`-D -E ${RAILWAY_SDK}`)}`,
       `Run, one after the other: "railway login", "railway init --name ${name}", "railway config apply"`,
       only(secrets.length, `In Railway's dashboard, give the service "game" these variables: ${secrets.join(', ')}`),
       only(game, `Run${IN_ROOT}, and choose ${name}: railway link`),
