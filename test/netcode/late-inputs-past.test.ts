@@ -105,6 +105,12 @@ describe('a late step', LONG, () => {
     expect(x).toBe(35)
   })
 
+  it('reads its own tick if that is the first in which any step has looked, and the history has lost it', async () => {
+    const step = (_me, ctx) => ctx.tick >= START + 10 && !first(ctx).isOn
+    const { x, ran } = await play({ step, at: { 20: write({ isOn: false }) } }, 110)
+    expect(x).toBe(ran - 15)
+  })
+
   it('is hurt by the hazard of its own tick, and by no other', async () => {
     const step = (me, ctx) => void (isNear(ctx, me.x) && me.hurt++)
     expect((await play({ step, at: { 20: despawn } }, 25)).hurt).toBe(1)

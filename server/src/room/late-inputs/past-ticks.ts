@@ -40,6 +40,17 @@ export class PastTicks {
     this.packed = new PackedWorlds(this.world.game)
     this.packed.keepFor(this.keptTicks, 'everything')
     this.world.blocks?.keepFor(Math.max(this.keptTicks, this.history.capacity))
+    this.keepHistory(this.packed)
+  }
+
+  /** The open ticks so far were not recorded. The ends of the ticks before them stand in, and must outlast the history. */
+  private keepHistory(packed: PackedWorlds): void {
+    const { history } = this
+    const count = Math.min(history.capacity, this.keptTicks)
+    for (let end = Math.max(0, history.newestTick - count + 1); end <= history.newestTick; end++) {
+      const ints = history.peek(end)
+      if (ints !== undefined) packed.put(end + 1, ints)
+    }
   }
 
   record(): void {
@@ -57,7 +68,7 @@ export class PastTicks {
       for (let index = 0; index < entities.length; index++) compactTable(entities[index] as CompiledEntity, out)
       return tick
     }
-    // The room was idle, or this is the first read. The nearest end of a tick stands in.
+    // The room was idle, or no step had read the world yet. The nearest end of a tick stands in.
     let end = tick - 1
     while (end < history.newestTick && history.find(end) === undefined) end++
     copyWorld(world.game, history.find(end) ?? world.ints, out)
