@@ -58,17 +58,23 @@ export async function runZoneTrial(ground: ZoneGround, seed: number): Promise<vo
 
 /** Checks that each machine could die, and kills one that runs a match. `isSilent`: it refuses no connection. */
 async function loseZone(ground: ZoneGround, isSilent: boolean): Promise<void> {
-  const { time, network, invariants, zones } = ground
+  const { time, network, invariants, zones, play } = ground
   if (!(await comesTrue(time, SPREAD_MS, () => weakness(zones) === undefined, LOOK_MS)))
     return invariants.accuse('a machine may not die', weakness(zones) ?? '')
   const dead = zones.find((zone) => zone.some(({ process }) => process?.played.running.size)) ?? zones[0] ?? []
   const others = zones.filter((zone) => zone !== dead).flat()
+  // Light rooms have no standbys. With journals, such a room waits for its shard, which may return with it.
+  const awaited = new Set(
+    play.stage.matches.keepsMatches ? dead.flatMap(({ process }) => [...(process?.light.running.keys() ?? [])]) : [],
+  )
   for (const shard of dead) {
     if (isSilent) for (const other of others) network.separate(shard.index, other.index)
     shard.crash('dies with its machine')
   }
   const hasOwners = () =>
-    others.every(({ process }) => [...(process?.node.lobby.rooms() ?? [])].every(({ state }) => state !== 'recovering'))
+    others.every(({ process }) =>
+      [...(process?.node.lobby.rooms() ?? [])].every(({ id, state }) => state !== 'recovering' || awaited.has(id)),
+    )
   if (!(await comesTrue(time, FAILOVER_MS, () => isCluster(others) && hasOwners(), LOOK_MS)))
     invariants.accuse('cluster stopped with a machine', `${FAILOVER_MS} ms after ${dead[0]?.self.zone} died`)
   network.heal()
