@@ -110,8 +110,12 @@ function buggyRules(
       if (mayThrow()) setUpBug(room)
       mayFail('onTick')(room)
       if (!happens(SHARES.steps)) return
+      const presentTick = room.tick
+      let hasThrown = false
       failures.inStep = (hero, ctx) => {
-        failures.inStep = undefined
+        // A late step that throws runs again on the present. Steps are deterministic, so this bug is there, too.
+        if (hasThrown || ctx.tick === presentTick) failures.inStep = undefined
+        hasThrown = true
         fail(room, 'steps', crimesOfStep(hero, ctx, stage))
       }
     },
