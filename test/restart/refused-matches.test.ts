@@ -511,6 +511,17 @@ describe('a persistent world with `opaque`', () => {
     },
   )
 
+  it('that grows beyond 32 MiB ends, and keeps what was answered', LONG, async () => {
+    const { rig, ann, faults, first, audit } = await playing()
+    for (const what of ['sell', 'stash']) await ann.ask(what)
+    faults.bytes = 2 ** 25 + 1
+    await rig.run(30_000, () => !first.host.rooms.has('den'))
+    expect(first.host.rooms.has('den')).toBe(false)
+    Object.assign(faults, { bytes: 1, isCut: false })
+    await rig.run(5_000)
+    expect(await audit()).toEqual([89, 1, 10])
+  })
+
   it('whose `opaque.save` throws has the state of its last record in a keyframe', LONG, async () => {
     const { faults, room } = await playing()
     faults.failsToSave = true

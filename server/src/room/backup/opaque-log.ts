@@ -1,8 +1,11 @@
 /** Decides which records carry the game's `opaque` state, and keeps that of the newest one. */
+import { NetError } from '@tickmesh/shared'
 import { type Simulation, saveOpaque } from '@tickmesh/shared/internal'
 
 /** In a room that saves nothing, a larger state skips ticks, so that it takes about this much for each. */
 const BYTES_PER_TICK = 16_384
+/** A room that saves logs no larger state, because each logged tick must fit into a save. */
+const MAX_SAVED_BYTES = 33_554_432
 
 export class OpaqueLog {
   /** The newest state that a copy has got, or from which the room has resumed. */
@@ -26,9 +29,15 @@ export class OpaqueLog {
     return tick >= this.#dueTick
   }
 
-  /** Returns the state as it is now, which is `bytes` itself if all copies have it. Throws what `opaque.save` throws. */
+  /** Returns the state as it is now, which is `bytes` itself if all copies have it. Throws TOO_LARGE, or what `opaque.save` throws. */
   read(): Uint8Array {
     const now = saveOpaque(this.#sim)
+    if (!this.#maySkip && now.length > MAX_SAVED_BYTES)
+      throw new NetError(
+        'TOO_LARGE',
+        `opaque.save returned ${now.length} bytes, but a room that saves may have ${MAX_SAVED_BYTES}.`,
+        'Keep less in that state.',
+      )
     // The game may reuse its buffer.
     return this.bytes !== undefined && !this.#doCopiesDiffer && isSame(now, this.bytes)
       ? this.bytes
