@@ -2,7 +2,7 @@
  * Defines the properties through which game code reads and writes fields. A written value is rounded to the field's
  * step at once, half to even.
  *
- * The getters and setters of numbers are tiny on purpose: V8 always inlines functions of up to 27 bytes of bytecode,
+ * The getters and setters of numbers are tiny on purpose: V8 always inlines functions of up to 30 bytes of bytecode,
  * and only inlined ones return numbers without allocating. Everything else is in functions of its own.
  */
 
@@ -59,7 +59,7 @@ function writeRarely(view: RowView, { place, field, offset }: Column, raw: numbe
 }
 
 /** `ROUNDING` is spelt out: reading an import takes more bytecode, and V8 would then inline fewer setters into a step. */
-function writeNumber(view: RowView, column: NumberColumn): void {
+function writeNumber(column: NumberColumn, view: RowView): void {
   const raw = (column.written[0] as number) / column.step + 6755399441055744 - 6755399441055744
   noteWrite(view, column.place)
   if (!view.locked && raw >= column.rawMin && raw <= column.rawMax) view.ints[column.offset + view.row] = raw
@@ -67,8 +67,8 @@ function writeNumber(view: RowView, column: NumberColumn): void {
 }
 
 function writeNumberThen(onWrite: (view: RowView) => void): typeof writeNumber {
-  return (view, column) => {
-    writeNumber(view, column)
+  return (column, view) => {
+    writeNumber(column, view)
     onWrite(view)
   }
 }
@@ -76,18 +76,24 @@ function writeNumberThen(onWrite: (view: RowView) => void): typeof writeNumber {
 function defineNumber(proto: object, name: string, given: Column): void {
   const column = numberColumn(given, 0)
   const write = given.onWrite !== undefined ? writeNumberThen(given.onWrite) : writeNumber
-  Object.defineProperty(proto, name, accessors(column.offset, column.step, write, column, column.written))
+  Object.defineProperty(
+    proto,
+    name,
+    accessors(column.offset, column.step, write.bind(undefined, column), column.written),
+  )
 }
 
 /**
  * Makes the getter and the setter of a number. They must use only the parameters of this function. Any other variable
  * would make the getter's compiled code longer, and V8 would no longer always inline it.
+ *
+ * V8 also counts what it has inlined into the setter itself. All setters share that code, so with another bound function
+ * for each field, it inlines none there. It can still inline `write` into a step, where it knows the field.
  */
 function accessors(
   offset: number,
   step: number,
-  write: (view: RowView, column: NumberColumn) => void,
-  column: NumberColumn,
+  write: (view: RowView) => void,
   value: Float64Array,
 ): PropertyDescriptor {
   return {
@@ -97,7 +103,7 @@ function accessors(
     },
     set(this: RowView, number: number) {
       value[0] = number
-      write(this, column)
+      write(this)
     },
   }
 }
@@ -110,7 +116,7 @@ function writeAngleRarely(view: RowView, column: NumberColumn, value: number): v
   else if (refuses(view.world, place)) throw rangeError(field, place, 'was set to', value)
 }
 
-function writeAngle(view: RowView, column: NumberColumn): void {
+function writeAngle(column: NumberColumn, view: RowView): void {
   const value = column.written[0] as number
   const raw = value / column.step + ROUNDING - ROUNDING
   noteWrite(view, column.place)
@@ -120,7 +126,7 @@ function writeAngle(view: RowView, column: NumberColumn): void {
 
 function defineAngle(proto: object, name: string, { place, field, offset }: Column): void {
   const column = numberColumn({ place, field, offset }, angleShift(field))
-  Object.defineProperty(proto, name, accessors(offset, field.step, writeAngle, column, column.written))
+  Object.defineProperty(proto, name, accessors(offset, field.step, writeAngle.bind(undefined, column), column.written))
 }
 
 function defineBool(proto: object, name: string, { place, offset }: Column): void {
