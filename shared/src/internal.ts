@@ -218,6 +218,7 @@ export {
 export { CLOSURE_TIMERS } from './options/other-framework-hints.ts'
 export { adviceForTimer } from './options/set-timeout-warning.ts'
 export type { Advice } from './options/usage-warning.ts'
+export { clearSlots } from './platform/clear-slots.ts'
 export { hasOwn } from './platform/has-own.ts'
 export type { PressLog, PressPreview, PressQueues } from './presses/compiled-press.ts'
 export {

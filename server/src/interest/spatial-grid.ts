@@ -61,9 +61,11 @@ export class SpatialGrid {
     const { cell, tables } = this.setup
     const { groupOf } = this.buckets
     let entities = 0
-    for (const { index } of tables) entities += world.ints[HEADER_COUNTS + index] ?? 0
+    for (let t = 0; t < tables.length; t++)
+      entities += world.ints[HEADER_COUNTS + (tables[t] as InterestTable).index] ?? 0
     this.mask = maskFor(entities)
-    for (const table of tables) {
+    for (let t = 0; t < tables.length; t++) {
+      const table = tables[t] as InterestTable
       const { x, y, first, index, always, extent } = table
       if (extent !== undefined) this.readBoxes(table, world)
       if (x === undefined || y === undefined) continue

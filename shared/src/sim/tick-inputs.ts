@@ -4,6 +4,7 @@
  */
 
 import type { CompiledGame } from '../game/compiled-game.ts'
+import { clearSlots } from '../platform/clear-slots.ts'
 import type { View } from '../world/entity-view.ts'
 import type { Lifetimes } from '../world/lifetimes.ts'
 import type { ShotOrigin } from './lag-compensation/shot-origin.ts'
@@ -62,7 +63,7 @@ export class TickInputs {
     this.pressed.fill(0)
     this.stamps.fill(-1)
     this.frameLags.fill(-1)
-    this.blends.fill(undefined)
+    clearSlots(this.blends)
   }
 
   setStamp(seat: number, older: number, newer: number, fraction: number): void {

@@ -4,7 +4,13 @@
  *
  * These are not the notes of the room's parts, such as who is away: see state/replicated-state-api.ts.
  */
-import { diffAttributes, type JournalNote, type PlainObject, withWholeLists } from '@tickmesh/shared/internal'
+import {
+  clearSlots,
+  diffAttributes,
+  type JournalNote,
+  type PlainObject,
+  withWholeLists,
+} from '@tickmesh/shared/internal'
 import type { Match } from '../match/match.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -58,7 +64,7 @@ export class MetadataChangeTracker {
       this.noteAttributes(0, this.roomAttributes, now)
       this.roomAttributes = now
     }
-    present.fill(undefined)
+    clearSlots(present)
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
       if (player?.seated === true) present[player.seat] = player

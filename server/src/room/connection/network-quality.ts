@@ -63,8 +63,11 @@ const RESERVE_LOSS = 0.005
 const RESERVE_MS = 60_000
 const ALL_ARRIVED = -1
 
-/** The arguments of `onRoundTrip`. All players share the object, so that it stays in the processor's cache. */
-const measured = { nowMs: 0, rttMs: 0 }
+/** As arguments of their own, these numbers would allocate memory. */
+interface RoundTrip {
+  readonly nowMs: number
+  readonly rttMs: number
+}
 
 export class NetworkQuality {
   /** Because of congestion, usually only one in 2 ** `thinning` snapshots is sent. 0: all are sent. */
@@ -108,14 +111,7 @@ export class NetworkQuality {
   private stallEndMs = Number.NEGATIVE_INFINITY
   private repeatedMs = Number.NEGATIVE_INFINITY
 
-  onRoundTrip(nowMs: number, rttMs: number): void {
-    // This function is so short that V8 always inlines it. So it need not allocate the two numbers.
-    measured.nowMs = nowMs
-    measured.rttMs = rttMs
-    this.noteRoundTrip()
-  }
-
-  private noteRoundTrip(): void {
+  onRoundTrip(measured: RoundTrip): void {
     const { nowMs, rttMs } = measured
     this.recentMs[this.recentAt] = rttMs
     this.recentAt = (this.recentAt + 1) % RECENT
@@ -124,7 +120,7 @@ export class NetworkQuality {
       this.slotMinMs[this.slot] = rttMs
       this.slotEndMs = nowMs + SLOT_MS
     } else if (rttMs < (this.slotMinMs[this.slot] ?? 0)) this.slotMinMs[this.slot] = rttMs
-    this.judgeQueue()
+    this.judgeQueue(measured)
   }
 
   /** Whether to send extra snapshots, because some are lost. While packets queue up, more would make it worse. */
@@ -144,13 +140,13 @@ export class NetworkQuality {
     return recent === Number.POSITIVE_INFINITY ? 0 : recent - Math.min(recent, min(this.slotMinMs))
   }
 
-  private judgeQueue(): void {
+  private judgeQueue(measured: RoundTrip): void {
     const { queueMs } = this
     const { nowMs } = measured
     if (queueMs <= QUEUE_MS) this.congestedSinceMs = Number.NaN
     if (queueMs > QUEUE_MS) {
       if (Number.isNaN(this.congestedSinceMs)) this.congestedSinceMs = nowMs
-      if (this.thinning === 0 && !this.isOurQueue()) return
+      if (this.thinning === 0 && !this.isOurQueue(measured)) return
       if (this.thinning < MAX_LEVEL || queueMs > this.peakMs) this.peakMs = queueMs
       // A longer route does not drain. The full rate would fill this queue again.
       if (queueMs < this.peakMs - GROWTH_MS) {
@@ -166,7 +162,7 @@ export class NetworkQuality {
     }
   }
 
-  private isOurQueue(): boolean {
+  private isOurQueue(measured: RoundTrip): boolean {
     const { queueMs } = this
     // Our snapshots cause a queue that returns right after the full snapshot rate is restored.
     if (this.congestedSinceMs - this.changedMs < RELAX_AFTER_MS) return true

@@ -19,6 +19,9 @@ interface Arrival {
   readonly suspicion: { readonly followsStall: boolean }
 }
 
+/** All players share this object, so that it stays in the processor's cache. */
+const roundTrip = { nowMs: 0, rttMs: 0 }
+
 export class SnapshotAckTracker {
   readonly sent = new SentSnapshots()
   rtt = new RttEstimator()
@@ -98,7 +101,9 @@ export class SnapshotAckTracker {
     this.rtt.add(rttMs)
     if (receivedAtMs >= this.qualityDueMs) {
       this.qualityDueMs = receivedAtMs + QUALITY_EVERY_MS
-      this.quality.onRoundTrip(receivedAtMs, rttMs)
+      roundTrip.nowMs = receivedAtMs
+      roundTrip.rttMs = rttMs
+      this.quality.onRoundTrip(roundTrip)
     }
     return 0
   }

@@ -1,4 +1,5 @@
 /** Keeps a seat's open ticks as they are before steps that a throw may undo. */
+import { clearSlots } from '@tickmesh/shared/internal'
 import type { OpenTicks } from './open-ticks.ts'
 import type { SavedEntity } from './saved-entity.ts'
 
@@ -34,7 +35,7 @@ export class OpenTicksBackup {
 
   restore(open: OpenTicks): void {
     for (const entity of open.entities) if (entity) entity.isListed = entity.isSaved = entity.isMerged = false
-    open.entities.fill(undefined)
+    clearSlots(open.entities)
     for (let i = 0, at = 0; i < this.count; i++) {
       const entity = this.entities[i] as SavedEntity
       const end = at + HEAD + entity.row.columns.length

@@ -124,7 +124,7 @@ export class RoomClosePolicy {
   }
 
   /** Closes the room once its last tick is logged, so that the last snapshot is final, or after 1 s. */
-  endOnceCommitted(tick = this.lastTick, tickRate = Number.POSITIVE_INFINITY): void {
+  endOnceCommitted(tick = this.lastTick, tickRate = 0): void {
     if (this.reason === undefined || !this.isDue) return
     const isLogged = this.commit.isLogged(this.lastTick)
     if (isLogged || tick - this.lastTick > (tickRate * MAX_COMMIT_MS) / 1000) this.options.onEnd(this.reason)

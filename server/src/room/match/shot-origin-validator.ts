@@ -10,6 +10,7 @@ import {
   type CompiledEntity,
   type CompiledField,
   type CompiledGame,
+  clearSlots,
   FRACTION_ONE,
   findRow,
   frameLagOf,
@@ -102,7 +103,7 @@ export class ShotOriginValidator {
   /** Call this when a tick begins. */
   forget(): void {
     if (this.claims.length === 0) return
-    this.claims.fill(undefined)
+    clearSlots(this.claims)
     if (this.believed.length > 0) this.believed.length = 0
   }
 

@@ -6,6 +6,7 @@ import {
   COLUMN_ID,
   type CompiledEntity,
   type CompiledGame,
+  clearSlots,
   HEADER_COUNTS,
   HEADER_NEXT_ID,
   LOCKED_GONE,
@@ -123,7 +124,7 @@ export class WorldUndoLog implements WorldUndo {
   }
 
   clear(): void {
-    if (this.#viewCount > 0) this.#views.fill(undefined, 0, this.#viewCount)
+    clearSlots(this.#views, this.#viewCount)
     this.#spare.used -= this.#copyCount
     this.#length = this.#viewCount = this.#copyCount = 0
   }

@@ -121,16 +121,19 @@ export class MessageInbox {
     if (this.dropping.length > 0)
       for (const { messages, connection } of this.dropping.splice(0)) if (messages.areDropped) connection.end(NO_MEMORY)
     if (this.isHeld) return
-    if (this.messages.length > 0) {
-      const { messages } = this
-      const later = messages.findIndex((message) => message.tick > tick)
-      this.messages = later < 0 ? [] : messages.splice(later)
-      for (const message of this.hookRunner.calls.areAwaited ? this.holdAsync(messages) : messages) {
-        message.player.messages.due--
-        this.apply(message)
-      }
-    }
+    if (this.messages.length > 0) this.applyDue(tick)
     if (this.backlogs.size > 0) this.planBacklogs()
+  }
+
+  // A function of its own: with its closure, `run` would allocate memory in every tick.
+  private applyDue(tick: number): void {
+    const { messages } = this
+    const later = messages.findIndex((message) => message.tick > tick)
+    this.messages = later < 0 ? [] : messages.splice(later)
+    for (const message of this.hookRunner.calls.areAwaited ? this.holdAsync(messages) : messages) {
+      message.player.messages.due--
+      this.apply(message)
+    }
   }
 
   /**

@@ -2,7 +2,7 @@
  * Runs late inputs in their own ticks, before the steps of the present tick. Only their seat's entities go back, never the
  * world. The commands of each late tick are carried out before the next one, and its events belong to the present tick.
  */
-import { EVENT_INDEX, EVENT_KEY, isKeyOfTick, type View } from '@tickmesh/shared/internal'
+import { clearSlots, EVENT_INDEX, EVENT_KEY, isKeyOfTick, type View } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../api/check-rules.ts'
 import { CatchUpPace } from '../late-inputs/catch-up-pace.ts'
 import { copyLateEntity, type LateEntityCopy, loadLateEntity } from '../late-inputs/late-entity-copy.ts'
@@ -96,7 +96,7 @@ export class LateTickRunner {
     const { sim, tick } = match
     gate.presentTick = tick
     gate.lateEvents = 0
-    gate.seats.fill(undefined)
+    clearSlots(gate.seats)
     let oldestTick = tick
     for (let i = 0; i < players.length; i++) {
       const { seat, seated, input, connection } = players[i] as ServerPlayer

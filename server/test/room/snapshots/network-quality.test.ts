@@ -5,7 +5,7 @@ import { NetworkQuality } from '../../../src/room/connection/network-quality.ts'
 
 function roundTrips(path: NetworkQuality, fromMs: number, seconds: number, rttOf: (ms: number) => number): number {
   let nowMs = fromMs
-  for (; nowMs < fromMs + seconds * 1000; nowMs += 50) path.onRoundTrip(nowMs, rttOf(nowMs - fromMs))
+  for (; nowMs < fromMs + seconds * 1000; nowMs += 50) path.onRoundTrip({ nowMs, rttMs: rttOf(nowMs - fromMs) })
   return nowMs
 }
 

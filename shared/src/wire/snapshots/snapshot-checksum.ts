@@ -3,11 +3,14 @@
  * whether it decoded the same world.
  */
 
-import { hashFinish, hashStep, hashSteps } from '../../bytes/hash.ts'
+import { hashFinishSigned, hashStep, hashSteps } from '../../bytes/hash.ts'
 import { HEADER_COUNTS, HEADER_SEED, SEAT_PRESENT } from '../../game/compiled-game.ts'
 import type { SnapshotLayout, TypePlan } from './snapshot-layout.ts'
 
-/** Hashes the public state in `memory`. `start` is the hash of the snapshot's tick and events. The held inputs come from `held`. */
+/**
+ * Hashes the public state in `memory`, to a signed number. `start` is the hash of the snapshot's tick and events. The held
+ * inputs come from `held`.
+ */
 export function publicHash(layout: SnapshotLayout, memory: Int32Array, start: number, held = memory): number {
   const { levels, types, game } = layout
   let hash = hashStep(start, memory[HEADER_SEED] ?? 0)
@@ -31,7 +34,7 @@ export function publicHash(layout: SnapshotLayout, memory: Int32Array, start: nu
     hash = hashTable(plan, memory, rows, hashStep(hash, rows))
     count += 1 + rows * (3 + plan.fields.length)
   }
-  return hashFinish(hash, count * 4)
+  return hashFinishSigned(hash, count * 4)
 }
 
 function hashTable(plan: TypePlan, memory: Int32Array, rows: number, start: number): number {

@@ -177,7 +177,7 @@ export class SnapshotDecoder {
     const check = decoder.decodeDirect(32)
     if (!decoder.exact) return 'malformed'
     if (this.#outOfRange) return 'check-failed'
-    return check === publicHash(layout, out, hash) ? 'ok' : 'check-failed'
+    return (check | 0) === publicHash(layout, out, hash) ? 'ok' : 'check-failed'
   }
 
   /**
