@@ -4,15 +4,13 @@ import { rotating } from '../../scripts/rigs/rounds.ts'
 import { BYTES_GOAL, measureAllocation, measureScript } from '../src/rollback/measure-allocation.ts'
 import type { WallFigures } from '../src/world/walls-process.ts'
 
-// Node 24 exceeds these limits, partly in code from its Maglev compiler.
-const onNode20 = test.runIf(process.version.startsWith('v20.'))
 /** The plain room is always measured. The other workloads take turns. */
 const inTurn = { meta: rotating(2) }
 
 // If this fails, a sampling heap profile shows the function: `HeapProfiler.startSampling` of `node:inspector`, with
 // `includeObjectsCollectedByMinorGC`. The usual causes are listed in CONTRIBUTING.md, under "Hot and cold".
 test('a room of 16 players allocates next to nothing for its ticks, timer fields and input messages', () => {
-  const allocated = measureAllocation({ warmTicks: 12_000, ticks: 3_000, hasTimers: true })
+  const allocated = measureAllocation({ warmTicks: 18_000, ticks: 3_000, hasTimers: true })
   expect(allocated.framesSent).toBeGreaterThan(15_000)
   expect(allocated.clampedStamps).toBe(0)
   expect(allocated.bytesAllocatedPerTick).toBeLessThanOrEqual(BYTES_GOAL)
@@ -20,17 +18,17 @@ test('a room of 16 players allocates next to nothing for its ticks, timer fields
   expect(allocated.bytesAllocatedPerInput).toBeLessThan(16)
 })
 
-onNode20.each([[[]], [['--on-tick']]])('held, guessed and late ticks allocate next to nothing %j', inTurn, (args) => {
+test.each([[[]], [['--on-tick']]])('held, guessed and late ticks allocate next to nothing %j', inTurn, (args) => {
   const script = new URL('../src/rollback/open-ticks-garbage-process.ts', import.meta.url)
   const { bytesPerTick, frames, held, guessed } = measureScript<Record<string, number>>(script, args)
   expect(frames).toBeGreaterThan(3_000)
   expect(held).toBeGreaterThan(300)
   expect(guessed).toBeGreaterThan(80)
-  // With these players, a tick takes 74 bytes even if none is open. A boxed number for each guess would add 19.
-  expect(bytesPerTick).toBeLessThanOrEqual(BYTES_GOAL + 24)
+  // A tick takes 54 bytes. A boxed number for each guess would add 19.
+  expect(bytesPerTick).toBeLessThanOrEqual(BYTES_GOAL)
 })
 
-onNode20('entities that move and ask for their neighbours allocate nothing', inTurn, () => {
+test('entities that move and ask for their neighbours allocate nothing', inTurn, () => {
   expect(measureScript<number>(new URL('../src/world/neighbours-garbage-process.ts', import.meta.url))).toBeLessThan(64)
 })
 
@@ -42,23 +40,23 @@ test('circles and rays among thousands of walls allocate nothing, and neither do
     expect(queries[name].bytes, name).toBeLessThan(8)
 })
 
-onNode20('boxes that run, jump and bounce among walls, cells and each other allocate nothing', inTurn, () => {
+test('boxes that run, jump and bounce among walls, cells and each other allocate nothing', inTurn, () => {
   // One boxed number takes 16 bytes, and each type makes a third of the calls.
   expect(measureScript<number>(new URL('../src/world/boxes-garbage-process.ts', import.meta.url))).toBeLessThan(5)
 })
 
-onNode20('rigid bodies that can touch nothing allocate nothing', inTurn, () => {
+test('rigid bodies that can touch nothing allocate nothing', inTurn, () => {
   // One boxed number takes 16 bytes.
   expect(measureScript<number>(new URL('../src/physics/lone-garbage-process.ts', import.meta.url))).toBeLessThan(8)
 })
 
-onNode20('walks and rays in a mesh allocate nothing', inTurn, () => {
+test('walks and rays in a mesh allocate nothing', inTurn, () => {
   // One boxed number takes 16 bytes.
   expect(measureScript<number>(new URL('../src/fights/walk-garbage-process.ts', import.meta.url))).toBeLessThan(8)
 })
 
 // Interest management also packs new chunks to learn their size, and the buffers for that still grow now and then.
-onNode20.each([
+test.each([
   ['everything', BYTES_GOAL],
   ['interest', 3 * BYTES_GOAL],
 ])(
@@ -72,20 +70,19 @@ onNode20.each([
   },
 )
 
-onNode20('interest allocates next to nothing for armies and hordes', inTurn, () => {
+test('interest allocates next to nothing for armies and hordes', inTurn, () => {
   const script = new URL('../src/world/horde-garbage-process.ts', import.meta.url)
   const { bytesPerTick, frames } = measureScript<{ bytesPerTick: number; frames: number }>(script)
   expect(frames).toBeGreaterThan(150)
   expect(bytesPerTick).toBeLessThanOrEqual(2 * BYTES_GOAL)
 })
 
-onNode20('the packed history of a room with kill cams and spectators allocates next to nothing', inTurn, () => {
+test('the packed history of a room with kill cams and spectators allocates next to nothing', inTurn, () => {
   const script = new URL('../src/memory/history-garbage-process.ts', import.meta.url)
   const { bytesPerTick, arrayBytes, frames } = measureScript<Record<string, number>>(script)
   expect(frames).toBeGreaterThan(2_000)
   expect(arrayBytes).toBeLessThanOrEqual(0)
-  // The tick's due time for spectators and the snapshots' checksums are boxed.
-  expect(bytesPerTick).toBeLessThanOrEqual(1.5 * BYTES_GOAL)
+  expect(bytesPerTick).toBeLessThanOrEqual(BYTES_GOAL)
 })
 
 test('characters and a lasting world allocate nothing in the ticks between their saves', inTurn, () => {
@@ -97,10 +94,10 @@ test('characters and a lasting world allocate nothing in the ticks between their
   expect(saving.bytesPerTick - plain.bytesPerTick).toBeLessThan(16)
 })
 
-// `standby` makes the same records and drops them. The allowance for a sync is for Node's own `writeSync`.
+// `standby` makes the same records and drops them. Node's own `writeSync` allocates 200 bytes for each sync.
 test.each([
   ['an ordinary tick', [], 'plain', 16],
-  ['a tick that waits for it', ['synced'], 'standby', 96],
+  ['a tick that waits for it', ['synced'], 'standby', 216],
 ])(
   'the journal of `keepMatches` allocates next to nothing for %s',
   { meta: rotating(2) },

@@ -28,7 +28,6 @@ const SKIPS: readonly AllowedSkip[] = [
   [/\/links\.sockets.* network namespaces|\/lossy-path\./, 'There are no network namespaces, nft or socat.'],
   [/\/deploying\..* a volume of root|\/deployed-.* (render|railway) /, 'This needs root.', process.getuid?.() !== 0],
   [/\/(image\.browser|run-checks\.sockets|listeners\.sockets)\./, 'This needs Linux.', process.platform !== 'linux'],
-  [/bench\/test\/garbage\./, 'This allocation limit holds only on Node 20.', !process.version.startsWith('v20.')],
   without('postgres', /postgres|bench\/test\/saves\.|\/two-shards\./i),
   without('pgbouncer', /PgBouncer/),
   without('etcd', /etcd|\/two-shards\.|\/real-https-stores\.|\/manifests\./),

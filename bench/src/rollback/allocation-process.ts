@@ -6,25 +6,17 @@ import { round } from '../figures.ts'
 import { bytesOfStretch } from '../new-object-bytes.ts'
 import { makeRollbackGame, PLAYERS } from './rollback-game.ts'
 import { ServerRoom, STRETCH_TICKS } from './server-room.ts'
-
-/**
- * The first full garbage collection makes V8 drop code that it compiled for objects of the start, and uncompiled code
- * allocates more memory. So the process collects after this many ticks, and warms up afterwards.
- */
-const TICKS_BEFORE_COLLECTION = 600
+import { warmUp } from './tick-garbage.ts'
 
 const MAX_DISTURBED = 50
 
 export type Allocated = ReturnType<typeof measure>
 
 function measure(warmTicks: number, measuredTicks: number, hasTimers: boolean) {
-  const collect = globalThis.gc
-  if (collect === undefined)
+  if (globalThis.gc === undefined)
     throw new Error('the garbage collector is not exposed. Run with --expose-gc, as `npm run bench` does.')
   const room = new ServerRoom(makeRollbackGame(128, hasTimers), PLAYERS, 6)
-  room.run(TICKS_BEFORE_COLLECTION)
-  collect()
-  room.run(warmTicks)
+  warmUp(room, warmTicks)
   const framesBefore = room.framesSent
   const clampedBefore = room.clampedStamps
   let ticks = 0

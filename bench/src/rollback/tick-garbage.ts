@@ -2,9 +2,12 @@
 import { bytesOfStretch } from '../new-object-bytes.ts'
 import { type ServerRoom, STRETCH_TICKS } from './server-room.ts'
 
+const FIRST_STRETCHES = 200
+
+/** Runs the room until V8 has optimized it. Code that runs once a tick leaves Maglev, which boxes more, only after about 15,000 ticks. */
 export function warmUp(room: ServerRoom, ticks: number): void {
-  room.run(600)
-  // The first full collection makes V8 drop optimized code, so it comes before the warm-up.
+  // V8 drops optimized code at the first measurements, which change the shapes of objects, and at the first full collection.
+  for (let n = 0; n < FIRST_STRETCHES; n++) bytesOfStretch(room)
   globalThis.gc?.()
   room.run(ticks)
 }
