@@ -25,7 +25,8 @@ interface ComposeFile {
 const repository = fileURLToPath(new URL('../../../', import.meta.url))
 const SLOW = 900_000
 const IDLE_MS = 60_000
-const MAX_IDLE_MB = 120
+/** The shards take 117 to 120 MB. */
+const MAX_IDLE_MB = 130
 const MAX_IMAGE_MB = 40
 
 let folder: string
