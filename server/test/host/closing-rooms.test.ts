@@ -117,8 +117,8 @@ it('above the common bound of all ended rooms, their effects stay, no room opens
   expect(events).toEqual(['effects-backlog'])
 })
 
-/** Returns whether a room with these rules has left the memory, a second after it has ended. */
-async function isFreed(rules: Partial<Rules<Walkers>>): Promise<boolean> {
+/** Checks that the server no longer refers to a room with these rules, a second after it has ended. */
+async function expectFreed(rules: Partial<Rules<Walkers>>): Promise<void> {
   setFlagsFromString('--expose_gc')
   const collectGarbage = runInNewContext('gc') as () => void
   const server = new TestServer<Walkers>(walkers, { ...walkerRules, ...rules })
@@ -128,17 +128,21 @@ async function isFreed(rules: Partial<Rules<Walkers>>): Promise<boolean> {
   server.host.runner.closeRoom('main', { code: 'ROOM_CLOSED', message: '' })
   await settled()
   server.run(1_000)
-  // A WeakRef keeps its object until the present job of the event loop is over.
-  await new Promise((resolve) => setImmediate(resolve))
-  collectGarbage()
-  return room.deref() === undefined
+  const isFreed = () => {
+    collectGarbage()
+    return room.deref() === undefined
+  }
+  // V8's compiler thread holds the room while it optimizes one of the room's closures. The server's clock stands still meanwhile.
+  await expect.poll(isFreed, { timeout: 20_000 }).toBe(true)
+  // The server itself must outlive the check.
+  expect(server.host.rooms.size).toBe(0)
 }
 
 it('a room that saved when it ended does not stay in memory until another room ends', { tags: ['long'] }, async () => {
-  expect(await isFreed({ onDispose: async () => {} })).toBe(true)
+  await expectFreed({ onDispose: async () => {} })
 })
 
 it('a room does not stay in memory while the server tries again to save its scores', { tags: ['long'] }, async () => {
   const save = () => Promise.reject(new Error('no database'))
-  expect(await isFreed({ onDispose: (room) => room.effect('save'), effects: { save } })).toBe(true)
+  await expectFreed({ onDispose: (room) => room.effect('save'), effects: { save } })
 })
