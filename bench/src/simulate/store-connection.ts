@@ -25,6 +25,8 @@ const FAIR: Readonly<StoreWeather> = {
   clockJumps: 0,
 }
 const DOUBLED_WITHIN_MS = 8_000
+/** A request that was lost has timed out by then. */
+const RECENT_MS = 5_000
 
 export class StoreConnection {
   weather: StoreWeather = { ...FAIR }
@@ -38,6 +40,10 @@ export class StoreConnection {
   constructor(time: VirtualScheduler, random: SeededRandom) {
     this.#time = time
     this.#random = random
+  }
+
+  get isRecentlyTroubled(): boolean {
+    return this.troubledMs.values().some((atMs) => this.#time.now() - atMs < RECENT_MS)
   }
 
   /** Takes the store away from one machine, or from all. Returns a function that ends this outage. */

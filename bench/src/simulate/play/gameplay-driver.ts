@@ -118,6 +118,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     if (line.event === 'match-not-saved')
       return matches.excuses.for(failures.finishedUnread.at(-1) ?? '', 'gold') !== undefined
     // The external service and the database fail on purpose.
+    if (line.event === 'outbox-stalled') return this.stage.database?.line.isRecentlyTroubled === true
     const events = ['effect-failed', 'database-away', ...features.flatMap(({ expectedErrors = [] }) => expectedErrors)]
     return events.includes(line.event) || features.some(({ expects }) => expects?.(line)) || failures.explain(line)
   }
