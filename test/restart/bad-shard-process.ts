@@ -32,7 +32,7 @@ if (process.send !== undefined && process.env.BAD_SHARD !== undefined) {
   const server = await serve(
     game,
     {
-      lasting: (id) => id === 'town',
+      ...(options.database !== undefined && { lasting: (id: string) => id === 'town' }),
       messages: {
         sabotage(room) {
           room.schedule('timer', 500)

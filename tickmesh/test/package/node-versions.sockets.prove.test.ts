@@ -1,6 +1,6 @@
 /** Serves and plays a game from the packed package, with and without uWebSockets.js. Older versions of Node come from npm. */
 import { spawnSync } from 'node:child_process'
-import { cp, mkdir, writeFile } from 'node:fs/promises'
+import { cp, mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { nodeOf } from '../../../scripts/rigs/other-node.ts'
@@ -75,6 +75,8 @@ it.for([
   'Node %s serves and plays a game with the transport %s, on %s',
   { timeout: SLOW },
   async ([major, asked, used]) => {
+    // The server would look for bans in an earlier test's database, which Node 20 cannot open.
+    await rm(join(packed.folder, 'data'), { recursive: true, force: true })
     const printed = await run(packed.folder, [await nodeOf(major), 'node-program.mjs', asked])
     // Node may print warnings after the result.
     const result = JSON.parse(printed.split('\n')[0] ?? '')

@@ -41,6 +41,8 @@ describe.each([
   let runtime: string[]
   beforeAll(async () => {
     runtime = await otherProgram(name, packed.folder)
+    // The other runtime's killed servers have left matches that belong to its database.
+    await rm(joinPath(packed.folder, 'data'), { recursive: true, force: true })
   }, SLOW)
 
   async function start(kind: keyof typeof commands, ...flags: string[]): Promise<string> {
