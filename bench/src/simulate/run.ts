@@ -322,12 +322,13 @@ class Run {
     if (releases?.isUnderWay === true) this.invariants.accuse('release did not end', `within ${RELEASE_MS} ms`)
   }
 
+  /** Undefined unless the shards keep their matches, and get deploys. */
   get #hosting(): Hosting | undefined {
     const { time, machines, play, releases } = this
-    if (!play.has('shared-disk')) return undefined
+    if (!play.stage.matches.keepsMatches || releases === undefined) return undefined
     return {
       deployPatch: (patch) => {
-        releases?.patch(patch)
+        releases.patch(patch)
         return this.#finishRelease()
       },
       async crashLoop() {
@@ -342,7 +343,7 @@ class Run {
   async #tryThrows(): Promise<void> {
     const { settings, invariants, play, healedMs } = this
     if (!hasThrowTrials(play.stage, settings) || invariants.violations.length > 0) return
-    await runThrowTrials(play.stage, settings.seed, this.#hosting)
+    await runThrowTrials(play.stage, settings.seed, play.has('shared-disk') ? this.#hosting : undefined)
     await this.#awaitHealth()
     if (this.healedMs !== undefined) this.healedMs = healedMs
   }
