@@ -91,11 +91,11 @@ it.each([
   { place: 'an effect', fault: 'exits' },
   { place: 'an async effect', fault: 'hangs' },
 ])(
-  '$place that $fault is parked after one crash, and its match continues',
+  '$place that $fault goes to a file after one crash, and its match continues',
   async ({ place, fault }) => {
     const { good, bad, text, faults } = await cluster(place, fault)
     bad.request('sabotage', {}).catch(() => {})
-    await soon(text).toMatch(/effect-parked .*crashed the server/)
+    await soon(text).toMatch(/effects-given-up .*crashed the server.* kept whole/)
     await Promise.all([ping(good), ping(bad)])
     expect([faults(), text().includes('disposed')]).toEqual([1, false])
   },
