@@ -2,6 +2,7 @@
 /** How a real server, alone or as a shard, stops with a bad disk or with an unfinished match. */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
+import { setTimeout as wait } from 'node:timers/promises'
 import { defineGame, request } from 'tickmesh'
 import { join } from 'tickmesh/client'
 import { serve, stopOnSignals } from 'tickmesh/server'
@@ -65,8 +66,10 @@ describe.each(['a single server', 'a shard'])('%s', (setUp) => {
     const { start, matchesDir } = machine()
     const { server } = await start()
     const { open } = REAL_DISK
-    const late = (...given) =>
-      new Promise((resolve) => fault === 'is slow' && setTimeout(() => resolve(open(...given)), 2_000))
+    // The hang ends with the test, so that the server closes its files. Node throws if it collects an open one.
+    const hang = Promise.withResolvers()
+    onTestFinished(() => hang.resolve())
+    const late = (...given) => (fault === 'is slow' ? wait(2_000) : hang.promise).then(() => open(...given))
     if (fault !== 'fails') vi.spyOn(REAL_DISK, 'open').mockImplementation(late)
     else {
       await soon(() => mkdirSync(`${matchesDir}/den.journal.new`)).toBeUndefined()
