@@ -174,6 +174,18 @@ describe('a stretch that throws', () => {
     expect(has(1).gold).toBe(11)
   })
 
+  it('does not fail another function that the same promise wakes, if it is refused only when it ends', async () => {
+    const { ask, answer, has, outcomes } = await shop(async ({ room, player, hero, backend }) => {
+      await backend()
+      hero.mood = 5
+      if (player.seat === 1) room.attributes.marks = 'x'.repeat(1_000_000)
+      return DONE
+    })
+    await ask('ann', 'bob')
+    await answer()
+    expect([has(1).mood, has(2).mood, outcomes.toSorted()]).toEqual([0, 5, ['ann failed', 'bob answered']])
+  })
+
   it('does not let another function await after a change of saved data', async () => {
     const { ask, answer, has } = await shop(async ({ hero, player, backend }) => {
       await backend()

@@ -70,7 +70,7 @@ export class AsyncStretches {
       context.isWaiting = true
     }
     // The next function may read before it writes, and must not see what this one has left.
-    this.#caller?.watch(call.promise, () => this.#undoIfRejected(call))
+    this.#caller?.watch(call.promise, () => this.#undoIfFailed(call))
     const end = (): void => {
       if (context !== undefined) context.isWaiting = false
       this.#pending.delete(call)
@@ -141,8 +141,23 @@ export class AsyncStretches {
     this.#commitAll()
   }
 
-  #undoIfRejected(call: AsyncCall): void {
-    if (this.#open.includes(call) && this.#caller?.stateOf(call.promise) === 'rejected') this.#undo(call)
+  /** A function that has returned may still fail the checks at the end of its transaction. */
+  #undoIfFailed(call: AsyncCall): void {
+    if (!this.#open.includes(call)) return
+    const state = this.#caller?.stateOf(call.promise)
+    if (state === 'rejected') this.#undo(call)
+    else if (state === 'fulfilled' && call === this.#open.at(-1)) this.#finish(call)
+  }
+
+  /** Runs the checks of the newest stretch. Returns false if they have undone it. */
+  #finish(call: AsyncCall): boolean {
+    try {
+      this.#match.transaction.finish()
+      return true
+    } catch (error) {
+      this.#fail(call, error)
+      return false
+    }
   }
 
   /** Ends the newest stretch, if its function is known to be over. */
@@ -152,11 +167,7 @@ export class AsyncStretches {
     const { transaction } = this.#match
     const state = this.#caller?.stateOf(call.promise)
     if (state === 'rejected') return this.#undo(call)
-    try {
-      transaction.finish()
-    } catch (error) {
-      return this.#fail(call, error)
-    }
+    if (!this.#finish(call)) return
     call.hasUnsavedChange = transaction.hasUnsavedChange
     if (state === 'fulfilled' && this.#open.every((other) => other === call)) this.#commitAll()
   }
