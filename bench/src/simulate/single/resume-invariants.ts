@@ -27,7 +27,7 @@ export class ResumeInvariants {
   readonly #hasDatabaseFaults: boolean
   readonly #rooms = new Map<
     string,
-    { core: KeptRoom; isStopped: boolean; mayLackSaves: boolean; lastActiveTick: number }
+    { core: KeptRoom; isStopped: boolean; mayLackSaves: boolean; readonly activeTicks: number[] }
   >()
   #mayBeDamaged = false
   readonly #killedUnderOtherBuild = new Set<string>()
@@ -51,7 +51,7 @@ export class ResumeInvariants {
 
   resume(id: string, epoch: RoomEpoch, replica: Restoring['replica'], restore: () => KeptRoom): KeptRoom {
     const { witness, stage } = this.#play
-    const { isStopped = false, lastActiveTick = 0 } = this.#rooms.get(id) ?? {}
+    const { isStopped = false, activeTicks = [] } = this.#rooms.get(id) ?? {}
     const older = this.#olderCopies.get(id)
     if (older === 'backup' || (older === 'handover' && replica.tick === this.#stoppedTicks.get(id))) {
       const core = witness.restore({ epoch, replica, how: 'restart' }, restore)
@@ -63,8 +63,12 @@ export class ResumeInvariants {
     // A room that wakes from the database jumps from tick 0 to that of its world.
     const match = stage.matches.of(id)
     const keptTick = replica.tick === 0 && match?.continued.wake === 1 ? match.first.base.tick : replica.tick
-    if (keptTick < lastActiveTick - MAX_LOST_TICKS)
-      stage.accuse('match lost over a second', `${id} resumes after tick ${replica.tick}, but ran ${lastActiveTick}`)
+    // The ticks that an idle room has skipped are no play.
+    if (new Set(activeTicks.filter((tick) => tick > keptTick)).size > MAX_LOST_TICKS)
+      stage.accuse(
+        'match lost over a second',
+        `${id} resumes after tick ${replica.tick}, but ran ${activeTicks.at(-1)}`,
+      )
     const excused = new Set(stage.matches.runsSetBack)
     const core = witness.restore({ epoch, replica, how: isStopped ? 'deploy' : 'restart' }, restore)
     // Unlike a cluster without standbys, a single server writes its journal before it answers or saves.
@@ -86,7 +90,7 @@ export class ResumeInvariants {
     const room = this.#rooms.get(id)
     if (room === undefined) return
     // Movement goes on while the disk is behind, but the players have no confirmation of it.
-    if (record.stillTicks === undefined && !this.#play.diskTrouble.isRecent) room.lastActiveTick = record.tick
+    if (record.stillTicks === undefined && !this.#play.diskTrouble.isRecent) room.activeTicks.push(record.tick)
     this.#play.witness.recorded(room.core, epoch, record)
     // A room that wakes from the database begins a new record.
     this.#play.witness.committed(id, epoch, Number.POSITIVE_INFINITY, false)
@@ -198,7 +202,7 @@ export class ResumeInvariants {
     this.#olderCopies.delete(core.id)
     this.#opened.delete(core.id)
     this.#killedUnderOtherBuild.delete(core.id)
-    this.#rooms.set(core.id, { core, isStopped: false, mayLackSaves: true, lastActiveTick: 0 })
+    this.#rooms.set(core.id, { core, isStopped: false, mayLackSaves: true, activeTicks: [] })
     this.#play.witness.committed(core.id, epoch, Number.POSITIVE_INFINITY, false)
   }
 
