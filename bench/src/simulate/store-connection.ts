@@ -43,7 +43,7 @@ export class StoreConnection {
   }
 
   get isRecentlyTroubled(): boolean {
-    return this.troubledMs.values().some((atMs) => this.#time.now() - atMs < RECENT_MS)
+    return [...this.troubledMs.values()].some((atMs) => this.#time.now() - atMs < RECENT_MS)
   }
 
   /** Takes the store away from one machine, or from all. Returns a function that ends this outage. */
