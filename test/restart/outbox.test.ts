@@ -53,6 +53,26 @@ describe.each(Object.entries(KINDS))('with %s', (_, rules) => {
     expect([banked(), await rows(), await bagOf('ann')]).toEqual([100, [], 0])
     expect(rig.events().filter((event) => event.startsWith('effects-'))).toEqual(['effects-left'])
   })
+
+  it('no payout runs before its save while a new server does not know yet whether it has an outbox', LONG, async () => {
+    const { rig, wire, win, banked, bagOf } = await playing({ rules, fails: (name) => name === 'keyedEffects' })
+    wire.fails = () => true
+    await win()
+    await rig.run(4_000)
+    expect(banked()).toBe(0)
+    wire.fails = () => false
+    await rig.run(10_000)
+    expect([banked(), await bagOf('ann')]).toEqual([100, 0])
+  })
+
+  it('a payout runs once, also if the database then turns out to have no outbox', LONG, async () => {
+    const { rig, win, enter, banked } = await playing({ rules, fails: (name) => name.endsWith('Effects') })
+    await win()
+    await rig.run(10_000)
+    await enter('bob')
+    await rig.run(2_000)
+    expect(banked()).toBe(100)
+  })
 })
 
 it.each([

@@ -131,11 +131,7 @@ export class Outbox implements EffectOutbox {
     return this.#state === 'missing'
   }
 
-  /** Whether the last save of a room that ends now carries its effects. */
-  get carriesEffects(): boolean {
-    return this.isAvailable && this.takesEffects
-  }
-
+  /** Also true while the database has yet to show whether it has an outbox. */
   get takesEffects(): boolean {
     return (
       this.#options.isDurable && this.#server !== undefined && this.#state !== 'missing' && this.#state !== 'closed'

@@ -12,7 +12,7 @@ export interface SaveSessionHost {
   drawId(): string
   /** False while this shard has no lease. */
   mayAct(): boolean
-  /** Whether a last save puts its room's effects into the outbox. */
+  /** False if it is known that a last save cannot put its room's effects into an outbox. */
   carriesEffects?(): boolean
 }
 

@@ -112,7 +112,7 @@ export class Saves {
     this.blamed = new BlamedRows(store, log)
     this.#host = {
       blamed: this.blamed,
-      carriesEffects: () => this.outbox.carriesEffects,
+      carriesEffects: () => this.outbox.takesEffects,
       database: this.database,
       unwatched: new Database(store, timer, () => {}),
       region: options.region,
