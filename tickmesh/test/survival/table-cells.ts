@@ -292,7 +292,7 @@ export const TABLE = [
   ],
 ]
 
-/** The table's last rows are the same in each set-up. Each has its event, its text, and a file that tests it in virtual time. */
+/** The table's last rows. Each has its event, its text for all set-ups or for each, and a file that tests it in virtual time. */
 export const SHARED_ROWS = [
   ['the new version cannot take the match', 'is saved', 'test/restart/refused-matches.test.ts'],
   ['`opaque.save` keeps throwing', 'is saved', 'test/restart/unsavable-rooms.test.ts'],
@@ -303,5 +303,10 @@ export const SHARED_ROWS = [
     'a server is cut off for 15 s, and a character is taken',
     'continues without that player, or reverts',
     'test/restart/fence.test.ts',
+  ],
+  [
+    'after a restart of all shards, one starts late',
+    ['has no shards', 'a sibling resumes it', 'resumes, or ends with its hooks if a new match has its room'],
+    'server/test/cluster/hosting/late-journals.test.ts',
   ],
 ]

@@ -60,7 +60,7 @@ describe('the table "What survives what"', () => {
       .match(/^\| .*/gm)
       .map((row) => row.slice(2, -2).split(' | '))
     const proven = TABLE.map(([event, ...cells]) => [event, ...cells.map(([text]) => text)])
-    const shared = SHARED_ROWS.map(([event, text]) => [event, text, 'the same', 'the same'])
+    const shared = SHARED_ROWS.map(([event, text]) => [event, text, 'the same', 'the same'].flat().slice(0, 4))
     expect(rows).toEqual([['event', ...SET_UPS], ...proven, ...shared])
     for (const [, , file] of SHARED_ROWS) expect(read(file)).toContain('expect(')
   })
