@@ -29,7 +29,7 @@ import { type Crash, type Decision, type RecoveryEvent, type RecoveryState, ROLL
 import { type FailedStage, ReleaseHealth } from './release-health.ts'
 import { rowsInUse } from './rows-in-use.ts'
 import { type UndoneCallOptions, UndoneCalls } from './undone-calls.ts'
-import type { UnreadCopy } from './unread-copy.ts'
+import { headOfCopy, type UnreadCopy } from './unread-copy.ts'
 
 /** What recovery asks of the rooms of the process. */
 export interface RecoveryHost {
@@ -141,6 +141,9 @@ export class RoomRecovery {
   finishEnded(id: string, copy: RoomReplica | UnreadCopy): Promise<void> | undefined {
     const { games, effectKeys, unfinished } = this.#host
     const { saves, timer, caller } = this.#options
+    // A release that can resume no match at all is a deploy, too.
+    const head = headOfCopy(copy instanceof RoomReplica ? copy : copy.source)
+    if (head !== undefined) this.deploys.arrived(head, false, this.#wallMs)
     const work =
       copy instanceof RoomReplica
         ? this.#host.closeUnregistered(id, copy)

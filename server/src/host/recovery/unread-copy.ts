@@ -8,7 +8,7 @@ import {
 } from '@tickmesh/shared/internal'
 import type { CopiedWorld, MatchCopy } from '../../features/saves/rows-of-copy.ts'
 import { formOfCopy } from '../../room/backup/form-of-copy.ts'
-import { forOtherVersions, unpackHead } from '../../room/backup/keyframe-header.ts'
+import { forOtherVersions, type StandbyHead, unpackHead } from '../../room/backup/keyframe-header.ts'
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { Keyframe, TickRecord } from '../../room/match/standby-stream.ts'
@@ -28,8 +28,12 @@ export interface UnreadCopy {
 export const MAX_STRIKES = { replay: 2, read: 3 }
 const NO_CLOCK = { nowMs: () => 0 }
 
+export function headOfCopy(source: UnreadCopy['source']): StandbyHead | undefined {
+  return source instanceof RoomReplica ? source.head : unpackHead(source.keyframe.about)
+}
+
 export function openCopy({ source, stateTables, strikes = 0 }: UnreadCopy, games: HostedGames): MatchCopy {
-  const head = source instanceof RoomReplica ? source.head : unpackHead(source.keyframe.about)
+  const head = headOfCopy(source)
   const hosted = games.named(head?.game ?? '')
   const level = source instanceof RoomReplica ? packedLevelOf(source.match.sim.world)?.bytes : source.keyframe.level
 
