@@ -100,12 +100,12 @@ describe('a stop', () => {
       const { rig, old, rules, inTick, sleep } = await playing()
       await inTick(async (room) => {
         await sleep(ms)
-        room.setAttributes({ isPaid: true })
+        room.spawn('coin', { number: 7 })
       })
       expect(await old.stop()).toBeLessThan(Math.min(ms, 5_000) + 1_800)
       const next = rig.start({ rules })
       await rig.run(2_000)
-      expect(next.host.rooms.get('cave-1').attributes.isPaid === true).toBe(finishes)
+      expect(next.host.rooms.get('cave-1').world.coin.count === 1).toBe(finishes)
       expect(rig.lines.filter(({ event }) => event === 'work-unfinished')).toMatchObject(
         finishes ? [] : [{ room: 'cave-1', message: expect.stringContaining('room.effect') }],
       )

@@ -13,7 +13,8 @@ const game = defineGame({ id: 'faults', tickRate: 5, snapshotRate: 5, input: {},
 
 /**
  * Three shards. The room `bad` runs `fault` in each of `places`, once it is armed. The room `good` begins on the same shard.
- * A supervisor starts a new shard a second after each exit.
+ * A supervisor starts a new shard a second after each exit. A kill sends no notice that would make the room wait, so the
+ * quorum lasts only if the new shard joins before the next takeover: it then starts after half a second.
  */
 function cluster(fault, places, { restarts = true, restartMs } = {}) {
   const processes = new Map()
@@ -22,7 +23,7 @@ function cluster(fault, places, { restarts = true, restartMs } = {}) {
 
   function end(shard) {
     rig.stop(shard)
-    if (restarts) rig.time.at(rig.time.now() + 1_000, start)
+    if (restarts) rig.time.at(rig.time.now() + (fault === 'kills' ? 500 : 1_000), start)
   }
   function start() {
     const seeds = rig.shards.map(({ address }) => address)

@@ -60,6 +60,7 @@ export function knights(changed: object = {}, build = 'one') {
     tickRate: 20,
     maxPlayers: 4,
     input: {},
+    attributes: { room: NEW.home, player: NEW.home },
     entities: { knight: { fields } },
   })
 }

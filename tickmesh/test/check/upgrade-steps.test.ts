@@ -31,6 +31,13 @@ it('each marked line of the game is reported, with its code', { timeout: 180_000
     marked.filter((one) => !found.includes(one)),
     found.join('\n'),
   ).toEqual([])
+
+  // With this mistake, no match can start.
+  project.change('src/server.js', ", around: ['hero']", '')
+  const [refusal] = await project.run('check', '--json').prints(/^\{"ok".*\}$/m)
+  expect(JSON.parse(refusal).problems).toContainEqual(
+    expect.objectContaining({ code: 'BAD_ARGUMENT', place: expect.stringContaining('src/server.js:49') }),
+  )
 })
 
 const text = `defineGame({

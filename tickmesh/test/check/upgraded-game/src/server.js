@@ -46,7 +46,7 @@ export const rules = defineRules(game, {
   character,
   savedFields: { hero: ['gems'] },
   onJion() {}, // UNKNOWN_OPTION
-  interest: { grid: { radius: 900, x: 'x', y: 'y' } }, // UNDECLARED_VISION
+  interest: { grid: { radius: 900, x: 'x', y: 'y', around: ['hero'] } },
   onJoin(room, { seat }) {
     room.spawn('hero', { owner: seat, x: 500 + 10 * seat, y: 100 })
     if (seat > 99) room.after(1000, () => {}) // UNKNOWN_OPTION
