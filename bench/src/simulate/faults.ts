@@ -103,6 +103,8 @@ export class Faults {
   readonly #hasOwnDisks: boolean
   readonly #restoresDisks: boolean
   #stopped = false
+  /** Whether all shards have restarted while the late one was a voter, so that their disks name it. */
+  #isLateShardSaved = false
 
   constructor(field: FaultField, random: SeededRandom, given: readonly FaultName[]) {
     this.#field = field
@@ -405,7 +407,10 @@ export class Faults {
     // Its match continues, so its journal is stale in the next cluster.
     if (isAlone) this.#after(this.#drawMs(2_000, min), () => this.#restartAll())
     else if (withStandbys) for (const standby of standbys) this.#crash(standby)
-    else this.#restartAll()
+    else {
+      this.#restartAll()
+      this.#isLateShardSaved = true
+    }
     const { awaitedUntilMs } = this.#field.play().stage.matches
     for (const match of known) awaitedUntilMs.set(match, time.now() + RETURN_MS / (1 + WORST_RATE))
   }
@@ -423,9 +428,9 @@ export class Faults {
       .flatMap((room) => play().stage.matches.of(room) ?? [])
   }
 
-  /** A new cluster waits only for the members of the one just before it. */
+  /** A new cluster does not wait for a shard that a running cluster has removed. */
   #forgetLateShards(): void {
-    this.#field.play().stage.matches.awaitedUntilMs.clear()
+    if (!this.#isLateShardSaved) this.#field.play().stage.matches.awaitedUntilMs.clear()
   }
 
   /** Each crash follows soon after a match has resumed. */

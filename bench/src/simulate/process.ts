@@ -127,10 +127,7 @@ export class Process implements Accused {
       },
       close: (id, why) => (play().rooms.includes(id) ? callbacks : light).close(id, why),
       load: () => Math.max(light.load, callbacks.load()),
-      remember: (memory) => {
-        machine.journals.membership = memory
-        played.earlier.remember(memory)
-      },
+      remember: (memory) => played.earlier.remember(memory),
       leaseChanged: (hasLease) => {
         note(hasLease ? 'has a lease' : 'has no lease')
         played.leaseChanged(hasLease)

@@ -149,7 +149,7 @@ export class ClusterRuntime {
     const { host, port, advertise, cluster, authority } = this.#options
     this.#authority = typeof authority === 'string' ? await openAuthority(authority) : authority
     this.#memory = this.#file?.read()
-    this.#parts.earlier.remember(this.#memory)
+    this.#parts.earlier.open(this.#memory, (memory) => this.#saver?.save(memory))
     if (this.#options.bootstrap.kind === 'alone' && this.#file === undefined && authority === undefined) {
       const problem =
         'this shard may start a cluster alone, but has no `dataDir`. After a restart it may start a second cluster beside'
@@ -342,7 +342,6 @@ export class ClusterRuntime {
       remember: (memory) => {
         this.#memory = memory
         this.#parts.earlier.remember(memory)
-        this.#saver?.save(memory)
       },
       leaseChanged: (hasLease) => events.leaseChanged(hasLease),
       viewInstalled: (membership, before) => {

@@ -347,6 +347,7 @@ export class ClusterServer {
     this.#attachLobby(host)
     this.#listing = setInterval(() => {
       rooms.list()
+      this.#finder.expire()
       this.#runtime?.wake()
     }, LIST_EVERY_MS)
   }

@@ -115,6 +115,16 @@ export class RoomFinder implements RoomSource {
     const membership = this.#runtime()?.node?.view
     if (membership === undefined || !this.#earlier.areMissing(membership) || this.#options.areAllHere?.() === true)
       return 0
+    return this.#leftMs
+  }
+
+  /** Call this a few times a second. Once the wait is over, a restart does not begin it again. */
+  expire(): void {
+    const membership = this.#runtime()?.node?.view
+    if (membership !== undefined && this.#leftMs === 0) this.#earlier.giveUp(membership)
+  }
+
+  get #leftMs(): number {
     const waitMs = Math.max(REJOIN_MS, this.#options.returnMs ?? 0)
     // The first claims are sent before `joined` is called.
     return Math.max(0, Math.min(this.#joinedMs, this.#nowMs) + waitMs - this.#nowMs)

@@ -1,5 +1,6 @@
 /** Tests the search for rooms with a stand-in for the cluster node. */
 import { expect, it } from 'vitest'
+import type { SavedMembership } from '../../src/cluster/membership/api.ts'
 import { PreviousGenerationShards } from '../../src/cluster/membership/previous-generation-shards.ts'
 import type { Membership } from '../../src/core/membership.ts'
 import type { LocateAnswer } from '../../src/core/room-location.ts'
@@ -14,9 +15,10 @@ function membershipOf(generation: number, names: readonly string[]): Membership 
 }
 
 /** A shard in a cluster that was started anew. In the one before, there were the shards a and b. */
-function started(answer: LocateAnswer | undefined): { finder: RoomFinder; join(name: string): void } {
+function started(answer: LocateAnswer | undefined, nowMs = () => 0) {
   const earlier = new PreviousGenerationShards()
-  earlier.remember({ generation: 3, number: 7, voterNames: ['a', 'b'] })
+  const saved: SavedMembership[] = []
+  earlier.open({ generation: 3, number: 7, voterNames: ['a', 'b'] }, (memory) => saved.push(memory))
   earlier.remember({ generation: 4, number: 1, voterNames: ['a'] })
   const names = ['a']
   const locate = (_id: unknown, _nowMs: number, done: (answer: LocateAnswer) => void): void => {
@@ -31,9 +33,9 @@ function started(answer: LocateAnswer | undefined): { finder: RoomFinder; join(n
     versions: { runsElsewhere: () => false, isCurrent: () => false },
   }
   const runtime: FinderRuntime = { node, call: (use) => use(node, 0) }
-  const finder = new RoomFinder(() => runtime, earlier)
+  const finder = new RoomFinder(() => runtime, earlier, { returnMs: 37_000, nowMs })
   finder.joined()
-  return { finder, join: (name) => names.push(name) }
+  return { finder, saved, join: (name: string) => names.push(name) }
 }
 
 it('a room counts as missing only when all shards of the earlier cluster are back', async () => {
@@ -41,6 +43,17 @@ it('a room counts as missing only when all shards of the earlier cluster are bac
   expect(await finder.locate('match')).toMatchObject({ kind: 'unknown' })
   expect(await finder.create({ id: 'match' })).toMatchObject({ kind: 'unknown' })
   join('b')
+  expect(await finder.locate('match')).toEqual({ kind: 'none' })
+})
+
+it('the name of a missing shard stays on disk until the wait for it is over', async () => {
+  let nowMs = 0
+  const { finder, saved } = started({ kind: 'none' }, () => nowMs)
+  nowMs = 36_999
+  finder.expire()
+  expect(saved.map(({ missingNames }) => missingNames)).toEqual([['b']])
+  for (nowMs of [37_000, 38_000]) finder.expire()
+  expect(saved.map(({ missingNames }) => missingNames)).toEqual([['b'], undefined])
   expect(await finder.locate('match')).toEqual({ kind: 'none' })
 })
 

@@ -350,7 +350,10 @@ export class PlayedRooms {
       this.#machine.accept((_, nowMs) => this.#shard.node.call(nowMs, () => use(this.#shard.node, nowMs)))
     const returnMs = this.#around.keepMatches === true ? RETURN_MS : 0
     const nowMs = () => this.#machine.clock.localMs
-    this.earlier.remember(this.#machine.journals.membership)
+    const { journals } = this.#machine
+    this.earlier.open(journals.membership, (memory) => {
+      journals.membership = memory
+    })
     return new RoomFinder(() => ({ node: this.#shard.node, call }), this.earlier, { returnMs, nowMs })
   }
 
@@ -435,6 +438,7 @@ export class PlayedRooms {
   #listSoon(): void {
     this.#timer.wakeAt(this.#timer.nowMs() + LIST_EVERY_MS, () => {
       this.#hosted.list()
+      this.finder.expire()
       this.#listSoon()
     })
   }

@@ -21,6 +21,8 @@ export interface SavedMembership {
    * know whether it was decided, so a new cluster must consider both lists of voters.
    */
   readonly nextVoterNames?: readonly string[] | undefined
+  /** Voters of an earlier cluster that are still awaited, because they may have journals. They count for no quorum. */
+  readonly missingNames?: readonly string[] | undefined
 }
 
 /**

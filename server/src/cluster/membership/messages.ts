@@ -78,6 +78,7 @@ export const MEMORY = record<SavedMembership>({
   number: COUNT,
   voterNames: NAMES,
   nextVoterNames: optional(NAMES),
+  missingNames: optional(NAMES),
 })
 const FLAGS = listOf(flag, MAX_MEMBERS)
 const PAXOS = { view: MEMBERSHIP_ID, ballot: BALLOT }
