@@ -111,9 +111,12 @@ export const saves: MakeFeature = (stage) => {
       })
     },
     whatIsWrong() {
-      for (const { key, run } of sessions)
+      for (const { key, run } of sessions) {
+        // A displaced match ends in a room that is never registered, so `onDispose` does not know its run.
+        if (stage.failures.displaced.includes(key)) ended.add(run.id ?? '')
         if (isRefused(run, ended, database.refused) && mayGoBack(run.id ?? ''))
           stage.matches.excuses.add(key, 'refused by the database')
+      }
       const { rows } = database
       const [rooms, purse] = [stage.running(), characterOf(stage.machines[0]?.build)]
       const seated = rooms.flatMap(({ players }) => [...players.values()])
