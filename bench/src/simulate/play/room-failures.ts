@@ -108,7 +108,10 @@ export class RoomFailures {
   explain(line: LogLine): boolean {
     const { event, room = '', message } = line
     if (event === 'room-held') this.counts.holds++
-    // It takes two matches that were held, ended by an error, or could not be joined. Each of those is judged by itself.
+    // One room that fails at its start, or whose `onJoin` throws, can keep out three players.
+    if (event === 'release-failing' && message.includes('from joining'))
+      return this.#failing.size + this.#refusing.size > 0
+    // Otherwise it takes two matches that were held, ended by an error, or could not be joined. Each is judged by itself.
     if (event === 'release-failing') return new Set([...this.#failing, ...this.#suspects, ...this.#refusing]).size >= 2
     if (event === 'room-held' && this.pointsToRelease(room)) return true
     if (event === 'room-held' || (event === 'room-failed' && message.includes('the server crashed')))
