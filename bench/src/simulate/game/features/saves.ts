@@ -29,9 +29,17 @@ const PAUSE_ACTS = 10
 /** Short, so that the town often falls asleep. */
 const ROOM_IDLE_MS = 500
 
-/** Whether the database has refused the run. Its session misses that if another process has sent the last save. */
-function isRefused({ id = '', state }: SaveSession, ended: ReadonlySet<string>, refused: ReadonlySet<string>): boolean {
-  return state === 'lost' || (ended.has(id) && refused.has(id))
+/**
+ * Whether the database has refused the run. Its session misses that if another process has sent the last save. A displaced
+ * match ends in a room that is never registered, so `ended` lacks its run.
+ */
+function isRefused(
+  { id = '', state }: SaveSession,
+  ended: ReadonlySet<string>,
+  refused: ReadonlySet<string>,
+  isDisplaced: boolean,
+): boolean {
+  return state === 'lost' || ((isDisplaced || ended.has(id)) && refused.has(id))
 }
 
 export const saves: MakeFeature = (stage) => {
@@ -111,12 +119,9 @@ export const saves: MakeFeature = (stage) => {
       })
     },
     whatIsWrong() {
-      for (const { key, run } of sessions) {
-        // A displaced match ends in a room that is never registered, so `onDispose` does not know its run.
-        if (stage.failures.displaced.includes(key)) ended.add(run.id ?? '')
-        if (isRefused(run, ended, database.refused) && mayGoBack(run.id ?? ''))
+      for (const { key, run } of sessions)
+        if (isRefused(run, ended, database.refused, stage.failures.displaced.includes(key)) && mayGoBack(run.id ?? ''))
           stage.matches.excuses.add(key, 'refused by the database')
-      }
       const { rows } = database
       const [rooms, purse] = [stage.running(), characterOf(stage.machines[0]?.build)]
       const seated = rooms.flatMap(({ players }) => [...players.values()])
