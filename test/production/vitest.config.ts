@@ -13,7 +13,7 @@ export default defineConfig({
   ssr: { resolve: { conditions: ['source', ...defaultServerConditions] } },
   test: {
     include: FILES,
-    testNamePattern: new RegExp(`^${LEFT_OUT.map((name) => `(?!.*${name})`).join('')}`),
+    testNamePattern: new RegExp(`^${LEFT_OUT.map((name) => `(?!.*${name.replaceAll(' ', ' (> )?')})`).join('')}`),
     tags: [{ name: 'long', skip: true }],
     setupFiles: [
       './scripts/rigs/equal-bytes.ts',

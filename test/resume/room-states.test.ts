@@ -347,7 +347,8 @@ it.each(['move', 'failover', 'restart'] as const)(
     resumeRig.room.kick(player, 'Go home.')
     resumeRig.rig.run(100)
     await WAYS[way].go(resumeRig)
-    resumeRig.rig.run(1_000)
+    // After a restart, the room first waits for its players.
+    resumeRig.rig.run(2_500)
     expect([...resumeRig.room.players.keys()]).toEqual([1])
   },
 )

@@ -1,6 +1,6 @@
 /** Plays the playground on a cluster, with kills and moves, and notes the hash of each tick wherever it is computed. */
 import { SeededRandom } from '@tickmesh/shared'
-import { hashTick, Simulation } from '@tickmesh/shared/internal'
+import { hashTick, JournalStream, Simulation } from '@tickmesh/shared/internal'
 import { RollbackPrediction } from '../../../../client-sdk/src/prediction/rollback-reconciliation.ts'
 import { Cluster, ROOM, type Watcher } from './cluster.ts'
 import { makePlayground, playgroundRules, scriptedInput } from './playground.ts'
@@ -27,10 +27,17 @@ class PlayedMatch implements Watcher {
   readonly counts = { failovers: 0, moves: 0, rollbacks: 0 }
 
   tap(runner) {
+    /** Standbys get states, but the tape needs the inputs. */
+    let inputs: JournalStream
+    const taped = (room) => {
+      inputs = new JournalStream(room.match.sim, room.match.history)
+      room.backup.parts.features.add({ beforeSteps: () => inputs.beforeStep(), afterSteps: () => inputs.afterStep() })
+      return room
+    }
     const noted = (about) => {
       const append = (record) => {
         this.tick = record.tick
-        this.tape.records.push(record.journal.slice())
+        this.tape.records.push(inputs.tick([], 'inputs'))
         this.owners.push({ tick: record.tick, hash: hashTick(runner.roomNamed(ROOM).match.sim, record.tick) })
         about.standby.append(record)
       }
@@ -42,16 +49,16 @@ class PlayedMatch implements Watcher {
       ...Object.fromEntries(plain.map((name) => [name, runner[name].bind(runner)])),
       load: 0,
       openRoom: (id, about) => {
-        const room = runner.openRoom(id, noted(about))
+        const room = taped(runner.openRoom(id, noted(about)))
         const head = { historyTicks: room.match.history.capacity, secretSeed: room.match.seeds.secretSeed }
-        this.tape = { head, keyframe: room.backup.keyframe().journal.slice(), records: [] }
+        this.tape = { head, keyframe: inputs.keyframe([]).slice(), records: [] }
         return room
       },
       openReplica: (keyframe) => this.#notedCopy(runner.openReplica(keyframe)),
       restoreRoom: (id, about, copy, late) => {
         this.#forgetAfter(copy.tick)
         this.counts[late === undefined ? 'failovers' : 'moves']++
-        return runner.restoreRoom(id, noted(about), copy, late)
+        return taped(runner.restoreRoom(id, noted(about), copy, late))
       },
     }
   }
