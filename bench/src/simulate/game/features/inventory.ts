@@ -2,7 +2,7 @@
  * What players own, and what they have built in the town, survives releases and rollbacks. Each act earns a wage, in a
  * saved field, and a migration makes money worth ten times as much. Some builds add gems, and rename what the town has.
  */
-import type { Room } from '@tickmesh/server'
+import type { LogLine, Room } from '@tickmesh/server'
 import { defineCharacter } from 'tickmesh'
 import { type Purse, purse, TOWN } from '../../../saves/coins/coin-game.ts'
 import { type Build, buildOf } from '../builds.ts'
@@ -56,9 +56,19 @@ function townOf(room: Room<Sim>, build: Build) {
   }
 }
 
+/** A build refuses the characters that it cannot hold, and counts as failing after three. In the end, all must get in. */
+function expectRefusals(): (line: LogLine) => boolean {
+  const refused = new Set<string | undefined>()
+  return ({ event, message }) => {
+    if (event === 'release-failing') return message.includes('from joining') && refused.size >= 3
+    if (event !== 'character-refused') return false
+    refused.add(/the row "(.+?)"/.exec(message)?.[1])
+    return true
+  }
+}
+
 export const belongings: MakeFeature = (stage) => ({
-  // A build refuses the characters that it cannot hold. In the end, all must get in.
-  expectedErrors: stage.has('versions') ? ['character-refused'] : [],
+  ...(stage.has('versions') && { expects: expectRefusals() }),
   rules({ machine: { build: name } }) {
     const [build, character] = [buildOf(name), characterOf(name)]
     const metals = build.hasGems ? (['tin', 'gem'] as const) : (['tin'] as const)
