@@ -1,7 +1,7 @@
 /** Measures what a grid adds to a tick of the server: steps, history, and the record for a standby. */
 
 import type { Grid } from '@tickmesh/shared'
-import { JournalStream, Replica, Simulation, SnapshotRing, type StreamMode } from '@tickmesh/shared/internal'
+import { JournalStream, Replica, Simulation, SnapshotRing } from '@tickmesh/shared/internal'
 import { cpuMs } from '../cpu-time.ts'
 import { median, round } from '../figures.ts'
 import { ServerRoom } from '../rollback/server-room.ts'
@@ -16,11 +16,9 @@ class JournaledSimulation {
   readonly stream: JournalStream
   readonly #history: SnapshotRing
   readonly #standby: Replica
-  readonly #mode: StreamMode
 
-  constructor(side: number, paints: boolean, mode: StreamMode) {
+  constructor(side: number, paints: boolean) {
     const game = paintersGame(side, paints)
-    this.#mode = mode
     this.#history = new SnapshotRing(HISTORY_TICKS, game.worldInts)
     this.sim = new Simulation(game, { side: 'server', development: false, snapshots: this.#history })
     const { world } = this.sim
@@ -48,21 +46,21 @@ class JournaledSimulation {
   #tick(): Uint8Array {
     const { sim, stream } = this
     const { world } = sim
-    stream.beforeStep()
+    stream.beforeStep('states')
     sim.step(world.tick + 1)
     stream.afterStep()
     sim.settle()
     this.#history.put(world.tick, world.ints)
     world.blocks?.age(world.ints)
-    return stream.tick([], this.#mode)
+    return stream.tick([], 'states')
   }
 }
 
 const cpuMicros = (work: () => unknown) => 1000 * cpuMs(work)
 
-/** A room with interest management sends its standbys `states`, and others `inputs`. The two rooms take turns. */
-export function measureGridTicks(side: number, mode: StreamMode, rounds = 30) {
-  const [painted, bare] = [new JournaledSimulation(side, true, mode), new JournaledSimulation(side, false, mode)]
+/** The two rooms take turns. */
+export function measureGridTicks(side: number, rounds = 30) {
+  const [painted, bare] = [new JournaledSimulation(side, true), new JournaledSimulation(side, false)]
   const pairs = Array.from({ length: rounds }, () => [painted.round(), bare.round()] as const)
   const added = (at: 0 | 1) => round(median(pairs.map(([withGrid, without]) => withGrid[at] - without[at])))
   const keyframes = Array.from(

@@ -17,7 +17,7 @@ const LIST_EDIT_GOAL = 8
 
 async function smallGround() {
   progress('600 × 600 cells, 100 painters')
-  const ticks = { ...measureGridTicks(600, 'inputs'), roomMicros: measureRoomTicks({ side: 600 }) }
+  const ticks = { ...measureGridTicks(600), roomMicros: measureRoomTicks({ side: 600 }) }
   const bytes = await measureGridBytes({ side: 600 }, SECONDS)
   const bare = await measureGridBytes({ side: 600, paints: false }, SECONDS)
   const pageMegabytes = await measurePageMemory({ side: 600 })
@@ -41,7 +41,7 @@ async function smallGround() {
 async function largeGround() {
   progress('2,048 × 2,048 cells, 100 painters, interest management')
   const ticks = {
-    ...measureGridTicks(2_048, 'states'),
+    ...measureGridTicks(2_048),
     roomMicros: measureRoomTicks({ side: 2_048, hasInterest: true }),
   }
   const bytes = await measureGridBytes({ side: 2_048, hasInterest: true }, SECONDS)
