@@ -10,12 +10,13 @@ const NO_JOURNALS = { keepsMatches: false }
 /** Ann is in the room "den", with 100 gold that `onLeave` banks. `fails` picks the requests that never arrive. */
 async function playing({ host = NO_JOURNALS, rules = {}, ...options } = {}) {
   const gold = goldRig({ host, rules })
-  const wire = { names: [], fails: (_name) => false }
+  const wire = { names: [], claimMs: 0, fails: (_name) => false }
   const line = (store) => ({
     ask(name, given, done) {
       wire.names.push(name)
       if (wire.fails(name)) done({ ok: false, problem: 'it is refused' })
-      else store.ask(name, given, done)
+      else if (name !== 'claimEffects' || wire.claimMs === 0) store.ask(name, given, done)
+      else store.ask(name, given, (answer) => gold.rig.time.at(gold.rig.time.now() + wire.claimMs, () => done(answer)))
     },
   })
   wire.fails = options.fails ?? wire.fails
@@ -92,6 +93,20 @@ it.each([
   start({ line: undefined })
   const gold = await bagOf('ann')
   expect(gold + banked()).toBe(100)
+})
+
+it('a stop gives back a claim that is under way', LONG, async () => {
+  const { rig, first, wire, bugs, win, rows } = await playing()
+  bugs.bankIsDown = true
+  await win()
+  await rig.run(1_000)
+  wire.claimMs = 400
+  first.host.close()
+  // A stopping server claims its effects once a second.
+  await rig.finish(first.host.finished(5_200))
+  first.kill()
+  await rig.run(1_000)
+  expect((await rows()).map(({ state }) => state)).toEqual(['waiting'])
 })
 
 it('a world that wakes does not run the effects of its last save again', async () => {

@@ -60,10 +60,10 @@ describe('a server that stops while its backend is away', () => {
     expect(events.filter((event) => event.startsWith('effects-'))).toEqual(['effects-left'])
     expect(fs.statSync(path).mode & 0o777).toBe(0o600)
 
-    const next = await start(after === undefined ? {} : { database: after === 'memory' ? after : `${root}/${after}` })
-    const inn = await next.room()
-    const loaded = inn.effectsDone('ann').then(() => [...backend.got])
+    // The next server tries each effect at once. After one more failure, an effect would wait for up to 30 s.
     backend.isDown = false
+    const next = await start(after === undefined ? {} : { database: after === 'memory' ? after : `${root}/${after}` })
+    const loaded = (await next.room()).effectsDone('ann').then(() => [...backend.got])
     expect(await loaded).toContain('old')
     await expect.poll(() => fs.readdirSync(dir), { timeout: 10_000 }).toEqual([])
     expect(backend.got.sort()).toEqual(['old', 'prize'])

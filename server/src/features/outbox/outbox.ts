@@ -98,6 +98,8 @@ export class Outbox implements EffectOutbox {
   #seenRequests = 0
   #hurriesAll = false
   #isStopping = false
+  /** The stop waits for no more calls. */
+  #isReleasing = false
   #isAsking = false
   #isWorking = false
   #cancelWake: (() => void) | undefined
@@ -324,10 +326,12 @@ export class Outbox implements EffectOutbox {
     await waitWhile(() => this.#own.size + (this.#calls?.size ?? 0) > 0 || isReporting(), untilMs)
     const left = this.#own.size
     this.#own.clear()
+    this.#isReleasing = true
     this.#calls?.releaseAll()
     this.#notBeforeMs = 0
     this.#work()
-    await waitWhile(isReporting, this.#nowMs + LAST_REPORT_MS)
+    // A claim may be under way. Its rows would stay leased, and count as a crash.
+    await waitWhile(() => isReporting() || this.#isAsking, this.#nowMs + LAST_REPORT_MS)
     this.#state = 'closed'
     this.#cancelWake?.()
     const message = `the server stops, and leaves up to ${left} effects in ${file}. The next server delivers them, so do not apply them by hand.`
@@ -505,7 +509,9 @@ export class Outbox implements EffectOutbox {
       this.#renewBy(sentMs + POLL_MS)
       for (const effect of claimed.parked)
         this.#options.log(parkedLine(effect, `${MAX_CRASHES} processes in a row have died during its call`))
-      for (const effect of claimed.effects) calls.add(effect)
+      for (const effect of claimed.effects)
+        if (this.#isReleasing) calls.giveBack(effect, 'The server stopped before the call.')
+        else calls.add(effect)
     })
   }
 
