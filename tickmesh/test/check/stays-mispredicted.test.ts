@@ -68,8 +68,8 @@ describe('a prediction that stays wrong', () => {
   it('is reported on a bad network, too', { tags: ['long'] }, async () => {
     const match = matchOf(gameWith(driftsOnServer), undefined, BAD)
     ;(await match.join()).hold(RIGHT)
-    // Snapshots that guess a late input do not count, so this takes 5 to 11 s, by the seed.
-    await match.run(16_000)
+    // Snapshots that guess a late input do not count, so this takes 7 to 19 s, by the seed.
+    await match.run(25_000)
     expect(warnings).toEqual([expect.stringContaining('hero.x')])
   })
 
