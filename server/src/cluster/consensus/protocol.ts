@@ -536,8 +536,8 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
     this.#events.remember(toSavedMembership(membership, undefined))
     this.#lease.onMembershipChange(membership)
     this.#voter.install(membership, nowMs)
-    // With an authority, silence counts without a lease, too. The time before this shard joined must not count.
-    if (before === undefined && this.#authority !== undefined) this.#awakeMs = 0
+    // The time before this shard joined counts neither as another's silence, nor as its own time without a lease.
+    if (before === undefined) this.#awakeMs = 0
     this.#authority?.installed(nowMs)
     this.#renewal.restart(nowMs)
     const hasAuthority = this.#authority !== undefined

@@ -7,7 +7,7 @@ import { MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/mem
 import { type HistoryMessage, parseMembershipMessage } from '../../../src/cluster/membership/messages.ts'
 import { rememberedQuorums } from '../../../src/cluster/membership/saved-membership.ts'
 import { compareMemberships } from '../../../src/core/membership.ts'
-import { type Machine, Rig } from './rig.ts'
+import { Machine, Rig } from './rig.ts'
 
 function namesOf(machine: Machine): string {
   return (machine.membership.view?.members ?? [])
@@ -22,6 +22,20 @@ function three(seed = 1, rules: MembershipRules = MEMBERSHIP_RULES): [Rig, Machi
   if (!a || !b || !c) throw new Error('three')
   return [rig, a, b, c]
 }
+
+it('no voter suspects a new member because it has long waited to join', () => {
+  const [rig, a] = three()
+  const late = new Machine(rig, 'late', { kind: 'join' })
+  late.start(late.membership)
+  rig.run(6_000)
+  rig.gossip()
+  const evidence = new Set<string | undefined>()
+  for (let ms = 0; ms < 3_000; ms += 5) {
+    rig.run(5)
+    for (const member of a.membership.status(0).members) evidence.add(member.evidence)
+  }
+  expect([namesOf(a), [...evidence]]).toEqual(['late m0 m1 m2', [undefined]])
+})
 
 describe('the size of a cluster', () => {
   const SIZES = [
