@@ -1,6 +1,5 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import { MEMBERSHIP_RULES, type MembershipRules } from '../../../src/cluster/membership/lease-rules.ts'
 import { type Machine, Rig } from './rig.ts'
 
@@ -52,9 +51,12 @@ function torment(seed: number, rules: MembershipRules = MEMBERSHIP_RULES, minute
   return rig
 }
 
+/** About every other seed finds a seeded bug. */
+const SEEDS = 8
+
 describe('the membership protocol under random faults', () => {
   it('never allows a takeover while a removed shard has a lease, and recovers when the faults end', () => {
-    for (let seed = 1; seed <= rounds(4, 8); seed++) {
+    for (let seed = 1; seed <= SEEDS; seed++) {
       try {
         torment(seed)
       } catch (error) {
@@ -71,7 +73,7 @@ describe('the membership protocol under random faults', () => {
   for (const [mistake, rules] of Object.entries(mistakes)) {
     it(`finds the seeded bug: ${mistake}`, () => {
       const planted = () => {
-        for (let seed = 1; seed <= rounds(4, 8); seed++) torment(seed, { ...MEMBERSHIP_RULES, ...rules })
+        for (let seed = 1; seed <= SEEDS; seed++) torment(seed, { ...MEMBERSHIP_RULES, ...rules })
       }
       expect(planted).toThrow(/may take over/)
     })
