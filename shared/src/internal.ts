@@ -35,7 +35,7 @@ export { describeDifferenceAt, describeEffects, explainDifference } from './diag
 export { SyncTest } from './diagnostics/sync-test.ts'
 export { whyNotIdle } from './diagnostics/why-not-idle.ts'
 export { nameWithSameWords, nearestName } from './errors/did-you-mean.ts'
-export { assert, messageOf } from './errors/error.ts'
+export { assert, describeThrown, messageOf } from './errors/error.ts'
 export { usageError } from './errors/usage-error.ts'
 export type { AnyField } from './fields/field.ts'
 export { angleShift, fromRaw, ROUNDING, toRaw } from './fields/quantize.ts'

@@ -4,7 +4,7 @@
  * bring it along, also after a reload.
  */
 import { NetError } from '@tickmesh/shared'
-import { isRecord, type Travel } from '@tickmesh/shared/internal'
+import { describeThrown, isRecord, type Travel } from '@tickmesh/shared/internal'
 import type { Newcomer } from '../room/players/resume-token.ts'
 import type { HostOptions } from './host-options.ts'
 import type { HostedGames } from './hosted-games.ts'
@@ -57,7 +57,7 @@ export class TravelSeatReservations {
       if (directory === undefined) this.#reservations().openAndHold(room, version, ids)
       else await holdSeats?.(room, version, ids)
     } catch (error) {
-      const cause = error instanceof NetError ? error.text : String(error)
+      const cause = error instanceof NetError ? error.text : describeThrown(error)
       const message = `no seat is reserved for ${ids.length} travellers, who try to get in all the same: ${cause}`
       log?.({ level: 'info', event: 'travel-not-reserved', message, room })
     }

@@ -4,6 +4,7 @@
  */
 
 import { NetError } from '@tickmesh/shared'
+import { describeThrown } from '@tickmesh/shared/internal'
 import { shardVersion, versionIn } from '../core/game-versions.ts'
 import { drawRoomId } from '../core/invite-code.ts'
 import type { Membership } from '../core/membership.ts'
@@ -54,7 +55,7 @@ export class StandaloneLobby implements LobbyRuntime {
     const rules = { limits: LOBBY_LIMITS, rules: LOBBY_RULES }
     const lobby = new Lobby({ life: shardId, hash, random, clusterNowMs: wallMs, durableBans, ...rules }, nobody)
     const create: MatchHost['create'] = (request, _nowMs, done) =>
-      void this.create(request).then(done, (error: unknown) => done({ kind: 'unknown', why: String(error) }))
+      void this.create(request).then(done, (error: unknown) => done({ kind: 'unknown', why: describeThrown(error) }))
     const services = new MatchmakingService(
       { shardId, random, maxPlayers, lobby, isSingleton: () => true, create },
       nobody,

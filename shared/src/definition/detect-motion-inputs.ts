@@ -4,7 +4,7 @@
  */
 
 import { CHECKS_DEFINITIONS, FULL_TEXTS } from '#texts'
-import { NetError } from '../errors/error.ts'
+import { describeThrown, NetError } from '../errors/error.ts'
 import { definitionError } from '../fields/definition-assertions.ts'
 import type { AnyField } from '../fields/field.ts'
 import { fromRaw } from '../fields/quantize.ts'
@@ -41,7 +41,7 @@ export function heldInputsReadBy(
       if (error instanceof NetError) throw error
       throw definitionError(
         FULL_TEXTS && [
-          `entities.${entity.name}.motion threw an error when defineGame tried it with sample values: ${String(error)}.`,
+          `entities.${entity.name}.motion threw an error when defineGame tried it with sample values: ${describeThrown(error)}.`,
           'A motion must work for all values that its fields and inputs can have. It gets no ctx: read the world in a step.',
         ],
       )

@@ -97,5 +97,14 @@ export function assert(condition: boolean, invariant: string | false): asserts c
 
 /** The message of whatever was thrown. */
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
+  return error instanceof Error ? error.message : describeThrown(error)
+}
+
+/** Like `String`, which throws for some values that a game may throw, such as an object without a prototype. */
+export function describeThrown(thrown: unknown): string {
+  try {
+    return String(thrown)
+  } catch {
+    return 'an object without a text'
+  }
 }

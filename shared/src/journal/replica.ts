@@ -6,6 +6,7 @@
 
 import { ByteReader } from '../bytes/byte-reader.ts'
 import { describeDifference } from '../diagnostics/sync-test.ts'
+import { describeThrown } from '../errors/error.ts'
 import type { CompiledGame, CompiledPress } from '../game/compiled-game.ts'
 import { Simulation } from '../sim/simulation.ts'
 import { type IncrementalWork, runToCompletion } from '../time/incremental-work.ts'
@@ -270,9 +271,13 @@ export class Replica {
     try {
       sim.step(tick)
     } catch (error) {
-      throw new JournalError('diverged', `the game threw an error in tick ${tick}: ${String(error).slice(0, 200)}.`, {
-        tick,
-      })
+      throw new JournalError(
+        'diverged',
+        `the game threw an error in tick ${tick}: ${describeThrown(error).slice(0, 200)}.`,
+        {
+          tick,
+        },
+      )
     }
     const before = rememberWorld(sim.world)
     settleAll(this.game, sim.world.ints)
@@ -431,7 +436,7 @@ export class Replica {
     try {
       loadKeptOpaque(this.sim)
     } catch (error) {
-      throw this.damaged(`the opaque state cannot be loaded (${String(error).slice(0, 120)})`)
+      throw this.damaged(`the opaque state cannot be loaded (${describeThrown(error).slice(0, 120)})`)
     }
   }
 

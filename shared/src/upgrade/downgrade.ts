@@ -3,6 +3,7 @@
  * functions of `rules.upgrade.back`, and sends the values that they have set with the match.
  */
 
+import { describeThrown } from '../errors/error.ts'
 import { fromRaw } from '../fields/quantize.ts'
 import type { CompiledGame } from '../game/compiled-game.ts'
 import type { Replica } from '../journal/replica.ts'
@@ -69,7 +70,9 @@ export function packDowngrade(match: Pick<Replica, 'sim' | 'book'>, back: Untype
     return encodeControl(valuesBackOf(match, back), LIMITS)
   } catch (error) {
     const problem =
-      error instanceof UpgradeRefusal ? error.message : `the values of ${PLACE} cannot be sent: ${String(error)}`
+      error instanceof UpgradeRefusal
+        ? error.message
+        : `the values of ${PLACE} cannot be sent: ${describeThrown(error)}`
     return encodeControl({ settings: [], problem: problem.slice(0, MAX_TEXT) }, LIMITS)
   }
 }

@@ -5,6 +5,7 @@
  * Past snapshots and events are left behind: pages reload, and see the match only from its next tick on.
  */
 
+import { describeThrown } from '../errors/error.ts'
 import type { JournalNote } from '../journal/journal-metadata.ts'
 import { saveOpaque } from '../journal/opaque-state.ts'
 import type { Replica } from '../journal/replica.ts'
@@ -50,7 +51,7 @@ function upgradeOpaque(old: Simulation, next: Simulation, conversion: SchemaConv
   try {
     if (bytes !== undefined) next.game.opaque?.load(next.context.opaque, bytes)
   } catch (error) {
-    throw new UpgradeRefusal(`opaque.load cannot read what the other version has saved: ${String(error)}`)
+    throw new UpgradeRefusal(`opaque.load cannot read what the other version has saved: ${describeThrown(error)}`)
   }
 }
 
@@ -63,7 +64,7 @@ function notesOf(
     try {
       return void checkAttributes(attributes, owner)
     } catch (error) {
-      return String(error)
+      return describeThrown(error)
     }
   }
   const noteOf = (seat: number, old: Readonly<Record<string, unknown>>): JournalNote => {

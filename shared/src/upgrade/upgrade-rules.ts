@@ -1,6 +1,6 @@
 /** What a game's rules say about matches of other versions: `rules.upgrade`. */
 import type { Grid, WithArrays } from '../blocks/collection-types.ts'
-import { NetError } from '../errors/error.ts'
+import { describeThrown, NetError } from '../errors/error.ts'
 import type { EntityId } from '../fields/field.ts'
 import type { EntityName, GridName, RecordOf, Seat, Shape } from '../game/inferred-types.ts'
 import type { RenamedFrom } from './schema-renames.ts'
@@ -172,7 +172,7 @@ export function callConvert<Result>(place: string, call: () => Result): Result {
   try {
     result = call()
   } catch (error) {
-    throw new UpgradeRefusal(`${place} threw ${String(error)}`)
+    throw new UpgradeRefusal(`${place} threw ${describeThrown(error)}`)
   }
   if (!(result instanceof Promise)) return result
   // An unhandled rejection would end the process.

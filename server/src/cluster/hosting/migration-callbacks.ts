@@ -1,5 +1,6 @@
 /** What a live migration asks of this shard: to stop a room that leaves, and to resume one that arrives. */
 
+import { describeThrown } from '@tickmesh/shared/internal'
 import type { RoomEpoch } from '../../core/membership.ts'
 import { matchIdIn } from '../../journal/resume-journal.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
@@ -89,7 +90,7 @@ function resumeMigrated(
   } catch (error) {
     note(
       'replay-failed',
-      `cannot move the room "${id}" here, because this shard's copy cannot be restored. Its present owner continues it. The cause: ${String(error)}`,
+      `cannot move the room "${id}" here, because this shard's copy cannot be restored. Its present owner continues it. The cause: ${describeThrown(error)}`,
     )
     return false
   }

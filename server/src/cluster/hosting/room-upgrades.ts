@@ -6,6 +6,7 @@
 import type { CloseReason } from '@tickmesh/shared'
 import {
   decodeControl,
+  describeThrown,
   encodeControl,
   optional,
   packedLevelOf,
@@ -65,7 +66,7 @@ export class RoomUpgrades implements UpgradeCallbacks {
       const { level: _level, ...state } = originalOf(room) ?? this.#options.upgrader?.withWayBack(keyframe) ?? keyframe
       return encodeControl(state, LIMITS)
     } catch (error) {
-      this.declined(id, `its state cannot be packed into ${MAX_HANDOFF_BYTES} bytes (${String(error)})`)
+      this.declined(id, `its state cannot be packed into ${MAX_HANDOFF_BYTES} bytes (${describeThrown(error)})`)
       return undefined
     }
   }
@@ -87,7 +88,7 @@ export class RoomUpgrades implements UpgradeCallbacks {
     try {
       return this.#options.upgrader?.upgrade(keyframe) ?? 'this shard cannot convert matches'
     } catch (error) {
-      return error instanceof UpgradeRefusal ? error.message : `its state cannot be read (${String(error)})`
+      return error instanceof UpgradeRefusal ? error.message : `its state cannot be read (${describeThrown(error)})`
     }
   }
 

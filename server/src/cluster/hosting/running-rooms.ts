@@ -2,6 +2,7 @@
 
 import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
+import { describeThrown } from '@tickmesh/shared/internal'
 import type { RoomEpoch } from '../../core/membership.ts'
 import type { MatchFact } from '../../journal/match-history.ts'
 import { NOT_YET, RoomStandbyStream } from '../../journal/standby-stream.ts'
@@ -109,7 +110,7 @@ export class RunningRooms {
     } catch (error) {
       this.#options.note(
         'replay-failed',
-        `cannot restore the room "${id}" from this shard's copy. Another shard continues the room if it has a copy. The cause: ${String(error)}`,
+        `cannot restore the room "${id}" from this shard's copy. Another shard continues the room if it has a copy. The cause: ${describeThrown(error)}`,
       )
       return false
     }
@@ -159,7 +160,7 @@ export class RunningRooms {
       this.#rooms.delete(id)
       note(
         'room-not-opened',
-        `cannot start the room "${id}" on this shard. Another shard may run it instead. The cause: ${String(error)}`,
+        `cannot start the room "${id}" on this shard. Another shard may run it instead. The cause: ${describeThrown(error)}`,
       )
       return false
     }
@@ -211,7 +212,7 @@ export class RunningRooms {
     } catch (error) {
       this.#options.note(
         'room-not-kept',
-        `cannot keep the match in the room "${id}" until this shard is back in the cluster. Another shard continues it if it has a copy. The cause: ${String(error)}`,
+        `cannot keep the match in the room "${id}" until this shard is back in the cluster. Another shard continues it if it has a copy. The cause: ${describeThrown(error)}`,
       )
     }
   }

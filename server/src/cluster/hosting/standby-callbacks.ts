@@ -1,5 +1,6 @@
 /** What the standby protocol asks of this shard, as the owner of rooms and as the standby of others. */
 
+import { describeThrown } from '@tickmesh/shared/internal'
 import { memberOf } from '../../core/membership.ts'
 import type { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
 import type { StandbyCallbacks } from '../standby/standby-api.ts'
@@ -28,7 +29,7 @@ export function standbyCallbacks(
       } catch (error) {
         options.note(
           'cannot-stand-by',
-          `this shard cannot keep a copy of the room "${id}". The room's owner chooses another standby if there is one. The cause: ${String(error)}`,
+          `this shard cannot keep a copy of the room "${id}". The room's owner chooses another standby if there is one. The cause: ${describeThrown(error)}`,
         )
         return undefined
       }

@@ -1,5 +1,5 @@
 /** Lists the rooms of a shard in the lobby, and sends only what has changed. */
-import { versionText } from '@tickmesh/shared/internal'
+import { describeThrown, versionText } from '@tickmesh/shared/internal'
 import type { NoteEvent } from '../../core/cluster-events.ts'
 import { isSameEpoch, type RoomEpoch } from '../../core/membership.ts'
 import type { ShardId } from '../../core/shard-id.ts'
@@ -53,7 +53,7 @@ export class ListingPublisher {
     } catch (error) {
       this.#note(
         'room-not-listed',
-        `cannot update the room "${id}" in the lobby, which shows its previous entry or none. The cause: ${String(error)}`,
+        `cannot update the room "${id}" in the lobby, which shows its previous entry or none. The cause: ${describeThrown(error)}`,
       )
     }
   }
