@@ -71,7 +71,7 @@ export function unprotectedLine(room: string, count: number, why: string): LogLi
 
 export function droppedLine(room: string, effects: readonly LostEffect[]): LogLine {
   const which = effects.map(({ name, id }) => `${name} (${id})`).join(', ')
-  const message = `these effects are dropped, because the room goes back to a save from before the ticks that queued them: ${which}.`
+  const message = `these effects are dropped, because the room goes back to a save from before the ticks that queued them: ${which}. Do not apply them by hand. If a save of those ticks has arrived unconfirmed, the outbox has them.`
   return { level: 'warn', event: 'effects-dropped', message, room }
 }
 
