@@ -120,6 +120,8 @@ export class RoomFailures {
     // A hold begins with a new room. No other throw of a call may cost one.
     const isHold = text.includes(BUG) && message.includes('is held') && this.pointsToRelease(room)
     if (event === 'room-failed') return text.includes(FAILURE) || isHold
+    // A displaced match ends with its hooks, even if its `onRestore` throws.
+    if (event === 'hook-failed' && text.includes(`${FAILURE} in onRestore`)) return true
     return UNDONE_EVENTS.includes(event) && text.includes(BUG)
   }
 
