@@ -4,14 +4,18 @@ import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { nodeForUws } from '../../../scripts/rigs/node-for-uws.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { readSources } from '../../../scripts/rigs/test-files.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
+/** On that Node, each shard of `all-cores` compiles its sources anew. */
+const ONLY_IN_PROVE = /\.prove\.|\/all-cores\./
 
 it('the tests of the native transport pass on a Node that can load it', { timeout: 600_000 }, async () => {
   const files = [...readSources(ROOT)]
     .filter(([path, text]) => path.endsWith('.test.ts') && /\/(native-uws|listener-rig)\.ts'/.test(text))
     .map(([path]) => path)
+    .filter((path) => rounds(0, 1) === 1 || !ONLY_IN_PROVE.test(path))
   const { path, env } = await nodeForUws()
   const vitest = join(ROOT, 'node_modules/vitest/vitest.mjs')
   const args = [vitest, 'run', '--mode', 'prove', '--testNamePattern', 'uWebSockets', ...files]
