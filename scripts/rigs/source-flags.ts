@@ -15,5 +15,5 @@ export const FOR_LIGHT_LOAD = [...SOURCE_FLAGS, ...LIGHT_LOAD_FLAGS]
  * With these flags it optimizes later and less. No core is free for parallel garbage collection, either.
  */
 export const OPTIMIZE_LESS = ['--invocation-count-for-turbofan=30000', '--no-flush-bytecode', '--single-threaded-gc']
-/** The same for WebAssembly, too. A server with a flag for WebAssembly does not set Tickmesh's own. */
+/** The same for WebAssembly, too. */
 export const FOR_SHORT_RUNS = [...OPTIMIZE_LESS, '--wasm-tiering-budget=100000000']

@@ -14,7 +14,7 @@ const KEYS = [Buffer.alloc(32, 7).toString('base64')]
 
 function supervisor(options = {}) {
   const running = new Set()
-  // A shard without a database writes the effects that it gives up below its working folder.
+  // A shard without a database has its outbox file below its working folder.
   const cwd = mkdtempSync(`${tmpdir()}/tickmesh-bad-shards-`)
   let [text, started, isOver] = ['', 0, false]
   onTestFinished(() => {
@@ -30,6 +30,8 @@ function supervisor(options = {}) {
     const cluster = { cluster: 'test', name: `s${started++}`, keys: KEYS, rebalance: false, ...network, ...bootstrap }
     const env = {
       ...process.env,
+      // A server that sees itself under test keeps no outbox file.
+      NODE_ENV: undefined,
       BAD_SHARD: JSON.stringify({ ...options, place, fault, cluster, ops: { hangMs: 10_000 } }),
     }
     const child = fork(new URL('./bad-shard-process.ts', import.meta.url), {
@@ -91,11 +93,11 @@ it.each([
   { place: 'an effect', fault: 'exits' },
   { place: 'an async effect', fault: 'hangs' },
 ])(
-  '$place that $fault goes to a file after one crash, and its match continues',
+  '$place that $fault is parked after one crash, and its match continues',
   async ({ place, fault }) => {
     const { good, bad, text, faults } = await cluster(place, fault)
     bad.request('sabotage', {}).catch(() => {})
-    await soon(text).toMatch(/effects-given-up .*crashed the server.* kept whole/)
+    await soon(text).toMatch(/effect-parked .*crashed the server/)
     await Promise.all([ping(good), ping(bad)])
     expect([faults(), text().includes('disposed')]).toEqual([1, false])
   },

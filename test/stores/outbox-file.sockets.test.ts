@@ -21,11 +21,11 @@ function newFolder() {
 
 function machine() {
   const { root, dir, path } = newFolder()
-  const backend = { isDown: false, calls: [] as Effect[], got: [] as unknown[] }
+  const backend = { isDown: false, refused: '', calls: [] as Effect[], got: [] as unknown[] }
   const events: string[] = []
   function pay(effect: Effect) {
     backend.calls.push(effect)
-    if (backend.isDown) throw new Error('503')
+    if (backend.isDown || effect.data === backend.refused) throw new Error('503')
     backend.got.push(effect.data)
   }
   async function start(options: ServeOptions = {}) {
@@ -60,10 +60,12 @@ describe('a server that stops while its backend is away', () => {
     expect(events.filter((event) => event.startsWith('effects-'))).toEqual(['effects-left'])
     expect(fs.statSync(path).mode & 0o777).toBe(0o600)
 
-    // The next server tries each effect at once. After one more failure, an effect would wait for up to 30 s.
-    backend.isDown = false
+    // The next server tries each effect at once. After one more failure, the prize would wait for up to 30 s.
+    Object.assign(backend, { isDown: false, refused: 'old' })
     const next = await start(after === undefined ? {} : { database: after === 'memory' ? after : `${root}/${after}` })
     const loaded = (await next.room()).effectsDone('ann').then(() => [...backend.got])
+    expect(backend.got).not.toContain('old')
+    backend.refused = ''
     expect(await loaded).toContain('old')
     await expect.poll(() => fs.readdirSync(dir), { timeout: 10_000 }).toEqual([])
     expect(backend.got.sort()).toEqual(['old', 'prize'])

@@ -3,6 +3,7 @@
 import { DEFAULT_LIMITS } from '../connections/limits.ts'
 import { processVariable } from '../env/normalize-setting.ts'
 import { cpuLimit, memoryLimitsReader, type ReadText, readText } from '../platform/container-limits.ts'
+import { otherRuntime } from '../platform/detect-js-runtime.ts'
 import { heapGauge } from '../platform/heap-limit.ts'
 import { type MemoryLimits, tightestOf } from '../platform/memory-limits.ts'
 import type { ServeOptions } from '../settings/serve-options.ts'
@@ -22,7 +23,8 @@ const NODE_REMEDY = 'Install a Node with long-term support, from https://nodejs.
 export async function* checkMachine(options: ServeOptions, isRunning: boolean): Findings {
   const { transport, limits, development } = options
   const NODE_ENV = processVariable('NODE_ENV') || undefined
-  yield checkNode(process.version, Date.now())
+  // Bun and Deno only imitate a version of Node.
+  if (otherRuntime() === undefined) yield checkNode(process.version, Date.now())
   yield checkDevelopment(development ?? NODE_ENV !== 'production', NODE_ENV)
   const { maxConnections = DEFAULT_LIMITS.maxConnections } = limits ?? {}
   const openFiles = checkOpenFiles(readText('/proc/self/limits'), maxConnections)

@@ -105,6 +105,6 @@ export function describeThrown(thrown: unknown): string {
   try {
     return String(thrown)
   } catch {
-    return 'an object without a text'
+    return 'the thrown value cannot be converted to a string'
   }
 }

@@ -1,8 +1,7 @@
 /** The rooms that run on this shard. Starts and closes them, and connects each with its standbys, journal and listing. */
 
 import type { CloseReason } from '@tickmesh/shared'
-import type { EpochTriple } from '@tickmesh/shared/internal'
-import { describeThrown } from '@tickmesh/shared/internal'
+import { describeThrown, type EpochTriple } from '@tickmesh/shared/internal'
 import type { RoomEpoch } from '../../core/membership.ts'
 import type { MatchFact } from '../../journal/match-history.ts'
 import { NOT_YET, RoomStandbyStream } from '../../journal/standby-stream.ts'

@@ -98,7 +98,7 @@ export class Outbox implements EffectOutbox {
   #seenRequests = 0
   #hurriesAll = false
   #isStopping = false
-  /** The stop waits for no more calls. */
+  /** Set at the end of a stop, when claimed effects are given back instead of called. */
   #isReleasing = false
   #isAsking = false
   #isWorking = false

@@ -1,6 +1,7 @@
 /** The character of one player, from its load until the player has left. */
 
 import type { CloseReason } from '@tickmesh/shared'
+import { describeThrown } from '@tickmesh/shared/internal'
 import type { Log, LogLine } from '../../log/log-line.ts'
 import type { Transaction } from '../../room/match/transaction.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
@@ -115,5 +116,10 @@ export class LoadedCharacter implements Owner {
 }
 
 export function refusedLine(key: string, { id }: ServerPlayer, error: unknown): LogLine {
-  return { level: 'error', event: 'character-refused', message: `the row "${key}" was refused: ${error}`, player: id }
+  return {
+    level: 'error',
+    event: 'character-refused',
+    message: `the row "${key}" was refused: ${describeThrown(error)}`,
+    player: id,
+  }
 }

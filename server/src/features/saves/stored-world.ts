@@ -57,7 +57,7 @@ const STEP_BYTES = 6_144
 const STEP_LETTERS = (STEP_BYTES / 3) * 4
 /** Releases without pieces open no longer text. */
 export const MAX_WHOLE_LETTERS = (4_194_304 + 1_024) / 0.75
-/** The limits of a world's parts add up to less. `opaque` has 32 MiB of it. */
+/** No world reaches this size: `opaque` may have 32 MiB, and the limits of the other parts add up to less than 96 MiB. */
 const MAX_BYTES = 134_217_728
 const LIMITS = { maxBytes: MAX_BYTES, maxDepth: 2, maxElements: 16, maxStringBytes: MAX_BYTES }
 const PART = is((value: unknown): value is Uint8Array => value instanceof Uint8Array)

@@ -1,10 +1,11 @@
 /** Decides which records carry the game's `opaque` state, and keeps that of the newest one. */
 import { NetError } from '@tickmesh/shared'
 import { type Simulation, saveOpaque } from '@tickmesh/shared/internal'
+import type { SavesService } from '../extension/room-feature.ts'
 
 /** In a room that saves nothing, a larger state skips ticks, so that it takes about this much for each. */
 const BYTES_PER_TICK = 16_384
-/** A room that saves logs no larger state, because each logged tick must fit into a save. */
+/** The limit in a persistent room, because each logged tick must fit into a save. */
 const MAX_SAVED_BYTES = 33_554_432
 
 export class OpaqueLog {
@@ -13,14 +14,14 @@ export class OpaqueLog {
   /** Whether `bytes` is the state of the newest record. */
   isCurrent: boolean
   readonly #sim: Simulation
-  readonly #maySkip: boolean
+  readonly #saves: SavesService | undefined
   #dueTick = 0
   /** Whether only the copy that got the last keyframe has `bytes`. */
   #doCopiesDiffer = false
 
-  constructor(sim: Simulation, maySkip: boolean, resumedFrom?: Uint8Array) {
+  constructor(sim: Simulation, saves: SavesService | undefined, resumedFrom?: Uint8Array) {
     this.#sim = sim
-    this.#maySkip = maySkip
+    this.#saves = saves
     this.bytes = resumedFrom
     this.isCurrent = resumedFrom !== undefined
   }
@@ -32,10 +33,10 @@ export class OpaqueLog {
   /** Returns the state as it is now, which is `bytes` itself if all copies have it. Throws TOO_LARGE, or what `opaque.save` throws. */
   read(): Uint8Array {
     const now = saveOpaque(this.#sim)
-    if (!this.#maySkip && now.length > MAX_SAVED_BYTES)
+    if (now.length > MAX_SAVED_BYTES && this.#saves?.head.world !== undefined)
       throw new NetError(
         'TOO_LARGE',
-        `opaque.save returned ${now.length} bytes, but a room that saves may have ${MAX_SAVED_BYTES}.`,
+        `opaque.save returned ${now.length} bytes, but a persistent room may have ${MAX_SAVED_BYTES}.`,
         'Keep less in that state.',
       )
     // The game may reuse its buffer.
@@ -57,7 +58,9 @@ export class OpaqueLog {
     if (bytes === undefined) return
     this.bytes = bytes
     this.#doCopiesDiffer = false
-    if (this.#maySkip) this.#dueTick = tick + Math.min(this.#sim.game.tickRate, bytes.length / BYTES_PER_TICK)
+    // If the room saves, an item could be both in an older state and in a save.
+    if (this.#saves === undefined)
+      this.#dueTick = tick + Math.min(this.#sim.game.tickRate, bytes.length / BYTES_PER_TICK)
   }
 }
 

@@ -64,8 +64,7 @@ export class StandbyRecorder {
     const { match, states, features } = parts
     this.parts = parts
     this.standbyStream = standbyStream
-    // An item could be both in an older `opaque` state and in a save.
-    this.opaque = match.game.opaque && new OpaqueLog(match.sim, features.services.saves === undefined, opaque)
+    this.opaque = match.game.opaque && new OpaqueLog(match.sim, features.services.saves, opaque)
     this.stream = new JournalStream(match.sim, match.history)
     this.taker = new MetadataChangeTracker(parts)
     this.isCopied = before?.isCopied === true
