@@ -116,6 +116,7 @@ export const REQUESTS: { readonly [Name in Operation]: readonly Given<Name>[] } 
   readHandover: [{ name: 'game' }],
   writeHandover: [{ name: 'game', part: '1', text: '' }],
   swapHandover: [{ name: 'game', before: '', record: 'new', dropsParts: true }],
+  swapShards: [{ before: '', record: '[]', untilMs: 1 }],
   logIn: [
     { issuer: 'issuer', subject: 'new', guest: 'a1', fresh: 'fresh', isAnonymous: true },
     { issuer: 'issuer', subject: 'new', guest: 'a1', fresh: 'fresh' },

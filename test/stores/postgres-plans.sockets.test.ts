@@ -32,6 +32,8 @@ const MAX_ROWS: Partial<Record<Operation | 'sweep', number>> = {
   listEffects: 2 * ACTIVE,
   countEffects: 2 * ACTIVE,
   retryEffects: 2 * ACTIVE,
+  // This looks at each row that a room holds.
+  swapShards: 2 * ACTIVE,
   // These read a table once.
   ban: 2 * ROWS,
   bans: 2 * ROWS,

@@ -16,6 +16,7 @@ import { outboxSuite } from './outbox-suite.ts'
 import { piecesSuite } from './pieces-suite.ts'
 import { type PostgresProcess, startPostgres } from './postgres-process.ts'
 import { savingServer } from './saving-server.ts'
+import { shardRecordSuite } from './shard-record-suite.ts'
 import { askerOf, race, storeSuite, written } from './store-suite.ts'
 import { undoSuite } from './undo-suite.ts'
 
@@ -56,6 +57,7 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
   operatorSuite(anyStore)
   historySuite(anyStore)
   piecesSuite(anyStore)
+  shardRecordSuite(anyStore)
   guestSuite(async () => {
     const sql = (text: string) => postgres.sql(text, 'suite')
     await sql('TRUNCATE tickmesh_decisions, tickmesh_scores, tickmesh_record, tickmesh_logins, tickmesh_saved CASCADE')

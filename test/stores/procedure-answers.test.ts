@@ -11,6 +11,7 @@ const RELEASED_KEYS = {
   deleteWorld: 'silent evicted worlds',
   readHandover: 'rows',
   swapHandover: 'swapped dropped rows',
+  swapShards: 'swapped times rows',
   logIn: 'logins',
   issuers: 'issuers',
   isAdopted: 'logins',

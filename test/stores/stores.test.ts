@@ -12,6 +12,7 @@ import { historySuite } from './history-suite.ts'
 import { operatorSuite } from './operator-suite.ts'
 import { outboxSuite } from './outbox-suite.ts'
 import { piecesSuite } from './pieces-suite.ts'
+import { shardRecordSuite } from './shard-record-suite.ts'
 import { askerOf, storeSuite, written } from './store-suite.ts'
 import { undoSuite } from './undo-suite.ts'
 
@@ -46,6 +47,7 @@ describe('SQLite', () => {
   operatorSuite(() => store)
   historySuite(() => store, pass)
   piecesSuite(() => store)
+  shardRecordSuite(() => store)
   outboxSuite(() => store)
   guestSuite(async () => {
     const own = openRecorded()

@@ -1,6 +1,7 @@
 /** Seeded bugs in saving. Each wraps a part of the real code, which knows nothing of them. */
 import { SchemaConversion } from '@tickmesh/shared/internal'
 import type { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
+import { AbsentShards } from '../../../server/src/features/saves/absent-shards.ts'
 import { ArrivingCharacters } from '../../../server/src/features/saves/arriving-characters.ts'
 import { CharacterValidator } from '../../../server/src/features/saves/character-validator.ts'
 import type { Content, Operations, RowChange, Save } from '../../../server/src/store/store-api.ts'
@@ -203,6 +204,23 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
     ...RELEASES,
     breaks: 'world lost what was built',
     firstSeed: 5,
+  },
+  {
+    name: 'the database never learns that a shard is absent',
+    what: 'other rooms then take the rows of a match that will return, so it cannot pay out',
+    plant: replacing(
+      AbsentShards.prototype,
+      'update',
+      (real) =>
+        function (this: AbsentShards, report) {
+          real.call(this, { ...report, number: 0, self: { ...report.self, cluster: report.self.life } })
+        },
+    ),
+    features: ['saves', 'journals'],
+    faults: ['late-boot'],
+    shards: 3,
+    breaks: 'late journal lost its rows',
+    withinSeeds: 20,
   },
   {
     name: 'a save names only the pieces of the save before',

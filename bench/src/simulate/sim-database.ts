@@ -8,6 +8,7 @@ import { pieceName } from '../../../server/src/database/world-piece-sql.ts'
 import { SILENT_MS } from '../../../server/src/features/saves/save-lock-timeout.ts'
 import type { OutboxEntry } from '../../../server/src/store/outbox-api.ts'
 import { isWorldKey } from '../../../server/src/store/row-key.ts'
+import { isAbsent, recordOf, shardsIn } from '../../../server/src/store/shard-record.ts'
 import type { Answer, Given, Operation, Store } from '../../../server/src/store/store-api.ts'
 import { CHAIN_LETTERS, IN_PIECES, PIECE_LETTERS, piecesOf, rowOf } from '../../../server/src/store/world-pieces.ts'
 import { type CoinCensus, READ_ROWS, type SavedRow } from '../saves/coins/coin-census.ts'
@@ -49,6 +50,8 @@ export class SimDatabase {
   readonly refused = new Set<string>()
   /** For each run: when it has last been sent a save. */
   readonly #savedMs = new Map<string, number>()
+  /** For each run: whether the shard that has last saved it has a disk of its own, and has been down since. */
+  readonly #isDown = new Map<string, () => boolean>()
   readonly #sqlite: SqliteStore
   readonly #around: Around
   readonly #random: SeededRandom
@@ -87,6 +90,15 @@ export class SimDatabase {
     this.#sqlite.ask('retryEffects', { ids: [id] }, () => {})
   }
 
+  /** Does what `tickmesh forget-shard` does, for each absent shard whose machine no longer exists. */
+  forgetShardsBut(names: readonly (string | undefined)[]): void {
+    this.#sqlite.ask('swapShards', { before: null, record: '', untilMs: 0 }, (answer) => {
+      const before = answer.ok ? answer.result.record : ''
+      const kept = shardsIn(before).filter((shard) => !isAbsent(shard) || names.includes(shard.name))
+      if (kept.length < shardsIn(before).length) this.#sqlite.ask('swapShards', { before, ...recordOf(kept) }, () => {})
+    })
+  }
+
   /** Connects the process that starts on this machine now. */
   link(machine: ServerHome): Store {
     const { boot, index } = machine
@@ -95,13 +107,20 @@ export class SimDatabase {
       machine.boot !== boot ||
       machine.process === undefined ||
       Math.max(this.#clockJumpedMs, this.line.troubledMs.get(index) ?? -1, machine.clock.stoodStillMs) >= sinceMs
+    let isListed = false
+    const isDown = () => isListed && machine.boot === boot && machine.process === undefined
     return {
       ask: (name, given, done) => {
         if (machine.boot !== boot) return
         if (name === 'claimEffects') this.claims.addClaimer((given as Given<'claimEffects'>).claimer, wasCutOff)
         this.line.carry(
           index,
-          () => this.#serve(store, index, name, given),
+          () => {
+            if (name === 'swapShards' && machine.boot === boot)
+              isListed ||= (given as Given<'swapShards'>).before !== null
+            if (name === 'save' && machine.boot === boot) this.#isDown.set((given as Given<'save'>).run, isDown)
+            return this.#serve(store, index, name, given)
+          },
           (answer = BROKEN) => {
             if (machine.boot === boot) machine.accept(() => done(answer))
           },
@@ -179,7 +198,10 @@ export class SimDatabase {
     }
     if (name === 'rate' && scores !== this.#scores()) this.results.push(given as Given<'rate'>)
     const left = mayDelete ? this.#runs() : []
-    for (const run of runs) if (!left.includes(run)) this.counts.runsDeleted = this.deleted.add(run).size
+    for (const run of runs.filter((run) => !left.includes(run))) {
+      this.counts.runsDeleted = this.deleted.add(run).size
+      if (this.#isDown.get(run)?.() === true) invariants.accuse('late journal lost its rows', run)
+    }
     trace.add(time.now(), `database, ${name}:`, machine, JSON.stringify([given, answer], withoutData))
     if (FREQUENT_READS.has(name)) return answer
     this.#countCoins()

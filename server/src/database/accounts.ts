@@ -127,7 +127,7 @@ export function accountsFor(parts: AccountContext, by: string): Accounts {
       throw new NetError(
         'NOT_READY',
         `a room still has the character of "${account}".`,
-        'Ban the account, and try again.',
+        'Ban the account, and try again. "npx tickmesh forget-shard" says whether it waits for an absent shard.',
       )
     },
   }

@@ -137,7 +137,7 @@ export function characterEdits({ database, timer, games, record, ...parts }: Par
       throw new NetError(
         'NOT_READY',
         `a room keeps the character of "${account}", so nothing has changed.`,
-        'A ranked match does that until it ends. Try again later.',
+        'A ranked match does that until it ends, and a match on an absent shard until that is back. Try again later.',
       )
     parts.onScores?.()
     if (!result.isRepeated) await note('')

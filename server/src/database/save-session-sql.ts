@@ -19,6 +19,7 @@ import { PIECE_LETTERS } from '../store/world-pieces.ts'
 import { EFFECTS_OF_SAVE, effectRows, effectsOf, OWNED_EFFECTS } from './outbox-sql.ts'
 import { ADD_BLAME, liftBlame, READ_BLAME } from './row-blame-sql.ts'
 import { dropStatesOf } from './save-history-sql.ts'
+import { IS_AWAITED } from './shard-record-sql.ts'
 import { type Statements, type Transactions, tableOf, typed } from './transaction.ts'
 import { PIECES_OF_SAVE } from './world-piece-sql.ts'
 
@@ -64,7 +65,8 @@ const HOLDER = '(SELECT run FROM tickmesh_saved WHERE key = :key)'
 const AWAITS_EDIT = `COALESCE(abs(:now - saved.edit_ms) < ${EDIT_WAIT_MS}, false)`
 /** A world's home region is a row of `tickmesh_meta`, because earlier releases refuse to back up a column that they do not know. */
 export const HOME = `'home of ' || :key`
-const IS_SILENT = 'seen_ms <= :now - :silentMs AND seen_ms <= COALESCE(:clockMs, :now) - :silentMs'
+const IS_SILENT = `seen_ms <= :now - :silentMs AND seen_ms <= COALESCE(:clockMs, :now) - :silentMs
+  AND (:silentMs = 0 OR NOT ${IS_AWAITED})`
 /** The clock has stepped back since the save session's last renewal. The margin is for a renewal that has overtaken this request. */
 const IS_AHEAD = 'seen_ms > :now + 1000'
 /** With a save session's id behind it, this is the id of its tombstone: an empty save session, which earlier releases only sweep. */

@@ -8,6 +8,7 @@ import { FORGET_FINISHED_EFFECTS, OUTBOX_SQL } from './outbox-sql.ts'
 import { FORGET_OLD_BLAME } from './row-blame-sql.ts'
 import { EARLIER_SQL } from './save-history-sql.ts'
 import { RUN_SQL } from './save-session-sql.ts'
+import { SHARD_RECORD_SQL } from './shard-record-sql.ts'
 import type { Statements, Transactions } from './transaction.ts'
 import { WORLD_SQL } from './world-sql.ts'
 
@@ -15,6 +16,7 @@ export const TRANSACTIONS: Transactions<Operation> = {
   ...RUN_SQL,
   ...WORLD_SQL,
   ...HANDOVER_SQL,
+  ...SHARD_RECORD_SQL,
   ...ACCOUNT_SQL,
   ...GUEST_SQL,
   ...BOARD_SQL,

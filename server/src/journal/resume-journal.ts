@@ -29,7 +29,7 @@ export interface CrashMonitor {
 export interface ResumeOptions {
   readonly host: {
     openReplica(keyframe: Keyframe): Upgraded
-    readonly recovery?: Pick<RoomRecovery, 'finishEnded' | 'effectKeys'> | undefined
+    readonly recovery?: Pick<RoomRecovery, 'finishEnded' | 'effectKeys' | 'saves'> | undefined
   }
   /** Without an upgrader, the server takes no matches of other versions of the game. */
   readonly upgrader?: Upgrader

@@ -150,6 +150,11 @@ export class StoredRoomRecovery {
     this.#finishing = undefined
   }
 
+  /** Whether all stored matches have resumed or ended. This is certain only right after `finishEnded`. */
+  get isSettled(): boolean {
+    return this.#finishing === undefined && this.stored.unfinished.size === 0 && this.stored.claims.length === 0
+  }
+
   /** Call this a few times a second. */
   expire(): void {
     const beforeMs = this.#options.nowMs() - OFFER_MS

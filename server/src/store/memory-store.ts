@@ -454,4 +454,7 @@ function ratingOf({ mu, sigma }: Partial<Rating> = {}): Rating | null {
   return mu === undefined || sigma === undefined ? null : { mu, sigma }
 }
 
-type OwnOperations = Omit<Operations, keyof OperatorOperations | keyof HandoverOperations | keyof GuestOperations>
+type OwnOperations = Omit<
+  Operations,
+  keyof OperatorOperations | keyof HandoverOperations | keyof GuestOperations | 'swapShards'
+>

@@ -202,6 +202,27 @@ export interface HandoverOperations {
   }): string
 }
 
+export interface ShardRecordAnswer {
+  readonly record: string
+  /** The database's clock, or the newest renewal of a save session with rows, if the clock has stepped back since. */
+  readonly newestMs: number
+  /** The oldest such renewal. */
+  readonly oldestMs: number | null
+}
+
+/** See shard-record.ts. */
+export interface ShardRecordOperations {
+  /**
+   * Compare and swap, or only a read if `before` is null. After a swap, no save session is evicted that was last renewed
+   * up to `untilMs`, except with a `silentMs` of 0.
+   */
+  swapShards(given: {
+    readonly before: string | null
+    readonly record: string
+    readonly untilMs: number
+  }): ShardRecordAnswer
+}
+
 /** A row keeps its states before this many conversions and edits. A database on disk deletes states after this many days. */
 export const EARLIER_STATES = 5
 export const EARLIER_EDITS = 20
@@ -341,6 +362,7 @@ export interface BoardOperations {
 export type Operations = SaveSessionOperations &
   WorldOperations &
   HandoverOperations &
+  ShardRecordOperations &
   AccountOperations &
   BoardOperations &
   HistoryOperations &

@@ -1,6 +1,6 @@
 /** The text of `tickmesh help`. */
 
-const WITH_DATABASE = ['account', 'effects', 'undo', 'backup', 'restore']
+const WITH_DATABASE = ['account', 'effects', 'forget-shard', 'undo', 'backup', 'restore']
 const DATABASE_FLAG = `      [--database FILE|URL]                 selects the database for ${WITH_DATABASE.join(', ')} and move-database`
 
 const WITH_CONFIG = ['dev', 'check', 'synctest', 'diff', 'replay', 'deploy']
@@ -54,6 +54,7 @@ ${CONFIG_FLAG}
       [--matches-dir DIR]                   selects the folder of the outbox file, also for retry and drop
   tickmesh effects retry [ID...] [--json]   makes these effects due now, or all that wait or have crashed
   tickmesh effects drop ID... [--json]      gives these effects up, and prints them
+  tickmesh forget-shard [NAME]              lists the absent shards, or frees the saves that wait for one whose disk is lost
   tickmesh undo [NAME] [--yes]              lists the conversions of saves, or previews undoing one; --yes undoes it
       [--account ID] [--world ROOM] [--before 2030-01-31T18:00Z] [--reset]
   tickmesh backup FILE                      copies the game's database into an SQLite file, even while the server runs

@@ -23,7 +23,7 @@ export interface PlayedProcess {
 }
 
 export interface PlayedMachine extends ServerHome {
-  readonly self: { readonly url: string }
+  readonly self: { readonly url: string; readonly name?: string }
   readonly process: PlayedProcess | undefined
   accept(what: (process: PlayedProcess) => void): void
 }

@@ -66,6 +66,7 @@ export interface KeptHost {
 export interface ShardCallbacks extends OwnershipCallbacks, StandbyCallbacks, MigrationCallbacks {}
 
 export interface HostingNode {
+  readonly life: string
   readonly lobby: LobbyApi
   readonly standby: StandbyApi
   readonly rooms: Pick<Ownership, 'lateJournals'>
@@ -73,7 +74,7 @@ export interface HostingNode {
 }
 
 export interface HostingOptions extends ResumeOptions {
-  readonly host: KeptHost
+  readonly host: KeptHost & Pick<ResumeOptions['host'], 'recovery'>
   /** @internal */
   readonly headroom?: Headroom
   /** @internal */

@@ -3,6 +3,7 @@
 import { versionText } from '@tickmesh/shared/internal'
 import { memberOf, type RoomEpoch } from '../../core/membership.ts'
 import { StoredRoomRecovery } from '../../journal/stored-room-recovery.ts'
+import type { ShardReport } from '../../store/shard-record.ts'
 import type { OwnershipCallbacks } from '../ownership/api.ts'
 import type { HostingOptions, ShardCallbacks } from './api.ts'
 import { migrationCallbacks } from './migration-callbacks.ts'
@@ -17,6 +18,7 @@ export class HostedRooms {
   readonly callbacks
   readonly #options: HostingOptions
   readonly #running: RunningRooms
+  readonly #recovery: StoredRoomRecovery
   readonly #takeovers: RoomTakeovers
   readonly #upgrades: RoomUpgrades
 
@@ -25,6 +27,7 @@ export class HostedRooms {
     const running = new RunningRooms(options, recovery)
     this.#options = options
     this.#running = running
+    this.#recovery = recovery
     this.#takeovers = new RoomTakeovers(options, running, recovery)
     this.#upgrades = new RoomUpgrades(options)
     this.counts = this.#takeovers.counts
@@ -79,7 +82,11 @@ export class HostedRooms {
 
   /** @internal Call this before the server stops and closes its rooms. */
   closing(): void {
+    if (this.#running.isClosing) return
     this.#running.isClosing = true
+    this.#recovery.finishEnded()
+    const isEmpty = this.#running.entries.size === 0 && this.#options.host.recovery?.saves?.unsavedRooms === 0
+    if (isEmpty && this.#recovery.isSettled) this.#reportJournals('none')
   }
 
   /** @internal Whether another shard would resume the room if this one left. `sharesDisk`: they can read its journal. */
@@ -101,7 +108,19 @@ export class HostedRooms {
     if (this.#running.isClosing) return
     headroom?.memory?.countCopies(life()?.standby.held.size ?? 0)
     this.#takeovers.maintain()
+    this.#reportJournals(this.#recovery.isSettled ? 'settled' : 'stored')
     this.#running.list()
+  }
+
+  #reportJournals(journals: ShardReport['journals']): void {
+    const { history, host, life } = this.#options
+    const node = life()
+    const member = node?.view && memberOf(node.view, node.life)
+    // Without a disk of its own, a shard takes no match with it.
+    if (history === undefined || node?.view === undefined || member === undefined) return
+    const { cluster, generation, number, members } = node.view
+    const self = { cluster, generation, name: member.name, life: member.life, since: member.since }
+    host.recovery?.saves?.absentShards.update({ self, number, lives: members.map((one) => one.life), journals })
   }
 }
 

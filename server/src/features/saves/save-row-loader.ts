@@ -175,6 +175,6 @@ function stillLocked(): NetError {
   return new NetError(
     'NOT_READY',
     'another room still has the saved data.',
-    'Try again. After a crash, this can take 15 s.',
+    'Try again. After a crash, this takes 15 s, or until the server with that match is back.',
   )
 }

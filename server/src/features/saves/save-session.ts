@@ -20,7 +20,7 @@
  * 8. Each second, a server renews its save sessions, and removes the players whose rows are wanted. If it holds and wants no
  *    row, it sends nothing. A save session lasts as long as its room, so the fence also checks a copy of an empty room.
  * 9. A server evicts a save session that has been silent for 15 s, if it wants one of its rows. That frees all the save session's rows
- *    together.
+ *    together. It does not while an absent shard may have the match's journal: see store/shard-record.ts.
  * 10. The silence may come from an outage, so that server must have reached the database for 5 s of it: a living save session
  *     needs at most 4 s to be renewed. If the server has seen an outage itself, it waits until that is 15 s ago.
  * 11. An evicted run reclaims its rows with its next save. If others have taken some, their players leave first. Each

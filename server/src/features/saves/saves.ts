@@ -20,6 +20,7 @@ import type { TickTimer } from '../../tick/tick-timer.ts'
 import { Outbox } from '../outbox/outbox.ts'
 import { outboxServerOf } from '../outbox/outbox-server.ts'
 import type { Ranking } from '../ranked/ranking.ts'
+import { AbsentShards } from './absent-shards.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
 import { BlamedRows } from './blamed-rows.ts'
 import { checkDefinition, type Definition, nameOf } from './character-data.ts'
@@ -71,6 +72,8 @@ export class Saves {
   readonly outbox: Outbox
   /** @internal */
   readonly blamed: BlamedRows
+  /** @internal */
+  readonly absentShards: AbsentShards
   /** The host gets this from here, so that servers without a database do not load its code. */
   readonly ArrivingCharacters = ArrivingCharacters
   /** All games of the server. */
@@ -110,11 +113,14 @@ export class Saves {
       drawId,
     })
     this.blamed = new BlamedRows(store, log)
+    const unwatched = new Database(store, timer, () => {})
+    const runs = () => [...this.#runs.keys()].flatMap(({ id }) => id ?? [])
+    this.absentShards = new AbsentShards({ database: unwatched, log, mayAct, runs, nowMs: () => timer.nowMs() })
     this.#host = {
       blamed: this.blamed,
       carriesEffects: () => this.outbox.takesEffects,
       database: this.database,
-      unwatched: new Database(store, timer, () => {}),
+      unwatched,
       region: options.region,
       mayAct,
       nowMs: () => timer.nowMs(),
@@ -127,19 +133,17 @@ export class Saves {
     this.#after(0, () => this.#keepRenewing())
   }
 
-  /** For `take`. */
-  get silentMs(): number | undefined {
-    return this.#saveLockTimeout.silentMs(this.#host.nowMs())
-  }
-
-  /** @internal */
+  /** @internal For `take`. */
   get silence(): Silence {
-    return { silentMs: this.silentMs, clockMs: this.#clock.expectedMs(this.#host.nowMs()) }
+    const nowMs = this.#host.nowMs()
+    const silentMs = this.absentShards.isRecorded ? this.#saveLockTimeout.silentMs(nowMs) : undefined
+    return { silentMs, clockMs: this.#clock.expectedMs(nowMs) }
   }
 
   /** Call this when a row is busy. Its save session may have crashed, so this server stays in contact until it can tell. */
   wants(key: string): void {
     this.#watchUntilMs = this.#host.nowMs() + SILENT_MS
+    this.absentShards.wanted()
     const holders = [...this.#runs.keys()].filter((run) => run.rows.has(key))
     if (holders.length > 0) this.#renew(holders)
   }
@@ -237,7 +241,10 @@ export class Saves {
     const spare = this.#spare
     this.#spare = undefined
     spare?.end()
-    const isEnding = () => spare?.isBusy === true || [...this.#runs.keys()].some(({ state }) => state === 'ending')
+    const isEnding = () =>
+      spare?.isBusy === true ||
+      this.absentShards.isBusy ||
+      [...this.#runs.keys()].some(({ state }) => state === 'ending')
     while (isEnding() && this.#host.nowMs() < untilMs)
       await new Promise<void>((resolve) => this.#options.timer.wakeAt(this.#host.nowMs() + POLL_MS, resolve))
     if (this.unsavedRooms > 0) {

@@ -108,6 +108,10 @@ export class RoomRecovery {
     )
   }
 
+  get saves(): Saves | undefined {
+    return this.#options.saves
+  }
+
   /** Lets the crashes of this process count against saved rows. An author's edits change the code unnoticed. */
   blameRows(crashes: RowCrashes | undefined): void {
     const { saves, isEdited, development } = this.#options

@@ -40,9 +40,9 @@ export class TestJournals implements JournalStore {
   readonly unused: string[] = []
   #last: { readonly claim: CopyClaim; readonly journal: StoredJournal } | undefined
 
-  put(id: string, journal: StoredJournal): void {
+  put(id: string, journal: StoredJournal, epoch: RoomEpoch = EARLIER): void {
     const { tick } = journal.records.at(-1) ?? journal.keyframe
-    this.stored.set(id, { claim: { id, epoch: EARLIER, tick }, journal })
+    this.stored.set(id, { claim: { id, epoch, tick }, journal })
   }
 
   get found(): CopyClaim[] {
@@ -92,6 +92,8 @@ export interface Version {
   readonly rebalance?: boolean
   /** How long a room waits for a shard that may return with its journal. */
   readonly returnMs?: number
+  /** How many standbys a room has. */
+  readonly holders?: number
   readonly options?: (shard: RestartedShard) => Partial<HostOptions>
   readonly hosting?: (shard: RestartedShard) => Partial<HostingOptions>
   /** Runs with each membership, before the shard claims its copies. */
@@ -172,6 +174,7 @@ export class RestartedShard extends RigNode {
         upgrades: upgrader.isAllowed,
         rebalance: version.rebalance ?? true,
         returnMs: version.returnMs ?? 0,
+        ...(version.holders !== undefined && { holders: version.holders }),
       },
       {
         ...this.rooms.callbacks,

@@ -92,7 +92,13 @@ function shard(options: Partial<HostOptions> = {}, rules: Partial<Rules<Walkers>
   const host = server.host as unknown as RoomHost
   kept = new HostedRooms({
     host: host.runner,
-    life: () => ({ lobby: lobby as never, standby: unprotected as never, rooms: {} as never, view: undefined }),
+    life: () => ({
+      life: '',
+      lobby: lobby as never,
+      standby: unprotected as never,
+      rooms: {} as never,
+      view: undefined,
+    }),
     nowMs: () => server.scheduler.now(),
     wake: () => {},
     note: () => {},

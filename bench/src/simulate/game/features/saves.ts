@@ -6,6 +6,7 @@
  *   set back, or a backup was restored.
  * - If the answer waited for `room.save()`, only a restored backup may undo the act.
  * - The fence closes a running match only for the same three reasons.
+ * - A match keeps its rows while the shard with its journal is down, however long that takes.
  * - The town wakes in a state that it has had. A full character does not end its room. No rival takes a traveller's
  *   seat.
  * - After the faults, each player gets in again, and has one tab and one seat. Characters and the town's ground equal
@@ -29,17 +30,9 @@ const PAUSE_ACTS = 10
 /** Short, so that the town often falls asleep. */
 const ROOM_IDLE_MS = 500
 
-/**
- * Whether the database has refused the run. Its session misses that if another process has sent the last save. A displaced
- * match ends in a room that is never registered, so `ended` lacks its run.
- */
-function isRefused(
-  { id = '', state }: SaveSession,
-  ended: ReadonlySet<string>,
-  refused: ReadonlySet<string>,
-  isDisplaced: boolean,
-): boolean {
-  return state === 'lost' || ((isDisplaced || ended.has(id)) && refused.has(id))
+/** Whether the database has refused the run. Its session misses that if another process has sent the last save. */
+function isRefused({ id = '', state }: SaveSession, ended: ReadonlySet<string>, refused: ReadonlySet<string>): boolean {
+  return state === 'lost' || (ended.has(id) && refused.has(id))
 }
 
 export const saves: MakeFeature = (stage) => {
@@ -119,11 +112,11 @@ export const saves: MakeFeature = (stage) => {
       })
     },
     whatIsWrong() {
+      database.forgetShardsBut(stage.machines.map(({ self }) => self.name))
       for (const { key, run } of sessions)
-        if (isRefused(run, ended, database.refused, stage.failures.displaced.includes(key)) && mayGoBack(run.id ?? ''))
+        if (isRefused(run, ended, database.refused) && mayGoBack(run.id ?? ''))
           stage.matches.excuses.add(key, 'refused by the database')
-      const { rows } = database
-      const [rooms, purse] = [stage.running(), characterOf(stage.machines[0]?.build)]
+      const [{ rows }, rooms, purse] = [database, stage.running(), characterOf(stage.machines[0]?.build)]
       const seated = rooms.flatMap(({ players }) => [...players.values()])
       const ground = rows.filter(({ key }) => key.startsWith('room:')).flatMap((row) => database.census.coinsIn(row))
       return [
