@@ -28,8 +28,13 @@ import { definitionWarnings } from './definition-warnings.ts'
 const DEFAULT_TICK_RATE = 60
 const DEFAULT_SNAPSHOT_RATE = 20
 
+/** A game of messages alone leaves out `input` and `entities`. */
+type DeclaredDefinition = Omit<UntypedDefinition, 'input' | 'entities'> & Partial<UntypedDefinition>
+
 /** With `former`, the definition is a changed copy of one that has passed the checks. */
-export function compileGame(given: UntypedDefinition, former?: FormerRules): CompiledGame {
+export function compileGame(declared: DeclaredDefinition, former?: FormerRules): CompiledGame {
+  const { input = {}, entities: declaredTypes = {} } = declared
+  const given = { ...declared, input, entities: declaredTypes }
   const { id, tickRate = DEFAULT_TICK_RATE, snapshotRate = usualSnapshotRate(tickRate), maxPlayers = 16 } = given
   if (!former) checkDefinition(given, tickRate, snapshotRate)
   const definition = withBodies(given)

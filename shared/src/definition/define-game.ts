@@ -175,10 +175,10 @@ export interface GameDefinition<
    * Without this option, distances are measured in `x` and `y`, while 3D hitboxes and bodies have `y` upwards.
    */
   readonly up?: 'y' | 'z'
-  /** The inputs of a player, at most 32. `stick()` and `axis2()` count as two. */
-  readonly input: I
-  /** The types of networked objects, by name. `{}` for games of attributes and messages only, such as card games. */
-  readonly entities: { readonly [Name in keyof E]: EntityDefinition<Name & string, E[Name], S> }
+  /** The inputs of a player, at most 32. `stick()` and `axis2()` count as two. None by default. */
+  readonly input?: I
+  /** The types of networked objects, by name. None by default, as in a card game. */
+  readonly entities?: { readonly [Name in keyof E]: EntityDefinition<Name & string, E[Name], S> }
   /** Gives each room constant data of its own, such as a map: `level<Arena>()`. The rules set it in `onCreate`. */
   readonly level?: LevelDeclaration<L>
   /** Grids of cells that steps and rules change: `{ ground: grid(600, 600, int(0, 100)) }`. They are part of `world`. */
@@ -263,8 +263,8 @@ type None = Record<never, never>
  * digits.
  */
 export function defineGame<
-  const I extends Inputs,
-  const E extends Records,
+  const I extends Inputs = None,
+  const E extends Records = None,
   const Ev extends Records = None,
   const C extends Records = None,
   const Ts extends Messages = None,

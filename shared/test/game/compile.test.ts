@@ -62,6 +62,14 @@ describe('a compiled game', () => {
     expect(shared).toEqual(['movex', 'movey', 'turbo'])
   })
 
+  it('has no inputs and no entities unless it declares them, and the schema of a game that declares none', () => {
+    expect(compileGame({ id: 'cards' })).toMatchObject({
+      levels: [],
+      entities: [],
+      schemaHash: compileGame({ id: 'cards', input: {}, entities: {} }).schemaHash,
+    })
+  })
+
   it('has 60 ticks and at most 20 snapshots per second, unless the definition says more', () => {
     const { tickRate: _ticks, snapshotRate: _snapshots, ...rest } = definition
     expect(compileGame(rest)).toMatchObject({ tickRate: 60, snapshotRate: 20 })

@@ -89,6 +89,13 @@ type ShapeOfGame<G> = G extends Game<infer S> ? S : never
 type S = ShapeOfGame<typeof game>
 
 describe('defineGame', () => {
+  it('knows that a game of messages has no inputs and no entities', () => {
+    const cards = defineGame({ id: 'cards', messages: { toServer: { play: { card: int(0, 51) } } } })
+    expectTypeOf<keyof ShapeOfGame<typeof cards>['inputs']>().toBeNever()
+    expectTypeOf<keyof ShapeOfGame<typeof cards>['entities']>().toBeNever()
+    expectTypeOf<keyof ShapeOfGame<typeof cards>['toServer']>().toEqualTypeOf<'play'>()
+  })
+
   it('carries the types of everything that is declared', () => {
     expectTypeOf<ViewOf<S, 'player'>['hp']>().toEqualTypeOf<number>()
     expectTypeOf<S['playerAttributes']>().toEqualTypeOf<{ name: string; kills: number }>()
