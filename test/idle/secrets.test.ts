@@ -140,6 +140,32 @@ describe('what a player gets, and when, does not depend on', () => {
   })
 })
 
+it('a message that arrives just before a late timer has the same tick, whether or not a secret keeps the room awake', async () => {
+  const tickWith = async (fuse: number) => {
+    let handledIn = 0
+    const rules = defineRules(night, {
+      onJoin: (room, { seat }) => void room.spawn('role', { owner: seat, fuse }),
+      commands: { peeked() {} },
+      messages: {
+        say(room) {
+          handledIn = room.tick
+        },
+      },
+    })
+    // Each timer of the server is 2 ms late.
+    const tapTimer = (run) => () => lab.scheduler.at(lab.scheduler.now() + 2, run)
+    const lab = new Lab({ seed: 1, game: night, rules, tapTimer })
+    const villager = await lab.join({ path: { rttMs: 0 }, displayHz: 0 })
+    await lab.run(3_000)
+    const { time } = lab.host.runner.roomNamed('main')
+    await lab.run(time.dueMs(240) + 1 - lab.scheduler.now())
+    villager.send('say')
+    await lab.run(100)
+    return handledIn
+  }
+  expect([await tickWith(0), await tickWith(9_999)]).toEqual([241, 241])
+})
+
 it('a spectator gets the same with and without a secret', { tags: ['long'] }, async () => {
   const gotWith = async (victim: number) => {
     const { got } = await play(async ({ lab, role, tapServer }) => {

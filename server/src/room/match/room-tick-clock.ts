@@ -73,12 +73,12 @@ export class RoomTickClock {
 
   /**
    * Returns the first tick that may apply a message, join or leave that arrives now. `tick` is the newest that has run.
-   * Without batches it returns 0, which means the next tick. The ticks of a batch run late, so this skips those that were
-   * due already. Otherwise a message would overtake earlier inputs.
+   * 0 means the next tick. It skips a tick that is due already, as an idle room does. Otherwise a player could tell that a
+   * secret keeps the room awake. The ticks of a batch run late, so a message would also overtake earlier inputs.
    */
   tickOfArrival(tick: number): number {
     const { handle } = this
-    if (this.batchTicks === 1) return 0
+    if (this.batchTicks === 1) return this.state === 'running' && handle.dueMs(tick + 1) < this.nowMs() ? tick + 2 : 0
     const lastTick = batchEndOf(tick + 1, this.batchTicks)
     let next = tick + 1
     while (next < lastTick && handle.dueMs(next) < this.nowMs()) next++
