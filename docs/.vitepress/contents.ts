@@ -186,6 +186,11 @@ export const parts: readonly Part[] = [
       page('manual/accounts.md', 'Accounts', 'guests, logins of any provider'),
       page('manual/moderation.md', 'Moderation', 'bans, a filter for lobby chat'),
       page('manual/lobby.md', 'Lobby and matchmaking', 'the list of rooms, quick match, parties, chat'),
+      page(
+        'manual/waiting-room.md',
+        'Waiting rooms',
+        'a host, ready buttons, chat lines and room codes for party and card games',
+      ),
       page('manual/ranking.md', 'Ranking', 'leaderboards, ranked queues, ratings'),
       page('manual/bad-networks.md', 'Bad networks', 'latency, jitter and packet loss; the net graph; tuning'),
       page('manual/limits.md', 'Limits', 'limits per connection and address'),

@@ -16,7 +16,7 @@ const MAX_USED = [
   ['tickmesh', 'shared/src/math/trig.ts', 'sin cos'],
   ['tickmesh', 'tickmesh/src/define-rules.ts', 'defineRules'],
   ['tickmesh', 'tickmesh/src/bots/define-bots.ts', 'defineBots'],
-  ['tickmesh', 'tickmesh/src/player-name.ts', 'nameOf'],
+  ['tickmesh', 'tickmesh/src/waiting-room/player-name.ts', 'nameOf'],
   ['tickmesh/client', 'client-sdk/src/join/join.ts', 'join'],
   ['tickmesh/client', 'client-sdk/src/room/entity-objects.ts', 'entityObjects'],
   ['tickmesh/client', 'client-sdk/src/keep-playing.ts', 'keepPlaying'],

@@ -20,7 +20,7 @@ const LAYERS = {
   'server/src/cluster/': `core gossip membership tie-breaker consensus clock-sync ownership standby migration
     node hosting net`,
   // The lines hold libraries for games, what builds and serves a game, and the commands.
-  'tickmesh/src/': `platform client-state controls canvas sound phaser react physics tiled gltf bots local traces testing
+  'tickmesh/src/': `platform client-state controls canvas sound phaser react physics tiled gltf waiting-room bots local traces testing
     static-page project vite processes share supervisor
     commands cli`,
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { nameOf } from '../src/player-name.ts'
+import { nameOf } from '../src/waiting-room/player-name.ts'
 
 const player = (options?: unknown) => ({ seat: 3, options })
 

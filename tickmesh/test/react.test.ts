@@ -334,6 +334,23 @@ describe('useView', () => {
     // StrictMode renders each component twice.
     expect(kites.renders - renders).toBe(2)
   })
+
+  it('returns copies of entities, which keep their identity until they change', async () => {
+    const [room, climber] = [await server.join(), await server.join()]
+    let frames = 0
+    room.onFrame(() => void frames++)
+    const kites = await show(() => useView(room, [], (view) => view.kite), {})
+    await soon(() => kites.now).toMatchObject([{ height: 50 }, { height: 50 }])
+    const [before, { renders }, framesBefore] = [kites.now, kites, frames]
+    await soon(() => frames).toBeGreaterThan(framesBefore + 3)
+    expect(kites.renders).toBe(renders)
+
+    const kite = server.rooms.get('main')?.world.kite.ownedBy(climber.seat)
+    if (kite) kite.height = 70
+    await soon(() => kites.now?.[1]?.height).toBe(70)
+    expect(before?.[1]?.height).toBe(50)
+    expect(kites.now?.[0]).toBe(before?.[0])
+  })
 })
 
 describe('a component that gets another room', () => {

@@ -3,9 +3,11 @@
 /** What `toPlain` returns: lists and tables are arrays, and methods are left out. */
 export type PlainOf<T> = T extends number | string | boolean | null | undefined
   ? T
-  : T extends Iterable<infer Item>
-    ? PlainOf<Item>[]
-    : { -readonly [K in keyof T as T[K] extends (...values: never[]) => unknown ? never : K]: PlainOf<T[K]> }
+  : T extends readonly [unknown, ...unknown[]]
+    ? { -readonly [K in keyof T]: PlainOf<T[K]> }
+    : T extends Iterable<infer Item>
+      ? PlainOf<Item>[]
+      : { -readonly [K in keyof T as T[K] extends (...values: never[]) => unknown ? never : K]: PlainOf<T[K]> }
 
 /**
  * Copies an entity, a list, a table, an input or a player into plain data, with all that it contains. Lists and tables

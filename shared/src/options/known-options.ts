@@ -45,6 +45,7 @@ export const KNOWN_OPTIONS = {
   'fixed': 'initial slide smooth',
   'float32': 'slide smooth',
   'grid': 'cellSize clips predict',
+  'hall.create': 'attributes code options room',
   'int': 'initial slide smooth',
   'join': 'auth carried development guest iceServers inputDelayTicks link localPlayer maxRollbackTicks onRetry options overflow preferWebRtc region resumeAfterReload retryMs room sample signal silenceMs syncTestTicks ticket timeoutMs wrapLink',
   'join>iceServers': 'credential urls username',
@@ -168,6 +169,7 @@ export const KNOWN_OPTIONS = {
   'wallsOf>offset': 'x y',
   'watchCells': 'area cell',
   'watchable': 'maxMsAgo',
+  'withWaitingRoom': 'isWaiting kickText minPlayers start',
   'worldCanvas': 'element height view width',
   'worldCanvas>view': 'height width',
 }

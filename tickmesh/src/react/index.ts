@@ -1,5 +1,6 @@
 /** `tickmesh/react`: hooks for game clients built with React. */
 export { useControls } from './use-controls.ts'
+export { type Hall, useHall } from './use-hall.ts'
 export { type JoinedLobby, type LobbyTarget, type UseLobbyOptions, useChat, useLobby } from './use-lobby.ts'
 export { type UsedRequest, useRequest } from './use-request.ts'
 export {
@@ -16,3 +17,4 @@ export {
 } from './use-room.ts'
 export { type RoomAddress, type RoomAddressOptions, useRoomAddress } from './use-room-address.ts'
 export { useStatusLine } from './use-status-line.ts'
+export { type TextInput, useTextInput } from './use-text-input.ts'

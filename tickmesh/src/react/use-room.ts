@@ -12,9 +12,10 @@ import {
   type RoomPlayer,
 } from '@tickmesh/client'
 import { TravelFollower } from '@tickmesh/client/journey'
-import { type Game, type NetError, retryOf, type Shape } from '@tickmesh/shared'
+import { type Game, type NetError, type PlainOf, retryOf, type Shape, toPlain } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { useEffect, useMemo, useRef, useState } from 'react'
+import { reuseEqualParts } from '../client-state/reuse-equal-parts.ts'
 import { useConnection } from './use-connection.ts'
 import { useExternalValue } from './use-external-value.ts'
 
@@ -217,24 +218,30 @@ export function useFrame<S extends Shape>(
 }
 
 /**
- * Selects a value from the current frame, such as a timer or the local player's health. The component re-renders only
- * when the value changes, so `read` must return a number, string or boolean. Returns `first` while there is no room,
- * and until each room's first display frame.
+ * Selects a value from the current frame, such as a timer or the local player's entity. The result is a copy, as from
+ * `toPlain`. The component re-renders only when something in it changes, and its unchanged parts keep their identity.
+ * Returns `first` while there is no room, and until each room's first display frame.
  *
  *     const health = useView(room, 100, (view, { own }) => view.player.ownedBy(own)?.health ?? 0)
+ *     const scores = useView(room, [], (view) => [...view.player].map(({ id, kills }) => ({ id, kills })))
  */
-export function useView<S extends Shape, Value extends number | string | boolean | undefined>(
+export function useView<S extends Shape, Value, First = PlainOf<Value>>(
   room: Room<S> | undefined,
-  first: Value,
+  first: First,
   read: (view: FrameView<S>, frame: FrameInfo) => Value,
-): Value {
-  const [shown, setShown] = useState<{ readonly room: Room<S> | undefined; readonly value: Value }>()
+): PlainOf<Value> | First {
+  const [shown, setShown] = useState<{ readonly room: Room<S> | undefined; readonly value: PlainOf<Value> }>()
   const newest = useRef(shown)
   useFrame(room, (view, frame) => {
-    const value = read(view, frame)
-    if (newest.current?.room === room && Object.is(value, newest.current?.value)) return
+    const before = newest.current?.room === room ? newest.current : undefined
+    // The next frame overwrites the view's entities, so React must get a copy.
+    const value = reuseEqualParts(before?.value, toPlain(read(view, frame)))
+    if (before !== undefined && Object.is(value, before.value)) return
     newest.current = { room, value }
     setShown(newest.current)
   })
-  return shown !== undefined && shown.room === room ? shown.value : first
+  // A literal such as `[]` is a new object in each render.
+  const stableFirst = useRef(first)
+  stableFirst.current = reuseEqualParts(stableFirst.current, first)
+  return shown !== undefined && shown.room === room ? shown.value : stableFirst.current
 }

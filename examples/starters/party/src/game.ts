@@ -1,6 +1,7 @@
 /** What exists, and how animals run and bump. The server and all pages run this code. */
 import {
   bool,
+  type ChatLine,
   defineGame,
   entityRef,
   enumeration,
@@ -14,6 +15,8 @@ import {
   text,
   timer,
   type ViewOf,
+  WAITING_ROOM_PLAYER,
+  waitingRoomMessages,
 } from 'tickmesh'
 
 export const SEATS = 8
@@ -27,12 +30,6 @@ export const PLAY = 20
 
 const place = fixed(-70, 70, 1 / 256)
 const speed = fixed(-200, 200, 1 / 256)
-
-export interface ChatLine {
-  readonly id: number
-  readonly from: string
-  readonly text: string
-}
 
 export const game = defineGame({
   id: 'party',
@@ -49,11 +46,11 @@ export const game = defineGame({
     splash: { x: place, y: place },
   },
   commands: { next: {} },
-  messages: { toServer: { ready: { on: bool() }, say: { text: text(80) } } },
+  messages: { toServer: { ...waitingRoomMessages(), say: { text: text(80) } } },
   attributes: {
     // Not messages, because who comes later reads them, too.
-    room: { chat: [] as readonly ChatLine[] },
-    player: { name: '', isReady: false, isBot: false, points: 0, wins: 0 },
+    room: { chat: [] as ChatLine[] },
+    player: { ...WAITING_ROOM_PLAYER, isBot: false, points: 0, wins: 0 },
   },
   entities: {
     stage: {

@@ -1,12 +1,11 @@
 /** One room: the meadow, and beside it who is there, the ready button and the chat. */
-import { type KeyboardEvent, useEffect, useRef, useState } from 'react'
+import { useEffect, useRef, useState } from 'react'
 import type { LobbyPlace } from 'tickmesh'
 import { type RoomOf, type ShareResult, shareLink } from 'tickmesh/client'
 import { controls } from 'tickmesh/controls'
-import { useAttributes, usePlayers, useRoom, useStatusLine, useView } from 'tickmesh/react'
+import { useAttributes, usePlayers, useRoom, useStatusLine, useTextInput, useView } from 'tickmesh/react'
 import { AnimalFace } from './animal-face.tsx'
 import { game, PLAY } from './game.ts'
-import { isEnter } from './hall.tsx'
 import { Meadow } from './meadow.tsx'
 import { sounds } from './sounds.ts'
 
@@ -106,11 +105,7 @@ function Panel({ room, isWaiting, onLeave }: PanelProps) {
   const { chat } = useAttributes(room)
   const own = players.find(({ seat }) => seat === room.seat)?.attributes
   const shown = isWaiting ? players : [...players].sort((a, b) => b.attributes.points - a.attributes.points)
-  const say = (event: KeyboardEvent<HTMLInputElement>) => {
-    if (!isEnter(event)) return
-    room.send('say', { text: event.currentTarget.value })
-    event.currentTarget.value = ''
-  }
+  const line = useTextInput((text) => room.send('say', { text }))
   return (
     <aside className="panel">
       <ol className="players">
@@ -120,6 +115,11 @@ function Panel({ room, isWaiting, onLeave }: PanelProps) {
             <span>{name}</span>
             {isWaiting && wins > 0 && <small>{`★${wins}`}</small>}
             <b>{isWaiting ? (isBot ? 'bot' : !connected ? 'away' : isReady ? 'ready' : '…') : points}</b>
+            {isWaiting && own?.isHost && seat !== room.seat && !isBot && (
+              <button type="button" className="link" onClick={() => room.send('kick', { id })}>
+                kick
+              </button>
+            )}
           </li>
         ))}
       </ol>
@@ -138,12 +138,12 @@ function Panel({ room, isWaiting, onLeave }: PanelProps) {
               </p>
             ))}
             <input
+              {...line.props}
               aria-label="Chat"
               placeholder="Say something"
               maxLength={80}
               autoComplete="off"
               enterKeyHint="send"
-              onKeyDown={say}
             />
           </div>
           <OtherRooms onLeave={onLeave} />

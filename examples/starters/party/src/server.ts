@@ -1,5 +1,5 @@
 /** The rules, which only the server runs: from the ready buttons over three short rounds to the winners. */
-import { defineRules, NO_ENTITY, nameOf, type RulesPlayerOf, type RulesRoomOf } from 'tickmesh'
+import { addChatLine, defineRules, NO_ENTITY, type RulesRoomOf, withWaitingRoom } from 'tickmesh'
 import { type Animal, game, INTRO, isNear, MEADOW, PLAY, SIZE, type Stage } from './game.ts'
 
 export { bots } from './bots.ts'
@@ -8,40 +8,26 @@ export { game }
 export const options = { lobby: true }
 
 type Room = RulesRoomOf<typeof game>
-type Player = RulesPlayerOf<typeof game>
 
 const next = { waiting: 'coins', coins: 'bomb', bomb: 'ice', ice: 'podium', podium: 'waiting' } as const
 
-export const rules = defineRules(game, {
+const rounds = defineRules(game, {
   onCreate(room) {
     room.spawn('stage')
   },
 
   onJoin(room, player) {
-    player.setAttributes({ name: nameOf(player, { fallback: 'Guest', length: 12 }), isBot: player.isBot })
+    player.attributes.isBot = player.isBot
     // Who comes while the ice melts waits in the water.
     const isOut = room.world.stage.at(0).round === 'ice'
     room.spawn('animal', { owner: player.seat, ...placeOf(player.seat), isOut })
     listPeople(room)
   },
 
-  onLeave(room, player) {
-    listPeople(room, player)
-    startIfReady(room, player)
-  },
+  onLeave: listPeople,
 
   messages: {
-    ready(room, player, { on }) {
-      if (room.world.stage.at(0).round !== 'waiting') return
-      player.setAttributes({ isReady: on })
-      startIfReady(room)
-    },
-    say(room, player, { text }) {
-      if (text.trim() === '') return
-      const { chat } = room.attributes
-      const line = { id: (chat.at(-1)?.id ?? 0) + 1, from: player.attributes.name, text: text.trim() }
-      room.setAttributes({ chat: [...chat.slice(-5), line] })
-    },
+    say: (room, player, { text }) => addChatLine(room.attributes.chat, player.attributes.name, text, 6),
   },
 
   commands: {
@@ -57,24 +43,19 @@ export const rules = defineRules(game, {
   },
 })
 
-/** While a player leaves, the room still has them. */
-function peopleIn(room: Room, leaving?: Player): readonly Player[] {
-  return [...room.players.values()].filter((player) => player !== leaving && !player.attributes.isBot)
-}
+export const rules = withWaitingRoom(rounds, {
+  isWaiting: (room) => room.world.stage.at(0).round === 'waiting',
+  start(room) {
+    for (const player of room.players.values()) player.attributes.points = 0
+    startRound(room, 'coins')
+  },
+})
 
 /** The list of rooms says who is there. It takes texts of up to 120 characters. */
-function listPeople(room: Room, leaving?: Player): void {
-  const names = peopleIn(room, leaving).map(({ attributes }) => attributes.name)
+function listPeople(room: Room): void {
+  const people = [...room.players.values()].filter(({ isBot, hasLeft }) => !isBot && !hasLeft)
+  const names = people.map(({ attributes }) => attributes.name)
   room.list({ attributes: { people: names.join(', ').slice(0, 120) } })
-}
-
-/** The party starts when all people are ready. */
-function startIfReady(room: Room, leaving?: Player): void {
-  const people = peopleIn(room, leaving)
-  const isWaiting = room.world.stage.at(0).round === 'waiting'
-  if (!isWaiting || people.length === 0 || people.some(({ attributes }) => !attributes.isReady)) return
-  for (const player of room.players.values()) player.setAttributes({ points: 0 })
-  startRound(room, 'coins')
 }
 
 function score(room: Room, { owner }: Animal, points: number): void {
@@ -94,10 +75,7 @@ function startRound(room: Room, round: Stage['round']): void {
   if (round !== 'podium') return
   const players = [...room.players.values()]
   const most = Math.max(...players.map(({ attributes }) => attributes.points))
-  for (const player of players) {
-    const { points, wins } = player.attributes
-    player.setAttributes({ isReady: false, wins: points === most ? wins + 1 : wins })
-  }
+  for (const { attributes } of players) if (attributes.points === most) attributes.wins++
 }
 
 /** Animals start in a ring. */
