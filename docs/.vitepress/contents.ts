@@ -168,6 +168,7 @@ export const parts: readonly Part[] = [
       page('manual/controls.md', 'Controls', 'keyboard, mouse, touch screen and gamepad'),
       page('manual/sprites.md', 'Sprites and Phaser', 'one sprite or mesh per entity; a room in a Phaser scene'),
       page('manual/react.md', 'React', 'hooks for rooms, players and the lobby'),
+      page('manual/state.md', 'Private state', 'nested state on the server, and a view of it for each player'),
       page('manual/messages.md', 'Messages and requests', 'reliable messages, and RPCs to the server'),
       page('manual/effects.md', 'Effects', 'reliable, retried calls to your own backend'),
       page('manual/answers.md', 'Answers', 'the result of an effect, exactly once: purchases that survive a restart'),

@@ -17,6 +17,7 @@ export {
   type Predict,
   type ShapeOf,
 } from './definition/define-game.ts'
+export { defineState, stateOf } from './definition/define-state.ts'
 export { parts } from './definition/hitbox-parts.ts'
 export { box, box3, capsule, capsule3, circle, sphere } from './definition/hitbox-shapes.ts'
 export { bytes, text } from './definition/message-field-types.ts'
@@ -61,6 +62,7 @@ export type {
 export { axis, axis2, button, effort, press, privateInput, publicInput, setting, stick } from './game/input.ts'
 export type { AnswerOf } from './game/message-types.ts'
 export { type LinearMotion, linear, type MotionFunction } from './game/motion.ts'
+export type { StateDefinition, Viewer } from './game/private-state.ts'
 export type { RequestOptions } from './game/rpc-types.ts'
 export { JournalError } from './journal/journal-error.ts'
 export type { ReplayPlayer } from './journal/journal-metadata.ts'

@@ -309,6 +309,7 @@ export { MAX_ASIDE_BYTES, type OrphanedData, packOrphanedData, unpackOrphanedDat
 export { incompatibilityOf, plainOf, readRaw } from './upgrade/raw-field-value.ts'
 export { type ConversionOutcome, SchemaConversion } from './upgrade/schema-conversion.ts'
 export {
+  type AttributeKind,
   attributeKindOf,
   describeField,
   describeGame,
@@ -325,6 +326,7 @@ export { isOtherKind } from './upgrade/upgrade-attributes.ts'
 export { upgradeMatch } from './upgrade/upgrade-match.ts'
 export {
   callConvert,
+  checkSet,
   type UntypedDowngrade,
   type UntypedUpgrade,
   type UpgradeFunctions,
@@ -351,7 +353,7 @@ export { holdTicks, isSameInput, NEUTRAL_HOLD_MS, REPEAT_MS } from './wire/input
 export { InputRing, STAMP_INTS, TICK_STAMP } from './wire/inputs/input-ring.ts'
 export { usesOwnHeldInputs } from './wire/inputs/late-press.ts'
 export { assertPlain } from './wire/messages/assert-plain.ts'
-export { type AttributePatch, applyPatch, reshaped } from './wire/messages/attribute-patch.ts'
+export { type AttributePatch, afterPatch, applyPatch, reshaped } from './wire/messages/attribute-patch.ts'
 export { CLIENT_CAPABILITIES, SERVER_CAPABILITIES } from './wire/messages/capabilities.ts'
 export { decodeControl, encodeControl } from './wire/messages/control-codec.ts'
 export type {
@@ -362,7 +364,7 @@ export type {
   Travel,
   WelcomeMessage,
 } from './wire/messages/control-messages.ts'
-export { diffAttributes, withWholeLists } from './wire/messages/diff-attributes.ts'
+export { diffAttributes, diffStates, diffViews, withWholeLists } from './wire/messages/diff-attributes.ts'
 export {
   isLobbyAttributes,
   isLobbyChannel,
@@ -401,6 +403,7 @@ export {
   SNAPSHOT,
   SNAPSHOT_FRAGMENT,
   TAGGED_SNAPSHOT,
+  VIEW,
 } from './wire/messages/message-kind.ts'
 export {
   flag,
@@ -475,6 +478,7 @@ export {
   MAX_SNAPSHOT_BYTES,
   SnapshotReassembler,
 } from './wire/snapshots/snapshot-reassembler.ts'
+export { packViewPatch, packWholeView } from './wire/views/view-writer.ts'
 export { compactTable } from './world/compact-table.ts'
 export {
   copyWorld,

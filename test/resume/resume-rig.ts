@@ -1,11 +1,11 @@
 /** The five ways in which a match goes on, on three shards in virtual time. The first shard begins it. */
-import { defineCharacter, defineGame, int, teamOnly, watchable } from 'tickmesh'
+import { defineCharacter, defineGame, int, stateOf, teamOnly, watchable } from 'tickmesh'
 import type { Rules as AnyRules } from 'tickmesh/server'
 import type { ServerRoom } from '../../server/src/features/server-room.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { type RestartedShard, RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'
 
-export function yardGame({ build = 'one', hasTeams = false } = {}) {
+export function yardGame({ build = 'one', hasTeams = false, hasState = false } = {}) {
   const fields = { size: hasTeams ? teamOnly(int(0, 9)) : int(0, 9) }
   return defineGame({
     id: 'yard',
@@ -14,6 +14,7 @@ export function yardGame({ build = 'one', hasTeams = false } = {}) {
     maxPlayers: 4,
     input: {},
     watch: watchable(),
+    ...(hasState && { state: stateOf() }),
     entities: { box: { fields } },
   })
 }

@@ -1,6 +1,6 @@
 /** Takes every state of a room through every way in which a match goes on. */
 import { packOrphanedData } from '@tickmesh/shared/internal'
-import { SeededRandom } from 'tickmesh'
+import { defineState, SeededRandom } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { rotating } from '../../scripts/rigs/rounds.ts'
@@ -40,6 +40,15 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
     const twin = new SeededRandom(0)
     twin.restore(yard.core.match.random.state())
     return (isKept) => expect(yard.room.random() === twin.next()).toBe(isKept)
+  },
+  async PRIVATE_STATE(yard) {
+    yard.room.state.notes.push({ text: 'a' })
+    yard.room.state.turns = { ann: 1, bob: 2 }
+    yard.rig.run(100)
+    yard.room.state.notes[0].text = 'b'
+    delete yard.room.state.turns.ann
+    yard.room.state.turns.ann = 1
+    return () => expect(JSON.stringify(yard.room.state)).toBe('{"notes":[{"text":"b"}],"turns":{"bob":2,"ann":1}}')
   },
   async TIMERS(yard) {
     for (const data of ['a', 'b', 'c']) yard.room.schedule('ring', 5_000, data)
@@ -178,7 +187,12 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
 }
 
 async function goOn(way: keyof typeof WAYS, give: Case, game = WAYS[way].game, changes = {}) {
-  const yard = new ResumeRig(game, changes)
+  const state = defineState({ initial: () => ({ notes: [], turns: {} }) })
+  const first = { game: yardGame({ hasState: true }), rules: { state } }
+  const yard =
+    give === CASES.PRIVATE_STATE
+      ? new ResumeRig(yardGame({ build: way === 'upgrade' ? 'two' : 'one', hasState: true }), first.rules, first)
+      : new ResumeRig(game, changes)
   await yard.join('ann')
   const check = await give(yard)
   yard.rig.run(100)

@@ -120,6 +120,11 @@ export interface Room<S extends Shape> {
    * the same as before. So read it again after `onAttributes`; what you kept does not change.
    */
   readonly attributes: Readonly<S['roomAttributes']>
+  /**
+   * This client's view of the room's private state, as the game's `view` function returns it. Do not change it. A change
+   * makes a new object, as with `attributes`. It is empty without a `view`, and in a replay.
+   */
+  readonly state: Readonly<S['view']>
   /** All players in the room with their attributes, by seat. A change makes a new map, as with `attributes`. */
   readonly players: ReadonlyMap<Seat, RoomPlayer<S['playerAttributes']>>
   /**
@@ -198,6 +203,12 @@ export interface Room<S extends Shape> {
    * It reports only later changes. So fill a store such as zustand once, and again in each call.
    */
   onAttributes(listener: () => void): Unsubscribe
+  /**
+   * Called when `state` has changed.
+   *
+   *     room.onState(() => showHand(room.state.hand))
+   */
+  onState(listener: () => void): Unsubscribe
   /** Called when players have joined or left. A player who has only lost the connection has not left: see `connected`. */
   onPlayers(listener: () => void): Unsubscribe
   /**

@@ -69,6 +69,7 @@ export function createReplayRoom<S extends Shape>(
     get attributes() {
       return known.attributes
     },
+    state: {},
     get players() {
       return known.players
     },
@@ -100,6 +101,7 @@ export function createReplayRoom<S extends Shape>(
       checkDeclared('event', name, game.events)
       return listenersOf(playback.eventListeners, name).add(listener)
     },
+    onState: () => () => {},
     onAttributes: (listener) => known.listeners.add(listener),
     onPlayers: (listener) => known.playerListeners.add(listener),
     onClose: (listener) => closeListeners.add(listener),

@@ -150,6 +150,9 @@ export class JoinedRoom {
   get connection(): ConnectionState {
     return this.protocol.connection
   }
+  get state(): Readonly<Record<string, unknown>> {
+    return this.protocol.attributes.view.now
+  }
   get attributes(): Readonly<Record<string, unknown>> {
     return this.protocol.attributes.ofRoom
   }
@@ -222,6 +225,7 @@ export class JoinedRoom {
     return this.protocol.loop.frameListeners.add(listener as (view: object, frame: FrameInfo) => void)
   }
   onAttributes = (listener: () => void): Unsubscribe => this.protocol.attributes.listeners.add(listener)
+  onState = (listener: () => void): Unsubscribe => this.protocol.attributes.view.listeners.add(listener)
   onPlayers = (listener: () => void): Unsubscribe => this.protocol.attributes.playerListeners.add(listener)
   onNotice = (listener: (notice: Notice) => void): Unsubscribe => this.protocol.notices.on(listener)
   onStall = (listener: (stall: Stall) => void): Unsubscribe => this.#stallListeners.add(listener)

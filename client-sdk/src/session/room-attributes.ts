@@ -1,17 +1,19 @@
 /**
- * The attributes of a room and its players. A welcome replaces all of them, later messages patch them. Clients keep what
- * they read here and compare, so each change makes a new object, and what has not changed stays the same one.
+ * The attributes of a room and its players, and this client's view. A welcome replaces all attributes, later messages patch them.
+ * Clients keep what they read here and compare, so each change makes a new object, and what has not changed stays the same one.
  */
 import type { Seat } from '@tickmesh/shared'
-import type { ServerMessage } from '@tickmesh/shared/internal'
+import type { CompiledGame, ServerMessage } from '@tickmesh/shared/internal'
 import { Listeners } from '../api/listeners.ts'
 import type { RoomPlayer } from '../api/room.ts'
 import { patched, shareUnchanged } from '../platform/structural-sharing.ts'
 import type { Welcome } from './handshake.ts'
+import { StateView } from './state-view.ts'
 
 export class RoomAttributes {
   readonly listeners = new Listeners<[]>()
   readonly playerListeners = new Listeners<[]>()
+  readonly view: StateView
   ofRoom: Readonly<Record<string, unknown>> = {}
   #players = new Map<Seat, RoomPlayer>()
   /** True if the client may have the map `#players`. Then it is copied before it changes. */
@@ -21,7 +23,8 @@ export class RoomAttributes {
   #hasChanged = false
   #cameOrLeft = false
 
-  constructor(welcome: Welcome) {
+  constructor(welcome: Welcome, state?: CompiledGame['state']) {
+    this.view = new StateView(state, welcome)
     this.replace(welcome)
   }
 

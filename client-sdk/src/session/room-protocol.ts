@@ -10,6 +10,7 @@ import {
   type LevelDownload,
   type ServerMessage,
   SNAPSHOT_FRAGMENT,
+  VIEW,
 } from '@tickmesh/shared/internal'
 import { Listeners } from '../api/listeners.ts'
 import type { ConnectionState } from '../api/room.ts'
@@ -89,7 +90,7 @@ export class RoomProtocol implements SessionRoom {
     clock.onSample(handshake.sentMs, welcome.serverNowMs, welcome.serverNowMs, host.now())
     const warn = (problem: string) => host.warn?.(problem)
     const send = (message: object) => this.#sendControl(message)
-    this.attributes = new RoomAttributes(welcome)
+    this.attributes = new RoomAttributes(welcome, game.state)
     this.notices = new ServerNotices(warn)
     this.messages = new GameMessageEncoder(game, welcome.said ?? 0, warn)
     this.#exchange = new ClockSyncPinger(host, clock, send)
@@ -192,9 +193,16 @@ export class RoomProtocol implements SessionRoom {
       if (this.client.display.watched?.receive(bytes)) return
     }
     if (bytes[0] === HELD_INPUTS && this.client.snapshots.remoteInputs?.receive(bytes)) return
+    if (bytes[0] === VIEW) return this.#onView(bytes)
     const message = readServerMessage(bytes)
     if (message === undefined) return this.#endMalformed(UNREADABLE)
     this.#onControl(message, nowMs, bytes.length)
+  }
+
+  #onView(bytes: Uint8Array): void {
+    this.attributes.listed()
+    if (this.attributes.view.receive(bytes)) this.#reportReady()
+    else this.#endMalformed(UNREADABLE)
   }
 
   #endMalformed(problem: string): void {
@@ -208,7 +216,7 @@ export class RoomProtocol implements SessionRoom {
   }
 
   #reportReady(): void {
-    if (!this.client.snapshots.ready || this.#resolveReady === undefined) return
+    if (!this.client.snapshots.ready || this.attributes.view.isAwaited || this.#resolveReady === undefined) return
     this.session.planSwitch()
     this.#resolveReady()
     this.#resolveReady = undefined

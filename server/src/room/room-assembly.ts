@@ -20,6 +20,7 @@ import { closingState } from './lifecycle/closing-state.ts'
 import { RoomClosePolicy } from './lifecycle/room-close-policy.ts'
 import { Commit } from './match/commit.ts'
 import { Match, watchedTicksOf } from './match/match.ts'
+import { PrivateState } from './match/private-state.ts'
 import { LobbyListingState, RandomGeneratorState } from './match/replicated-match-state.ts'
 import { RoomGuard } from './match/room-guard.ts'
 import { inputWaitMsOf, type RoomOptions } from './match/room-options.ts'
@@ -32,6 +33,7 @@ import { AttributeBroadcast } from './players/attribute-broadcast.ts'
 import type { ServerPlayer } from './players/player.ts'
 import { PlayerTeams } from './players/player-team.ts'
 import { idleTimeState } from './players/replicated-afk-time.ts'
+import { StateViews } from './players/state-views.ts'
 import { RoomFacade } from './room-facade.ts'
 import { CommandDispatcher } from './rules/command-dispatcher.ts'
 import { EffectAnswers } from './rules/effect-answers.ts'
@@ -73,7 +75,8 @@ export function assembleCore(
 ) {
   const states = new ReplicatedStateRegistry(ALL_STATES)
   const players: ServerPlayer[] = []
-  const match = new Match(game, options, rules.interest === undefined ? 0 : staleTicksOf(game, rules.interest))
+  const staleTicks = rules.interest === undefined ? 0 : staleTicksOf(game, rules.interest)
+  const match = new Match(game, options, staleTicks)
   const batchTicks = (rules.groupsTicks ?? options.groupsTicks) === true ? batchTicksOf(game) : 1
   const time = new RoomTickClock(schedule(batchTicks), options)
   const guard = new RoomGuard(match, time.handle, options)
@@ -95,6 +98,7 @@ export function assembleCore(
   )
   states.add(new LobbyListingState(match))
   states.add(new RandomGeneratorState(match))
+  const privateState = states.add(rules.state && new PrivateState(rules.state, match.transaction))
   states.add(closingState(closePolicy))
   match.sim.context.referred = new EntityIdReuseGuard(match, players, states)
   return {
@@ -114,6 +118,7 @@ export function assembleCore(
     steps,
     effects,
     answers,
+    privateState,
   }
 }
 
@@ -136,7 +141,16 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
   const missed = core.states.add(new MissedEvents(match, players, interest, inputWaitMsOf(game, options)))
   const sources = { history, held: history.held, events: sim.events, world: sim.world, interest, lifetimes, missed }
   const replication = new Replication(game, codecs, sources, options, onPlainType)
-  const changes = new AttributeBroadcast(match, players, (bytes, change) => features.emit('broadcast', bytes, change))
+  const views =
+    core.privateState &&
+    rules.state?.view &&
+    new StateViews(core.privateState, players, (error, player) => hooks.failed('state.view', error, player))
+  const changes = new AttributeBroadcast(
+    match,
+    players,
+    (bytes, change) => features.emit('broadcast', bytes, change),
+    views,
+  )
 
   const inputQueue = new InputPacketQueue(2 * game.maxPlayers, options.clock)
   const inbox = new MessageInbox(match, hooks, time, changes, options)
@@ -221,6 +235,7 @@ export function rulesRoomOf(
     answers,
     output,
     changes,
+    privateState: core.privateState,
     features,
     closePolicy,
     stats,

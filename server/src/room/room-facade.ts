@@ -25,6 +25,7 @@ import type { EffectsOptions, SideEffectQueue } from './effects/side-effect-queu
 import type { FeatureRegistry } from './extension/feature-registry.ts'
 import type { RoomClosePolicy } from './lifecycle/room-close-policy.ts'
 import type { Match } from './match/match.ts'
+import type { PrivateState } from './match/private-state.ts'
 import { relist } from './match/relist.ts'
 import { levelOf, setLevel } from './match/room-level.ts'
 import type { RoomOptions } from './match/room-options.ts'
@@ -54,6 +55,11 @@ const noHandler = (name: string) =>
     remedy: `Add the function rules.answers.${name}, or leave out \`player\`.`,
   }) as const
 
+function refuseNewState(): never {
+  const remedy = 'Change its properties, as with `Object.assign(room.state, { … })`.'
+  throw new NetError('READ_ONLY', 'room.state cannot be replaced.', remedy)
+}
+
 export interface RulesParts {
   readonly match: Match
   readonly hooks: HookRunner
@@ -66,6 +72,7 @@ export interface RulesParts {
   readonly boards?: LeaderboardCache | undefined
   readonly output: RoomOutput
   readonly changes: AttributeBroadcast
+  readonly privateState?: PrivateState | undefined
   readonly features: FeatureRegistry
   readonly closePolicy: RoomClosePolicy
   readonly handle: TickHandle
@@ -92,6 +99,11 @@ export class RoomFacade {
     this.world = parts.match.sim.world.byName
     this.players = parts.seats.seated
     parts.match.attributes.beforeWrite = () => parts.handle.wake()
+    const { privateState: state } = parts
+    if (state === undefined) return
+    state.beforeWrite = parts.match.attributes.beforeWrite
+    // In a game without a state, the prototype has a hint under this name.
+    Object.defineProperty(this, 'state', { get: () => state.draft, set: refuseNewState })
   }
 
   get joining(): readonly Player[] {

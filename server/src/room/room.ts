@@ -74,7 +74,7 @@ export class CoreRoom implements TickedRoom {
   readonly forRules: Room
   /** What the connections of players and the console reach. */
   readonly parts: SeatParts &
-    Pick<CoreParts, 'guard' | 'hooks' | 'timers' | 'effects' | 'answers' | 'lateTicks'> &
+    Pick<CoreParts, 'guard' | 'hooks' | 'timers' | 'effects' | 'answers' | 'lateTicks' | 'privateState'> &
     Pick<TrafficParts, 'interest' | 'output'> & {
       readonly lifecycleHooks: LifecycleHooks
       /** Lets a crash file replace the inputs of a tick. */
@@ -106,6 +106,7 @@ export class CoreRoom implements TickedRoom {
     const { states, features, match, time, guard, commit, closePolicy, hooks, timers, effects, answers, lateTicks } =
       this.core
     const { inputQueue, inbox, replication, interest, notifier, output } = this.traffic
+    const { privateState } = this.core
     const { seats } = this.seating
 
     // What copies the room, lets it go idle, and decides whether its ticks run.
@@ -114,6 +115,7 @@ export class CoreRoom implements TickedRoom {
       match,
       time,
       rules,
+      privateState,
       seats,
       states,
       notifier,
@@ -152,6 +154,7 @@ export class CoreRoom implements TickedRoom {
       effects,
       answers,
       lateTicks,
+      privateState,
       interest,
       output,
     }

@@ -84,6 +84,11 @@ export function checkDefinition(definition: UntypedDefinition, tickRate: number,
       `${id}.level is not a declaration.`,
       'Write `level: level<YourType>()`, and give the data to room.setLevel in rules.onCreate.',
     ])
+  if (definition.state !== undefined && typeof definition.state?.unpack !== 'function')
+    throw definitionError([
+      `${id}.state is not a declaration.`,
+      'Write `state: stateOf<typeof table>()`, and give the result of defineState only to the rules.',
+    ])
   if (definition.watch !== undefined) {
     if (typeof definition.watch?.playbackFor !== 'function')
       throw definitionError([`${id}.watch is not a declaration.`, 'Write `watch: watchable({ maxMsAgo: 3_000 })`.'])

@@ -83,6 +83,7 @@ export function compileGame(declared: DeclaredDefinition, former?: FormerRules):
     code: [definition.step, ...types.flatMap(([, type]) => [type.step, type.motion])],
     opaque: definition.opaque,
     level: definition.level,
+    ...(definition.state && { state: definition.state }),
     ...(definition.watch && { watch: definition.watch }),
     physics,
     teams,
@@ -180,6 +181,7 @@ export function schemaHashOf(game: Omit<CompiledGame, 'schemaHash'>): number {
     ]),
     ...[game.events, game.commands, game.toServer, game.toClient].map(records),
     ...(game.level !== undefined ? ['level'] : []),
+    ...(game.state !== undefined ? ['state'] : []),
   ])
   return hashText(text)
 }

@@ -24,6 +24,7 @@ import type {
 import type { WatchDeclaration } from '../game/kill-cam-declaration.ts'
 import type { LinearMotion, MotionFunction } from '../game/motion.ts'
 import type { Body, Contact } from '../game/physics.ts'
+import type { StateDeclaration } from '../game/private-state.ts'
 import type { LevelDeclaration } from '../level/level.ts'
 import { compileGame } from './compile.ts'
 
@@ -40,6 +41,8 @@ export interface GameShape<
   L = undefined,
   G extends Grids = None,
   H = unknown,
+  St = unknown,
+  V = unknown,
 > extends Shape {
   readonly inputs: I
   readonly entities: E
@@ -51,6 +54,8 @@ export interface GameShape<
   readonly playerAttributes: Pa
   readonly opaque: O
   readonly level: L
+  readonly state: St
+  readonly view: V
   readonly hitboxes?: H
   /** `unknown` without grids: with `{}`, TypeScript would refuse to cast a `Room<Shape>` to this game's `Room`. */
   readonly grids: keyof G extends never ? unknown : { readonly [Name in keyof G]: Grid<CellOf<G[Name]>> }
@@ -148,6 +153,8 @@ export interface GameDefinition<
   S extends Shape = GameShape<I, E, Ev, C, Ts, Tc, Ra, Pa, O>,
   L = undefined,
   G extends Grids = None,
+  St = unknown,
+  V = unknown,
 > {
   /** A short name that never changes: a to z, 0 to 9 and `-`. Client and server must have the same. */
   readonly id: string
@@ -190,6 +197,8 @@ export interface GameDefinition<
    * Replicated data that rarely changes, such as names and scores. The initial values given here also define the types.
    */
   readonly attributes?: { readonly room?: Ra; readonly player?: Pa }
+  /** Gives each room private state on the server, and each client a view of it: `stateOf<typeof table>()`. */
+  readonly state?: StateDeclaration<St, V>
   /** Which entities a client predicts. By default `'own'`, those that the player owns; `'near'` if there are bodies. */
   readonly predict?: NoInfer<Predict<S>>
   /**
@@ -275,10 +284,27 @@ export function defineGame<
   L = undefined,
   G extends Grids = None,
   H = unknown,
+  St = unknown,
+  V = unknown,
 >(
   definition:
-    | GameDefinition<I, E, Ev, C, Ts, Tc, Ra, Pa, O, GameShape<I, E, Ev, C, Ts, Tc, Ra, Pa, O, L, G, H>, L, G>
+    | GameDefinition<
+        I,
+        E,
+        Ev,
+        C,
+        Ts,
+        Tc,
+        Ra,
+        Pa,
+        O,
+        GameShape<I, E, Ev, C, Ts, Tc, Ra, Pa, O, L, G, H, St, V>,
+        L,
+        G,
+        St,
+        V
+      >
     | WithHitboxes<H>,
-): Game<GameShape<I, E, Ev, C, Ts, Tc, Ra, Pa, O, L, G, H>> {
+): Game<GameShape<I, E, Ev, C, Ts, Tc, Ra, Pa, O, L, G, H, St, V>> {
   return compileGame(definition as unknown as Parameters<typeof compileGame>[0])
 }

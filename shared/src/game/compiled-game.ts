@@ -26,6 +26,7 @@ import type { Attachments, PlatformRefs } from './attachments.ts'
 import type { WatchDeclaration } from './kill-cam-declaration.ts'
 import type { MessageField } from './message-field.ts'
 import type { CompiledPhysics } from './physics.ts'
+import type { StateDeclaration } from './private-state.ts'
 import type { Teams } from './teams.ts'
 
 export const HEADER_TICK = 0
@@ -244,6 +245,8 @@ export interface CompiledGame {
    * @internal
    */
   readonly level?: LevelDeclaration | undefined
+  /** @internal Undefined unless rooms have a private state. */
+  readonly state?: StateDeclaration | undefined
   /** @internal Undefined unless players can watch each other. */
   readonly watch?: WatchDeclaration | undefined
   /** @internal Undefined if no entity has a body. */

@@ -37,6 +37,9 @@ export interface Shape {
   readonly playerAttributes: Attributes
   readonly opaque: unknown
   readonly level?: unknown
+  /** The private state, and a client's view of it. */
+  readonly state?: unknown
+  readonly view?: unknown
   /** By the name of the entity type. */
   readonly hitboxes?: unknown
   /** The grids by name, as seen by steps and rules, and by clients. */

@@ -61,6 +61,7 @@ export interface UntypedDefinition {
   readonly step?: (world: object, ctx: object) => void
   readonly prior?: string
   readonly level?: LevelDeclaration
+  readonly state?: CompiledGame['state']
   readonly watch?: WatchDeclaration
   readonly opaque?: CompiledGame['opaque']
   /** Added by `Body.prepare`. */

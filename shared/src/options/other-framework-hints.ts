@@ -2,7 +2,7 @@
 
 const EACH_TICK = 'Code for each tick is `onTick(room)` in the rules, or the `step` of an entity type.'
 const STATE =
-  'Declare `entities` and `attributes` in defineGame. Rules use room.world and room.setAttributes. Clients read them in room.onFrame and room.onAttributes.'
+  'Declare `entities`, `attributes` or `state` in defineGame. Rules change room.world, room.attributes and room.state. Clients read them in room.onFrame, room.onAttributes and room.onState.'
 const MESSAGES = 'Declare the message in `messages.toServer` of defineGame, and handle it in `messages` of the rules.'
 const SEAT = 'Use the seat: `player.seat` in the rules, `room.seat` in a client.'
 const SNAPSHOTS = 'Set `snapshotRate` in defineGame.'

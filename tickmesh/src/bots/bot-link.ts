@@ -4,11 +4,19 @@
  */
 import { readServerMessage } from '@tickmesh/client/internal'
 import type { CloseReason } from '@tickmesh/shared'
-import type { Lane, Link, LinkReceiver, Scheduler, ServerMessage } from '@tickmesh/shared/internal'
+import {
+  type Lane,
+  type Link,
+  type LinkReceiver,
+  type Scheduler,
+  type ServerMessage,
+  VIEW,
+} from '@tickmesh/shared/internal'
 
 interface BotEnd {
   /** Runs in the middle of the server's code, so it must not answer. */
   onMessage(message: ServerMessage): void
+  onView(bytes: Uint8Array): void
   onClose(reason: CloseReason): void
 }
 
@@ -30,7 +38,9 @@ export class BotLink implements Link {
   }
 
   send(_lane: Lane, bytes: Uint8Array): void {
-    const message = this.isOpen ? readServerMessage(bytes) : undefined
+    if (!this.isOpen) return
+    if (bytes[0] === VIEW) return this.#bot.onView(bytes)
+    const message = readServerMessage(bytes)
     if (message !== undefined) this.#bot.onMessage(message)
   }
 

@@ -35,7 +35,7 @@ export class BotRoomView {
     this.level = view.world.level
     this.#view = view
     this.#setting = setting
-    this.#attributes = new RoomAttributes(welcome)
+    this.#attributes = new RoomAttributes(welcome, view.world.game.state)
     this.#messages = new GameMessageEncoder(view.world.game, welcome.said ?? 0)
     this.#kept = new ReliableSendQueue(welcome.heard, welcome.ahead)
   }
@@ -45,6 +45,9 @@ export class BotRoomView {
   }
   get attributes(): Values {
     return this.#attributes.ofRoom
+  }
+  get state(): Values {
+    return this.#attributes.view.now
   }
   get players(): ReadonlyMap<Seat, RoomPlayer> {
     return this.#attributes.players
@@ -74,6 +77,10 @@ export class BotRoomView {
     if (message.t === 'attr') this.#attributes.patch(message)
     else if (message.t === 'msg') this.#messages.receive(message.i, message.v)
     else if (message.t === 'got') this.#kept.got(message.heard)
+  }
+
+  receiveView(bytes: Uint8Array): void {
+    this.#attributes.view.receive(bytes)
   }
 
   /** Settles the requests whose effects the view shows, and sends as many messages as the server is ready for. */

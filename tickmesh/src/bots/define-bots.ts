@@ -14,8 +14,8 @@ export interface BotPlayer<S extends Shape> {
    * player's screen. What `play` returns takes effect in the next tick.
    */
   readonly view: FrameView<S>
-  /** The room's level and attributes, and all players with theirs, as on a client: `room.attributes.turn`. */
-  readonly room: Pick<Room<S>, 'id' | 'tick' | 'attributes' | 'players' | 'level' | 'team' | 'isTeammate'>
+  /** The room's level and attributes, this bot's view of its state, and all players with theirs, as on a client: `room.attributes.turn`. */
+  readonly room: Pick<Room<S>, 'id' | 'tick' | 'attributes' | 'state' | 'players' | 'level' | 'team' | 'isTeammate'>
   /** This bot's own attributes. Those of the room are `room.attributes`. */
   readonly attributes: Readonly<S['playerAttributes']>
   readonly seat: Seat

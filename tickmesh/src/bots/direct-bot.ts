@@ -40,6 +40,7 @@ export class DirectBot<S extends Shape> {
           if (message.t === 'welcome') door.control(id, message.seat, (view) => this.#begin(message, view, link))
           else this.#room?.receive(message)
         },
+        onView: (bytes) => this.#room?.receiveView(bytes),
         onClose: (reason) => {
           if (this.#room === undefined) return reject(new NetError(reason.code, reason.message))
           this.#room.end(reason)

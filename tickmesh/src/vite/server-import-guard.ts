@@ -14,7 +14,7 @@ const OF_NODE = /^node:|vite-browser-external/
 const OF_TICKMESH = /\/(?:server|tickmesh)\/(?:src|dist)\//
 /** A page with this module runs rooms itself, as with `tickmesh/local`. */
 const ROOM_HOST = /\/server\/(?:src|dist)\/host\/room-host\.[jt]s$/
-const FOR_SERVER = /^define(?:Rules|Bots)$/
+const FOR_SERVER = /^define(?:Rules|Bots|State)$/
 
 type Next = (id: string) => Iterable<string>
 
@@ -67,7 +67,7 @@ export function importGuardInBuild(): Plugin {
       },
     },
     transform: {
-      filter: { id: SCRIPT, code: /\bdefine(?:Rules|Bots)\(/ },
+      filter: { id: SCRIPT, code: /\bdefine(?:Rules|Bots|State)\(/ },
       handler(code) {
         return { code: withRemovableRules(code, this.parse(code)), map: null }
       },
@@ -99,9 +99,12 @@ export function importGuardInBuild(): Plugin {
       const serverFile = GAME_FILES.find((name) => existsSync(join(root, name)))
       for (const [id, { code, renderedExports }] of kept) {
         const file = posix.relative(root, id)
-        if (makesRules(code) || (file === serverFile && renderedExports.includes('rules')))
+        if (calls('defineRules', code) || (file === serverFile && renderedExports.includes('rules')))
           this.error(rulesInPage(file))
-        if (mapsSources && makesRules(info(id)?.code)) this.error(rulesInSourceMaps(file))
+        if (calls('defineState', code)) this.error(stateInPage(file, 'The page contains'))
+        if (!mapsSources) continue
+        if (calls('defineRules', info(id)?.code)) this.error(rulesInSourceMaps(file))
+        if (calls('defineState', info(id)?.code)) this.error(stateInPage(file, "The page's source maps contain"))
       }
     },
   }
@@ -116,7 +119,7 @@ export const allowNodeImports: Plugin = {
   },
 }
 
-/** Lets the bundler drop rules and bots that the page does not use, with all that they call and import. */
+/** Lets the bundler drop rules, states and bots that the page does not use, with all that they call and import. */
 function withRemovableRules(code: string, tree: unknown): string {
   const calls: SyntaxNode[] = []
   const functions: SyntaxNode[] = []
@@ -137,12 +140,17 @@ function withRemovableRules(code: string, tree: unknown): string {
   )
 }
 
-function makesRules(code: string | null | undefined): boolean {
-  return /(?<!function )\bdefineRules(?:\$\d+)?\(/.test(code?.replaceAll(/^\s*(?:\/\/|\/?\*).*/gm, '') ?? '')
+function calls(name: string, code: string | null | undefined): boolean {
+  const call = new RegExp(String.raw`(?<!function )\b${name}(?:\$\d+)?\(`)
+  return call.test(code?.replaceAll(/^\s*(?:\/\/|\/?\*).*/gm, '') ?? '')
 }
 
 function rulesInPage(file: string): string {
   return `The page contains the rules of ${file}, so every player could read them. Move them into src/server.ts, and let the page import only what it needs, by name: import { game } from './game.ts'`
+}
+
+function stateInPage(file: string, where: string): string {
+  return `${where} the defineState of ${file}, so every player could read it. Move it into a file of its own, such as src/state.ts, and let the game import only its type: import type { table } from './state.ts'`
 }
 
 function rulesInSourceMaps(file: string): string {

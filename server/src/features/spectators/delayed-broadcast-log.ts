@@ -6,8 +6,11 @@
 import { type AttributePatch, applyPatch, copyPlain, type PlainObject } from '@tickmesh/shared/internal'
 import type { BroadcastChange } from '../../room/players/attribute-changes.ts'
 import type { KnownPlayer } from '../../room/players/player-list.ts'
+import type { ViewChange } from '../../room/players/state-views.ts'
 
 export interface KnownState {
+  /** Undefined unless the rules have a `view`. */
+  view?: Readonly<PlainObject> | undefined
   readonly room: PlainObject
   readonly players: Map<number, KnownPlayer>
 }
@@ -20,6 +23,8 @@ export interface Broadcast {
   readonly said: number
   /** True for a message that the game defines. */
   readonly isMessage: boolean
+  /** The spectators' view after this message, if it changes that. */
+  readonly view?: Readonly<PlainObject>
 }
 
 export const MAX_SAID_MESSAGES = 16_384
@@ -37,14 +42,22 @@ export class DelayedBroadcastLog {
   /** The attributes and players that the room had before the oldest message in the log. */
   private readonly base: KnownState
 
-  constructor(roomAttributes: Readonly<Record<string, unknown>>) {
-    this.base = { room: copyPlain(roomAttributes) as PlainObject, players: new Map() }
+  constructor(roomAttributes: Readonly<Record<string, unknown>>, view?: Readonly<PlainObject>) {
+    this.base = { view, room: copyPlain(roomAttributes) as PlainObject, players: new Map() }
   }
 
   add(tick: number, bytes: Uint8Array, change?: BroadcastChange, isMessage = change === undefined): void {
-    this.entries.push({ tick, bytes, change, said: this.said, isMessage })
+    this.push({ tick, bytes, change, said: this.said, isMessage })
     if (isMessage) this.said++
-    this.bytes += bytes.length
+  }
+
+  addView(tick: number, { bytes, view }: ViewChange): void {
+    this.push({ tick, bytes, change: undefined, said: this.said, isMessage: false, view })
+  }
+
+  private push(entry: Broadcast): void {
+    this.entries.push(entry)
+    this.bytes += entry.bytes.length
     while (this.bytes > MAX_SAID_BYTES || this.entries.length - this.gone > MAX_SAID_MESSAGES) this.forgetOldest()
   }
 
@@ -60,6 +73,7 @@ export class DelayedBroadcastLog {
     const oldest = this.entries[this.gone]
     if (oldest === undefined) return
     if (oldest.change !== undefined) applyChange(this.base, oldest.change)
+    this.base.view = oldest.view ?? this.base.view
     this.bytes -= oldest.bytes.length
     this.gone++
     this.first++
@@ -91,6 +105,7 @@ export class DelayedBroadcastLog {
       return [seat, { ...known, attributes: copyPlain(known.attributes) as PlainObject }] as const
     })
     const state: KnownState = {
+      view: this.base.view,
       room: copyPlain(this.base.room) as PlainObject,
       players: new Map(players),
     }
@@ -99,6 +114,7 @@ export class DelayedBroadcastLog {
       const said = this.entries[at]
       if (said === undefined || said.tick > tick) break
       if (said.change !== undefined) applyChange(state, said.change)
+      state.view = said.view ?? state.view
       next++
     }
     return { state, next }

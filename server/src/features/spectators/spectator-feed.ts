@@ -15,6 +15,7 @@ import {
   type Link,
   MAX_WINDOW_TICKS,
   type PlainObject,
+  packWholeView,
   type Simulation,
 } from '@tickmesh/shared/internal'
 import { callGuarded } from '../../log/catch-game-errors.ts'
@@ -31,6 +32,7 @@ import type { BroadcastChange } from '../../room/players/attribute-changes.ts'
 import { ServerPlayer } from '../../room/players/player.ts'
 import { joinPlayers, knownPlayer, partsOf } from '../../room/players/player-list.ts'
 import type { Newcomer } from '../../room/players/resume-token.ts'
+import type { ViewChange } from '../../room/players/state-views.ts'
 import { TREND_TICKS } from '../../room/snapshots/baseline-selector.ts'
 import { type MotionMismatchListener, Replication } from '../../room/snapshots/replication.ts'
 import { DelayBuffer } from './delay-buffer.ts'
@@ -91,6 +93,7 @@ export class SpectatorFeed {
   private shownTick = 0
   private tickZeroMs = Number.NaN
   private finale: Finale | undefined
+  private readonly keepView = (change: ViewChange): void => this.log.addView(this.newestTick + 1, change)
 
   constructor(
     { sim, history, lifetimes, transaction }: Pick<Match, 'sim' | 'history' | 'lifetimes' | 'transaction'>,
@@ -111,7 +114,7 @@ export class SpectatorFeed {
     const ticks = this.maxDelayTicks + Math.max(MAX_WINDOW_TICKS, TREND_TICKS) + 2 * game.ticksPerSnapshot
     this.past = new DelayBuffer(sim, history, ticks)
     this.lifetimes = new DelayedLifetimes(lifetimes, history, ticks)
-    this.log = new DelayedBroadcastLog(game.roomAttributes)
+    this.log = new DelayedBroadcastLog(game.roomAttributes, notifier.changes.views?.ofSpectators(this.keepView))
     const { held, events, blocks } = this.past
     const world = {
       game,
@@ -224,6 +227,8 @@ export class SpectatorFeed {
   continueAfter(tick: number, attributes: Readonly<PlainObject>, players: readonly ServerPlayer[]): void {
     this.firstTick = tick
     this.keep(tick)
+    const view = this.notifier.changes.views?.ofSpectators(this.keepView)
+    if (view !== undefined) this.log.addView(tick, { bytes: packWholeView(view), view })
     const known = players.filter(({ seated }) => seated).map((player) => [player.seat, knownPlayer(player)] as const)
     for (const [at, part] of partsOf(known).entries()) {
       const change = { ...(at === 0 && { room: { set: attributes } }), ...joinPlayers(part) }
@@ -383,11 +388,17 @@ export class SpectatorFeed {
     const standby = this.finale === undefined ? options.standby?.urls : undefined
     const place = {
       ...(standby?.length && { standby }),
+      ...(state.view && { sendsView: true }),
       said: heard,
       watched: [options.publicSeed, firstTick, first - (heard ?? 0)],
     }
     const notices = this.notifier.standingNotices(heard !== undefined)
-    connection.sendWelcome(packToClient({ ...welcome, ...roster.first, ...place }), [...roster.more, ...notices])
+    const view = state.view ? [packWholeView(state.view)] : []
+    connection.sendWelcome(packToClient({ ...welcome, ...roster.first, ...place }), [
+      ...roster.more,
+      ...view,
+      ...notices,
+    ])
     spectator.begin(log, state, next, first)
     snapshots.lastSentTick = before
     player.seated = true

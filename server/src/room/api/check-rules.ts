@@ -1,10 +1,12 @@
 /** `Rules` without type parameters, for the server's own code. Game authors use the typed `Rules`. */
 
-import type { CloseReason } from '@tickmesh/shared'
+import type { CloseReason, StateDefinition } from '@tickmesh/shared'
 import {
+  assertPlain,
   type CharacterDefinition,
   type CompiledGame,
   describeGame,
+  describeThrown,
   isAsyncFunction,
   isText,
   MAX_BUILD_NAME,
@@ -44,6 +46,7 @@ export interface UntypedRules {
   readonly effects?: EffectRules
   readonly answers?: Readonly<Record<string, ((room: object, answer: object) => unknown) | undefined>>
   readonly character?: { readonly definition: CharacterDefinition<object> }
+  readonly state?: StateDefinition
   readonly savedFields?: SavedFieldNames
   readonly lasting?: boolean | ((room: string) => boolean)
   readonly homeRegion?: string | ((room: string) => string | undefined)
@@ -83,6 +86,7 @@ export function checkedRules(
       "Use true, or a function: (id) => id === 'town'.",
     )
   checkAnswers(rules, refuse)
+  checkState(game, rules, refuse)
   checkUpgrade(game, rules, refuse)
   checkWatchedPast(game, refuse)
   return rules
@@ -115,6 +119,36 @@ function checkAnswers(rules: UntypedRules, refuse: (problem: string, remedy: str
         `rules.answers.${name} is async, so it gets no answer: what follows an \`await\` would be lost in a restart.`,
         `Remove \`async\`. Wait in rules.effects.${name}, or queue another effect.`,
       )
+  }
+}
+
+function checkState(
+  game: CompiledGame,
+  { state }: UntypedRules,
+  refuse: (problem: string, remedy: string) => Error,
+): void {
+  if (state === undefined) {
+    if (game.state === undefined) return
+    throw refuse(
+      `${game.id} declares a state, but the rules have none.`,
+      'Pass the result of defineState as rules.state.',
+    )
+  }
+  if (game.state === undefined)
+    throw refuse(
+      `the rules have a state, but ${game.id} does not declare it.`,
+      'Add `state: stateOf<typeof table>()` to defineGame.',
+    )
+  const { initial, view = initial, migrations = [] } = Object(state)
+  if (!Array.isArray(migrations) || [initial, view, ...migrations].some((one) => typeof one !== 'function'))
+    throw refuse(
+      'rules.state is not a definition of a state.',
+      'Write `defineState({ initial: () => ({ … }), view: (state, player) => ({ … }) })`. `migrations` is an array of functions.',
+    )
+  try {
+    assertPlain(state.initial(), 'its result', Number.POSITIVE_INFINITY)
+  } catch (error) {
+    throw refuse(`rules.state.initial fails: ${describeThrown(error)}`, 'Return an object of plain data.')
   }
 }
 

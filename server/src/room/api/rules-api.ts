@@ -11,6 +11,7 @@ import type {
   RecordOf,
   Seat,
   Shape,
+  StateDefinition,
   ViewOf,
   WorldView,
 } from '@tickmesh/shared'
@@ -303,6 +304,12 @@ export interface Room<S extends Shape = Shape> {
    * A call that leaves the attributes too large, or with a value that is not plain data, fails with `BAD_ARGUMENT`.
    */
   readonly attributes: S['roomAttributes']
+  /**
+   * The room's private state, as `defineState` describes it. Change it in place. Each client gets only its own view.
+   *
+   *     room.state.votes[player.id] = target
+   */
+  readonly state: S['state']
   /**
    * Replaces the attributes in `patch` with copies of its values. The others stay as they are. It checks the limits at once.
    *
@@ -732,7 +739,13 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   readonly upgrade?: boolean | UpgradeFunctions<S>
 } & (keyof S['commands'] extends never
   ? { readonly commands?: CommandRules<S> }
-  : { readonly commands: CommandRules<S> })
+  : { readonly commands: CommandRules<S> }) &
+  (unknown extends S['state']
+    ? { readonly state?: StateDefinition }
+    : {
+        /** The definition of the private state that the game declares with `stateOf`. */
+        readonly state: StateDefinition<S['state'], S['view']>
+      })
 
 /** Where `room.travel` sends a player. */
 export interface Destination {

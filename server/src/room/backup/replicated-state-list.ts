@@ -1,6 +1,7 @@
 /** All states of a room. A new room adopts them in this order, so a part may use those above it. */
 import { EFFECTS } from '../effects/replicated-side-effects.ts'
 import { CLOSING } from '../lifecycle/closing-state.ts'
+import { PRIVATE_STATE } from '../match/private-state.ts'
 import { LISTING, RANDOM } from '../match/replicated-match-state.ts'
 import { ANNOUNCEMENT } from '../output/admin-announcement.ts'
 import { TEAMS } from '../players/player-team.ts'
@@ -22,6 +23,7 @@ import { FALLBACK, NEWER_FIELDS, RUN, SAVED_ROWS, WORLD_CHECKPOINT } from '../st
 export const ROOM_STATES = {
   LISTING,
   RANDOM,
+  PRIVATE_STATE,
   TIMERS,
   EFFECTS,
   JOIN_EFFECTS,

@@ -12,6 +12,7 @@ import {
 import { handlesAnswer } from '../api/check-rules.ts'
 import { RATE_EFFECT } from '../api/ranked-reserved-names.ts'
 import { EFFECTS, type PendingEffect } from '../effects/replicated-side-effects.ts'
+import { PRIVATE_STATE, wholeStateNote } from '../match/private-state.ts'
 import { LISTING } from '../match/replicated-match-state.ts'
 import { keysIn } from '../rules/entity-id-reuse-guard.ts'
 import { type NamedTimer, TIMERS } from '../rules/tick-timers.ts'
@@ -53,7 +54,8 @@ function tooMuchAside(bytes: number, { cuts }: SchemaConversion): UpgradeRefusal
 /** The states that a saved world has. */
 export function worldNotesOf(replicaStateTables: ReplicaStateTables): StateNote[] {
   const notesOf = <Row>(state: Table<Row>) => replicaStateTables.rowsOf(state).map(state.noteOf)
-  return [...notesOf(LISTING), ...notesOf(TIMERS), ...notesOf(EFFECTS), ...notesOf(ASIDE)]
+  const state = replicaStateTables.rowsOf(PRIVATE_STATE).map(wholeStateNote)
+  return [...notesOf(LISTING), ...state, ...notesOf(TIMERS), ...notesOf(EFFECTS), ...notesOf(ASIDE)]
 }
 
 /**

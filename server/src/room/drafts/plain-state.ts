@@ -26,6 +26,8 @@ export interface StateParts<V extends Version> {
   /** What the rules call the data, such as `room.attributes`. */
   readonly name: string
   readonly transaction: StateTransaction
+  /** If true, no version shows the middle of a call. A message that follows the call's first write comes after all its changes. */
+  readonly showsOnlyResults?: boolean
   /** Runs before each write, and may refuse it. Returns the result of the transaction's `enter`. */
   enter(): boolean
   /** Returns the version for `data`, which contains drafts. Throws if that is not allowed, which fails the call. */
@@ -142,7 +144,7 @@ export class PlainState<V extends Version> implements WriteGate {
     }
     if (this.#publish === undefined) {
       this.#publish = this.#reservePublication()
-      transaction.beforeMessage(() => this.#flush())
+      if (this.#parts.showsOnlyResults !== true) transaction.beforeMessage(() => this.#flush())
     }
     this.#isWriting = true
     try {

@@ -24,6 +24,7 @@ export interface IdleParts {
   readonly match: Match
   readonly time: RoomTickClock
   readonly rules: UntypedRules
+  readonly privateState?: { readonly now: object } | undefined
   readonly seats: Seats
   readonly states: ReplicatedStateRegistry
   readonly notifier: RoomNotifier
@@ -47,6 +48,8 @@ export class IdleController {
   private readonly onWoken = (tick: number): void => this.end(tick)
   /** The room's attributes after the last tick. `onTick` may react to their change in the next one. */
   private attributes: object | undefined
+  /** The same for its private state. */
+  private state: object | undefined
 
   constructor(parts: IdleParts) {
     this.parts = parts
@@ -68,7 +71,9 @@ export class IdleController {
       if (player.snapshots.idle.tick >= 0) assumeSnapshotsAcked(player, match)
     }
     const { now } = match.attributes
-    const mayReact = this.parts.rules.onTick !== undefined && now !== this.attributes
+    const mayReact =
+      this.parts.rules.onTick !== undefined && (now !== this.attributes || this.parts.privateState?.now !== this.state)
+    this.state = this.parts.privateState?.now
     this.attributes = now
     this.awakeBecause = movement || this.pendingWork() || (mayReact ? 'the attributes change' : '')
     if (this.awakeBecause !== '') return

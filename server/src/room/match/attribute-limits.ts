@@ -32,7 +32,7 @@ const SHORTEN = 'Shorten it, such as a chat to its newest lines. Send large data
 const { maxStringBytes } = SERVER_CONTROL_LIMITS
 
 const VALUES: Measure = { leaf: () => 1, key: () => 0, frame: () => 1 }
-const PACKED_BYTES: Measure = {
+export const PACKED_BYTES: Measure = {
   leaf: (value) =>
     typeof value === 'string' ? stringBytes(value) : typeof value === 'number' ? numberBytes(value) : 1,
   key: stringBytes,
@@ -40,24 +40,33 @@ const PACKED_BYTES: Measure = {
 }
 const FORMATS = { room: formatOf('room'), player: formatOf('player') }
 
-function formatOf(owner: AttributeOwner): DataFormat {
+/** The format of data that control messages can carry. */
+export function plainFormat(refuse: DataFormat['refuse']): DataFormat {
   return {
     maxDepth: MAX_PLAIN_DEPTH,
     isObject,
     text: (text) => (isTooLong(text) ? undefined : wellFormed(text)),
     key: (key) => (isPlainKey(key) ? wellFormed(key) : undefined),
-    refuse(data) {
-      assertFits(data, `the attribute object of the ${owner}`, MAX_VALUES, SHORTEN)
-      const name = Object.entries(data).find(([, value]) => hasLongString(value))?.[0]
-      const problem = `${owner}.attributes.${name} contains a string of more than ${maxStringBytes} bytes.`
-      throw new NetError('BAD_ARGUMENT', problem, 'Shorten it. Send large data as messages, in pieces.')
-    },
+    refuse,
   }
+}
+
+function formatOf(owner: AttributeOwner): DataFormat {
+  return plainFormat((data) => {
+    assertFits(data, `the attribute object of the ${owner}`, MAX_VALUES, SHORTEN)
+    const name = Object.entries(data).find(([, value]) => hasLongString(value))?.[0]
+    const problem = `${owner}.attributes.${name} contains a string of more than ${maxStringBytes} bytes.`
+    throw new NetError('BAD_ARGUMENT', problem, 'Shorten it. Send large data as messages, in pieces.')
+  })
 }
 
 /** Throws BAD_ARGUMENT if `data` is not plain. It may have any size. */
 export function measuredAttributes(owner: AttributeOwner, data: object, before?: AttributeVersion): AttributeVersion {
-  const value = nextVersion(FORMATS[owner], data, before?.value) as PlainObject
+  return measured(FORMATS[owner], data, before)
+}
+
+export function measured(format: DataFormat, data: object, before?: AttributeVersion): AttributeVersion {
+  const value = nextVersion(format, data, before?.value) as PlainObject
   if (value === before?.value) return before
   return {
     value,
@@ -100,7 +109,7 @@ function maxBytes(owner: AttributeOwner): number {
   return owner === 'room' ? MAX_ROOM_BYTES : MAX_PLAYER_BYTES
 }
 
-function isTooLong(text: string): boolean {
+export function isTooLong(text: string): boolean {
   // A UTF-16 unit takes at most three bytes.
   return text.length * 3 > maxStringBytes && utf8Length(wellFormed(text)) > maxStringBytes
 }

@@ -75,6 +75,7 @@ export class RoomNotifier {
     const urls = standby?.urls ?? []
     const { connection, who, messages } = player
     const roster = this.changes.roster(tick, player)
+    const view = this.changes.views?.whole(player)
     const keeps = back?.keepsToken === true
     if (keeps) who.pass?.keepSecret()
     const maxInputWaitMs = inputWaitMsOf(match.game, this.options)
@@ -95,6 +96,7 @@ export class RoomNotifier {
       ...(connection.link.ordered && { holdsInputs: true }),
       ...SERVER_CAPABILITIES,
       ...(maxInputWaitMs > 0 && { maxInputWaitMs }),
+      ...(view && { sendsView: true }),
       ...(lacksWebRtc && { lacksWebRtc }),
       ...(resume === '' && !keeps ? {} : { graceMs }),
       ...(urls.length === 0 ? {} : { standby: urls }),
@@ -111,7 +113,7 @@ export class RoomNotifier {
     const announced = this.announcement.withWelcome(back !== undefined)
     connection.sendWelcome(
       packToClient(welcome),
-      [...roster.more, ...moving, ...pause, ...this.newVersionFor(player), ...announced],
+      [...roster.more, ...(view ? [view] : []), ...moving, ...pause, ...this.newVersionFor(player), ...announced],
       back?.heard,
       keeps,
     )

@@ -1,5 +1,5 @@
 /**
- * Tells clients who has joined, who has left, who has lost the connection, and which attributes have changed. They get
+ * Tells clients who has joined, who has left, who has lost the connection, and which attributes and views have changed. They get
  * this after each tick, or before the next message to them: when a client handles a message, it finds the attributes and
  * players that the game's server code had when it sent the message.
  */
@@ -9,6 +9,7 @@ import type { Match } from '../match/match.ts'
 import { AttributeChanges, type BroadcastChange } from './attribute-changes.ts'
 import type { ServerPlayer } from './player.ts'
 import { joinPlayers, type KnownSeat, knownPlayer, listPlayers, type PlayerList, partsOf } from './player-list.ts'
+import type { StateViews } from './state-views.ts'
 
 /** When this many changes wait for a client, all clients get them. */
 const MAX_WAITING_CHANGES = 4_096
@@ -20,12 +21,15 @@ const ROOM = { id: '', connected: true }
 export type BroadcastListener = (bytes: Uint8Array, change: BroadcastChange) => void
 
 export class AttributeBroadcast {
+  /** Undefined unless the rules have a state with a `view`. */
+  readonly views: StateViews | undefined
   private readonly match: Match
   private readonly players: readonly ServerPlayer[]
   private readonly onSent: BroadcastListener
   private readonly changes = new AttributeChanges()
 
-  constructor(match: Match, players: readonly ServerPlayer[], onSent: BroadcastListener) {
+  constructor(match: Match, players: readonly ServerPlayer[], onSent: BroadcastListener, views?: StateViews) {
+    this.views = views
     this.match = match
     this.players = players
     this.onSent = onSent
@@ -36,13 +40,18 @@ export class AttributeBroadcast {
     this.collect()
     if (this.changes.count >= MAX_WAITING_CHANGES) this.tellAll()
     else if (this.changes.count > 0) this.update(player)
+    this.views?.tell(player)
   }
 
   /** Call this before a message to all players, and after each tick. */
   tellAll(): void {
     this.collect()
+    if (this.changes.count > 0) this.sendChanges()
+    this.views?.tellAll()
+  }
+
+  private sendChanges(): void {
     const { changes } = this
-    if (changes.count === 0) return
     for (const player of this.players) this.update(player)
     const from = changes.end - changes.count
     for (const { bytes, change } of changes.since(from, this.match.tick)) this.onSent(bytes, change)

@@ -26,6 +26,7 @@ interface Kind {
 const WAITS = 'after a wait that doubles with each throw, up to 10 s.'
 const HOOK: Kind = { event: 'hook-failed', outcome: 'The match continues.' }
 const STEP: Kind = { event: 'step-failed', outcome: `The match continues, and it runs again ${WAITS}` }
+const VIEW: Kind = { event: 'view-failed', outcome: 'The client keeps its last view until the state changes again.' }
 const KINDS: Readonly<Record<string, Kind>> = {
   messages: { event: 'message-rule-failed', outcome: 'The sender keeps its seat.', refusal: 'REQUEST_REFUSED' },
   onJoin: {
@@ -38,6 +39,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
   timers: { ...HOOK, outcome: `The timer stays, and runs again ${WAITS}` },
   commands: { ...HOOK, outcome: 'The match continues without the step that has sent it.' },
   entities: STEP,
+  state: VIEW,
   step: STEP,
 }
 
@@ -68,7 +70,12 @@ export class FailedCalls {
     this.count++
     const note = this.#noteOfRepeats(call, kind.event === ANSWER_FAILED ? outcome : call.player)
     if (note !== undefined) {
-      const undone = hasCommitted === true ? 'was undone back to its last `await`' : 'was undone'
+      const undone =
+        hasCommitted === true
+          ? 'was undone back to its last `await`'
+          : kind === VIEW
+            ? 'nothing was sent'
+            : 'was undone'
       const problem = `${kind === STEP ? "the game's " : 'rules.'}${name} threw an error, and ${undone}. ${outcome ?? kind.outcome}${note} Fix the function. The cause`
       log(failureLine(kind.event, problem, error, where))
     }

@@ -14,10 +14,10 @@ export function hasSecrets(game: CompiledGame): boolean {
   return declaresSecrets(game) || game.levels.some((level) => !level.isPublic)
 }
 
-/** True if the game declares a hidden field or a `privateInput`. */
-export function declaresSecrets({ entities, levels }: CompiledGame): boolean {
+/** True if the game declares a hidden field, a `privateInput` or a private state. */
+export function declaresSecrets({ entities, levels, state }: CompiledGame): boolean {
   const hasHidden = ({ fields }: CompiledEntity) => fields.some(({ field }) => field.visibility !== 'public')
-  return entities.some(hasHidden) || levels.some((level) => level.private)
+  return state !== undefined || entities.some(hasHidden) || levels.some((level) => level.private)
 }
 
 /** Both worlds must be settled, and their lists, texts and grids must be in the same store. */

@@ -3,7 +3,8 @@
  * `StateOwner`. The part describes its state in notes, and takes it back when the match resumes in a new room: after a
  * move, a failover, an upgrade, a restart, or a sleep in the database. Types only.
  */
-import type { CompiledGame, ConversionOutcome, Replica } from '@tickmesh/shared/internal'
+import type { StateDefinition } from '@tickmesh/shared'
+import type { CompiledGame, ConversionOutcome, Replica, UntypedUpgrade } from '@tickmesh/shared/internal'
 
 /** One change of a state. Applying a note twice must do no harm: the tick after a keyframe may repeat its changes. */
 export type StateNote = readonly [kind: string, ...values: unknown[]]
@@ -11,7 +12,10 @@ export type StateNote = readonly [kind: string, ...values: unknown[]]
 /** The version of the game under which a match is to go on. */
 export interface Version {
   readonly game: CompiledGame
-  readonly rules: Readonly<Partial<Record<'timers' | 'effects' | 'answers', Readonly<Record<string, unknown>>>>>
+  readonly rules: Readonly<Partial<Record<'timers' | 'effects' | 'answers', Readonly<Record<string, unknown>>>>> & {
+    readonly state?: StateDefinition
+    readonly upgrade?: boolean | UntypedUpgrade
+  }
 }
 
 /** How a copy of a room, which has no parts, keeps one state. `table` makes the usual kind. */

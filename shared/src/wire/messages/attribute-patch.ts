@@ -39,6 +39,9 @@ export const MAX_PATCH_NESTING = 3
 /** Maximum number of names, values and splices in a patch. */
 const MAX_PATCH_VALUES = 3 * MAX_PLAIN_VALUES
 
+/** Twice the values of a private state, because a splice may add items before another removes some. */
+const MAX_LIST_LENGTH = 60_000
+
 type Container = Record<string, unknown>
 
 /** True if `value` is a valid patch within the size limits. Never throws. */
@@ -88,7 +91,7 @@ export function reshaped(
   }
   const list: unknown[] = [...value]
   for (const [start, removed, added] of splice) {
-    if (start + removed > list.length || list.length - removed + added > 2 * MAX_PLAIN_VALUES) return undefined
+    if (start + removed > list.length || list.length - removed + added > MAX_LIST_LENGTH) return undefined
     list.splice(start, removed, ...new Array(added).fill(null))
   }
   const fits = Object.keys({ ...set, ...inside }).every((key) => key !== 'length' && hasOwn(list, key))
@@ -108,7 +111,8 @@ export function applyPatch(target: Container, patch: unknown): boolean {
   return true
 }
 
-function afterPatch(before: unknown, patch: AttributePatch): Container | undefined {
+/** Returns a new version, which shares the unchanged parts. Undefined if the patch does not fit. */
+export function afterPatch(before: unknown, patch: AttributePatch): Container | undefined {
   const after = reshaped(before, patch)
   if (after === undefined) return undefined
   const set: Readonly<PlainObject> = patch.set ?? {}

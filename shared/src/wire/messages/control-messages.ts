@@ -213,6 +213,8 @@ export interface WelcomeMessage {
   readonly mixesKeys?: boolean
   /** In a game with timers: `ranOut` marks the ends that it reports. The previous release leaves this out. */
   readonly marksTimers?: boolean
+  /** A VIEW message with the client's whole view follows. */
+  readonly sendsView?: boolean
   /** @internal The server has WebRTC turned off, so the client need not try it. */
   readonly lacksWebRtc?: boolean
 }

@@ -23,6 +23,8 @@ export const BEAT = 9
 export const KILL_CAM_FRAGMENT = 10
 /** From server to client, only after its `held`: changes of the inputs that other players hold. */
 export const HELD_INPUTS = 12
+/** From server to client, only in a game with a private state: a change of the client's view. */
+export const VIEW = 13
 
 /** Raise this with every change that an older client or server would misread. The handshake compares it. */
 export const PROTOCOL_VERSION = 4

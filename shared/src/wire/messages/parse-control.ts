@@ -268,6 +268,7 @@ const WELCOME: Checks<WelcomeMessage> = {
   physicsRevision: optional(isCount),
   mixesKeys: optional(isBoolean),
   marksTimers: optional(isBoolean),
+  sendsView: optional(isBoolean),
   lacksWebRtc: optional(isBoolean),
 }
 /** The server checks the other properties when they come back in a hello. */

@@ -1,0 +1,167 @@
+/** A room's private state: the rules' draft of it, and the notes from which a copy of the room keeps it. */
+import { NetError, type StateDefinition } from '@tickmesh/shared'
+import {
+  type AttributePatch,
+  afterPatch,
+  decodeControl,
+  diffStates,
+  encodeControl,
+  isCount,
+  isObject,
+  type PlainObject,
+  SERVER_CONTROL_LIMITS,
+  UpgradeRefusal,
+} from '@tickmesh/shared/internal'
+import { functionsOf } from '../api/check-rules.ts'
+import { PlainState } from '../drafts/plain-state.ts'
+import type { ResumeContext, RoomState, StateNote, StateOwner } from '../state/replicated-state-api.ts'
+import type { AttributeVersion } from './attribute-limits.ts'
+import { checkedState } from './state-limits.ts'
+import { formOf, migratedState, type StateForm } from './state-migration.ts'
+import type { Transaction } from './transaction.ts'
+
+type Values = Readonly<Record<string, unknown>>
+
+interface StoredState extends StateForm {
+  /** Counts the noted versions. A patch applies only to the version before its own, so a repeated one does no harm. */
+  readonly number: number
+  readonly value: Values
+}
+
+export const PRIVATE_STATE: RoomState<StoredState> = {
+  lasts: 'world',
+  checks: {
+    state: ([number, migrations, kinds, value]) =>
+      isCount(number) && isCount(migrations) && isObject(kinds) && isObject(value),
+    'state-patch': ([number, patch]) => isCount(number) && patch instanceof Uint8Array,
+  },
+  fold(rows, [kind, number, ...rest]) {
+    if (kind === 'state') {
+      const [migrations, kinds, value] = rest
+      rows.set(0, { number, migrations, kinds, value } as StoredState)
+      return true
+    }
+    const row = rows.get(0)
+    if (row === undefined) return false
+    if (number !== row.number + 1) return (number as number) <= row.number
+    const value = afterPackedPatch(row.value, rest[0] as Uint8Array)
+    if (value !== undefined) rows.set(0, { ...row, number, value })
+    return value !== undefined
+  },
+  refusal([row], { rules }) {
+    if (row === undefined) return undefined
+    if (rules.state === undefined)
+      return functionsOf(rules).dropped?.includes('state')
+        ? undefined
+        : "it has a private state, but these rules have no `state`. To delete it, add 'state' to rules.upgrade.dropped"
+    try {
+      migratedState(row.value, row, rules.state)
+      return undefined
+    } catch (error) {
+      if (error instanceof UpgradeRefusal) return error.message
+      throw error
+    }
+  },
+}
+
+export function wholeStateNote({ number, migrations, kinds, value }: StoredState): StateNote {
+  return ['state', number, migrations, kinds, value]
+}
+
+/** Undefined if the patch is damaged. The room that adopts the result checks all of it. */
+function afterPackedPatch(before: Values, bytes: Uint8Array): Values | undefined {
+  const decoded = decodeControl(bytes, SERVER_CONTROL_LIMITS)
+  try {
+    return decoded.ok ? afterPatch(before, decoded.value as AttributePatch) : undefined
+  } catch {
+    return undefined
+  }
+}
+
+export class PrivateState implements StateOwner {
+  readonly state = PRIVATE_STATE
+  readonly definition: StateDefinition
+  /** Runs before each write of the rules. */
+  beforeWrite: (() => void) | undefined = undefined
+  readonly #drafts: PlainState<AttributeVersion>
+  readonly #form: StateForm
+  /** The newest version that has a number. */
+  #numbered: Values
+  #number = 0
+  /** The notes that the copies lack. Undefined in a room without copies. */
+  #pending: StateNote[] | undefined
+
+  constructor(definition: StateDefinition, transaction: Transaction) {
+    const initial = definition.initial()
+    this.definition = definition
+    this.#drafts = new PlainState<AttributeVersion>(checkedState(initial), {
+      name: 'room.state',
+      transaction,
+      showsOnlyResults: true,
+      enter: () => {
+        this.beforeWrite?.()
+        const isOpen = transaction.enter()
+        transaction.listeners.onPlainDataWrite?.()
+        transaction.listeners.onWorldWrite?.(0)
+        return isOpen
+      },
+      next: checkedState,
+    })
+    this.#form = formOf(definition, initial as object)
+    this.#numbered = this.now
+  }
+
+  /** As of the last commit. It is frozen, and each change replaces it. */
+  get now(): Readonly<PlainObject> {
+    return this.#drafts.committed.value
+  }
+
+  /** What the rules read and change. */
+  get draft(): object {
+    return this.#drafts.draft
+  }
+
+  get revision(): number {
+    this.#numberNewest()
+    return this.#number
+  }
+
+  note(notes: StateNote[], which: 'all' | 'changes'): void {
+    this.#numberNewest()
+    if (which === 'all') return void notes.push(this.#wholeNote())
+    this.#pending ??= []
+    if (this.#pending.length > 0) notes.push(...this.#pending.splice(0))
+  }
+
+  adopt({ stateTables }: ResumeContext): void {
+    for (const row of stateTables.rowsOf(PRIVATE_STATE)) {
+      this.#drafts.replace(migratedState(row.value, row, this.definition))
+      this.#numbered = this.now
+      this.#number = row.number + 1
+      this.#pending &&= [this.#wholeNote()]
+    }
+  }
+
+  #numberNewest(): void {
+    const before = this.#numbered
+    if (before === this.now) return
+    this.#numbered = this.now
+    this.#number++
+    this.#pending?.push(this.#noteSince(before))
+  }
+
+  #noteSince(before: Values): StateNote {
+    try {
+      const patch = encodeControl(diffStates(before, this.now) ?? {}, SERVER_CONTROL_LIMITS)
+      return ['state-patch', this.#number, patch]
+    } catch (error) {
+      // A patch that rewrites most of a large state can exceed the limits that the state itself keeps.
+      if (error instanceof NetError && error.code === 'TOO_LARGE') return this.#wholeNote()
+      throw error
+    }
+  }
+
+  #wholeNote(): StateNote {
+    return wholeStateNote({ ...this.#form, number: this.#number, value: this.now })
+  }
+}

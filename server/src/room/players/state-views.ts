@@ -1,0 +1,107 @@
+/**
+ * Sends each client the changes of its view of the private state. A message depends only on the values of two views of
+ * that client, and there is none if they are equal.
+ */
+import { NetError, type Viewer } from '@tickmesh/shared'
+import { diffViews, type PlainObject, packViewPatch, packWholeView } from '@tickmesh/shared/internal'
+import { ignoreRejection } from '../../log/catch-game-errors.ts'
+import type { PrivateState } from '../match/private-state.ts'
+import { checkedView } from '../match/state-limits.ts'
+import type { ServerPlayer } from './player.ts'
+
+type View = Readonly<PlainObject>
+
+/** The view that a client has, and the state for which `view` was called last. */
+interface Shown {
+  view: View
+  state: object | undefined
+}
+
+/** A change of the spectators' view. */
+export interface ViewChange {
+  readonly bytes: Uint8Array
+  readonly view: View
+}
+
+/** Gets the error of a view function. `player` is undefined for the spectators' view. */
+type ViewFailed = (error: unknown, player: ServerPlayer | undefined) => void
+
+export class StateViews {
+  readonly #state: PrivateState
+  readonly #players: readonly ServerPlayer[]
+  readonly #onFailed: ViewFailed
+  readonly #shown = new WeakMap<ServerPlayer, Shown>()
+  readonly #ofSpectators: Shown = { view: {}, state: undefined }
+  #onSpectatorChange: ((change: ViewChange) => void) | undefined
+  #toldAll: object | undefined
+
+  constructor(state: PrivateState, players: readonly ServerPlayer[], onFailed: ViewFailed) {
+    this.#state = state
+    this.#players = players
+    this.#onFailed = onFailed
+  }
+
+  /** Returns the message that follows a player's welcome. */
+  whole(player: ServerPlayer): Uint8Array {
+    const shown = this.#shown.get(player) ?? { view: {}, state: undefined }
+    this.#shown.set(player, shown)
+    this.#update(shown, player)
+    return packWholeView(shown.view)
+  }
+
+  tell(player: ServerPlayer): void {
+    const { seated, stay, connection } = player
+    // The rules may have removed all that `view` needs for a player who leaves.
+    if (!seated || stay.state !== 'here' || connection.isEnding || connection.welcome === 'missing') return
+    const shown = this.#shown.get(player)
+    const bytes = shown && this.#change(shown, player)
+    if (bytes !== undefined) connection.send(bytes)
+  }
+
+  tellAll(): void {
+    if (this.#toldAll === this.#state.now) return
+    this.#toldAll = this.#state.now
+    for (const player of this.#players) this.tell(player)
+    const bytes = this.#onSpectatorChange && this.#change(this.#ofSpectators, undefined)
+    if (bytes !== undefined) this.#onSpectatorChange?.({ bytes, view: this.#ofSpectators.view })
+  }
+
+  /** The spectators' view of the present state. `onChange` gets each later change. */
+  ofSpectators(onChange: (change: ViewChange) => void): View {
+    this.#onSpectatorChange = onChange
+    this.#update(this.#ofSpectators, undefined)
+    return this.#ofSpectators.view
+  }
+
+  #change(shown: Shown, player: ServerPlayer | undefined): Uint8Array | undefined {
+    const before = shown.view
+    this.#update(shown, player)
+    const patch = shown.view === before ? undefined : diffViews(before, shown.view)
+    return patch && packViewPatch(before, shown.view, patch)
+  }
+
+  /** If `view` fails, the client keeps the view that it has. */
+  #update(shown: Shown, player: ServerPlayer | undefined): void {
+    const { now, definition } = this.#state
+    if (shown.state === now) return
+    shown.state = now
+    try {
+      shown.view = checkedView(ignoreRejection(definition.view?.(now, player && viewerOf(player))))
+    } catch (error) {
+      this.#onFailed(explained(error), player)
+    }
+  }
+}
+
+function viewerOf({ forRules: { id, seat, identity, isBot } }: ServerPlayer): Viewer {
+  return { id, seat, identity, isBot }
+}
+
+const WRITE_TO_FROZEN = /read.?only|not extensible|cannot delete|non-configurable|unable to delete/i
+
+function explained(error: unknown): unknown {
+  if (!(error instanceof TypeError && WRITE_TO_FROZEN.test(error.message))) return error
+  const problem = `\`view\` has tried to change the state: ${error.message}.`
+  const explanation = new NetError('READ_ONLY', problem, 'Change a copy, as with `toSorted` instead of `sort`.')
+  return Object.assign(explanation, { cause: error })
+}

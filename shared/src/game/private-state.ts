@@ -1,0 +1,34 @@
+/** The types of a room's private state: its definition on the server, and its declaration in the game. */
+import type { Seat } from './inferred-types.ts'
+
+/** The player for whom a view is made. It has only what never changes, so a view changes only with the state. */
+export interface Viewer {
+  readonly id: string
+  readonly seat: Seat
+  readonly identity: unknown
+  readonly isBot: boolean
+}
+
+/** What `defineState` takes and returns. */
+export interface StateDefinition<State = unknown, View = unknown> {
+  /** Returns the state of a new room: an object of plain data. */
+  initial(): State
+  /**
+   * Returns what a player sees: an object of plain data. `player` is undefined for a spectator. The result must depend
+   * only on the arguments. Without this function, clients get nothing.
+   */
+  view?(state: Readonly<State>, player: Viewer | undefined): View
+  /**
+   * Convert the state of an earlier version, oldest first. Each gets a copy, and returns the next form. Add functions
+   * only at the end: a room remembers how many it has passed.
+   */
+  readonly migrations?: readonly ((old: never) => object)[]
+}
+
+/** What `stateOf` returns. */
+export interface StateDeclaration<State = unknown, View = unknown> {
+  /** @internal Never set at run time. TypeScript reads the types from it. */
+  readonly types?: { readonly state: State; readonly view: View }
+  /** @internal Reads a message with a change of the view `before`. Undefined if it is malformed. */
+  unpack(before: object, bytes: Uint8Array): { readonly patch: object; readonly isWhole: boolean } | undefined
+}
