@@ -172,6 +172,7 @@ export const parts: readonly Part[] = [
       page('manual/messages.md', 'Messages and requests', 'reliable messages, and RPCs to the server'),
       page('manual/effects.md', 'Effects', 'reliable, retried calls to your own backend'),
       page('manual/answers.md', 'Answers', 'the result of an effect, exactly once: purchases that survive a restart'),
+      page('manual/routes.md', 'HTTP routes and webhooks', 'an API or a payment webhook beside the page'),
       page('manual/attachments.md', 'Attaching entities', 'parents and children: order, prediction, special cases'),
       page('manual/meshes.md', '3D character controller', 'levels from Blender, stairs, slopes, platforms, and rays'),
       page('manual/tiled.md', 'Tiled', 'what `readTiled` reads and returns; walls; what is not supported'),

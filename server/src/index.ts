@@ -42,6 +42,7 @@ export type {
   Timer,
 } from './room/api/rules-api.ts'
 export type { Effect, EffectRules } from './room/api/side-effect-api.ts'
+export type { RouteContext, Routes } from './routes-api.ts'
 export { serve } from './serve.ts'
 export type { Server } from './server-handle.ts'
 export { readSettings, type Variables } from './settings/read-settings.ts'

@@ -21,6 +21,7 @@ export { announceHangLimit, DEFAULT_HANG_MS, onHangLimit } from './platform/hang
 export { addCommand, installerOf, isWorkspace, LOCK_FILES, workspaceAbove } from './platform/package-manager.ts'
 export { VERSION } from './platform/version.ts'
 export { RealTickTimer } from './real-timer.ts'
+export type { WithRoutes } from './routes-api.ts'
 export { takeFlags } from './settings/custom-flags.ts'
 export { variableFor } from './settings/env-variables.ts'
 export { journalDirOf, outboxFileOf, withJournalDirKept } from './settings/journal-dir.ts'

@@ -9,6 +9,7 @@ import { Server as TlsServer } from 'node:tls'
 import type { Game, Shape } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import { uselessOrigins } from './connections/allowed-origins.ts'
+import type { BetweenTickWorkQueue } from './connections/between-tick-work-queue.ts'
 import { ConnectionGuard, type ConnectionGuardOptions, type RequestSource } from './connections/connection-guard.ts'
 import { DEFAULT_LIMITS, type Limits, limitsAddresses } from './connections/limits.ts'
 import { directUrl } from './connections/listen-url.ts'
@@ -48,6 +49,7 @@ import { VERSION } from './platform/version.ts'
 import { limitHangs } from './platform/watchdog.ts'
 import { RealTickTimer } from './real-timer.ts'
 import type { Rules } from './room/api/rules-api.ts'
+import type { WithRoutes } from './routes-api.ts'
 import { ServerBans } from './server-bans.ts'
 import { type Server, type ServerParts, serverOf } from './server-handle.ts'
 import { checkRegion } from './settings/check-region.ts'
@@ -82,7 +84,7 @@ import { setUpRtc } from './transport/rtc-setup.ts'
 export async function serve<S extends Shape>(
   game: Game<S>,
   rules: Rules<S>,
-  options: ServeOptions = {},
+  options: ServeOptions & WithRoutes = {},
 ): Promise<Server<S>> {
   refuseUnknownOptions(game, rules, options)
   checkRuntime(options)
@@ -103,7 +105,7 @@ type Opened = ({ close(): Promise<unknown> } | undefined)[]
 async function assemble<S extends Shape>(
   game: Game<S>,
   rules: Rules<S>,
-  options: ServeOptions,
+  options: ServeOptions & WithRoutes,
   opened: Opened,
 ): Promise<Server<S>> {
   const { attachTo, onClosed }: InnerOptions = options
@@ -111,23 +113,30 @@ async function assemble<S extends Shape>(
   const app = attachTo === undefined ? undefined : checkAttachTo(attachTo)
   const { log, lines, onRefused, flush, dashboard } = monitoredLog(options)
   opened.push(dashboard)
+  const gameRoutes = await routesOf(options, path, log)
   const agones = agonesOf(options, log)
   const development = options.development ?? processVariable('NODE_ENV') !== 'production'
   const limits = { ...DEFAULT_LIMITS, ...options.limits }
-  const { keepPast } = dashboard
   const certificate = tls && app === undefined ? await CertificateRenewal.open(tls, log) : undefined
-  const rooms = await openRooms(game, rules, options, { log, limits, development, opened, keepPast })
-  const { host, cluster, kept, ownLobby, database, outbox, bans, accounts, record, accept, parking } = rooms
-  const expectsReturns = (): boolean => host.expectsReturns
-  const guard = guardOf(options, limits, development, log, { ...cluster?.doors, onRefused, expectsReturns })
+  const rooms = await openRooms(game, rules, options, {
+    log,
+    limits,
+    development,
+    opened,
+    keepPast: dashboard.keepPast,
+  })
+  const { host, cluster, ownLobby, database, bans, accounts, accept, parking } = rooms
+  const doors = { ...cluster?.doors, onRefused, expectsReturns: () => host.expectsReturns }
+  const guard = guardOf(options, limits, development, log, doors)
   let isClosed = false
   let isStored = true
   const end = async (effectsMs = 0, storeMs = 0): Promise<void> => {
     isClosed = true
     certificate?.stop()
-    isStored = await closeRooms(rooms, effectsMs, storeMs)
+    isStored = (await Promise.all([gameRoutes?.close(), closeRooms(rooms, effectsMs, storeMs)]))[1]
     await Promise.all([front.close(), rtc.close()])
   }
+  const closeStores = () => bans.close().finally(database?.close)
   const watched = {
     ...watchedOf(rooms, options, log),
     guard,
@@ -136,31 +145,25 @@ async function assemble<S extends Shape>(
     agones,
     files: { database, recordings: rooms.files, certificate },
     close: (effectsMs?: number, storeMs?: number) =>
-      end(effectsMs, storeMs)
-        .finally(onClosed)
-        .finally(() => bans.close())
-        .finally(database?.close)
-        .finally(flush),
+      end(effectsMs, storeMs).finally(onClosed).finally(closeStores).finally(flush),
   }
   ownLobby?.start(host as unknown as RoomHost)
   const operations = new HealthAndMetrics(watched, options.ops ?? {}, log, metricsAccess(options))
   const onDefect = (error: unknown): void => logLinkFailure(log, error)
   const { chores, pages } = betweenTickWorkOf(host.runner, new RealTickTimer({ precisionMs: 0 }))
+  const port = { path, limits, onDefect }
   const rtc = await setUpRtc(options, {
-    path,
-    limits,
+    ...port,
     doorkeeper: guard,
-    onDefect,
     log,
     whenTime: (address, go) => chores.when(address, go),
     accept: (link, entry) => accept(link, { transport: 'webrtc', ...entry }),
   })
   /** These routes are tried in this order, before the game's own request handler. */
   const routes = [...operations.routes, rtc.take, originRoute(path, guard), new RequestEchoRoute(path, options).take]
-  const lobby = () => cluster?.operator.lobby ?? ownLobby?.lobby
-  const shown = { log, lines, database, bans, accounts, record, lobby, chores, keeper: kept?.hostOptions.keeper }
-  routes.push(dashboard.open({ ...shown, outbox, host: host as unknown as RoomHost, shard: cluster, url: () => url() }))
-  const { knock, ask } = admissionOf(guard, operations)
+  routes.push(dashboard.open({ ...shownOf(rooms), log, lines, chores, url: () => url() }))
+  if (gameRoutes !== undefined) routes.push(gameRoutes.take)
+  const admission = admissionOf(guard, operations, pages, log)
   let carrier = 'other'
   const findFile = cluster?.pages.findFile
   const page = cluster?.pages.currentPage(handleRequest) ?? handleRequest
@@ -170,9 +173,8 @@ async function assemble<S extends Shape>(
     host: options.host,
     path,
     tls,
-    knock,
-    ask,
-    whenTime: (address, go) => pages.when(address, go),
+    ...admission,
+    hasRoute: gameRoutes?.has,
     accept: (link, entry, more) => accept(link, { transport: carrier, ...entry, ...more }),
     handleRequest:
       app === undefined ? guardedHandler(routes, page, log, findFile) : guardedHandler(routes, turnedOff, log),
@@ -185,11 +187,14 @@ async function assemble<S extends Shape>(
   certificate?.start(front)
   rooms.files?.startSweeping()
   rooms.crashFolder?.startSweeping(options.retention)
-  const players = { path, limits, onDefect, knock, handleRequest, tls: app ? app instanceof TlsServer : Boolean(tls) }
+  const players = { ...port, knock: admission.knock, handleRequest, tls: app ? app instanceof TlsServer : !!tls }
   const url = (): string => directUrl(nameOf(options.host), { ...players, port: front.port })
   const parts = { accounts, bans, url, front, rtc, host, ownLobby, operations, hasUnstoredMatches: () => !isStored }
   await startWith(app, { ...parts, players, cluster, log, isClosed: () => isClosed })
-  return serverOf({ ...parts, parking, answerPage: attachedPageRoute(page, log, findFile), cluster: cluster?.operator })
+  const http = { answerPage: attachedPageRoute(page, log, findFile), hasRoute: gameRoutes?.has }
+  const server = serverOf({ ...parts, ...http, parking, cluster: cluster?.operator })
+  gameRoutes?.open(server as unknown as Server)
+  return server
 }
 
 interface RoomsSetting extends Pick<Dashboard, 'keepPast'> {
@@ -324,6 +329,14 @@ function watchedOf<S extends Shape>(
   }
 }
 
+/** What the console shows of the rooms. */
+function shownOf<S extends Shape>(rooms: Awaited<ReturnType<typeof openRooms<S>>>) {
+  const { host, cluster, kept, ownLobby, database, outbox, bans, accounts, record } = rooms
+  const lobby = () => cluster?.operator.lobby ?? ownLobby?.lobby
+  const stores = { database, outbox, bans, accounts, record, keeper: kept?.hostOptions.keeper }
+  return { ...stores, lobby, host: host as unknown as RoomHost, shard: cluster }
+}
+
 /** Both times count from now. Returns whether all kept matches are stored. */
 async function closeRooms<S extends Shape>(
   { host, cluster, kept, ownLobby, files, crashFolder, hangLimit }: Awaited<ReturnType<typeof openRooms<S>>>,
@@ -391,8 +404,8 @@ async function openListener(app: HttpServer | undefined, given: InnerOptions, lo
   return attachListener(app, options)
 }
 
-/** Each connection passes `knock`, and each HTTP request `ask`. */
-function admissionOf(guard: ConnectionGuard, { idle }: HealthAndMetrics) {
+/** Each connection passes `knock`, and each HTTP request `ask` and `whenTime`. */
+function admissionOf(guard: ConnectionGuard, { idle }: HealthAndMetrics, pages: BetweenTickWorkQueue, log: Log) {
   return {
     knock(visit: RequestSource) {
       idle?.visited()
@@ -402,6 +415,12 @@ function admissionOf(guard: ConnectionGuard, { idle }: HealthAndMetrics) {
       const isProbe = OPERATIONS_PATHS.has(path)
       if (!isProbe) idle?.visited()
       return guard.ask(visit, isProbe, performance.now())
+    },
+    whenTime(address: string, go: () => void): boolean {
+      if (pages.when(address, go)) return true
+      const message = `an HTTP request from ${address} got the status 503, because too many wait for a gap between ticks.`
+      log({ level: 'warn', event: 'request-refused', message })
+      return false
     },
   }
 }
@@ -435,6 +454,13 @@ function agonesOf({ agones = false }: ServeOptions, log: Log): Agones | undefine
 function logLinkFailure(log: Log, error: unknown): void {
   const problem = 'an internal error ended a connection. Please report it with this stack. The cause'
   log(failureLine('link-failed', problem, error, {}))
+}
+
+/** The code of routes is loaded only here, because many games have none. */
+async function routesOf({ routes }: WithRoutes, path: string, log: Log) {
+  if (routes === undefined) return undefined
+  const { RouteRunner } = await import('./routes/route-runner.ts')
+  return new RouteRunner<Server>(routes, path, log)
 }
 
 /** Creates the server's log. The console shows its newest lines. */

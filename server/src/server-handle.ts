@@ -17,7 +17,7 @@ import type { Room } from './room/api/rules-api.ts'
 import type { ServerBans } from './server-bans.ts'
 import type { ServerCluster } from './shard/options.ts'
 import type { BanOptions } from './store/stored-bans.ts'
-import type { FrontName, Listener } from './transport/listener.ts'
+import type { FrontName, Listener, ListenerOptions } from './transport/listener.ts'
 import type { RtcSignallingRoute } from './transport/rtc-signalling-route.ts'
 
 export interface Server<S extends Shape = Shape> {
@@ -64,6 +64,8 @@ export interface Server<S extends Shape = Shape> {
    *     app.use('/play', server.answerPage)
    */
   readonly answerPage: (request: IncomingMessage, response: ServerResponse, next?: (error?: unknown) => void) => void
+  /** @internal Whether one of the game's `routes` answers this request. */
+  readonly hasRoute?: ListenerOptions['hasRoute']
   /** Finds, exports, erases and bans players, and manages leaderboards. Undefined if the server has no database. */
   readonly accounts: Accounts | undefined
   /** The WebSocket implementation in use. */
@@ -96,7 +98,7 @@ export interface Server<S extends Shape = Shape> {
 }
 
 export interface ServerParts<S extends Shape>
-  extends Pick<Server<S>, 'accounts' | 'answerPage' | 'cluster' | 'hasUnstoredMatches'> {
+  extends Pick<Server<S>, 'accounts' | 'answerPage' | 'cluster' | 'hasRoute' | 'hasUnstoredMatches'> {
   readonly url: () => string
   readonly front: Listener
   readonly rtc: RtcSignallingRoute
@@ -117,6 +119,7 @@ export function serverOf<S extends Shape>(made: ServerParts<S>): Server<S> {
       return url()
     },
     answerPage,
+    hasRoute: made.hasRoute,
     accounts: made.accounts,
     transport: front.name,
     cluster,

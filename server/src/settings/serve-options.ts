@@ -95,9 +95,9 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
   /** The URL path at which clients connect; `/tickmesh` by default. */
   readonly path?: string
   /**
-   * Answers all HTTP requests that the server does not handle itself, such as for the client's files. By default these
-   * get 404. If it throws or its promise rejects, that one request gets 500. So return or await the promises that you
-   * start: an unhandled error ends the process, and with it all matches.
+   * Answers all HTTP requests that the server does not handle itself, such as for the client's files. What it passes
+   * to `next` gets a built game's page, or else 404. If it throws or its promise rejects, that one request gets 500. So
+   * return or await the promises that you start: an unhandled error ends the process, and with it all matches.
    */
   readonly handleRequest?: PageHandler
   /**

@@ -15,7 +15,7 @@ export function guardedHandler(
   routes: readonly HttpRoute[],
   handleRequest: PageHandler,
   log: Log,
-  findFile?: RequestHandler,
+  findFile: RequestHandler = notFound,
 ): RequestHandler {
   return (request, response) => {
     const [path = ''] = (request.url ?? '').split('?')
@@ -41,13 +41,16 @@ export function guardedHandler(
     callGuarded(() => {
       if (routes.some((route) => route(request, response, path))) return undefined
       isGames = true
-      if (findFile === undefined) return handleRequest(request, response)
       return handleRequest(request, response, (error) => {
         if (error === undefined || error === null) callGuarded(() => findFile(request, response), fail)
         else callGuarded(() => passedOn(error), fail)
       })
     }, fail)
   }
+}
+
+function notFound(_request: IncomingMessage, response: ServerResponse): void {
+  answerPlainly(response, { status: 404, text: 'Not found' })
 }
 
 /** Replaces all headers of an answer that has not begun. */

@@ -27,6 +27,7 @@ export function attachListener(http: HttpServer, options: ListenerOptions): List
   const sockets = new Set<Duplex>()
   const detach = attachGame(http, {
     paths,
+    hasRoute: options.hasRoute,
     onRequest(request, response) {
       request.url = paths.operatorPage(request.url ?? '') ?? request.url
       onRequest(request, response)

@@ -23,9 +23,9 @@ export interface TlsPair {
 export type RequestHandler = (request: IncomingMessage, response: ServerResponse) => unknown
 
 /**
- * Answers requests for the game's page. On a shard of a cluster it also gets `next`, and calls it if it has no such
- * file. Then the server looks for the file on the other shards, which may have another build of the page. Express and
- * most other HTTP libraries call `next` automatically.
+ * Answers requests for the game's page, and calls `next` if it has no such file. A shard then looks for the file on the
+ * other shards, which may have another build of the page. Express and most other HTTP libraries call `next`
+ * automatically.
  */
 export interface PageHandler {
   (request: IncomingMessage, response: ServerResponse, next?: (error?: unknown) => void): unknown
@@ -60,6 +60,8 @@ export interface ListenerOptions {
    */
   readonly accept: (link: Link, entry: Entry) => void
   readonly handleRequest: RequestHandler
+  /** Whether one of the game's `routes` answers this request. The server of an app then passes it on, too. */
+  readonly hasRoute?: ((request: Pick<IncomingMessage, 'method' | 'url'>) => boolean) | undefined
   /** Receives errors that a link's receiver threw in `onMessage`. */
   readonly onDefect: (error: unknown) => void
 }

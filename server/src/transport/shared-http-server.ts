@@ -7,8 +7,9 @@ import type { Duplex } from 'node:stream'
 import { Server as TlsServer } from 'node:tls'
 import { NetError } from '@tickmesh/shared'
 import type { EmbeddedUrlMatcher } from './embedded-url-matcher.ts'
+import type { ListenerOptions } from './listener.ts'
 
-export interface AttachedGame {
+export interface AttachedGame extends Pick<ListenerOptions, 'hasRoute'> {
   readonly paths: EmbeddedUrlMatcher
   onRequest(request: IncomingMessage, response: ServerResponse): void
   onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void
@@ -79,14 +80,14 @@ class SharedHttpServer {
     return true
   }
 
-  #gameFor(event: 'request' | 'upgrade', { url = '' }: IncomingMessage): AttachedGame | undefined {
+  #gameFor(event: 'request' | 'upgrade', request: IncomingMessage): AttachedGame | undefined {
     let best: AttachedGame | undefined
     let bestFit = 0
     for (const game of this.#games) {
-      const fit = game.paths.fit(event, url)
+      const fit = game.paths.fit(event, request.url ?? '')
       if (fit > bestFit) [best, bestFit] = [game, fit]
     }
-    return best
+    return best ?? (event === 'request' ? this.#games.find((game) => game.hasRoute?.(request)) : undefined)
   }
 
   /**

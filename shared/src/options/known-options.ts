@@ -111,7 +111,7 @@ export const KNOWN_OPTIONS = {
   'sceneryOf': 'bounce friction group ignores name objects offset property scale sensor shapes tiles wholeTiles',
   'sceneryOf>offset': 'x y',
   'scrubber': 'marks seats',
-  'serve': 'agones args attachTo authenticate bots cluster console crashIdentity database databaseConnections deployment development frameAncestors graceMs handleRequest host keepMatches limits lobby log logLevel logins matchesDir maxInputWaitMs maxMemoryShare maxRewindMs maxRooms ops origins parkAfterMs path port record region retention roomIdleMs spectators syncTest tickets tls transport trustRealIp trustedProxies webrtc wrapLink',
+  'serve': 'agones args attachTo authenticate bots cluster console crashIdentity database databaseConnections deployment development frameAncestors graceMs handleRequest host keepMatches limits lobby log logLevel logins matchesDir maxInputWaitMs maxMemoryShare maxRewindMs maxRooms ops origins parkAfterMs path port record region retention roomIdleMs routes spectators syncTest tickets tls transport trustRealIp trustedProxies webrtc wrapLink',
   'serve.games': 'bots game rules',
   'serve>agones': 'idleMs port',
   'serve>cluster': 'advertise authority capacity cluster dashboard dataDir found host ingress join keys name onRoomLost port rebalance samplePresence standby url weight zone',

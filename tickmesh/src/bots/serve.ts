@@ -1,7 +1,7 @@
 /** `serve` of `tickmesh/server`. The server's own package has no clients, and so no bots. */
 
 import { type Rules, type ServeOptions, type Server, serve as serveRooms } from '@tickmesh/server'
-import type { InnerOptions } from '@tickmesh/server/internal'
+import type { InnerOptions, WithRoutes } from '@tickmesh/server/internal'
 import { type Game, NetError, type Shape } from '@tickmesh/shared'
 import type { Bots } from './define-bots.ts'
 import { gamesWithBots, type ServedGame } from './games-with-bots.ts'
@@ -16,14 +16,14 @@ import { gamesWithBots, type ServedGame } from './games-with-bots.ts'
 export function serve<S extends Shape>(
   game: Game<S>,
   rules: Rules<S>,
-  options?: ServeOptions & { readonly bots?: Bots<S> | undefined },
+  options?: ServeOptions & WithRoutes & { readonly bots?: Bots<S> | undefined },
 ): Promise<Server<S>>
 /**
  * Starts a server for up to eight games, between which players can travel.
  *
  *     const server = await serve([{ game: town, rules: townRules }, { game: cave, rules: caveRules, bots }], { port: 8080 })
  */
-export function serve(games: readonly ServedGame[], options?: ServeOptions): Promise<Server>
+export function serve(games: readonly ServedGame[], options?: ServeOptions & WithRoutes): Promise<Server>
 export function serve(
   given: Game | readonly ServedGame[],
   second?: object,

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Rules, ServeOptions, Server } from '@tickmesh/server'
+import type { Routes, Rules, ServeOptions, Server } from '@tickmesh/server'
 import type { Game, Shape } from '@tickmesh/shared'
 import { isRecord } from '@tickmesh/shared/internal'
 import type { Bots } from '../bots/define-bots.ts'
@@ -23,6 +23,7 @@ export interface GameModule extends ProjectGame {
   readonly options: ServeOptions
   /** The headers of the page, under `tickmesh dev` and `tickmesh start`. */
   readonly page: PageOptions
+  readonly routes?: Routes | undefined
   /** Gets the server once it listens. If it returns a function, that runs when the server has stopped. */
   readonly onServer?: ((server: Server) => unknown) | undefined
   /** Not an export: identifies the code of a built server, Tickmesh included. */
@@ -63,7 +64,7 @@ export function standInGames(
 
 /** Like `gameModule`, with the real effects. It is only for servers that people play on. */
 export function liveGameModule(exported: Readonly<Record<string, unknown>>, file: string): GameModule {
-  const { games = [], onServer, options = {}, page = { strict: false } } = exported
+  const { games = [], onServer, options = {}, page = { strict: false }, routes } = exported
   const first = projectGame(exported, file)
   if (!Array.isArray(games) || !games.every((one) => isGame(one?.game) && isRules(one.rules)))
     throw missing('games', games, file, 'export const games = [{ game: cave, rules: caveRules }]')
@@ -71,11 +72,14 @@ export function liveGameModule(exported: Readonly<Record<string, unknown>>, file
   if (!isRecord(page)) throw missing('page', page, file, "export const page = { frameAncestors: ['https://itch.io'] }")
   if (onServer !== undefined && !isHook(onServer))
     throw missing('onServer', onServer, file, 'export function onServer(server: Server) { ... }')
+  if (routes !== undefined && !isRoutes(routes))
+    throw missing('routes', routes, file, "export const routes = { 'POST /webhook': (request) => new Response('ok') }")
   return {
     ...first,
     ...(games.length > 0 && { games: games.map((one) => projectGame(one, file)) }),
     options,
     page,
+    routes,
     onServer,
     isLive: true,
   }
@@ -111,6 +115,10 @@ function isRules(value: unknown): value is Rules<Shape> {
 
 function isHook(value: unknown): value is (server: Server) => unknown {
   return typeof value === 'function'
+}
+
+function isRoutes(value: unknown): value is Routes {
+  return isRecord(value) && Object.values(value).every((route) => typeof route === 'function')
 }
 
 function isBots(value: unknown): value is Bots<Shape> {

@@ -37,7 +37,7 @@ export function isolated(module: GameModule): GameModule {
     ...(own.webrtc && { webrtc: true }),
     keepMatches: false,
   }
-  return { ...module, options, onServer: undefined }
+  return { ...module, options, routes: undefined, onServer: undefined }
 }
 
 function withoutChatFilter(lobby: NonNullable<ServeOptions['lobby']>): NonNullable<ServeOptions['lobby']> {

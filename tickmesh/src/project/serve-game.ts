@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ServeOptions, Server } from '@tickmesh/server'
-import type { InnerOptions } from '@tickmesh/server/internal'
+import type { InnerOptions, WithRoutes } from '@tickmesh/server/internal'
 import { serve } from '../bots/serve.ts'
 import { type GameModule, gamesOf } from './game-module.ts'
 import { isolated } from './isolated-game.ts'
@@ -19,12 +19,12 @@ export function serveGame(module: GameModule, options: ServeOptions): Promise<Se
 }
 
 async function start(module: GameModule, options: ServeOptions): Promise<Server> {
-  const { onServer, codeHash } = module
+  const { onServer, codeHash, routes } = module
   let cleanUp: unknown
   const onClosed = async (): Promise<void> => {
     if (typeof cleanUp === 'function') await cleanUp()
   }
-  const all: InnerOptions = { ...module.options, ...options, codeHash, onClosed }
+  const all: InnerOptions & WithRoutes = { routes, ...module.options, ...options, codeHash, onClosed }
   const server = await serve(gamesOf(module), all)
   try {
     cleanUp = await onServer?.(server)

@@ -32,9 +32,13 @@ export function shardsForMachine(cores: number, bytes: number): number | undefin
 }
 
 /** Says why a game that was tested as one process might not work as several. */
-export function whyOneProcess({ onServer }: Pick<GameModule, 'onServer'>, options: ServeOptions): string | undefined {
+export function whyOneProcess(
+  { onServer, routes }: Pick<GameModule, 'onServer' | 'routes'>,
+  options: ServeOptions,
+): string | undefined {
   if (options.cluster !== undefined || options.agones) return 'the server belongs to a cluster or fleet'
   if (onServer !== undefined) return 'each shard would run onServer'
+  if (routes !== undefined) return 'the routes would see the variables and rooms of only one shard'
   if (options.handleRequest !== undefined) return 'handleRequest would see the variables of only one shard'
   if (options.transport === 'uWebSockets.js') return 'uWebSockets.js cannot share a port'
   return options.tls === undefined ? undefined : 'shards with TLS would proxy players to each other'

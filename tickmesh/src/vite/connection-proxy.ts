@@ -5,11 +5,12 @@
  */
 import { type IncomingMessage, request as openRequest, type ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
+import type { Server } from '@tickmesh/server'
 import type { Connect, ViteDevServer } from 'vite'
 import { isProxied } from './dev-url-fallback.ts'
 import { proxyWebSocket } from './websocket-proxy.ts'
 
-export interface ServedGame {
+export interface ServedGame extends Pick<Server, 'hasRoute'> {
   /** The URL path at which clients connect. */
   readonly path: string
   readonly port: number
@@ -50,14 +51,13 @@ export function gameRequests(
   running: () => Promise<ServedGame | undefined>,
 ): Connect.NextHandleFunction {
   return (request, response, next) => {
-    // WebRTC starts with a POST request. All other requests are for the page.
-    if (request.method !== 'POST' && request.method !== 'OPTIONS') next()
-    else {
-      void running().then((game) => {
-        if (game !== undefined && isWithin(vite, game.path, request.url)) passRequest(request, response, game.port)
-        else next()
-      })
-    }
+    // WebRTC starts with a POST request.
+    const maySignal = request.method === 'POST' || request.method === 'OPTIONS'
+    void running().then((game) => {
+      if (game?.hasRoute?.(request) || (game && maySignal && isWithin(vite, game.path, request.url)))
+        passRequest(request, response, game.port)
+      else next()
+    })
   }
 }
 
@@ -75,6 +75,8 @@ function isWithin(vite: ViteDevServer, path: string, url = ''): boolean {
 function passRequest(request: IncomingMessage, response: ServerResponse, port: number): void {
   const { ':authority': authority, ...headers } = request.headers
   const passedOn = Object.entries(headers).filter(([name]) => !name.startsWith(':') && !OF_ONE_CONNECTION.has(name))
+  // For some methods, Node would send a body without saying where it ends.
+  const framing = headers['content-length'] === undefined && { 'transfer-encoding': 'chunked' }
   const inner = openRequest({
     host: '127.0.0.1',
     port,
@@ -83,6 +85,7 @@ function passRequest(request: IncomingMessage, response: ServerResponse, port: n
     agent: false,
     headers: {
       ...Object.fromEntries(passedOn),
+      ...framing,
       host: headers.host ?? String(authority),
       'x-forwarded-for': request.socket.remoteAddress ?? '',
     },
@@ -92,10 +95,10 @@ function passRequest(request: IncomingMessage, response: ServerResponse, port: n
       if (!OF_ONE_CONNECTION.has(name)) response.setHeader(name, value)
     }
     response.statusCode = answer.statusCode ?? 502
-    answer.pipe(response)
+    answer.on('error', () => response.destroy()).pipe(response)
   })
+  // A route may send a stream that never ends by itself.
+  response.once('close', () => inner.destroy())
   inner.on('error', () => response.destroy())
-  // Node would send the body of OPTIONS without saying where it ends.
-  if (request.method === 'POST') request.pipe(inner)
-  else inner.end()
+  request.pipe(inner)
 }

@@ -28,5 +28,5 @@ export async function startBehindVite(module: GameModule, given: InnerOptions): 
   checkDataPaths(options)
   const page = framedBy(module.page, options.frameAncestors)
   const server = await serveGame({ ...module, options: { ...debuggerOptions(), ...options } }, { ...inner, ...given })
-  return { path, page, port: server.port, close: () => server.close() }
+  return { path, page, port: server.port, hasRoute: server.hasRoute, close: () => server.close() }
 }
