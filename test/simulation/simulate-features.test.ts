@@ -97,6 +97,13 @@ describe('the features of the simulated game', () => {
     expect(result.guessedTicks).toBeGreaterThan(20)
   })
 
+  it('give each pellet to one hero, and hide it at once, through faults, stalls and throws', seedInTurn, async () => {
+    const features = ['pellets', 'interest', 'spectators', 'versions', 'stalls', 'culprits', 'deaths'] as const
+    const result = await runSimulation(settingsOf(4, { ...anything, features }))
+    expect(result.violations, result.lastEvents.join('\n')).toEqual([])
+    expect(result.predictedBites).toBeGreaterThan(20)
+  })
+
   const inTurn = takingTurns()
   for (const mistake of bugsToFind(FEATURE_MISTAKES))
     it(`reveal the seeded bug that ${mistake.name}`, inTurn, () => expectFound(mistake))

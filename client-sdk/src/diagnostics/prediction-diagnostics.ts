@@ -6,6 +6,7 @@ import { CorrectionCounter } from './correction-counter.ts'
 import type { Finding, Report } from './dev-warning.ts'
 import { MispredictionDetector } from './misprediction-detector.ts'
 import { MissingParentRefDetector } from './missing-parent-ref-detector.ts'
+import { MissingTrailDetector } from './missing-trail-detector.ts'
 import { type Comparison, rowsOf } from './remote-influence-detector.ts'
 
 /** A snapshot is compared at most this many ticks after it arrived. */
@@ -21,6 +22,7 @@ export function predictionWithDiagnostics(report: Report): typeof RollbackPredic
     readonly #snapshots: SnapshotSource & { readonly head?: FrameHead }
     readonly #fields: MispredictionDetector
     readonly #missingParentRefDetector: MissingParentRefDetector
+    readonly #missingTrailDetector: MissingTrailDetector
     /** For each snapshot, the tick of the snapshot before. -1 if the server lacked an input between the two. */
     readonly #earlierTicks = new Int32Array(KEPT_TICKS).fill(-1)
     readonly #tooFast = new Set<CompiledPress>()
@@ -36,6 +38,7 @@ export function predictionWithDiagnostics(report: Report): typeof RollbackPredic
       this.#snapshots = snapshots
       this.#fields = new MispredictionDetector(game, seat, options.blocks, report)
       this.#missingParentRefDetector = new MissingParentRefDetector(game, seat)
+      this.#missingTrailDetector = new MissingTrailDetector(game, options.blocks)
     }
 
     /** For `room.debug`. */
@@ -71,9 +74,10 @@ export function predictionWithDiagnostics(report: Report): typeof RollbackPredic
       this.#comparedTick = tick
       const isOnTime = earlier !== undefined && earlierTick >= this.firstInputTick && !this.isLate
       if (isOnTime) this.#fields.compare({ earlier, predicted, snapshot, ticks: tick - earlierTick })
-      const apart =
-        earlier && this.#missingParentRefDetector.find({ earlier, predicted, snapshot, ticks: tick - earlierTick })
-      if (apart !== undefined) report(apart)
+      for (const detector of [this.#missingParentRefDetector, this.#missingTrailDetector]) {
+        const apart = earlier && detector.find({ earlier, predicted, snapshot, ticks: tick - earlierTick })
+        if (apart !== undefined) report(apart)
+      }
       if (earlier !== undefined && !this.#arePlatformsReported && this.worlds.some((world) => world.hasPlatforms)) {
         const finding = findOwnClocks(this.#game, { earlier, predicted, snapshot, ticks: tick - earlierTick })
         this.#arePlatformsReported = finding !== undefined

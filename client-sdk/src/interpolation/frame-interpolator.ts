@@ -35,6 +35,8 @@ export class FrameInterpolator {
   leaving: PredictedToInterpolatedBlend | undefined
   /** Set while rivals are blended. */
   blends: RivalBlends | undefined
+  /** Has the ids of the entities that predicted steps have despawned. Frames leave them out, although playback has them. */
+  despawned: ReadonlyMap<number, unknown> | undefined
   /** Called for each entity that a frame takes from the prediction. */
   onPredicted: ((id: number) => void) | undefined
   readonly world: World
@@ -61,7 +63,7 @@ export class FrameInterpolator {
   ) {
     this.#game = game
     this.#predicts = predicts
-    this.world = new World(game, { strict, viewsLocked: LOCKED_SHOWN, blocks })
+    this.world = new World(game, { strict, viewsLocked: LOCKED_SHOWN, isDrawn: true, blocks })
     blocks?.pin(this.world.ints)
     this.past = makePastWorld(game, false, true, blocks)
     this.present = makePastWorld(game, false, true, blocks)
@@ -165,7 +167,7 @@ export class FrameInterpolator {
         exists = leaving.sample(type, id, out, to, false)
       } else if (!inPresent && surplus-- > 0) exists = false
       else if (exists) copyRow(type, this.past.ints, rowPast, out, to)
-      if (exists) {
+      if (exists && (inPresent || !this.despawned?.has(id))) {
         const hasSwitched =
           mode === PREDICTED ? was !== undefined && was !== PREDICTED : mode === INTERPOLATED && was === PREDICTED
         if (hasSwitched) smoothing.onSwitch(type, id, drawn, then, out, to, mode === INTERPOLATED)

@@ -109,16 +109,19 @@ export class RoomClient {
       this.events.snapshot = this.snapshots.newest
     }
     this.#late = new LateInputTracker(game)
+    const despawned = new Map<number, number>()
     this.prediction = new (options.prediction ?? RollbackPrediction)(game, options.seat, this.snapshots, {
       ...options,
       events: this.events,
       smoothing,
       late: this.#late,
+      despawned,
       blocks: this.snapshots.blocks,
       onOrigin: (entity: View) => entity.owner === options.seat && this.#sender.origins.use(entity),
       onThrow: options.development ? undefined : (error) => this.#warnOfThrow(error),
     })
     this.display = new FramePresenter(game, this.snapshots, this.prediction, smoothing, options.development)
+    this.display.screen.despawned = despawned
     this.display.watched = watched
     if (this.events) this.events.emitters = this.display.emitters
     this.#stall = new ConnectionStallNotifier(options.onStall)

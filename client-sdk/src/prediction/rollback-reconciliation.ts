@@ -48,6 +48,7 @@ import { LateInputTracker } from '../input/late-input-tracker.ts'
 import type { CorrectionSmoothing } from '../interpolation/correction-smoothing.ts'
 import type { ViewStamp } from '../interpolation/interpolation-clock.ts'
 import type { ClientSyncTest } from './client-sync-test.ts'
+import { PredictedDespawns } from './predicted-despawns.ts'
 import { PressTickPredictor } from './press-tick-predictor.ts'
 
 const HISTORY_TICKS = 128
@@ -78,6 +79,8 @@ export interface PredictionOptions {
   readonly smoothing: Pick<CorrectionSmoothing, 'onCorrection' | 'ownMoved'>
   readonly development: boolean
   readonly late?: LateInputTracker
+  /** Gets the ids of the entities that predicted steps have despawned, with the tick of each despawn. */
+  readonly despawned?: Map<number, number>
   /** The store to which the handles in the snapshots belong. */
   readonly blocks?: CollectionBlockStore | undefined
   /** How many ticks may be resimulated. The client also predicts at most this far ahead of the newest snapshot. */
@@ -119,6 +122,7 @@ export class RollbackPrediction {
   readonly maxAheadTicks: number
   readonly inputDelayTicks: number
   readonly preview: PressPreview | undefined
+  readonly #despawns: PredictedDespawns
   #partial: PartialPrediction | undefined
   readonly #game: CompiledGame
   readonly #sim: Simulation
@@ -187,6 +191,7 @@ export class RollbackPrediction {
       // The server does not wait with what steps have spawned.
       if (context.entityId < FIRST_KEYED_ID && !inputs.hasPress(seat)) late.effectTick = world.tick
     }
+    this.#despawns = new PredictedDespawns(this.#sim, options.despawned)
     this.#sim.seat = seat
     this.#tentativeSim.seat = seat
     // Physics bodies collide without querying the world, so remote entities cannot be skipped then.
@@ -462,6 +467,7 @@ export class RollbackPrediction {
     const predicted = tick <= this.tick && !mustResimulate ? this.history.find(tick) : undefined
     if (predicted !== undefined && this.isAsPredicted(tick, predicted, snapshot)) {
       this.#events?.keepPass(tick)
+      this.#despawns.prune()
       this.counts.skippedTicks += this.tick - tick
       return
     }
@@ -478,6 +484,7 @@ export class RollbackPrediction {
       this.#events?.onSimulated(this.#sim.events, tick + 1, this.tick)
       this.counts.resimulatedTicks += this.tick - tick
     }
+    this.#despawns.prune()
     if (!wasSimulated) return
     const moved = this.#smoothing.onCorrection(
       this.#beforeRollback,

@@ -42,7 +42,7 @@ export class RecordingCursor {
     this.position = replay.tick
     this.#before = replay.world.ints.slice()
     this.#drawn = new Int32Array(game.worldInts)
-    this.shown = new World(game, { viewsLocked: LOCKED_SHOWN, blocks })
+    this.shown = new World(game, { viewsLocked: LOCKED_SHOWN, isDrawn: true, blocks })
     this.shown.lifetimes = perTickLifetimes(game)
     this.shown.level = journal.level
     this.shown.physicsRevision = physicsRevision

@@ -7,7 +7,7 @@ export type ItemInit<Item> = Item extends number ? Item : Item extends object ? 
  * A list that can only be read. Its items are plain values that never change, so you may keep them.
  *
  * Items are not interpolated. A list on another player's entity changes when the screen reaches the snapshot that has
- * the change.
+ * the change. Only the points of a `trail` move with their entity.
  */
 export interface ReadonlyList<Item> extends Iterable<Item> {
   readonly length: number

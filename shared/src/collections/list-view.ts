@@ -1,11 +1,12 @@
 /** The object that game code gets for a list. collection-types.ts documents its methods. */
 import { FULL_TEXTS } from '#texts'
+import type { CollectionBlock } from '../blocks/collection-block.ts'
 import type { List } from '../blocks/collection-types.ts'
 import { usageError } from '../errors/usage-error.ts'
 import { type PartMaker, type RowView, refuse } from '../fields/row-view.ts'
 import { actAsArray, NOT_PLAIN } from '../fields/to-plain.ts'
 import { isGuarded } from '../fields/write-policy.ts'
-import type { ListColumn } from '../wire/blocks/list-block-type.ts'
+import type { DrawnList, ListColumn } from '../wire/blocks/list-block-type.ts'
 import { defineObjectField, type FieldSource } from '../world/compound-field-view.ts'
 import { indexProxy } from './array-index-proxy.ts'
 import { blockOf, draftOf, misuse, tooLong } from './field-block-lookup.ts'
@@ -30,14 +31,22 @@ class ListView implements List<unknown> {
   readonly notPlain = NOT_PLAIN
   readonly #source: FieldSource
   readonly #column: ListColumn
+  readonly #drawn: DrawnList | undefined
 
   constructor(source: FieldSource, column: ListColumn) {
     this.#source = source
     this.#column = column
+    this.#drawn = source.view.world.isDrawn ? column.type.drawnFor?.() : undefined
   }
 
   get #view(): RowView {
     return this.#source.view
+  }
+
+  /** The block from which items are read. */
+  get #block(): CollectionBlock {
+    const stored = blockOf(this.#view, this.#column)
+    return this.#drawn?.blockOf(this.#view, stored) ?? stored
   }
 
   get #isGuarded(): boolean {
@@ -62,14 +71,14 @@ class ListView implements List<unknown> {
 
   at(index: number): unknown {
     const { items, width } = this.#column.type
-    const { words, length } = blockOf(this.#view, this.#column)
+    const { words, length } = this.#block
     const at = Math.trunc(index) * width + (index <= -1 ? length : 0)
     return at >= 0 && at < length ? items.read(words, at) : undefined
   }
 
   indexOf(item: unknown, from = 0): number {
     const { items, width } = this.#column.type
-    const { words, length } = blockOf(this.#view, this.#column)
+    const { words, length } = this.#block
     const first = Math.max(0, Math.trunc(from) * width + (from <= -1 ? length : 0))
     for (let at = first; at < length; at += width) if (isEqual(items.read(words, at), item)) return at / width
     return -1

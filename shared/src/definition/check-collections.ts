@@ -9,7 +9,8 @@ import {
   refuseTimer,
 } from '../fields/definition-assertions.ts'
 import type { AnyField } from '../fields/field.ts'
-import type { UntypedDefinition } from '../game/untyped-definition.ts'
+import { AXES, type AxisResolver } from '../game/position.ts'
+import type { UntypedDefinition, UntypedEntity } from '../game/untyped-definition.ts'
 import type { ListBlockType } from '../wire/blocks/list-block-type.ts'
 
 /** Each write copies the whole list. */
@@ -30,6 +31,22 @@ export function checkBlockField(place: string, { kind, block }: AnyField): void 
     checkPart(items.isRecord ? `${place}.${name}` : `an item of ${place}`, field)
   }
   checkWhole(`the greatest length of ${place}`, max, 1, Math.floor(MAX_LIST_NUMBERS / items.parts.length))
+}
+
+const COORDINATES = ['int', 'fixed', 'float32']
+
+/** A trail's points and its entity need at least two coordinates in common. */
+export function checkTrail(place: string, { block }: AnyField, { fields }: UntypedEntity, resolve: AxisResolver): void {
+  const type = block as ListBlockType | undefined
+  if (type?.drawnFor === undefined) return
+  const position = AXES.map(resolve).filter((name) => name in fields)
+  const shared = type.items.parts.filter(({ name }) => position.includes(name))
+  const kinds = shared.flatMap(({ name, field }) => [field.kind, fields[name]?.kind ?? ''])
+  if (shared.length >= 2 && kinds.every((kind) => COORDINATES.includes(kind))) return
+  throw definitionError([
+    `${place} is a trail, but its items are no points with the fields of the entity's position (${position.join(', ') || 'it has none'}).`,
+    'Give both the same two or three coordinates, as in { x, y, body: trail(record({ x, y }), 500) }.',
+  ])
 }
 
 function checkPart(place: string, field: AnyField): void {

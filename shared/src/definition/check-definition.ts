@@ -25,7 +25,7 @@ import { type AxisResolver, axisResolver } from '../game/position.ts'
 import type { UntypedDefinition, UntypedEntity } from '../game/untyped-definition.ts'
 import { MAX_BUILD_NAME } from '../game/version.ts'
 import { hasOwn } from '../platform/has-own.ts'
-import { checkBlockField, checkGrids, refuseBlock } from './check-collections.ts'
+import { checkBlockField, checkGrids, checkTrail, refuseBlock } from './check-collections.ts'
 import { checkMessages } from './check-messages.ts'
 import { checkPublic, checkRecords, MAX_PER_TICK, MAX_RECORD_FIELDS } from './check-payload-fields.ts'
 import { checkPosition, missingAxisError } from './check-position.ts'
@@ -232,6 +232,7 @@ function checkEntity(place: string, entity: UntypedEntity, { up }: UntypedDefini
   }
   if (entity.position !== undefined) checkPosition(place, entity)
   const resolve = axisResolver(entity, up)
+  for (const [name, field] of fields) checkTrail(`${place}.fields.${name}`, field, entity, resolve)
   if (entity.hitbox !== undefined) checkHitbox(place, entity, entity.hitbox, resolve)
   checkIndex(place, entity, up, resolve)
   checkMotion(place, entity)

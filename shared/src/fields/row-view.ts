@@ -34,7 +34,7 @@ const REASONS: Readonly<Record<number, readonly [why: string, remedy: string]>> 
   ? {
       [LOCKED_NOT_PREDICTED]: [
         'this client does not predict the entity, so only the server can change it',
-        "Let clients predict it: set `predict` in defineGame, for example to 'all'. Or declare a command, and ask the server by ctx.command(...). For an unowned item that players carry, give it a parentRef() field.",
+        "Let clients predict it: set `predict` in defineGame, for example to 'all'. Or declare a command, and ask the server by ctx.command(...). For an unowned item that players carry, give it a parentRef() field. To eat or collect it, call ctx.despawn(...), which clients do predict.",
       ],
       [LOCKED_PAST]: [
         'entities of the past cannot be changed',
@@ -84,6 +84,8 @@ export interface ViewHost extends WriteJudge {
   readonly hidesServerFields: boolean
   /** Why game code cannot write to entities: one of the reasons above, or UNLOCKED. */
   readonly viewsLocked: number
+  /** @internal True in the world of a display frame. */
+  readonly isDrawn?: boolean | undefined
   /** Ends the idle period of the room, which unlocks its entities. */
   readonly wake?: (() => void) | undefined
   readonly lastSeat: number

@@ -382,6 +382,7 @@ export interface StepContext<S extends Shape> {
    *     if (fire && ctx.canSpawn('bullet')) ctx.spawn('bullet', { x: ship.x, y: ship.y })
    */
   canSpawn(type: EntityName<S>, count?: number): boolean
+  /** Removes an entity. A client predicts that for any entity, such as a pellet that its hero eats. */
   despawn(entity: EntityBase): void
   /**
    * Lag compensation: the world rewound to what the entity's owner saw when making this input. Use it for hit

@@ -159,6 +159,7 @@ export const KNOWN_OPTIONS = {
   'testMatch>server>limits': 'addressShare byteBurst bytesPerSecond connectionsPerAddress fullFramesPerSecond handshakeMs handshakesPerSecond httpRequestsPerSecond idleMs maxAddresses maxBufferedBytes maxBusyShare maxConnections maxMessageBytes maxPending maxWaitingBytes maxWaitingMessages messageBurst messagesPerSecond pendingAuthentications pendingShare roomsPerMinute stuckMs',
   'testUpgrade': 'from fromRules playMs recordings times',
   'tickets.issue': 'id identity ms room seat',
+  'trail': 'head',
   'turnCredentials': 'secret ttlSeconds urls user',
   'useRoom': 'auth development games guest iceServers inputDelayTicks link localPlayer maxRollbackTicks onRetry options overflow preferWebRtc region resumeAfterReload retryMs room sample signal silenceMs syncTestTicks ticket timeoutMs wrapLink',
   'useRoom>games': 'game options play',

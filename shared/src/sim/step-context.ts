@@ -4,7 +4,7 @@ import { FULL_TEXTS } from '#texts'
 import type { NetError } from '../errors/error.ts'
 import { usageError } from '../errors/usage-error.ts'
 import { fromRaw, toRaw } from '../fields/quantize.ts'
-import { refuse, UNLOCKED } from '../fields/row-view.ts'
+import { LOCKED_NOT_PREDICTED, refuse, UNLOCKED } from '../fields/row-view.ts'
 import type { CompiledGame, CompiledRecord } from '../game/compiled-game.ts'
 import { predictsAll } from '../game/predicts-all.ts'
 import { hashRandom } from '../math/random.ts'
@@ -317,7 +317,8 @@ export class SimulationContext {
 
   despawn(entity: View): void {
     this.#live.onEffect?.()
-    if (entity.locked > UNLOCKED) refuse(entity, entity.type, 'despawned')
+    // A client predicts the despawn of any entity of the present, also of one that it otherwise only interpolates.
+    if (entity.locked > LOCKED_NOT_PREDICTED) refuse(entity, entity.type, 'despawned')
     else (this.late?.worldToWrite(entity) ?? this.#live).despawn(entity)
   }
 

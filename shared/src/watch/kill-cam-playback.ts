@@ -95,7 +95,7 @@ export class KillCamPlayback implements WatchedScreen {
     this.#worlds = new SnapshotRing(MAX_BUFFERED_SNAPSHOTS, game)
     this.#log = new EventLog(game, 1)
     this.#drawn = new Int32Array(game.worldInts)
-    this.world = new World(game, { strict, viewsLocked: LOCKED_SHOWN, blocks: this.#blocks })
+    this.world = new World(game, { strict, viewsLocked: LOCKED_SHOWN, isDrawn: true, blocks: this.#blocks })
     this.world.lifetimes = perTickLifetimes(game)
     this.view = { ...this.world.byName, find: (id: number) => this.world.find(id) }
     this.#blocks?.keepFor(MAX_BUFFERED_SNAPSHOTS)

@@ -69,6 +69,8 @@ export interface WorldOptions {
   readonly hidesServerFields?: boolean
   /** If set, game code cannot write to entities: one of the LOCKED constants in row-view.ts. */
   readonly viewsLocked?: number
+  /** True for the world of a display frame, whose positions are between ticks. */
+  readonly isDrawn?: boolean
   /** Holds the contents of this world's lists, texts and grids. */
   readonly blocks?: CollectionBlockStore | undefined
 }
@@ -101,6 +103,8 @@ export class World implements TableHost {
   readonly strict: boolean
   readonly hidesServerFields: boolean
   viewsLocked: number
+  /** @internal */
+  readonly isDrawn: boolean | undefined
   wake: (() => void) | undefined
   readonly lastSeat: number
   readonly blocks: CollectionBlockStore | undefined
@@ -128,7 +132,7 @@ export class World implements TableHost {
   undo: WorldUndo | undefined
   /** @internal Set in the world of a room. */
   policy: WritePolicy | undefined
-  /** @internal A server notes here where each entity ends. */
+  /** @internal A server notes here where each entity ends, and a client what it must no longer draw. */
   onDespawn: ((typeIndex: number, row: number) => void) | undefined
   /** @internal Set in the simulated worlds of rooms and players. */
   releases: Releases | undefined
@@ -159,6 +163,7 @@ export class World implements TableHost {
     this.strict = options.strict ?? false
     this.hidesServerFields = options.hidesServerFields ?? false
     this.viewsLocked = options.viewsLocked ?? UNLOCKED
+    this.isDrawn = options.isDrawn
     this.lastSeat = game.maxPlayers
     this.blocks = options.blocks
     this.#settled = new Int32Array(game.entities.length)

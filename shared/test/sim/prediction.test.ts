@@ -99,8 +99,12 @@ describe('an entity that is not predicted', () => {
     expect(() => play('own', 2, touch)).toThrow(
       /READ_ONLY: one\.hp was written, but this client does not predict the entity.*set `predict` in defineGame.*ctx\.command.*parentRef/,
     )
-    expect(() => play('own', 2, (me, ctx) => ctx.despawn(others(me, ctx)))).toThrow(/READ_ONLY: one was despawned/)
     expect(() => play('own', 2, (me, ctx) => ctx.move(others(me, ctx)))).toThrow(/READ_ONLY: one was moved/)
+  })
+
+  it.each([true, false])('can be despawned (development: %s)', (development) => {
+    const { world } = play('own', 2, (me, ctx) => ctx.despawn(others(me, ctx)), development).sim
+    expect([1, 2, 3].filter((id) => world.find(id))).toEqual([2, 3])
   })
 
   it('keeps its values in production', () => {
@@ -109,7 +113,6 @@ describe('an entity that is not predicted', () => {
       2,
       (me, ctx) => {
         touch(me, ctx)
-        ctx.despawn(others(me, ctx))
         ctx.move(others(me, ctx))
       },
       false,

@@ -35,10 +35,10 @@ const SHARES = {
   growth: 0.6,
 } as const
 
-export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'boxes'
+export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'boxes' | 'pellets'
 export const FEATURES = Object.keys(SHARES) as readonly (keyof typeof SHARES)[]
-/** The last three run only if `--features` names them. */
-export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments', 'shots', 'boxes']
+/** The last four run only if `--features` names them. */
+export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments', 'shots', 'boxes', 'pellets']
 
 /** With `--bank`, a seed has the first of these, and of its own features only the others. */
 const OF_BANK: Readonly<Record<'always' | 'bySeed', readonly FeatureName[]>> = {

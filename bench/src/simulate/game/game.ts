@@ -26,6 +26,7 @@ import { lists } from './features/lists.ts'
 import { lostWelcomes } from './features/lost-welcomes.ts'
 import { operator } from './features/operator.ts'
 import { payouts } from './features/payouts.ts'
+import { pellets } from './features/pellets.ts'
 import { lasting } from './features/persistent-rooms.ts'
 import { ranked } from './features/ranked.ts'
 import { requests } from './features/requests.ts'
@@ -69,6 +70,7 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   attachments: [attachments],
   shots: [shots],
   boxes: [boxes],
+  pellets: [pellets],
   // Shards then have `keepMatches` and no standbys, and resume each other's journals.
   'shared-disk': [],
   payouts: [payouts],

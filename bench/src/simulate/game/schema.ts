@@ -43,6 +43,7 @@ export const SIZE = 600
 export const FUSE = 14
 export const BADGE = 9
 export const TOTEMS = 2
+export const PELLETS = 32
 export const WATCH_MS = 600
 /** The lists keep this many of the newest presses. */
 export const KEPT = 5
@@ -259,6 +260,11 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
             void moveBox(hopper, dt, NO_WALLS, HOPPER, 400 * hopper.push),
         },
       },
+    },
+    pellets: {
+      events: { ate: { pellet: entityRef() } },
+      commands: { ate: { x: place(), y: place() } },
+      entities: { pellet: { max: 2 * PELLETS, fields: { x: place(), y: place() } } },
     },
     attachments: {
       entities: {

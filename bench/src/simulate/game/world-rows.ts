@@ -35,8 +35,10 @@ function plainOf(entity: object): object {
 }
 
 export function rowsOf(world: SimWorld): Row[] {
-  const { hero, table, spark, crate, coin, ghost, hopper, marks } = world
-  const entities = [hero, table, spark, crate, coin, ghost, hopper].flatMap((all) => [...(all ?? [])].map(plainOf))
+  const { hero, table, spark, crate, coin, ghost, hopper, pellet, marks } = world
+  const entities = [hero, table, spark, crate, coin, ghost, hopper, pellet].flatMap((all) =>
+    [...(all ?? [])].map(plainOf),
+  )
   const grid = marks === undefined ? [] : { type: 'marks', id: 0, owner: 0, cells: cellsOf(marks) }
   return (entities as unknown as Row[]).concat(grid).sort((a, b) => a.id - b.id)
 }

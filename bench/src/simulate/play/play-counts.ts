@@ -44,6 +44,7 @@ const FIGURES = {
   restsTakenOver: ofMatches(({ records }) => records.rests.takenOver),
   /** For how many ticks a player's entities were guessed while the server waited for its inputs. */
   guessedTicks: ({ byName }) => byName.get('stalls')?.[0]?.counts?.().guessedTicks ?? 0,
+  predictedBites: ({ byName }) => byName.get('pellets')?.[0]?.counts?.().predictedBites ?? 0,
   joins: ({ stage }) => sum(stage.players.map(({ joins }) => joins)),
   reconnects: ({ stage }) => sum(stage.players.map(({ reconnects }) => reconnects)),
 } satisfies Record<string, (play: GameplayDriver) => number>

@@ -7,7 +7,7 @@ import type { ModelTable } from '../../bytes/bit-model.ts'
 import type { RangeDecoder } from '../../bytes/range-coder.ts'
 import { decodeNonZero, decodeResidual } from '../../bytes/residual-coder.ts'
 import type { BlockFieldHooks, BlockPlace } from '../../fields/block-field-hooks.ts'
-import type { PartMaker } from '../../fields/row-view.ts'
+import type { PartMaker, RowView } from '../../fields/row-view.ts'
 import { HEADER_COUNTS } from '../../game/compiled-game.ts'
 import { decodeValue, inRange } from '../snapshots/field-residuals.ts'
 import { bitsFor, type ValuePlan, valuePlan } from '../snapshots/snapshot-layout.ts'
@@ -15,6 +15,11 @@ import { type ItemPart, ListItemCodec } from './list-item-codec.ts'
 
 export interface ListColumn extends BlockPlace {
   readonly type: ListBlockType
+}
+
+/** Gives one entity's list other items in display frames than it stores. */
+export interface DrawnList {
+  blockOf(view: RowView, stored: CollectionBlock): CollectionBlock
 }
 
 type Define = (proto: object, name: string, column: ListColumn, makers: PartMaker[]) => void
@@ -30,6 +35,8 @@ export class ListBlockType implements BlockFieldHooks {
   /** A block has `min` to `max` items. */
   readonly min: number
   readonly max: number
+  /** Set for a `trail`. */
+  drawnFor: (() => DrawnList) | undefined
   readonly #define: Define
   #plans: readonly ValuePlan[] | undefined
 
