@@ -23,6 +23,7 @@ const SHARED: Readonly<Record<string, RegExp>> = {
   spectateOver: /^localServer\.spectate$/,
   'accounts.history': /^characterEdits\.history$/,
   'accounts.change': /^characterEdits\.change$/,
+  'accounts.deliver': /^testMatch\.deliver$/,
   'accounts.goBack': /^characterEdits\.goBack$/,
   lobby: /^useLobby$/,
   useRoom: /^useRooms$/,

@@ -36,9 +36,12 @@ const INSERTS = [
    SELECT 'e' || n, ${active(`CASE WHEN n % 3 = 0 THEN 'running' ELSE 'waiting' END`, `'finished'`)}, 'game', 'main', 'pay', '{}', '',
      ${active(`'"' || n || '"'`)}, ${active(`'slot' || n`)}, ${active(`CASE WHEN n % 2 = 0 THEN 'k' || n END`)}, 'me', 1, n,
      ${NOW} + CASE WHEN n % 3 = 0 THEN 600000 ELSE -n END ${EACH}`,
+  `tickmesh2_outbox (id, state, game, room, name, data, origin, owner, outcome, serial, added_ms, due_ms)
+   SELECT 'd' || n, CASE WHEN n = 5000 THEN 'parked' ELSE 'answered' END, '*', '', 'coins', '1', '', 'k' || n, '{}', 1, n, n ${EACH}
+   WHERE n <= :active / 2 OR n = 5000`,
 ]
 
-export const TABLES = INSERTS.map((sql) => sql.slice(0, sql.indexOf(' ')))
+export const TABLES = [...new Set(INSERTS.map((sql) => sql.slice(0, sql.indexOf(' '))))]
 /** These tables become empty again, and then grow in bursts. */
 export const QUEUES = ['tickmesh2_outbox', 'tickmesh_runs', 'tickmesh_results', 'tickmesh_bans', 'tickmesh_meta']
 
@@ -81,6 +84,7 @@ const changedRows = (from: number) =>
         outbox: {
           added: [{ ...effect(`owned${n}`), owner: `k${n}` }],
           removed: [`e${n}`],
+          receipts: [`edit${n}`],
           failed: [{ id: `e${n + LISTED}`, answer: '1', error: 'thrown' }],
         },
       },
@@ -181,4 +185,16 @@ export const REQUESTS: { readonly [Name in Operation]: readonly Given<Name>[] } 
   countEffects: [null],
   retryEffects: [{ ids: names('e', 300) }, {}],
   dropEffects: [{ ids: names('e', 320), answer: '1' }],
+  addDelivery: ['new', 'new'].map((id) => ({
+    id,
+    owner: 'k40',
+    account: 'a40',
+    name: 'coins',
+    data: '1',
+    answer: '{}',
+    fingerprint: '',
+  })),
+  readDeliveries: [{ run: 'r40', keys: names('k', 30), names: ['coins'], except: names('d', 50), limit: LISTED }],
+  editStatus: [{ id: 'd41', owner: 'k41', silentMs: 1_000 }],
+  forgetEdit: [{ id: 'd5000', outcome: '{}' }],
 }

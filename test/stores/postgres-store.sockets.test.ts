@@ -9,6 +9,7 @@ import { openStore } from '../../server/src/database/open-store.ts'
 import type { StoreRpcClient } from '../../server/src/database/store-rpc-client.ts'
 import { checkPlace } from '../../server/src/doctor/database.ts'
 import { examineServer } from '../../server/src/doctor/doctor.ts'
+import { deliverySuite } from './delivery-suite.ts'
 import { guestSuite } from './guest-suite.ts'
 import { historySuite } from './history-suite.ts'
 import { operatorSuite } from './operator-suite.ts'
@@ -53,6 +54,7 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
 
   storeSuite(anyStore)
   outboxSuite(anyStore)
+  deliverySuite(anyStore)
   undoSuite(anyStore)
   operatorSuite(anyStore)
   historySuite(anyStore)

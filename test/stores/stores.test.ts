@@ -7,6 +7,7 @@ import { READ_ADDITIONS } from '../../server/src/database/table-schema.ts'
 import { RECORD_ENTRIES } from '../../server/src/store/admin-api.ts'
 import { operatorsInMemory } from '../../server/src/store/memory-admin-operations.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
+import { deliverySuite } from './delivery-suite.ts'
 import { guestSuite } from './guest-suite.ts'
 import { historySuite } from './history-suite.ts'
 import { operatorSuite } from './operator-suite.ts'
@@ -28,6 +29,7 @@ describe('the store in memory', () => {
   storeSuite(() => store)
   undoSuite(() => store)
   outboxSuite(() => store)
+  deliverySuite(() => store)
   operatorSuite(() => store)
   historySuite(() => store, pass)
   piecesSuite(() => store)
@@ -49,6 +51,7 @@ describe('SQLite', () => {
   piecesSuite(() => store)
   shardRecordSuite(() => store)
   outboxSuite(() => store)
+  deliverySuite(() => store)
   guestSuite(async () => {
     const own = openRecorded()
     const empty = new SqliteStore(own, { ...host, nowMs: Date.now })

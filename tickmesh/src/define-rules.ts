@@ -1,4 +1,4 @@
-import type { Effect, Player, Room, Rules } from '@tickmesh/server/rules'
+import type { DeliveryRules, Effect, Player, Room, Rules } from '@tickmesh/server/rules'
 import type { Game, Shape } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 
@@ -14,9 +14,13 @@ type EffectFunctions = Readonly<Record<string, { run(effect: Effect): void }['ru
  *
  * @__NO_SIDE_EFFECTS__
  */
-export function defineRules<S extends Shape, Effects extends EffectFunctions = EffectFunctions>(
+export function defineRules<
+  S extends Shape,
+  Effects extends EffectFunctions = EffectFunctions,
+  Names extends string = never,
+>(
   _game: Game<S>,
-  rules: Rules<S, Effects>,
+  rules: Rules<S, Effects> & { readonly answers?: DeliveryRules<NoInfer<S>, NoInfer<Effects>, Names> },
 ): Rules<S> {
   return rules as Rules<S>
 }

@@ -1,5 +1,7 @@
 import { expectTypeOf, it } from 'vitest'
 import {
+  type Delivery,
+  defineCharacter,
   defineGame,
   defineRules,
   type Effect,
@@ -41,10 +43,24 @@ it("a handler has the types of its effect's data and result", () => {
   defineRules(game, { ...rules, effects: { ...rules.effects, charge: () => ({ receipt: 'fake' }) } })
 })
 
-it('a handler needs an effect of its name', () => {
+it('a handler without an effect gets deliveries, whose player is always there', () => {
+  const hero = defineCharacter({ initial: { coins: 0 } })
   defineRules(game, {
+    character: hero,
     effects: { charge: () => 1 },
-    // @ts-expect-error There is no such effect.
-    answers: { chrage() {} },
+    answers: {
+      charge: (_room, { result }) => expectTypeOf(result).toEqualTypeOf<number | undefined>(),
+      coins(_room, { player, data }: Delivery<{ amount: number }, typeof game>) {
+        hero.change(player, (own) => {
+          own.coins += data.amount
+        })
+      },
+      gift(_room, { data }) {
+        expectTypeOf(data).toBeUnknown()
+      },
+    },
   })
+  defineRules(game, { character: hero, answers: { coins(_room, _delivery: Delivery<number, typeof game>) {} } })
+  // @ts-expect-error A handler is a function.
+  defineRules(game, { effects: { charge: () => 1 }, answers: { coins: 1 } })
 })

@@ -24,6 +24,8 @@ export interface AccountContext {
   roomsOf?(account: string): readonly string[]
   /** Called before a character changes. A stored match cannot give up its characters until it runs again. */
   resumeStored?(): Promise<void> | undefined
+  /** Called when a character has got a delivery or an edit. */
+  onDelivery?(key: string): void
   /** Called when the answers that the server keeps of leaderboards are out of date. */
   onScores?(): void
 }

@@ -3,9 +3,11 @@
 import { NetError } from '@tickmesh/shared'
 import { checkOptions, parseJson } from '@tickmesh/shared/internal'
 import { subjectOf } from '../connections/ip-range-set.ts'
+import { type DeliverOptions, type DeliverResult, deliver } from '../features/saves/deliver.ts'
 import { readStored } from '../features/saves/stored-character.ts'
 import { type AuditLogEntry, type FoundAccount, folded } from '../store/admin-api.ts'
 import type { Requests } from '../store/database.ts'
+import { ANY_GAME } from '../store/delivery-api.ts'
 import { inRegion, splitKey } from '../store/row-key.ts'
 import type { AccountData, Ban, Silence } from '../store/store-api.ts'
 import { type BanOptions, checkedBan } from '../store/stored-bans.ts'
@@ -20,8 +22,8 @@ export interface AccountExport extends Omit<AccountData, 'characters' | 'earlier
   /** `name` is that of `defineCharacter`. Damaged data is given as its text. */
   readonly characters: readonly { readonly name: string; readonly version: number; readonly data: unknown }[]
   /**
-   * The player's effects that wait in the outbox, if there are any: those that answer to it, and those of its `onLeave`.
-   * At most the oldest 1,000.
+   * The player's effects that wait in the outbox, if there are any: those that answer to it, those of its `onLeave`,
+   * and its deliveries and edits. At most the oldest 1,000.
    */
   readonly pendingEffects?: readonly { readonly id: string; readonly name: string; readonly data: unknown }[]
   /** The earlier saves of the characters, if any is kept. `cause` and `atMs` are as in `history`. */
@@ -33,7 +35,7 @@ export interface AccountExport extends Omit<AccountData, 'characters' | 'earlier
 
 /**
  * All functions reject with NOT_READY while the database is unreachable. Every change and export adds an entry to the
- * audit log.
+ * audit log. A delivery adds none.
  *
  *     const [found] = await server.accounts.find('Ann')
  *     await server.accounts.as('support bot').ban(found.account, { reason: 'Spam' })
@@ -41,6 +43,15 @@ export interface AccountExport extends Omit<AccountData, 'characters' | 'earlier
 export interface Accounts extends Leaderboards, CharacterEdits {
   /** Returns the same functions, but the audit log attributes their actions to this name. */
   as(operator: string): Accounts
+  /**
+   * Gives `data` to the handler `rules.answers[name]`, exactly once for its `id`: in the player's room, on any shard, or at
+   * the next join. The database has the delivery when this resolves. After `NOT_READY`, repeat the call.
+   *
+   *     await server.accounts.deliver<Order>(account, 'coins', { amount: 500 }, { id: payment.id })
+   *
+   * It rejects with `BAD_ARGUMENT` if there is no such handler, or if the id was used for something else.
+   */
+  deliver<Data>(account: string, name: string, data: Data, options: DeliverOptions): Promise<DeliverResult>
   /** Finds at most 50 accounts: by their id, by a login's id at its provider, or by a name prefix. */
   find(text: string): Promise<readonly FoundAccount[]>
   /**
@@ -52,7 +63,7 @@ export interface Accounts extends Leaderboards, CharacterEdits {
   /**
    * Deletes the account's characters with their save history, its names, scores and logins. A ban stays. If its
    * character is in a room, the player is removed first. Its pending effects are still delivered, and `get` lists them
-   * until then. Their answers are deleted.
+   * until then. Their answers, and its pending deliveries, are deleted.
    */
   delete(account: string): Promise<void>
   /** As `server.ban` and `server.unban`. */
@@ -91,6 +102,10 @@ export function accountsFor(parts: AccountContext, by: string): Accounts {
     ...leaderboardsOf(parts, by),
     ...characterEdits(parts, by),
     as: (operator) => accountsFor(parts, checked(operator, 'operator')),
+    async deliver(account, name, data, options) {
+      checkOptions('accounts.deliver', options ?? {})
+      return deliver({ ...parts, games: await parts.games() }, { ...options, account, name, data })
+    },
     find: (text) => findAccounts(database, text),
     async get(account) {
       const { earlier, rooms = [], ...rest } = await read(account, true)
@@ -140,8 +155,8 @@ async function pendingEffectsOf(database: Requests, account: string) {
   const entries = await database
     .request('listEffects', { account, skip: 0, limit: MAX_EFFECTS })
     .catch(unlessUnmigrated)
-  return entries.flatMap(({ id, name, data, state }) =>
-    state === 'answered' ? [] : { id, name, data: parseJson(data) },
+  return entries.flatMap(({ id, game, name, data, state }) =>
+    state === 'answered' && game !== ANY_GAME ? [] : { id, name, data: parseJson(data) },
   )
 }
 

@@ -1,5 +1,6 @@
 /** The SQL of the outbox. In PostgreSQL, claims overlap, so each skips the rows that another transaction has locked. */
 import { createHash } from 'node:crypto'
+import { ANY_GAME, DELIVERIES_AT_JOIN } from '../store/delivery-api.ts'
 import {
   type ClaimedEffect,
   FINISHED_DAYS,
@@ -65,7 +66,8 @@ const ADD_EFFECTS = `INSERT INTO ${OUTBOX} AS own (${EFFECT}, origin, digest, sl
     .map((column) => `${column} = excluded.${column}`)
     .join(', ')}
   WHERE own.digest <> excluded.digest AND own.state <> 'running'`
-const PARK_ANSWERS = `UPDATE ${OUTBOX} AS own SET state = 'parked', parked_because = 'answer', outcome = given.answer, error = given.error
+const PARK_ANSWERS = `UPDATE ${OUTBOX} AS own SET state = CASE WHEN given.error IS NULL THEN 'finished' ELSE 'parked' END,
+    parked_because = 'answer', outcome = given.answer, error = given.error, due_ms = :now
   FROM ${tableOf(':unhandled', { id: 'text', answer: 'text', error: 'text' })} AS given
   WHERE own.id = given.id AND COALESCE(own.owner, '') <> ''`
 const REMOVE_EFFECTS = `DELETE FROM ${OUTBOX} WHERE id IN ${listed(':removed')}`
@@ -79,8 +81,11 @@ export const EFFECTS_OF_SAVE = {
     PARK_ANSWERS,
   ],
 } as const satisfies Pick<Statements, 'parameters' | 'steps'>
-export const OWNED_EFFECTS = `SELECT ${EFFECT}, outcome, CASE WHEN state = 'parked' THEN 1 END AS parked, added_ms, serial
-  FROM ${OUTBOX} WHERE owner = :key`
+export const IS_WAITING_DELIVERY = `own.game = '${ANY_GAME}' AND COALESCE(own.state, '') = 'answered'`
+const OWNED = `SELECT ${EFFECT}, outcome, CASE WHEN state = 'parked' THEN 1 END AS parked, added_ms, serial
+  FROM ${OUTBOX} AS own WHERE owner = :key`
+export const OWNED_EFFECTS = `${OWNED} AND game <> '${ANY_GAME}' UNION ALL
+  SELECT * FROM (${OWNED} AND ${IS_WAITING_DELIVERY} ORDER BY added_ms, serial LIMIT ${DELIVERIES_AT_JOIN}) AS deliveries`
 
 /** For characters that are about to be deleted. Their pending effects are still delivered, but no answer is kept. */
 export function disownEffects(keys: string): string[] {
@@ -93,7 +98,7 @@ export function disownEffects(keys: string): string[] {
 export const FORGET_FINISHED_EFFECTS = `DELETE FROM ${OUTBOX} WHERE id IN
   (SELECT id FROM ${OUTBOX} WHERE state = 'finished' AND due_ms < :now - ${FINISHED_DAYS * 86_400_000} LIMIT 20000)`
 
-const hash = (text: string) => createHash('sha256').update(text).digest('base64url').slice(0, 22)
+export const hash = (text: string) => createHash('sha256').update(text).digest('base64url').slice(0, 22)
 
 /** An effect with a `hold` is added only if that is still the hold of its owner's row. */
 export function effectRows(effects: readonly (OutboxEffect & { readonly hold?: number })[]): object[] {

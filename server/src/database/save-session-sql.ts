@@ -2,6 +2,7 @@
  * The SQL of save sessions and their rows. In PostgreSQL, transactions overlap. A row changes its save session only while that run is locked,
  * so a save that has locked its save session can trust what it checks. Locks are taken in one order: runs by id, rows, scores.
  */
+import type { WaitingDeliveries } from '../store/delivery-api.ts'
 import type { OutboxEffect, OwnedEffect } from '../store/outbox-api.ts'
 import { causeOf } from '../store/row-key.ts'
 import {
@@ -16,6 +17,7 @@ import {
   type Wanted,
 } from '../store/store-api.ts'
 import { PIECE_LETTERS } from '../store/world-pieces.ts'
+import { ADD_RECEIPTS, receiptOf, WAITING_DELIVERIES } from './delivery-sql.ts'
 import { EFFECTS_OF_SAVE, effectRows, effectsOf, OWNED_EFFECTS } from './outbox-sql.ts'
 import { ADD_BLAME, liftBlame, READ_BLAME } from './row-blame-sql.ts'
 import { dropStatesOf } from './save-history-sql.ts'
@@ -124,11 +126,13 @@ function outboxChanges(rows: readonly RowChange[], effects: readonly OutboxEffec
   const owned = rows.flatMap(({ hold, content }) => content?.outbox?.added.map((effect) => ({ ...effect, hold })) ?? [])
   const removed = rows.flatMap(({ content }) => content?.outbox?.removed ?? [])
   const unhandled = rows.flatMap(({ content }) => content?.outbox?.failed ?? [])
+  const receipts = rows.flatMap(({ content }) => content?.outbox?.receipts ?? []).map((id) => ({ id: receiptOf(id) }))
   return {
+    receipts,
     effects: effectRows([...effects, ...owned]),
     removed,
     unhandled,
-    hasEffects: effects.length + owned.length + removed.length + unhandled.length,
+    hasEffects: effects.length + owned.length + removed.length + unhandled.length + receipts.length,
   }
 }
 
@@ -148,11 +152,13 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       name: 'text',
       room: 'text',
       edits: 'number',
+      quiet: 'number',
       region: 'text',
       moves: 'number',
       cuts: 'number',
     },
-    derive: ({ isEdit, movesHome, mayCut }) => ({
+    derive: ({ isEdit, isQuiet, movesHome, mayCut }) => ({
+      quiet: isQuiet ? 1 : 0,
       edits: isEdit ? 1 : 0,
       moves: movesHome ? 1 : 0,
       cuts: mayCut ? 1 : 0,
@@ -177,7 +183,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       `INSERT INTO tickmesh_saved AS saved (key, account) VALUES (:key, :account)
        ON CONFLICT (key) DO UPDATE SET wanted = 1,
          edit_ms = CASE WHEN :edits = 1 THEN :now WHEN ${AWAITS_EDIT} THEN saved.edit_ms END
-       WHERE saved.run <> :run AND (saved.wanted = 0 OR :edits = 1 OR saved.edit_ms IS NOT NULL)`,
+       WHERE saved.run <> :run AND :quiet = 0 AND (saved.wanted = 0 OR :edits = 1 OR saved.edit_ms IS NOT NULL)`,
       // A new row counts on from all deleted ones, because its key may have existed before.
       {
         as: 'rows',
@@ -233,6 +239,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       freed: 'list',
       reclaims: 'list',
       mayReclaim: 'number',
+      receipts: 'list',
       ...EFFECTS_OF_SAVE.parameters,
       ...PIECES_OF_SAVE.parameters,
     },
@@ -286,7 +293,8 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
                 (SELECT CAST(jsonb_agg(jsonb_build_object('board', board, 'name', name, 'score', score + base)) AS text)
                  FROM tickmesh_scores AS scores WHERE ${IS_OWN_SCORE}), saved.data, saved.edit
               FROM ${REPLACED} AND NOT EXISTS (SELECT 1 FROM tickmesh_earlier
-                WHERE key = saved.key AND serial = (${NEWEST}) AND hold = saved.hold AND cause = saved.cause AND cause <> 'save')
+                WHERE key = saved.key AND serial = (${NEWEST}) AND hold = saved.hold AND cause = saved.cause AND cause <> 'save'
+                  AND COALESCE(edit, '') = COALESCE(saved.edit, ''))
               RETURNING key`,
       },
       { as: 'oldest', needs: 'kept', sql: dropStatesOf(JUST_KEPT) },
@@ -310,6 +318,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
            OR given.boards IS NOT NULL AND board NOT IN (SELECT value FROM jsonb_array_elements_text(given.boards))))`,
       `UPDATE tickmesh_saved AS saved SET run = NULL FROM ${FREED} AS given WHERE ${IS_OWN_LOCK}`,
       ...EFFECTS_OF_SAVE.steps,
+      ADD_RECEIPTS,
     ],
     result({ tombstones, gone = [], before, missing = [], fenced }, { id }) {
       const lastSave = (tombstones?.[0] ?? before?.[0])?.save
@@ -347,8 +356,9 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
         as: 'rows',
         sql: `SELECT run, key, hold FROM tickmesh_saved WHERE :lists = 1 AND run IN ${RUNS} AND run IS NOT NULL`,
       },
+      ...WAITING_DELIVERIES,
     ],
-    result({ held = [], alive = [], wanted, rows = [], clock }, { runs }) {
+    result({ held = [], alive = [], wanted, rows = [], deliveries = [], clock }, { runs }) {
       const ids = new Set(alive.map(({ id }) => id))
       return {
         missing: runs.filter((run) => !ids.has(run)),
@@ -357,6 +367,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
         ),
         ...(held.length > 0 && { othersHold: true }),
         ...(rows.length > 0 && { rows: typed<Wanted>(rows) }),
+        ...(deliveries.length > 0 && { deliveries: typed<WaitingDeliveries>(deliveries) }),
         ...(clock && { clockMs: Number(clock[0]?.ms) }),
       }
     },

@@ -100,6 +100,7 @@ export async function openDatabase(
           roomsOf,
           region: options.region,
           onScores,
+          onDelivery: (key) => saves.notify(key, 'delivery'),
           resumeStored: () => keeper?.resumeStored(),
           games: () => saves.games,
         },

@@ -1,6 +1,7 @@
 import { EARLIER_DAYS, type Operation } from '../store/store-api.ts'
 import { ACCOUNT_SQL } from './account-sql.ts'
 import { OPERATOR_SQL } from './admin-sql.ts'
+import { DELIVERY_SQL } from './delivery-sql.ts'
 import { HANDOVER_SQL } from './deploy-handover-sql.ts'
 import { FORGET_PASSERS_BY, GUEST_SQL } from './guest-sql.ts'
 import { BOARD_SQL } from './leaderboard-sql.ts'
@@ -23,6 +24,7 @@ export const TRANSACTIONS: Transactions<Operation> = {
   ...EARLIER_SQL,
   ...OPERATOR_SQL,
   ...OUTBOX_SQL,
+  ...DELIVERY_SQL,
 }
 
 const DAY_MS = 86_400_000

@@ -49,7 +49,7 @@ export class HibernatedRooms {
       if ((await saves.database.request('deleteWorld', { key, ...saves.silence })) === 'deleted') return
       if (runner.roomNamed(id)?.match.game === game)
         runner.closeRoom(id, { code: 'ROOM_CLOSED', message: 'The world of this room begins anew. Join again.' })
-      else saves.wants(key)
+      else saves.notify(key, 'busy')
       await new Promise<void>((resolve) => timer.wakeAt(timer.nowMs() + RETRY_MS, resolve))
     }
     throw new NetError(

@@ -2,6 +2,7 @@
 import type { Authenticate } from '../connections/authentication.ts'
 
 export type { Roster } from '../features/ranked/roster.ts'
+export { type DeliverOptions, type DeliverResult, deliver } from '../features/saves/deliver.ts'
 export { Saves } from '../features/saves/saves.ts'
 export { ROSTER } from '../room/api/ranked-reserved-names.ts'
 export { MemoryStore } from '../store/memory-store.ts'

@@ -3,7 +3,8 @@
 import type { OperatorOperations } from './admin-api.ts'
 import type { GuestOperations } from './guest-api.ts'
 import { retainedStates } from './history-retention.ts'
-import { MemoryOutbox } from './memory-outbox.ts'
+import { MemoryDeliveries } from './memory-deliveries.ts'
+import { MemoryOutbox, type OutboxRow } from './memory-outbox.ts'
 import { LIFTED, MAX_BLAME_LENGTH } from './row-blame.ts'
 import { causeOf, isWorldKey } from './row-key.ts'
 import {
@@ -75,10 +76,22 @@ export class MemoryStore implements Store {
   readonly #boards = new Map<string, Map<string, Entry>>()
   readonly #results = new Set<string>()
   readonly #bans = new Map<string, { readonly untilMs: number; readonly reason: string }>()
+  readonly #outboxRows = new Map<string, OutboxRow>()
   readonly #outbox = new MemoryOutbox(
     () => this.#nowMs(),
     (key) => this.#nowMs() - (this.#runs.get(this.#rows.get(key)?.run ?? '')?.seenMs ?? -Infinity) < SILENT_MS,
+    this.#outboxRows,
   )
+  readonly #deliveries = new MemoryDeliveries({
+    outbox: this.#outboxRows,
+    nowMs: () => this.#nowMs(),
+    addRow: (key, account) => void this.#rowOf(key, account),
+    holderOf: (key) => {
+      const { run = '' } = this.#rows.get(key) ?? {}
+      const holder = this.#runs.get(run)
+      return holder && { run, seenMs: holder.seenMs }
+    },
+  })
   #logins: { readonly issuer: string; readonly subject: string; readonly account: string }[] = []
   #banRevision = 0
   #serial = 0
@@ -113,28 +126,23 @@ export class MemoryStore implements Store {
 
   readonly #operations: OwnOperations = {
     ...this.#outbox.operations,
+    ...this.#deliveries.operations,
     openRun: () => {
       const run = `run-${++this.#serial}`
       this.#runs.set(run, { save: '', seenMs: this.#nowMs() })
       return run
     },
-    take: ({ run, key, account, name, room, isEdit, region, movesHome, ...silence }) => {
+    take: ({ run, key, account, name, room, isEdit, isQuiet, region, movesHome, ...silence }) => {
       const own = this.#runs.get(run)
       if (own === undefined) return { kind: 'lost' }
       own.seenMs = this.#nowMs()
-      const row: Row = this.#rows.get(key) ?? {
-        account,
-        run: undefined,
-        isWanted: false,
-        hold: 0,
-        version: 0,
-        data: null,
-      }
-      this.#rows.set(key, row)
+      const row = this.#rowOf(key, account)
       if (region !== undefined && row.home !== undefined && row.home !== region && !movesHome)
         return { kind: 'elsewhere', region: row.home }
+      const { isWanted } = row
       const isBusy = row.run !== run && !this.#claim(row, silence)
-      if (isEdit) row.editMs = isBusy ? this.#nowMs() : undefined
+      if (isBusy && isQuiet) row.isWanted = isWanted
+      else if (isEdit) row.editMs = isBusy ? this.#nowMs() : undefined
       if (row.editMs !== undefined && Math.abs(this.#nowMs() - row.editMs) >= EDIT_WAIT_MS) row.editMs = undefined
       if (isBusy || (row.run !== run && row.editMs !== undefined)) return { kind: 'busy' }
       row.editMs = undefined
@@ -182,6 +190,7 @@ export class MemoryStore implements Store {
         if (frees) row.run = undefined
         if (content !== undefined) this.#write(key, row, content)
         if (content?.outbox !== undefined) this.#outbox.change(content.outbox)
+        for (const receipt of content?.outbox?.receipts ?? []) this.#deliveries.addReceipt(receipt)
       }
       this.#outbox.operations.addEffects({ effects: save.effects ?? [] })
       return 'saved'
@@ -202,7 +211,14 @@ export class MemoryStore implements Store {
         runs.includes(run) ? { run, key, hold } : [],
       )
       const missing = runs.filter((run) => !this.#runs.has(run))
-      return { missing, wanted, clockMs: this.#nowMs(), ...(rows.length > 0 && { rows }) }
+      const deliveries = this.#deliveries.waitingFor(runs)
+      return {
+        missing,
+        wanted,
+        clockMs: this.#nowMs(),
+        ...(rows.length > 0 && { rows }),
+        ...(deliveries.length > 0 && { deliveries }),
+      }
     },
     hasWorld: ({ key }) => typeof this.#rows.get(key)?.data === 'string',
     deleteWorld: ({ key, ...silence }) => {
@@ -373,6 +389,12 @@ export class MemoryStore implements Store {
     for (const row of this.#rows.values()) if (row.run === run) row.run = undefined
   }
 
+  #rowOf(key: string, account: string | undefined): Row {
+    const row = this.#rows.get(key) ?? { account, run: undefined, isWanted: false, hold: 0, version: 0, data: null }
+    this.#rows.set(key, row)
+    return row
+  }
+
   #rowsOf(account: string): [string, Row][] {
     return [...this.#rows].filter(([, row]) => row.account === account)
   }
@@ -384,7 +406,8 @@ export class MemoryStore implements Store {
     const isDue = account !== '' && (newest === undefined || Math.abs(atMs - newest.atMs) >= KEEP_EVERY_MS)
     const converted = conversion !== undefined || content.version !== version ? causeOf(key, content) : undefined
     const cause = converted ?? (edit !== '' ? 'edit' : isDue ? 'save' : undefined)
-    if (cause !== undefined && data !== null && (newest?.cause !== cause || newest.hold !== hold || cause === 'save')) {
+    const isKept = newest !== undefined && newest.cause === cause && newest.hold === hold && newest.edit === edit
+    if (cause !== undefined && data !== null && (!isKept || cause === 'save')) {
       const serial = (newest?.serial ?? 0) + 1
       row.earlier = retainedStates([
         ...earlier,

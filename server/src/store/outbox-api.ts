@@ -60,14 +60,19 @@ export interface OwnedEffect extends OutboxEffect {
 export interface OwnedChanges {
   readonly added: readonly OutboxEffect[]
   readonly removed: readonly string[]
-  /** The answers whose handlers have thrown. Each is parked until an operator retries or drops it. */
+  /**
+   * Outcomes to store. A row with an `error` is parked until an operator retries or drops it. One without is finished, and
+   * keeps only its outcome: that of an operator's edit, whose caller waits for it.
+   */
   readonly failed?: readonly FailedAnswer[] | undefined
+  /** The ids that get a receipt, as if they were deliveries. */
+  readonly receipts?: readonly string[] | undefined
 }
 
 export interface FailedAnswer {
   readonly id: string
   readonly answer: string
-  readonly error: string
+  readonly error?: string | undefined
 }
 
 export interface ClaimedEffect extends OutboxEffect {

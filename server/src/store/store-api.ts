@@ -6,6 +6,7 @@
  */
 import { NetError } from '@tickmesh/shared'
 import type { OperatorOperations } from './admin-api.ts'
+import type { DeliveryOperations, WaitingDeliveries } from './delivery-api.ts'
 import type { GuestOperations } from './guest-api.ts'
 import type { OutboxEffect, OutboxOperations, OwnedChanges, OwnedEffect } from './outbox-api.ts'
 
@@ -102,6 +103,8 @@ export interface Take extends Silence {
   readonly room?: string | undefined
   /** An operator asks. If the row is busy, joins do not get it for `EDIT_WAIT_MS`, or its player would be back first. */
   readonly isEdit?: boolean | undefined
+  /** A busy row is not marked as wanted, so its player stays. */
+  readonly isQuiet?: boolean | undefined
   /** Only for a world: the asking server's region. It becomes the world's home if the save session gets the row. */
   readonly region?: string | undefined
   /** The save session gets the row even if the world has had another home. */
@@ -119,7 +122,7 @@ export type Taken =
       readonly data: string | null
       readonly isCut?: true
       readonly scores?: readonly Score[]
-      /** The effects in the outbox whose owner this row is, oldest first, if there are any. */
+      /** The effects in the outbox whose owner this row is, oldest first, if there are any. See `DELIVERIES_AT_JOIN`. */
       readonly effects?: readonly OwnedEffect[]
       /** Only if `blameRow` has named this row lately. */
       readonly blame?: RowBlame
@@ -145,6 +148,8 @@ export interface Renewed {
   readonly othersHold?: boolean
   /** Only with `listsRows`: all rows that the save sessions hold. */
   readonly rows?: readonly Wanted[]
+  /** Only if there are any. */
+  readonly deliveries?: readonly WaitingDeliveries[]
   /** The database's clock. The procedures of earlier releases leave it out. */
   readonly clockMs?: number
 }
@@ -368,6 +373,7 @@ export type Operations = SaveSessionOperations &
   HistoryOperations &
   GuestOperations &
   OutboxOperations &
+  DeliveryOperations &
   OperatorOperations
 export type Operation = keyof Operations
 export type Given<Name extends Operation> = Parameters<Operations[Name]>[0]

@@ -12,6 +12,7 @@ export const KNOWN_OPTIONS = {
   'a size': 'field plus times',
   'accounts.ban': 'ms reason',
   'accounts.change': 'character dryRun force id strict',
+  'accounts.deliver': 'character id',
   'accounts.goBack': 'character dryRun force id strict',
   'accounts.history': 'character',
   'accounts.record': 'account skip',

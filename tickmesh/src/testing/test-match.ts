@@ -2,7 +2,7 @@
 
 import type { Room, Rules, ServeOptions } from '@tickmesh/server'
 import { roomsOf } from '@tickmesh/server/host'
-import { MemoryStore } from '@tickmesh/server/memory-saves'
+import { type DeliverOptions, type DeliverResult, deliver, MemoryStore } from '@tickmesh/server/memory-saves'
 import { type EntityName, type Game, type InputSample, type Seat, SeededRandom, type Shape } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { type InspectableBackfill, keepBots } from '../bots/bot-backfill.ts'
@@ -220,6 +220,22 @@ export class TestMatch<S extends Shape> implements Play {
   /** The server's authoritative state of all entities of a type. For what a client renders, use `player.state(...)`. */
   state<Name extends EntityName<S>>(type: Name): EntityState<S, Name>[] {
     return entityStates(this.#game, this.room.world, type, 'server')
+  }
+
+  /**
+   * As `server.accounts.deliver`. A player's account is its `auth`. The handler runs when you run the match.
+   *
+   *     await match.deliver('ann', 'coins', { amount: 500 }, { id: 'payment-1' })
+   */
+  async deliver<Data>(account: string, name: string, data: Data, options: DeliverOptions): Promise<DeliverResult> {
+    checkOptions('accounts.deliver', options ?? {})
+    const { saves } = this.#lab
+    if (saves === undefined) throw new Error('a delivery waits with a character. Give the rules a `character`.')
+    const { database, games } = saves
+    return deliver(
+      { database, games, onDelivery: (key) => saves.notify(key, 'delivery') },
+      { ...options, account, name, data },
+    )
   }
 
   /** What the game has saved. Pass it to the next `testMatch`: after `stop` that is a restart, and without it a crash. */

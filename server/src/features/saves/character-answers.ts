@@ -4,7 +4,7 @@
  * character finds either the effect or what the handler has done.
  */
 import { NetError } from '@tickmesh/shared'
-import { handlesAnswer, renamedEffect, type UntypedRules } from '../../room/api/check-rules.ts'
+import { deliveryNamesOf, handlesAnswer, renamedEffect, type UntypedRules } from '../../room/api/check-rules.ts'
 import { packedBytes } from '../../room/api/check-timer-and-effect-data.ts'
 import { LateCallError } from '../../room/api/departed-player-guard.ts'
 import type { HeldEffect } from '../../room/effects/answering-calls.ts'
@@ -16,6 +16,7 @@ import type { Match } from '../../room/match/match.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { EffectAnswers } from '../../room/rules/effect-answers.ts'
 import type { CharacterEffect } from '../../room/state/owned-effects-state.ts'
+import { ANY_GAME } from '../../store/delivery-api.ts'
 import type { Store } from '../../store/store-api.ts'
 import type { LoadedCharacter } from './loaded-character.ts'
 import type { OwnedEffects } from './owned-effects.ts'
@@ -47,6 +48,7 @@ export class CharacterAnswers implements OwnedAnswers {
   readonly #called = new Set<string>()
   /** The effects that the rules have no handler for. Each is logged once while its player stays. */
   readonly #skipped = new Set<string>()
+  readonly #deliveryNames: readonly string[]
   /** Whether the next tick must look at the effects. */
   #isDue = true
   /** The effect whose handler runs. That may queue another in its place, even if the player has as many as allowed. */
@@ -54,7 +56,8 @@ export class CharacterAnswers implements OwnedAnswers {
 
   constructor(parts: CharacterAnswersParts) {
     this.#parts = parts
-    parts.owned.onSaved = () => this.#lookNextTick()
+    this.#deliveryNames = deliveryNamesOf(parts.rules)
+    parts.owned.listeners.add(() => this.#lookNextTick())
   }
 
   get busyBecause(): string | undefined {
@@ -76,8 +79,9 @@ export class CharacterAnswers implements OwnedAnswers {
     const { owned, outbox } = this.#parts
     if (outbox.isMissing) throw cannotQueue(name, 'the database has no outbox: see "outbox-missing" in the log')
     const { all } = owned
-    const isAwaited = ({ id, stage }: CharacterEffect) => stage !== 'handled' && id !== this.#handling
-    const own = all.filter((effect) => effect.owner === owner && isAwaited(effect))
+    const isAwaited = ({ id, stage, game }: CharacterEffect) =>
+      stage !== 'handled' && id !== this.#handling && game !== ANY_GAME
+    const own = owned.of(owner).filter(isAwaited)
     if (own.length + held.filter(({ asker }) => asker === player).length >= MAX_OF_CHARACTER)
       throw cannotQueue(name, `its player already waits for ${MAX_OF_CHARACTER} answers`)
     const unsaved = [
@@ -105,11 +109,20 @@ export class CharacterAnswers implements OwnedAnswers {
       if (effect.stage !== 'stored' || slot?.player.seated !== true || this.#skipped.has(effect.id)) continue
       if (effect.isParked === true) continue
       const { answer } = effect
-      const name = handlesAnswer(rules, effect.name) ? effect.name : renamedEffect(rules, effect.name)
-      if (!handlesAnswer(rules, name)) this.#skipUnknown(effect)
+      if (effect.game === ANY_GAME) {
+        if (answer !== undefined && this.#deliveryNames.includes(effect.name)) this.#handle(slot, { ...effect, answer })
+        continue
+      }
+      const name = this.#answers(effect.name) ? effect.name : renamedEffect(rules, effect.name)
+      if (!this.#answers(name)) this.#skipUnknown(effect)
       else if (answer !== undefined) this.#handle(slot, { ...effect, name, answer })
       else if (!this.#called.has(effect.id)) this.#call({ ...effect, name })
     }
+  }
+
+  /** Whether the rules have an effect with this name, and its handler. */
+  #answers(name: string): boolean {
+    return handlesAnswer(this.#parts.rules, name) && !this.#deliveryNames.includes(name)
   }
 
   #skipUnknown({ id, name }: CharacterEffect): void {
@@ -159,14 +172,9 @@ export class CharacterAnswers implements OwnedAnswers {
       if (this.#called.delete(effect.id)) effects.answering.withdraw(effect.id, storingResult(database, effect.id))
       this.#skipped.delete(effect.id)
       if (effect.stage !== 'stored') continue
-      if (effect.answer !== undefined) storeAnswer(database, effect.id, effect.answer)
+      if (effect.answer !== undefined && effect.game !== ANY_GAME) storeAnswer(database, effect.id, effect.answer)
       owned.delete(effect.id)
     }
-  }
-
-  /** The save session may outlive the room, but must not keep it in memory. */
-  ended(): void {
-    this.#parts.owned.onSaved = undefined
   }
 }
 

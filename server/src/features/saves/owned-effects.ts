@@ -10,10 +10,12 @@ import { splitKey } from '../../store/row-key.ts'
 import type { Content, RowChange } from '../../store/store-api.ts'
 
 export class OwnedEffects {
-  /** Called when a save is confirmed while there are effects. */
-  onSaved: (() => void) | undefined
+  /** Called when effects may have become due: they were read, or a save is confirmed while there are some. */
+  readonly listeners = new Set<() => void>()
   /** The oldest comes first. */
   readonly #effects = new Map<string, CharacterEffect>()
+  /** The same, by the key of their character. */
+  readonly #byOwner = new Map<string, Map<string, CharacterEffect>>()
   /** The ids of the effects whose newest state the standbys lack. */
   readonly #unnoted = new Set<string>()
   /** The notes after the newest tick. Like those of the rows, they must lack later changes. */
@@ -23,20 +25,37 @@ export class OwnedEffects {
     return [...this.#effects.values()]
   }
 
+  get size(): number {
+    return this.#effects.size
+  }
+
+  of(owner: string): CharacterEffect[] {
+    return [...(this.#byOwner.get(owner)?.values() ?? [])]
+  }
+
+  changed(): void {
+    for (const listener of this.listeners) listener()
+  }
+
   /** Whether the database may lack a change to the effects of this character. */
   isUnsaved(owner: string): boolean {
-    if (this.#effects.size === 0) return false
-    for (const effect of this.#effects.values()) if (effect.stage !== 'stored' && effect.owner === owner) return true
-    return false
+    return this.of(owner).some(({ stage }) => stage !== 'stored')
   }
 
   set(effect: CharacterEffect): void {
     this.#effects.set(effect.id, effect)
+    this.#byOwner.set(effect.owner, (this.#byOwner.get(effect.owner) ?? new Map()).set(effect.id, effect))
     this.#unnoted.add(effect.id)
   }
 
   delete(id: string): void {
-    if (this.#effects.delete(id)) this.#unnoted.add(id)
+    const owner = this.#effects.get(id)?.owner
+    if (owner === undefined) return
+    const own = this.#byOwner.get(owner)
+    own?.delete(id)
+    if (own?.size === 0) this.#byOwner.delete(owner)
+    this.#effects.delete(id)
+    this.#unnoted.add(id)
   }
 
   /** Adds an effect that the database has returned with its character. */
@@ -46,12 +65,12 @@ export class OwnedEffects {
 
   /** Call this when the save session no longer holds the character. */
   forget(owner: string): void {
-    for (const effect of this.#effects.values()) if (effect.owner === owner) this.delete(effect.id)
+    for (const { id } of this.of(owner)) this.delete(id)
   }
 
   /** Returns the character's content for a save, with all changes to its effects that the database may lack. */
   addTo(owner: string, content: Content | undefined): Content | undefined {
-    const changed = this.all.filter((effect) => effect.owner === owner && effect.stage !== 'stored')
+    const changed = this.of(owner).filter(({ stage }) => stage !== 'stored')
     if (content === undefined || changed.length === 0) return content
     const account = splitKey(owner).id
     const added = changed
@@ -72,7 +91,7 @@ export class OwnedEffects {
       for (const id of content?.outbox?.removed ?? []) this.delete(id)
       if (frees) this.forget(key)
     }
-    this.onSaved?.()
+    this.changed()
   }
 
   #stored(id: string, savedStage: CharacterEffect['stage']): void {

@@ -13,6 +13,7 @@ import type { ServerPlayer } from '../../room/players/player.ts'
 import type { HookRunner } from '../../room/rules/hook-runner.ts'
 import type { SavedRow } from '../../room/state/save-session-state.ts'
 import { accountOf } from '../../store/account.ts'
+import { ANY_GAME, DELIVERIES_AT_JOIN } from '../../store/delivery-api.ts'
 import { hasScores } from '../../store/leaderboard-cache.ts'
 import { CharacterCopies } from './character-copies.ts'
 import {
@@ -24,6 +25,7 @@ import {
   unpackCharacter,
   type Values,
 } from './character-data.ts'
+import type { DeliveryReader } from './delivery-reader.ts'
 import { LoadedCharacter, refusedLine, type SlotParts } from './loaded-character.ts'
 import type { OwnedEffects } from './owned-effects.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
@@ -38,6 +40,7 @@ export interface CharacterParts extends Omit<SlotParts, 'definition' | 'holdings
   readonly fields: readonly SavedField[]
   readonly loads: SaveRowLoader
   readonly owned: OwnedEffects
+  readonly deliveries: Pick<DeliveryReader, 'takes' | 'look'>
 }
 
 /** One character within a call of `change`. */
@@ -118,7 +121,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   admitted(player: ServerPlayer): void {
-    const { run, loads, log, dismiss, fields, match, owned } = this.#parts
+    const { run, loads, log, dismiss, fields, match, owned, deliveries } = this.#parts
     const { identity, isBot } = player.who
     const key = isBot ? undefined : this.keyOf(identity)
     if (key === undefined) return void this.#give(player)
@@ -136,7 +139,10 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
           const loaded = unpackCharacter(this.definition, version, data, fields)
           run.add({ key, hold }, loaded.content)
           // Other games may share the character.
-          for (const effect of effects) if (effect.game === match.game.id) owned.load(key, effect)
+          for (const effect of effects)
+            if (effect.game === ANY_GAME ? deliveries.takes(effect.name) : effect.game === match.game.id)
+              owned.load(key, effect)
+          if (effects.length >= DELIVERIES_AT_JOIN) deliveries.look(key)
           this.#waiting.delete(key)
           const isChanged =
             loaded.content.data !== data || loaded.content.version !== version || !hasScores(loaded.content, scores)

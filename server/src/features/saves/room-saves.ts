@@ -15,6 +15,7 @@ import type { TickHandle } from '../../tick/tick-loop.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
 import { CharacterAnswers } from './character-answers.ts'
 import { nameOf } from './character-data.ts'
+import type { DeliveryReader } from './delivery-reader.ts'
 import { FallbackSave, type PreparedSave } from './fallback-save.ts'
 import type { LastSave } from './last-save.ts'
 import type { OwnedEffects } from './owned-effects.ts'
@@ -42,6 +43,7 @@ interface SessionParts {
   readonly run: SaveSession
   readonly loads: SaveRowLoader
   readonly owned: OwnedEffects
+  readonly deliveries: DeliveryReader
   readonly database: Store
   readonly outbox: { readonly isMissing: boolean }
 }
@@ -71,6 +73,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   onRowWanted: (() => void) | undefined
   readonly #fallback: FallbackSave
   readonly #loads: SaveRowLoader
+  readonly #owned: OwnedEffects
   readonly #parts: SavesParts
   readonly #region: string | undefined
   readonly #home: string | undefined
@@ -83,7 +86,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   /** Only a persistent room gets `claims`. `home` is the region that the rules name for it. */
   constructor(
-    { run, loads, owned, database, outbox }: SessionParts,
+    { run, loads, owned, deliveries, database, outbox }: SessionParts,
     parts: SavesParts,
     claims: WorldTakeoverRequests | undefined,
     home?: string,
@@ -92,6 +95,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     this.run = run
     this.#fallback = parts.states.add(new FallbackSave(run.ticks))
     this.#loads = loads
+    this.#owned = owned
     this.#parts = parts
     this.#region = claims?.region
     this.#home = home
@@ -107,6 +111,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         run,
         loads,
         owned,
+        deliveries,
         log,
         dismiss,
         onJoinFailed: options.onJoinFailed,
@@ -288,6 +293,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   /** The save session may outlive the room, but must not keep it in memory. */
   ended(how: 'closed' | 'abandoned'): void {
     this.run.room = NO_ROOM
+    this.#owned.listeners.clear()
     this.#worldLoader?.cancel()
     this.#claim?.cancel(how)
     if (how === 'abandoned') {

@@ -32,6 +32,8 @@
  * 14. An effect that answers to a character is saved as a part of its content: see owned-effects.ts.
  * 15. The effects of a leaver's `onLeave` wait for the save that frees its character, which puts them into the outbox. If the
  *     room ends first, they are effects of unsaved ticks.
+ * 16. A delivery, or an operator's edit, is such an effect that has its answer already. The room keeps its id until the
+ *     save that removes it is confirmed, and so never reads it twice: see delivery-reader.ts.
  *
  * A persistent room opens like any other, and stays at tick 0 until its row is here. So ownership, seats and tickets need
  * no state for a room that wakes. The room then draws new seeds, because ticks repeat after a crash, and the ids of

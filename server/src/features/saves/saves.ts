@@ -6,7 +6,7 @@
 
 import { NetError } from '@tickmesh/shared'
 import type { Log } from '../../log/log-line.ts'
-import { isPersistent } from '../../room/api/check-rules.ts'
+import { deliveryNamesOf, isPersistent } from '../../room/api/check-rules.ts'
 import type { EffectDispatcher } from '../../room/effects/effect-dispatcher.ts'
 import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
@@ -24,6 +24,7 @@ import { AbsentShards } from './absent-shards.ts'
 import { ArrivingCharacters } from './arriving-characters.ts'
 import { BlamedRows } from './blamed-rows.ts'
 import { checkDefinition, type Definition, nameOf } from './character-data.ts'
+import { DeliveryReader } from './delivery-reader.ts'
 import { namedHome } from './home-region.ts'
 import { OwnedEffects } from './owned-effects.ts'
 import { PrewarmedSaveSession } from './prewarmed-save-session.ts'
@@ -83,6 +84,7 @@ export class Saves {
   readonly #options: SavesOptions
   readonly #host: LoadHost
   readonly #runs = new Map<SaveSession, SaveRowLoader>()
+  readonly #readers = new WeakMap<SaveSession, DeliveryReader>()
   readonly #definitions = new Map<string, Definition>()
   /** The timers that have not run yet. Undefined once the server has stopped. */
   #timers: Set<() => void> | undefined = new Set()
@@ -128,7 +130,7 @@ export class Saves {
       drawId,
       silence: () => this.silence,
       spareRun: () => this.#spare?.take(),
-      wants: (key) => this.wants(key),
+      wants: (key) => this.notify(key, 'busy'),
     }
     this.#after(0, () => this.#keepRenewing())
   }
@@ -140,11 +142,15 @@ export class Saves {
     return { silentMs, clockMs: this.#clock.expectedMs(nowMs) }
   }
 
-  /** Call this when a row is busy. Its save session may have crashed, so this server stays in contact until it can tell. */
-  wants(key: string): void {
+  /**
+   * Call this when a row is `busy`, or has got a `delivery`. A room of this server that has it learns so before the next
+   * renewal. A busy row's save session may have crashed, so this server stays in contact until it can tell.
+   */
+  notify(key: string, news: 'busy' | 'delivery'): void {
+    const holders = [...this.#runs.keys()].filter((run) => run.rows.has(key))
+    if (news === 'delivery') return void holders.map((run) => this.#readers.get(run)?.look(key))
     this.#watchUntilMs = this.#host.nowMs() + SILENT_MS
     this.absentShards.wanted()
-    const holders = [...this.#runs.keys()].filter((run) => run.rows.has(key))
     if (holders.length > 0) this.#renew(holders)
   }
 
@@ -206,7 +212,27 @@ export class Saves {
     const loads = new SaveRowLoader(run, this.#host)
     this.#runs.set(run, loads)
     const { database, outbox } = this
-    return new RoomSaves({ run, loads, owned, database, outbox }, parts, lasts ? this.worlds : undefined, home)
+    const deliveries = this.#readerFor(run, owned, deliveryNamesOf(parts.rules), parts.options.id)
+    return new RoomSaves(
+      { run, loads, owned, deliveries, database, outbox },
+      parts,
+      lasts ? this.worlds : undefined,
+      home,
+    )
+  }
+
+  /** The reader outlives its room, and so must not get the room's parts. */
+  #readerFor(run: SaveSession, owned: OwnedEffects, names: readonly string[], room: string): DeliveryReader {
+    const reader = new DeliveryReader({
+      run,
+      owned,
+      names,
+      database: this.#host.unwatched ?? this.database,
+      log: (line) => this.#options.log({ ...line, room }),
+      isHandledOnServer: (name) => this.games.some(({ rules }) => deliveryNamesOf(rules).includes(name)),
+    })
+    this.#readers.set(run, reader)
+    return reader
   }
 
   /** @internal Prepares a match's last save from its copy. With a `problem`, it reverts. Leaderboards stay as they are. */
@@ -299,7 +325,8 @@ export class Saves {
     })
   }
 
-  #renewed(byId: ReadonlyMap<string, SaveSession>, { missing, wanted, othersHold, rows = [], clockMs }: Renewed): void {
+  #renewed(byId: ReadonlyMap<string, SaveSession>, renewed: Renewed): void {
+    const { missing, wanted, othersHold, rows = [], deliveries = [], clockMs } = renewed
     const nowMs = this.#host.nowMs()
     this.#saveLockTimeout.renewed(nowMs)
     this.#clock.read(nowMs, clockMs)
@@ -310,6 +337,10 @@ export class Saves {
     for (const row of [...wanted, ...strays]) {
       const run = byId.get(row.run)
       if (run !== undefined) this.#runs.get(run)?.wanted(row)
+    }
+    for (const id of new Set(deliveries.map(({ run }) => run))) {
+      const run = byId.get(id)
+      if (run !== undefined) this.#readers.get(run)?.compare(deliveries.filter((waiting) => waiting.run === id))
     }
   }
 }

@@ -98,6 +98,13 @@ export function handlesAnswer(rules: { readonly answers?: object | undefined }, 
   return Object.hasOwn(handlers, name) && typeof handlers[name] === 'function'
 }
 
+/** The handlers in `rules.answers` that no effect answers to. They get deliveries. */
+export function deliveryNamesOf(rules: Pick<UntypedRules, 'answers' | 'effects'>): string[] {
+  const isDelivery = (name: string) =>
+    name !== '' && handlesAnswer(rules, name) && !Object.hasOwn(rules.effects ?? {}, name)
+  return Object.keys(rules.answers ?? {}).filter(isDelivery)
+}
+
 /** An effect may wait in the outbox while a new version renames its function. */
 export function renamedEffect(rules: Pick<UntypedRules, 'upgrade'>, name: string): string {
   const renames = Object.entries(functionsOf(rules).renamedFrom ?? {})
@@ -109,10 +116,10 @@ function checkAnswers(rules: UntypedRules, refuse: (problem: string, remedy: str
   const effects = Object.keys(rules.effects ?? {})
   for (const [name, handler] of Object.entries(rules.answers ?? {})) {
     if (typeof handler !== 'function') continue
-    if (!effects.includes(name))
+    if (!effects.includes(name) && rules.character === undefined)
       throw refuse(
-        `rules.answers.${name} has no effect that could answer.`,
-        `Add the function rules.effects.${name}, or rename the handler. The effects are: ${effects.join(', ') || 'none'}.`,
+        `rules.answers.${name} has no effect that could answer, and a delivery needs a character.`,
+        `Add the function rules.effects.${name} or rules.character, or rename the handler. The effects are: ${effects.join(', ') || 'none'}.`,
       )
     if (isAsyncFunction(handler))
       throw refuse(

@@ -32,6 +32,7 @@ const EFFECT_LIMITS: DataLimits = {
   remedy: 'Save it in parts: start an effect for each, with a `key` of its own.',
 }
 const RESULT_LIMITS: DataLimits = { ...EFFECT_LIMITS, remedy: 'Return only what rules.answers needs.' }
+const DELIVERY_LIMITS: DataLimits = { ...EFFECT_LIMITS, remedy: 'Deliver it in parts, each with an id of its own.' }
 /** A standby's note has room for this beside the effect's data. */
 const MAX_RESULT_JSON_BYTES = 196_608
 /** Larger data are refused before their size is known. */
@@ -72,6 +73,11 @@ export function checkedResult(name: string, result: unknown): Plain | undefined 
   // Answers are kept as JSON, in which a control character takes six bytes.
   if (packedBytes(JSON.stringify(data)) <= MAX_RESULT_JSON_BYTES) return data
   throw new NetError('BAD_ARGUMENT', `${what} take over ${MAX_RESULT_JSON_BYTES} bytes as JSON.`, RESULT_LIMITS.remedy)
+}
+
+/** Returns a copy of the data of a delivery. Throws BAD_ARGUMENT. */
+export function checkedDelivery(name: string, data: unknown = null): Plain {
+  return checkedPlain(data, `the data of "${name}"`, DELIVERY_LIMITS).data
 }
 
 function checkedPlain(data: unknown, what: string, { maxBytes, maxValues, remedy }: DataLimits): CheckedData {

@@ -650,6 +650,8 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    *
    * The answer for a player with a character is saved with that character. If the player has left, the function runs in
    * the next room of this game that the player joins.
+   *
+   * A function without an effect gets what `server.accounts.deliver` sends under its name: see `Delivery`.
    */
   readonly answers?: AnswerRules<Room<S>, Player<S>, NoInfer<Effects>>
   /** Runs when a player's client has sent something that honest clients seldom send. */

@@ -18,10 +18,12 @@ export class PackedAnswer {
   }
 }
 
-export function unpackAnswer(json: string): { readonly result: unknown; readonly refusal: NetError | undefined } {
+/** The answer of a delivery has the `id` that its sender gave it. */
+export function unpackAnswer(json: string): { id?: string; result: unknown; refusal: NetError | undefined } {
   const outcome = parseJson(json)
   if (!isRecord(outcome)) throw new NetError('MALFORMED', 'the stored answer is damaged.', 'Drop the effect.')
-  const { result, refusal } = outcome
+  const { result, refusal, delivery } = outcome
+  if (typeof delivery === 'string') return { id: delivery, result: undefined, refusal: undefined }
   return { result, refusal: typeof refusal === 'string' ? new NetError('REQUEST_REFUSED', refusal) : undefined }
 }
 
