@@ -80,7 +80,7 @@ export function startPlaying<S extends Shape>(
     void line.reloads.room(join(), place).then(opened, (error: unknown) => {
       const { code, message } = error instanceof NetError ? { code: error.code, message: error.text } : UNKNOWN
       const next = travelFollower.isOver(code) ? start : join
-      line.ended({ code, message }, () => {
+      line.ended({ code, message, mayReturn: next !== join }, () => {
         line.joining()
         enter(next)
       })
@@ -94,12 +94,14 @@ export function startPlaying<S extends Shape>(
       const { code } = reason
       const isFinal = code !== 'TRAVEL' && retryOf(code) === 'never'
       const next = isFinal && travelFollower.isOver(code) ? start : () => travelFollower.next(room, laterJoins)
+      // After a kick from a room that the player has travelled to, the button leads back to the first room.
       const again = () => {
         if (code === 'TRAVEL') line.joining()
         else line.reconnecting()
         enter(next)
       }
-      if (isFinal || line.reloads.state === 'reloading') line.ended(reason, again)
+      if (isFinal || line.reloads.state === 'reloading')
+        line.ended(next === start ? { ...reason, mayReturn: true } : reason, again)
       else again()
     })
     travelFollower.now.play?.(room)

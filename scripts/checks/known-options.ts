@@ -9,7 +9,7 @@ export const TABLE = 'shared/src/options/known-options.ts'
 
 /** Data and objects of ours, by the name of their type or their property. Further properties are no mistake in them. */
 const NO_OPTIONS =
-  /^(Game|CompiledGame|Rules|LobbyPlace|LevelMesh|Walker|BoxSize|PlacedBox|(Box|Round|Line)Wall|FrameInfo|LogLine|AuthRequest|Identity|Journal|BadNetwork|CharacterChange|origin|stopAt|character|in|where)$/
+  /^(Game|CompiledGame|Rules|LobbyPlace|LevelMesh|Walker|BoxSize|PlacedBox|(Box|Round|Line)Wall|FrameInfo|CloseReason|LogLine|AuthRequest|Identity|Journal|BadNetwork|CharacterChange|origin|stopAt|character|in|where)$/
 /** The author writes these, although they must have a function. */
 const WITH_FUNCTIONS = /^OwnProvider$/
 /** These refuse unknown names with an error, at least in development. */

@@ -34,6 +34,7 @@ export function roomButtons({ id: room, state }) {
     button(isPaused ? 'Resume' : 'Pause', () => act(isPaused ? 'room.go-on' : 'room.pause', { room }), DEV),
     button('Step', () => act('room.step', { room }), DEV),
     button('Add a bot', addBot, DEV),
+    button('Let kicked players return', () => act('room.allow-return', { room }, 'Kicked players may return.'), CHANGE),
     button('Close room', close, { ...CHANGE, danger: true }),
   ]
 }
@@ -51,7 +52,7 @@ export function playerName({ id, name, isNameUnverified }) {
 export function playerButtons(room, target) {
   const { id: player, seat, account = 'none', isBot, state } = target
   const kick = async () => {
-    const question = html`Kick ${playerName(target)} (seat ${seat}, account ${text(account)})? Unless banned, the player can rejoin.`
+    const question = html`Kick ${playerName(target)} (seat ${seat}, account ${text(account)})? The player cannot return to this room until you allow it.`
     const reason = await askReason(question, 'Kick')
     if (reason !== undefined) await act('room.kick', { room, player, reason }, 'Kicked.')
   }

@@ -29,6 +29,7 @@ export type { DrainOptions, OpsOptions } from './operations/health-and-metrics.t
 export { type LogLevel, type PinoLogOptions, pinoLog } from './operations/pino-log.ts'
 export { type StopOptions, type Stoppable, stopOnSignals } from './operations/stop-on-signals.ts'
 export type { SuspicionKind } from './room/api/cheat-suspicion-kinds.ts'
+export type { Grace } from './room/api/grace.ts'
 export type { RoomListing } from './room/api/room-listing.ts'
 export type {
   Destination,

@@ -55,7 +55,7 @@ export function accountLab() {
       return near
     }
     const url = `ws://server-${seed}`
-    type Who = Pick<JoinOptions<never>, 'auth' | 'guest' | 'localPlayer'>
+    type Who = Pick<JoinOptions<never>, 'auth' | 'guest' | 'localPlayer' | 'room'>
     return {
       ...{ host, saves, identities, leaves, links, network },
       join: (who: Who = {}, page?: ClientHost['page']) =>

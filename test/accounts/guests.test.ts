@@ -20,6 +20,10 @@ function stubStorage(): Map<string, string> {
   return items
 }
 
+/** In one room, an account that joins again would only get its seat back. */
+let rooms = 0
+const elsewhere = () => ({ room: `room-${++rooms}` })
+
 afterEach(() => void vi.unstubAllGlobals())
 
 it('each client in Node is a guest of its own, and stays it when it joins again', async () => {
@@ -44,7 +48,7 @@ it('a page has one secret for each server, also if its first connections open to
   const items = stubStorage()
   const { start, get } = accountLab()
   const [own, other] = [start(), start()]
-  await get(Promise.all([own.join({}, page), own.join({}, page), other.join({}, page)]))
+  await get(Promise.all([own.join({}, page), own.join(elsewhere(), page), other.join({}, page)]))
   expect(own.identities).toEqual([GUEST, own.identities[0]])
   expect(new Set(items.values()).size).toBe(2)
 })
@@ -53,7 +57,8 @@ it('each local player is a guest of its own, and the first one is the usual gues
   const items = stubStorage()
   const { start, get } = accountLab()
   const { join, identities } = start()
-  for (const options of [{}, { localPlayer: 2 }, { localPlayer: 1 }, { localPlayer: 2 }]) await get(join(options, page))
+  for (const options of [{}, { localPlayer: 2 }, { localPlayer: 1 }, { localPlayer: 2 }])
+    await get(join({ ...options, ...elsewhere() }, page))
   expect(identities).toEqual([GUEST, GUEST, identities[0], identities[1]])
   expect(identities[1]).not.toEqual(identities[0])
   expect(items.size).toBe(2)
@@ -70,17 +75,34 @@ it('a page without storage stays the same guest', async () => {
   const { start, get } = accountLab()
   const { join, identities } = start()
   await get(join({}, page))
-  await get(join({}, page))
+  await get(join(elsewhere(), page))
   expect(identities).toEqual([GUEST, identities[0]])
 })
 
-it('without a database, or with authenticate, there are no guests, and the page stores nothing', async () => {
+it('without a database, a page is the same guest as with one, and keeps its secret', async () => {
   const items = stubStorage()
   const { start, get } = accountLab()
-  const servers = [start({ saves: undefined }), start({ authenticate: ({ auth }) => auth })]
-  for (const { join } of servers) await get(join({ auth: 'ann' }, page))
-  expect(servers.map(({ identities }) => identities)).toEqual([[undefined], ['ann']])
-  expect(items.size).toBe(0)
+  const [bare, stored] = [start({ saves: undefined }), start()]
+  await get(bare.join({}, page))
+  const [guest = ''] = items.values()
+  await get(stored.join({ guest }))
+  expect([bare.identities, stored.identities]).toEqual([[GUEST], bare.identities])
+  expect(JSON.stringify(bare.identities)).not.toContain(guest)
+})
+
+it('without a database, a client in Node stays its guest when it joins again', async () => {
+  const { start, get } = accountLab()
+  const { join, identities } = start({ saves: undefined })
+  await get((await get(join())).joinAgain())
+  expect(identities).toEqual([GUEST, identities[0]])
+})
+
+it('with authenticate, there are no guests, and the page stores nothing', async () => {
+  const items = stubStorage()
+  const { start, get } = accountLab()
+  const { join, identities } = start({ authenticate: ({ auth }) => auth })
+  await get(join({ auth: 'ann' }, page))
+  expect([identities, items.size]).toEqual([['ann'], 0])
 })
 
 it('the first login adopts the guest, and the logged-out page is a new guest that lasts', async () => {
@@ -90,7 +112,7 @@ it('the first login adopts the guest, and the logged-out page is a new guest tha
   const { join, identities } = start({ loginCheck: { allowsGuests: true, verify } })
   await get(join({}, page))
   const [guest = ''] = items.values()
-  for (const auth of ['ann', '', 'ann', '']) await get(join({ auth }, page))
+  for (const auth of ['ann', '', 'ann', '']) await get(join({ auth, ...elsewhere() }, page))
   await get(join({ guest }))
   await get(join({ guest, auth: 'bob' }))
   const ids = identities.map((identity) => (identity as { id: string }).id)

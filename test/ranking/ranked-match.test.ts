@@ -104,7 +104,7 @@ it('a leaver loses, although its team wins', async () => {
 })
 
 it('the last team wins when the seat of its opponent is no longer kept', async () => {
-  const { match, calls, join, trends } = start(DUEL)
+  const { match, calls, join, trends } = start(DUEL, { server: { graceMs: 15_000 } })
   const ann = await join('ann')
   await join('bob')
   ann.disconnect()
@@ -276,7 +276,7 @@ it('a kicked player who joins again before its seat is free does not win by that
   const { match, join } = start(DUEL, { server: { authenticate } })
   for (const name of DUEL.flat()) await join(name)
   beforeAdmission = () => kickAll(match.room)
-  await expect(join('bob')).rejects.toMatchObject({ code: 'NOT_READY' })
+  await expect(join('bob')).rejects.toMatchObject({ code: 'KICKED' })
   await match.run(500)
   expect(match.room.ranked?.state).toBe('over')
 })

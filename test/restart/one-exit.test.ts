@@ -126,7 +126,7 @@ it.each([
   expect(banked()).toBe(7)
 })
 
-it('a join that is repeated because its welcome was lost is a second stay, which cannot bank the same gold', async () => {
+it('a join that is repeated because its welcome was lost is the same stay, and cannot bank the same gold', async () => {
   const joins = []
   function onJoin() {
     if (joins.push('join') === 1) server.links[0].close({ code: 'CONNECTION_LOST', message: '' })
@@ -136,7 +136,7 @@ it('a join that is repeated because its welcome was lost is a second stay, which
   const ann = await enter('ann').catch(() => enter('ann'))
   await rig.finish(ann.client.leave())
   await rig.run(1_000)
-  expect([joins.length, calls, await bagOf('ann'), banked()]).toEqual([2, ['onCreate', 'onLeave', 'onLeave'], 0, 100])
+  expect([joins.length, calls, await bagOf('ann'), banked()]).toEqual([1, ['onCreate', 'onLeave'], 0, 100])
 })
 
 it('a player whose async onJoin has finished gets onLeave, even if the room closes before the next tick', async () => {

@@ -99,7 +99,8 @@ describe('an older copy of a match that has paid', () => {
   )
 
   it('pays under the same ids if there is no database to refuse it', async () => {
-    const rules = { character: undefined, onLeave: (room) => room.effect('book', 'prize') }
+    const onCreate = (room) => room.setGrace(15_000)
+    const rules = { character: undefined, onCreate, onLeave: (room) => room.effect('book', 'prize') }
     const { rig, start, calls, booked } = await restored({ rules }, () => {})
     await rig.finish(start().keeper.ready())
     await rig.run(30_000, () => calls.includes('onDispose'))

@@ -23,6 +23,8 @@ const {
   WORLD_CHECKPOINT: _world,
   FALLBACK: _fallback,
   UNFINISHED_JOINS: _joins,
+  // Only a room without characters has these: see test/seats/saved-seats.test.ts.
+  SAVED_SEATS: _seats,
   // No room has these any more.
   JOIN_EFFECTS: _joinEffects,
   JOIN_STAKES: _joinStakes,
@@ -79,6 +81,19 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
     states.adopt({ stateTables, match }, 'world')
     yard.core.time.handle.wake()
     return () => expect(yard.core.core.states.notes('world')).toContainEqual(['aside', 0, bytes, []])
+  },
+  async KICKS(yard) {
+    yard.room.kick((await yard.join('bob')).player, 'Go home.')
+    return () => expect(yard.join('bob')).rejects.toThrow('Go home.')
+  },
+  async ROOM_GRACE(yard) {
+    yard.room.setGrace(77_000)
+    return async () => expect((await yard.join('cy')).client.welcome.graceMs).toBe(77_000)
+  },
+  async PLAYER_GRACES(yard) {
+    const { player } = await yard.join('bob')
+    player.setGrace(88_000)
+    return async (isKept) => expect((await yard.join('bob')).client.welcome.graceMs === 88_000).toBe(isKept)
   },
   async SESSIONS(yard) {
     const { client } = await yard.join('bob')

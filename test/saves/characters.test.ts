@@ -41,13 +41,11 @@ it('a second tab in another room replaces the first, and gets its newest data', 
 })
 
 it('a second tab gets the seat of the first, also in a full room', async () => {
-  const { lab, join, ann, bob } = await market()
+  const { join, ann, bob } = await market()
   pay(ann.player, bob.player, 3)
-  await expect(join('ann')).rejects.toMatchObject({ code: 'NOT_READY' })
-  void bob.page.leave()
-  await lab.run(100)
   const second = await join('ann')
   const third = await join('ann')
+  expect(third.player).toBe(ann.player)
   expect([hero.of(third.player).gold, ann.closed, second.closed]).toEqual([7, ['REPLACED'], ['REPLACED']])
 })
 

@@ -7,7 +7,7 @@ import { addStyle } from '../browser/add-style.ts'
 import { isVersionMismatch } from '../session/version-mismatch.ts'
 import { type AutoReload, autoReload, type ReloadedRoom, type ReloadWhen } from './auto-reload.ts'
 import { STATUS_STYLE } from './status-style.ts'
-import { ENGLISH, endText, problemText, STALLED, type StatusTexts, WAKING } from './status-texts.ts'
+import { ENGLISH, endText, KICKED, problemText, STALLED, type StatusTexts, WAKING } from './status-texts.ts'
 
 /** What the line listens to in a room of any game. */
 export type FollowedRoom = Pick<Room<Shape>, 'onConnection' | 'onStall' | 'onNotice'> & ReloadedRoom
@@ -40,7 +40,7 @@ export interface StatusLine<Joined extends FollowedRoom = FollowedRoom> {
   follow(room: Joined): void
   /**
    * Shows why the player is out of the room, with a button that calls `joinAgain`. If client and server have different
-   * versions, the button reloads the page instead.
+   * versions, the button reloads the page instead. After a kick, there is a button only if the player may return.
    */
   ended(reason: CloseReason, joinAgain: () => void): void
   hide(): void
@@ -63,7 +63,9 @@ export function statusLine<Joined extends FollowedRoom = FollowedRoom>(
 ): StatusLine<Joined> {
   checkOptions('statusLine', options)
   const { reloadWhen = 'ended', ...texts } = options
-  const variants = { waking: texts.joining ?? WAKING, stalled: texts.reconnecting ?? STALLED }
+  // A game that has translated the line shows its own message for a kick, without English before it.
+  const kicked = texts.joinAgain === undefined ? KICKED : ''
+  const variants = { kicked, waking: texts.joining ?? WAKING, stalled: texts.reconnecting ?? STALLED }
   return new StatusLineOverlay({ ...ENGLISH, ...variants, ...texts }, autoReload({ reloadWhen }))
 }
 
@@ -145,7 +147,7 @@ class StatusLineOverlay<Joined extends FollowedRoom> implements StatusLine<Joine
     }
   }
 
-  ended({ code, message }: CloseReason, joinAgain: () => void): void {
+  ended({ code, message, mayReturn }: CloseReason, joinAgain: () => void): void {
     // The player has left, or the page has cancelled.
     if (code === 'LEFT') return this.hide()
     // Only Vite reloads pages after an edit of the level. This cannot loop, because the next page starts without a level.
@@ -153,6 +155,7 @@ class StatusLineOverlay<Joined extends FollowedRoom> implements StatusLine<Joine
     this.reloads.refused({ code })
     const texts = this.#texts
     if (isVersionMismatch(code) || code === 'GAME_MISMATCH' || this.reloads.state === 'reloading') this.#offerReload()
+    else if (code === 'KICKED' && !mayReturn) this.#begin(endText(texts, code, message))
     else this.#offer(endText(texts, code, message), texts.joinAgain, joinAgain)
   }
 

@@ -27,12 +27,15 @@ export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, strin
   readonly otherVersion?: string
   /** The player is out of the room, for a cause that has no string of its own. */
   readonly disconnected?: string
+  /** Stands before the message of a kick or ban. If you set `joinAgain` but not this, only the message is shown. */
+  readonly kicked?: string
   /** Two button labels: `reload` loads the new version, and `joinAgain` rejoins. */
   readonly reload: string
   readonly joinAgain: string
 }
 
 export const WAKING = 'Joining … The server may be waking up.'
+export const KICKED = 'You were kicked.'
 export const STALLED = 'Waiting for the match …'
 
 export const ENGLISH: StatusTexts = {
@@ -60,10 +63,11 @@ export function problemText(texts: StatusTexts, code: NetErrorCode, message: str
 }
 
 /** The game or an operator can give these codes a message for players. All other messages are for developers. */
-const FOR_PLAYERS: readonly NetErrorCode[] = ['KICKED', 'JOIN_REFUSED', 'UNAUTHENTICATED', 'ROOM_CLOSED']
+const FOR_PLAYERS: readonly NetErrorCode[] = ['JOIN_REFUSED', 'UNAUTHENTICATED', 'ROOM_CLOSED']
 
 /** What a player reads who is out of the room. */
 export function endText(texts: StatusTexts, code: NetErrorCode, message: string): string {
+  if (code === 'KICKED') return texts.KICKED ?? (`${texts.kicked ?? ''} ${message}`.trim() || KICKED)
   const fallback = FOR_PLAYERS.includes(code) ? message : (texts.disconnected ?? 'You are not in the game right now.')
   return problemText(texts, code, message) ?? fallback
 }

@@ -194,6 +194,7 @@ export function enterRoom<S extends Shape>(
       onWelcome(welcome) {
         const misfit = misfitOf(welcome, game, way.spectate !== undefined)
         if (misfit) return refuse(misfit)
+        if (welcome.guest) way.keeper.secret = welcome.guest
         room = roomOf(game, handshake, host, welcome, way as ConnectionRoute<Shape>)
         room.onClose(onEnd)
         if (host.page && way.saved) observePageLifecycle(host.page, room, way.saved, way.resumeAfterReload)

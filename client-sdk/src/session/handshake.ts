@@ -156,9 +156,15 @@ export class Handshake implements LinkReceiver {
     this.#end(reason)
   }
 
-  #end({ code, message, retryAfterMs, region }: Refusal): void {
+  #end({ code, message, retryAfterMs, region, mayReturn }: Refusal): void {
     if (this.#ended) return
-    const reason = { code, message, ...(retryAfterMs && { retryAfterMs }), ...(region && { region }) }
+    const reason = {
+      code,
+      message,
+      ...(retryAfterMs && { retryAfterMs }),
+      ...(region && { region }),
+      ...(mayReturn && { mayReturn }),
+    }
     this.drop(reason)
     this.owner.onEnd(reason)
   }

@@ -274,14 +274,16 @@ export class Session {
 
   /** Handles the messages by which a server says where the room is, or that the link ends. Ignores all others. */
   onMessage(message: ServerMessage): void {
-    if (message.t === 'standby') this.where.stand(message.urls)
-    else if (message.t === 'moving') this.#moving(this.where.whole(message.url))
+    if (message.t === 'standby') {
+      this.where.stand(message.urls)
+      this.#graceMs = message.graceMs ?? this.#graceMs
+    } else if (message.t === 'moving') this.#moving(this.where.whole(message.url))
     else if (message.t === 'moved') this.#moved(message)
     else if (message.t === 'bye') {
       if (message.parked) return this.#park({ code: 'CONNECTION_LOST', message: message.message })
       this.where.travel = message.to
       if (message.url) this.where.seek([message.url])
-      this.#lose({ code: message.code, message: message.message })
+      this.#lose({ code: message.code, message: message.message, ...(message.mayReturn && { mayReturn: true }) })
     }
   }
 

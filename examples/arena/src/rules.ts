@@ -96,7 +96,8 @@ function collect(room: ArenaRoom, { pickup: id, by }: { readonly pickup: number;
 function makePlace(room: ArenaRoom): void {
   if (room.players.size < MAX_PLAYERS) return
   for (const who of room.players.values())
-    if (who.attributes.bot && !who.connected) room.kick(who, 'Another player needs the place of this bot.')
+    if (who.attributes.bot && !who.connected)
+      room.kick(who, 'Another player needs the place of this bot.', { mayReturn: true })
 }
 
 /** The spawn place farthest from other players. A random bonus varies the choice between similar places. */

@@ -9,6 +9,8 @@ export interface AdmissionGrant {
   readonly identity?: unknown
   /** The guest secret that the client should keep. */
   readonly guest?: string | undefined
+  /** Set if no database knows the guest. Its client gets `secret` with the welcome, and keeps it. */
+  readonly localGuest?: { readonly id: string; readonly secret: string }
   readonly ticket?: Ticket
   /** Set for a client of the lobby, if the server has `authenticate`. */
   readonly credentials?: LobbyCredentials

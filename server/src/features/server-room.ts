@@ -6,10 +6,12 @@ import type { GameCodecs } from '../room/connection/game-codecs.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import { CoreRoom } from '../room/room.ts'
 import type { AssemblyOptions } from '../room/room-assembly.ts'
+import type { Kicks } from '../room/seats/kicks.ts'
 import type { TickedRoom, TickHandle } from '../tick/tick-loop.ts'
 import type { RankedMatch } from './ranked/ranked-match.ts'
 import { JournalRecorder, type Recording } from './recording/journal-recorder.ts'
 import type { RoomSaves } from './saves/room-saves.ts'
+import { SavedSeats } from './saves/saved-seats.ts'
 import type { Saves } from './saves/saves.ts'
 import { SpectatorFeature } from './spectators/spectator-feature.ts'
 import { SpectatorFeed } from './spectators/spectator-feed.ts'
@@ -29,6 +31,7 @@ export class ServerRoom extends CoreRoom {
   readonly saves: RoomSaves | undefined
   /** Undefined unless a ranked queue has made this room. */
   readonly ranked: RankedMatch | undefined
+  readonly kicks: Kicks
 
   constructor(
     game: CompiledGame,
@@ -55,13 +58,18 @@ export class ServerRoom extends CoreRoom {
     const watches = features.add(states.add(game.watch && new KillCams(this.core, codecs, interest)))
     const saves = features.add(states.add(options.saves?.forRoom(parts)))
     features.add(saves?.characters)
+    // A room with characters frees them when it sleeps, so it cannot keep their seats.
+    const savesSeats = saves?.isWaking === true && saves.characters === undefined
+    const savedSeats = savesSeats ? new SavedSeats({ ...parts, teams: this.seating.teams, run: saves.run }) : undefined
+    features.add(states.add(savedSeats))
     features.add(this.core.answers?.owned)
     states.add(saves?.characters?.copies)
     const ranked = features.add(options.saves?.ranking?.forRoom(options, parts))
 
-    features.services = { saves, ranked, watches, spectators: feed }
+    features.services = { saves, savedSeats, ranked, watches, spectators: feed }
     this.core.commit.saves = saves
     this.feed = feed
+    this.kicks = this.core.kicks
     this.saves = saves
     this.ranked = ranked
   }

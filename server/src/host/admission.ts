@@ -6,7 +6,7 @@
 
 import { NetError } from '@tickmesh/shared'
 import type { CompiledGame, HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
-import { hashText, NEW_LEVEL, packedLevelOf, versionText } from '@tickmesh/shared/internal'
+import { NEW_LEVEL, packedLevelOf, versionText } from '@tickmesh/shared/internal'
 import { hashOf } from '#secret-hash'
 import { MAX_TICKET_MS, makeTickets, signTicket } from '#tickets'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
@@ -23,18 +23,20 @@ import type { Log } from '../log/log-line.ts'
 import { creationOptions } from '../room/api/creation-options.ts'
 import { LevelSender } from '../room/connection/level-sender.ts'
 import { packToClient } from '../room/connection/player-connection.ts'
+import { personOf } from '../room/players/joiner.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import type { Newcomer } from '../room/players/resume-token.ts'
 import type { Participant } from '../room/seats/connection-handler-api.ts'
-import { findPaidSeat } from '../room/seats/paid-seat.ts'
+import { findOwnSeat, findPaidSeat } from '../room/seats/own-seat.ts'
 import { PlayerMessageHandler } from '../room/seats/player-message-handler.ts'
 import type { TokenMaker } from '../room/seats/replicated-player-sessions.ts'
 import { resumeJoin } from '../room/seats/resume-join.ts'
 import { noSeat } from '../room/seats/seat-allocator.ts'
 import { switchTransport } from '../room/seats/switch-transport.ts'
+import { accountOf } from '../store/account.ts'
 import type { Bans } from './bans.ts'
 import { awaitedBots, takeSeatOfBot } from './bot-seats.ts'
-import { ClientAuthenticator } from './client-authenticator.ts'
+import { ClientAuthenticator, guestIdOf } from './client-authenticator.ts'
 import { DEFAULT_ROOM, noRoom } from './default-room.ts'
 import type { HibernatedRooms } from './hibernated-rooms.ts'
 import type { HostOptions, TicketSettings } from './host-options.ts'
@@ -175,12 +177,13 @@ export class Admission {
   private waitInJoinQueue(
     hello: HelloMessage,
     signal: () => AbortSignal,
-    { ticket }: AdmissionGrant = {},
+    { ticket, identity }: AdmissionGrant = {},
   ): Promise<void> | undefined {
     if (hello.resume !== undefined) return undefined
     const room = () => this.runner.roomNamed(hello.room ?? ticket?.room ?? DEFAULT_ROOM)
     const isReserved = (id: string) => room()?.seats.free.has(id) === true
     if (ticket !== undefined && isReserved(ticket.id)) return undefined
+    if (room()?.seats.free.heldBy(accountOf(identity) ?? guestIdOf(hello)) !== undefined) return undefined
     if (room()?.ranked !== undefined && hello.spectate === undefined) return undefined
     const { travelId } = withPass(hello.options)
     // A client that looks for a free room tries many full ones, which must not use up the turns.
@@ -285,10 +288,11 @@ export class Admission {
     this.runner.refuseIfStopping(hello.resume === undefined)
     this.runner.lease.refuseIfFrozen()
     if (hello.resume !== undefined) return this.resume(hello, hello.resume, link, grant, budget)
-    const paid = this.paidPlace(hello, grant)
-    if (paid !== undefined) return this.resumeJoin(paid, hello, link, budget)
-    const { ticket } = grant
+    const { ticket, identity } = grant
     if (ticket === undefined) return this.place(hello, link, grant, budget)
+    const room = hello.spectate === undefined ? this.roomOf(hello, grant) : undefined
+    const paid = room && findPaidSeat(room.seats, ticket.id, identity)
+    if (room !== undefined && paid !== undefined) return this.returnToSeat(room, paid, hello, link, grant, budget)
     this.usedTickets.use(ticket.id, ticket.expiresMs, this.options.wallMs())
     try {
       return this.place(hello, link, grant)
@@ -296,6 +300,11 @@ export class Admission {
       this.usedTickets.giveBack(ticket.id)
       throw error
     }
+  }
+
+  /** The room that a new client asks for, if it runs here. */
+  roomOf(hello: HelloMessage, { ticket }: AdmissionGrant): ServerRoom | undefined {
+    return this.runner.roomNamed(hello.room ?? ticket?.room ?? DEFAULT_ROOM)
   }
 
   private resume(
@@ -345,24 +354,42 @@ export class Admission {
     return new PlayerMessageHandler(room.parts, player, room.id, isInAdvance)
   }
 
-  /** The seat that an earlier join of this client has paid for, and never used. */
-  private paidPlace(hello: HelloMessage, { identity, ticket }: AdmissionGrant): Place | undefined {
-    const room = this.runner.roomNamed(hello.room ?? ticket?.room ?? DEFAULT_ROOM)
-    if (room === undefined || hello.spectate !== undefined) return undefined
-    const request = { identity, ...withPass(hello.options), ...(ticket && { ticketId: ticket.id }) }
-    const player = findPaidSeat(room.seats, request, room.saves?.characters !== undefined)
-    if (player === undefined) return undefined
+  /** Gives a new join the seat that its person has. The client that had the seat before loses it for good. */
+  private returnToSeat(
+    room: ServerRoom,
+    player: ServerPlayer,
+    hello: HelloMessage,
+    link: Link,
+    grant: AdmissionGrant,
+    budget?: PerIpLimits,
+  ): Participant {
     refuseOtherGame(hello.game, room.id, room.match.game.id)
     this.runner.recovery?.refuseIfHeld(room, hello, false)
-    return this.resumeTokens.placeOf(player.id)
+    const place = this.resumeTokens.passOn(player, hello)
+    place.guest = grant.guest
+    // A seat that was reserved for this join is not needed, unless it is the player's own.
+    const reserved = [grant.ticket?.id, withPass(hello.options).travelId]
+    this.reservations.release(
+      room.id,
+      reserved.filter((id) => id !== player.reservation?.ticketId),
+    )
+    return this.resumeJoin(place, hello, link, budget, grant)
   }
 
   /** Gives the retry of a join the seat of its earlier hello. */
-  private resumeJoin(place: Place, hello: HelloMessage, link: Link, budget?: PerIpLimits): Participant {
+  private resumeJoin(
+    place: Place,
+    hello: HelloMessage,
+    link: Link,
+    budget?: PerIpLimits,
+    grant?: AdmissionGrant,
+  ): Participant {
     const { room, player, claim, guest } = place
     place.repeats = hello.repeats ?? 0
-    if (guest !== undefined) link.send('reliable', packToClient({ t: 'guest', secret: guest }))
-    player.connection.client = this.clientOf(hello, room.match.game)
+    // A hello with a grant has been told already.
+    if (guest !== undefined && grant === undefined) link.send('reliable', packToClient({ t: 'guest', secret: guest }))
+    const kept = grant === undefined ? player.connection.client.guest : grant.localGuest?.secret
+    player.connection.client = this.clientOf(hello, room.match.game, kept)
     resumeJoin(room.seats, player, link)
     claim.returned(budget, this.options.timer.nowMs())
     return new PlayerMessageHandler(room.parts, player, room.id, false)
@@ -382,7 +409,13 @@ export class Admission {
     if (inReplay !== undefined) return inReplay
     const id = hello.room ?? grant.ticket?.room ?? DEFAULT_ROOM
     refuseOtherGame(hello.game, id, this.runner.roomNamed(id)?.match.game.id ?? hello.game)
-    this.refuseIfStopped(this.runner.roomNamed(id), hello, grant)
+    const running = this.runner.roomNamed(id)
+    const person = personOf({ identity: grant.identity, guestId: grant.localGuest?.id })
+    running?.kicks.refuse(person)
+    const own = running && hello.spectate === undefined ? findOwnSeat(running.seats, person) : undefined
+    if (running !== undefined && own !== undefined && !running.closePolicy.endsAtOnce)
+      return this.returnToSeat(running, own, hello, link, grant, budget)
+    this.refuseIfStopped(running, hello, grant)
     if (grant.wakes === true && this.routing === undefined && this.runner.roomNamed(id) === undefined)
       this.open(id, hello, budget)
     if (hello.spectate !== undefined) return this.placeSpectator(id, link, hello, grant)
@@ -395,9 +428,8 @@ export class Admission {
     const room = known ?? this.open(id, hello, budget)
     const awaited = isBot ? awaitedBots(room.seats).find(({ who }) => who.botIndex === grant.botIndex) : undefined
     if (awaited !== undefined) return takeOver(room, awaited)
-    room.ranked?.admit(grant.identity)
-    const characters = isBot ? undefined : room.saves?.characters
-    characters?.checkAccount(grant.identity)
+    room.ranked?.refuseStranger(grant.identity)
+    if (!isBot) room.saves?.characters?.checkAccount(grant.identity)
     const claim = new DisconnectedPlayerIpSlot(budget)
     const newcomer = this.newcomer(hello, grant, claim)
     const { seats } = room
@@ -405,15 +437,9 @@ export class Admission {
     if (player === undefined && !isBot && takeSeatOfBot(seats, [grant.identity])) player = seats.admit(link, newcomer)
     if (player === undefined) {
       newcomer.pass?.gone(false)
-      if (characters?.replace(characters.keyOf(grant.identity)) === true)
-        throw new NetError(
-          'NOT_READY',
-          'your other tab still has the seat, and leaves it now.',
-          'Try again in a second.',
-        )
       throw noSeat(id, room.match)
     }
-    player.connection.client = this.clientOf(hello, room.match.game)
+    player.connection.client = this.clientOf(hello, room.match.game, grant.localGuest?.secret)
     this.resumeTokens.placed(player.id, { room, player, claim, repeats: hello.repeats ?? 0, guest: grant.guest })
     return new PlayerMessageHandler(room.parts, player, room.id, false)
   }
@@ -431,12 +457,13 @@ export class Admission {
       )
   }
 
-  private clientOf(hello: HelloMessage, game: CompiledGame) {
+  private clientOf(hello: HelloMessage, game: CompiledGame, guest?: string) {
     const { script } = hello
     // The handshake has refused all other clients without capabilities.
     const isDirectBot = !hasCapabilities(hello)
     return {
       isDirectBot,
+      guest,
       resendsInputs: !isDirectBot,
       hasOtherPage: script !== undefined && this.options.handleRequest?.hasFile?.(script) === false,
       takesWatch: hello.takesWatch === true,
@@ -484,10 +511,10 @@ export class Admission {
 
   private newcomer(
     hello: HelloMessage,
-    { identity, ticket, isBot = false, botIndex }: AdmissionGrant,
+    { identity: checked, localGuest, ticket, isBot = false, botIndex }: AdmissionGrant,
     claim: DisconnectedPlayerIpSlot,
   ): Newcomer {
-    const { options, guest, joinSecret } = hello
+    const { options, joinSecret } = hello
     const id = this.playerId()
     const onGone = (hadSat: boolean): void => {
       if (!hadSat && ticket !== undefined) this.usedTickets.giveBack(ticket.id)
@@ -496,8 +523,10 @@ export class Admission {
     const known = joinSecret === undefined ? null : hashOf(asResumeSecret(joinSecret))
     const pass = this.resumeTokens.passFor(id, claim, onGone, { known, newest: null })
     const permit = this.joinSecrets.permitOf(hello)
-    const guestHash = guest ? `guest:${hashText(guest)}` : undefined
-    return { id, identity, guestHash, ...withPass(options), isBot, botIndex, pass, permit, ...of }
+    // A client that has sent no secret at all is a guest for as long as it has its seat.
+    const identity = isBot ? undefined : (checked ?? { id, isGuest: true })
+    const guestId = accountOf(identity) ? undefined : localGuest?.id
+    return { id, identity, guestId, ...withPass(options), isBot, botIndex, pass, permit, ...of }
   }
 
   /** Returns a function that registers the players of a room from another shard. Their old resume tokens stay valid. */

@@ -1,12 +1,16 @@
 /** Finds out who a new client is, and refuses a banned client. The order: ticket, login or guest, `authenticate`. */
 import { NetError } from '@tickmesh/shared'
+import type { HelloMessage } from '@tickmesh/shared/internal'
 import { hashOf } from '#secret-hash'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
 import { type AuthRequest, identify, isRefusal } from '../connections/authentication.ts'
 import type { Limits } from '../connections/limits.ts'
 import type { LobbyCredentials } from '../connections/lobby-credentials.ts'
 import type { Ticket } from '../connections/tickets.ts'
+import { accountOf } from '../store/account.ts'
 import type { AccountResolver, Credentials, Identity } from '../store/account-resolver.ts'
+import { hashedAccount, refuseWeakSecret } from '../store/guest-account.ts'
+import { randomId } from '../store/random-id.ts'
 import type { Bans } from './bans.ts'
 import type { HostOptions } from './host-options.ts'
 
@@ -23,6 +27,8 @@ export class ClientAuthenticator {
   readonly #options: Options
   readonly #waitMs: number
   readonly #accountResolver: AccountResolver | undefined
+  /** Keeps a join secret that is shown again from leading to the same guest. */
+  #newGuests = 0
 
   constructor(bans: Bans, { handshakeMs }: Limits, options: Options) {
     const { authenticate, loginCheck, saves } = options
@@ -33,9 +39,29 @@ export class ClientAuthenticator {
       this.#accountResolver = saves?.identities({ ...options, hashOf })
   }
 
-  /** False if a client without a ticket may enter at once, and has no identity. */
+  /** False if a client without a ticket may enter at once, as a guest. */
   get isNeeded(): boolean {
     return this.#options.authenticate !== undefined || this.#accountResolver !== undefined || this.#bans.areUnknown
+  }
+
+  /**
+   * Recognizes a client without an account by its guest secret. That guest is also its identity, unless it has one.
+   * A client with an empty secret gets a new one, made from its random join secret.
+   */
+  withGuest(grant: AdmissionGrant, { guest, joinSecret }: Pick<HelloMessage, 'guest' | 'joinSecret'>): AdmissionGrant {
+    const secret =
+      guest === '' && joinSecret ? hashedAccount(hashOf, 'join', `${++this.#newGuests} ${joinSecret}`) : guest
+    if (!secret || accountOf(grant.identity)) return grant
+    refuseWeakSecret(secret, this.#options.development)
+    const id = hashedAccount(hashOf, 'guest', secret)
+    return { ...grant, identity: grant.identity ?? { id, isGuest: true }, localGuest: { id, secret } }
+  }
+
+  /** The same for a client of the lobby, whose tickets then name its guest. */
+  withLobbyGuest(grant: AdmissionGrant, { guest }: Credentials): AdmissionGrant {
+    if (grant.identity !== undefined || guest === undefined) return grant
+    const secret = guest || randomId(this.#options.entropy)
+    return { ...this.withGuest(grant, { guest: secret }), guest: secret }
   }
 
   /** Rejects with a NetError for the client. The hook gets `request`, so it never sees the guest secret. */
@@ -98,6 +124,11 @@ export class ClientAuthenticator {
     })
     if (refusal !== undefined) throw refusal
   }
+}
+
+/** The guest that a client shows, before any check. */
+export function guestIdOf({ guest }: Credentials): string | undefined {
+  return guest ? hashedAccount(hashOf, 'guest', guest) : undefined
 }
 
 /** A client that leaves out its token must not play on as a guest in the seat of its login. */

@@ -13,6 +13,7 @@ import { hasCapabilities, OUTDATED_CLIENT } from '../connections/version-mismatc
 import { sendEnd, travelReason } from '../room/connection/player-connection.ts'
 import type { Participant } from '../room/seats/connection-handler-api.ts'
 import { DEFAULT_ROOM } from './default-room.ts'
+import { withGuestOfTab } from './guest-of-tab.ts'
 import type { HostedGame } from './hosted-games.ts'
 import { noLobby } from './lobby-gateway.ts'
 import type { PeerInfo } from './peer-info.ts'
@@ -197,13 +198,17 @@ export class Handshake {
       this.session.phase = { name: 'proxied', proxy }
       this.info.admitted?.()
     }
-    this.checkThen((signal) => admission.checkVisitor(hello, address, signal), enter)
+    this.checkThen(
+      (signal) => admission.checkVisitor(hello, address, signal),
+      (grant) => enter(admission.who.withLobbyGuest(grant, hello)),
+    )
   }
 
-  private enter(hello: HelloMessage, grant: AdmissionGrant, mayWait = true): void {
+  private enter(hello: HelloMessage, checked: AdmissionGrant, mayWait = true): void {
     if (this.sentAfterTravel(hello)) return
-    if (grant.elsewhere !== undefined) return this.goElsewhere(hello, grant.elsewhere)
+    if (checked.elsewhere !== undefined) return this.goElsewhere(hello, checked.elsewhere)
     if (this.refusedVersion(hello, false)) return
+    const grant = this.withGuest(hello, checked)
     this.identified(grant)
     try {
       this.admit(hello, grant)
@@ -214,9 +219,22 @@ export class Handshake {
     this.info.admitted?.()
   }
 
+  private withGuest(hello: HelloMessage, checked: AdmissionGrant): AdmissionGrant {
+    if (hello.resume !== undefined || checked.isBot === true) return checked
+    const { admission, log } = this.host
+    const grant = admission.who.withGuest(checked, hello)
+    const isTab = this.info.isUnderDev === true && hello.spectate === undefined
+    return isTab ? withGuestOfTab(grant, admission.roomOf(hello, grant), log) : grant
+  }
+
   private admit(hello: HelloMessage, grant: AdmissionGrant): Participant {
     const participant = this.host.admission.admit(hello, this.link, grant, this.info.budget)
     participant.player.connection.client.address = this.info.address
+    if (this.host.admission.roomOf(hello, grant)?.saves?.isWaking === true)
+      participant.player.connection.client.admitAgain = () => {
+        this.session.phase = { name: 'new' }
+        this.orRefuse(() => this.admit(hello, grant))
+      }
     this.session.phase = { name: 'playing', participant }
     return participant
   }
@@ -252,6 +270,11 @@ export class Handshake {
     this.link.close(reason)
   }
 
+  private refuseKicked({ reason }: NetError): void {
+    this.session.closing = true
+    sendEnd(this.link, 'refused', reason)
+  }
+
   /** A NetError is sent to the client. Any other error is a bug of the server, and is logged. */
   private orRefuse(run: () => void): void {
     if (this.session.closing) return
@@ -260,6 +283,7 @@ export class Handshake {
     } catch (error) {
       // Bots try again and again, so a refused bot is nothing to report.
       if (error instanceof NetError && this.info.isBot === true) this.session.drop(error.code, error.text)
+      else if (error instanceof NetError && error.code === 'KICKED') this.refuseKicked(error)
       else if (error instanceof ServerBusyError) this.turnAway(error)
       else if (error instanceof NetError) this.session.refuse(error.code, error.text)
       else this.session.failed(error, 'hello')

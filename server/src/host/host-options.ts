@@ -266,6 +266,8 @@ export function roomSettings(options: HostOptions) {
     maxRewindMs: checkedMs('maxRewindMs', options.maxRewindMs ?? 500, MAX_REWIND_MS),
     maxInputWaitMs: checkedMs('maxInputWaitMs', options.maxInputWaitMs ?? MAX_INPUT_WAIT_MS, MAX_INPUT_WAIT_MS),
     graceMs: checkedMs('graceMs', options.graceMs ?? 15_000, MAX_GRACE_MS),
+    isGraceChosen: options.graceMs !== undefined,
+    wallMs: options.wallMs,
     restartMs: options.restartMs,
     spectators: spectatorLimits(options.spectators),
     development: options.development ?? false,

@@ -6,12 +6,13 @@
  */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import type { HelloMessage } from '@tickmesh/shared/internal'
+import { assert, type HelloMessage } from '@tickmesh/shared/internal'
 import { hashOf, isSameHash } from '#secret-hash'
 import type { DisconnectedPlayerIpSlot } from '../connections/per-ip-limits.ts'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import type { ResumeToken, SecretHashes } from '../room/players/resume-token.ts'
+import { REPLACED } from '../room/seats/seats.ts'
 import { randomId } from '../store/random-id.ts'
 import { asResumeSecret, keyOf, keyOfHash } from './join-secrets.ts'
 
@@ -21,6 +22,8 @@ export interface Place {
   readonly player: ServerPlayer
   /** The `repeats` of the hello that has last taken the seat with its join secret. */
   repeats?: number
+  /** The key of the join secret with which the player's person has last taken the seat back. */
+  joinKey?: string | undefined
   /** The guest secret that the client has to keep, until it surely has its welcome. */
   guest?: string | undefined
   /** When the hello arrived with which the player last came back. */
@@ -47,6 +50,12 @@ export function refuseDuplicateReconnect(place: Place, resume: string, nowMs: nu
   if (player.connection.isOpen && lastDial && nowMs - lastDial.atMs < SECOND_DIAL_MS && isSameHash(hash, lastDial.hash))
     throw new NetError('NOT_READY', 'this player has just come back over another connection.', 'Use that one.')
   place.lastDial = { hash, atMs: nowMs }
+}
+
+/** A hello that was long on its way must not replace the retry that has overtaken it. */
+function refuseIfOvertaken(place: Place, repeats: number): void {
+  if (place.player.connection.isOpen && repeats <= (place.repeats ?? -1))
+    throw new NetError('NOT_READY', 'another connection has this join secret.', 'Draw a new one for each join.')
 }
 
 const NOBODY = new Uint8Array(32)
@@ -82,6 +91,12 @@ class ResumeSecrets {
   keep(): void {
     if (this.newest === this.known) return
     this.newest = this.known
+    this.changes++
+  }
+
+  revoke(): void {
+    this.known = undefined
+    this.newest = undefined
     this.changes++
   }
 
@@ -157,7 +172,7 @@ export class ResumeTokens {
       secretChanges: () => secrets.changes,
       secrets: () => secrets.hashes,
       away: (isAway) => claim.away(isAway),
-      bar: (reason, untilMs) => {
+      bar: (reason, untilMs = Number.POSITIVE_INFINITY) => {
         this.bars.set(id, { hashes: secrets.hashes, reason, untilMs })
         if (this.bars.size > MAX_BARS) this.bars.delete(this.bars.keys().next().value ?? '')
       },
@@ -179,8 +194,18 @@ export class ResumeTokens {
     if (secrets !== undefined) secrets.place = place
   }
 
-  placeOf(id: string): Place | undefined {
-    return this.players.get(id)?.place
+  /** Lets a new join have a player's seat. The tokens of the client before it then only tell that it was replaced. */
+  passOn(player: ServerPlayer, { joinSecret, repeats = 0 }: HelloMessage): Place {
+    const secrets = this.players.get(player.id)
+    const place = secrets?.place
+    assert(secrets !== undefined && place !== undefined, 'each player with a seat has a place')
+    const key = joinSecret === undefined ? undefined : keyOf(joinSecret)
+    if (key !== undefined && key === place.joinKey) refuseIfOvertaken(place, repeats)
+    place.joinKey = key
+    // Otherwise a laptop that wakes up would take the seat back from the phone on which its player has gone on.
+    player.who.pass?.bar(REPLACED)
+    secrets.revoke()
+    return place
   }
 
   /** If an earlier hello of this join has a seat, returns the hello that resumes it. Otherwise returns `hello`. */
@@ -191,20 +216,17 @@ export class ResumeTokens {
     const secrets = this.players.get(id)
     const place = secrets?.place
     if (place === undefined || !place.room.seats.mayResume(place.player)) return hello
-    // A hello that was long on its way must not replace the retry that has overtaken it.
-    if (place.player.connection.isOpen && repeats <= (place.repeats ?? -1))
-      throw new NetError('NOT_READY', 'another connection has this join secret.', 'Draw a new one for each join.')
+    refuseIfOvertaken(place, repeats)
     const secret = asResumeSecret(joinSecret)
     return secrets?.fits(hashOf(secret)) ? { ...hello, room: place.room.id, resume: `${id}.${secret}` } : hello
   }
 
-  /** Throws if the console has barred this token. A kick is told only once, because the player may then join anew. */
+  /** Throws if this token's player was kicked, plays on in another client, or is kept offline by the console. */
   refuseIfBarred(resume: string, nowMs: number): void {
     const id = playerOf(resume)
     const bar = this.bars.get(id)
     if (bar === undefined || nowMs >= bar.untilMs || !ResumeTokens.fits(resume, id, bar.hashes)) return
-    if (bar.reason.code === 'KICKED') this.bars.delete(id)
-    throw new NetError(bar.reason.code, bar.reason.message)
+    throw NetError.of(bar.reason)
   }
 
   /** Throws NOT_READY while the player's kick or travel may still be undone. */

@@ -174,7 +174,8 @@ export class RoomRunner {
   get load(): number {
     if (this.loop.headroom.shortage('match') !== undefined) return 1
     let used = 0
-    for (const { closePolicy, seats } of this.rooms.values()) if (!closePolicy.isOnlyAwaited(seats)) used++
+    for (const room of this.rooms.values())
+      if (!room.closePolicy.isOnlyAwaited(room.seats) && abandonedMs(room) === 0) used++
     const health = tickHealthOf(this)
     const isStrained = isOverloaded(health) || health.stalls > 0 || this.recovery?.release.failure !== undefined
     const full = Math.max(used / this.maxRooms, this.parts.connectionLoad())
@@ -214,7 +215,7 @@ export class RoomRunner {
     const { game } = hosted
     games.refuseName(game.id, id)
     this.unfinished.refuseIfBacklogged()
-    if (this.rooms.size >= maxRooms && !this.evictUnjoinedRoom()) {
+    if (this.rooms.size >= maxRooms && !this.evictUnjoinedRoom() && !this.evictAbandonedRoom()) {
       const problem = `the server already runs ${maxRooms} rooms, its maximum.`
       throw new NetError('ROOM_FULL', problem, 'Join an existing room, or raise maxRooms of the server.')
     }
@@ -254,6 +255,17 @@ export class RoomRunner {
       return true
     }
     return false
+  }
+
+  /** Makes place for another room: ends the one whose players have all been away for the longest time. */
+  private evictAbandonedRoom(): boolean {
+    let oldest: ServerRoom | undefined
+    for (const room of this.rooms.values()) if (abandonedMs(room) > (oldest ? abandonedMs(oldest) : 0)) oldest = room
+    if (oldest === undefined) return false
+    const message = 'the room closes, because all its players are away, and the server has reached maxRooms.'
+    this.parts.log({ level: 'warn', event: 'room-evicted', message, room: oldest.id })
+    this.end(oldest, { code: 'ROOM_CLOSED', message: 'All players of this room were away, and the server is full.' })
+    return true
   }
 
   private makeRoom(
@@ -490,6 +502,10 @@ export class RoomRunner {
     this.unfinished.add(room.close(reason, this.state === 'stopped'))
     this.formerFeeds.add(room.feed)
   }
+}
+
+function abandonedMs(room: ServerRoom): number {
+  return room.closePolicy.abandonedMs(room.seats, room.match.game.tickRate)
 }
 
 function connectedPlayers({ seats }: ServerRoom): number {

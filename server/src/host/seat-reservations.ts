@@ -8,6 +8,7 @@ import type { TicketToSign } from '../connections/tickets.ts'
 import type { ServerRoom } from '../features/server-room.ts'
 import { isLocked } from '../room/api/room-listing.ts'
 import { noSeat } from '../room/seats/seat-allocator.ts'
+import { accountOf } from '../store/account.ts'
 import { randomId } from '../store/random-id.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { takeSeatOfBot } from './bot-seats.ts'
@@ -98,20 +99,25 @@ export class SeatReservations {
     const room = this.parts.open(id)
     const { ranked } = room
     for (const identity of identities) ranked?.refuseStranger(identity)
+    for (const identity of askers) room.kicks.refuse(accountOf(identity))
+    const hasSeat = (identity: unknown) => room.seats.free.heldBy(accountOf(identity)) !== undefined
     // Every room has a first seat.
     const isFirst = identities.length === 1 && room.seats.free.taken === 0
     if (room.lifecycle.awaitsSeats && !isFirst) await this.awaitSeats(room)
     // A cluster without keys asks for no tickets, and must hear of the lock all the same.
-    if (isLocked(room.match) && room.seats.free.freeForPeople(askers) === 0) throw noSeat(id, room.match)
+    const areSeated = askers.length > 0 && askers.every(hasSeat)
+    if (isLocked(room.match) && !areSeated && room.seats.free.freeForPeople(askers) === 0) throw noSeat(id, room.match)
     const known = room.lifecycle.awaitsSeats ? {} : { seats: room.match.seats }
     if (sign === undefined || identities.length === 0) return { tickets: [], ...known }
     const ticketIds = identities.map(() => randomId(this.options.entropy))
     try {
       // A roster keeps its seats by itself. With reservations, a player who asks twice would take another's seat.
-      const seats = ranked === undefined ? this.take(room, ticketIds, ms, identities).map((seat) => ({ seat })) : []
-      const tickets = ticketIds.map((ticketId, at) =>
-        sign({ room: id, identity: identities[at], ms, ...seats[at], id: ticketId, needsCheck: !isAdmitted }),
-      )
+      const unseated = ranked === undefined ? ticketIds.filter((_id, at) => !hasSeat(identities[at])) : []
+      const seats = this.take(room, unseated, ms, identities).map((seat) => ({ seat }))
+      const tickets = ticketIds.map((ticketId, at) => {
+        const seat = seats[unseated.indexOf(ticketId)]
+        return sign({ room: id, identity: identities[at], ms, ...seat, id: ticketId, needsCheck: !isAdmitted })
+      })
       return { tickets, ...known }
     } catch (error) {
       room.time.handle.wake()

@@ -30,6 +30,7 @@ import { RoomNotifier } from './output/room-notifier.ts'
 import { RoomOutput } from './output/room-output.ts'
 import { batchTicksOf, TickBatching } from './output/tick-batching.ts'
 import { AttributeBroadcast } from './players/attribute-broadcast.ts'
+import { GracePeriods } from './players/grace-periods.ts'
 import type { ServerPlayer } from './players/player.ts'
 import { PlayerTeams } from './players/player-team.ts'
 import { idleTimeState } from './players/replicated-afk-time.ts'
@@ -43,6 +44,7 @@ import { LateTickRunner } from './rules/late-tick-runner.ts'
 import { RulesDiagnostics } from './rules/rules-diagnostics.ts'
 import { StepTransaction, type TickSteps } from './rules/step-transaction.ts'
 import { TickTimers, type TimersOptions } from './rules/tick-timers.ts'
+import { Kicks } from './seats/kicks.ts'
 import { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
 import { type PlayersOptions, ReplicatedPlayerSessions } from './seats/replicated-player-sessions.ts'
 import { ReplicatedReservations } from './seats/replicated-reservations.ts'
@@ -100,6 +102,11 @@ export function assembleCore(
   states.add(new RandomGeneratorState(match))
   const privateState = states.add(rules.state && new PrivateState(rules.state, match.transaction))
   states.add(closingState(closePolicy))
+  const graces = new GracePeriods(game, options)
+  states.add(graces.ofRoom)
+  states.add(graces.ofPlayers)
+  const kicks = new Kicks(commit, options)
+  states.add(kicks.rows)
   match.sim.context.referred = new EntityIdReuseGuard(match, players, states)
   return {
     states,
@@ -119,6 +126,8 @@ export function assembleCore(
     effects,
     answers,
     privateState,
+    graces,
+    kicks,
   }
 }
 
@@ -157,7 +166,7 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
   // All clients learn when batching ends. In a game with secrets, that must not tell how many messages the others send.
   const ignoresMessages = rules.groupsTicks === true || rules.interest !== undefined || declaresSecrets(game)
   const batching = new TickBatching(batchTicks, time, players, ignoresMessages ? undefined : inbox)
-  const notifier = new RoomNotifier({ match, time, players, changes, features, batching }, options)
+  const notifier = new RoomNotifier({ match, time, players, changes, features, batching, graces: core.graces }, options)
   core.states.add(notifier.announcement.kept)
   const held = standby && new HeldOutput(commit, players, game.tickRate)
   const output = new RoomOutput(
@@ -185,14 +194,16 @@ export function assemblePlayers(core: CoreParts, traffic: TrafficParts, options:
   const { states, features, players, match, time, hooks } = core
   const { inputQueue, inbox, notifier, held, output } = traffic
   const teams = states.add(new PlayerTeams(match, players, () => features.services.ranked, options))
-  const seats = new Seats(players, { match, time, hooks, inputQueue, inbox, notifier, held, teams, features }, options)
+  const { graces, kicks } = core
+  const parts = { match, time, hooks, inputQueue, inbox, notifier, held, teams, features, graces, kicks }
+  const seats = new Seats(players, parts, options)
   const transfers = states.add(new OutgoingPlayerTransfers(match.game.id, players, output, core.commit, options))
   states.add(transfers.due)
   if (hooks.rules.onLeave !== undefined) states.add(new UnfinishedJoins({ match, seats, log: options.log }))
   states.add(new ReplicatedPlayerSessions({ match, time, hooks, seats }, options))
   states.add(idleTimeState(match, players))
   states.add(new ReplicatedReservations(seats.free.reservations, time))
-  return { seats, transfers }
+  return { seats, transfers, teams }
 }
 
 /** The steps and commands of the room's own tick. */
@@ -236,6 +247,8 @@ export function rulesRoomOf(
     output,
     changes,
     privateState: core.privateState,
+    kicks: core.kicks,
+    grace: { graces: core.graces, notifier: traffic.notifier, time, seats },
     features,
     closePolicy,
     stats,

@@ -12,12 +12,14 @@ import {
   type View,
 } from '@tickmesh/shared/internal'
 import type { EntityViewers } from '../interest/entity-viewers.ts'
+import { accountOf } from '../store/account.ts'
 import type { LeaderboardCache } from '../store/leaderboard-cache.ts'
 import { noLeaderboards } from '../store/leaderboards-unavailable.ts'
 import type { TickHandle } from '../tick/tick-loop.ts'
 import { handlesAnswer } from './api/check-rules.ts'
 import { checkedData, checkedKey } from './api/check-timer-and-effect-data.ts'
 import { optionsForRules } from './api/creation-options.ts'
+import { checkedGrace, type Grace } from './api/grace.ts'
 import { checkedListing, isLocked, type RoomListing, withSeats } from './api/room-listing.ts'
 import type { Destination, Player, Ranked, RoomStats, Timer } from './api/rules-api.ts'
 import { packToClient } from './connection/player-connection.ts'
@@ -41,6 +43,8 @@ import { HeldEffects } from './rules/held-effects.ts'
 import type { HookRunner } from './rules/hook-runner.ts'
 import type { TickTimers } from './rules/tick-timers.ts'
 import { waitAfterCommit } from './rules/wait-after-commit.ts'
+import { changeGrace, type GraceParts } from './seats/change-grace.ts'
+import type { Kicks } from './seats/kicks.ts'
 import type { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
 import { refuseToll } from './seats/refuse-toll.ts'
 import type { Seats } from './seats/seats.ts'
@@ -64,6 +68,8 @@ export interface RulesParts {
   readonly match: Match
   readonly hooks: HookRunner
   readonly seats: Seats
+  readonly kicks: Kicks
+  readonly grace: GraceParts
   readonly transfers: OutgoingPlayerTransfers
   readonly events: CommandDispatcher
   readonly timers: TickTimers
@@ -342,12 +348,41 @@ export class RoomFacade {
     this.#tell(player, 'room.warn', ({ connection }) => connection.sendMessage(bytes))
   }
 
-  kick(player: Player, message: string): void {
+  kick(player: Player, message = '', options: { readonly mayReturn?: boolean } = {}): void {
+    if (this.#options.development) checkOptions('room.kick', options)
+    if (typeof message !== 'string')
+      throw new NetError(
+        'BAD_ARGUMENT',
+        'the message of room.kick is no string.',
+        'Use room.kick(player, message, options).',
+      )
     const kicked = this.#tell(player, 'room.kick', (leaving) => this.#ignoreMessages(leaving))
     if (kicked === undefined) return
-    const { match, output } = this.#parts
-    const reason = { code: 'KICKED', message } as const
-    dismissAtCommit(match.transaction, kicked, reason, () => output.dismissOnceLogged(kicked, reason))
+    const { match, output, kicks } = this.#parts
+    const reason = { code: 'KICKED', message, ...(options.mayReturn === true && { mayReturn: true }) } as const
+    dismissAtCommit(match.transaction, kicked, reason, () => {
+      kicks.add(kicked, reason)
+      output.dismissOnceLogged(kicked, reason)
+    })
+  }
+
+  allowReturn(...who: [identity?: unknown]): void {
+    const account = accountOf(who[0])
+    // An identity that is undefined by mistake must not let everyone back in.
+    if (who.length > 0 && account === undefined)
+      throw new NetError(
+        'BAD_ARGUMENT',
+        'room.allowReturn got no account.',
+        'Pass a `player.identity` or its `id`. To let all kicked players return, pass nothing.',
+      )
+    const { match, kicks } = this.#awake
+    match.transaction.onCommit(() => kicks.allowReturn(account))
+  }
+
+  setGrace(grace: Grace | undefined): void {
+    const ms = checkedGrace('room.setGrace', grace)
+    const parts = this.#awake
+    parts.match.transaction.onCommit(() => changeGrace(parts.grace, undefined, ms))
   }
 
   travel(player: Player, destination: Destination): boolean {
@@ -372,8 +407,9 @@ export class RoomFacade {
   }
 
   close(message = 'The game closed the room.'): void {
-    const { closePolicy, match, handle } = this.#awake
+    const { closePolicy, match, handle, features } = this.#awake
     match.transaction.onCommit(() => {
+      features.services.savedSeats?.endMatch()
       closePolicy.reason = { code: 'ROOM_CLOSED', message }
       handle.markActive()
     })

@@ -82,7 +82,7 @@ export class CoreRoom implements TickedRoom {
     }
   protected readonly core: CoreParts
   protected readonly traffic: TrafficParts
-  private readonly seating: SeatingParts
+  protected readonly seating: SeatingParts
   private readonly idle: IdleController
   private readonly options: RoomOptions
   private readonly presentSteps: TickSteps
@@ -300,8 +300,11 @@ export class CoreRoom implements TickedRoom {
 
   private reportDrain(): void {
     const { notifier } = this
-    if (notifier.stopsInMs !== undefined)
+    if (notifier.stopsInMs !== undefined) {
+      const { savedSeats } = this.core.features.services
+      if (savedSeats !== undefined) savedSeats.isDraining = true
       this.parts.lifecycleHooks.onDrain(notifier.stopsInMs, notifier.newVersion !== undefined)
+    }
     notifier.stopsInMs = undefined
     this.closePolicy.isOutdated = notifier.newVersion !== undefined
   }

@@ -2,11 +2,12 @@
 
 import { NetError } from '@tickmesh/shared'
 import { accountOf } from './account.ts'
+import { hashedAccount, refuseWeakSecret } from './guest-account.ts'
 import { randomId } from './random-id.ts'
 import { type RetryOptions, requestWithRetry } from './retry-request.ts'
 import type { Store } from './store-api.ts'
 
-/** `player.identity` on a server with a database, unless `authenticate` or a ticket of your own gives another identity. */
+/** `player.identity`, unless `authenticate` or a ticket of your own gives another identity. */
 export interface Identity {
   /** The account. It stays the same when a guest logs in for the first time. */
   readonly id: string
@@ -51,9 +52,6 @@ interface Identified {
   readonly guest: string | undefined
 }
 
-const ACCOUNT_BYTES = 16
-const MIN_SECRET_LENGTH = 16
-
 export class AccountResolver {
   readonly #database: Store
   readonly #parts: IdentityParts
@@ -65,8 +63,7 @@ export class AccountResolver {
 
   async identify({ auth, guest }: Credentials, patience: RetryOptions): Promise<Identified> {
     const { loginCheck, development } = this.#parts
-    if (guest && guest.length < MIN_SECRET_LENGTH && development !== true)
-      throw refusal('the guest secret is easy to guess.', `Use at least ${MIN_SECRET_LENGTH} random characters.`)
+    refuseWeakSecret(guest, development)
     const login = loginCheck !== undefined && auth ? await loginCheck.verify(auth) : undefined
     if (login?.isAnonymous) return this.#enterAnonymously(login, guest, patience)
     if (login !== undefined) return this.#logIn(login, guest, patience)
@@ -131,10 +128,8 @@ export class AccountResolver {
     return requestWithRetry(this.#database, 'isAdopted', { account }, patience)
   }
 
-  /** Because of `kind`, no guest secret gives the account that was made for a login. */
   #accountOf(kind: 'guest' | 'login', text: string): string {
-    const hash = this.#parts.hashOf(`${kind} ${text}`).subarray(-ACCOUNT_BYTES)
-    return Array.from(hash, (byte) => byte.toString(16).padStart(2, '0')).join('')
+    return hashedAccount(this.#parts.hashOf, kind, text)
   }
 }
 

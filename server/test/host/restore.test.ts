@@ -199,7 +199,7 @@ describe('a room whose shard died', () => {
     if (player !== undefined) room.kick(player, 'out')
     expect(shards.resume(client).closed?.code).toBe('NOT_READY')
     shards.run(350)
-    expect(shards.resume(client).closed?.code).toBe('RESUME_REFUSED')
+    expect(shards.resume(client).closed?.code).toBe('KICKED')
     expect(shards.calls).toEqual(['create', 'join 1', 'restore', 'leave 1'])
   })
 

@@ -172,7 +172,7 @@ describe('a player who loses the connection', () => {
       end(one, room())
       server.run(40)
       expect(calls).toEqual(['join 1', `leave 1 ${code}`])
-      expect(resume(server, secretOf(one)).of('refused')[0]?.code).toBe('RESUME_REFUSED')
+      expect(resume(server, secretOf(one)).of('refused')[0]?.code).toBe(code === 'KICKED' ? code : 'RESUME_REFUSED')
     }
   })
 
@@ -244,7 +244,7 @@ describe('a player who loses the connection', () => {
     drop(server, one)
     const player = room().players.get(1)
     if (player !== undefined) room().kick(player, 'Too late.')
-    expect(resume(server, secretOf(one)).of('refused')[0]?.code).toBe('RESUME_REFUSED')
+    expect(resume(server, secretOf(one)).of('refused')[0]).toMatchObject({ code: 'KICKED', message: 'Too late.' })
     server.run(20)
     expect(calls.at(-1)).toBe('leave 1 KICKED')
   })

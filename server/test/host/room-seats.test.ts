@@ -222,7 +222,7 @@ describe('a room that is listed as closed', () => {
     const server = new TestServer(duels, CLOSES_AT_TWO, { tickets, authenticate })
     const [ann] = await come(server, { auth: 'ann' }, { auth: 'bob' })
     expect(await outcomes(server, { ticket: await server.host.reserve({ room: 'main', identity: 'bob' }) })).toEqual([
-      3,
+      2,
     ])
     ann?.control({ t: 'leave' })
     expect(await outcomes(server, { auth: 'cy' })).toEqual(['ROOM_FULL'])
@@ -231,7 +231,7 @@ describe('a room that is listed as closed', () => {
     const room = server.host.rooms.get('main')
     for (const player of room?.players.values() ?? []) if (player.seat === 1) room?.kick(player, 'cheating')
     server.run(50)
-    expect(await outcomes(server, { auth: 'ann' })).toEqual(['ROOM_FULL'])
+    expect(await outcomes(server, { auth: 'ann' })).toEqual(['KICKED'])
   })
 
   it.each([
@@ -251,7 +251,7 @@ describe('a room that is listed as closed', () => {
     old.run(50)
     const replica = next.host.games.upgrader.upgrade(room.backup.keyframe('for-restart'))
     next.host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, replica)
-    const others = [{ auth: 'bob' }, {}, { guest: 'another secret' }]
+    const others = [{ auth: 'bob' }, {}, { guest: 'the secret of another browser' }]
     expect(await outcomes(next, ...others, hello)).toEqual(['ROOM_FULL', 'ROOM_FULL', 'ROOM_FULL', 1])
     expect(await outcomes(next, {})).toEqual(['ROOM_FULL'])
   })

@@ -17,11 +17,13 @@ import { RoomTickClock } from '../../src/room/match/room-tick-clock.ts'
 import { MessageInbox } from '../../src/room/messages/message-inbox.ts'
 import { RoomNotifier } from '../../src/room/output/room-notifier.ts'
 import { AttributeBroadcast } from '../../src/room/players/attribute-broadcast.ts'
+import { GracePeriods } from '../../src/room/players/grace-periods.ts'
 import type { ServerPlayer } from '../../src/room/players/player.ts'
 import { PlayerTeams } from '../../src/room/players/player-team.ts'
 import { HookRunner } from '../../src/room/rules/hook-runner.ts'
 import { RulesDiagnostics } from '../../src/room/rules/rules-diagnostics.ts'
 import { TickTimers } from '../../src/room/rules/tick-timers.ts'
+import { Kicks } from '../../src/room/seats/kicks.ts'
 import { Seats } from '../../src/room/seats/seats.ts'
 import type { StateNote, StateOwner } from '../../src/room/state/replicated-state-api.ts'
 import { ReplicatedStateRegistry } from '../../src/room/state/replicated-state-registry.ts'
@@ -100,18 +102,20 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   const players: ServerPlayer[] = []
   const changes = new AttributeBroadcast(match, players, () => {})
   const inbox = new MessageInbox(match, hooks, time, changes, options)
-  const notifier = new RoomNotifier({ match, time, players, changes, features }, options)
+  const graces = new GracePeriods(walkers, options)
+  const commit = new Commit(options.standby)
+  const kicks = new Kicks(commit, options)
+  const notifier = new RoomNotifier({ match, time, players, changes, features, graces }, options)
   const inputQueue = new InputPacketQueue(4, options.clock)
   const teams = new PlayerTeams(match, players, () => undefined, options)
   const seats = new Seats(
     players,
-    { match, time, hooks, inputQueue, inbox, notifier, teams, features, held: undefined },
+    { match, time, hooks, inputQueue, inbox, notifier, teams, features, graces, kicks, held: undefined },
     options,
   )
   const states = new ReplicatedStateRegistry(ALL_STATES)
   const effects = states.add(new SideEffectQueue({}, options))
   const timers = states.add(new TickTimers(match, hooks, handle, options))
-  const commit = new Commit(options.standby)
   const closePolicy = new RoomClosePolicy(options, commit)
   const copied = { match, time, seats, states, features, guard, timers, effects, hooks, commit, closePolicy, options }
   return { ...copied, inbox, notifier, scheduler, timer, calls, copied }

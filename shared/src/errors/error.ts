@@ -68,6 +68,9 @@ export class NetError extends Error {
   /** The home region of a persistent room. Set with JOIN_REFUSED, if the client tried to join in another region. */
   declare region?: string | undefined
 
+  /** Set after a kick that lets the player join this room again. */
+  declare readonly mayReturn?: boolean
+
   constructor(code: NetErrorCode, problem: string, remedy = '') {
     const text = remedy === '' ? problem : `${problem} ${remedy}`
     super(`${code}: ${text}`)
@@ -77,8 +80,13 @@ export class NetError extends Error {
   }
 
   /** The code and text that are sent to the peer when a connection is refused or closed. */
-  get reason(): { readonly code: NetErrorCode; readonly message: string } {
-    return { code: this.code, message: this.text }
+  get reason(): { readonly code: NetErrorCode; readonly message: string; readonly mayReturn?: boolean } {
+    return { code: this.code, message: this.text, ...(this.mayReturn && { mayReturn: true }) }
+  }
+
+  /** @internal The error whose `reason` this is. */
+  static of({ code, message, mayReturn }: NetError['reason']): NetError {
+    return Object.assign(new NetError(code, message), mayReturn && { mayReturn })
   }
 }
 

@@ -14,6 +14,8 @@ export type Lane = 'reliable' | 'datagram'
 export interface CloseReason {
   readonly code: NetErrorCode
   readonly message: string
+  /** Set after a kick that lets the player join this room again. */
+  readonly mayReturn?: boolean
 }
 
 /**

@@ -53,7 +53,8 @@ export function pageServer<S extends Shape>(
     await loading
     for (const { game } of all) await game.physics?.loading()
     await whenShown()
-    return { ...common, ...(loading !== undefined && { auth: `player-${++accounts}` }) }
+    const account = `player-${++accounts}`
+    return { ...common, guest: `local-guest-${account}`, ...(loading !== undefined && { auth: account }) }
   }
   const stopWatching = onShown(() => host?.runner.lease.thaw())
   let links = 0

@@ -123,11 +123,12 @@ class ConnectionAttempt<Opened extends Closable> {
     }
   }
 
-  #ended(opened: Opened, { code, message }: CloseReason): void {
+  #ended(opened: Opened, reason: CloseReason): void {
+    const { code } = reason
     const { reopen } = this.#actions
     if (code === 'TRAVEL') this.#shortOnes = 0
     if (reopen === undefined || (code !== 'TRAVEL' && retryOf(code) === 'never') || this.#shortOnes >= MAX_SHORT_ONES)
-      return this.#closed(code === 'LEFT' ? undefined : new NetError(code, message, ''))
+      return this.#closed(code === 'LEFT' ? undefined : NetError.of(reason))
     this.#report({ state: 'returning', opened, error: undefined })
     void this.#follow(() => reopen(opened, this.#ending.signal))
   }

@@ -116,6 +116,7 @@ export class Lab<S extends Shape> {
   readonly saves: Saves | undefined
   /** How many players got an account from the lab. Undefined if it gives none. */
   private accounts: number | undefined
+  private guests = 0
   private readonly game: Game<S>
   private readonly games: readonly Game[]
   private readonly seed: number
@@ -227,6 +228,8 @@ export class Lab<S extends Shape> {
     const strictInputs = rest.development === true
     const common = { development, strictInputs, ...(redials === undefined ? {} : { redial }), ...rest }
     if (this.accounts !== undefined) common.auth ??= rest.guest ?? `player-${++this.accounts}`
+    // The server would draw another guest in each run.
+    common.guest ??= `guest-of-the-test-${++this.guests}`
     const joining =
       spectateMs === undefined
         ? joinOver(game, link, host, common)

@@ -26,7 +26,6 @@ export interface RankedParts {
   readonly effects: SideEffectQueue
   readonly commit: Pick<Commit, 'afterLogged'>
   readonly closePolicy: { reason: CloseReason | undefined }
-  dismiss(player: ServerPlayer, reason: CloseReason): void
 }
 
 /** The data of the effect that writes a result. */
@@ -38,9 +37,6 @@ export interface Outcome {
   readonly players: readonly Readonly<{ account: string; name: string; team: number; hasLeft: boolean }>[]
 }
 
-/** For this long, a player who changes to another tab does not count as a leaver. */
-const CHANGE_TAB_MS = 10_000
-const REPLACED: CloseReason = { code: 'REPLACED', message: 'You play this match in another tab now. Continue there.' }
 const CALLED_OFF: CloseReason = {
   code: 'ROOM_CLOSED',
   message: 'The ranked match is called off, because a player did not come. No rating has changed.',
@@ -52,7 +48,6 @@ export class RankedMatch implements RoomFeature {
   readonly #parts: RankedParts
   /** The players of the roster, with the teams that the queue has made, from 1 on. */
   readonly #members: readonly (Member & { readonly team: number })[]
-  readonly #changingTab = new Map<string, { cancel(): void }>()
   /** True while `onRankedStart` runs. */
   #isStarting = false
   /** The last tick in which players were removed. -1 before the first tick on this shard. */
@@ -127,27 +122,7 @@ export class RankedMatch implements RoomFeature {
       throw new NetError('JOIN_REFUSED', 'this is a ranked match of other players.', 'Queue for a match of your own.')
   }
 
-  /** Call this before a newcomer gets a seat. Throws JOIN_REFUSED, or NOT_READY while its other tab leaves. */
-  admit(identity: unknown): void {
-    this.refuseStranger(identity)
-    const { match, players, timers, dismiss } = this.#parts
-    const account = accountOf(identity) ?? ''
-    const earlier = players.find((player) => accountIn(player) === account)
-    if (earlier === undefined) return
-    dismiss(earlier, REPLACED)
-    const giveUp = (): void => {
-      this.#changingTab.delete(account)
-      this.#countTeams()
-    }
-    // A kicked player has left the match, even while it still has its seat.
-    if (!this.#changingTab.has(account) && earlier.connection.endReason?.code !== 'KICKED')
-      this.#changingTab.set(account, timers.setAlarm(match.tick, CHANGE_TAB_MS, giveUp))
-    throw new NetError('NOT_READY', 'your other tab still has the seat, and leaves it now.', 'Try again in a second.')
-  }
-
-  joined(player: ServerPlayer): void {
-    this.#changingTab.get(accountIn(player))?.cancel()
-    this.#changingTab.delete(accountIn(player))
+  joined(): void {
     this.#countTeams()
   }
 
@@ -214,7 +189,7 @@ export class RankedMatch implements RoomFeature {
   }
 
   #accountsOf(players: readonly ServerPlayer[]): string[] {
-    return [...players.map(accountIn), ...this.#changingTab.keys()]
+    return players.map(accountIn)
   }
 
   #finish(places: readonly number[]): void {

@@ -33,6 +33,7 @@ import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
 import { LAST_TICK } from '../../room/lifecycle/room-close-policy.ts'
 import { isPresent, releaseEntities, setPresent } from '../../room/match/seat-presence.ts'
 import { TIMERS } from '../../room/rules/tick-timers.ts'
+import { SAVED_SEATS } from '../../room/seats/saved-seats-state.ts'
 import type { Content } from '../../store/store-api.ts'
 import { IN_PIECES, PIECE_LETTERS } from '../../store/world-pieces.ts'
 import { applyPatch } from './byte-patch.ts'
@@ -110,7 +111,7 @@ export function* lineOf(bytes: Uint8Array): IncrementalWork<string> {
   return digitsOf(sum) + text
 }
 
-/** Returns the world in this version of the game, with empty seats. A world in pieces needs their text as its `data`. Throws JOIN_REFUSED with the cause. */
+/** Returns the world in this version of the game, with only its saved seats. A world in pieces needs their text as its `data`. Throws JOIN_REFUSED with the cause. */
 export function readWorld(next: NextVersion, content: Content): RoomReplica {
   return runToCompletion(readWorldInSteps(next, content))
 }
@@ -163,9 +164,17 @@ function* converted(next: NextVersion, keyframe: MovingRoom): IncrementalWork<Ro
   const old = new RoomReplica(game, keyframe, { nowMs: () => 0 }, { readsLater: true })
   yield 0
   yield* old.reading
-  const { sim } = old.match
+  const { sim, book } = old.match
+  const savedSeats = old.stateTables.of(SAVED_SEATS)
   // This comes first, so that the entities of players who have gone cannot make the conversion fail.
   for (let seat = 1; seat <= from.maxPlayers; seat++) {
+    const saved = savedSeats.get(seat)
+    if (saved !== undefined && seat <= next.game.maxPlayers && next.rules.character === undefined) {
+      // The conversion finds the player's attributes here.
+      book.players.set(seat, { seat, id: saved.who.id, attributes: saved.attributes })
+      continue
+    }
+    savedSeats.delete(seat)
     if (!isPresent(sim, seat)) continue
     releaseEntities(sim, seat, next.rules.keepEntities === true)
     setPresent(sim, seat, false)

@@ -36,12 +36,17 @@ export const OPERATOR_ACTIONS: Actions = {
       const message = textOf(args, 'reason') || 'An operator removed you from this room.'
       refuseUnlessSteady(room)
       const { who, forRules, connection } = playerOf(room, args)
-      const reason = { code: 'KICKED', message } as const
-      // A page whose link is lost does not hear of the kick. Without the reason, it would join again by itself.
-      who.pass?.bar(reason, Number.POSITIVE_INFINITY)
       room.forRules.kick(forRules, message)
-      if (room.lifecycle.pause !== undefined) connection.end(reason)
+      if (room.lifecycle.pause !== undefined) connection.end({ code: 'KICKED', message })
       return { account: accountOf(who.identity) }
+    },
+  },
+  'room.allow-return': {
+    needs: 'change',
+    at: 'room',
+    run(_args, { room }) {
+      refuseUnlessSteady(room)
+      room.forRules.allowReturn()
     },
   },
   'room.close': {

@@ -26,6 +26,7 @@ import type {
 import type { InterestOf } from '../../interest/interest-api.ts'
 import type { SuspicionKind } from './cheat-suspicion-kinds.ts'
 import type { AnswerRules } from './effect-answer-api.ts'
+import type { Grace } from './grace.ts'
 import type { RoomListing } from './room-listing.ts'
 import type { EffectRules } from './side-effect-api.ts'
 
@@ -224,8 +225,8 @@ export interface Player<S extends Shape = Shape> {
   /** Plain data that the client passed to `join`. The server has not checked it, so validate it before you use it. */
   readonly options: unknown
   /**
-   * What `authenticate` returned, or what the player's ticket says. Undefined if the server does not authenticate
-   * players.
+   * Who the player is, in all rooms and visits: its guest or login (an `Identity`), what `authenticate` returned, or what
+   * its ticket says. Undefined only for a bot.
    */
   readonly identity: unknown
   /**
@@ -268,11 +269,13 @@ export interface Player<S extends Shape = Shape> {
    *
    *     onTick(room) {
    *       for (const player of room.players.values())
-   *         if (player.idleMs >= 60_000) room.kick(player, 'You did nothing for a minute.')
+   *         if (player.idleMs >= 60_000) room.kick(player, 'You did nothing for a minute.', { mayReturn: true })
    *     }
    */
   readonly idleMs: number
   readonly stats: PlayerStats
+  /** Like `room.setGrace`, for this player only. `undefined` restores the room's grace period. */
+  setGrace(grace: Grace | undefined): void
 }
 
 /** A match that a ranked queue has made. */
@@ -486,8 +489,19 @@ export interface Room<S extends Shape = Shape> {
    * Removes a player from the room at the end of this tick, or of the next one if you call it between ticks. The client
    * still receives everything up to that tick, and the message. `onLeave` runs one tick later; until then, the player
    * is still in `players`.
+   *
+   * The room refuses this person from then on, also as a spectator, unless you pass `{ mayReturn: true }`.
    */
-  kick(player: Player<S>, message: string): void
+  kick(player: Player<S>, message?: string, options?: { readonly mayReturn?: boolean }): void
+  /** Lets a kicked player join this room again. Pass its `identity`, or its account id. Without one, all may return. */
+  allowReturn(identity?: unknown): void
+  /**
+   * Sets how long a disconnected player keeps its seat: in ms since the disconnect, or until the `'match'` ends. It also
+   * applies to players who are away now. `undefined` restores the server's default.
+   *
+   *     room.setGrace('match') // when the cards are dealt
+   */
+  setGrace(grace: Grace | undefined): void
   /**
    * Sends a player to another room, which is created if needed. The player leaves as after `kick`, with the code
    * TRAVEL, and its client joins that room. If the room has a free seat, it is reserved for the player. Returns false,
@@ -559,7 +573,7 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    */
   onLeave?(room: Room<S>, player: Player<S>, reason: CloseReason): unknown
   /**
-   * The player's connection was lost. Its seat and entities are kept for `graceMs`. If it does not return in that time,
+   * The player's connection was lost. Its seat and entities are kept for the grace period. If it does not return in that time,
    * `onLeave` follows. If a player connects again while its old connection is still open, this runs with the code
    * `REPLACED`, right before `onReconnect`.
    */

@@ -4,12 +4,15 @@ import { CLOSING } from '../lifecycle/closing-state.ts'
 import { PRIVATE_STATE } from '../match/private-state.ts'
 import { LISTING, RANDOM } from '../match/replicated-match-state.ts'
 import { ANNOUNCEMENT } from '../output/admin-announcement.ts'
+import { PLAYER_GRACES, ROOM_GRACE } from '../players/grace-periods.ts'
 import { TEAMS } from '../players/player-team.ts'
 import { IDLE_TIMES } from '../players/replicated-afk-time.ts'
 import { SESSIONS } from '../players/session-state.ts'
 import { TIMERS } from '../rules/tick-timers.ts'
+import { KICKS } from '../seats/kicks.ts'
 import { DEPARTURES, DUE_TRAVELS } from '../seats/outgoing-player-transfers.ts'
 import { RESERVATIONS } from '../seats/replicated-reservations.ts'
+import { SAVED_SEATS } from '../seats/saved-seats-state.ts'
 import { UNFINISHED_JOINS } from '../seats/unfinished-joins-state.ts'
 import { MISSED_EVENTS } from '../snapshots/missed-events.ts'
 import { CHARACTER_COPIES } from '../state/character-copies-state.ts'
@@ -30,6 +33,10 @@ export const ROOM_STATES = {
   JOIN_STAKES,
   ASIDE,
   UNFINISHED_JOINS,
+  KICKS,
+  ROOM_GRACE,
+  PLAYER_GRACES,
+  SAVED_SEATS,
   SESSIONS,
   TEAMS,
   IDLE_TIMES,

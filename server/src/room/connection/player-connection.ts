@@ -29,6 +29,10 @@ export interface ConnectionOptions {
 interface ClientState {
   /** A direct bot reads the room's history instead of snapshots, and sends no input messages. */
   isDirectBot: boolean
+  /** The guest secret that the client should keep, if it has joined without a database's account. */
+  guest?: string | undefined
+  /** Set while the client waits for a persistent room to wake: repeats its admission on the same connection. */
+  admitAgain?: () => void
   /** The client sends late inputs again. False for a direct bot, and in a resumed room until the client is back. */
   resendsInputs?: boolean
   /** The client's page is not the one that this server serves, but most often an earlier version. */
@@ -92,10 +96,13 @@ export function travelReason(to: Travel): CloseReason {
 
 /** Tells a client why its connection ends, and closes it. A travel has the code KICKED. */
 export function sendEnd(link: Link, t: 'bye' | 'refused', reason: CloseReason & { readonly region?: string }): void {
-  const { region } = reason
+  const { region, mayReturn } = reason
   const to = DESTINATIONS.get(reason)
   const told = { code: to === undefined ? reason.code : 'KICKED', message: reason.message } as const
-  link.send('reliable', packToClient({ t, ...told, ...(to && { to }), ...(region && { region }) }))
+  link.send(
+    'reliable',
+    packToClient({ t, ...told, ...(to && { to }), ...(region && { region }), ...(mayReturn && { mayReturn }) }),
+  )
   link.close(told)
 }
 

@@ -85,8 +85,19 @@ export interface RoomFeature extends Partial<RoomEvents> {
 export interface Services {
   readonly saves?: SavesService | undefined
   readonly ranked?: (RatedTeams & { readonly forRules: Ranked; rate(places: readonly number[]): boolean }) | undefined
+  readonly savedSeats?: SavedSeatsService | undefined
   readonly watches?: PlayerWatches | undefined
   readonly spectators?: { readonly count: number; readonly ignoredMessages: number } | undefined
+}
+
+/** The seats that a persistent room saves with its world. */
+interface SavedSeatsService {
+  isDraining: boolean
+  /** Whether the player keeps its seat if the room goes to sleep now. */
+  keeps(player: ServerPlayer): boolean
+  keepsAll(players: readonly ServerPlayer[]): boolean
+  endMatch(): void
+  sleep(): void
 }
 
 /** A room's save session, which outlives the room. */

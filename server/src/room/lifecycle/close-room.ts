@@ -93,6 +93,7 @@ function runLastHooks(parts: ClosingParts, reason: CloseReason): void {
     parts.answers?.run()
   }
   inbox.clear()
+  features.services.savedSeats?.sleep()
   seats.end(reason, callsRules)
   if (!callsRules || saves?.isWaking === true) return
   hooks.occasion = END_OF_MATCH

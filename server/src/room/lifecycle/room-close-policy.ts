@@ -27,6 +27,11 @@ const DOZE_AFTER_MS = 2_000
 /** A slowed-down room wakes up about once in this time, and runs all ticks that have become due. */
 const DOZE_MS = 100
 const AWAITED_MS = 300_000
+/** After all people have been away for this long, a persistent room sleeps with their seats, and a full server ends the room. */
+const ABANDONED_MS = 120_000
+/** After this long, any other room ends, whatever its grace periods. A persistent room ends when they are over. */
+const MAX_ABANDONED_MS = 3_600_000
+const ALL_AWAY: CloseReason = { code: 'ROOM_CLOSED', message: 'The room closed, because all its players were away.' }
 const NEVER = 2 ** 29
 /** The end waits for the standbys at most this long. */
 const MAX_COMMIT_MS = 1_000
@@ -69,6 +74,8 @@ export class RoomClosePolicy {
   /** The tick at which a resumed room ends without running another, or -1. */
   private endedTick = -1
   private emptyTicks = 0
+  /** For how many ticks people have had seats, of whom none was connected. */
+  private awayTicks = 0
   /** The number of ticks for which the room is sure to stay open while it is empty. An idle period must end by then. */
   ticksLeft = NEVER
   /** True while the room waits for players, although it is empty. */
@@ -115,12 +122,30 @@ export class RoomClosePolicy {
     return this.isAwaited && seats.free.taken === 0
   }
 
+  /** For how long all people have been away, if a full server may end the room for that. Otherwise 0. */
+  abandonedMs({ players, free }: Seats, tickRate: number): number {
+    const ms = (this.awayTicks * 1000) / tickRate
+    if (ms < ABANDONED_MS || ms < this.options.graceMs) return 0
+    // A player may have come since the last tick.
+    return free.reservations.size === 0 && areAllAway(players) ? ms : 0
+  }
+
   /** Decides whether this tick is the last. */
   endTick(tick: number, seats: Seats, handle: TickHandle, featureRegistry: FeatureRegistry): void {
     assert(tick > this.commit.tick, "a tick's record says whether it is the last")
     if (tick >= LAST_TICK) this.reason ??= OUT_OF_TICKS
     if (this.reason === undefined) this.endIfIdle(seats, handle, featureRegistry)
+    this.awayTicks = seats.disconnected.count > 0 && areAllAway(seats.players) ? this.awayTicks + 1 : 0
+    if (this.awayTicks > 0) this.endIfAbandoned(seats, handle.rate, featureRegistry)
     if (this.reason !== undefined) this.lastTick = tick
+  }
+
+  private endIfAbandoned({ players, free }: Seats, tickRate: number, { services, keepsOpen }: FeatureRegistry): void {
+    if (this.awayTicks * 1000 < ABANDONED_MS * tickRate || keepsOpen || free.reservations.size > 0) return
+    const { saves, savedSeats } = services
+    let mayEnd = this.awayTicks * 1000 >= MAX_ABANDONED_MS * tickRate && saves?.head.world === undefined
+    if (savedSeats !== undefined && !mayEnd) mayEnd = savedSeats.keepsAll(players)
+    if (mayEnd) this.reason ??= ALL_AWAY
   }
 
   /** Closes the room once its last tick is logged, so that the last snapshot is final, or after 1 s. */
@@ -151,16 +176,29 @@ export class RoomClosePolicy {
   /** Call this with the number of ticks that an idle period has left out. */
   skip(ticks: number): void {
     if (this.emptyTicks > 0) this.emptyTicks += ticks
+    if (this.awayTicks > 0) this.awayTicks += ticks
   }
 
   private remainsAwaited(players: Seats['players']): boolean {
-    let areAllAway = false
+    let hasPeople = false
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
       if (player === undefined || player.who.isBot === true) continue
       if (!player.away) return false
-      areAllAway = true
+      hasPeople = true
     }
-    return areAllAway ? this.options.created?.private === true : this.isAwaited
+    return hasPeople ? this.options.created?.private === true : this.isAwaited
   }
+}
+
+/** False if there are no people. */
+function areAllAway(players: Seats['players']): boolean {
+  let hasPeople = false
+  for (let i = 0; i < players.length; i++) {
+    const player = players[i]
+    if (player === undefined || player.who.isBot === true) continue
+    if (!player.away) return false
+    hasPeople = true
+  }
+  return hasPeople
 }

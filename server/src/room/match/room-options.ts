@@ -43,6 +43,10 @@ export interface RoomOptions {
   readonly idleMs: number
   /** How long a player keeps its seat after its connection is lost; 0: it leaves at once. */
   readonly graceMs: number
+  /** False if `graceMs` is only the default, which a game without inputs exceeds. */
+  readonly isGraceChosen?: boolean
+  /** The time since 1970, which also runs while a persistent room sleeps. */
+  readonly wallMs?: (() => number) | undefined
   /** Set if the match survives a restart: how long clients wait for the next server. */
   readonly restartMs?: number | undefined
   /** In a cluster: the number of the room's owner. It also grows if a migration fails and the room stays here. */

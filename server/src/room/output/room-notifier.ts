@@ -10,6 +10,7 @@ import type { Match } from '../match/match.ts'
 import { inputWaitMsOf, type RoomOptions } from '../match/room-options.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { AttributeBroadcast } from '../players/attribute-broadcast.ts'
+import type { GracePeriods } from '../players/grace-periods.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { AdminAnnouncement } from './admin-announcement.ts'
 import type { TickBatching } from './tick-batching.ts'
@@ -28,6 +29,7 @@ export interface NotifierParts {
   readonly players: readonly ServerPlayer[]
   readonly changes: AttributeBroadcast
   readonly features: FeatureRegistry
+  readonly graces: GracePeriods
   readonly batching?: TickBatching
 }
 
@@ -71,7 +73,8 @@ export class RoomNotifier {
   /** Sends the welcome. `tick` is the next tick. `back` is given if the player has come back to its seat. */
   sendWelcome(player: ServerPlayer, tick: number, back?: Reconnect): void {
     const { match, time } = this.parts
-    const { graceMs, standby } = this.options
+    const { standby } = this.options
+    const graceMs = this.parts.graces.of(player.id)
     const urls = standby?.urls ?? []
     const { connection, who, messages } = player
     const roster = this.changes.roster(tick, player)
@@ -79,7 +82,7 @@ export class RoomNotifier {
     const keeps = back?.keepsToken === true
     if (keeps) who.pass?.keepSecret()
     const maxInputWaitMs = inputWaitMsOf(match.game, this.options)
-    const { isDirectBot, lacksWebRtc } = connection.client
+    const { isDirectBot, lacksWebRtc, guest } = connection.client
     // Even without a grace period, a client needs a token to switch its transport.
     const needsToken = !isDirectBot || graceMs > 0 || this.options.restartMs !== undefined
     const resume = needsToken && !keeps ? (who.pass?.nextSecret() ?? '') : ''
@@ -93,6 +96,7 @@ export class RoomNotifier {
       }),
       ...roster.first,
       resume,
+      ...(guest !== undefined && { guest }),
       ...(connection.link.ordered && { holdsInputs: true }),
       ...SERVER_CAPABILITIES,
       ...(maxInputWaitMs > 0 && { maxInputWaitMs }),
@@ -121,6 +125,13 @@ export class RoomNotifier {
 
   standbyChanged(): void {
     this.notify({ t: 'standby', urls: this.options.standby?.urls ?? [] })
+  }
+
+  /** Tells a client how long it may try to reconnect from now on. One without a welcome learns it there. */
+  graceChanged({ id, connection }: ServerPlayer): void {
+    if (connection.welcome === 'missing') return
+    const { options, parts } = this
+    connection.send(packToClient({ t: 'standby', urls: options.standby?.urls ?? [], graceMs: parts.graces.of(id) }))
   }
 
   /** Tells players to connect to the room's next shard. An empty `url`: the room stays here after all. */

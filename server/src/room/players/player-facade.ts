@@ -2,6 +2,7 @@
 import { NetError } from '@tickmesh/shared'
 import { FULL_TEXTS, nameHabits, type PlainObject, printAsPlain } from '@tickmesh/shared/internal'
 import type { Stay } from '../api/departed-player-guard.ts'
+import { checkedGrace, type Grace } from '../api/grace.ts'
 import type { Player, PlayerStats, WatchOptions } from '../api/rules-api.ts'
 import type { PlayerConnection } from '../connection/player-connection.ts'
 import type { SnapshotAckTracker } from '../connection/snapshot-ack-tracker.ts'
@@ -46,6 +47,7 @@ export class PlayerFacade implements Player {
   readonly #joinedAtMs: number
   readonly #tickRate: number
   readonly #teams: PlayerTeams | undefined
+  readonly #setGrace: ((ms: number | undefined) => void) | undefined
   readonly #watches: PlayerWatches | undefined
 
   constructor(
@@ -54,7 +56,9 @@ export class PlayerFacade implements Player {
     tickRate: number,
     teams?: PlayerTeams,
     watches?: PlayerWatches,
+    setGrace?: (ms: number | undefined) => void,
   ) {
+    this.#setGrace = setGrace
     this.#watches = watches
     this.#teams = teams
     this.#parts = parts
@@ -119,6 +123,12 @@ export class PlayerFacade implements Player {
       )
     PlayerFacade.checkPresence(this, 'player.watch')
     this.#watches.set(this, other, options)
+  }
+
+  setGrace(grace: Grace | undefined): void {
+    const ms = checkedGrace('player.setGrace', grace)
+    PlayerFacade.checkPresence(this, 'player.setGrace')
+    if (!this.hasLeft) this.#setGrace?.(ms)
   }
 
   get awayMs(): number {

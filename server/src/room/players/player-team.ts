@@ -77,9 +77,9 @@ export class PlayerTeams implements StateOwner {
     return player.stay.state === 'gone' && this.#world.game.teams !== undefined ? 0 : (this.#teams.get(player) ?? 0)
   }
 
-  /** Call this before `onJoin`. */
-  enter(player: TeamMember): void {
-    this.#put(player, this.#ranked()?.teamOf(player.who.identity) ?? 0)
+  /** Call this before `onJoin`, or with the `saved` team of a player whose room has slept. */
+  enter(player: TeamMember, saved?: unknown): void {
+    this.#put(player, (saved as number | undefined) ?? this.#ranked()?.teamOf(player.who.identity) ?? 0)
   }
 
   note(notes: StateNote[], which: 'all' | 'changes'): void {

@@ -27,6 +27,8 @@ export interface PlayerOptions extends PlayerInputOptions, ConnectionOptions {
   readonly watches?: PlayerWatches | undefined
   /** Undefined for spectators. */
   readonly wakeRoom?: () => void
+  /** Undefined for spectators. */
+  readonly setGrace?: (player: ServerPlayer, ms: number | undefined) => void
 }
 
 export class ServerPlayer {
@@ -80,7 +82,9 @@ export class ServerPlayer {
     this.connection = new PlayerConnection(link, options)
     this.snapshots = new SnapshotAckTracker(options.tick, nowMs)
     this.input = new PlayerInput(game, this.snapshots, options, nowMs)
-    this.forRules = new PlayerFacade(this, options.clock, game.tickRate, options.teams, options.watches)
+    const { setGrace: setFor } = options
+    const setGrace = setFor && ((ms: number | undefined) => setFor(this, ms))
+    this.forRules = new PlayerFacade(this, options.clock, game.tickRate, options.teams, options.watches, setGrace)
   }
 
   /** Restores what another shard knew about this player. The client connects later. */

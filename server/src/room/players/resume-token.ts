@@ -21,8 +21,8 @@ export interface ResumeToken {
   secrets(): SecretHashes
   /** Call this when the player's connection is lost but its seat is kept, and when the player is back. */
   away(isAway: boolean): void
-  /** Until `untilMs`, a client that shows the present token is refused with `reason`, also when its seat is gone. */
-  bar(reason: CloseReason, untilMs: number): void
+  /** Until `untilMs`, or for good, a client that shows the present token is refused with `reason`, also when its seat is gone. */
+  bar(reason: CloseReason, untilMs?: number): void
   /** While the token is suspended, its client is told to try again, also when its seat is gone. */
   suspend(isSuspended: boolean): void
   /** Call this when the player no longer has a seat. `hadSat` is false if its join did not succeed. */
@@ -50,13 +50,13 @@ export interface Newcomer {
   readonly pass?: ResumeToken
   /** Undefined if the client has sent no join secret, so that its retry cannot be recognized. */
   readonly permit?: JoinPermit | undefined
-  /** Who the player is: what `authenticate` returned, or what the ticket says. */
+  /** Who the player is: its guest or login, what `authenticate` returned, or what the ticket says. */
   readonly identity?: unknown
   /** Plain data from the client. The server has not checked them. */
   readonly options?: unknown
   readonly ticketId?: string
-  /** Identifies a client without an account. Every browser sends a random guest secret, also if the game has no guests. */
-  readonly guestHash?: string | undefined
+  /** The hash of the client's guest secret. It tells players apart whose identity has no account. */
+  readonly guestId?: string | undefined
   /** The seat that the client's ticket reserves. */
   readonly wantedSeat?: number
   /** The id under which a seat may be reserved for a player who has travelled here. */

@@ -1,4 +1,5 @@
 /** What a copy of a room knows of each player's session. Their attributes are in the journal instead. */
+import type { CloseReason } from '@tickmesh/shared'
 import { isCount, isRecord } from '@tickmesh/shared/internal'
 import type { RoomState, Version } from '../state/replicated-state-api.ts'
 import { isHash, isName, isSeat, isTime } from '../state/state-change-validators.ts'
@@ -8,6 +9,7 @@ import type { SecretHashes } from './resume-token.ts'
 export interface IdentityNote {
   readonly id: string
   readonly identity?: unknown
+  readonly guestId?: string
   readonly options?: unknown
   readonly ticketId?: string
   readonly travelId?: string
@@ -37,7 +39,7 @@ export type SessionNote =
   /** The player's connection was lost. If the last value is null, the player is back. */
   | readonly [kind: 'away', seat: number, away: AwayNote | null]
   /** The rules have kicked the player, but it has its seat until the next tick. */
-  | readonly [kind: 'kicked', seat: number, message: string]
+  | readonly [kind: 'kicked', seat: number, message: string, mayReturn?: boolean]
   /** The player has sent its first usable input. */
   | readonly [kind: 'played', seat: number]
   /** How many of this client's messages the game has handled in total. */
@@ -50,7 +52,7 @@ export interface ReplicatedSession {
   who: IdentityNote
   secrets: SecretHashes
   away: AwayNote | null
-  kicked?: string
+  kicked?: CloseReason
   played: boolean
   /** How many of this client's messages the game has handled. */
   heard: number
@@ -111,7 +113,8 @@ function apply(sessions: Map<unknown, ReplicatedSession>, note: SessionNote): vo
   if (note[0] === 'gone') sessions.delete(seat)
   if (note[0] === 'secrets') session.secrets = { known: note[2], newest: note[3] }
   if (note[0] === 'away') session.away = note[2]
-  if (note[0] === 'kicked') session.kicked = note[2]
+  if (note[0] === 'kicked')
+    session.kicked = { code: 'KICKED', message: note[2], ...(note[3] === true && { mayReturn: true }) }
   if (note[0] === 'played') session.played = true
   if (note[0] === 'heard') session.heard = Math.max(session.heard, note[2])
   if (note[0] === 'said') keepSaid(session, note[2], note[3])
@@ -131,8 +134,8 @@ function keepSaid(session: ReplicatedSession, count: number, bytes: Uint8Array):
 
 export function isWho(value: unknown): value is IdentityNote {
   if (!isRecord(value)) return false
-  const { id, ticketId = '', travelId = '', firstTick = 0, botIndex = 0 } = value
-  return isName(id) && isName(ticketId) && isName(travelId) && isCount(firstTick) && isCount(botIndex)
+  const { id, ticketId = '', travelId = '', guestId = '', firstTick = 0, botIndex = 0 } = value
+  return [id, ticketId, travelId, guestId].every(isName) && isCount(firstTick) && isCount(botIndex)
 }
 
 function isAway(value: unknown): boolean {

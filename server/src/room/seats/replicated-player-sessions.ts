@@ -108,7 +108,8 @@ export class ReplicatedPlayerSessions implements StateOwner {
       notes.push(['away', seat, absence === undefined ? null : this.#awayNote(absence)])
     }
     const reason = player.leaveReason ?? connection.endReason
-    if (reason?.code === 'KICKED') notes.push(['kicked', seat, String(reason.message).slice(0, 1000)])
+    if (reason?.code === 'KICKED')
+      notes.push(['kicked', seat, String(reason.message).slice(0, 1000), reason.mayReturn === true])
     if (input.hasPlayed !== known.played) notes.push(['played', seat])
     known.played = input.hasPlayed
     if (messages.applied !== known.applied) notes.push(['heard', seat, messages.applied])
@@ -136,7 +137,10 @@ export class ReplicatedPlayerSessions implements StateOwner {
       const player = this.#seat(session)
       player.attributes.adopt(attributes)
       player.who.pass?.away(true)
-      if (session.kicked !== undefined) player.connection.end({ code: 'KICKED', message: session.kicked })
+      if (session.kicked !== undefined) {
+        player.connection.end(session.kicked)
+        player.who.pass?.bar(session.kicked)
+      }
     }
     // `onRestore` runs before the first tick has counted.
     seats.disconnected.updateAwayTicks(match.tick)
@@ -189,7 +193,7 @@ export class ReplicatedPlayerSessions implements StateOwner {
 
 /** Data that cannot be packed are left out, and are lost if another shard takes the room over. */
 export function whoIs({ id, who, snapshots, connection }: ServerPlayer, log: Log): IdentityNote {
-  const { identity, options, ticketId, travelId, isBot, botIndex } = who
+  const { identity, guestId, options, ticketId, travelId, isBot, botIndex } = who
   const isTold = isPackable([identity ?? null])
   if (!isTold) {
     const message =
@@ -200,6 +204,7 @@ export function whoIs({ id, who, snapshots, connection }: ServerPlayer, log: Log
     id,
     firstTick: snapshots.firstTick,
     ...(isTold && identity !== undefined ? { identity } : {}),
+    ...(guestId === undefined ? {} : { guestId }),
     ...(options === undefined || !isPackable(options) ? {} : { options }),
     ...(ticketId === undefined ? {} : { ticketId }),
     ...(travelId === undefined ? {} : { travelId }),

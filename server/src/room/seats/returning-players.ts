@@ -20,7 +20,7 @@ export function isRejoinId(id: string): boolean {
 }
 
 export class ReturningPlayers {
-  /** Newcomers whose account was in the room when they arrived. A second tab removes the first before its own `onJoin`. */
+  /** Newcomers whose account could return when they arrived. Their character may load for longer than that lasts. */
   readonly #admitted = new WeakSet<Newcomer>()
   /** Maps an account that has left to its deadline for joining again. Entries are in order of deadline. */
   readonly #untilMs = new Map<string, number>()

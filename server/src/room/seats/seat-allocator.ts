@@ -5,6 +5,7 @@
 import { NetError } from '@tickmesh/shared'
 import { type DepartedPlayerGuard, LateCallError, type Stay } from '../api/departed-player-guard.ts'
 import { isLocked, type SeatedMatch } from '../api/room-listing.ts'
+import { personOf } from '../players/joiner.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Newcomer, Reservation } from '../players/resume-token.ts'
 import { isRejoinId, REJOIN_MS, ReturningPlayers, rejoinIdOf } from './returning-players.ts'
@@ -30,6 +31,12 @@ export class SeatAllocator {
     this.clock = clock
     this.returning = new ReturningPlayers(players, clock)
     this.departedPlayerGuard = departedPlayerGuard
+  }
+
+  /** The player of this person, unless it leaves in the next tick. */
+  heldBy(person: string | undefined): ServerPlayer | undefined {
+    if (person === undefined) return undefined
+    return this.players.find(({ who, leaveReason }) => leaveReason === undefined && personOf(who) === person)
   }
 
   get taken(): number {

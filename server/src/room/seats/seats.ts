@@ -19,14 +19,18 @@ import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import { continuePresses, isPresent, releaseEntities, setPresent } from '../match/seat-presence.ts'
 import type { MessageInbox } from '../messages/message-inbox.ts'
 import type { RoomNotifier } from '../output/room-notifier.ts'
+import type { GracePeriods } from '../players/grace-periods.ts'
+import { personOf } from '../players/joiner.ts'
 import { ServerPlayer } from '../players/player.ts'
 import type { PlayerTeams } from '../players/player-team.ts'
 import type { Newcomer } from '../players/resume-token.ts'
 import type { ReplicatedSession } from '../players/session-state.ts'
 import { AsyncCall } from '../rules/async-call.ts'
 import type { HookRunner } from '../rules/hook-runner.ts'
+import { changeGrace } from './change-grace.ts'
 import { DisconnectedPlayers, type Disconnection } from './disconnected-players.ts'
 import { chargeJoin } from './join-payments.ts'
+import type { Kicks } from './kicks.ts'
 import { PendingJoins } from './pending-joins.ts'
 import { ReconnectingPlayers } from './reconnecting-players.ts'
 import { addPlayer } from './room-stat-totals.ts'
@@ -57,6 +61,8 @@ export interface SeatsParts {
   readonly notifier: RoomNotifier
   readonly teams: PlayerTeams
   readonly features: FeatureRegistry
+  readonly graces: GracePeriods
+  readonly kicks: Kicks
   /** Undefined in a room without standbys. */
   readonly held: HeldOutput | undefined
 }
@@ -108,7 +114,9 @@ export class Seats {
     if (seat === 0) return undefined
     const player = this.add(seat, newcomer, link)
     player.reservation = reserved
-    player.changeTick = this.parts.time.tickOfArrival(this.parts.match.tick)
+    // The player who has had the seat leaves first.
+    const freeTick = this.leaving.findLast((leaver) => leaver.seat === seat)?.changeTick ?? 0
+    player.changeTick = Math.max(freeTick, this.parts.time.tickOfArrival(this.parts.match.tick))
     this.joining.push(player)
     this.parts.features.emit('admitted', player)
     return player
@@ -128,6 +136,10 @@ export class Seats {
       teams: this.parts.teams,
       watches: this.parts.features.services.watches,
       wakeRoom,
+      setGrace: (player: ServerPlayer, ms: number | undefined) => {
+        match.transaction.enter()
+        match.transaction.onCommit(() => changeGrace({ ...this.parts, seats: this }, player, ms))
+      },
       transaction: match.transaction,
     }
     const player = new ServerPlayer(game, seat, who, link, options)
@@ -139,7 +151,7 @@ export class Seats {
   /**
    * Call this when a player's connection has ended. If the connection was lost by accident, the seat is kept for a
    * while. Otherwise the seat is free after the next tick. Set `isByServer` if a server has ended the connection, and
-   * not the player or its network: the seat is then kept for the full grace time, even if the player never played.
+   * not the player or its network: the seat is then kept for the server's `graceMs`, even if the player never played.
    */
   leave(player: ServerPlayer, reason: CloseReason, isByServer = false): void {
     const { connection, who } = player
@@ -153,19 +165,19 @@ export class Seats {
     // The player's client connects to the room's new shard. A client that was still joining has to join again.
     if (this.parts.time.state === 'stopped' && player.seated) return
     const isLate = reason === NOT_BACK && this.options.isRestarted === true
-    const graceMs = Math.max(this.options.graceMs, isLate ? AFTER_RESTART_MS : 0)
+    const graceMs = Math.max(this.parts.graces.of(player.id), isLate ? AFTER_RESTART_MS : 0)
     if (!player.seated || who.isBot === true || graceMs === 0 || !RECONNECTABLE_CODES.has(why.code))
       return this.leaveNextTick(player, why)
     who.pass?.away(true)
-    const keptMs = isByServer ? graceMs : Math.min(graceMs, maxKeptMsOf(player))
+    const keptMs = Math.min(graceMs, maxKeptMsOf(player, isByServer, this.options.graceMs))
     connection.endReason = undefined
     this.disconnected.begin(player, why, keptMs, this.parts.match.tick + 1)
   }
 
   /** Whether a join that is paid for has lost its connection by accident, and its client's retry can find it. */
-  private awaitsRetry({ connection, who, leaveReason }: ServerPlayer, { code }: CloseReason): boolean {
+  private awaitsRetry({ id, connection, who, leaveReason }: ServerPlayer, { code }: CloseReason): boolean {
     if (connection.isEnding || leaveReason !== undefined || this.parts.match.isOver) return false
-    return connection.isJoinPaid && canRetry(who) && this.options.graceMs > 0 && RECONNECTABLE_CODES.has(code)
+    return connection.isJoinPaid && canRetry(who) && this.parts.graces.of(id) > 0 && RECONNECTABLE_CODES.has(code)
   }
 
   private leaveNextTick(player: ServerPlayer, reason: CloseReason): void {
@@ -313,9 +325,11 @@ export class Seats {
   private callOnJoin(player: ServerPlayer | undefined): void {
     if (player === undefined || !player.connection.isOpen) return
     const { match, hooks } = this.parts
-    if (!this.free.mayKeep(player, this.joining)) {
+    // A persistent room has not known its kicks while it woke.
+    const kick = this.parts.kicks.refusalOf(personOf(player.who))
+    if (kick !== undefined || !this.free.mayKeep(player, this.joining)) {
       player.stay.state = 'gone'
-      return player.connection.end(noSeat(this.options.id, match).reason)
+      return player.connection.end((kick ?? noSeat(this.options.id, match)).reason)
     }
     setPresent(match.sim, player.seat, true)
     continuePresses(match.sim, player)
@@ -403,6 +417,7 @@ export class Seats {
     addPlayer(this.past, player)
     this.players.splice(this.players.indexOf(player), 1)
     this.disconnected.forget(player)
+    this.parts.graces.set(player.id, undefined)
     who.pass?.gone(player.hasSat)
     if (seated || wasJoining) this.emptySeat(player)
     this.parts.features.emit('left', player)
@@ -452,13 +467,15 @@ export class Seats {
     this.forgetAll()
   }
 
-  /** Removes all players because the room ends. Calls `onLeave` for all players whose `onJoin` has run. */
+  /** Removes all players because the room ends. Calls `onLeave` for all players whose `onJoin` has run, unless their seats are saved. */
   end(reason: CloseReason, callsRules = true): void {
     const { changes } = this.parts.notifier
+    const { savedSeats } = this.parts.features.services
     for (const player of this.players) {
       player.stay.state = 'leaving'
       const owesLeave = player.seated || this.pendingJoins.owesLeave(player)
-      if (owesLeave && callsRules) this.callOnLeave(player, player.leaveReason ?? reason)
+      if (owesLeave && callsRules && savedSeats?.keeps(player) !== true)
+        this.callOnLeave(player, player.leaveReason ?? reason)
       player.stay.state = 'gone'
       changes.tell(player)
       player.seated = false
@@ -484,14 +501,16 @@ function canRetry({ permit, identity, ticketId }: Newcomer): boolean {
   return permit !== undefined || ticketId !== undefined || accountOf(identity) !== undefined
 }
 
-/** For how long the seat of a player who has lost its connection is kept at most, whatever the grace time. */
-function maxKeptMsOf({ input, who, connection }: ServerPlayer): number {
-  if (input.hasPlayed || who.ticketId !== undefined) return Number.POSITIVE_INFINITY
-  if (connection.isJoinPaid && canRetry(who)) return Number.POSITIVE_INFINITY
+/** For how long the seat of a player who has lost its connection is kept at most, whatever its grace period. */
+function maxKeptMsOf({ input, who, connection }: ServerPlayer, isByServer: boolean, serverGraceMs: number): number {
+  if (input.hasPlayed) return Number.POSITIVE_INFINITY
+  // A long grace period is only for clients that have shown that they play.
+  const longestMs = Math.max(serverGraceMs, AFTER_RESTART_MS)
+  if (isByServer || who.ticketId !== undefined || (connection.isJoinPaid && canRetry(who))) return longestMs
   if (who.permit === undefined) return UNPLAYED_MS
   // If the server has ended a silent connection, its client may wait for a long time before it retries.
   const isSilent = connection.endReason !== undefined
-  return isSilent ? Number.POSITIVE_INFINITY : JOIN_RETRY_MS
+  return isSilent ? longestMs : JOIN_RETRY_MS
 }
 
 const NOT_BACK: CloseReason = {

@@ -166,6 +166,8 @@ export interface WelcomeMessage {
   readonly resumed?: boolean
   /** How long the seat is kept after the connection was lost. 0 if left out. */
   readonly graceMs?: number
+  /** The guest secret for future hellos, unless the message `guest` has told it. */
+  readonly guest?: string
   /** Set if the match survives a restart of the server. The client then tries to reconnect for this much longer. */
   readonly restartMs?: number
   readonly attributes: PlainObject
@@ -234,6 +236,8 @@ export interface AckMessage {
 export interface StandbyMessage {
   readonly t: 'standby'
   readonly urls: readonly string[]
+  /** Replaces the `graceMs` of the welcome. */
+  readonly graceMs?: number
 }
 
 /**
@@ -294,6 +298,8 @@ export interface Travel {
 /** The hello was refused. The server then closes the connection. */
 export interface RefusedMessage {
   readonly t: 'refused'
+  /** As in `bye`. */
+  readonly mayReturn?: boolean
   /** From a server that is too busy: the client should wait this many ms before it tries again. */
   readonly retryAfterMs?: number
   /** The room is persistent, and runs in this other region. */
@@ -323,6 +329,8 @@ export interface ByeMessage {
   readonly t: 'bye'
   /** The client should reconnect at the player's next input, whatever `code` says. */
   readonly parked?: boolean
+  /** With KICKED: the player may join this room again. */
+  readonly mayReturn?: boolean
   readonly to?: Travel
   /** Where the match goes on in another version of the game. */
   readonly url?: string

@@ -253,6 +253,7 @@ const WELCOME: Checks<WelcomeMessage> = {
   connected: LINKS,
   maxPlayers: whole(1, MAX_SEAT),
   resumed: optional(isBoolean),
+  guest: optional(isResume),
   graceMs: optional(isDuration),
   restartMs: optional(isDuration),
   maxRewindMs: optional(isDuration),
@@ -278,6 +279,7 @@ const END: Checks<Omit<RefusedMessage, 't'> & ByeMessage> = {
   url: optional(text(MAX_URL_LENGTH)),
   to: optional(isTravel),
   parked: optional(isBoolean),
+  mayReturn: optional(isBoolean),
   retryAfterMs: optional(isDuration),
   region: optional(text(16)),
   // `parseServerMessage` replaces any other text.
@@ -313,7 +315,7 @@ const FROM_SERVER: { readonly [Message in Checked as Message['t']]: Checks<Messa
   },
   pong: { id: whole(0, 0xffff), serverMs: isMs, losesInputs: optional(isBoolean) },
   got: { heard: isCount, inherited: optional(isCount) },
-  standby: { urls: isUrls },
+  standby: { urls: isUrls, graceMs: optional(isDuration) },
   moving: { url: text(MAX_URL_LENGTH) },
   prior: {
     entries: (value): value is Uint8Array => value instanceof Uint8Array && value.length % PRIOR_ENTRY_BYTES === 0,

@@ -1,0 +1,180 @@
+/**
+ * Lets seats outlast the sleep of a persistent room. A seat is saved with the world if the rules have set its grace period.
+ * Its player does not leave when the room goes to sleep, and is away when the room wakes.
+ */
+import type { CloseReason } from '@tickmesh/shared'
+import { RECONNECTABLE_CODES } from '../../room/connection/player-connection.ts'
+import type { RoomFeature } from '../../room/extension/room-feature.ts'
+import type { RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
+import type { Match } from '../../room/match/match.ts'
+import type { GracePeriods } from '../../room/players/grace-periods.ts'
+import type { ServerPlayer } from '../../room/players/player.ts'
+import type { PlayerTeams } from '../../room/players/player-team.ts'
+import { newSession, SESSIONS } from '../../room/players/session-state.ts'
+import { type PlayersOptions, whoIs } from '../../room/seats/replicated-player-sessions.ts'
+import { SAVED_SEATS, type SavedSeat } from '../../room/seats/saved-seats-state.ts'
+import type { Seats } from '../../room/seats/seats.ts'
+import type { ResumeContext, StateNote, StateOwner } from '../../room/state/replicated-state-api.ts'
+import { ReplicatedTable } from '../../room/state/replicated-table.ts'
+
+export interface SavedSeatsParts {
+  readonly match: Match
+  readonly seats: Seats
+  readonly graces: GracePeriods
+  readonly closePolicy: Pick<RoomClosePolicy, 'reason'>
+  readonly options: PlayersOptions
+  readonly teams: PlayerTeams
+  /** It has no world if the match began before its rules had `lasting`. */
+  readonly run: { readonly world: unknown }
+}
+
+const ADMITTED_AGAIN: CloseReason = { code: 'NOT_READY', message: 'The room has woken with saved seats.' }
+const SLEPT: CloseReason = { code: 'CONNECTION_LOST', message: 'The player has not returned since the room has slept.' }
+
+export class SavedSeats implements RoomFeature, StateOwner {
+  readonly state = SAVED_SEATS
+  readonly #rows = new ReplicatedTable(SAVED_SEATS)
+  readonly #parts: SavedSeatsParts
+  #waiting: ServerPlayer[] = []
+  /** True once the server has said that it stops. `room.close()` then only hurries the room's sleep. */
+  isDraining = false
+
+  constructor(parts: SavedSeatsParts) {
+    this.#parts = parts
+  }
+
+  keeps(player: ServerPlayer): boolean {
+    return this.#rows.get(player.seat)?.who.id === player.id && isStaying(player)
+  }
+
+  /** Bots do not count. */
+  keepsAll(players: readonly ServerPlayer[]): boolean {
+    for (let i = 0; i < players.length; i++) {
+      const player = players[i] as ServerPlayer
+      if (player.who.isBot !== true && !this.keeps(player)) return false
+    }
+    return true
+  }
+
+  /** Call this when the rules close the room. All players then leave. */
+  endMatch(): void {
+    if (!this.isDraining) for (const { seat } of this.#rows.values()) this.#rows.delete(seat)
+  }
+
+  stored(): void {
+    const { seats, graces, closePolicy } = this.#parts
+    if (graces.ofRoom.size + graces.ofPlayers.size + this.#rows.size === 0 || this.#parts.run.world === undefined)
+      return
+    const mayAdd = closePolicy.reason === undefined || this.isDraining
+    for (let i = 0; i < seats.players.length; i++) {
+      const player = seats.players[i] as ServerPlayer
+      const row = this.#rows.get(player.seat)
+      if (!this.#isSaved(player)) {
+        if (row?.who.id === player.id) this.#rows.delete(player.seat)
+      } else if (row === undefined ? mayAdd : !this.#isCurrent(row, player)) this.#save(player)
+    }
+  }
+
+  #isSaved(player: ServerPlayer): boolean {
+    const { id, seated, input, who } = player
+    if (!seated || !input.hasPlayed || who.isBot === true || !isStaying(player)) return false
+    return (this.#parts.graces.setByRules(id) ?? 0) > 0
+  }
+
+  #isCurrent(row: SavedSeat, player: ServerPlayer): boolean {
+    const { teams, graces } = this.#parts
+    if (row.who.id !== player.id || row.attributes !== player.attributes.now) return false
+    if (row.team !== savedTeam(teams.of(player)) || row.graceMs !== graces.ofPlayers.get(player.id)?.ms) return false
+    return (row.awaySinceMs !== undefined) === player.away
+  }
+
+  #save(player: ServerPlayer): void {
+    const { match, teams, graces, options } = this.#parts
+    const { id, seat, away, awayTicks } = player
+    const before = this.#rows.get(seat)
+    const known = before?.who.id === id ? before : undefined
+    const awayMs = (awayTicks * 1000) / match.game.tickRate
+    this.#rows.set({
+      seat,
+      who: known?.who ?? whoIs(player, options.log),
+      attributes: player.attributes.now,
+      team: savedTeam(teams.of(player)),
+      graceMs: graces.ofPlayers.get(id)?.ms,
+      awaySinceMs: away ? (known?.awaySinceMs ?? this.#wallMs - awayMs) : undefined,
+    })
+  }
+
+  get #wallMs(): number {
+    const { wallMs, clock } = this.#parts.options
+    return wallMs?.() ?? clock.nowMs()
+  }
+
+  left({ id, seat }: ServerPlayer): void {
+    if (!this.#parts.match.isOver && this.#rows.get(seat)?.who.id === id) this.#rows.delete(seat)
+  }
+
+  /** Call this when the room has ended, before its last save. */
+  sleep(): void {
+    for (const player of this.#parts.seats.players) {
+      const row = this.#rows.get(player.seat)
+      if (row?.who.id !== player.id) continue
+      if (!isStaying(player)) this.#rows.delete(row.seat)
+      else this.#rows.set({ ...row, attributes: player.attributes.now, awaySinceMs: row.awaySinceMs ?? this.#wallMs })
+    }
+  }
+
+  get revision(): number {
+    return this.#rows.revision
+  }
+
+  note(notes: StateNote[], which: 'all' | 'changes'): void {
+    this.#rows.note(notes, which)
+  }
+
+  /** Seats the saved players who have no session: all of them, if the room has slept. */
+  adopt(arrival: ResumeContext): void {
+    this.#rows.adopt(arrival)
+    const sessions = arrival.stateTables.of(SESSIONS)
+    const rows = [...this.#rows.values()].filter(({ seat }) => !sessions.has(seat))
+    if (rows.length === 0) return
+    const { seats } = this.#parts
+    // The clients who have woken the room got their seats before it knew which are taken, and by whom.
+    this.#waiting = seats.players.filter(({ connection }) => connection.isOpen)
+    for (const player of [...seats.players]) seats.leave(player, ADMITTED_AGAIN)
+    seats.enterAndLeave()
+    for (const row of rows) {
+      seats.free.reservations.delete(row.seat)
+      this.#seat(row, arrival.match.book.players.get(row.seat)?.attributes ?? row.attributes)
+    }
+  }
+
+  woke(): void {
+    if (this.#rows.size === 0) return
+    // A player whose time is over must not get its seat back.
+    this.#parts.seats.reportConnections()
+    for (const { connection } of this.#waiting.splice(0)) connection.client.admitAgain?.()
+  }
+
+  #seat({ seat, who, team, graceMs, awaySinceMs }: SavedSeat, attributes: Readonly<Record<string, unknown>>): void {
+    const { match, seats, teams, graces, options } = this.#parts
+    graces.set(who.id, graceMs)
+    // After a crash, it is not known when a connected player has gone. Its time begins now.
+    const awayMs = Math.max(0, this.#wallMs - (awaySinceMs ?? this.#wallMs))
+    const untilMs = options.clock.nowMs() + graces.of(who.id) - awayMs
+    const sinceTick = match.tick
+    const session = { ...newSession(seat, who), played: true }
+    const pass = options.makeToken(session, () => player)
+    const player: ServerPlayer = seats.restore(seat, { ...who, pass }, session, { reason: SLEPT, untilMs, sinceTick })
+    player.attributes.adopt(attributes)
+    teams.enter(player, team)
+  }
+}
+
+/** Rules in JavaScript may keep any value in `player.team`. */
+function savedTeam(team: unknown): unknown {
+  return typeof team === 'string' || Number.isFinite(team) ? team : 0
+}
+
+function isStaying({ leaveReason, connection: { endReason } }: ServerPlayer): boolean {
+  return leaveReason === undefined && (endReason === undefined || RECONNECTABLE_CODES.has(endReason.code))
+}

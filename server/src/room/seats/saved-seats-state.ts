@@ -1,0 +1,30 @@
+/** The seats that a persistent room saves with its world, so that their players find them after it has slept. */
+import { is, isRecord, optional, type PlainObject } from '@tickmesh/shared/internal'
+import { type IdentityNote, isWho } from '../players/session-state.ts'
+import { table } from '../state/replicated-table.ts'
+import { ANY_DATA, isSeat, TIME } from '../state/state-change-validators.ts'
+
+export interface SavedSeat {
+  readonly seat: number
+  readonly who: IdentityNote
+  readonly attributes: Readonly<PlainObject>
+  readonly team: unknown
+  /** The player's own grace period, if it has one. */
+  readonly graceMs?: number | undefined
+  /** Since when the player is away, in ms since 1970. Undefined if it was connected. */
+  readonly awaySinceMs?: number | undefined
+}
+
+export const SAVED_SEATS = table<SavedSeat>({
+  kind: 'saved-seat',
+  lasts: 'world',
+  fields: {
+    seat: is(isSeat),
+    who: is(isWho),
+    attributes: is((value): value is PlainObject => isRecord(value)),
+    team: ANY_DATA,
+    graceMs: optional(TIME),
+    awaySinceMs: optional(TIME),
+  },
+  max: 1_000,
+})

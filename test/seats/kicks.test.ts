@@ -1,0 +1,71 @@
+import { Lab } from 'tickmesh/testing/advanced'
+import { expect, it } from 'vitest'
+import { Kicks } from '../../server/src/room/seats/kicks.ts'
+import { cardGame, cardTable, endOf, PATH } from './card-table.ts'
+
+const LONG = { tags: ['long'] }
+
+it('a kick keeps its player out of that room, until the rules allow a return', async () => {
+  const { match, sit } = cardTable()
+  await sit('ann')
+  const end = endOf(await sit('bob'))
+  const bob = match.room.players.get(2)
+  match.room.kick(bob, 'Go home.')
+  await match.run(1_000)
+  expect(end.reason).toEqual({ code: 'KICKED', message: 'Go home.' })
+  await expect(match.join({ guest: 'bob' })).rejects.toMatchObject({ code: 'KICKED', text: 'Go home.' })
+  await match.join({ guest: 'bob', room: 'other' })
+  expect(() => match.room.allowReturn(undefined)).toThrow('got no account')
+  match.room.allowReturn(bob.identity)
+  expect((await match.join({ guest: 'bob' })).seat).toBe(2)
+})
+
+it.each([
+  ['connected', true],
+  ['away', true],
+  ['away', false],
+])('a player who is %s learns of the kick, and whether it may return (%s)', LONG, async (state, mayReturn) => {
+  const { match, sit } = cardTable()
+  await sit('ann')
+  const bob = await sit('bob')
+  const end = endOf(bob)
+  if (state === 'away') bob.disconnect()
+  await match.run(20_000)
+  match.room.kick(match.room.players.get(2), 'Wake up.', { mayReturn })
+  await match.run(1_000)
+  await expect(bob.reconnect()).rejects.toThrow('KICKED')
+  expect(end.reason).toEqual({ code: 'KICKED', message: 'Wake up.', ...(mayReturn && { mayReturn }) })
+  const joined = await match.join({ guest: 'bob' }).catch(({ code }) => ({ seat: code }))
+  expect(joined.seat).toBe(mayReturn ? 2 : 'KICKED')
+})
+
+it('a kick is undone with its call', LONG, async () => {
+  const act = (room, player) => {
+    room.kick(player)
+    throw new Error('on purpose')
+  }
+  const { match, sit } = cardTable({ messages: { act } })
+  ;(await sit('ann')).send('act')
+  await expect(match.run(500)).rejects.toThrow('on purpose')
+  expect((await sit('ann')).seat).toBe(1)
+})
+
+it('a kicked player cannot watch', LONG, async () => {
+  const lab = new Lab({ game: cardGame(), rules: {}, seed: 1, spectators: {} })
+  for (const guest of ['ann', 'bob']) await lab.join({ path: PATH, guest })
+  const room = lab.host.rooms.get('main')
+  room.kick(room.players.get(2))
+  await lab.run(500)
+  await expect(lab.join({ path: PATH, guest: 'bob', spectateMs: 3_000 })).rejects.toMatchObject({ code: 'KICKED' })
+})
+
+it('a room forgets the oldest of 1,000 kicks, and says so', () => {
+  const events = []
+  const kicks = new Kicks({ afterLogged: (run) => run(true) }, { id: 'main', log: ({ event }) => events.push(event) })
+  for (let n = 0; n <= 1_000; n++) kicks.add({ who: { identity: `p${n}` } }, { code: 'KICKED', message: '' })
+  expect([kicks.refusalOf('p0'), kicks.refusalOf('p1')?.code, events]).toEqual([
+    undefined,
+    'KICKED',
+    ['kick-forgotten'],
+  ])
+})

@@ -1,0 +1,94 @@
+import { int, ownerOnly } from 'tickmesh'
+import { describe, expect, it } from 'vitest'
+import { MemoryStore } from '../../server/src/store/memory-store.ts'
+import { ResumeRig, WAYS, yardGame } from '../resume/resume-rig.ts'
+import { cardGame, cardTable } from './card-table.ts'
+
+const LONG = { tags: ['long'] }
+const DAY_MS = 86_400_000
+
+/** Two players, who have gone away. Their room sleeps. */
+async function sleepingTable(graceMs = 3 * DAY_MS) {
+  const database = new MemoryStore(() => 0)
+  const table = cardTable({ lasting: true, onCreate: (room) => room.setGrace(graceMs) }, { database })
+  const { match, sit } = table
+  const clients = [await sit('ann'), await sit('bob', { options: { name: 'Bob' } })]
+  const bob = match.room.players.get(2)
+  bob.attributes.score = 5
+  bob.team = 2
+  for (const client of clients) client.disconnect()
+  await match.run(150_000)
+  expect(() => match.room).toThrow('has no room')
+  return { ...table, bob, database }
+}
+
+it('a persistent room sleeps with its seats, and gives each back to its account', async () => {
+  const { match, calls, sit, bob } = await sleepingTable()
+  const again = await sit('bob')
+  const { id, identity, options } = bob
+  expect({ ...match.room.players.get(again.seat) }).toMatchObject({ id, identity, options, seat: 2, team: 2 })
+  expect([again.own('card').value, again.attributes, match.room.players.get(1).connected]).toEqual([
+    12,
+    { score: 5 },
+    false,
+  ])
+  expect(calls).toEqual(['join 1', 'join 2', 'back 2'])
+})
+
+it('a stranger who wakes the room gets no saved seat', LONG, async () => {
+  const { match, sit } = await sleepingTable()
+  await expect(match.join({ guest: 'cy' })).rejects.toMatchObject({ code: 'ROOM_FULL' })
+  await match.run(150_000)
+  expect((await sit('ann')).own('card').value).toBe(11)
+})
+
+it('the grace period runs while the room sleeps', LONG, async () => {
+  const { match, calls, sit, bob } = await sleepingTable(200_000)
+  await match.run(100_000)
+  const again = await sit('bob')
+  expect(calls).toEqual(['join 1', 'join 2', 'leave 1', 'leave 2', 'join 1'])
+  expect(match.room.players.get(again.seat).id).not.toBe(bob.id)
+  expect(match.state('card')).toHaveLength(1)
+})
+
+it('saved seats are converted for a new version', LONG, async () => {
+  const { database } = await sleepingTable()
+  const entities = { card: { fields: { value: ownerOnly(int(0, 99)), suit: int(0, 3) } } }
+  const game = cardGame({ entities, attributes: { player: { score: 0, isReady: true } } })
+  const again = await cardTable({ lasting: true }, { database, seed: 2 }, game).sit('bob')
+  expect([again.own('card').value, again.attributes]).toEqual([12, { score: 5, isReady: true }])
+})
+
+it('room.close ends the seats, but a kick outlasts the sleep', LONG, async () => {
+  const { match, calls, sit } = await sleepingTable()
+  await sit('ann')
+  match.room.kick(match.room.players.get(2), 'Too slow.')
+  await match.run(1_000)
+  match.room.close()
+  await match.run(3_000)
+  expect(calls.slice(3)).toEqual(['leave 2', 'leave 1'])
+  await expect(match.join({ guest: 'bob' })).rejects.toMatchObject({ code: 'KICKED', text: 'Too slow.' })
+  await sit('cy')
+  expect([match.room.players.size, match.state('card').length]).toEqual([1, 1])
+})
+
+describe.each(['move', 'failover', 'restart', 'upgrade'] as const)('after a %s', (way) => {
+  it('the room still sleeps with its seats', LONG, async () => {
+    const rules = { character: undefined }
+    const yard = new ResumeRig(WAYS[way].game, rules, { game: yardGame(), rules })
+    yard.room.setGrace('match')
+    await yard.join('ann')
+    const { player } = await yard.join('bob')
+    await WAYS[way].go(yard)
+    yard.rig.run(3_000)
+    const { runner } = yard.owner.server.host
+    runner.closeRoom('main', { code: 'SERVER_STOPPING', message: '' })
+    yard.rig.run(2_000)
+    yard.open(1)
+    expect((await yard.join('bob')).player.id).toBe(player.id)
+    if (way !== 'move') return
+    yard.rig.run(1_000)
+    yard.kill()
+    expect([...yard.room.players.values()].map(({ identity }) => identity.id ?? identity)).toEqual(['ann', 'bob'])
+  })
+})
