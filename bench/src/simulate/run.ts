@@ -89,6 +89,7 @@ export interface RunResult extends PlayCounts {
   readonly throws?: Readonly<Record<string, number>>
   readonly culprits?: Readonly<Record<string, number>>
   readonly 'lost-welcomes'?: Readonly<Record<string, number>>
+  readonly people?: Readonly<Record<string, number>>
   readonly growth?: Readonly<Record<string, number>>
   readonly bank?: Readonly<Record<string, number>>
   /** What the host of a single server did, and what became of the matches. */
@@ -134,6 +135,7 @@ export const COUNTED = [
   'culprits',
   'lost-welcomes',
   'growth',
+  'people',
 ] as const
 /** The number of machines that are not in the cluster at the start. They join and leave during the run. */
 const SPARE_MACHINES = 2
@@ -524,9 +526,8 @@ function resultOfSingle(run: SingleRun): RunResult {
 function resultOf(run: Run | SingleRun) {
   const { settings, invariants, trace, time, network } = run
   const counts = countsOf(run.play)
-  const [saves, ranked, requests, operator, payouts, throws, bank, culprits, lostWelcomes, growth] = COUNTED.map(
-    (name) => merge(run.play.byName.get(name)?.map(({ counts }) => counts?.()) ?? []) as RunResult['saves'],
-  )
+  const [saves, ranked, requests, operator, payouts, throws, bank, culprits, lostWelcomes, growth, people] =
+    COUNTED.map((name) => merge(run.play.byName.get(name)?.map(({ counts }) => counts?.()) ?? []) as RunResult['saves'])
   const { joins, failovers: takeovers, moves, matchesLost: roomsLost, setBacks } = counts
   const databaseFaults = run.databaseFaults?.count ?? 0
   return {
@@ -552,6 +553,7 @@ function resultOf(run: Run | SingleRun) {
     ...(bank && { bank }),
     ...(culprits && { culprits }),
     ...(growth && { growth }),
+    ...(people && { people }),
     ...(lostWelcomes && { 'lost-welcomes': lostWelcomes }),
   }
 }

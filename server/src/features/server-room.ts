@@ -3,6 +3,7 @@ import type { CloseReason } from '@tickmesh/shared'
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../room/api/check-rules.ts'
 import type { GameCodecs } from '../room/connection/game-codecs.ts'
+import type { GracePeriods } from '../room/players/grace-periods.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import { CoreRoom } from '../room/room.ts'
 import type { AssemblyOptions } from '../room/room-assembly.ts'
@@ -32,6 +33,7 @@ export class ServerRoom extends CoreRoom {
   /** Undefined unless a ranked queue has made this room. */
   readonly ranked: RankedMatch | undefined
   readonly kicks: Kicks
+  readonly graces: GracePeriods
 
   constructor(
     game: CompiledGame,
@@ -70,6 +72,7 @@ export class ServerRoom extends CoreRoom {
     this.core.commit.saves = saves
     this.feed = feed
     this.kicks = this.core.kicks
+    this.graces = this.core.graces
     this.saves = saves
     this.ranked = ranked
   }

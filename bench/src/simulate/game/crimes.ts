@@ -55,7 +55,12 @@ export function crimesOfRules(
     () => room.spawn('booty'),
     () => hero && room.despawn(hero),
     () => room.rate([2, 1]),
-    () => victim && room.kick(victim, 'loot'),
+    () => {
+      room.setGrace(0)
+      room.allowReturn()
+      victim?.setGrace(0)
+      return victim && room.kick(victim, 'loot')
+    },
     () => thief && room.travel(thief, { room: 'loot' }),
     () => room.close('loot'),
   ]

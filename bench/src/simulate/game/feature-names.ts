@@ -33,6 +33,7 @@ const SHARES = {
   fuses: 0.5,
   'lost-welcomes': 0.4,
   growth: 0.6,
+  people: 0.5,
 } as const
 
 export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'boxes' | 'pellets'

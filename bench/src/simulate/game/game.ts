@@ -27,6 +27,7 @@ import { lostWelcomes } from './features/lost-welcomes.ts'
 import { operator } from './features/operator.ts'
 import { payouts } from './features/payouts.ts'
 import { pellets } from './features/pellets.ts'
+import { people } from './features/people.ts'
 import { lasting } from './features/persistent-rooms.ts'
 import { ranked } from './features/ranked.ts'
 import { requests } from './features/requests.ts'
@@ -81,6 +82,7 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   fuses: [fuses],
   'lost-welcomes': [lostWelcomes],
   growth: [growth],
+  people: [people],
 }
 
 /**

@@ -79,8 +79,11 @@ export class SimPlayer implements Visitor {
   #build: BuildName | undefined
   /** A page that was refused for its version. The next page must get its seat back, unless it was leaving. */
   #kept: { readonly page: ClientSession; readonly mustResume: boolean } | undefined
-  /** The counts for each player id. A tab that returns from another room can resume its seat, and counts on. */
-  readonly #counts = new Map<string | undefined, SeatCounts>()
+  /** The newest page of each player id. A page that gets the same seat counts on. */
+  readonly #pagesById = new Map<string | undefined, ClientSession>()
+  /** The tabs that have the resume tokens of the pages that were refused for their version. */
+  readonly #reloadedIn = new WeakMap<ClientSession, ClientHost>()
+  readonly #tabOf = new WeakMap<ClientSession, ClientHost>()
   #isPaused = false
   #hasQuit = false
   /** In a calm match: when the player acts next. */
@@ -161,6 +164,8 @@ export class SimPlayer implements Visitor {
       options: this.#options,
       ...this.#joinCall(),
       ...(database && { auth: this.account }),
+      // The server would draw a random guest. Only with `people` is a player the same guest in each join.
+      guest: `the guest ${this.account} of visit ${this.#stage.has('people') ? 0 : this.#visits}`,
     }
     const role = this.isSpectator && watching<Sim>({ ...JOINING, delayMs: DELAY_MS })
     this.#enter(this.roomId, (steering) =>
@@ -200,6 +205,7 @@ export class SimPlayer implements Visitor {
     if (code === 'JOIN_REFUSED') this.#visit = undefined
     if (code === 'SCHEMA_MISMATCH') this.#reload()
     if (code === 'JOIN_REFUSED' || code === 'ROOM_FULL' || code === 'ROOM_NOT_FOUND') this.#giveUp(roomId)
+    if (code === 'KICKED' && isRanked(roomId)) this.#giveUp(roomId)
     // A player's next join creates a lost room again, but a spectator never creates a room.
     if (code === 'ROOM_LOST' && this.isSpectator) this.#giveUp(roomId)
     this.#again()
@@ -243,6 +249,8 @@ export class SimPlayer implements Visitor {
     const page = new ClientSession(this.#stage, this, room, this.#game, this.#countsFor(room))
     this.page = page
     this.pages.add(page)
+    this.#pagesById.set(page.id, page)
+    this.#tabOf.set(page, this.#host)
     this.joins++
     this.joinError = ''
     this.#isPaused = false
@@ -268,9 +276,12 @@ export class SimPlayer implements Visitor {
     if (page !== undefined && id === page.id) this.resumes++
     else if (mustResume === true && page !== undefined && this.#hasSeat(page))
       page.accuse('reloaded page lost its seat', `it was ${page.id}, and has joined as ${id}`)
-    const counts = this.#counts.get(id) ?? new SeatCounts()
-    this.#counts.set(id, counts)
-    return counts
+    const before = this.#pagesById.get(id)
+    if (before === undefined) return new SeatCounts()
+    const hasToken = this.#reloadedIn.get(before) === this.#host
+    return hasToken
+      ? before.counts
+      : before.counts.forNewTab(this.#reloadedIn.has(before) ? undefined : before.room.stats)
   }
 
   #hasSeat({ id, match, counts }: ClientSession): boolean {
@@ -283,6 +294,8 @@ export class SimPlayer implements Visitor {
     const isSteered = this.page === page
     this.pages.delete(page)
     this.#note(`${isSteered ? 'is closed' : 'has left'}: ${reason.code}`)
+    const tab = this.#tabOf.get(page)
+    if (reason.code === 'SCHEMA_MISMATCH' && tab !== undefined) this.#reloadedIn.set(page, tab)
     if (reason.code === 'SCHEMA_MISMATCH' && this.page?.counts !== counts) {
       // A player who was leaving gets its seat back if the room had stopped before it heard of that, even after a detour.
       if (this.page === undefined && this.roomId === room.id) this.#kept = { page, mustResume: false }

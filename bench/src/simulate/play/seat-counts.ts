@@ -24,6 +24,8 @@ export class SeatCounts {
   /** Messages that change only an attribute. */
   waves = 0
   isReloaded = false
+  /** True until a new tab has got its first message. Those that were on their way to the tab before it are lost. */
+  mayHaveMissed = false
   /** True once the match has lost ticks that were final. The counts then prove nothing. */
   wasSetBack = false
 
@@ -32,6 +34,13 @@ export class SeatCounts {
     const after = this.surelySent
     this.surelySent = ++this.sent
     return { number: this.sent, after }
+  }
+
+  /** Returns the counts for a join that has got this seat by its account. `stats`: of the page before, if not yet counted. */
+  forNewTab(stats: Room<Sim>['stats'] | undefined): SeatCounts {
+    const next = Object.assign(new SeatCounts(), this, { mayHaveMissed: true })
+    if (stats !== undefined) next.pageEnded(stats, true)
+    return next
   }
 
   /** Call this when a page ends, and the next one will resume. `mayLose`: faults may have kept inputs from the room. */

@@ -86,8 +86,9 @@ export const core: MakeFeature = (stage) => ({
     const { room, counts, random } = page
     page.watchEvents('fired')
     room.onMessage('told', ({ number, said }) => {
-      if (number !== counts.told + 1 && !counts.wasSetBack)
-        page.accuse('message out of order', `${number} after ${counts.told}`)
+      const isNext = counts.mayHaveMissed ? number > counts.told : number === counts.told + 1
+      counts.mayHaveMissed = false
+      if (!isNext && !counts.wasSetBack) page.accuse('message out of order', `${number} after ${counts.told}`)
       counts.told = number
       counts.toldSaid = said
     })
@@ -129,7 +130,8 @@ function miscounted(page: ClientSession): string[] {
       `${own.fires} of ${presses} presses were applied, ${refused} refused, ${page.presses.dropped} dropped, ${unconfirmed} unconfirmed at a reload`,
     )
   if (own.said > sent || own.said < surelySent) wrong.push(`${own.said} of ${sent} messages were applied`)
-  if (own.told !== told) wrong.push(`it received ${told} of ${own.told} messages`)
+  if (counts.mayHaveMissed ? own.told < told : own.told !== told)
+    wrong.push(`it received ${told} of ${own.told} messages`)
   const waves = room.players.get(room.seat)?.attributes.waves ?? 0
   if (waves > counts.waves || (waves < counts.waves && !counts.isReloaded))
     wrong.push(`${waves} of ${counts.waves} waves were applied`)

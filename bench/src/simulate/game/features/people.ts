@@ -1,0 +1,69 @@
+/**
+ * Seats belong to people. Players return from new tabs, with or without a database, and no one ever has two seats. Each
+ * player keeps the grace period that the rules have set. A kicked player stays out until its pardon, and then gets in.
+ */
+import type { Player, Room } from '@tickmesh/server'
+import { accountOf } from '../../../../../server/src/store/account.ts'
+import { GRACE_MS } from '../../play/played-rooms.ts'
+import type { MakeFeature } from '../feature.ts'
+import type { Sim } from '../schema.ts'
+import { indexOf } from './core.ts'
+import { isRanked } from './ranked.ts'
+
+const NEW_TAB_MS = 12_000
+const JUDGE_MS = 6_000
+const KICK_SHARE = 0.3
+const PARDON_MS = 2_000
+/** Below the server's, for which the checks of a run wait. */
+const ROOM_GRACE_MS = GRACE_MS - 1_000
+
+const ownGraceOf = (player: Player<Sim>) => (indexOf(player) % 2 === 1 ? ROOM_GRACE_MS - 1_000 : undefined)
+
+export const people: MakeFeature = (stage) => {
+  const counts = { newTabs: 0, kicks: 0, refusals: 0 }
+
+  function judge(room: Room<Sim>, id: unknown): void {
+    const player = [...room.players.values()].find((one) => one.id === id)
+    if (player === undefined || stage.isResting || stage.isGentle || room.random() >= KICK_SHARE) return
+    counts.kicks++
+    stage.dismissed.add(player.id)
+    room.kick(player, 'Think it over.')
+    // The timer is undone and lost together with the kick, so it tells who is kicked.
+    room.schedule('pardon', PARDON_MS, accountOf(player.identity))
+  }
+
+  return {
+    rules: () => ({
+      onCreate: (room) => room.setGrace(ROOM_GRACE_MS),
+      onJoin(room, player) {
+        if (room.unschedule('pardon', accountOf(player.identity)))
+          stage.accuse('kicked player is back', `${room.id} ${player.id}`)
+        player.setGrace(ownGraceOf(player))
+        if (!isRanked(room.id)) room.schedule('judge', JUDGE_MS, player.id)
+      },
+      timers: { judge, pardon: (room, account) => room.allowReturn(account) },
+    }),
+    ticked({ id, seats, graces }) {
+      const seated = seats.players.filter(({ seated, hasSat }) => seated && hasSat)
+      if (new Set(seated.map(({ who }) => accountOf(who.identity))).size < seated.length)
+        stage.accuse('account has two seats', id)
+      for (const player of seated) {
+        const [ms, expected] = [graces.of(player.id), ownGraceOf(player.forRules as Player<Sim>) ?? ROOM_GRACE_MS]
+        if (ms !== expected) stage.accuse('grace period lost', `${id} ${player.id}: ${ms} ms, instead of ${expected}`)
+      }
+    },
+    refused(_player, code) {
+      if (code === 'KICKED') counts.refusals++
+    },
+    play(page) {
+      const { player, room } = page
+      if (page.isSpectator || stage.isGentle || isRanked(room.id)) return
+      page.every(NEW_TAB_MS, () => {
+        if (player.page !== page) return
+        counts.newTabs++
+        player.openTab(room.id)
+      })
+    },
+    counts: () => counts,
+  }
+}
