@@ -48,7 +48,7 @@ export function roomView(room) {
     ${pastPanel(past, query)}${map === undefined ? nothing : panel('Map', map, { note })}
     <div class="stack">${shotPanel(past)}${roomPanel(live)}${pickedPanel(moment, past ? undefined : room)}</div>
     ${playersPanel(live)}${entitiesPanel(moment, shown, choose)}
-    ${bytesPanel(live)}${messagesPanel(live)}${attributesPanel(live)}${timersPanel(live)}${noticePanel(live)}`
+    ${bytesPanel(live)}${messagesPanel(live)}${attributesPanel(live)}${statePanel(live)}${timersPanel(live)}${noticePanel(live)}`
 }
 
 /** @param {RoomReport} live */
@@ -125,10 +125,18 @@ function messagesPanel({ messages }) {
   return panel('Messages', table(['tick', 'seat', 'name', 'values'], rows, { id: 'room-messages', empty }))
 }
 
+/** @type {(values: object, owner: string) => string[][]} */
+const rowsOf = (values, owner) => Object.entries(values).map(([name, value]) => [owner, name, JSON.stringify(value)])
+
+/** @param {RoomReport} live */
+function statePanel({ privateState, chosen }) {
+  if (privateState === undefined) return ''
+  const rows = [...rowsOf(privateState, 'server'), ...rowsOf(chosen?.view ?? {}, `seat ${chosen?.seat}`)]
+  return panel('Private state', table(['seen by', 'name', 'value'], rows, { id: 'room-state' }))
+}
+
 /** @param {RoomReport} live */
 function attributesPanel({ attributes, chosen }) {
-  /** @type {(values: object, owner: string) => string[][]} */
-  const rowsOf = (values, owner) => Object.entries(values).map(([name, value]) => [owner, name, JSON.stringify(value)])
   const rows = [...rowsOf(attributes, 'room'), ...rowsOf(chosen?.allAttributes ?? {}, `seat ${chosen?.seat}`)]
   return panel('Attributes', table(['owner', 'name', 'value'], rows, { id: 'room-attributes' }))
 }

@@ -364,7 +364,13 @@ export type {
   Travel,
   WelcomeMessage,
 } from './wire/messages/control-messages.ts'
-export { diffAttributes, diffStates, diffViews, withWholeLists } from './wire/messages/diff-attributes.ts'
+export {
+  diffAttributes,
+  diffStates,
+  diffViews,
+  type SharedDifferences,
+  withWholeLists,
+} from './wire/messages/diff-attributes.ts'
 export {
   isLobbyAttributes,
   isLobbyChannel,

@@ -471,9 +471,9 @@ async function playTwins({ settings, features, invariants, play: { stage } }: Ru
   const pairs: [SecretLeakCheck, SecretLeakCheck][] = []
   const twinOf = async (of: RunSettings, secrets: Secrets) =>
     (await play(new Run(of, await loadSqlite(), secrets))).play.stage.twin
-  if (settings.seed % TWIN_EVERY === 0 && features.some((name) => name === 'secrets' || name === 'interest'))
+  if (settings.seed % TWIN_EVERY === 0 && features.some((name) => ['secrets', 'views', 'interest'].includes(name)))
     pairs.push([stage.twin, await twinOf(settings, 'other')])
-  if (features.includes('secrets') && features.includes('rest')) {
+  if ((features.includes('secrets') || features.includes('views')) && features.includes('rest')) {
     const quiet = { ...QUIET, seed: settings.seed, features: features.filter((name) => !NOT_QUIET.has(name)) }
     pairs.push([await twinOf(quiet, 'usual'), await twinOf(quiet, 'unwritten')])
   }

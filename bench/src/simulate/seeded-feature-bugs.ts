@@ -1,4 +1,4 @@
-/** Seeded bugs where two features meet. The product has had each of them. Each replaces a method while its seeds run. */
+/** Seeded bugs where two features meet. The product has had most of them. Each replaces a method while its seeds run. */
 import { defineGame, int, list, NetError } from '@tickmesh/shared'
 import { testMatch } from 'tickmesh/testing'
 import { ForfeitTracker } from '../../../server/src/features/ranked/forfeit-tracker.ts'
@@ -8,6 +8,7 @@ import { SeatReservations } from '../../../server/src/host/seat-reservations.ts'
 import { IdleDetector } from '../../../server/src/room/idle/idle-detector.ts'
 import { Lifecycle } from '../../../server/src/room/lifecycle/lifecycle.ts'
 import { PlayerTeams } from '../../../server/src/room/players/player-team.ts'
+import { StateViews } from '../../../server/src/room/players/state-views.ts'
 import { FailedCalls } from '../../../server/src/room/rules/failed-calls.ts'
 import { TickTimers } from '../../../server/src/room/rules/tick-timers.ts'
 import { replacing, type SeededBug } from './seeded-bug.ts'
@@ -149,6 +150,24 @@ export const FEATURE_MISTAKES: readonly SeededBug[] = [
     features: ['ranked'],
     faults: ['reorder'],
     breaks: 'wrong rating',
+    ...SMALL,
+  },
+  {
+    name: 'each change of the private state sends all views',
+    what: 'their arrival tells when a secret was written',
+    plant: replacing(
+      StateViews.prototype,
+      'tell',
+      (real) =>
+        function (this: StateViews, player) {
+          const before = this.sentTo(player)
+          real.call(this, player)
+          if (this.sentTo(player) !== before) player.connection.send(this.whole(player))
+        },
+    ),
+    features: ['views', 'rest'],
+    faults: [],
+    breaks: 'bytes depend on a secret',
     ...SMALL,
   },
 ]

@@ -13,6 +13,7 @@ import type { Content } from '../store/store-api.ts'
 import type { StoredRow } from './read-all-saves.ts'
 
 export { allowsUpgrade } from '../room/backup/upgrade-room.ts'
+export { stateRefusalBetween } from '../room/match/private-state.ts'
 export { savedRows } from './read-all-saves.ts'
 export type { UntypedRules }
 

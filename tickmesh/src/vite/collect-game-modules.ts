@@ -64,6 +64,13 @@ export function sharedCode(bundler: Bundler, resolve: Resolve, root: string): (i
     }
   }
 
+  /** A game imports only the type of its state. But clients depend on the form of their views, so that file counts. */
+  async function stateFiles(id: string, text: string): Promise<string[]> {
+    const names = [...text.matchAll(IMPORT)].map(([, , imported = '']) => imported)
+    const found = await Promise.all(names.map((one) => find(one, id).catch(() => [])))
+    return found.flat().filter((file) => isFile(file) && /\bdefineState\b/.test(readFileSync(file, 'utf8')))
+  }
+
   return async (id) => {
     const folder = PACKAGE_FOLDER.exec(id)?.[0]
     if (folder !== undefined && isFile(`${folder}/package.json`)) return { text: versionsOf(folder), imports: [] }
@@ -74,6 +81,7 @@ export function sharedCode(bundler: Bundler, resolve: Resolve, root: string): (i
     if (!isScript) return { text, imports: [] }
     const matched = !isVirtual && IMPORT_BY_PATTERN.test(text) ? await matchedFiles(id) : []
     const found = await Promise.all([...importsIn(text), ...matched].map((one) => find(one, id).catch(() => [])))
+    if (/\bstateOf\b/.test(text)) found.push(await stateFiles(id, text))
     // Virtual modules import files by their whole path.
     if (isVirtual) return { text: text.replaceAll(`${root}/`, '/'), imports: found.flat() }
     // The names of matched files are keys in the code.

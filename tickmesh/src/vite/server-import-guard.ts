@@ -14,7 +14,9 @@ const OF_NODE = /^node:|vite-browser-external/
 const OF_TICKMESH = /\/(?:server|tickmesh)\/(?:src|dist)\//
 /** A page with this module runs rooms itself, as with `tickmesh/local`. */
 const ROOM_HOST = /\/server\/(?:src|dist)\/host\/room-host\.[jt]s$/
-const FOR_SERVER = /^define(?:Rules|Bots|State)$/
+const FOR_SERVER = /^define(?:Rules|Bots)$/
+/** Other libraries have a `defineState`, too. */
+const IMPORTS_DEFINE_STATE = /\bimport\s*(?:\{[^}]*\bdefineState\b[^}]*\}|\*\s*as\s+\w+)\s*from\s*['"]tickmesh['"]/
 
 type Next = (id: string) => Iterable<string>
 
@@ -101,10 +103,11 @@ export function importGuardInBuild(): Plugin {
         const file = posix.relative(root, id)
         if (calls('defineRules', code) || (file === serverFile && renderedExports.includes('rules')))
           this.error(rulesInPage(file))
+        const source = info(id)?.code ?? ''
+        if (mapsSources && calls('defineRules', source)) this.error(rulesInSourceMaps(file))
+        if (!IMPORTS_DEFINE_STATE.test(source)) continue
         if (calls('defineState', code)) this.error(stateInPage(file, 'The page contains'))
-        if (!mapsSources) continue
-        if (calls('defineRules', info(id)?.code)) this.error(rulesInSourceMaps(file))
-        if (calls('defineState', info(id)?.code)) this.error(stateInPage(file, "The page's source maps contain"))
+        if (mapsSources && calls('defineState', source)) this.error(stateInPage(file, "The page's source maps contain"))
       }
     },
   }
@@ -127,7 +130,8 @@ function withRemovableRules(code: string, tree: unknown): string {
   walk(tree, (node: SyntaxNode & { readonly callee?: SyntaxNode }, parent) => {
     if (node.type.includes('Function')) functions.push(node)
     const isValue = parent?.type === 'VariableDeclarator' || parent?.type === 'Property'
-    const isCall = isValue && FOR_SERVER.test(node.callee?.name ?? '')
+    const name = node.callee?.name ?? ''
+    const isCall = isValue && (FOR_SERVER.test(name) || (name === 'defineState' && IMPORTS_DEFINE_STATE.test(code)))
     if (!(isCall || node.type === 'AwaitExpression') || functions.some(isIn(node))) return
     if (isCall && !calls.some(isIn(node))) calls.push(node)
     // An `await` among the arguments cannot move into a function.

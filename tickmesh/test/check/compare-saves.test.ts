@@ -5,7 +5,7 @@ import { trySaves, type WayTrial } from '../../../server/src/database/try-saves.
 import type { Store } from '../../../server/src/store/store-api.ts'
 import { judgeSaves, savesText } from '../../src/cli/diff-saves.ts'
 import { compareVersions, untyped } from '../../src/commands/check/compare-versions.ts'
-import { bool, defineCharacter, defineGame, enumeration, grid, int } from '../../src/index.ts'
+import { bool, defineCharacter, defineGame, enumeration, grid, int, stateOf } from '../../src/index.ts'
 import type { ProjectGame } from '../../src/project/game-module.ts'
 import { Lab } from '../../src/testing/lab.ts'
 
@@ -238,4 +238,14 @@ it('a rollback is not safe for a row that only the new build can load', async ()
   const data = JSON.stringify({ ...INITIAL, item: 'gem' })
   const { rollback } = await tried(withGem, [{ key: 'player:main:bob', version: 1, data }])
   expect([rollback.ok, verdictsOf(rollback)]).toEqual([false, 'refused -'])
+})
+
+it('a private state that would be refused is an obstacle, until a migration converts it', () => {
+  const withState = (initial: object, ...migrations: object[]) =>
+    version({ game: { state: stateOf() }, rules: { state: { initial: () => initial, migrations } } })
+  const renamed = compareVersions(withState({ deck: [] }), withState({ pile: [] }))
+  expect(renamed.release).toMatchObject({ matches: 'end', obstacles: [{ place: 'state' }] })
+  const migrate = ({ deck }: { deck: number[] }) => ({ pile: deck })
+  const { saves } = compareVersions(withState({ deck: [] }), withState({ pile: [] }, migrate))
+  expect(saves).toMatchObject({ release: [{ harm: 'none' }], rollback: [{ place: 'state', harm: 'all' }] })
 })

@@ -1,4 +1,4 @@
-import { axis2, defineBots, defineGame, defineRules, fixed } from 'tickmesh'
+import { axis2, defineBots, defineGame, defineRules, defineState, fixed, stateOf } from 'tickmesh'
 import type { Room } from 'tickmesh/client'
 import { localServer, playLocally } from 'tickmesh/local'
 import { afterEach, expect, it, vi } from 'vitest'
@@ -54,6 +54,17 @@ it('a player moves in a room whose server runs beside it', async () => {
   await shows(room, (xOf) => xOf(room.seat) > 120)
   await room.leave()
   expect(room.open).toBe(false)
+})
+
+it('a player gets its view of a private state', async () => {
+  const state = defineState({
+    initial: () => ({ cards: [0] }),
+    view: ({ cards }, player) => ({ card: cards[player?.seat ?? 0] }),
+  })
+  const cards = defineGame({ id: 'cards', state: stateOf<typeof state>() })
+  const room = await playLocally(cards, defineRules(cards, { state, onJoin: (room) => room.state.cards.push(7) }))
+  expect(room.state).toEqual({ card: 7 })
+  await room.leave()
 })
 
 it("the page's console names the limit that has undone a call of the rules", async () => {

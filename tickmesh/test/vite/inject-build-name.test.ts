@@ -120,6 +120,14 @@ async function expectAnotherName(changes: Files): Promise<void> {
 it('a change of a file that the game imports through another gives another name', () =>
   expectAnotherName({ 'src/speed.ts': SPEED.replace('3', '4') }))
 
+it('a change of the state whose type the game imports gives another name', { tags: ['long'] }, async () => {
+  const game = `import type { table } from './state.ts'\nimport { stateOf } from 'tickmesh'\n${gameWith('state: stateOf<typeof table>(),')}`
+  const namesWith = (view: string) =>
+    namesOf({ 'src/game.ts': game, 'src/state.ts': `export const table = defineState({ view: () => ${view} })` })
+  const [[before], [page, server]] = [await namesWith('({ a: 1 })'), await namesWith('({ b: 1 })')]
+  expect([page === before, server]).toEqual([false, page])
+})
+
 it.each([
   ['a JSON file', { 'src/map.json': '{ "size": 2 }' }],
   ['a file that import.meta.glob finds', { 'src/levels/one.ts': 'export const size = 2\n' }],

@@ -58,6 +58,23 @@ it('a page that contains the rules fails to build', async () => {
   await expect(built(page)).rejects.toThrow('The page contains the rules of src/game.ts')
 })
 
+it('a page that contains a state fails to build, but not one with its type', async () => {
+  const state =
+    "import { defineState } from 'tickmesh'\nexport const table = defineState({ initial: () => ({ a: 'a secret' }) })"
+  project.write({ 'src/state.ts': `${state}\nexport const ROLES = ['wolf']` })
+  await expect(built("import { table } from './state.ts'\nconsole.log(table)")).rejects.toThrow(
+    'The page contains the defineState of src/state.ts',
+  )
+  const page = "import { ROLES, type table } from './state.ts'\nconsole.log(ROLES)"
+  expect((await built(page)).code).not.toContain('a secret')
+  await expect(built(page, true)).rejects.toThrow('source maps contain the defineState of src/state.ts')
+})
+
+it("a page may have a defineState that is not Tickmesh's", async () => {
+  const own = "function defineState(name) { console.log(name) }\nconst unused = defineState('a menu')"
+  expect((await built(`${GAME}\n${own}`)).code).toContain('a menu')
+})
+
 it('an export named rules is public if the server has its own file', async () => {
   project.write({ 'src/server.ts': 'export {}', 'src/game.ts': "export const rules = 'Catch the stars.'" })
   expect((await built("import { rules } from './game.ts'\nconsole.log(rules)")).code).toContain('Catch the stars.')

@@ -63,6 +63,7 @@ export function crimesOfRules(
     },
     () => thief && room.travel(thief, { room: 'loot' }),
     () => room.close('loot'),
+    ...(stage.has('views') ? [() => room.state.loot++] : []),
   ]
 }
 

@@ -34,6 +34,7 @@ const SHARES = {
   'lost-welcomes': 0.4,
   growth: 0.6,
   people: 0.5,
+  views: 0.5,
 } as const
 
 export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'boxes' | 'pellets'

@@ -12,7 +12,9 @@ import type { Row } from './world-rows.ts'
 /** The simulation has one for each run. Its rules keep no state of the match in variables: they may only observe. */
 export interface Feature {
   readonly steps?: Steps
-  rules?(shard: HostGround): Omit<Rules<Sim>, 'commands'> & { readonly commands?: Partial<Rules<Sim>['commands']> }
+  rules?(
+    shard: HostGround,
+  ): Partial<Omit<Rules<Sim>, 'commands'>> & { readonly commands?: Partial<Rules<Sim>['commands']> }
   /** Further options of a shard's host. */
   host?(shard: HostGround): Partial<HostGround['options']>
   /** Events that the feature causes on purpose. Any other error in a shard's log is a violation. */

@@ -42,6 +42,7 @@ import { throws } from './features/throws.ts'
 import { timers } from './features/timers.ts'
 import { travel } from './features/travel.ts'
 import { versions } from './features/versions.ts'
+import { views } from './features/views.ts'
 import { declarationsOf, type Sim, TICK_RATE } from './schema.ts'
 
 export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]>> = {
@@ -83,6 +84,7 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   'lost-welcomes': [lostWelcomes],
   growth: [growth],
   people: [people],
+  views: [views],
 }
 
 /**

@@ -21,6 +21,7 @@ import {
   record,
   request,
   saturates,
+  stateOf,
   teamOnly,
   timer,
   watchable,
@@ -34,6 +35,25 @@ export interface Level {
   readonly room: string
   readonly floor: number
   readonly tiles: readonly number[]
+}
+
+interface Confider {
+  readonly index: number
+  readonly team: number
+  note: number
+}
+
+export interface SimState {
+  presses: number
+  loot: number
+  readonly recent: number[]
+  readonly players: Record<string, Confider>
+  readonly lines: { readonly team: number; readonly secret: number }[]
+}
+
+export interface SimView extends Pick<SimState, 'presses' | 'loot' | 'recent'> {
+  readonly me: Confider | undefined
+  readonly chat: readonly { readonly team: number; readonly text: string }[]
 }
 
 export const TICK_RATE = 20
@@ -242,6 +262,7 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
       },
     },
     growth: { attributes: { room: { firstDeed: 0, nextDeed: 0 } } },
+    views: { state: stateOf(), messages: { toServer: { confide: { number: count() } } } },
     stalls: stallsOf(),
     watch: { watch: watchable({ maxMsAgo: WATCH_MS }) },
     shots: {
@@ -297,7 +318,10 @@ export type Sim = GameShape<
   Flat<All['attributes']['player']>,
   undefined,
   Level,
-  All['grids']
+  All['grids'],
+  unknown,
+  SimState,
+  SimView
 >
 
 export type SimWorld = ReadonlyWorldView<Sim>

@@ -44,9 +44,14 @@ export function reportOf(room: ServerRoom, query: InspectionQuery = {}, firstSea
     /** Differs between two rooms of one name, which may have different levels. */
     levelKey: match.sim.world.level === undefined ? 0 : match.seeds.publicSeed,
     attributes: match.attributes.now,
+    privateState: parts.privateState?.now,
     players: listed.slice(0, MAX_PLAYERS).map((player) => playerReport(room, player)),
     nextSeat: listed[MAX_PLAYERS]?.seat,
-    chosen: chosen && { ...playerReport(room, chosen), allAttributes: chosen.attributes.now },
+    chosen: chosen && {
+      ...playerReport(room, chosen),
+      allAttributes: chosen.attributes.now,
+      view: room.notifier.changes.views?.sentTo(chosen),
+    },
     timerCount: timers.count,
     timers: timers.next.map(({ name, dueTick, everyTicks, data }) => ({
       name: name.slice(0, SHORT),

@@ -9,7 +9,7 @@ import type { KnownPlayer } from '../../room/players/player-list.ts'
 import type { ViewChange } from '../../room/players/state-views.ts'
 
 export interface KnownState {
-  /** Undefined unless the rules have a `view`. */
+  /** Undefined before the first view of the private state. */
   view?: Readonly<PlainObject> | undefined
   readonly room: PlainObject
   readonly players: Map<number, KnownPlayer>
@@ -42,8 +42,8 @@ export class DelayedBroadcastLog {
   /** The attributes and players that the room had before the oldest message in the log. */
   private readonly base: KnownState
 
-  constructor(roomAttributes: Readonly<Record<string, unknown>>, view?: Readonly<PlainObject>) {
-    this.base = { view, room: copyPlain(roomAttributes) as PlainObject, players: new Map() }
+  constructor(roomAttributes: Readonly<Record<string, unknown>>) {
+    this.base = { room: copyPlain(roomAttributes) as PlainObject, players: new Map() }
   }
 
   add(tick: number, bytes: Uint8Array, change?: BroadcastChange, isMessage = change === undefined): void {

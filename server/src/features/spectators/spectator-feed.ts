@@ -32,7 +32,6 @@ import type { BroadcastChange } from '../../room/players/attribute-changes.ts'
 import { ServerPlayer } from '../../room/players/player.ts'
 import { joinPlayers, knownPlayer, partsOf } from '../../room/players/player-list.ts'
 import type { Newcomer } from '../../room/players/resume-token.ts'
-import type { ViewChange } from '../../room/players/state-views.ts'
 import { TREND_TICKS } from '../../room/snapshots/baseline-selector.ts'
 import { type MotionMismatchListener, Replication } from '../../room/snapshots/replication.ts'
 import { DelayBuffer } from './delay-buffer.ts'
@@ -93,7 +92,6 @@ export class SpectatorFeed {
   private shownTick = 0
   private tickZeroMs = Number.NaN
   private finale: Finale | undefined
-  private readonly keepView = (change: ViewChange): void => this.log.addView(this.newestTick + 1, change)
 
   constructor(
     { sim, history, lifetimes, transaction }: Pick<Match, 'sim' | 'history' | 'lifetimes' | 'transaction'>,
@@ -114,7 +112,9 @@ export class SpectatorFeed {
     const ticks = this.maxDelayTicks + Math.max(MAX_WINDOW_TICKS, TREND_TICKS) + 2 * game.ticksPerSnapshot
     this.past = new DelayBuffer(sim, history, ticks)
     this.lifetimes = new DelayedLifetimes(lifetimes, history, ticks)
-    this.log = new DelayedBroadcastLog(game.roomAttributes, notifier.changes.views?.ofSpectators(this.keepView))
+    this.log = new DelayedBroadcastLog(game.roomAttributes)
+    const { views } = notifier.changes
+    if (views !== undefined) views.onSpectatorChange = (change) => this.log.addView(this.newestTick + 1, change)
     const { held, events, blocks } = this.past
     const world = {
       game,
@@ -227,8 +227,8 @@ export class SpectatorFeed {
   continueAfter(tick: number, attributes: Readonly<PlainObject>, players: readonly ServerPlayer[]): void {
     this.firstTick = tick
     this.keep(tick)
-    const view = this.notifier.changes.views?.ofSpectators(this.keepView)
-    if (view !== undefined) this.log.addView(tick, { bytes: packWholeView(view), view })
+    const view = this.notifier.changes.views?.wholeForSpectators()
+    if (view !== undefined) this.log.addView(tick, view)
     const known = players.filter(({ seated }) => seated).map((player) => [player.seat, knownPlayer(player)] as const)
     for (const [at, part] of partsOf(known).entries()) {
       const change = { ...(at === 0 && { room: { set: attributes } }), ...joinPlayers(part) }
@@ -386,17 +386,18 @@ export class SpectatorFeed {
     })
     const first = Math.max(said, log.saidBefore(log.first))
     const standby = this.finale === undefined ? options.standby?.urls : undefined
+    const view = state.view ?? this.notifier.changes.views?.beforeFirstTick()
     const place = {
       ...(standby?.length && { standby }),
-      ...(state.view && { sendsView: true }),
+      ...(view && { sendsView: true }),
       said: heard,
       watched: [options.publicSeed, firstTick, first - (heard ?? 0)],
     }
     const notices = this.notifier.standingNotices(heard !== undefined)
-    const view = state.view ? [packWholeView(state.view)] : []
+    const whole = view ? [packWholeView(view)] : []
     connection.sendWelcome(packToClient({ ...welcome, ...roster.first, ...place }), [
       ...roster.more,
-      ...view,
+      ...whole,
       ...notices,
     ])
     spectator.begin(log, state, next, first)

@@ -8,6 +8,7 @@ import {
   describeGame,
   describeThrown,
   isAsyncFunction,
+  isObject,
   isText,
   MAX_BUILD_NAME,
   namesOf,
@@ -153,7 +154,9 @@ function checkState(
       'Write `defineState({ initial: () => ({ … }), view: (state, player) => ({ … }) })`. `migrations` is an array of functions.',
     )
   try {
-    assertPlain(state.initial(), 'its result', Number.POSITIVE_INFINITY)
+    const first = state.initial()
+    if (!isObject(first)) throw new Error('its result is not a plain object.')
+    assertPlain(first, 'its result', Number.POSITIVE_INFINITY)
   } catch (error) {
     throw refuse(`rules.state.initial fails: ${describeThrown(error)}`, 'Return an object of plain data.')
   }

@@ -14,7 +14,7 @@ import {
 } from '@tickmesh/shared/internal'
 import { functionsOf } from '../api/check-rules.ts'
 import { PlainState } from '../drafts/plain-state.ts'
-import type { ResumeContext, RoomState, StateNote, StateOwner } from '../state/replicated-state-api.ts'
+import type { ResumeContext, RoomState, StateNote, StateOwner, Version } from '../state/replicated-state-api.ts'
 import type { AttributeVersion } from './attribute-limits.ts'
 import { checkedState } from './state-limits.ts'
 import { formOf, migratedState, type StateForm } from './state-migration.ts'
@@ -62,6 +62,12 @@ export const PRIVATE_STATE: RoomState<StoredState> = {
       throw error
     }
   },
+}
+
+/** Returns why a room that `from` has just made could not go on under `next`, or undefined. */
+export function stateRefusalBetween(from: StateDefinition, next: Version): string | undefined {
+  const value = from.initial() as Values
+  return PRIVATE_STATE.refusal?.([{ ...formOf(from, value), number: 0, value }], next)
 }
 
 export function wholeStateNote({ number, migrations, kinds, value }: StoredState): StateNote {

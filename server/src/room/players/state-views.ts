@@ -3,7 +3,13 @@
  * that client, and there is none if they are equal.
  */
 import { NetError, type Viewer } from '@tickmesh/shared'
-import { diffViews, type PlainObject, packViewPatch, packWholeView } from '@tickmesh/shared/internal'
+import {
+  diffViews,
+  type PlainObject,
+  packViewPatch,
+  packWholeView,
+  type SharedDifferences,
+} from '@tickmesh/shared/internal'
 import { ignoreRejection } from '../../log/catch-game-errors.ts'
 import type { PrivateState } from '../match/private-state.ts'
 import { checkedView } from '../match/state-limits.ts'
@@ -27,16 +33,20 @@ export interface ViewChange {
 type ViewFailed = (error: unknown, player: ServerPlayer | undefined) => void
 
 export class StateViews {
+  /** Set in a room that allows spectators. */
+  onSpectatorChange: ((change: ViewChange) => void) | undefined = undefined
   readonly #state: PrivateState
   readonly #players: readonly ServerPlayer[]
   readonly #onFailed: ViewFailed
   readonly #shown = new WeakMap<ServerPlayer, Shown>()
   readonly #ofSpectators: Shown = { view: {}, state: undefined }
-  #onSpectatorChange: ((change: ViewChange) => void) | undefined
+  readonly #initial: View
+  readonly #differences: SharedDifferences = new Map()
   #toldAll: object | undefined
 
   constructor(state: PrivateState, players: readonly ServerPlayer[], onFailed: ViewFailed) {
     this.#state = state
+    this.#initial = state.now
     this.#players = players
     this.#onFailed = onFailed
   }
@@ -47,6 +57,11 @@ export class StateViews {
     this.#shown.set(player, shown)
     this.#update(shown, player)
     return packWholeView(shown.view)
+  }
+
+  /** The newest view that a player was sent. */
+  sentTo(player: ServerPlayer): View | undefined {
+    return this.#shown.get(player)?.view
   }
 
   tell(player: ServerPlayer): void {
@@ -62,27 +77,42 @@ export class StateViews {
     if (this.#toldAll === this.#state.now) return
     this.#toldAll = this.#state.now
     for (const player of this.#players) this.tell(player)
-    const bytes = this.#onSpectatorChange && this.#change(this.#ofSpectators, undefined)
-    if (bytes !== undefined) this.#onSpectatorChange?.({ bytes, view: this.#ofSpectators.view })
+    this.#tellSpectators()
+    this.#differences.clear()
   }
 
-  /** The spectators' view of the present state. `onChange` gets each later change. */
-  ofSpectators(onChange: (change: ViewChange) => void): View {
-    this.#onSpectatorChange = onChange
+  #tellSpectators(): void {
+    if (this.onSpectatorChange === undefined) return
+    const shown = this.#ofSpectators
+    if (shown.state === undefined) return this.onSpectatorChange(this.wholeForSpectators())
+    const bytes = this.#change(shown, undefined)
+    if (bytes !== undefined) this.onSpectatorChange({ bytes, view: shown.view })
+  }
+
+  /** Later changes for spectators build on this one. */
+  wholeForSpectators(): ViewChange {
     this.#update(this.#ofSpectators, undefined)
-    return this.#ofSpectators.view
+    const { view } = this.#ofSpectators
+    return { bytes: packWholeView(view), view }
+  }
+
+  /** The view of a spectator whose delay reaches back before the room's first tick here. */
+  beforeFirstTick(): View {
+    const shown = { view: {}, state: undefined }
+    this.#update(shown, undefined, this.#initial)
+    return shown.view
   }
 
   #change(shown: Shown, player: ServerPlayer | undefined): Uint8Array | undefined {
     const before = shown.view
     this.#update(shown, player)
-    const patch = shown.view === before ? undefined : diffViews(before, shown.view)
+    const patch = shown.view === before ? undefined : diffViews(before, shown.view, this.#differences)
     return patch && packViewPatch(before, shown.view, patch)
   }
 
   /** If `view` fails, the client keeps the view that it has. */
-  #update(shown: Shown, player: ServerPlayer | undefined): void {
-    const { now, definition } = this.#state
+  #update(shown: Shown, player: ServerPlayer | undefined, now = this.#state.now): void {
+    const { definition } = this.#state
     if (shown.state === now) return
     shown.state = now
     try {

@@ -13,7 +13,13 @@ type List = readonly unknown[]
 /** How many items the search for an insertion or a removal looks ahead. */
 const MAX_GAP = 16
 
+type Difference = AttributePatch | 'whole' | undefined
+
+/** The differences of frozen parts, by their new version. Many players' views share such parts. */
+export type SharedDifferences = Map<unknown, { readonly was: unknown; readonly difference: Difference }>
+
 interface Style {
+  readonly shared?: SharedDifferences | undefined
   /** True if the patch may depend on which objects are identical, and not only on the values. */
   readonly followsObjects: boolean
   /** True if the keys of an object must be in the same order after the patch. */
@@ -72,8 +78,8 @@ export function diffAttributes(before: Values, after: Values): AttributePatch | 
 }
 
 /** Like `diffAttributes`. The patch depends only on the values, so it reveals nothing of how they were computed. */
-export function diffViews(before: Values, after: Values): AttributePatch | undefined {
-  return diffObject(before, after, MAX_PLAIN_DEPTH, OF_VIEWS)
+export function diffViews(before: Values, after: Values, shared?: SharedDifferences): AttributePatch | undefined {
+  return diffObject(before, after, MAX_PLAIN_DEPTH, { ...OF_VIEWS, shared })
 }
 
 /** Like `diffAttributes`. The patch keeps the order of keys, on which the rules may depend: it unsets and sets a key that has moved. */
@@ -81,7 +87,18 @@ export function diffStates(before: Values, after: Values): AttributePatch | unde
   return diffObject(before, after, MAX_STATE_NESTING, OF_STATES)
 }
 
-function diffInside(was: unknown, now: unknown, nesting: number, style: Style): AttributePatch | 'whole' | undefined {
+function diffInside(was: unknown, now: unknown, nesting: number, style: Style): Difference {
+  const { shared } = style
+  if (shared === undefined || typeof now !== 'object' || !Object.isFrozen(now))
+    return diffParts(was, now, nesting, style)
+  const known = shared.get(now)
+  if (known !== undefined && known.was === was) return known.difference
+  const difference = diffParts(was, now, nesting, style)
+  shared.set(now, { was, difference })
+  return difference
+}
+
+function diffParts(was: unknown, now: unknown, nesting: number, style: Style): Difference {
   if (isObject(was) && isObject(now)) return diffObject(was, now, nesting, style)
   return Array.isArray(was) && Array.isArray(now) ? diffList(was, now, nesting, style) : 'whole'
 }
@@ -112,7 +129,7 @@ function isIndex(key: string): boolean {
   return `${Number(key) >>> 0}` === key && key !== '4294967295'
 }
 
-function diffList(before: List, after: List, nesting: number, style: Style): AttributePatch | 'whole' | undefined {
+function diffList(before: List, after: List, nesting: number, style: Style): Difference {
   const built = new PatchBuilder()
   let oldItems: ReadonlySet<unknown> | undefined
   let [from, at] = [0, 0]

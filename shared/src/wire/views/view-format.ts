@@ -29,8 +29,14 @@ export const OTHER_CHARACTER = 3
 /** The search for known strings looks at no more values, so that a small change of a large view stays cheap. */
 const MAX_SEARCHED_VALUES = 512
 
-export function sortedKeys(object: object): string[] {
-  return Object.keys(object).sort()
+/** Objects with more keys are sorted once for all players. The objects of a view never change. */
+const FEW_KEYS = 16
+const keysOfLarge = new WeakMap<object, readonly string[]>()
+
+export function sortedKeys(object: object): readonly string[] {
+  const keys = keysOfLarge.get(object) ?? Object.keys(object).sort()
+  if (keys.length > FEW_KEYS) keysOfLarge.set(object, keys)
+  return keys
 }
 
 /** How many bits hold a number from 0 to `max`. */

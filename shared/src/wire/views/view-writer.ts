@@ -1,6 +1,7 @@
 /** Packs the change of a view into a VIEW message. */
 import { BitWriter } from '../../bytes/bit-writer.ts'
 import { ByteWriter } from '../../bytes/byte-writer.ts'
+import { hasOwn } from '../../platform/has-own.ts'
 import { type AttributePatch, reshaped } from '../messages/attribute-patch.ts'
 import { VIEW } from '../messages/message-kind.ts'
 import { isObject, type PlainObject } from '../messages/plain-data.ts'
@@ -54,6 +55,17 @@ function pack(before: Values, patch: AttributePatch, isWhole: boolean): Uint8Arr
   return undefined
 }
 
+/** A binary search. `sorted` contains the key. */
+function placeOf(key: string, sorted: readonly string[]): number {
+  let [low, high] = [0, sorted.length - 1]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if ((sorted[middle] ?? '') < key) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
 class ViewWriter {
   readonly #before: Values
   readonly #bits = new BitWriter()
@@ -83,16 +95,15 @@ class ViewWriter {
 
   #objectPatch(before: Values, { unset = [], set = {}, in: inside = {} }: AttributePatch): void {
     const keys = sortedKeys(before)
-    const places = new Map(keys.map((key, at) => [key, at]))
     const begin = (operation: number, key: string): void => {
       this.#bits.write(operation, OPERATION_BITS)
-      this.#bits.write(places.get(key) ?? keys.length, widthOf(keys.length))
-      if (!places.has(key)) this.#string(key)
+      this.#bits.write(hasOwn(before, key) ? placeOf(key, keys) : keys.length, widthOf(keys.length))
+      if (!hasOwn(before, key)) this.#string(key)
     }
     for (const key of unset.toSorted()) begin(REMOVE, key)
     for (const key of sortedKeys(set)) {
       begin(SET, key)
-      this.#value(set[key], before[places.has(key) ? key : (keys[0] ?? '')])
+      this.#value(set[key], before[hasOwn(before, key) ? key : (keys[0] ?? '')])
     }
     for (const key of sortedKeys(inside)) {
       begin(INSIDE, key)
@@ -123,10 +134,11 @@ class ViewWriter {
       begin(SET, Number(at))
       this.#value(value, model)
     }
-    const items = reshaped(before, { splice })
+    let items: Values | undefined
     for (const [at, inner] of Object.entries(inside)) {
       begin(INSIDE, Number(at))
-      this.#patch(items?.[at], inner)
+      if (splice.length > 0) items ??= reshaped(before, { splice })
+      this.#patch(items ? items[at] : before[Number(at)], inner)
     }
   }
 

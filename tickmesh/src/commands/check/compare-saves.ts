@@ -1,5 +1,5 @@
 /** Says what another version does to saved characters and persistent worlds, as far as the definitions show it. */
-import type { TriedGame } from '@tickmesh/server/try-saves'
+import { stateRefusalBetween, type TriedGame } from '@tickmesh/server/try-saves'
 import { attributeKindOf, describeGame, isOtherKind, isRecord, type UntypedUpgrade } from '@tickmesh/shared/internal'
 import { compareFields, type GameChange } from './compare-games.ts'
 
@@ -31,7 +31,20 @@ const IN_WORLDS = /^(entities|grids|attributes\.room|rules\.timers|rules\.effect
 const STAY = 'They stay in the database, and return with a build that has'
 
 export function compareSaves(way: VersionTransition): SaveChange[] {
-  return [...characterChanges(way), ...worldChanges(way)]
+  return [...characterChanges(way), ...worldChanges(way), ...stateChanges(way)]
+}
+
+/** Tries the conversion on the old version's initial state. */
+function stateChanges({ from, to }: VersionTransition): SaveChange[] {
+  const [old, next] = [from.rules.state, to.rules.state]
+  if (old === undefined) return []
+  const refusal = stateRefusalBetween(old, to)
+  if (refusal !== undefined) return said('changed', 'state', 'all', `A match or world is refused: ${refusal}.`)
+  if (next === undefined) return said('removed', 'state', 'some', 'Matches and worlds delete their private state.')
+  const isMigrated = (next.migrations?.length ?? 0) > (old.migrations?.length ?? 0)
+  return isMigrated
+    ? said('added', 'state.migrations', 'none', 'Each match and world is converted when it resumes.')
+    : []
 }
 
 /** What a release does to worlds, and its rollback does not undo. `functions` have no counterpart in `upgrade.back`. */

@@ -110,7 +110,7 @@ function wayBackOf(from: Version, to: Version): UntypedDowngrade | undefined {
 function outlookOf(way: VersionTransition, place: string): DeployImpact {
   const { from, to, changes, upgrade, functions } = way
   const unsaved = compareSaves(way).flatMap(({ place, kind, harm }): GameChange[] =>
-    harm === 'all' && /^(character|lasting)/.test(place) ? [{ place, kind, detail: '', fits: 'none' }] : [],
+    harm === 'all' && /^(character|lasting|state)/.test(place) ? [{ place, kind, detail: '', fits: 'none' }] : [],
   )
   const textOf = ({ game }: TriedGame) => versionText(game.schemaHash, game.build)
   const isSame = versionsCompatible(textOf(from), textOf(to))

@@ -134,7 +134,8 @@ function sharedVariable({ node, around, file }: Spot, spots: readonly Spot[]): F
   const isOfModule = scopes.length > 0 && scopes.every(({ type }) => type === 'Program')
   if (!isOfModule || functions.some(({ params }) => mentions(params, name))) return undefined
   const message = `A match changes ${name}, a variable of ${file.name}. All rooms of a server share it, and it is lost when a room moves.`
-  const remedy = "Keep the value in the room's attributes, or in a field: serverOnly(...) if players must not see it."
+  const remedy =
+    "Keep the value in room.state, in the room's attributes, or in a field: serverOnly(...) if players must not see it."
   return { code: 'ROOMS_SHARE_STATE', where: name, message, remedy }
 }
 
