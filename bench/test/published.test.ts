@@ -198,5 +198,6 @@ it('if the timers of one duel were late, no framework has a figure on that netwo
 })
 
 it('every starter is measured', () => {
-  expect(new Set(STARTERS)).toEqual(new Set(starters().map(({ name }) => name)))
+  // Nothing moves in `werewolf`, so the part `cards` measures it.
+  expect(new Set([...STARTERS, 'werewolf'])).toEqual(new Set(starters().map(({ name }) => name)))
 })

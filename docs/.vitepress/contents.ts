@@ -76,9 +76,8 @@ export const parts: readonly Part[] = [
       page(
         'recipes/turns.md',
         'Turn-based games',
-        'dice, cards and boards: whose turn it is, a time limit, a client without a canvas',
+        'cards and hidden information: a view for each player, turns with a time limit, where to keep a secret',
       ),
-      page('recipes/secrets.md', 'Hidden information', 'cards, roles and words that only some players may know'),
       page('recipes/bots.md', 'Bots', 'players that the server controls'),
       page('recipes/paths.md', 'Pathfinding', 'pathfinding for enemies and bots, on a Tiled map and on a mesh'),
       page('recipes/clicking.md', 'Click to move', 'a press that carries the position of a click'),

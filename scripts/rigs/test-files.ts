@@ -21,7 +21,7 @@ const WAITING =
   ranked-cluster shard-folders spectated-drain stops transports undo upgrade without-files`.split(/\s+/)
 /** Long tests that mostly compute, install or build. They run beside those in virtual time. */
 const COMPUTING =
-  /\/((git-url|installers-.*|missing-rapier|node-versions|readme|runtimes|simulate|windows)\.sockets|(new-game(-party|-quest)?|same-bits-.d|toolchains|ways-to-build)\.browser)\./
+  /\/((git-url|installers-.*|missing-rapier|node-versions|readme|runtimes|simulate|windows)\.sockets|(new-game(-party|-quest|-werewolf)?|same-bits-.d|toolchains|ways-to-build)\.browser)\./
 
 export interface TestFile {
   readonly path: string

@@ -5,7 +5,7 @@ type Container = Readonly<Record<string, unknown>>
 /**
  * Returns `before` if `next` is deeply equal to it. Otherwise returns `next`, or a copy of it whose unchanged parts are
  * those of `before`. An array's items are matched by their `id` if they have one, and otherwise by index. Only arrays
- * and plain objects are looked into.
+ * and plain objects are looked into. Unlike the SDK's `shareUnchanged`, this never changes `next`, which may be in use.
  */
 export function reuseEqualParts<Value>(before: unknown, next: Value): Value {
   if (Object.is(before, next)) return next

@@ -16,5 +16,6 @@ export {
   useView,
 } from './use-room.ts'
 export { type RoomAddress, type RoomAddressOptions, useRoomAddress } from './use-room-address.ts'
+export { useRoomState } from './use-room-state.ts'
 export { useStatusLine } from './use-status-line.ts'
 export { type TextInput, useTextInput } from './use-text-input.ts'

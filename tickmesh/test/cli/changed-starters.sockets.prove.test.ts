@@ -31,7 +31,9 @@ it.each(starters().map(({ name }) => name))(
       return server.text()
     }
     await play('old')
-    project.change('src/game.ts', '  entities: {', '  entities: { added: { max: 1, fields: { is: flag() } },')
+    const added = 'added: { max: 1, fields: { is: flag() } },'
+    if (name === 'werewolf') project.change('src/game.ts', '  messages: {', `  entities: { ${added} }, messages: {`)
+    else project.change('src/game.ts', '  entities: {', `  entities: { ${added}`)
     project.change('src/game.ts', 'import ', "import { bool as flag } from 'tickmesh'\nimport ")
     const log = await play('new')
     expect(log).toContain('1 of 1 matches of the previous server resume')

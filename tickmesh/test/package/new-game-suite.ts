@@ -137,6 +137,19 @@ function compareParts(first: Record<string, string>, second: Record<string, stri
 
 const hasRoom = (page: Page) => page.evaluate(() => (globalThis as { tickmesh?: { rooms: [] } }).tickmesh?.rooms.length)
 
+/** Nothing moves in this game, so there are no snapshots to compare. */
+async function voteInWerewolf(pages: readonly Page[], problems: readonly string[]): Promise<void> {
+  for (const page of pages) await page.getByRole('button', { name: 'I am ready' }).click()
+  for (const page of pages) {
+    await page.locator('.card:enabled').first().click()
+    await page.locator('.action button').click()
+  }
+  for (const page of pages) await page.getByText('The wolves took').waitFor()
+  expect(new Set(await Promise.all(pages.map((page) => page.locator('.sky p').innerText()))).size).toBe(1)
+  for (const [index, page] of pages.entries()) await keepScreenshot(page, `starter-werewolf-${index + 1}`)
+  expect(problems).toEqual([])
+}
+
 async function playThroughKills(game: string): Promise<void> {
   const patience = { timeout: 60_000, interval: 250 }
   const url = await serve(game, 'npm start -- --shards 2 --log-level info --matches-dir data/kills')
@@ -187,8 +200,9 @@ afterAll(async () => {
 }, SLOW)
 
 export function newGameSuite(starter: string): void {
-  /** The party has many rooms. The address names one, as in an invitation. */
-  const room = starter === 'party' ? '/#kitten' : ''
+  /** These starters have many rooms. The address names one, as in an invitation. */
+  const hasHall = starter === 'party' || starter === 'werewolf'
+  const room = hasHall ? '/#kitten' : ''
   // Without a network interface, neither side has an address to offer.
   const usesWebRtc = WITH_WEBRTC.includes(starter) && ownAddresses(false).length > 0
   const gameFolder = () => join(folder, starter)
@@ -214,6 +228,7 @@ export function newGameSuite(starter: string): void {
       ]
       const pages = opened.map(({ page }) => page)
       for (const page of pages) await expect.poll(() => hasRoom(page), { timeout: 60_000 }).toBe(1)
+      if (starter === 'werewolf') return voteInWerewolf(pages, problems)
       for (const page of pages) await page.keyboard.down('ArrowRight')
       const recordings = await Promise.all(pages.map(recordSnapshots))
       for (const recording of recordings) {
@@ -301,7 +316,7 @@ export function newGameSuite(starter: string): void {
         isOnPortal: true,
       })
       await expect.poll(async () => Number(await players()), { timeout: 60_000 }).toBeGreaterThan(0)
-      if (starter === 'party') {
+      if (hasHall) {
         await frame.getByLabel('Chat').fill('Hello')
         await frame.getByLabel('Chat').press('Enter')
         await frame.getByText('Hello').waitFor()
