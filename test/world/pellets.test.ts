@@ -227,6 +227,17 @@ describe('a pellet that a predicted hero eats', () => {
     expect(bob.calls.toSorted()).toEqual(['ate', 'create', 'remove'])
   })
 
+  it('leaves what was attached to it in its place', LONG, async () => {
+    const entities = { flag: { fields: { x: place, y: place, on: parentRef() } } }
+    const onCreate = (room) => void room.spawn('flag', { x: 110, y: 30, on: room.spawn('food', { x: 100 }).id })
+    const { players, run } = await race(pelletGame({ entities }), [50], { rules: { onCreate } })
+    const places = new Set()
+    players[0].room.onFrame(({ flag }) => places.add(`${flag.at(0).x} ${flag.at(0).y}`))
+    await run(1_500)
+    expect(players[0].calls).toEqual(['create', 'ate', 'remove'])
+    expect([...places]).toEqual(['110 30'])
+  })
+
   it('cannot be written, and the error names the despawn', async () => {
     const { run } = await race(pelletGame({ bite: (_hero, food) => Object.assign(food, { x: 0 }) }), [90])
     await expect(run(500)).rejects.toThrow(/READ_ONLY: food\.x was written.*call ctx\.despawn/)

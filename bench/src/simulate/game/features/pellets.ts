@@ -37,8 +37,8 @@ export const pellets: MakeFeature = (stage) => {
       // Only a rollback may bring a pellet back.
       const rollbackMark = () => `${room.stats.serverTick} ${room.stats.resimulatedTicks}`
       const eaten = new Map<EntityId, string>()
-      room.onEvent('ate', ({ pellet }, { predicted }) => {
-        if (!predicted) return
+      room.onEvent('ate', ({ pellet }, { predicted, own }) => {
+        if (!predicted || !own) return
         counts.predictedBites++
         eaten.set(pellet, rollbackMark())
       })
