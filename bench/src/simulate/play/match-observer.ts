@@ -7,6 +7,9 @@ import type { KeptRoom, RoomWitness } from './gameplay-api.ts'
 import type { Beginning } from './match-versions.ts'
 import type { RunFeatureContext } from './run-feature-context.ts'
 
+/** For a record that began after an idle period: the tick of the copy from which it began. */
+const idleCopyTicks = new WeakMap<Beginning, number>()
+
 export function matchWitness({ matches, features, failures }: RunFeatureContext): RoomWitness {
   const { excuses, keepsMatches } = matches
   const newest = new Map<string, KeptRoom>()
@@ -32,27 +35,24 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
       const { tick, isUpgraded } = replica
       const converted = isUpgraded ? textOf(rowsOf(worldOf(replica.match.sim.world))) : undefined
       const room = restore()
-      const { id, match } = room
+      const { id, match, closePolicy } = room
       const key = matchKey(id, match.seeds.publicSeed)
       const how = said === 'failover' && excuses.for(key, 'ticks') === 'power cut' ? 'restart' : said
       const way = isUpgraded && how !== 'restart' ? 'upgrade' : how
       const [setBacks, effects] = [matches.setBacks, matches.withKey(key)?.effects]
       // Like any reader of records, the witness begins with a keyframe. Until one is taken, records are empty.
       const beginning = beginningOf(room)
-      const isBeyondRecord = matches.isBeyondRecord(
-        id,
-        match.seeds.publicSeed,
-        tick,
-        way,
-        room.closePolicy.haveHooksRun,
-      )
+      const isBeyondRecord = matches.isBeyondRecord(id, match.seeds.publicSeed, tick, way, closePolicy.haveHooksRun)
       // Until an upgraded room has ticked, its journal is that of the build before.
       const { first, newestTick, continued } = matches.of(id) ?? {}
       const undoesUpgrade = tick === newestTick && tick === first?.base.tick && match.game.build !== first.game.build
       // A record that began with a restart lacks that build, so it cannot follow a rollback by a deploy either.
       const lacksBuild = undoesUpgrade && !isUpgraded && how === 'deploy' && (continued?.restart ?? 0) > 0
+      // That record has only skipped the copy's idle ticks, which change nothing.
+      const isSameCopy = newestTick === first?.base.tick && tick === idleCopyTicks.get(first ?? beginning)
       // After a crash, another version computes the last ticks of a journal with its own steps.
-      if (((isUpgraded || undoesUpgrade) && how === 'restart') || lacksBuild || isBeyondRecord) {
+      if (((isUpgraded || undoesUpgrade) && how === 'restart') || lacksBuild || isBeyondRecord || isSameCopy) {
+        if (tick < match.tick) idleCopyTicks.set(beginning, tick)
         matches.beginAnew(id, epoch, beginning, way)
       } else {
         matches.restored(id, epoch, isUpgraded ? undefined : match.game, tick, way, match.tick)

@@ -70,6 +70,7 @@ function wrongInRoom(play: GameplayDriver, id: string): string[] {
   const { node, played } = ownerOf(play.options.machines, id)?.process ?? {}
   const [match, core] = [play.stage.matches.of(id), played?.host.runner.roomNamed(id)]
   if (match === undefined || core === undefined) return [`${id} is not running`]
+  if (core.saves?.isWaking === true) return [`${id} waits for its saved world`]
   const { tick, sim } = core.match
   const wrong = play.stage.checkWorld(worldOf(sim.world)).map((problem) => `${id}: ${problem}`)
   const hasOthers = (node?.view?.members.filter(({ draining }) => !draining).length ?? 0) > 1
