@@ -202,7 +202,8 @@ export class SimPlayer implements Visitor {
     this.joinError = `${code}: ${error.message}`
     this.#note(`is refused: ${code}`)
     this.#ground.refused(this, code)
-    if (code === 'JOIN_REFUSED') this.#visit = undefined
+    // A call of `join` ends here, so the next one is the player's own decision.
+    if (code === 'JOIN_REFUSED' || code === 'ROOM_CLOSED') this.#visit = undefined
     if (code === 'SCHEMA_MISMATCH') this.#reload()
     if (code === 'JOIN_REFUSED' || code === 'ROOM_FULL' || code === 'ROOM_NOT_FOUND') this.#giveUp(roomId)
     if (code === 'KICKED' && isRanked(roomId)) this.#giveUp(roomId)
