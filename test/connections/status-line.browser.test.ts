@@ -3,6 +3,7 @@
 import type { RequestListener } from 'node:http'
 import { fileURLToPath } from 'node:url'
 import { type ServeOptions, type Server, serve } from '@tickmesh/server'
+import type { ShapeOf } from '@tickmesh/shared'
 import type { Browser, Page } from 'playwright-core'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest'
@@ -15,7 +16,7 @@ const TOKEN = 'a-token-that-may-change'
 
 let browser: Browser
 let code: string
-let server: Pick<Server, 'port' | 'drain' | 'close' | 'cluster'>
+let server: Server<ShapeOf<ReturnType<typeof gameOf>>>
 let pages: Page[] = []
 let logged: string[] = []
 
@@ -116,10 +117,36 @@ it("a player reads the operators' notice as text while it holds, and stays out a
   await readsNothing(page)
 
   await act('room.kick', { player: (await act('room.view', {})).players[0].id, reason: 'Be kind.' })
-  await reads(page, 'Be kind.')
-  expect(await page.title()).toBe('')
-  await page.getByRole('button', { name: 'Play again' }).click()
+  await reads(page, 'You were kicked. Be kind.')
+  expect([await page.title(), await page.getByRole('button').count()]).toEqual(['', 0])
+  await page.reload()
+  await reads(page, 'You were kicked. Be kind.')
+  expect(await page.getByRole('button').count()).toBe(0)
+  await act('room.allow-return', {})
+  await page.reload()
   await plays(page, 'main 1')
+})
+
+it('a page that is opened again gets its seat back, and one that may return after a kick has a button', async () => {
+  const context = await browser.newContext()
+  onTestFinished(() => context.close())
+  const openTab = async () => {
+    const tab = await context.newPage()
+    await tab.goto(`http://localhost:${server.port}/`)
+    await plays(tab, 'main 1')
+    return tab
+  }
+  const first = await openTab()
+  const room = server.rooms.get('main')
+  const player = room?.players.get(1)
+  const second = await openTab()
+  await reads(first, 'You play in another tab.')
+  await second.close()
+  const third = await openTab()
+  expect(room?.players.get(1)).toBe(player)
+  if (player !== undefined) room?.kick(player, 'Wake up.', { mayReturn: true })
+  await third.getByRole('button', { name: 'Play again' }).click()
+  await plays(third, 'main 1')
 })
 
 it('a player who finds the game full gets into the next room', async () => {

@@ -1,6 +1,7 @@
 import { defineCharacter } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
+import { TestServer } from '../../server/test/raw-client.ts'
 import { cardGame, cardTable, endOf, PATH } from './card-table.ts'
 
 const LONG = { tags: ['long'] }
@@ -66,4 +67,20 @@ it('an identity cannot serve as its secret, and production refuses a secret that
   const { id } = lab.host.rooms.get('main').players.get(1).identity
   expect((await lab.join({ path: PATH, guest: id })).seat).toBe(2)
   await expect(lab.join({ path: PATH, guest: 'ann' })).rejects.toMatchObject({ code: 'UNAUTHENTICATED' })
+})
+
+it('under tickmesh dev, each open tab is a guest of its own, and a reopened one gets its seat back', () => {
+  const server = new TestServer(cardGame(), {}, { graceMs: 15_000 })
+  const openTab = () => {
+    const tab = server.connect({}, undefined, true, { isUnderDev: true })
+    tab.hello({ guest: 'the secret of one browser' })
+    server.run(300)
+    return tab
+  }
+  const [first, second] = [openTab(), openTab()]
+  const [one, two] = [...server.host.rooms.get('main').players.values()].map(({ identity }) => identity.id)
+  expect([first.closed, two]).toEqual([undefined, `${one}-2`])
+  second.link.close({ code: 'CONNECTION_LOST', message: '' })
+  server.run(100)
+  expect(openTab().welcome.playerId).toBe(second.welcome.playerId)
 })

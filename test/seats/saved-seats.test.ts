@@ -1,5 +1,7 @@
 import { int, ownerOnly } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
+import { ReplicaStateTables } from '../../server/src/room/backup/replica-state-tables.ts'
+import { worldNotesOf } from '../../server/src/room/backup/upgrade-timers-and-effects.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { ResumeRig, WAYS, yardGame } from '../resume/resume-rig.ts'
 import { cardGame, cardTable } from './card-table.ts'
@@ -91,4 +93,15 @@ describe.each(['move', 'failover', 'restart', 'upgrade'] as const)('after a %s',
     yard.kill()
     expect([...yard.room.players.values()].map(({ identity }) => identity.id ?? identity)).toEqual(['ann', 'bob'])
   })
+})
+
+it('a world that is saved from a copy has its kicks, grace period and seats', () => {
+  const lasting = [
+    ['kick', 'bob', 'Go home.'],
+    ['room-grace', DAY_MS],
+    ['saved-seat', 1, { id: 'a1', identity: 'ann' }, { score: 5 }, 0],
+  ]
+  const tables = new ReplicaStateTables()
+  tables.apply([...lasting, ['player-grace', 'a1', 5]])
+  expect(worldNotesOf(tables)).toEqual(lasting)
 })

@@ -1,5 +1,6 @@
 /** The part of a conversion that concerns a room's states: its timers and effects, and what is set aside. */
 import {
+  assert,
   describeGame,
   isRecord,
   MAX_ASIDE_BYTES,
@@ -13,13 +14,14 @@ import { handlesAnswer } from '../api/check-rules.ts'
 import { RATE_EFFECT } from '../api/ranked-reserved-names.ts'
 import { EFFECTS, type PendingEffect } from '../effects/replicated-side-effects.ts'
 import { PRIVATE_STATE, wholeStateNote } from '../match/private-state.ts'
-import { LISTING } from '../match/replicated-match-state.ts'
 import { keysIn } from '../rules/entity-id-reuse-guard.ts'
 import { type NamedTimer, TIMERS } from '../rules/tick-timers.ts'
 import { ASIDE, PIECE_BYTES, PIECE_KEYS } from '../state/orphaned-data-state.ts'
-import type { ConversionReport, StateNote, Version } from '../state/replicated-state-api.ts'
+import type { ConversionReport, RoomState, StateNote, Version } from '../state/replicated-state-api.ts'
 import type { Table } from '../state/replicated-table.ts'
+import { JOIN_STAKES } from '../state/retired-states.ts'
 import type { ReplicaStateTables } from './replica-state-tables.ts'
+import { ALL_STATES } from './replicated-state-list.ts'
 
 /** Throws if the rows that were set aside are damaged. */
 export function asideOf(replicaStateTables: ReplicaStateTables): OrphanedData {
@@ -53,9 +55,16 @@ function tooMuchAside(bytes: number, { cuts }: SchemaConversion): UpgradeRefusal
 
 /** The states that a saved world has. */
 export function worldNotesOf(replicaStateTables: ReplicaStateTables): StateNote[] {
-  const notesOf = <Row>(state: Table<Row>) => replicaStateTables.rowsOf(state).map(state.noteOf)
-  const state = replicaStateTables.rowsOf(PRIVATE_STATE).map(wholeStateNote)
-  return [...notesOf(LISTING), ...state, ...notesOf(TIMERS), ...notesOf(EFFECTS), ...notesOf(ASIDE)]
+  // No room adopts the retired stakes.
+  return ALL_STATES.filter((state) => state.lasts === 'world' && state !== JOIN_STAKES).flatMap((state) => {
+    if (state === PRIVATE_STATE) return replicaStateTables.rowsOf(PRIVATE_STATE).map(wholeStateNote)
+    assert(isTable(state), 'a state that lasts with the world can be written from a copy')
+    return replicaStateTables.rowsOf(state).map(state.noteOf)
+  })
+}
+
+function isTable(state: RoomState): state is Table<unknown> {
+  return 'noteOf' in state
 }
 
 /**

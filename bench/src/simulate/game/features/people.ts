@@ -11,8 +11,8 @@ import { indexOf } from './core.ts'
 import { isRanked } from './ranked.ts'
 
 const NEW_TAB_MS = 12_000
-const JUDGE_MS = 6_000
-const KICK_SHARE = 0.3
+const JUDGE_MS = 3_000
+const KICK_SHARE = 0.4
 const PARDON_MS = 2_000
 /** Below the server's, for which the checks of a run wait. */
 const ROOM_GRACE_MS = GRACE_MS - 1_000
@@ -22,26 +22,32 @@ const ownGraceOf = (player: Player<Sim>) => (indexOf(player) % 2 === 1 ? ROOM_GR
 export const people: MakeFeature = (stage) => {
   const counts = { newTabs: 0, kicks: 0, refusals: 0 }
 
-  function judge(room: Room<Sim>, id: unknown): void {
-    const player = [...room.players.values()].find((one) => one.id === id)
+  function judge(room: Room<Sim>): void {
+    const player = [...room.players.values()][Math.floor(room.random() * room.players.size)]
     if (player === undefined || stage.isResting || stage.isGentle || room.random() >= KICK_SHARE) return
     counts.kicks++
     stage.dismissed.add(player.id)
     room.kick(player, 'Think it over.')
     // The timer is undone and lost together with the kick, so it tells who is kicked.
-    room.schedule('pardon', PARDON_MS, accountOf(player.identity))
+    room.schedule('pardon', PARDON_MS, [player.id, accountOf(player.identity) ?? ''])
+  }
+
+  function pardon(room: Room<Sim>, data: unknown): void {
+    const [id, account] = data as [string, string]
+    for (const player of room.players.values())
+      if (accountOf(player.identity) === account && player.id !== id)
+        stage.accuse('kicked player is back', `${room.id} ${player.id}`)
+    room.allowReturn(account)
   }
 
   return {
     rules: () => ({
-      onCreate: (room) => room.setGrace(ROOM_GRACE_MS),
-      onJoin(room, player) {
-        if (room.unschedule('pardon', accountOf(player.identity)))
-          stage.accuse('kicked player is back', `${room.id} ${player.id}`)
-        player.setGrace(ownGraceOf(player))
-        if (!isRanked(room.id)) room.schedule('judge', JUDGE_MS, player.id)
+      onCreate(room) {
+        room.setGrace(ROOM_GRACE_MS)
+        if (!isRanked(room.id)) room.scheduleEvery('judge', JUDGE_MS)
       },
-      timers: { judge, pardon: (room, account) => room.allowReturn(account) },
+      onJoin: (_room, player) => player.setGrace(ownGraceOf(player)),
+      timers: { judge, pardon },
     }),
     ticked({ id, seats, graces }) {
       const seated = seats.players.filter(({ seated, hasSat }) => seated && hasSat)
