@@ -153,7 +153,8 @@ it('spectators get their view after their delay, also if they join later', async
   const late = await join({ spectateMs: 2_000 })
   expect([room, early.room, late.room].map(({ state }) => state.day)).toEqual([1, 0, 0])
   await lab.run(2_000)
-  for (const { room } of [early, late]) expect(room.state).toEqual({ day: 1, alive: {}, chat: [] })
+  const last = await join({ spectateMs: 1_000 })
+  for (const { room } of [early, late, last]) expect(room.state).toEqual({ day: 1, alive: {}, chat: [] })
 })
 
 it('a player who reconnects gets what it has missed, and keeps the objects that are unchanged', async () => {

@@ -3,7 +3,7 @@
  * attributes the room had at that time. When the log is full, the oldest messages are dropped, even if some spectators
  * have not got them yet.
  */
-import { type AttributePatch, applyPatch, copyPlain, type PlainObject } from '@tickmesh/shared/internal'
+import { type AttributePatch, afterPatch, applyPatch, copyPlain, type PlainObject } from '@tickmesh/shared/internal'
 import type { BroadcastChange } from '../../room/players/attribute-changes.ts'
 import type { KnownPlayer } from '../../room/players/player-list.ts'
 import type { ViewChange } from '../../room/players/state-views.ts'
@@ -23,8 +23,8 @@ export interface Broadcast {
   readonly said: number
   /** True for a message that the game defines. */
   readonly isMessage: boolean
-  /** The spectators' view after this message, if it changes that. */
-  readonly view?: Readonly<PlainObject>
+  /** Set if it changes the spectators' view. Whole views would take memory that the log's limit does not count. */
+  readonly view?: ViewChange
 }
 
 export const MAX_SAID_MESSAGES = 16_384
@@ -51,8 +51,8 @@ export class DelayedBroadcastLog {
     if (isMessage) this.said++
   }
 
-  addView(tick: number, { bytes, view }: ViewChange): void {
-    this.push({ tick, bytes, change: undefined, said: this.said, isMessage: false, view })
+  addView(tick: number, view: ViewChange): void {
+    this.push({ tick, bytes: view.bytes, change: undefined, said: this.said, isMessage: false, view })
   }
 
   private push(entry: Broadcast): void {
@@ -73,7 +73,7 @@ export class DelayedBroadcastLog {
     const oldest = this.entries[this.gone]
     if (oldest === undefined) return
     if (oldest.change !== undefined) applyChange(this.base, oldest.change)
-    this.base.view = oldest.view ?? this.base.view
+    if (oldest.view !== undefined) applyView(this.base, oldest.view)
     this.bytes -= oldest.bytes.length
     this.gone++
     this.first++
@@ -114,11 +114,15 @@ export class DelayedBroadcastLog {
       const said = this.entries[at]
       if (said === undefined || said.tick > tick) break
       if (said.change !== undefined) applyChange(state, said.change)
-      state.view = said.view ?? state.view
+      if (said.view !== undefined) applyView(state, said.view)
       next++
     }
     return { state, next }
   }
+}
+
+function applyView(state: KnownState, { patch, isWhole }: ViewChange): void {
+  state.view = afterPatch(isWhole ? {} : state.view, patch) as PlainObject | undefined
 }
 
 export function applyChange({ room, players }: KnownState, change: BroadcastChange): void {

@@ -4,6 +4,7 @@
  */
 import { NetError, type Viewer } from '@tickmesh/shared'
 import {
+  type AttributePatch,
   diffViews,
   type PlainObject,
   packViewPatch,
@@ -23,10 +24,11 @@ interface Shown {
   state: object | undefined
 }
 
-/** A change of the spectators' view. */
 export interface ViewChange {
   readonly bytes: Uint8Array
-  readonly view: View
+  readonly patch: AttributePatch
+  /** True if the patch applies to an empty view. */
+  readonly isWhole: boolean
 }
 
 /** Gets the error of a view function. `player` is undefined for the spectators' view. */
@@ -69,8 +71,8 @@ export class StateViews {
     // The rules may have removed all that `view` needs for a player who leaves.
     if (!seated || stay.state !== 'here' || connection.isEnding || connection.welcome === 'missing') return
     const shown = this.#shown.get(player)
-    const bytes = shown && this.#change(shown, player)
-    if (bytes !== undefined) connection.send(bytes)
+    const change = shown && this.#change(shown, player)
+    if (change !== undefined) connection.send(change.bytes)
   }
 
   tellAll(): void {
@@ -84,16 +86,15 @@ export class StateViews {
   #tellSpectators(): void {
     if (this.onSpectatorChange === undefined) return
     const shown = this.#ofSpectators
-    if (shown.state === undefined) return this.onSpectatorChange(this.wholeForSpectators())
-    const bytes = this.#change(shown, undefined)
-    if (bytes !== undefined) this.onSpectatorChange({ bytes, view: shown.view })
+    const change = shown.state === undefined ? this.wholeForSpectators() : this.#change(shown, undefined)
+    if (change !== undefined) this.onSpectatorChange(change)
   }
 
   /** Later changes for spectators build on this one. */
   wholeForSpectators(): ViewChange {
     this.#update(this.#ofSpectators, undefined)
     const { view } = this.#ofSpectators
-    return { bytes: packWholeView(view), view }
+    return { bytes: packWholeView(view), patch: { set: view }, isWhole: true }
   }
 
   /** The view of a spectator whose delay reaches back before the room's first tick here. */
@@ -103,11 +104,11 @@ export class StateViews {
     return shown.view
   }
 
-  #change(shown: Shown, player: ServerPlayer | undefined): Uint8Array | undefined {
+  #change(shown: Shown, player: ServerPlayer | undefined): ViewChange | undefined {
     const before = shown.view
     this.#update(shown, player)
     const patch = shown.view === before ? undefined : diffViews(before, shown.view, this.#differences)
-    return patch && packViewPatch(before, shown.view, patch)
+    return patch && { bytes: packViewPatch(before, shown.view, patch), patch, isWhole: false }
   }
 
   /** If `view` fails, the client keeps the view that it has. */

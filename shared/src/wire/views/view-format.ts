@@ -63,6 +63,6 @@ export function stringsOf(view: object): string[] {
 
 /** A value that a new one in `container` probably resembles. An object with the same keys is sent without them. */
 export function modelIn(container: unknown): unknown {
-  if (Array.isArray(container)) return container.at(-1)
+  if (Array.isArray(container)) return container[container.length - 1]
   return isObject(container) ? container[sortedKeys(container)[0] ?? ''] : undefined
 }

@@ -134,7 +134,7 @@ class ViewReader {
 
   #array(model: unknown, depth: number): Plain {
     const items: Plain[] = []
-    let last = Array.isArray(model) ? model.at(-1) : undefined
+    let last = Array.isArray(model) ? model[model.length - 1] : undefined
     for (let left = this.#count(2); left > 0; left--) {
       last = this.#value(last, depth)
       items.push(last)
