@@ -129,6 +129,7 @@ export const parts: readonly Part[] = [
         'A shop, and awaiting services',
         'a purchase that survives a restart; what can have changed after an `await`; calls that overlap',
       ),
+      page('recipes/checkout.md', 'Selling through a hosted checkout', 'real payments, by a signed webhook'),
       page('recipes/saving.md', 'Saving progress', 'persistent currency and inventories for returning players'),
       page('recipes/replays.md', 'Replays', 'recording matches, playing them back, and finding desyncs'),
       page('recipes/upgrading.md', 'Upgrading matches', 'running matches migrate to a new version of the game'),
