@@ -269,7 +269,7 @@ async function openRooms<S extends Shape>(
   const defaultHangMs = options.codeHash === undefined ? undefined : DEFAULT_HANG_MS
   const hangLimit = limitHangs(
     options.ops?.hangMs ?? defaultHangMs,
-    () => host.bots.seatsOfPeople === 0 && host.stats.connections === 0,
+    () => !host.bots.hasPeople && host.stats.connections === 0,
   )
   opened.push(hangLimit)
   const accept: RoomHost['accept'] = (link, info) => {

@@ -98,6 +98,7 @@ export type {
 export type { WatchedScreen } from './game/kill-cam-declaration.ts'
 export { lateInputObstacle, runsLateInputs } from './game/late-inputs.ts'
 export type { MessageField, RequestField } from './game/message-field.ts'
+export { isMessageOnly } from './game/message-only.ts'
 export { checkedSizeOf } from './game/message-size.ts'
 export type { HandlerResult, ReceivedValues, RequestName, SentValues } from './game/message-types.ts'
 export type { ParentField } from './game/parent-field.ts'
@@ -397,6 +398,7 @@ export {
 } from './wire/messages/message-checks.ts'
 export { decodeMessage, encodeMessage } from './wire/messages/message-codec.ts'
 export {
+  ANY_REPLY,
   BEAT,
   CONTROL,
   HELD_INPUTS,
@@ -406,6 +408,7 @@ export {
   OLDEST_PROTOCOL_VERSION,
   PROTOCOL_VERSION,
   PROVISIONAL_SNAPSHOT,
+  SHORT_MSG,
   SNAPSHOT,
   SNAPSHOT_FRAGMENT,
   TAGGED_SNAPSHOT,
@@ -450,6 +453,7 @@ export {
   plainProblem,
 } from './wire/messages/plain-data.ts'
 export { type EpochTriple, epochTag, isEpochTriple, isStaleEpoch, NO_TAG } from './wire/messages/room-epoch.ts'
+export { lengthened, shortened } from './wire/messages/short-forms.ts'
 export { cutText, wellFormed } from './wire/messages/well-formed-unicode.ts'
 export { BandwidthProfiler } from './wire/snapshots/bandwidth-profiler.ts'
 export { parsePrior } from './wire/snapshots/compression-prior.ts'

@@ -1,10 +1,10 @@
-import { defineGame, defineRules } from 'tickmesh'
+import { bool, defineGame, defineRules } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
 import { FrozenLink } from '../netcode/frozen-link.ts'
 
 it('a room of a game without presses rests although an input once came late', async () => {
-  const game = defineGame({ id: 'dice', input: {}, entities: {} })
+  const game = defineGame({ id: 'dice', input: { aim: bool() } })
   const lab = new Lab({ seed: 1, game, rules: defineRules(game, {}) })
   const uplink = new FrozenLink(false)
   const player = await lab.join({ path: { rttMs: 200, jitterMs: 80 }, displayHz: 0, tapClient: uplink.tap })

@@ -119,7 +119,8 @@ export interface JoinOptions<S extends Shape> {
    */
   readonly resumeAfterReload?: boolean
   /**
-   * After this much silence, in ms, a connection counts as lost; 4,000 by default. After one second, the client
+   * After this much silence, in ms, a connection counts as lost; 4,000 by default. In a game without entities and
+   * inputs, it counts from when a heartbeat was due. After one second, the client
    * already dials a second connection, and continues on the one that answers first.
    */
   readonly silenceMs?: number

@@ -6,6 +6,7 @@ import {
   checkOptions,
   FULL_TEXTS,
   IN_DEVELOPMENT,
+  isMessageOnly,
   type Link,
   PROTOCOL_VERSION,
 } from '@tickmesh/shared/internal'
@@ -115,6 +116,7 @@ export function helloOf<S extends Shape>(
     schema: schemaHash >>> 0,
     ...CLIENT_CAPABILITIES,
     patchesLists: true,
+    ...(isMessageOnly(game) && { takesQuiet: true }),
     ...(game.watch && { takesWatch: true }),
     build,
     level: options.cachedLevel,

@@ -1,5 +1,5 @@
 /** Sends a room's reliable messages to the server: control messages at once, and the game's when the server is ready. */
-import { packControl } from '@tickmesh/shared/internal'
+import { BEAT, packControl, shortened } from '@tickmesh/shared/internal'
 import type { NetcodeCounters } from '../connection/netcode-counters.ts'
 import type { Welcome } from './handshake.ts'
 import { ReliableSendQueue } from './reliable-send-queue.ts'
@@ -31,7 +31,13 @@ export class Outbox {
     if (this.#session.isLinked) for (const bytes of this.kept.takeAll()) this.#send(bytes)
   }
 
-  #send(bytes: Uint8Array): void {
+  /** Answers a heartbeat. */
+  beat(): void {
+    this.#send(Uint8Array.of(BEAT))
+  }
+
+  #send(long: Uint8Array): void {
+    const bytes = this.#session.beatMs === undefined ? long : shortened(long)
     this.#counts.controlOut += bytes.length
     this.#session.link.send('reliable', bytes)
   }

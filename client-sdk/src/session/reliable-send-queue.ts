@@ -65,6 +65,11 @@ export class ReliableSendQueue {
     return this.#kept.length > (isLinked ? this.#sent : 0)
   }
 
+  /** True if the server has confirmed all messages. */
+  get isEmpty(): boolean {
+    return this.#kept.length === 0
+  }
+
   /** Returns the messages to send now. */
   take(): readonly Uint8Array[] {
     const from = this.#sent

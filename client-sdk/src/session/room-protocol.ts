@@ -1,6 +1,7 @@
 /** The client's side of the protocol in a joined room: passes each message of the server to the part that it is for. */
 import type { CloseReason, Seat } from '@tickmesh/shared'
 import {
+  ANY_REPLY,
   BEAT,
   type CompiledGame,
   FULL_TEXTS,
@@ -34,6 +35,8 @@ import { CONNECTED, Session, type SessionOptions, type SessionRoom } from './ses
 
 /** While the client sends no inputs, it sends a ping this often, to acknowledge snapshots and to measure the clock. */
 const LOST_PING_MS = 500
+/** On a quiet connection, an idle client measures the clock this often. */
+const IDLE_PING_MS = 60_000
 const UNREADABLE = 'the server sent a message that cannot be decoded'
 
 export interface ProtocolOptions extends RoomClientOptions, SessionOptions {
@@ -140,7 +143,7 @@ export class RoomProtocol implements SessionRoom {
       if (hasMoved || client.accumulator.pressStamp() || this.outbox.kept.isOwing(false))
         this.session.wake(this.connection.reason)
     }
-    const nextMs = this.session.watch(nowMs, client.idle.isOn, client.timeline.isSilent)
+    const nextMs = this.session.watch(nowMs, client.idle.isOn, client.timeline.isSilent, !this.outbox.kept.isEmpty)
     this.outbox.flush()
     return nextMs
   }
@@ -167,7 +170,8 @@ export class RoomProtocol implements SessionRoom {
     const nowMs = this.#host.now()
     if (bytes[0] === BEAT) {
       // A second byte asks for an answer.
-      if (bytes[1]) this.ping()
+      if (bytes[1] === ANY_REPLY && nowMs - this.#exchange.lastMs < IDLE_PING_MS) this.outbox.beat()
+      else if (bytes[1]) this.ping()
       return
     }
     if (isSnapshot(bytes[0])) {

@@ -105,6 +105,8 @@ export class Session {
   readonly #host: ClientHost
   readonly #room: SessionRoom
   readonly #options: SessionOptions
+  /** Set on a quiet connection: how long the server may send nothing to an idle client. */
+  beatMs: number | undefined
   readonly #silence: ConnectionWatchdog
   readonly #silenceMs: number
   #state: ConnectionState = CONNECTED
@@ -189,6 +191,7 @@ export class Session {
     this.#secret = secretAfter(welcome, options.shown ?? '')
     this.#watches = welcome.seat === 0
     this.#graceMs = welcome.graceMs ?? 0
+    this.beatMs = welcome.beatMs
     this.where.lacksWebRtc = welcome.lacksWebRtc === true
     this.#connectedMs = host.now()
     this.#silenceMs = options.silenceMs ?? DEFAULT_SILENCE_MS
@@ -428,6 +431,7 @@ export class Session {
     old?.drop(NOT_NEEDED)
     this.#secret = secretAfter(welcome, this.#secret)
     this.#graceMs = welcome.graceMs ?? this.#graceMs
+    this.beatMs = welcome.beatMs
     this.where.lacksWebRtc = welcome.lacksWebRtc === true
     this.link.use(handshake.link, handshake.kind)
     this.#greeted = false
@@ -474,14 +478,15 @@ export class Session {
    * Checks whether the link is silent. `isOverdue` is true while a room with standbys sends no snapshots. Returns when to
    * call this again at the latest.
    */
-  watch(nowMs: number, rests = false, isOverdue = false): number {
+  watch(nowMs: number, rests = false, isOverdue = false, awaitsReply = true): number {
     this.#followAdvisor()
     if (this.#handshake === undefined || !this.#canRetry) return nowMs + POLL_MS
     // An idle room without standbys sends a heartbeat only every two seconds. The server can tell a client that
     // its old link works only if the client has a seat.
     const isSteady = this.where.isProtected || !(rests || this.#watches || this.#isDownloading)
+    const quietMs = rests && !awaitsReply ? (this.beatMs ?? 0) : 0
     if (!this.#reconnecting)
-      this.#silence.limitTo(isSteady ? Math.min(this.#silenceMs, SUSPECT_MS) : this.#silenceMs, nowMs)
+      this.#silence.limitTo(isSteady ? Math.min(this.#silenceMs, SUSPECT_MS) : this.#silenceMs + quietMs, nowMs)
     const verdict = this.#silence.look(nowMs, rests)
     if (verdict === 'ask') this.#room.ping()
     else if (verdict === 'lost' || (isOverdue && this.#mayHaveCrashed(nowMs))) {

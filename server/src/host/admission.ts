@@ -6,7 +6,7 @@
 
 import { NetError } from '@tickmesh/shared'
 import type { CompiledGame, HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
-import { NEW_LEVEL, packedLevelOf, versionText } from '@tickmesh/shared/internal'
+import { isMessageOnly, NEW_LEVEL, packedLevelOf, versionText } from '@tickmesh/shared/internal'
 import { hashOf } from '#secret-hash'
 import { MAX_TICKET_MS, makeTickets, signTicket } from '#tickets'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
@@ -21,6 +21,7 @@ import type { SpectatorFeed } from '../features/spectators/spectator-feed.ts'
 import { checkDelay, type SpectatorLimits } from '../features/spectators/spectator-limits.ts'
 import type { Log } from '../log/log-line.ts'
 import { creationOptions } from '../room/api/creation-options.ts'
+import { quietBeatMs } from '../room/connection/heartbeats.ts'
 import { LevelSender } from '../room/connection/level-sender.ts'
 import { packToClient } from '../room/connection/player-connection.ts'
 import { personOf } from '../room/players/joiner.ts'
@@ -468,6 +469,7 @@ export class Admission {
       hasOtherPage: script !== undefined && this.options.handleRequest?.hasFile?.(script) === false,
       takesWatch: hello.takesWatch === true,
       patchesLists: hello.patchesLists === true,
+      beatMs: hello.takesQuiet === true && isMessageOnly(game) ? quietBeatMs(this.limits.idleMs) : undefined,
       lacksWebRtc: this.options.lacksWebRtc === true,
       batchTicks: 1,
       hasReserve: false,

@@ -126,6 +126,12 @@ export class Bots implements BotGateway {
     return taken
   }
 
+  /** Like `seatsOfPeople > 0`, but stops at the first room that has one. */
+  get hasPeople(): boolean {
+    for (const { seats } of this.runner.rooms.values()) if (seats.free.takenByPeople > 0) return true
+    return false
+  }
+
   /** Removes all bots, and lets no more in. Call this when the server begins to stop. */
   sendAway(): void {
     this.areSentAway = true

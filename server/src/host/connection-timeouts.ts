@@ -6,7 +6,7 @@ import type { CloseReason } from '@tickmesh/shared'
 import type { Link } from '@tickmesh/shared/internal'
 import { AuthTimeout } from '../connections/authentication.ts'
 import type { Limits } from '../connections/limits.ts'
-import { Heartbeats } from '../room/connection/heartbeats.ts'
+import { Heartbeats, slowBeatMsOf } from '../room/connection/heartbeats.ts'
 import { packToClient } from '../room/connection/player-connection.ts'
 import type { ServerPlayer } from '../room/players/player.ts'
 import type { Phase } from './session-state.ts'
@@ -58,9 +58,9 @@ export class ConnectionTimeouts {
     // A client sends nothing before it gets its welcome, and a bot sends no input messages.
     if (player?.connection.welcome === 'missing' || player?.input.direct !== undefined) this.lastReceivedMs = nowMs
     // An idle client gets no snapshots to acknowledge. So its answers to beats must come within the limit for
-    // acknowledgements.
+    // acknowledgements, unless its beats are rarer than that.
     const rests = player !== undefined && player.snapshots.idle.tick >= 0
-    const limitMs = rests ? Math.min(idleMs, stuckMs) : idleMs
+    const limitMs = rests && slowBeatMsOf(player.connection) === undefined ? Math.min(idleMs, stuckMs) : idleMs
     const silentMs = nowMs - this.lastReceivedMs
     if (player !== undefined)
       player.connection.client.mayDoubt = nowMs - this.stalledMs < AFTER_STALL_MS && (rests || silentMs < ALIVE_MS)

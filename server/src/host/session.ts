@@ -6,6 +6,7 @@
 
 import type { CloseReason, NetErrorCode } from '@tickmesh/shared'
 import {
+  BEAT,
   type ClientMessage,
   CONTROL,
   decodeControl,
@@ -16,7 +17,9 @@ import {
   type Lane,
   type Link,
   type LinkReceiver,
+  lengthened,
   parseClientMessage,
+  SHORT_MSG,
 } from '@tickmesh/shared/internal'
 import { ConnectionMessageQuota } from '../connections/message-quota.ts'
 import type { OtherShard } from '../connections/room-directory.ts'
@@ -233,9 +236,13 @@ export class Session implements LinkReceiver, InputReader {
       if (isGameMessage(bytes) || this.checkRateLimit(bytes)) phase.proxy.send(bytes)
     } else if (bytes[0] === CONTROL) {
       this.receiveControl(phase, bytes)
+    } else if (bytes[0] === SHORT_MSG && isQuiet(phase)) {
+      this.receiveControl(phase, lengthened(bytes))
     } else if (this.checkRateLimit(bytes)) {
       if (bytes[0] === INPUT) this.receiveInput(phase, bytes)
-      else this.refuse('MALFORMED', `a message has the unknown type ${bytes[0] ?? 'none'}. See PROTOCOL.md.`)
+      // A BEAT only shows that the client is there.
+      else if (bytes[0] !== BEAT || !isQuiet(phase))
+        this.refuse('MALFORMED', `a message has the unknown type ${bytes[0] ?? 'none'}. See PROTOCOL.md.`)
     }
   }
 
@@ -351,10 +358,15 @@ export class Session implements LinkReceiver, InputReader {
   }
 }
 
+function isQuiet(phase: Phase): boolean {
+  return phase.name === 'playing' && phase.participant.player.connection.client.beatMs !== undefined
+}
+
 /** How each of the game's messages begins, if the SDK has packed it: a map of 3 that starts with `t: 'msg'`. */
 const GAME_MESSAGE = Uint8Array.of(CONTROL, 0x83, 0xa1, 0x74, 0xa3, 0x6d, 0x73, 0x67)
 
 function isGameMessage(bytes: Uint8Array): boolean {
+  if (bytes[0] === SHORT_MSG) return true
   for (let i = 0; i < GAME_MESSAGE.length; i++) if (bytes[i] !== GAME_MESSAGE[i]) return false
   return true
 }

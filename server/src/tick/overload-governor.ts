@@ -87,6 +87,15 @@ export class OverloadGovernor {
     if (2 * this.#busy < BUSY_SHARE) this.#lowerAfterMs = LOWER_AFTER_MS
   }
 
+  /** Forgets the measured load. If it returns soon, the level still counts as lowered too early. */
+  reset(): void {
+    this.#lower()
+    this.#level = 0
+    this.#busy = 0
+    this.#late = 0
+    this.#pressedMs = 0
+  }
+
   #raise(): void {
     this.#level = (this.#level + 1) as GovernorLevel
     this.#pressedMs = -SETTLE_MS

@@ -11,6 +11,7 @@ import {
   type Link,
   packControl,
   SERVER_CONTROL_LIMITS,
+  shortened,
   type Travel,
 } from '@tickmesh/shared/internal'
 import { type HeldOutput, Outbox } from './held-output.ts'
@@ -47,6 +48,10 @@ interface ClientState {
   takesWatch?: boolean
   /** The client can apply an attribute patch inside an array. */
   patchesLists?: boolean
+  /** Set on a quiet connection, which has short forms. Without standbys, it has one heartbeat in this many ms. */
+  beatMs?: number | undefined
+  /** The client was last told that its room has standbys. It then expects a heartbeat every second. */
+  hasStandbys?: boolean
   /** The server that has accepted this connection offers no WebRTC. */
   lacksWebRtc?: boolean
   /** Sends the room's level, if the game has one. */
@@ -242,9 +247,10 @@ export class PlayerConnection {
   }
 
   private transmit(bytes: Uint8Array): void {
-    this.bytesSent += bytes.length
+    const sent = this.client.beatMs === undefined ? bytes : shortened(bytes)
+    this.bytesSent += sent.length
     this.messages.depart(bytes, this.clock)
-    this.link.send('reliable', bytes)
+    this.link.send('reliable', sent)
   }
 
   /** A client takes `refused` for proof that its join has cost nothing, and may then join anew. */

@@ -4,7 +4,7 @@
  * (docs/decisions/033-still-rooms-rest.md).
  */
 
-import { LOCKED_IDLE, ticksUntilTimerEnds, UNLOCKED } from '@tickmesh/shared/internal'
+import { isMessageOnly, LOCKED_IDLE, ticksUntilTimerEnds, UNLOCKED } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../api/check-rules.ts'
 import type { StandbyBackup } from '../backup/standby-backup.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
@@ -36,6 +36,8 @@ export interface IdleParts {
 
 /** An idle room runs a tick at least this often. So it also notices changes outside of it, such as in a module's variable. */
 const MAX_IDLE_MS = 10_000
+/** For a room in which no game code runs in such a tick. Each costs a new journal file. */
+const MAX_UNWATCHED_MS = 60_000
 
 export class IdleController {
   /** True while the room is out of the tick loop. */
@@ -88,6 +90,7 @@ export class IdleController {
     if (this.awakeBecause !== '' || match.isOver || this.pendingWork() !== '') return
     this.isOn = time.handle.idle(match.tick, this.untilTick, this.onWoken)
     if (!this.isOn) return
+    time.pace.relieve()
     this.lock(LOCKED_IDLE)
     this.parts.features.emit('idled')
   }
@@ -147,15 +150,15 @@ export class IdleController {
     if (states.busyBecause !== '') return states.busyBecause
     if (features.busyBecause !== '') return features.busyBecause
     if (closePolicy.reason !== undefined) return 'the room ends'
-    if (time.pace.governor.level > 0) return 'the room is overloaded'
     return backup.mayRest ? '' : 'a copy of the room needs each tick'
   }
 
   /** Returns the next tick in which something is sure to happen. */
   private deadline(tick: number): number {
-    const { match, time, seats, states, closePolicy } = this.parts
+    const { match, time, rules, seats, states, closePolicy } = this.parts
     const { rate, tickZeroMs } = time.handle
-    let untilMs = time.dueMs(tick) + MAX_IDLE_MS
+    const runsNoCode = isMessageOnly(match.game) && match.game.step === undefined && rules.onTick === undefined
+    let untilMs = time.dueMs(tick) + (runsNoCode ? MAX_UNWATCHED_MS : MAX_IDLE_MS)
     for (const player of seats.players) untilMs = Math.min(untilMs, seats.disconnected.of(player)?.untilMs ?? untilMs)
     for (const reservation of seats.free.reservations.values()) untilMs = Math.min(untilMs, reservation.untilMs)
     const byClock = Math.floor(((untilMs - tickZeroMs) * rate) / 1000)

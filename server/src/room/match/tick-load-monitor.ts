@@ -19,6 +19,13 @@ export class TickLoadMonitor {
     this.tickMs = tickMs
   }
 
+  /** The room has gone idle. No tick would lower its overload level, and the health check would keep counting it. */
+  relieve(): void {
+    if (this.governor.level === 0) return
+    this.governor.reset()
+    this.log.levelChanged(0, 0)
+  }
+
   /** A late tick is a sign of overload only if the process `isShortOfTime`. */
   measure(durationMs: number, lateMs: number, isShortOfTime: boolean): void {
     const before = this.governor.level

@@ -6,6 +6,7 @@ import {
   ANSWERED,
   cutText,
   FAILED,
+  isMessageOnly,
   MAX_WAITING_REQUESTS,
   REFUSED,
   REQUEST_NUMBER,
@@ -121,11 +122,13 @@ export class RpcResponder {
 
   private send({ player, number }: Asked, outcome: number, content: unknown = null): void {
     if (number === 0 || !this.canReach(player)) return
-    // The client waits for the snapshot of the answer's tick.
     player.stay.wakeRoom?.()
-    endIdle(player, this.match)
-    player.snapshots.idle.answerTick = this.match.openTick
-    const bytes = packToClient({ t: 'msg', i: ANSWER_INDEX, v: [number, this.match.openTick, outcome, content] })
+    // The client waits for the snapshot of the answer's tick. If no snapshot can show an effect, any will do.
+    const { game, openTick } = this.match
+    const tick = isMessageOnly(game) && game.events.length === 0 ? 0 : openTick
+    if (tick > 0) endIdle(player, this.match)
+    player.snapshots.idle.answerTick = tick
+    const bytes = packToClient({ t: 'msg', i: ANSWER_INDEX, v: [number, tick, outcome, content] })
     this.changes.tell(player)
     player.connection.sendMessage(bytes)
   }

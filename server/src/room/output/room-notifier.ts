@@ -82,7 +82,8 @@ export class RoomNotifier {
     const keeps = back?.keepsToken === true
     if (keeps) who.pass?.keepSecret()
     const maxInputWaitMs = inputWaitMsOf(match.game, this.options)
-    const { isDirectBot, lacksWebRtc, guest } = connection.client
+    const { isDirectBot, lacksWebRtc, guest, beatMs } = connection.client
+    connection.client.hasStandbys = urls.length > 0
     // Even without a grace period, a client needs a token to switch its transport.
     const needsToken = !isDirectBot || graceMs > 0 || this.options.restartMs !== undefined
     const resume = needsToken && !keeps ? (who.pass?.nextSecret() ?? '') : ''
@@ -101,6 +102,7 @@ export class RoomNotifier {
       ...SERVER_CAPABILITIES,
       ...(maxInputWaitMs > 0 && { maxInputWaitMs }),
       ...(view && { sendsView: true }),
+      ...(beatMs !== undefined && { beatMs }),
       ...(lacksWebRtc && { lacksWebRtc }),
       ...(resume === '' && !keeps ? {} : { graceMs }),
       ...(urls.length === 0 ? {} : { standby: urls }),
@@ -124,7 +126,9 @@ export class RoomNotifier {
   }
 
   standbyChanged(): void {
-    this.notify({ t: 'standby', urls: this.options.standby?.urls ?? [] })
+    const urls = this.options.standby?.urls ?? []
+    for (const { connection } of this.parts.players) connection.client.hasStandbys = urls.length > 0
+    this.notify({ t: 'standby', urls })
   }
 
   /** Tells a client how long it may try to reconnect from now on. One without a welcome learns it there. */

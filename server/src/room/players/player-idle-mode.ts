@@ -3,6 +3,7 @@
  * still world as the snapshot of each later tick that would have had one. So the first packet after an idle period is like any other.
  */
 
+import { isMessageOnly } from '@tickmesh/shared/internal'
 import { packToClient } from '../connection/player-connection.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from './player.ts'
@@ -24,12 +25,15 @@ export function mayIdle(
   { game }: Match,
   stillTick: number,
 ): boolean {
-  const ticksPerMs = game.tickRate / 1000
+  // Without inputs, nothing is about to change again, and no lead needs measuring. One acknowledged snapshot will do.
+  const isBrief = isMessageOnly(game)
+  const stillTicks = isBrief ? 1 : (STILL_MS * game.tickRate) / 1000
+  const measuredTicks = isBrief ? 1 : (MEASURED_MS * game.tickRate) / 1000
   const { ackTick, idle, wantsFull, fragments, firstTick } = snapshots
   return (
-    ackTick >= Math.max(stillTick, idle.wokenTick) + STILL_MS * ticksPerMs &&
+    ackTick >= Math.max(stillTick, idle.wokenTick) + stillTicks &&
     // A player who has woken a persistent room connected at tick 0.
-    ackTick >= Math.max(idle.linkTick, firstTick - 1) + MEASURED_MS * ticksPerMs &&
+    ackTick >= Math.max(idle.linkTick, firstTick - 1) + measuredTicks &&
     ackTick >= idle.answerTick &&
     !connection.client.isDirectBot &&
     seated &&

@@ -74,6 +74,8 @@ export interface HelloMessage extends Readonly<Partial<Record<ClientCapability, 
   readonly takesWatch?: boolean
   /** True if the client can apply an attribute patch inside an array. Otherwise it gets each changed array whole. */
   readonly patchesLists?: boolean
+  /** Asks for a quiet connection. Only a game without entities and inputs gets one. */
+  readonly takesQuiet?: boolean
   /** Which level the client has from an earlier connection to this room, and how many of its bytes. */
   readonly level?: readonly [hash: number, have: number]
 }
@@ -217,6 +219,8 @@ export interface WelcomeMessage {
   readonly marksTimers?: boolean
   /** A VIEW message with the client's whole view follows. */
   readonly sendsView?: boolean
+  /** The connection is quiet: it has short forms, and without standbys only one heartbeat in this many ms. */
+  readonly beatMs?: number
   /** @internal The server has WebRTC turned off, so the client need not try it. */
   readonly lacksWebRtc?: boolean
 }

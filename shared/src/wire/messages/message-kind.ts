@@ -17,14 +17,20 @@ export const PROVISIONAL_SNAPSHOT = 5
 export const LEVEL_PIECE = 7
 /** From server to client, only if its hello said `takesPieces`: a piece of a large snapshot. */
 export const SNAPSHOT_FRAGMENT = 8
-/** From server to client, only while the client is idle: the link works. A second byte asks for a ping. */
+/** Only while the client is idle: the link works. From the server, a second byte asks for a ping. */
 export const BEAT = 9
+/** As that second byte, on a quiet connection: a BEAT will do instead of the ping. */
+export const ANY_REPLY = 2
 /** From server to client, only if its hello said `takesWatch`: a piece of a snapshot with another player's screen. */
 export const KILL_CAM_FRAGMENT = 10
 /** From server to client, only after its `held`: changes of the inputs that other players hold. */
 export const HELD_INPUTS = 12
 /** From server to client, only in a game with a private state: a change of the client's view. */
 export const VIEW = 13
+/** In both directions, only on a quiet connection: the short form of the control message `msg`. */
+export const SHORT_MSG = 14
+/** From server to client, only on a quiet connection: the short form of `got`. */
+export const SHORT_GOT = 15
 
 /** Raise this with every change that an older client or server would misread. The handshake compares it. */
 export const PROTOCOL_VERSION = 4

@@ -167,6 +167,7 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
     ...(capabilities as Record<ClientCapability, Demand>),
     takesWatch: flag,
     patchesLists: flag,
+    takesQuiet: flag,
     development: flag,
     script: textOf(MAX_SCRIPT_LENGTH),
     build: textOf(MAX_BUILD_NAME),
@@ -270,6 +271,7 @@ const WELCOME: Checks<WelcomeMessage> = {
   mixesKeys: optional(isBoolean),
   marksTimers: optional(isBoolean),
   sendsView: optional(isBoolean),
+  beatMs: optional(isCount),
   lacksWebRtc: optional(isBoolean),
 }
 /** The server checks the other properties when they come back in a hello. */
