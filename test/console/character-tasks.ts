@@ -21,6 +21,9 @@ export function characterTasks(rig: ConsoleRig): void {
       player = await player.joinAgain()
       expect(player.debug.server.hero.ownedBy(player.seat)?.gold).toBe(gold)
     }
+    const hero = () => player.debug.server.hero.ownedBy(player.seat)
+    const playsOnWith = (has: (own: NonNullable<ReturnType<typeof hero>>) => boolean) =>
+      vi.waitUntil(() => player.open && [hero()].some((own) => own !== undefined && has(own)), PATIENCE)
     const find = async () => (await rig.call<{ account: string }[]>('account.find', { text: 'Edda' }))[0]
     const { account } = await vi.waitUntil(find, PATIENCE)
     const page = await rig.open(`players/${encodeURIComponent(account)}`)
@@ -34,10 +37,9 @@ export function characterTasks(rig: ConsoleRig): void {
     await page.locator('#report').getByText('hero.gold cannot hold -5').waitFor()
     await addGold('100')
     await dialog.getByRole('button', { name: 'Change' }).click()
-    await isBackWith(100)
+    await playsOnWith(({ gold }) => gold === 100)
 
     const command = rig.project.run('account', 'change', account, 'bag', '--add={"item":"potion","count":1}')
-    await isBackWith(100)
     expect(await command.exited, command.text()).toBe(0)
     await page.locator('#saves').getByText('+ {"item":"potion","count":1}').waitFor()
     await page.locator('#character tr', { hasText: 'bag' }).getByRole('button').click()
@@ -60,7 +62,7 @@ export function characterTasks(rig: ConsoleRig): void {
     await page.getByRole('spinbutton', { name: 'count' }).fill('1')
     await rig.shoot(page, 'character')
     await previews('+ {"item":"sword","count":1}', 'Change')
-    await isBackWith(100)
+    await playsOnWith(({ bag }) => JSON.stringify(bag).includes('sword'))
     await page.locator('#record').getByText('bag: add {"item":"sword","count":1}').waitFor()
     await page.locator('#saves').getByText('sword').waitFor()
 

@@ -210,7 +210,7 @@ it.skipIf(findServer('postgres') === undefined)(
 )
 
 it.each([
-  ['changes a character', (server) => server.accounts.change('ann', [{ path: 'gold', add: 10 }])],
+  ['changes a character', (server) => server.accounts.change('ann', [{ path: 'gold', add: 10 }]), 1],
   ['deletes an account', (server) => server.accounts.delete('ann')],
   [
     'closes a room in the console',
@@ -225,7 +225,7 @@ it.each([
       await expect.poll(status, { timeout: 30_000, interval: 500 }).toBe(200)
     },
   ],
-])('an operator who %s before the first client reaches the stored match', LONG, async (_, act) => {
+])('an operator who %s before the first client reaches the stored match', LONG, async (_, act, players = 0) => {
   const { start, events } = await machine({
     port: 0,
     authenticate: ({ auth }) => ({ id: auth }),
@@ -236,7 +236,7 @@ it.each([
   await old.drain()
   const next = await start()
   await act(next)
-  await soon(() => next.stats.players).toBe(0)
+  await soon(() => next.stats.players).toBe(players)
   expect(events()).toContain('matches-resumed')
   expect(events()).not.toContain('run-lost')
 })

@@ -1,7 +1,9 @@
 /** A backend delivers something to an account. */
 import { type Delivery, defineCharacter, defineGame, defineRules } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
-import { describe, expect, it } from 'vitest'
+import { Lab } from 'tickmesh/testing/advanced'
+import { describe, expect, it, vi } from 'vitest'
+import { deliver } from '../../server/src/features/saves/deliver.ts'
 
 const game = defineGame({ id: 'shop' })
 const wallet = defineCharacter({ initial: { coins: 0, orders: [] as string[] } })
@@ -71,4 +73,64 @@ describe('a delivery', () => {
     expect(await match.deliver('ann', 'coins', { amount: 1 }, { id: 'a' })).toEqual({ isRepeated: false })
     await expect(testMatch(game, {}).deliver('ann', 'coins', 1, { id: 'a' })).rejects.toThrow('`character`')
   })
+})
+
+it('a delivery waits through a game without its handler, and one whose handler throws holds up no other', async () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+  const first = testMatch(game, rules)
+  for (const [id, data] of [
+    ['bad', null],
+    ['good', { amount: 5 }],
+  ])
+    await first.deliver('ann', 'coins', data, { id })
+  const { database } = first
+  const without = testMatch(game, { character: wallet }, { database })
+  await joined(without)
+  await without.run(3_000)
+  await without.stop()
+  expect(warn.mock.calls.join()).toContain('there is no rules.answers.coins')
+  warn.mockRestore()
+  const throwing = new Lab({ seed: 1, game, rules, database, log() {}, development: false })
+  await throwing.join({ auth: 'ann', room: 'main', path: { rttMs: 20 } })
+  await throwing.run(3_000)
+  const fixed = { coins: (room, given) => rules.answers.coins(room, { ...given, data: given.data ?? { amount: 1 } }) }
+  const last = testMatch(game, { character: wallet, answers: fixed }, { database })
+  const { own } = await joined(last)
+  await last.run(200)
+  expect(own()).toEqual({ coins: 6, orders: ['good', 'bad'] })
+})
+
+it('a delivery that another server has stored wakes an idle room within a second, and counts once despite slow reads', async () => {
+  const tapDatabase = (store) => ({
+    ask: (name, given, done) =>
+      store.ask(name, given, (answer) =>
+        name === 'readDeliveries' ? lab.scheduler.at(lab.scheduler.now() + delayMs, () => done(answer)) : done(answer),
+      ),
+  })
+  let delayMs = 0
+  const lab = new Lab({ seed: 1, game, rules, tapDatabase, log() {} })
+  const { seat } = await lab.join({ auth: 'ann', room: 'main', path: { rttMs: 20 } })
+  const send = (id) => deliver(lab.saves, { account: 'ann', name: 'coins', data: { amount: 1 }, id })
+  const orders = () => wallet.of(lab.host.rooms.get('main').players.get(seat)).orders
+  await lab.run(10_000)
+  await send('a')
+  await lab.run(1_100)
+  expect(orders()).toEqual(['a'])
+  delayMs = 2_500
+  for (const id of 'bcd') await Promise.all([send(id), lab.run(1_000)])
+  await lab.run(10_000)
+  expect(orders()).toEqual([...'abcd'])
+})
+
+it('a delivery goes to the character whose game has its handler, and needs a name if there are two', async () => {
+  const pilot = defineCharacter({ name: 'pilot', initial: {} })
+  const games = [{ game: defineGame({ id: 'race' }), rules: { character: pilot, answers: { coins() {}, fuel() {} } } }]
+  const match = testMatch(game, rules, { games })
+  await match.deliver('ann', 'fuel', 1, { id: 'a' })
+  await expect(match.deliver('ann', 'coins', { amount: 1 }, { id: 'b' })).rejects.toThrow('`character`: main, pilot')
+  await match.deliver('ann', 'coins', { amount: 1 }, { id: 'b', character: 'pilot' })
+  await match.deliver('ann', 'coins', { amount: 1 }, { id: 'c', character: 'main' })
+  const { own } = await joined(match)
+  await match.run(200)
+  expect(own().orders).toEqual(['c'])
 })

@@ -82,35 +82,91 @@ describe('a change of a character', () => {
     ])
   })
 
-  it.each([
-    ['saved fields', declared],
-    ['copies by hand', byHand()],
-  ])(
-    'reaches an online player with %s, who keeps what was not saved yet, and joins again at once',
-    async (_how, rules) => {
-      const { join, edits, done, room } = operatorLab(rules)
-      const ann = await join('ann')
-      Object.assign(ann.knight(), { gold: 15, isNoble: true })
-      const changed = edits.change('ann', GIFT)
-      await done(new Promise((resolve) => ann.page.onClose(resolve)))
-      expect((await join('ann')).knight()).toMatchObject({ gold: 115, isNoble: true })
-      await done(changed)
-      expect([ann.closed, room().players.size]).toEqual([['ROOM_LOST'], 1])
-    },
-  )
+  it('reaches an online player, who keeps her seat, her knight and what was not saved yet', async () => {
+    const { join, change, saved, done, edits } = operatorLab()
+    const ann = await join('ann')
+    const { id } = Object.assign(ann.knight(), { gold: 15, isNoble: true })
+    const changes = [...GIFT, { path: 'title', to: 'Sir' }]
+    expect(await change(changes, { force: true })).toEqual({
+      differences: [
+        { path: ['gold'], from: 15, to: 115 },
+        { path: ['title'], to: 'Sir' },
+      ],
+      isRepeated: false,
+    })
+    expect([ann.closed, ann.knight().id, ann.knight().gold]).toEqual([[], id, 115])
+    expect(saved()).toMatchObject({ gold: 115, isNoble: true, title: 'Sir' })
+    await change([{ path: 'title', from: 'Sir' }])
+    expect(saved()).not.toHaveProperty('title')
+    expect((await done(edits.history('ann'))).saves.filter(({ cause }) => cause === 'edit')).toHaveLength(2)
+  })
 
-  it('undoes nothing that the player has gained since the operator looked, and frees the row at once', async () => {
+  it('waits for a copy by hand to be written back, and its player plays on', async () => {
+    const { join, change, saved, lab, record } = operatorLab(byHand())
+    const ann = await join('ann')
+    ann.knight().gold = 15
+    expect(await change(GIFT, { id: 'a' })).toMatchObject({ isPending: true, isRepeated: false })
+    expect(await change(GIFT, { id: 'a' })).toMatchObject({ isPending: true, isRepeated: true })
+    expect([ann.closed, record.map(({ detail }) => detail)]).toEqual([[], ['pending, id a: gold']])
+    void ann.page.leave()
+    await lab.run(500)
+    expect([saved().gold, await change(GIFT, { id: 'a' })]).toEqual([115, { differences: [], isRepeated: true }])
+  })
+
+  it('comes before the next `onJoin`, if a crash has lost the room with the copy', async () => {
+    const { join, change, database } = operatorLab(byHand())
+    await join('ann')
+    await change(GIFT)
+    expect((await knightsLab(byHand(), database).join('ann')).knight().gold).toBe(110)
+  })
+
+  it('applies at once if the rules declare that they write no copy back', async () => {
+    const { join, change, saved } = operatorLab({ ...byHand(), onLeave() {}, readOnlyCopies: true })
+    await join('ann')
+    expect([(await change(GIFT)).isPending, saved().gold]).toEqual([undefined, 110])
+  })
+
+  it('is parked with its cause if it no longer fits when its turn comes, and then frees its id', async () => {
+    const { join, change, saved, lab, events } = operatorLab(byHand())
+    const ann = await join('ann')
+    await change([{ path: 'gold', from: 10, to: 0 }], { id: 'a' })
+    ann.knight().gold = 15
+    void ann.page.leave()
+    await lab.run(500)
+    expect([saved().gold, events()]).toEqual([15, expect.arrayContaining(['edit-refused'])])
+    await expect(change(GIFT, { id: 'a' })).rejects.toThrow('gold is 15 now')
+    await change(GIFT, { id: 'a' })
+    expect(saved().gold).toBe(115)
+  })
+
+  it('is refused if a migration comes between the request and its turn', async () => {
+    const { join, change, database } = operatorLab(byHand())
+    await join('ann')
+    await change(GIFT, { id: 'a' })
+    const migrations = [({ gold, ...rest }: typeof NEW) => ({ ...rest, gold: gold / 10 })]
+    const next = operatorLab(byHand(defineCharacter({ initial: NEW, migrations })), database)
+    expect((await next.join('ann')).knight().gold).toBe(1)
+    await expect(next.change(GIFT, { id: 'a' })).rejects.toThrow('for version 0')
+  })
+
+  it('remembers its id after more edits than the history keeps, and so does going back', async () => {
+    const { change, saved, done, edits } = operatorLab()
+    await change(GIFT)
+    await done(edits.goBack('ann', 1, { id: 'back' }))
+    for (const _attempt of [1, 2]) for (let n = 0; n < 25; n++) await change(GIFT, { id: `item-${n}` })
+    expect([(await done(edits.goBack('ann', 1, { id: 'back' }))).isRepeated, saved().gold]).toEqual([true, 2_510])
+  })
+
+  it('undoes nothing that the player has gained since the operator looked', async () => {
     const { join, change, record } = operatorLab()
-    ;(await join('ann')).knight().gold = 15
+    const ann = await join('ann')
+    ann.knight().gold = 15
     const changes = [
       { path: 'bag', add: SWORD },
       { path: 'gold', from: 10, to: 110 },
     ]
     await expect(change(changes)).rejects.toThrow('gold is 15 now, but the change expects it to be 10')
-    expect([JSON.parse(JSON.stringify((await join('ann')).knight())), record]).toMatchObject([
-      { gold: 15, bag: [] },
-      [],
-    ])
+    expect([JSON.parse(JSON.stringify(ann.knight())), record]).toMatchObject([{ gold: 15, bag: [] }, []])
   })
 
   it('counts once if it arrives twice, at the same time or after a lost answer', async () => {
@@ -137,14 +193,15 @@ describe('a change of a character', () => {
     expect([saved().gold, Math.floor(lab.scheduler.now() / 1000)]).toEqual([110, 15])
   })
 
-  it('leaves the player of a ranked match alone, also after the operator has given up', async () => {
-    const { join, change, lab, saved } = operatorLab()
+  it('reaches the player of a ranked match, whom going back leaves alone', async () => {
+    const { join, change, lab, saved, done, edits } = operatorLab()
     const ann = await join('ann')
     const match = lab.host.runner.roomNamed('main')?.match
     if (match) match.listing = { ...match.listing, ranked: 'playing' }
-    await expect(change(GIFT)).rejects.toThrow('nothing has changed')
+    await change(GIFT)
+    await expect(done(edits.goBack('ann', 1))).rejects.toThrow('nothing has changed')
     await lab.run(4_000)
-    expect([ann.closed, saved().gold]).toEqual([[], 10])
+    expect([ann.closed, saved().gold]).toEqual([[], 110])
   })
 
   it('is refused with the cause if the game would refuse the data, and its player plays on', async () => {

@@ -93,6 +93,21 @@ it('a sweep deletes only runs that are old and empty, and only if there are many
   expect((await ask('renew', { runs: [empty.run, holding.run, renewed.run] })).missing).toEqual([empty.run])
 })
 
+it('a sweep forgets the id of a delivery after a year, unless it still waits', async () => {
+  const { store, ask } = emptySqlite()
+  const add = (id: string) =>
+    ask('addDelivery', { id, owner: 'k', account: 'a', name: 'n', data: '1', answer: '{}', fingerprint: '' })
+  for (const id of ['handled', 'waiting']) await add(id)
+  store.query(`DELETE FROM tickmesh2_outbox WHERE id = 'handled'`)
+  const outcomes = []
+  for (const days of [364, 2]) {
+    nowMs += days * 86_400_000
+    store.sweep()
+    outcomes.push(await add('handled'), await add('waiting'))
+  }
+  expect(outcomes).toEqual(['repeated', 'repeated', 'added', 'repeated'])
+})
+
 it('a sweep deletes the earlier states of more than 90 days', async () => {
   const { store, ask, room } = emptySqlite()
   const { hold, save } = await room()

@@ -1,5 +1,6 @@
 /** Seeded bugs in saving. Each wraps a part of the real code, which knows nothing of them. */
 import { SchemaConversion } from '@tickmesh/shared/internal'
+import { OUTBOX } from '../../../server/src/database/outbox-table.ts'
 import type { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
 import { AbsentShards } from '../../../server/src/features/saves/absent-shards.ts'
 import { ArrivingCharacters } from '../../../server/src/features/saves/arriving-characters.ts'
@@ -10,7 +11,7 @@ import { buildOf } from './game/builds.ts'
 import { replacing, type SeededBug } from './seeded-bug.ts'
 import { mistaken, type SimRules } from './sim-rules.ts'
 
-type Wrapped = Pick<Operations, 'openRun' | 'take' | 'save'>
+type Wrapped = Pick<Operations, 'openRun' | 'take' | 'save' | 'addDelivery'>
 
 /** Replaces some operations of the database. `change` is called once for each process. */
 function withOperations(change: (real: Wrapped, sqlite: SqliteStore, build?: string) => Partial<Wrapped>): SimRules {
@@ -23,7 +24,11 @@ function withOperations(change: (real: Wrapped, sqlite: SqliteStore, build?: str
         })
         return result as never
       }
-      const changed = change({ openRun: real('openRun'), take: real('take'), save: real('save') }, sqlite, build)
+      const changed = change(
+        { openRun: real('openRun'), take: real('take'), save: real('save'), addDelivery: real('addDelivery') },
+        sqlite,
+        build,
+      )
       return {
         ask(name, given, done) {
           const wrong = changed[name as keyof Wrapped]
@@ -54,6 +59,9 @@ const RELEASES = { features: ['saves', 'versions'], faults: [], shards: 3, withi
 
 const EDITS = { features: ['saves', 'operator'], faults: ['crash'], shards: 3, withinSeeds: 20 } as const
 
+const DELIVERIES = { ...EDITS, features: ['saves', 'deliveries'] } as const
+const FORGET_RECEIPTS = `DELETE FROM ${OUTBOX} WHERE id LIKE 'receipt:%'`
+
 export const SAVE_MISTAKES: readonly SeededBug[] = [
   {
     name: "an operator's change does not compare with what the operator has seen",
@@ -71,23 +79,45 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
           )
         },
     ),
+    rules: withOperations((real, sqlite) => ({
+      addDelivery(delivery) {
+        const [row] = sqlite.query('SELECT data FROM tickmesh_saved WHERE key = ?', [delivery.owner])
+        const [saved, edit] = [JSON.parse(String(row?.data)), JSON.parse(delivery.data)]
+        const changes = JSON.parse(edit.changes).map((one: { path: string }) =>
+          'from' in one ? { ...one, from: saved[one.path] } : one,
+        )
+        return real.addDelivery({ ...delivery, data: JSON.stringify({ ...edit, changes: JSON.stringify(changes) }) })
+      },
+    })),
     ...EDITS,
     breaks: 'coin doubled',
-    firstSeed: 3,
   },
   {
-    name: "a save forgets the id of an operator's request",
+    name: "the database forgets the id of an operator's request",
     what: 'a request that arrives twice counts twice',
-    rules: withOperations((real) => ({
-      save: ({ rows, ...save }) =>
-        real.save({
+    rules: withOperations((real, sqlite) => ({
+      save: ({ rows, ...save }) => {
+        sqlite.query(FORGET_RECEIPTS)
+        return real.save({
           ...save,
           rows: rows.map((row) => ({ ...row, content: row.content && { ...row.content, edit: undefined } })),
-        }),
+        })
+      },
     })),
     ...EDITS,
     breaks: 'edit counted twice',
-    firstSeed: 3,
+  },
+  {
+    name: 'a handled delivery leaves no receipt',
+    what: 'a repeated webhook pays twice',
+    rules: withOperations((real, sqlite) => ({
+      addDelivery(delivery) {
+        sqlite.query(FORGET_RECEIPTS)
+        return real.addDelivery(delivery)
+      },
+    })),
+    ...DELIVERIES,
+    breaks: 'delivery counted twice',
   },
   {
     name: 'saves have no fence',

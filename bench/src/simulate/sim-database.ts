@@ -3,6 +3,7 @@ import type { SeededRandom } from '@tickmesh/shared'
 import { OUTBOX } from '../../../server/src/database/outbox-table.ts'
 import { withPieces } from '../../../server/src/database/read-all-saves.ts'
 import type { loadSqlite } from '../../../server/src/database/sqlite-driver.ts'
+import { ANY_GAME } from '../../../server/src/store/delivery-api.ts'
 import { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
 import { pieceName } from '../../../server/src/database/world-piece-sql.ts'
 import { SILENT_MS } from '../../../server/src/features/saves/save-lock-timeout.ts'
@@ -77,11 +78,11 @@ export class SimDatabase {
     return this.versions.at(-1)?.rows ?? []
   }
 
-  /** The effects that are not finished. */
+  /** The effects that are not finished. Deliveries and edits have checks of their own, and a refused edit stays parked. */
   get outbox(): readonly Pick<OutboxEntry, 'id' | 'name' | 'data' | 'state' | 'error' | 'parkedBecause'>[] {
     const rows =
       this.#sqlite.query(`SELECT id, name, data, state, error, CASE WHEN state = 'parked' THEN parked_because END AS parkedBecause
-      FROM ${OUTBOX} WHERE state <> 'finished'`)
+      FROM ${OUTBOX} WHERE state <> 'finished' AND game <> '${ANY_GAME}'`)
     return rows as unknown as OutboxEntry[]
   }
 

@@ -8,8 +8,9 @@ import { retryWhileLocked } from './retry-while-locked.ts'
 export interface Rewrite {
   /** As in `take`. */
   readonly isEdit?: boolean
+  readonly isQuiet?: boolean
   /** Called while the row is locked, so that it cannot change. If the save is lost, it is called again. Undefined leaves the row as it is. */
-  contentOf(key: string, now: Written): Promise<Written | undefined>
+  contentOf(key: string, now: Written, run: string): Promise<Written | undefined>
 }
 
 const BATCH_ROWS = 32
@@ -29,7 +30,7 @@ export async function rewriteRows(
     for (let at = 0, size = 1; at < left.length; at += size) {
       // Worlds are large, so each gets a save of its own.
       size = left.slice(at, at + BATCH_ROWS).every(isPlayerKey) ? BATCH_ROWS : 1
-      locked.push(...(await rewriteTogether(database, left.slice(at, at + size), rewrite, silence)))
+      locked.push(...(await rewriteOnce(database, left.slice(at, at + size), rewrite, silence)))
     }
     left = locked
     return locked.length === 0
@@ -38,15 +39,22 @@ export async function rewriteRows(
 }
 
 /** Returns the keys of the rows that another run holds. */
-async function rewriteTogether(database: Requests, keys: string[], rewrite: Rewrite, silence: Silence) {
+export async function rewriteOnce(database: Requests, keys: string[], rewrite: Rewrite, silence: Silence) {
   const run = await database.request('openRun', null)
   const rows: RowChange[] = []
+  const { isEdit, isQuiet } = rewrite
   let save = ''
   const take = async (key: string): Promise<void> => {
     const account = isPlayerKey(key) ? splitKey(key).id : undefined
-    const taken = await database.request('take', { run, key, account, ...silence, isEdit: rewrite.isEdit })
+    const taken = await database.request('take', { run, key, account, ...silence, isEdit, isQuiet })
     if (taken.kind !== 'taken') return
-    rows.push({ key, hold: taken.hold, content: await rewrite.contentOf(key, taken), frees: true, mayBeFree: false })
+    rows.push({
+      key,
+      hold: taken.hold,
+      content: await rewrite.contentOf(key, taken, run),
+      frees: true,
+      mayBeFree: false,
+    })
   }
   try {
     await Promise.all(keys.map(take))

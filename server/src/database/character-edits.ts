@@ -1,6 +1,6 @@
 /**
- * The part of `server.accounts` that changes characters. No room has a character while it is changed: an online player
- * leaves, its room saves, and it joins again. docs/decisions/036-a-room-saves-as-a-whole.md gives the reasons.
+ * The part of `server.accounts` that changes characters. A change is a delivery, so an online player plays on. Going back
+ * replaces the whole character, so its player leaves first. docs/decisions/036-a-room-saves-as-a-whole.md gives the reasons.
  */
 import { randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
@@ -8,10 +8,14 @@ import { checkOptions, describeField, type NamedField } from '@tickmesh/shared/i
 import { type CharacterChange, changeText, differences } from '../features/saves/admin-character-edits.ts'
 import { characterKey, nameOf } from '../features/saves/character-data.ts'
 import { CharacterValidator, type Edited } from '../features/saves/character-validator.ts'
+import { addDelivery } from '../features/saves/deliver.ts'
+import { editRowId, outcomeOf, packEdit } from '../features/saves/pending-edit.ts'
 import type { AuditLog } from '../store/audit-log.ts'
+import { EDIT } from '../store/delivery-api.ts'
 import type { History } from '../store/store-api.ts'
 import { type AccountContext, checked } from './account-context.ts'
 import { rewriteRows } from './admin-save-edits.ts'
+import { awaitEdit, editStatus } from './await-edit.ts'
 
 export interface CharacterHistory {
   /** The last save, after the game's migrations. */
@@ -34,7 +38,7 @@ export interface CharacterHistory {
 export interface EditOptions {
   /** The `name` of `defineCharacter`. Needed only if the server has several. */
   readonly character?: string | undefined
-  /** Requests with the same id count once, as long as the first is among the character's 20 newest edits. */
+  /** Requests with the same id count once for a character, within 365 days. A refused request does not use up its id. */
   readonly id?: string | undefined
   /** Also saves what looks like a typo, such as a string in place of a number. What the game refuses is still refused. */
   readonly force?: boolean | undefined
@@ -48,13 +52,18 @@ export interface EditResult {
   readonly differences: readonly CharacterChange[]
   /** True if an earlier request with this id has counted, so this request has changed nothing. */
   readonly isRepeated: boolean
+  /**
+   * Set if the change is stored, but waits for a room: usually until its player leaves, because the rules may have a copy of
+   * the character. `differences` are then those to the last save. Repeat the request with its id to learn the outcome.
+   */
+  readonly isPending?: true
 }
 
 export interface CharacterEdits {
   /** A character, and its earlier saves with their differences. */
   history(account: string, options?: Pick<EditOptions, 'character'>): Promise<CharacterHistory>
   /**
-   * Makes all changes or none. An online player leaves its room with `ROOM_LOST`, and `keepPlaying` joins again.
+   * Makes all changes or none. The room of an online player applies them, and the player plays on.
    *
    *     await server.accounts?.change('ann', [{ path: 'gold', add: 100 }], { id: 'ticket-17' })
    *
@@ -62,92 +71,31 @@ export interface CharacterEdits {
    * game refuses. After `NOT_READY`, repeat it with the same `id`.
    */
   change(account: string, changes: readonly CharacterChange[], options?: EditOptions): Promise<EditResult>
-  /** Replaces a character by a save of its `history`. **That can double what its player has traded or dropped since.** */
+  /** Replaces a character by a save of its `history`. An online player leaves with `ROOM_LOST`, and `keepPlaying` joins again.
+   * **That can double what its player has traded or dropped since.** */
   goBack(account: string, serial: number, options?: EditOptions): Promise<EditResult>
 }
 
-type Parts = Pick<AccountContext, 'database' | 'timer' | 'games' | 'onScores' | 'resumeStored'> & {
+type Parts = Pick<AccountContext, 'database' | 'timer' | 'games' | 'onScores' | 'onDelivery' | 'resumeStored'> & {
   readonly record: Pick<AuditLog, 'add'>
 }
 
+type Operator = Parts & { readonly by: string }
+type MakeEdit = (kind: CharacterValidator, history: History) => Edited
+
+const DROPPED = { code: 'BAD_STATE', text: 'the change was refused, and an operator has dropped it.' } as const
 /** Between saves of this length, ticks may run. */
 const LONG_TEXT = 4_096
 /** A new list item is compared with those in this many earlier saves. */
 const EXAMPLE_SAVES = 5
 
-export function characterEdits({ database, timer, games, record, ...parts }: Parts, by: string): CharacterEdits {
-  async function find(account: string, name: string | undefined) {
-    const kind = new CharacterValidator(await games(), name)
-    const key = characterKey(kind.definition, checked(account)) ?? ''
-    const read = async (): Promise<History> => {
-      const history = await database.request('history', { key })
-      if (history !== null) return history
-      throw new NetError(
-        'BAD_ARGUMENT',
-        `"${account}" has no saved character.`,
-        'Give the id of an account, not a name.',
-      )
-    }
-    return { kind, key, read }
-  }
-
-  async function edit(
-    action: string,
-    account: string,
-    { character, id = randomUUID(), force, dryRun }: EditOptions,
-    make: (kind: CharacterValidator, history: History) => Edited,
-  ): Promise<EditResult> {
-    checked(id, 'id')
-    const { kind, key, read } = await find(account, character)
-    let edited: Edited | undefined
-    let isSent = false
-    const look = async (): Promise<EditResult> => {
-      const history = await read()
-      edited = history.states.some((state) => state.edit === id) ? undefined : make(kind, history)
-      if (edited !== undefined && edited.doubts.length > 0 && force !== true)
-        throw new NetError('BAD_ARGUMENT', `${edited.doubts.join('; ')}.`, 'If that is right, force the change.')
-      return { differences: edited?.differences ?? [], isRepeated: edited === undefined }
-    }
-    // Check first, so that a bad change removes no player from its room. `contentOf` checks again while it holds the row.
-    let result = await look()
-    if (dryRun === true || result.isRepeated) return result
-    await parts.resumeStored?.()
-    const note = (outcome: string) => {
-      const names = new Set(result.differences.map(({ path }) => path[0]))
-      const entry = { by, action, account, detail: `${outcome}id ${id}: ${[...names].join(', ')}` }
-      // Only the database gets values, because the log outlasts an erasure. Short ones come first, as the entry may be truncated.
-      const values = result.differences.map(changeText).sort((a, b) => a.length - b.length)
-      const scope = `${entry.detail} of ${nameOf(kind.definition)}${force === true ? ', forced' : ''}`
-      return record.add(entry, { ...entry, detail: [scope, ...values].join('; ') })
-    }
-    const locked = await rewriteRows(database, timer, [key], {
-      isEdit: true,
-      async contentOf() {
-        isSent = false
-        result = await look()
-        isSent = edited !== undefined
-        return edited && { ...edited.content, edit: id }
-      },
-    }).catch(async (error: unknown) => {
-      if (!isSent) throw error
-      await note('not confirmed, ')
-      throw notConfirmed(id)
-    })
-    if (locked.length > 0)
-      throw new NetError(
-        'NOT_READY',
-        `a room keeps the character of "${account}", so nothing has changed.`,
-        'A ranked match does that until it ends, and a match on an absent shard until that is back. Try again later.',
-      )
-    parts.onScores?.()
-    if (!result.isRepeated) await note('')
-    return result
-  }
-
+export function characterEdits(context: Parts, by: string): CharacterEdits {
+  const parts = { ...context, by }
+  const { timer } = parts
   return {
     async history(account, options = {}) {
       checkOptions('accounts.history', options)
-      const { kind, read } = await find(account, options.character)
+      const { kind, read } = await find(parts, account, options.character)
       const { now, states } = await read()
       const [present, saves] = [kind.read(now), [] as CharacterHistory['saves'][number][]]
       let newer = present.data
@@ -162,22 +110,136 @@ export function characterEdits({ database, timer, games, record, ...parts }: Par
     },
     async change(account, changes, options = {}) {
       checkOptions('accounts.change', options)
-      return edit('change', account, options, (kind, { now, states }) =>
-        kind.change(now, changes, (options.strict ?? true) ? states.slice(-EXAMPLE_SAVES) : undefined),
-      )
+      return change(parts, account, changes, options)
     },
     async goBack(account, serial, options = {}) {
       checkOptions('accounts.goBack', options)
-      return edit('goBack', account, options, (kind, { now, states }) => {
-        const state = states.find((one) => one.serial === serial)
-        if (state !== undefined) return kind.replace(now, state)
-        throw new NetError('BAD_ARGUMENT', `the character has no earlier save ${serial}.`, 'Look at its history again.')
-      })
+      return goBack(parts, account, serial, options)
     },
   }
 }
 
+async function find({ database, games }: Parts, account: string, name: string | undefined) {
+  const kind = new CharacterValidator(await games(), name)
+  const key = characterKey(kind.definition, checked(account)) ?? ''
+  const read = async (): Promise<History> => {
+    const history = await database.request('history', { key })
+    if (history !== null) return history
+    throw new NetError('BAD_ARGUMENT', `"${account}" has no saved character.`, 'Give the id of an account, not a name.')
+  }
+  return { kind, key, read }
+}
+
+/** Finds the character, and checks the request against its last save. `preview` is undefined if the id is used. */
+async function begin(parts: Operator, action: string, account: string, options: EditOptions, make: MakeEdit) {
+  const { database, record, by } = parts
+  const { character, id = randomUUID(), force } = options
+  checked(id, 'id')
+  const { kind, key, read } = await find(parts, account, character)
+  const row = { id: editRowId(key, id), owner: key }
+  let isKept = false
+  async function look(): Promise<Edited | undefined> {
+    const history = await read()
+    // Releases up to 0.8.0 keep ids only in the history.
+    isKept = history.states.some((state) => state.edit === id)
+    // Read after the character, so a change that the character has already is known here.
+    if (isKept || (await editStatus(database, row)).state !== 'unknown') return undefined
+    const edited = make(kind, history)
+    if (edited.doubts.length === 0 || force === true) return edited
+    throw new NetError('BAD_ARGUMENT', `${edited.doubts.join('; ')}.`, 'If that is right, force the change.')
+  }
+  function note(outcome: string, changed: readonly CharacterChange[]) {
+    const names = new Set(changed.map(({ path }) => path[0]))
+    const entry = { by, action, account, detail: `${outcome}id ${id}: ${[...names].join(', ')}` }
+    // Only the database gets values, because the log outlasts an erasure. Short ones come first, as the entry may be truncated.
+    const values = changed.map(changeText).sort((a, b) => a.length - b.length)
+    const scope = `${entry.detail} of ${nameOf(kind.definition)}${force === true ? ', forced' : ''}`
+    return record.add(entry, { ...entry, detail: [scope, ...values].join('; ') })
+  }
+  const preview = await look()
+  return { id, kind, row, look, note, preview, isInHistory: isKept }
+}
+
+async function change(
+  parts: Operator,
+  account: string,
+  changes: readonly CharacterChange[],
+  options: EditOptions,
+): Promise<EditResult> {
+  const { database, timer } = parts
+  const { id, kind, row, note, preview, isInHistory } = await begin(
+    parts,
+    'change',
+    account,
+    options,
+    (kind, { now, states }) =>
+      kind.change(now, changes, (options.strict ?? true) ? states.slice(-EXAMPLE_SAVES) : undefined),
+  )
+  const expected = preview?.differences ?? []
+  if (options.dryRun === true) return { differences: expected, isRepeated: preview === undefined }
+  const data = preview && JSON.stringify(packEdit(id, kind.version, changes))
+  let isRepeated = data === undefined
+  const unconfirmed = async (error?: unknown): Promise<never> => {
+    if (error instanceof NetError && error.code !== 'NOT_READY') throw error
+    if (!isRepeated) await note('not confirmed, ', expected)
+    throw notConfirmed(id)
+  }
+  await parts.resumeStored?.()
+  if (data !== undefined) {
+    const delivery = { ...row, account, name: EDIT, data, answer: '{}', fingerprint: '' }
+    isRepeated = (await addDelivery(parts, delivery).catch(unconfirmed)) !== 'added'
+  }
+  const { state, outcome } = await awaitEdit(database, timer, kind, row).catch(unconfirmed)
+  // Another request with this id has got the refusal.
+  if (state === 'unknown' && !isInHistory) return unconfirmed()
+  const { differences: applied = expected, refusal = DROPPED } = outcomeOf(outcome)
+  // If this is lost, the next request with the id, or the sweep, deletes the outcome.
+  if (state === 'refused' || outcome !== null)
+    await database.request('forgetEdit', { id: row.id, outcome }).catch(() => {})
+  if (state === 'refused') throw new NetError(refusal.code, refusal.text)
+  parts.onScores?.()
+  if (!isRepeated) await note(state === 'pending' ? 'pending, ' : '', applied)
+  return { differences: isRepeated ? [] : applied, isRepeated, ...(state === 'pending' && { isPending: true }) }
+}
+
+async function goBack(parts: Operator, account: string, serial: number, options: EditOptions): Promise<EditResult> {
+  const { database, timer } = parts
+  const { id, row, look, note, preview } = await begin(parts, 'goBack', account, options, (kind, { now, states }) => {
+    const state = states.find((one) => one.serial === serial)
+    if (state !== undefined) return kind.replace(now, state)
+    throw new NetError('BAD_ARGUMENT', `the character has no earlier save ${serial}.`, 'Look at its history again.')
+  })
+  // The preview comes first, so that a bad request removes no player. `contentOf` checks again while it holds the row.
+  let edited = preview
+  let isSent = false
+  const result = () => ({ differences: edited?.differences ?? [], isRepeated: edited === undefined })
+  if (options.dryRun === true || edited === undefined) return result()
+  await parts.resumeStored?.()
+  const locked = await rewriteRows(database, timer, [row.owner], {
+    isEdit: true,
+    async contentOf() {
+      isSent = false
+      edited = await look()
+      isSent = edited !== undefined
+      return edited && { ...edited.content, edit: id, outbox: { added: [], removed: [], receipts: [row.id] } }
+    },
+  }).catch(async (error: unknown) => {
+    if (!isSent) throw error
+    await note('not confirmed, ', result().differences)
+    throw notConfirmed(id)
+  })
+  if (locked.length > 0)
+    throw new NetError(
+      'NOT_READY',
+      `a room keeps the character of "${account}", so nothing has changed.`,
+      'A ranked match does that until it ends, and a match on an absent shard until that is back. Try again later.',
+    )
+  parts.onScores?.()
+  if (!result().isRepeated) await note('', result().differences)
+  return result()
+}
+
 function notConfirmed(id: string): NetError {
-  const remedy = `It was saved whole or not at all. Repeat it with the id "${id}".`
+  const remedy = `It counts whole or not at all, perhaps only at the player's next join. Repeat it with the id "${id}".`
   return new NetError('NOT_READY', 'the database has not confirmed the change.', remedy)
 }

@@ -35,6 +35,7 @@ const SHARES = {
   growth: 0.6,
   people: 0.5,
   views: 0.5,
+  deliveries: 0.5,
 } as const
 
 export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'boxes' | 'pellets'
@@ -45,7 +46,17 @@ export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments',
 /** With `--bank`, a seed has the first of these, and of its own features only the others. */
 const OF_BANK: Readonly<Record<'always' | 'bySeed', readonly FeatureName[]>> = {
   always: ['saves', 'bank', 'throws'],
-  bySeed: ['shared-disk', 'journals', 'versions', 'operator', 'payouts', 'rest', 'culprits', 'lost-welcomes'],
+  bySeed: [
+    'shared-disk',
+    'journals',
+    'versions',
+    'operator',
+    'payouts',
+    'rest',
+    'culprits',
+    'lost-welcomes',
+    'deliveries',
+  ],
 }
 
 export interface FeatureChoice {
@@ -72,7 +83,7 @@ export function featuresOf(seed: number, choice: FeatureChoice): FeatureName[] {
   if (hasSaves === true) chosen.add('saves')
   if (hasBank) for (const name of OF_BANK.always) chosen.add(name)
   if (isSingle === true || machines !== undefined) chosen.delete('shared-disk')
-  if (!chosen.has('saves')) for (const name of ['bank', 'growth'] as const) chosen.delete(name)
+  if (!chosen.has('saves')) for (const name of ['bank', 'growth', 'deliveries'] as const) chosen.delete(name)
   return ALL_FEATURES.filter((name) => chosen.has(name))
 }
 

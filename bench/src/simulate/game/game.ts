@@ -12,6 +12,7 @@ import { boxes } from './features/boxes.ts'
 import { core } from './features/core.ts'
 import { culprits } from './features/culprits.ts'
 import { deaths } from './features/deaths.ts'
+import { deliveries } from './features/deliveries.ts'
 import { effects } from './features/effects.ts'
 import { fuses } from './features/fuses.ts'
 import { gates } from './features/gates.ts'
@@ -85,6 +86,7 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   growth: [growth],
   people: [people],
   views: [views],
+  deliveries: [deliveries],
 }
 
 /**

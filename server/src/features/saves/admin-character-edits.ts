@@ -26,7 +26,7 @@ export interface CharacterChange {
 const FORMS = ['from', 'to', 'from,to', 'add', 'remove']
 const MAX_SHOWN = 200
 
-function pathOf({ path }: CharacterChange): readonly string[] {
+export function pathOf({ path }: CharacterChange): readonly string[] {
   return typeof path === 'string' ? path.split('.') : path
 }
 

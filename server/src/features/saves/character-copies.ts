@@ -30,6 +30,11 @@ export class CharacterCopies implements StateOwner {
     this.#table.set({ seat, mayExist: false })
   }
 
+  /** Also true if that is unknown, because the player has joined under an earlier release. */
+  mayExist(seat: number): boolean {
+    return this.#table.get(seat)?.mayExist ?? true
+  }
+
   /** The rules get the seat's character, by `of` or `change`. */
   noteUse(seat: number): void {
     const { call } = this.#transaction

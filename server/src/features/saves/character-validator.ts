@@ -46,6 +46,10 @@ export class CharacterValidator {
     this.fields = this.#games.flatMap(savedFieldsOf)
   }
 
+  get version(): number {
+    return this.definition.migrations?.length ?? 0
+  }
+
   /** The data in today's format. What the game cannot load is given as it is stored, with the cause. */
   read(stored: Content): { readonly data: unknown; readonly problem?: string } {
     const loaded = this.#load(stored, this.fields)

@@ -5,9 +5,11 @@
 import { parseJson } from '@tickmesh/shared/internal'
 import { type CharacterEffect, OWNED_EFFECTS } from '../../room/state/owned-effects-state.ts'
 import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
+import { ANY_GAME } from '../../store/delivery-api.ts'
 import type { OwnedEffect } from '../../store/outbox-api.ts'
 import { splitKey } from '../../store/row-key.ts'
 import type { Content, RowChange } from '../../store/store-api.ts'
+import { outcomeOf, unpackEdit } from './pending-edit.ts'
 
 export class OwnedEffects {
   /** Called when effects may have become due: they were read, or a save is confirmed while there are some. */
@@ -77,10 +79,11 @@ export class OwnedEffects {
       .filter(({ stage }) => stage === 'new')
       .map(({ id, game, room, name, data }) => ({ id, game, room, name, data: JSON.stringify(data), owner, account }))
     const removed = changed.filter(({ stage }) => stage === 'handled').map(({ id }) => id)
-    const failed = changed
-      .filter(({ stage }) => stage === 'failed')
-      .map(({ id, name, answer = '' }) => ({ id, answer, error: `rules.answers.${name} threw an error` }))
-    return { ...content, outbox: { added, removed, failed } }
+    const settled = changed.filter(({ stage }) => stage === 'failed')
+    const failed = settled.map((effect) => ({ id: effect.id, answer: effect.answer ?? '', error: errorOf(effect) }))
+    // The character's history keeps the state before an edit.
+    const applied = settled.findLast((effect) => errorOf(effect) === undefined)
+    return { ...content, ...(applied && { edit: unpackEdit(applied.data).id }), outbox: { added, removed, failed } }
   }
 
   confirmed(rows: readonly RowChange[]): void {
@@ -96,7 +99,10 @@ export class OwnedEffects {
 
   #stored(id: string, savedStage: CharacterEffect['stage']): void {
     const effect = this.#effects.get(id)
-    if (effect?.stage === savedStage) this.set({ ...effect, stage: 'stored' })
+    if (effect?.stage !== savedStage) return
+    // A settled edit is its caller's business from now on.
+    if (effect.game === ANY_GAME) this.delete(id)
+    else this.set({ ...effect, stage: 'stored' })
   }
 
   inherit(stateTables: Rows, holds: (owner: string) => boolean): void {
@@ -116,4 +122,9 @@ export class OwnedEffects {
     }
     this.#unnoted.clear()
   }
+}
+
+/** Why an effect at the stage `failed` is parked. Undefined for an edit that is applied. */
+function errorOf({ game, name, answer }: CharacterEffect): string | undefined {
+  return game === ANY_GAME ? outcomeOf(answer).refusal?.text : `rules.answers.${name} threw an error`
 }

@@ -40,6 +40,8 @@ export interface CharacterParts extends Omit<SlotParts, 'definition' | 'holdings
   readonly fields: readonly SavedField[]
   readonly loads: SaveRowLoader
   readonly owned: OwnedEffects
+  /** Called where no copy of the character can exist: before `onJoin`, and after `onLeave`. */
+  outsidePlay(slot: LoadedCharacter): void
   readonly deliveries: Pick<DeliveryReader, 'takes' | 'look'>
 }
 
@@ -178,6 +180,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   beforeJoin({ seat, forRules }: ServerPlayer): void {
     const slot = this.#slots.get(forRules)
     if (slot === undefined) return
+    this.#parts.outsidePlay(slot)
     this.belongings?.add(seat, slot)
   }
 
@@ -193,6 +196,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
       // `onDispose` sees the values of the last tick. But a world that is saved afterwards must have no copy of them.
       this.belongings?.remove(player.seat, !match.isOver || run.world !== undefined)
       this.#bySeat[player.seat] = undefined
+      this.#parts.outsidePlay(slot)
     }
     slot?.leave()
     if (this.#waiting.get(key) === player && this.#waiting.delete(key)) this.#parts.loads.cancel(key)

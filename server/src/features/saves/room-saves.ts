@@ -21,11 +21,12 @@ import type { LastSave } from './last-save.ts'
 import type { OwnedEffects } from './owned-effects.ts'
 import { PersistentWorld, type WorldParts } from './persistent-world.ts'
 import { RoomCharacters } from './room-characters.ts'
+import { RoomEdits } from './room-edits.ts'
 import { type RecordedRoom, saveOfLastRecord } from './save-of-last-record.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
 import type { SaveSession } from './save-session.ts'
 import { NO_ROOM } from './save-session-api.ts'
-import { savedFieldsOf } from './saved-fields.ts'
+import { type SavedField, savedFieldsOf } from './saved-fields.ts'
 import { WorldClaim } from './world-claim.ts'
 import { type LoadingRoom, WorldLoader } from './world-loader.ts'
 import type { WorldTakeoverRequests } from './world-takeover-requests.ts'
@@ -44,6 +45,8 @@ interface SessionParts {
   readonly loads: SaveRowLoader
   readonly owned: OwnedEffects
   readonly deliveries: DeliveryReader
+  /** The saved fields of all games of the server that share the room's character. */
+  allFields(): readonly SavedField[]
   readonly database: Store
   readonly outbox: { readonly isMissing: boolean }
 }
@@ -54,7 +57,7 @@ const LOST: CloseReason = {
 }
 
 /** Clients join again after this code. */
-const EDITED: CloseReason = { code: 'ROOM_LOST', message: 'An operator changes your character. Join again.' }
+const EDITED: CloseReason = { code: 'ROOM_LOST', message: 'An operator restores your character. Join again.' }
 
 const GONE: CloseReason = {
   code: 'ROOM_LOST',
@@ -67,6 +70,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly state = RUN
   readonly run: SaveSession
   readonly characters: RoomCharacters | undefined
+  readonly #edits: RoomEdits | undefined
   keepsOpen = false
   lastSave: LastSave | undefined
   /** Called when a row is wanted before the resumed room has saved. A room that does not tick cannot free it. */
@@ -86,7 +90,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   /** Only a persistent room gets `claims`. `home` is the region that the rules name for it. */
   constructor(
-    { run, loads, owned, deliveries, database, outbox }: SessionParts,
+    { run, loads, owned, deliveries, allFields, database, outbox }: SessionParts,
     parts: SavesParts,
     claims: WorldTakeoverRequests | undefined,
     home?: string,
@@ -112,11 +116,14 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         loads,
         owned,
         deliveries,
+        outsidePlay: (slot) => this.#edits?.applyOutsidePlay(slot),
         log,
         dismiss,
         onJoinFailed: options.onJoinFailed,
       })
     const [{ answers }, { characters }] = [parts, this]
+    const { hooks, features } = parts
+    this.#edits = features.add(characters && new RoomEdits({ characters, hooks, handle, owned, run, allFields, log }))
     if (claims !== undefined)
       match.transaction.listeners.onWorldWrite = (owner) => {
         match.transaction.hasUnsavedChange ||= owner === 0 || rules.keepEntities === true

@@ -678,6 +678,11 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   /** Each player's persistent data, such as an inventory, from `defineCharacter`. It is loaded before `onJoin`. */
   readonly character?: { readonly definition: object }
   /**
+   * Declares that the rules never write a copy of a character back into it, as from a field in `onLeave`. An operator's
+   * change then applies at once. Otherwise it waits until the player leaves, if the rules may have made such a copy.
+   */
+  readonly readOnlyCopies?: boolean
+  /**
    * The fields of a player's entity that are part of its `character`: `{ hero: ['gold', 'bag'] }`. They get the saved values
    * when the entity is spawned, and what rules, steps and commands do to them is saved. Each must be in `initial`, too.
    *
