@@ -29,7 +29,7 @@ function problemsOf({ room, index, isSpectator }: ClientSession): string[] {
   return [
     ...differs('the recent presses', recent, upTo(presses)),
     ...differs('the loot of calls that have thrown', loot, 0),
-    ...differs('the owner of its note', me?.index, isSpectator ? undefined : index),
+    ...(me === undefined ? [] : differs('the owner of its note', me.index, isSpectator ? undefined : index)),
     ...chat.flatMap((line) => differs('the team of a line', line.team, team)),
     ...(presses > room.attributes.presses ? [`it has ${presses} presses before the attributes`] : []),
   ]
@@ -40,13 +40,6 @@ export const views: MakeFeature = (stage) => {
   return {
     rules: () => ({
       state: table,
-      onJoin({ state }, player) {
-        const index = indexOf(player)
-        state.players[player.id] = { index, team: teamOf(index), note: 0 }
-      },
-      onLeave({ state }, { id }) {
-        delete state.players[id]
-      },
       onTick({ id, state, attributes }) {
         for (const problem of differs('the state', [state.presses, state.loot], [attributes.presses, 0]))
           stage.accuse('state is unlike the attributes', `${id}: ${problem}`)
@@ -57,9 +50,15 @@ export const views: MakeFeature = (stage) => {
         },
       },
       messages: {
-        confide({ state: { players, lines } }, player, { number }) {
-          const [me, secret] = [players[player.id], stage.twin.secret(number, indexOf(player))]
-          if (me === undefined || secret === undefined) return
+        // The bank's `onJoin` and `onLeave` await, so they must not change a persistent world.
+        confide({ state: { players, lines }, players: seated }, player, { number }) {
+          const index = indexOf(player)
+          const secret = stage.twin.secret(number, index)
+          if (secret === undefined) return
+          const ids = [...seated.values()].map(({ id }) => id)
+          for (const id of Object.keys(players)) if (!ids.includes(id)) delete players[id]
+          const me = players[player.id] ?? { index, team: teamOf(index), note: 0 }
+          players[player.id] = me
           me.note = secret
           lines.push({ team: me.team, secret })
           const isOurs = ({ team }: { readonly team: number }) => team === me.team
