@@ -59,7 +59,7 @@ it(
     for (const { identity } of [owner, other]) await expect(identity()).rejects.toThrow(/JOIN_REFUSED.*3 days/)
     await owner.server.close()
     await vi.waitFor(() => other.server.unban('127.0.0.1'), SOON)
-    expect(await other.identity()).toBeUndefined()
+    expect(await other.identity()).toMatchObject({ isGuest: true })
   },
 )
 

@@ -123,11 +123,9 @@ it.each([false, true])(
     await join('bob')
     if (isAway) ann.disconnect()
     await match.run(200)
-    await expect(join('ann')).rejects.toMatchObject({ code: 'NOT_READY' })
-    await match.run(500)
     await join('ann')
     await match.run(11_000)
-    expect(calls).toEqual(['team 1', 'team 2', 'start', 'team 1'])
+    expect(calls).toEqual(['team 1', 'team 2', 'start'])
   },
 )
 

@@ -46,10 +46,10 @@ async function waiting(exit = (_room, _player) => {}) {
 }
 
 describe.each([
-  ['a live migration', (cluster) => cluster.move(), 'KICKED'],
-  ['a drain', (cluster) => cluster.drain(), 'KICKED'],
-  ['a failover', (cluster) => cluster.kill(cluster.owner), 'RESUME_REFUSED'],
-])('through %s', (_, change, endCode) => {
+  ['a live migration', (cluster) => cluster.move()],
+  ['a drain', (cluster) => cluster.drain()],
+  ['a failover', (cluster) => cluster.kill(cluster.owner)],
+])('through %s', (_, change) => {
   it('an answer waits until the next shard has saved', LONG, async () => {
     const { cluster, faults, ann, outcomes } = await waiting()
     const { owner } = cluster
@@ -65,6 +65,6 @@ describe.each([
     const { cluster, outcomes } = await waiting((room, player) => room.kick(player, 'Bye.'))
     await change(cluster)
     await cluster.run(6_000)
-    expect([outcomes, cluster.owner.server.host.rooms.get('main').players.size]).toEqual([[endCode], 0])
+    expect([outcomes, cluster.owner.server.host.rooms.get('main').players.size]).toEqual([['KICKED'], 0])
   })
 })

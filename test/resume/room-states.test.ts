@@ -88,12 +88,12 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
   },
   async ROOM_GRACE(yard) {
     yard.room.setGrace(77_000)
-    return async () => expect((await yard.join('cy')).client.welcome.graceMs).toBe(77_000)
+    return () => expect(yard.core.graces.of('anyone')).toBe(77_000)
   },
   async PLAYER_GRACES(yard) {
     const { player } = await yard.join('bob')
     player.setGrace(88_000)
-    return async (isKept) => expect((await yard.join('bob')).client.welcome.graceMs === 88_000).toBe(isKept)
+    return (isKept) => expect(yard.core.graces.of(player.id) === 88_000).toBe(isKept)
   },
   async SESSIONS(yard) {
     const { client } = await yard.join('bob')

@@ -310,7 +310,7 @@ describe('a reserved seat', () => {
       fc.property(fc.array(fc.array(deed, { maxLength: 8 }), { maxLength: 6 }), async (rounds) => {
         let max = 0
         const server = start(
-          { tickets: TICKETS, authenticate: ({ auth }) => (auth === undefined ? 'guest' : turn().then(() => auth)) },
+          { tickets: TICKETS, authenticate: ({ auth }) => (auth === undefined ? true : turn().then(() => auth)) },
           {
             onTick(room) {
               max = Math.max(max, room.players.size)
