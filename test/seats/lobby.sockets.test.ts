@@ -32,7 +32,7 @@ it('a code leads its player back into a locked, full room', async () => {
   await expect((await visit('cy')).find(id)).rejects.toMatchObject({ code: 'ROOM_FULL' })
   const again = await enter((await visit('bob')).find(id))
   expect(room.players.get(again.seat)).toBe(bob)
-  expect(server.host.runner.roomNamed(id).graces.of(bob.id)).toBe(300_000)
+  expect(again.protocol.session.resumable.graceMs).toBe(300_000)
 })
 
 it('a kicked player reads the kick when it enters the code, and quick match gives it another room', async () => {
