@@ -191,3 +191,18 @@ it.each<[string, (cluster: SpectatedCluster<Show>) => unknown]>([
   expect(room.open).toBe(true)
   expect(player.attributes.goals - seen.picture).toBeLessThan(DELAY_MS / GOAL_MS + 8)
 })
+
+it('a spectator gets no message of a tick that is lost with a failed migration', LONG, async () => {
+  const { cluster, player, seen } = await watching()
+  await cluster.run(DELAY_MS)
+  const { owner } = cluster
+  const { runner } = owner.server.host
+  for (const other of cluster.rig.shards) if (other !== owner) cluster.rig.cut(owner.index, other.index)
+  await cluster.run(3 * GOAL_MS)
+  runner.roomNamed('main')?.lifecycle.stop()
+  const [logged, all] = [player.attributes.goals, Number(runner.rooms.get('main')?.forRules.attributes.goals)]
+  runner.dropRoom('main', { code: 'NOT_READY', message: 'Another shard has the room.' })
+  await cluster.run(DELAY_MS + 200)
+  expect(all).toBeGreaterThan(logged)
+  expect(seen.messages.at(-1)).toBe(logged)
+})

@@ -9,7 +9,7 @@ import type { SpectatorFeed } from './spectator-feed.ts'
 /** After a long wait for the standbys, spectators are shown at most this many ticks at once. */
 const MAX_SHOWN_TICKS = 64
 
-type Parts = Pick<CoreParts, 'match' | 'time' | 'players'>
+type Parts = Pick<CoreParts, 'match' | 'time' | 'players' | 'commit'>
 
 export class SpectatorFeature implements RoomFeature {
   readonly #feed: SpectatorFeed
@@ -70,6 +70,8 @@ export class SpectatorFeature implements RoomFeature {
   }
 
   ended(how: 'closed' | 'abandoned', reason: CloseReason): void {
-    if (how === 'abandoned') this.#feed.abandon(reason)
+    // If the migration has failed, the next owner may lack the ticks that are not logged.
+    if (how === 'abandoned')
+      this.#feed.abandon(reason, reason.code === 'MOVED' ? undefined : this.#parts.commit.loggedTick)
   }
 }
