@@ -325,7 +325,8 @@ export class SimPlayer implements Visitor {
 
   /** Call this when the match in this room has lost ticks that were final. */
   setBack(room: string): void {
-    for (const page of [...this.pages, this.#kept?.page]) if (page?.room.id === room) page.setBack()
+    // A set-back can also bring back the seat of a page that has closed.
+    for (const page of [...this.pages, ...this.#pagesById.values()]) if (page.room.id === room) page.setBack()
   }
 
   #note(what: string): void {
