@@ -408,6 +408,7 @@ export {
   OLDEST_PROTOCOL_VERSION,
   PROTOCOL_VERSION,
   PROVISIONAL_SNAPSHOT,
+  SHORT_ATTR,
   SHORT_MSG,
   SNAPSHOT,
   SNAPSHOT_FRAGMENT,
@@ -453,6 +454,7 @@ export {
   plainProblem,
 } from './wire/messages/plain-data.ts'
 export { type EpochTriple, epochTag, isEpochTriple, isStaleEpoch, NO_TAG } from './wire/messages/room-epoch.ts'
+export { packShortAttributes, unpackShortAttributes } from './wire/messages/short-attributes.ts'
 export { lengthened, shortened } from './wire/messages/short-forms.ts'
 export { cutText, wellFormed } from './wire/messages/well-formed-unicode.ts'
 export { BandwidthProfiler } from './wire/snapshots/bandwidth-profiler.ts'

@@ -3,7 +3,7 @@
  * Clients keep what they read here and compare, so each change makes a new object, and what has not changed stays the same one.
  */
 import type { Seat } from '@tickmesh/shared'
-import type { CompiledGame, ServerMessage } from '@tickmesh/shared/internal'
+import { type CompiledGame, type ServerMessage, unpackShortAttributes } from '@tickmesh/shared/internal'
 import { Listeners } from '../api/listeners.ts'
 import type { RoomPlayer } from '../api/room.ts'
 import { patched, shareUnchanged } from '../platform/structural-sharing.ts'
@@ -43,7 +43,7 @@ export class RoomAttributes {
     this.#report()
   }
 
-  patch({ room, players = [], ids, connected = [] }: Extract<ServerMessage, { t: 'attr' }>): void {
+  patch({ room, players = [], ids, connected = [] }: Omit<Extract<ServerMessage, { t: 'attr' }>, 't' | 'tick'>): void {
     const idOf = new Map(ids)
     const isConnected = new Map(connected)
     if (room !== undefined) this.#setRoom(patched(this.ofRoom, room))
@@ -57,6 +57,19 @@ export class RoomAttributes {
       if (known !== undefined) this.#set(seat, known.attributes, known.id, is)
     }
     this.#report()
+  }
+
+  /** Applies the short form of `attr`. Returns false if it is malformed. */
+  patchShort(bytes: Uint8Array): boolean {
+    this.listed()
+    const patches = unpackShortAttributes(bytes, (seat) =>
+      seat === 0 ? this.ofRoom : this.#players.get(seat)?.attributes,
+    )
+    if (patches === undefined) return false
+    const room = patches.get(0)
+    patches.delete(0)
+    this.patch({ ...(room && { room }), players: [...patches] })
+    return true
   }
 
   /** Call this when another message than `attr` arrives: the server has listed all players before it. */

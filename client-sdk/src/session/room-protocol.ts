@@ -10,6 +10,7 @@ import {
   LEVEL_PIECE,
   type LevelDownload,
   type ServerMessage,
+  SHORT_ATTR,
   SNAPSHOT_FRAGMENT,
   VIEW,
 } from '@tickmesh/shared/internal'
@@ -197,6 +198,7 @@ export class RoomProtocol implements SessionRoom {
       if (this.client.display.watched?.receive(bytes)) return
     }
     if (bytes[0] === HELD_INPUTS && this.client.snapshots.remoteInputs?.receive(bytes)) return
+    if (bytes[0] === SHORT_ATTR && this.attributes.patchShort(bytes)) return
     if (bytes[0] === VIEW) return this.#onView(bytes)
     const message = readServerMessage(bytes)
     if (message === undefined) return this.#endMalformed(UNREADABLE)

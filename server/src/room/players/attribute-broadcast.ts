@@ -103,7 +103,8 @@ export class AttributeBroadcast {
     const { seated, known, connection } = player
     if (!seated || connection.welcome === 'missing' || !connection.isOpen || known.changes >= changes.end) return
     for (const packed of changes.since(known.changes, this.match.tick)) {
-      if (connection.client.patchesLists === true) connection.send(packed.bytes)
+      if (connection.client.beatMs !== undefined) connection.send(packed.shortened())
+      else if (connection.client.patchesLists === true) connection.send(packed.bytes)
       else for (const bytes of packed.withWholeLists()) connection.send(bytes)
     }
     known.changes = changes.end

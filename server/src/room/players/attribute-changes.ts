@@ -3,7 +3,7 @@
  * client can be anywhere in this list, because it gets the changes before the next message to it.
  */
 import { NetError } from '@tickmesh/shared'
-import { type AttributePatch, diffAttributes, withWholeLists } from '@tickmesh/shared/internal'
+import { type AttributePatch, diffAttributes, packShortAttributes, withWholeLists } from '@tickmesh/shared/internal'
 import { packToClient } from '../connection/player-connection.ts'
 import type { KnownPlayer } from './player-list.ts'
 
@@ -32,6 +32,8 @@ export interface PackedChange {
   readonly change: BroadcastChange
   /** Returns the messages for a client that cannot patch lists. */
   withWholeLists(): readonly Uint8Array[]
+  /** Returns the message for a quiet connection, in the short form if it has one. */
+  shortened(): Uint8Array
 }
 
 /** One message has at most this many changes, so that it does not become too large: the room's, and 32 players'. */
@@ -100,10 +102,13 @@ function packChanges(changes: readonly Change[], tick: number): readonly PackedC
       if (change === undefined) return []
       const attributesOf = (seat: number) => merged.find((one) => one.seat === seat)?.after?.attributes
       let whole: readonly Uint8Array[] | undefined
+      let short: Uint8Array | undefined
+      const bytes = packToClient({ t: 'attr', tick, ...change })
       return {
-        bytes: packToClient({ t: 'attr', tick, ...change }),
+        bytes,
         change,
         withWholeLists: () => (whole ??= packWithWholeLists(change, tick, attributesOf)),
+        shortened: () => (short ??= packShort(change, merged) ?? bytes),
       }
     })
   } catch (error) {
@@ -112,6 +117,12 @@ function packChanges(changes: readonly Change[], tick: number): readonly PackedC
     const half = changes.length >> 1
     return [...packChanges(changes.slice(0, half), tick), ...packChanges(changes.slice(half), tick)]
   }
+}
+
+function packShort({ room, players, ids, connected }: BroadcastChange, changes: readonly Change[]) {
+  if (ids !== undefined || connected !== undefined) return undefined
+  const before = (seat: number) => changes.find((one) => one.seat === seat)?.before?.attributes
+  return packShortAttributes(room === undefined ? players : [[0, room], ...players], before)
 }
 
 /** Packs a change for a client that cannot patch lists. `attributesOf` returns those after the change; the room has seat 0. */

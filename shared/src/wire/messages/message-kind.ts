@@ -31,6 +31,8 @@ export const VIEW = 13
 export const SHORT_MSG = 14
 /** From server to client, only on a quiet connection: the short form of `got`. */
 export const SHORT_GOT = 15
+/** From server to client, only on a quiet connection: the short form of `attr`. */
+export const SHORT_ATTR = 16
 
 /** Raise this with every change that an older client or server would misread. The handshake compares it. */
 export const PROTOCOL_VERSION = 4
