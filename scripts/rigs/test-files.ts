@@ -10,7 +10,7 @@ const LONG_FILE = /(\/\/|\*) *@module-tag long\b/
 const LONG_TEST = /\btags: \['long'\]/
 const MOCKS_MODULES = /\bvi\.(mock|doMock|resetModules)\(/
 /** New games get a copy of their starter's tests, so those files have no tag. These starters are slow. */
-const SLOW_STARTERS = /^examples\/starters\/(crates|land|quest|racers|strike)\//
+const SLOW_STARTERS = /^examples\/starters\/(crates|land|quest|racers|strike|werewolf)\//
 /**
  * Long tests that mostly wait for leases, drains and restarts, so that one runs on each core. Of these, only `outlive`
  * starts clusters of processes. A second such file would fill the machine, and shards would lose their leases.

@@ -2,44 +2,8 @@ import type { LobbyPlace } from 'tickmesh'
 import { roomAddress } from 'tickmesh/client'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { useRoomAddress } from '../src/react/index.ts'
+import { Tab } from './fake-tab.ts'
 import { type Hooked, hooked } from './react-root.ts'
-
-/** A browser's address and history, without a browser. */
-class Tab {
-  readonly location = { href: '' }
-  readonly #events = new EventTarget()
-  readonly #addresses: string[]
-  #at = 0
-
-  constructor(address: string) {
-    this.#addresses = [address]
-    this.location.href = address
-    vi.stubGlobal('location', this.location)
-    vi.stubGlobal('history', { pushState: (_state: unknown, _title: string, to: URL) => this.#push(to.href) })
-    vi.stubGlobal('PopStateEvent', Event)
-    for (const name of ['addEventListener', 'removeEventListener', 'dispatchEvent'] as const) {
-      vi.stubGlobal(name, this.#events[name].bind(this.#events))
-    }
-  }
-
-  #push(address: string): void {
-    this.#addresses.splice(++this.#at, Number.POSITIVE_INFINITY, address)
-    this.location.href = address
-  }
-
-  /** The Back button: -1. The Forward button: 1. */
-  go(steps: number): void {
-    this.#at += steps
-    this.location.href = this.#addresses[this.#at] ?? ''
-    this.#events.dispatchEvent(new Event('popstate'))
-  }
-
-  /** Somebody clicks on a link in the page. */
-  click(hash: string): void {
-    this.#push(new URL(hash, this.location.href).href)
-    this.#events.dispatchEvent(new Event('hashchange'))
-  }
-}
 
 const shown: Hooked<object, unknown>[] = []
 async function show(...options: Parameters<typeof useRoomAddress>) {

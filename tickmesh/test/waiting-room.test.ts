@@ -56,7 +56,7 @@ describe('a waiting room', () => {
     await match.until(() => match.room.attributes.games === 2)
   })
 
-  it('waits for minPlayers, which bots count towards', async () => {
+  it('waits for minPlayers, which bots count towards', { tags: ['long'] }, async () => {
     const alone = testMatch(game, quiz({}, 2))
     const withBot = testMatch(game, quiz({}, 2), { bots: defineBots(game, { fill: 2, play: () => ({}) }) })
     for (const match of [alone, withBot]) {
@@ -82,7 +82,9 @@ describe('a waiting room', () => {
     expect(all().map(({ name }) => name)).toEqual(['Ann', 'Bob'])
   })
 
-  it('keeps a host who returns within 30 s, and replaces one who stays away or leaves', async () => {
+  it('keeps a host who returns within 30 s, and replaces one who stays away or leaves', {
+    tags: ['long'],
+  }, async () => {
     const { match, ann, bob, hosts } = await threePlayers()
     ann.disconnect()
     await match.run(20_000)
@@ -97,7 +99,7 @@ describe('a waiting room', () => {
     expect(hosts()).toEqual(['Cy'])
   })
 
-  it('makes the first who returns the host, when all were away', async () => {
+  it('makes the first who returns the host, when all were away', { tags: ['long'] }, async () => {
     const { match, ann, bob, cy, hosts } = await threePlayers()
     for (const player of [ann, bob, cy]) player.disconnect()
     await match.run(50_000)

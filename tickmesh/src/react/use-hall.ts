@@ -41,7 +41,11 @@ export function useHall<S extends Shape>(game: Game<S>, url: string | Regions = 
   // An answer must not take along a player who has gone elsewhere meanwhile.
   useEffect(() => {
     if (place !== undefined) setStatus('idle')
-    return () => pending.current?.abort()
+    return () => {
+      if (pending.current !== undefined) setStatus('idle')
+      pending.current?.abort()
+      pending.current = undefined
+    }
   }, [place])
 
   const error = status instanceof NetError ? status : undefined
@@ -59,18 +63,18 @@ export function useHall<S extends Shape>(game: Game<S>, url: string | Regions = 
     const { signal } = pending.current
     setStatus('busy')
     let hall: Lobby | undefined
+    let result: LobbyPlace | NetError
     try {
       hall = await lobby(game, url, { lists: [], signal })
-      const found = await ask(hall)
-      if (!signal.aborted) enter(found)
-      setStatus('idle')
+      result = await ask(hall)
     } catch (cause) {
-      if (signal.aborted) setStatus('idle')
-      else setStatus(cause instanceof NetError ? cause : new NetError('INTERNAL', String(cause), ''))
-    } finally {
-      pending.current = undefined
-      hall?.close()
+      result = cause instanceof NetError ? cause : new NetError('INTERNAL', String(cause), '')
     }
+    hall?.close()
+    if (signal.aborted) return
+    pending.current = undefined
+    setStatus(result instanceof NetError ? result : 'idle')
+    if (!(result instanceof NetError)) enter(result)
   }
 
   return {

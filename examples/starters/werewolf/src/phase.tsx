@@ -49,7 +49,7 @@ export function Phase({ room, showsSecrets, onShowSecrets, children }: PhaseProp
             <b>{!role ? 'You are watching.' : showsSecrets ? `You are ${role.name}.` : 'Your role is hidden.'}</b>
             {!me && 'You will play in the next game.'}
             {me && !me.isAlive && 'You are out. Watch how it ends.'}
-            {me?.isAlive && (isNight ? showsSecrets && role?.task : 'Talk it over, and vote. A tie spares all.')}
+            {me?.isAlive && (isNight ? showsSecrets && role?.task : 'Vote. A tie spares everybody.')}
           </p>
           {me && (
             <button type="button" className="link" onClick={() => onShowSecrets(!showsSecrets)}>

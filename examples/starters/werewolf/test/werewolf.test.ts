@@ -1,5 +1,6 @@
 import { testMatch } from 'tickmesh/testing'
 import { expect, test } from 'vitest'
+import { TICK_RATE } from '../src/game.ts'
 import { game, rules } from '../src/server.ts'
 
 /** Starts a game of seven, and names the players by the roles that they were dealt. */
@@ -35,7 +36,14 @@ test('players know only their own role, wolves know each other, and the seer lea
   await match.run(300)
   expect(ally.room.state.cast[indexOf(wolf)]?.choice).toBe(indexOf(bob))
   expect(ann.room.state.cast.every(({ choice }) => choice === -1)).toBe(true)
-  await match.run(60_000)
+  let secondsLeft = 0
+  const stop = ann.room.onFrame((_view, { tick }) => {
+    secondsLeft = (ann.room.state.endTick - tick) / TICK_RATE
+  })
+  await match.run(50_000)
+  stop()
+  expect(Math.ceil(secondsLeft)).toBe(10)
+  await match.run(10_000)
   expect(ann.room.state).toMatchObject({ phase: 'day', victim: indexOf(bob) })
   expect(rolesSeenBy(seer)).toEqual(['seer', 'villager', 'wolf'])
   expect(rolesSeenBy(ann)).toEqual(['villager', 'villager'])
