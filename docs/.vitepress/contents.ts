@@ -252,7 +252,7 @@ export const parts: readonly Part[] = [
       page('benchmarks/index.md', 'Overview', 'how figures are measured, and where each stands'),
       page('benchmarks/servers.md', 'Servers', 'bytes, CPU, memory, client size, other frameworks'),
       page('benchmarks/starters.md', 'Starters', 'players per core and memory of each starter, as deployed'),
-      page('benchmarks/workloads.md', 'Workloads', 'waiting players beside Colyseus, latency'),
+      page('benchmarks/workloads.md', 'Workloads', 'waiting players and a card game beside Colyseus, latency'),
       page('benchmarks/networks.md', 'Networks', 'late inputs, fair shots and the clock on bad networks'),
       page('benchmarks/fights.md', 'Fights', 'hit registration, the character controller, blocks and kill cams'),
       page('benchmarks/physics.md', 'Physics', 'what bodies cost, and how a ball looks'),

@@ -5,7 +5,8 @@ import { installPeers, PEERS_FOLDER } from './peers-folder.ts'
 export function buildPeers(): Promise<URL> {
   installPeers()
   const clients = ['colyseus', 'nengi', 'socket-io'].flatMap((peer) => [`${peer}-client`, `dice/${peer}-dice-client`])
-  const entries = ['server-process', 'dice/dice-server-process', 'colyseus-duel', ...clients]
+  const cards = ['cards/colyseus-cards-server-process', 'cards/colyseus-cards-client']
+  const entries = ['server-process', 'dice/dice-server-process', 'colyseus-duel', ...cards, ...clients]
   // Node cannot load the sources of nengi without a compiler.
   const compiled = ['nengi', 'eventemitter3', 'utf8']
   return buildInto(

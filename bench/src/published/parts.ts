@@ -28,6 +28,11 @@ const PARTS = {
     full: '--rounds 3 --seconds 6',
     quick: '--warm-up 1 --seconds 3',
   },
+  cards: {
+    command: 'cards --only waiting',
+    full: '--rounds 3 --warm-up 15 --seconds 15',
+    quick: '--rooms 5 --warm-up 1 --seconds 1',
+  },
   duel: { command: 'latency --duel --rounds 1', full: '--seconds 50', quick: '--warm-up 3 --seconds 2' },
   dots: cores('dots'),
   crates: cores('crates'),

@@ -1,3 +1,4 @@
+import type { CardsResult } from '../cards/cards-tables.ts'
 import type { StarterResult } from '../cores/cores.ts'
 import type { FailoverResult } from '../failover/failover.ts'
 import type { RoomCost } from '../interest/interest.ts'
@@ -16,6 +17,7 @@ import type { Results } from './results.ts'
 interface Outputs extends Record<Starter | 'setups' | 'shard-kills', Partial<Record<Starter, StarterResult>>> {
   peers: WorkloadResult
   waiting: WorkloadResult
+  cards: CardsResult
   duel: DuelResult
   failover: FailoverResult
   vanish: FailoverResult

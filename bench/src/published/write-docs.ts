@@ -1,6 +1,7 @@
 /** Writes each table between `<!-- figures NAME -->` and `<!-- /figures -->` on its page, and draws the chart. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { largeRoomTable, loadTable, setupsTable, startersTables } from './capacity-tables.ts'
+import { cardsTable } from './cards-table.ts'
 import { correctionsTable } from './corrections-table.ts'
 import { duelSummary } from './duel-summary.ts'
 import { feelTable, headlinesTable } from './headlines.ts'
@@ -21,6 +22,7 @@ const BLOCKS: readonly (readonly [file: string, name: string, render: (sources: 
   ['docs/benchmarks/servers.md', 'libraries', librariesTable],
   ['docs/operations/sizing.md', 'proxy', proxyTable],
   ['docs/benchmarks/workloads.md', 'waiting', (sources) => peersTables(sources, 'waiting')],
+  ['docs/benchmarks/workloads.md', 'cards', cardsTable],
   ['docs/benchmarks/networks.md', 'duel', duelSummary],
   ['docs/benchmarks/starters.md', 'starters', startersTables],
   [

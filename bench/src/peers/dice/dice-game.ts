@@ -1,4 +1,4 @@
-/** The dice game on Tickmesh, after docs/recipes/turns.md: attributes, messages, and no entities. */
+/** The dice game on Tickmesh: attributes, messages, and no entities. */
 import { defineGame } from '@tickmesh/shared'
 import { PLAYERS_PER_TABLE } from './dice-table.ts'
 
