@@ -6,7 +6,7 @@ import type { CharacterChange } from '../../server/src/features/saves/admin-char
 import type { SavingGame } from '../../server/src/features/saves/saved-fields.ts'
 import type { OperatorAction } from '../../server/src/store/audit-log.ts'
 import { Database } from '../../server/src/store/database.ts'
-import type { Operation, Store } from '../../server/src/store/store-api.ts'
+import type { Operation, RowChange, Save, Store } from '../../server/src/store/store-api.ts'
 import { CHARACTER_VERBS } from '../../tickmesh/src/cli/account-character-commands.ts'
 import { knights, NEW, RICH, store, stored, storedRow } from './knights.ts'
 import { byHand, declared, knightsLab, withAnn } from './knights-lab.ts'
@@ -137,6 +137,26 @@ describe('a change of a character', () => {
     await expect(change(GIFT, { id: 'a' })).rejects.toThrow('gold is 15 now')
     await change(GIFT, { id: 'a' })
     expect(saved().gold).toBe(115)
+  })
+
+  it('does not count again if 0.8.0 has parked it after it was applied, and an operator retries it', async () => {
+    const { join, change, saved, database, lab } = operatorLab()
+    const ask = database.ask.bind(database)
+    const parked = (row: RowChange) => {
+      for (const outcome of row.content?.outbox?.failed ?? []) Object.assign(outcome, { error: 'threw' })
+    }
+    database.ask = (name, given, done) => {
+      if (name === 'save') (given as Save).rows.forEach(parked)
+      if (name !== 'forgetEdit') ask(name, given, done)
+    }
+    await join('ann')
+    await change(GIFT, { id: 'a' })
+    let retried: unknown
+    ask('retryEffects', { ids: ['edit:["player:main:ann","a"]'] }, (answer) => {
+      retried = answer
+    })
+    await lab.run(3_000)
+    expect([retried, saved().gold]).toEqual([{ ok: true, result: [expect.any(String)] }, 110])
   })
 
   it('is refused if a migration comes between the request and its turn', async () => {

@@ -1,6 +1,6 @@
 /** The deliveries of every store. The tests share one store, so each has an account of its own. */
 import { expect, it } from 'vitest'
-import { DELIVERIES_AT_JOIN, EDIT, MAX_PENDING_DELIVERIES } from '../../server/src/store/delivery-api.ts'
+import { APPLIED, DELIVERIES_AT_JOIN, EDIT, MAX_PENDING_DELIVERIES } from '../../server/src/store/delivery-api.ts'
 import type { OwnedChanges } from '../../server/src/store/outbox-api.ts'
 import type { Store } from '../../server/src/store/store-api.ts'
 import { askerOf } from './store-suite.ts'
@@ -120,6 +120,16 @@ export function deliverySuite(store: () => Store): void {
       { state: 'unknown' },
       { state: 'applied' },
     ])
+  })
+
+  it('an applied edit that a shard of 0.8.0 has parked still counts as applied', async () => {
+    const { add, join, idOf, status } = mailbox('rolled-back')
+    const [id, answer] = [idOf('a'), `${APPLIED}}`]
+    await add('a', { name: EDIT })
+    await (await join()).save({ failed: [{ id, answer, error: 'threw' }] })
+    expect(await status('a')).toMatchObject({ state: 'applied', outcome: answer })
+    await ask('forgetEdit', { id, outcome: answer })
+    expect(await status('a')).toMatchObject({ state: 'applied', outcome: null })
   })
 
   it('a quiet request for a busy row does not remove its player', async () => {

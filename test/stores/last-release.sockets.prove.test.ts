@@ -216,6 +216,25 @@ describe.skipIf(!hasLastRelease || findServer('postgres') === undefined)(
       expect(await copy.ask('listEffects', { skip: 0, limit: 9 })).toMatchObject([effect])
     })
 
+    it('a delivery and its receipt wait while the last release plays the character, and delivers effects', async () => {
+      const url = await newDatabase('deliveries')
+      const [today, old] = [await kept(openPostgresStore, url), await kept(await openOld(LAST_RELEASE), url)]
+      const place = { id: 'd', owner: 'player:main:ann', account: 'ann', name: 'coins' }
+      const delivery = { ...place, data: '5', answer: '{}', fingerprint: '' }
+      await today.ask('addDelivery', delivery)
+      const run = await old.ask('openRun', null)
+      // Its rooms load only the effects of their own game.
+      expect(await old.ask('take', { run, key: place.owner, account: 'ann' })).toMatchObject({
+        effects: [{ game: '*' }],
+      })
+      await old.ask('endRun', { run, save: '' })
+      const lease = { claimer: 'old', leaseMs: 1 }
+      await old.ask('claimEffects', { games: ['g'], ...lease, limit: 9, takesSuspect: true })
+      await old.ask('settleEffects', { ...lease, done: [{ id: 'd', answer: '{}' }], failed: [], running: [] })
+      const taken = await today.ask('take', { run: await today.ask('openRun', null), key: place.owner })
+      expect([taken, await today.ask('addDelivery', delivery)]).toMatchObject([{ effects: [place] }, 'repeated'])
+    })
+
     it('a user that may not create the outbox still saves, and its requests for the outbox fail', async () => {
       const url = await newDatabase('no_outbox')
       await kept(await openOld(RELEASE_0_7), url)

@@ -57,7 +57,7 @@ async function withPendingEdits(database: Requests, kind: CharacterValidator, ke
     const edit = unpackEdit(parseJson(row.data))
     // A newer build has sent the edit, and will apply it.
     if (edit.version > kind.version) continue
-    const outcome = settleEdit(() => {
+    const outcome = settleEdit(row.answer, () => {
       const edited = kind.change(content, changesOf(edit, kind.version))
       content = { ...edited.content, edit: edit.id }
       return edited.differences

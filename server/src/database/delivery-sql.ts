@@ -1,5 +1,11 @@
 /** The SQL of deliveries. They and their receipts are rows of the outbox, because 0.8.0 refuses to back up an unknown table. */
-import { ANY_GAME, type DeliveryOperations, MAX_PENDING_DELIVERIES, RECEIPT_DAYS } from '../store/delivery-api.ts'
+import {
+  ANY_GAME,
+  APPLIED,
+  type DeliveryOperations,
+  MAX_PENDING_DELIVERIES,
+  RECEIPT_DAYS,
+} from '../store/delivery-api.ts'
 import { FINISHED_DAYS } from '../store/outbox-api.ts'
 import { effectsOf, hash, IS_WAITING_DELIVERY } from './outbox-sql.ts'
 import { OUTBOX } from './outbox-table.ts'
@@ -14,7 +20,8 @@ const receiptRow = (id: string, digest: string) =>
   `${id}, 'finished', '${ANY_GAME}', '', '', '', ${digest}, '', 0, :now, ${RECEIPT_DUE}`
 /** A delivery may wait for longer than its receipt stays. */
 const KNOWN = `SELECT digest FROM ${OUTBOX} WHERE id IN (:id, :receipt)`
-const IS_REFUSED = `(COALESCE(state, '') = 'parked' OR COALESCE(state, '') = 'finished' AND outcome IS NULL)`
+const IS_REFUSED = `(COALESCE(state, '') = 'parked' AND substr(outcome, 1, ${APPLIED.length}) <> :applied
+  OR COALESCE(state, '') = 'finished' AND outcome IS NULL)`
 
 /** A receipt outlasts the erasure of its account, so it has only hashes. */
 export const receiptOf = (id: string) => `receipt:${hash(id)}`
@@ -100,9 +107,9 @@ export const DELIVERY_SQL: Transactions<keyof DeliveryOperations> = {
     result: ({ deliveries }) => effectsOf(deliveries),
   },
   editStatus: {
-    parameters: { id: 'text', receipt: 'text', owner: 'text', silentMs: 'number' },
+    parameters: { id: 'text', receipt: 'text', owner: 'text', silentMs: 'number', applied: 'text' },
     isDurable: false,
-    derive: ({ id }) => ({ receipt: receiptOf(id) }),
+    derive: ({ id }) => ({ receipt: receiptOf(id), applied: APPLIED }),
     steps: [
       {
         as: 'rows',
@@ -122,16 +129,16 @@ export const DELIVERY_SQL: Transactions<keyof DeliveryOperations> = {
     },
   },
   forgetEdit: {
-    parameters: { id: 'text', receipt: 'text', outcome: 'text' },
+    parameters: { id: 'text', receipt: 'text', outcome: 'text', applied: 'text' },
     isDurable: true,
-    derive: ({ id, outcome }) => ({ receipt: receiptOf(id), outcome: outcome ?? '' }),
+    derive: ({ id, outcome }) => ({ receipt: receiptOf(id), outcome: outcome ?? '', applied: APPLIED }),
     steps: [
       {
         as: 'refused',
         sql: `DELETE FROM ${OUTBOX} WHERE id = :id AND COALESCE(outcome, '') = :outcome AND ${IS_REFUSED} RETURNING id`,
       },
       { as: 'receipts', needs: 'refused', sql: `DELETE FROM ${OUTBOX} WHERE id = :receipt RETURNING id` },
-      `DELETE FROM ${OUTBOX} WHERE id = :id AND outcome = :outcome AND COALESCE(state, '') = 'finished'`,
+      `DELETE FROM ${OUTBOX} WHERE id = :id AND outcome = :outcome AND COALESCE(state, '') <> 'answered'`,
     ],
     result: () => null,
   },

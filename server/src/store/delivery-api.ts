@@ -8,6 +8,11 @@ import type { OwnedEffect } from './outbox-api.ts'
 export const ANY_GAME = '*'
 /** The `name` of a delivery that is an operator's edit. No handler has it. */
 export const EDIT = ''
+/**
+ * The outcome of an applied edit begins with this. If a shard of 0.8.0 takes over the room before the save, it parks that
+ * edit like a refused one.
+ */
+export const APPLIED = '{"isApplied":true'
 /** A receipt stays for this many days after its delivery was added. */
 export const RECEIPT_DAYS = 365
 /** A character can have this many deliveries pending. */
@@ -40,7 +45,7 @@ export interface WaitingDeliveries {
 export type OwnedDelivery = OwnedEffect & { readonly owner: string }
 
 export interface EditStatus {
-  /** `unknown`: there is no receipt. `refused`: the row is parked or dropped. */
+  /** `unknown`: there is no receipt. `refused`: the row is parked without being `APPLIED`, or dropped. */
   readonly state: 'unknown' | 'pending' | 'applied' | 'refused'
   /** What the save has stored with the edit, until `forgetEdit`. */
   readonly outcome: string | null

@@ -1,6 +1,7 @@
 /** The deliveries of the store in memory. delivery-sql.ts does the same in SQL. */
 import {
   ANY_GAME,
+  APPLIED,
   type DeliveryOperations,
   MAX_PENDING_DELIVERIES,
   RECEIPT_DAYS,
@@ -19,7 +20,8 @@ export interface DeliveryTables {
 
 const RECEIPT_MS = RECEIPT_DAYS * 86_400_000
 
-const isRefused = ({ state, answer }: OutboxRow) => state === 'parked' || (state === 'finished' && answer === undefined)
+const isRefused = ({ state, answer }: OutboxRow) =>
+  (state === 'parked' && answer?.startsWith(APPLIED) !== true) || (state === 'finished' && answer === undefined)
 
 export class MemoryDeliveries {
   readonly #tables: DeliveryTables

@@ -5,6 +5,7 @@
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import { cutText, isRecord, parseJson, wellFormed } from '@tickmesh/shared/internal'
 import { utf8Length } from '../../room/drafts/frozen-versions.ts'
+import { APPLIED } from '../../store/delivery-api.ts'
 import type { FailedAnswer } from '../../store/outbox-api.ts'
 import { type CharacterChange, pathOf } from './admin-character-edits.ts'
 import { MAX_BYTES } from './saved-fields.ts'
@@ -60,11 +61,16 @@ export function changesOf(edit: PendingEdit, version: number): readonly Characte
   )
 }
 
-/** Calls `apply`, which returns the differences, and packs what has come of it for the save. */
-export function settleEdit(apply: () => readonly CharacterChange[]): Omit<FailedAnswer, 'id'> {
+/** Calls `apply`, which returns the differences, and packs what has come of it for the save. `before` is the row's outcome. */
+export function settleEdit(
+  before: string | undefined,
+  apply: () => readonly CharacterChange[],
+): Omit<FailedAnswer, 'id'> {
+  // An operator has retried an edit that 0.8.0 has parked.
+  if (before?.startsWith(APPLIED) === true) return { answer: before }
   try {
-    const answer = JSON.stringify({ differences: apply() })
-    return { answer: utf8Length(answer) <= MAX_EDIT_BYTES ? answer : '{}' }
+    const answer = `${APPLIED},"differences":${JSON.stringify(apply())}}`
+    return { answer: utf8Length(answer) <= MAX_EDIT_BYTES ? answer : `${APPLIED}}` }
   } catch (error) {
     const { code, text } = error instanceof NetError ? error : { code: 'BAD_STATE', text: String(error) }
     const refusal = { code, text: wellFormed(cutText(text, MAX_REFUSAL_LENGTH)) }

@@ -94,7 +94,7 @@ export class RoomEdits implements RoomFeature {
     if (run.state !== 'open') return
     // A newer build has sent the edit, and will apply it.
     if (edit.version > before.content.version) return
-    const { answer, error } = settleEdit(() => {
+    const { answer, error } = settleEdit(effect.answer, () => {
       const changed = withChanges(before.value, changesOf(edit, before.content.version))
       write(packChange(characters.definition, allFields(), before, changed))
       return differences(before.value, slot.value)
