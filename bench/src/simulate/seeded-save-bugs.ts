@@ -90,6 +90,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
       },
     })),
     ...EDITS,
+    firstSeed: 7,
     breaks: 'coin doubled',
   },
   {
