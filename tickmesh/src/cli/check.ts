@@ -103,7 +103,7 @@ async function check(
       const checked = { ...one, games: all.filter((_, other) => other !== at) }
       const changed = new Set<string>()
       const found = await checkWithCopies(checked, copies, { seconds, source: sourceOf(root), roomOptions, changed })
-      facts.lateInputs.push(lateInputPath(one.game, game.options.maxInputWaitMs, changed))
+      if (one.game.inputWidth > 0) facts.lateInputs.push(lateInputPath(one.game, game.options.maxInputWaitMs, changed))
       for (const problem of [...captured.take(), ...found])
         problems.push(all.length === 1 ? problem : { ...problem, where: `${one.game.id}: ${problem.where}` })
     }
