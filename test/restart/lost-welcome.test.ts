@@ -264,12 +264,25 @@ describe('a join whose secret leads to no seat', { tags: ['long'] }, () => {
 
     it.each([
       ['of another account', { auth: 'carl' }, {}],
-      ['with other options', { options: { team: 2 } }, {}],
       ['without an account', {}, { authenticate: () => ({ name: 'bob' }) }],
     ])('%s', async (_, options, server) => {
       const den = table(book, { rules, server })
       await den.finish(hello(den, lost()))
       expect((await den.finish(hello(den, undefined, options))).seat).toBe(2)
+    })
+  })
+
+  describe("gets its account's seat, and pays nothing", () => {
+    const book = (room) => room.effect('book', 'fee')
+    const rules = { character: undefined }
+
+    it('with other options', async () => {
+      const den = table(book, { rules })
+      await den.finish(hello(den, lost()))
+      expect([(await den.finish(hello(den, undefined, { options: { team: 2 } }))).seat, den.calls]).toEqual([
+        1,
+        ['join'],
+      ])
     })
 
     it('if the first client has used its welcome', async () => {
@@ -278,13 +291,13 @@ describe('a join whose secret leads to no seat', { tags: ['long'] }, () => {
       await den.rig.run(1_000)
       den.isOffline = true
       await den.disconnect()
-      expect((await den.finish(hello(den))).seat).toBe(2)
+      expect([(await den.finish(hello(den))).seat, den.calls]).toEqual([1, ['join']])
     })
 
-    it('beside a connected client of its account, in a game that allows two', async () => {
+    it('from a connected client of that account', async () => {
       const den = table(book, { rules })
       await den.finish(hello(den, lost('silence'), { timeoutMs: 500 }))
-      expect((await den.finish(hello(den))).seat).toBe(2)
+      expect([(await den.finish(hello(den))).seat, den.calls]).toEqual([1, ['join']])
     })
   })
 })

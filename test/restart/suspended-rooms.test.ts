@@ -262,7 +262,8 @@ describe('a suspended room', { tags: ['long'] }, () => {
     void ann.client.leave()
     expect(await rig.run(60_000, () => monitor.maySleep(rig.time.now()))).toBeLessThan(30_000)
     await rollBack()
-    await rig.run(200_000, () => booked().length === 3)
+    // A game without inputs keeps the seat for five minutes.
+    await rig.run(500_000, () => booked().length === 3)
     expect(booked()).toEqual(ALL_PAID)
   })
 
