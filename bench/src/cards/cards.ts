@@ -94,7 +94,13 @@ async function withPlayers<Value>(
   const setup = { ...size, client, port: server.port }
   const players = new Child<PlayersProcess>('players', new URL('players-process.js', ours), setup)
   try {
-    await players.ask('failure', undefined, PATIENCE_MS)
+    const joining = setInterval(() => {
+      server.ask('figures').then(
+        ({ players }) => progress(`${players} players have joined`),
+        () => {},
+      )
+    }, 20_000)
+    await players.ask('failure', undefined, PATIENCE_MS).finally(() => clearInterval(joining))
     const value = await measure(server, players)
     const failure = await players.ask('failure')
     if (failure !== undefined) throw new Error(`A player of ${framework} lost its connection: ${failure}`)

@@ -30,6 +30,8 @@ const SETTLE_MS = 5000
 /** After the mover has seen a move, this leaves time for the others' patches, and for acknowledgements. */
 const AFTER_MOVE_MS = 200
 
+const ROOMS_AT_ONCE = 25
+
 const setup = setupFromParent<PlayersSetup>()
 const sockets: Socket[] = []
 subscribe('net.client.socket', (message) => sockets.push((message as { socket: Socket }).socket))
@@ -40,10 +42,13 @@ const bytes = () => ({
 
 let failure: string | undefined
 const { fillRoom }: { fillRoom: FillRoom } = await import(setup.client)
-const rooms = await inBatches(setup.rooms, (number) =>
-  fillRoom(setup.port, number, NAMES.slice(0, setup.playersPerRoom), (why) => {
-    failure ??= why
-  }),
+const rooms = await inBatches(
+  setup.rooms,
+  (number) =>
+    fillRoom(setup.port, number, NAMES.slice(0, setup.playersPerRoom), (why) => {
+      failure ??= why
+    }),
+  ROOMS_AT_ONCE,
 )
 
 const awaited = new Map<CardsClient | undefined, () => void>()

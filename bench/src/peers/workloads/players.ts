@@ -60,10 +60,14 @@ export function roomId(number: number, pass: Pass = 'both'): string {
 }
 
 /** Fills a few rooms at a time, so that no server refuses the players as too many at once. */
-export async function inBatches<Room>(rooms: number, fill: (number: number) => Promise<Room>): Promise<Room[]> {
+export async function inBatches<Room>(
+  rooms: number,
+  fill: (number: number) => Promise<Room>,
+  atOnce = ROOMS_AT_ONCE,
+): Promise<Room[]> {
   const filled: Room[] = []
   while (filled.length < rooms) {
-    const length = Math.min(ROOMS_AT_ONCE, rooms - filled.length)
+    const length = Math.min(atOnce, rooms - filled.length)
     filled.push(...(await Promise.all(Array.from({ length }, (_, index) => fill(filled.length + index)))))
   }
   return filled
