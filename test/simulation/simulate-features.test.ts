@@ -37,6 +37,7 @@ describe('the features of the simulated game', () => {
       'throws',
       'bank',
       'lost-welcomes',
+      'deliveries',
     ])
     expect(featuresOf(1, { features: ['teams', 'bank'] })).toEqual(['teams'])
     expect(replayCommand(settingsOf(1, { ...anything, hasBank: true }))).toMatch(/--bank$/)

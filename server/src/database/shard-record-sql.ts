@@ -6,12 +6,12 @@ const RECORD = `'record of shards'`
 const UNTIL = `'time of absent shards'`
 
 /** Whether an absent shard may have the journal of this save session. */
-export const IS_AWAITED = `seen_ms <= COALESCE((SELECT CAST(value AS double precision) FROM tickmesh_meta WHERE name = ${UNTIL}), -1)`
+export const IS_AWAITED = `COALESCE(seen_ms <= (SELECT CAST(NULLIF(value, '') AS double precision) FROM tickmesh_meta WHERE name = ${UNTIL}), false)`
 
 export const SHARD_RECORD_SQL: Transactions<keyof ShardRecordOperations> = {
   swapShards: {
     parameters: { before: 'text', record: 'text', until: 'text' },
-    derive: ({ untilMs }) => ({ until: String(untilMs > 0 ? untilMs : -1) }),
+    derive: ({ untilMs }) => ({ until: untilMs === 0 ? '' : String(untilMs) }),
     isDurable: true,
     steps: [
       `INSERT INTO tickmesh_meta SELECT ${RECORD}, '' WHERE :before IS NOT NULL ON CONFLICT DO NOTHING`,

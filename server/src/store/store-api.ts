@@ -219,7 +219,7 @@ export interface ShardRecordAnswer {
 export interface ShardRecordOperations {
   /**
    * Compare and swap, or only a read if `before` is null. After a swap, no save session is evicted that was last renewed
-   * up to `untilMs`, except with a `silentMs` of 0.
+   * up to `untilMs`, except with a `silentMs` of 0. An `untilMs` of 0 protects none.
    */
   swapShards(given: {
     readonly before: string | null

@@ -116,7 +116,8 @@ export class Seats {
     player.reservation = reserved
     // The player who has had the seat leaves first.
     const freeTick = this.leaving.findLast((leaver) => leaver.seat === seat)?.changeTick ?? 0
-    player.changeTick = Math.max(freeTick, this.parts.time.tickOfArrival(this.parts.match.tick))
+    // An empty room is behind its schedule on purpose, and catches up at once.
+    player.changeTick = this.players.length === 0 ? 0 : this.parts.time.tickOfArrival(this.parts.match.tick)
     this.joining.push(player)
     this.parts.features.emit('admitted', player)
     return player
