@@ -14,6 +14,9 @@ export const WAITING_ROOM_PLAYER: Readonly<WaitingRoomPlayer> = { name: '', isHo
  * The messages that `withWaitingRoom` handles: `messages: { toServer: { ...waitingRoomMessages(), vote: {} } }`. The `id`
  * of `kick` is a player's, because a seat can pass to a newcomer while the message is under way.
  */
-export function waitingRoomMessages() {
+export function waitingRoomMessages(): {
+  ready: { on: ReturnType<typeof bool> }
+  kick: { id: ReturnType<typeof text> }
+} {
   return { ready: { on: bool() }, kick: { id: text(64) } }
 }

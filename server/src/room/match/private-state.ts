@@ -22,7 +22,7 @@ import type { Transaction } from './transaction.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
-interface StoredState extends StateForm {
+export interface StoredState extends StateForm {
   /** Counts the noted versions. A patch applies only to the version before its own, so a repeated one does no harm. */
   readonly number: number
   readonly value: Values

@@ -8,7 +8,7 @@ import type { ServerPlayer } from '../players/player.ts'
 import { ReplicatedTable, table } from '../state/replicated-table.ts'
 import { NAME, STRING } from '../state/state-change-validators.ts'
 
-interface Kick {
+export interface Kick {
   readonly person: string
   readonly message: string
 }
