@@ -117,7 +117,7 @@ export class Seats {
     // The player who has had the seat leaves first.
     const freeTick = this.leaving.findLast((leaver) => leaver.seat === seat)?.changeTick ?? 0
     // An empty room is behind its schedule on purpose, and catches up at once.
-    const arrivalTick = this.players.length === 0 ? 0 : this.parts.time.tickOfArrival(this.parts.match.tick)
+    const arrivalTick = this.players.length === 1 ? 0 : this.parts.time.tickOfArrival(this.parts.match.tick)
     player.changeTick = Math.max(freeTick, arrivalTick)
     this.joining.push(player)
     this.parts.features.emit('admitted', player)
