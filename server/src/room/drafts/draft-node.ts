@@ -87,6 +87,10 @@ export class DraftNode implements ProxyHandler<Target> {
   #edit: Edit | undefined = undefined
   /** True if the edit has written to this object itself, so that `#base` and `#children` are out of date. */
   #isWritten = false
+  /** Only for a written object: the keys that were set or deleted, or have a draft. New ones are in their order. */
+  #touched: Set<PropertyKey> | undefined = undefined
+  /** True if a key of `#base` was deleted and set again, which moves it to the end. */
+  #isReordered = false
 
   constructor(owner: NodeOwner, base: Container, parent?: DraftNode, key: PropertyKey = '') {
     this.owner = owner
@@ -102,6 +106,16 @@ export class DraftNode implements ProxyHandler<Target> {
     return this.#draft === undefined ? this.#base : current(this.#draft)
   }
 
+  /** If the running edit makes this object from `before`: the only keys whose values may differ. Unlike `content`, it copies nothing. */
+  keysChangedFrom(before: unknown): PropertyKey[] | undefined {
+    if (before !== this.#base || Array.isArray(before) || this.#isReordered) return undefined
+    if (this.#edit === undefined || this.#edit !== this.owner.edit) return undefined
+    if (this.#touched !== undefined) return [...this.#touched]
+    const keys: PropertyKey[] = []
+    for (const [key, child] of this.#children ?? []) if (child.#edit !== undefined) keys.push(key)
+    return keys
+  }
+
   get(target: Target, key: PropertyKey): unknown {
     if (target.shown !== undefined) return target.shown[key]
     if (key === NODE) return this
@@ -109,6 +123,7 @@ export class DraftNode implements ProxyHandler<Target> {
     const value = this.#source(target)[key]
     if (typeof value === 'function' && Array.isArray(base)) return DraftNode.#METHODS.get(key) ?? Reflect.get(base, key)
     if (!isContainer(value)) return value
+    this.#touched?.add(key)
     if (this.#isWritten || value instanceof Assigned) return this.#fromDraft(value)
     return this.#children?.get(key)?.proxy ?? (Object.hasOwn(base, key) ? this.#addChild(key, value).proxy : value)
   }
@@ -147,7 +162,12 @@ export class DraftNode implements ProxyHandler<Target> {
   #assign(target: Target, key: PropertyKey, value: unknown): void {
     this.#write(() => {
       this.#checkCurrent(target, key)
-      this.#writable()[key] = this.#forDraft(value)
+      const draft = this.#writable()
+      const given = this.#forDraft(value)
+      if (this.#touched?.has(key) === true && Object.hasOwn(this.#base, key) && !Object.hasOwn(draft, key))
+        this.#isReordered = true
+      draft[key] = given
+      this.#touched?.add(key)
     })
     if (target.shown !== undefined) target.shown[key] = this.proxy[key]
   }
@@ -156,6 +176,8 @@ export class DraftNode implements ProxyHandler<Target> {
     this.#write(() => {
       this.#checkCurrent(target, key)
       delete this.#writable()[key]
+      if (Object.hasOwn(this.#base, key)) this.#touched?.add(key)
+      else this.#touched?.delete(key)
     })
     if (target.shown !== undefined) delete target.shown[key]
     return true
@@ -212,6 +234,8 @@ export class DraftNode implements ProxyHandler<Target> {
     this.#draft = undefined
     this.#edit = undefined
     this.#isWritten = false
+    this.#touched = undefined
+    this.#isReordered = false
   }
 
   #write<Result>(run: () => Result): Result {
@@ -223,7 +247,7 @@ export class DraftNode implements ProxyHandler<Target> {
     const draft = this.#draft
     if (!this.#isWritten || draft === undefined)
       return [...(this.#children ?? [])].map(([key, child]) => [key, child, child.#edit !== undefined])
-    return Object.keys(base).flatMap((key) => {
+    return [...(this.#touched ?? Object.keys(base))].flatMap((key) => {
       // Unlike a read, this makes no draft of an item that has none.
       const child = isContainer(base[key]) && this.#edit?.nodes.get(Object.getOwnPropertyDescriptor(draft, key)?.value)
       return child && child.#edit !== undefined && !child.#staysBeside(this) ? [[key, child, true] as const] : []
@@ -313,8 +337,10 @@ export class DraftNode implements ProxyHandler<Target> {
   #writable(): Container {
     if (!this.#isLive) throw this.#outdated('an object that is no longer a part of')
     const draft = this.#open()
+    if (this.#isWritten) return draft
     // From now on, the children may move. Only their drafts tell where to.
-    if (!this.#isWritten) for (const child of this.#children?.values() ?? []) child.#open()
+    for (const child of this.#children?.values() ?? []) child.#open()
+    if (!Array.isArray(this.#base)) this.#touched = new Set(this.#children?.keys())
     this.#isWritten = true
     return draft
   }

@@ -2,7 +2,7 @@
  * Makes and measures the versions of plain data. A version is frozen, and shares its unchanged parts with the one before.
  * Only the other parts are checked and measured.
  */
-import { type Container, contentOf, isContainer } from './draft-node.ts'
+import { type Container, contentOf, isContainer, nodeOf } from './draft-node.ts'
 
 export type Leaf = null | boolean | number | string
 
@@ -26,13 +26,26 @@ export interface Measure {
   frame(count: number): number
 }
 
+/** For each object of a new version that is a copy of `before` with a few changes: those keys, and how many keys it had. */
+export type KnownChanges = Map<object, { readonly before: object; readonly keys: string[]; readonly count: number }>
+
+interface Making {
+  readonly format: DataFormat
+  readonly changes: KnownChanges | undefined
+}
+
 const REFUSED = Symbol('refused')
 const NONE: Container = Object.freeze(Object.create(null))
 
-/** Returns a frozen copy of `data`, which may contain drafts, or `before` if that is equal. Undefined properties are left out. */
-export function nextVersion<Data extends object>(format: DataFormat, data: Data, before?: Data): Data {
+/** Returns a frozen copy of `data`, which may contain drafts, or `before` if that is equal. Undefined properties are left out. It fills `changes` for `growth`. */
+export function nextVersion<Data extends object>(
+  format: DataFormat,
+  data: Data,
+  before?: Data,
+  changes?: KnownChanges,
+): Data {
   try {
-    return frozenPart(format, contentOf(data), before, format.maxDepth) as Data
+    return frozenDraft({ format, changes }, data, before, format.maxDepth) as Data
   } catch (error) {
     // A draft that contains itself overflows the stack in mutative.
     if (error === REFUSED || error instanceof RangeError) format.refuse(data)
@@ -40,28 +53,62 @@ export function nextVersion<Data extends object>(format: DataFormat, data: Data,
   }
 }
 
-function frozenPart(format: DataFormat, value: unknown, before: unknown, depth: number): unknown {
+function frozenDraft(making: Making, value: unknown, before: unknown, depth: number): unknown {
+  const keys = nodeOf(value)?.keysChangedFrom(before)
+  if (keys !== undefined && isRecord(before) && isContainer(value) && areOrdinary(making.format, keys, before))
+    return withChanges(making, value, keys, before, depth - 1)
+  return frozenPart(making, contentOf(value), before, depth)
+}
+
+/** Whether plain assignments can copy the object, and set these keys. */
+function areOrdinary(format: DataFormat, keys: PropertyKey[], before: Container): keys is string[] {
+  const isOrdinary = (key: PropertyKey) =>
+    typeof key === 'string' && (Object.hasOwn(before, key) || (!(key in before) && format.key(key) === key))
+  return !Object.hasOwn(before, '__proto__') && keys.every(isOrdinary)
+}
+
+/** Looks only at `keys`, so that a write to a large object costs one shallow copy. */
+function withChanges(making: Making, draft: Container, keys: string[], before: Container, depth: number): unknown {
+  const changed = keys.flatMap((key) => {
+    const [given, was] = [own(draft, key), own(before, key)]
+    const value = given === undefined ? undefined : frozenDraft(making, given, was, depth)
+    return value === was ? [] : { key, value }
+  })
+  if (changed.length === 0) return before
+  const oldKeys = Object.keys(before)
+  const after: Container = {}
+  for (const key of oldKeys) after[key] = before[key]
+  for (const { key, value } of changed) {
+    if (value === undefined) delete after[key]
+    else after[key] = value
+  }
+  making.changes?.set(after, { before, keys: changed.map(({ key }) => key), count: oldKeys.length })
+  return Object.freeze(after)
+}
+
+function frozenPart(making: Making, value: unknown, before: unknown, depth: number): unknown {
+  const { format } = making
   if (value === before || value === null || typeof value === 'boolean') return value
   if (typeof value === 'string') return format.text(value) ?? refuse()
   if (typeof value === 'number') return Number.isFinite(value) ? value + 0 : refuse()
   if (depth === 0) throw REFUSED
-  if (Array.isArray(value)) return frozenArray(format, value, before, depth - 1)
-  return isContainer(value) && format.isObject(value) ? frozenObject(format, value, before, depth - 1) : refuse()
+  if (Array.isArray(value)) return frozenArray(making, value, before, depth - 1)
+  return isContainer(value) && format.isObject(value) ? frozenObject(making, value, before, depth - 1) : refuse()
 }
 
-function frozenArray(format: DataFormat, array: readonly unknown[], before: unknown, depth: number): unknown {
+function frozenArray(making: Making, array: readonly unknown[], before: unknown, depth: number): unknown {
   // This also finds holes, before a huge `length` is copied.
   if (array.includes(undefined)) throw REFUSED
   const old: unknown[] = Array.isArray(before) ? [...before] : []
   const items = [...array]
   for (let at = 0; at < items.length; at++) if (items[at] !== old[at]) items[at] = contentOf(items[at])
   const { added, gone } = changedItems(old, items)
-  for (const [n, at] of added.entries()) items[at] = frozenPart(format, items[at], gone[n], depth)
+  for (const [n, at] of added.entries()) items[at] = frozenPart(making, items[at], gone[n], depth)
   const isSame = Array.isArray(before) && old.length === items.length && items.every((item, at) => item === old[at])
   return isSame ? before : Object.freeze(items)
 }
 
-function frozenObject(format: DataFormat, object: Container, before: unknown, depth: number): unknown {
+function frozenObject(making: Making, object: Container, before: unknown, depth: number): unknown {
   const old = isRecord(before) ? before : NONE
   const oldKeys = Object.keys(old)
   const entries: [string, unknown][] = []
@@ -70,15 +117,15 @@ function frozenObject(format: DataFormat, object: Container, before: unknown, de
     const given = object[key]
     if (given === undefined) continue
     const was = own(old, key)
-    const value = given === was ? was : frozenPart(format, contentOf(given), was, depth)
+    const value = given === was ? was : frozenDraft(making, given, was, depth)
     isSame &&= value === was && key === oldKeys[entries.length]
-    entries.push([was === undefined ? (format.key(key) ?? refuse()) : key, value])
+    entries.push([was === undefined ? (making.format.key(key) ?? refuse()) : key, value])
   }
   return isSame && entries.length === oldKeys.length ? old : Object.freeze(Object.fromEntries(entries))
 }
 
 /** Returns by how much a version is larger than the one before. Without `before`, that is its size. */
-export function growth(measure: Measure, after: unknown, before?: unknown): number {
+export function growth(measure: Measure, after: unknown, before?: unknown, changes?: KnownChanges): number {
   if (after === before) return 0
   if (after === undefined) return -growth(measure, before)
   if (!isContainer(after)) return measure.leaf(after as Leaf) - growth(measure, before)
@@ -86,7 +133,7 @@ export function growth(measure: Measure, after: unknown, before?: unknown): numb
     return growth(measure, after) - growth(measure, before)
   return Array.isArray(after)
     ? arrayGrowth(measure, after, Array.isArray(before) ? before : undefined)
-    : objectGrowth(measure, after, before)
+    : objectGrowth(measure, after, before, changes)
 }
 
 function arrayGrowth(measure: Measure, after: readonly unknown[], before: readonly unknown[] | undefined): number {
@@ -97,13 +144,29 @@ function arrayGrowth(measure: Measure, after: readonly unknown[], before: readon
   return sum
 }
 
-function objectGrowth(measure: Measure, after: Container, before: Container | undefined): number {
+function objectGrowth(
+  measure: Measure,
+  after: Container,
+  before: Container | undefined,
+  changes?: KnownChanges,
+): number {
+  const known = changes?.get(after)
+  if (known !== undefined && known.before === before) {
+    let [sum, count] = [0, known.count]
+    for (const key of known.keys) {
+      const [now, was] = [own(after, key), own(before, key)]
+      const added = Number(now !== undefined) - Number(was !== undefined)
+      sum += growth(measure, now, was, changes) + added * measure.key(key)
+      count += added
+    }
+    return sum + measure.frame(count) - measure.frame(known.count)
+  }
   const old = before ?? NONE
   const [keys, oldKeys] = [Object.keys(after), Object.keys(old)]
   let sum = measure.frame(keys.length) - (before === undefined ? 0 : measure.frame(oldKeys.length))
   for (const key of keys) {
     const was = own(old, key)
-    sum += growth(measure, after[key], was) + (was === undefined ? measure.key(key) : 0)
+    sum += growth(measure, after[key], was, changes) + (was === undefined ? measure.key(key) : 0)
   }
   for (const key of oldKeys) if (!Object.hasOwn(after, key)) sum -= measure.key(key) + growth(measure, old[key])
   return sum

@@ -9,7 +9,14 @@ import {
   wellFormed,
 } from '@tickmesh/shared/internal'
 import { assertFits } from '../api/assert-fits.ts'
-import { type DataFormat, growth, type Measure, nextVersion, utf8Length } from '../drafts/frozen-versions.ts'
+import {
+  type DataFormat,
+  growth,
+  type KnownChanges,
+  type Measure,
+  nextVersion,
+  utf8Length,
+} from '../drafts/frozen-versions.ts'
 
 export type AttributeOwner = 'room' | 'player'
 
@@ -66,12 +73,13 @@ export function measuredAttributes(owner: AttributeOwner, data: object, before?:
 }
 
 export function measured(format: DataFormat, data: object, before?: AttributeVersion): AttributeVersion {
-  const value = nextVersion(format, data, before?.value) as PlainObject
+  const changes: KnownChanges = new Map()
+  const value = nextVersion(format, data, before?.value, changes) as PlainObject
   if (value === before?.value) return before
   return {
     value,
-    bytes: (before?.bytes ?? 0) + growth(PACKED_BYTES, value, before?.value),
-    count: (before?.count ?? 0) + growth(VALUES, value, before?.value),
+    bytes: (before?.bytes ?? 0) + growth(PACKED_BYTES, value, before?.value, changes),
+    count: (before?.count ?? 0) + growth(VALUES, value, before?.value, changes),
   }
 }
 
