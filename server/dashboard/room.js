@@ -132,7 +132,7 @@ const rowsOf = (values, owner) => Object.entries(values).map(([name, value]) => 
 function statePanel({ privateState, chosen }) {
   if (privateState === undefined) return ''
   const rows = [...rowsOf(privateState, 'server'), ...rowsOf(chosen?.view ?? {}, `seat ${chosen?.seat}`)]
-  return panel('Private state', table(['seen by', 'name', 'value'], rows, { id: 'room-state' }))
+  return panel('Private state', table(['seen by', 'name', 'value'], rows, { id: 'room-private-state' }))
 }
 
 /** @param {RoomReport} live */
