@@ -372,6 +372,8 @@ export class SpectatorFeed {
     const { log, options, firstTick } = this
     const { player, delayTicks, heard, watched } = spectator
     const { connection, snapshots } = player
+    // A resumed room does not know its earlier attributes and views. The initial ones would be wrong, and newer ones too early.
+    if (heard === undefined && firstTick > 0 && seen < firstTick) return
     const { state, next } = log.stateAt(seen)
     const said = watched?.said ?? log.saidBefore(next)
     // A spectator who comes back waits until this feed has reached what it has seen already.

@@ -97,7 +97,7 @@ export class StateViews {
     return { bytes: packWholeView(view), patch: { set: view }, isWhole: true }
   }
 
-  /** The view of a spectator whose delay reaches back before the room's first tick here. */
+  /** The view of a spectator whose delay reaches back before the match's first tick. */
   beforeFirstTick(): View {
     const shown = { view: {}, state: undefined }
     this.#update(shown, undefined, this.#initial)
