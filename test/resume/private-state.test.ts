@@ -61,6 +61,36 @@ describe.each([
   })
 })
 
+describe.each(['upgrade', 'waking'])('a rollback by %s', (way) => {
+  const rename = ({ deck, ...rest }) => ({ ...rest, pile: deck })
+  async function rolledBack(state, to = 'one') {
+    const rules = { ...changed({ pile: [], round: 0 }, rename), upgrade: { back: { to, state } } }
+    const earlier = { state: { ...FIRST, initial: () => ({ deck: [0], round: 0 }) } }
+    const later = { game: yardGame({ build: 'two', hasState: true }), rules }
+    const yard = new ResumeRig(yardGame({ hasState: true }), earlier, later)
+    await yard.join('ann')
+    Object.assign(yard.room.state, { pile: [3, 1], round: 2 })
+    yard.rig.run(100)
+    await WAYS[way].go(yard)
+    return yard
+  }
+  const undo = ({ pile, ...rest }) => ({ ...rest, deck: pile.reverse() })
+
+  it('gets the state that upgrade.back returns', async () => {
+    const yard = await rolledBack(undo)
+    expect([yard.owner === yard.rig.shards[1], yard.room.state]).toEqual([true, { deck: [1, 3], round: 2 }])
+  })
+
+  it.each([
+    [undo, 'other', 'has passed 2 migrations'],
+    [same, 'one', 'has "pile", which `initial` no longer has'],
+    [() => {}, 'one', 'back.state returned no object'],
+    [() => JSON.parse('{'), 'one', 'back.state threw'],
+  ])('is refused if that does not fit (%#)', async (state, to, why) => {
+    expect((await rolledBack(state, to)).log).toContain(why)
+  })
+})
+
 it('rules without a state take the match if they drop it', async () => {
   const yard = await played('upgrade', { upgrade: { dropped: ['state'] } })
   yard.move()

@@ -41,7 +41,7 @@ export const KNOWN_OPTIONS = {
   'defineRules>interest>extents>*': 'depth height width',
   'defineRules>interest>grid': 'around cell leaveRadius radius x y',
   'defineRules>upgrade': 'back dropped entities grids keepCopies level playerAttributes renamedFrom roomAttributes',
-  'defineRules>upgrade>back': 'entities grids playerAttributes roomAttributes to',
+  'defineRules>upgrade>back': 'entities grids playerAttributes roomAttributes state to',
   'defineState': 'initial migrations view',
   'entityObjects': 'create remove update',
   'fixed': 'initial slide smooth',

@@ -10,6 +10,7 @@ import type { Replica } from '../journal/replica.ts'
 import { decodeControl, encodeControl } from '../wire/messages/control-codec.ts'
 import { isCount, isRecord, isText } from '../wire/messages/message-checks.ts'
 import { is, listOf, optional, readerOf, record } from '../wire/messages/message-validators.ts'
+import { copyPlain, isObject } from '../wire/messages/plain-data.ts'
 import { FieldReadTracker } from './field-read-tracker.ts'
 import { rowsOf, valuesOf } from './raw-field-value.ts'
 import { describeGame } from './schema-description.ts'
@@ -65,9 +66,13 @@ const readValuesBack = readerOf(
  * Runs in the later build, and only reads the match. A failure travels in the result: it must stop a rollback, but not a
  * move to any other version.
  */
-export function packDowngrade(match: Pick<Replica, 'sim' | 'book'>, back: UntypedDowngrade): Uint8Array {
+export function packDowngrade(
+  match: Pick<Replica, 'sim' | 'book'>,
+  back: UntypedDowngrade,
+  state?: object,
+): Uint8Array {
   try {
-    return encodeControl(valuesBackOf(match, back), LIMITS)
+    return encodeControl(valuesBackOf(match, back, state), LIMITS)
   } catch (error) {
     const problem =
       error instanceof UpgradeRefusal
@@ -80,6 +85,7 @@ export function packDowngrade(match: Pick<Replica, 'sim' | 'book'>, back: Untype
 function valuesBackOf(
   { sim: { game, world }, book }: Pick<Replica, 'sim' | 'book'>,
   back: UntypedDowngrade,
+  state: object | undefined,
 ): ValuesBack {
   const settings: Setting[] = []
   const watch = new FieldReadTracker()
@@ -111,7 +117,17 @@ function valuesBackOf(
   run('roomAttributes', 0, back.roomAttributes, book.attributes)
   for (const { seat, attributes } of book.players.values())
     run('playerAttributes', seat, back.playerAttributes, attributes)
+  const earlier = state && earlierStateOf(state, back)
+  if (earlier !== undefined) settings.push({ name: 'state', key: 0, values: earlier })
   return { settings, read: [...watch.read] }
+}
+
+/** Undefined without `back.state`. Throws UpgradeRefusal. */
+export function earlierStateOf(state: object, back: UntypedDowngrade): Values | undefined {
+  if (back.state === undefined) return undefined
+  const earlier = callConvert(`${PLACE}.state`, () => back.state?.(copyPlain(state) as never))
+  if (!isObject(earlier)) throw new UpgradeRefusal(`${PLACE}.state returned no object`)
+  return earlier
 }
 
 /** Runs in the earlier build `game`. Returns the functions that stand in for its own. Throws UpgradeRefusal. */
@@ -148,6 +164,7 @@ export function unpackDowngrade(bytes: Uint8Array, game: CompiledGame, renames: 
     grids: Object.fromEntries(grids.map(({ name }) => [name, setCell(name)])),
     roomAttributes: setAttributes('roomAttributes'),
     playerAttributes: setAttributes('playerAttributes'),
+    earlierState: byPlace.get('state 0')?.values,
   }
 }
 

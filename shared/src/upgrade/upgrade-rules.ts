@@ -71,6 +71,8 @@ interface WayBack<S extends Shape> {
   readonly grids?: { readonly [Name in GridName<S>]?: (cell: CellOf<S, Name>) => unknown }
   readonly roomAttributes?: ConvertBack<S['roomAttributes']>
   readonly playerAttributes?: ConvertBack<S['playerAttributes']>
+  /** Gets a copy of the private state, and returns the whole state of the earlier build. It undoes `migrations`. */
+  readonly state?: (state: S['state']) => object
 }
 
 /**
@@ -138,6 +140,7 @@ export interface UntypedDowngrade {
   readonly grids?: Readonly<Record<string, ((cell: unknown) => unknown) | undefined>>
   readonly roomAttributes?: ConvertBack<Values>
   readonly playerAttributes?: ConvertBack<Values>
+  readonly state?: (state: never) => unknown
 }
 
 export interface UntypedUpgrade {
@@ -150,6 +153,8 @@ export interface UntypedUpgrade {
   readonly playerAttributes?: UntypedConvert
   readonly level?: (old: unknown, from: Pick<UpgradeSource, 'build'>) => unknown
   readonly back?: UntypedDowngrade
+  /** In a rollback: the private state that `back.state` has returned. */
+  readonly earlierState?: Readonly<Values> | undefined
   /** Where the author has written the functions, if not in `rules.upgrade`. */
   readonly place?: string
   /** Only in a rollback: converts the entities of types that this version lacks. */

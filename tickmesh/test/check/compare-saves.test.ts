@@ -248,4 +248,9 @@ it('a private state that would be refused is an obstacle, until a migration conv
   const migrate = ({ deck }: { deck: number[] }) => ({ pile: deck })
   const { saves } = compareVersions(withState({ deck: [] }), withState({ pile: [] }, migrate))
   expect(saves).toMatchObject({ release: [{ harm: 'none' }], rollback: [{ place: 'state', harm: 'all' }] })
+  const old = version({ game: { state: stateOf(), build: 'one' }, rules: { state: { initial: () => ({ deck: [] }) } } })
+  const back = { to: 'one', state: ({ pile }: { pile: number[] }) => ({ deck: pile }) }
+  const state = { initial: () => ({ pile: [] }), migrations: [migrate] }
+  const next = version({ game: { state: stateOf(), build: 'two' }, rules: { state, upgrade: { back } } })
+  expect(compareVersions(old, next).saves.rollback).toEqual([])
 })

@@ -8,7 +8,7 @@ import {
 } from '@tickmesh/shared/internal'
 import type { CopiedWorld, MatchCopy } from '../../features/saves/rows-of-copy.ts'
 import { formOfCopy } from '../../room/backup/form-of-copy.ts'
-import { forOtherVersions, type StandbyHead, unpackHead } from '../../room/backup/keyframe-header.ts'
+import { descriptionIn, forOtherVersions, type StandbyHead, unpackHead } from '../../room/backup/keyframe-header.ts'
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { Keyframe, TickRecord } from '../../room/match/standby-stream.ts'
@@ -51,12 +51,13 @@ export function openCopy({ source, stateTables, strikes = 0 }: UnreadCopy, games
     }
     try {
       // A description has no steps. It is enough for a keyframe, for records of states, and where steps change nothing.
-      if (head?.definition === undefined) throw new Error('it has no description of its version')
+      const from = descriptionIn(head)
+      if (from === undefined) throw new Error('it has no description of its version')
       // No hash shows what the steps have done to `opaque`, which only a persistent world keeps.
-      const keepsOpaque = head.definition.hasOpaque && head.saves?.world !== undefined
+      const keepsOpaque = from.hasOpaque && head?.saves?.world !== undefined
       if (keepsOpaque && source.records.some(({ journal }) => journal[0] === STREAM_INPUTS))
         throw new Error('only the steps of its version can compute its `opaque` state')
-      return replay(gameFromDescription(head.definition))
+      return replay(gameFromDescription(from))
     } catch (error) {
       if (hosted === undefined || strikes > MAX_STRIKES.replay) throw error
       const form = formOfCopy(hosted.game, source.keyframe, source.records)

@@ -44,7 +44,7 @@ export interface StandbyHead {
   readonly publicSeed: number
   /** Plain data from the client that created the room in the lobby. */
   readonly created: PlainObject
-  /** What another version of the game needs to read the copy. Standbys do not get it. */
+  /** What another version of the game needs to read the copy. Standbys do not get it. Read it with `descriptionIn`. */
   readonly definition?: GameDescription
   /** The build for which the rules have `upgrade.back`. It must not take the match without the values of those functions. */
   readonly backTo?: string
@@ -96,10 +96,22 @@ export function headOf(
   }
 }
 
+/**
+ * Follows the id in the description of a game with a private state. 0.8.0 skips the notes of a state, and would resume or
+ * save the room without it. It reads another version's world only by that description, and refuses one with another id.
+ */
+const NEEDS_STATE = ', and the private state of the room needs Tickmesh 0.9.0 or later'
+
 /** The part of a head that only other versions of the game need. */
 export function forOtherVersions(game: CompiledGame, rules: Pick<UntypedRules, 'upgrade'>) {
   const { back, renamedFrom } = functionsOf(rules)
-  return { definition: describeGame(game), ...(back && { backTo: back.to }), ...(renamedFrom && { renamedFrom }) }
+  const definition = { ...describeGame(game), id: game.state === undefined ? game.id : game.id + NEEDS_STATE }
+  return { definition, ...(back && { backTo: back.to }), ...(renamedFrom && { renamedFrom }) }
+}
+
+/** The game by which another version reads the copy, if the head describes it. */
+export function descriptionIn(head: StandbyHead | undefined): GameDescription | undefined {
+  return head?.definition && { ...head.definition, id: head.definition.id.replace(NEEDS_STATE, '') }
 }
 
 /** Throws BAD_ARGUMENT if `head` contains something other than plain data. */

@@ -24,11 +24,12 @@ import {
 import { HAS_SHARDS } from '#shards'
 import { functionsOf, savesProblem, type UntypedRules } from '../api/check-rules.ts'
 import { checkedAttributes } from '../match/attribute-limits.ts'
+import { PRIVATE_STATE, rolledBack } from '../match/private-state.ts'
 import type { Keyframe, TickRecord } from '../match/standby-stream.ts'
 import { forgetSaid, SESSIONS } from '../players/session-state.ts'
 import { asideAtTickRate, convertTickRate } from './convert-tick-rate.ts'
 import { formOfCopy } from './form-of-copy.ts'
-import { packHead, unpackHead } from './keyframe-header.ts'
+import { descriptionIn, packHead, unpackHead } from './keyframe-header.ts'
 import { RoomReplica } from './room-replica.ts'
 import { packNotes } from './state-change-codec.ts'
 import { upgradeLevel } from './upgrade-level.ts'
@@ -132,15 +133,15 @@ export function upgraderOf(next: NextVersion): Upgrader {
 export function* addWayBack({ game, rules }: NextVersion, keyframe: Keyframe): IncrementalWork<MovingRoom> {
   const { back } = functionsOf(rules)
   if (!back) return keyframe
-  const { match, reading } = new RoomReplica(game, keyframe, NO_CLOCK, { readsLater: true })
+  const { match, stateTables, reading } = new RoomReplica(game, keyframe, NO_CLOCK, { readsLater: true })
   yield* reading
-  return { ...keyframe, back: packDowngrade(match, back) }
+  return { ...keyframe, back: packDowngrade(match, back, stateTables.rowsOf(PRIVATE_STATE)[0]?.value) }
 }
 
 /** False if the keyframe does not describe its game, as in restart files of 0.1.0. */
 function isOfOtherVersion(game: CompiledGame, keyframe: MarkedKeyframe): boolean {
   if (keyframe.isOutdated === true) return true
-  const from = unpackHead(keyframe.about)?.definition
+  const from = descriptionIn(unpackHead(keyframe.about))
   return from !== undefined && !isVersionOf(game, from)
 }
 
@@ -161,7 +162,9 @@ export interface Origin {
 
 /** Reads the origin of a copy that goes to `game`. Throws UpgradeRefusal. */
 export function originOf(game: CompiledGame, keyframe: MovingRoom): Origin {
-  const { definition: from, backTo, renamedFrom } = unpackHead(keyframe.about) ?? {}
+  const head = unpackHead(keyframe.about)
+  const from = descriptionIn(head)
+  const { backTo, renamedFrom } = head ?? {}
   if (from === undefined) throw new UpgradeRefusal('it was saved without a description of its version')
   const goesBack = backTo !== undefined && backTo === game.build
   if (goesBack && keyframe.back === undefined)
@@ -231,6 +234,9 @@ export function* upgradeReplica(
   })
   if (factor !== 1) convertTickRate(stateTables, tick, factor)
   upgradeCalls(stateTables, next, conversion, tick)
+  const { earlierState } = conversion.functions
+  for (const [key, row] of stateTables.of(PRIVATE_STATE))
+    stateTables.of(PRIVATE_STATE).set(key, rolledBack(row, earlierState, next))
   const problem = refusalOf(old, next)
   if (problem !== undefined) throw new UpgradeRefusal(problem)
   const characters = next.ArrivingCharacters && new next.ArrivingCharacters(next, old).addTo(conversion)

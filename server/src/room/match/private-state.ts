@@ -5,11 +5,13 @@ import {
   afterPatch,
   decodeControl,
   diffStates,
+  earlierStateOf,
   encodeControl,
   isCount,
   isObject,
   type PlainObject,
   SERVER_CONTROL_LIMITS,
+  type UntypedDowngrade,
   UpgradeRefusal,
 } from '@tickmesh/shared/internal'
 import { functionsOf } from '../api/check-rules.ts'
@@ -64,10 +66,21 @@ export const PRIVATE_STATE: RoomState<StoredState> = {
   },
 }
 
-/** Returns why a room that `from` has just made could not go on under `next`, or undefined. */
-export function stateRefusalBetween(from: StateDefinition, next: Version): string | undefined {
+/** `earlier` is the result of `upgrade.back.state`, if any. It counts as having passed the earlier build's migrations. */
+export function rolledBack(row: StoredState, earlier: Values | undefined, { rules }: Version): StoredState {
+  return earlier === undefined ? row : { ...row, value: earlier, migrations: rules.state?.migrations?.length ?? 0 }
+}
+
+/** Returns why a room that `from` has just made could not go on under `next`, or undefined. `back` is for a rollback. */
+export function stateRefusalBetween(from: StateDefinition, next: Version, back?: UntypedDowngrade): string | undefined {
   const value = from.initial() as Values
-  return PRIVATE_STATE.refusal?.([{ ...formOf(from, value), number: 0, value }], next)
+  try {
+    const row = rolledBack({ ...formOf(from, value), number: 0, value }, back && earlierStateOf(value, back), next)
+    return PRIVATE_STATE.refusal?.([row], next)
+  } catch (error) {
+    if (error instanceof UpgradeRefusal) return error.message
+    throw error
+  }
 }
 
 export function wholeStateNote({ number, migrations, kinds, value }: StoredState): StateNote {

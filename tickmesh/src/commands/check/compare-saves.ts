@@ -1,6 +1,13 @@
 /** Says what another version does to saved characters and persistent worlds, as far as the definitions show it. */
 import { stateRefusalBetween, type TriedGame } from '@tickmesh/server/try-saves'
-import { attributeKindOf, describeGame, isOtherKind, isRecord, type UntypedUpgrade } from '@tickmesh/shared/internal'
+import {
+  attributeKindOf,
+  describeGame,
+  isOtherKind,
+  isRecord,
+  type UntypedDowngrade,
+  type UntypedUpgrade,
+} from '@tickmesh/shared/internal'
 import { compareFields, type GameChange } from './compare-games.ts'
 
 export interface SaveChange extends Pick<GameChange, 'place' | 'kind'> {
@@ -24,6 +31,8 @@ export interface VersionTransition {
   readonly upgrade: UntypedUpgrade | undefined
   /** The author's functions that run on this way, such as `entities.player`. */
   readonly functions: readonly string[]
+  /** The `upgrade.back` of `from`, if it is meant for `to`. */
+  readonly back: UntypedDowngrade | undefined
   readonly isRollback: boolean
 }
 
@@ -35,10 +44,10 @@ export function compareSaves(way: VersionTransition): SaveChange[] {
 }
 
 /** Tries the conversion on the old version's initial state. */
-function stateChanges({ from, to }: VersionTransition): SaveChange[] {
+function stateChanges({ from, to, back }: VersionTransition): SaveChange[] {
   const [old, next] = [from.rules.state, to.rules.state]
   if (old === undefined) return []
-  const refusal = stateRefusalBetween(old, to)
+  const refusal = stateRefusalBetween(old, to, back)
   if (refusal !== undefined) return said('changed', 'state', 'all', `A match or world is refused: ${refusal}.`)
   if (next === undefined) return said('removed', 'state', 'some', 'Matches and worlds delete their private state.')
   const isMigrated = (next.migrations?.length ?? 0) > (old.migrations?.length ?? 0)

@@ -68,8 +68,9 @@ export function untyped({ game, rules }: Version): TriedGame {
 
 function wayOf(from: Version, to: Version, isRollback: boolean): VersionTransition {
   const upgrade = upgradeOf(to)
-  const functions = [...functionsOf(wayBackOf(from, to) ?? upgrade ?? {}), ...(upgrade?.level ? ['level'] : [])]
-  return { from: untyped(from), to: untyped(to), changes: changesOf(from, to), upgrade, functions, isRollback }
+  const back = wayBackOf(from, to)
+  const functions = [...functionsOf(back ?? upgrade ?? {}), ...(upgrade?.level ? ['level'] : [])]
+  return { from: untyped(from), to: untyped(to), changes: changesOf(from, to), upgrade, functions, back, isRollback }
 }
 
 /** What `rules.upgrade.renamedFrom` declares is compared under its new name. */
