@@ -109,7 +109,9 @@ describe.skipIf(!hasLastRelease)('the last release', () => {
     const { today, last } = await releases(false)
     const { Lab } = await today.load('tickmesh/src/testing/lab.ts')
     const lab = new Lab({ game: today.game, rules: today.rules, seed: 1 })
-    await lab.join({ path: { rttMs: 40 }, displayHz: 0 })
+    const standby = { heldTick: Number.POSITIVE_INFINITY, urls: [], append() {} }
+    lab.host.runner.openRoom('main', { epoch: [1, 1, 1], standby })
+    await lab.run(100)
     const keyframe = lab.host.runner.rooms.get('main').backup.keyframe('for-upgrade')
     const { upgraderOf } = await last.load('server/src/room/backup/upgrade-room.ts')
     expect(() => upgraderOf(last).upgrade(keyframe)).toThrow(CAUSE)
