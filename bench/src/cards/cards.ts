@@ -141,7 +141,8 @@ function measureWaiting(framework: Framework, rooms: number, warmUp: number, sec
     await server.ask('start')
     await wait(1000 * seconds)
     const served = await server.ask('figures')
-    const { down, up } = grown(before, await players.ask('bytes'))
+    const { down, up, sockets } = grown(before, await players.ask('bytes'))
+    if (sockets > 0) progress(`the clients opened ${sockets} further connections, as they do when a server is silent`)
     if (served.rooms !== rooms || served.players !== rooms * PLAYERS_PER_WAITING_ROOM)
       throw new Error(`${framework} has ${served.rooms} rooms with ${served.players} players, of ${rooms} rooms.`)
     const wallSeconds = served.wallMs / 1000

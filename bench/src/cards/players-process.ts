@@ -36,6 +36,7 @@ const setup = setupFromParent<PlayersSetup>()
 const sockets: Socket[] = []
 subscribe('net.client.socket', (message) => sockets.push((message as { socket: Socket }).socket))
 const bytes = () => ({
+  sockets: sockets.length,
   down: sum(sockets.map(({ bytesRead }) => bytesRead)),
   up: sum(sockets.map(({ bytesWritten }) => bytesWritten)),
 })
