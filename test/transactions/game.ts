@@ -4,6 +4,7 @@ import {
   bool,
   defineCharacter,
   defineGame,
+  defineState,
   entityRef,
   enumeration,
   fixed,
@@ -23,6 +24,7 @@ import {
   type StepContext,
   saturates,
   serverOnly,
+  stateOf,
   teamOnly,
   text,
   textField,
@@ -55,8 +57,14 @@ const place = () => fixed(-200, 200, 1 / 16)
 const small = () => int(0, 100)
 const call = { call: int(0, 1_000) }
 
+export const table = defineState({
+  initial: () => ({ deck: [{ card: 0 }], hands: {} as Record<string, number> }),
+  view: (state) => state,
+})
+
 export const game = defineGame({
   id: 'transactions',
+  state: stateOf<typeof table>(),
   tickRate: 1_000 / TICK_MS,
   snapshotRate: 1_000 / TICK_MS,
   maxPlayers: 5,

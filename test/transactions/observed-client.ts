@@ -62,6 +62,7 @@ export class ObservedClient {
     room.onAttributes(() => this.note('attributes', room.attributes))
     room.onPlayers(() => this.note('players', shared().players))
     room.onNotice((notice) => this.note('notice', notice))
+    room.onState(() => this.note('view', room.state))
     room.onConnection(({ state }) => this.note('connection', state))
     room.onClose((reason) => this.note('is closed', { ...reason, to: room.destination }))
   }

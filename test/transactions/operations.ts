@@ -138,6 +138,8 @@ export const IN_RULES: Operations<RulesScope> = {
   'Room.attributes': ({ room }, n) => room.attributes.top.push({ name: 'bob', score: n }),
   'Room.attributes, nested': ({ room }) => room.attributes.top.map((entry) => ++entry.score),
   'Room.setLevel': ({ room }, n) => room.setLevel({ name: `level ${n}` }),
+  'Room.state': ({ room }, n) => room.state.deck.push({ card: n }),
+  'Room.state, a key': ({ room }, n) => Object.assign(room.state.hands, { [`p${n}`]: room.state.deck.length }),
   'Room.list': ({ room }, n) => room.list({ state: n % 2 ? 'closed' : 'open', attributes: { mode: n } }),
   'Room.setSeats': ({ room }, n) => room.setSeats(1 + (n % 4)),
   'Room.schedule': ({ room, keepTimer }, n) => keepTimer(room.schedule('ring', TICK_MS * (n % 8), n % 3)),

@@ -1,7 +1,7 @@
 /** The rules of the scripted game. They fill a room with something of every kind, and leave the rest to the script. */
 import { defineRules } from 'tickmesh'
 import type { Effect, Room } from 'tickmesh/server'
-import { character, type Game, game, TICK_MS } from './game.ts'
+import { character, type Game, game, TICK_MS, table } from './game.ts'
 import type { Kind, Scenario } from './scenario.ts'
 import type { Script } from './script.ts'
 
@@ -36,6 +36,7 @@ export function scriptedRules({ room: setting, hasInterest, calls }: Scenario, s
   }
   return defineRules(game, {
     character,
+    state: table,
     savedFields: { hero: ['gold', 'bag'] },
     lasting: setting === 'persistent',
     rests: false,
