@@ -159,8 +159,10 @@ it.each([
   await expect.poll(() => listed()?.sort(), PATIENCE).toEqual(['1/8 open', '2/8 closed'])
   await expect(visitor.find('main')).rejects.toThrow(/ROOM_FULL.*closed/)
   expect(idOf(await join(game, await visitor.quickMatch()))).toBe('main-2')
-  // The list may still show that room as open.
-  expect(idOf(await join(game, await visitor.quickMatch()))).not.toMatch(/^main/)
+  // The list may still show that room as open. The first visitor would get its own seat back.
+  const newcomer = await lobby(game, other.url, { name: 'newcomer' })
+  lobbies.push(newcomer)
+  expect(idOf(await join(game, await newcomer.quickMatch()))).not.toMatch(/^main/)
 })
 
 it('in a cluster without keys, `find` leads a player back into its locked room', { tags: ['long'] }, async () => {
