@@ -142,6 +142,8 @@ export const IN_RULES: Operations<RulesScope> = {
   'Room.state, a key': ({ room }, n) => Object.assign(room.state.hands, { [`p${n}`]: room.state.deck.length }),
   'Room.list': ({ room }, n) => room.list({ state: n % 2 ? 'closed' : 'open', attributes: { mode: n } }),
   'Room.setSeats': ({ room }, n) => room.setSeats(1 + (n % 4)),
+  'Room.setGrace': ({ room }, n) => room.setGrace(n % 2 ? 'match' : 20_000 + n),
+  'Player.setGrace': ({ player }, n) => player(n).setGrace(n % 2 ? undefined : 30_000 + n),
   'Room.schedule': ({ room, keepTimer }, n) => keepTimer(room.schedule('ring', TICK_MS * (n % 8), n % 3)),
   'Room.scheduleEvery': ({ room, keepTimer }, n) => keepTimer(room.scheduleEvery('ring', TICK_MS * 4, n % 3)),
   'Room.unschedule': ({ room }, n) => room.unschedule('ring', n % 2 ? undefined : half(n) % 3),
@@ -168,6 +170,10 @@ export const IN_RULES: Operations<RulesScope> = {
     }),
   // Little happens after these, so they come last.
   'Room.kick': ({ room, player }, n) => room.kick(player(n), `kick ${n}`),
+  'Room.allowReturn'({ room, player }, n) {
+    room.kick(player(n), `kick ${n}`)
+    room.allowReturn()
+  },
   'Room.travel': ({ room, player }, n) => room.travel(player(n + 1), { room: 'cave', options: { n } }),
   'Room.close': ({ room }, n) => room.close(`close ${n}`),
 }

@@ -42,6 +42,7 @@ describe('a call that throws has changed nothing', () => {
 describe('the comparison', () => {
   /** These change nothing that outlasts their call. `setLevel` throws in a running room. */
   const WITHOUT_TRACE = /raycast|contacts|StepContext.*andom|setLevel/
+  const REFUSED_IN_RULES = /until it is full|beyond the edge/
   const WATCH: Call = { kind: 'message', stretches: [[['Player.watch', 0]]], ending: 'returns', pauseTicks: 1 }
 
   async function notesOf(kind: Kind, room: Scenario['room'], ...names: string[]): Promise<string[]> {
@@ -60,6 +61,7 @@ describe('the comparison', () => {
       const room = name === 'Room.rate' ? 'ranked' : 'ordinary'
       if (differenceOf(await notesOf(kind, room, name), without[room]) === undefined) unnoticed.push(name)
     }
-    expect(unnoticed).toEqual(names.filter((name) => WITHOUT_TRACE.test(name)))
+    const isRefused = (name: string) => kind === 'message' && REFUSED_IN_RULES.test(name)
+    expect(unnoticed).toEqual(names.filter((name) => WITHOUT_TRACE.test(name) || isRefused(name)))
   })
 })
