@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { ReplicaStateTables } from '../../server/src/room/backup/replica-state-tables.ts'
 import { worldNotesOf } from '../../server/src/room/backup/upgrade-timers-and-effects.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
-import { ResumeRig, WAYS, yardGame } from '../resume/resume-rig.ts'
+import { purse, ResumeRig, WAYS, yardGame } from '../resume/resume-rig.ts'
 import { cardGame, cardTable } from './card-table.ts'
 
 const LONG = { tags: ['long'] }
@@ -59,6 +59,26 @@ it('saved seats are converted for a new version', LONG, async () => {
   const game = cardGame({ entities, attributes: { player: { score: 0, isReady: true } } })
   const again = await cardTable({ lasting: true }, { database, seed: 2 }, game).sit('bob')
   expect([again.own('card').value, again.attributes]).toEqual([12, { score: 5, isReady: true }])
+})
+
+it.each([
+  ['a lower maxPlayers', {}, { maxPlayers: 1 }, 'seat 2 is saved with it, but maxPlayers is now 1'],
+  ['characters', { character: purse }, {}, 'seat 1 is saved with it, but a game with characters keeps no seats'],
+])('a version with %s refuses the world until its seats have ended', LONG, async (_, rules, changes, cause) => {
+  const { database } = await sleepingTable()
+  const next = (seed) => cardTable({ lasting: true, ...rules }, { database, seed }, cardGame(changes))
+  const refusing = next(2)
+  await expect(refusing.sit('ann')).rejects.toMatchObject({
+    code: 'JOIN_REFUSED',
+    text: expect.stringContaining(cause),
+  })
+  await refusing.match.run(5_000)
+  const earlier = cardTable({ lasting: true }, { database, seed: 3 })
+  await earlier.sit('ann')
+  earlier.match.room.close()
+  await earlier.match.run(3_000)
+  expect([refusing.calls, earlier.calls]).toEqual([[], ['back 1', 'leave 1', 'leave 2']])
+  expect((await next(4).sit('ann')).seat).toBe(1)
 })
 
 it('room.close ends the seats, but a kick outlasts the sleep', LONG, async () => {

@@ -254,3 +254,13 @@ it('a private state that would be refused is an obstacle, until a migration conv
   const next = version({ game: { state: stateOf(), build: 'two' }, rules: { state, upgrade: { back } } })
   expect(compareVersions(old, next).saves.rollback).toEqual([])
 })
+
+it.each([
+  ['maxPlayers', { game: { maxPlayers: 2 }, rules: { character: undefined, savedFields: undefined } }],
+  ['character', {}],
+])('warns that a change of %s refuses worlds with saved seats', (place, edit) => {
+  const old = version({ rules: { character: undefined, savedFields: undefined } })
+  const effect = expect.stringContaining('A world with a saved seat')
+  const { release } = compareVersions(old, version(edit)).saves
+  expect(release).toContainEqual(expect.objectContaining({ place, harm: 'some', effect }))
+})

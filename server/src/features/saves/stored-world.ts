@@ -169,12 +169,12 @@ function* converted(next: NextVersion, keyframe: MovingRoom): IncrementalWork<Ro
   // This comes first, so that the entities of players who have gone cannot make the conversion fail.
   for (let seat = 1; seat <= from.maxPlayers; seat++) {
     const saved = savedSeats.get(seat)
-    if (saved !== undefined && seat <= next.game.maxPlayers && next.rules.character === undefined) {
+    if (saved !== undefined) {
+      refuseUnfitSeat(next, seat)
       // The conversion finds the player's attributes here.
       book.players.set(seat, { seat, id: saved.who.id, attributes: saved.attributes })
       continue
     }
-    savedSeats.delete(seat)
     if (!isPresent(sim, seat)) continue
     releaseEntities(sim, seat, next.rules.keepEntities === true)
     setPresent(sim, seat, false)
@@ -182,6 +182,16 @@ function* converted(next: NextVersion, keyframe: MovingRoom): IncrementalWork<Ro
   sim.settle()
   yield 0
   return yield* upgradeReplica(next, { ...origin, isSaved: true, tick: countAnewIfDue(old) }, old)
+}
+
+/** A saved seat is owed its `onLeave`, which may pay back a stake. So only a version that can seat its player may end it. */
+function refuseUnfitSeat({ game, rules }: NextVersion, seat: number): void {
+  if (seat <= game.maxPlayers && rules.character === undefined) return
+  const problem =
+    seat > game.maxPlayers ? `maxPlayers is now ${game.maxPlayers}` : 'a game with characters keeps no seats'
+  throw new UpgradeRefusal(
+    `seat ${seat} is saved with it, but ${problem}. Wake it with the earlier version, and end its seats there with room.close()`,
+  )
 }
 
 /** A world that has used up its ticks wakes at tick 1. Its timers keep their time. Returns the tick of the world. */

@@ -199,12 +199,22 @@ function worldChanges(way: VersionTransition): SaveChange[] {
   if (way.from.game.id !== way.to.game.id)
     return said('changed', 'id', 'all', `All worlds begin anew. ${STAY} their id.`)
   const dropped = (way.upgrade?.dropped ?? []).filter((name) => !Object(way.from.rules.upgrade).dropped?.includes(name))
-  const inside = way.changes.flatMap((change) => inWorlds(way, change))
+  const inside = [...way.changes.flatMap((change) => inWorlds(way, change)), ...savedSeatChanges(way)]
   if (dropped.length > 0)
     inside.push(...said('changed', 'upgrade.dropped', 'some', `Worlds delete what is aside of ${dropped.join(', ')}.`))
   if (codeOf(old) === codeOf(next)) return inside
   if (next === true) return [...said('changed', 'lasting', 'none', 'All rooms last.'), ...inside]
   return [...said('changed', 'lasting', 'some', `Worlds that it no longer names do not wake. ${STAY} them.`), ...inside]
+}
+
+function savedSeatChanges({ from, to }: VersionTransition): SaveChange[] {
+  // A game with characters has saved no seats.
+  if (from.rules.character !== undefined) return []
+  const refused = (seat: string) => `A world with ${seat} is refused. End its seats first, with room.close().`
+  if (to.rules.character !== undefined) return said('added', 'character', 'some', refused('a saved seat'))
+  const { maxPlayers } = to.game
+  if (maxPlayers >= from.game.maxPlayers) return []
+  return said('changed', 'maxPlayers', 'some', refused(`a saved seat above ${maxPlayers}`))
 }
 
 export function isDropped({ upgrade }: VersionTransition, place: string): boolean {
