@@ -8,7 +8,7 @@ import { isMessageOnly, LOCKED_IDLE, ticksUntilTimerEnds, UNLOCKED } from '@tick
 import type { UntypedRules } from '../api/check-rules.ts'
 import type { StandbyBackup } from '../backup/standby-backup.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
-import type { RoomClosePolicy } from '../lifecycle/room-close-policy.ts'
+import { LAST_TICK, type RoomClosePolicy } from '../lifecycle/room-close-policy.ts'
 import type { Commit } from '../match/commit.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
@@ -36,7 +36,10 @@ export interface IdleParts {
 
 /** An idle room runs a tick at least this often. So it also notices changes outside of it, such as in a module's variable. */
 const MAX_IDLE_MS = 10_000
-/** For a room in which no game code runs in such a tick. Each costs a new journal file. */
+/**
+ * For a room in which no game code runs in such a tick, since each costs a new journal file. A room with a deadline keeps
+ * the shorter time, because a resumed room counts an outage as idle time, up to its next tick.
+ */
 const MAX_UNWATCHED_MS = 60_000
 
 export class IdleController {
@@ -158,7 +161,8 @@ export class IdleController {
     const { match, time, rules, seats, states, closePolicy } = this.parts
     const { rate, tickZeroMs } = time.handle
     const runsNoCode = isMessageOnly(match.game) && match.game.step === undefined && rules.onTick === undefined
-    let untilMs = time.dueMs(tick) + (runsNoCode ? MAX_UNWATCHED_MS : MAX_IDLE_MS)
+    const hasDeadline = seats.disconnected.count > 0 || states.dueBy(LAST_TICK) < LAST_TICK
+    let untilMs = time.dueMs(tick) + (runsNoCode && !hasDeadline ? MAX_UNWATCHED_MS : MAX_IDLE_MS)
     for (const player of seats.players) untilMs = Math.min(untilMs, seats.disconnected.of(player)?.untilMs ?? untilMs)
     for (const reservation of seats.free.reservations.values()) untilMs = Math.min(untilMs, reservation.untilMs)
     const byClock = Math.floor(((untilMs - tickZeroMs) * rate) / 1000)
