@@ -39,6 +39,13 @@ it.each([
   expect([first.reason?.code, match.room.players.size, calls]).toEqual(['REPLACED', 1, ['join 1', 'back 1']])
 })
 
+it('each of two logins in one browser gets its own seat back, if their identities have no id', LONG, async () => {
+  const { sit } = cardTable({}, { server: { authenticate: ({ auth }) => ({ user: auth }) } })
+  const seats = []
+  for (const auth of ['ann', 'bob', 'bob', 'ann']) seats.push((await sit('browser', { auth })).seat)
+  expect(seats).toEqual([1, 2, 2, 1])
+})
+
 it('a client that wakes up does not take the seat back from the one that has replaced it', LONG, async () => {
   const { match, sit } = cardTable()
   const laptop = await sit('ann')

@@ -411,8 +411,8 @@ export class Admission {
     const id = hello.room ?? grant.ticket?.room ?? DEFAULT_ROOM
     refuseOtherGame(hello.game, id, this.runner.roomNamed(id)?.match.game.id ?? hello.game)
     const running = this.runner.roomNamed(id)
-    const person = personOf({ identity: grant.identity, guestId: grant.localGuest?.id })
-    running?.kicks.refuse(person)
+    const person = { identity: grant.identity, guestId: grant.localGuest?.id }
+    running?.kicks.refuse(personOf(person))
     const own = running && hello.spectate === undefined ? findOwnSeat(running.seats, person) : undefined
     if (running !== undefined && own !== undefined && !running.closePolicy.endsAtOnce)
       return this.returnToSeat(running, own, hello, link, grant, budget)

@@ -4,12 +4,13 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { accountOf } from '../../store/account.ts'
+import { isSamePerson, type Person } from '../players/joiner.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { Seats } from './seats.ts'
 
 /** Throws NOT_READY while the person's player is being removed, because a join would be its second seat. */
-export function findOwnSeat(seats: Seats, person: string | undefined): ServerPlayer | undefined {
-  const player = seats.free.heldBy(person)
+export function findOwnSeat(seats: Seats, who: Person): ServerPlayer | undefined {
+  const player = seats.players.find((one) => one.leaveReason === undefined && isSamePerson(one.who, who))
   if (player === undefined || seats.mayResume(player)) return player
   if (!player.seated || player.leaveReason !== undefined) return undefined
   throw new NetError('NOT_READY', 'you are just leaving this room.', 'Try again in a second.')
