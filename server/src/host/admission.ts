@@ -1,25 +1,22 @@
 /**
- * Decides whether a client may enter a room, and lets it in. `check` finds out who the client is, which may take time.
- * `admit` then gives the seat synchronously, so that a room never exceeds its capacity. It admits a newcomer only to the
- * room that `check` has named in its grant, so no way into a room can skip the check.
+ * Lets a checked client into its room. `admit` gives the seat synchronously, so that a room never exceeds its capacity. It
+ * admits a newcomer only to the room that `AdmissionChecks` has named in its grant, so no way into a room can skip the check.
  */
 
 import { NetError } from '@tickmesh/shared'
-import type { CompiledGame, HelloMessage, Link, LobbyHello } from '@tickmesh/shared/internal'
+import type { CompiledGame, HelloMessage, Link } from '@tickmesh/shared/internal'
 import { isMessageOnly, NEW_LEVEL, packedLevelOf, versionText } from '@tickmesh/shared/internal'
 import { hashOf } from '#secret-hash'
-import { MAX_TICKET_MS, makeTickets, signTicket } from '#tickets'
+import { MAX_TICKET_MS, signTicket } from '#tickets'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
-import { isRefusal } from '../connections/authentication.ts'
 import type { Limits } from '../connections/limits.ts'
 import { DisconnectedPlayerIpSlot, type PerIpLimits } from '../connections/per-ip-limits.ts'
-import type { Ticket, Tickets, TicketsOptions, TicketToSign } from '../connections/tickets.ts'
+import type { TicketToSign } from '../connections/tickets.ts'
 import { UsedTickets } from '../connections/used-tickets.ts'
 import { hasCapabilities } from '../connections/version-mismatch.ts'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { SpectatorFeed } from '../features/spectators/spectator-feed.ts'
 import { checkDelay, type SpectatorLimits } from '../features/spectators/spectator-limits.ts'
-import type { Log } from '../log/log-line.ts'
 import { creationOptions } from '../room/api/creation-options.ts'
 import { quietBeatMs } from '../room/connection/heartbeats.ts'
 import { LevelSender } from '../room/connection/level-sender.ts'
@@ -35,19 +32,15 @@ import { resumeJoin } from '../room/seats/resume-join.ts'
 import { noSeat } from '../room/seats/seat-allocator.ts'
 import { switchTransport } from '../room/seats/switch-transport.ts'
 import { accountOf } from '../store/account.ts'
+import { AdmissionChecks, type CheckOptions } from './admission-checks.ts'
 import type { Bans } from './bans.ts'
 import { awaitedBots, takeSeatOfBot } from './bot-seats.ts'
-import { ClientAuthenticator, guestIdOf } from './client-authenticator.ts'
 import { DEFAULT_ROOM, noRoom } from './default-room.ts'
-import type { HibernatedRooms } from './hibernated-rooms.ts'
-import type { HostOptions, TicketSettings } from './host-options.ts'
 import { refuseOtherGame } from './hosted-games.ts'
 import type { JoinQueue } from './join-queue.ts'
 import { asResumeSecret, JoinSecrets } from './join-secrets.ts'
-import { PendingAuthChecks } from './pending-auth-checks.ts'
 import type { PreMigrationConnection, PreMigrationConnections } from './pre-migration-connections.ts'
 import { type Place, ResumeTokens, refuseDuplicateReconnect } from './resume-tokens.ts'
-import { isHere, mayCreate, RoomRouting } from './room-routing.ts'
 import type { RoomRunner } from './room-runner.ts'
 import { SeatReservations } from './seat-reservations.ts'
 import { isInBurst, TransportSwitchDelay } from './transport-switch-delay.ts'
@@ -60,18 +53,11 @@ type Rooms = Pick<
 >
 
 /** The options of the host, with defaults, and with checked limits for spectators. */
-export interface AdmissionOptions extends Omit<HostOptions, 'spectators'> {
-  readonly wallMs: () => number
-  readonly sleeping: HibernatedRooms
+export interface AdmissionOptions extends CheckOptions {
   readonly preMigration: PreMigrationConnections
-  readonly joinQueue: JoinQueue
-  readonly bans: Bans
-  readonly entropy: () => number
-  readonly log: Log
   readonly spectators: SpectatorLimits | undefined
 }
 
-const NOTHING_TO_CHECK: AdmissionGrant = {}
 /** Tickets expire after 300 s at most, so this is enough for 300 joins per second. */
 const MAX_USED_TICKETS = 100_000
 
@@ -81,18 +67,11 @@ export class Admission {
   readonly reservations: SeatReservations
   readonly bans: Bans
   readonly joinQueue: JoinQueue
-  /** All checks of clients, also those that wait in line. */
-  private readonly checks = new PendingAuthChecks()
-  /** Only the checks that ask who a client is. */
-  private readonly identityChecks = new PendingAuthChecks()
+  readonly checks: AdmissionChecks
   private readonly runner: Rooms
   private readonly limits: Limits
   private readonly options: AdmissionOptions
-  private readonly tickets: Tickets | undefined
   private readonly usedTickets = new UsedTickets(MAX_USED_TICKETS)
-  /** Finds the shard that runs a room. Undefined on a server that is not part of a cluster. */
-  private readonly routing: RoomRouting | undefined
-  readonly who: ClientAuthenticator
 
   constructor(runner: Rooms, limits: Limits, options: AdmissionOptions) {
     this.runner = runner
@@ -101,184 +80,12 @@ export class Admission {
     this.resumeTokens = new ResumeTokens(options.entropy)
     this.bans = options.bans
     this.joinQueue = options.joinQueue
-    this.who = new ClientAuthenticator(this.bans, limits, options)
-    const { tickets, wallMs, directory, lobby } = options
-    if (directory !== undefined)
-      this.routing = new RoomRouting(directory, (...asked) => this.identify(...asked), lobby !== undefined)
-    if (tickets !== undefined) this.tickets = makeTickets(ticketsOf(tickets, wallMs))
+    const { tickets, wallMs } = options
     const open = (id: string, version?: string, isForTravel = false) => this.roomToReserveIn(id, version, isForTravel)
     const sign = tickets && ((ticket: TicketToSign) => signTicket(ticket, tickets, wallMs()))
     this.reservations = new SeatReservations({ open, rooms: runner, sign }, options)
-  }
-
-  /**
-   * Finds out who a client is, and whether another shard runs its room. The client gets the message of a NetError.
-   * `signal` returns a signal that aborts when the client disconnects.
-   */
-  check(
-    hello: HelloMessage,
-    address: string,
-    signal: () => AbortSignal,
-    budget?: PerIpLimits,
-  ): AdmissionGrant | Promise<AdmissionGrant> {
-    const { routing } = this
-    this.bans.refuse(address)
-    const isHereStill = this.runner.formerFeeds.find(hello) !== undefined
-    const lookup = isHereStill ? undefined : routing?.look(hello, signal)
-    if (routing !== undefined && lookup !== undefined && !isHere(lookup)) {
-      const turn = (grant: AdmissionGrant | undefined) => this.waitInJoinQueue(hello, signal, grant)
-      const asker = { address, signal, turn, opensElsewhere: () => this.joinQueue.opensElsewhere }
-      const found = (): Promise<AdmissionGrant> => routing.find(hello, lookup, asker, () => this.countRoom(budget))
-      const askedMs = this.options.timer.nowMs()
-      // Returning players do not count as pending: when a shard dies, all of them return at once.
-      if (hello.resume !== undefined) return found().then((grant) => ({ askedMs, ...grant }))
-      this.refuseIfBusy()
-      return this.checks.follow(signal(), found())
-    }
-    if (hello.resume === undefined) this.runner.refuseIfStopping(!isHereStill)
-    const isSlow = hello.resume === undefined && (hello.ticket !== undefined || this.who.isNeeded)
-    if (isSlow) this.refuseIfBusy()
-    const identified = isHereStill
-      ? this.checkIdentity(hello, address, signal)
-      : this.queueAndIdentify(hello, address, signal)
-    return identified instanceof Promise ? this.checks.follow(signal(), identified) : identified
-  }
-
-  checkVisitor(
-    hello: LobbyHello,
-    address: string,
-    signal: () => AbortSignal,
-  ): AdmissionGrant | Promise<AdmissionGrant> {
-    this.runner.refuseIfStopping(true)
-    this.bans.refuse(address)
-    if (!this.who.isNeeded) return NOTHING_TO_CHECK
-    this.refuseIfBusy()
-    const request = { auth: hello.auth, room: '', options: undefined, address, spectate: false }
-    // An older client shows the lobby's `auth` to a room only after the message `guest`, so it gets its own secret back.
-    const guest = this.options.authenticate && hello.auth !== undefined ? hello.guest : undefined
-    const checked = this.runIdentityCheck(hello, request, signal()).then((grant) => ({ guest, ...grant }))
-    return this.checks.follow(signal(), checked)
-  }
-
-  /** The turn comes first, so that a refusal costs no authentication. But a ticket may say that no turn is needed. */
-  private queueAndIdentify(
-    hello: HelloMessage,
-    address: string,
-    signal: () => AbortSignal,
-  ): AdmissionGrant | Promise<AdmissionGrant> {
-    const identify = () => this.identify(hello, address, signal)
-    if (hello.ticket === undefined || hello.resume !== undefined)
-      return this.waitInJoinQueue(hello, signal)?.then(identify) ?? identify()
-    return Promise.resolve(identify()).then(
-      (grant) => this.waitInJoinQueue(hello, signal, grant)?.then(() => grant) ?? grant,
-    )
-  }
-
-  /** Players whose seat is kept or reserved are no newcomers, and need no turn. */
-  private waitInJoinQueue(
-    hello: HelloMessage,
-    signal: () => AbortSignal,
-    { ticket, identity }: AdmissionGrant = {},
-  ): Promise<void> | undefined {
-    if (hello.resume !== undefined) return undefined
-    const room = () => this.runner.roomNamed(hello.room ?? ticket?.room ?? DEFAULT_ROOM)
-    const isReserved = (id: string) => room()?.seats.free.has(id) === true
-    if (ticket !== undefined && isReserved(ticket.id)) return undefined
-    if (room()?.seats.free.heldBy(accountOf(identity) ?? guestIdOf(hello)) !== undefined) return undefined
-    if (room()?.ranked !== undefined && hello.spectate === undefined) return undefined
-    const { travelId } = withPass(hello.options)
-    // A client that looks for a free room tries many full ones, which must not use up the turns.
-    if (travelId === undefined && hello.spectate === undefined && room()?.seats.free.freeForPeople() === 0)
-      return void this.joinQueue.refuseIfAllFull()
-    const isExpected = travelId === undefined ? undefined : () => isReserved(travelId)
-    return this.joinQueue.turn({ signal: signal(), isExpected })
-  }
-
-  /** Finds out who a client is, and whether it wakes a persistent room. The caller counts the check as pending. */
-  private identify(
-    hello: HelloMessage,
-    address: string,
-    signal: () => AbortSignal,
-  ): AdmissionGrant | Promise<AdmissionGrant> {
-    const { saves, sleeping } = this.options
-    const checked = this.checkIdentity(hello, address, signal)
-    if (saves === undefined || hello.resume !== undefined || mayCreate(hello)) return checked
-    return Promise.resolve(checked).then(async (grant) => {
-      const id = hello.room ?? grant.ticket?.room ?? DEFAULT_ROOM
-      const wakes = this.runner.roomNamed(id) === undefined && (await sleeping.has(id, versionText(hello.schema)))
-      return { ...grant, wakes }
-    })
-  }
-
-  private checkIdentity(
-    hello: HelloMessage,
-    address: string,
-    signal: () => AbortSignal,
-  ): AdmissionGrant | Promise<AdmissionGrant> {
-    const { tickets } = this.options
-    // A returning player needs no check here: its resume token, which `admit` checks, says who it is.
-    if (hello.resume !== undefined) return NOTHING_TO_CHECK
-    const { auth, room = DEFAULT_ROOM, options, spectate } = hello
-    const request = { auth, room, options: withPass(options).options, address, spectate: spectate !== undefined }
-    const run = (ticket?: Ticket) => {
-      const asked = { ...request, room: ticket?.room ?? room }
-      const checked = this.runIdentityCheck(hello, asked, signal(), ticket)
-      // A refused player holds no seat. Its ticket stays valid, for any seat that is free when it tries again.
-      checked.catch((error: unknown) => {
-        if (isRefusal(error)) this.reservations.release(asked.room, [ticket?.id, withPass(options).travelId])
-      })
-      return checked
-    }
-    if (hello.ticket !== undefined) return this.checkTicket(hello.ticket, hello.room).then(run)
-    if (tickets?.required === true) {
-      throw new NetError(
-        'UNAUTHENTICATED',
-        'this server accepts only players with a ticket.',
-        'Get a ticket, and pass it to join().',
-      )
-    }
-    return this.who.isNeeded ? run() : { room }
-  }
-
-  /** Many clients can get their turn at once, so the limit applies here again. */
-  private runIdentityCheck(
-    ...[shown, request, signal, ticket]: Parameters<ClientAuthenticator['run']>
-  ): Promise<AdmissionGrant> {
-    this.refuseIfBusy(this.identityChecks.count)
-    return this.identityChecks.follow(signal, this.who.run(shown, request, signal, ticket))
-  }
-
-  get pending(): number {
-    return this.checks.count
-  }
-
-  private refuseIfBusy(checking = this.pending - this.joinQueue.waiting): void {
-    if (checking < this.limits.pendingAuthentications) return
-    const problem = `the server is already checking ${checking} other players.`
-    throw new NetError(
-      'TOO_MANY_CONNECTIONS',
-      problem,
-      'Try again, or raise limits.pendingAuthentications of the server.',
-    )
-  }
-
-  private async checkTicket(token: string, room: string | undefined): Promise<Ticket> {
-    if (this.tickets === undefined) {
-      throw new NetError(
-        'TICKET_INVALID',
-        'this server accepts no tickets.',
-        'Join without one, or set the server option "tickets".',
-      )
-    }
-    const ticket = await this.tickets.verify(token)
-    if (room !== undefined && room !== ticket.room) {
-      throw new NetError(
-        'TICKET_INVALID',
-        `this ticket is for the room "${ticket.room}", not for "${room}".`,
-        `Join "${ticket.room}", or get a ticket for "${room}".`,
-      )
-    }
-    return ticket
+    const countRoom = (budget: PerIpLimits | undefined) => this.countRoom(budget)
+    this.checks = new AdmissionChecks({ runner, reservations: this.reservations, countRoom }, limits, options)
   }
 
   /** Lets a client into its room, as a new player, a returning player or a spectator, or throws a NetError. */
@@ -335,7 +142,8 @@ export class Admission {
     if (askedMs < (place.resumedMs ?? askedMs) && player.connection.isOpen)
       throw new NetError('NOT_READY', 'this player has come back over a newer connection.', 'Use that one.')
     const isInAdvance = hello.prepare === true || hello.switches === true
-    if (this.routing !== undefined && !isInAdvance) refuseDuplicateReconnect(place, secret, this.options.timer.nowMs())
+    if (this.options.directory !== undefined && !isInAdvance)
+      refuseDuplicateReconnect(place, secret, this.options.timer.nowMs())
     const isSwitch = hello.switches === true && !player.connection.isEnding
     if (isSwitch && isInBurst(player, hello.heard)) throw new TransportSwitchDelay(player, this.options.timer)
     place.resumedMs = askedMs
@@ -417,7 +225,7 @@ export class Admission {
     if (running !== undefined && own !== undefined && !running.closePolicy.endsAtOnce)
       return this.returnToSeat(running, own, hello, link, grant, budget)
     this.refuseIfStopped(running, hello, grant)
-    if (grant.wakes === true && this.routing === undefined && this.runner.roomNamed(id) === undefined)
+    if (grant.wakes === true && this.options.directory === undefined && this.runner.roomNamed(id) === undefined)
       this.open(id, hello, budget)
     if (hello.spectate !== undefined) return this.placeSpectator(id, link, hello, grant)
     const known = this.runner.roomNamed(id)
@@ -425,7 +233,7 @@ export class Admission {
     if (known === undefined && (hello.create === false || isBot)) throw noRoom(id)
     refuseIfTooMany(budget)
     // In a cluster, clients get here only if the room runs on this shard. So it has just ended or moved.
-    if (known === undefined && this.routing !== undefined) throw this.roomGone(id)
+    if (known === undefined && this.options.directory !== undefined) throw this.roomGone(id)
     const room = known ?? this.open(id, hello, budget)
     const awaited = isBot ? awaitedBots(room.seats).find(({ who }) => who.botIndex === grant.botIndex) : undefined
     if (awaited !== undefined) return takeOver(room, awaited)
@@ -480,7 +288,7 @@ export class Admission {
   /** Creates the room if needed, but not on a shard of a cluster. */
   private roomToReserveIn(id: string, version: string | undefined, isForTravel: boolean): ServerRoom {
     const known = this.runner.roomNamed(id)
-    if (known === undefined && this.routing !== undefined) throw this.roomGone(id)
+    if (known === undefined && this.options.directory !== undefined) throw this.roomGone(id)
     // Travellers have left their match already, so their room may use the memory that is kept for matches.
     return known ?? this.runner.openRoom(id, { version }, isForTravel ? 'match' : 'room')
   }
@@ -614,15 +422,4 @@ function refuseIfTooMany(budget: PerIpLimits | undefined): void {
     `your address has ${budget.connections} connections, and ${budget.away} more seats are kept for its disconnected players.`,
     'Try again in a minute, or raise limits.connectionsPerAddress of the server.',
   )
-}
-
-/** Reads the keys at each use, because a cluster replaces its keys while it runs. */
-function ticketsOf(settings: TicketSettings, nowMs: () => number): TicketsOptions {
-  return {
-    audience: settings.audience,
-    nowMs,
-    get keys() {
-      return settings.keys
-    },
-  }
 }

@@ -88,7 +88,7 @@ export class Handshake {
     this.checkThen(
       (signal) => {
         hello = admission.resumeTokens.withSeat(hello)
-        return admission.check(hello, address, signal, budget)
+        return admission.checks.check(hello, address, signal, budget)
       },
       (grant) => this.enter(admission.resumeTokens.withSeat(hello), grant),
       // If only a ticket names the room, it has resumed when the seat was reserved.
@@ -199,8 +199,8 @@ export class Handshake {
       this.info.admitted?.()
     }
     this.checkThen(
-      (signal) => admission.checkVisitor(hello, address, signal),
-      (grant) => enter(admission.who.withLobbyGuest(grant, hello)),
+      (signal) => admission.checks.checkVisitor(hello, address, signal),
+      (grant) => enter(admission.checks.who.withLobbyGuest(grant, hello)),
     )
   }
 
@@ -222,7 +222,7 @@ export class Handshake {
   private withGuest(hello: HelloMessage, checked: AdmissionGrant): AdmissionGrant {
     if (hello.resume !== undefined || checked.isBot === true) return checked
     const { admission, log } = this.host
-    const grant = admission.who.withGuest(checked, hello)
+    const grant = admission.checks.who.withGuest(checked, hello)
     const isTab = this.info.isUnderDev === true && hello.spectate === undefined
     return isTab ? withGuestOfTab(grant, admission.roomOf(hello, grant), log) : grant
   }

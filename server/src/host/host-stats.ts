@@ -12,7 +12,7 @@ type Dropped = ReadonlyMap<NetErrorCode, number>
 export function statsOf(
   { rooms, loop, recovery }: RoomRunner,
   sessions: Sessions,
-  { pending, resumeTokens }: Admission,
+  { checks, resumeTokens }: Admission,
   dropped: Dropped,
   totals: RoomTotals,
 ): ServerStats {
@@ -34,7 +34,7 @@ export function statsOf(
     connections: sessions.clients,
     ...sums,
     roomsMade: totals.rooms,
-    authenticating: pending,
+    authenticating: checks.pending,
     resumes: resumeTokens.resumes,
     resumesRefused: resumeTokens.refused,
     peersDropped: [...dropped.values()].reduce((sum, count) => sum + count, 0),

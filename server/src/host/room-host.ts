@@ -163,7 +163,7 @@ export class RoomHost<S extends Shape = Shape> {
 
   /** How many `async` functions of the game run at the moment, and for how many of them players wait. */
   get hooks(): { readonly running: number; readonly awaited: number } {
-    const { pending } = this.admission
+    const { pending } = this.admission.checks
     let [running, awaited] = [pending, pending]
     for (const { lifecycle } of this.runner.rooms.values()) {
       running += lifecycle.calls.running
@@ -222,8 +222,10 @@ export class RoomHost<S extends Shape = Shape> {
     askers: readonly unknown[] = identities,
     credentials: readonly (LobbyCredentials | undefined)[] = [],
   ): Promise<ReservedSeats> {
-    const { who, reservations } = this.admission
-    const previews = credentials.flatMap((one, at) => (one === undefined ? [] : who.preview(room, one, askers[at])))
+    const { checks, reservations } = this.admission
+    const previews = credentials.flatMap((one, at) =>
+      one === undefined ? [] : checks.who.preview(room, one, askers[at]),
+    )
     if (previews.length > 0) await Promise.all(previews)
     return await reservations.reserve(room, identities, { ms, askers })
   }
