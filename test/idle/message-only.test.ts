@@ -114,7 +114,8 @@ describe('in a game without entities and inputs', () => {
   it('a room also goes idle over a slow path that loses datagrams, and loses no move', { tags: ['long'] }, async () => {
     for (const seed of [1, 2, 3, 4]) {
       const path = { rttMs: 300, jitterMs: 80, loss: 0.15, ordered: false }
-      const { lab, ann, cost } = await table({ seed, path })
+      const { lab, ann, cost, room } = await table({ seed, path })
+      room.unschedule('timeUp')
       const heard = []
       ann.onMessage('played', ({ card }) => heard.push(card))
       for (const card of [1, 2, 3]) {
