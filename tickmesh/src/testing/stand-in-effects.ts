@@ -15,7 +15,7 @@ const REFUSAL = 'This is a test run, which calls no effects.'
 export function withStandInEffects<Rules extends WithEffects>(rules: Rules, onEffect?: (name: string) => void): Rules {
   const names = functionsIn(rules?.effects)
   if (names.length === 0) return rules
-  const answering = functionsIn(rules.answers)
+  const answering = answeringEffectsOf(rules)
   const standIn = (name: string) => (): void => {
     onEffect?.(name)
     if (answering.includes(name)) throw new NetError('REQUEST_REFUSED', REFUSAL)
@@ -26,11 +26,16 @@ export function withStandInEffects<Rules extends WithEffects>(rules: Rules, onEf
 
 /** What a tool prints about the stand-ins. Undefined if these games have no effects. */
 export function standInNotice(games: readonly { readonly rules: WithEffects }[]): string | undefined {
-  const namesIn = (table: keyof WithEffects) => [...new Set(games.flatMap(({ rules }) => functionsIn(rules[table])))]
-  const [effects, answers] = [namesIn('effects'), namesIn('answers')]
+  const effects = [...new Set(games.flatMap(({ rules }) => functionsIn(rules.effects)))]
+  const answers = [...new Set(games.flatMap(({ rules }) => answeringEffectsOf(rules)))]
   if (effects.length === 0) return undefined
   const refused = answers.length === 0 ? '' : ` These handlers in rules.answers get a refusal: ${answers.join(', ')}.`
   return `No effect is called. Stand-ins replace: ${effects.join(', ')}.${refused}`
+}
+
+/** The other handlers in `answers` are for deliveries. */
+function answeringEffectsOf({ effects, answers }: WithEffects): string[] {
+  return functionsIn(answers).filter((name) => functionsIn(effects).includes(name))
 }
 
 /** Other values stay, so that the server reports them. */
