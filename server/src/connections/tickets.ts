@@ -124,9 +124,10 @@ function refuse(problem: string, remedy: string): never {
 function checkedKeys({ audience, keys }: TicketKeys): ReadonlyMap<string, Uint8Array> {
   if (audience === '')
     refuse('tickets.audience is empty.', 'Name the servers for which tickets are valid, such as "arena".')
-  if (keys.length === 0) refuse('tickets.keys is empty.', 'Give at least one key.')
+  if (!keys?.length) refuse('tickets.keys is missing or empty.', 'Give at least one key: keys: [{ id, secret }].')
   const secrets = new Map<string, Uint8Array>()
   for (const { id, secret } of keys) {
+    if (!secret) refuse(`the ticket key "${id}" has no secret.`, 'Make one with: openssl rand -base64 32')
     const bytes = typeof secret === 'string' ? new TextEncoder().encode(secret) : secret
     if (id === '' || secrets.has(id))
       refuse(`the ticket key id "${id}" is empty or used twice.`, 'Give each key its own id.')

@@ -120,6 +120,8 @@ describe('a ticket', () => {
     ]
     for (const request of wrong) expect(await codeOf(at(NOW).issue(request))).toBe('BAD_ARGUMENT')
     expect(() => at(NOW, [{ id: 'a', secret: 'short' }])).toThrow('at least 32')
+    expect(() => at(NOW, [{ id: 'a' } as TicketKey])).toThrow('"a" has no secret')
+    expect(() => at(NOW, null as never)).toThrow('tickets.keys is missing')
     expect(() => at(NOW, [])).toThrow('at least one key')
     expect(() => at(NOW, [OLD, OLD])).toThrow('key id "old"')
   })
