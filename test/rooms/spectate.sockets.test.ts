@@ -1,5 +1,5 @@
 /** Tests a player and spectators over real sockets on this machine. */
-import { join, spectate } from '@tickmesh/client'
+import { join, lobby, spectate } from '@tickmesh/client'
 import { type Server, serve } from '@tickmesh/server'
 import { afterEach, expect, it } from 'vitest'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
@@ -31,4 +31,17 @@ it('a server that does not allow spectators refuses them', async () => {
   const url = await served({})
   await join(duel, url)
   await expect(spectate(duel, url)).rejects.toMatchObject({ code: 'JOIN_REFUSED' })
+})
+
+it("a spectator watches at a lobby's place, also where tickets are required, and takes no seat", async () => {
+  const tickets = { required: true, audience: 'duel', keys: [{ id: 'a', secret: 's'.repeat(32) }] }
+  const url = await served({ lobby: true, spectators: {}, tickets })
+  const [players, audience] = [await lobby(duel, url), await lobby(duel, url)]
+  const place = await players.create()
+  await join(duel, place)
+  await expect(spectate(duel, url, { room: place.room })).rejects.toMatchObject({ code: 'UNAUTHENTICATED' })
+  const spectator = await spectate(duel, await audience.find(place.room))
+  expect([spectator.id, spectator.seat]).toEqual([place.room, 0])
+  expect(server?.stats).toMatchObject({ players: 1, spectators: 1 })
+  expect(await join(duel, await audience.find(place.room))).toMatchObject({ seat: 2 })
 })

@@ -1,5 +1,5 @@
 /** `spectate`: watches a room without playing in it, some time behind the match. */
-import type { Game, Shape } from '@tickmesh/shared'
+import type { Game, LobbyPlace, Shape } from '@tickmesh/shared'
 import { checkOptions, type Link } from '@tickmesh/shared/internal'
 import type { JoinOptions } from '../api/join-options.ts'
 import type { Regions } from '../api/regions-api.ts'
@@ -44,8 +44,9 @@ export interface SpectateOptions<S extends Shape>
 }
 
 /**
- * Watches a room. The server must allow it (`spectators` of `serve`). `url` is as for `join`. With a list of regions,
- * the client watches in the nearest one that has the room.
+ * Watches a room. The server must allow it (`spectators` of `serve`). `where` is as for `join`. With a list of
+ * regions, the client watches in the nearest one that has the room. A place names its room itself, and a seat that it
+ * reserves becomes free.
  *
  * The room is like a player's, with seat 0. `press` and `send` throw BAD_STATE. Everything that you see, events
  * included, happened `delayMs` ago. After the match has ended, you still see it to its end. Resolves once there is
@@ -57,11 +58,11 @@ export interface SpectateOptions<S extends Shape>
  */
 export async function spectate<S extends Shape>(
   game: Game<S>,
-  url: string | Regions,
+  where: string | Regions | LobbyPlace,
   options: SpectateOptions<S> = {},
 ): Promise<Room<S>> {
   checkOptions('spectate', options)
-  return joinWithRetry(realHost(), options, () => joinAnywhere(game, url, watching(options)))
+  return joinWithRetry(realHost(), options, () => joinAnywhere(game, where, watching(options)))
 }
 
 /**

@@ -36,10 +36,11 @@ export function useStatusLine<S extends Shape>(joined: JoinedRoom<S>, options: S
     if (state === 'open') return line.follow(room)
     // The line still follows the room, and says that it is parked.
     if (room?.connection.parked) return
+    // The line has no text for some errors. It then keeps saying that the client is joining.
+    if (error !== undefined && isRetrying) return line.waiting(error.code, error.text)
     line.hide()
     if (state === 'joining') line.joining()
     else if (state === 'reconnecting') line.reconnecting()
-    else if (error !== undefined && isRetrying) line.waiting(error.code, error.text)
     else if (error !== undefined) line.ended(error.reason, joinAgain)
   }, [line, state, room, error, isRetrying, joinAgain])
 }
