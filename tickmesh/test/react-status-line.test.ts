@@ -16,7 +16,7 @@ it('useStatusLine keeps saying that the client joins while it retries after an e
     isRetrying: true,
     error: new NetError(code, '', ''),
   })
-  const page = await hooked((joined: JoinedRoom<Shape>) => useStatusLine(joined, { joining: 'Joining' }), joining)
+  const page = await hooked<JoinedRoom<Shape>, void>((joined) => useStatusLine(joined, { joining: 'Joining' }), joining)
   onTestFinished(() => page.unmount())
   await expect.poll(() => made.span?.textContent).toBe('Joining')
 
