@@ -103,7 +103,10 @@ export function headOf(
 const NEEDS_STATE = ', and the private state of the room needs Tickmesh 0.9.0 or later'
 
 /** The part of a head that only other versions of the game need. */
-export function forOtherVersions(game: CompiledGame, rules: Pick<UntypedRules, 'upgrade'>) {
+export function forOtherVersions(
+  game: CompiledGame,
+  rules: Pick<UntypedRules, 'upgrade'>,
+): Pick<StandbyHead, 'backTo' | 'renamedFrom'> & { readonly definition: GameDescription } {
   const { back, renamedFrom } = functionsOf(rules)
   const definition = { ...describeGame(game), id: game.state === undefined ? game.id : game.id + NEEDS_STATE }
   return { definition, ...(back && { backTo: back.to }), ...(renamedFrom && { renamedFrom }) }
