@@ -117,7 +117,8 @@ describe.each([
 
   it('overflow and spectators are checked for the room that they reach', async () => {
     const enter = (auth: string) => join(game, url(), { link, auth, overflow: true })
-    const rooms = [await enter('bob'), await enter('bob'), await enter('ann')]
+    for (const name of ['cy', 'di']) tokens.set(name, () => name)
+    const rooms = [await enter('cy'), await enter('di'), await enter('ann')]
     await expect(enter('bob')).rejects.toMatchObject(REFUSED)
     await expect(spectate(game, url(), { room: 'main-2', auth: 'bob' })).rejects.toMatchObject(REFUSED)
     await (await spectate(game, url(), { room: 'main-2', auth: 'ann' })).leave()

@@ -8,4 +8,4 @@ export type Member = View['cast'][number]
 
 /** Undefined for a player who has joined after the game began. */
 export const ownMember = (view: View, room: Room): Member | undefined =>
-  view.cast.find(({ seat }) => seat === room.seat)
+  view.cast.find(({ seat }) => seat > 0 && seat === room.seat)
