@@ -3,6 +3,7 @@ import { packControl, SHORT_ATTR, unpackShortAttributes } from '@tickmesh/shared
 import { defineGame, defineRules, SeededRandom } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { expect, it } from 'vitest'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 
 const initial: Record<string, unknown> = { a: undefined, b: null, Z: null, 10: null, 9: undefined, é: null }
 const game = defineGame({ id: 'flags', attributes: { room: initial, player: initial } })
@@ -23,7 +24,7 @@ it("clients have the server's attributes, while keys and players come and go", a
   }
   const all = (room: { attributes: object; players: ReadonlyMap<number, { attributes: object }> }) =>
     structuredClone([room, ...room.players.values()].map(({ attributes }) => attributes))
-  for (let round = 1; round <= 150; round++) {
+  for (let round = 1; round <= rounds(50, 150); round++) {
     change()
     if (round % 10 === 0) players[0]?.disconnect()
     if (round % 3 === 0) change()

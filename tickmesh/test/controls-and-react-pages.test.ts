@@ -51,7 +51,7 @@ it('the examples of the manual for controls, sprites and React have right types'
     for (const [, kind, code = ''] of text.matchAll(/^```(tsx?)\n(.*?)^```$/gms))
       writeFileSync(`${folder}${page}-${++examples}.${kind}`, code)
   }
-  expect(examples).toBe(5)
+  expect(examples).toBe(6)
   expect(problemsIn(folder)).toBe('')
 })
 

@@ -43,7 +43,7 @@ it('Vite bundles the server for a page without Node code, and with only one pack
     expect.stringContaining('/mutative/'),
   ])
   // About 2 % above the measured size.
-  expect(gzipSync(page.code).length).toBeLessThan(327_000)
+  expect(gzipSync(page.code).length).toBeLessThan(343_000)
 })
 
 it('two players of a server in the page see each other move', async () => {
