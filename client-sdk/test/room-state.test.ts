@@ -23,7 +23,7 @@ function listOf(players: readonly (readonly [seat: number, attributes: Plain])[]
 
 function known(list: ReturnType<typeof listOf>) {
   const attributes = new RoomAttributes(list.welcome)
-  for (const players of list.more) attributes.patch({ t: 'attr', tick: 1, players })
+  for (const players of list.more) attributes.patch({ players })
   attributes.listed()
   const heard: string[] = []
   attributes.listeners.add(() => heard.push('attributes'))
@@ -105,8 +105,7 @@ describe('players that a page keeps', () => {
   it('are copied once for many changes that the page has not read in between', () => {
     const { attributes } = known(listOf(crowd(1000)))
     const { players } = attributes
-    const score = (seat: number) =>
-      attributes.patch({ t: 'attr', tick: 2, players: [[seat, { set: { score: seat } }]] })
+    const score = (seat: number) => attributes.patch({ players: [[seat, { set: { score: seat } }]] })
     score(1)
     const after = attributes.players
     expect(after).not.toBe(players)
@@ -144,10 +143,10 @@ describe('the id and the connection of a player', () => {
     const heard: string[] = []
     attributes.listeners.add(() => heard.push('attributes'))
     attributes.playerListeners.add(() => heard.push('players'))
-    attributes.patch({ t: 'attr', tick: 1, players: [], connected: [[2, true]] })
+    attributes.patch({ players: [], connected: [[2, true]] })
     expect([shown(attributes), heard]).toEqual([['ann', 'bob'], ['attributes']])
-    attributes.patch({ t: 'attr', tick: 2, players: [[2, null]] })
-    attributes.patch({ t: 'attr', tick: 2, players: [[2, { set: {} }]], ids: [[2, 'dan']] })
+    attributes.patch({ players: [[2, null]] })
+    attributes.patch({ players: [[2, { set: {} }]], ids: [[2, 'dan']] })
     expect(shown(attributes)).toEqual(['ann', 'dan'])
   })
 
@@ -205,7 +204,7 @@ describe('a reconnect', () => {
     const { players, ofRoom } = attributes
     const { welcome, more } = list()
     attributes.replace(welcome)
-    for (const players of more) attributes.patch({ t: 'attr', tick: 1, players })
+    for (const players of more) attributes.patch({ players })
     attributes.listed()
     expect(attributes.players).toBe(players)
     expect(attributes.ofRoom).toBe(ofRoom)
@@ -216,7 +215,7 @@ describe('a reconnect', () => {
     const { attributes, heard } = known(listOf(crowd(3)))
     const { players } = attributes
     attributes.replace(listOf(crowd(1)).welcome)
-    for (const [seat, set] of crowd(3).slice(1)) attributes.patch({ t: 'attr', tick: 1, players: [[seat, { set }]] })
+    for (const [seat, set] of crowd(3).slice(1)) attributes.patch({ players: [[seat, { set }]] })
     attributes.listed()
     expect(attributes.players).toBe(players)
     expect(heard).toEqual([])
@@ -228,7 +227,7 @@ describe('a reconnect', () => {
     const now = [...crowd(count), [count + 1, { name: 'new' }] as const].filter(([seat]) => seat !== count - 1)
     const { welcome, more } = listOf(now.map(([seat, { name }]) => [seat, seat === count ? { other: 1 } : { name }]))
     attributes.replace(welcome)
-    for (const players of more) attributes.patch({ t: 'attr', tick: 1, players })
+    for (const players of more) attributes.patch({ players })
     attributes.listed()
     expect(before.size).toBe(count)
     expect([...attributes.players.keys()]).toEqual(now.map(([seat]) => seat))
@@ -240,7 +239,7 @@ describe('a reconnect', () => {
   it('applies a change that follows a list of exactly 32 players', () => {
     const { attributes } = known(listOf(crowd(32)))
     attributes.replace(listOf(crowd(32)).welcome)
-    attributes.patch({ t: 'attr', tick: 1, players: [[5, { set: { score: 1 } }]] })
+    attributes.patch({ players: [[5, { set: { score: 1 } }]] })
     expect(attributes.players.get(5)?.attributes).toEqual({ name: 'p5', score: 1 })
     expect(attributes.players.size).toBe(32)
   })

@@ -1,7 +1,13 @@
 import { NetError, type NetErrorCode, type Shape } from 'tickmesh'
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest'
 import { type JoinedRoom, useStatusLine } from '../src/react/index.ts'
 import { hooked } from './react-root.ts'
+
+afterAll(async () => {
+  // React's scheduler may still look at the window.
+  await new Promise(setImmediate)
+  vi.unstubAllGlobals()
+})
 
 it('useStatusLine keeps saying that the client joins while it retries after an error without a text', async () => {
   const made: Record<string, { textContent?: string }> = {}

@@ -2,8 +2,8 @@ import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { reuseEqualParts } from '../src/client-state/reuse-equal-parts.ts'
 
-it('the result equals the new value, and is the old one if nothing has changed', () => {
-  fc.assert(
+it('the result equals the new value, and is the old one if nothing has changed', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.jsonValue(), (first, second) => {
       const [before, next] = [structuredClone(first), structuredClone(second)]
       expect(JSON.stringify(reuseEqualParts(before, next))).toBe(JSON.stringify(second))

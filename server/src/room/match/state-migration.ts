@@ -5,6 +5,7 @@ import {
   attributeKindOf,
   callConvert,
   checkSet,
+  copyPlain,
   isObject,
   isOtherKind,
   UpgradeRefusal,
@@ -35,11 +36,11 @@ export function migratedState(stored: Values, from: StateForm, definition: State
       `its state has passed ${from.migrations} migrations, but these rules have only ${migrations.length}`,
     )
   const isMigrated = from.migrations < migrations.length
-  let state = stored
+  let state = isMigrated ? (copyPlain(stored) as Values) : stored
   for (const [at, migrate] of migrations.entries()) {
     if (at < from.migrations) continue
     const place = `state.migrations[${at}]`
-    const result = callConvert(place, () => migrate(structuredClone(state) as never))
+    const result = callConvert(place, () => migrate(state as never))
     if (!isObject(result)) throw new UpgradeRefusal(`${place} returned no object`)
     state = result
   }
