@@ -178,7 +178,7 @@ it('a player who is banned on one shard is refused on all, until the ban is lift
   const tries = async (auth: string): Promise<string[]> => {
     const entering = [
       join(duel, one, { auth }),
-      join(duel, two, { auth }),
+      join(duel, two, { auth, room: 'other' }),
       lobby(duel, one, { auth }),
       lobby(duel, two, { auth }),
     ]

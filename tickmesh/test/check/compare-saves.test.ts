@@ -142,7 +142,7 @@ const EXPECTED: Record<string, string> = {
   'an edited migration': 'character.migrations[0] some | unchanged unchanged | ok unsafe',
   'a migration less': 'character.migrations[0] all | refused unchanged | stop safe',
   'another name': 'character.name all | ignored unchanged | stop unsafe',
-  'no character': 'character all | ignored unchanged | stop safe',
+  'no character': 'character all | ignored unchanged | stop unsafe',
   'a new property': 'character.initial.xp none | converted unchanged | ok safe',
   'a new inner property': 'character.initial.skills.ice some | unchanged unchanged | ok safe',
   'a property of another type': 'character.initial.skills some | unchanged unchanged | ok unsafe',
