@@ -320,6 +320,8 @@ export function newGameSuite(starter: string): void {
         await frame.getByLabel('Chat').fill('Hello')
         await frame.getByLabel('Chat').press('Enter')
         await frame.getByText('Hello').waitFor()
+        // In a short window, a starter may hide its buttons while the player types.
+        await frame.getByLabel('Chat').blur()
         await frame.getByRole('button', { name: 'Invite' }).click()
         await frame.getByText('Link copied').waitFor()
       }
