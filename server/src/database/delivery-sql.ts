@@ -68,7 +68,7 @@ export const DELIVERY_SQL: Transactions<keyof DeliveryOperations> = {
               LIMIT 1 OFFSET ${MAX_PENDING_DELIVERIES - 1}`,
         endsIf: 'some',
       },
-      // Of two requests at once, the second waits here for the first.
+      // If two requests with one id overlap, this insert blocks the second until the first has committed.
       {
         as: 'receipts',
         sql: `INSERT INTO ${OUTBOX} (${COLUMNS}) VALUES (${receiptRow(':receipt', ':digest')}) ON CONFLICT DO NOTHING RETURNING id`,

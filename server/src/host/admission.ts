@@ -195,7 +195,7 @@ export class Admission {
   ): Participant {
     const { room, player, claim, guest } = place
     place.repeats = hello.repeats ?? 0
-    // A hello with a grant has been told already.
+    // With a grant, the admission check has already handled the client's guest secret.
     if (guest !== undefined && grant === undefined) link.send('reliable', packToClient({ t: 'guest', secret: guest }))
     const kept = grant === undefined ? player.connection.client.guest : grant.localGuest?.secret
     player.connection.client = this.clientOf(hello, room.match.game, kept)

@@ -107,7 +107,7 @@ export class WerewolfRoom extends WaitingRoom<InstanceType<typeof Village>> {
     for (const view of this.views.values()) for (const member of revealed) view.add(member, ROLE)
   }
 
-  /** Nobody may pick themselves or the dead, and wolves do not hunt each other. */
+  /** A member may pick any other living member. At night, a wolf may not pick a wolf. */
   private targetsOf(me: Member): number[] {
     const isPack = ({ role }: Member) => this.state.phase === 'night' && role === 'wolf' && me.role === 'wolf'
     return [...this.state.cast].flatMap((other, i) => (other.isAlive && other !== me && !isPack(other) ? [i] : []))

@@ -13,7 +13,7 @@ export const Member = schema(
     sessionId: t.string(),
     isAlive: t.boolean().default(true),
     role: t.string().view(ROLE),
-    /** Whom this member has picked at night, and by day, or -1. */
+    /** The index of this member's target, or -1: `choice` at night, and `vote` by day. */
     choice: t.int8().default(-1).view(CHOICE),
     vote: t.int8().default(-1),
   },

@@ -1,4 +1,4 @@
-/** One night or day: what has happened, the player's role, and whom to pick. */
+/** The screen of a night or day: the last result, the player's role, and the targets to pick from. */
 import { type ReactNode, useState } from 'react'
 import { useRoomState, useView } from 'tickmesh/react'
 import { TICK_RATE } from './game.ts'

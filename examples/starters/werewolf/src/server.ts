@@ -85,7 +85,7 @@ function endPhase(room: Room): void {
   else Object.assign(room.state, { phase: 'waiting', winner: wolves > 0 ? 'wolves' : 'village' })
 }
 
-/** Nobody may pick themselves or the dead, and wolves do not hunt each other. */
+/** A member may pick any other living member. At night, a wolf may not pick a wolf. */
 function targetsOf({ state }: Room, me: Member): number[] {
   const isPack = ({ role }: Member) => state.phase === 'night' && role === 'wolf' && me.role === 'wolf'
   return state.cast.flatMap((other, index) => (other.isAlive && other !== me && !isPack(other) ? [index] : []))

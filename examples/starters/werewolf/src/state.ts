@@ -12,7 +12,7 @@ export interface Member {
   isAlive: boolean
   /** The seer knows this member's role. */
   isSeen: boolean
-  /** Whom this member has picked in this night or day, or -1. */
+  /** The index of this member's target in the current phase, or -1. */
   choice: number
 }
 

@@ -32,7 +32,7 @@ export class AbsentShards {
     this.#host = host
   }
 
-  /** False while this shard may miss a member of which the database knows nothing yet. It must then evict no save session. */
+  /** Whether the database has this shard's newest membership. Until then, this shard must evict no save session. */
   get isRecorded(): boolean {
     return this.#report?.self.life === this.#stored?.self.life && this.#report?.number === this.#stored?.number
   }
@@ -76,7 +76,7 @@ export class AbsentShards {
     })
   }
 
-  /** Logs the shards that lock rows. Returns after how many ms that is known of the others. */
+  /** Logs each absent shard that still locks rows. Returns the ms until the next check of the newer ones. */
   #logAbsent({ record, newestMs }: ShardRecordAnswer): number {
     const absent = shardsIn(record).filter(isAbsent)
     const locking = absent.filter(({ untilMs = 0 }) => untilMs + RETRY_MS < newestMs)

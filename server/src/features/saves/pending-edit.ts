@@ -1,6 +1,6 @@
 /**
- * An operator's edit on its way to a character. It is a delivery, which whoever holds the character's row applies: a room, or
- * the operator's own request. The save that has the changed character also settles the edit, so it counts once.
+ * An operator's edit of a character, stored as a delivery. The player's room applies it. If no room holds the character, the
+ * operator's request does. The save that has the changed character also settles the edit, so it counts once.
  */
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import { cutText, isRecord, parseJson, wellFormed } from '@tickmesh/shared/internal'

@@ -138,7 +138,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
     const rows = [...this.#rows.values()].filter(({ seat }) => !sessions.has(seat))
     if (rows.length === 0) return
     const { seats } = this.#parts
-    // The clients who have woken the room got their seats before it knew which are taken, and by whom.
+    // These clients got seats before the saved seats were loaded, so the room admits them again.
     this.#waiting = seats.players.filter(({ connection }) => connection.isOpen)
     for (const player of [...seats.players]) seats.leave(player, ADMITTED_AGAIN)
     seats.enterAndLeave()

@@ -184,7 +184,7 @@ function* converted(next: NextVersion, keyframe: MovingRoom): IncrementalWork<Ro
   return yield* upgradeReplica(next, { ...origin, isSaved: true, tick: countAnewIfDue(old) }, old)
 }
 
-/** A saved seat is owed its `onLeave`, which may pay back a stake. So only a version that can seat its player may end it. */
+/** Refuses a version that cannot restore this seat. Otherwise its `onLeave`, which may refund a stake, would never run. */
 function refuseUnfitSeat({ game, rules }: NextVersion, seat: number): void {
   if (seat <= game.maxPlayers && rules.character === undefined) return
   const problem =
