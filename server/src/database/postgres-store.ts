@@ -30,7 +30,7 @@ const DEADLOCK = '40P01'
 const UNDEFINED_TABLE = '42P01'
 const NO_PRIVILEGE = '42501'
 const GRANT = 'Connect as the user that owns the tables tickmesh*, or as a member of it, with CREATE on its schema.'
-const LIMITED = `${NOT_MIGRATED}, so saves work as in the earlier Tickmesh. Later features are off, which can include the outbox, save history, undo, seasons, score deletion, guests' retention and the audit log. Start once as the owner of the tables tickmesh*, grant this user all rights on them, and restart.`
+const LIMITED = `${NOT_MIGRATED}, so saves work as in the earlier Tickmesh. Later features are off, which can include the outbox, deliveries, the lock on an absent shard's saves, save history, undo, seasons, score deletion, guests' retention and the audit log. Start once as the owner of the tables tickmesh*, grant this user all rights on them, and restart.`
 const DEFERRED =
   'a backup or another long query is reading the tables, so their migration waits for its end. Until then, saves work as in the earlier Tickmesh, and later features are off. The server keeps trying, and needs no restart.'
 const RETRY_MIGRATION_MS = 5_000

@@ -54,7 +54,9 @@ const KILL_SHARE = { withVolume: 0.5, without: 0.15 }
 /** After this share of the kills, the host starts another build. */
 const KILL_AND_RELEASE_SHARE = 0.3
 /** A server that waits for a dead predecessor without a volume finishes that wait of 8 s first. */
-const STOP_MS = { usual: 2_000, forPayouts: 4_000, afterLostVolume: 10_000, withDatabaseFaults: 30_000 }
+const STOP_MS = { usual: 2_000, forPayouts: 4_000, afterLostVolume: 10_000 }
+/** A server retries a failing database for the whole drain timeout of 30 s, and its watchdog allows 8 s more. */
+const LONGEST_STOP_MS = 38_000
 const CRASH_LOOP = { share: 0.25, resumeMs: 10_000, runMs: 1_500 }
 /** Idle rooms write nothing, so a kill waits at most this long for its write. */
 const WRITE_MS = 3_000
@@ -308,8 +310,8 @@ export class SingleRun {
     const mayWait = !this.#host.hasVolume && this.counts.kills > 0
     const payoutMs = this.play.has('payouts') || this.play.has('bank') ? STOP_MS.forPayouts : 0
     const diskMs = this.play.diskTrouble.isRecent ? TROUBLE_MS.max : 0
-    const limitMs =
-      diskMs + payoutMs + STOP_MS[this.databaseFaults ? 'withDatabaseFaults' : mayWait ? 'afterLostVolume' : 'usual']
+    const usualMs = diskMs + payoutMs + STOP_MS[mayWait ? 'afterLostVolume' : 'usual']
+    const limitMs = this.databaseFaults ? diskMs + LONGEST_STOP_MS : usualMs
     const untilMs = time.now() + limitMs
     let isDone = false
     trace.add(time.now(), 'is asked to stop', container.index)
