@@ -110,10 +110,17 @@ it.each([2, 5, 50])('a new line in a chat of %i lines costs less than its text',
   expect(bytesFor(chat(100), chat(101))?.length).toBeLessThan(line(100).text.length)
 })
 
+it('a vote takes three bytes after its kind, and a pushed number two', () => {
+  const cast = Array.from({ length: 8 }, (_, seat) => ({ name: `player ${seat}`, seat, choice: -1 }))
+  const before = { phase: 'day', cast, rolls: [6, 1, 4, 4, 2] }
+  expect(bytesFor(before, { ...before, cast: cast.with(7, { name: 'player 7', seat: 7, choice: 6 }) })).toHaveLength(4)
+  expect(bytesFor(before, { ...before, rolls: [...before.rolls, 3] })).toHaveLength(3)
+})
+
 it('the bits of a message are those of the protocol', () => {
   const before = { phase: 'day', votes: { ann: 'bob' } }
-  // Not whole; inside `votes`; set the new key "bob", known string 4 of 5; the string "ann", known string 3; end; end.
-  const bits = ['0', '01', '10', '10', '1', '1', '001', '101', '1', '110', '00', '00'].join('').padEnd(24, '0')
+  // Not whole; inside `votes`; set the new key "bob", known string 4 of 5; a value like its model, known string 3; end; end.
+  const bits = ['0', '0', '1', '10', '1', '1', '001', '1', '1', '110', '0', '0'].join('').padEnd(24, '0')
   const bytes = (bits.match(/.{8}/g) ?? []).map((byte) => Number.parseInt([...byte].reverse().join(''), 2))
   expect(bytesFor(before, { ...before, votes: { ann: 'bob', bob: 'ann' } })).toEqual(Uint8Array.of(13, ...bytes))
 })

@@ -6,21 +6,32 @@ import { isObject } from '../messages/plain-data.ts'
 
 /** The tags of values. */
 export const NULL = 0
-export const FALSE = 1
-export const TRUE = 2
-export const INTEGER = 3
-export const FLOAT = 4
-export const STRING = 5
-export const ARRAY = 6
-export const OBJECT = 7
+export const BOOLEAN = 1
+export const INTEGER = 2
+export const FLOAT = 3
+export const STRING = 4
+export const ARRAY = 5
+export const OBJECT = 6
 export const TAG_BITS = 3
 
-/** What a patch does next. END is its last operation. REMOVE is a splice in an array. */
-export const END = 0
-export const SET = 1
-export const INSIDE = 2
-export const REMOVE = 3
-export const OPERATION_BITS = 2
+/** Larger integers are sent as floats. */
+const MAX_INTEGER = 2 ** 24
+
+export function tagOf(value: unknown): number {
+  if (typeof value === 'number') return Number.isInteger(value) && Math.abs(value) <= MAX_INTEGER ? INTEGER : FLOAT
+  if (typeof value === 'string') return STRING
+  if (typeof value === 'boolean') return BOOLEAN
+  if (Array.isArray(value)) return ARRAY
+  return isObject(value) ? OBJECT : NULL
+}
+
+/**
+ * The operations of a patch, as their bits. INSIDE has one bit, because each level of a path needs it. The others have
+ * two. REMOVE is a splice in an array.
+ */
+export const INSIDE = 0b0
+export const SET = 0b01
+export const REMOVE = 0b11
 
 /** The most frequent characters of chats and names, in three classes of 4, 8 and 16. The fourth class has all others. */
 export const COMMON_CHARACTERS = [' eto', 'ainsrhld', "cumwfgypbvk.,?I'"] as const

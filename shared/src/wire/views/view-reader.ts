@@ -6,22 +6,21 @@ import { type AttributePatch, reshaped, type Splice } from '../messages/attribut
 import { isObject, isPlainKey, MAX_PLAIN_DEPTH, type PlainObject } from '../messages/plain-data.ts'
 import {
   ARRAY,
+  BOOLEAN,
   COMMON_CHARACTERS,
-  END,
   FLOAT,
   INSIDE,
   INTEGER,
   modelIn,
   NULL,
   OBJECT,
-  OPERATION_BITS,
   REMOVE,
   SET,
   STRING,
   sortedKeys,
   stringsOf,
   TAG_BITS,
-  TRUE,
+  tagOf,
   widthOf,
 } from './view-format.ts'
 
@@ -61,7 +60,8 @@ class ViewReader {
   message() {
     const isWhole = this.#flag()
     if (isWhole) this.#before = {}
-    const patch = this.#patch(this.#before, MAX_PLAIN_DEPTH - 1)
+    const depth = MAX_PLAIN_DEPTH - 1
+    const patch = isWhole ? { set: this.#object(undefined, depth) } : this.#patch(this.#before, depth)
     check(this.#bits.finish() && this.#bytes.left === 0)
     return { patch, isWhole }
   }
@@ -76,8 +76,9 @@ class ViewReader {
   #objectPatch(before: Values, depth: number): AttributePatch {
     const keys = sortedKeys(before)
     const patch = { unset: [] as string[], set: {} as PlainObject, in: {} as Record<string, AttributePatch> }
-    for (let operation = this.#read(OPERATION_BITS); operation !== END; operation = this.#read(OPERATION_BITS)) {
-      const known = keys[this.#read(widthOf(keys.length))]
+    do {
+      const operation = this.#operation()
+      const known = keys[this.#read(widthOf(operation === SET ? keys.length : keys.length - 1))]
       if (operation === SET) {
         const key = known ?? this.#key()
         patch.set[key] = this.#value(before[known ?? keys[0] ?? ''], depth)
@@ -86,7 +87,7 @@ class ViewReader {
       check(known !== undefined)
       if (operation === REMOVE) patch.unset.push(known)
       else patch.in[known] = this.#patch(before[known], depth - 1)
-    }
+    } while (this.#flag())
     return patch
   }
 
@@ -95,26 +96,37 @@ class ViewReader {
     const patch = { splice: [] as Splice[], set: {} as PlainObject, in: {} as Record<string, AttributePatch> }
     let { length } = before
     let items: Values | undefined
-    for (let operation = this.#read(OPERATION_BITS); operation !== END; operation = this.#read(OPERATION_BITS)) {
-      const start = this.#read(widthOf(length))
+    do {
+      const operation = this.#operation()
       if (operation === REMOVE) {
-        const [removed, added] = [this.#count(0), this.#count(0)]
+        const isPush = this.#flag()
+        const [start, removed, added] = isPush
+          ? [length, 0, 1]
+          : [this.#read(widthOf(length)), this.#count(0), this.#count(0)]
         check(start + removed <= length && items === undefined)
         for (let at = start; at < start + added; at++) patch.set[at] = this.#value(model, depth)
         patch.splice.push([start, removed, added])
         length += added - removed
         continue
       }
+      const start = this.#read(widthOf(length - 1))
       check(start < length)
       items ??= reshaped(before, { splice: patch.splice })
       if (operation === INSIDE) patch.in[start] = this.#patch(items?.[start], depth - 1)
       else patch.set[start] = this.#value(model, depth)
-    }
+    } while (this.#flag())
     return patch
   }
 
+  #operation(): number {
+    if (!this.#flag()) return INSIDE
+    return this.#flag() ? REMOVE : SET
+  }
+
   #value(model: unknown, depth: number): Plain {
-    const tag = this.#read(TAG_BITS)
+    const tag = model !== undefined && this.#flag() ? tagOf(model) : this.#read(TAG_BITS)
+    if (tag === NULL) return null
+    if (tag === BOOLEAN) return this.#flag()
     if (tag === INTEGER) {
       const zigzag = this.#count(3)
       return (zigzag >> 1) ^ -(zigzag & 1)
@@ -127,7 +139,7 @@ class ViewReader {
       return float.getFloat64(0)
     }
     if (tag === STRING) return this.#string()
-    if (tag !== ARRAY && tag !== OBJECT) return tag === NULL ? null : tag === TRUE
+    check(tag === ARRAY || tag === OBJECT)
     check(depth > 0)
     return tag === ARRAY ? this.#array(model, depth - 1) : this.#object(model, depth - 1)
   }
@@ -142,7 +154,7 @@ class ViewReader {
     return items
   }
 
-  #object(model: unknown, depth: number): Plain {
+  #object(model: unknown, depth: number): PlainObject {
     const object: PlainObject = {}
     if (this.#flag()) {
       if (isObject(model)) for (const key of sortedKeys(model)) object[key] = this.#value(model[key], depth)

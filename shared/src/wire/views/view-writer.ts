@@ -6,51 +6,50 @@ import { type AttributePatch, reshaped } from '../messages/attribute-patch.ts'
 import { VIEW } from '../messages/message-kind.ts'
 import { isObject, type PlainObject } from '../messages/plain-data.ts'
 import {
-  ARRAY,
   COMMON_CHARACTERS,
-  END,
-  FALSE,
-  FLOAT,
   INSIDE,
   INTEGER,
   modelIn,
-  NULL,
-  OBJECT,
-  OPERATION_BITS,
   OTHER_CHARACTER,
   REMOVE,
   SET,
-  STRING,
   sortedKeys,
   stringsOf,
   TAG_BITS,
-  TRUE,
+  tagOf,
   widthOf,
 } from './view-format.ts'
 
 type Values = Readonly<Record<string, unknown>>
+/** Begins the next operation of one patch. */
+type NextOperation = (operation: number) => void
 
 /** The sizes to try. The last is the limit of control messages, and holds any whole view within its limits. */
 const BUFFER_BYTES = [64, 8_192, 262_144]
-/** Larger integers are sent as floats. */
-const MAX_INTEGER = 2 ** 24
 
 /** Packs a view for a client that has none. */
 export function packWholeView(view: Readonly<PlainObject>): Uint8Array {
-  const bytes = pack({}, { set: view }, true)
+  const bytes = pack({}, (writer) => writer.whole(view))
   if (bytes === undefined) throw new Error('A view within its limits does not fit into a message.')
   return bytes
 }
 
 /** `patch` is the result of `diffViews` for `before` and `after`. */
 export function packViewPatch(before: Values, after: Readonly<PlainObject>, patch: AttributePatch): Uint8Array {
-  return pack(before, patch, false) ?? packWholeView(after)
+  return pack(before, (writer) => writer.change(patch)) ?? packWholeView(after)
 }
 
-function pack(before: Values, patch: AttributePatch, isWhole: boolean): Uint8Array | undefined {
+/** Undefined if the message is too large. */
+function pack(before: Values, write: (writer: ViewWriter) => void): Uint8Array | undefined {
   for (const size of BUFFER_BYTES) {
-    const bytes = new ViewWriter(before).message(new Uint8Array(size), patch, isWhole)
-    if (bytes !== undefined) return bytes
+    const buffer = new Uint8Array(size)
+    const bytes = new ByteWriter().start(buffer)
+    const bits = new BitWriter()
+    bytes.u8(VIEW)
+    bits.start(bytes)
+    write(new ViewWriter(before, bits))
+    bits.finish()
+    if (bytes.ok) return buffer.slice(0, bytes.position)
   }
   return undefined
 }
@@ -68,36 +67,44 @@ function placeOf(key: string, sorted: readonly string[]): number {
 
 class ViewWriter {
   readonly #before: Values
-  readonly #bits = new BitWriter()
+  readonly #bits: BitWriter
   /** The number of each string that the reader knows. Made when the first string is written. */
   #known: Map<string, number> | undefined
 
-  constructor(before: Values) {
+  constructor(before: Values, bits: BitWriter) {
     this.#before = before
+    this.#bits = bits
   }
 
-  /** Undefined if it is too large. */
-  message(buffer: Uint8Array, patch: AttributePatch, isWhole: boolean): Uint8Array | undefined {
-    const bytes = new ByteWriter().start(buffer)
-    bytes.u8(VIEW)
-    this.#bits.start(bytes)
-    this.#flag(isWhole)
+  whole(view: Values): void {
+    this.#flag(true)
+    this.#object(view, undefined)
+  }
+
+  change(patch: AttributePatch): void {
+    this.#flag(false)
     this.#patch(this.#before, patch)
-    this.#bits.finish()
-    return bytes.ok ? buffer.slice(0, bytes.position) : undefined
   }
 
   #patch(before: unknown, patch: AttributePatch): void {
-    if (Array.isArray(before)) this.#arrayPatch(before, patch)
-    else this.#objectPatch(before as Values, patch)
-    this.#bits.write(END, OPERATION_BITS)
+    let isEmpty = true
+    const next = (operation: number): void => {
+      if (!isEmpty) this.#flag(true)
+      isEmpty = false
+      this.#bits.write(operation, operation === INSIDE ? 1 : 2)
+    }
+    if (Array.isArray(before)) this.#arrayPatch(before, patch, next)
+    else this.#objectPatch(before as Values, patch, next)
+    if (isEmpty) throw new Error('The patch of a view has a part that changes nothing.')
+    this.#flag(false)
   }
 
-  #objectPatch(before: Values, { unset = [], set = {}, in: inside = {} }: AttributePatch): void {
+  #objectPatch(before: Values, { unset = [], set = {}, in: inside = {} }: AttributePatch, next: NextOperation): void {
     const keys = sortedKeys(before)
     const begin = (operation: number, key: string): void => {
-      this.#bits.write(operation, OPERATION_BITS)
-      this.#bits.write(hasOwn(before, key) ? placeOf(key, keys) : keys.length, widthOf(keys.length))
+      next(operation)
+      const width = widthOf(operation === SET ? keys.length : keys.length - 1)
+      this.#bits.write(hasOwn(before, key) ? placeOf(key, keys) : keys.length, width)
       if (!hasOwn(before, key)) this.#string(key)
     }
     for (const key of unset.toSorted()) begin(REMOVE, key)
@@ -111,18 +118,27 @@ class ViewWriter {
     }
   }
 
-  #arrayPatch(before: readonly unknown[], { splice = [], set = {}, in: inside = {} }: AttributePatch): void {
+  #arrayPatch(
+    before: readonly unknown[],
+    { splice = [], set = {}, in: inside = {} }: AttributePatch,
+    next: NextOperation,
+  ): void {
     const model = modelIn(before)
     const inserted = new Set<number>()
     let { length } = before
     const begin = (operation: number, at: number): void => {
-      this.#bits.write(operation, OPERATION_BITS)
-      this.#bits.write(at, widthOf(length))
+      next(operation)
+      this.#bits.write(at, widthOf(length - 1))
     }
     for (const [start, removed, added] of splice) {
-      begin(REMOVE, start)
-      this.#count(removed, 0)
-      this.#count(added, 0)
+      const isPush = start === length && added === 1
+      next(REMOVE)
+      this.#flag(isPush)
+      if (!isPush) {
+        this.#bits.write(start, widthOf(length))
+        this.#count(removed, 0)
+        this.#count(added, 0)
+      }
       for (let at = start; at < start + added; at++) {
         this.#value(set[at], model)
         inserted.add(at)
@@ -143,29 +159,26 @@ class ViewWriter {
   }
 
   #value(value: unknown, model: unknown): void {
-    if (typeof value === 'number') return this.#number(value)
-    if (typeof value === 'string') {
-      this.#bits.write(STRING, TAG_BITS)
-      this.#string(value)
-    } else if (Array.isArray(value)) this.#array(value, model)
+    const tag = tagOf(value)
+    const isLikeModel = model !== undefined && tag === tagOf(model)
+    if (model !== undefined) this.#flag(isLikeModel)
+    if (!isLikeModel) this.#bits.write(tag, TAG_BITS)
+    if (typeof value === 'boolean') this.#flag(value)
+    else if (typeof value === 'number') this.#number(value, tag)
+    else if (typeof value === 'string') this.#string(value)
+    else if (Array.isArray(value)) this.#array(value, model)
     else if (isObject(value)) this.#object(value, model)
-    else this.#bits.write(value === null ? NULL : value ? TRUE : FALSE, TAG_BITS)
   }
 
-  #number(value: number): void {
-    if (Number.isInteger(value) && Math.abs(value) <= MAX_INTEGER) {
-      this.#bits.write(INTEGER, TAG_BITS)
-      return this.#count(value < 0 ? -2 * value - 1 : 2 * value, 3)
-    }
+  #number(value: number, tag: number): void {
+    if (tag === INTEGER) return this.#count(value < 0 ? -2 * value - 1 : 2 * value, 3)
     const float = new DataView(new ArrayBuffer(8))
     float.setFloat64(0, value)
-    this.#bits.write(FLOAT, TAG_BITS)
     this.#bits.write(float.getUint32(0), 32)
     this.#bits.write(float.getUint32(4), 32)
   }
 
   #array(items: readonly unknown[], model: unknown): void {
-    this.#bits.write(ARRAY, TAG_BITS)
     this.#count(items.length, 2)
     let last = Array.isArray(model) ? model.at(-1) : undefined
     for (const item of items) {
@@ -178,7 +191,6 @@ class ViewWriter {
     const keys = sortedKeys(object)
     const modelKeys = isObject(model) ? sortedKeys(model) : []
     const isAlike = keys.length === modelKeys.length && keys.every((key, at) => key === modelKeys[at])
-    this.#bits.write(OBJECT, TAG_BITS)
     this.#flag(isAlike)
     if (!isAlike) this.#count(keys.length, 2)
     let last: unknown
