@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react'
 import { defineGame, defineRules } from 'tickmesh'
 import { join } from 'tickmesh/client'
-import { serve } from 'tickmesh/server'
+import { type AuthRequest, serve } from 'tickmesh/server'
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest'
 import { useHall, useTextInput } from '../src/react/index.ts'
 import { Tab } from './fake-tab.ts'
@@ -49,6 +49,30 @@ it('useHall creates one room for a double tap, finds it by its code, and reports
   await soon(() => hall.now).toMatchObject({ error: { code: 'ROOM_NOT_FOUND' }, isBusy: false, place: undefined })
   hall.now?.find(code.toLowerCase())
   await soon(() => hall.now).toMatchObject({ error: undefined, place: { room: code } })
+})
+
+it('useHall logs in with the `auth` of its latest render, and keeps the room in a parameter', async () => {
+  const authenticate = ({ auth }: AuthRequest) => (auth === 'secret' ? { id: 'ann' } : undefined)
+  const options = { host: '127.0.0.1', lobby: true, authenticate, log: () => {} }
+  const server = await serve(game, defineRules(game, {}), options)
+  onTestFinished(() => server.close())
+  const tab = new Tab('http://game.test/')
+  const hall = await show(() => {
+    const [auth, logIn] = useState('wrong')
+    return { ...useHall(game, server.url, { auth, parameter: 'room' }), auth, logIn }
+  })
+  hall.now?.create()
+  await soon(() => hall.now?.error?.code).toBe('UNAUTHENTICATED')
+  hall.now?.logIn('secret')
+  await soon(() => hall.now?.auth).toBe('secret')
+  hall.now?.create()
+  await soon(() => hall.now?.place).toBeDefined()
+  const code = hall.now?.place?.room ?? ''
+  expect(tab.location.href).toBe(`http://game.test/?room=${code}`)
+  hall.now?.leave()
+  await soon(() => hall.now?.place).toBeUndefined()
+  hall.now?.find(code)
+  await soon(() => hall.now?.place?.room).toBe(code)
 })
 
 it('useTextInput sends trimmed text at an Enter that confirms no word, and empties its field', async () => {

@@ -163,6 +163,7 @@ export const KNOWN_OPTIONS = {
   'tickets.issue': 'id identity ms room seat',
   'trail': 'head',
   'turnCredentials': 'secret ttlSeconds urls user',
+  'useHall': 'auth guest onRetry parameter region timeoutMs',
   'useRoom': 'auth development games guest iceServers inputDelayTicks link localPlayer maxRollbackTicks onRetry options overflow preferWebRtc region resumeAfterReload retryMs room sample signal silenceMs syncTestTicks ticket timeoutMs wrapLink',
   'useRoom>games': 'game options play',
   'useRoom>games>options': 'inputDelayTicks maxRollbackTicks sample',

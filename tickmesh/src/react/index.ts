@@ -1,6 +1,6 @@
 /** `tickmesh/react`: hooks for game clients built with React. */
 export { useControls } from './use-controls.ts'
-export { type Hall, useHall } from './use-hall.ts'
+export { type Hall, type HallOptions, useHall } from './use-hall.ts'
 export { type JoinedLobby, type LobbyTarget, type UseLobbyOptions, useChat, useLobby } from './use-lobby.ts'
 export { type UsedRequest, useRequest } from './use-request.ts'
 export {

@@ -1,9 +1,21 @@
 /** `useHall`: the state of a game's first screen, where a player picks a name, and creates a room or types its code. */
-import { autoReload, type CreateOptions, type Lobby, lobby, type Regions, safeStorage } from '@tickmesh/client'
+import {
+  autoReload,
+  type CreateOptions,
+  type Lobby,
+  type LobbyOptions,
+  lobby,
+  type Regions,
+  safeStorage,
+} from '@tickmesh/client'
 import { type Game, type LobbyPlace, NetError, type Shape } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { useEffect, useRef, useState } from 'react'
-import { useRoomAddress } from './use-room-address.ts'
+import { type RoomAddressOptions, useRoomAddress } from './use-room-address.ts'
+
+/** `parameter` is as for `useRoomAddress`, and the others are as for `lobby`. */
+export type HallOptions = Pick<LobbyOptions, 'auth' | 'guest' | 'region' | 'timeoutMs' | 'onRetry'> &
+  Pick<RoomAddressOptions, 'parameter'>
 
 export interface Hall {
   /** The player's name, which the browser remembers. Empty until `setName`. */
@@ -27,14 +39,20 @@ const NAME_KEY = 'name'
 
 /**
  * Keeps the player's name and the current room. The server needs `options = { lobby: true }`, and the hook connects to
- * its lobby only during `create` and `find`.
+ * its lobby only during `create` and `find`. If the server needs a login, pass the same `auth` here and to `useRoom`.
  *
  *     const hall = useHall(game)
  *     if (hall.place === undefined) return <button onClick={() => hall.create()}>New room</button>
  *     return <Match key={hall.place.room} place={hall.place} name={hall.name} />
  */
-export function useHall<S extends Shape>(game: Game<S>, url: string | Regions = '/tickmesh'): Hall {
-  const { place, enter, leave } = useRoomAddress({ url })
+export function useHall<S extends Shape>(
+  game: Game<S>,
+  url: string | Regions = '/tickmesh',
+  options: HallOptions = {},
+): Hall {
+  checkOptions('useHall', options)
+  const { parameter, ...lobbyOptions } = options
+  const { place, enter, leave } = useRoomAddress({ url, ...(parameter !== undefined && { parameter }) })
   const [name, setName] = useState(() => safeStorage().getItem(NAME_KEY) ?? '')
   const [status, setStatus] = useState<'idle' | 'busy' | NetError>('idle')
   const pending = useRef<AbortController>(undefined)
@@ -65,7 +83,7 @@ export function useHall<S extends Shape>(game: Game<S>, url: string | Regions = 
     let hall: Lobby | undefined
     let result: LobbyPlace | NetError
     try {
-      hall = await lobby(game, url, { lists: [], signal })
+      hall = await lobby(game, url, { ...lobbyOptions, lists: [], signal })
       result = await ask(hall)
     } catch (cause) {
       result = cause instanceof NetError ? cause : new NetError('INTERNAL', String(cause), '')
