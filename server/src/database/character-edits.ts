@@ -140,7 +140,7 @@ async function begin(parts: Operator, action: string, account: string, options: 
   let isKept = false
   async function look(): Promise<Edited | undefined> {
     const history = await read()
-    // Releases up to 0.8.0 keep ids only in the history.
+    // Releases up to 0.8.0 keep ids only in the history. See edit-triggers.ts for an id that they get later.
     isKept = history.states.some((state) => state.edit === id)
     // Read after the character, so a change that the character has already is known here.
     if (isKept || (await editStatus(database, row)).state !== 'unknown') return undefined

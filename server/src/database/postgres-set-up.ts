@@ -6,6 +6,7 @@
  */
 import { closeToPublic } from '../store-client/postgres-revoke-public.ts'
 import { BATCHED } from './connection-pool-queue.ts'
+import { postgresEditTriggers } from './edit-triggers.ts'
 import { POSTGRES_GUEST_TRIGGERS } from './guest-triggers.ts'
 import { EFFECTS_OF_SAVE } from './outbox-sql.ts'
 import { CREATE_OUTBOX, OUTBOX } from './outbox-table.ts'
@@ -89,6 +90,7 @@ export const SET_UP = [
     ${ADDITIONS.map(addition).join('\n')}
     IF to_regclass('${OUTBOX}') IS NULL THEN ${REQUIRE_OWNER}; ${CREATE_OUTBOX}; ${COPY_GRANTS}; END IF;
     IF ${IS_COMPLETE} AND NOT EXISTS (${POSTGRES_GUEST_TRIGGERS.find}) THEN ${STOP_SAVES}; ${POSTGRES_GUEST_TRIGGERS.create}; END IF;
+    IF ${IS_COMPLETE} THEN ${postgresEditTriggers(STOP_SAVES)} END IF;
     ${[...PROCEDURES.values()].map(procedure).join('\n')}
     IF NOT ${IS_COMPLETE} THEN ${extendedCopyOf(NEWEST_SAVE, EFFECTS_OF_SAVE)}; END IF;
   END $all$`,

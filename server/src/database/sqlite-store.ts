@@ -1,6 +1,7 @@
 /** Runs the operations on SQLite, synchronously. A server has this in a thread of its own. */
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import type { Answer, Given, Operation, Store } from '../store/store-api.ts'
+import { SQLITE_EDIT_TRIGGERS } from './edit-triggers.ts'
 import { SQLITE_GUEST_TRIGGERS } from './guest-triggers.ts'
 import { CREATE_OUTBOX, OUTBOX } from './outbox-table.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
@@ -57,6 +58,7 @@ export class SqliteStore implements Store {
           sqlite.exec(translated(CREATE_OUTBOX))
         if (this.query(SQLITE_GUEST_TRIGGERS.find).length === 0) sqlite.exec(SQLITE_GUEST_TRIGGERS.create)
         sqlite.exec(SQLITE_GUEST_TRIGGERS.reopen)
+        sqlite.exec(SQLITE_EDIT_TRIGGERS)
       })
     } catch (error) {
       this.close()
