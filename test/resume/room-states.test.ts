@@ -196,7 +196,7 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
     return (isKept) => {
       const notes: StateNote[] = []
       yard.core.saves?.characters?.copies.note(notes, 'all')
-      expect(notes).toEqual([['copied', 1, isKept]])
+      expect(notes).toEqual([['copied', 1, isKept, isKept]])
     }
   },
 }

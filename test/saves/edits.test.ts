@@ -9,7 +9,7 @@ import { Database } from '../../server/src/store/database.ts'
 import type { Operation, RowChange, Save, Store } from '../../server/src/store/store-api.ts'
 import { CHARACTER_VERBS } from '../../tickmesh/src/cli/account-character-commands.ts'
 import { knights, NEW, RICH, store, stored, storedRow } from './knights.ts'
-import { byHand, declared, knightsLab, withAnn } from './knights-lab.ts'
+import { byHand, character, declared, knightsLab, withAnn } from './knights-lab.ts'
 
 const SWORD = { item: 'sword', count: 1 }
 const GIFT = [{ path: 'gold', add: 100 }]
@@ -111,6 +111,30 @@ describe('a change of a character', () => {
     void ann.page.leave()
     await lab.run(500)
     expect([saved().gold, await change(GIFT, { id: 'a' })]).toEqual([115, { differences: [], isRepeated: true }])
+  })
+
+  it.each([
+    ['of', (player: never) => character.of(player).gold],
+    ['change', (player: never) => character.change(player, ({ gold }) => gold)],
+  ])('waits once the rules have called `%s`, wherever they keep the value', async (_name, read) => {
+    let gold = 0
+    const onLeave = (_room: unknown, player: object) =>
+      character.change(player as never, (data) => void Object.assign(data, { gold }))
+    const { join, change, saved, lab } = operatorLab({ character, onLeave })
+    const ann = await join('ann')
+    for (const _edit of [1, 2]) expect(await change(GIFT)).not.toHaveProperty('isPending')
+    gold = read(ann.player as never)
+    expect(await change(GIFT)).toMatchObject({ isPending: true })
+    void ann.page.leave()
+    await lab.run(500)
+    expect(saved().gold).toBe(310)
+  })
+
+  it('applies to saved fields at once, although the rules have read the character', async () => {
+    const { join, change } = operatorLab()
+    const ann = await join('ann')
+    character.of(ann.player as never)
+    expect([(await change(GIFT)).isPending, ann.knight().gold]).toEqual([undefined, 110])
   })
 
   it('comes before the next `onJoin`, if a crash has lost the room with the copy', async () => {

@@ -53,8 +53,8 @@ export interface EditResult {
   /** True if an earlier request with this id has counted, so this request has changed nothing. */
   readonly isRepeated: boolean
   /**
-   * Set if the change is stored, but waits for a room: usually until its player leaves, because the rules may have a copy of
-   * the character. `differences` are then those to the last save. Repeat the request with its id to learn the outcome.
+   * Set if the change is stored, but waits for a room: usually until its player leaves, see `readOnlyCopies` of the
+   * rules. `differences` are then those to the last save. Repeat the request with its id to learn the outcome.
    */
   readonly isPending?: true
 }

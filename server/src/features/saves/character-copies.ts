@@ -1,6 +1,9 @@
 /**
- * Records whose character the rules may have copied into the match: one call has used that character, and has written an
- * attribute, an unsaved field or a timer's data. A deploy converts characters but no such copy.
+ * Records two facts about each player's character:
+ *
+ * - The rules have used it, by `of` or `change`. Until then no copy can exist anywhere, so none can overwrite an edit.
+ * - One call has used it, and has written an attribute, an unsaved field or a timer's data. A deploy converts characters but
+ *   no such copy.
  */
 import type { Match } from '../../room/match/match.ts'
 import type { Transaction } from '../../room/match/transaction.ts'
@@ -27,17 +30,19 @@ export class CharacterCopies implements StateOwner {
   /** The seat has got a character. */
   reset(seat: number): void {
     this.#usedIn[seat] = NO_CALL
-    this.#table.set({ seat, mayExist: false })
+    this.#table.set({ seat, mayExist: false, isUsed: false })
   }
 
   /** Also true if that is unknown, because the player has joined under an earlier release. */
-  mayExist(seat: number): boolean {
-    return this.#table.get(seat)?.mayExist ?? true
+  isUsed(seat: number): boolean {
+    return this.#table.get(seat)?.isUsed ?? true
   }
 
   /** The rules get the seat's character, by `of` or `change`. */
   noteUse(seat: number): void {
     const { call } = this.#transaction
+    // A throw does not undo this, because the rules' own variables keep their values.
+    if (!this.isUsed(seat)) this.#table.set({ seat, mayExist: false, isUsed: true })
     if (this.#usedIn[seat] !== call) this.#beforeNote(seat)
     this.#usedIn[seat] = this.#lastUseIn = call
     if (this.#lastWriteIn === call) this.#markIfUsed(seat)
@@ -71,7 +76,7 @@ export class CharacterCopies implements StateOwner {
   }
 
   #mark(seat: number): void {
-    this.#transaction.onCommit(() => this.#table.set({ seat, mayExist: true }))
+    this.#transaction.onCommit(() => this.#table.set({ seat, mayExist: true, isUsed: true }))
   }
 
   note(notes: StateNote[], which: 'all' | 'changes'): void {

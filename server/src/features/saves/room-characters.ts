@@ -240,11 +240,16 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   read(player: object): object {
-    return this.#refreshed(player).value
+    return this.#used(player).value
   }
 
   change(players: readonly object[], edit: (...data: never[]) => unknown): unknown {
-    const slots = players.map((player) => this.#refreshed(player))
+    const slots = players.map((player) => this.#used(player))
+    return this.changeSlots(slots, edit)
+  }
+
+  /** Like `change`, but does not count as a use by the rules. */
+  changeSlots(slots: readonly LoadedCharacter[], edit: (...data: never[]) => unknown): unknown {
     const { state } = this.#parts.run
     if (slots.some(({ isLeft }) => isLeft) || state === 'ending' || state === 'over') throw new LateCallError('change')
     // Two copies of one character would let a player trade with itself, and keep both sides.
@@ -280,7 +285,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   #packEdit({ slot, before, draft }: Edit): CharacterData {
     const data = { ...draft }
     // The function may have changed the entity, too.
-    const now = this.#refreshed(slot.player.forRules).value
+    const now = this.#refreshed(slot).value
     const changed: SavedField[] = []
     for (const field of this.#parts.fields) {
       const { name, type } = field
@@ -295,13 +300,16 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     return packChange(this.definition, changed, slot.data, data)
   }
 
-  #refreshed(player: object): LoadedCharacter {
+  #used(player: object): LoadedCharacter {
     const slot =
       this.#slots.get(player) ??
       wrong('change got something that is no player of this room.', 'Pass only players of one room.')
-    if (slot.isLeft) return slot
-    this.copies.noteUse(slot.player.seat)
-    this.belongings?.refresh(slot.player.seat)
+    if (!slot.isLeft) this.copies.noteUse(slot.player.seat)
+    return this.#refreshed(slot)
+  }
+
+  #refreshed(slot: LoadedCharacter): LoadedCharacter {
+    if (!slot.isLeft) this.belongings?.refresh(slot.player.seat)
     return slot
   }
 }

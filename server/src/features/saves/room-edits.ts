@@ -1,8 +1,9 @@
 /**
  * Applies operators' edits to the characters of a room, while their players play on.
  *
- * If the rules may have copied a character by hand, they may write the old copy back over an edit. Such an edit waits until
- * no copy can exist: after `onLeave`, or before the next `onJoin`. An edit of saved fields only never waits.
+ * Once the rules have got a character by `of` or `change`, they can write its old values back over an edit. So the edit waits
+ * until `onLeave` has run, or else applies before the next `onJoin`. Two declarations spare it that: `savedFields`, if it
+ * changes nothing else, and `readOnlyCopies`.
  */
 import type { Log } from '../../log/log-line.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
@@ -67,8 +68,8 @@ export class RoomEdits implements RoomFeature {
           for (const name of Object.keys(slot.value)) if (!Object.hasOwn(value, name)) delete draft[name]
           for (const [name, next] of Object.entries(value)) if (next !== slot.value[name]) draft[name] = next
         }
-        // `change` also writes the saved fields.
-        hooks.transact(slot.player, () => characters.change([slot.player.forRules], replace))
+        // This also writes the saved fields.
+        hooks.transact(slot.player, () => characters.changeSlots([slot], replace))
       })
     }
   }
@@ -82,7 +83,7 @@ export class RoomEdits implements RoomFeature {
   #mayBeOverwritten({ player }: LoadedCharacter, edit: PendingEdit): boolean {
     const { hooks, characters } = this.#parts
     const { savedFields = {}, readOnlyCopies } = hooks.rules
-    if (readOnlyCopies === true || !characters.copies.mayExist(player.seat)) return false
+    if (readOnlyCopies === true || !characters.copies.isUsed(player.seat)) return false
     const saved = Object.values(savedFields).flat()
     return propertiesOf(edit).some((name) => !saved.includes(name))
   }

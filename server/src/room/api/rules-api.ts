@@ -679,7 +679,8 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   readonly character?: { readonly definition: object }
   /**
    * Declares that the rules never write a copy of a character back into it, as from a field in `onLeave`. An operator's
-   * change then applies at once. Otherwise it waits until the player leaves, if the rules may have made such a copy.
+   * change then applies at once. Otherwise, once the rules have called `of` or `change` for a player, a change of more than
+   * saved fields waits until that player leaves.
    */
   readonly readOnlyCopies?: boolean
   /**
