@@ -1,4 +1,4 @@
-/** The last release has no private state. Its real server meets the rooms that one of today has left. */
+/** The last release has no private state and no saved seats. Its real server meets the rooms that one of today has left. */
 import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -21,7 +21,9 @@ async function releaseIn(root: string, { hasState = false, lasting = false }) {
     ...{ id: 'cards', edition: 5, input: {}, entities: { chip: { fields: { worth: int(0, 9) } } } },
     ...(hasState && { state: stateOf() }),
   })
-  const rules = defineRules(game, { lasting, ...(hasState && { state: { initial: () => ({ deck: [] }) } }) })
+  const left: number[] = []
+  const onLeave = (_room, player) => void left.push(player.seat)
+  const rules = defineRules(game, { lasting, onLeave, ...(hasState && { state: { initial: () => ({ deck: [] }) } }) })
   async function start(options: object) {
     const lines: string[] = []
     const server = await serve(game, rules, {
@@ -37,7 +39,7 @@ async function releaseIn(root: string, { hasState = false, lasting = false }) {
     }
     return { server, enter, log: () => lines.join('\n') }
   }
-  return { game, rules, load, start }
+  return { game, rules, load, start, left }
 }
 
 async function releases(lasting: boolean, hasState = true) {
@@ -117,25 +119,54 @@ describe.skipIf(!hasLastRelease)('the last release', () => {
     expect(() => upgraderOf(last).upgrade(keyframe)).toThrow(CAUSE)
   })
 
-  it.each([false, true])(
-    'opens a world with a kick and a saved seat, but no state (journal: %s)',
-    async (keepMatches) => {
-      const { folder, today, last } = await releases(true, false)
-      const options = { database: join(folder, 'game.db'), keepMatches, ...(keepMatches && { matchesDir: folder }) }
-      const first = await today.start(options)
-      const { room } = await first.enter()
-      await first.enter()
-      room.setGrace(86_400_000)
-      room.kick(room.players.get(2), 'Out.')
-      room.spawn('chip', { worth: 5 })
-      await room.save()
-      await first.server.close()
+  /** Leaves a world with a chip and a kick. With a `graceMs`, it also has a saved seat. */
+  async function tableWithKick(keepMatches: boolean, graceMs?: number | 'match') {
+    const { folder, today, last } = await releases(true, false)
+    const options = { database: join(folder, 'game.db'), keepMatches, ...(keepMatches && { matchesDir: folder }) }
+    const first = await today.start(options)
+    const { room } = await first.enter()
+    await first.enter()
+    if (graceMs !== undefined) room.setGrace(graceMs)
+    // Only the seat of a client that has played is saved.
+    await vi.waitFor(() => expect(room.players.get(1).stats.rttMs).toBeGreaterThan(0), 4_000)
+    room.kick(room.players.get(2), 'Out.')
+    room.spawn('chip', { worth: 5 })
+    await vi.waitFor(() => expect(today.left).toEqual([2]))
+    await room.save()
+    await first.server.close()
+    return { today, last, options }
+  }
 
-      const back = await last.start(options)
-      const woken = (await back.enter()).room
-      expect([woken.world.chip.at(0).worth, woken.players.size]).toEqual([5, keepMatches ? 2 : 1])
-    },
-  )
+  it('opens a world with a kick, but no saved seat', async () => {
+    const { last, options } = await tableWithKick(false)
+    expect((await (await last.start(options)).enter()).room.world.chip.at(0).worth).toBe(5)
+  })
+
+  it('refuses a world with a saved seat, and opens it once the seat has ended', async () => {
+    const { today, last, options } = await tableWithKick(false, 86_400_000)
+    const back = await last.start(options)
+    await expect(back.enter()).rejects.toThrow('the saved seats of the room need Tickmesh 0.9.0 or later')
+    await back.server.close()
+
+    const again = await today.start(options)
+    const { room } = await again.enter()
+    expect([today.left, room.players.size]).toEqual([[2], 2])
+    room.close()
+    await vi.waitFor(() => expect(today.left).toEqual([2, 1, 2]))
+    await again.server.close()
+    expect((await (await last.start(options)).enter()).room.world.chip.at(0).worth).toBe(5)
+  })
+
+  it.each([86_400_000, 'match'] as const)('resumes a journal with a seat for %s, and runs its onLeave', async (ms) => {
+    const { last, options } = await tableWithKick(true, ms)
+    const back = await last.start(options)
+    const { room } = await back.enter()
+    expect([room.world.chip.at(0).worth, room.players.size]).toEqual([5, 2])
+    room.close()
+    await vi.waitFor(() => expect(last.left).toEqual([1, 2]))
+    await back.server.close()
+    expect((await (await last.start(options)).enter()).room.world.chip.at(0).worth).toBe(5)
+  })
 
   describe.skipIf(findServer('postgres') === undefined)('with PostgreSQL', () => {
     let postgres: PostgresProcess

@@ -11,9 +11,7 @@ import {
   ticksUntilTimerEnds,
 } from '@tickmesh/shared/internal'
 import { functionsOf, type UntypedRules } from '../../room/api/check-rules.ts'
-import { headOf, packHead } from '../../room/backup/keyframe-header.ts'
-import { packNotes } from '../../room/backup/state-change-codec.ts'
-import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
+import { headOf, type StandbyHead } from '../../room/backup/keyframe-header.ts'
 import type { HeldOutput } from '../../room/connection/held-output.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import { LAST_TICK, type RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
@@ -30,7 +28,7 @@ import { WORLD_SAVE_AFTER_MS } from './save-session.ts'
 import { type SaveSessionWorld, WORLD_ROW } from './save-session-api.ts'
 import { removeInventory } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
-import { bytesOfWorld, packForSave, withWayBack } from './stored-world.ts'
+import { bytesOfWorld, packForSave, packHeadAndNotes, withWayBack } from './stored-world.ts'
 
 export interface WorldParts {
   readonly match: Match
@@ -224,18 +222,19 @@ export class PersistentWorld implements SaveSessionWorld {
     this.#packing?.cancel()
     this.#packer ??= new KeyframeEncoder(sim)
     // A woken room draws new seeds, so the database need not know the secret seed.
-    const about = packHead({ ...headOf(match, rules, options, 'for-upgrade'), secretSeed: 0 })
+    const head = { ...headOf(match, rules, options, 'for-upgrade'), secretSeed: 0 }
     const journal = this.#packer.capture(attributes.now, (ints) => removeInventory(sim, this.#savedFields, ints))
-    return this.#packed({ tick: sim.world.tick, about }, journal)
+    return this.#packed(sim.world.tick, head, journal)
   }
 
   /** The first step takes the timers and effects. So the last save leaves out the effects that are done when it begins. */
-  *#packed(head: Pick<MovingRoom, 'tick' | 'about'>, packing: IncrementalWork<Uint8Array>): IncrementalWork<Content> {
+  *#packed(tick: number, head: StandbyHead, packing: IncrementalWork<Uint8Array>): IncrementalWork<Content> {
     const { match, rules, states, effects, options } = this.#parts
     const leftOut = new Set<unknown>(this.#leftOut === 'all' ? effects.pending.map(({ id }) => id) : this.#leftOut)
-    const session = packNotes(states.notes('world').filter(([kind, id]) => kind !== 'effect' || !leftOut.has(id)))
+    const notes = states.notes('world').filter(([kind, id]) => kind !== 'effect' || !leftOut.has(id))
+    const packed = packHeadAndNotes(head, notes)
     const level = packedLevelOf(match.sim.world)?.bytes
-    const keyframe = { ...head, journal: yield* packing, session, ...(level && { level }) }
+    const keyframe = { tick, ...packed, journal: yield* packing, ...(level && { level }) }
     const world = yield* withWayBack({ game: match.game, rules }, keyframe)
     const content = yield* packForSave(world)
     this.notBeforeMs = options.clock.nowMs() + Math.min(MAX_PAUSE_MS, bytesOfWorld(world) / BYTES_PER_MS)

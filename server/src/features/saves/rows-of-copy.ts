@@ -1,9 +1,8 @@
 /** Makes a match's last save from its copy, without the rules. The rows stay in the version of the game that has played it. */
 import { KeyframeEncoder, messageOf, runToCompletion } from '@tickmesh/shared/internal'
-import { packHead, type StandbyHead } from '../../room/backup/keyframe-header.ts'
+import type { StandbyHead } from '../../room/backup/keyframe-header.ts'
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
-import { packNotes } from '../../room/backup/state-change-codec.ts'
 import type { MovingRoom, NextVersion } from '../../room/backup/upgrade-room.ts'
 import { worldNotesOf } from '../../room/backup/upgrade-timers-and-effects.ts'
 import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
@@ -23,7 +22,7 @@ import type { Content } from '../../store/store-api.ts'
 import { readFallback } from './fallback-save.ts'
 import { removeInventory, savedValuesOf } from './saved-field-sync.ts'
 import { readStored, storedText } from './stored-character.ts'
-import { packWorld, withWayBack } from './stored-world.ts'
+import { packHeadAndNotes, packWorld, withWayBack } from './stored-world.ts'
 
 /** A copy's world at its last tick. `head` has the description of its game. */
 export interface CopiedWorld extends Pick<RoomReplica, 'head' | 'match'> {
@@ -154,11 +153,11 @@ function savedWorldOf(
     bugs: _bugs,
     ...lasting
   } = head
-  const about = packHead({ ...lasting, historyTicks: 1, secretSeed: 0 })
   // Only an effect that answers has to wait for the world to wake.
   const awaited = tables.rowsOf(EFFECTS).filter(({ answerTo }) => answerTo !== undefined)
   const others = worldNotesOf(tables).filter(([kind]) => kind !== 'effect')
-  const session = packNotes([...others, ...awaited.map(EFFECTS.noteOf)])
+  const notes = [...others, ...awaited.map(EFFECTS.noteOf)]
+  const { about, session } = packHeadAndNotes({ ...lasting, historyTicks: 1, secretSeed: 0 }, notes)
   const keyframe = { tick, about, journal: runToCompletion(packing), session, ...(level && { level }) }
   return version === undefined ? keyframe : runToCompletion(withWayBack(version, keyframe))
 }

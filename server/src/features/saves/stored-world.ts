@@ -21,7 +21,9 @@ import {
   runToCompletion,
   UpgradeRefusal,
 } from '@tickmesh/shared/internal'
+import { packHead, type StandbyHead, withSavedSeats } from '../../room/backup/keyframe-header.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
+import { packNotes } from '../../room/backup/state-change-codec.ts'
 import {
   addWayBack,
   type MovingRoom,
@@ -34,6 +36,7 @@ import { LAST_TICK } from '../../room/lifecycle/room-close-policy.ts'
 import { isPresent, releaseEntities, setPresent } from '../../room/match/seat-presence.ts'
 import { TIMERS } from '../../room/rules/tick-timers.ts'
 import { SAVED_SEATS } from '../../room/seats/saved-seats-state.ts'
+import type { StateNote } from '../../room/state/replicated-state-api.ts'
 import type { Content } from '../../store/store-api.ts'
 import { IN_PIECES, PIECE_LETTERS } from '../../store/world-pieces.ts'
 import { applyPatch } from './byte-patch.ts'
@@ -75,6 +78,15 @@ const readKeyframe = readerOf(
 
 export function bytesOfWorld({ about, journal, session, level, back }: MovingRoom): number {
   return about.length + journal.length + session.length + (level?.length ?? 0) + (back?.length ?? 0)
+}
+
+/** Packs these parts of a saved world together, because its head must say whether its notes have seats. */
+export function packHeadAndNotes(
+  head: StandbyHead,
+  notes: readonly StateNote[],
+): Pick<MovingRoom, 'about' | 'session'> {
+  const hasSeats = notes.some(([kind]) => kind in SAVED_SEATS.checks)
+  return { about: packHead(hasSeats ? withSavedSeats(head) : head), session: packNotes(notes) }
 }
 
 /** A mistake in `rules.upgrade.back` must not stop the saves. The earlier build then refuses this world. */

@@ -101,6 +101,8 @@ export function headOf(
  * save the room without it. It reads another version's world only by that description, and refuses one with another id.
  */
 const NEEDS_STATE = ', and the private state of the room needs Tickmesh 0.9.0 or later'
+/** The same, for a saved world with seats. 0.8.0 would drop them without `onLeave`, which may refund a stake. */
+const NEEDS_SEATS = ', and the saved seats of the room need Tickmesh 0.9.0 or later'
 
 /** The part of a head that only other versions of the game need. */
 export function forOtherVersions(
@@ -114,7 +116,15 @@ export function forOtherVersions(
 
 /** The game by which another version reads the copy, if the head describes it. */
 export function descriptionIn(head: StandbyHead | undefined): GameDescription | undefined {
-  return head?.definition && { ...head.definition, id: head.definition.id.replace(NEEDS_STATE, '') }
+  return (
+    head?.definition && { ...head.definition, id: head.definition.id.replace(NEEDS_STATE, '').replace(NEEDS_SEATS, '') }
+  )
+}
+
+/** Returns the head of a saved world that has seats. */
+export function withSavedSeats(head: StandbyHead): StandbyHead {
+  const { definition } = head
+  return definition === undefined ? head : { ...head, definition: { ...definition, id: definition.id + NEEDS_SEATS } }
 }
 
 /** Throws BAD_ARGUMENT if `head` contains something other than plain data. */
