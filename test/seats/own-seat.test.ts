@@ -91,3 +91,24 @@ it('under tickmesh dev, each open tab is a guest of its own, and a reopened one 
   server.run(100)
   expect(openTab().welcome.playerId).toBe(second.welcome.playerId)
 })
+
+it.each([
+  ['after a third client has come', ['ann', 'ann']],
+  ['after it has given up reconnecting', ['ann']],
+])('a client that joins again by itself leaves the seat to a newer one, %s', LONG, async (_, guests) => {
+  const { match, sit } = cardTable({}, { server: { graceMs: 5_000 } })
+  const laptop = await sit('ann')
+  laptop.disconnect()
+  for (const guest of guests.slice(1)) await sit(guest)
+  const phone = await sit('ann')
+  if (guests.length === 1) await match.until(() => !laptop.room.open, 120_000)
+  await expect(laptop.reconnect()).rejects.toThrow(/RESUME_REFUSED|CONNECT/)
+  const joinAgain = async () => {
+    const outcome = laptop.room.joinAgain().catch(({ code }) => code)
+    await match.run(5_000)
+    return outcome
+  }
+  expect([await joinAgain(), phone.room.open]).toEqual(['REPLACED', true])
+  // The player has read that, and asks for the seat.
+  expect([(await joinAgain()).seat, phone.room.open]).toEqual([1, false])
+})

@@ -281,6 +281,11 @@ function roomOf(
     return next
   }
   let rejoining: Promise<object> | undefined
+  /** Once the player knows that another client has its seat, joining again is its own choice, and takes the seat. */
+  let isReplaced = false
+  const noteReplaced = ({ code }: { readonly code?: string }): void => {
+    isReplaced ||= code === 'REPLACED'
+  }
   const joins: RoomJoins = {
     joinDestination: (next, given) => followTravel(join, game, where.travel, next, given).then(reportNextRoom),
     joinAgain: (options = {}) => {
@@ -289,11 +294,14 @@ function roomOf(
         .leave()
         .then(() => {
           const isShort = host.now() - joinedMs < SHORT_MS
-          const call = newJoinCall()
+          const call = newJoinCall((!isReplaced && room.protocol.session.token) || undefined)
           const attempt = () => joinAgain(options, isShort ? shortRooms + 1 : 0, call)
           return retryJoin(host, attempt, { ...(onRetry && { onRetry }), ...options }, isShort ? shortRooms : 0)
         })
-        .then(reportNextRoom)
+        .then(reportNextRoom, (error: unknown) => {
+          noteReplaced(Object(error))
+          throw error
+        })
         .finally(() => {
           rejoining = undefined
         })
@@ -314,6 +322,7 @@ function roomOf(
     ...(spectate && { prediction: spectate.prediction, watched: () => spectate.hello(room) }),
     ...(way.wrapJoins?.(joins, () => room) ?? joins),
   })
+  room.onClose(noteReplaced)
   return room
 }
 

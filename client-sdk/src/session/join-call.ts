@@ -6,6 +6,8 @@ export interface JoinCall {
   repeats: number
   /** The overflow room that was asked last. */
   room?: string | undefined
+  /** The client's last resume token in this room, if the join must not take the seat from another client. */
+  previous?: string | undefined
 }
 
 /** The key under which `joinDestination` and `join` accept the call of a caller that retries by itself. */
@@ -15,14 +17,16 @@ export interface WithJoinCall {
   readonly [JOIN_CALL]?: JoinCall | undefined
 }
 
-export function newJoinCall(): WithJoinCall {
-  return { [JOIN_CALL]: { repeats: 0 } }
+export function newJoinCall(previous?: string): WithJoinCall {
+  return { [JOIN_CALL]: { repeats: 0, previous } }
 }
 
 /** The fields of the next hello. Each secret has only one hello without `repeats`, and the server relies on that. */
 export function nextHelloOf(call: JoinCall | undefined): object | undefined {
   if (call?.repeats === 0) call.secret = drawSecret()
-  return call?.secret ? { joinSecret: call.secret, repeats: call.repeats || undefined } : undefined
+  return call?.secret
+    ? { joinSecret: call.secret, repeats: call.repeats || undefined, previous: call.previous }
+    : undefined
 }
 
 function drawSecret(): string | undefined {

@@ -58,6 +58,13 @@ function refuseIfOvertaken(place: Place, repeats: number): void {
     throw new NetError('NOT_READY', 'another connection has this join secret.', 'Draw a new one for each join.')
 }
 
+/** A client that joins again by itself must not take the seat from the one on which its player has gone on. */
+function refuseIfSucceeded({ id, connection }: ServerPlayer, hashes: SecretHashes, previous: string): void {
+  // No client has a seat that has slept with its room.
+  if (hashes.known === null && !connection.isOpen) return
+  if (!ResumeTokens.fits(previous, id, hashes)) throw NetError.of(REPLACED)
+}
+
 const NOBODY = new Uint8Array(32)
 const NO_HASHES: SecretHashes = { known: null, newest: null }
 
@@ -195,12 +202,13 @@ export class ResumeTokens {
   }
 
   /** Lets a new join have a player's seat. The tokens of the client before it then only tell that it was replaced. */
-  passOn(player: ServerPlayer, { joinSecret, repeats = 0 }: HelloMessage): Place {
+  passOn(player: ServerPlayer, { joinSecret, repeats = 0, previous }: HelloMessage): Place {
     const secrets = this.players.get(player.id)
     const place = secrets?.place
     assert(secrets !== undefined && place !== undefined, 'each player with a seat has a place')
     const key = joinSecret === undefined ? undefined : keyOf(joinSecret)
     if (key !== undefined && key === place.joinKey) refuseIfOvertaken(place, repeats)
+    else if (previous !== undefined) refuseIfSucceeded(player, secrets.hashes, previous)
     place.joinKey = key
     // Otherwise a laptop that wakes up would take the seat back from the phone on which its player has gone on.
     player.who.pass?.bar(REPLACED)

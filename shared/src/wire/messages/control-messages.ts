@@ -23,6 +23,8 @@ export interface HelloMessage extends Readonly<Partial<Record<ClientCapability, 
   readonly resume?: string
   /** A new player's own random secret. A retry of the join sends it again, and so finds the seat of an earlier hello. */
   readonly joinSecret?: string
+  /** The last resume token of a client that joins again by itself. Such a join takes no seat from another client. */
+  readonly previous?: string
   /** How many earlier hellos had this `joinSecret`, and were not refused. */
   readonly repeats?: number
   /** A signed ticket, which lets the player join. */

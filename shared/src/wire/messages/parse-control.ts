@@ -147,6 +147,7 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
     room: [optional(isRoomId), '1 to 64 letters, digits, "_" and "-"'],
     create: flag,
     resume: textOf(MAX_RESUME_LENGTH),
+    previous: textOf(MAX_RESUME_LENGTH),
     joinSecret: [
       optional(isJoinSecret),
       `a string of ${MIN_JOIN_SECRET_LENGTH} to ${MAX_JOIN_SECRET_LENGTH} characters`,
