@@ -1,5 +1,6 @@
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
+import { hashOf } from '../../server/src/host/secret-hash-node.ts'
 import { Kicks } from '../../server/src/room/seats/kicks.ts'
 import { cardGame, cardTable, endOf, PATH } from './card-table.ts'
 
@@ -61,7 +62,10 @@ it('a kicked player cannot watch', LONG, async () => {
 
 it('a room forgets the oldest of 1,000 kicks, and says so', () => {
   const events = []
-  const kicks = new Kicks({ afterLogged: (run) => run(true) }, { id: 'main', log: ({ event }) => events.push(event) })
+  const kicks = new Kicks(
+    { afterLogged: (run) => run(true) },
+    { id: 'main', hashOf, log: ({ event }) => events.push(event) },
+  )
   for (let n = 0; n <= 1_000; n++) kicks.add({ who: { identity: `p${n}` } }, { code: 'KICKED', message: '' })
   expect([kicks.refusalOf('p0'), kicks.refusalOf('p1')?.code, events]).toEqual([
     undefined,

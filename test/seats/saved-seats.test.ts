@@ -81,6 +81,26 @@ it.each([
   expect((await next(4).sit('ann')).seat).toBe(1)
 })
 
+it.each([
+  ['a lower maxPlayers', {}, { maxPlayers: 1 }],
+  ['characters', { character: purse }, {}],
+])('expired seats keep a version with %s out only if it has an onLeave to run', LONG, async (_, rules, changes) => {
+  const { database } = await sleepingTable(200_000)
+  async function wake(seed: number, afterMs: number, more: object) {
+    const { match, sit } = cardTable({ lasting: true, ...rules, ...more }, { database, seed }, cardGame(changes))
+    await match.run(afterMs)
+    const outcome = await sit('cy').then(
+      () => match.state('card').length,
+      ({ code }) => code,
+    )
+    await match.run(5_000)
+    return outcome
+  }
+  expect(await wake(2, 100_000, { onLeave: undefined })).toBe('JOIN_REFUSED')
+  expect(await wake(3, 300_000, {})).toBe('JOIN_REFUSED')
+  expect(await wake(4, 300_000, { onLeave: undefined })).toBe(1)
+})
+
 it('room.close ends the seats, but a kick outlasts the sleep', LONG, async () => {
   const { match, calls, sit } = await sleepingTable()
   await sit('ann')

@@ -64,6 +64,31 @@ export function piecesSuite(store: () => Store): void {
     expect([await save(), await saved('in pieces'), await ask('hasWorld', row)]).toEqual(['saved', 'rich', true])
   })
 
+  it('a world is replaced only while no room holds it, its earlier states at any time, and their chains go', async () => {
+    const { add, save, end, row } = await hold('zz erased')
+    const { key } = row
+    await add(ONE, ['one'])
+    await save(rowOf({ chain: ONE, count: 1 }))
+    await add(TWO, ['two'])
+    await save({ ...rowOf({ chain: TWO, count: 1 }), conversion: 'next' })
+    await add(THREE, ['ahead'])
+    const states = async () => (await ask('worldStates', { after: 'room:pieces:zz' })).filter((one) => one.key === key)
+    const pieces = () => Promise.all([ONE, TWO, THREE].map((chain) => ask('worldPiece', { key, chain, at: 0 })))
+    const before = await states()
+    const content = { version: 2, data: 'anonymous' }
+    const replace = () => Promise.all(before.map((state) => ask('replaceWorld', { ...state, content })))
+    expect([await replace(), await pieces()]).toEqual([
+      [false, true],
+      [null, 'two', 'ahead'],
+    ])
+    await end()
+    expect([await replace(), await pieces()]).toEqual([
+      [true, false],
+      [null, null, 'ahead'],
+    ])
+    expect(await states()).toEqual([0, 1].map((serial) => ({ key, serial, ...content })))
+  })
+
   it('a save deletes the chains that neither its world nor the history names, and none of another world', async () => {
     const { add, read, save } = await hold('town')
     const others = [await hold('town 2'), await hold('Town'), await hold('to"wn')]

@@ -14,6 +14,7 @@ import { type BanOptions, checkedBan } from '../store/stored-bans.ts'
 import { type AccountContext, checked, readAuditLog, readBans } from './account-context.ts'
 import { hashOf } from './account-sql.ts'
 import { type CharacterEdits, characterEdits } from './character-edits.ts'
+import { eraseSavedSeats } from './erase-saved-seats.ts'
 import { type Leaderboards, leaderboardsOf } from './leaderboards.ts'
 import { retryWhileLocked } from './retry-while-locked.ts'
 
@@ -63,7 +64,8 @@ export interface Accounts extends Leaderboards, CharacterEdits {
   /**
    * Deletes the account's characters with their save history, its names, scores and logins. A ban stays. If its
    * character is in a room, the player is removed first. Its pending effects are still delivered, and `get` lists them
-   * until then. Their answers, and its pending deliveries, are deleted.
+   * until then. Their answers, and its pending deliveries, are deleted. Its saved seats become anonymous. If a room
+   * with such a seat is awake, this deletes all else, and rejects with NOT_READY.
    */
   delete(account: string): Promise<void>
   /** As `server.ban` and `server.unban`. */
@@ -131,13 +133,21 @@ export function accountsFor(parts: AccountContext, by: string): Accounts {
     async delete(account) {
       checked(account)
       await parts.resumeStored?.()
+      // This comes first, so that the wipe of a SQLite file covers the old worlds.
+      const awake = await eraseSavedSeats(database, timer, account)
       const attempt = async (silence: Silence) =>
         (await database.request('deleteAccount', { account, ...silence })) === 'deleted'
       if (await retryWhileLocked(database, timer, RETRY_MS, attempt)) {
         parts.onScores?.()
         // An id may be a mail address, so the database forgets it.
         const detail = `an account whose id has the SHA-256 ${hashOf(account)}`
-        return record.add({ by, action: 'delete', account }, { by, action: 'delete', detail })
+        await record.add({ by, action: 'delete', account }, { by, action: 'delete', detail })
+        if (awake.length === 0) return
+        throw new NetError(
+          'NOT_READY',
+          `"${account}" is deleted, but still has a saved seat in a room that is awake: ${awake.join(', ')}.`,
+          'Kick the player there, or wait until the room sleeps. Then delete the account again.',
+        )
       }
       throw new NetError(
         'NOT_READY',

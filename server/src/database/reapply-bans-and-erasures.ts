@@ -1,5 +1,6 @@
 /** Compares the copy of a backup with the present database, and repeats in it the erasures, bans and unbans made since. */
 import { hashOf } from './account-sql.ts'
+import { eraseSavedSeatsInCopy } from './erase-saved-seats.ts'
 import type { SqliteBackupFile } from './sqlite-backup-file.ts'
 import { failure } from './thread-messages.ts'
 
@@ -62,6 +63,7 @@ function erase(backup: SqliteBackupFile): number {
   const { store, tables } = backup
   const hashes = newer(backup, 'erased', 'present', 'main')
   const before = hashes.size
+  if (before > 0) eraseSavedSeatsInCopy(store, (account) => hashes.has(hashOf(account)))
   const places = tables.flatMap(({ name, columns }) => (columns.includes('account') ? { name, column: 'account' } : []))
   // A guest may have nothing but a last visit.
   for (const { name, column } of before > 0 ? [...places, { name: 'tickmesh_decisions', column: 'hash' }] : [])

@@ -103,7 +103,7 @@ function loadCharacter(game: TriedGame, row: Content, previous?: TriedGame): Loa
 }
 
 function loadWorld(game: TriedGame, row: Content): Loaded {
-  const tried = dryRunWorld(game, row)
+  const tried = dryRunWorld(game, row, Date.now())
   if (tried.verdict === 'refused') return { verdict: 'refused', causes: [{ cause: tried.cause }], harms: true }
   const { verdict, cuts, content } = tried
   const causes = cuts.map(({ place, fate, count, cause }) => ({

@@ -17,6 +17,13 @@ export const IS_OWN_PIECE = `name > :prefix AND name < :prefix || 'z' AND substr
 const chainsIn = (table: string) =>
   `SELECT substr(data, 1, ${CHAIN_LETTERS}) FROM ${table} WHERE key = :world AND version >= ${IN_PIECES}`
 
+const CHAIN_OF_PIECE = `substr(name, length(name) - ${CHAIN_LETTERS - 1})`
+const IS_UNUSED = `${IS_OWN_PIECE} AND ${CHAIN_OF_PIECE} NOT IN (
+            ${chainsIn('tickmesh_saved')} UNION ALL ${chainsIn('tickmesh_earlier')})`
+
+/** A room may be writing another chain, which no row names yet. */
+export const DELETE_CHAIN_IF_UNUSED = `DELETE FROM tickmesh_meta WHERE ${IS_UNUSED} AND ${CHAIN_OF_PIECE} = :chain`
+
 export const PIECES_OF_SAVE = {
   parameters: { world: 'text', worldHold: 'number', prefix: 'text', lastPiece: 'text' },
   /** A save has at most one world. */
@@ -41,8 +48,7 @@ export const PIECES_OF_SAVE = {
   cleanUp: {
     as: 'unused',
     needs: 'worlds',
-    sql: `DELETE FROM tickmesh_meta WHERE ${IS_OWN_PIECE} AND substr(name, length(name) - ${CHAIN_LETTERS - 1}) NOT IN (
-            ${chainsIn('tickmesh_saved')} UNION ALL ${chainsIn('tickmesh_earlier')}) RETURNING 1 AS one`,
+    sql: `DELETE FROM tickmesh_meta WHERE ${IS_UNUSED} RETURNING 1 AS one`,
   },
 } as const satisfies {
   readonly parameters: Statements['parameters']

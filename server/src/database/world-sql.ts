@@ -1,15 +1,69 @@
 /** The SQL for worlds of persistent rooms: their pieces, and those that sleep. Rooms take and save their rows like any other. */
-import type { WorldOperations } from '../store/store-api.ts'
-import { PIECE_LETTERS } from '../store/world-pieces.ts'
+import { WORLDS_PER_READ, type WorldOperations } from '../store/store-api.ts'
+import { PIECE_LETTERS, piecesOf } from '../store/world-pieces.ts'
 import { liftBlame } from './row-blame-sql.ts'
 import { evictSilent, HOME, SILENCE } from './save-session-sql.ts'
 import { type Transactions, tableOf, typed } from './transaction.ts'
-import { IS_OWN_PIECE, pieceName, piecePrefix } from './world-piece-sql.ts'
+import { DELETE_CHAIN_IF_UNUSED, IS_OWN_PIECE, pieceName, piecePrefix } from './world-piece-sql.ts'
 
 const OWN_ROW = 'FROM tickmesh_saved WHERE key = :key'
 const ASKED = tableOf(':names', { place: 'integer', piece: 'text' })
+/** The keys of worlds begin with `room` and a colon, after which the semicolon comes. */
+const NEXT_WORLDS = `SELECT key FROM tickmesh_saved WHERE key > :after AND key < 'room;' AND data IS NOT NULL
+                     ORDER BY key LIMIT ${WORLDS_PER_READ}`
+const REPLACE = 'SET version = :replacingVersion, data = :replacing WHERE key = :world AND data = :data'
 
 export const WORLD_SQL: Transactions<keyof WorldOperations> = {
+  worldStates: {
+    parameters: { after: 'text' },
+    isDurable: false,
+    steps: [
+      {
+        as: 'states',
+        sql: `SELECT key, 0 AS serial, version, data FROM tickmesh_saved WHERE key IN (${NEXT_WORLDS}) UNION ALL
+              SELECT key, serial, version, data FROM tickmesh_earlier WHERE key IN (${NEXT_WORLDS}) ORDER BY key, serial`,
+      },
+    ],
+    result: ({ states }) => typed(states),
+  },
+  worldPiece: {
+    parameters: { name: 'text' },
+    derive: ({ key, chain, at }) => ({ name: pieceName(key, chain, at) }),
+    isDurable: false,
+    steps: [{ as: 'pieces', sql: 'SELECT value FROM tickmesh_meta WHERE name = :name' }],
+    result: ({ pieces }) => typed<{ value: string }>(pieces)[0]?.value ?? null,
+  },
+  replaceWorld: {
+    parameters: {
+      world: 'text',
+      serial: 'number',
+      data: 'text',
+      replacing: 'text',
+      replacingVersion: 'number',
+      force: 'number',
+      prefix: 'text',
+      chain: 'text',
+    },
+    derive: ({ key, version, data, content, evenIfHeld }) => ({
+      world: key,
+      replacing: content.data,
+      replacingVersion: content.version,
+      force: evenIfHeld === true ? 1 : 0,
+      prefix: piecePrefix(key),
+      chain: piecesOf({ version, data })?.chain,
+    }),
+    isDurable: true,
+    steps: [
+      { as: 'locked', sql: 'SELECT key FROM tickmesh_saved WHERE key = :world FOR UPDATE' },
+      {
+        as: 'worlds',
+        sql: `UPDATE tickmesh_saved ${REPLACE} AND :serial = 0 AND (run IS NULL OR :force = 1) RETURNING key`,
+      },
+      { as: 'states', sql: `UPDATE tickmesh_earlier ${REPLACE} AND serial = :serial RETURNING key` },
+      DELETE_CHAIN_IF_UNUSED,
+    ],
+    result: ({ worlds = [], states = [] }) => worlds.length + states.length > 0,
+  },
   hasWorld: {
     parameters: { key: 'text' },
     isDurable: false,

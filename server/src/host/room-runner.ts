@@ -5,6 +5,7 @@
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { type EpochTriple, hash32, isRegionalCode } from '@tickmesh/shared/internal'
+import { hashOf } from '#secret-hash'
 import { HAS_SHARDS } from '#shards'
 import { rosterIn } from '../features/ranked/roster.ts'
 import { ServerRoom } from '../features/server-room.ts'
@@ -290,6 +291,7 @@ export class RoomRunner {
       id,
       ...this.settings,
       log,
+      hashOf,
       clusterOffsetMs: clusterMs === undefined ? 0 : clusterMs() - timer.nowMs(),
       ...(roomOptions && { created: roomOptions }),
       ...begins,

@@ -7,7 +7,7 @@ const MIN_SECRET_LENGTH = 16
 /** Because of `kind`, no guest secret gives the account that was made for a login. */
 export function hashedAccount(
   hashOf: (secret: string) => Uint8Array,
-  kind: 'guest' | 'login' | 'join',
+  kind: 'guest' | 'login' | 'join' | 'kick',
   text: string,
 ): string {
   const hash = hashOf(`${kind} ${text}`).subarray(-ACCOUNT_BYTES)

@@ -27,6 +27,7 @@ import {
   SILENT_MS,
   type Silence,
   type Store,
+  WORLDS_PER_READ,
   type Written,
 } from './store-api.ts'
 import { PIECE_LETTERS, piecesOf } from './world-pieces.ts'
@@ -219,6 +220,30 @@ export class MemoryStore implements Store {
         ...(rows.length > 0 && { rows }),
         ...(deliveries.length > 0 && { deliveries }),
       }
+    },
+    worldStates: ({ after }) =>
+      [...this.#rows]
+        .filter(([key, { data }]) => key > after && isWorldKey(key) && data !== null)
+        .sort(([a], [b]) => (a < b ? -1 : 1))
+        .slice(0, WORLDS_PER_READ)
+        .flatMap(([key, row]) =>
+          [{ ...row, serial: 0 }, ...(row.earlier ?? [])].map(({ serial, version, data }) => ({
+            key,
+            serial,
+            version,
+            data: data ?? '',
+          })),
+        ),
+    worldPiece: ({ key, chain, at }) => this.#rows.get(key)?.chains?.get(chain)?.[at] ?? null,
+    replaceWorld: ({ key, serial, version, data, content, evenIfHeld = false }) => {
+      const row = this.#rows.get(key)
+      const state = serial === 0 ? row : row?.earlier?.find((one) => one.serial === serial)
+      if (row === undefined || state?.data !== data) return false
+      if (serial === 0 && row.run !== undefined && !evenIfHeld) return false
+      Object.assign(state, { version: content.version, data: content.data })
+      const chain = piecesOf({ version, data })?.chain ?? ''
+      if (![row, ...(row.earlier ?? [])].some((one) => piecesOf(one)?.chain === chain)) row.chains?.delete(chain)
+      return true
     },
     hasWorld: ({ key }) => typeof this.#rows.get(key)?.data === 'string',
     deleteWorld: ({ key, ...silence }) => {

@@ -176,7 +176,26 @@ export interface SaveSessionOperations {
   renew(given: { readonly runs: readonly string[]; readonly listsRows?: boolean }): Renewed
 }
 
+/** The row of a world if `serial` is 0, and otherwise one of its earlier states. */
+export interface WorldState {
+  readonly key: string
+  readonly serial: number
+  readonly version: number
+  readonly data: string
+}
+
+export const WORLDS_PER_READ = 8
+
 export interface WorldOperations {
+  /** All states of the first `WORLDS_PER_READ` saved worlds after this key, by key. */
+  worldStates(given: { readonly after: string }): readonly WorldState[]
+  /** Reads a piece without holding its world. */
+  worldPiece(given: { readonly key: string; readonly chain: string; readonly at: number }): string | null
+  /**
+   * Compare and swap, which keeps no earlier state. It deletes the state's chain, unless another state names it. Returns false
+   * if the state has other data by now, or if it is the row, and a save session holds that.
+   */
+  replaceWorld(given: WorldState & { readonly content: Content; readonly evenIfHeld?: boolean }): boolean
   /** Whether a world was saved in this row. */
   hasWorld(given: { readonly key: string }): boolean
   /** Empties the row, and deletes its pieces, its earlier states and its home, unless a living save session holds it. */

@@ -1,6 +1,7 @@
 /** Builds the parts of a room, without a host, a tick loop or sockets. */
 
 import { type Link, VirtualScheduler } from '@tickmesh/shared/internal'
+import { hashOf } from '../../src/host/secret-hash-node.ts'
 import type { Rules } from '../../src/index.ts'
 import type { UntypedRules } from '../../src/room/api/check-rules.ts'
 import { ReplicaStateTables } from '../../src/room/backup/replica-state-tables.ts'
@@ -86,6 +87,7 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
     remove: () => void calls.push('remove'),
   }
   const options: RoomOptions = {
+    hashOf,
     ...{ id: 'main', publicSeed: 1, secretSeed: 2, development: false, syncTest: false, maxRewindMs: 500 },
     maxInputWaitMs: 0,
     ...{ stuckMs: 5_000, fullFramesPerSecond: 4, messagesAhead: 256, idleMs: 5_000, graceMs: 10_000 },

@@ -155,7 +155,8 @@ export class SavedSeats implements RoomFeature, StateOwner {
     for (const { connection } of this.#waiting.splice(0)) connection.client.admitAgain?.()
   }
 
-  #seat({ seat, who, team, graceMs, awaySinceMs }: SavedSeat, attributes: Readonly<Record<string, unknown>>): void {
+  #seat(row: SavedSeat, attributes: Readonly<Record<string, unknown>>): void {
+    const { seat, who, team, graceMs, awaySinceMs, isErased } = row
     const { match, seats, teams, graces, options } = this.#parts
     graces.set(who.id, graceMs)
     // After a crash, it is not known when a connected player has gone. Its time begins now.
@@ -165,7 +166,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
     const session = { ...newSession(seat, who), played: true }
     const pass = options.makeToken(session, () => player)
     const player: ServerPlayer = seats.restore(seat, { ...who, pass }, session, { reason: SLEPT, untilMs, sinceTick })
-    player.attributes.adopt(attributes)
+    if (isErased !== true) player.attributes.adopt(attributes)
     teams.enter(player, team)
   }
 }

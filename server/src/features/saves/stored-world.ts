@@ -34,6 +34,7 @@ import {
 import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
 import { LAST_TICK } from '../../room/lifecycle/room-close-policy.ts'
 import { isPresent, releaseEntities, setPresent } from '../../room/match/seat-presence.ts'
+import { ROOM_GRACE } from '../../room/players/grace-periods.ts'
 import { TIMERS } from '../../room/rules/tick-timers.ts'
 import { SAVED_SEATS } from '../../room/seats/saved-seats-state.ts'
 import type { StateNote } from '../../room/state/replicated-state-api.ts'
@@ -124,15 +125,20 @@ export function* lineOf(bytes: Uint8Array): IncrementalWork<string> {
 }
 
 /** Returns the world in this version of the game, with only its saved seats. A world in pieces needs their text as its `data`. Throws JOIN_REFUSED with the cause. */
-export function readWorld(next: NextVersion, content: Content): RoomReplica {
-  return runToCompletion(readWorldInSteps(next, content))
+export function readWorld(next: NextVersion, content: Content, wallMs?: number): RoomReplica {
+  return runToCompletion(readWorldInSteps(next, content, wallMs))
 }
 
-export function* readWorldInSteps(next: NextVersion, { version, data }: Content): IncrementalWork<RoomReplica> {
+/** Without `wallMs`, the time since 1970, no seat counts as expired. */
+export function* readWorldInSteps(
+  next: NextVersion,
+  { version, data }: Content,
+  wallMs = Number.NEGATIVE_INFINITY,
+): IncrementalWork<RoomReplica> {
   if (version > IN_PIECES) refuse(`it has format ${version}, but this Tickmesh knows only up to ${IN_PIECES}`)
   try {
     if (version < OLDEST_FORMAT) throw new Error(`there is no format ${version}`)
-    return yield* converted(next, yield* keyframeOf(data))
+    return yield* converted(next, yield* keyframeOf(data), wallMs)
   } catch (error) {
     return error instanceof UpgradeRefusal
       ? refuse(`it does not fit this version of the game, because ${error.message}`)
@@ -140,7 +146,8 @@ export function* readWorldInSteps(next: NextVersion, { version, data }: Content)
   }
 }
 
-function* keyframeOf(data: string): IncrementalWork<MovingRoom> {
+/** Throws if the text is damaged. */
+export function* keyframeOf(data: string): IncrementalWork<MovingRoom> {
   if (data === '') throw new Error('pieces of it are missing')
   const [first = '', ...patches] = data.split(LINE_BREAK)
   let bytes = yield* bytesOfLine(first)
@@ -168,7 +175,7 @@ function* bytesOfLine(line: string): IncrementalWork<Uint8Array> {
   return bytes.subarray(0, length)
 }
 
-function* converted(next: NextVersion, keyframe: MovingRoom): IncrementalWork<RoomReplica> {
+function* converted(next: NextVersion, keyframe: MovingRoom, wallMs: number): IncrementalWork<RoomReplica> {
   const origin = originOf(next.game, keyframe)
   const { from } = origin
   const game = gameFromDescription(from)
@@ -177,6 +184,8 @@ function* converted(next: NextVersion, keyframe: MovingRoom): IncrementalWork<Ro
   yield 0
   yield* old.reading
   const { sim, book } = old.match
+  // An expired seat is still owed its `onLeave`, if the rules have one.
+  if (next.rules.onLeave === undefined) dropExpiredSeats(old, wallMs)
   const savedSeats = old.stateTables.of(SAVED_SEATS)
   // This comes first, so that the entities of players who have gone cannot make the conversion fail.
   for (let seat = 1; seat <= from.maxPlayers; seat++) {
@@ -184,7 +193,7 @@ function* converted(next: NextVersion, keyframe: MovingRoom): IncrementalWork<Ro
     if (saved !== undefined) {
       refuseUnfitSeat(next, seat)
       // The conversion finds the player's attributes here.
-      book.players.set(seat, { seat, id: saved.who.id, attributes: saved.attributes })
+      if (saved.isErased !== true) book.players.set(seat, { seat, id: saved.who.id, attributes: saved.attributes })
       continue
     }
     if (!isPresent(sim, seat)) continue
@@ -194,6 +203,14 @@ function* converted(next: NextVersion, keyframe: MovingRoom): IncrementalWork<Ro
   sim.settle()
   yield 0
   return yield* upgradeReplica(next, { ...origin, isSaved: true, tick: countAnewIfDue(old) }, old)
+}
+
+function dropExpiredSeats({ stateTables }: RoomReplica, wallMs: number): void {
+  const [ofRoom] = stateTables.rowsOf(ROOM_GRACE)
+  for (const { seat, awaySinceMs, graceMs = ofRoom?.ms } of stateTables.rowsOf(SAVED_SEATS)) {
+    if (awaySinceMs === undefined || graceMs === undefined) continue
+    if (awaySinceMs + graceMs <= wallMs) stateTables.of(SAVED_SEATS).delete(seat)
+  }
 }
 
 /** Refuses a version that cannot restore this seat. Otherwise its `onLeave`, which may refund a stake, would never run. */

@@ -18,9 +18,9 @@ export type WorldDryRun =
     }
   | { readonly verdict: 'refused'; readonly cause: string }
 
-export function dryRunWorld(next: NextVersion, saved: Content): WorldDryRun {
+export function dryRunWorld(next: NextVersion, saved: Content, wallMs?: number): WorldDryRun {
   try {
-    const replica = readWorld(next, saved)
+    const replica = readWorld(next, saved, wallMs)
     const { hasChanged = false, cuts: all = [] } = replica.conversion ?? {}
     const cuts = all.filter(({ fate }) => fate === 'aside' || fate === 'dropped')
     const verdict = cuts.length > 0 ? 'cut' : hasChanged ? 'converted' : 'same'

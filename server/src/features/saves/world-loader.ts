@@ -83,7 +83,8 @@ export class WorldLoader {
     const { result } = fetcher
     if (result === undefined) return
     if (result === 'unavailable') return this.#refuse(databaseUnavailable().reason, Number.NEGATIVE_INFINITY)
-    const work = readWorldInSteps({ game: match.game, rules: hooks.rules }, result)
+    const wallMs = options.wallMs?.() ?? options.clock.nowMs()
+    const work = readWorldInSteps({ game: match.game, rules: hooks.rules }, result, wallMs)
     this.#state = { name: 'reading', job: options.slicedJobs.start(this.#loads.converting(this.#world.key, work)) }
   }
 

@@ -40,7 +40,7 @@ export interface NextVersion {
   readonly game: CompiledGame
   readonly rules: Pick<
     UntypedRules,
-    'upgrade' | 'state' | 'timers' | 'effects' | 'character' | 'savedFields' | 'lasting' | 'keepEntities'
+    'upgrade' | 'state' | 'timers' | 'effects' | 'character' | 'savedFields' | 'lasting' | 'keepEntities' | 'onLeave'
   >
   /** Only a server that saves has this code. The constructor throws UpgradeRefusal. */
   readonly ArrivingCharacters?:

@@ -34,6 +34,8 @@ export interface RoomOptions {
   /** Whether a busy room may run its ticks in batches, unless its rules say otherwise. */
   readonly groupsTicks?: boolean
   readonly log: Log
+  /** SHA-256, except on a server in the browser. */
+  readonly hashOf: (text: string) => Uint8Array
   /** Tells late calls of `async` functions from others. Undefined where that is not possible, as in browsers. */
   readonly caller?: Caller | undefined
   readonly clock: { nowMs(): number }

@@ -1,5 +1,5 @@
 /** The seats that a persistent room saves with its world, so that their players find them after it has slept. */
-import { is, isRecord, optional, type PlainObject } from '@tickmesh/shared/internal'
+import { flag, is, isRecord, optional, type PlainObject } from '@tickmesh/shared/internal'
 import { type IdentityNote, isWho } from '../players/session-state.ts'
 import { table } from '../state/replicated-table.ts'
 import { ANY_DATA, isSeat, TIME } from '../state/state-change-validators.ts'
@@ -13,6 +13,8 @@ export interface SavedSeat {
   readonly graceMs?: number | undefined
   /** Since when the player is away, in ms since 1970. Undefined if it was connected. */
   readonly awaySinceMs?: number | undefined
+  /** True if its account was erased. The player then has the game's initial attributes. */
+  readonly isErased?: boolean | undefined
 }
 
 export const SAVED_SEATS = table<SavedSeat>({
@@ -25,6 +27,7 @@ export const SAVED_SEATS = table<SavedSeat>({
     team: ANY_DATA,
     graceMs: optional(TIME),
     awaySinceMs: optional(TIME),
+    isErased: optional(flag),
   },
   max: 1_000,
 })

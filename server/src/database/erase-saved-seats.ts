@@ -1,0 +1,76 @@
+/** Takes an erased account out of the seats that worlds have saved, also in their earlier states. It reads all worlds. */
+import { type IncrementalWork, runToCompletion } from '@tickmesh/shared/internal'
+import { withErasedSeats } from '../features/saves/erased-seats.ts'
+import type { Requests } from '../store/database.ts'
+import { splitKey, WORLD_PREFIX } from '../store/row-key.ts'
+import type { Given, Operation, Result, WorldState } from '../store/store-api.ts'
+import { piecesOf } from '../store/world-pieces.ts'
+import type { TickTimer } from '../tick/tick-timer.ts'
+import { withPieces } from './read-all-saves.ts'
+import type { SqliteStore } from './sqlite-store.ts'
+
+/** Ticks get their turn after this many steps of reading one world. */
+const STEPS_AT_ONCE = 64
+
+/** Returns the rooms that keep the seat, because they are awake. */
+export async function eraseSavedSeats(database: Requests, timer: TickTimer, account: string): Promise<string[]> {
+  const awake: string[] = []
+  for (let after: string | undefined = WORLD_PREFIX; after !== undefined;) {
+    const states: readonly WorldState[] = await database.request('worldStates', { after })
+    for (const state of states) {
+      const work = withErasedSeats(await textOf(database, state), (one) => one === account)
+      const content = await runInSlices(timer, work)
+      if (content === undefined) continue
+      if (!(await database.request('replaceWorld', { ...state, content }))) awake.push(splitKey(state.key).id)
+    }
+    after = states.at(-1)?.key
+  }
+  return [...new Set(awake)]
+}
+
+/** The same in the copy of a backup, whose rooms do not run. */
+export function eraseSavedSeatsInCopy(store: SqliteStore, isErased: (account: string) => boolean): void {
+  for (let after: string | undefined = WORLD_PREFIX; after !== undefined;) {
+    const states: readonly WorldState[] = askNow(store, 'worldStates', { after })
+    for (const state of states) {
+      const content = runToCompletion(withErasedSeats(withPieces(store, state).data, isErased))
+      if (content !== undefined) askNow(store, 'replaceWorld', { ...state, content, evenIfHeld: true })
+    }
+    after = states.at(-1)?.key
+  }
+}
+
+async function textOf(database: Requests, state: WorldState): Promise<string> {
+  const pieces = piecesOf(state)
+  if (pieces === undefined) return state.data
+  let text = ''
+  for (let at = 0; at < pieces.count; at++) {
+    const piece = await database.request('worldPiece', { key: state.key, chain: pieces.chain, at })
+    if (piece !== null) text += piece
+    // A save has replaced the chain meanwhile, or the world is damaged.
+    else return textOfNewer(database, state)
+  }
+  return text
+}
+
+async function textOfNewer(database: Requests, { key, serial, data }: WorldState): Promise<string> {
+  const now = serial === 0 ? (await database.request('history', { key }))?.now : undefined
+  return now === undefined || now.data === data ? '' : textOf(database, { key, serial, ...now })
+}
+
+async function runInSlices<Done>(timer: TickTimer, work: IncrementalWork<Done>): Promise<Done> {
+  for (let steps = 1; ; steps++) {
+    const step = work.next()
+    if (step.done === true) return step.value
+    if (steps % STEPS_AT_ONCE === 0) await new Promise<void>((resolve) => timer.wakeAt(timer.nowMs(), resolve))
+  }
+}
+
+function askNow<Name extends Operation>(store: SqliteStore, name: Name, given: Given<Name>): Result<Name> {
+  let result: Result<Name> | undefined
+  store.ask(name, given, (answer) => {
+    if (!answer.ok) throw new Error(answer.problem)
+    result = answer.result
+  })
+  return result as Result<Name>
+}

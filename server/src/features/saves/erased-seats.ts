@@ -1,0 +1,42 @@
+/**
+ * Makes the saved seats of erased accounts anonymous. Such a seat stays until its room wakes, because the other players
+ * may depend on its `onLeave`.
+ */
+import type { IncrementalWork } from '@tickmesh/shared/internal'
+import { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
+import { packNotes, unpackNotes } from '../../room/backup/state-change-codec.ts'
+import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
+import { SAVED_SEATS, type SavedSeat } from '../../room/seats/saved-seats-state.ts'
+import { accountOf } from '../../store/account.ts'
+import type { Content } from '../../store/store-api.ts'
+import { keyframeOf, packWorld } from './stored-world.ts'
+
+/** Takes the text of a world. Returns undefined if it has no such seat, or is damaged. */
+export function* withErasedSeats(
+  text: string,
+  isErased: (account: string) => boolean,
+): IncrementalWork<Content | undefined> {
+  let world: MovingRoom
+  try {
+    world = yield* keyframeOf(text)
+  } catch {
+    return undefined
+  }
+  const notes = unpackNotes(world.session) ?? []
+  const tables = new ReplicaStateTables()
+  tables.apply(notes.filter(([kind]) => kind in SAVED_SEATS.checks))
+  const erased = tables.rowsOf(SAVED_SEATS).filter(({ who }) => {
+    const account = accountOf(who.identity)
+    return account !== undefined && isErased(account)
+  })
+  if (erased.length === 0) return undefined
+  const kept = notes.filter(([kind, seat]) => !(kind in SAVED_SEATS.checks && erased.some((one) => one.seat === seat)))
+  const session = packNotes([...kept, ...erased.map((seat) => SAVED_SEATS.noteOf(anonymous(seat)))])
+  return yield* packWorld({ ...world, session })
+}
+
+/** The rules may have the player's id in their state. Its time is over, so it leaves when the room wakes. */
+function anonymous({ seat, who: { id }, team }: SavedSeat): SavedSeat {
+  const who = { id, identity: { id: `erased-${seat}`, isGuest: true }, options: {} }
+  return { seat, who, attributes: {}, team, graceMs: 0, awaySinceMs: 0, isErased: true }
+}
