@@ -1,6 +1,11 @@
+import { encodeControl, runToCompletion, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
 import { int, ownerOnly } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
+import { makePatch } from '../../server/src/features/saves/byte-patch.ts'
+import { withErasedSeats } from '../../server/src/features/saves/erased-seats.ts'
+import { lineOf, packWorld } from '../../server/src/features/saves/stored-world.ts'
 import { ReplicaStateTables } from '../../server/src/room/backup/replica-state-tables.ts'
+import { packNotes } from '../../server/src/room/backup/state-change-codec.ts'
 import { worldNotesOf } from '../../server/src/room/backup/upgrade-timers-and-effects.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { purse, ResumeRig, WAYS, yardGame } from '../resume/resume-rig.ts'
@@ -144,4 +149,14 @@ it('a world that is saved from a copy has its kicks, grace period and seats', ()
   const tables = new ReplicaStateTables()
   tables.apply([...lasting, ['player-grace', 'a1', 5]])
   expect(worldNotesOf(tables)).toEqual(lasting)
+})
+
+it('erasing finds a seat that only an earlier line of a world in pieces has', () => {
+  const none = new Uint8Array(0)
+  const worldOf = (notes) => ({ tick: 1, about: none, journal: none, session: packNotes(notes) })
+  const [before, now] = [worldOf([['saved-seat', 1, { id: 'a1', identity: 'ann' }, {}, 0]]), worldOf([])]
+  const [old, next] = [before, now].map((world) => encodeControl(world, SERVER_CONTROL_LIMITS).slice())
+  const text = [old, runToCompletion(makePatch(old, next))].map((bytes) => runToCompletion(lineOf(bytes))).join('\n')
+  const erased = (account: string) => runToCompletion(withErasedSeats(text, (one) => one === account))
+  expect([erased('ann'), erased('bob')]).toEqual([runToCompletion(packWorld(now)), undefined])
 })

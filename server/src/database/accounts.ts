@@ -134,7 +134,11 @@ export function accountsFor(parts: AccountContext, by: string): Accounts {
       checked(account)
       await parts.resumeStored?.()
       // This comes first, so that the wipe of a SQLite file covers the old worlds.
-      const awake = await eraseSavedSeats(database, timer, account)
+      const awake = await eraseSavedSeats(database, timer, account).catch((error: unknown) => {
+        // Tables that are not migrated lack the procedures for this. All else is still deleted.
+        if (error instanceof NetError && error.code === 'BAD_STATE') return error
+        throw error
+      })
       const attempt = async (silence: Silence) =>
         (await database.request('deleteAccount', { account, ...silence })) === 'deleted'
       if (await retryWhileLocked(database, timer, RETRY_MS, attempt)) {
@@ -142,6 +146,10 @@ export function accountsFor(parts: AccountContext, by: string): Accounts {
         // An id may be a mail address, so the database forgets it.
         const detail = `an account whose id has the SHA-256 ${hashOf(account)}`
         await record.add({ by, action: 'delete', account }, { by, action: 'delete', detail })
+        if (awake instanceof NetError) {
+          if (!(await parts.games()).some(({ rules }) => rules.lasting && rules.character === undefined)) return
+          throw new NetError('BAD_STATE', `"${account}" is deleted, but not from saved seats: ${awake.text}`)
+        }
         if (awake.length === 0) return
         throw new NetError(
           'NOT_READY',

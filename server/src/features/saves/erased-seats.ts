@@ -7,6 +7,7 @@ import { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import { packNotes, unpackNotes } from '../../room/backup/state-change-codec.ts'
 import type { MovingRoom } from '../../room/backup/upgrade-room.ts'
 import { SAVED_SEATS, type SavedSeat } from '../../room/seats/saved-seats-state.ts'
+import type { StateNote } from '../../room/state/replicated-state-api.ts'
 import { accountOf } from '../../store/account.ts'
 import type { Content } from '../../store/store-api.ts'
 import { keyframeOf, packWorld } from './stored-world.ts'
@@ -17,22 +18,30 @@ export function* withErasedSeats(
   isErased: (account: string) => boolean,
 ): IncrementalWork<Content | undefined> {
   let world: MovingRoom
+  // A world in pieces still has the seats that have ended since its first line.
+  let hadSeat = false
   try {
-    world = yield* keyframeOf(text)
+    world = yield* keyframeOf(text, ({ session }) => {
+      hadSeat ||= erasedSeatsIn(unpackNotes(session) ?? [], isErased).length > 0
+    })
   } catch {
     return undefined
   }
   const notes = unpackNotes(world.session) ?? []
-  const tables = new ReplicaStateTables()
-  tables.apply(notes.filter(([kind]) => kind in SAVED_SEATS.checks))
-  const erased = tables.rowsOf(SAVED_SEATS).filter(({ who }) => {
-    const account = accountOf(who.identity)
-    return account !== undefined && isErased(account)
-  })
-  if (erased.length === 0) return undefined
+  const erased = erasedSeatsIn(notes, isErased)
+  if (erased.length === 0) return hadSeat ? yield* packWorld(world) : undefined
   const kept = notes.filter(([kind, seat]) => !(kind in SAVED_SEATS.checks && erased.some((one) => one.seat === seat)))
   const session = packNotes([...kept, ...erased.map((seat) => SAVED_SEATS.noteOf(anonymous(seat)))])
   return yield* packWorld({ ...world, session })
+}
+
+function erasedSeatsIn(notes: readonly StateNote[], isErased: (account: string) => boolean): SavedSeat[] {
+  const tables = new ReplicaStateTables()
+  tables.apply(notes.filter(([kind]) => kind in SAVED_SEATS.checks))
+  return tables.rowsOf(SAVED_SEATS).filter(({ who }) => {
+    const account = accountOf(who.identity)
+    return account !== undefined && isErased(account)
+  })
 }
 
 /** The rules may have the player's id in their state. Its time is over, so it leaves when the room wakes. */

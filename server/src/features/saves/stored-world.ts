@@ -146,18 +146,24 @@ export function* readWorldInSteps(
   }
 }
 
-/** Throws if the text is damaged. */
-export function* keyframeOf(data: string): IncrementalWork<MovingRoom> {
+/** Throws if the text is damaged. `onPatched` gets each older world that the text has, too. */
+export function* keyframeOf(data: string, onPatched?: (older: MovingRoom) => void): IncrementalWork<MovingRoom> {
   if (data === '') throw new Error('pieces of it are missing')
   const [first = '', ...patches] = data.split(LINE_BREAK)
   let bytes = yield* bytesOfLine(first)
   for (const line of patches) {
+    onPatched?.(decoded(bytes))
     bytes = applyPatch(bytes, yield* bytesOfLine(line), MAX_BYTES)
     yield bytes.length
   }
-  const decoded = decodeControl(bytes, LIMITS)
+  const keyframe = decoded(bytes)
   yield bytes.length
-  const keyframe = decoded.ok ? readKeyframe(decoded.value) : undefined
+  return keyframe
+}
+
+function decoded(bytes: Uint8Array): MovingRoom {
+  const parts = decodeControl(bytes, LIMITS)
+  const keyframe = parts.ok ? readKeyframe(parts.value) : undefined
   if (keyframe === undefined) throw new Error('its parts cannot be read')
   return keyframe
 }
