@@ -71,7 +71,9 @@ function nameIn(holder: unknown): string | undefined {
 
 function playerReport({ saves }: ServerRoom, player: ServerPlayer) {
   const { seat, id, who, attributes, connection, snapshots, forRules, away } = player
-  const assigned = saves?.characters?.savedName(player) || nameIn(attributes.now) || nameIn(who.identity)
+  // Operators search for the name under which a character is saved.
+  const saved = saves?.characters?.slotOf(player.forRules)?.data.content.boards?.name
+  const assigned = saved || nameIn(attributes.now) || nameIn(who.identity)
   const { ordered } = connection.link
   return {
     seat,

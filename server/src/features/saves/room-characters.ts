@@ -95,11 +95,6 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     return characterKey(this.definition, identity)
   }
 
-  /** The name under which the character is saved, and which operators search for. */
-  savedName({ forRules }: ServerPlayer): string | undefined {
-    return this.#slots.get(forRules)?.data.content.boards?.name
-  }
-
   slotOf(player: object): LoadedCharacter | undefined {
     return this.#slots.get(player)
   }
