@@ -3,7 +3,7 @@ import { flag, optional } from '@tickmesh/shared/internal'
 import { table } from './replicated-table.ts'
 import { COUNT } from './state-change-validators.ts'
 
-interface CopiesRow {
+export interface CopiesRow {
   readonly seat: number
   /** Whether one call has used the character, and has written something that can hold a copy. */
   readonly mayExist: boolean
