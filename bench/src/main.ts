@@ -7,6 +7,7 @@ import { problemText } from './problem-text.ts'
 
 const commands: Readonly<Record<string, () => Promise<{ run(args: readonly string[]): Promise<void> }>>> = {
   bots: () => import('./bots/bots.ts'),
+  breadth: () => import('./breadth/breadth.ts'),
   cards: () => import('./cards/cards.ts'),
   codec: () => import('./codec/main.ts'),
   cores: () => import('./cores/cores.ts'),

@@ -1,0 +1,4 @@
+import { ENTITY_ROWS } from './entity-rows.ts'
+import type { Row } from './row.ts'
+
+export const ROWS: readonly Row[] = [...ENTITY_ROWS]
