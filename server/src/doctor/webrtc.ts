@@ -7,7 +7,7 @@ import { unusedTurn } from '../transport/rtc-ice-servers.ts'
 import { loadRtcNative } from '../transport/rtc-native.ts'
 import { boundTo, type WebRtcOptions, withResolvedBind } from '../transport/rtc-options.ts'
 import { namedAddresses, ownAddresses } from '../transport/rtc-reachability.ts'
-import { tryToBind } from '../transport/udp-diagnosis.ts'
+import { findPortFault } from '../transport/udp-diagnosis.ts'
 import { type Finding, ok, problem, warning } from './finding.ts'
 
 export interface WebRtcInfo {
@@ -19,7 +19,6 @@ export interface WebRtcInfo {
   readonly ownAddresses: readonly string[]
 }
 
-const MAX_TRIES = 64
 const BY_WEBSOCKET = 'Players connect by WebSocket instead, where each lost packet delays all later ones.'
 
 export async function inspectWebRtc({ webrtc, host = '0.0.0.0' }: ServeOptions, isRunning: boolean): Promise<Finding> {
@@ -31,17 +30,6 @@ export async function inspectWebRtc({ webrtc, host = '0.0.0.0' }: ServeOptions, 
   const portFault = isRunning ? undefined : await findPortFault(options)
   const seen = { libraryFault: libraryFault ?? undefined, portFault, ownAddresses: ownAddresses(false) }
   return checkWebRtc(options, seen, webrtc === 'auto')
-}
-
-/** Opens one UDP port of the range for a moment. Returns the code of the error if that is impossible. */
-export async function findPortFault({ portRange, bindAddress }: WebRtcOptions): Promise<string | undefined> {
-  const { begin, end } = portRange ?? { begin: 0, end: 0 }
-  let fault: string | undefined
-  for (let port = begin; port <= end && port < begin + MAX_TRIES; port++) {
-    fault = await tryToBind(port, bindAddress)
-    if (fault === undefined) return undefined
-  }
-  return fault
 }
 
 export function checkWebRtc(options: WebRtcOptions, seen: WebRtcInfo, isOptional = false): Finding {

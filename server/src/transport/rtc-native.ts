@@ -24,7 +24,10 @@ export interface NativePeerConfig {
 }
 
 export interface RtcNative {
+  /** The first peer starts the library's threads. */
   createPeer(config: NativePeerConfig): NativePeer
+  /** Throws if the library cannot parse one of these servers. Leaves no threads running. */
+  checkIceServers(iceServers: readonly (string | NativeIceServer)[]): void
   /**
    * Call this when a server no longer needs the library. Its threads end after the last one. Further calls do nothing.
    */
@@ -43,8 +46,15 @@ export async function loadRtcNative(): Promise<RtcNative> {
     },
   )
   setSctpSettings(SCTP_SETTINGS)
+  let release = useNative(globalThis, cleanup)
   return {
     createPeer: (config) => new PeerConnection('tickmesh', config),
-    release: useNative(globalThis, cleanup),
+    checkIceServers(iceServers) {
+      if (iceServers.length === 0) return
+      new PeerConnection('tickmesh', { iceServers: [...iceServers] }).close()
+      release()
+      release = useNative(globalThis, cleanup)
+    },
+    release: () => release(),
   }
 }

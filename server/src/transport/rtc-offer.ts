@@ -82,20 +82,6 @@ export function writeOffer(offer: Offer, withCandidates: boolean): string {
   return `${lines.join('\r\n')}\r\n`
 }
 
-/** An offer of a client that never comes, to see whether a peer can be made. */
-export const PROBE_OFFER = writeOffer(
-  {
-    mid: '0',
-    ufrag: 'none',
-    password: 'none'.repeat(6),
-    fingerprint: Array.from({ length: 32 }, () => '00').join(':'),
-    sctpPort: 5_000,
-    maxMessageBytes: MAX_CHANNEL_MESSAGE_BYTES,
-    candidates: [],
-  },
-  false,
-)
-
 function matched(pattern: RegExp, value: string): string | undefined {
   return pattern.test(value) ? value : undefined
 }

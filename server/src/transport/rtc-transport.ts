@@ -1,6 +1,8 @@
 /**
  * WebRTC connections with the package `node-datachannel`: takes offers, returns answers, and delivers a link once both
  * data channels are open. The number of peers is limited, and so is the time that a peer may take to open.
+ *
+ * The library's threads wake up a hundred times a second, so they start only with the first offer.
  */
 
 import { NetError } from '@tickmesh/shared'
@@ -9,11 +11,11 @@ import { messageOf } from '@tickmesh/shared/internal'
 import { hasCandidates, withPublicAddresses } from './rtc-answer.ts'
 import { RtcIceServers, unusedTurn } from './rtc-ice-servers.ts'
 import { loadRtcNative, type RtcNative } from './rtc-native.ts'
-import { PROBE_OFFER, readOffer, writeOffer } from './rtc-offer.ts'
+import { readOffer, writeOffer } from './rtc-offer.ts'
 import { checkRtcOptions, nativeConfig, publicAddresses, type WebRtcOptions, withResolvedBind } from './rtc-options.ts'
 import { RtcPeer } from './rtc-peer.ts'
 import { canReach, namedAddresses } from './rtc-reachability.ts'
-import { udpProblem } from './udp-diagnosis.ts'
+import { findPortFault, udpProblem } from './udp-diagnosis.ts'
 
 export interface RtcTransportOptions {
   readonly webrtc: WebRtcOptions
@@ -95,13 +97,13 @@ export class RtcTransport {
     const transport = new RtcTransport(native, options)
     await transport.refreshIceServers()
     try {
-      native.createPeer(nativeConfig(options.webrtc, transport.#iceServers.current)).close()
+      native.checkIceServers(transport.#iceServers.current)
     } catch (error) {
       native.release()
       const problem = `node-datachannel does not accept the option "webrtc": ${messageOf(error)}.`
       throw new NetError('BAD_ARGUMENT', problem, 'Look at webrtc.iceServers first.')
     }
-    await transport.#tryPort()
+    if ((await findPortFault(options.webrtc)) !== undefined) await transport.#reportPort()
     return transport
   }
 
@@ -114,18 +116,6 @@ export class RtcTransport {
         () => `The function webrtc.iceServers failed: ${messageOf(error)}. The server keeps using the previous list.`,
       ),
     )
-  }
-
-  /** Opens a port as for a player, and closes it again. */
-  async #tryPort(): Promise<void> {
-    const peer = this.#native.createPeer(nativeConfig(this.#options.webrtc, []))
-    try {
-      peer.setRemoteDescription(PROBE_OFFER, 'offer')
-    } catch {
-      await this.#reportPort()
-    } finally {
-      peer.close()
-    }
   }
 
   /** Calls `describe` only if it is time to report this again. */

@@ -1,11 +1,21 @@
-/** Finds out why no UDP port can be opened, by trying it. The native WebRTC library only says that it failed. */
+/** Finds out whether a UDP port can be opened, and why not, by trying it. The native WebRTC library only says that it failed. */
 import { createSocket } from 'node:dgram'
 import { isIP } from 'node:net'
 import type { WebRtcOptions } from './rtc-options.ts'
 
 /** Returns what is wrong and what to do, as two sentences for the server's log. */
 export async function udpProblem(options: WebRtcOptions): Promise<string> {
-  return explainUdpError(await tryToBind(options.portRange?.begin ?? 0, options.bindAddress), options)
+  return explainUdpError(await findPortFault(options), options)
+}
+
+/** Opens one UDP port of the range for a moment. Returns the code of the error if that is impossible. */
+export async function findPortFault({ portRange, bindAddress }: WebRtcOptions): Promise<string | undefined> {
+  const { begin, end } = portRange ?? { begin: 0, end: 0 }
+  for (let port = begin; ; port++) {
+    const fault = await tryToBind(port, bindAddress)
+    const mayTryNext = port < end && (fault === 'EADDRINUSE' || fault === 'EACCES')
+    if (!mayTryNext) return fault
+  }
 }
 
 /** `code` is undefined if a port could be opened. */
@@ -31,7 +41,7 @@ export function explainUdpError(code: string | undefined, { bindAddress, portRan
 }
 
 /** Opens a UDP port for a moment. Returns the code of the error, or undefined if that worked. */
-export function tryToBind(port: number, address: string | undefined): Promise<string | undefined> {
+function tryToBind(port: number, address: string | undefined): Promise<string | undefined> {
   return new Promise((resolve) => {
     const socket = createSocket(isIP(address ?? '') === 6 ? 'udp6' : 'udp4')
     socket.once('error', (error: NodeJS.ErrnoException) => {

@@ -1,8 +1,8 @@
 /** Run by a test, with few files allowed: prints what WebRTC does when this process can open no more sockets. */
 import { closeSync, openSync } from 'node:fs'
 import { openPeer } from '../../../client-sdk/src/connection/webrtc-node.ts'
-import { PROBE_OFFER } from '../../src/transport/rtc-offer.ts'
 import { RtcTransport } from '../../src/transport/rtc-transport.ts'
+import { UNANSWERED_OFFER } from './unanswered-offer.ts'
 
 const nothing = (): void => {}
 const events = { onOpen: nothing, onBytes: nothing, onText: nothing, onInterrupted: nothing, onRestored: nothing }
@@ -13,7 +13,7 @@ const transport = await RtcTransport.load({
   openTimeoutMs: 120_000,
   onDefect: nothing,
 })
-const answer = async () => (await transport.answer(PROBE_OFFER, nothing, nothing)).ok
+const answer = async () => (await transport.answer(UNANSWERED_OFFER, nothing, nothing)).ok
 // A peer closes its sockets in the background, which would free files at the wrong moment.
 const peers: { free(): void }[] = []
 const open = () =>

@@ -1,0 +1,27 @@
+/** Run by a test: prints how many threads WebRTC has in this process, as servers start and get an offer. */
+import { readdirSync, readFileSync } from 'node:fs'
+import type { WebRtcOptions } from '../../src/transport/rtc-options.ts'
+import { RtcTransport } from '../../src/transport/rtc-transport.ts'
+import { UNANSWERED_OFFER } from './unanswered-offer.ts'
+
+const nothing = (): void => {}
+const load = (webrtc: WebRtcOptions) =>
+  RtcTransport.load({
+    webrtc: { bindAddress: '127.0.0.1', ...webrtc },
+    maxMessageBytes: 65_536,
+    maxBufferedBytes: 65_536,
+    openTimeoutMs: 120_000,
+    onDefect: nothing,
+  })
+const threads = () =>
+  readdirSync('/proc/self/task').filter((id) =>
+    /RTC|SCTP|juice/.test(readFileSync(`/proc/self/task/${id}/comm`, 'utf8')),
+  ).length
+
+const withIceServers = await load({ iceServers: ['stun:127.0.0.1:9'] })
+const transport = await load({})
+const atStart = threads()
+const { ok } = await transport.answer(UNANSWERED_OFFER, nothing, nothing)
+const afterOffer = threads()
+await Promise.all([transport.close(0), withIceServers.close(0)])
+process.stdout.write(JSON.stringify({ atStart, ok, afterOffer }))
