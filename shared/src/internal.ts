@@ -185,7 +185,7 @@ export {
 } from './link/ice-servers.ts'
 export { impairLink } from './link/impaired-link.ts'
 export { Impairment, type ImpairmentChange } from './link/impairment.ts'
-export type { Lane, Link, LinkReceiver } from './link/link.ts'
+export type { Lane, Link, LinkReceiver, PolledArrival } from './link/link.ts'
 export { createLinkPair } from './link/memory-link.ts'
 export {
   type NativeChannelEvents,

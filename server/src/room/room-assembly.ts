@@ -161,7 +161,7 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
     views,
   )
 
-  const inputQueue = new InputPacketQueue(2 * game.maxPlayers, options.clock)
+  const inputQueue = new InputPacketQueue(2 * game.maxPlayers, options.clock, time.poller)
   const inbox = new MessageInbox(match, hooks, time, changes, options)
   // All clients learn when batching ends. In a game with secrets, that must not tell how many messages the others send.
   const ignoresMessages = rules.groupsTicks === true || rules.interest !== undefined || declaresSecrets(game)

@@ -5,6 +5,7 @@
  */
 import type { Duplex } from 'node:stream'
 import { TLSSocket } from 'node:tls'
+import { TimestampedRead } from './timestamped-read.ts'
 
 const READING_BYTES = 65_536
 /** For each length below this limit, a `Uint8Array` is kept and reused. Longer messages get a new array each time. */
@@ -13,6 +14,9 @@ const KEPT_VIEWS = 512
 /** The read buffer that all sockets of a process share. Each chunk is processed before the next read. */
 export class SharedReadBuffer {
   readonly buffer = Buffer.allocUnsafeSlow(READING_BYTES)
+  /** True while a chunk is being processed. */
+  isInUse = false
+  #timestamped: { readonly read: TimestampedRead | undefined } | undefined
   /** The reusable arrays. The array at index n is for messages of n bytes. */
   readonly #views: Uint8Array[] = []
   readonly #viewsAt: number
@@ -20,6 +24,12 @@ export class SharedReadBuffer {
   /** `viewsAt` is the offset in the buffer at which most messages begin. */
   constructor(viewsAt: number) {
     this.#viewsAt = viewsAt
+  }
+
+  /** Returns what reads into this buffer with timestamps, if this system can. The first call loads it. */
+  timestamped(): TimestampedRead | undefined {
+    this.#timestamped ??= { read: TimestampedRead.into(this.buffer) }
+    return this.#timestamped.read
   }
 
   /** Returns a part of a chunk without copying it. It is not a Buffer, so that its `slice` makes a copy. */

@@ -16,6 +16,12 @@ const MASKED = 0x80
 const LENGTH_16 = 126
 const LENGTH_64 = 127
 
+/** Returns where the binary frame with a short header ends that begins at `at`, or -1 if there is no such header. */
+export function shortFrameEnd(chunk: Buffer, at: number): number {
+  const payload = (chunk[at + 1] ?? 0) - MASKED
+  return chunk[at] === FINAL_BINARY && payload >= 0 && payload < LENGTH_16 ? at + SHORT_HEADER_BYTES + payload : -1
+}
+
 export interface FrameReceiver {
   /** `bytes` is only valid during the call. Returns false if the rest of the chunk must go to `ws`. */
   takeMessage(bytes: Uint8Array): boolean
@@ -45,11 +51,14 @@ export class WsFrameReader {
 
   read(chunk: Buffer, length = chunk.length): void {
     const between = this.#payloadLeft === 0 && this.#headerSeen === 0 && !this.#inFragments
+    this.#memory.isInUse = true
     const at = between ? this.#readWhole(chunk, length) : 0
-    if (at === length) return
-    const rest = chunk.subarray(at, length)
-    this.#follow(rest)
-    this.#receiver.passOn(rest)
+    if (at < length) {
+      const rest = chunk.subarray(at, length)
+      this.#follow(rest)
+      this.#receiver.passOn(rest)
+    }
+    this.#memory.isInUse = false
   }
 
   /** Delivers the frames at the start of the chunk that need no help from `ws`. Returns how many bytes they took. */

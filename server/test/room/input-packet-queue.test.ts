@@ -2,10 +2,11 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { InputPacketQueue, type InputReader } from '../../src/room/inputs/input-packet-queue.ts'
+import { LinkPoller } from '../../src/room/match/link-poller.ts'
 
 function setUp(capacity = 4) {
   const clock = { ms: 0, nowMs: () => clock.ms }
-  const inputQueue = new InputPacketQueue(capacity, clock)
+  const inputQueue = new InputPacketQueue(capacity, clock, new LinkPoller(60))
   const read: unknown[] = []
   const readerOf = (name: string | number): InputReader => ({
     prefetch: () => 7,
@@ -66,7 +67,7 @@ describe('input messages that arrive between two ticks', () => {
           }
           const reader = readerOf(event.from)
           plain.push([event.from, [...event.bytes], clock.ms])
-          if (!inputQueue.enqueue(reader, event.bytes)) reader.readInput(event.bytes, { atMs: clock.ms })
+          if (!inputQueue.enqueue(reader, event.bytes)) reader.readInput(event.bytes, { atMs: clock.ms, isExact: true })
           expect(plain.length - read.length).toBeLessThanOrEqual(4)
         }
         inputQueue.close()

@@ -108,7 +108,7 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   const commit = new Commit(options.standby)
   const kicks = new Kicks(commit, options)
   const notifier = new RoomNotifier({ match, time, players, changes, features, graces }, options)
-  const inputQueue = new InputPacketQueue(4, options.clock)
+  const inputQueue = new InputPacketQueue(4, options.clock, time.poller)
   const teams = new PlayerTeams(match, players, () => undefined, options)
   const seats = new Seats(
     players,

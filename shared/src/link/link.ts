@@ -35,6 +35,14 @@ export interface LinkReceiver {
   onPong?(): void
 }
 
+/** When the messages arrived that `Link.poll` delivers. It is an object, because a fraction as an argument would allocate. */
+export interface PolledArrival {
+  /** For how long they have waited. */
+  waitedMs: number
+  /** False if some may have waited longer. */
+  isExact: boolean
+}
+
 export interface Link {
   /** True if both lanes share one ordered stream, as in a WebSocket. Then every message arrives, once and in order. */
   readonly ordered: boolean
@@ -53,6 +61,12 @@ export interface Link {
    * hidden or frozen. Undefined if this kind of link cannot ask.
    */
   ping?(): void
+  /**
+   * Delivers the messages that wait, after it has described them in `arrival`. With `pollsAgain`, the owner promises
+   * another call within a short time. The link may keep messages until then, which saves the process its wake-ups.
+   * Undefined if this kind of link always delivers at once.
+   */
+  poll?(arrival: PolledArrival, pollsAgain: boolean): void
   /** Sends the reason to the peer, and ends the link. Further calls do nothing. */
   close(reason: CloseReason): void
 }

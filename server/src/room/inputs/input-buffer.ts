@@ -211,9 +211,9 @@ export class InputBuffer {
 
   /**
    * Measures how early inputs come, and counts late ones. Call this once they are in `ring`, and `marginMs` is set. The
-   * room runs `batchTicks` ticks at once.
+   * room runs `batchTicks` ticks at once. Unless the message `isTimed`, `marginMs` is too uncertain to be used.
    */
-  onReceived(head: InputMessageHead, newestBefore: number, batchTicks = 1, isOrdered = true): void {
+  onReceived(head: InputMessageHead, newestBefore: number, batchTicks = 1, isOrdered = true, isTimed = true): void {
     if (!isOrdered) this.noteLoss(head, newestBefore)
     if (this.simulatedTick - head.newestTick <= this.maxRewindTicks)
       this.freshTick = Math.max(this.freshTick, head.newestTick)
@@ -227,7 +227,7 @@ export class InputBuffer {
       const isLate = tick <= this.simulatedTick
       if (isLate && !head.holds && this.wasHeld(tick)) continue
       if (isLate) this.recordLateInput(tick)
-      if (this.suspicionCounters.followsStall) continue
+      if (!isTimed || this.suspicionCounters.followsStall) continue
       // The inputs of a batch that come in one message are needed only when the last of them is.
       const waitedTicks = Math.min(age, batchEndOf(tick, batchTicks) - tick)
       const earlyMs = this.marginMs - (age - waitedTicks) * this.tickMs

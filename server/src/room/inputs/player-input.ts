@@ -44,6 +44,8 @@ export class PlayerInput {
   readonly timing: ViewTiming = { lagMs: 0, marginMs: 0, rttMs: 0, jitterMs: 0, delayMs: 0 }
   /** When the message has arrived. Set this before `receive`: as an argument, a fraction would allocate memory. */
   receivedAtMs = 0
+  /** False if the message may have arrived earlier than that. It then measures neither the lead nor the round trip. */
+  isArrivalExact = true
   /** True once the player has sent a usable input, or has acknowledged a snapshot by a ping. */
   hasPlayed = false
   /** True if the client has confirmed a pause, and so has sent its last input. */
@@ -126,7 +128,7 @@ export class PlayerInput {
       head.holds = false
       this.wait?.onDatagram(head, newestBefore)
     }
-    buffer.onReceived(head, newestBefore, schedule.batchTicks, ordered)
+    buffer.onReceived(head, newestBefore, schedule.batchTicks, ordered, this.isArrivalExact)
     return true
   }
 
@@ -156,7 +158,7 @@ export class PlayerInput {
     if (head.newestTick !== this.receivedTick) {
       this.receivedTick = head.newestTick
       this.firstReceivedAtMs = this.receivedAtMs
-      this.isReported = false
+      this.isReported = !this.isArrivalExact
     } else if (head.ackHoldMs > 0 || head.ackTick === snapshots.ackTick) {
       // Otherwise the copy only acknowledges a snapshot, because the client has no new input.
       snapshots.quality.onRepeat(this.receivedAtMs)

@@ -249,7 +249,7 @@ export class Lifecycle {
     this.pause?.end()
     this.parts.idle.wakeAll()
     seats.reconnecting.cancel()
-    this.parts.inputQueue.close()
+    this.parts.inputQueue.stop()
     time.handle.pause()
     output.stop()
     seats.refuseJoining(MIGRATING)

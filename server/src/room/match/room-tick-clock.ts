@@ -1,6 +1,7 @@
 /** When a room's ticks are due, and whether they run. */
 import { batchEndOf } from '../../tick/tick-batch-end.ts'
 import type { TickHandle } from '../../tick/tick-loop.ts'
+import { LinkPoller } from './link-poller.ts'
 import type { RoomOptions } from './room-options.ts'
 import { TickLoadMonitor } from './tick-load-monitor.ts'
 
@@ -22,12 +23,15 @@ export class RoomTickClock {
   hasThrown = false
   /** How many ticks the room runs at once, when the last of them is due. Usually 1: see `TickBatching`. */
   batchTicks = 1
+  /** Reads the players' connections before ticks. */
+  readonly poller: LinkPoller
   private readonly options: RoomOptions
 
   constructor(handle: TickHandle, options: RoomOptions) {
     this.extras = options.extras
     this.handle = handle
     this.options = options
+    this.poller = new LinkPoller(handle.rate)
     this.pace = new TickLoadMonitor(options.id, 1000 / handle.rate, options.log)
   }
 
@@ -72,16 +76,17 @@ export class RoomTickClock {
   }
 
   /**
-   * Returns the first tick that may apply a message, join or leave that arrives now. `tick` is the newest that has run.
+   * Returns the first tick that may apply a message, join or leave that is being read. `tick` is the newest that has run.
    * 0 means the next tick. It skips a tick that is due already, as an idle room does. Otherwise a player could tell that a
    * secret keeps the room awake. The ticks of a batch run late, so a message would also overtake earlier inputs.
    */
   tickOfArrival(tick: number): number {
     const { handle } = this
-    if (this.batchTicks === 1) return this.state === 'running' && handle.dueMs(tick + 1) < this.nowMs() ? tick + 2 : 0
+    const arrivedMs = this.nowMs() - this.poller.arrival.waitedMs
+    if (this.batchTicks === 1) return this.state === 'running' && handle.dueMs(tick + 1) < arrivedMs ? tick + 2 : 0
     const lastTick = batchEndOf(tick + 1, this.batchTicks)
     let next = tick + 1
-    while (next < lastTick && handle.dueMs(next) < this.nowMs()) next++
+    while (next < lastTick && handle.dueMs(next) < arrivedMs) next++
     return next
   }
 }
