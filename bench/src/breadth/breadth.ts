@@ -4,17 +4,23 @@
  *
  *   --scale 3        multiplies all sizes, to try some that nothing was tuned to
  *   --profile DIR    keeps a .cpuprofile of each row's process
+ *   --package FILE   the tarball whose command line is timed, such as another release's. By default, this checkout's
  *
  * Each row runs in a process of its own: the small size as a warm-up, and then both sizes. Matches run in virtual time.
  * A figure is the CPU time of the main thread, without the set-up.
+ *
+ * The rows of the command line need Linux. They run in a new copy of the starter `dots`, and count all threads and child
+ * processes. "Cold" is the first start after the installation, without Vite's prebundle or a compile cache.
  */
+import { resolve } from 'node:path'
 import { Child } from '../child.ts'
-import { option, readCommandLine } from '../options.ts'
+import { type Options, option, readCommandLine } from '../options.ts'
 import { finish, heading, progress, table } from '../report.ts'
 import type { Cell, Row } from './row.ts'
 import type { functions } from './row-process.ts'
 import { ROWS } from './rows.ts'
 
+const OPTIONS = { scale: option.number(1, 0.01, 100), profile: option.text, package: option.text }
 const ROW_TIMEOUT_MS = 600_000
 
 export interface RowResult {
@@ -25,12 +31,14 @@ export interface RowResult {
   readonly ratio: number | undefined
 }
 
-async function measure({ name, sizes: own }: Row, scale: number, profile: string | undefined): Promise<RowResult> {
+async function measure({ name, sizes: own }: Row, options: Options<typeof OPTIONS>): Promise<RowResult> {
+  const { scale, profile } = options
+  const tarball = options.package && resolve(options.package)
   const sizes = [...new Set(own)].map((size) => Math.max(1, Math.round(size * scale)))
   const flags = profile === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profile}`]
   const child = new Child<typeof functions>(name, new URL('./row-process.ts', import.meta.url), {}, { flags })
   try {
-    const cells = await child.ask('measure', { name, sizes }, ROW_TIMEOUT_MS)
+    const cells = await child.ask('measure', { name, sizes, tarball }, ROW_TIMEOUT_MS)
     const [small, large] = cells
     return { name, sizes, cells, ratio: small && large && large.cpuMs / small.cpuMs }
   } finally {
@@ -47,8 +55,7 @@ function lineOf({ name, sizes, cells, ratio }: RowResult): string[] {
 }
 
 export async function run(args: readonly string[]): Promise<void> {
-  const known = { scale: option.number(1, 0.01, 100), profile: option.text }
-  const { options, names: words } = readCommandLine(args, known, Number.POSITIVE_INFINITY)
+  const { options, names: words } = readCommandLine(args, OPTIONS, Number.POSITIVE_INFINITY)
   const unknown = words.find((word) => !ROWS.some(({ name }) => name.includes(word)))
   if (unknown !== undefined)
     throw new Error(`No row has "${unknown}" in its name. The rows are:\n${ROWS.map(({ name }) => name).join('\n')}`)
@@ -57,7 +64,7 @@ export async function run(args: readonly string[]): Promise<void> {
   for (const row of ROWS) {
     if (words.length > 0 && !words.some((word) => row.name.includes(word))) continue
     progress(row.name)
-    rows.push(await measure(row, options.scale, options.profile))
+    rows.push(await measure(row, options))
   }
   table([['', 'sizes', 'small, ms', 'large, ms', 'ratio', ''], ...rows.map(lineOf)])
   finish(args, { rows })

@@ -4,12 +4,20 @@ import type { Cell } from './row.ts'
 import { ROWS } from './rows.ts'
 
 export const functions = answerParent({
-  async measure({ name, sizes }: { name: string; sizes: readonly number[] }): Promise<Cell[]> {
+  async measure({
+    name,
+    sizes,
+    tarball,
+  }: {
+    name: string
+    sizes: number[]
+    tarball: string | undefined
+  }): Promise<Cell[]> {
     const row = ROWS.find((row) => row.name === name)
     if (row === undefined) throw new Error(`There is no row "${name}".`)
     if (!row.isCold) await row.measure(Math.min(...sizes))
     const cells: Cell[] = []
-    for (const size of sizes) cells.push(await row.measure(size))
+    for (const size of sizes) cells.push(await row.measure(size, tarball))
     return cells
   },
 })

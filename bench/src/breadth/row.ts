@@ -14,7 +14,8 @@ export interface Row {
   readonly sizes: readonly [number, number]
   /** The work runs in other processes, or only once in a process, so a warm-up would be wasted. */
   readonly isCold?: boolean
-  measure(size: number): Promise<Cell>
+  /** `tarball` is the package that `--package` names. */
+  measure(size: number, tarball?: string): Promise<Cell>
 }
 
 /** `server` is the time in rooms' ticks, and `clients` the rest. */
