@@ -1,5 +1,5 @@
 /**
- * Bundles `tickmesh start` and the package's entry points from `lib/` into `lib/bundle`, because Node needs over a second
+ * Bundles the most used commands and the package's entry points from `lib/` into `lib/bundle`, because Node needs over a second
  * to load a thousand small modules. `tickmesh/src/cli/load-from-bundle.ts` switches to the result.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -13,6 +13,17 @@ import { Visitor } from 'rolldown/utils'
  */
 const INLINED = /^(?:openskill|uqr)$/
 
+/** What `cli/main.ts` imports after it has switched to the bundle. */
+const COMMAND_FILES = [
+  'cli/start.js',
+  'cli/dev.js',
+  'cli/build.js',
+  'cli/check.js',
+  'vite/vite-version.js',
+  'project/vite-config-file.js',
+  'project/user-error-text.js',
+]
+
 /**
  * The files to which Node can resolve an export, from `lib/tickmesh/dist`.
  * @param {string} root
@@ -20,6 +31,14 @@ const INLINED = /^(?:openskill|uqr)$/
 function entryFiles(root) {
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   return JSON.stringify(exports).match(/(?<=dist\/)[^"]+\.js(?=")/g) ?? []
+}
+
+/**
+ * The name in the bundle of a file of `lib/tickmesh/dist`.
+ * @param {string} file
+ */
+export function entryName(file) {
+  return `entry-${file.slice(0, -3).replaceAll('/', '-')}`
 }
 
 /**
@@ -83,8 +102,8 @@ export function licensesOf(ids, lib) {
 export async function bundleServer(root) {
   const lib = join(root, 'lib')
   const dir = join(lib, 'bundle')
-  const entries = ['cli/start.js', 'project/user-error-text.js', ...entryFiles(root)].map((file) => [
-    `entry-${file.slice(0, -3).replaceAll('/', '-')}`,
+  const entries = [...COMMAND_FILES, ...entryFiles(root)].map((file) => [
+    entryName(file),
     join(lib, 'tickmesh/dist', file),
   ])
   const inputs = {

@@ -8,7 +8,7 @@ const BUNDLE = new URL('../../bundle/', FILES)
 const CORE = new URL('../../shared/dist/errors/error.js', FILES).href
 
 /** The game's own imports get the bundle too, because game and server must share one copy of Tickmesh. */
-export async function useBundle(): Promise<void> {
+export async function switchToBundle(): Promise<void> {
   const { bun, deno } = process.versions
   const hasHooks = (bun ?? deno) === undefined
   if (!hasHooks || !existsSync(BUNDLE) || (await isPreloaded())) return

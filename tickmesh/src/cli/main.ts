@@ -1,8 +1,9 @@
 #!/usr/bin/env node
+import nodeModule from 'node:module'
 import { ProjectError } from '../project/project-error.ts'
 /** The program `tickmesh`. Each command is in a file of its own, which is loaded only when it runs. */
 import { helpOf } from './help.ts'
-import { useBundle } from './load-from-bundle.ts'
+import { switchToBundle } from './load-from-bundle.ts'
 
 interface Command {
   run(args: readonly string[]): Promise<number>
@@ -12,7 +13,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   new: () => import('./new.ts'),
   dev: () => import('./dev.ts'),
   build: () => import('./build.ts'),
-  start: () => useBundle().then(() => import('./start.ts')),
+  start: () => import('./start.ts'),
   deploy: () => import('./deploy.ts'),
   prune: () => import('./prune.ts'),
   cluster: () => import('./cluster.ts'),
@@ -33,6 +34,9 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
 
 /** These commands answer `--help` themselves. */
 const HAS_OWN_HELP: ReadonlySet<string> = new Set(['bench', 'start', 'cluster', 'doctor'])
+
+/** `scripts/package/bundle-server.mjs` lists these, and the other files that this one imports after `switchToBundle`. */
+const BUNDLED = ['start', 'dev', 'build', 'check']
 
 const NEEDS_VITE = ['dev', 'build', 'check', 'synctest', 'diff', 'deploy']
 /** The further commands load Vite only to read the game's sources. */
@@ -60,7 +64,13 @@ async function main([name = 'help', ...args]: readonly string[]): Promise<number
     return 0
   }
   if (load === undefined) throw new ProjectError(`There is no command "${name}". Run "npx tickmesh help" to see all.`)
-  if (NEEDS_VITE.includes(name)) (await import('../vite/vite-version.ts')).checkViteVersion()
+  if (BUNDLED.includes(name)) await switchToBundle()
+  if (NEEDS_VITE.includes(name)) {
+    // Vite's own program does the same. Node writes the cache when the process exits.
+    nodeModule.enableCompileCache?.()
+    const { checkViteVersion } = await import('../vite/vite-version.ts')
+    checkViteVersion()
+  }
   const rest = TAKES_CONFIG.includes(name)
     ? (await import('../project/vite-config-file.ts')).takeConfigFlag(args)
     : args
@@ -75,7 +85,7 @@ async function exitAfterOutput(code: number): Promise<never> {
 }
 
 main(process.argv.slice(2)).then(exitAfterOutput, async (error: unknown) => {
-  // A static import would load Tickmesh before `useBundle`.
+  // A static import would load Tickmesh before `switchToBundle`.
   const { explained } = await import('../project/user-error-text.ts')
   console.error(explained(error) ?? error)
   return exitAfterOutput(1)

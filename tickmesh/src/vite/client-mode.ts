@@ -10,6 +10,7 @@ import { dirname, join, relative } from 'node:path'
 import { type EnvironmentOptions, normalizePath, type Plugin, type Rollup } from 'vite'
 import { type ImportTarget, readPackageFile } from '../project/package-file.ts'
 import { RUNS_FROM_SOURCES } from '../project/runs-from-sources.ts'
+import { entriesFromBundle } from './client-bundle.ts'
 import { packageAround } from './project-folder.ts'
 import { IN_FRAMEWORK } from './server-environment.ts'
 import { VITE_MAJOR } from './vite-version.ts'
@@ -64,7 +65,7 @@ export const clientModeInBuild: Plugin = {
 export function prebundleOptions(): EnvironmentOptions {
   if (VITE_MAJOR >= 8) {
     const resolveId = { filter: { id: SUBPATH_IMPORT }, handler: fileOf }
-    return { optimizeDeps: { rolldownOptions: { plugins: [{ name: NAME, resolveId }] } } }
+    return { optimizeDeps: { rolldownOptions: { plugins: [{ name: NAME, resolveId }, entriesFromBundle()] } } }
   }
   const setup = (build: EsbuildPluginBuild): void =>
     build.onResolve({ filter: SUBPATH_IMPORT }, ({ path: id, importer }) => {

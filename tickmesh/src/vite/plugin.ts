@@ -10,6 +10,7 @@ import { ownClient } from '../project/own-client.ts'
 import { firstUseInBuild, prepareFirstUse } from './await-physics.ts'
 import { consoleScript } from './browser-log-bridge.ts'
 import { bundleOtherVersions } from './bundle-other-versions.ts'
+import { loadChunk } from './client-bundle.ts'
 import { clientModeInBuild, prebundleOptions, resolveClientImport, SUBPATH_IMPORT } from './client-mode.ts'
 import { proxyConnections } from './connection-proxy.ts'
 import { DeterministicMathHoister } from './deterministic-math-hoister.ts'
@@ -100,7 +101,7 @@ export function tickmesh(): Plugin {
     load(id) {
       throwIfRefused(this.environment as DevEnvironment, id)
       if (this.environment.name === GAME_ENVIRONMENT) game?.dataFiles.noteModule(id)
-      return loadPhaserMath(id, 'require')
+      return loadChunk(id) ?? loadPhaserMath(id, 'require')
     },
     async transform(given, id) {
       if (!isFirst) return undefined
