@@ -3,8 +3,10 @@ import { maxHeld, nextRooms, rampEnd, refusal } from '../../tickmesh/src/command
 import { roundTripMsOf } from '../../tickmesh/src/commands/bench/round-trips.ts'
 import { FrameScanner } from '../src/load/frame-scanner.ts'
 import type { ServerFigures } from '../src/load/measured-process.ts'
-import { type Step, stepOf } from '../src/load/step.ts'
+import { type Step, stepOf, validPairs } from '../src/load/step.ts'
 import { RoomPhase, TickMeter } from '../src/load/tick-meter.ts'
+import { turnOrder } from '../src/load/turn-order.ts'
+import { MAX_WARM_UP_SECONDS, settle, warmSeveral, warmUp, warmUpText } from '../src/load/warm-up.ts'
 import { DelayedAcks } from '../src/players/delayed-acks.ts'
 
 const HZ = 20
@@ -26,6 +28,66 @@ function step(rooms: number, changes: Partial<Step> = {}): Step {
     ...changes,
   }
 }
+
+describe('the warm-up', () => {
+  /** `codeAt` gives the bytes of machine code after so many seconds. */
+  function warmed(codeAt: (seconds: number) => number, fixedSeconds?: number) {
+    let nowMs = 0
+    const pause = async (ms: number) => {
+      nowMs += ms
+    }
+    return warmUp(async () => codeAt(nowMs / 1000), fixedSeconds, pause)
+  }
+
+  it('ends once the compiler has rested for a while, and not in a short pause', async () => {
+    const bursts = (seconds: number) => 1e6 * [1, 6, 12].filter((at) => seconds >= at).length
+    expect(await warmed(bursts)).toEqual({ seconds: 22, end: 'rested' })
+  })
+
+  it('names a server whose compiler never rests, even if collections keep its code small', async () => {
+    const restless = await warmed((seconds) => 1e6 * (seconds % 2))
+    expect(restless).toEqual({ seconds: MAX_WARM_UP_SECONDS, end: 'limit' })
+    const calm = { title: 'calm', warmUp: await warmed(() => 1) }
+    expect(warmUpText([calm, { title: 'restless', warmUp: restless }])).toMatch(/10 to 90 s.*working for: restless\.$/)
+  })
+
+  it('lasts as long as --warm-up says', async () => {
+    expect(await warmed(() => 1, 60)).toEqual({ seconds: 60, end: 'fixed' })
+  })
+
+  it('goes on after new players have joined, while they keep the compiler busy', async () => {
+    async function settledMs(busySeconds: number) {
+      let nowMs = 0
+      const pause = async (ms: number) => {
+        nowMs += ms
+      }
+      await settle(async () => 100 * Math.min(nowMs, 1000 * busySeconds), 3000, pause)
+      return nowMs
+    }
+    expect(await Promise.all([0, 4, 99].map(settledMs))).toEqual([3000, 6000, 11_000])
+  })
+
+  it('reaches each server once', async () => {
+    const seen: number[] = []
+    await warmSeveral([1, 2, 3, 4, 5], async (server) => void seen.push(server))
+    expect(seen).toEqual([1, 2, 3, 4, 5])
+  })
+})
+
+it('every second round runs backwards', () => {
+  expect([0, 1, 2].map((round) => turnOrder(['a', 'b', 'c'], round).join(''))).toEqual(['abc', 'cba', 'abc'])
+})
+
+it('a pair in which either server was overloaded enters no figure', () => {
+  const costing = (microsPerClientTick: number, ticksShare = 1) => step(10, { microsPerClientTick, ticksShare })
+  const ours = [costing(30), costing(1, 0.5), costing(99), costing(20)]
+  const theirs = [costing(20), costing(99), costing(1, 0.5), costing(20)]
+  expect(validPairs({ ours, theirs }, HZ)).toMatchObject({
+    refusals: ['ticks missing', 'ticks missing'],
+    micros: { min: 20, max: 30 },
+    ratio: { value: 1.25, min: 1, max: 1.5 },
+  })
+})
 
 describe('the ramp of rooms', () => {
   it('calls a server overloaded when ticks are late, the core is full, or ticks, states or inputs are missing', () => {

@@ -163,8 +163,8 @@ it('a failed round enters no median or ratio, but its unseen acts count', () => 
     { entry: { id: 'b', title: 'b', against: 'a' }, rounds: [cost(), cost(), cost()] },
   ]
   expect(all.map((measured) => costRowOf(measured, all))).toMatchObject([
-    { serverMicros: 200, serverRatio: 2, actsUnseen: 2 },
-    { serverMicros: 100, serverRatio: 0.5 },
+    { serverMicros: 200, serverRatio: { value: 2 }, actsUnseen: 2 },
+    { serverMicros: 100, serverRatio: { value: 0.5 } },
   ])
 })
 

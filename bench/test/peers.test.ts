@@ -131,14 +131,18 @@ describe('the table of peers', () => {
 
   it('compares CPU time with the baseline of the same round', () => {
     const standing = standingOf({ id: 'peer', title: 'Peer', rounds: costing(30, 60, 60) }, baseline)
-    expect(standing).toMatchObject({ microsPerClientTick: 60, vsHandWritten: 3, problems: [] })
+    expect(standing).toMatchObject({
+      microsPerClientTick: 60,
+      vsHandWritten: { value: 3, min: 1.5, max: 3 },
+      problems: [],
+    })
   })
 
   it('takes no median or ratio from a failed round, be it its own or that of the baseline', () => {
     const failed = turn({ states: 0 }, 4000)
     const lazy = { id: 'lazy', title: 'Lazy', rounds: [failed, failed, ...costing(40)] }
-    expect(standingOf(lazy, baseline)).toMatchObject({ microsPerClientTick: 40, vsHandWritten: 2 })
-    expect(standingOf(baseline, lazy).vsHandWritten).toBe(0.5)
+    expect(standingOf(lazy, baseline)).toMatchObject({ microsPerClientTick: 40, vsHandWritten: { value: 2 } })
+    expect(standingOf(baseline, lazy).vsHandWritten?.value).toBe(0.5)
   })
 
   it('shows a server that fails, with the figures of its valid rounds', () => {

@@ -51,12 +51,12 @@ const servers = [
   server('colyseus', [3000], [2000], [1900]),
   server('nengi', [5, 'dashes late']),
 ]
-const peers = [{ players: 128, measureMs: 5000, warmUpMs: 10_000, servers }]
+const peers = [{ players: 128, measureMs: 5000, cores: 'apart', servers }]
 
 it('the page, the README and the chart show the same valid rounds, their machine, and what is left out', () => {
   const { root, read } = copyOfDocs()
   writeDocs(root, resultsOf({ peers }))
-  expect(read(SERVERS)).toContain('| Tickmesh on ws | 1,000 (900–1,100) | 0.50 | no figure |')
+  expect(read(SERVERS)).toContain('| Tickmesh on ws | 1,000 (900–1,100) | 0.44 (0.30–0.58) | no figure |')
   expect(read(SERVERS)).toContain('| nengi | no figure | no figure |')
   expect(read('README.md')).toMatch(/1,000 B\/s†.*Colyseus: 2,000 B\/s†.*† Some runs were invalid/s)
   expect(read(CHART)).toMatch(/Tickmesh on ws\*<.*width="45".*>1,000<.*width="90".*>2,000</s)
@@ -99,6 +99,7 @@ it('the README quotes the pages, as `npm run bench -- figures --write-only` writ
 
 it('a server that the bench could not fill has a lower bound, and an overloaded comparison has no figure', () => {
   const run = {
+    refusals: [],
     ...{ players: 800, rampEnd: 'ticks late', memory: { loadedMb: 130 } },
     ...{ handWrittenPlayers: 1600, handWrittenRampEnd: 'load process full', handWrittenMemory: { loadedMb: 70 } },
   }
@@ -110,15 +111,15 @@ it('a server that the bench could not fill has a lower bound, and an overloaded 
   expect(read('README.md')).toContain('**no figure†** | hand-written: no figure†')
 })
 
-it('what uWebSockets.js saves is taken within each valid round', () => {
+it('what uWebSockets.js costs is taken within each valid round', () => {
   const turn = (microsPerClientTick: number, clientsBusyShare = 0) => ({ microsPerClientTick, clientsBusyShare })
-  const about = { title: 'a', rounds: 3, problems: [] }
+  const about = { title: 'a', rounds: 3, problems: [], warmUp: { seconds: 90, end: 'limit' } }
   const servers = [
     { ...about, id: 'tickmesh-ws', measurements: [turn(40), turn(80), turn(90)] },
     { ...about, id: 'tickmesh-uws', measurements: [turn(36), turn(64), turn(1, 1)], problems: ['full'] },
   ]
-  expect(block('libraries', { libraries: [{ players: 400, servers }] })).toMatch(
-    /Tickmesh \| 80.0 .* \| 50.0 \(36.0–64.0\) \| 15 \(10–20\) .*1 of 3 rounds of a \(full\)/s,
+  expect(block('libraries', { libraries: [{ players: 400, cores: 'apart', servers }] })).toMatch(
+    /a \| 50.0 \(36.0–64.0\) \| no figure \| 0.85 \(0.80–0.90\) .*still working for: a.*different cores.*1 of 3 rounds of a \(full\)/s,
   )
 })
 

@@ -21,7 +21,7 @@ export function leaveOneCore(): string | undefined {
   return cores && runOn(cores.others, process.pid, '--all-tasks') ? cores.first.toString(16) : undefined
 }
 
-function splitCores(): { readonly first: bigint; readonly others: bigint } | undefined {
+export function splitCores(): { readonly first: bigint; readonly others: bigint } | undefined {
   const asked = spawnSync('taskset', ['--pid', String(process.pid)], { encoding: 'utf8' })
   const mask = asked.status === 0 ? /([\da-f]+)\s*$/.exec(asked.stdout)?.[1] : undefined
   if (mask === undefined) return undefined
@@ -31,6 +31,6 @@ function splitCores(): { readonly first: bigint; readonly others: bigint } | und
   return others === 0n ? undefined : { first: cores ^ others, others }
 }
 
-function runOn(cores: bigint, processId: number, ...flags: string[]): boolean {
+export function runOn(cores: bigint, processId: number, ...flags: string[]): boolean {
   return spawnSync('taskset', [...flags, '--pid', cores.toString(16), String(processId)]).status === 0
 }

@@ -2,6 +2,7 @@
 import { stopwatch } from '../cpu-time.ts'
 import { round } from '../figures.ts'
 import { answerParent } from '../parent.ts'
+import { codeBytes } from './compiled-code.ts'
 import type { StartedServer } from './messages.ts'
 import type { TickMeter } from './tick-meter.ts'
 
@@ -12,11 +13,7 @@ export function answerOrders(server: StartedServer, meter: TickMeter) {
   let spent = stopwatch()
   return answerParent({
     address: () => ({ port: server.port }),
-    /**
-     * Frees the garbage of earlier players. Call it well before `start`: after a full collection, V8 sweeps, and compiles
-     * many functions again.
-     */
-    collect: () => void globalThis.gc?.(),
+    codeBytes,
     start() {
       meter.start()
       spent = stopwatch()

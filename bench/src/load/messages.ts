@@ -12,6 +12,8 @@ export interface ServerSetup {
   /** The states in a second, if not each tick has one. */
   readonly statesHz?: number
   readonly transport: Transport
+  /** Only for the hand-written server on `ws`: it reads and writes through Tickmesh's socket code. */
+  readonly usesLinks?: boolean
   /** Only for Tickmesh: WebRTC on this one port, and kept matches, as `tickmesh deploy` sets them. */
   readonly deployed?: { readonly udpPort: number; readonly matchesDir: string }
 }

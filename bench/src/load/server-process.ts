@@ -10,6 +10,8 @@ const meter = new TickMeter(1000 / hz, hz / statesHz)
 
 async function start(): Promise<StartedServer> {
   if (kind === 'tickmesh') return (await import('./our-server.ts')).startOurs(setup, meter)
+  if (setup.usesLinks)
+    return (await import('./hand-written-link-server.ts')).startHandWrittenOnLinks(hz, meter, statesHz)
   if (transport === 'ws') return (await import('./hand-written-server.ts')).startHandWritten(hz, meter, statesHz)
   return (await import('./hand-written-uws-server.ts')).startHandWrittenUws(hz, meter, statesHz)
 }

@@ -1,6 +1,7 @@
 /** The figures of one measurement of the load bench. */
-import type { RampStep } from '../../../tickmesh/src/commands/bench/load-ramp.ts'
+import { type RampStep, refusal } from '../../../tickmesh/src/commands/bench/load-ramp.ts'
 import { round } from '../figures.ts'
+import { spreadOf } from '../published/cells.ts'
 import type { ServerFigures } from './measured-process.ts'
 
 export interface Step extends RampStep {
@@ -41,5 +42,21 @@ export function stepOf(measured: Measured): Step {
     loadCpuShare: round(measured.loadCpuMicros / 1000 / loadWallMs, 3),
     rssMb: figures.rssMb,
     bytesPerClientPerSecond: Math.round(measured.bytesIn / players / (loadWallMs / 1000)),
+  }
+}
+
+/** Keeps the pairs in which both servers held their load. An overloaded server saves CPU time by doing less. */
+export function validPairs(all: Readonly<Record<'ours' | 'theirs', readonly Step[]>>, hz: number) {
+  const whyNot = all.ours.map((step, pair) => refusal(step, hz) ?? refusal(all.theirs[pair] ?? step, hz))
+  const valid = (steps: readonly Step[]) => steps.filter((_, pair) => whyNot[pair] === undefined)
+  const [ours, theirs] = [valid(all.ours), valid(all.theirs)]
+  const microsOf = (step: Step | undefined) => step?.microsPerClientTick ?? Number.NaN
+  return {
+    ours,
+    theirs,
+    refusals: whyNot.filter((why) => why !== undefined),
+    micros: spreadOf(ours.map(microsOf)),
+    handWrittenMicros: spreadOf(theirs.map(microsOf)),
+    ratio: spreadOf(ours.map((step, pair) => microsOf(step) / microsOf(theirs[pair]))),
   }
 }

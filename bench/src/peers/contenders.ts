@@ -16,8 +16,9 @@ import { connect as connectTickmesh } from './tickmesh-client.ts'
 /** In the order of their turns. CPU times are compared with the first. */
 export const CONTENDER_IDS = [
   'hand-written-ws',
-  'tickmesh-ws',
+  'hand-written-links',
   'hand-written-uws',
+  'tickmesh-ws',
   'tickmesh-uws',
   'colyseus',
   'socket-io',
@@ -47,6 +48,7 @@ export interface Contender {
 export function titleOf(id: ContenderId): string {
   return {
     'hand-written-ws': 'hand-written on ws',
+    'hand-written-links': "hand-written on Tickmesh's socket code",
     'tickmesh-ws': 'Tickmesh on ws',
     'hand-written-uws': 'hand-written on uWebSockets.js',
     'tickmesh-uws': 'Tickmesh on uWebSockets.js',
@@ -72,7 +74,8 @@ export class Contenders {
     if (transport === 'uWebSockets.js') await loadNativeUws()
     const script = await builtServer('load')
     if (id.startsWith('tickmesh')) return this.tickmesh(script, transport)
-    return withOneClient(script, { kind: 'hand-written', hz: this.hz, transport }, connectHandWritten)
+    const usesLinks = id === 'hand-written-links'
+    return withOneClient(script, { kind: 'hand-written', hz: this.hz, transport, usesLinks }, connectHandWritten)
   }
 
   private tickmesh(script: URL, transport: Transport): Contender {

@@ -2,12 +2,14 @@
  * `npm run bench -- peers` runs the game of the load bench on Tickmesh, on hand-written servers and on other frameworks.
  * The servers take turns, with equal players and inputs. This process simulates the players.
  *   --hz 20   --rooms N   --seconds N (per measurement)   --rounds N   --quick   --only a,b   --per-core   --json
+ *   --warm-up N (seconds)   --cores apart | shared | any
  * With `--workload`, it runs another game instead, in which all players have real clients: see `workloads/`.
  *
- * The defaults are 25 rooms, 3 seconds and 3 rounds; `--quick` is one round. `--only` takes some of hand-written-ws,
- * tickmesh-ws, hand-written-uws, tickmesh-uws, colyseus, socket-io and nengi.
+ * The defaults are 25 rooms, 3 seconds and 3 rounds; `--quick` is one round after 2 s of warm-up. `--only` takes some of
+ * hand-written-ws, hand-written-links, tickmesh-ws, hand-written-uws, tickmesh-uws, colyseus, socket-io and nengi.
  *
- * Each server is compiled, and has a process of its own. In each round, the players join over loopback, play for 3 s,
+ * Each server is compiled, has a process of its own, and warms up until its compiler rests (`load/warm-up.ts`). Every
+ * second round runs backwards. In each round, the players join over loopback, play for 3 to 11 s, until the compiler rests again,
  * are measured, and leave. Figures are medians of the valid rounds, and ratios are taken within each round. The first and
  * the last room have the framework's real client. The other players decode no states, so that this process is not
  * the limit. On Tickmesh, they have different round trips. The other servers do the same work for any round trip.
@@ -25,13 +27,17 @@
  *
  * - Tickmesh: the defaults of `serve`, but for higher limits of rooms and connections, and no grace time.
  * - Hand-written: binary inputs, and in each tick one array of Float32 with all players for everyone.
+ *   `hand-written-links` runs the same rooms over the socket code that Tickmesh uses on `ws`.
  * - Colyseus: its default transport, `defineInput`, `setFixedTimestep`, fields of 16 bits, a patch after each step, no
- *   rewinding. Its transport for uWebSockets.js is not measured, because that installs from GitHub.
+ *   rewinding. Its docs recommend uWebSockets.js for production. That transport is not measured: it installs from GitHub.
  * - socket.io: the hand-written messages over WebSocket only, with the native add-ons of `ws` and the msgpack parser.
  * - nengi: Float32 fields, a channel for each room, no historian, one ping a second, and commands that leave at once.
  */
 
+import { CORES, CorePlacement, coresText } from '../load/core-placement.ts'
 import { PLAYERS_PER_ROOM } from '../load/load-game.ts'
+import { turnOrder } from '../load/turn-order.ts'
+import { WARM_UP, warmSeveral, warmUpText } from '../load/warm-up.ts'
 import { option, peekOption, readOptions } from '../options.ts'
 import { problemText } from '../problem-text.ts'
 import { finish, heading, progress } from '../report.ts'
@@ -48,13 +54,13 @@ import { runWorkload } from './workloads/run-workload.ts'
 const WORKLOADS = [WAITING, DEFAULTS, KEYBOARD]
 
 interface Entrant extends Outcome {
-  /** The server, or why it could not start. */
-  readonly server: RunningServer | string
+  /** The server, or why it could not start or warm up. */
+  server: RunningServer | string
 }
 
 /** By default, a server sends this many states a second: 400 players at 20 Hz. The slowest one can still do that. */
 const STATES_PER_SECOND = 8000
-/** By then, the engine has compiled the server's code, and a client of Tickmesh has found its lead. */
+/** By then, a client of Tickmesh has found its lead. */
 const MAX_SETTLE_MS = 3000
 
 type Plan = ReturnType<typeof planOf>
@@ -67,6 +73,8 @@ function planOf(args: readonly string[]) {
     seconds: option.number(3, 1, 60),
     only: option.list(CONTENDER_IDS),
     rounds: option.number(undefined, 1, 20),
+    warmUp: WARM_UP,
+    cores: CORES,
     quick: option.flag,
     perCore: option.flag,
   })
@@ -78,6 +86,8 @@ function planOf(args: readonly string[]) {
     load: { rooms: Math.floor(rooms), settleMs: Math.min(MAX_SETTLE_MS, measureMs), measureMs },
     rounds: given.rounds ?? (given.quick ? 1 : 3),
     perCore: given.perCore,
+    warmUpSeconds: given.warmUp ?? (given.quick ? 2 : undefined),
+    cores: given.cores,
   }
 }
 
@@ -89,7 +99,7 @@ async function enter(id: ContenderId, contenders: Contenders): Promise<Entrant> 
 
 async function takeTurn({ title, server }: Entrant, load: Load): Promise<Turn | string> {
   const turn = typeof server === 'string' ? server : await server.measure(load).catch(problemText)
-  progress(`${title.padEnd(30)} ${typeof turn === 'string' ? turn : lineOf(turn)}`)
+  progress(`${title.padEnd(38)} ${typeof turn === 'string' ? turn : lineOf(turn)}`)
   return turn
 }
 
@@ -106,20 +116,25 @@ function lineOf(turn: Turn): string {
   ].join('  ')
 }
 
-/**
- * Lets the engine compile the real clients, which stalls this process. A client that adapts to its network would
- * remember these stalls during the measurement. Errors are ignored here, because the first round meets them again.
- */
-async function warmUpClients(entrants: readonly Entrant[]): Promise<void> {
-  const load = { rooms: WATCHED_ROOMS, settleMs: 0, measureMs: 1500 }
-  await Promise.allSettled(entrants.flatMap(({ server }) => (typeof server === 'string' ? [] : server.measure(load))))
+/** This also lets the engine compile the real clients, which stalls this process. */
+async function warm(entrant: Entrant, { load, warmUpSeconds }: Plan): Promise<void> {
+  const { title, server } = entrant
+  if (typeof server === 'string') return
+  try {
+    entrant.warmUp = await server.warmUp(load.rooms, warmUpSeconds)
+    progress(`${title.padEnd(38)} warm-up ${entrant.warmUp.seconds} s, ${entrant.warmUp.end}`)
+  } catch (error) {
+    entrant.server = problemText(error)
+    await server.stop()
+  }
 }
 
-async function measureAll(entrants: readonly Entrant[], { load, rounds, perCore }: Plan): Promise<void> {
-  await warmUpClients(entrants)
+async function measureAll(entrants: readonly Entrant[], plan: Plan): Promise<void> {
+  const { load, rounds, perCore } = plan
+  await warmSeveral(entrants, (entrant) => warm(entrant, plan))
   for (let round = 0; round < rounds; round++) {
     progress(`round ${round + 1} of ${rounds}`)
-    for (const entrant of entrants) entrant.rounds.push(await takeTurn(entrant, load))
+    for (const entrant of turnOrder(entrants, round)) entrant.rounds.push(await takeTurn(entrant, load))
   }
   if (!perCore) return
   progress('searching for the most players on one core')
@@ -132,8 +147,8 @@ async function measureAll(entrants: readonly Entrant[], { load, rounds, perCore 
 export function run(args: readonly string[]): Promise<void> {
   const name = peekOption(args, 'workload', option.choice(['busy', ...WORKLOADS.map(({ id }) => id)]))
   const workload = WORKLOADS.find(({ id }) => id === name)
-  const foreign = name === 'busy' ? ['warm-up'] : ['hz', 'per-core']
-  if (name !== 'waiting') foreign.push('roll-seconds')
+  const foreign = name === 'busy' ? ['servers-only'] : ['hz', 'per-core']
+  foreign.push(...(name === 'waiting' ? ['servers-only', 'cores'] : ['roll-seconds']))
   const wrong = foreign.find((own) => peekOption(args, own, option.flag))
   if (wrong !== undefined) throw new Error(`--${wrong} does not apply to the workload "${name}". Leave it out.`)
   return workload === undefined ? runBusy(args) : runWorkload(workload, args)
@@ -144,9 +159,12 @@ async function runBusy(args: readonly string[]): Promise<void> {
   const players = plan.load.rooms * PLAYERS_PER_ROOM
   heading(`Peers: ${players} players in rooms of ${PLAYERS_PER_ROOM} at ${plan.hz} Hz`)
   const contenders = new Contenders(plan.hz)
+  const placement = new CorePlacement(plan.cores)
   const entrants: Entrant[] = []
   try {
     for (const id of plan.ids) entrants.push(await enter(id, contenders))
+    for (const { server } of entrants) if (typeof server !== 'string') placement.placeServer(server.pid)
+    placement.placePlayers(process.pid)
     await measureAll(entrants, plan)
   } finally {
     for (const { server } of entrants) if (typeof server !== 'string') await server.stop()
@@ -156,7 +174,7 @@ async function runBusy(args: readonly string[]): Promise<void> {
   const machine = machineText()
   console.log(`\n${markdownTable(servers)}\n`)
   console.log(
-    `${players} players at ${plan.hz} Hz, medians of ${plan.rounds} × ${plan.load.measureMs / 1000} s, on ${machine}.`,
+    `${players} players at ${plan.hz} Hz, medians of ${plan.rounds} × ${plan.load.measureMs / 1000} s, on ${machine}. ${warmUpText(servers)} ${coresText(placement.cores)}`,
   )
-  finish(args, { hz: plan.hz, players, inTimeMs: IN_TIME_MS, machine, servers })
+  finish(args, { hz: plan.hz, players, inTimeMs: IN_TIME_MS, machine, cores: placement.cores, servers })
 }

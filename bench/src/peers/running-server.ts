@@ -7,6 +7,7 @@ import { sum } from '../figures.ts'
 import { Crowd } from '../load/crowd.ts'
 import { PLAYERS_PER_ROOM } from '../load/load-game.ts'
 import type { MeasuredServer } from '../load/measured-process.ts'
+import { settle, type WarmUp, warmUp } from '../load/warm-up.ts'
 import type { Contender } from './contenders.ts'
 import { type Turn, turnOf } from './measurement.ts'
 import { MovementMonitor } from './movement-monitor.ts'
@@ -14,7 +15,7 @@ import { PeerPlayer } from './peer-player.ts'
 
 export interface Load {
   readonly rooms: number
-  /** How long all play before the measurement begins. */
+  /** The least time that all play before the measurement begins. */
   readonly settleMs: number
   readonly measureMs: number
 }
@@ -47,8 +48,31 @@ export class RunningServer {
     return new RunningServer(contender, await startServerChild<MeasuredServer>(contender.script, contender.setup))
   }
 
+  get pid(): number {
+    return this.child.pid
+  }
+
+  /** The players join, play until the server is warm, and leave. Throws if a player cannot join. */
+  warmUp(rooms: number, fixedSeconds: number | undefined): Promise<WarmUp> {
+    return this.withPlayers(rooms, () => warmUp(() => this.child.ask('codeBytes'), fixedSeconds))
+  }
+
   /** The players join, are measured, and leave. Throws if a player cannot join, or loses its connection. */
-  async measure(load: Load): Promise<Turn> {
+  measure(load: Load): Promise<Turn> {
+    return this.withPlayers(load.rooms, async (crowds, watched) => {
+      await settle(() => this.child.ask('codeBytes'), load.settleMs)
+      return this.whilePlaying(load, crowds, watched)
+    })
+  }
+
+  stop(): Promise<void> {
+    return this.child.stop()
+  }
+
+  private async withPlayers<Result>(
+    rooms: number,
+    use: (crowds: readonly Crowd[], watched: readonly WatchedRoom[]) => Promise<Result>,
+  ): Promise<Result> {
     const { contender } = this
     const { port } = this.child
     const { hz } = contender.setup
@@ -59,19 +83,13 @@ export class RunningServer {
     try {
       // A server may send to its players in the order of their joining. So the first and the last room are watched.
       await first.crowd.resize(1)
-      await light.resize(load.rooms - WATCHED_ROOMS)
+      await light.resize(rooms - WATCHED_ROOMS)
       await last.crowd.resize(1)
-      await this.child.ask('collect')
-      await wait(load.settleMs)
-      return await this.whilePlaying(load, crowds, [first, last])
+      return await use(crowds, [first, last])
     } finally {
       for (const crowd of crowds) crowd.end()
       await wait(ROOMS_END_MS)
     }
-  }
-
-  stop(): Promise<void> {
-    return this.child.stop()
   }
 
   /**

@@ -1,5 +1,7 @@
 /** Turns the measurements of all servers into the bench's result, and into a table in Markdown. */
 import { sum } from '../figures.ts'
+import type { WarmUp } from '../load/warm-up.ts'
+import { spreadOf, spreadText } from '../published/cells.ts'
 import { type Column, checkText, figure, middle, tableOf } from './markdown-table.ts'
 import { problemOf, type Turn } from './measurement.ts'
 import type { PerCore } from './per-core.ts'
@@ -9,13 +11,14 @@ export interface Outcome {
   readonly id: string
   readonly title: string
   readonly rounds: (Turn | string)[]
+  warmUp?: WarmUp
   perCore?: PerCore
 }
 
 /** The figures are medians of the rounds that passed the check, or null if none did. */
 export type Standing = ReturnType<typeof standingOf>
 
-export function standingOf({ id, title, rounds, perCore }: Outcome, baseline: Outcome | undefined) {
+export function standingOf({ id, title, rounds, warmUp, perCore }: Outcome, baseline: Outcome | undefined) {
   const turns = rounds.filter((turn) => typeof turn !== 'string')
   const of = (figure: keyof Turn, digits: number) =>
     middle(
@@ -27,9 +30,10 @@ export function standingOf({ id, title, rounds, perCore }: Outcome, baseline: Ou
   return {
     id,
     title,
+    warmUp,
     microsPerClientTick: of('microsPerClientTick', 1),
     /** CPU time divided by that of the baseline in the same round. */
-    vsHandWritten: middle(ratios, 2),
+    vsHandWritten: spreadOf(ratios),
     bytesPerClientPerSecond: of('bytesPerClientPerSecond', 0),
     rssMb: of('rssMb', 0),
     tickLatenessP99Ms: of('tickLatenessP99Ms', 1),
@@ -55,7 +59,7 @@ function validFigure(turn: Turn | string | undefined, name: keyof Turn): number 
 const COLUMNS: readonly Column<Standing>[] = [
   ['server', ({ title }) => title],
   ['CPU per client and tick, µs', (row) => figure(row.microsPerClientTick, 1)],
-  ['against hand-written on ws', (row) => figure(row.vsHandWritten, 2)],
+  ['against hand-written on ws', ({ vsHandWritten }) => (vsHandWritten ? spreadText(vsHandWritten, 2) : '-')],
   ['bytes per client and second', (row) => figure(row.bytesPerClientPerSecond, 0)],
   ['memory, MB', (row) => figure(row.rssMb, 0)],
   ['tick lateness p99, ms', (row) => figure(row.tickLatenessP99Ms, 1)],

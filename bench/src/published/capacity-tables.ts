@@ -87,11 +87,12 @@ export function loadTable(sources: Sources): string {
   const [output] = sources.outputs('load-ws')
   if (output?.problem) sources.leaveOut('load-ws', 'the run', [output.problem])
   const run = output?.problem ? undefined : output
-  const row = (server: string, players?: number, micros?: number, memoryMb?: number, end?: string | null) => [
+  if (run?.refusals.length) sources.leaveOut('load-ws', `${run.refusals.length} of ${run.pairs} rounds`, run.refusals)
+  const row = (server: string, players?: number, micros?: Spread, memoryMb?: number, end?: string | null) => [
     `${server} on ws`,
     // The server may hold more if the simulated players gave out first, or the search ran out of steps.
     `${/^(load process|no step)/.test(end ?? '') ? 'at least ' : ''}${numberText(players)}`,
-    numberText(micros, 1),
+    spreadText(micros, 1),
     numberText(memoryMb),
   ]
   const table = tableText(
@@ -108,5 +109,5 @@ export function loadTable(sources: Sources): string {
     ],
   )
   if (run === undefined) return table
-  return `${table}\n\nCPU time is for ${numberText(run.comparedPlayers)} players, and memory for ${numberText(run.memory.players)}.`
+  return `${table}\n\nCPU time is for ${numberText(run.comparedPlayers)} players, and memory for ${numberText(run.memory.players)}. Within a round, Tickmesh takes ${spreadText(run.vsHandWritten, 2)} times the CPU time of the hand-written server. These are medians and ranges of ${run.pairs} rounds. ${run.method}`
 }

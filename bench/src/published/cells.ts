@@ -27,6 +27,11 @@ export function spreadText(spread: Spread | undefined, digits = 0): string {
   return min === max ? `${value}` : `${value} (${min}–${max})`
 }
 
+/** Divides within each round, so that a slow minute of the machine affects both sides. */
+export function ratiosText(ours: readonly number[], theirs: readonly number[]): string {
+  return spreadText(spreadOf(ours.map((value, round) => value / (theirs[round] ?? Number.NaN))), 2)
+}
+
 export function ratioText(ours: Spread | undefined, theirs: Spread | undefined): string {
   return numberText(ours && theirs && ours.value / theirs.value, 2)
 }

@@ -20,7 +20,7 @@ const PARTS = {
   peers: {
     command:
       'peers --workload defaults --only hand-written-ws,tickmesh-ws,tickmesh-deployed,tickmesh-webrtc,colyseus,socket-io,nengi',
-    full: '--rounds 2 --warm-up 8 --seconds 4',
+    full: '--rounds 2 --seconds 4',
     quick: '--warm-up 1 --seconds 2',
   },
   waiting: {
@@ -52,7 +52,7 @@ const PARTS = {
   handover: { command: 'handover --game idle --played 2', full: '--rooms 2000', quick: '--rooms 5' },
   'load-ws': { command: 'load --hz 20', full: '--pairs 4', quick: '--quick --rooms 1 --pairs 1' },
   libraries: {
-    command: 'peers --only hand-written-ws,tickmesh-ws,hand-written-uws,tickmesh-uws',
+    command: 'peers --only hand-written-ws,hand-written-links,hand-written-uws,tickmesh-ws,tickmesh-uws',
     full: '--rounds 3',
     quick: '--quick --rooms 3 --seconds 1',
   },

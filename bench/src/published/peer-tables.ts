@@ -1,6 +1,6 @@
 /** The comparisons with other frameworks. */
-import { type CostFigure, type CostRow, validFigure } from '../peers/workloads/cost-table.ts'
-import { ratioText, type Spread, spreadOf, spreadText, tableText } from './cells.ts'
+import { type CostFigure, type CostRow, methodText, validFigure } from '../peers/workloads/cost-table.ts'
+import { ratiosText, type Spread, spreadOf, spreadText, tableText } from './cells.ts'
 import type { Sources } from './sources.ts'
 
 type Part = 'peers' | 'waiting'
@@ -12,8 +12,12 @@ export function serversOf(sources: Sources, part: Part): readonly CostRow[] {
   return servers
 }
 
+function costs(server: CostRow | undefined, name: CostFigure): number[] {
+  return server?.measurements.map((round) => validFigure(round, name)) ?? []
+}
+
 export function costSpread(server: CostRow | undefined, name: CostFigure): Spread | undefined {
-  return spreadOf(server?.measurements.map((round) => validFigure(round, name)) ?? [])
+  return spreadOf(costs(server, name))
 }
 
 export function peersTables(sources: Sources, part: Part): string {
@@ -25,7 +29,7 @@ export function peersTables(sources: Sources, part: Part): string {
   const cpu = (server: CostRow, name: CostFigure) => [
     server.title,
     ...cells(server, name),
-    ratioText(costSpread(server, name), costSpread(colyseus, name)),
+    ratiosText(costs(server, name), costs(colyseus, name)),
   ]
   const timed =
     result.timedPlayers < result.players ? ` for the servers, and ${result.timedPlayers} for the clients` : ''
@@ -38,6 +42,6 @@ export function peersTables(sources: Sources, part: Part): string {
       ['client', 'CPU, µs', 'Colyseus = 1', 'latency, median, ms', '99th percentile, ms'],
       servers.map((server) => [...cpu(server, 'clientMicros'), ...cells(server, 'ageP50Ms', 'ageP99Ms')]),
     ),
-    `CPU time and bytes are per player and second, with ${result.players} players${timed}. Each cell has the median and range of ${servers[0]?.rounds} rounds of ${result.measureMs / 1000} s, after ${result.warmUpMs / 1000} s of warm-up.`,
+    `CPU time and bytes are per player and second, with ${result.players} players${timed}. Each cell has the median and range of ${servers[0]?.rounds} rounds of ${result.measureMs / 1000} s, and ratios are taken within each round. ${methodText(servers, result.cores)}`,
   ].join('\n\n')
 }

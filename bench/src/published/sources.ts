@@ -3,6 +3,7 @@ import type { StarterResult } from '../cores/cores.ts'
 import type { FailoverResult } from '../failover/failover.ts'
 import type { RoomCost } from '../interest/interest.ts'
 import type { DuelResult } from '../latency/duel/duel-table.ts'
+import type { Cores } from '../load/core-placement.ts'
 import type { LoadResult } from '../load/load.ts'
 import type { Standing } from '../peers/standings.ts'
 import type { WorkloadResult } from '../peers/workloads/run-workload.ts'
@@ -25,7 +26,7 @@ interface Outputs extends Record<Starter | 'setups' | 'shard-kills', Partial<Rec
   resume: ResumeResult
   handover: HandoverResult
   'load-ws': LoadResult
-  libraries: { players: number; servers: readonly Standing[] }
+  libraries: { players: number; cores: Cores; servers: readonly Standing[] }
   proxy: ProxyResult
   corrections: { rows: readonly CorrectionsRow[] }
   'large-room': RoomCost & { withoutInterest: RoomCost | { failed: string } }

@@ -1,13 +1,10 @@
 /** What the WebSocket library and the TLS proxy cost. */
+import { coresText } from '../load/core-placement.ts'
+import { warmUpText } from '../load/warm-up.ts'
 import { problemOf, type Turn } from '../peers/measurement.ts'
 import type { ProxyRound } from '../proxy/proxy.ts'
-import { spreadOf, spreadText, tableText } from './cells.ts'
+import { ratiosText, spreadOf, spreadText, tableText } from './cells.ts'
 import type { Sources } from './sources.ts'
-
-const SERVERS = [
-  ['tickmesh', 'Tickmesh'],
-  ['hand-written', 'hand-written'],
-] as const
 
 export function librariesTable(sources: Sources): string {
   const [result] = sources.outputs('libraries')
@@ -19,16 +16,16 @@ export function librariesTable(sources: Sources): string {
     (result.servers.find((server) => server.id === id)?.measurements ?? []).map((turn) =>
       typeof turn === 'string' || problemOf(turn) !== undefined ? Number.NaN : turn[name],
     )
-  const cell = (all: readonly number[], digits = 0) => spreadText(spreadOf(all), digits)
-  const rows = SERVERS.map(([id, title]) => {
-    const onWs = values(`${id}-ws`, 'microsPerClientTick')
-    const onUws = values(`${id}-uws`, 'microsPerClientTick')
-    const savedPct = onUws.map((micros, round) => 100 * (1 - micros / (onWs[round] ?? Number.NaN)))
-    const memory = ['ws', 'uws'].map((library) => cell(values(`${id}-${library}`, 'rssMb')))
-    return [title, cell(onWs, 1), cell(onUws, 1), cell(savedPct), ...memory]
-  })
-  const headings = ['server', 'CPU on ws, µs', 'on uWebSockets.js', 'saved, %', 'memory on ws, MB', 'on uWebSockets.js']
-  return `${tableText(headings, rows)}\n\nCPU time is per player and tick, with ${result.players} players. Each cell has the median and range of ${result.servers[0]?.rounds} rounds. Savings are taken within each round.`
+  const micros = (id: string) => values(id, 'microsPerClientTick')
+  const rows = result.servers.map(({ id, title }) => [
+    title,
+    spreadText(spreadOf(micros(id)), 1),
+    ratiosText(micros(id), micros('hand-written-ws')),
+    ratiosText(micros(id), micros(id.startsWith('tickmesh') ? 'tickmesh-ws' : 'hand-written-ws')),
+    spreadText(spreadOf(values(id, 'rssMb'))),
+  ])
+  const headings = ['server', 'CPU, µs', 'hand-written on ws = 1', 'the same server on ws = 1', 'memory, MB']
+  return `${tableText(headings, rows)}\n\nCPU time is per player and tick, with ${result.players} players. Each cell has the median and range of ${result.servers[0]?.rounds} rounds, and ratios are taken within each round. ${warmUpText(result.servers)} ${coresText(result.cores)}`
 }
 
 export function proxyTable(sources: Sources): string {

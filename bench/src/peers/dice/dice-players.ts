@@ -20,7 +20,7 @@ export async function startDicePlayers(setup: PlayersSetup, onEnd: (why: string)
     for (let player = 0; player < PLAYERS_PER_TABLE; player++) {
       const port = setup.ports[number % setup.ports.length] ?? 0
       const onRolls = (rolls: number) => watch.saw(player, rolls, performance.now())
-      clients.push(await joinTable({ port, room: roomId(number), hz: setup.hz }, { onRolls, onEnd }))
+      clients.push(await joinTable({ port, room: roomId(setup, number), hz: setup.hz }, { onRolls, onEnd }))
     }
     return { watch, clients }
   })

@@ -1,5 +1,6 @@
 /** A shard that runs the dice game. */
 import { cpuMicros } from '../../cpu-time.ts'
+import { codeBytes } from '../../load/compiled-code.ts'
 import { serveShard, variantOfGame } from '../../shards/serve-shard.ts'
 import { makeDiceGame } from './dice-game.ts'
 import { DICE_LIMITS, makeDiceRules } from './dice-rules.ts'
@@ -10,5 +11,5 @@ await serveShard(makeDiceGame(hz), makeDiceRules(hz, false), {
   transport: 'ws',
   limits: DICE_LIMITS,
   statusMs: 250,
-  questions: { cpuMicros },
+  questions: { cpuMicros, codeBytes },
 })

@@ -2,7 +2,7 @@
  * The workload of the waiting players, and the servers that run it.
  *
  * Four players take turns. A roll is a message, which changes the dice, the player's points and whose turn it is. The
- * time limit of a turn never runs out. In the first third of the warm-up, rooms roll 20 times as often, so that the
+ * time limit of a turn never runs out. In the warm-up, rooms roll 20 times as often, so that the
  * engine compiles the code of a roll.
  *
  * With standbys, players dial all of three shards, and the CPU time is that of all three. The bench also measures them
@@ -38,7 +38,7 @@ export const WAITING: Workload = {
   playersPerRoom: PLAYERS_PER_TABLE,
   acts: 'rolls',
   rooms: 75,
-  warmUpSeconds: 15,
+  settleSeconds: 10,
   seconds: 15,
   entries: [
     peer('colyseus'),

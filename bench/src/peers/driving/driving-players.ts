@@ -91,7 +91,7 @@ export async function startDrivingPlayers(setup: PlayersSetup, onEnd: (why: stri
       const player = new DrivingPlayer(watch, index, onEnd)
       const place: Place = {
         port: setup.ports[0] ?? 0,
-        room: roomId(number, setup.pass),
+        room: roomId(setup, number),
         hz,
         statesHz,
         link: setup.link,

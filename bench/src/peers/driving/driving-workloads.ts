@@ -54,7 +54,7 @@ export const DEFAULTS: Workload = {
   acts: 'dashes',
   rooms: 8,
   clientRooms: 2,
-  warmUpSeconds: 10,
+  settleSeconds: 3,
   seconds: 10,
   rates: DEFAULT_RATES,
   entries: [

@@ -1,5 +1,8 @@
 /** Turns the measurements of a workload into its result, and into a table in Markdown with Tickmesh's goals. */
 import { sum } from '../../figures.ts'
+import { type Cores, coresText } from '../../load/core-placement.ts'
+import { type WarmUp, warmUpText } from '../../load/warm-up.ts'
+import { type Spread, spreadOf, spreadText } from '../../published/cells.ts'
 import { type Column, checkText, figure, middle, tableOf } from '../markdown-table.ts'
 import type { Cost } from './cost.ts'
 import type { Entry } from './workload.ts'
@@ -8,6 +11,8 @@ import type { Entry } from './workload.ts'
 export interface Measured {
   readonly entry: Omit<Entry, 'start' | 'hz'>
   readonly rounds: (Cost | string)[]
+  readonly warmUp?: WarmUp | undefined
+  readonly clientsWarmUp?: WarmUp | undefined
 }
 
 export type CostFigure = Exclude<keyof Cost, 'problem'>
@@ -18,7 +23,7 @@ export function validFigure(round: Cost | string | undefined, name: CostFigure):
 }
 
 /** The figures are medians of the valid rounds, or null if there is none. Ratios are taken within each round. */
-export function costRowOf({ entry, rounds }: Measured, all: readonly Measured[]) {
+export function costRowOf({ entry, rounds, warmUp, clientsWarmUp }: Measured, all: readonly Measured[]) {
   const roundsOf = (id: string) => all.find((other) => other.entry.id === id)?.rounds
   const values = (name: CostFigure) => rounds.map((round) => validFigure(round, name))
   const total = (name: CostFigure) => sum(rounds.map((round) => (typeof round === 'object' ? round[name] : 0)))
@@ -29,12 +34,14 @@ export function costRowOf({ entry, rounds }: Measured, all: readonly Measured[])
     title: entry.title,
     against: entry.against,
     clientAgainst: entry.clientAgainst,
+    warmUp,
+    clientsWarmUp,
     serverMicros: middle(values('serverMicros'), 0),
     idleMicros: middle(values('idleMicros'), 0),
-    serverRatio: middle(ratios('serverMicros'), 2),
+    serverRatio: spreadOf(ratios('serverMicros')),
     serverGoal: entry.serverGoal ?? null,
     clientMicros: middle(values('clientMicros'), 0),
-    clientRatio: middle(ratios('clientMicros', entry.clientAgainst), 2),
+    clientRatio: spreadOf(ratios('clientMicros', entry.clientAgainst)),
     clientGoal: entry.clientGoal ?? null,
     bytesDown: middle(values('bytesDown'), 1),
     bytesUp: middle(values('bytesUp'), 1),
@@ -86,11 +93,17 @@ export function timingTable(rows: readonly CostRow[]): string {
   return timed.length === 0 ? '' : `${tableOf(columns, timed)}\n\n`
 }
 
+/** For the text below a table. */
+export function methodText(rows: readonly CostRow[], cores: Cores): string {
+  const clients = rows.map(({ title, clientsWarmUp }) => ({ title: `the clients of ${title}`, warmUp: clientsWarmUp }))
+  return `${warmUpText([...rows, ...clients])} ${coresText(cores)}`
+}
+
 function idleText({ idleMicros }: CostRow): string {
   return idleMicros === null ? '' : ` (${figure(idleMicros, 0)} without rooms)`
 }
 
-function ratioText(ratio: number | null, goal: number | null): string {
-  if (ratio === null || goal === null) return figure(ratio, 2)
-  return `${figure(ratio, 2)} (goal ${goal}${ratio > goal ? ', missed' : ''})`
+function ratioText(ratio: Spread | undefined, goal: number | null): string {
+  if (ratio === undefined) return '-'
+  return spreadText(ratio, 2) + (goal === null ? '' : ` (goal ${goal}${ratio.value > goal ? ', missed' : ''})`)
 }

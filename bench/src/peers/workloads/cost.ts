@@ -75,3 +75,10 @@ export function combinedCost(ofServer: Cost, ofClients: Cost): Cost {
     problem: ofServer.problem ?? ofClients.problem,
   }
 }
+
+/** At full load, the clients' figures include the queue of their process and the delay of their round trips. */
+export function serverCostOnly(cost: Cost): Cost {
+  const none = Number.NaN
+  const timing = { leadMs: none, snapshotLatenessMs: none, interpolationDelayMs: none, lateInputsPct: none }
+  return { ...cost, ...timing, clientMicros: none, ageP50Ms: none, ageP99Ms: none }
+}

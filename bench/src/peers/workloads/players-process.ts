@@ -6,6 +6,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { busyMeter } from '../../../../tickmesh/src/commands/bench/client-load.ts'
 import { cpuMicros } from '../../cpu-time.ts'
 import { grown, sum } from '../../figures.ts'
+import { codeBytes } from '../../load/compiled-code.ts'
 import { answerParent, setupFromParent } from '../../parent.ts'
 import { startDicePlayers } from '../dice/dice-players.ts'
 import { startDrivingPlayers } from '../driving/driving-players.ts'
@@ -69,6 +70,7 @@ let onWebRtcAtStart = 0
 let busyShare = busyMeter()
 const calls = answerParent({
   joined: () => {},
+  codeBytes,
   calmDown: () => players.calmDown?.(),
   start() {
     timingsAtStart = timings()

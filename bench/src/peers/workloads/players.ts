@@ -19,6 +19,8 @@ export interface PlayersSetup {
   /** A cluster has one port for each shard. */
   readonly ports: readonly number[]
   readonly rooms: number
+  /** Earlier players of this server have used the rooms with lower numbers. */
+  readonly firstRoom: number
   readonly hz: number
   readonly link: 'webrtc' | undefined
   /** The time between two rolls in a room of the waiting players. */
@@ -55,8 +57,8 @@ export interface PlayersFigures extends SeenActs {
 
 const ROOMS_AT_ONCE = 4
 
-export function roomId(number: number, pass: Pass = 'both'): string {
-  return `${pass === 'clients' ? 'probe' : 'room'}-${number}`
+export function roomId({ firstRoom }: PlayersSetup, number: number): string {
+  return `room-${firstRoom + number}`
 }
 
 /** Fills a few rooms at a time, so that no server refuses the players as too many at once. */

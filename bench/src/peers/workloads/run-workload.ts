@@ -1,15 +1,18 @@
 /**
- * Runs one workload on the chosen servers, one after the other, and prints its table.
+ * Runs one workload on the chosen servers, and prints its table.
  *
- *   waiting              --rooms 75   --warm-up 15   --seconds 15   --roll-seconds 3   --quick (6 s each)
- *   defaults, keyboard   --rooms 8    --warm-up 10   --seconds 10   --quick (4 s each)
- *   all                  --rounds 1   --only a,b
+ *   waiting              --rooms 75   --seconds 15   --roll-seconds 3
+ *   defaults, keyboard   --rooms 8    --seconds 10   --servers-only   --cores apart | shared | any
+ *   all                  --rounds 1   --only a,b   --warm-up N (seconds)   --quick (4 s of warm-up, and shorter rounds)
  *
- * Each measurement starts a new server and a new process with all clients. Both are compiled, and talk over loopback.
- * `defaults` and `keyboard` make two passes on each server. The first measures the server and the bytes, with all rooms.
- * Tickmesh's clients have different round trips there. The second measures the clients and the age of dashes, with two
- * rooms on loopback, whose players dash five times as often.
- * Figures are medians of the rounds that pass the check, and ratios are taken within each round.
+ * Each server is compiled, stays up for the whole run, and warms up until its compiler rests (`load/warm-up.ts`). Its
+ * clients share another process, and reach it over loopback.
+ * `defaults` and `keyboard` make two passes. The first measures the server and the bytes, with all rooms. Tickmesh's
+ * clients have different round trips there. The servers take turns, and each round has new players, who first play for
+ * 3 to 11 s, until the compiler rests again. The second pass, which `--servers-only` leaves out, measures the clients and the age of dashes, with two rooms on
+ * loopback, whose players dash five times as often. That load is light, as is `waiting`, so up to four servers
+ * play at once.
+ * Figures are medians of the rounds that pass the check. Ratios are taken within each round, and have their range.
  *
  * - CPU is the user and system time of whole processes. That of the clients includes the bench's own timers.
  * - Bytes are the payload of TCP, so they include WebSocket headers and pings. Those of WebRTC are not counted.
@@ -21,16 +24,20 @@
  */
 
 import { buildBench } from '../../load/build-servers.ts'
+import { CORES, CorePlacement, type Cores } from '../../load/core-placement.ts'
+import { WARM_UP } from '../../load/warm-up.ts'
 import { option, readOptions } from '../../options.ts'
-import { problemText } from '../../problem-text.ts'
-import { finish, heading, progress } from '../../report.ts'
+import { finish, heading } from '../../report.ts'
 import { buildPeers } from '../build-peers.ts'
 import { machineText } from '../markdown-table.ts'
-import { type CostRow, costRowOf, costTable, type Measured, timingTable } from './cost-table.ts'
-import { measureEntry, type Pace } from './measure-entry.ts'
+import { combinedCost, serverCostOnly } from './cost.ts'
+import { type CostRow, costRowOf, costTable, type Measured, methodText, timingTable } from './cost-table.ts'
+import { type Entrant, inGroups, inTurns, type Passed } from './passes.ts'
+import { type Pace, startEntry } from './running-entry.ts'
 import type { Builds, Workload } from './workload.ts'
 
 export interface WorkloadResult extends Pace {
+  readonly cores: Cores
   readonly workload: string
   readonly players: number
   /** The players of the pass that measures the clients. */
@@ -61,43 +68,67 @@ export async function runWorkload(workload: Workload, args: readonly string[]): 
     only: option.list(workload.entries.map(({ id }) => id)),
     rooms: option.number(workload.rooms, 1, 1000),
     rollSeconds: option.number(3, 0.5, 14),
-    warmUp: option.number(undefined, 0, 600),
+    warmUp: WARM_UP,
+    cores: CORES,
+    serversOnly: option.flag,
     seconds: option.number(undefined, 1, 600),
     rounds: option.number(1, 1, 20),
     quick: option.flag,
   })
-  const share = given.quick ? 0.4 : 1
+  const warmUpSeconds = given.warmUp ?? (given.quick ? 4 : undefined)
   const pace: Pace = {
     rooms: Math.floor(given.rooms),
     rollMs: 1000 * given.rollSeconds,
-    warmUpMs: 1000 * (given.warmUp ?? share * workload.warmUpSeconds),
-    measureMs: 1000 * (given.seconds ?? share * workload.seconds),
+    warmUpSeconds,
+    settleMs: 1000 * Math.min(workload.settleSeconds, warmUpSeconds ?? Number.POSITIVE_INFINITY),
+    measureMs: 1000 * (given.seconds ?? (given.quick ? 0.4 : 1) * workload.seconds),
   }
-  const measured = workload.entries
-    .filter(({ id }) => only.includes(id))
-    .map((entry) => ({ entry, rounds: [] as Measured['rounds'] }))
+  const entries = workload.entries.filter(({ id }) => only.includes(id))
   const players = pace.rooms * workload.playersPerRoom
-  const timedPlayers = Math.min(pace.rooms, workload.clientRooms ?? pace.rooms) * workload.playersPerRoom
+  const timedRooms = given.serversOnly ? 0 : Math.min(pace.rooms, workload.clientRooms ?? pace.rooms)
+  const timedPlayers = timedRooms * workload.playersPerRoom
   heading(`Peers: ${players} ${workload.title}, in rooms of ${workload.playersPerRoom}`)
   const builds = buildsOnFirstUse()
-  for (let round = 0; round < rounds; round++) {
-    progress(`round ${round + 1} of ${rounds}`)
-    for (const { entry, rounds: costs } of measured) {
-      const cost = await measureEntry(workload, entry, pace, builds).catch(problemText)
-      costs.push(cost)
-      const line =
-        typeof cost === 'string'
-          ? cost
-          : `server ${cost.serverMicros.toFixed(0)} µs  client ${cost.clientMicros.toFixed(0)} µs  age ${cost.ageP50Ms.toFixed(0)} and ${cost.ageP99Ms.toFixed(0)} ms  clients busy ${cost.clientsBusyPct.toFixed(0)} %  ${cost.problem ?? ''}`
-      progress(`${entry.id.padEnd(18)} ${line}`)
+  const hasOnePass = workload.clientRooms === undefined
+  const placement = new CorePlacement(hasOnePass ? 'any' : given.cores)
+  const entrants: Entrant[] = []
+  let passed: Omit<Measured, 'entry'>[]
+  try {
+    for (const entry of entries) {
+      const running = startEntry(workload, entry, pace, builds, placement)
+      await Promise.allSettled([running])
+      entrants.push({ id: entry.id, running })
     }
+    passed = hasOnePass
+      ? await inGroups(entrants, 'both', pace.rooms, rounds)
+      : await bothPasses(entrants, pace.rooms, timedRooms, rounds)
+  } finally {
+    await Promise.allSettled(entrants.map(async ({ running }) => (await running).stop()))
   }
+  const measured = entries.map((entry, at): Measured => ({ entry, rounds: [], ...passed[at] }))
   const servers = measured.map((one) => costRowOf(one, measured))
-  const machine = machineText()
+  const [machine, { cores }] = [machineText(), placement]
   console.log(`\n${timingTable(servers)}${costTable(servers, workload.acts)}\n`)
+  const timed = timedPlayers > 0 ? ` Client CPU and ages are for ${timedPlayers} players.` : ''
   const rolls = workload.rates === undefined ? ` Each room rolls every ${pace.rollMs / 1000} s.` : ''
   console.log(
-    `CPU and bytes for each player and second. Client CPU and ages are for ${timedPlayers} players.${rolls} Medians of ${rounds} × ${pace.measureMs / 1000} s, on ${machine}.`,
+    `CPU and bytes for each player and second.${timed}${rolls} Medians of ${rounds} × ${pace.measureMs / 1000} s, on ${machine}. ${methodText(servers, cores)}`,
   )
-  finish(args, { workload: workload.id, players, timedPlayers, ...pace, machine, servers } satisfies WorkloadResult)
+  const about = { workload: workload.id, players, timedPlayers, ...pace, cores, machine }
+  finish(args, { ...about, servers } satisfies WorkloadResult)
+}
+
+async function bothPasses(entrants: readonly Entrant[], rooms: number, timedRooms: number, rounds: number) {
+  const ofServers = await inTurns(entrants, rooms, rounds)
+  const ofClients: Passed[] = timedRooms > 0 ? await inGroups(entrants, 'clients', timedRooms, rounds) : []
+  return ofServers.map(({ warmUp, rounds: costs }, at) => ({
+    warmUp,
+    clientsWarmUp: ofClients[at]?.warmUp,
+    rounds: costs.map((cost, round) => {
+      const other = ofClients[at]?.rounds[round]
+      if (typeof cost === 'string') return cost
+      if (other === undefined) return serverCostOnly(cost)
+      return typeof other === 'string' ? other : combinedCost(cost, other)
+    }),
+  }))
 }

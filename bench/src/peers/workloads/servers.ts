@@ -1,7 +1,8 @@
-/** The processes that serve one measurement of a workload: a single server, or the shards of a cluster. */
+/** The processes that serve a workload: a single server, or the shards of a cluster. */
 
 import { startServerChild } from '../../child.ts'
 import { sum } from '../../figures.ts'
+import type { CorePlacement } from '../../load/core-placement.ts'
 import type { MeasuredServer } from '../../load/measured-process.ts'
 import { Shards } from '../../shards/shards.ts'
 
@@ -20,6 +21,9 @@ export interface Servers {
   readonly isCluster: boolean
   /** Resolves once each of these rooms has its standby, if rooms have any. Throws if that takes too long. */
   settled(rooms: readonly string[]): Promise<void>
+  /** A cluster is left to the system, because one core would not be enough for it. */
+  place(placement: CorePlacement): void
+  codeBytes(): Promise<number>
   /** Totals since some moment in the past. */
   spent(): Promise<Served>
   stop(): Promise<void>
@@ -31,6 +35,8 @@ export async function startServer(script: URL, setup: { readonly kind: string })
     ports: [server.port],
     isCluster: false,
     settled: async () => {},
+    place: (placement) => placement.placeServer(server.pid),
+    codeBytes: () => server.ask('codeBytes'),
     spent: () => server.ask('figures'),
     stop: () => server.stop(),
   }
@@ -57,6 +63,8 @@ export async function startCluster(script: URL, hz: number): Promise<Servers> {
       }, 250)
       await shards.settled(rooms).finally(() => clearInterval(asking))
     },
+    place() {},
+    codeBytes: async () => sum(await askAll('codeBytes')),
     spent: async () => ({
       cpuMicros: sum(await askAll('cpuMicros')),
       wallMs: performance.now(),

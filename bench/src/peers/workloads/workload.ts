@@ -51,8 +51,9 @@ export interface Workload {
   readonly rooms: number
   /** If set, a second pass with at most this many rooms measures the clients. */
   readonly clientRooms?: number
-  readonly warmUpSeconds: number
   readonly seconds: number
+  /** The least time that players play on a warm server before they are measured. */
+  readonly settleSeconds: number
   /** The ticks that a server must run, and the states that a client must get, in a second. Absent if players wait. */
   readonly rates?: { readonly ticks: number; readonly states: number }
   readonly entries: readonly Entry[]
