@@ -3,7 +3,7 @@ import { median } from '../figures.ts'
 import { newObjectBytes } from '../new-object-bytes.ts'
 import { makeFlock } from './neighbours.ts'
 
-const sim = makeFlock(1000, 'table', true)
+const sim = makeFlock(1000, 'table')
 const TICKS = 100
 const grown: number[] = []
 for (let round = 0; round < 9; round++) {

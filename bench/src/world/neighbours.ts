@@ -1,6 +1,6 @@
-/** Measures ticks in which every entity moves, and then counts its neighbours: with a place index, and with a scan. */
+/** Measures ticks in which every entity moves, and then counts its neighbours: by a query, and by a loop. */
 
-import { circle, defineGame, fixed, int, placeIndex, SeededRandom } from '@tickmesh/shared'
+import { circle, defineGame, fixed, int, SeededRandom } from '@tickmesh/shared'
 import { Simulation, SnapshotRing } from '@tickmesh/shared/internal'
 import { cpuMs } from '../cpu-time.ts'
 import { round } from '../figures.ts'
@@ -19,7 +19,7 @@ function countOne(): void {
   found++
 }
 
-function flockGame(entities: number, side: number, query: NeighbourQuery, hasIndex: boolean) {
+function flockGame(entities: number, side: number, query: NeighbourQuery) {
   const place = fixed(-1, side + 1, 1 / 256)
   const speed = fixed(-16, 16, 1 / 256)
   return defineGame({
@@ -30,7 +30,6 @@ function flockGame(entities: number, side: number, query: NeighbourQuery, hasInd
         fields: { x: place, y: place, vx: speed, vy: speed, near: int(0, entities) },
         max: entities,
         hitbox: circle(1),
-        ...(hasIndex && { index: placeIndex(RADIUS) }),
         step(boid, _input, ctx) {
           boid.x += boid.vx * ctx.dt
           boid.y += boid.vy * ctx.dt
@@ -56,9 +55,9 @@ function countByLoop(boids: Iterable<{ x: number; y: number }>, x: number, y: nu
 }
 
 /** Makes the simulation of a server, with entities at random places. */
-export function makeFlock(entities: number, query: NeighbourQuery, hasIndex: boolean): Simulation {
+export function makeFlock(entities: number, query: NeighbourQuery): Simulation {
   const side = Math.ceil(Math.sqrt(entities * AREA))
-  const game = flockGame(entities, side, query, hasIndex)
+  const game = flockGame(entities, side, query)
   const sim = new Simulation(game, {
     side: 'server',
     development: false,
@@ -86,7 +85,7 @@ function medianTickMs(sim: Simulation, ticks: number): number {
 }
 
 export function measureNeighbours(entities = 10_000, indexTicks = 100, scanTicks = 3) {
-  const indexed = makeFlock(entities, 'table', true)
+  const indexed = makeFlock(entities, 'table')
   const indexMs = medianTickMs(indexed, indexTicks)
   const boids = [...indexed.world.table(0)] as unknown as { near: number }[]
   return {
@@ -95,9 +94,7 @@ export function measureNeighbours(entities = 10_000, indexTicks = 100, scanTicks
     foundPerQuery: round(boids.reduce((sum, { near }) => sum + near, 0) / entities, 1),
     /** CPU time of a tick, in milliseconds: the median of all measured ticks. */
     indexMs,
-    hitboxIndexMs: medianTickMs(makeFlock(entities, 'hitboxes', true), indexTicks),
-    scanMs: medianTickMs(makeFlock(entities, 'table', false), scanTicks),
-    hitboxScanMs: medianTickMs(makeFlock(entities, 'hitboxes', false), scanTicks),
-    loopMs: medianTickMs(makeFlock(entities, 'loop', false), scanTicks),
+    hitboxIndexMs: medianTickMs(makeFlock(entities, 'hitboxes'), indexTicks),
+    loopMs: medianTickMs(makeFlock(entities, 'loop'), scanTicks),
   }
 }

@@ -69,10 +69,10 @@ export async function run(args: readonly string[]): Promise<void> {
   progress('10,000 entities that each move and ask for their neighbours')
   const neighbours = measureNeighbours()
   table([
-    ['ms a tick', 'with a place index', 'without'],
-    ['world.boid.within', judged(neighbours.indexMs, NEIGHBOURS_GOAL_MS), `${neighbours.scanMs}`],
-    ['seenBy(boid).within', `${neighbours.hitboxIndexMs}`, `${neighbours.hitboxScanMs}`],
-    ['a loop in the step', '', `${neighbours.loopMs}`],
+    ['10,000 queries', 'ms a tick'],
+    ['world.boid.within', judged(neighbours.indexMs, NEIGHBOURS_GOAL_MS)],
+    ['seenBy(boid).within', `${neighbours.hitboxIndexMs}`],
+    ['a loop in the step', `${neighbours.loopMs}`],
   ])
   finish(args, { small, large, listEditBytes, neighbours })
 }

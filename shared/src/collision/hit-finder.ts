@@ -13,7 +13,7 @@ export interface World {
 
 export interface Table {
   readonly count: number
-  readonly places: Pick<SpatialIndex, 'openForHitbox' | 'close'> | undefined
+  spatialIndex(): Pick<SpatialIndex, 'openForHitbox' | 'close'> | undefined
   livesAt(row: number): boolean
   viewAt(row: number): object
 }
@@ -146,6 +146,7 @@ export class HitFinder {
   ): Hit | undefined {
     const { origin, types, maxDistance = Infinity } = query
     const hit = this.#hit
+    const sphere = this.#sphere
     const targets = this.#targets
     const { x: ox, y: oy, z: oz = 0 } = origin ?? (from as Shooter & { x: number; y: number; z?: number })
     const self = from.id
@@ -163,19 +164,30 @@ export class HitFinder {
       if (hitbox.dimensions !== dimensions || (types !== undefined && !types.includes(type.name))) continue
       const table = moment.table(type.index)
       const { count } = table
-      for (let row = 0; row < count; row++) {
-        const id = moment.ints[target.ids + row] ?? 0
-        if (id === self || !table.livesAt(row)) continue
-        const distance = rayAgainst(moment, target, row, ox, oy, oz, dx, dy, dz, nearest)
-        if (distance < 0 || (distance >= nearest && hitId !== 0)) continue
-        const { part } = hitbox
-        const teleported = this.#hasTeleported?.(type.index, id, moment.ints, row) === true
-        if (passes(query, table, row, this.#present, type.name, id)) continue
-        nearest = distance
-        hitId = id
-        hitType = type.name
-        hitPart = part
-        hitTeleported = teleported
+      const places = nearest >= 0 && nearest < Infinity ? table.spatialIndex() : undefined
+      const half = nearest / 2
+      sphere[0] = ox + dx * half
+      sphere[1] = oy + dy * half
+      sphere[2] = oz + dz * half
+      sphere[3] = (half + target.radius) * SPARE
+      const candidates = places?.openForHitbox(sphere)
+      try {
+        for (let row = candidates?.next(0) ?? 0; row < count; row = candidates?.next(row + 1) ?? row + 1) {
+          const id = moment.ints[target.ids + row] ?? 0
+          if (id === self || !table.livesAt(row)) continue
+          const distance = rayAgainst(moment, target, row, ox, oy, oz, dx, dy, dz, nearest)
+          if (distance < 0 || (distance >= nearest && hitId !== 0)) continue
+          const { part } = hitbox
+          const teleported = this.#hasTeleported?.(type.index, id, moment.ints, row) === true
+          if (passes(query, table, row, this.#present, type.name, id)) continue
+          nearest = distance
+          hitId = id
+          hitType = type.name
+          hitPart = part
+          hitTeleported = teleported
+        }
+      } finally {
+        if (candidates !== undefined) places?.close()
       }
     }
     if (hitId === 0 && wall < 0) return undefined
@@ -204,7 +216,8 @@ export class HitFinder {
       const target = targets[index] as Target
       const { type, hitbox } = target
       const table = moment.table(type.index)
-      const { count, places } = table
+      const { count } = table
+      const places = table.spatialIndex()
       sphere[0] = x
       sphere[1] = y
       sphere[2] = z

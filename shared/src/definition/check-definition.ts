@@ -333,7 +333,7 @@ function checkPart(place: string, entity: UntypedEntity, name: string, part: Par
 
 function checkIndex(place: string, { index, fields }: UntypedEntity, up: Up, resolve: AxisResolver): void {
   if (index === undefined) return
-  if (typeof index?.bucketsFor !== 'function')
+  if (typeof index?.on !== 'function')
     throw definitionError([`${place}.index was not made by placeIndex().`, 'Write index: placeIndex(5).'])
   if (!(typeof index.cell === 'number' && index.cell >= 1e-9 && index.cell <= 1e9)) {
     throw definitionError([

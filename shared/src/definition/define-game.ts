@@ -94,7 +94,7 @@ export interface EntityDefinition<Name extends string, F extends Fields, S exten
    * that distance. A jump is rendered relative to the parent only within this radius. Unlimited by default.
    */
   readonly platformRadius?: number | (keyof F & string)
-  /** A spatial index that speeds up `within` for many entities: `placeIndex(5)`, with the usual query radius. */
+  /** Makes `within` measure in other fields than the position. It is not needed for speed. */
   readonly index?: PlaceIndex
   /** How the entity moves by itself in one tick: `linear(['x', 'vx'])`, or a function. */
   readonly motion?: MotionFunction<F, S['inputs'], S['level']> | LinearMotion<keyof F & string>
@@ -178,7 +178,7 @@ export interface GameDefinition<
   readonly maxPlayers?: number
   /**
    * The vertical axis of a 3D game: `'y'` as in three.js and glTF, or `'z'`. The other two are the ground. Interest,
-   * `within` and `placeIndex` measure on the ground. Hitboxes and bodies stand on it, and bodies fall towards it.
+   * `within` measures on the ground. Hitboxes and bodies stand on it, and bodies fall towards it.
    * Without this option, distances are measured in `x` and `y`, while 3D hitboxes and bodies have `y` upwards.
    */
   readonly up?: 'y' | 'z'

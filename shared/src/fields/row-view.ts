@@ -89,6 +89,8 @@ export interface ViewHost extends WriteJudge {
   /** Ends the idle period of the room, which unlocks its entities. */
   readonly wake?: (() => void) | undefined
   readonly lastSeat: number
+  /** @internal */
+  readonly tables?: readonly { readonly places: { moved(row: number): void } | undefined }[]
   readonly tick: number
   /** How often the world was settled or loaded. */
   readonly settles: number
@@ -141,6 +143,11 @@ if (FULL_TEXTS) printAsPlain(RowView.prototype)
 /** Call this before each write of game code to a row. `place` names the field, if it is one. */
 export function noteWrite(view: RowView, place?: string): void {
   if (!phase.isInSteps && view.world.undo) logWrite(view, place)
+}
+
+/** Tells the spatial index of an entity's table, if it has one, that the entity may have moved. */
+export function noteMove({ world, _type, row }: RowView): void {
+  if (_type !== undefined) world.tables?.[_type.index]?.places?.moved(row)
 }
 
 /**

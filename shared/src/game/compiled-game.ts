@@ -15,7 +15,6 @@
 import type { CollectionFieldRegistry } from '../blocks/collection-field-registry.ts'
 import type { Hitbox } from '../collision/hitbox.ts'
 import type { HitboxParts } from '../collision/hitbox-parts.ts'
-import type { SpatialIndex } from '../collision/spatial-index.ts'
 import type { AnyField } from '../fields/field.ts'
 import type { EntityTimers } from '../fields/timer-hooks.ts'
 import type { Up } from '../fields/up-axis.ts'
@@ -101,7 +100,7 @@ export interface CompiledEntity {
   readonly grid?: CompiledGrid | undefined
 }
 
-/** What `placeIndex` returns. It brings its own code, so that games without an index do not load that code. */
+/** What `placeIndex` returns. */
 export interface PlaceIndex {
   readonly cell: number
   /** The names of an entity's two position fields. */
@@ -112,13 +111,6 @@ export interface PlaceIndex {
    * @internal
    */
   on(up: Up, resolve?: (axis: string) => string): PlaceIndex
-  /** @internal Returns what the setter of a field must call, if it is one of the two. */
-  watch(
-    field: string,
-    typeIndex: number,
-  ): ((entity: { readonly world: object; readonly row: number }) => void) | undefined
-  /** @internal */
-  bucketsFor(type: CompiledEntity, memory: { readonly ints: Int32Array; readonly floats: Float32Array }): SpatialIndex
 }
 
 /** An input that keeps its value until it changes, such as a held button. `axis2()` makes two of them: x and y. */

@@ -172,7 +172,7 @@ export interface EntityTable<View> extends Iterable<View> {
   ownedBy(seat: Seat): View | undefined
   /**
    * Calls `visit` for each entity whose `x` and `y` are at most `radius` from the point, in the order of a loop over the
-   * table. `visit` may move, spawn and despawn entities. With `index: placeIndex(cell)`, it stays quick among thousands.
+   * table. `visit` may move, spawn and despawn entities. It stays quick among thousands, because the table indexes itself.
    * In a game with `up: 'y'`, it measures in `x` and `z`: `within(hero.x, hero.z, …)`.
    *
    *     ctx.world.food.within(hero.x, hero.y, 5, (food) => ctx.despawn(food))

@@ -22,6 +22,14 @@ export function axisResolver({ fields, position, hitbox, index }: UntypedEntity,
   }
 }
 
+/** The names of the two fields that `within` measures. */
+export function positionFieldsOf({ placeIndex, position }: CompiledEntity, up: Up): readonly [x: string, y: string] {
+  return [
+    placeIndex?.x ?? position[0]?.name ?? 'x',
+    placeIndex?.y ?? position[up === 'y' ? 2 : 1]?.name ?? groundAxisOf(up),
+  ]
+}
+
 type Placed = Pick<CompiledEntity, 'position' | 'hitbox'>
 
 /** True for a field of the position, and for one that has the centre of the hitbox. */

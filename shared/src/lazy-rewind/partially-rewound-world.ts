@@ -15,7 +15,6 @@ export class PartiallyRewoundWorld implements World, Table, Candidates {
   ints: Int32Array
   floats: Float32Array
   count = 0
-  readonly places = this
   readonly probe = new QueryVolume()
   /** A ray with `skip` or `immune` gives entity objects to game code, and only a whole table has those. */
   kind: 'circle' | 'ray' | 'ray with callbacks' = 'circle'
@@ -87,6 +86,10 @@ export class PartiallyRewoundWorld implements World, Table, Candidates {
 
   viewAt(): never {
     throw new Error('Gathered rows have no entity objects.')
+  }
+
+  spatialIndex(): this {
+    return this
   }
 
   openForHitbox(): Candidates {

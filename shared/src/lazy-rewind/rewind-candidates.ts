@@ -10,7 +10,7 @@ import { NO_MORE, SnapshotBroadphase } from './snapshot-broadphase.ts'
 
 /** Pairs of snapshots are kept by their older tick, modulo this. A pair that was replaced is read again. */
 const PAIRS = 17
-/** After this many queries in one view, the whole table and its place index are cheaper. */
+/** After this many queries in one view, the whole table and its spatial index are cheaper. */
 const MAX_QUERIES = 16
 
 export class RewindCandidates {

@@ -4,7 +4,7 @@
  */
 
 import { ROUNDING } from '../fields/quantize.ts'
-import { phase, RowView } from '../fields/row-view.ts'
+import { noteMove, phase, RowView } from '../fields/row-view.ts'
 import type { CompiledField, CompiledGame } from '../game/compiled-game.ts'
 
 export interface PlacedBox {
@@ -29,8 +29,6 @@ interface Columns {
   readonly steps: Float64Array
   readonly min: Int32Array
   readonly max: Int32Array
-  /** Keep a place index up to date. */
-  readonly onWrites: readonly (((view: RowView) => void) | undefined)[]
 }
 
 /** The key is the prototype of an entity type's objects. */
@@ -63,7 +61,6 @@ function findColumns(view: RowView & { readonly type?: string; readonly world: {
     }),
     min: Int32Array.from(plain, ({ field }) => field.rawMin),
     max: Int32Array.from(plain, ({ field }) => field.rawMax),
-    onWrites: NAMES.map((name) => entity?.placeIndex?.watch(name, entity.index)),
   }
 }
 
@@ -116,12 +113,12 @@ function writeInRange(view: RowView, numbers: Float64Array): boolean {
   const columns = columnsOf(view)
   // A room notes each write of its rules.
   if (columns.count < NAMES.length || (!phase.isInSteps && view.world.undo !== undefined)) return false
+  noteMove(view)
   for (let index = 0; index < NAMES.length; index++) {
     const raw = (numbers[index] as number) / (columns.steps[index] as number) + ROUNDING - ROUNDING
     const clamped = Math.min(Math.max(raw, columns.min[index] as number), columns.max[index] as number)
     if (clamped !== raw && !view.world.clamping) return false
     view.ints[(columns.offsets[index] as number) + view.row] = clamped
-    columns.onWrites[index]?.(view)
   }
   return true
 }

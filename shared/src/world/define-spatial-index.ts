@@ -1,20 +1,13 @@
-/** Declares a spatial index, which makes the neighbour queries of an entity type quick. */
+/** The option `index` of an entity type. Tables index themselves, so it only names the fields that `within` measures. */
 import { checkOptions } from '#check-options'
 import { groundAxisOf } from '../fields/up-axis.ts'
 import type { PlaceIndex } from '../game/compiled-game.ts'
-import { SpatialHash } from './spatial-hash.ts'
-import type { TableHost } from './table.ts'
 
 /**
- * Adds a spatial index to an entity type, which speeds up `within` by sorting the entities into square cells. Use your
- * typical query radius as `cell`. The index changes neither the results nor the snapshots.
+ * Makes `within` measure in other fields than those of the type's `position`. It is not needed for speed: every table
+ * builds a spatial index when that pays, and chooses its own cell size instead of `cell`.
  *
- *     food: { fields: { x, y }, max: 10_000, index: placeIndex(5) }
- *     ctx.world.food.within(hero.x, hero.y, 5, (food) => ctx.despawn(food))
- *
- * It sorts by the x and y of the type's `position`, or by x and z in a game with `up: 'y'`, unless you name other fields.
- *
- * The index also speeds up `ctx.seenBy(entity).within` if the hitbox has the same position fields.
+ *     door: { fields: { x, y, exitX, exitY }, index: placeIndex(1, { x: 'exitX', y: 'exitY' }) }
  */
 export function placeIndex(cell: number, fields: { readonly x?: string; readonly y?: string } = {}): PlaceIndex {
   checkOptions('placeIndex', fields)
@@ -24,10 +17,5 @@ export function placeIndex(cell: number, fields: { readonly x?: string; readonly
     x,
     y,
     on: (up, resolve = (axis) => axis) => placeIndex(cell, { x: resolve(x), y: resolve(fields.y ?? groundAxisOf(up)) }),
-    watch(field, typeIndex) {
-      if (field !== x && field !== y) return undefined
-      return ({ world, row }) => (world as TableHost).tables[typeIndex]?.places?.moved(row)
-    },
-    bucketsFor: (type, memory) => new SpatialHash(type, memory, cell),
   })
 }

@@ -3,6 +3,7 @@ import { FULL_TEXTS } from '#texts'
 import { usageError } from '../errors/usage-error.ts'
 import { addHidden } from '../fields/enumerable-fields.ts'
 import { isRefused, type PartMaker, RowView, type ViewHost } from '../fields/row-view.ts'
+import type { Up } from '../fields/up-axis.ts'
 import { refuses } from '../fields/write-policy.ts'
 import {
   COLUMN_FLAGS,
@@ -14,6 +15,7 @@ import {
   TELEPORT_MASK,
   TELEPORT_UNIT,
 } from '../game/compiled-game.ts'
+import { positionFieldsOf } from '../game/position.ts'
 import { defineFieldAccessor } from './field-accessors.ts'
 
 export type View = RowView & {
@@ -25,7 +27,11 @@ export type View = RowView & {
   teleported(): void
 }
 
-export type ViewClass = new (world: ViewHost, row: number) => View
+export interface ViewClass {
+  new (world: ViewHost, row: number): View
+  /** From now on, the setters of the position tell their table's spatial index, in all worlds of the game. */
+  watchMoves(): void
+}
 
 /**
  * Returns a valid seat number as it is. An invalid one throws if the world refuses it, or else becomes 0 (no player).
@@ -114,9 +120,14 @@ function defineState(proto: object, entity: CompiledEntity): void {
   })
 }
 
-export function makeViewClass(entity: CompiledEntity): ViewClass {
+export function makeViewClass(entity: CompiledEntity, up: Up): ViewClass {
   const makers: PartMaker[] = []
+  const moveWatchers: (() => void)[] = []
   class EntityRow extends RowView {
+    static watchMoves(): void {
+      for (const watch of moveWatchers) watch()
+    }
+
     constructor(world: ViewHost, row: number) {
       super(world, row, makers)
     }
@@ -125,8 +136,8 @@ export function makeViewClass(entity: CompiledEntity): ViewClass {
   defineIdentity(EntityRow.prototype, entity)
   defineState(EntityRow.prototype, entity)
   for (const { name, field, offset } of entity.fields) {
-    const onWrite = entity.placeIndex?.watch(name, entity.index)
-    defineFieldAccessor(EntityRow.prototype, makers, name, `${entity.name}.${name}`, field, offset, onWrite)
+    const watchers = positionFieldsOf(entity, up).includes(name) ? moveWatchers : undefined
+    defineFieldAccessor(EntityRow.prototype, makers, name, `${entity.name}.${name}`, field, offset, watchers)
   }
   return EntityRow as unknown as ViewClass
 }

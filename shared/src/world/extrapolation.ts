@@ -26,7 +26,7 @@ export function moveEntity(world: World, type: CompiledEntity, view: View, dt: n
   } finally {
     world.clamping = false
     // A `linear` motion does not use the setters.
-    if (type.placeIndex !== undefined) world.tables[type.index]?.places?.moved(view.row)
+    world.tables[type.index]?.places?.moved(view.row)
     if (locked > UNLOCKED) view.locked = locked
   }
 }

@@ -11,7 +11,7 @@ import { usageError } from '../errors/usage-error.ts'
 import { addHidden, showFields } from '../fields/enumerable-fields.ts'
 import type { AnyField } from '../fields/field.ts'
 import { angleShift, checkFlags, fitsFloat, ROUNDING, rangeError } from '../fields/quantize.ts'
-import { isRefused, noteWrite, type PartMaker, type RowView } from '../fields/row-view.ts'
+import { isRefused, noteMove, noteWrite, type PartMaker, type RowView } from '../fields/row-view.ts'
 import { printAsPlain } from '../fields/to-plain.ts'
 import { refuses } from '../fields/write-policy.ts'
 import { defineObjectField, type FieldSource } from './compound-field-view.ts'
@@ -23,14 +23,15 @@ interface Column {
   readonly field: AnyField
   /** Where this field's values start in `World.ints`. There is one value for each row. */
   readonly offset: number
-  /** Called after each write to a number that a place index uses. */
-  readonly onWrite?: ((view: RowView) => void) | undefined
+  /** Set for the two fields that `within` measures. Their setters add a function that makes them report each write. */
+  readonly moveWatchers?: (() => void)[] | undefined
 }
 
 interface NumberColumn extends Column {
   readonly step: number
   readonly rawMin: number
-  readonly rawMax: number
+  /** Below `rawMin` once a table of this type has a spatial index. So only then does a write pay for `noteMove`. */
+  rawMax: number
   readonly shift: number
   /**
    * A setter stores the new number here for `writeNumber` or `writeAngle`. V8 might allocate memory for a number that
@@ -63,23 +64,24 @@ function writeNumber(column: NumberColumn, view: RowView): void {
   const raw = (column.written[0] as number) / column.step + 6755399441055744 - 6755399441055744
   noteWrite(view, column.place)
   if (!view.locked && raw >= column.rawMin && raw <= column.rawMax) view.ints[column.offset + view.row] = raw
-  else writeRarely(view, column, raw)
+  else writeSlowly(view, column, raw)
 }
 
-function writeNumberThen(onWrite: (view: RowView) => void): typeof writeNumber {
-  return (column, view) => {
-    writeNumber(column, view)
-    onWrite(view)
-  }
+function writeSlowly(view: RowView, column: NumberColumn, raw: number): void {
+  if (!view.locked && raw >= column.rawMin && raw <= column.field.rawMax) store(view, column.offset, raw)
+  else writeRarely(view, column, raw)
+  noteMove(view)
 }
 
 function defineNumber(proto: object, name: string, given: Column): void {
   const column = numberColumn(given, 0)
-  const write = given.onWrite !== undefined ? writeNumberThen(given.onWrite) : writeNumber
+  given.moveWatchers?.push(() => {
+    column.rawMax = column.rawMin - 1
+  })
   Object.defineProperty(
     proto,
     name,
-    accessors(column.offset, column.step, write.bind(undefined, column), column.written),
+    accessors(column.offset, column.step, writeNumber.bind(undefined, column), column.written),
   )
 }
 
@@ -141,7 +143,7 @@ function defineBool(proto: object, name: string, { place, offset }: Column): voi
   })
 }
 
-function defineFloat(proto: object, name: string, { place, field, offset, onWrite }: Column): void {
+function defineFloat(proto: object, name: string, { place, field, offset, moveWatchers }: Column): void {
   Object.defineProperty(proto, name, {
     enumerable: true,
     get(this: RowView) {
@@ -151,7 +153,7 @@ function defineFloat(proto: object, name: string, { place, field, offset, onWrit
       if (isRefused(this, place)) return
       if (fitsFloat(value)) this.floats[offset + this.row] = value
       else if (refuses(this.world, place)) throw rangeError(field, place, 'was set to', value)
-      onWrite?.(this)
+      if (moveWatchers) noteMove(this)
     },
   })
 }
@@ -236,9 +238,9 @@ export function defineFieldAccessor(
   place: string,
   field: AnyField,
   offset: number,
-  onWrite?: Column['onWrite'],
+  moveWatchers?: Column['moveWatchers'],
 ): void {
-  const column = { place, field, offset, onWrite, saturates: field.saturates }
+  const column = { place, field, offset, moveWatchers, saturates: field.saturates }
   const { hide } = field as ServerField
   const target = hide ? {} : proto
   if (field.block !== undefined) field.block.define(target, name, column, makers)

@@ -4,16 +4,17 @@ import type { SpatialIndex } from '../collision/spatial-index.ts'
 import { NetError } from '../errors/error.ts'
 import { usageError } from '../errors/usage-error.ts'
 import type { ViewHost } from '../fields/row-view.ts'
-import { groundAxisOf, type Up } from '../fields/up-axis.ts'
-import type { CompiledEntity } from '../game/compiled-game.ts'
+import type { Up } from '../fields/up-axis.ts'
+import type { CompiledEntity, CompiledField } from '../game/compiled-game.ts'
+import { positionFieldsOf } from '../game/position.ts'
 import type { View } from './entity-view.ts'
 
 /** What this file needs of a table. */
 interface Table {
   readonly type: CompiledEntity
   readonly count: number
-  readonly places: SpatialIndex | undefined
   readonly reusedRows: readonly number[]
+  spatialIndex(): SpatialIndex | undefined
   isListed(row: number, reused: number): boolean
   viewAt(row: number): View
 }
@@ -29,17 +30,15 @@ export interface Axis {
  */
 export const CIRCLE = /* @__PURE__ */ new Float64Array(3)
 
-/** The names of the two fields that give the place of an entity. */
-export function positionFieldsOf({ placeIndex, position }: CompiledEntity, up?: Up): readonly [x: string, y: string] {
-  return [
-    placeIndex?.x ?? position[0]?.name ?? 'x',
-    placeIndex?.y ?? position[up === 'y' ? 2 : 1]?.name ?? groundAxisOf(up),
-  ]
+/** The field with this name, if `within` can measure in it. */
+export function axisField(type: CompiledEntity, name: string): CompiledField | undefined {
+  const found = (type.placeIndex ? type.fields : type.position).find((field) => field?.name === name)
+  return found && ['int', 'fixed', 'float32'].includes(found.field.kind) ? found : undefined
 }
 
 export function axisOf(type: CompiledEntity, world: Pick<ViewHost, 'ints' | 'floats'>, name: string): Axis {
-  const found = (type.placeIndex ? type.fields : type.position).find((field) => field?.name === name)
-  if (found === undefined || !['int', 'fixed', 'float32'].includes(found.field.kind)) {
+  const found = axisField(type, name)
+  if (found === undefined) {
     throw usageError(
       'BAD_ARGUMENT',
       `${type.name}.within`,
@@ -82,7 +81,8 @@ export class RadiusQuery {
     }
     const { values: xs, step: stepX } = this.#x
     const { values: ys, step: stepY } = this.#y
-    const { count, places } = table
+    const { count } = table
+    const places = table.spatialIndex()
     const reused = table.reusedRows.length
     const candidates = places?.open(CIRCLE)
     try {

@@ -2,14 +2,18 @@
  * The spatial index of one table: its rows, in linked lists by the hash of their cell. It only says which rows a query can
  * skip. The query tests all others as a scan does, so the index is no state, and changes no result.
  *
- * The first query builds the lists. Setters, motions and spawns then call `moved`. Code that writes positions to the
- * world's memory in another way must call `discard`.
+ * Queries scan the table until that has cost as much as building the lists. Setters, motions and spawns then call
+ * `moved`. Code that writes positions to the world's memory in another way must call `discard`. The size of the cells
+ * follows the queries by the same rule: it changes when a wrong size has cost as much as new lists.
  */
 
 import type { Candidates, SpatialIndex } from '../collision/spatial-index.ts'
+import type { Up } from '../fields/up-axis.ts'
 import { type CompiledEntity, HEADER_COUNTS } from '../game/compiled-game.ts'
+import { positionFieldsOf } from '../game/position.ts'
+import type { ViewClass } from './entity-view.ts'
 import type { Memory } from './entity-view-cache.ts'
-import { type Axis, axisOf, CIRCLE, positionFieldsOf } from './radius-query.ts'
+import { type Axis, axisField, axisOf, CIRCLE } from './radius-query.ts'
 import { RowSet } from './row-set.ts'
 
 const NONE = -1
@@ -19,6 +23,12 @@ const MAX_DEPTH = 256
 const LAST_CELL = 2 ** 29
 /** A query looks further by this part of its numbers, so that rounding never loses an entity on its edge. */
 const SPARE = 1e-9
+/** Building the lists costs about as much as this many scans. */
+const SCANS_A_BUILD = 4
+/** Cells grow or shrink by this factor. So a few huge queries cannot spoil the size for many small ones. */
+const RESIZE = 2
+/** A query that looks at this many cells and rows for each entity that it finds, and for three more, wastes nothing. */
+const FAIR_WORK = 6
 
 /** Doubly linked lists of rows, one for each bucket. */
 class SpatialHashBuckets {
@@ -65,16 +75,25 @@ class SpatialHashBuckets {
   }
 }
 
-export class SpatialHash implements SpatialIndex, Candidates {
+/** Returns undefined if the type has no position. */
+export function spatialHashOf(type: CompiledEntity, world: Memory, up: Up, views: ViewClass): SpatialIndex | undefined {
+  const [x, y] = positionFieldsOf(type, up)
+  return axisField(type, x) && axisField(type, y) && new SpatialHash(type, world, x, y, views)
+}
+
+class SpatialHash implements SpatialIndex, Candidates {
   readonly #type: CompiledEntity
   readonly #ints: Int32Array
   readonly #x: Axis
   readonly #y: Axis
-  readonly #cellsPerUnit: number = 0.5
+  readonly #views: ViewClass
+  #cellsPerUnit = 0.5
+  /** The rows and cells that queries have looked at needlessly since the lists were built or discarded. */
+  #waste = 0
   /** Which axes of the hitbox the two fields are: 0 to 2, or -1 for none. */
   readonly #hitboxX: number
   readonly #hitboxY: number
-  /** Made by the first query. Most worlds, such as those that only decode snapshots, never get one. */
+  /** Undefined until scans have cost enough. A world that gets only a query or two in a tick never has lists. */
   #lists: SpatialHashBuckets | undefined
   /** The rows below this row are in the lists. NONE while the lists are outdated. */
   #linked = NONE
@@ -86,15 +105,14 @@ export class SpatialHash implements SpatialIndex, Candidates {
   readonly #movedRows: Uint16Array
   #movedCount = 0
 
-  constructor(type: CompiledEntity, world: Memory, cell: number) {
+  constructor(type: CompiledEntity, world: Memory, x: string, y: string, views: ViewClass) {
+    this.#views = views
     this.#type = type
     this.#ints = world.ints
     this.#hasMoved = new Uint8Array(type.rows)
     this.#movedRows = new Uint16Array(type.rows)
-    const [x, y] = positionFieldsOf(type)
     this.#x = axisOf(type, world, x)
     this.#y = axisOf(type, world, y)
-    this.#cellsPerUnit = 1 / cell
     const { hitbox } = type
     const axes = [hitbox?.x, hitbox?.y, hitbox?.dimensions === 3 ? hitbox.z : undefined]
     this.#hitboxX = axes.indexOf(x)
@@ -112,6 +130,7 @@ export class SpatialHash implements SpatialIndex, Candidates {
   /** Call this if any entity may have moved, or changed its row. Running queries go on as scans. */
   discard(): void {
     this.#linked = NONE
+    this.#waste = 0
     for (let depth = 0; depth < this.#depth; depth++)
       for (let row = 0; row < this.#type.max; row++) this.#candidates[depth]?.add(row)
   }
@@ -126,13 +145,19 @@ export class SpatialHash implements SpatialIndex, Candidates {
     const y = circle[1] as number
     const radius = circle[2] as number
     const reach = radius + (radius + Math.abs(x) + Math.abs(y) + SPARE) * SPARE
+    const count = this.#count()
+    if (!(radius >= 0 && reach < Infinity) || this.#depth === MAX_DEPTH) return
     const scale = this.#cellsPerUnit
     const left = Math.floor((x - reach) * scale)
     const right = Math.floor((x + reach) * scale)
     const top = Math.floor((y - reach) * scale)
     const bottom = Math.floor((y + reach) * scale)
-    const isUsual = radius >= 0 && Math.max(-left, right, -top, bottom) < LAST_CELL
-    if (!isUsual || (right - left + 1) * (bottom - top + 1) > this.#count() || this.#depth === MAX_DEPTH) return
+    const cells = (right - left + 1) * (bottom - top + 1)
+    if (this.#linked === NONE || !(cells <= count && Math.max(-left, right, -top, bottom) < LAST_CELL)) {
+      this.#noteWaste(count, circle)
+      return
+    }
+    let work = (cells | 0) - 3 * FAIR_WORK
     const lists = this.#currentLists()
     const { first, next } = lists
     const { values: xs, step: stepX } = this.#x
@@ -144,11 +169,33 @@ export class SpatialHash implements SpatialIndex, Candidates {
         for (let row = first[lists.bucket(cellX, cellY)] ?? NONE; row !== NONE; row = next[row] ?? NONE) {
           const dx = (xs[row] as number) * stepX - x
           const dy = (ys[row] as number) * stepY - y
-          if (dx * dx + dy * dy <= reach * reach) candidates.add(row)
+          work++
+          if (!(dx * dx + dy * dy <= reach * reach)) continue
+          candidates.add(row)
+          work -= FAIR_WORK
         }
       }
     }
+    // Cells of about the query's radius are the best that it can get.
+    if (work > 0 && (radius * scale > RESIZE || radius * scale < 1 / RESIZE)) this.#noteWaste(work, circle)
     return this
+  }
+
+  /** Builds the lists once that pays. Cells begin with the size that suits this circle, and later take a step towards it. */
+  #noteWaste(work: number, circle: Float64Array): void {
+    this.#waste += work
+    if (this.#waste < SCANS_A_BUILD * this.#count()) return
+    const distance = Math.abs(circle[0] as number) + Math.abs(circle[1] as number)
+    // Even for a radius of 0, the cell's number must stay below LAST_CELL.
+    const wanted = 1 / ((circle[2] as number) + (distance + 1) / 2 ** 20)
+    const scale = this.#cellsPerUnit
+    if (this.#lists === undefined) {
+      this.#views.watchMoves()
+      this.#cellsPerUnit = wanted
+    } else if (this.#linked !== NONE) this.#cellsPerUnit = Math.min(Math.max(wanted, scale / RESIZE), scale * RESIZE)
+    this.#linked = NONE
+    this.#waste = 0
+    this.#currentLists()
   }
 
   /**

@@ -18,6 +18,10 @@ import { findRow } from './entity-rows.ts'
 import type { View, ViewClass } from './entity-view.ts'
 import { EntityViewCache, type Memory } from './entity-view-cache.ts'
 import { CIRCLE, RadiusQuery } from './radius-query.ts'
+import { spatialHashOf } from './spatial-hash.ts'
+
+/** A scan of fewer entities is as quick as an index. */
+const MIN_INDEXED_ROWS = 48
 
 export interface TableHost extends ViewHost {
   readonly game: Pick<CompiledGame, 'up'>
@@ -34,17 +38,19 @@ export class Table implements Iterable<View> {
   declare readonly views: (View | undefined)[]
   /** Rows of despawned entities that new ones have taken in this tick, in this order. */
   declare readonly reusedRows: number[]
-  /** Set if the type has a place index. */
-  declare readonly places: SpatialIndex | undefined
+  /** Set by the first query that finds the table large. */
+  declare places: SpatialIndex | undefined
   readonly notPlain = NOT_PLAIN
   readonly #world: TableHost
+  readonly #viewClass: ViewClass
   #radiusQuery: RadiusQuery | undefined
+  #hasSoughtIndex = false
 
   constructor(world: TableHost, type: CompiledEntity, viewClass: ViewClass) {
     const objects = new EntityViewCache(world, type, viewClass)
-    const places = type.placeIndex?.bucketsFor(type, world)
-    addHidden(this, { type, objects, views: objects.views, reusedRows: [], places })
+    addHidden(this, { type, objects, views: objects.views, reusedRows: [], places: undefined })
     this.#world = world
+    this.#viewClass = viewClass
   }
 
   /** Number of entities, including those that were spawned or despawned in this tick. */
@@ -111,6 +117,14 @@ export class Table implements Iterable<View> {
     CIRCLE[2] = radius
     this.#radiusQuery ??= new RadiusQuery(this, this.#world, this.#world.game.up)
     this.#radiusQuery.visit(visit)
+  }
+
+  /** The index that a query should ask. Undefined if the table is small, or its entities have no position. */
+  spatialIndex(): SpatialIndex | undefined {
+    if (this.count < MIN_INDEXED_ROWS) return undefined
+    if (!this.#hasSoughtIndex) this.places = spatialHashOf(this.type, this.#world, this.#world.game.up, this.#viewClass)
+    this.#hasSoughtIndex = true
+    return this.places
   }
 
   /**

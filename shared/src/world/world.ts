@@ -85,7 +85,7 @@ const classesOf = new WeakMap<CompiledGame, ViewClasses>()
 function viewClasses(game: CompiledGame): ViewClasses {
   let classes = classesOf.get(game)
   if (classes === undefined) {
-    const entities = game.entities.map(makeViewClass)
+    const entities = game.entities.map((type) => makeViewClass(type, game.up))
     const input = makeInputClass(game)
     classes = { entities, input, held: makeHeldClass(game) }
     classesOf.set(game, classes)

@@ -51,7 +51,23 @@ function byHitboxes(world: World): Ask {
   return (x, y, radius, visit) => seen.within(x, y, radius, (id) => visit((world.find(id) ?? { id }) as Dot), x - y)
 }
 
-const KINDS = ['ask', 'ask', 'ask', 'x', 'y', 'z', 'motion', 'spawn', 'despawn', 'settle', 'save', 'load', 'throw']
+/** Visits each entity that the ray meets, in the order in which it is tested. */
+function byRays(world: World): Ask {
+  const seen = new SearchableWorld(world)
+  const from = world.table(0).viewAt(0)
+  return (x, y, maxDistance, visit) => {
+    const query = { origin: { x, y, z: x - y }, maxDistance, skip: (dot: object) => !!void visit(dot as Dot) }
+    const hit =
+      world.table(1).type.hitbox?.dimensions === 3
+        ? seen.raycast3(from, y, 1, x, query)
+        : seen.raycast(from, x * y, query)
+    if (hit) visit({ id: hit.id } as Dot)
+  }
+}
+
+/** A table builds its index only after some queries, so they outnumber the actions that discard it. */
+const ASKS = Array.from({ length: 8 }, () => 'ask')
+const KINDS = [...ASKS, 'x', 'y', 'z', 'motion', 'spawn', 'despawn', 'settle', 'save', 'load', 'throw']
 const spot = fc.integer({ min: -48, max: 48 }).map((quarters) => quarters / 4)
 const radii = fc.oneof({ arbitrary: spot.map(Math.abs), weight: 9 }, fc.constantFrom(0, 0.1, 5, 1e4, Infinity))
 const actions = fc.record({ kind: fc.constantFrom(...KINDS), row: fc.nat(), x: spot, y: spot, radius: radii })
@@ -99,9 +115,8 @@ function play(world: World, ask: Ask, start: readonly (readonly [number, number]
   return visited
 }
 
-const starts = fc.array(fc.tuple(spot, spot), { minLength: 40, maxLength: MAX, size: 'max' })
+const starts = fc.array(fc.tuple(spot, spot), { minLength: 50, maxLength: MAX, size: 'max' })
 const scripts = fc.array(actions, { minLength: 60, maxLength: 200, size: 'max' })
-const cells = fc.constantFrom(0.3, 2, 3, 5, 7.7, 100)
 const numbers = fc.constantFrom<Fields[string]>(place, place, int(-40, 40), float32(), serverOnly(place))
 
 /** Shrinking a script of this length takes minutes, so a failure is reported as it was found. */
@@ -111,19 +126,19 @@ describe('within', () => {
   it('visits what a loop visits, in its order, while visitors move, spawn, despawn, throw and ask again', {
     tags: ['long'],
   }, async () => {
-    const property = fc.property(numbers, cells, starts, scripts, (field, cell, start, script) => {
+    const property = fc.property(numbers, starts, scripts, (field, start, script) => {
       const run = (ask: (world: World) => Ask, more = {}) => {
         const world = worldOf({ x: field, y: field }, more)
         return play(world, ask(world), start, script)
       }
       const expected = run(byLoop)
       expect(run(byTable)).toEqual(expected)
-      expect(run(byTable, { index: placeIndex(cell) })).toEqual(expected)
+      expect(run(byTable, { index: placeIndex(2) })).toEqual(expected)
     })
     await fc.assert(property, SEARCH)
   })
 
-  it('finds the same hitboxes with an index as without', { tags: ['long'] }, async () => {
+  it('finds the same hitboxes with an index as without, and so do rays', { tags: ['long'] }, async () => {
     const hitboxes = fc.constantFrom<Hitbox>(
       circle(1.5),
       circle(1, { y: 'z' }),
@@ -131,24 +146,27 @@ describe('within', () => {
       sphere(2),
       box3(1, 5, 3, { angle: 'turn' }),
     )
-    const planes = fc.constantFrom({}, { y: 'z' }, { x: 'y', y: 'x' })
-    const property = fc.property(hitboxes, planes, cells, starts, scripts, (hitbox, plane, cell, start, script) => {
-      const run = (more = {}) => {
-        const world = worldOf({ x: place, y: place }, { hitbox, ...more })
-        return play(world, byHitboxes(world), start, script)
+    const planes = fc.constantFrom(undefined, undefined, { y: 'z' }, { x: 'y', y: 'x' })
+    const asks = fc.constantFrom(byHitboxes, byRays)
+    const property = fc.property(hitboxes, planes, asks, starts, scripts, (hitbox, plane, ask, start, script) => {
+      const run = (scans: boolean) => {
+        const world = worldOf({ x: place, y: place }, { hitbox, ...(plane && { index: placeIndex(2, plane) }) })
+        if (scans) world.table(1).spatialIndex = () => undefined
+        return play(world, ask(world), start, script)
       }
-      expect(run({ index: placeIndex(cell, plane) })).toEqual(run())
+      expect(run(false)).toEqual(run(true))
     })
     await fc.assert(property, SEARCH)
   })
 
   function line(count: number, options?: WorldOptions): World {
     const long = fixed(0, 20_000, 1)
-    const world = worldOf({ x: long, y: long }, { index: placeIndex(2), max: count }, options)
+    const world = worldOf({ x: long, y: long }, { max: count }, options)
     for (let id = 1; id <= count; id++) {
       world.assign(world.spawn(1, id, 0), { x: id })
       world.settle()
     }
+    for (let query = 0; query < 5; query++) idsNear(world, 0, 1)
     return world
   }
 
@@ -163,6 +181,25 @@ describe('within', () => {
     for (const id of [2100, 33, 1025, 1024, 32, 1]) (world.find(id) as Dot).x = 9000
     expect(idsNear(world, 9000, 1)).toEqual([1, 32, 33, 1024, 1025, 2100])
   })
+
+  it.each([[[3]], [[0]], [[0, 0, 0, 40]], [[1e7, 2, 2, 2, 2, 2]]])(
+    'stops scanning for the radii %j, whatever came before',
+    (radii) => {
+      const world = line(2100)
+      const places = world.table(1).spatialIndex()
+      const isScan = (radius: number, x: number): boolean => {
+        if (places?.open(Float64Array.of(x, 0, radius)) === undefined) return true
+        places.close()
+        return false
+      }
+      const scans = () =>
+        Array.from({ length: 300 }, (_, n) => radii[n % radii.length] ?? 0).filter(
+          (radius, n) => isScan(radius, n) && radius < 1e7,
+        )
+      scans()
+      expect(scans().length).toBeLessThan(10)
+    },
+  )
 
   it('finds an entity that the rules spawn, without a place, into the row of a despawned one', () => {
     const world = line(50)

@@ -12,7 +12,6 @@ import {
   list,
   NO_ENTITY,
   ownerOnly,
-  placeIndex,
   press,
   record,
   request,
@@ -153,7 +152,6 @@ export const game = defineGame({
         cooldown: serverOnly(timer(1)),
       },
       hitbox: circle(6),
-      index: placeIndex(4 * TILE),
       motion: linear(['x', 'vx'], ['y', 'vy']),
       step(monster, _input, ctx) {
         const { isFree, isInVillage } = terrainOf(ctx.level)
@@ -200,7 +198,6 @@ export const game = defineGame({
     loot: {
       max: 256,
       fields: { ...place, item, life: serverOnly(timer(LOOT_SECONDS)) },
-      index: placeIndex(4 * TILE),
       step(loot, _input, ctx) {
         if (loot.life === 0) ctx.despawn(loot)
       },
